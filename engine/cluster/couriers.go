@@ -117,8 +117,9 @@ func (k *courier) run(ctx context.Context) {
 	defer flying.Wait()
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+	began := time.Now()
 	for ctx.Err() == nil {
-		now := time.Now().UnixMilli()
+		now := time.Since(began).Milliseconds() // of a clock that nobody can set back
 		k.look(now)
 		for _, parcel := range k.mail.Next(now) {
 			flying.Go(func() { k.fly(ctx, parcel) })

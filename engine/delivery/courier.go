@@ -38,7 +38,8 @@ type Parcel struct {
 }
 
 // Courier carries the mail of one partition, at its leader. It is a state machine without a clock,
-// and not safe for concurrent use.
+// and not safe for concurrent use. The times that it is told are milliseconds of a clock that never
+// goes back, from whatever moment on: mail would wait until it is again as late as it was.
 type Courier struct {
 	partition int32
 	targets   []*target // by partition
@@ -55,11 +56,11 @@ type target struct {
 	pass    bool          // the next parcel passes over the first of waiting
 
 	backOff int64 // of the last failure, ms
-	retryAt int64 // nothing goes out before, ms since the epoch
+	retryAt int64 // nothing goes out before
 
 	has           int64 // the receiver has everything through this number
 	acknowledged  int64 // our own log has been told so through this one
-	acknowledgeAt int64 // when it is told, ms since the epoch
+	acknowledgeAt int64 // when it is told
 	checkpoint    int64 // the receiver's newest
 }
 
@@ -191,7 +192,7 @@ func (c *Courier) Available(to int32) {
 	t.backOff, t.retryAt = 0, math.MinInt64
 }
 
-// Due is when Next or Acknowledge has something to do again, in milliseconds since the epoch: it
+// Due is when Next or Acknowledge has something to do again: it
 // may lie in the past; math.MaxInt64 is never.
 func (c *Courier) Due() int64 {
 	due := int64(math.MaxInt64)
