@@ -22,9 +22,12 @@ func (n *Node) Forget(partition uint16) error {
 // clear removes all entries; the next one is the first of all. Raft's own values stay: what was
 // promised in a term stays promised.
 func (v *PartitionLog) clear() error {
-	err := v.Reset(0)
+	if err := v.Reset(0); err != nil {
+		return err
+	}
 	v.log.mu.Lock()
 	v.keep = 0
+	v.log.voidAbove(v.id, 0)
 	v.log.mu.Unlock()
-	return err
+	return v.log.prune()
 }

@@ -128,7 +128,11 @@ func (l *Log) writeGroup() {
 		l.group = newGroup()
 	}
 	l.writing = true
-	seg, err := l.place(g)
+	var seg *segment
+	err := l.Err() // of the group before, while this one gathered: no later write makes up for it
+	if err == nil {
+		seg, err = l.place(g)
+	}
 	if err == nil {
 		at := l.at
 		l.latency.begin(time.Now())

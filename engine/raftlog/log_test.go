@@ -133,6 +133,29 @@ func TestARestPartitionDoesNotLoseItsValuesWhenSegmentsGo(t *testing.T) {
 	}
 }
 
+// What a partition had on a node that gave it up holds no part of the log, also after a restart.
+func TestAPartitionThatIsForgottenHoldsNoSegments(t *testing.T) {
+	d := newFaultDisk()
+	l := mustOpen(t, d)
+	fillLog(t, l.Partition(1), 1, 100, 1000)
+	must(t, l.Partition(1).clear())
+	if n := l.Stats().Segments; n > 2 {
+		t.Errorf("%d segments are left", n)
+	}
+	fillLog(t, l.Partition(1), 1, 50, 1000) // it comes to the node again, and the node ends before it has forgotten it
+	must(t, l.Partition(1).Reset(0))
+	must(t, l.close())
+	l = mustOpen(t, d)
+	defer l.close()
+	busy := l.Partition(2)
+	must(t, busy.Keep(math.MaxUint64))
+	fillLog(t, busy, 1, 100, 1000)
+	must(t, busy.DeleteRange(1, 100))
+	if n := l.Stats().Segments; n > 2 {
+		t.Errorf("%d segments are left after a restart", n)
+	}
+}
+
 func TestAnEntryLargerThanASegmentIsStored(t *testing.T) {
 	d := newFaultDisk()
 	l := mustOpen(t, d)
@@ -225,6 +248,39 @@ func TestTheFirstDiskErrorIsLatched(t *testing.T) {
 				t.Errorf("after a restart the last entry is %d; %d were acknowledged", b[1], acked)
 			}
 		})
+	}
+}
+
+// Writes that gathered while another one failed fail with it: the disk may say that it is well again.
+func TestWhatGatheredBehindAFailedWriteIsNotAcknowledged(t *testing.T) {
+	d := newFaultDisk()
+	l := mustOpen(t, d)
+	defer l.close()
+	began, failed := make(chan struct{}), false
+	d.mu.Lock()
+	d.onSync = func(int) error {
+		if failed {
+			return nil
+		}
+		failed = true
+		close(began)
+		for gathered := false; !gathered; time.Sleep(time.Millisecond) {
+			l.mu.Lock()
+			gathered = l.group.records > 0
+			l.mu.Unlock()
+		}
+		return errIO
+	}
+	d.mu.Unlock()
+	first, second := make(chan error, 1), make(chan error, 1)
+	go func() { first <- l.Partition(1).StoreLog(entry(1, "x")) }()
+	<-began
+	go func() { second <- l.Partition(2).StoreLog(entry(1, "x")) }()
+	if err := <-first; err == nil {
+		t.Error("the write that failed was acknowledged")
+	}
+	if err := <-second; err == nil {
+		t.Error("a write behind it was acknowledged")
 	}
 }
 

@@ -170,6 +170,8 @@ func (l *Log) replayFrame(seg *segment, at int, payload []byte) error {
 			v.hide(r.index)
 		case kindReset:
 			v.reset(r.index)
+			l.voidAbove(v.id, r.index)
+			seg.voidAbove(v.id, r.index)
 		case kindStable:
 			v.stable[string(r.ext)] = append([]byte(nil), r.data...)
 		default:
@@ -242,6 +244,13 @@ func (l *Log) prune() error {
 		}
 	}
 	return nil
+}
+
+// voidAbove notes that none of a partition's entries above an index count any more, so that they hold no segment.
+func (l *Log) voidAbove(partition uint16, index uint64) {
+	for _, seg := range l.segs {
+		seg.voidAbove(partition, index)
+	}
 }
 
 // unneeded tells whether every entry in a segment is below what its partition needs.

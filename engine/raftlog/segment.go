@@ -46,6 +46,12 @@ func (s *segment) readAt(b []byte, at int64) error {
 	return err
 }
 
+func (s *segment) voidAbove(partition uint16, index uint64) {
+	if s.newest[partition] > index {
+		s.newest[partition] = index
+	}
+}
+
 // errGone means that a segment was removed between looking up an entry and reading it.
 var errGone = errors.New("raftlog: the segment was removed")
 
