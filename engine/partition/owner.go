@@ -29,6 +29,7 @@ type owner struct {
 	firstID  uint64
 	commands []core.Command
 	waiting  map[uint64]*request // committed, answered later
+	asked    []*query            // have read the state before the decision in hand
 	coded    []byte              // buffer that entries are coded in
 
 	undelivered undelivered // jobs that leadership was lost over
@@ -233,20 +234,6 @@ func (o *owner) look() {
 	o.commands = o.p.streams.drain(o.commands)
 }
 
-// answer lets a question read the state.
-func (o *owner) answer(q *query) {
-	defer close(q.done)
-	defer func() {
-		if cause := recover(); cause != nil {
-			q.err = fmt.Errorf("partition %d: a query failed: %v", o.p.config.ID, cause)
-			o.p.config.Logger.Error("a query made the engine fail", "partition", o.p.config.ID, "cause", cause, "stack", string(debug.Stack()))
-		}
-	}()
-	o.p.config.Reading.Lock()
-	defer o.p.config.Reading.Unlock()
-	q.ask(o.machine)
-}
-
 // turn decides about the commands in hand and what is due, and commits it.
 func (o *owner) turn() {
 	out, cause := o.decide(o.commands)
@@ -255,6 +242,7 @@ func (o *owner) turn() {
 	} else {
 		o.isolate(cause)
 	}
+	o.releaseQueries(false)
 	o.finishTurn()
 }
 
@@ -302,6 +290,7 @@ func (o *owner) commit(out core.Output) {
 			return
 		}
 		o.machine.Committed(out.Batch)
+		o.releaseQueries(true)
 		o.p.counts.batches.Add(1)
 		o.p.counts.bytes.Add(uint64(len(entry)))
 	}

@@ -67,9 +67,9 @@ type Config struct {
 	// not after it, before anything is decided in that term; and when it gives it up, with nil. It must
 	// return at once.
 	Led func(leads bool, term uint64, m Machine)
-	// Confirm returns when a majority has confirmed that this node still leads, or ErrNotLeader; nil for
+	// Confirm returns when a majority has confirmed that this node still leads in a term, or ErrNotLeader; nil for
 	// a log without other members.
-	Confirm func() error
+	Confirm func(term uint64) error
 	// Checkpoint takes the checkpoint with a number, after the batch that asks for it is committed and applied
 	// and before the next decision: the partition waits for it. An error is logged; the checkpoint is then
 	// missing here.
@@ -113,7 +113,7 @@ func (c *Config) setDefaults() {
 		c.Led = func(bool, uint64, Machine) {}
 	}
 	if c.Confirm == nil {
-		c.Confirm = func() error { return nil }
+		c.Confirm = func(uint64) error { return nil }
 	}
 	if c.Checkpoint == nil {
 		c.Checkpoint = func(int64) error { return nil }
@@ -269,35 +269,6 @@ func (p *Partition) wakeUp() {
 	select {
 	case p.wake <- struct{}{}:
 	default:
-	}
-}
-
-// query is a question about the committed state.
-type query struct {
-	ask  func(Machine)
-	err  error
-	done chan struct{}
-}
-
-// Query calls ask with the machine between two decisions, when everything decided so far is
-// committed. It must be quick. Config.Confirm makes what it has read linearizable: a node that was
-// frozen and does not know yet that another one leads gets ErrNotLeader instead of an old answer.
-func (p *Partition) Query(ctx context.Context, ask func(Machine)) error {
-	if !p.leads.Load() {
-		return ErrNotLeader
-	}
-	q := &query{ask: ask, done: make(chan struct{})}
-	p.leave(func() { p.queries = append(p.queries, q) })
-	select {
-	case <-q.done:
-		if q.err != nil {
-			return q.err
-		}
-		return p.config.Confirm()
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-p.done:
-		return ErrStopped
 	}
 }
 

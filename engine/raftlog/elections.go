@@ -69,7 +69,7 @@ func (r *Replica) paceElections() {
 		case <-tick.C:
 		}
 		at, rf := time.Now(), r.current()
-		wanted := pace.next(at, r.Leader() != "", r.majorityAnswers(rf, at.Add(-2*electionGrowth*usual)))
+		wanted := pace.next(at, r.Leader() != "", r.majorityAnswers(at.Add(-2*electionGrowth*usual)))
 		if rf.State() == raft.Leader {
 			wanted = usual // a leader's heartbeats come by it: those of others must not wait for them
 		}
@@ -84,20 +84,6 @@ func (r *Replica) paceElections() {
 
 // majorityAnswers tells whether a majority of the voters, this replica among them, has answered a request for a vote
 // since a time, whatever the answer was.
-func (r *Replica) majorityAnswers(rf *raft.Raft, since time.Time) bool {
-	f := rf.GetConfiguration()
-	if f.Error() != nil {
-		return false
-	}
-	voters, answer := 0, 0
-	for _, s := range f.Configuration().Servers {
-		if s.Suffrage != raft.Voter {
-			continue
-		}
-		voters++
-		if s.ID == r.node.ServerID() || r.transport.answered(s.ID).After(since) {
-			answer++
-		}
-	}
-	return answer > voters/2
+func (r *Replica) majorityAnswers(since time.Time) bool {
+	return r.majority(func(id raft.ServerID) bool { return r.transport.answered(id).After(since) })
 }

@@ -73,6 +73,11 @@ func electUnder(t *testing.T, slow time.Duration) {
 
 // voters are a cluster in simulated time that proposes nothing, and whose votes take a while.
 func voters(t *testing.T, size int, heartbeat time.Duration, takes func() time.Duration) *bubble {
+	return votersOver(t, size, heartbeat, func(link *raft.InmemTransport) raft.Transport { return slowVotes{link, takes} })
+}
+
+// votersOver are a cluster in simulated time that proposes nothing, over transports of the test's making.
+func votersOver(t *testing.T, size int, heartbeat time.Duration, over func(*raft.InmemTransport) raft.Transport) *bubble {
 	b := &bubble{t: t, links: map[raft.ServerAddress]*raft.InmemTransport{}}
 	var voters []raft.Server
 	for i := range size {
@@ -86,7 +91,7 @@ func voters(t *testing.T, size int, heartbeat time.Duration, takes func() time.D
 		b.links[address] = link
 		var err error
 		n.r, err = n.node.OpenReplica(ReplicaConfig{
-			Partition: 1, Transport: slowVotes{link, takes}, Voters: voters, Heartbeat: heartbeat,
+			Partition: 1, Transport: over(link), Voters: voters, Heartbeat: heartbeat,
 			OpenState: func(dir string) (State, error) { return n.states.Open(dir) },
 		})
 		must(t, err)

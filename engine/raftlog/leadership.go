@@ -109,15 +109,6 @@ func (r *Replica) Barrier(timeout time.Duration) error {
 	return nil
 }
 
-// Confirm returns when a majority has confirmed, after the call, that this replica leads: what is
-// read from its state from then on is not older than the call.
-func (r *Replica) Confirm() error {
-	if err := r.current().VerifyLeader().Error(); err != nil {
-		return r.explain(err)
-	}
-	return nil
-}
-
 // Raft is the raft instance in force, for its figures.
 func (r *Replica) Raft() *raft.Raft { return r.current() }
 

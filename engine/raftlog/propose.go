@@ -34,6 +34,7 @@ func (r *Replica) Propose(term uint64, entry []byte, rows []record.Row) error {
 	r.machine.pending.Store(&proposal{entry, rows})
 	err := r.apply(raft.Log{Data: entry, Extensions: s.coded})
 	for errors.Is(err, raft.ErrLeadershipTransferInProgress) { // it ends with a new leader or with this one
+		r.transport.hurry()
 		time.Sleep(transferPause)
 		err = r.apply(raft.Log{Data: entry, Extensions: s.coded})
 	}

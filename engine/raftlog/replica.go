@@ -174,7 +174,7 @@ func (r *Replica) start() error {
 	if !ok {
 		return fmt.Errorf("a transport of type %T cannot ask for votes ahead of an election", under)
 	}
-	r.transport = watch(t)
+	r.transport = watch(t, r.replicates)
 	if err := r.align(voters); err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package raftlog
 import (
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -38,13 +39,20 @@ type watched struct {
 	raft.WithPreVote
 	gone chan raft.ServerID // a leader whose process has ended
 
+	replicates func(id raft.ServerID, term uint64) bool // see Replica.replicates
+	calls      atomic.Uint64                            // numbers the calls with entries or a heartbeat as they begin
+	hurried    signal
+
 	mu        sync.Mutex
 	followers map[raft.ServerID]match
 	voters    map[raft.ServerID]time.Time // when each last answered a request for a vote
 }
 
 // match is what a follower has acknowledged in a term of the leader.
-type match struct{ term, index uint64 }
+type match struct {
+	term, index uint64
+	call        uint64 // the newest that it has answered
+}
 
 // transport is what a replica needs of one: votes are asked for before a term is begun, so that a
 // member that was away does not disturb the others when it comes back.
@@ -53,9 +61,9 @@ type transport interface {
 	raft.WithPreVote
 }
 
-func watch(t transport) *watched {
+func watch(t transport, replicates func(raft.ServerID, uint64) bool) *watched {
 	return &watched{
-		Transport: t, WithPreVote: t, gone: make(chan raft.ServerID, 1),
+		Transport: t, WithPreVote: t, gone: make(chan raft.ServerID, 1), replicates: replicates,
 		followers: map[raft.ServerID]match{}, voters: map[raft.ServerID]time.Time{},
 	}
 }
@@ -66,17 +74,19 @@ func watch(t transport) *watched {
 func (w *watched) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest,
 	resp *raft.AppendEntriesResponse,
 ) error {
+	call := w.calls.Add(1)
+	sent := args.PrevLogEntry + uint64(len(args.Entries)) // 0 for a heartbeat
 	err := w.Transport.AppendEntries(id, target, args, resp)
+	if err != nil && sent > 0 {
+		w.awaitReturn(id, args.Term)
+	}
 	if err != nil || !resp.Success {
 		return err
 	}
-	if sent := args.PrevLogEntry + uint64(len(args.Entries)); sent > 0 { // not a heartbeat
-		w.agrees(id, args.Term, sent)
-		return nil
+	if sent == 0 && w.matched(id, args.Term) > 0 {
+		sent = resp.LastLog
 	}
-	if w.matched(id, args.Term) > 0 {
-		w.agrees(id, args.Term, resp.LastLog)
-	}
+	w.agrees(id, match{args.Term, sent, call})
 	return nil
 }
 
@@ -85,8 +95,10 @@ func (w *watched) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, a
 	resp *raft.InstallSnapshotResponse, data io.Reader,
 ) error {
 	err := w.Transport.InstallSnapshot(id, target, args, resp, data)
-	if err == nil && resp.Success {
-		w.agrees(id, args.Term, args.LastLogIndex)
+	if err != nil {
+		w.awaitReturn(id, args.Term)
+	} else if resp.Success {
+		w.agrees(id, match{term: args.Term, index: args.LastLogIndex})
 	}
 	return err
 }
@@ -118,16 +130,24 @@ func (w *watched) answered(id raft.ServerID) time.Time {
 	return w.voters[id]
 }
 
-// agrees notes how far a follower's log agrees with the leader's of a term.
-func (w *watched) agrees(id raft.ServerID, term, index uint64) {
+// agrees notes what a follower has acknowledged. A late answer of an earlier term changes nothing.
+func (w *watched) agrees(id raft.ServerID, news match) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch known := w.followers[id]; {
+	case news.term > known.term:
+		w.followers[id] = news
+	case news.term == known.term:
+		w.followers[id] = match{news.term, max(known.index, news.index), max(known.call, news.call)}
+	}
+}
+
+// followed tells whether a follower has accepted the leader of a term in a call that began after the one with a number.
+func (w *watched) followed(id raft.ServerID, term, after uint64) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	m := w.followers[id]
-	if m.term != term {
-		m = match{term: term}
-	}
-	m.index = max(m.index, index)
-	w.followers[id] = m
+	return m.term == term && m.call > after
 }
 
 // forget drops what is known of a follower.
