@@ -156,7 +156,7 @@ func (n *Node) askHashes(server string, r hashRequest) (theirs hashes, err error
 }
 
 // differs ends a node whose replica is not what the majority has. It acknowledges nothing from now on, and its next start
-// replaces its data.
+// replaces that replica.
 func (n *Node) differs(_ context.Context, from string, body []byte) ([]byte, error) {
 	var r hashRequest
 	if err := json.Unmarshal(body, &r); err != nil {
@@ -167,7 +167,7 @@ func (n *Node) differs(_ context.Context, from string, body []byte) ([]byte, err
 		return nil, fmt.Errorf("this node does not hold partition %d", r.Partition)
 	}
 	n.log.Fail(&raftlog.DamagedError{
-		File: h.Replica.Store().Dir(), State: true,
+		File: h.Replica.Store().Dir(), StateOf: uint16(h.ID),
 		Reason: fmt.Sprintf("at entry %d it is not what the majority of its nodes has, as %s found", r.Index, from),
 	})
 	return nil, nil

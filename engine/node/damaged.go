@@ -10,27 +10,33 @@ import (
 	"sync"
 
 	"github.com/payhub/payhub/engine/raftlog"
-	"github.com/payhub/payhub/engine/storage"
 	"github.com/payhub/payhub/internal/atomicfile"
 )
 
-// damageNote is the file in the data folder that says what was found wrong with the data beside it. Whoever starts the
+// damageNote is the file in the data folder that says what was found wrong with the log beside it. Whoever starts the
 // node again, which service managers do within seconds, must not bring that data back among the voters.
 const damageNote = "damaged.txt"
 
+// repairPage says what a person can do about damage.
+const repairPage = "docs/howto-repair-a-partition.md"
+
+var errSingleDamaged = errors.New("a single node needs its backup")
+
 // damaged tells whether an error says that the node's data is not what was written, or not what the others have.
-func damaged(err error) bool {
-	return errors.As(err, new(*raftlog.DamagedError)) || errors.Is(err, storage.ErrDamaged)
-}
+func damaged(err error) bool { return errors.As(err, new(*raftlog.DamagedError)) }
 
 // notingDamage has damage on the disk before a function hears of it that ends the process.
 func notingDamage(data string, fatal func(error)) func(error) {
 	var one sync.Mutex // log and states may fail at once
 	return func(err error) {
-		if damaged(err) {
+		if damage, ok := errors.AsType[*raftlog.DamagedError](err); ok {
 			one.Lock()
 			defer one.Unlock()
-			if failed := noteDamage(data, err.Error()); failed != nil {
+			note := filepath.Join(data, damageNote)
+			if damage.StateOf != 0 {
+				note = stateNote(data, int32(damage.StateOf))
+			}
+			if failed := noteDamage(note, err.Error()); failed != nil {
 				err = fmt.Errorf("%w; the next start will not know this (move the data folder away before): %w", err, failed)
 			}
 		}
@@ -38,9 +44,7 @@ func notingDamage(data string, fatal func(error)) func(error) {
 	}
 }
 
-func noteDamage(data, found string) error {
-	return atomicfile.Write(filepath.Join(data, damageNote), []byte(found+"\n"))
-}
+func noteDamage(note, found string) error { return atomicfile.Write(note, []byte(found+"\n")) }
 
 // openSound opens the node's log. Damaged data is set aside first where the others can replace it: the node begins anew, and
 // gets a vote when it has caught up. Elsewhere it stays out.
@@ -50,7 +54,7 @@ func (n *Node) openSound() (*raftlog.Node, error) {
 			ID: n.config.ID, Formats: n.config.Program.Formats, MinFree: n.config.MinFree, Fatal: n.config.Fatal, Logger: n.config.RaftLogger,
 		})
 	}
-	note, cure := filepath.Join(n.config.Data, damageNote), "docs/howto-repair-a-partition.md"
+	note, cure := filepath.Join(n.config.Data, damageNote), repairPage
 	text, err := os.ReadFile(note)
 	found := strings.TrimSpace(string(text))
 	switch {
@@ -68,7 +72,7 @@ func (n *Node) openSound() (*raftlog.Node, error) {
 	if err := n.replaceable(); err != nil {
 		return nil, fmt.Errorf("this node's data is damaged, and it stays out: %w (%s). What was found: %s", err, cure, found)
 	}
-	aside, err := n.setDamagedAside(found)
+	aside, err := setNotedAside(note, found, func() (string, error) { return raftlog.MoveAside(n.config.Data) })
 	if err != nil {
 		return nil, fmt.Errorf("set this node's damaged data aside: %w", err)
 	}
@@ -80,7 +84,7 @@ func (n *Node) openSound() (*raftlog.Node, error) {
 // replaceable is an error where this node's data cannot come from the others, or has no room beside the damaged data.
 func (n *Node) replaceable() error {
 	if n.config.single() {
-		return errors.New("a single node needs its backup")
+		return errSingleDamaged
 	}
 	c := n.configuration()
 	if c == nil {
@@ -89,7 +93,12 @@ func (n *Node) replaceable() error {
 	if err := c.Replaceable(n.config.ID, ""); err != nil {
 		return err
 	}
-	size, err := sizeOf(filepath.Join(n.config.Data, "log"), filepath.Join(n.config.Data, "partitions"))
+	return n.roomBeside(filepath.Join(n.config.Data, "log"), filepath.Join(n.config.Data, "partitions"))
+}
+
+// roomBeside is an error when the disk cannot take a second copy of some folders.
+func (n *Node) roomBeside(folders ...string) error {
+	size, err := sizeOf(folders...)
 	if err != nil {
 		return err
 	}
@@ -101,19 +110,19 @@ func (n *Node) replaceable() error {
 	return err
 }
 
-// setDamagedAside moves the damaged data into a folder of its own, and the note last: after a crash on the way the next start
+// setNotedAside has damaged data moved into a folder of its own, and its note last: after a crash on the way the next start
 // goes on with what is left.
-func (n *Node) setDamagedAside(found string) (folder string, err error) {
-	if err := noteDamage(n.config.Data, found); err != nil {
+func setNotedAside(note, found string, move func() (folder string, err error)) (folder string, err error) {
+	if err := noteDamage(note, found); err != nil {
 		return "", err
 	}
-	if folder, err = raftlog.MoveAside(n.config.Data); err != nil {
+	if folder, err = move(); err != nil {
 		return "", err
 	}
-	if err := os.Rename(filepath.Join(n.config.Data, damageNote), filepath.Join(folder, damageNote)); err != nil {
+	if err := os.Rename(note, filepath.Join(folder, damageNote)); err != nil {
 		return "", err
 	}
-	return folder, raftlog.Disk{}.SyncDir(n.config.Data)
+	return folder, raftlog.Disk{}.SyncDir(filepath.Dir(note))
 }
 
 // sizeOf is what the files below some folders take, in bytes; a folder may be missing.

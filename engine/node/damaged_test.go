@@ -40,7 +40,10 @@ func TestACopyThatWasFoundWrongComesBackAnew(t *testing.T) {
 	w.waitFor("the one that differs ends", func() error { return w.ended(wrong) })
 	w.crash(wrong)
 	w.start(wrong)
-	old = w.isAnew(wrong, old, 1)
+	w.isMended(wrong, 1)
+	if !w.compare() {
+		t.Error("the new copy does not have the rows of the others")
+	}
 	w.stop(wrong)
 	w.damageLog(wrong)
 	w.start(wrong)
@@ -145,12 +148,12 @@ func (w *world) damageLog(id int32) {
 	}
 }
 
-// isAnew waits until a node is a member again under another generation, which it returns, with the rows that the others have and a
+// isAnew waits until a node is a member again under another generation, with the rows that the others have and a
 // vote; its old data is in the folder damaged-count.
-func (w *world) isAnew(id int32, old string, count int) (generation string) {
+func (w *world) isAnew(id int32, old string, count int) {
 	w.t.Helper()
 	w.waitFor("the node has a vote again", w.settled)
-	if generation = w.node(id).generation(); generation == old {
+	if w.node(id).generation() == old {
 		w.t.Errorf("node %d is still %s", id, old)
 	}
 	if !w.compare() {
@@ -162,7 +165,6 @@ func (w *world) isAnew(id int32, old string, count int) (generation string) {
 			w.t.Errorf("%s has %q, %v; expected %q in it", filepath.Join(aside, name), text, err, want)
 		}
 	}
-	return generation
 }
 
 // Damaged data that no majority has stays where it is, and the node out, until somebody mends it.
@@ -170,10 +172,10 @@ func TestDamagedDataThatNobodyElseHasIsNotReplaced(t *testing.T) {
 	w := newWorld(t, shape{nodes: 1, partitions: 1, factor: 1})
 	generation := w.node(0).generation()
 	w.stop(0)
-	if err := noteDamage(w.data(0), "an entry was wrong"); err != nil {
+	note := filepath.Join(w.data(0), damageNote)
+	if err := noteDamage(note, "an entry was wrong"); err != nil {
 		t.Fatal(err)
 	}
-	note := filepath.Join(w.data(0), damageNote)
 	for range 2 {
 		err := <-w.begin(0)[0]
 		for _, want := range []string{"an entry was wrong", "restore it from a backup", "docs/howto-repair-a-partition.md", "remove " + note} {

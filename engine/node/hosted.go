@@ -55,7 +55,7 @@ func (n *Node) openPartition(id int32, voters []raft.Server) (*Hosted, error) {
 	h.Replica, err = n.log.OpenReplica(raftlog.ReplicaConfig{
 		Partition: uint16(id), Transport: transport, Voters: voters, Heartbeat: n.config.Heartbeat,
 		SnapshotInterval: n.config.SnapshotInterval,
-		Storage:          storage.Options{FlushInterval: n.config.FlushInterval, Ordered: state.Ordered, Fatal: n.config.Fatal},
+		Storage:          storage.Options{FlushInterval: n.config.FlushInterval, Ordered: state.Ordered},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("partition %d: %w", id, err)

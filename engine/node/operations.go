@@ -241,7 +241,7 @@ func (n *Node) leave(_ context.Context, _ string, body []byte) ([]byte, error) {
 	}
 	id := raft.ServerID(r.Server)
 	if !member(h.Replica.Members(), id) {
-		return nil, nil
+		return nil, h.Replica.Barrier(operationCall) // an earlier try may have removed it, and not be committed
 	}
 	if id != n.log.ServerID() {
 		return nil, h.Replica.Remove(id)

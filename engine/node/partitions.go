@@ -63,7 +63,11 @@ func (n *Node) reconcile() error {
 				continue
 			}
 		}
-		h, err := n.openPartition(id, n.voters(c, wanted[id]))
+		h, err := n.openWhole(c, wanted[id])
+		if errors.As(err, new(*joinsLaterError)) {
+			later = err
+			continue
+		}
 		if err != nil {
 			return err
 		}
@@ -199,7 +203,7 @@ func (n *Node) Ready() error {
 	for _, wanted := range expected.Hosted(n.config.ID, n.generation()) {
 		h := n.partition(wanted.Partition)
 		if h == nil {
-			return fmt.Errorf("partition %d is not on this node yet", wanted.Partition)
+			return fmt.Errorf("partition %d is not on this node yet: it joins, or its copy is damaged (the log says which)", wanted.Partition)
 		}
 		if h.Replica.Leader() == "" {
 			return fmt.Errorf("partition %d has no leader: a majority of its nodes must be up", wanted.Partition)

@@ -22,9 +22,10 @@ func (r *Replica) align(voters []raft.Server) error {
 			"it may be what was acknowledged (bring the folder of the log back; in a cluster, move the data folder away "+
 			"and start the node empty)", have, newest)
 	case first > have+1:
-		return fmt.Errorf("the state ends at entry %d, but the log begins at entry %d: entries between them are missing "+
-			"(bring the folder of the state back from a backup; in a cluster, move the data folder away and start the "+
-			"node empty)", have, first)
+		return &DamagedError{
+			File: r.store.Dir(), StateOf: r.config.Partition,
+			Reason: fmt.Sprintf("it ends at entry %d, but the log begins at entry %d: entries between them are missing", have, first),
+		}
 	}
 	return r.formAnew(voters)
 }

@@ -17,13 +17,8 @@ func MoveAside(data string) (to string, err error) {
 		return "", err
 	}
 	defer lock.Close()
-	for i := 1; ; i++ {
-		to = filepath.Join(data, fmt.Sprintf("damaged-%d", i))
-		if err := os.Mkdir(to, 0o755); err == nil {
-			break
-		} else if !errors.Is(err, fs.ErrExist) {
-			return "", fmt.Errorf("raftlog: move damaged data aside: %w", err)
-		}
+	if to, err = asideFolder(data); err != nil {
+		return "", err
 	}
 	// The identity goes first: what is left without it is never taken for the node it was.
 	for _, name := range []string{"node.json", "log", "partitions"} {
@@ -36,4 +31,31 @@ func MoveAside(data string) (to string, err error) {
 		}
 	}
 	return to, nil
+}
+
+// MovePartitionAside is Forget for a damaged copy: its state is kept in a new folder in the data folder, whose name is returned.
+func (n *Node) MovePartitionAside(partition uint16) (to string, err error) {
+	if to, err = asideFolder(n.data); err != nil {
+		return "", err
+	}
+	err = os.Rename(n.partitionDir(partition), filepath.Join(to, fmt.Sprint("partition-", partition)))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", fmt.Errorf("raftlog: move damaged data aside: %w", err)
+	}
+	if err := (Disk{}).SyncDir(filepath.Dir(n.partitionDir(partition))); err != nil {
+		return "", err
+	}
+	return to, n.Forget(partition)
+}
+
+// asideFolder makes the first of the folders damaged-1, damaged-2 … that is not there yet.
+func asideFolder(data string) (string, error) {
+	for i := 1; ; i++ {
+		to := filepath.Join(data, fmt.Sprintf("damaged-%d", i))
+		if err := os.Mkdir(to, 0o755); err == nil {
+			return to, nil
+		} else if !errors.Is(err, fs.ErrExist) {
+			return "", fmt.Errorf("raftlog: move damaged data aside: %w", err)
+		}
+	}
 }

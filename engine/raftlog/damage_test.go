@@ -96,7 +96,7 @@ func damaged(t *testing.T) (r *running, told chan error) {
 func namesTheCure(t *testing.T, err error) {
 	t.Helper()
 	var d *DamagedError
-	if !errors.As(err, &d) || !d.State || !strings.Contains(err.Error(), "it gets everything from the others") {
+	if !errors.As(err, &d) || d.StateOf != 1 || !strings.Contains(err.Error(), "it gets everything from the others") {
 		t.Errorf("told %v", err)
 	}
 }

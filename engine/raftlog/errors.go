@@ -3,6 +3,8 @@ package raftlog
 import (
 	"errors"
 	"fmt"
+
+	"github.com/payhub/payhub/engine/storage"
 )
 
 // ErrStopped is the error of a node or replica that was closed.
@@ -23,17 +25,25 @@ type DamagedError struct {
 	File   string
 	Offset int64
 	Reason string
-	// State is whether it is the state, in the folder File, rather than the log.
-	State bool
+	// StateOf is the partition whose state it is, in the folder File; 0: it is the log, which all partitions share.
+	StateOf uint16
 }
 
 // Error says where the damage is and what to do.
 func (e *DamagedError) Error() string {
 	what, where := "the log", fmt.Sprintf("%s at byte %d", e.File, e.Offset)
-	if e.State {
+	if e.StateOf != 0 {
 		what, where = "the state", e.File
 	}
 	return fmt.Sprintf("raftlog: %s is damaged: %s: %s (in a cluster, start the node "+
 		"again: it sets this data aside, and it gets everything from the others; a single node needs its backup)",
 		what, where, e.Reason)
+}
+
+// ofState makes a *DamagedError of an error by which a partition's store says that its files are damaged.
+func (n *Node) ofState(partition uint16, err error) error {
+	if !errors.Is(err, storage.ErrDamaged) {
+		return err
+	}
+	return &DamagedError{File: n.partitionDir(partition), Reason: err.Error(), StateOf: partition}
 }

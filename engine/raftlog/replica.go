@@ -94,7 +94,7 @@ func (n *Node) OpenReplica(c ReplicaConfig) (r *Replica, err error) {
 	dir := n.partitionDir(c.Partition)
 	store, err := c.OpenState(filepath.Join(dir, "state"))
 	if err != nil {
-		return nil, err
+		return nil, n.ofState(c.Partition, err)
 	}
 	r = &Replica{
 		node: n, config: c, dir: dir, store: store, view: n.log.Partition(c.Partition),
@@ -138,7 +138,7 @@ func (c *ReplicaConfig) setDefaults(n *Node) {
 		c.SnapshotBytes = 128 << 20
 	}
 	if c.Storage.Fatal == nil {
-		c.Storage.Fatal = n.opts.Fatal
+		c.Storage.Fatal = func(err error) { n.opts.Fatal(n.ofState(c.Partition, err)) }
 	}
 	if c.LeaderChanged == nil {
 		c.LeaderChanged = func(raft.ServerID) {}

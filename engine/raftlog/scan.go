@@ -79,7 +79,7 @@ func (r *Replica) scan(index uint64) {
 		case err == nil:
 			r.sum.Store(&sum)
 		case !errors.Is(err, storage.ErrClosed):
-			r.node.log.fail(&DamagedError{File: r.store.Dir(), Reason: err.Error(), State: true}) //nolint:errcheck // latched
+			r.node.log.fail(&DamagedError{File: r.store.Dir(), Reason: err.Error(), StateOf: r.config.Partition}) //nolint:errcheck // latched
 		}
 	}()
 }

@@ -111,7 +111,7 @@ func (s *snapshots) openState() (meta *raft.SnapshotMeta, stream io.ReadCloser, 
 		return nil, nil, err
 	}
 	if err := s.store.Verify(checkpoint); err != nil {
-		return nil, nil, s.view.log.fail(&DamagedError{File: s.store.Dir(), Reason: err.Error(), State: true})
+		return nil, nil, s.view.log.fail(&DamagedError{File: s.store.Dir(), Reason: err.Error(), StateOf: s.view.id})
 	}
 	n, err := parseNote(noted)
 	if err != nil {

@@ -154,7 +154,7 @@ func Open(dir string, opts Options) (*Store, error) {
 		return nil, fmt.Errorf("storage: end the install of a snapshot in %s: %w", dir, err)
 	}
 	if err := s.openRocks(); err != nil {
-		return nil, err
+		return nil, asDamage(err)
 	}
 	go s.flushLoop()
 	return s, nil
@@ -276,13 +276,20 @@ func (s *Store) Err() error {
 	return nil
 }
 
+// asDamage adds ErrDamaged to an error by which RocksDB, whose status reaches Go as text, says that a file is not what was written, or
+// that the list of its files is not where it should be.
+func asDamage(err error) error {
+	text := err.Error()
+	if strings.Contains(text, "Corruption: ") || strings.Contains(text, "MANIFEST") && strings.Contains(text, "No such file") {
+		return fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	return err
+}
+
 // fail latches the first error and tells the owner of the process.
 func (s *Store) fail(what string, err error) error {
-	if strings.Contains(err.Error(), "Corruption: ") { // RocksDB's status reaches Go as text
-		err = fmt.Errorf("%w: %w", ErrDamaged, err)
-	}
 	err = fmt.Errorf("storage: %s in %s: %w (the state on disk cannot be trusted to be complete; "+
-		"restart after checking the disk, the log replays what is missing)", what, s.dir, err)
+		"restart after checking the disk, the log replays what is missing)", what, s.dir, asDamage(err))
 	if s.failed.CompareAndSwap(nil, &err) {
 		s.room.Broadcast()
 		s.opts.Fatal(err)
