@@ -30,8 +30,10 @@ func (n *node) openOperations(ctx context.Context) (*ops.Store, []enginenode.Exp
 	n.onStop("operations store", func(context.Context) error { return store.Close() })
 	filling := enginenode.Exporter{
 		ID: opsstore.ID, Accept: opsstore.Accept, New: func() export.Exporter { return opsstore.New(store) },
+		BusyFlushInterval: opsstore.BusyFlushInterval,
 	}
 	if n.Operations.Source == "kafka" && n.HasRole("engine") {
+		filling.BusyFlushInterval = 0 // the way through Kafka takes that time
 		filling.New, err = n.fillFromKafka(ctx, store)
 	}
 	return store, []enginenode.Exporter{filling}, err

@@ -13,7 +13,7 @@ func variablesCreated(t *state.Tables, r *record.Record) {
 		t.PutVariables(v.ScopeKey, v.Document, true)
 		return
 	}
-	var b record.Builder
+	b := record.BuilderFor(present, v.Document)
 	add := func(e record.Entry) bool {
 		b.Add(e.Name, e.KeyOffset, e.Value)
 		return true

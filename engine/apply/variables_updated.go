@@ -8,9 +8,10 @@ import (
 // variablesUpdated gives variables of a scope new values.
 func variablesUpdated(t *state.Tables, r *record.Record) {
 	v := r.Value.(*record.Variables)
-	var b record.Builder
+	present := t.Variables(v.ScopeKey)
+	b := record.BuilderFor(present, v.Document)
 	finder := v.Document.Finder()
-	t.Variables(v.ScopeKey).Each(func(e record.Entry) bool {
+	present.Each(func(e record.Entry) bool {
 		if updated, ok := finder.Get(e.Name); ok {
 			e.Value = updated.Value
 		}

@@ -41,8 +41,9 @@ type Entry struct {
 	// Accept tells which records are exported; nil takes all. The others are acknowledged as if
 	// they were.
 	Accept func(*record.Record) bool
-	// FlushInterval is this exporter's own, in place of the director's; 0 keeps that.
-	FlushInterval time.Duration
+	// BusyFlushInterval is how long records wait for Flush once a thousand of them do, for an exporter that has less to write the more
+	// it sees together; 0: as long as otherwise.
+	BusyFlushInterval time.Duration
 	// Acknowledged is how far it has come, read from the partition's state.
 	Acknowledged Position
 }
@@ -62,10 +63,6 @@ func Start(config Config) (*Director, error) {
 	d := &Director{cancel: cancel}
 	seen := map[string]bool{}
 	for _, entry := range config.Exporters {
-		config := config
-		if entry.FlushInterval > 0 {
-			config.FlushInterval = entry.FlushInterval
-		}
 		if entry.ID == "" || seen[entry.ID] {
 			cancel()
 			return nil, fmt.Errorf("exporter %q: the id is empty or used twice: give each exporter an id of its own", entry.ID)

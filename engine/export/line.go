@@ -132,7 +132,18 @@ func (l *line) passed(r *record.Record, index uint64) {
 
 // due tells whether the first record that waits for Flush has waited long enough.
 func (l *line) due() bool {
-	return !l.since.IsZero() && time.Since(l.since) >= l.config.FlushInterval
+	return !l.since.IsZero() && time.Since(l.since) >= l.interval()
+}
+
+// busyRecords is from how many waiting records on Entry.BusyFlushInterval counts.
+const busyRecords = 1000
+
+// interval is how long the records that wait for Flush now may do so.
+func (l *line) interval() time.Duration {
+	if l.count >= busyRecords {
+		return max(l.config.FlushInterval, l.entry.BusyFlushInterval)
+	}
+	return l.config.FlushInterval
 }
 
 // flushIfDue flushes and acknowledges when it is time; false when the context ended.
@@ -206,7 +217,7 @@ func (l *line) wait(ctx context.Context) bool {
 // untilDue is the time until something is to be done although no entry comes.
 func (l *line) untilDue() time.Duration {
 	if !l.since.IsZero() {
-		return max(0, l.config.FlushInterval-time.Since(l.since))
+		return max(0, l.interval()-time.Since(l.since))
 	}
 	return max(0, l.config.AcknowledgeInterval-time.Since(l.ackAt))
 }

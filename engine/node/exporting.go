@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/raftlog"
@@ -20,6 +21,8 @@ type Exporter struct {
 	Settings map[string]any
 	// Accept tells which records it gets; nil takes all.
 	Accept func(*record.Record) bool
+	// BusyFlushInterval is that of export.Entry.
+	BusyFlushInterval time.Duration
 	// Required says that what it lacks is worth more than new work: it is never given up for room on the disk.
 	Required bool
 }
@@ -125,7 +128,9 @@ func (x *exporting) settle() {
 		director, err := export.Start(export.Config{
 			Partition: x.partition, Source: exportedLog{x.replica, x.log.With("exporter", e.ID)}, Log: x.log,
 			Acknowledge: x.acknowledge, Restored: x.restored,
-			Exporters: []export.Entry{{ID: e.ID, Exporter: e.New(), Settings: e.Settings, Accept: e.Accept, Acknowledged: known}},
+			Exporters: []export.Entry{{
+				ID: e.ID, Exporter: e.New(), Settings: e.Settings, Accept: e.Accept, BusyFlushInterval: e.BusyFlushInterval, Acknowledged: known,
+			}},
 		})
 		if err != nil {
 			x.broken[e.ID] = err

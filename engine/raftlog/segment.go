@@ -86,8 +86,8 @@ type prepared struct {
 	err error
 }
 
-// maxSpare bounds the files kept for reuse.
-const maxSpare = 2
+// maxSpare bounds the files kept for reuse: as many as one snapshot frees, or each of the others would be filled with zeros again.
+const maxSpare = 4
 
 func newPreparer(files Files, dir string, size int64) *preparer {
 	p := &preparer{

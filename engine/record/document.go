@@ -358,6 +358,15 @@ type Builder struct {
 	seen  [4]uint64 // a bit per hash of a name that may be there
 }
 
+// BuilderFor is a Builder with room for the variables of some documents.
+func BuilderFor(documents ...Document) Builder {
+	size := 0
+	for _, d := range documents {
+		size += len(d)
+	}
+	return Builder{raw: make([]byte, 0, size)}
+}
+
 // mark notes a name and tells whether it may have been noted before.
 func (b *Builder) mark(name string) bool {
 	h := uint32(2166136261)

@@ -63,7 +63,7 @@ func (v *View) VisibleVariables(scope int64) record.Document {
 
 // merged adds to a document what another has beyond it.
 func merged(inner, outer record.Document) record.Document {
-	var b record.Builder
+	b := record.BuilderFor(inner, outer)
 	inner.Each(func(e record.Entry) bool {
 		b.Add(e.Name, e.KeyOffset, e.Value)
 		return true

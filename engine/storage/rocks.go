@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 
 	"github.com/linxGnu/grocksdb"
@@ -48,6 +50,9 @@ func openRocks(dir string, o Options) (*rocks, error) {
 	opts.SetBlockBasedTableFactory(t)
 	opts.SetWriteBufferSize(uint64(o.MemtableBytes))
 	opts.SetMaxWriteBufferNumber(2)
+	// Most keys that are asked for here are new ones of callers, which are nowhere: a filter spares the search in the memtable.
+	opts.SetMemTablePrefixBloomSizeRatio(0.02)
+	opts.SetMemtableWholeKeyFiltering(true)
 	// Every file that is written holds keys of all tables, so a compaction of new files rewrites the whole
 	// level below them. That level is kept small; from there on only the parts that overlap are rewritten.
 	opts.SetMaxBytesForLevelBase(16 << 20)
@@ -189,7 +194,8 @@ func appendBatch(dst []byte, l *layer) []byte {
 	dst = append(dst[:0], 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)
 	mark := binary.BigEndian.AppendUint64(nil, l.index)
 	dst = appendPut(dst, string(markKey), append(mark, l.note...))
-	for key, c := range l.cells {
+	for _, key := range slices.Sorted(maps.Keys(l.cells)) { // the memtable looks for a key's place from that of the key before
+		c := l.cells[key]
 		if c.state == deleted {
 			dst = append(dst, tagDelete)
 			dst = binary.AppendUvarint(dst, uint64(len(key)))

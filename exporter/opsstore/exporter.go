@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
@@ -16,6 +17,10 @@ import (
 
 // ID is the exporter's name in acknowledgements.
 const ID = "operations-store"
+
+// BusyFlushInterval is how far lists may be behind a busy partition. Most payments begin and end within it, and are written once, and
+// not again after each of their steps.
+const BusyFlushInterval = 800 * time.Millisecond
 
 // Exporter fills an operations store with the records of one partition.
 type Exporter struct {

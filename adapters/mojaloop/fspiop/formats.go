@@ -27,7 +27,6 @@ var (
 	uuidPattern     = regexp.MustCompile(`^[0-9a-f]{8}-[0-9a-f]{4}-[1-7][0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$`)
 	ulidPattern     = regexp.MustCompile(`^[0-9A-HJKMNP-TV-Z]{26}$`)
 	hash256         = regexp.MustCompile(`^[A-Za-z0-9_-]{43}$`)
-	packetPattern   = regexp.MustCompile(`^[A-Za-z0-9_-]+={0,2}$`)
 	codePattern     = regexp.MustCompile(`^[1-9]\d{3}$`)
 	dateTimePattern = regexp.MustCompile(`^[1-9]\d{3}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}(Z|[+-][01]\d:[0-5]\d)$`)
 	tokenPattern    = regexp.MustCompile(`^[0-9a-zA-Z]{4,32}$`)
@@ -71,7 +70,11 @@ func FormatDate(t time.Time) string { return t.UTC().Format("Mon, 02 Jan 2006 15
 func IsCondition(s string) bool { return hash256.MatchString(s) }
 
 // IsPacket tells whether s may be an IlpPacket: base64url of at most 32768 characters.
-func IsPacket(s string) bool { return len(s) <= maxPacket && packetPattern.MatchString(s) }
+func IsPacket(s string) bool {
+	const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
+	padding := strings.TrimLeft(s, alphabet) // packets are long, and a regular expression is slow
+	return len(s) <= maxPacket && len(padding) < len(s) && strings.HasPrefix("==", padding)
+}
 
 // IsFSPID tells whether s may be the id of an FSP: 1 to 32 characters.
 func IsFSPID(s string) bool { return between(s, 1, maxFSPID) }

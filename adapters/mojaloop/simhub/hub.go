@@ -234,12 +234,13 @@ func (h *Hub) Step(ctx context.Context) (next time.Time, more bool) {
 	}
 }
 
-// take does what is due inside and returns what has to be sent outside.
+// take does what is due inside until something has to be sent outside, and returns that: it does not wait for the signatures of all
+// that is due behind it.
 func (h *Hub) take() []outgoing {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	now := h.options.Now()
-	for {
+	for len(h.outbox) == 0 {
 		do, due := h.queue.pop(now)
 		if !due {
 			break
