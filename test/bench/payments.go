@@ -165,7 +165,7 @@ func (n nodes) paymentAPIs() (bases []string) {
 	return bases
 }
 
-// payer makes payments and remembers those that began after from.
+// payer makes payments and remembers those that ended after from.
 type payer struct {
 	bases []string
 	payee string
@@ -197,7 +197,7 @@ func (c *payer) payOnce(ctx context.Context, caller int, id string) bool {
 	case ctx.Err() != nil: // cut off by the end of the window
 	case err != nil:
 		c.err = err
-	case began.After(c.from):
+	case time.Now().After(c.from): // those that reach into the window make up for those that its end cuts off
 		c.took = append(c.took, time.Since(began))
 	}
 	c.made++ // one that was cut off counts as one: it is in the log for the most part
