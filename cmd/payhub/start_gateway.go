@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/gateway"
 	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/ops"
 	"google.golang.org/grpc"
 )
@@ -69,11 +70,11 @@ func (n *node) startGateway(router gateway.Router, store *ops.Store) error {
 }
 
 // admission is how the hub asks this node's own gateway, if it uses that, whether more payments may begin; else nil.
-func (n *node) admission() func(sdk.Once) error {
+func (n *node) admission() api.Admit {
 	if n.Hub.Gateway != "" || n.gateway == nil {
 		return nil
 	}
-	return func(o sdk.Once) error {
+	return func(o sdk.Once) (func(), error) {
 		return n.gateway.Admit(n.gateway.IdempotencyPartition(o.Tenant, o.API, o.Key), o.MaxJobWait, o.Calls...)
 	}
 }

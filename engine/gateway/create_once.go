@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"context"
-	"math/rand/v2"
 	"time"
 
 	"github.com/payhub/payhub/engine/enginepb"
@@ -35,9 +34,11 @@ func (s *Server) CreateOnce(ctx context.Context, request *enginepb.CreateOnceReq
 		version = -1
 	}
 	partition := s.IdempotencyPartition(request.GetTenantId(), request.GetApi(), request.GetIdempotencyKey())
-	if err := s.Admit(partition, time.Duration(request.GetMaxJobWait())*time.Millisecond, request.GetCalls()...); err != nil {
+	done, err := s.Admit(partition, time.Duration(request.GetMaxJobWait())*time.Millisecond, request.GetCalls()...)
+	if err != nil {
 		return nil, err
 	}
+	defer done()
 	answer, err := s.try(ctx, s.router.Submit, partition, record.NewCommand(-1, record.CreatedOnceCreate, &record.CreatedOnce{
 		TenantID:             request.GetTenantId(),
 		API:                  request.GetApi(),
@@ -73,28 +74,6 @@ func (s *Server) CreateOnce(ctx context.Context, request *enginepb.CreateOnceReq
 func checkIdempotencyKey(key string) error {
 	if n := len(key); n == 0 || n > maxIdempotencyKey {
 		return status.Errorf(codes.InvalidArgument, "idempotency_key has %d bytes, expected 1 to %d", n, maxIdempotencyKey)
-	}
-	return nil
-}
-
-// Admit refuses, with codes.ResourceExhausted, what would only join a queue of work that has begun: while commands and jobs of the partition
-// wait longer than most; 0 refuses nothing. That is known here, so a flood costs the partition nothing. From half of the time on
-// more and more is refused, so that as much is taken as is worked off, and not all or nothing in turns. The same goes for jobs that workers put
-// back because something does not keep up that they call: they keep only those from beginning that will call the same.
-func (s *Server) Admit(partition int32, most time.Duration, calls ...string) error {
-	if most <= 0 {
-		return nil
-	}
-	patience := most/2 + rand.N(most/2+1)
-	for _, called := range calls {
-		if wait := s.behind.wait(called, time.Now()); wait > patience {
-			return status.Errorf(codes.ResourceExhausted, "%q does not keep up: jobs that call it are put back for %d ms, and the request allows %d ms; "+
-				"see whether it is there, or send it less", called, wait.Milliseconds(), most.Milliseconds())
-		}
-	}
-	if wait := s.router.JobWait(partition); wait > patience {
-		return status.Errorf(codes.ResourceExhausted, "work of partition %d waits %d ms for its turn and for a worker, and the request allows %d ms; "+
-			"send less or more slowly, or add workers", partition, wait.Milliseconds(), most.Milliseconds())
 	}
 	return nil
 }

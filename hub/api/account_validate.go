@@ -46,7 +46,7 @@ type validation struct {
 // validateAccount serves POST /accounts/validate/{idName}/{idVal}. The tenant's account system is asked by the tenant's
 // flow; an address that a caller names (amsUrl) is never called. The flow leaves its answer in payeeLookup.
 func (a *API) validateAccount(r *http.Request) reply {
-	in, p := a.take(r, headerHolder)
+	in, p := a.take(r, apiValidation, headerHolder)
 	if p != nil {
 		return refuse(p)
 	}

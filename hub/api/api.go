@@ -33,7 +33,7 @@ type API struct {
 	now      func() time.Time
 	patience time.Duration
 	jobWait  time.Duration
-	admit    func(sdk.Once) error
+	admit    Admit
 	ending   context.Context
 	refusals *refusals
 	batchNow batch.Now
@@ -60,9 +60,13 @@ func Clock(now func() time.Time) Option { return func(a *API) { a.now = now } }
 // Patience is how long a request may wait for the engine, repeats while it has no leader included; default 10 s.
 func Patience(d time.Duration) Option { return func(a *API) { a.patience = d } }
 
+// Admit says whether an instance may begin now, by its key, MaxJobWait and Calls; the error is the gateway's. done is called when the
+// engine has answered, or is not asked after all.
+type Admit func(sdk.Once) (done func(), err error)
+
 // JobWait is how long payments that were taken may wait for workers before new ones are refused; default 0: any time. Where the gateway is in
 // this process, admit refuses them as it would, without a call; else it is nil.
-func JobWait(most time.Duration, admit func(sdk.Once) error) Option {
+func JobWait(most time.Duration, admit Admit) Option {
 	return func(a *API) { a.jobWait, a.admit = most, admit }
 }
 

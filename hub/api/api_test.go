@@ -340,7 +340,7 @@ func TestTroubleWithTheEngine(t *testing.T) {
 // A flood of refusals costs a line a second in the log, which says how many there were.
 func TestRefusalsAreLoggedOnceASecond(t *testing.T) {
 	now := time.Unix(1_766_000_000, 0)
-	full := func(sdk.Once) error { return status.Error(codes.ResourceExhausted, "too much to do") }
+	full := func(sdk.Once) (func(), error) { return nil, status.Error(codes.ResourceExhausted, "too much to do") }
 	h := newHub(t, api.Clock(func() time.Time { return now }), api.JobWait(time.Second, full))
 	for _, later := range []time.Duration{0, 0, 999 * time.Millisecond, time.Millisecond} {
 		now = now.Add(later)
@@ -351,6 +351,22 @@ func TestRefusalsAreLoggedOnceASecond(t *testing.T) {
 	log := h.log.String()
 	if strings.Count(log, "status=429") != 2 || !strings.Contains(log, "othersRefused=0") || !strings.Contains(log, "othersRefused=2") {
 		t.Errorf("the log is\n%s", log)
+	}
+}
+
+// A place that is not given back would be missing for as long as a flood lasts.
+func TestWhatIsAdmittedGivesItsPlaceBack(t *testing.T) {
+	places, keys := 0, map[sdk.OnceKey]bool{}
+	h := newHub(t, api.JobWait(time.Second, func(o sdk.Once) (func(), error) {
+		places++
+		keys[o.OnceKey] = true
+		return func() { places-- }, nil
+	}))
+	h.fail(codes.ResourceExhausted)
+	for _, want := range []int{429, 200, 200} {
+		if got := h.pay(); got.status != want || places != 0 || len(keys) != 1 {
+			t.Errorf("%+v: %d places are taken, asked for %v", got, places, keys)
+		}
 	}
 }
 

@@ -103,9 +103,11 @@ func (a *API) begin(ctx context.Context, in intake, w work) reply {
 	once := sdk.Once{OnceKey: sdk.OnceKey{Tenant: in.caller.ID, API: w.api, Key: w.id}, BodyHash: w.hash, ProcessID: w.flow, Variables: w.variables}
 	once.MaxJobWait, once.Calls = a.jobWait, []string{in.caller.ID, w.with}
 	if a.admit != nil {
-		if err := a.admit(once); err != nil {
+		done, err := a.admit(once)
+		if err != nil {
 			return refuse(engineProblem(ctx, err, w.flow))
 		}
+		defer done()
 		once.MaxJobWait = 0
 	}
 	created, err := a.createOnce(ctx, once)

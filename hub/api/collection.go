@@ -33,7 +33,7 @@ var schemeName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,32}$`)
 
 // collect serves POST /channel/collection. The tenant's flow for it may leave {scheme} and {ams} to the request.
 func (a *API) collect(r *http.Request) reply {
-	in, p := a.take(r)
+	in, p := a.take(r, apiCollection)
 	if p != nil {
 		return refuse(p)
 	}

@@ -21,7 +21,7 @@ const pollLimit = 100
 // gsmaDeposit serves POST /channel/gsma/deposit: money comes to a customer of the caller (creditParty), from whom the
 // debitParty names.
 func (a *API) gsmaDeposit(r *http.Request) reply {
-	in, p := a.take(r)
+	in, p := a.take(r, apiGSMADeposit)
 	if p != nil {
 		return refuse(p)
 	}

@@ -32,7 +32,7 @@ type GSMAParty struct {
 // gsmaTransaction serves POST /channel/gsma/transaction. The tenant's flow for it may leave {subType}, {type} and {amsName}
 // to the request, as Payment Hub EE makes the flow's name of them.
 func (a *API) gsmaTransaction(r *http.Request) reply {
-	in, p := a.take(r, headerHolder)
+	in, p := a.take(r, apiGSMATransaction, headerHolder)
 	if p != nil {
 		return refuse(p)
 	}

@@ -8,7 +8,7 @@ import (
 
 // gsmaTransfer serves POST /channel/gsma/transfer: the caller's customer (debitParty) pays somebody (creditParty).
 func (a *API) gsmaTransfer(r *http.Request) reply {
-	in, p := a.take(r)
+	in, p := a.take(r, apiGSMATransfer)
 	if p != nil {
 		return refuse(p)
 	}

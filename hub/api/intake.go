@@ -1,12 +1,14 @@
 package api
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
 	"reflect"
 	"strings"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/signature"
@@ -27,7 +29,7 @@ type intake struct {
 }
 
 // take reads what every POST has and checks its signature. A problem is one that keeps the rest from being looked at.
-func (a *API) take(r *http.Request, tenantHeaders ...string) (in intake, p *Problem) {
+func (a *API) take(r *http.Request, api string, tenantHeaders ...string) (in intake, p *Problem) {
 	if in.caller, p = a.caller(r, tenantHeaders...); p != nil {
 		return in, p
 	}
@@ -39,8 +41,25 @@ func (a *API) take(r *http.Request, tenantHeaders ...string) (in intake, p *Prob
 		return in, p
 	}
 	in.headers(r)
+	if p := a.overloaded(r.Context(), in, api); p != nil {
+		return in, p
+	}
 	in.body, p = canonical(raw)
 	return in, p
+}
+
+// overloaded refuses a request that could not begin now whatever its body says: in a flood, parsing bodies is most of what refusals cost.
+func (a *API) overloaded(ctx context.Context, in intake, api string) *Problem {
+	if a.admit == nil || api == apiRefund { // whose id, and so its partition, is not known yet
+		return nil
+	}
+	key := sdk.OnceKey{Tenant: in.caller.ID, API: api, Key: transactionID(in.caller.ID, api, in.callerID)}
+	done, err := a.admit(sdk.Once{OnceKey: key, MaxJobWait: a.jobWait})
+	if err != nil {
+		return engineProblem(ctx, err, "")
+	}
+	done()
+	return nil
 }
 
 // headers reads what every POST may say beside its body.

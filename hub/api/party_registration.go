@@ -39,7 +39,7 @@ type aboutParties interface {
 
 // beginRegistration starts the flow that a tenant has for a purpose of registrations. The request is read into body.
 func (a *API) beginRegistration(r *http.Request, api, purpose string, body aboutParties) reply {
-	in, p := a.take(r)
+	in, p := a.take(r, api)
 	if p != nil {
 		return refuse(p)
 	}

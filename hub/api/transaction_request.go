@@ -19,7 +19,7 @@ const defaultConsentTime = contract.Span(time.Hour)
 // requestTransaction serves POST /channel/transactionRequest: the caller is the payee's institution and asks the payer's for
 // money. Nothing moves before the payer agrees.
 func (a *API) requestTransaction(r *http.Request) reply {
-	in, p := a.take(r)
+	in, p := a.take(r, apiRequest)
 	if p != nil {
 		return refuse(p)
 	}

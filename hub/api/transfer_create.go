@@ -15,7 +15,7 @@ type Created struct {
 // createTransfer serves POST /channel/transfer. The same caller's id with the same request gets the same answer,
 // also much later and from another hub; with another request it is refused.
 func (a *API) createTransfer(r *http.Request) reply {
-	in, p := a.take(r)
+	in, p := a.take(r, apiTransfer)
 	if p != nil {
 		return refuse(p)
 	}

@@ -33,7 +33,7 @@ type refunding struct {
 // transfer of its own in the other direction. A payment is given back once: its id is the key, whatever the caller's own id. Only a
 // refund that was ABORTED can be followed by another one, under another id of the caller's.
 func (a *API) refundTransfer(r *http.Request) reply {
-	in, p := a.take(r)
+	in, p := a.take(r, apiRefund)
 	if p != nil {
 		return refuse(p)
 	}

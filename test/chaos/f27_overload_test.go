@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -18,13 +19,15 @@ import (
 // acknowledged in time and ends soon, the rest is refused fast, and afterwards everything is as before.
 func TestF27Overload(t *testing.T) {
 	onlyLong(t)
-	// The clients of a hub have machines of their own: here they come before the nodes.
+	// The clients of a hub have machines of their own: here they come before the nodes, and do not wait for a thread behind the ledgers.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(4 * runtime.NumCPU()))
 	a := enter(t, form{rates: &work.Rates{Payments: 5, Timers: 2, Messages: 2}, wrap: []string{"nice", "-n", "4"}})
 	a.calm(2 * time.Second)
 	capacity := a.capacity(64, 10*time.Second)
 	var flood flood
+	during := time.Duration(setting(t, "CHAOS_FLOOD", 300)) * time.Second
 	a.harm("many more payments than can be made", func() error {
-		flood.run(a, 5*capacity, time.Minute)
+		flood.run(a, 5*capacity, during)
 		return nil
 	})
 	ended := time.Now()
@@ -44,6 +47,9 @@ func TestF27Overload(t *testing.T) {
 	}
 	if p99 := quantile(flood.refused, 0.99); p99 > 50*time.Millisecond {
 		t.Errorf("what was refused was refused after %s (p99)", p99)
+	}
+	if taken := float64(len(flood.taken)) / during.Seconds(); taken < capacity/2 { // refusing everything is fast, too
+		t.Errorf("%.0f payments/s were taken, and %.0f can be made", taken, capacity)
 	}
 	if back > 10*time.Second {
 		t.Errorf("as before only after %s", back)

@@ -160,8 +160,8 @@ func (l *Load) Acknowledged() int {
 	return len(l.payments) + len(l.waiting)
 }
 
-// settlers is how many look at once at what became of the work.
-const settlers = 8
+// settlers is how many look at once at what became of the work: after a flood they have a minute for some 70,000 payments.
+const settlers = 96
 
 // Finish ends new work, waits for what is under way, and looks at everything that was acknowledged until it has ended or the
 // deadline is over. It says how much had not ended.

@@ -1,0 +1,96 @@
+package gateway
+
+import (
+	"runtime"
+	"sync"
+	"testing"
+	"time"
+)
+
+// flooded are windows with a clock and processors of the test's own.
+type flooded struct {
+	*windows
+	now     time.Time
+	starved bool
+}
+
+func newFlooded(starved bool, partitions ...int32) *flooded {
+	f := &flooded{now: time.Unix(1, 0), starved: starved}
+	f.windows = newWindows(func() bool { return f.starved })
+	for _, partition := range partitions {
+		f.overloaded(partition, f.now)
+	}
+	return f
+}
+
+// crowd is more creations at once than these tests' windows take.
+const crowd = 1000
+
+// takes sends a crowd at each step of a time, and says how many of the last one were taken.
+func (f *flooded) takes(partition int32, during time.Duration) (taken int) {
+	for end := f.now.Add(during); f.now.Before(end); f.now = f.now.Add(windowStep) {
+		var entered []func()
+		for range crowd {
+			if leave := f.enter(partition, f.now); leave != nil {
+				entered = append(entered, leave)
+			}
+		}
+		for _, leave := range entered {
+			leave()
+		}
+		taken = len(entered)
+	}
+	return taken
+}
+
+func TestAWindowTakesOverloadAndStarvationTogether(t *testing.T) {
+	for name, c := range map[string]struct {
+		*flooded
+		want int
+	}{
+		"busy processors that keep up":    {newFlooded(true), crowd},
+		"workers that do not keep up":     {newFlooded(false, 1), crowd},
+		"another partition is overloaded": {newFlooded(true, 2), crowd},
+		"both":                            {newFlooded(true, 1), leastUnderWay},
+		"both, at many partitions":        {newFlooded(true, 1, 2, 3, 4, 5), 1},
+	} {
+		if got := c.takes(1, windowCalm); got != c.want {
+			t.Errorf("%s: %d are taken at once, not %d", name, got, c.want)
+		}
+	}
+}
+
+func TestAWindowFollowsTheProcessorsAndEndsWithTheFlood(t *testing.T) {
+	f := newFlooded(true, 1)
+	f.starved = false
+	if got := f.takes(1, 2*time.Second); got < 20 || got == crowd {
+		t.Errorf("processors have had time for 2 s: %d are taken at once", got)
+	}
+	f.starved = true
+	if got := f.takes(1, time.Minute); got != leastUnderWay {
+		t.Errorf("processors are short again: %d are taken at once", got)
+	}
+	f.now = f.now.Add(windowCalm)
+	if got := f.takes(1, windowStep); got != crowd {
+		t.Errorf("after the flood %d are taken at once", got)
+	}
+}
+
+func TestGoroutinesThatQueueForProcessorsAreStarvation(t *testing.T) {
+	var s starvation
+	s.since()
+	var all sync.WaitGroup
+	for range 8 * runtime.GOMAXPROCS(0) {
+		all.Go(func() {
+			for range 16 { // the runtime times every eighth turn
+				for began := time.Now(); time.Since(began) < starvedWait; {
+				}
+				runtime.Gosched()
+			}
+		})
+	}
+	all.Wait()
+	if !s.since() {
+		t.Error("eight goroutines for each processor are no starvation")
+	}
+}
