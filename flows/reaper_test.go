@@ -12,6 +12,7 @@ func reaperRequests() map[string]reflect.Type {
 		contract.JobHoldsExpired: reflect.TypeFor[contract.HoldsExpiredRequest](),
 		contract.JobHoldPayment:  reflect.TypeFor[contract.HoldPaymentRequest](),
 		contract.JobHoldSettle:   reflect.TypeFor[contract.HoldPaymentRequest](),
+		contract.JobHoldReleased: reflect.TypeFor[contract.HoldPaymentRequest](),
 		contract.JobSchemeState:  reflect.TypeFor[contract.SchemeStateRequest](),
 	}
 }

@@ -69,6 +69,13 @@ func (s *Server) sent(r *request, id string) (t received, found bool, problem *f
 // afterLate is what a payment that had been given up is now, and since when: the payee may have been paid after all. Whoever is told
 // REJECTED asks the payer again.
 func (s *Server) afterLate(ctx context.Context, id string, given contract.Status, at time.Time) (contract.Status, time.Time, error) {
+	check, err := s.engine.Lookup(ctx, sdk.OnceKey{Tenant: s.Tenant, API: contract.APIHoldCheck, Key: contract.Key(id, contract.OpHold)})
+	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
+		return given, at, err
+	}
+	if now, changed := contract.AfterRelease(given.Ended(), check.Variables); changed {
+		given, at = now, check.EndedAt
+	}
 	message, none := s.engine.Lookup(ctx, sdk.OnceKey{Tenant: s.Tenant, API: contract.APILate, Key: id})
 	if none != nil && !errors.Is(none, sdk.ErrNotFound) {
 		return given, at, none

@@ -29,12 +29,16 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 		n.log.Warn("holds without an end are not looked after: this needs payhub's own engine")
 		return nil
 	}
+	callBack := func(change contract.Change) reaper.Changed {
+		return func(ctx context.Context, payment contract.EndedPayment) error {
+			return callback.Again(ctx, client, payment, change)
+		}
+	}
 	handlers := reaper.Handlers(reaper.Options{
 		Systems: systems, Engine: client, Payments: reaper.Lookups(client, api.TransferAPIs()...),
-		Scheme: carriers(n.Hub.Tenants, wallets, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems)),
-		Settle: reaper.LateBookings(client, func(ctx context.Context, payment contract.EndedPayment) error {
-			return callback.Again(ctx, client, payment, 1)
-		}, api.TransferAPIs()...),
+		Scheme:   carriers(n.Hub.Tenants, wallets, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems)),
+		Settle:   reaper.LateBookings(client, callBack(contract.ChangeLateSuccess), api.TransferAPIs()...),
+		Released: reaper.Tells(client, callBack(contract.ChangeRelease), api.TransferAPIs()...),
 	})
 	if err := n.serveJobs(ctx, client, "reaper", handlers); err != nil {
 		return err

@@ -92,7 +92,7 @@ func (p projection) variable(r *record.Record, instance int64, process string, e
 			p.Inbound[instance] = c
 		}
 	case ops.IsSettlement(process):
-		if ops.IsSettlementVariable(e.Name) {
+		if ops.IsSettlementVariable(process, e.Name) {
 			p.settlement(r, instance).Variables[e.Name] = e.Value
 		}
 	case process == ops.ActionProcess:

@@ -64,3 +64,13 @@ type CallbackDelivery struct {
 	EventID       string `json:"eventId"`
 	Body          string `json:"body"`
 }
+
+// Change is why a payment that had ended may have another status: its caller is called back once for each. The numbers are in idempotency keys.
+type Change int
+
+// The changes.
+const (
+	ChangeLateSuccess Change = 1 // the scheme says that it succeeded after all
+	ChangeSettlement  Change = 2 // another message than the one that said so led to what is done about it
+	ChangeRelease     Change = 3 // the hold that it left was released
+)

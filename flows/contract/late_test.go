@@ -59,3 +59,23 @@ func TestNameIncoming(t *testing.T) {
 	}
 	contract.NameIncoming(nil) // of a payment that is not known
 }
+
+func TestAfterRelease(t *testing.T) {
+	for _, c := range []struct {
+		payment, scheme, release string
+		want                     contract.State
+	}{
+		{"rejected", "rejected", "done", contract.Aborted},
+		{"rejected", "none", "done", contract.Aborted},
+		{"rejected", "unknown", "done", contract.Aborted}, // a person ruled the transfer out
+		{"rejected", "rejected", "unknown", contract.InDoubt},
+		{"rejected", "rejected", "rejected", contract.InDoubt},
+		{"rejected", "done", "done", contract.InDoubt},
+		{"unknown", "none", "done", contract.InDoubt},
+	} {
+		check := `{"payment":{"outcome":"` + c.payment + `"},"scheme":{"outcome":"` + c.scheme + `"},"release":{"outcome":"` + c.release + `"}}`
+		if got, changed := contract.AfterRelease(contract.Status{State: contract.InDoubt}, []byte(check)); got.State != c.want || changed != got.State.Final() {
+			t.Errorf("%s: %+v", check, got)
+		}
+	}
+}

@@ -8,6 +8,9 @@ import (
 // HoldCheck is the process id of the flow that finds out about one hold without an end.
 const HoldCheck = "hold-check"
 
+// APIHoldCheck is the namespace of the idempotency keys of HoldCheck, which are the references of the holds.
+const APIHoldCheck = "reaper.hold"
+
 // The job types that look after holds without an end, served by adapters/ams/reaper.
 const (
 	// JobHoldsExpired: HoldsExpiredRequest → HoldsExpiredResult. Starts the process HoldCheck for every hold that is there for too
@@ -18,6 +21,8 @@ const (
 	// JobHoldSettle: HoldPaymentRequest → Result: the scheme committed the transfer of a payment that had ended. Starts LateBooking, once per
 	// payment. Done: that books the hold; Rejected: something else is done about the payment already; Unknown: somebody has cancelled it.
 	JobHoldSettle = "ams.hold.settle"
+	// JobHoldReleased: HoldPaymentRequest → nothing: whoever asked to be called back about the payment hears what it is now.
+	JobHoldReleased = "ams.hold.released"
 	// JobSchemeState: SchemeStateRequest → Result: what does the scheme say about a transfer? Done: it committed; Rejected: it
 	// surely did not and never will; None: it has never heard of it; Unknown: it does not say. A read.
 	JobSchemeState = "scheme.transfer.state"
@@ -79,7 +84,8 @@ type HoldPaymentRequest struct {
 // knows; None: the engine has never heard of it; Unknown: it is running, or money of it has moved.
 type HoldPaymentResult struct {
 	Result
-	PayeeTenant string `json:"payeeTenant"` // who is paid, when that is a tenant of this hub
+	PayeeTenant string `json:"payeeTenant"`                         // who is paid, when that is a tenant of this hub
+	Instance    int64  `json:"processInstanceKey,string,omitempty"` // the payment's
 	SentTransfer
 }
 
@@ -98,8 +104,23 @@ type SchemeStateRequest struct {
 	PayeeTenant   string `json:"payeeTenant"`
 }
 
+// AfterRelease is the status of a payment that ended in doubt, by the variables of the HoldCheck of its hold: ABORTED once that has released
+// the hold of a payment of which nothing has moved. Otherwise, also when they cannot be read, it is the given one, and changed is false: a hold that
+// a person had released although the payee was paid leaves the doubt.
+func AfterRelease(given Status, check []byte) (now Status, changed bool) {
+	var v struct {
+		Payment Result `json:"payment"`
+		Scheme  Result `json:"scheme"`
+		Release Result `json:"release"`
+	}
+	if given.State != InDoubt || json.Unmarshal(check, &v) != nil || v.Release.Outcome != Done || v.Payment.Outcome != Rejected || v.Scheme.Outcome == Done {
+		return given, false
+	}
+	return aborted(VarRelease, Result{Code: v.Scheme.Code, Reason: "the payment was stopped, the payee was not paid, and the payer's money was released"}), true
+}
+
 func reaperJobTypes() []string {
-	return []string{JobHoldsExpired, JobHoldPayment, JobHoldSettle, JobSchemeState}
+	return []string{JobHoldsExpired, JobHoldPayment, JobHoldSettle, JobHoldReleased, JobSchemeState}
 }
 
 func reaperVariables() []string {

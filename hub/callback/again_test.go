@@ -91,7 +91,7 @@ func (s *story) is(state contract.State, since time.Duration) *story {
 func (s *story) changes(round int) *story {
 	s.t.Helper()
 	for range 2 {
-		if err := callback.Again(s.t.Context(), s, contract.EndedPayment{Tenant: "greenbank", TransactionID: "t-1"}, round); err != nil {
+		if err := callback.Again(s.t.Context(), s, contract.EndedPayment{Tenant: "greenbank", TransactionID: "t-1"}, contract.Change(round)); err != nil {
 			s.t.Fatal(err)
 		}
 	}

@@ -41,9 +41,9 @@ type Engine interface {
 	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
 }
 
-// Again has the caller of a payment told what has changed since the payment ended, in a round from 1 on; doing it again starts nothing.
+// Again has the caller of a payment told what has changed since the payment ended, in the next round; doing it again for the same change starts nothing.
 // Where nobody asked to be called back, nobody is. The caller of a request to pay, or of a refund, asked about the transfer that followed.
-func Again(ctx context.Context, engine Engine, p contract.EndedPayment, round int) error {
+func Again(ctx context.Context, engine Engine, p contract.EndedPayment, change contract.Change) error {
 	for _, key := range []sdk.OnceKey{{Tenant: p.Tenant, Key: p.TransactionID}, {Tenant: p.Tenant, Key: p.CorrelationID}, {Tenant: p.PayeeTenant, Key: p.CorrelationID}} {
 		if key.Tenant == "" || key.Key == "" {
 			continue
@@ -60,9 +60,20 @@ func Again(ctx context.Context, engine Engine, p contract.EndedPayment, round in
 		if err := json.Unmarshal(first.Variables, &start); err != nil {
 			return err
 		}
-		start.Callback.Round = round
-		_, _, err = engine.CreateOnce(ctx, Once(first.ProcessID, key.Tenant, start.Callback))
-		return err
+		return nextRound(ctx, engine, first.ProcessID, key.Tenant, start.Callback, change)
 	}
 	return nil
+}
+
+// nextRound starts the first round that no other change has taken.
+func nextRound(ctx context.Context, engine Engine, flow, tenant string, order contract.CallbackOrder, change contract.Change) error {
+	for order.Round = 1; ; order.Round++ {
+		once := Once(flow, tenant, order)
+		if int(change) != order.Round { // rounds that are in logs already have the number of their change, and no more in their hash
+			once.BodyHash = append(once.BodyHash, byte(change))
+		}
+		if _, _, err := engine.CreateOnce(ctx, once); !errors.Is(err, sdk.ErrKeyReused) {
+			return err
+		}
+	}
 }

@@ -94,7 +94,7 @@ func (w *work) lead(ctx context.Context, payment contract.EndedPayment) (first b
 		return false, err
 	}
 	w.s.After = w.s.Instance
-	return true, w.changed(ctx, payment, 1)
+	return true, w.changed(ctx, payment, contract.ChangeLateSuccess)
 }
 
 // byPolicy has a late success dealt with as its payment says. A message that contradicts another one is for a person.

@@ -186,7 +186,7 @@ func (w *work) followed(ctx context.Context) error {
 	if err != nil || first {
 		return err
 	}
-	return w.changed(ctx, payment, 2)
+	return w.changed(ctx, payment, contract.ChangeSettlement)
 }
 
 // payment are the variables of the instance that the message belongs to; none if it is not known.

@@ -55,7 +55,7 @@ type Inbox struct {
 	peers   []Peer
 	key     ed25519.PrivateKey
 	actions map[contract.InboxAction]string
-	changed func(ctx context.Context, payment contract.EndedPayment, round int) error
+	changed func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error
 	metrics *Metrics
 	heeds   func(context.Context, contract.Inbound) (bool, error)
 	refunds func(ctx context.Context, tenant, original string) (string, contract.Status, error)
@@ -91,8 +91,8 @@ func Refunds(find func(ctx context.Context, tenant, original string) (id string,
 }
 
 // Changed is told that something came about a payment which had ended, and that its status may be another one from now on. It may be told
-// so again. Round is 1 for the message that the status follows, and 2 when another message led to what is done about the payment.
-func Changed(changed func(ctx context.Context, payment contract.EndedPayment, round int) error) Option {
+// so again.
+func Changed(changed func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error) Option {
 	return func(b *Inbox) { b.changed = changed }
 }
 
@@ -110,7 +110,7 @@ func New(engine Engine, options ...Option) *Inbox {
 	b := &Inbox{
 		engine: engine, serves: func(string) bool { return true }, now: time.Now, log: slog.New(slog.DiscardHandler),
 		actions: map[contract.InboxAction]string{},
-		changed: func(context.Context, contract.EndedPayment, int) error { return nil },
+		changed: func(context.Context, contract.EndedPayment, contract.Change) error { return nil },
 		heeds:   func(context.Context, contract.Inbound) (bool, error) { return true, nil },
 		refunds: func(context.Context, string, string) (string, contract.Status, error) {
 			return "", contract.Status{}, sdk.ErrNotFound

@@ -1405,7 +1405,7 @@ components:
         endedAs: {type: string, description: the state that it ended in}
         changedAt: {$ref: "#/components/schemas/Time"}
         reason: {type: string, description: why}
-        inboundKey: {type: string, description: the message from outside that began it}
+        inboundKey: {type: string, description: the message from outside that began it; empty when none did}
         processInstanceKey: {$ref: "#/components/schemas/Key"}
     Party:
       type: object

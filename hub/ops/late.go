@@ -14,7 +14,7 @@ type Late struct {
 	EndedAs   string `json:"endedAs"`   // the state that it ended in
 	ChangedAt int64  `json:"changedAt"` // since when it is what it is now, ms since the epoch
 	Reason    string `json:"reason"`    // a sentence for a person
-	// InboundKey is the message from outside that began it, InstanceKey the flow that makes the books agree, if there is one.
+	// InboundKey is the message from outside that began it, if one did; InstanceKey the flow that makes the books agree, if there is one.
 	InboundKey  string `json:"inboundKey"`
 	InstanceKey int64  `json:"processInstanceKey,string,omitempty"`
 }
@@ -38,13 +38,16 @@ type SettlementChange struct {
 	ChangedAt int64
 }
 
-// IsSettlement tells whether instances of a process make the books agree after a late success.
+// IsSettlement tells whether instances of a process make the books agree after a payment's end: with a late success, or by releasing its hold.
 func IsSettlement(process string) bool {
-	return process == contract.LateBooking || process == contract.LateReversal
+	return process == contract.LateBooking || process == contract.LateReversal || process == contract.HoldCheck
 }
 
 // IsSettlementVariable tells whether a root variable of such an instance matters for its payment.
-func IsSettlementVariable(name string) bool {
+func IsSettlementVariable(process, name string) bool {
+	if process == contract.HoldCheck {
+		return name == contract.VarPayment || name == contract.VarScheme || name == contract.VarRelease
+	}
 	return name == contract.VarLate || name == contract.VarDecision || name == contract.VarBook || name == contract.VarReversal
 }
 
@@ -79,6 +82,11 @@ func (t *transaction) settlements(c *Changes) (payments []int64) {
 			readLenient(late, &of)
 			payment = of.Instance
 			delete(known, contract.VarLate) // the payment has a row of its own
+		}
+		if asked := known[contract.VarPayment]; asked != nil {
+			var of contract.HoldPaymentResult
+			readLenient(asked, &of)
+			payment = of.Instance
 		}
 		record, err := json.Marshal(known)
 		if err != nil {
@@ -133,30 +141,17 @@ func (t *transaction) after(key int64) {
 	if kind != kindTransfer || endedAt == 0 || !f.mayChange(given.State) {
 		return
 	}
-	late := Late{EndedAs: string(given.State)}
-	var message, settlement string
-	t.each("SELECT key, status, changed_at FROM inbound WHERE payment_key > 0 AND payment_key = ?", []any{key}, func(r row) error {
-		return r.Scan(&late.InboundKey, &message, &late.ChangedAt)
-	})
-	changedAt = max(changedAt, late.ChangedAt)
-	t.each("SELECT instance_key, record, changed_at FROM settlements WHERE payment_key = ?", []any{key}, func(r row) error {
-		return r.Scan(&late.InstanceKey, &settlement, &late.ChangedAt)
-	})
-	if message == "" && settlement == "" {
+	now, late, newest := t.since(key, given)
+	if late.Reason == "" {
 		return // it is not here yet
 	}
-	if message != "" { // else the scheme was asked
-		message = `{"inbound":` + message + `}`
-	}
-	now, why := contract.AfterLate(given, []byte(message), []byte(settlement))
-	late.Reason = why
 	text, err := json.Marshal(late)
 	if err != nil {
 		t.fail(err)
 		return
 	}
 	t.exec("UPDATE payments SET state = ?, reason = ?, code = ?, changed_at = ?, late = ? WHERE instance_key = ?",
-		string(now.State), now.Reason, string(now.Code), max(changedAt, late.ChangedAt), string(text), key)
+		string(now.State), now.Reason, string(now.Code), max(changedAt, newest), string(text), key)
 	if state == string(now.State) {
 		return
 	}
@@ -166,4 +161,38 @@ func (t *transaction) after(key int64) {
 	sums.add(&f, string(now.State), 1)
 	t.count(partition, counted)
 	t.batchSums(partition, sums)
+}
+
+// since is what a payment is now that ended with a status, and what has changed it; that has no Reason while nothing has. newest is when
+// the last of it came, ms since the epoch.
+func (t *transaction) since(key int64, given contract.Status) (now contract.Status, late Late, newest int64) {
+	late = Late{EndedAs: string(given.State)}
+	released := late
+	var message, settlement string
+	t.each("SELECT key, status, changed_at FROM inbound WHERE payment_key > 0 AND payment_key = ?", []any{key}, func(r row) error {
+		return r.Scan(&late.InboundKey, &message, &late.ChangedAt)
+	})
+	newest = late.ChangedAt
+	t.each("SELECT instance_key, record, changed_at FROM settlements WHERE payment_key = ?", []any{key}, func(r row) error {
+		var instance, at int64
+		var record string
+		if err := r.Scan(&instance, &record, &at); err != nil {
+			return err
+		}
+		var known map[string]json.RawMessage
+		if readLenient([]byte(record), &known); known[contract.VarPayment] == nil { // it is no check of a hold
+			settlement, late.InstanceKey, late.ChangedAt = record, instance, at
+		} else if after, changed := contract.AfterRelease(given, []byte(record)); changed {
+			given, released.Reason, released.InstanceKey, released.ChangedAt = after, after.Reason, instance, at
+		}
+		return nil
+	})
+	if message == "" && settlement == "" {
+		return given, released, released.ChangedAt
+	}
+	if message != "" { // else the scheme was asked
+		message = `{"inbound":` + message + `}`
+	}
+	now, late.Reason = contract.AfterLate(given, []byte(message), []byte(settlement))
+	return now, late, max(newest, late.ChangedAt, released.ChangedAt)
 }

@@ -17,10 +17,8 @@ var factNames = []string{
 	"clientRefId", "clientCorrelationId", "initiator", "initiatorType", "scenario", "authType", "note", "batchId", contract.VarBatchRow, "X-Registering-Institution-ID",
 }
 
-// IsAboutPayment tells whether instances of a process find out what became of a payment or of its hold: they have its variables, and are none.
-func IsAboutPayment(process string) bool {
-	return process == contract.LateCredit || process == contract.HoldCheck
-}
+// IsAboutPayment tells whether instances of a process find out what became of a payment: they have its variables, and are none.
+func IsAboutPayment(process string) bool { return process == contract.LateCredit }
 
 // Fact is what a payment keeps of a root variable; nothing of one that does not matter for it. Of the request by which a scheme brings a
 // transfer that is its name and amount: the rest is long, and other requests are no payments.

@@ -55,11 +55,9 @@ func TestTheHoldOfACancelledPayment(t *testing.T) {
 			awaitTold(t, told, "RESERVED") // in doubt
 			s.checkHold(t, id)
 			awaitMoney(t, s, c.money)
-			if !c.expired {
-				s.awaitShown(t, id, "COMMITTED")
-				s.Await(id, func(t dev.Transfer) bool { return t.TransferState == "COMMITTED" })
-				awaitTold(t, told, "COMMITTED")
-			}
+			s.awaitShown(t, id, c.at)
+			s.Await(id, func(t dev.Transfer) bool { return t.TransferState == c.at })
+			awaitTold(t, told, c.at)
 			s.CheckBooks()
 		})
 	}
@@ -103,7 +101,7 @@ func (s *scheme) checkHold(t *testing.T, id string) {
 		t.Fatal(err)
 	}
 	if _, err := enginepb.NewEngineClient(s.Dial()).CreateOnce(t.Context(), &enginepb.CreateOnceRequest{
-		TenantId: dev.PayerBank, Api: "reaper.hold", IdempotencyKey: fmt.Sprint(id, ":hold"), BodyHash: []byte{1}, BpmnProcessId: flows.HoldCheck, Version: -1,
+		TenantId: dev.PayerBank, Api: contract.APIHoldCheck, IdempotencyKey: fmt.Sprint(id, ":hold"), BodyHash: []byte{1}, BpmnProcessId: flows.HoldCheck, Version: -1,
 		Variables: string(start),
 	}); err != nil {
 		t.Fatal(err)

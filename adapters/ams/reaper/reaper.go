@@ -39,6 +39,7 @@ type Options struct {
 	Payments Payments
 	Scheme   Scheme
 	Settle   Settle
+	Released Released
 	// Now is the clock that ages are judged by; nil means time.Now.
 	Now func() time.Time
 }
@@ -46,7 +47,7 @@ type Options struct {
 // The namespaces of idempotency keys, and the processes that are started under them.
 const (
 	apiReaper = "reaper"
-	apiCheck  = "reaper.hold"
+	apiCheck  = contract.APIHoldCheck
 
 	processReaper = "hold-reaper"
 	processCheck  = contract.HoldCheck
@@ -57,7 +58,9 @@ func Handlers(options Options) []sdk.Handler {
 	if options.Now == nil {
 		options.Now = time.Now
 	}
-	return []sdk.Handler{holdsExpired(options), holdPayment(options.Payments), schemeState(options.Scheme), holdSettle(options.Settle)}
+	return []sdk.Handler{
+		holdsExpired(options), holdPayment(options.Payments), schemeState(options.Scheme), holdSettle(options.Settle), holdReleased(options.Released),
+	}
 }
 
 // Start starts the reaper of a tenant, once and for all: doing it again changes nothing. Holds may be there for grace after their
@@ -77,18 +80,27 @@ func Start(ctx context.Context, engine Engine, tenant string, grace, every time.
 // transaction id.
 func Lookups(engine Engine, apis ...string) Payments {
 	return func(ctx context.Context, tenant, transactionID string) (contract.HoldPaymentResult, error) {
-		for _, api := range apis {
-			view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: api, Key: transactionID})
-			if errors.Is(err, sdk.ErrNotFound) {
-				continue
-			}
-			if err != nil {
-				return contract.HoldPaymentResult{}, err
-			}
-			return judge(view), nil
+		view, err := findPayment(ctx, engine, tenant, transactionID, apis)
+		if errors.Is(err, sdk.ErrNotFound) {
+			return contract.HoldPaymentResult{Result: contract.Result{Outcome: contract.None, Reason: "the engine has no such payment"}}, nil
 		}
-		return contract.HoldPaymentResult{Result: contract.Result{Outcome: contract.None, Reason: "the engine has no such payment"}}, nil
+		if err != nil {
+			return contract.HoldPaymentResult{}, err
+		}
+		result := judge(view)
+		result.Instance = view.Key
+		return result, nil
 	}
+}
+
+// findPayment reads a payment under the first of the namespaces that has it; sdk.ErrNotFound when none does.
+func findPayment(ctx context.Context, engine Engine, tenant, transactionID string, apis []string) (sdk.InstanceView, error) {
+	for _, api := range apis {
+		if view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: api, Key: transactionID}); !errors.Is(err, sdk.ErrNotFound) {
+			return view, err
+		}
+	}
+	return sdk.InstanceView{}, sdk.ErrNotFound
 }
 
 // LocalScheme is the scheme between tenants of one hub: the payee's account system says whether it was credited.

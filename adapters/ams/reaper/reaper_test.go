@@ -54,7 +54,7 @@ func newStage(t *testing.T) *stage {
 	s.client, s.clock = engine(t, books.Now())
 	systems := func(tenant string) (ams.System, bool) { return books.Ledger, tenant == "green" }
 	handlers := reaper.Handlers(reaper.Options{
-		Systems: systems, Engine: s.client, Now: s.clock.now,
+		Systems: systems, Engine: s.client, Now: s.clock.now, Released: reaper.Tells(s.client, nil),
 		Payments: func(_ context.Context, _, id string) (contract.HoldPaymentResult, error) {
 			return contract.HoldPaymentResult{Result: contract.Result{Outcome: s.answer("payment", s.payments, id)}, PayeeTenant: "blue"}, nil
 		},

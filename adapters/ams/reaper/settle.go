@@ -28,28 +28,21 @@ func holdSettle(settle Settle) sdk.Handler {
 }
 
 // LateBookings starts the flow that books late successes, for payments under these namespaces. A person or a policy that decides about the same
-// success starts the same, so that it happens once. changed is told that the payment's status may be another one from now on; it may be told again.
-func LateBookings(engine Engine, changed func(context.Context, contract.EndedPayment) error, apis ...string) Settle {
+// success starts the same, so that it happens once.
+func LateBookings(engine Engine, changed Changed, apis ...string) Settle {
 	return func(ctx context.Context, tenant, transactionID string) (contract.Result, error) {
-		for _, api := range apis {
-			view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: api, Key: transactionID})
-			if errors.Is(err, sdk.ErrNotFound) {
-				continue
-			}
-			if err != nil {
-				return contract.Result{}, err
-			}
-			result, err := bookLate(ctx, engine, tenant, transactionID, view)
-			if err != nil || result.Outcome != contract.Done {
-				return result, err
-			}
-			var payment contract.EndedPayment
-			if err := json.Unmarshal(view.Variables, &payment); err != nil {
-				return contract.Result{}, err
-			}
-			return result, changed(ctx, payment)
+		view, err := findPayment(ctx, engine, tenant, transactionID, apis)
+		if errors.Is(err, sdk.ErrNotFound) {
+			return contract.Result{Outcome: contract.None, Reason: "the engine has no such payment"}, nil
 		}
-		return contract.Result{Outcome: contract.None, Reason: "the engine has no such payment"}, nil
+		if err != nil {
+			return contract.Result{}, err
+		}
+		result, err := bookLate(ctx, engine, tenant, transactionID, view)
+		if err != nil || result.Outcome != contract.Done {
+			return result, err
+		}
+		return result, changed.tell(ctx, view)
 	}
 }
 

@@ -60,7 +60,7 @@
           <h2>{t('payment.late')}</h2>
           <p class="row"><Badge kind="payment" value={x.late.endedAs} /> → <Badge kind="payment" value={x.state} /> <span class="soft"><Time at={x.late.changedAt} /></span></p>
           <p class="wrap">{x.late.reason}</p>
-          <p class="row"><a href={to('/inbox/' + part(x.late.inboundKey))}>{t('payment.late.message')}</a>{#if x.late.processInstanceKey}<a href={to('/instances/' + x.late.processInstanceKey)}>{t('payment.late.flow')}</a>{/if}</p>
+          <p class="row">{#if x.late.inboundKey}<a href={to('/inbox/' + part(x.late.inboundKey))}>{t('payment.late.message')}</a>{/if}{#if x.late.processInstanceKey}<a href={to('/instances/' + x.late.processInstanceKey)}>{t('payment.late.flow')}</a>{/if}</p>
         </section>
       {/if}
 
