@@ -1,6 +1,7 @@
 package ams
 
 import (
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
@@ -8,6 +9,15 @@ import (
 
 // Account is the account system's own name of an account; payhub only hands it back.
 type Account string
+
+// loanPrefix keeps loans apart from other accounts, which may have the same numbers.
+const loanPrefix = "loan:"
+
+// LoanAccount is the account of the loan with a number, at a system with Capabilities.Loans.
+func LoanAccount(number string) Account { return Account(loanPrefix + number) }
+
+// Loan is the number of the loan that the account is; false for any other account.
+func (a Account) Loan() (number string, is bool) { return strings.CutPrefix(string(a), loanPrefix) }
 
 // PartyID is an alias of an account: a phone number, an e-mail address, a tax number.
 type PartyID struct {

@@ -2,8 +2,10 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
+	"time"
 
 	"golang.org/x/oauth2/clientcredentials"
 
@@ -82,7 +84,11 @@ func accountSystem(t config.Tenant, client *sdk.Client, l *ledgers) (ams.System,
 	a, notes := t.AccountSystem, guard.EngineNotes(client, t.ID)
 	switch a.Kind {
 	case "fineract":
-		o := fineract.Options{URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, Notes: notes}
+		zone, err := time.LoadLocation(a.TimeZone)
+		if err != nil {
+			return nil, fmt.Errorf("timeZone: %w (name one such as Africa/Nairobi)", err)
+		}
+		o := fineract.Options{URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, Zone: zone, Notes: notes}
 		if a.OAuth.TokenURL != "" {
 			o.OAuth = &clientcredentials.Config{TokenURL: a.OAuth.TokenURL, ClientID: a.OAuth.ClientID, ClientSecret: a.OAuth.ClientSecret}
 		}

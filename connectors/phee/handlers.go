@@ -63,7 +63,7 @@ func Handlers(p Parts) []sdk.Handler {
 	for _, t := range p.Tenants {
 		handlers = append(handlers,
 			ams.PartyLookupLocal(t, p.Systems), ams.PayerLocalQuote(t, p.Systems), ams.PayeeQuote(t, p.Systems, p.refuseQuote()),
-			ams.PayeeCommitTransfer(t, p.Systems), ams.PayeeDepositTransfer(t, p.Systems), ams.PayeeLoanTransfer(t),
+			ams.PayeeCommitTransfer(t, p.Systems), ams.PayeeDepositTransfer(t, p.Systems), ams.PayeeLoanTransfer(t, p.Systems),
 			ams.InteropPartyRegistration(t, p.Systems), ams.AccountIdentifier(t))
 		if p.Scheme != nil {
 			handlers = append(handlers,

@@ -12,6 +12,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
+	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/phee"
@@ -102,7 +104,8 @@ var cases = []struct {
 	{"payee-commit-transfer-blue", vars(channelRequest, `,"tenantId":"blue","quoteSwitchRequest":"`+quoteRequest+`"`), `{"transferCreateFailed":false,"transferCode":"t-1:credit"}`, ""},
 	{"payee-commit-transfer-blue", vars(channelRequest, `,"tenantId":"blue","quoteSwitchRequest":"`+quoteRequest+`","switchTransferRequest":"{\"amount\":{\"amount\":\"10.51\",\"currency\":\"USD\"}}"`), `{"transferCreateFailed":true}`, ""},
 	{"payee-deposit-transfer-blue", vars(gsmaRequest, `,"payeeTenantId":"blue"`), `{"transferCreateFailed":false,"book":{"outcome":"done","source":"peer"}}`, ""},
-	{"payee-loan-transfer-blue", vars(gsmaRequest, `,"payeeTenantId":"blue","accountNumber":"blue-1"`), `{"transferCreateFailed":true,"credit":{"outcome":"rejected","code":"UNSUPPORTED","reason":"the payee's account is a loan, and loans cannot be paid back here"},"release":{"outcome":"done","source":"peer"},"errorCode":"2002"}`, ""},
+	{"payee-loan-transfer-blue", vars(gsmaRequest, `,"payeeTenantId":"blue","accountNumber":"blue-1"`), `{"transferCreateFailed":true,"credit":{"outcome":"rejected","code":"UNSUPPORTED","reason":"the account system refused: UNSUPPORTED"},"release":{"outcome":"done","source":"peer"},"errorCode":"2002"}`, ""},
+	{"payee-loan-transfer-blue", vars(gsmaRequest, `,"payeeTenantId":"lender","accountNumber":"456"`), `{"transferCreateFailed":false,"transferCode":"t-1:credit","book":{"outcome":"done","source":"peer"}}`, ""},
 	{"account-identifier-blue", vars(`{\"creditParty\":[{\"key\":\"accountid\",\"value\":\"L456\"}]}`, ""), `{"accountIdentifier":"L","accountNumber":"456"}`, ""},
 	{"transfer-validation", vars(channelRequest, `,"tenantId":"blue"`), `{"partyLookupFailed":false,"externalAccountId":"blue-1"}`, ""},
 	{"transfer-validation-paygops", vars(channelRequest, ""), `{"partyLookupFailed":true}`, ""},
@@ -190,7 +193,7 @@ func TestJobsKeepTheContractOfTheSDK(t *testing.T) {
 	}
 }
 
-// bench is the workers over two ledgers with an account each.
+// bench is the workers over two ledgers with an account each, and a Fineract with a loan.
 func bench(t *testing.T) ([]sdk.Handler, *post) {
 	t.Helper()
 	systems := map[string]ams.System{}
@@ -213,6 +216,13 @@ func bench(t *testing.T) ([]sdk.Handler, *post) {
 		}
 		systems[tenant] = books
 	}
+	lender, err := fineracttest.Make(fineractdouble.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(lender.Server.Close)
+	lender.Double.OpenLoan(fineracttest.Tenant, "456", "holder", money.Amount{Minor: 100_000, Currency: "USD"})
+	systems["lender"] = lender.System()
 	mail := &post{}
 	in := &mojaloop.Inbound{Inbox: mail, Engine: mail}
 	scheme := switchsim.New(in, func(context.Context, contract.Party) (string, bool) { return "blue", true })

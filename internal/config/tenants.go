@@ -69,6 +69,10 @@ type Times struct {
 	PatchTimeout time.Duration `koanf:"patchTimeout"`
 	// Grace is how long after a transfer's expiry the scheme is believed that it does not know it; 30 s.
 	Grace time.Duration `koanf:"graceSeconds"`
+	// AuthorizationTimeout is for the payee's institution to bring a payer's one-time password; 2 min.
+	AuthorizationTimeout time.Duration `koanf:"authorizationTimeout"`
+	// EntryTimeout is for a payer to enter one at a customer's device; 90 s.
+	EntryTimeout time.Duration `koanf:"entryTimeout"`
 }
 
 // AccountSystem says which account system a tenant has, and how to reach it.
@@ -79,6 +83,8 @@ type AccountSystem struct {
 	URL string `koanf:"url"`
 	// Tenant is its own name for the tenant, if it has several (Fineract-Platform-TenantId).
 	Tenant string `koanf:"tenant"`
+	// TimeZone is that of a Fineract's tenant, such as Africa/Nairobi: repayments of loans are dated in it; UTC.
+	TimeZone string `koanf:"timeZone"`
 	// User and Password are for basic authentication.
 	User     string `koanf:"user"`
 	Password string `koanf:"password"`

@@ -43,11 +43,17 @@ func (c *core) account(ctx context.Context, id ams.Account) ams.Outcome[account]
 	if id == "" {
 		return ams.Rejected[account](ams.CodeAccountNotFound, "no account is named")
 	}
+	if _, loan := id.Loan(); loan {
+		return notOfALoan[account](id)
+	}
 	return ask[account](ctx, c, "/interoperation/accounts/"+url.PathEscape(string(id)))
 }
 
 // LookupParty finds the account of an identifier and the name of its client.
 func (c *core) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams.Party] {
+	if id.Type == "ACCOUNT_ID" && id.SubID == "LOAN" {
+		return c.borrower(ctx, id.Identifier)
+	}
 	path := "/interoperation/parties/" + url.PathEscape(id.Type) + "/" + url.PathEscape(id.Identifier)
 	if id.SubID != "" {
 		path += "/" + url.PathEscape(id.SubID)
@@ -74,6 +80,9 @@ func (c *core) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams.
 
 // Party is an account without its client's name.
 func (c *core) Party(ctx context.Context, id ams.Account) ams.Outcome[ams.Party] {
+	if number, is := id.Loan(); is {
+		return then(c.loan(ctx, number), func(l loan) ams.Outcome[ams.Party] { return ams.Done(l.party("")) })
+	}
 	return then(c.account(ctx, id), func(a account) ams.Outcome[ams.Party] { return ams.Done(a.party("")) })
 }
 
@@ -107,6 +116,9 @@ type entry struct {
 // Statement lists an account's debits and credits. The references are those in the notes that go with transfers; what was not
 // moved by payhub has none.
 func (c *core) Statement(ctx context.Context, request ams.StatementRequest) ams.Outcome[ams.Statement] {
+	if _, loan := request.Account.Loan(); loan {
+		return notOfALoan[ams.Statement](request.Account)
+	}
 	type list struct {
 		Transactions []entry `json:"transactions"`
 	}

@@ -103,8 +103,11 @@ func (s savings) rows(code string) ams.Outcome[rows] {
 	return ams.Done(found)
 }
 
-// Trace looks for the effect of a move in the savings transactions.
+// Trace looks for the effect of a move in the transactions of its account.
 func (c *core) Trace(ctx context.Context, m guard.Move) ams.Outcome[bool] {
+	if number, is := m.Account.Loan(); is {
+		return c.traceLoan(ctx, number, m)
+	}
 	all := steps(m)
 	last := all[len(all)-1]
 	outcome := then(c.rows(ctx, m.Account, last.code), func(found rows) ams.Outcome[bool] {

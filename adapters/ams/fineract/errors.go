@@ -42,6 +42,7 @@ var meanings = []struct {
 	{"error.msg.savingsaccount.blocked", ams.CodeAccountFrozen},
 	{"error.msg.savingsaccount.transaction.account.is.not.active", ams.CodeAccountClosed},
 	{"error.msg.savings.account.closed", ams.CodeAccountClosed},
+	{"error.msg.loan.repayment.or.waiver.account.is.not.active", ams.CodeAccountClosed},
 	{codeMissing, ams.CodeHoldNotFound},
 	{codeOnHold, ams.CodeReferenceConflict},
 	{codeCommitted, ams.CodeReferenceConflict},

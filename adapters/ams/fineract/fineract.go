@@ -5,6 +5,9 @@
 // Fineract's interoperation has none. The transfer code is the reference of the hold, so that it is the same in every attempt.
 // Every command carries an Idempotency-Key that is made of the reference too.
 //
+// An ams.LoanAccount is the account number of a loan, and so is the party ACCOUNT_ID with the sub-id LOAN. A credit to it is a
+// repayment by the loans API, with the transfer code as its external id, which Fineract takes once; a reversal adjusts it to nothing.
+//
 // What Fineract lacks is added by package guard, on notes that are kept outside of Fineract: a status by reference, fences, and
 // that a released hold is never booked (Fineract itself books it). What cannot be promised: a hold does not survive that its
 // account is blocked (the booking is refused until it is unblocked, and is then taken); part of a hold cannot be booked; charges
@@ -47,6 +50,8 @@ type Options struct {
 	HTTP *http.Client
 	// Timeout bounds one request. Zero means 8 seconds.
 	Timeout time.Duration
+	// Zone is the time zone of the tenant, in which repayments of loans are dated: Fineract refuses a day that has not begun. Nil means UTC.
+	Zone *time.Location
 	// Now is the clock; nil means time.Now.
 	Now func() time.Time
 }
@@ -71,6 +76,9 @@ func New(options Options) (*guard.Guard, error) {
 	if c.options.Timeout == 0 {
 		c.options.Timeout = 8 * time.Second
 	}
+	if c.options.Zone == nil {
+		c.options.Zone = time.UTC
+	}
 	if options.OAuth != nil {
 		c.tokens = options.OAuth.TokenSource(context.WithValue(context.Background(), oauth2.HTTPClient, c.http))
 	}
@@ -92,7 +100,7 @@ var (
 
 // Can says what Fineract can do by itself.
 func (c *core) Can() ams.Capabilities {
-	return ams.Capabilities{NativeHold: true, Reverse: true, Fees: true}
+	return ams.Capabilities{NativeHold: true, Reverse: true, Fees: true, Loans: true}
 }
 
 // Health reads accounts: the health of the interoperation API says nothing about the database.

@@ -103,9 +103,13 @@ func (s step) body() map[string]any {
 
 // Do carries a move out.
 func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
+	if number, is := m.Account.Loan(); is {
+		return c.moveLoan(ctx, number, m)
+	}
 	var outcome ams.Outcome[time.Time]
 	for i, s := range steps(m) {
-		outcome = c.do(ctx, s)
+		sent := c.command(ctx, s, "/interoperation/transfers?action="+s.action, s.body())
+		outcome = then(sent, func(reply wire.Reply) ams.Outcome[time.Time] { return c.judge(ctx, s, reply) })
 		if _, no := outcome.Rejection(); no && i > 0 {
 			return ams.Unknown[time.Time](outcome.Err()) // half of it is done: it is gone on with later
 		}
@@ -119,12 +123,12 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 // mostRepeats bounds how often a command is sent in one attempt while Fineract says that it is busy.
 const mostRepeats = 6
 
-// do sends one command until Fineract has an answer to it.
-func (c *core) do(ctx context.Context, s step) ams.Outcome[time.Time] {
+// command sends one command until Fineract has an answer to it.
+func (c *core) command(ctx context.Context, s step, path string, body any) ams.Outcome[wire.Reply] {
 	pause, again := 20*time.Millisecond, 0
 	var last error
 	for range mostRepeats {
-		reply, err := c.call(ctx, http.MethodPost, "/interoperation/transfers?action="+s.action, s.key(c.options.Tenant, again), s.body())
+		reply, err := c.call(ctx, http.MethodPost, path, s.key(c.options.Tenant, again), body)
 		if err != nil {
 			return failed(err)
 		}
@@ -135,21 +139,21 @@ func (c *core) do(ctx context.Context, s step) ams.Outcome[time.Time] {
 		case reply.Status >= 500 && reply.Header.Get("x-served-from-cache") == "true":
 			again++ // it failed for good under this key; the transfer code keeps it from being done twice under another
 		default:
-			return c.judge(ctx, s, reply)
+			return ams.Done(reply)
 		}
 		if !wire.Wait(ctx, pause) {
 			break
 		}
 		pause *= 2
 	}
-	return ams.Unknown[time.Time](last)
+	return ams.Unknown[wire.Reply](last)
 }
 
-func failed(err error) ams.Outcome[time.Time] {
+func failed(err error) ams.Outcome[wire.Reply] {
 	if wire.IsNotSent(err) {
-		return ams.NotSent[time.Time](err)
+		return ams.NotSent[wire.Reply](err)
 	}
-	return ams.Unknown[time.Time](err)
+	return ams.Unknown[wire.Reply](err)
 }
 
 // judge says what an answer to a command means.
@@ -248,6 +252,9 @@ func (c *core) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcome[
 	quote := ams.Quote{Reference: request.Reference, Amount: request.Amount, Fee: free, Commission: free, Total: request.Amount}
 	if request.Direction == ams.DirectionCredit {
 		return ams.Done(quote)
+	}
+	if _, loan := request.Account.Loan(); loan {
+		return notOfALoan[ams.Quote](request.Account)
 	}
 	code := transferCode(request.Reference)
 	key := uuid.NewSHA1(namespace, []byte(c.options.Tenant+"|quote|"+code)).String()

@@ -326,7 +326,7 @@ func TestSavingsAndLoans(t *testing.T) {
 	if fee, _ := quote["fspFee"].(map[string]any); status != 200 || fmt.Sprintf("%.2f", fee["amount"]) != "0.25" || quote["fspCommission"] != nil {
 		t.Errorf("a payer's quote: %d %v", status, quote)
 	}
-	b.double.OpenLoan("green", "000007", 500)
+	b.double.OpenLoan("green", "000007", "Alice", money.Amount{Minor: 500, Currency: "USD"})
 	status, _, loan, _ := b.send("POST", "/interoperation/transactions/000007/loanrepayment", "", amount())
 	if status != 200 || loan["transferCode"] != nil || loan["resourceId"] == nil {
 		t.Errorf("a repayment: %d %v", status, loan)

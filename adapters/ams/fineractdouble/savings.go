@@ -167,33 +167,3 @@ func (s *Server) commandOneTransaction(c *call) answer {
 	}
 	return failed(404, "error.msg.saving.account.trasaction.id.invalid", "The transaction does not exist", "")
 }
-
-// OpenLoan adds a loan with an amount outstanding, in minor units of any currency.
-func (s *Server) OpenLoan(tenant, accountNo string, outstanding int64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.banks[tenant].loans[accountNo] = outstanding
-}
-
-// repayLoan answers with a command result, which has no transferCode in it.
-func (s *Server) repayLoan(c *call) answer { return s.moveLoan(c, -1) }
-
-func (s *Server) disburseLoan(c *call) answer { return s.moveLoan(c, 1) }
-
-func (s *Server) moveLoan(c *call, sign int64) answer {
-	outstanding, known := c.bank.loans[c.PathValue("loan")]
-	if !known {
-		return failed(404, "error.msg.loan.id.invalid", "Loan with identifier "+c.PathValue("loan")+" does not exist", "")
-	}
-	var text json.RawMessage
-	if no := c.fields(map[string]any{"transactionAmount": &text, "transactionDate": nil, "locale": nil, "dateFormat": nil, "paymentTypeId": nil, "externalId": nil, "note": nil}); no != nil {
-		return *no
-	}
-	amount, err := wireAmount{Amount: text, Currency: "USD"}.parse()
-	if err != nil || amount.Minor <= 0 {
-		return failed(400, "validation.msg.loan.transaction.transactionAmount.not.greater.than.zero", "The amount is invalid", "transactionAmount")
-	}
-	c.bank.loans[c.PathValue("loan")] = outstanding + sign*amount.Minor
-	c.bank.sequence++
-	return answer{200, map[string]any{"officeId": 1, "loanId": c.PathValue("loan"), "resourceId": c.bank.sequence}}
-}

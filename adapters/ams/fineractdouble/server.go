@@ -61,7 +61,7 @@ type Server struct {
 // bank is one tenant's books.
 type bank struct {
 	accounts    []*account
-	loans       map[string]int64
+	loans       []*loan
 	identifiers map[ams.PartyID]*account
 	clients     []string // names; ids begin at 1001
 	sequence    int64
@@ -77,7 +77,7 @@ func New(options Options) *Server {
 		banks: make(map[string]*bank), results: make(map[string]*result),
 	}
 	for _, tenant := range options.Tenants {
-		s.banks[tenant] = &bank{loans: make(map[string]int64), identifiers: make(map[ams.PartyID]*account)}
+		s.banks[tenant] = &bank{identifiers: make(map[ams.PartyID]*account)}
 	}
 	s.routes()
 	return s
@@ -98,6 +98,8 @@ func (s *Server) routes() {
 		"GET " + interop + "/transactions/{transaction}/transfers/{transfer}": nothing,
 		"GET " + Root + "/savingsaccounts":                                    s.listSavings,
 		"GET " + Root + "/savingsaccounts/{id}":                               s.showSavings,
+		"GET " + Root + "/loans":                                              s.listLoans,
+		"GET " + Root + "/loans/{id}/transactions/external-id/{external}":     onLoan(showRepayment),
 		"GET " + Root + "/clients/{id}":                                       s.showClient,
 		"GET " + Root + "/paymenttypes":                                       s.listPaymentTypes,
 	} {
@@ -111,8 +113,10 @@ func (s *Server) routes() {
 		"POST " + interop + "/requests":                                     {"CREATE", "INTERREQUEST", s.createRequest},
 		"POST " + interop + "/quotes":                                       {"CREATE", "INTERQUOTE", s.createQuote},
 		"POST " + interop + "/transfers":                                    {"", "INTERTRANSFER", s.transfer},
-		"POST " + interop + "/transactions/{loan}/loanrepayment":            {"REPAYMENT", "LOAN", s.repayLoan},
-		"POST " + interop + "/transactions/{loan}/disburse":                 {"DISBURSE", "LOAN", s.disburseLoan},
+		"POST " + interop + "/transactions/{loan}/loanrepayment":            {"REPAYMENT", "LOAN", onLoan(s.repayLoan)},
+		"POST " + interop + "/transactions/{loan}/disburse":                 {"DISBURSE", "LOAN", onLoan(s.disburseLoan)},
+		"POST " + Root + "/loans/{id}/transactions":                         {"", "LOAN", onLoan(s.commandLoan)},
+		"POST " + Root + "/loans/{id}/transactions/{transaction}":           {"ADJUST", "LOAN", onLoan(s.adjustRepayment)},
 		"POST " + Root + "/clients":                                         {"CREATE", "CLIENT", s.addClient},
 		"POST " + Root + "/savingsaccounts":                                 {"CREATE", "SAVINGSACCOUNT", s.addSavings},
 		"POST " + Root + "/savingsaccounts/{id}":                            {"", "SAVINGSACCOUNT", s.commandSavings},

@@ -58,7 +58,7 @@ type Core interface {
 	Health(ctx context.Context) error
 	// Party is who an account belongs to, by the account.
 	Party(ctx context.Context, account ams.Account) ams.Outcome[ams.Party]
-	// Can says what the system and its core can do: PartialBook, Reverse, Fees, NativeHold and HoldSurvivesFreeze are taken from
+	// Can says what the system and its core can do: PartialBook, Reverse, Fees, Loans, NativeHold and HoldSurvivesFreeze are taken from
 	// it, the rest is the guard's.
 	Can() ams.Capabilities
 }

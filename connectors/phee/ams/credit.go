@@ -84,6 +84,9 @@ func crediting(jobType, flag string, systems jobs.Systems, tenant, number func(c
 				return ams.Rejected[ams.Receipt](ams.CodeInvalidRequest, "the transfer is not of the amount that was quoted")
 			}
 			return then(account(ctx, system, number(c), c.to()), func(payee ams.Account) ams.Outcome[ams.Receipt] {
+				if _, loan := payee.Loan(); loan && !system.Capabilities().Loans {
+					return ams.Rejected[ams.Receipt](ams.CodeUnsupported, "the payee's account is a loan, and loans cannot be paid back here")
+				}
 				return system.Credit(ctx, ams.CreditRequest{Reference: ams.Reference(c.Key(contract.OpCredit)), Account: payee, Amount: sum})
 			})
 		},

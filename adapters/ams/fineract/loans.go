@@ -1,0 +1,192 @@
+package fineract
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/adapters/ams/wire"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// The actions on loans, as Fineract's permissions name them.
+const (
+	actionRepay  = "REPAYMENT"
+	actionAdjust = "ADJUST"
+)
+
+// loan is a loan in the loans API.
+type loan struct {
+	ID     int64  `json:"id"`
+	Number string `json:"accountNo"`
+	Client string `json:"clientName"`
+	Status struct {
+		Active bool `json:"active"`
+	} `json:"status"`
+	Currency struct {
+		Code money.Currency `json:"code"`
+	} `json:"currency"`
+}
+
+func (l loan) party(name string) ams.Party {
+	p := ams.Party{Account: ams.LoanAccount(l.Number), Name: name, Currency: l.Currency.Code, Standing: ams.StandingClosed}
+	if l.Status.Active {
+		p.Standing = ams.StandingOpen
+	}
+	return p
+}
+
+func (l loan) transactions() string { return fmt.Sprintf("/loans/%d/transactions", l.ID) }
+
+// repayment is a transaction of a loan; its ID is zero where there is none.
+type repayment struct {
+	ID       int64       `json:"id"`
+	Amount   json.Number `json:"amount"`
+	Date     [3]int      `json:"date"`
+	Reversed bool        `json:"manuallyReversed"`
+}
+
+// shows tells whether the repayment is the effect of a move.
+func (r repayment) shows(m guard.Move) bool {
+	return r.ID != 0 && (m.Operation == ams.OperationCredit || m.Operation == ams.OperationReverse && r.Reversed)
+}
+
+func notOfALoan[T any](id ams.Account) ams.Outcome[T] {
+	return ams.Rejected[T](ams.CodeUnsupported, "account %q is a loan: it takes repayments, and nothing else", id)
+}
+
+// loan finds a loan by its account number.
+func (c *core) loan(ctx context.Context, number string) ams.Outcome[loan] {
+	type page struct {
+		Items []loan `json:"pageItems"`
+	}
+	return then(ask[page](ctx, c, "/loans?limit=1&accountNo="+url.QueryEscape(number)), func(p page) ams.Outcome[loan] {
+		if len(p.Items) == 0 || p.Items[0].Number != number { // a blank number lists all
+			return ams.Rejected[loan](ams.CodeAccountNotFound, "there is no loan with the account number %q", number)
+		}
+		return ams.Done(p.Items[0])
+	})
+}
+
+// borrower is whose a loan is.
+func (c *core) borrower(ctx context.Context, number string) ams.Outcome[ams.Party] {
+	found := c.loan(ctx, number)
+	if missing(found) {
+		return ams.Rejected[ams.Party](ams.CodePartyNotFound, "no loan has this account number")
+	}
+	return then(found, func(l loan) ams.Outcome[ams.Party] { return ams.Done(l.party(l.Client)) })
+}
+
+// missing tells whether Fineract has said that what was asked for is not there.
+func missing[T any](read ams.Outcome[T]) bool {
+	no, refused := read.Rejection()
+	return refused && no.Code == ams.CodeAccountNotFound
+}
+
+// externalID names the repayment that a move makes or undoes.
+func externalID(m guard.Move) string {
+	if m.Operation == ams.OperationReverse {
+		return transferCode(m.Target)
+	}
+	return transferCode(m.Reference)
+}
+
+// repayment reads the repayment that a move makes or undoes. It is never Rejected: a read that is refused says nothing about money.
+func (c *core) repayment(ctx context.Context, l loan, m guard.Move) ams.Outcome[repayment] {
+	found := ask[repayment](ctx, c, l.transactions()+"/external-id/"+url.PathEscape(externalID(m)))
+	switch {
+	case missing(found):
+		return ams.Done(repayment{})
+	case found.Kind() != ams.KindDone:
+		return ams.NotSent[repayment](found.Err())
+	}
+	return found
+}
+
+// traceLoan is Trace for a loan.
+func (c *core) traceLoan(ctx context.Context, number string, m guard.Move) ams.Outcome[bool] {
+	found := c.loan(ctx, number)
+	if missing(found) {
+		return ams.Done(false)
+	}
+	return then(found, func(l loan) ams.Outcome[bool] {
+		return then(c.repayment(ctx, l, m), func(r repayment) ams.Outcome[bool] { return ams.Done(r.shows(m)) })
+	})
+}
+
+// moveLoan is Do for a loan. Whether the loan is still active is for Fineract to say: an earlier attempt may have paid it off.
+func (c *core) moveLoan(ctx context.Context, number string, m guard.Move) ams.Outcome[time.Time] {
+	if m.Operation != ams.OperationCredit && m.Operation != ams.OperationReverse {
+		return notOfALoan[time.Time](m.Account)
+	}
+	found := c.loan(ctx, number)
+	if found.Kind() != ams.KindDone && !missing(found) {
+		return ams.NotSent[time.Time](found.Err())
+	}
+	return then(found, func(l loan) ams.Outcome[time.Time] {
+		switch {
+		case l.Currency.Code != m.Amount.Currency: // the command names none, and would be taken
+			return ams.Rejected[time.Time](ams.CodeCurrencyMismatch, "account %q is in %s, not %s", m.Account, l.Currency.Code, m.Amount.Currency)
+		case m.Operation == ams.OperationCredit:
+			return c.repay(ctx, l, m)
+		default:
+			return c.undoRepayment(ctx, l, m)
+		}
+	})
+}
+
+// repay makes a repayment on the day on which it was first asked for.
+func (c *core) repay(ctx context.Context, l loan, m guard.Move) ams.Outcome[time.Time] {
+	body := loanBody(m, m.At.In(c.options.Zone), json.Number(m.Amount.Decimal()))
+	body["externalId"] = externalID(m)
+	return c.loanCommand(ctx, l, step{action: actionRepay, move: m}, "?command=repayment", body)
+}
+
+// undoRepayment adjusts a repayment to nothing, which is how Fineract reverses one.
+func (c *core) undoRepayment(ctx context.Context, l loan, m guard.Move) ams.Outcome[time.Time] {
+	return then(c.repayment(ctx, l, m), func(r repayment) ams.Outcome[time.Time] {
+		if r.ID == 0 {
+			return ams.Rejected[time.Time](ams.CodeOriginalNotFound, "account %q has no repayment %s", m.Account, externalID(m))
+		}
+		day := time.Date(r.Date[0], time.Month(r.Date[1]), r.Date[2], 0, 0, 0, 0, time.UTC)
+		return c.loanCommand(ctx, l, step{action: actionAdjust, move: m}, fmt.Sprint("/", r.ID), loanBody(m, day, "0"))
+	})
+}
+
+func loanBody(m guard.Move, day time.Time, amount json.Number) map[string]any {
+	return map[string]any{
+		"locale": "en", "dateFormat": "yyyy-MM-dd", "transactionDate": day.Format(time.DateOnly), "transactionAmount": amount, "note": remark(m),
+	}
+}
+
+// loanCommand sends a command and lets the books say what came of it: success is also the answer to what waits for an approval, and a
+// refusal also the answer to what was done before.
+func (c *core) loanCommand(ctx context.Context, l loan, s step, path string, body any) ams.Outcome[time.Time] {
+	return then(c.command(ctx, s, l.transactions()+path, body), func(reply wire.Reply) ams.Outcome[time.Time] {
+		told := fmt.Errorf("fineract answers %d to %s: %s", reply.Status, s.action, reason(reply))
+		books := c.repayment(ctx, l, s.move)
+		r, read := books.Value()
+		no, refused := refusal(reply)
+		switch {
+		case !read:
+			return ams.Unknown[time.Time](errors.Join(told, books.Err()))
+		case r.shows(s.move):
+			there, err := wire.Amount(r.Amount, string(l.Currency.Code))
+			if err != nil || there != s.move.Amount { // money has moved under this id: that is no refusal
+				return ams.Unknown[time.Time](fmt.Errorf("%w, and its repayment %d is of %s, not of %s", told, r.ID, r.Amount, s.move.Amount))
+			}
+			return ams.Done(time.Time{})
+		case refused:
+			return ams.Rejected[time.Time](no.Code, "%s", no.Reason)
+		case reply.Status == http.StatusUnauthorized || reply.Status == http.StatusForbidden:
+			return ams.NotSent[time.Time](fmt.Errorf("%w (the user needs the permission %s_LOAN)", told, s.action))
+		}
+		return ams.Unknown[time.Time](fmt.Errorf("%w, and its books do not show it (is %s_LOAN under maker-checker?)", told, s.action))
+	})
+}
