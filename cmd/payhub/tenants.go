@@ -62,6 +62,7 @@ func timesOf(t config.Tenant) contract.Times {
 		Exchange: contract.Seconds(t.Times.ExchangeTimeout), Request: contract.Seconds(t.Times.RequestTimeout),
 		Transfer: contract.Seconds(t.Times.TransferTimeout), Patch: contract.Seconds(t.Times.PatchTimeout),
 		Expiry: contract.Seconds(t.Mojaloop.Expiry), Grace: contract.Seconds(t.Times.Grace),
+		Authorization: contract.Seconds(t.Times.AuthorizationTimeout), Entry: contract.Seconds(t.Times.EntryTimeout),
 	}
 }
 

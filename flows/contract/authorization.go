@@ -21,12 +21,13 @@ const (
 	VarAuthorization        = "authorization"        // Authorization: of a request to pay that wants a one-time password
 	VarAuthenticationType   = "authenticationType"   // OTP when we want one of the payer
 	VarAuthorizationTimeout = "authorizationTimeout" // seconds until the payee's institution is asked again; default 120
+	VarEntryTimeout         = "entryTimeout"         // seconds for the payer at our customer's device; default 90
 	VarRetriesLeft          = "retriesLeft"          // how many passwords may still be entered
 	VarEntry                = "entry"                // PasswordEntry
 )
 
 func authorizationVariables() []string {
-	return []string{VarAuthorization, VarAuthenticationType, VarAuthorizationTimeout, VarRetriesLeft, VarEntry}
+	return []string{VarAuthorization, VarAuthenticationType, VarAuthorizationTimeout, VarEntryTimeout, VarRetriesLeft, VarEntry}
 }
 
 // Authorization says how a payer agrees to a request.

@@ -25,6 +25,10 @@ type Times struct {
 	Patch    Seconds `json:"patchTimeout,omitempty"`
 	Expiry   Seconds `json:"expirySeconds,omitempty"`
 	Grace    Seconds `json:"graceSeconds,omitempty"`
+
+	// One-time passwords: as the payer's institution, and as the payee's.
+	Authorization Seconds `json:"authorizationTimeout,omitempty"`
+	Entry         Seconds `json:"entryTimeout,omitempty"`
 }
 
 // Span is a duration that flows read as ISO 8601, such as PT45S.
@@ -64,6 +68,8 @@ func (t Times) Check() error {
 		{VarPatchTimeout, time.Duration(t.Patch)},
 		{VarExpirySeconds, time.Duration(t.Expiry)},
 		{VarGraceSeconds, time.Duration(t.Grace)},
+		{VarAuthorizationTimeout, time.Duration(t.Authorization)},
+		{VarEntryTimeout, time.Duration(t.Entry)},
 	} {
 		if limit.time != 0 && limit.time < shortestTime {
 			return fmt.Errorf("%s is %s: must be at least %s, such as 30s, or left out", limit.name, limit.time, shortestTime)
