@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/payhub/payhub/engine/export"
@@ -350,6 +351,30 @@ func TestNothingIsLostOverFailuresAndRestarts(t *testing.T) {
 				if !delivered[i] {
 					t.Fatalf("%d is acknowledged and %d was not delivered", p.Record, i)
 				}
+			}
+		}
+	})
+}
+
+func TestABusyExporterGathersForLonger(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		log, s := newLog(), &sink{}
+		d, err := export.Start(export.Config{
+			Partition: 1, Source: log, Acknowledge: (&acknowledgements{}).write,
+			Exporters: []export.Entry{{ID: "lists", Exporter: s, BusyFlushInterval: time.Second}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer d.Stop()
+		for records, want := range map[int]time.Duration{999: 200 * time.Millisecond, 1000: time.Second} {
+			before := len(s.positions())
+			log.add(records, &record.Job{})
+			time.Sleep(want - time.Millisecond)
+			early := len(s.positions()) - before
+			time.Sleep(2 * time.Millisecond)
+			if got := len(s.positions()) - before; early != 0 || got != records {
+				t.Errorf("of %d records %d are flushed before %v, and %d after it", records, early, want, got)
 			}
 		}
 	})
