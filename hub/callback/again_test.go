@@ -20,6 +20,7 @@ type story struct {
 	t       *testing.T
 	gateway *sdktest.Gateway
 	rounds  map[sdk.OnceKey]map[string]any // variables of callback-delivery
+	hashes  map[sdk.OnceKey]string
 	ended   map[sdk.OnceKey]bool
 	truth   callback.Status
 	heard   []string
@@ -28,8 +29,12 @@ type story struct {
 
 func (s *story) CreateOnce(_ context.Context, once sdk.Once) (sdk.Instance, bool, error) {
 	if s.rounds[once.OnceKey] != nil {
+		if s.hashes[once.OnceKey] != string(once.BodyHash) {
+			return sdk.Instance{}, false, sdk.ErrKeyReused
+		}
 		return sdk.Instance{}, false, nil
 	}
+	s.hashes[once.OnceKey] = string(once.BodyHash)
 	text, err := json.Marshal(once.Variables)
 	if err != nil {
 		return sdk.Instance{}, false, err
@@ -88,10 +93,10 @@ func (s *story) is(state contract.State, since time.Duration) *story {
 }
 
 // changes says that something came about the payment after its end, twice, as jobs do that are done again.
-func (s *story) changes(round int) *story {
+func (s *story) changes(change contract.Change) *story {
 	s.t.Helper()
 	for range 2 {
-		if err := callback.Again(s.t.Context(), s, contract.EndedPayment{Tenant: "greenbank", TransactionID: "t-1"}, contract.Change(round)); err != nil {
+		if err := callback.Again(s.t.Context(), s, contract.EndedPayment{Tenant: "greenbank", TransactionID: "t-1"}, change); err != nil {
 			s.t.Fatal(err)
 		}
 	}
@@ -107,35 +112,42 @@ func TestWhatACallerHearsAfterTheEnd(t *testing.T) {
 	}{
 		"the payer is debited after all": {
 			func(s *story) {
-				s.is(contract.Aborted, long).changes(1).is(contract.InDoubt, moment).is(contract.Committed, moment).is(contract.Committed, long)
+				s.is(contract.Aborted, long).changes(contract.ChangeLateSuccess).is(contract.InDoubt, moment).is(contract.Committed, moment).is(contract.Committed, long)
 			},
 			"1 ABORTED, 2 COMMITTED",
 		},
 		"the late credit is reversed at once: nothing has changed": {
 			func(s *story) {
-				s.is(contract.Aborted, long).changes(1).is(contract.InDoubt, moment).is(contract.Aborted, moment)
+				s.is(contract.Aborted, long).changes(contract.ChangeLateSuccess).is(contract.InDoubt, moment).is(contract.Aborted, moment)
 			},
 			"1 ABORTED",
 		},
 		"a person takes long, and then another message counts after all": {
 			func(s *story) {
-				s.is(contract.Aborted, long).changes(1).is(contract.InDoubt, long).is(contract.InDoubt, long).is(contract.Aborted, long)
-				s.changes(2).is(contract.InDoubt, long).is(contract.Committed, long)
+				s.is(contract.Aborted, long).changes(contract.ChangeLateSuccess).is(contract.InDoubt, long).is(contract.InDoubt, long).is(contract.Aborted, long)
+				s.changes(contract.ChangeSettlement).is(contract.InDoubt, long).is(contract.Committed, long)
 			},
 			"1 ABORTED, 2 IN_DOUBT, 3 ABORTED, 4 IN_DOUBT, 5 COMMITTED",
 		},
+		"a success comes after its hold was released": {
+			func(s *story) {
+				s.is(contract.InDoubt, long).changes(contract.ChangeRelease).is(contract.Aborted, long).is(contract.Aborted, long)
+				s.changes(contract.ChangeLateSuccess).is(contract.Committed, long)
+			},
+			"1 IN_DOUBT, 2 ABORTED, 3 COMMITTED",
+		},
 		"it changed before the first callback": {
 			func(s *story) {
-				s.is(contract.Reserved, long).changes(1).is(contract.InDoubt, long).is(contract.Committed, long).is(contract.Committed, long)
+				s.is(contract.Reserved, long).changes(contract.ChangeLateSuccess).is(contract.InDoubt, long).is(contract.Committed, long).is(contract.Committed, long)
 			},
 			"1 IN_DOUBT, 2 COMMITTED",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			gateway, client := sdktest.NewGateway(t)
-			s := &story{t: t, gateway: gateway, rounds: map[sdk.OnceKey]map[string]any{}, ended: map[sdk.OnceKey]bool{}, ids: map[string]bool{}}
+			s := &story{t: t, gateway: gateway, rounds: map[sdk.OnceKey]map[string]any{}, hashes: map[sdk.OnceKey]string{}, ended: map[sdk.OnceKey]bool{}, ids: map[string]bool{}}
 			defer sdktest.Run(t, client, callback.Check(s, s, clock))()
-			s.changes(1) // nobody asked to be called back yet
+			s.changes(contract.ChangeLateSuccess) // nobody asked to be called back yet
 			if len(s.rounds) != 0 {
 				t.Error("somebody is called back who did not ask for it")
 			}
