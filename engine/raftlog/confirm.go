@@ -18,7 +18,7 @@ func (r *Replica) Confirm(term uint64) error {
 		if r.majority(func(id raft.ServerID) bool { return r.transport.followed(id, term, since) }) {
 			return nil
 		}
-		if err := r.current().VerifyLeader().Error(); err != nil {
+		if err := r.await(r.current().VerifyLeader()); err != nil {
 			return r.explain(err)
 		}
 	}

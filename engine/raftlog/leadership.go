@@ -93,7 +93,7 @@ func (r *Replica) watchLeadership() {
 func (r *Replica) settled(term uint64) bool {
 	rf := r.current()
 	for rf.State() == raft.Leader && rf.CurrentTerm() == term {
-		if rf.Barrier(barrierTimeout).Error() == nil {
+		if r.await(rf.Barrier(barrierTimeout)) == nil {
 			return rf.CurrentTerm() == term
 		}
 		time.Sleep(transferPause)
@@ -103,7 +103,7 @@ func (r *Replica) settled(term uint64) bool {
 
 // Barrier returns when everything committed before the call is applied; only a leader can tell.
 func (r *Replica) Barrier(timeout time.Duration) error {
-	if err := r.current().Barrier(timeout).Error(); err != nil {
+	if err := r.await(r.current().Barrier(timeout)); err != nil {
 		return r.explain(err)
 	}
 	return nil

@@ -256,6 +256,7 @@ func TestWhatGatheredBehindAFailedWriteIsNotAcknowledged(t *testing.T) {
 	d := newFaultDisk()
 	l := mustOpen(t, d)
 	defer l.close()
+	waitFor(t, "the next segment, whose sync is not the one to fail", func() bool { return len(l.prep.ready) == 1 })
 	began, failed := make(chan struct{}), false
 	d.mu.Lock()
 	d.onSync = func(int) error {

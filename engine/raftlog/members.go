@@ -60,7 +60,7 @@ func (m membership) change(what string, begin func(*raft.Raft) raft.Future) erro
 	if rf == nil {
 		return ErrStopped
 	}
-	if err := begin(rf).Error(); err != nil {
+	if err := m.r.await(begin(rf)); err != nil {
 		if rf.State() == raft.Leader { // raft refuses it
 			return fmt.Errorf("raftlog: partition %d: %s: %w", m.r.config.Partition, what, err)
 		}
@@ -101,7 +101,7 @@ func (m membership) TransferTo(id raft.ServerID) error {
 // TransferTo does.
 func (m membership) TransferLeadership() error {
 	defer m.quiet()()
-	return m.r.current().LeadershipTransfer().Error()
+	return m.r.await(m.r.current().LeadershipTransfer())
 }
 
 // quietWait bounds the wait for what is under way: without a majority it never ends.

@@ -38,7 +38,7 @@ func (r *Replica) Scan() (index uint64, err error) {
 		return 0, err
 	}
 	f := r.current().ApplyLog(raft.Log{Extensions: []byte(scanMark)}, 0)
-	if err := f.Error(); err != nil {
+	if err := r.await(f); err != nil {
 		return 0, r.explain(err)
 	}
 	if err, failed := f.Response().(error); failed {
