@@ -11,15 +11,20 @@ import (
 // a few ten megabytes and saves about a tenth of the CPU. GOGC overrides it.
 const collectorPercent = 300
 
-// fewProcessors is up to how many processors Go gets a thread more than there are. A goroutine that waits for the disk keeps its
-// thread's turn until the runtime notices, and one nearly always does: of two processors a tenth lay idle. GOMAXPROCS overrides it.
-const fewProcessors = 2
-
-// tuneRuntime sets how often garbage is collected, and how many goroutines run at once.
-func tuneRuntime() {
+// tuneCollector sets how often garbage is collected.
+func tuneCollector() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(collectorPercent)
 	}
+}
+
+// fewProcessors is up to how many processors a spare thread is worth it.
+const fewProcessors = 2
+
+// addSpareThread gives Go a thread more than a small machine has processors, for a node that serves payments beside its engine. A goroutine
+// that waits for the disk keeps its thread's turn until the runtime notices, and of two processors a tenth lay idle. Engines alone gain
+// nothing by it, and three on one machine answered later. GOMAXPROCS overrides it.
+func addSpareThread() {
 	if n := runtime.NumCPU(); os.Getenv("GOMAXPROCS") == "" && n <= fewProcessors {
 		runtime.GOMAXPROCS(n + 1)
 	}

@@ -25,6 +25,9 @@ func (n *node) severalNodes() bool {
 // startEngine starts this node's part of the engine: its log, its place in the cluster and its
 // partitions.
 func (n *node) startEngine(ctx context.Context, exporters func() ([]enginenode.Exporter, error)) (*enginenode.Node, error) {
+	if len(n.Hub.Tenants) > 0 {
+		addSpareThread()
+	}
 	c := enginenode.Config{
 		Data: filepath.Clean(n.Engine.Data), ID: int32(n.Engine.NodeID), Zone: n.Engine.Zone, Program: enginenode.Program{Version: version, Zeebe: gatewayVersion},
 		Cluster: enginenode.Cluster{
