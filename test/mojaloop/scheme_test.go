@@ -35,25 +35,23 @@ func TestOneMessageGoesWrong(t *testing.T) {
 		name    string
 		reserve bool
 		fault   *simhub.Fault
-		state   string
-		money   string
 	}{
-		{"nothing", false, nil, "COMMITTED", paid},
-		{"nothing, and the payee reserves first", true, nil, "COMMITTED", paid},
-		{"the party's answer is lost", false, with(put("parties"), simhub.Lost, ""), "COMMITTED", paid},
-		{"the party's answer comes twice", false, with(put("parties"), simhub.Double, ""), "COMMITTED", paid},
-		{"the quote is lost on its way to the payee", false, with(post("quotes"), simhub.Lost, ""), "COMMITTED", paid},
-		{"the quote is lost on its way back", false, with(put("quotes"), simhub.Lost, ""), "COMMITTED", paid},
-		{"the quote comes twice to the payee", false, with(post("quotes"), simhub.Double, ""), "COMMITTED", paid},
-		{"the quote comes with a wrong signature", false, with(put("quotes"), simhub.WrongSignature, ""), "COMMITTED", paid},
-		{"the transfer comes twice to the payee", false, with(post("transfers"), simhub.Double, ""), "COMMITTED", paid},
-		{"the transfer's answer is lost", false, with(put("transfers"), simhub.Lost, ""), "COMMITTED", paid},
-		{"the transfer's answer comes twice", false, with(put("transfers"), simhub.Double, "100ms"), "COMMITTED", paid},
-		{"the transfer's answer comes late", false, with(put("transfers"), simhub.Late, "2s"), "COMMITTED", paid},
-		{"the transfer's answer has a wrong fulfilment", false, with(put("transfers"), simhub.WrongFulfilment, ""), "RESERVED", doubt},
-		{"the payer's transfer is not answered by the hub", false, with(sent(http.MethodPost, "transfers", dev.PayerBank), simhub.Unanswered, ""), "COMMITTED", paid},
-		{"the payee's answer is not answered by the hub", false, with(sent(http.MethodPut, "transfers", dev.PayeeBank), simhub.Unanswered, ""), "COMMITTED", paid},
-		{"the hub is not available for the payee's answer", false, with(sent(http.MethodPut, "transfers", dev.PayeeBank), simhub.Unavailable, ""), "COMMITTED", paid},
+		{"nothing", false, nil},
+		{"nothing, and the payee reserves first", true, nil},
+		{"the party's answer is lost", false, with(put("parties"), simhub.Lost, "")},
+		{"the party's answer comes twice", false, with(put("parties"), simhub.Double, "")},
+		{"the quote is lost on its way to the payee", false, with(post("quotes"), simhub.Lost, "")},
+		{"the quote is lost on its way back", false, with(put("quotes"), simhub.Lost, "")},
+		{"the quote comes twice to the payee", false, with(post("quotes"), simhub.Double, "")},
+		{"the quote comes with a wrong signature", false, with(put("quotes"), simhub.WrongSignature, "")},
+		{"the transfer comes twice to the payee", false, with(post("transfers"), simhub.Double, "")},
+		{"the transfer's answer is lost", false, with(put("transfers"), simhub.Lost, "")},
+		{"the transfer's answer comes twice", false, with(put("transfers"), simhub.Double, "100ms")},
+		{"the transfer's answer comes late", false, with(put("transfers"), simhub.Late, "2s")},
+		{"the transfer's answer has a wrong fulfilment", false, with(put("transfers"), simhub.WrongFulfilment, "")},
+		{"the payer's transfer is not answered by the hub", false, with(sent(http.MethodPost, "transfers", dev.PayerBank), simhub.Unanswered, "")},
+		{"the payee's answer is not answered by the hub", false, with(sent(http.MethodPut, "transfers", dev.PayeeBank), simhub.Unanswered, "")},
+		{"the hub is not available for the payee's answer", false, with(sent(http.MethodPut, "transfers", dev.PayeeBank), simhub.Unavailable, "")},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -62,24 +60,32 @@ func TestOneMessageGoesWrong(t *testing.T) {
 				s.fault(t, *c.fault)
 			}
 			id := s.Begin("one", dev.TransferBody("10.50", "USD"))
-			end, states := s.Await(id, func(t dev.Transfer) bool {
-				return t.TransferState == "COMMITTED" || t.TransferState == "ABORTED" ||
-					c.state == "RESERVED" && t.ErrorInformation != nil
-			})
-			money := c.money
-			switch {
-			case c.state == "RESERVED" && end.TransferState == "COMMITTED":
-				money = paid // what was in doubt was asked for, and the hub's own word is that the payee has it
-			case end.TransferState != c.state:
-				t.Errorf("went %v and ended %+v, want %s", states, end.ErrorInformation, c.state)
+			if end, states := s.AwaitEnd(id); end.TransferState != "COMMITTED" {
+				t.Errorf("went %v and ended %+v, want COMMITTED", states, end.ErrorInformation)
 			}
-			awaitMoney(t, s, money)
+			awaitMoney(t, s, paid)
 			s.CheckBooks()
 			if c.fault != nil && s.hub.Faults().List()[0].Hit == 0 {
 				t.Error("the fault hit nothing")
 			}
 		})
 	}
+}
+
+// One wrong fulfilment is mended by asking the scheme. While every answer has one, the payment is in doubt and its money held.
+func TestAWrongFulfilmentIsNeverSuccess(t *testing.T) {
+	t.Parallel()
+	s := newScheme(t, false)
+	s.fault(t, simhub.Fault{Kind: simhub.WrongFulfilment, To: dev.PayerBank, Share: 1})
+	id := s.Begin("wrong", dev.TransferBody("10.50", "USD"))
+	now, states := s.Await(id, func(now dev.Transfer) bool {
+		askedAgain := s.hub.Faults().List()[0].Hit >= 2
+		return now.CompletedTimestamp != nil || askedAgain && now.ErrorInformation != nil
+	})
+	if now.TransferState != "RESERVED" {
+		t.Errorf("went %v with %+v, want RESERVED", states, now.ErrorInformation)
+	}
+	awaitMoney(t, s, doubt)
 }
 
 // awaitMoney waits until both ledgers say so: a payee that reserved credits after the payer knows.
