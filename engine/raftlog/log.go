@@ -190,6 +190,7 @@ func (l *Log) landed(seg *segment, g *group) {
 		p.view.pending--
 	}
 	l.at += int64(len(g.buf))
+	l.prep.keepAhead(l.at)
 	l.number++
 	l.stats.Frames++
 	l.stats.Records += uint64(g.records)
@@ -214,17 +215,16 @@ func (l *Log) rotate(g *group) (*segment, error) {
 	for i := range g.entries {
 		g.entries[i].offset += shift
 	}
-	made := <-l.prep.ready
-	if made.err != nil {
-		return nil, fmt.Errorf("the next log file: %w", made.err)
+	seg, err := l.prep.take()
+	if err != nil {
+		return nil, fmt.Errorf("the next log file: %w", err)
 	}
-	seg := made.seg
 	if seg.id != next {
 		return nil, fmt.Errorf("the next log file is number %d, want %d", seg.id, next)
 	}
 	l.segs = append(l.segs, seg)
 	l.at = 0
-	l.prep.want <- seg.id + 1
+	l.prep.order(seg.id + 1)
 	return seg, nil
 }
 

@@ -217,7 +217,8 @@ func (l *Log) begin(empty, spare []string) error {
 		l.segs = append(l.segs, seg)
 		next++
 	}
-	l.prep.want <- next
+	l.prep.order(next)
+	l.prep.keepAhead(l.at)
 	return nil
 }
 

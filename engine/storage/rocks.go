@@ -60,6 +60,7 @@ func openRocks(dir string, o Options) (*rocks, error) {
 	opts.SetTargetFileSizeMultiplier(2)
 	opts.SetLevelCompactionDynamicLevelBytes(true)
 	opts.SetCompression(grocksdb.LZ4Compression)
+	opts.SetBytesPerSync(512 << 10) // commits of the log would queue behind a table that goes to the disk in one piece
 	opts.SetMaxOpenFiles(256)
 	opts.SetMaxBackgroundJobs(2)
 	opts.SetKeepLogFileNum(2)
