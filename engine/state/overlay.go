@@ -38,7 +38,7 @@ func (o *Overlay) Reset() {
 	for t := range o.sorted {
 		o.sorted[t] = o.sorted[t][:0]
 	}
-	o.arena, o.written = nil, 0
+	o.arena, o.written = o.arena[len(o.arena):], 0 // rows that were given out keep their bytes; the room behind them is used on
 }
 
 // Rows lists the changes in the order in which their keys were first touched.
