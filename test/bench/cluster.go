@@ -52,7 +52,8 @@ func measureCluster(ctx context.Context, b *bench) error {
 	return failed
 }
 
-// clusterOurs runs the closed loops and then the open one, and takes the bytes of the closed ones.
+// clusterOurs runs the open loop, then the closed ones, whose bytes it takes. A closed loop ends with jobs leased to a generator that is
+// gone: in an open loop after it they would count as instances that took a minute.
 func (b *bench) clusterOurs(ctx context.Context, m model) (closed []result, paced result, err error) {
 	n, err := b.startCluster(ctx, 3, 3, 3)
 	if err != nil {
@@ -60,6 +61,11 @@ func (b *bench) clusterOurs(ctx context.Context, m model) (closed []result, pace
 	}
 	defer n.end()
 	w := work{address: n.gateways(), servers: n.processes(), model: m, warm: 5 * time.Second, window: b.window(20 * time.Second)}
+	w.rate = 500
+	if paced, err = n.best(ctx, "cluster-500", w); err != nil {
+		return nil, result{}, err
+	}
+	w.rate = 0
 	before, err := n.volume(ctx)
 	if err != nil {
 		return nil, result{}, err
@@ -76,11 +82,6 @@ func (b *bench) clusterOurs(ctx context.Context, m model) (closed []result, pace
 		return nil, result{}, err
 	}
 	b.tableVolume(before, after)
-	w.inFlight, w.rate = 0, 500
-	paced, err = n.best(ctx, "cluster-500", w)
-	if err != nil {
-		return nil, result{}, err
-	}
 	return closed, paced, b.idle(ctx, n)
 }
 

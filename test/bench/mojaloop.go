@@ -10,11 +10,8 @@ import (
 
 var p2pLine = regexp.MustCompile(`BenchmarkP2P/(payer|payee)(_raw_RSA)?\S*\s+\d+\s+\d+ ns/op\s+(\d+) cpu-ns/op`)
 
-// The CPU that one payment may cost each side of a Mojaloop scheme, in milliseconds. The scheme's reference SDK takes 11 to 14.
-const (
-	mostP2P = 5
-	aimP2P  = 3
-)
+// mostP2P is the CPU that one payment may cost each side of a Mojaloop scheme, in milliseconds. The scheme's reference SDK takes 11 to 14.
+const mostP2P = 3
 
 // measureMojaloop shows what the protocol of one payment costs a DFSP on each side, every message signed and checked, beside what
 // RSA alone costs.
@@ -35,7 +32,7 @@ func measureMojaloop(ctx context.Context, b *bench) error {
 			return fmt.Errorf("no result of the %s in the benchmark's output:\n%s", side, out)
 		}
 		b.table.add(figure{
-			name: "mojaloop: protocol of one payment, " + side, unit: "ms CPU", value: milliseconds[side], now: mostP2P, aim: aimP2P,
+			name: "mojaloop: protocol of one payment, " + side, unit: "ms CPU", value: milliseconds[side], now: mostP2P,
 			baseline: milliseconds[side+"_raw_RSA"], against: "raw RSA",
 		})
 	}

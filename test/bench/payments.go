@@ -30,7 +30,7 @@ func measurePayments(ctx context.Context, b *bench) error {
 		return err
 	}
 	b.table.add(
-		figure{name: "payments/s over HTTP, both ledgers", unit: "/s", value: p.rate, higher: true, now: 100, aim: 300},
+		figure{name: "payments/s over HTTP, both ledgers", unit: "/s", value: p.rate, higher: true, now: 300, aim: 300},
 		figure{name: "a payment until COMMITTED is seen, p50", unit: "ms", value: p.p50},
 		figure{name: "a payment until COMMITTED is seen, p99", unit: "ms", value: p.p99},
 		figure{name: "CPU of payhub dev per payment", unit: "ms", value: p.cpu},
@@ -98,6 +98,7 @@ type paid struct {
 	cpu      float64 // ms of the server per payment
 	logKB    float64 // per payment
 	commands float64 // per payment
+	made     int     // in all, those of the warm-up too
 }
 
 // payInALoop makes payments over HTTP in a closed loop: POST /channel/transfer, then GET that waits until it is COMMITTED, which the ledgers
@@ -141,7 +142,7 @@ func (b *bench) payInALoop(ctx context.Context, servers nodes, name, payee strin
 	}
 	b.say("%d payments; %s", len(c.took), machine())
 	return paid{
-		rate: float64(len(c.took)) / window.Seconds(), cpu: milliseconds(cpu) / float64(len(c.took)),
+		made: c.made, rate: float64(len(c.took)) / window.Seconds(), cpu: milliseconds(cpu) / float64(len(c.took)),
 		p50: milliseconds(c.took[len(c.took)/2]), p99: milliseconds(c.took[len(c.took)*99/100]),
 		logKB: (after.logged - before.logged) / 1024 / float64(c.made), commands: (after.commands - before.commands) / float64(c.made),
 	}, nil

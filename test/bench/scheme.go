@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"crypto/rsa"
@@ -8,7 +9,6 @@ import (
 	"encoding/json"
 	"encoding/pem"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -22,48 +22,27 @@ const payeeOfScheme = "27820000002"
 // measureScheme makes payments through a simulated Mojaloop scheme in a process of its own, every message signed and checked:
 // payhub is the payer's DFSP, the simulator is switch and payee.
 func measureScheme(ctx context.Context, b *bench) error {
-	folder, err := os.MkdirTemp(b.folder, "scheme-")
+	hub, err := b.startScheme(ctx)
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(folder)
-	scheme, err := freeAddress()
-	if err != nil {
-		return err
-	}
-	public, err := newKey(filepath.Join(folder, "greenbank.key"))
-	if err != nil {
-		return err
-	}
-	hub, simulator, err := b.startScheme(ctx, folder, "http://"+scheme+"/fspiop/greenbank", public)
-	if err != nil {
-		return err
-	}
-	defer simulator.stop(syscall.SIGTERM)
-	peers := filepath.Join(folder, "peers")
-	if err := keepPeers(ctx, hub, peers); err != nil {
-		return err
-	}
-	tenants, err := json.Marshal([]any{map[string]any{"id": "greenbank", "scheme": "mojaloop", "mojaloop": map[string]any{
-		"hub": hub, "signKey": filepath.Join(folder, "greenbank.key"), "verifyKeys": peers,
-	}}})
-	if err != nil {
-		return err
-	}
-	s, err := b.startPayhub(ctx, "dev", "--scheme-listen", scheme, "--hub.tenants", string(tenants))
+	defer hub.end()
+	s, err := b.startPayhub(ctx, append([]string{"dev"}, hub.settings()...)...)
 	if err != nil {
 		return err
 	}
 	defer s.end()
-	theirs := simulator.cpu()
+	if err := hub.admit(ctx, s); err != nil {
+		return err
+	}
+	theirs := hub.cpu()
 	p, err := b.payInALoop(ctx, nodes{s}, "scheme", payeeOfScheme)
 	if err != nil {
 		return err
 	}
-	theirs = simulator.cpu() - theirs
-	b.say("the simulator of switch and payee took %.1f ms CPU per payment, the warm-up's part included", milliseconds(theirs)/(p.rate*b.window(20*time.Second).Seconds()))
+	b.say("the simulator of switch and payee took %.1f ms CPU per payment", milliseconds(hub.cpu()-theirs)/float64(p.made))
 	b.table.add(
-		figure{name: "payments/s through a Mojaloop scheme, JWS on", unit: "/s", value: p.rate, higher: true, now: 50, aim: 100},
+		figure{name: "payments/s through a Mojaloop scheme, JWS on", unit: "/s", value: p.rate, higher: true, now: 100, aim: 100},
 		figure{name: "such a payment until COMMITTED is seen, p50", unit: "ms", value: p.p50},
 		figure{name: "such a payment until COMMITTED is seen, p99", unit: "ms", value: p.p99},
 		figure{name: "CPU of payhub dev per such payment", unit: "ms", value: p.cpu},
@@ -73,32 +52,73 @@ func measureScheme(ctx context.Context, b *bench) error {
 	return nil
 }
 
-// startScheme starts the simulator with one participant outside of it, and gives its base URL.
-func (b *bench) startScheme(ctx context.Context, folder, participant, publicKey string) (string, *process, error) {
-	participants, err := json.Marshal([]any{map[string]any{"fspId": "greenbank", "url": participant, "publicKey": publicKey}})
-	if err != nil {
-		return "", nil, err
+// scheme is the simulator, and the keys with which greenbank takes part in it.
+type scheme struct {
+	*process
+	url, folder, publicKey string
+}
+
+// startScheme starts the simulator. Nobody outside of it takes part yet.
+func (b *bench) startScheme(ctx context.Context) (s *scheme, err error) {
+	s = &scheme{}
+	if s.folder, err = os.MkdirTemp(b.folder, "scheme-"); err != nil {
+		return nil, err
 	}
-	file := filepath.Join(folder, "addresses.json")
-	p, err := b.start(b.binary, filepath.Join(folder, "log"), nil, "sim", "mojaloop", "--listen", "127.0.0.1:0", "--addresses-file", file,
-		"--participants", string(participants), "--parties", `[{partyIdType: MSISDN, partyIdentifier: "27710101999", fspId: greenbank}]`)
+	if s.publicKey, err = newKey(s.file("greenbank.key")); err != nil {
+		return nil, err
+	}
+	s.process, err = b.start(b.binary, s.file("log"), nil, "sim", "mojaloop", "--listen", "127.0.0.1:0", "--addresses-file", s.file("addresses.json"))
 	if err != nil {
-		return "", nil, err
+		return nil, err
 	}
 	bound := map[string]string{}
-	err = p.until(ctx, time.Minute, "addresses file", func() bool {
-		text, err := os.ReadFile(file)
+	err = s.until(ctx, time.Minute, "addresses file", func() bool {
+		text, err := os.ReadFile(s.file("addresses.json"))
 		return err == nil && json.Unmarshal(text, &bound) == nil
 	})
+	for _, address := range bound { // it has one
+		s.url = "http://" + address
+	}
+	if err == nil {
+		err = keepPeers(ctx, s.url, s.file("peers"))
+	}
 	if err != nil {
-		p.stop(syscall.SIGKILL)
-		return "", nil, err
+		s.end()
+		return nil, err
 	}
-	for _, address := range bound {
-		return "http://" + address, p, nil
+	return s, nil
+}
+
+func (s *scheme) file(name string) string { return filepath.Join(s.folder, name) }
+
+func (s *scheme) end() { s.stop(syscall.SIGTERM) }
+
+// settings make a node greenbank's.
+func (s *scheme) settings() []string {
+	const secret = "the same at all nodes of a benchmark"
+	return []string{"--scheme-listen", "127.0.0.1:0", "--hub.tenants", fmt.Sprintf(
+		"[{id: greenbank, scheme: mojaloop, mojaloop: {hub: %q, signKey: %q, verifyKeys: %q, secret: %q}}]", s.url, s.file("greenbank.key"), s.file("peers"), secret)}
+}
+
+// admit makes greenbank a participant that is called back at a node.
+func (s *scheme) admit(ctx context.Context, at *payhub) error {
+	body, err := json.Marshal(map[string]string{"fspId": "greenbank", "url": "http://" + at.addresses["scheme"], "publicKey": s.publicKey})
+	if err != nil {
+		return err
 	}
-	p.stop(syscall.SIGKILL)
-	return "", nil, fmt.Errorf("%s names no address", file)
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url+"/sim/mojaloop/participants", bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	answer, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer answer.Body.Close()
+	if answer.StatusCode >= http.StatusMultipleChoices {
+		return fmt.Errorf("the simulated scheme does not admit greenbank: %s", answer.Status)
+	}
+	return nil
 }
 
 // keepPeers writes the public keys of the scheme's participants into a folder, a file each.
@@ -143,13 +163,4 @@ func newKey(file string) (public string, err error) {
 	}
 	err = os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}), 0o600)
 	return string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der})), err
-}
-
-// freeAddress is one on loopback that nobody listens at now.
-func freeAddress() (string, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
-	}
-	return l.Addr().String(), l.Close()
 }
