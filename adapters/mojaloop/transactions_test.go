@@ -40,6 +40,22 @@ func TestAPaymentThatSucceededLateIsNotRejected(t *testing.T) {
 	}
 }
 
+// A payment that was stopped with its money held may still be made, until the hold is released.
+func TestACancelledPaymentIsRejectedOnceItsHoldIsReleased(t *testing.T) {
+	for release, want := range map[string]string{"unknown": "PENDING", "done": "REJECTED"} {
+		b := newBench(t, nil)
+		b.log.views[sdk.OnceKey{Tenant: "bluebank", API: apiTransfer, Key: anID}] = sdk.InstanceView{
+			Ended: true, EndedAt: noon, Variables: []byte(`{"payeeLookup":{"fspId":"greenbank"},"hold":{"outcome":"done"}}`),
+		}
+		b.log.set(sdk.OnceKey{Tenant: "bluebank", API: contract.APIHoldCheck, Key: contract.Key(anID, contract.OpHold)},
+			map[string]any{"payment": map[string]any{"outcome": "rejected"}, "release": map[string]any{"outcome": release}})
+		b.ask("GET", "/transactions/"+anID, "", nil)
+		if sent := b.hub.sent(); len(sent) != 1 || !strings.Contains(sent[0], `"transactionState":"`+want+`"`) {
+			t.Errorf("the release is %s: sent %v, want %s", release, sent, want)
+		}
+	}
+}
+
 // The institution of a payee who has asked for money is told what became of the payment, and nobody else is.
 func TestThePayeesInstitutionAsksForAPayment(t *testing.T) {
 	for name, c := range map[string]struct {
