@@ -18,6 +18,7 @@ const tellLoads = 5 * time.Millisecond
 type loads struct {
 	known sync.Map // int32 → *load
 	near  atomic.Pointer[nearby]
+	turns atomic.Uint64 // counts the creates that were offered to nearby
 }
 
 // load is one partition's.
@@ -49,7 +50,10 @@ const (
 	// for less than an even spread.
 	busyRate = 50
 	// ahead is by how many commands the queue of a partition of this node may be longer than another's.
-	ahead = 8
+	ahead = 16
+	// inARow is how many creates go to the same partition of this node before the next one has its turn. They share a log entry, and
+	// so do their jobs; dealt out one by one, each would pay for an entry of its own (as Kafka's KIP-480).
+	inARow = ahead
 )
 
 func (l *loads) at(id int32) *load {
@@ -169,7 +173,7 @@ func (r *Router) NextCreatePartition() int32 {
 	}
 	a, b := r.draw(v), r.draw(v)
 	if own := r.nearby(v, time.Now().UnixNano()); len(own) > 0 {
-		id := own[rand.IntN(len(own))]
+		id := own[r.loads.turns.Add(1)/inARow%uint64(len(own))]
 		if local := v.locals[id]; local != nil && local.Leads() && r.queued(v, id) <= r.queued(v, b)+ahead {
 			return id
 		}

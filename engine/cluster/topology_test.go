@@ -214,6 +214,27 @@ func TestCreatesStayOnTheNodeAsLongAsThatIsFair(t *testing.T) {
 	}
 }
 
+// A busy node gives each of its partitions the same number of creates, in runs.
+func TestCreatesGoToANodesPartitionsInRuns(t *testing.T) {
+	w := newWorld(t, 1, 4, nil)
+	n := w.nodes[0]
+	eventually(t, "all leaders are known", func() bool { return strings.Count(leaders(n), "@") == 4 })
+	for _, id := range n.PartitionIDs() {
+		n.loads.at(id).rate.Store(1000)
+		n.loads.at(id).heard.Store(time.Now().Add(time.Hour).UnixNano()) // not measured again
+	}
+	count, changes, last := [4]int{}, 0, n.NextCreatePartition()
+	for range 8 * inARow {
+		id := n.NextCreatePartition()
+		if count[id-1]++; id != last {
+			changes, last = changes+1, id
+		}
+	}
+	if each := 2 * inARow; changes != 8 || count != [4]int{each, each, each, each} {
+		t.Errorf("creates by partition: %v, in %d runs; want %d each, in 8", count, changes, each)
+	}
+}
+
 // Management calls reach their handler, and its error comes back; a configuration is handed out.
 func TestCalls(t *testing.T) {
 	w := newWorld(t, 2, 1, nil)

@@ -253,12 +253,13 @@ func measurePartitions(ctx context.Context, b *bench) error {
 		defer n.end()
 		servers = append(servers, n)
 	}
+	rounds := max(b.runs, 1) // of which means count: the best of each would compare different moments of the machine
 	for _, load := range []struct {
 		name           string
 		rate, inFlight int
 	}{{"at 1000/s", 1000, 0}, {"128 in flight", 0, 128}} {
-		var best [2]result
-		for round := range max(b.runs, 1) {
+		var mean [2]result
+		for range rounds {
 			for i, n := range servers {
 				r, err := n[0].measured(ctx, fmt.Sprintf("partitions-%d", i), work{
 					address: n.gateways(), servers: n.processes(), model: m, rate: load.rate, inFlight: load.inFlight,
@@ -267,15 +268,14 @@ func measurePartitions(ctx context.Context, b *bench) error {
 				if err != nil {
 					return err
 				}
-				if round == 0 || r.cpu < best[i].cpu {
-					best[i] = r
-				}
+				mean[i].cpu += r.cpu / float64(rounds)
+				mean[i].perSecond += r.perSecond / float64(rounds)
 			}
 		}
 		b.table.add(
-			figure{name: "1 node: CPU per instance with 8 partitions, " + load.name, unit: "ms", value: best[1].cpu, baseline: best[0].cpu, against: "1 partition"},
-			figure{name: "1 node: what 8 partitions cost more, " + load.name, unit: "%", value: max(0, 100*(best[1].cpu/best[0].cpu-1)), now: 20, aim: 5},
-			figure{name: "1 node: instances/s with 8 partitions, " + load.name, unit: "/s", value: best[1].perSecond, higher: true, baseline: best[0].perSecond, against: "1 partition"},
+			figure{name: "1 node: CPU per instance with 8 partitions, " + load.name, unit: "ms", value: mean[1].cpu, baseline: mean[0].cpu, against: "1 partition"},
+			figure{name: "1 node: what 8 partitions cost more, " + load.name, unit: "%", value: max(0, 100*(mean[1].cpu/mean[0].cpu-1)), now: 20, aim: 5},
+			figure{name: "1 node: instances/s with 8 partitions, " + load.name, unit: "/s", value: mean[1].perSecond, higher: true, baseline: mean[0].perSecond, against: "1 partition"},
 		)
 	}
 	return nil

@@ -47,7 +47,7 @@ func main() {
 	var o options
 	flag.StringVar(&o.only, "only", "", "groups to measure, comma separated (default: all)")
 	flag.BoolVar(&o.quick, "quick", false, "shorter windows and 100,000 waiting instances")
-	flag.IntVar(&o.runs, "runs", 1, "windows per figure of the cluster groups; the best counts, for a machine that others use too")
+	flag.IntVar(&o.runs, "runs", 1, "windows per figure of the cluster groups; the best counts (partitions: the mean), for a machine that others use too")
 	flag.BoolVar(&o.noZeebe, "no-zeebe", false, "leave the real Zeebe out")
 	flag.BoolVar(&o.alone, "alone", false, "measure payhub alone, as if ../shared were absent")
 	flag.StringVar(&o.binary, "payhub", "", "binary to measure (default: built from this tree)")
