@@ -30,8 +30,8 @@ func TestTheHoldOfACancelledPayment(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			s := newScheme(t, true)
-			if c.expired {
-				s.fault(t, simhub.Fault{Kind: simhub.Expired, Method: http.MethodPost, Resource: "transfers", From: dev.PayerBank, Delay: "10ms"})
+			if c.expired { // at once: a payee answers within milliseconds
+				s.fault(t, simhub.Fault{Kind: simhub.Expired, Method: http.MethodPost, Resource: "transfers", From: dev.PayerBank, Delay: "0s"})
 			}
 			silence, err := s.hub.Faults().Add(simhub.Fault{Kind: simhub.Lost, Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank, Share: 1})
 			if err != nil {

@@ -67,7 +67,11 @@ func (h *Hub) send(now time.Time, to string, m Message) {
 		h.hand(now, to, h.wrongFulfilment(m))
 	case Expired:
 		h.hand(now, to, m)
-		h.at(now.Add(delay), func(now time.Time) { h.expire(now, strings.TrimPrefix(s.path, "/transfers/")) })
+		if id := strings.TrimPrefix(s.path, "/transfers/"); delay == 0 {
+			h.expire(now, id) // under the same lock: no answer can come first
+		} else {
+			h.at(now.Add(delay), func(now time.Time) { h.expire(now, id) })
+		}
 	default:
 		h.hand(now, to, m)
 	}
