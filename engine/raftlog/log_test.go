@@ -194,6 +194,12 @@ func TestManyWritersShareFsyncs(t *testing.T) {
 	}
 }
 
+// awaitPrepared waits for the next segment, so that a fault that is meant for a commit does not hit its making.
+func awaitPrepared(t *testing.T, l *Log) {
+	t.Helper()
+	waitFor(t, "the next segment", func() bool { return len(l.prep.ready) == 1 })
+}
+
 func TestTheFirstDiskErrorIsLatched(t *testing.T) {
 	once := func(n int) func(int) error {
 		first := 0
@@ -219,6 +225,7 @@ func TestTheFirstDiskErrorIsLatched(t *testing.T) {
 			must(t, err)
 			v := l.Partition(1)
 			must(t, v.StoreLog(entry(1, "before")))
+			awaitPrepared(t, l)
 			d.mu.Lock()
 			fail(d)
 			d.mu.Unlock()
@@ -256,7 +263,7 @@ func TestWhatGatheredBehindAFailedWriteIsNotAcknowledged(t *testing.T) {
 	d := newFaultDisk()
 	l := mustOpen(t, d)
 	defer l.close()
-	waitFor(t, "the next segment, whose sync is not the one to fail", func() bool { return len(l.prep.ready) == 1 })
+	awaitPrepared(t, l)
 	began, failed := make(chan struct{}), false
 	d.mu.Lock()
 	d.onSync = func(int) error {

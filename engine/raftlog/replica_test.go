@@ -273,13 +273,14 @@ func TestAMissingStateIsNotTakenForAnEmptyOne(t *testing.T) {
 func TestAFailingLogStopsAcknowledging(t *testing.T) {
 	d := newFaultDisk()
 	told := make(chan error, 9)
-	n, err := OpenNode(t.TempDir(), NodeOptions{Files: d, SegmentBytes: 1 << 20, Fatal: func(err error) { told <- err }})
+	n, err := OpenNode(t.TempDir(), NodeOptions{Files: d, SegmentBytes: testSegment, Fatal: func(err error) { told <- err }})
 	must(t, err)
 	r, err := n.OpenReplica(quiet())
 	must(t, err)
 	run := &running{node: n, Replica: r}
 	run.lead(t)
 	run.put(t, "a1", "x")
+	awaitPrepared(t, n.log)
 	d.mu.Lock()
 	failed := false
 	d.onSync = func(int) error {
