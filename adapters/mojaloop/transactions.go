@@ -1,15 +1,14 @@
 package mojaloop
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"net/url"
-	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/late"
 )
 
 // getTransaction serves GET /transactions/{ID} (API §6.8.3.1) for transactions whose transfer has the same id, as most payers give it: those
@@ -55,7 +54,11 @@ func (s *Server) sent(r *request, id string) (t received, found bool, problem *f
 	}
 	status, at := contract.PaymentState(view.Variables), view.EndedAt
 	if view.Ended && status.State != contract.Committed {
-		if status, at, err = s.afterLate(r.Context(), id, status, at); err != nil {
+		// The payee may have been paid after all, and whoever is told REJECTED asks the payer again.
+		switch now, err := late.Read(r.Context(), s.engine, s.Tenant, id, status.Ended()); {
+		case err == nil:
+			status, at = now.Status, now.SettledAt
+		case !errors.Is(err, sdk.ErrNotFound):
 			return t, false, s.failed(string(r.Resource), err)
 		}
 	}
@@ -64,31 +67,6 @@ func (s *Server) sent(r *request, id string) (t received, found bool, problem *f
 		t.CompletedAt = fspiop.FormatDateTime(at)
 	}
 	return t, FromHub(s.HubIDs, r.Source) || asked(view.Variables) == r.Source, nil
-}
-
-// afterLate is what a payment that had been given up is now, and since when: the payee may have been paid after all. Whoever is told
-// REJECTED asks the payer again.
-func (s *Server) afterLate(ctx context.Context, id string, given contract.Status, at time.Time) (contract.Status, time.Time, error) {
-	check, err := s.engine.Lookup(ctx, sdk.OnceKey{Tenant: s.Tenant, API: contract.APIHoldCheck, Key: contract.Key(id, contract.OpHold)})
-	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
-		return given, at, err
-	}
-	if now, changed := contract.AfterRelease(given.Ended(), check.Variables); changed {
-		given, at = now, check.EndedAt
-	}
-	message, none := s.engine.Lookup(ctx, sdk.OnceKey{Tenant: s.Tenant, API: contract.APILate, Key: id})
-	if none != nil && !errors.Is(none, sdk.ErrNotFound) {
-		return given, at, none
-	}
-	settling, err := s.engine.Lookup(ctx, sdk.OnceKey{Tenant: s.Tenant, API: contract.APILateSettled, Key: id})
-	switch {
-	case err != nil && !errors.Is(err, sdk.ErrNotFound):
-		return given, at, err
-	case err != nil && none != nil: // nothing came
-		return given, at, nil
-	}
-	now, _ := contract.AfterLate(given, message.Variables, settling.Variables)
-	return now, settling.EndedAt, nil
 }
 
 // putTransaction serves PUT /transactions/{ID} (§6.8.4.1).

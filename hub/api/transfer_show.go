@@ -10,8 +10,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/hub/callback"
-	"github.com/payhub/payhub/hub/request"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -104,7 +104,7 @@ func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) 
 	}
 	endedAt := view.EndedAt
 	if view.Ended && (status.State == contract.Aborted || status.State == contract.InDoubt) {
-		now, err := request.AfterLate(ctx, a.engine, tenantID, id, status)
+		now, err := late.Read(ctx, a.engine, tenantID, id, status)
 		switch {
 		case err == nil: // while that is in doubt it is not over
 			status, ended, since = now.Status, now.State.Final(), now.Since

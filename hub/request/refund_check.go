@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
@@ -63,7 +64,7 @@ func (s starter) original(ctx context.Context, asked contract.RefundCheckRequest
 		if start.PayeeTenant == asked.Tenant {
 			status := contract.PaymentState(view.Variables)
 			if status.State != contract.Committed && view.Ended {
-				now, err := AfterLate(ctx, s.engine, t.ID, asked.Original, status.Ended())
+				now, err := late.Read(ctx, s.engine, t.ID, asked.Original, status.Ended())
 				switch {
 				case err == nil:
 					status = now.Status

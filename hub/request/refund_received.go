@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/late"
 )
 
 // received is a payment as the institution that was paid knows it.
@@ -39,7 +40,7 @@ func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckReque
 	}
 	r := received{status: contract.IncomingState(view.Variables), running: !view.Ended, amount: transfer.Body.Amount}
 	if r.status.State == contract.Committed {
-		now, err := AfterLate(ctx, s.engine, asked.Tenant, asked.Original, r.status) // the scheme may have taken it back
+		now, err := late.Read(ctx, s.engine, asked.Tenant, asked.Original, r.status) // the scheme may have taken it back
 		switch {
 		case err == nil:
 			r.status = now.Status

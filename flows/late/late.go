@@ -1,4 +1,6 @@
-package request
+// Package late reads what became of a payment after its flow had ended. That is in other instances of the engine: the check of its hold, a
+// message that came late, and the flow that made the books agree. Callers, refunds and schemes are all told by this one reading.
+package late
 
 import (
 	"context"
@@ -9,21 +11,26 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// Later is what a payment is after something came about it that had been given up.
-type Later struct {
+// Engine finds instances by their idempotency keys; *sdk.Client is one.
+type Engine interface {
+	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
+}
+
+// Outcome is what a payment is after something came about it that had been given up.
+type Outcome struct {
 	contract.Status
 	Since     time.Time // when that came
 	SettledAt time.Time // when the payer was debited after all, or its money released; zero without
 }
 
-// AfterLate reads what became of a payment that a tenant had given up: a hold that it left may have been released, and a scheme may have said
+// Read reads what became of a payment that a tenant had given up: a hold that it left may have been released, and a scheme may have said
 // afterwards that the payee was paid. sdk.ErrNotFound when neither happened.
-func AfterLate(ctx context.Context, engine Engine, tenant, transactionID string, given contract.Status) (Later, error) {
+func Read(ctx context.Context, engine Engine, tenant, transactionID string, given contract.Status) (Outcome, error) {
 	released, none := afterRelease(ctx, engine, tenant, transactionID, given)
 	if none == nil {
 		given = released.Status
 	} else if !errors.Is(none, sdk.ErrNotFound) {
-		return Later{}, none
+		return Outcome{}, none
 	}
 	now, err := afterSuccess(ctx, engine, tenant, transactionID, given)
 	if errors.Is(err, sdk.ErrNotFound) {
@@ -32,32 +39,32 @@ func AfterLate(ctx context.Context, engine Engine, tenant, transactionID string,
 	return now, err
 }
 
-// afterRelease is AfterLate by the payment's hold alone.
-func afterRelease(ctx context.Context, engine Engine, tenant, transactionID string, given contract.Status) (Later, error) {
+// afterRelease is Read by the payment's hold alone.
+func afterRelease(ctx context.Context, engine Engine, tenant, transactionID string, given contract.Status) (Outcome, error) {
 	if given.State != contract.InDoubt {
-		return Later{}, sdk.ErrNotFound
+		return Outcome{}, sdk.ErrNotFound
 	}
 	check, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: contract.APIHoldCheck, Key: contract.Key(transactionID, contract.OpHold)})
 	if err != nil {
-		return Later{}, err
+		return Outcome{}, err
 	}
 	if now, changed := contract.AfterRelease(given, check.Variables); changed {
-		return Later{Status: now, Since: check.CreatedAt, SettledAt: check.EndedAt}, nil
+		return Outcome{Status: now, Since: check.CreatedAt, SettledAt: check.EndedAt}, nil
 	}
-	return Later{}, sdk.ErrNotFound
+	return Outcome{}, sdk.ErrNotFound
 }
 
-// afterSuccess is AfterLate by what the scheme said alone.
-func afterSuccess(ctx context.Context, engine Engine, tenant, transactionID string, given contract.Status) (Later, error) {
+// afterSuccess is Read by what the scheme said alone.
+func afterSuccess(ctx context.Context, engine Engine, tenant, transactionID string, given contract.Status) (Outcome, error) {
 	message, none := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: contract.APILate, Key: transactionID})
 	if none != nil && !errors.Is(none, sdk.ErrNotFound) {
-		return Later{}, none
+		return Outcome{}, none
 	}
 	settling, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: contract.APILateSettled, Key: transactionID})
 	if err != nil && (none != nil || !errors.Is(err, sdk.ErrNotFound)) {
-		return Later{}, err
+		return Outcome{}, err
 	}
-	now := Later{Since: message.CreatedAt}
+	now := Outcome{Since: message.CreatedAt}
 	if none != nil { // the scheme was asked
 		now.Since = settling.CreatedAt
 	}
