@@ -104,3 +104,30 @@ func resetLink(w *world) int {
 	n.lostGateway(g, g.links[n.number].number)
 	return n.number
 }
+
+// resetUnderJob is resetLink at the worst moment: between the decision that leases a job to a stream and its commit. That lasts about
+// a millisecond, which chance alone hardly ever hits.
+func resetUnderJob(w *world) int {
+	n := w.anyNode(leadsSome)
+	if n == nil {
+		return impossible
+	}
+	for _, r := range n.replicas {
+		if r != nil && r.leading != nil {
+			r.owner.pace.abandoned = true
+		}
+	}
+	return n.number
+}
+
+// abandon breaks the connection of a stream, and its partition's leader notices at once; false when that cannot happen now.
+func abandon(t *owner, st *stream) bool {
+	n, g := t.r.n, st.gateway
+	if l := &g.links[n.number]; t.w().faults.healed || !g.up || g.frozen || l.life != n.life || l.number != st.link {
+		return false
+	}
+	g.lostLink(n.number, n.life)
+	n.lostGateway(g, st.link)
+	t.streams.lost(g, st.link)
+	return true
+}

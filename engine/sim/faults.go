@@ -45,6 +45,7 @@ var kinds = []fault{
 	{"slow network", 4, slowNetwork},
 	{"connections of clients reset", 5, resetConnections},
 	{"connections between gateway and node reset", 5, resetLink},
+	{"connection reset under a job", 4, resetUnderJob},
 	{"kill a gateway", 3, killGateway},
 	{"freeze a gateway", 2, freezeGateway},
 	{"kill a worker", 5, killWorker},

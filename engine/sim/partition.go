@@ -56,6 +56,8 @@ type pace struct {
 	idle    bool
 	// overtaken has another node lead for a while before the next decision is proposed.
 	overtaken bool
+	// abandoned breaks a stream's connection when the next job has been decided for it, and is not committed yet.
+	abandoned bool
 }
 
 // leadership is news from the log.
@@ -219,6 +221,9 @@ func (t *owner) turn() {
 	}
 	coded := out.Batch.Append(nil)
 	t.pace.busy = true
+	if t.pace.abandoned && len(out.Pushes) > 0 {
+		t.pace.abandoned = !abandon(t, t.streams.find(out.Pushes[0].Stream))
+	}
 	t.hesitate(func() { t.propose(out, coded) })
 }
 
