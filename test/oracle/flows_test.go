@@ -17,7 +17,7 @@ import (
 
 var (
 	exploreFlag = flag.Bool("explore", false, "find the scenarios of the flows anew and record them")
-	updateFlag  = flag.Bool("update", false, "record the traces of the scenarios anew")
+	updateFlag  = flag.Bool("update", false, "record the traces of all scenarios anew, whatever -files says; of one file with -run TestElements/NAME")
 	serversFlag = flag.Int("servers", 3, "how many engines run side by side")
 	filesFlag   = flag.String("files", "^(event_based_gateway|PayeeQuoteTransfer-DFSPID)$",
 		"which files of scenarios are run on Zeebe again: a sample in every run, all (.) in the long form")
