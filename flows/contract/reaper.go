@@ -91,10 +91,11 @@ type HoldPaymentResult struct {
 
 // SentTransfer is what a Mojaloop scheme is asked with about a transfer, and what its answer has to fit. It is zero for other payments.
 type SentTransfer struct {
-	Destination string      `json:"destination,omitempty"`  // the payee's institution, an fspId
-	Condition   string      `json:"condition,omitempty"`    // that a fulfilment has to fit
-	Expiration  string      `json:"expiration,omitempty"`   // as FEEL writes it
-	Grace       json.Number `json:"graceSeconds,omitempty"` // after it, until "not found" is believed
+	Destination string      `json:"destination,omitempty"`     // the payee's institution, an fspId
+	Condition   string      `json:"condition,omitempty"`       // that a fulfilment has to fit
+	Expiration  string      `json:"expiration,omitempty"`      // as FEEL writes it
+	Grace       json.Number `json:"graceSeconds,omitempty"`    // after it, until "not found" is believed
+	Timeout     json.Number `json:"transferTimeout,omitempty"` // seconds that the payment gave the scheme for an answer
 }
 
 // SchemeStateRequest asks the scheme about a transfer.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/flows/late"
 )
 
 type refundAnswer = contract.Answer[contract.RefundCheckResult]

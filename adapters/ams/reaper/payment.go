@@ -67,9 +67,10 @@ func sentOver(variables []byte) contract.SentTransfer {
 		Terms      contract.Terms `json:"terms"`
 		Expiration string         `json:"expiration"`
 		Grace      json.Number    `json:"graceSeconds"`
+		Timeout    json.Number    `json:"transferTimeout"`
 	}
 	if json.Unmarshal(variables, &v) != nil || v.Terms.Condition == "" || v.Expiration == "" || v.Grace == "" {
 		return contract.SentTransfer{}
 	}
-	return contract.SentTransfer{Destination: v.PayeeLookup.FSP, Condition: v.Terms.Condition, Expiration: v.Expiration, Grace: v.Grace}
+	return contract.SentTransfer{Destination: v.PayeeLookup.FSP, Condition: v.Terms.Condition, Expiration: v.Expiration, Grace: v.Grace, Timeout: v.Timeout}
 }

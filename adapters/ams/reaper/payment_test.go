@@ -35,13 +35,15 @@ func TestWhetherTheSchemeIsAsked(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			payment := ended{variables: `{"hold":{"outcome":"done"},"credit":` + c.credit + `,"book":{"outcome":"rejected","code":"ACCOUNT_FROZEN"},
-				"payeeLookup":{"outcome":"done","fspId":"bluebank"},"terms":{"condition":"C1"},"expiration":"2020-01-01T00:00:00Z","graceSeconds":30}`}
+				"payeeLookup":{"outcome":"done","fspId":"bluebank"},"terms":{"condition":"C1"},"expiration":"2020-01-01T00:00:00Z","graceSeconds":30,"transferTimeout":120}`}
 			got, err := reaper.Lookups(payment, "transfer")(t.Context(), "greenbank", "t-1")
 			if err != nil || got.Outcome != c.want {
 				t.Errorf("%+v, %v; want %s", got, err, c.want)
 			}
 			if asked := got.Destination != ""; asked != (c.want == contract.Rejected) {
 				t.Errorf("the scheme is asked: %t", asked)
+			} else if asked && got.Timeout != "120" {
+				t.Errorf("it has %q seconds for its answer, want the payment's 120", got.Timeout)
 			}
 		})
 	}
