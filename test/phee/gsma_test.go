@@ -2,10 +2,12 @@ package phee_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/http/httptest"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -13,6 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/gsma/gsmasim"
 	"github.com/payhub/payhub/connectors/phee"
 	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
+	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 )
@@ -196,6 +199,48 @@ func TestDGSMATransfer(t *testing.T) {
 	}
 }
 
+// unconfirmed is an inbox that takes the first transferResponse and does not get to say so.
+type unconfirmed struct {
+	shape.Inbox
+	struck atomic.Bool
+}
+
+func (u *unconfirmed) Receive(ctx context.Context, in contract.Inbound) (contract.Receipt, error) {
+	receipt, err := u.Inbox.Receive(ctx, in)
+	if err == nil && in.Name == pheegsma.MessageTransferResponse && !u.struck.Swap(true) {
+		err = errors.New("the connection broke before the answer")
+	}
+	return receipt, err
+}
+
+// A provider keeps no trace of what it declines at once, and may take the same transfer when its job is done again. The flow has been told
+// the refusal by then: it must not give the payer's money back.
+func TestADeclinedTransferThatIsTakenWhenRepeated(t *testing.T) {
+	for repeat, want := range map[gsmasim.Fault]struct {
+		state contract.State
+		money string
+	}{
+		gsmasim.Sync:     {contract.InDoubt, mobileCredited},
+		gsmasim.Pending:  {contract.InDoubt, mobileHeld},
+		gsmasim.Declined: {contract.Aborted, mobileUntouched},
+	} {
+		t.Run(string(repeat), func(t *testing.T) {
+			t.Parallel()
+			m := &mobile{}
+			s := newStage(t, func(s *stage, p *phee.Parts) {
+				p.Inbox = &unconfirmed{Inbox: p.Inbox}
+				m.prepare(s, p)
+			}, flowsOfD[2].file)
+			m.provider.Script(gsmasim.Declined, repeat)
+			p := s.pay(flowsOfD[2].process, nil)
+			await(t, "the end of the instance", func() bool { return p.view().Ended })
+			if state, got := p.state().State, m.wallets(); state != want.state || got != want.money {
+				t.Errorf("%s with %s, want %s with %s", state, got, want.state, want.money)
+			}
+		})
+	}
+}
+
 // Random payments through a GSMA flow, with faults of the provider and of the account system: the state of each agrees with what the
 // ledger says by itself, and the wallet has got what was paid, each payment once.
 func TestRandomMobilePaymentsAreToldTruly(t *testing.T) {
@@ -231,6 +276,11 @@ func TestRandomMobilePaymentsAreToldTruly(t *testing.T) {
 			}
 			if wallet := m.provider.Balance(payeePhone).Minor; wallet < got || wallet > got+lost {
 				t.Errorf("the wallet has %d cents, %d are told as paid and %d as in doubt", wallet, got, lost)
+				for _, p := range all {
+					if state := p.state(); state.State == contract.Aborted {
+						t.Logf("%s is %+v; its way: %v", p.id, state, p.way())
+					}
+				}
 			}
 		})
 	}
