@@ -255,7 +255,8 @@ var rowsOfTransfer = []row{
 	},
 	{
 		name: "no answer although the payee has the money, and an operator finds that it went through", prepare: func(s *stage, _ *phee.Parts) {
-			s.scheme.Script(switchsim.PutTransfers, switchsim.Lost)
+			// Each of the three minutes may end the lease of the payee's job, which then answers again.
+			s.scheme.Script(switchsim.PutTransfers, slices.Repeat([]switchsim.Fault{switchsim.Lost}, 4)...)
 			s.scheme.Script(switchsim.GetTransfers, switchsim.Unreachable, switchsim.Unreachable)
 			s.scheme.Script(switchsim.PostTransfers, switchsim.None, switchsim.Lost, switchsim.Lost)
 		},
