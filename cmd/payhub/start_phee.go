@@ -43,7 +43,7 @@ func (n *node) startPhee(ctx context.Context, client *sdk.Client, inbox shape.In
 	if err != nil {
 		return err
 	}
-	parts := phee.Parts{Systems: systems, Providers: wallets, Inbox: inbox, Inbound: &mojaloop.Inbound{Inbox: inbox, Engine: client}}
+	parts := phee.Parts{Systems: systems, Providers: wallets, Engine: client, Inbox: inbox, Inbound: &mojaloop.Inbound{Inbox: inbox, Engine: client}}
 	for _, t := range n.Hub.Tenants {
 		parts.Tenants = append(parts.Tenants, t.ID)
 	}
@@ -61,7 +61,6 @@ func (n *node) startPhee(ctx context.Context, client *sdk.Client, inbox shape.In
 	if parts.MPESA, err = n.mpesaBusinesses(l.faults); err != nil {
 		return err
 	}
-	parts.Engine = client
 	mux.Handle(mpesaCallbacks+"/", mpesa.Callbacks(mpesaCallbacks, parts.Collector().Take))
 	return n.serveJobs(ctx, client, "phee", phee.Handlers(parts))
 }

@@ -36,7 +36,7 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 	}
 	handlers := reaper.Handlers(reaper.Options{
 		Systems: systems, Engine: client, Payments: reaper.Lookups(client, api.TransferAPIs()...),
-		Scheme:   carriers(n.Hub.Tenants, wallets, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems)),
+		Scheme:   carriers(n.Hub.Tenants, gsma.Connector{Providers: wallets, Engine: client}, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems)),
 		Settle:   reaper.LateBookings(client, callBack(contract.ChangeLateSuccess), api.TransferAPIs()...),
 		Released: reaper.Tells(client, callBack(contract.ChangeRelease), api.TransferAPIs()...),
 	})
@@ -61,14 +61,14 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 
 // carriers asks everybody who may have carried a tenant's transfer: its mobile money provider, then the Mojaloop scheme or, between tenants
 // of this hub, the payee's account system. Only when all say that it did not happen, it did not.
-func carriers(tenants []config.Tenant, wallets gsma.Providers, mojaloop, local reaper.Scheme) reaper.Scheme {
+func carriers(tenants []config.Tenant, wallets gsma.Connector, mojaloop, local reaper.Scheme) reaper.Scheme {
 	participants := map[string]bool{}
 	for _, t := range tenants {
 		participants[t.ID] = t.Scheme == tenant.SchemeMojaloop
 	}
 	return func(ctx context.Context, r contract.SchemeStateRequest) (contract.Result, error) {
-		if _, has := wallets(r.Tenant); has {
-			said := gsma.Connector{Providers: wallets}.Became(ctx, r.Tenant, r.TransactionID)
+		if _, has := wallets.Providers(r.Tenant); has {
+			said := wallets.Became(ctx, r.Tenant, r.TransactionID)
 			over := said.Outcome == contract.None || said.Outcome == contract.Rejected
 			if !over || r.PayeeTenant == "" && !participants[r.Tenant] {
 				return said, nil

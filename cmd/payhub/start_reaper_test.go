@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/reaper"
 	"github.com/payhub/payhub/connectors/gsma"
 	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
+	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/config"
 )
@@ -45,7 +46,9 @@ func TestAHoldIsAskedAboutWhereItsTransferMayHaveGone(t *testing.T) {
 		{"over the scheme, of an institution that also pays to wallets", "participant", "", none, unknown, none, unknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			wallets := func(string) (pheegsma.Provider, bool) { return wallet{says: c.wallet}, c.wallet != "" }
+			wallets := pheegsma.Connector{
+				Providers: func(string) (pheegsma.Provider, bool) { return wallet{says: c.wallet}, c.wallet != "" }, Engine: &sdktest.Keys{},
+			}
 			tenants := []config.Tenant{{ID: "local"}, {ID: "participant", Scheme: "mojaloop"}}
 			got, err := carriers(tenants, wallets, says(c.mojaloop), says(c.local))(t.Context(), contract.SchemeStateRequest{Tenant: c.tenant, PayeeTenant: c.payee})
 			if err != nil || got.Outcome != c.want {

@@ -74,6 +74,8 @@ type Answer struct {
 	Accepted            bool
 	ServerCorrelationID string
 	PollLimit           int
+	// Unrecorded marks a refusal of which the provider keeps no trace. It is about one request only: a repeat may be taken.
+	Unrecorded bool
 }
 
 // refusal is an error of the API as a result.

@@ -47,7 +47,7 @@ func (c *Client) Transfer(ctx context.Context, r TransferRequest) (Answer, error
 		if became := c.Became(ctx, r.CorrelationID, ""); became.Outcome != contract.None {
 			return became, nil
 		}
-		return Answer{Result: refusal(said)}, nil
+		return Answer{Result: refusal(said), Unrecorded: true}, nil
 	case errors.Is(err, ErrNotSent) || errors.As(err, &busy):
 		return Answer{}, err
 	case err != nil:

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/mock"
 	"github.com/payhub/payhub/connectors/phee/mojaloop"
 	"github.com/payhub/payhub/connectors/phee/mpesa"
+	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -31,10 +32,9 @@ type Parts struct {
 	Inbound *mojaloop.Inbound // what turns the scheme's answers into messages; needed with Scheme
 	Confirm mojaloop.Confirm  // asks payers; nil accepts what the channel sent
 
-	Providers gsma.Providers // mobile money providers; nil is none
-
-	MPESA  mpesa.Providers // M-PESA; nil is none
-	Engine mpesa.Engine    // keeps whose push it is; needed with MPESA
+	Providers gsma.Providers  // mobile money providers; nil is none
+	MPESA     mpesa.Providers // M-PESA; nil is none
+	Engine    sendings.Engine // keeps what was sent to them; needed with either
 
 	Mocks bool       // serve the jobs of the mock connector too: for demos, never where money is
 	Fails mock.Fails // which of them fail; nil is none
@@ -112,7 +112,7 @@ func (p Parts) mocks() []sdk.Handler {
 
 // GSMA is the connector of mobile money providers: its Take takes their callbacks.
 func (p Parts) GSMA() gsma.Connector {
-	return gsma.Connector{Providers: p.Providers, Inbox: p.Inbox}
+	return gsma.Connector{Providers: p.Providers, Engine: p.Engine, Inbox: p.Inbox}
 }
 
 // Collector is the connector of M-PESA: its Take takes the callbacks.

@@ -227,7 +227,7 @@ func bench(t *testing.T) ([]sdk.Handler, *post) {
 	in := &mojaloop.Inbound{Inbox: mail, Engine: mail}
 	scheme := switchsim.New(in, func(context.Context, contract.Party) (string, bool) { return "blue", true })
 	return phee.Handlers(phee.Parts{
-		Tenants: []string{"green", "blue"}, Inbox: mail, Scheme: scheme, Inbound: in, Mocks: true,
+		Tenants: []string{"green", "blue"}, Inbox: mail, Scheme: scheme, Inbound: in, Engine: &sdktest.Keys{}, Mocks: true,
 		Systems:   func(tenant string) (ams.System, bool) { s, ok := systems[tenant]; return s, ok },
 		Providers: func(tenant string) (pheegsma.Provider, bool) { return wallets{}, tenant == "green" },
 	}), mail

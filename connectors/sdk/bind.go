@@ -20,13 +20,21 @@ func (c *Client) Bind(ctx context.Context, key OnceKey, processInstanceKey int64
 	return err
 }
 
+// Claim is Bind that says whether this call has bound the key. Of all workers that have the same job, at most one hears that it was the first:
+// none, when that answer is lost.
+func (c *Client) Claim(ctx context.Context, key OnceKey, processInstanceKey int64) (first bool, err error) {
+	a, err := c.bind(ctx, key, processInstanceKey, false)
+	return a.GetBound(), err
+}
+
 // BindShared is Bind for a key that several instances may have in common, such as a customer's number: Lookup finds the
 // one that was bound last. It returns all of them, oldest first.
 func (c *Client) BindShared(ctx context.Context, key OnceKey, processInstanceKey int64) ([]int64, error) {
-	return c.bind(ctx, key, processInstanceKey, true)
+	a, err := c.bind(ctx, key, processInstanceKey, true)
+	return a.GetProcessInstanceKeys(), err
 }
 
-func (c *Client) bind(ctx context.Context, key OnceKey, processInstanceKey int64, shared bool) ([]int64, error) {
+func (c *Client) bind(ctx context.Context, key OnceKey, processInstanceKey int64, shared bool) (*enginepb.BindResponse, error) {
 	a, err := c.engine.Bind(ctx, &enginepb.BindRequest{
 		Key: &enginepb.IdempotencyKey{TenantId: key.Tenant, Api: key.API, Key: key.Key}, ProcessInstanceKey: processInstanceKey, Add: shared,
 	})
@@ -36,5 +44,5 @@ func (c *Client) bind(ctx context.Context, key OnceKey, processInstanceKey int64
 	if err != nil {
 		return nil, engineError(err)
 	}
-	return a.ProcessInstanceKeys, nil
+	return a, nil
 }

@@ -35,6 +35,7 @@ var flowsOfD = []struct {
 const (
 	waitsForStatus   = "Activity_15fdjou"
 	waitsForProvider = "Activity_1gw7o1y"
+	asksForState     = "Activity_0w8czjf"
 
 	endGSMACompleted = "Event_1sh6bqo"
 	endServiceError  = "Event_0yilwue"
@@ -214,31 +215,57 @@ func (u *unconfirmed) Receive(ctx context.Context, in contract.Inbound) (contrac
 }
 
 // A provider keeps no trace of what it declines at once, and may take the same transfer when its job is done again. The flow has been told
-// the refusal by then: it must not give the payer's money back.
-func TestADeclinedTransferThatIsTakenWhenRepeated(t *testing.T) {
-	for repeat, want := range map[gsmasim.Fault]struct {
-		state contract.State
-		money string
-	}{
-		gsmasim.Sync:     {contract.InDoubt, mobileCredited},
-		gsmasim.Pending:  {contract.InDoubt, mobileHeld},
-		gsmasim.Declined: {contract.Aborted, mobileUntouched},
-	} {
-		t.Run(string(repeat), func(t *testing.T) {
-			t.Parallel()
-			m := &mobile{}
-			s := newStage(t, func(s *stage, p *phee.Parts) {
-				p.Inbox = &unconfirmed{Inbox: p.Inbox}
-				m.prepare(s, p)
-			}, flowsOfD[2].file)
-			m.provider.Script(gsmasim.Declined, repeat)
-			p := s.pay(flowsOfD[2].process, nil)
-			await(t, "the end of the instance", func() bool { return p.view().Ended })
-			if state, got := p.state().State, m.wallets(); state != want.state || got != want.money {
-				t.Errorf("%s with %s, want %s with %s", state, got, want.state, want.money)
-			}
-		})
+// the refusal by then, and gives the payer's money back.
+func TestADeclinedTransferIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	m := &mobile{}
+	s := newStage(t, func(s *stage, p *phee.Parts) {
+		p.Inbox = &unconfirmed{Inbox: p.Inbox}
+		m.prepare(s, p)
+	}, flowsOfD[2].file)
+	m.provider.Script(gsmasim.Declined, gsmasim.Sync)
+	m.ends(s.pay(flowsOfD[2].process, nil), contract.Aborted, mobileUntouched)
+}
+
+// ends waits for the end of a payment, and asserts its state and where the money is.
+func (m *mobile) ends(p *payment, state contract.State, money string) {
+	m.t.Helper()
+	await(m.t, "the end of the instance", func() bool { return p.view().Ended })
+	if is, got := p.state().State, m.wallets(); is != state || got != money {
+		m.t.Errorf("%s with %s, want %s with %s", is, got, state, money)
 	}
+}
+
+// delayed is a provider that gets the first transfer only when the test says so: its sender has long given up by then.
+type delayed struct {
+	pheegsma.Provider
+	first atomic.Pointer[gsma.TransferRequest]
+}
+
+func (d *delayed) Transfer(ctx context.Context, r gsma.TransferRequest) (gsma.Answer, error) {
+	if d.first.CompareAndSwap(nil, &r) {
+		return gsma.Answer{Result: contract.Result{Outcome: contract.Unknown, Reason: "no answer in time"}}, nil
+	}
+	return d.Provider.Transfer(ctx, r)
+}
+
+// A transfer that is held up, in a worker or on its way, is overtaken by its repeat. That this one is declined says nothing of the first.
+func TestARefusalOfARepeatDoesNotReleaseTheHold(t *testing.T) {
+	t.Parallel()
+	m, slow := &mobile{}, &delayed{}
+	s := newStage(t, func(s *stage, p *phee.Parts) {
+		m.prepare(s, p)
+		slow.Provider, _ = p.Providers(green)
+		p.Providers = func(tenant string) (pheegsma.Provider, bool) { return slow, tenant == green }
+	}, flowsOfD[2].file)
+	m.provider.Script(gsmasim.Declined)
+	p := s.pay(flowsOfD[2].process, nil)
+	waits(waitsForProvider, 1)(p)
+	await(t, "the flow waits again, or ends", func() bool { return p.view().Ended || slices.Contains(p.way(), asksForState) })
+	if _, err := slow.Provider.Transfer(t.Context(), *slow.first.Load()); err != nil {
+		t.Fatal(err)
+	}
+	m.ends(p, contract.Committed, mobilePaid)
 }
 
 // Random payments through a GSMA flow, with faults of the provider and of the account system: the state of each agrees with what the

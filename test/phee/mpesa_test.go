@@ -51,7 +51,7 @@ func newTill(t *testing.T) *till {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.MPESA, p.Engine = func(tenant string) (pheempesa.Provider, bool) { return client, tenant == green }, s.client
+		p.MPESA = func(tenant string) (pheempesa.Provider, bool) { return client, tenant == green }
 		m.parts = *p
 		m.restart()
 		callbacks.Config.Handler = mpesa.Callbacks("/cb", func(ctx context.Context, n mpesa.Notification) error { return m.taker.Load().Take(ctx, n) })

@@ -169,7 +169,7 @@ func newStage(t *testing.T, prepare func(*stage, *phee.Parts), files ...string) 
 	s.scheme.Register(green, contract.Party{Type: "MSISDN", ID: payerPhone})
 	s.scheme.Register(blue, contract.Party{Type: "MSISDN", ID: payeePhone})
 	parts := phee.Parts{
-		Tenants: []string{green, blue}, Inbox: in.Inbox, Scheme: s.scheme, Inbound: in,
+		Tenants: []string{green, blue}, Inbox: in.Inbox, Scheme: s.scheme, Inbound: in, Engine: s.client,
 		Systems: func(tenant string) (ams.System, bool) { system, ok := systems[tenant]; return system, ok },
 	}
 	if prepare != nil {

@@ -93,10 +93,12 @@ func gsmaTransfer() connector {
 			if err != nil {
 				panic(err)
 			}
-			c := pheegsma.Connector{Providers: func(string) (pheegsma.Provider, bool) { return client, true }, Inbox: nowhere{}}
+			c := pheegsma.Connector{
+				Providers: func(string) (pheegsma.Provider, bool) { return client, true }, Engine: s.Target.(remembering).keys, Inbox: nowhere{},
+			}
 			return []sdk.Handler{pheegsma.InitiateTransfer(c)}
 		}),
-		Target: target(sdktest.API{
+		Target: rememberingTarget(sdktest.API{
 			Send: func(r *http.Request, body []byte) (string, bool) {
 				key := r.Header.Get("X-CorrelationID")
 				var t gsma.Transaction
@@ -141,21 +143,18 @@ func mpesaPush() connector {
 			}
 			return []sdk.Handler{pheempesa.InitTransfer(c)}
 		}),
-		Target: func() (sdktest.Target, error) {
-			t, err := sdktest.NewTarget(sdktest.API{
-				Send: func(r *http.Request, body []byte) (string, bool) {
-					var push struct{ CallBackURL string }
-					_ = json.Unmarshal(body, &push)
-					return path.Base(push.CallBackURL), strings.HasSuffix(r.URL.Path, "/processrequest")
-				},
-				Ask: tokenRequest,
-				Done: func(w http.ResponseWriter, key string) {
-					answer(w, 200, map[string]string{"CheckoutRequestID": "ws_" + key, "ResponseCode": "0"})
-				},
-				Unknown: giveToken,
-			})
-			return remembering{t, &keys{instances: map[sdk.OnceKey]int64{}}}, err
-		},
+		Target: rememberingTarget(sdktest.API{
+			Send: func(r *http.Request, body []byte) (string, bool) {
+				var push struct{ CallBackURL string }
+				_ = json.Unmarshal(body, &push)
+				return path.Base(push.CallBackURL), strings.HasSuffix(r.URL.Path, "/processrequest")
+			},
+			Ask: tokenRequest,
+			Done: func(w http.ResponseWriter, key string) {
+				answer(w, 200, map[string]string{"CheckoutRequestID": "ws_" + key, "ResponseCode": "0"})
+			},
+			Unknown: giveToken,
+		}),
 		Except: map[string]string{
 			"duplicate delivery":    "M-PESA knows no keys: a second delivery sends nothing, and says that the outcome is open until the customer's answer comes",
 			"crash before the call": "for the same reason nothing is sent again after a crash: the flow's time runs out and nobody has paid",
@@ -168,30 +167,13 @@ func mpesaPush() connector {
 // remembering is a target with the engine that all workers of a row share.
 type remembering struct {
 	sdktest.Target
-	keys *keys
+	keys *sdktest.Keys
 }
 
-// keys is as much of an engine as keeps what a key leads to.
-type keys struct {
-	mu        sync.Mutex
-	instances map[sdk.OnceKey]int64
-}
-
-func (k *keys) Bind(_ context.Context, key sdk.OnceKey, instance int64) error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if bound, known := k.instances[key]; known && bound != instance {
-		return sdk.ErrKeyReused
+// rememberingTarget makes such targets.
+func rememberingTarget(api sdktest.API) func() (sdktest.Target, error) {
+	return func() (sdktest.Target, error) {
+		t, err := sdktest.NewTarget(api)
+		return remembering{t, &sdktest.Keys{}}, err
 	}
-	k.instances[key] = instance
-	return nil
-}
-
-func (k *keys) Lookup(_ context.Context, key sdk.OnceKey) (sdk.InstanceView, error) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if instance, known := k.instances[key]; known {
-		return sdk.InstanceView{Instance: sdk.Instance{Key: instance}}, nil
-	}
-	return sdk.InstanceView{}, sdk.ErrNotFound
 }

@@ -30,7 +30,7 @@ func (c Connector) sending(jobType, kind string) sdk.Handler {
 		if err != nil {
 			return sdk.NotSent[shape.Variables](err)
 		}
-		return c.conclude(ctx, j, p.Became(ctx, j.Variables.correlationID(), ""))
+		return c.conclude(ctx, j, c.ask(ctx, p, j.Variables.Tenant, j.Variables.TransactionID, ""))
 	}
 	return sdk.HandleResolving(jobType, became, sdk.Resolving[transferring, shape.Variables]{
 		Key:   transferring.correlationID,
@@ -42,11 +42,11 @@ func (c Connector) sending(jobType, kind string) sdk.Handler {
 				return sdk.NotSent[shape.Variables](err)
 			}
 			if t.Retries > 0 {
-				if answer := p.Became(ctx, t.correlationID(), ""); answer.Outcome != contract.None {
+				if answer := c.ask(ctx, p, t.Tenant, t.TransactionID, ""); answer.Outcome != contract.None {
 					return c.conclude(ctx, j, answer)
 				}
 			}
-			answer, err := p.Transfer(ctx, gsma.TransferRequest{
+			answer, err := c.send(ctx, p, j, gsma.TransferRequest{
 				Type: kind, TransactionID: t.TransactionID, CorrelationID: t.correlationID(),
 				Payer: t.From(), Payee: t.To(), Amount: t.Sum(), Note: t.ChannelRequest.Value.Note,
 			})

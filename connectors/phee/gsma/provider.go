@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/connectors/gsma"
+	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -34,6 +35,7 @@ func CorrelationID(transactionID string) string { return shape.ID(transactionID,
 // Connector is what the jobs of this package work with.
 type Connector struct {
 	Providers Providers
+	Engine    sendings.Engine
 	Inbox     shape.Inbox
 }
 
@@ -47,13 +49,17 @@ func (c Connector) provider(tenant string) (Provider, error) {
 	return p, nil
 }
 
-// Became asks the provider what became of a payment's transfer.
+// Became asks the provider what became of a payment's transfer. None: it has no trace of it, and nothing is on its way there.
 func (c Connector) Became(ctx context.Context, tenant, transactionID string) contract.Result {
 	p, err := c.provider(tenant)
 	if err != nil {
 		return contract.Result{Outcome: contract.Unknown, Reason: err.Error()}
 	}
-	return p.Became(ctx, CorrelationID(transactionID), "").Result
+	answer := c.ask(ctx, p, tenant, transactionID, "")
+	if answer.Outcome == contract.None {
+		answer = ifAllVoid(ctx, c.sendings(tenant, transactionID), answer)
+	}
+	return answer.Result
 }
 
 // tell publishes transferResponse when an answer is final; done says that it was.

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/payhub/payhub/connectors/mpesa"
+	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -57,28 +58,33 @@ func InitTransfer(c Connector) sdk.Handler {
 		if err != nil {
 			return sdk.NotSent[shape.Variables](err)
 		}
-		number, err := c.announce(ctx, t.Tenant, t.TransactionID, j.ProcessInstanceKey)
+		pushes := c.pushes(t.Tenant, t.TransactionID)
+		number, err := pushes.Announce(ctx, j.ProcessInstanceKey)
 		switch {
-		case errors.Is(err, ErrInDoubt): // its callback may still come, and names the payment
+		case errors.Is(err, sendings.ErrOpen): // its callback may still come, and names the payment
 			return sdk.Done(t.sent(mpesa.Answer{
 				Result:            contract.Result{Outcome: contract.Unknown, Source: shape.SourceScheme, Reason: err.Error()},
 				CheckoutRequestID: t.CheckoutID,
+			}))
+		case errors.Is(err, sendings.ErrClosed):
+			return sdk.Done(t.sent(mpesa.Answer{
+				Result: contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Source: shape.SourceScheme, Reason: "M-PESA refused to ask the customer"},
 			}))
 		case err != nil:
 			return sdk.NotSent[shape.Variables](err)
 		}
 		answer, err := p.Push(ctx, t.push())
-		if err != nil || answer.Outcome == contract.Rejected {
-			if err := c.withdraw(ctx, t.Tenant, t.TransactionID, number, j.ProcessInstanceKey); err != nil {
-				j.Log.Warn("the engine could not be told that the push did nothing; it stays in doubt", "error", err)
-			}
-		}
 		if err != nil {
-			return sdk.NotSent[shape.Variables](err)
+			return sdk.NotSent[shape.Variables](errors.Join(err, pushes.Void(ctx, number, j.ProcessInstanceKey)))
+		}
+		if answer.Outcome == contract.Rejected {
+			if err := pushes.Refused(ctx, number, j.ProcessInstanceKey); err != nil {
+				j.Log.Warn("the engine could not be told that the push was refused; it is not sent again either way", "error", err)
+			}
 		}
 		if answer.CheckoutRequestID != "" {
 			// Bound before the job ends: a callback may come at once, to any replica. The variable keeps it as well.
-			if err := c.Engine.Bind(ctx, checkoutKey(t.Tenant, answer.CheckoutRequestID), j.ProcessInstanceKey); err != nil {
+			if err := c.remember(ctx, t.Tenant, answer.CheckoutRequestID, j.ProcessInstanceKey); err != nil {
 				j.Log.Warn("the engine could not be told M-PESA's id of the push; its callback brings it again", "error", err)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -29,28 +30,9 @@ const customer = "254708374149"
 // engine keeps keys, as the engine's log does, and messages, as the inbox does.
 type engine struct {
 	sync.Mutex
-	keys     map[sdk.OnceKey]int64
+	sdktest.Keys
 	messages []contract.Inbound
 	seen     map[string]bool
-}
-
-func (e *engine) Bind(_ context.Context, key sdk.OnceKey, instance int64) error {
-	e.Lock()
-	defer e.Unlock()
-	if has, ok := e.keys[key]; ok && has != instance {
-		return fmt.Errorf("%w (%v)", sdk.ErrKeyReused, key)
-	}
-	e.keys[key] = instance
-	return nil
-}
-
-func (e *engine) Lookup(_ context.Context, key sdk.OnceKey) (sdk.InstanceView, error) {
-	e.Lock()
-	defer e.Unlock()
-	if has, ok := e.keys[key]; ok {
-		return sdk.InstanceView{Instance: sdk.Instance{Key: has}}, nil
-	}
-	return sdk.InstanceView{}, fmt.Errorf("%w (%v)", sdk.ErrNotFound, key)
 }
 
 func (e *engine) Receive(_ context.Context, in contract.Inbound) (contract.Receipt, error) {
@@ -81,7 +63,7 @@ type bench struct {
 
 func newBench(t *testing.T) *bench {
 	t.Helper()
-	b := &bench{t: t, sim: mpesasim.New(), engine: &engine{keys: map[sdk.OnceKey]int64{}, seen: map[string]bool{}}}
+	b := &bench{t: t, sim: mpesasim.New(), engine: &engine{seen: map[string]bool{}}}
 	b.sim.Open(customer, 100)
 	provider := httptest.NewServer(b.sim)
 	// Whoever takes a callback knows nothing but the engine, as after a restart.
@@ -220,6 +202,15 @@ func TestRefusalsFailTheFlowAtOnce(t *testing.T) {
 	}
 }
 
+// The flow ends by the first worker's refusal: the customer must not be asked by a second one, whose push M-PESA would take.
+func TestARefusedPushIsNotRepeated(t *testing.T) {
+	b := newBench(t)
+	b.run(mpesa.InitTransfer(b.Connector), strings.Replace(asked, "KES", "USD", 1)+`}`)
+	if again := b.run(mpesa.InitTransfer(b.Connector), asked+`}`); outcome(again["hold"]) != "rejected" || b.sim.Pushes() != 0 {
+		t.Errorf("%d pushes, %v", b.sim.Pushes(), again)
+	}
+}
+
 func TestARequestInMPESAsWords(t *testing.T) {
 	b := newBench(t)
 	b.sim.Script(mpesasim.Lost)
@@ -236,7 +227,7 @@ func TestForeignCallbacksAreRefused(t *testing.T) {
 	b.run(mpesa.InitTransfer(b.Connector), asked+`}`)
 	p, _ := b.Providers("green")
 	code := codeFor(t, p, "t-1")
-	if err := b.engine.Bind(t.Context(), sdk.OnceKey{Tenant: "green", API: mpesa.APICheckout, Key: "ws_CO_9"}, 99); err != nil {
+	if _, err := b.engine.Claim(t.Context(), sdk.OnceKey{Tenant: "green", API: mpesa.APICheckout, Key: "ws_CO_9"}, 99); err != nil {
 		t.Fatal(err)
 	}
 	for name, n := range map[string]client.Notification{
@@ -273,5 +264,37 @@ func TestJobsKeepTheContractOfTheSDK(t *testing.T) {
 		t.Run(h.Type(), func(t *testing.T) {
 			sdktest.Contract(t, h, sdktest.Case{Name: "delivered", Variables: asked + `,"mpesaTransactionId":"ws_CO_1"}`})
 		})
+	}
+}
+
+// together is an engine whose first two readers get their answers at the same moment.
+type together struct {
+	*engine
+	readers atomic.Int32
+	met     sync.WaitGroup
+}
+
+func (e *together) Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error) {
+	view, err := e.engine.Lookup(ctx, key)
+	if e.readers.Add(1) <= 2 {
+		e.met.Done()
+		e.met.Wait()
+	}
+	return view, err
+}
+
+// Two workers have the same job, and both find that nothing was sent yet.
+func TestTwoWorkersAskTheCustomerOnce(t *testing.T) {
+	b := newBench(t)
+	both := &together{engine: b.engine}
+	both.met.Add(2)
+	b.Engine = both
+	var workers sync.WaitGroup
+	for range 2 {
+		workers.Go(func() { b.run(mpesa.InitTransfer(b.Connector), asked+`}`) })
+	}
+	workers.Wait()
+	if b.sim.Pushes() != 1 {
+		t.Errorf("the customer was asked %d times, and paid %d", b.sim.Pushes(), b.sim.Takings())
 	}
 }

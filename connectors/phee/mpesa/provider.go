@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/connectors/mpesa"
+	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/connectors/phee/shape"
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -21,12 +21,6 @@ type Provider interface {
 
 // Providers finds the provider of a tenant; false when it has none.
 type Providers func(tenant string) (Provider, bool)
-
-// Engine keeps which instance a key leads to, in its log; *sdk.Client is one.
-type Engine interface {
-	Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
-	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
-}
 
 // MessageTransactionRequest is what the flows wait for; its key is transactionId.
 const MessageTransactionRequest = "transaction-request"
@@ -47,7 +41,7 @@ const APICheckout = "mpesa.checkout"
 // Connector is what the jobs of this package work with.
 type Connector struct {
 	Providers Providers
-	Engine    Engine
+	Engine    sendings.Engine
 	Inbox     shape.Inbox
 }
 
