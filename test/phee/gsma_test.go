@@ -47,6 +47,7 @@ const (
 type mobile struct {
 	*stage
 	provider *gsmasim.Provider
+	client   *gsma.Client
 	options  []gsmasim.Option
 }
 
@@ -60,6 +61,7 @@ func (m *mobile) prepare(s *stage, p *phee.Parts) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	m.client = client
 	p.Providers = func(tenant string) (pheegsma.Provider, bool) { return client, tenant == green }
 	callbacks.Config.Handler = gsma.Callbacks("/gsma", p.GSMA().Take)
 	s.t.Cleanup(func() {
@@ -255,7 +257,7 @@ func TestARefusalOfARepeatDoesNotReleaseTheHold(t *testing.T) {
 	m, slow := &mobile{}, &delayed{}
 	s := newStage(t, func(s *stage, p *phee.Parts) {
 		m.prepare(s, p)
-		slow.Provider, _ = p.Providers(green)
+		slow.Provider = m.client
 		p.Providers = func(tenant string) (pheegsma.Provider, bool) { return slow, tenant == green }
 	}, flowsOfD[2].file)
 	m.provider.Script(gsmasim.Declined)
@@ -269,7 +271,7 @@ func TestARefusalOfARepeatDoesNotReleaseTheHold(t *testing.T) {
 }
 
 // Random payments through a GSMA flow, with faults of the provider and of the account system: the state of each agrees with what the
-// ledger says by itself, and the wallet has got what was paid, each payment once.
+// ledger and the provider say by themselves, and the wallet has got what was paid, each payment once.
 func TestRandomMobilePaymentsAreToldTruly(t *testing.T) {
 	const payments = 40
 	for seed := range *seeds {
@@ -287,27 +289,23 @@ func TestRandomMobilePaymentsAreToldTruly(t *testing.T) {
 			}
 			s.settle(all, rand.New(rand.NewPCG(seed, 1)))
 			m.provider.Settle()
-			var got, lost int64
+			var cents int64
 			for _, p := range all {
 				state := p.state().State
 				booked, held := p.mobileTruth()
-				switch {
-				case state == contract.Committed && !booked, state == contract.Aborted && (booked || held),
-					!slices.Contains([]contract.State{contract.Committed, contract.Aborted, contract.InDoubt}, state):
-					t.Errorf("%s is %s, and booked %t, held %t; its way: %v\n%s", p.id, state, booked, held, p.way(), p.view().Variables)
-				case state == contract.Committed:
-					got += 1050
-				case state == contract.InDoubt:
-					lost += 1050
+				paid := m.client.Became(t.Context(), pheegsma.CorrelationID(p.id), "").Outcome == contract.Done
+				if paid {
+					cents += 1050
+				}
+				truthful := map[contract.State]bool{
+					contract.Committed: booked && paid, contract.Aborted: !booked && !held && !paid, contract.InDoubt: held || booked == paid,
+				}
+				if !truthful[state] {
+					t.Errorf("%s is %s, and booked %t, held %t, paid %t; its way: %v\n%s", p.id, state, booked, held, paid, p.way(), p.view().Variables)
 				}
 			}
-			if wallet := m.provider.Balance(payeePhone).Minor; wallet < got || wallet > got+lost {
-				t.Errorf("the wallet has %d cents, %d are told as paid and %d as in doubt", wallet, got, lost)
-				for _, p := range all {
-					if state := p.state(); state.State == contract.Aborted {
-						t.Logf("%s is %+v; its way: %v", p.id, state, p.way())
-					}
-				}
+			if wallet := m.provider.Balance(payeePhone).Minor; wallet != cents {
+				t.Errorf("the wallet has %d cents, and the payments that were made come to %d", wallet, cents)
 			}
 		})
 	}
