@@ -9,6 +9,9 @@ import (
 // LateBooking is the process id of the flow by which the payer's books follow a late success.
 const LateBooking = contract.LateBooking
 
+// LateCollection is the process id of the flow by which the payee's books follow a collection that succeeded late.
+const LateCollection = contract.LateCollection
+
 // LateReversal is the process id of the flow by which the payee's books follow a payment that was given up.
 const LateReversal = contract.LateReversal
 
@@ -25,6 +28,10 @@ func inboxFlows() []Flow {
 		{
 			ProcessID: LateBooking, File: "inbox/late-booking.bpmn", files: &inboxFiles,
 			Summary: "holds and books the payer's money after all, for a success that came after its hold was released",
+		},
+		{
+			ProcessID: LateCollection, File: "inbox/late-collection.bpmn", files: &inboxFiles,
+			Summary: "credits the payee after all, with money that a provider collected after the payment had been given up",
 		},
 		{
 			ProcessID: LateReversal, File: "inbox/late-reversal.bpmn", files: &inboxFiles,

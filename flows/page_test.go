@@ -19,7 +19,7 @@ any Modeler to change a copy, and name the copy in ` + "`hub.tenants`" + ` (` + 
 [mojaloop-flows.md](mojaloop-flows.md), with [pictures](mojaloop-flows-pictures.md) of their own. Dotted lines are what happens when a step is interrupted, by a time-out or an error.
 
 How long they wait a tenant sets for all its payments, who creates an instance for that one: ` + "`answerTime`" + ` for an account system (mostly 30 s), ` + "`consentTime`" + ` for
-a payer's consent to a request to pay (1 h), ` + "`repeatTime`" + ` until a late booking or reversal that was refused is tried again (1 h). As settings they are
+a payer's consent to a request to pay (1 h), ` + "`repeatTime`" + ` until a late booking, credit or reversal that was refused is tried again (1 h). As settings they are
 under ` + "`times`" + ` of a tenant (` + "`times: {answerTime: 45s}`" + `), as variables durations such as ` + "`PT45S`" + `.
 `
 

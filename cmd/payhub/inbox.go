@@ -16,7 +16,7 @@ func (a *app) inboxCommand() *cobra.Command {
 	return group("inbox", "messages from outside, and those that nobody wants", "  payhub inbox list --open true",
 		a.inboxListCommand(), a.inboxShowCommand(), a.inboxKeyCommand(),
 		a.inboxActionCommand(contract.InboxAttach, "give a message to somebody who waits", "  payhub inbox attach 3f9a… --target 6f2d0c1e-… --by grace --reason 'the switch confirms it'"),
-		a.inboxActionCommand(contract.InboxCompensate, "make the payer's books say what a late success says", "  payhub inbox compensate 3f9a… --by grace --reason 'the payee has the money'"),
+		a.inboxActionCommand(contract.InboxCompensate, "make the books say what a late success says", "  payhub inbox compensate 3f9a… --by grace --reason 'the payee has the money'"),
 		a.inboxActionCommand(contract.InboxRefund, "have the money of a late success given back", "  payhub inbox refund 3f9a… --by grace --reason 'the payer has paid otherwise'"),
 		a.inboxActionCommand(contract.InboxDismiss, "settle a message without doing anything", "  payhub inbox dismiss 3f9a… --by grace --reason 'a test of the switch'"),
 	)

@@ -42,6 +42,7 @@ func (n *node) startInbox(ctx context.Context, client *sdk.Client, payments *api
 			return mojaloop.MayDecide(ctx, client, schemeHubs[m.Tenant], m)
 		}),
 		inbox.Action(contract.InboxCompensate, flows.LateBooking), inbox.Action(contract.InboxRefund, flows.LateReversal),
+		inbox.Collections(flows.LateCollection),
 		inbox.Changed(func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error {
 			return callback.Again(ctx, client, payment, change)
 		}))

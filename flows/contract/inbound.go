@@ -56,6 +56,8 @@ type Facts struct {
 	Payer  string `json:"payer,omitempty"` // an identifier: personal data
 	Payee  string `json:"payee,omitempty"` // an identifier: personal data
 	State  string `json:"state,omitempty"` // what it says about the payment, in the channel's words
+	// Collected says that the channel takes the payer's money, as M-PESA does: after a success it is the payee's credit that is missing here.
+	Collected bool `json:"collected,omitempty"`
 }
 
 // Alias is a business key that an instance is known by: it was created once with it, or bound to it later.

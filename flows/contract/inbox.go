@@ -170,6 +170,7 @@ type LatePayment struct {
 	TransactionID string       `json:"transactionId"`
 	Tenant        string       `json:"tenantId"`
 	PayeeTenant   string       `json:"payeeTenantId"`
+	Payee         Party        `json:"payee"`
 	Amount        Amount       `json:"amount"`
 	PayerLookup   LookupResult `json:"payerLookup"`
 	Instance      int64        `json:"processInstanceKey"`

@@ -9,13 +9,14 @@ import (
 // The keys by which a payment that had ended leads to what came about it afterwards.
 const (
 	APILate        = "inbox.late" // the message that says that it succeeded after all; an instance of InboundMessage
-	APILateSettled = "inbox.desk" // the flow that makes the books agree; an instance of LateBooking or LateReversal
+	APILateSettled = "inbox.desk" // the flow that makes the books agree; an instance of LateBooking, LateCollection or LateReversal
 )
 
 // The process ids of the flows that make the books agree after a late success. They start with VarLate, VarMessage and VarDecision.
 const (
-	LateBooking  = "late-booking"  // the payer is debited after all
-	LateReversal = "late-reversal" // the payee's credit is given back
+	LateBooking    = "late-booking"    // the payer is debited after all
+	LateCollection = "late-collection" // the payee is credited with what a provider has collected
+	LateReversal   = "late-reversal"   // the payee's credit is given back
 )
 
 // SettlementHash is the hash of what is started under APILateSettled: whoever has the same done starts it once.
@@ -58,11 +59,12 @@ func AfterLate(given Status, message, settling []byte) (now Status, why string) 
 		if !m.Inbound.Resolved.IsZero() { // somebody has seen it, and nothing was to be done
 			return given, "a success came after the payment had been given up, and a person decided that it changes nothing"
 		}
-		return inDoubt(VarCredit, "the payee was paid after the payment had been given up: it has to be decided what is done about it")
+		return inDoubt(VarCredit, "the payment succeeded after it had been given up: it has to be decided what is done about it")
 	}
 	var s struct {
 		Decision InboxDecision `json:"decision"`
 		Book     Result        `json:"book"`
+		Credit   Result        `json:"credit"`
 		Reversal Result        `json:"reversal"`
 	}
 	if err := json.Unmarshal(settling, &s); err != nil {
@@ -75,6 +77,8 @@ func AfterLate(given Status, message, settling []byte) (now Status, why string) 
 		return inDoubt(VarCredit, "the payee was paid after the payment had been given up, and the credit is being reversed")
 	case s.Book.Outcome == Done:
 		return Status{State: Committed, Step: VarBook}, "the payee was paid after the payment had been given up, and the payer was debited after all"
+	case s.Credit.Outcome == Done:
+		return Status{State: Committed, Step: VarCredit}, "the payer paid after the payment had been given up, and the payee was credited after all"
 	}
-	return inDoubt(VarBook, "the payee was paid after the payment had been given up, and the payer is being debited after all")
+	return inDoubt(VarBook, "the payment succeeded after it had been given up, and is being booked after all")
 }

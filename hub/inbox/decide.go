@@ -111,6 +111,9 @@ func (w *work) paymentOf(ctx context.Context, instance int64) (p contract.EndedP
 // act starts the process of an action, once per payment, with the payment's variables.
 func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error) {
 	process := w.actions[d.Action]
+	if d.Action == contract.InboxCompensate && w.m.Facts.Collected {
+		process = w.collect
+	}
 	if process == "" {
 		return "", fmt.Errorf("%w: this hub has no process to %s", errNotDone, d.Action)
 	}
@@ -122,8 +125,8 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 	if err := json.Unmarshal(payment[contract.VarTransactionID], &transaction); err != nil {
 		return "", fmt.Errorf("%w: the message belongs to no payment that is known; attach it to one, or settle it outside and dismiss it", errNotDone)
 	}
-	if d.Action == contract.InboxCompensate && payment[contract.VarTenant] == nil {
-		return "", fmt.Errorf("%w: the payer is at another institution, and cannot be debited here", errNotDone)
+	if why := w.obstacle(d.Action, payment); why != "" {
+		return "", fmt.Errorf("%w: %s", errNotDone, why)
 	}
 	if d.Action == contract.InboxRefund {
 		if err := w.reversible(ctx, payment, transaction); err != nil {
@@ -148,6 +151,31 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 		return fmt.Sprintf("instance %d of %s was started before", started.Key, process), nil
 	}
 	return fmt.Sprintf("instance %d of %s was started", started.Key, process), nil
+}
+
+// obstacle says why an action would not make the books of a payment agree; empty when nothing stands in its way.
+func (w *work) obstacle(action contract.InboxAction, payment map[string]json.RawMessage) string {
+	outcome := func(step string) contract.Outcome {
+		var result contract.Result
+		_ = json.Unmarshal(payment[step], &result) // a step that was not reached has none
+		return result.Outcome
+	}
+	ours, book := payment[contract.VarTenant] != nil, outcome(contract.VarBook)
+	switch {
+	case !ours && action == contract.InboxCompensate:
+		return "the payer is at another institution, and cannot be debited here"
+	case ours && book == contract.Done && outcome(contract.VarCredit) == contract.Done:
+		return "the payment is COMMITTED already; dismiss the message"
+	case action != contract.InboxRefund:
+		return ""
+	case w.m.Facts.Collected:
+		return "the money was collected by a provider, and cannot be given back here; compensate, or give it back there and dismiss the message"
+	case w.m.Channel == contract.ChannelGSMA:
+		return "the payee's wallet is at a provider, and its credit cannot be reversed here; compensate, or have it reversed there and dismiss the message"
+	case ours && (book == contract.Done || book == contract.Unknown):
+		return "the payer was debited, or may have been, and would not get the money back; compensate instead"
+	}
+	return ""
 }
 
 // reversible says why the payee's credit of a payment cannot be reversed here, if it cannot: errNotDone.

@@ -55,6 +55,7 @@ type Inbox struct {
 	peers   []Peer
 	key     ed25519.PrivateKey
 	actions map[contract.InboxAction]string
+	collect string // the process that compensates a collection
 	changed func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error
 	metrics *Metrics
 	heeds   func(context.Context, contract.Inbound) (bool, error)
@@ -83,6 +84,10 @@ func Heeds(heeds func(context.Context, contract.Inbound) (bool, error)) Option {
 func Action(action contract.InboxAction, processID string) Option {
 	return func(b *Inbox) { b.actions[action] = processID }
 }
+
+// Collections names the process that carries out contract.InboxCompensate for a message about money that its channel has collected: the payer
+// has paid already. Without it such a message cannot be compensated.
+func Collections(processID string) Option { return func(b *Inbox) { b.collect = processID } }
 
 // Refunds finds the last refund that a tenant gave of a payment, with its state; sdk.ErrNotFound if there is none. What was given back is
 // not reversed as well. Without it nobody gives payments back here.

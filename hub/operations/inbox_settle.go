@@ -16,7 +16,7 @@ type settling struct {
 // settleEffects say what is done about a message from outside.
 var settleEffects = map[contract.InboxAction]string{
 	contract.InboxAttach:     "who waits with the target gets the message, as if it had come in time",
-	contract.InboxCompensate: "the payer's money is held and debited after all: the other side has been paid",
+	contract.InboxCompensate: "the payer is debited after all or, where a provider has collected the money, the payee is credited",
 	contract.InboxRefund:     "the payee's credit is taken back, where the account is at this hub",
 	contract.InboxDismiss:    "nothing is done: the message leaves the desk, and stays in the log",
 }

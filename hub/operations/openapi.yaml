@@ -778,7 +778,7 @@ paths:
       operationId: settleMessage
       tags: [actions]
       summary: "Decide about a message from outside that nobody waited for"
-      description: "attach gives it to who waits with the target; compensate has the payer debited after all; refund has the payee's credit taken back; dismiss does nothing. See inbox.md"
+      description: "attach gives it to who waits with the target; compensate has the payer debited after all, or the payee of a collection credited; refund has the payee's credit taken back; dismiss does nothing. See inbox.md"
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {name: action, in: path, required: true, schema: {type: string, enum: [attach, compensate, refund, dismiss]}}

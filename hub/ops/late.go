@@ -40,7 +40,7 @@ type SettlementChange struct {
 
 // IsSettlement tells whether instances of a process make the books agree after a payment's end: with a late success, or by releasing its hold.
 func IsSettlement(process string) bool {
-	return process == contract.LateBooking || process == contract.LateReversal || process == contract.HoldCheck
+	return process == contract.LateBooking || process == contract.LateCollection || process == contract.LateReversal || process == contract.HoldCheck
 }
 
 // IsSettlementVariable tells whether a root variable of such an instance matters for its payment.
@@ -48,7 +48,7 @@ func IsSettlementVariable(process, name string) bool {
 	if process == contract.HoldCheck {
 		return name == contract.VarPayment || name == contract.VarScheme || name == contract.VarRelease
 	}
-	return name == contract.VarLate || name == contract.VarDecision || name == contract.VarBook || name == contract.VarReversal
+	return name == contract.VarLate || name == contract.VarDecision || name == contract.VarBook || name == contract.VarCredit || name == contract.VarReversal
 }
 
 // tellsLate says whether something in the changes may concern a payment that has ended, of whichever partition.

@@ -58,6 +58,20 @@ func TestN3_LateAfterRelease(t *testing.T) {
 		}
 		p.money(paid)
 	})
+	for _, policy := range []contract.LatePolicy{contract.LateBook, contract.LateReverse} {
+		t.Run("a payment that a person had completed is left alone by policy "+string(policy), func(t *testing.T) {
+			s := one(t)
+			p := s.pay("PT1S", "operator", map[string]any{"latePolicy": policy}).credited()
+			s.publish(contract.Inbound{
+				Name: "operator-recovery", Key: p.id, Variables: []byte(`{"state":"COMMITTED","credit":{"outcome":"done","source":"operator"}}`),
+			}, time.Minute)
+			p.ends()
+			if got := s.becomes(s.deliver(p.callback("COMMITTED")).Instance, contract.InboxLate); !strings.Contains(got.Reason, "COMMITTED already") {
+				t.Errorf("%s; %s", got.Reason, s.Money())
+			}
+			s.money(paid)
+		})
+	}
 	t.Run("contrast: plain publishing drops it, and both have the money", func(t *testing.T) {
 		s := one(t)
 		p := s.pay("PT1S", "release").credited()

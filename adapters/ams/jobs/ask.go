@@ -14,8 +14,8 @@ func Ask[T any](ctx context.Context, systems Systems, tenant string, ask func(co
 	return call(ctx, systems, tenant, ask)
 }
 
-// Became asks what became of an operation. It never fails: what cannot be found out is [contract.Unknown].
-func Became(ctx context.Context, systems Systems, request contract.StatusRequest) contract.Result {
+// Became asks what became of an operation. It never fails: what cannot be found out is [contract.Unknown]. The receipt counts with [contract.Done].
+func Became(ctx context.Context, systems Systems, request contract.StatusRequest) (contract.Result, ams.Receipt) {
 	return askStatus(ctx, systems, request)
 }
 

@@ -15,19 +15,21 @@ func Status(systems Systems) sdk.Handler {
 	return sdk.HandleWith(contract.JobStatus, sdk.Handling[input, resultAnswer]{
 		Calls: func(in input) string { return in.Request.Tenant },
 		Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[resultAnswer] {
-			return sdk.Done(resultAnswer{Result: askStatus(ctx, systems, job.Variables.Request)})
+			status, _ := askStatus(ctx, systems, job.Variables.Request)
+			return sdk.Done(resultAnswer{Result: status})
 		},
 	}, sdk.Lease(lease), sdk.Urgent())
 }
 
 // askStatus asks what became of the operation with a key. It never fails: what cannot be found out is unknown.
-func askStatus(ctx context.Context, systems Systems, request contract.StatusRequest) contract.Result {
+func askStatus(ctx context.Context, systems Systems, request contract.StatusRequest) (contract.Result, ams.Receipt) {
 	outcome := call(ctx, systems, request.Tenant, func(ctx context.Context, system ams.System) ams.Outcome[ams.Status] {
 		return system.Status(ctx, ams.Reference(request.Key))
 	})
 	unanswered := func(error) contract.Result {
 		return contract.Result{Outcome: contract.Unknown, Reason: "the account system did not answer the question for the status"}
 	}
+	known, _ := outcome.Value()
 	return ams.Match(outcome,
 		func(status ams.Status) contract.Result { return judge(request, status) },
 		func(r ams.Rejection) contract.Result {
@@ -36,7 +38,7 @@ func askStatus(ctx context.Context, systems Systems, request contract.StatusRequ
 			return contract.Result{Outcome: contract.Unknown, Code: code, Reason: "the question for the status was refused: " + reason(code)}
 		},
 		unanswered, unanswered,
-	)
+	), known.Receipt
 }
 
 // judge says what a status means for the operation that was asked about.

@@ -30,6 +30,7 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 	var root struct {
 		contract.Steps
 		PayeeTenant string `json:"payeeTenantId"`
+		AtProvider  string `json:"gsmaCorrelationId"` // of a transfer that went to a mobile money provider
 	}
 	sent := sentOver(view.Variables)
 	unknown := func(reason string) contract.HoldPaymentResult {
@@ -41,12 +42,13 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 	status := root.Status()
 	// An operator may know more than the scheme, and a scheme that once said COMMITTED is believed in nothing else: a person decides.
 	paid := root.Credit.Outcome == contract.Done || root.Credit.Outcome == contract.Unknown && root.Credit.Source == contract.SourceScheme
+	overdue := root.AtProvider != "" && root.Credit.Outcome == contract.Unknown && root.Book.Outcome == ""
 	switch {
 	case status.State == contract.Committed:
 		return contract.HoldPaymentResult{Result: contract.Result{Outcome: contract.Done}, PayeeTenant: root.PayeeTenant}
 	case !view.Ended:
 		return unknown("the payment is still running: " + string(status.State))
-	case sent.Destination != "" && !paid: // what the payment does not know, its scheme is asked
+	case sent.Destination != "" && !paid, overdue: // what the payment does not know, its scheme is asked
 		return contract.HoldPaymentResult{
 			Result:      contract.Result{Outcome: contract.Rejected, Reason: "the payment has ended as " + string(status.Ended().State) + ", and its scheme knows what became of the transfer"},
 			PayeeTenant: root.PayeeTenant, SentTransfer: sent,

@@ -34,6 +34,9 @@ func BlockFunds(systems jobs.Systems) sdk.Handler {
 			}
 			return answer
 		},
+		keep: func(held ams.Receipt) shape.Variables { // a late booking needs the account, and some flows never look it up
+			return shape.Variables{contract.VarPayerLookup: contract.LookupResult{Result: contract.Result{Outcome: contract.Done}, Account: string(held.Account)}}
+		},
 		giveUp: func(ctx context.Context, p shape.Payment) shape.Variables {
 			fenced := jobs.Ask(ctx, systems, p.Tenant, func(ctx context.Context, system ams.System) ams.Outcome[ams.Receipt] {
 				return jobs.Trust(system.Release(ctx, ams.ReleaseRequest{

@@ -19,6 +19,7 @@ type settlement struct {
 	TransferState     string          `json:"transferState"`
 	TransferRetries   int             `json:"transferRetryCount"`
 	PaymentRetries    int             `json:"paymentTransferRetry"`
+	GSMACorrelationID string          `json:"gsmaCorrelationId"` // set when the transfer went to a mobile money provider
 }
 
 // credited is what became of the transfer.

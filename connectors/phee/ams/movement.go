@@ -30,6 +30,8 @@ type movement[In any] struct {
 	do func(context.Context, ams.System, In) ams.Outcome[ams.Receipt]
 	// answer turns the result, which is never None, into the job's variables.
 	answer func(In, contract.Result) shape.Variables
+	// keep, when set, is asked for more variables when the operation was carried out.
+	keep func(ams.Receipt) shape.Variables
 	// giveUp, when set, is asked for more variables when the outcome is still unknown at the job's last try.
 	giveUp func(context.Context, In) shape.Variables
 }
@@ -59,7 +61,7 @@ func (m movement[In]) handler(systems jobs.Systems) sdk.Handler {
 			type outcome = sdk.MaybeUnknown[shape.Variables]
 			return ams.Match(sent,
 				func(receipt ams.Receipt) outcome {
-					return sdk.Done(m.answer(j.Variables, contract.Result{Outcome: contract.Done, Reference: string(receipt.Reference)}))
+					return sdk.Done(m.done(j.Variables, contract.Result{Outcome: contract.Done, Reference: string(receipt.Reference)}, receipt))
 				},
 				func(r ams.Rejection) outcome { return sdk.Done(m.answer(j.Variables, jobs.Refused(r.Code))) },
 				func(cause error) outcome { return sdk.Unknown[shape.Variables](cause) },
@@ -73,13 +75,24 @@ func (m movement[In]) handler(systems jobs.Systems) sdk.Handler {
 	}, sdk.Lease(lease))
 }
 
+// done is the job's variables when the operation was carried out.
+func (m movement[In]) done(in In, result contract.Result, receipt ams.Receipt) shape.Variables {
+	answer := m.answer(in, result)
+	if m.keep != nil {
+		answer.With(m.keep(receipt))
+	}
+	return answer
+}
+
 // resolver asks what became of a movement.
 func (m movement[In]) resolver(systems jobs.Systems) sdk.Resolver[In, shape.Variables] {
 	return func(ctx context.Context, j sdk.Job[In]) sdk.MaybeUnknown[shape.Variables] {
 		tenant, key := m.of(j.Variables)
-		status := jobs.Became(ctx, systems, contract.StatusRequest{Tenant: tenant, Operation: m.operation, Key: key})
+		status, receipt := jobs.Became(ctx, systems, contract.StatusRequest{Tenant: tenant, Operation: m.operation, Key: key})
 		switch {
-		case status.Outcome == contract.Done || status.Outcome == contract.Rejected:
+		case status.Outcome == contract.Done:
+			return sdk.Done(m.done(j.Variables, status, receipt))
+		case status.Outcome == contract.Rejected:
 			return sdk.Done(m.answer(j.Variables, status))
 		case jobs.Last(j.JobInfo):
 			answer := m.answer(j.Variables, contract.Result{Outcome: contract.Unknown, Reason: unanswered})

@@ -15,7 +15,7 @@ type Became func(ctx context.Context, tenant, transactionID string) contract.Res
 
 // ReleaseBlock serves release-block: give the payer's hold back. The flows also come here when nobody has said what became of
 // the transfer (a condition on a variable that was never set): then became is asked, and nothing is released while the
-// payee may have the money.
+// payee may have the money. A mobile money provider, which answers at once, is asked also when somebody else says that it failed.
 func ReleaseBlock(systems jobs.Systems, became Became) sdk.Handler {
 	refuse := func(credit contract.Result) shape.Variables {
 		reason := "the transfer's outcome is not known: the hold stays until it is"
@@ -29,6 +29,12 @@ func ReleaseBlock(systems jobs.Systems, became Became) sdk.Handler {
 	}
 	known := func(ctx context.Context, s settlement) contract.Result {
 		credit := s.credited()
+		hearsay := credit.Outcome == contract.Rejected && s.Credit.Outcome != contract.Rejected
+		if hearsay && s.GSMACorrelationID != "" && became != nil {
+			if now := became(ctx, s.Tenant, s.TransactionID); now.Outcome != contract.None {
+				return now
+			}
+		}
 		if credit.Outcome != contract.Unknown {
 			return credit
 		}

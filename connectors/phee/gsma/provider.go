@@ -76,7 +76,15 @@ func (c Connector) tell(ctx context.Context, tenant, transactionID string, answe
 	default:
 		return false, nil
 	}
-	return true, shape.Send(ctx, c.Inbox, tenant, contract.ChannelGSMA, "provider", MessageTransferResponse, transactionID, v, string(answer.Outcome))
+	in, err := shape.Message(tenant, contract.ChannelGSMA, "provider", MessageTransferResponse, transactionID, v, string(answer.Outcome))
+	if err != nil {
+		return false, err
+	}
+	sender := c.sendings(tenant, transactionID).Sender() // finds the payment whichever endpoint has started it
+	in.Aliases = append(in.Aliases, contract.Alias{API: sender.API, Key: sender.Key})
+	in.Facts.State = string(answer.Outcome)
+	_, err = c.Inbox.Receive(ctx, in)
+	return true, err
 }
 
 // ErrNotOver means that a callback came about a transfer that the provider itself is not done with, or cannot be asked for.

@@ -7,11 +7,14 @@
   let { transfer: x }: { transfer: Transfer } = $props();
   const moves = $derived(new Map((x.details?.movements ?? []).map((m): [string, Movement] => [m.operation, m])));
   const outcome = (o: string) => moves.get(o)?.outcome;
+  // Of a collection a late success says that the payer has paid; of any other payment, that the payee was paid.
+  const collected = $derived(!!x.tenantId && moves.get('hold')?.source === 'scheme');
+  const movedLate = (atScheme: boolean) => !!x.late && (atScheme ? x.state !== 'ABORTED' : x.state === 'COMMITTED');
 
   interface Side { text: Key; tone: string }
   const payer = $derived.by((): Side => {
     if (!x.tenantId) return { text: 'money.elsewhere', tone: 'calm' };
-    if (x.late && x.state === 'COMMITTED') return { text: 'money.debited', tone: 'good' };
+    if (movedLate(collected)) return { text: 'money.debited', tone: 'good' };
     if (outcome('book') === 'done') return { text: 'money.debited', tone: 'good' };
     if (outcome('release') === 'done') return { text: 'money.released', tone: 'calm' };
     if (outcome('book') === 'unknown') return { text: 'money.book.unknown', tone: 'wait' };
@@ -22,7 +25,7 @@
     return { text: 'money.untouched', tone: 'calm' };
   });
   const payee = $derived.by((): Side => {
-    if (x.late && x.state !== 'ABORTED') return { text: 'money.credited', tone: 'good' };
+    if (movedLate(!collected)) return { text: 'money.credited', tone: 'good' };
     if (outcome('credit') === 'done') return { text: 'money.credited', tone: 'good' };
     if (outcome('credit') === 'unknown') return { text: 'money.credit.unknown', tone: 'wait' };
     if (outcome('credit') === 'rejected') return { text: 'money.credit.refused', tone: 'calm' };

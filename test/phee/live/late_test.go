@@ -1,0 +1,130 @@
+package live
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+// overdue is a hub with one payment, whose provider takes longer than the flow waits.
+type overdue struct {
+	*dev.Process
+	t        *testing.T
+	client   *sdk.Client
+	id       string
+	instance int64
+	inside   atomic.Pointer[url.URL] // where callbacks go; nil loses them
+}
+
+// door is where the provider calls back: it has to be configured before the hub's port is known.
+func (o *overdue) door() string {
+	door := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if to := o.inside.Load(); to != nil {
+			httputil.NewSingleHostReverseProxy(to).ServeHTTP(w, r)
+		}
+	}))
+	o.t.Cleanup(door.Close)
+	return door.URL
+}
+
+// run starts the hub with greenbank's settings and a flow.
+func (o *overdue) run(settings string, flow []byte) {
+	o.t.Helper()
+	o.Process = dev.Start(o.t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank, "+settings+"}, bluebank]")
+	o.inside.Store(&url.URL{Scheme: "http", Host: o.Addresses.HTTP})
+	var err error
+	if o.client, err = sdk.Dial(o.Addresses.GRPC); err != nil {
+		o.t.Fatal(err)
+	}
+	o.t.Cleanup(func() { _ = o.client.Close() })
+	if _, err := o.client.Deploy(o.t.Context(), sdk.Resource{Name: "flow.bpmn", Content: flow}); err != nil {
+		o.t.Fatal(err)
+	}
+}
+
+// begin starts the payment, and waits until it has a variable.
+func (o *overdue) begin(path, api, body, variable string) {
+	o.t.Helper()
+	var created struct{ TransactionID string }
+	a := o.Ask(http.MethodPost, path, body, "Content-Type: application/json", "Platform-TenantId: "+dev.PayerBank, "X-CorrelationID: overdue")
+	if a.JSON(o.t, &created); created.TransactionID == "" {
+		o.t.Fatalf("%s: %d %s", path, a.Status, a.Body)
+	}
+	o.id = created.TransactionID
+	o.eventually(`"`+variable+`"`, func() string {
+		v, err := o.client.Lookup(o.t.Context(), sdk.OnceKey{Tenant: dev.PayerBank, API: api, Key: o.id})
+		o.instance = v.Key
+		return fmt.Sprint(string(v.Variables), err)
+	})
+}
+
+// eventually waits until what is seen has a text in it.
+func (o *overdue) eventually(want string, see func() string) {
+	o.t.Helper()
+	for end := time.Now().Add(40 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+		seen := see()
+		if strings.Contains(seen, want) {
+			return
+		}
+		if time.Now().After(end) {
+			o.t.Fatalf("still %s\nwant %s", seen, want)
+		}
+	}
+}
+
+// ends waits for the end of the payment's flow.
+func (o *overdue) ends(state contract.State) {
+	o.t.Helper()
+	o.eventually("ended true", func() string {
+		v, err := o.client.LookupInstance(o.t.Context(), o.instance)
+		return fmt.Sprint("ended ", v.Ended, err)
+	})
+	o.becomes(state)
+}
+
+// becomes waits until operators and the caller are told a state.
+func (o *overdue) becomes(state contract.State) {
+	o.t.Helper()
+	o.eventually(fmt.Sprintf("operators %s, caller %s", state, state), func() string {
+		var shown struct{ State string }
+		_ = json.Unmarshal([]byte(o.Ask(http.MethodGet, "/api/v1/transfers/"+o.id, "").Body), &shown) // empty until it is there
+		told := contract.State(o.Show(o.id).TransferState)
+		if !told.Final() { // the channel has no such word
+			told = contract.InDoubt
+		}
+		return fmt.Sprintf("operators %s, caller %s", shown.State, told)
+	})
+}
+
+// order has an operator do something.
+func (o *overdue) order(path string) {
+	o.t.Helper()
+	if a := o.Ask(http.MethodPost, "/api/v1"+path, `{"reason":"a test"}`, "Content-Type: application/json", "X-Operator: grace"); a.Status/100 != 2 {
+		o.t.Fatalf("%s: %d %s", path, a.Status, a.Body)
+	}
+}
+
+// atDesk waits until the late success waits for a person for a reason, and gives its key.
+func (o *overdue) atDesk(reason string) string {
+	o.t.Helper()
+	var message struct{ Inbound contract.InboundStatus }
+	o.eventually(fmt.Sprint(contract.InboxDesk, ": ", reason), func() string {
+		v, err := o.client.Lookup(o.t.Context(), sdk.OnceKey{Tenant: dev.PayerBank, API: contract.APILate, Key: o.id})
+		if err == nil {
+			err = json.Unmarshal(v.Variables, &message)
+		}
+		return fmt.Sprint(message.Inbound.Next, ": ", message.Inbound.Reason, err)
+	})
+	return message.Inbound.Key
+}
