@@ -29,6 +29,7 @@ var payerEnds = map[string]string{
 	"no-quote-three-times": "ABORTED",
 	"too-little-money":     "ABORTED", "hold-unknown-it-was-there": "COMMITTED", "hold-unknown-no-trace": "ABORTED", "no-answer-to-the-hold": "ABORTED",
 	"transfer-refused-at-once": "ABORTED", "nobody-says-it-was-sent-and-it-was": "COMMITTED", "sent-or-not-is-unknown-and-it-was": "COMMITTED",
+	"a-fault-of-the-hub-may-be-about-a-repeat": "COMMITTED", "what-the-hub-finds-invalid-ends-it": "ABORTED",
 	"error-callback-ends-it": "ABORTED", "aborted-answer-ends-it": "ABORTED",
 	"wrong-fulfilment-is-doubt-whatever-follows": "IN_DOUBT", "wrong-fulfilment-then-the-right-one": "COMMITTED",
 	"wrong-fulfilment-a-person-rules-it-out": "ABORTED", "committed-without-a-fulfilment-is-doubt": "IN_DOUBT",
