@@ -74,8 +74,9 @@ type Answer struct {
 	Accepted            bool
 	ServerCorrelationID string
 	PollLimit           int
-	// Unrecorded marks a refusal of which the provider keeps no trace. It is about one request only: a repeat may be taken.
-	Unrecorded bool
+	// Declined says that this one request was refused, and that the provider shows no trace of it (Rejected) or could not be asked for one
+	// (Unknown). A repeat may be taken.
+	Declined bool
 }
 
 // refusal is an error of the API as a result.

@@ -45,9 +45,10 @@ func (c *Client) Transfer(ctx context.Context, r TransferRequest) (Answer, error
 	case errors.As(err, &said):
 		// Refused may be a repeat only, by a provider that checks other things before it looks for duplicates.
 		if became := c.Became(ctx, r.CorrelationID, ""); became.Outcome != contract.None {
+			became.Declined = became.Outcome == contract.Unknown && !became.Accepted
 			return became, nil
 		}
-		return Answer{Result: refusal(said), Unrecorded: true}, nil
+		return Answer{Result: refusal(said), Declined: true}, nil
 	case errors.Is(err, ErrNotSent) || errors.As(err, &busy):
 		return Answer{}, err
 	case err != nil:

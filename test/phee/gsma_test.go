@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"net/http/httptest"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -49,6 +51,7 @@ type mobile struct {
 	provider *gsmasim.Provider
 	client   *gsma.Client
 	options  []gsmasim.Option
+	mute     atomic.Bool // the next question about a request fails
 }
 
 func (m *mobile) prepare(s *stage, p *phee.Parts) {
@@ -56,7 +59,13 @@ func (m *mobile) prepare(s *stage, p *phee.Parts) {
 	m.provider.Open(payeePhone, money.Amount{Currency: "USD"})
 	callbacks := httptest.NewUnstartedServer(nil)
 	callbacks.Start()
-	api := httptest.NewServer(m.provider)
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/responses/") && m.mute.Swap(false) {
+			w.WriteHeader(http.StatusInternalServerError)
+			return
+		}
+		m.provider.ServeHTTP(w, r)
+	}))
 	client, err := gsma.New(gsma.Config{BaseURL: api.URL, CallbackURL: callbacks.URL + "/gsma", Tenant: green, HTTP: api.Client()})
 	if err != nil {
 		s.t.Fatal(err)
@@ -116,6 +125,13 @@ var rowsOfD = []mobileRow{
 	{name: "the provider is busy", prepare: provider(gsmasim.Busy), end: endGSMACompleted, state: contract.Committed, money: mobilePaid, sent: 2},
 	{name: "the callback never comes: the provider is asked", prepare: provider(gsmasim.NoCallback), then: minutes(waitsForProvider, 1), end: endGSMACompleted, state: contract.Committed, money: mobilePaid, sent: 1},
 	{name: "the provider declines", prepare: provider(gsmasim.Declined), end: endServiceError, state: contract.Aborted, money: mobileUntouched, sent: 1},
+	{
+		name: "the provider declines, and cannot be asked for a moment", end: endServiceError, state: contract.Aborted, money: mobileUntouched, sent: 1,
+		prepare: func(m *mobile) {
+			m.provider.Script(gsmasim.Declined)
+			m.mute.Store(true)
+		},
+	},
 	{name: "accepted is not done: it fails later", prepare: provider(gsmasim.FailsLater), end: endServiceError, state: contract.Aborted, money: mobileUntouched, sent: 1},
 	{name: "the callback says completed and the provider failed", prepare: provider(gsmasim.Contradicts), end: endServiceError, state: contract.Aborted, money: mobileUntouched, sent: 1},
 	{

@@ -30,10 +30,8 @@ func ReleaseBlock(systems jobs.Systems, became Became) sdk.Handler {
 	known := func(ctx context.Context, s settlement) contract.Result {
 		credit := s.credited()
 		hearsay := credit.Outcome == contract.Rejected && s.Credit.Outcome != contract.Rejected
-		if hearsay && s.GSMACorrelationID != "" && became != nil {
-			if now := became(ctx, s.Tenant, s.TransactionID); now.Outcome != contract.None {
-				return now
-			}
+		if hearsay && s.GSMACorrelationID != "" {
+			credit = contract.Result{Outcome: contract.Unknown}
 		}
 		if credit.Outcome != contract.Unknown {
 			return credit

@@ -45,7 +45,7 @@ func (c Connector) send(ctx context.Context, p Provider, j sdk.Job[transferring]
 	if err != nil {
 		return gsma.Answer{}, errors.Join(err, log.Void(ctx, number, instance))
 	}
-	if !answer.Unrecorded {
+	if !answer.Declined {
 		return answer, nil
 	}
 	if err := log.Refused(ctx, number, instance); err != nil {

@@ -18,10 +18,12 @@ func GetTransactionStatus(c Connector) sdk.Handler {
 		if err != nil {
 			return sdk.NotSent[shape.Variables](err)
 		}
-		if t.CheckoutID != "" {
-			if _, err := c.tell(ctx, t.Tenant, t.TransactionID, p.Query(ctx, t.CheckoutID)); err != nil {
-				return sdk.NotSent[shape.Variables](err)
-			}
+		answer, err := c.became(ctx, p, t)
+		if err == nil {
+			_, err = c.tell(ctx, t.Tenant, t.TransactionID, answer)
+		}
+		if err != nil {
+			return sdk.NotSent[shape.Variables](err)
 		}
 		return sdk.Done(shape.Variables{varRetries: t.Retries + 1, varTimer: longer(t.Timer)})
 	}

@@ -67,9 +67,7 @@ func InitTransfer(c Connector) sdk.Handler {
 				CheckoutRequestID: t.CheckoutID,
 			}))
 		case errors.Is(err, sendings.ErrClosed):
-			return sdk.Done(t.sent(mpesa.Answer{
-				Result: contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Source: shape.SourceScheme, Reason: "M-PESA refused to ask the customer"},
-			}))
+			return sdk.Done(t.sent(refusedBefore))
 		case err != nil:
 			return sdk.NotSent[shape.Variables](err)
 		}

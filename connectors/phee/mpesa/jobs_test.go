@@ -209,6 +209,11 @@ func TestARefusedPushIsNotRepeated(t *testing.T) {
 	if again := b.run(mpesa.InitTransfer(b.Connector), asked+`}`); outcome(again["hold"]) != "rejected" || b.sim.Pushes() != 0 {
 		t.Errorf("%d pushes, %v", b.sim.Pushes(), again)
 	}
+	// A flow that went on by a worker who saw the push still open hears of it when it asks.
+	b.run(mpesa.GetTransactionStatus(b.Connector), asked+`}`)
+	if said := b.engine.said(); len(said) != 1 || said[0].Facts.State != "rejected" {
+		t.Errorf("%+v", said)
+	}
 }
 
 func TestARequestInMPESAsWords(t *testing.T) {

@@ -88,7 +88,9 @@ func (c Connector) tell(ctx context.Context, tenant, transactionID string, answe
 	if err != nil {
 		return false, err
 	}
-	in.Aliases = append([]contract.Alias{{API: APICheckout, Key: answer.CheckoutRequestID}}, in.Aliases...)
+	if answer.CheckoutRequestID != "" {
+		in.Aliases = append([]contract.Alias{{API: APICheckout, Key: answer.CheckoutRequestID}}, in.Aliases...)
+	}
 	in.Facts = contract.Facts{State: string(answer.Outcome), Collected: true}
 	_, err = c.Inbox.Receive(ctx, in)
 	return err == nil, err

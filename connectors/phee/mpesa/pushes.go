@@ -16,6 +16,22 @@ func (c Connector) pushes(tenant, transactionID string) sendings.Log {
 	return sendings.Log{Engine: c.Engine, Channel: contract.ChannelMPESA, Tenant: tenant, Payment: transactionID}
 }
 
+// refusedBefore is a refusal that another worker got.
+var refusedBefore = mpesa.Answer{Result: contract.Result{
+	Outcome: contract.Rejected, Code: contract.CodeOther, Source: contract.SourceScheme, Reason: "M-PESA refused to ask the customer",
+}}
+
+// became is what is known of a payment's push. Without M-PESA's id that is a refusal in the log, or nothing.
+func (c Connector) became(ctx context.Context, p Provider, t collecting) (mpesa.Answer, error) {
+	if t.CheckoutID != "" {
+		return p.Query(ctx, t.CheckoutID), nil
+	}
+	if refused, err := c.pushes(t.Tenant, t.TransactionID).Closed(ctx); !refused {
+		return mpesa.Answer{}, err
+	}
+	return refusedBefore, nil
+}
+
 // remember has M-PESA's id of a push lead to an instance.
 func (c Connector) remember(ctx context.Context, tenant, checkoutRequestID string, instance int64) error {
 	_, err := c.Engine.Claim(ctx, sdk.OnceKey{Tenant: tenant, API: APICheckout, Key: checkoutRequestID}, instance)
