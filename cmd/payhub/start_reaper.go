@@ -60,17 +60,19 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 }
 
 // carriers asks everybody who may have carried a tenant's transfer: its mobile money provider, then the Mojaloop scheme or, between tenants
-// of this hub, the payee's account system. Only when all say that it did not happen, it did not.
+// of this hub, the payee's account system. What the provider knows of went that way.
 func carriers(tenants []config.Tenant, wallets gsma.Connector, mojaloop, local reaper.Scheme) reaper.Scheme {
 	participants := map[string]bool{}
 	for _, t := range tenants {
 		participants[t.ID] = t.Scheme == tenant.SchemeMojaloop
 	}
 	return func(ctx context.Context, r contract.SchemeStateRequest) (contract.Result, error) {
-		if _, has := wallets.Providers(r.Tenant); has {
+		if _, has := wallets.Providers(r.Tenant); has || r.AtProvider {
 			said := wallets.Became(ctx, r.Tenant, r.TransactionID)
-			over := said.Outcome == contract.None || said.Outcome == contract.Rejected
-			if !over || r.PayeeTenant == "" && !participants[r.Tenant] {
+			if said.Outcome == contract.None && r.AtProvider { // the engine may have forgotten what was sent
+				said = contract.Result{Outcome: contract.Unknown, Reason: "the provider has no trace of a transfer that may have been sent to it"}
+			}
+			if said.Outcome != contract.None || r.PayeeTenant == "" && !participants[r.Tenant] {
 				return said, nil
 			}
 		}

@@ -43,6 +43,7 @@ func TestAHoldIsAskedAboutWhereItsTransferMayHaveGone(t *testing.T) {
 		{"to a wallet, which has it", "local", "other", done, none, none, done},
 		{"to a wallet, which never got it", "local", "", rejected, done, unknown, rejected},
 		{"to another tenant, of an institution that also pays to wallets", "local", "other", none, none, done, done},
+		{"to a wallet, which refused it, of a participant", "participant", "", rejected, unknown, none, rejected},
 		{"over the scheme, of an institution that also pays to wallets", "participant", "", none, unknown, none, unknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -55,5 +56,12 @@ func TestAHoldIsAskedAboutWhereItsTransferMayHaveGone(t *testing.T) {
 				t.Errorf("%+v %v, want %s", got, err, c.want)
 			}
 		})
+	}
+}
+
+func TestNoTraceOfWhatWasSentToAProviderDecidesNothing(t *testing.T) {
+	wallets := pheegsma.Connector{Providers: func(string) (pheegsma.Provider, bool) { return wallet{says: contract.None}, true }, Engine: &sdktest.Keys{}}
+	if got, err := carriers(nil, wallets, nil, nil)(t.Context(), contract.SchemeStateRequest{AtProvider: true}); err != nil || got.Outcome != contract.Unknown {
+		t.Errorf("%+v %v", got, err)
 	}
 }

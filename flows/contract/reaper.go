@@ -19,12 +19,13 @@ const (
 	// JobHoldPayment: HoldPaymentRequest → HoldPaymentResult: what became of the payment a hold was for? A read.
 	JobHoldPayment = "ams.hold.payment"
 	// JobHoldSettle: HoldPaymentRequest → Result: the scheme committed the transfer of a payment that had ended. Starts LateBooking, once per
-	// payment. Done: that books the hold; Rejected: something else is done about the payment already; Unknown: somebody has cancelled it.
+	// payment. Done: that books the hold; Rejected: something else is done about the payment already; Unknown: somebody has cancelled it,
+	// or has dismissed the success.
 	JobHoldSettle = "ams.hold.settle"
 	// JobHoldReleased: HoldPaymentRequest → nothing: whoever asked to be called back about the payment hears what it is now.
 	JobHoldReleased = "ams.hold.released"
 	// JobSchemeState: SchemeStateRequest → Result: what does the scheme say about a transfer? Done: it committed; Rejected: it
-	// surely did not and never will; None: it has never heard of it; Unknown: it does not say. A read.
+	// surely did not and never will; None: it has never heard of it; Unknown: it does not say. It may be asked again.
 	JobSchemeState = "scheme.transfer.state"
 )
 
@@ -86,6 +87,7 @@ type HoldPaymentResult struct {
 	Result
 	PayeeTenant string `json:"payeeTenant"`                         // who is paid, when that is a tenant of this hub
 	Instance    int64  `json:"processInstanceKey,string,omitempty"` // the payment's
+	AtProvider  bool   `json:"atProvider,omitempty"`                // its transfer went to a mobile money provider, which had not said what became of it
 	SentTransfer
 }
 
@@ -103,6 +105,7 @@ type SchemeStateRequest struct {
 	Tenant        string `json:"tenant"`
 	TransactionID string `json:"transactionId"`
 	PayeeTenant   string `json:"payeeTenant"`
+	AtProvider    bool   `json:"atProvider"` // as in HoldPaymentResult
 }
 
 // AfterRelease is the status of a payment that ended in doubt, by the variables of the HoldCheck of its hold: ABORTED once that has released

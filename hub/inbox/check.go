@@ -72,12 +72,19 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 	return w.byPolicy(ctx, owner)
 }
 
-// doubted has the payment lead to a success that came when it had ended: whoever asks for its status must hear of it.
+// doubted has the payment lead to a success that came when it had been given up: whoever asks for its status must hear of it.
 func (w *work) doubted(ctx context.Context, owner *owner) error {
 	if owner.running || !success(w.m.Facts.State) {
 		return nil
 	}
-	payment, err := w.paymentOf(ctx, owner.key)
+	v, err := w.engine.LookupInstance(ctx, owner.key)
+	if errors.Is(err, sdk.ErrNotFound) || err == nil && contract.StateOf(v.Variables).State == contract.Committed {
+		return nil
+	}
+	var payment contract.EndedPayment
+	if err == nil {
+		err = json.Unmarshal(v.Variables, &payment)
+	}
 	if err == nil && payment.TransactionID != "" {
 		_, err = w.lead(ctx, payment)
 	}
@@ -102,23 +109,19 @@ func (w *work) byPolicy(ctx context.Context, owner *owner) sdk.Outcome[answer] {
 	if owner.running || w.s.Contradicts != 0 || !success(w.m.Facts.State) {
 		return w.done()
 	}
-	v, err := w.engine.LookupInstance(ctx, owner.key)
-	if errors.Is(err, sdk.ErrNotFound) {
-		return w.done()
-	}
+	variables, err := w.payment(ctx)
 	if err != nil {
 		return again(err)
 	}
-	var payment struct {
-		LatePolicy contract.LatePolicy `json:"latePolicy"`
-	}
-	if err := json.Unmarshal(v.Variables, &payment); err != nil {
-		return again(err)
-	}
+	payment := standingOf(variables)
 	action, known := map[contract.LatePolicy]contract.InboxAction{
 		contract.LateBook: contract.InboxCompensate, contract.LateReverse: contract.InboxRefund,
 	}[payment.LatePolicy]
 	if !known || w.actions[action] == "" {
+		return w.done()
+	}
+	if why := payment.unproven(w.m); why != "" {
+		w.s.Reason += ", and " + why
 		return w.done()
 	}
 	w.s.Next = contract.InboxDecide

@@ -125,11 +125,11 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 	if err := json.Unmarshal(payment[contract.VarTransactionID], &transaction); err != nil {
 		return "", fmt.Errorf("%w: the message belongs to no payment that is known; attach it to one, or settle it outside and dismiss it", errNotDone)
 	}
-	if why := w.obstacle(d.Action, payment); why != "" {
+	if why := standingOf(payment).obstacle(d.Action, w.m); why != "" {
 		return "", fmt.Errorf("%w: %s", errNotDone, why)
 	}
 	if d.Action == contract.InboxRefund {
-		if err := w.reversible(ctx, payment, transaction); err != nil {
+		if err := w.excludeRefunds(ctx, payment, transaction); err != nil {
 			return "", err
 		}
 	}
@@ -153,29 +153,17 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 	return fmt.Sprintf("instance %d of %s was started", started.Key, process), nil
 }
 
-// obstacle says why an action would not make the books of a payment agree; empty when nothing stands in its way.
-func (w *work) obstacle(action contract.InboxAction, payment map[string]json.RawMessage) string {
-	outcome := func(step string) contract.Outcome {
-		var result contract.Result
-		_ = json.Unmarshal(payment[step], &result) // a step that was not reached has none
-		return result.Outcome
+// excludeRefunds is reversible for good. A transfer that a scheme brought is COMMITTED, so that its refund may start at any moment: it is put in
+// doubt, which a refund reads after its start, and then refunds are looked for once more.
+func (w *work) excludeRefunds(ctx context.Context, payment map[string]json.RawMessage, transaction string) error {
+	if err := w.reversible(ctx, payment, transaction); err != nil || payment[contract.VarTenant] != nil {
+		return err
 	}
-	ours, book := payment[contract.VarTenant] != nil, outcome(contract.VarBook)
-	switch {
-	case !ours && action == contract.InboxCompensate:
-		return "the payer is at another institution, and cannot be debited here"
-	case ours && book == contract.Done && outcome(contract.VarCredit) == contract.Done:
-		return "the payment is COMMITTED already; dismiss the message"
-	case action != contract.InboxRefund:
-		return ""
-	case w.m.Facts.Collected:
-		return "the money was collected by a provider, and cannot be given back here; compensate, or give it back there and dismiss the message"
-	case w.m.Channel == contract.ChannelGSMA:
-		return "the payee's wallet is at a provider, and its credit cannot be reversed here; compensate, or have it reversed there and dismiss the message"
-	case ours && (book == contract.Done || book == contract.Unknown):
-		return "the payer was debited, or may have been, and would not get the money back; compensate instead"
+	err := w.engine.Bind(ctx, sdk.OnceKey{Tenant: w.m.Tenant, API: contract.APILate, Key: transaction}, w.self)
+	if err != nil && !errors.Is(err, sdk.ErrKeyReused) {
+		return err
 	}
-	return ""
+	return w.reversible(ctx, payment, transaction)
 }
 
 // reversible says why the payee's credit of a payment cannot be reversed here, if it cannot: errNotDone.
@@ -217,7 +205,7 @@ func (w *work) followed(ctx context.Context) error {
 	return w.changed(ctx, payment, contract.ChangeSettlement)
 }
 
-// payment are the variables of the instance that the message belongs to; none if it is not known.
+// payment are the variables of the instance that the message belongs to; none if it is not known, errNotDone while it runs.
 func (w *work) payment(ctx context.Context) (map[string]json.RawMessage, error) {
 	if w.s.Instance == 0 {
 		return nil, nil
@@ -228,6 +216,9 @@ func (w *work) payment(ctx context.Context) (map[string]json.RawMessage, error) 
 	}
 	if err != nil {
 		return nil, err
+	}
+	if !v.Ended {
+		return nil, fmt.Errorf("%w: the payment still runs, and may move money itself; attach the message to it, or wait for its end", errNotDone)
 	}
 	var payment map[string]json.RawMessage
 	if err = json.Unmarshal(v.Variables, &payment); err != nil {

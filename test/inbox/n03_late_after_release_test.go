@@ -58,6 +58,30 @@ func TestN3_LateAfterRelease(t *testing.T) {
 		}
 		p.money(paid)
 	})
+	t.Run("contrast: plain publishing drops it, and both have the money", func(t *testing.T) {
+		s := one(t)
+		p := s.pay("PT1S", "release").credited()
+		p.ends()
+		s.publish(p.callback("COMMITTED"), time.Second)
+		time.Sleep(2 * time.Second)
+		s.money(given)
+	})
+}
+
+func TestN3_WhatAPolicyLeavesToAPerson(t *testing.T) {
+	for condition, money := range map[string]string{"agreed": paid, "another": given} {
+		t.Run("a policy believes a Mojaloop transfer by its fulfilment: "+condition, func(t *testing.T) {
+			s := one(t)
+			p := s.pay("PT1S", "release", map[string]any{"latePolicy": contract.LateBook, "terms": map[string]string{"condition": "agreed"}}).credited()
+			p.ends()
+			m := p.callback("COMMITTED")
+			m.Name, m.Variables = contract.MessageTransfers, []byte(`{"answer":{"state":"COMMITTED","condition":"`+condition+`"}}`)
+			if got := s.becomes(s.deliver(m).Instance, contract.InboxLate); (got.Next == contract.InboxDesk) != (money == given) {
+				t.Errorf("%+v", got)
+			}
+			s.money(money)
+		})
+	}
 	for _, policy := range []contract.LatePolicy{contract.LateBook, contract.LateReverse} {
 		t.Run("a payment that a person had completed is left alone by policy "+string(policy), func(t *testing.T) {
 			s := one(t)
@@ -72,12 +96,4 @@ func TestN3_LateAfterRelease(t *testing.T) {
 			s.money(paid)
 		})
 	}
-	t.Run("contrast: plain publishing drops it, and both have the money", func(t *testing.T) {
-		s := one(t)
-		p := s.pay("PT1S", "release").credited()
-		p.ends()
-		s.publish(p.callback("COMMITTED"), time.Second)
-		time.Sleep(2 * time.Second)
-		s.money(given)
-	})
 }

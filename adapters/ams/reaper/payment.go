@@ -51,7 +51,7 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 	case sent.Destination != "" && !paid, overdue: // what the payment does not know, its scheme is asked
 		return contract.HoldPaymentResult{
 			Result:      contract.Result{Outcome: contract.Rejected, Reason: "the payment has ended as " + string(status.Ended().State) + ", and its scheme knows what became of the transfer"},
-			PayeeTenant: root.PayeeTenant, SentTransfer: sent,
+			PayeeTenant: root.PayeeTenant, AtProvider: overdue, SentTransfer: sent,
 		}
 	case root.Credit.Outcome == contract.Done, root.Credit.Outcome == contract.Unknown, root.Book.Outcome == contract.Done, root.Book.Outcome == contract.Unknown:
 		return unknown("money of the payment has moved, or may have")

@@ -103,7 +103,8 @@ func findPayment(ctx context.Context, engine Engine, tenant, transactionID strin
 	return sdk.InstanceView{}, sdk.ErrNotFound
 }
 
-// LocalScheme is the scheme between tenants of one hub: the payee's account system says whether it was credited.
+// LocalScheme is the scheme between tenants of one hub: the payee's account system says whether it was credited. A credit of
+// which it has no trace is fenced, since it may be on its way.
 func LocalScheme(systems jobs.Systems) Scheme {
 	return func(ctx context.Context, request contract.SchemeStateRequest) (contract.Result, error) {
 		system, known := systems(request.PayeeTenant)
@@ -117,7 +118,7 @@ func LocalScheme(systems jobs.Systems) Scheme {
 		}
 		switch status.State {
 		case ams.StateNone:
-			return contract.Result{Outcome: contract.None}, nil
+			return fence(ctx, system, request.TransactionID)
 		case ams.StateRejected:
 			return contract.Result{Outcome: contract.Rejected, Code: contract.Code(status.Rejection.Code)}, nil
 		case ams.StateReversed:
@@ -126,6 +127,21 @@ func LocalScheme(systems jobs.Systems) Scheme {
 			return contract.Result{Outcome: contract.Done, Reference: string(status.Reference)}, nil
 		}
 	}
+}
+
+// fence has an account system refuse a payment's credit for good, or undo one that has just arrived.
+func fence(ctx context.Context, system ams.System, transactionID string) (contract.Result, error) {
+	if can := system.Capabilities(); !can.Fences || !can.Reverse {
+		return contract.Result{Outcome: contract.Unknown, Reason: "the payee's account system has no trace of the credit, and cannot rule it out"}, nil
+	}
+	key := ams.Reference(contract.Key(transactionID, contract.OpReverse))
+	fenced := system.Reverse(ctx, ams.ReverseRequest{
+		Reference: key, Original: ams.Reference(contract.Key(transactionID, contract.OpCredit)), Reason: "the payment was stopped",
+	})
+	if err := jobs.Trust(fenced, key).Err(); err != nil {
+		return contract.Result{}, err
+	}
+	return contract.Result{Outcome: contract.None}, nil
 }
 
 // transaction is the payment a hold is for, false when the hold's reference is not of payhub's making.

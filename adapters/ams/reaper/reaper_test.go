@@ -244,3 +244,17 @@ func TestTheReaperGoesOnLooking(t *testing.T) {
 		s.until(id+" is released", func() bool { return !s.held(id) })
 	}
 }
+
+// A payment may be cancelled while its credit is on the way.
+func TestACreditWithoutATraceIsFenced(t *testing.T) {
+	s := newStage(t)
+	ask := reaper.LocalScheme(func(string) (ams.System, bool) { return s.books.Ledger, true })
+	for range 2 {
+		if got, err := ask(t.Context(), contract.SchemeStateRequest{TransactionID: "t-1"}); err != nil || got.Outcome != contract.None && got.Outcome != contract.Rejected {
+			t.Fatalf("%+v, %v", got, err)
+		}
+	}
+	if s.books.Credit(t.Context(), ams.CreditRequest{Reference: "t-1:credit", Account: "alice", Amount: usd(100)}).Err() == nil {
+		t.Error("the payee is credited after the hold may have been released")
+	}
+}

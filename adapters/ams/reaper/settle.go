@@ -38,12 +38,36 @@ func LateBookings(engine Engine, changed Changed, apis ...string) Settle {
 		if err != nil {
 			return contract.Result{}, err
 		}
+		if no, err := dismissed(ctx, engine, tenant, transactionID); no || err != nil {
+			return contract.Result{Outcome: contract.Unknown, Reason: "a person has dismissed the success, and has to decide about the hold too"}, err
+		}
 		result, err := bookLate(ctx, engine, tenant, transactionID, view)
 		if err != nil || result.Outcome != contract.Done {
 			return result, err
 		}
 		return result, changed.tell(ctx, view)
 	}
+}
+
+// dismissed says whether a person has closed a payment's late success without anything being done: it was settled outside.
+func dismissed(ctx context.Context, engine Engine, tenant, transactionID string) (bool, error) {
+	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: contract.APILate, Key: transactionID})
+	if errors.Is(err, sdk.ErrNotFound) {
+		return false, nil
+	}
+	var message struct {
+		Inbound contract.InboundStatus `json:"inbound"`
+	}
+	if err == nil {
+		err = json.Unmarshal(view.Variables, &message)
+	}
+	if err != nil || message.Inbound.Resolved.IsZero() {
+		return false, err
+	}
+	if _, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: contract.APILateSettled, Key: transactionID}); errors.Is(err, sdk.ErrNotFound) {
+		return true, nil
+	}
+	return false, err
 }
 
 // bookLate starts the flow for one payment, unless it was started before. One that somebody has cancelled books nothing any more.

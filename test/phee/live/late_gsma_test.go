@@ -98,11 +98,7 @@ func (w *toWallet) checkHold() (instance int64) {
 // release has a person rule that the transfer did not happen, when the provider's word has decided nothing.
 func (w *toWallet) release() {
 	w.t.Helper()
-	check := w.checkHold()
-	w.eventually(`"scheme":{"outcome":"unknown"`, func() string {
-		v, err := w.client.LookupInstance(w.t.Context(), check)
-		return fmt.Sprint(string(v.Variables), err)
-	})
+	w.has(w.checkHold(), `"scheme":{"outcome":"unknown"`)
 	w.is(contract.InDoubt, onlyHeld)
 	if err := w.client.Publish(w.t.Context(), sdk.Message{
 		Name: contract.MessageOperatorDecision, CorrelationKey: contract.Key(w.id, contract.OpRelease), TimeToLive: time.Minute,
@@ -125,7 +121,7 @@ func TestALateSuccessOfAProvider(t *testing.T) {
 		w := payWallet(t, contract.LateReverse, "PT0.1S", gsmasim.Pending).send()
 		w.ends(contract.InDoubt)
 		w.provider.Settle()
-		message := w.atDesk("not done: the payee's wallet is at a provider")
+		message := w.atDesk("not done: the payee's account is at a provider")
 		w.is(contract.InDoubt, heldAndPaid)
 		w.order("/inbox/" + message + "/compensate")
 		w.is(contract.Committed, walletPaid)
@@ -172,6 +168,14 @@ func TestTheHoldOfAnOverdueTransfer(t *testing.T) {
 			w.is(want.state, want.money)
 		})
 	}
+	t.Run("a success that a person has dismissed is not booked", func(t *testing.T) {
+		w := payWallet(t, contract.LateOperator, "PT0.1S", gsmasim.Pending).send()
+		w.ends(contract.InDoubt)
+		w.provider.Settle()
+		w.order("/inbox/" + w.atDesk("its instance has ended") + "/dismiss")
+		w.has(w.checkHold(), "a person has dismissed the success")
+		w.is(contract.InDoubt, heldAndPaid)
+	})
 	t.Run("a request without an answer and without a trace is for a person", func(t *testing.T) {
 		w := payWallet(t, contract.LateOperator, "PT0.1S", gsmasim.Broken, gsmasim.Declined).send()
 		w.ends(contract.InDoubt)

@@ -39,9 +39,9 @@ func (o *overdue) door() string {
 }
 
 // run starts the hub with greenbank's settings and a flow.
-func (o *overdue) run(settings string, flow []byte) {
+func (o *overdue) run(settings string, flow []byte, flags ...string) {
 	o.t.Helper()
-	o.Process = dev.Start(o.t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank, "+settings+"}, bluebank]")
+	o.Process = dev.Start(o.t, "", append(flags, "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank, "+settings+"}, bluebank]")...)
 	o.inside.Store(&url.URL{Scheme: "http", Host: o.Addresses.HTTP})
 	var err error
 	if o.client, err = sdk.Dial(o.Addresses.GRPC); err != nil {
@@ -83,13 +83,28 @@ func (o *overdue) eventually(want string, see func() string) {
 	}
 }
 
-// ends waits for the end of the payment's flow.
-func (o *overdue) ends(state contract.State) {
+// has waits until the variables of an instance have a text in them.
+func (o *overdue) has(instance int64, text string) {
+	o.t.Helper()
+	o.eventually(text, func() string {
+		v, err := o.client.LookupInstance(o.t.Context(), instance)
+		return fmt.Sprint(string(v.Variables), err)
+	})
+}
+
+// over waits for the end of the payment's flow.
+func (o *overdue) over() {
 	o.t.Helper()
 	o.eventually("ended true", func() string {
 		v, err := o.client.LookupInstance(o.t.Context(), o.instance)
 		return fmt.Sprint("ended ", v.Ended, err)
 	})
+}
+
+// ends waits for that, and for a state.
+func (o *overdue) ends(state contract.State) {
+	o.t.Helper()
+	o.over()
 	o.becomes(state)
 }
 
