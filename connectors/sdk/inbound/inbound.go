@@ -7,6 +7,7 @@ package inbound
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -94,7 +95,7 @@ func (c *Callbacks) code(a About) string {
 
 // Read makes the variables of a flow's message, a JSON object, of what a rail has sent. Its error says what is wrong with that, in words
 // that the rail may see. A rail that signs is to be verified here; one that does not is to be asked, before anything it claims is
-// believed.
+// believed. What says how a payment has ended is returned as a [Payment].
 type Read func(r *http.Request, a About, body []byte) (variables any, err error)
 
 // Handler takes callbacks, by whatever method. It looks at the end of the path alone, so it may be served at any place.
@@ -153,6 +154,8 @@ type message struct {
 	Variables json.RawMessage `json:"variables"`
 	Raw       raw             `json:"raw"`
 	Patience  int             `json:"patienceSeconds"`
+	Facts     facts           `json:"facts,omitzero"`
+	Aliases   []alias         `json:"aliases,omitempty"`
 }
 
 // raw is the callback as it came, without its address: that has the code.
@@ -163,15 +166,20 @@ type raw struct {
 
 // hand gives a message to the hub; nil means that it is in its log. Its id is made of what it says, so that a repeat is one.
 func (c *Callbacks) hand(ctx context.Context, a About, variables any, method string, body []byte) error {
+	m := message{
+		Tenant: a.Tenant, Channel: c.o.Rail, Source: c.o.Rail, Name: a.Message, Key: a.Key, Raw: raw{method, string(body)}, Patience: int(c.o.Patience / time.Second),
+	}
+	if payment, is := variables.(Payment); is {
+		payment.TransactionID, variables = cmp.Or(payment.TransactionID, a.Key), payment.Variables
+		payment.describe(&m)
+	}
 	said, err := json.Marshal(variables)
 	if err != nil {
 		return err
 	}
 	id := sha256.Sum256(said)
-	text, err := json.Marshal(message{
-		Tenant: a.Tenant, Channel: c.o.Rail, Source: c.o.Rail, Name: a.Message, Key: a.Key, ID: a.Message + " " + a.Key + " " + hex.EncodeToString(id[:]),
-		Variables: said, Raw: raw{method, string(body)}, Patience: int(c.o.Patience / time.Second),
-	})
+	m.ID, m.Variables = a.Message+" "+a.Key+" "+hex.EncodeToString(id[:]), said
+	text, err := json.Marshal(m)
 	if err != nil {
 		return err
 	}
