@@ -2,6 +2,10 @@ package contract
 
 import "encoding/json"
 
+// VarIncomingTransferID is the id of a transfer that a scheme brought, in a flow that began with its quote, as Payment Hub EE's does. The key of
+// its credit derives from it.
+const VarIncomingTransferID = "incomingTransferId"
+
 // NameIncoming gives the variables of a transfer that a scheme brought the names that those of a payment have, as far as the flows need them
 // that settle what came too late ([LatePayment]). Variables of a payment stay as they are.
 func NameIncoming(variables map[string]json.RawMessage) {
@@ -9,7 +13,9 @@ func NameIncoming(variables map[string]json.RawMessage) {
 		ID     json.RawMessage `json:"transferId"`
 		Amount json.RawMessage `json:"amount"`
 	}
-	if variables[VarTransactionID] != nil || json.Unmarshal(variables[VarBody], &body) != nil || body.ID == nil {
+	if id := variables[VarIncomingTransferID]; id != nil {
+		body.ID = id
+	} else if variables[VarTransactionID] != nil || json.Unmarshal(variables[VarBody], &body) != nil || body.ID == nil {
 		return
 	}
 	variables[VarTransactionID], variables[VarAmount], variables[VarPayeeTenant] = body.ID, body.Amount, variables[VarTenant]

@@ -127,7 +127,8 @@ func (t *transaction) late(told, ended []int64) {
 // mayChange tells whether a payment that has ended in a state may come to another: one that was given up or cancelled may succeed, and one that a scheme
 // brought may be taken back.
 func (f *facts) mayChange(state contract.State) bool {
-	return state == contract.Aborted || state == contract.InDoubt || state == contract.Committed && f.Tenant == ""
+	brought := f.Tenant == "" || f.Movements.Hold.Source == contract.SourceScheme
+	return state == contract.Aborted || state == contract.InDoubt || state == contract.Committed && brought
 }
 
 // after brings one payment that had ended to what it is now.

@@ -38,6 +38,9 @@ func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckReque
 	if err := json.Unmarshal(view.Variables, &transfer); err != nil {
 		return received{}, err
 	}
+	if transfer.Body.Amount.Value == "" { // one of Payment Hub EE's flows took it
+		return received{}, sdk.ErrNotFound
+	}
 	r := received{status: contract.IncomingState(view.Variables), running: !view.Ended, amount: transfer.Body.Amount}
 	if r.status.State == contract.Committed {
 		now, err := late.Read(ctx, s.engine, asked.Tenant, asked.Original, r.status) // the scheme may have taken it back

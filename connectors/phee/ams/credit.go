@@ -1,6 +1,7 @@
 package ams
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -38,6 +39,19 @@ type credit struct {
 	QuoteRequest    shape.Text[terms] `json:"quoteSwitchRequest"`
 	TransferRequest shape.Text[terms] `json:"switchTransferRequest"`
 	AccountNumber   string            `json:"accountNumber"`
+	TransferID      string            `json:"incomingTransferId"`
+}
+
+// key is that of the credit. A scheme settles transfers, of which a payer may send several for one transaction.
+func (c credit) key() string {
+	return contract.Key(cmp.Or(c.TransferID, c.TransactionID), contract.OpCredit)
+}
+
+// misled says that a transfer is for somebody else than the quote: it finds the flow by its transaction, which may have several quotes.
+func (c credit) misled() bool {
+	named, quoted := c.To(), c.to()
+	named.FSP = quoted.FSP
+	return c.TransferID != "" && named.ID != "" && named != quoted
 }
 
 // asked is the amount that was quoted and the one that is now to be credited; they must agree.
@@ -73,7 +87,7 @@ func creditor(jobType string, systems jobs.Systems, tenant, number func(credit) 
 func crediting(jobType, flag string, systems jobs.Systems, tenant, number func(credit) string, last bool) sdk.Handler {
 	return movement[credit]{
 		jobType: jobType, operation: contract.OpCredit,
-		of: func(c credit) (string, string) { return tenant(c), c.Key(contract.OpCredit) },
+		of: func(c credit) (string, string) { return tenant(c), c.key() },
 		do: func(ctx context.Context, system ams.System, c credit) ams.Outcome[ams.Receipt] {
 			quoted, asked := c.asked()
 			sum, err := shape.Money(asked)
@@ -83,11 +97,14 @@ func crediting(jobType, flag string, systems jobs.Systems, tenant, number func(c
 			if promised, err := shape.Money(quoted); err != nil || promised != sum {
 				return ams.Rejected[ams.Receipt](ams.CodeInvalidRequest, "the transfer is not of the amount that was quoted")
 			}
+			if c.misled() {
+				return ams.Rejected[ams.Receipt](ams.CodeInvalidRequest, "the transfer is not for the payee that was quoted")
+			}
 			return then(account(ctx, system, number(c), c.to()), func(payee ams.Account) ams.Outcome[ams.Receipt] {
 				if _, loan := payee.Loan(); loan && !system.Capabilities().Loans {
 					return ams.Rejected[ams.Receipt](ams.CodeUnsupported, "the payee's account is a loan, and loans cannot be paid back here")
 				}
-				return system.Credit(ctx, ams.CreditRequest{Reference: ams.Reference(c.Key(contract.OpCredit)), Account: payee, Amount: sum})
+				return system.Credit(ctx, ams.CreditRequest{Reference: ams.Reference(c.key()), Account: payee, Amount: sum})
 			})
 		},
 		answer: func(c credit, result contract.Result) shape.Variables {
@@ -100,8 +117,8 @@ func crediting(jobType, flag string, systems jobs.Systems, tenant, number func(c
 				answer[contract.VarRelease] = contract.Result{Outcome: contract.Done, Source: contract.ChannelPeer}
 			}
 			if result.Outcome == contract.Done {
-				answer[shape.VarTransferCode] = c.Key(contract.OpCredit)
-				answer["fineractResponseBody"] = shape.TextOf(transferResponse{c.Key(contract.OpCredit), "CREATE", result.Reference})
+				answer[shape.VarTransferCode] = c.key()
+				answer["fineractResponseBody"] = shape.TextOf(transferResponse{c.key(), "CREATE", result.Reference})
 			}
 			return answer
 		},

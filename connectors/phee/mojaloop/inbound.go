@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -187,14 +188,25 @@ type TransferAsked struct {
 	Tenant, TransferID, TransactionID string
 	From                              string
 	Body                              json.RawMessage
+	Payee                             contract.Party // whom its packet names; zero where the scheme has no packets
+	Life                              time.Duration  // until it expires; 0 when it does not
 }
 
-// TransferAsked passes it on as transfer-message, key transactionId. The scheme holds the payer's money from here on.
+// TransferAsked passes it on as transfer-message, key transactionId. The scheme holds the payer's money from here on. It is kept no longer than
+// it lives: a later quote of the same transaction would take it.
 func (in *Inbound) TransferAsked(ctx context.Context, a TransferAsked) error {
-	return in.send(ctx, a.Tenant, a.From, MessageTransferMessage, a.TransactionID, shape.Variables{
-		shape.VarTransferRequest: shape.TextOf(a.Body),
-		contract.VarHold:         contract.Result{Outcome: contract.Done, Source: shape.SourceScheme},
+	m, err := shape.Message(a.Tenant, contract.ChannelMojaloop, a.From, MessageTransferMessage, a.TransactionID, shape.Variables{
+		shape.VarTransferRequest: shape.TextOf(a.Body), contract.VarIncomingTransferID: a.TransferID, contract.VarPayee: a.Payee,
+		contract.VarHold: contract.Result{Outcome: contract.Done, Source: shape.SourceScheme},
 	}, a.TransferID)
+	if err != nil {
+		return err
+	}
+	if a.Life > 0 {
+		m.PatienceSeconds = min(m.PatienceSeconds, int(a.Life/time.Second))
+	}
+	_, err = in.Inbox.Receive(ctx, m)
+	return err
 }
 
 // TransactionAsked is another DFSP's request to pay. Body is that of POST /transactionRequests.

@@ -26,7 +26,7 @@ func PayeeTransferResponse(dfsp string, scheme Scheme) sdk.Handler {
 		if in.Credit.Outcome == contract.Unknown {
 			return sdk.Fatal[shape.Variables](errUnknownCredit)
 		}
-		answer := TransferAnswer{Tenant: in.Tenant, Request: in.Request.Value, Quote: in.Quote.Value}
+		answer := TransferAnswer{Tenant: in.Tenant, Request: in.Request.Value, Quote: in.Quote.Value, InstanceKey: j.ProcessInstanceKey}
 		end := shape.Variables{contract.VarBook: contract.Result{Outcome: contract.Done, Source: shape.SourceScheme}}
 		if in.Failed {
 			answer.Error = reason(in.Error, "5000", "the payee's institution does not take the transfer")

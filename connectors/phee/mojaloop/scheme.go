@@ -90,10 +90,11 @@ type TransferRequest struct {
 
 // TransferAnswer is the answer to another DFSP's transfer: committed, or Error.
 type TransferAnswer struct {
-	Tenant  string
-	Request json.RawMessage // the body of POST /transfers
-	Quote   json.RawMessage // the body of POST /quotes that it belongs to
-	Error   *shape.ErrorInformation
+	Tenant      string
+	Request     json.RawMessage // the body of POST /transfers
+	Quote       json.RawMessage // the body of POST /quotes that it belongs to
+	Error       *shape.ErrorInformation
+	InstanceKey int64 // of the flow that answers
 }
 
 // TransactionRequest asks a payer's DFSP to pay.

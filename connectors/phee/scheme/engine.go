@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 
 	"github.com/google/uuid"
 
@@ -78,40 +77,46 @@ func (e *Engine) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, b
 	return e.Engine.CreateOnce(ctx, once)
 }
 
-// transfer passes a transfer on that is under terms of ours, and refuses any other at once.
+// transfer passes a transfer on that is under terms of ours and in time, and refuses any other at once.
 func (e *Engine) transfer(ctx context.Context, b begin) error {
 	var body fspiop.TransfersPost
 	if err := json.Unmarshal(b.Body, &body); err != nil {
 		return err
 	}
-	transactionID, err := e.own(body)
-	if err != nil {
-		err = e.participant.SayError(ctx, fspiop.Transfers, "/"+body.TransferID, b.Source, fspiop.CodeValidation)
-		var no *adapter.Refusal
-		if errors.As(err, &no) {
-			return nil // it was told, and does not want to hear
-		}
-		return err
+	packet, err := e.own(body)
+	_, transactionID := packet.IDs()
+	if err != nil || transactionID == "" {
+		return e.refuse(ctx, b, body, fspiop.CodeValidation)
 	}
+	expires, _ := fspiop.ParseDateTime(body.Expiration) // the server has checked its form
+	life := expires.Sub(e.participant.Now())
+	if life <= 0 {
+		return e.refuse(ctx, b, body, fspiop.CodeTransferExpired)
+	}
+	_, payee := packet.Parties()
 	return e.in.TransferAsked(ctx, mojaloop.TransferAsked{
-		Tenant: b.Tenant, TransferID: body.TransferID, TransactionID: transactionID, From: b.Source, Body: b.Body,
+		Tenant: b.Tenant, TransferID: body.TransferID, TransactionID: transactionID, From: b.Source, Body: b.Body, Life: life,
+		Payee: contract.Party{Type: payee.PartyIDType, ID: payee.PartyIdentifier, SubID: payee.PartySubIDOrType},
 	})
 }
 
-// own checks packet, condition and amount of a transfer, and gives the transaction that it belongs to.
-func (e *Engine) own(body fspiop.TransfersPost) (transactionID string, err error) {
+// refuse answers a transfer with an error, unless it repeats one that was fulfilled.
+func (e *Engine) refuse(ctx context.Context, b begin, body fspiop.TransfersPost, code string) error {
+	_, err := e.Lookup(ctx, sdk.OnceKey{Tenant: b.Tenant, API: contract.APISchemeTransfers, Key: body.TransferID})
+	if !errors.Is(err, sdk.ErrNotFound) {
+		return err
+	}
+	return settled(e.participant.SayError(ctx, fspiop.Transfers, "/"+body.TransferID, b.Source, code))
+}
+
+// own checks packet, condition and amount of a transfer, and gives the packet.
+func (e *Engine) own(body fspiop.TransfersPost) (ilp.Packet, error) {
 	if err := e.participant.OwnPacket(body); err != nil {
-		return "", err
+		return ilp.Packet{}, err
 	}
 	packet, err := ilp.Parse(body.ILPPacket)
 	if err != nil {
-		return "", err
+		return ilp.Packet{}, err
 	}
-	if err := packet.Check(ilp.Terms{Amount: body.Amount, PayerFSP: body.PayerFSP, PayeeFSP: body.PayeeFSP}); err != nil {
-		return "", err
-	}
-	if _, transactionID = packet.IDs(); transactionID == "" {
-		return "", fmt.Errorf("the packet names no transaction")
-	}
-	return transactionID, nil
+	return packet, packet.Check(ilp.Terms{Amount: body.Amount, PayerFSP: body.PayerFSP, PayeeFSP: body.PayeeFSP})
 }

@@ -173,7 +173,8 @@ func (s *Scheme) PrepareTransfer(ctx context.Context, r mojaloop.TransferRequest
 	}))
 }
 
-// AnswerTransfer sends PUT /transfers with the fulfilment, or its /error.
+// AnswerTransfer sends PUT /transfers with the fulfilment, or its /error. A transfer that is fulfilled leads to the instance first: the
+// scheme may answer that it has expired, and then the credit has to be found.
 func (s *Scheme) AnswerTransfer(ctx context.Context, a mojaloop.TransferAnswer) error {
 	p, err := s.participant(a.Tenant)
 	if err != nil {
@@ -185,6 +186,9 @@ func (s *Scheme) AnswerTransfer(ctx context.Context, a mojaloop.TransferAnswer) 
 	}
 	if a.Error != nil {
 		return settled(p.SayError(ctx, fspiop.Transfers, "/"+request.TransferID, request.PayerFSP, a.Error.ErrorInformation.Code))
+	}
+	if _, err := s.engine.BindShared(ctx, sdk.OnceKey{Tenant: a.Tenant, API: contract.APISchemeTransfers, Key: request.TransferID}, a.InstanceKey); err != nil {
+		return err
 	}
 	return refusal(p.SayTransfer(ctx, request, s.now()))
 }

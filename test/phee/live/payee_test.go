@@ -1,0 +1,174 @@
+package live
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
+	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+// payee is greenbank with the published payee's flow and two customers, on a scheme that the test plays. All quotes are of one transaction.
+type payee struct {
+	overdue
+	books     *fineracttest.Subject
+	callbacks sync.Map // path → body
+}
+
+const ann, bob = "27710000001", "27710000002"
+
+func newPayee(t *testing.T) *payee {
+	t.Parallel()
+	flow, err := os.ReadFile(filepath.Join(corpus(t), "PayeeQuoteTransfer-DFSPID.bpmn"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := &payee{overdue: overdue{t: t, id: uuid.NewString()}}
+	if p.books, err = fineracttest.Make(fineractdouble.Options{}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(p.books.Server.Close)
+	for _, phone := range []string{ann, bob} {
+		if err := p.books.OpenAccount(ams.Account(phone), "holder", money.Amount{Currency: "USD"}, ams.PartyID{Type: "MSISDN", Identifier: phone}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	scheme := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		p.callbacks.Store(strings.TrimSuffix(r.URL.Path, "/error"), string(body))
+	}))
+	t.Cleanup(scheme.Close)
+	p.run(fmt.Sprintf(`scheme: mojaloop, mojaloop: {hub: %q}, flows: {payment-transfer: "PayerFundTransfer-{dfspid}"},
+		accountSystem: {kind: fineract, url: %q, tenant: %s, user: mifos, password: password}`, scheme.URL, p.books.Server.URL+fineractdouble.Root, fineracttest.Tenant),
+		bytes.ReplaceAll(flow, []byte("DFSPID"), []byte(dev.PayerBank)), "--scheme-listen", "127.0.0.1:0")
+	return p
+}
+
+// say sends what the scheme sends.
+func (p *payee) say(method, source, resource, path, body string) {
+	p.t.Helper()
+	r, err := http.NewRequestWithContext(p.t.Context(), method, "http://"+p.Addresses.Scheme+"/fspiop/greenbank/"+resource+path, strings.NewReader(body))
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	media := "application/vnd.interoperability." + resource + "+json;version=1.1"
+	r.Close, r.Header = true, http.Header{
+		"Content-Type": {media}, "Accept": {media}, "Date": {time.Now().UTC().Format(http.TimeFormat)}, "Fspiop-Source": {source}, "Fspiop-Destination": {"greenbank"},
+	}
+	answer, err := http.DefaultClient.Do(r)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	defer answer.Body.Close()
+	if text, _ := io.ReadAll(answer.Body); answer.StatusCode/100 != 2 {
+		p.t.Fatalf("%s: %d %s", resource, answer.StatusCode, text)
+	}
+}
+
+// hears waits for a callback with a text in it.
+func (p *payee) hears(path, text string) (body string) {
+	p.t.Helper()
+	p.eventually(text, func() string {
+		got, _ := p.callbacks.Load(path)
+		body = fmt.Sprint(got)
+		return body
+	})
+	return body
+}
+
+// quote asks for the terms of 10 USD to a customer; instance is its flow from then on.
+func (p *payee) quote(phone string) (terms fspiop.QuotesPut) {
+	p.t.Helper()
+	id := uuid.NewString()
+	p.say(http.MethodPost, "pinkbank", "quotes", "", fmt.Sprintf(`{"quoteId":%q,"transactionId":%q,"amountType":"SEND","amount":{"amount":"10","currency":"USD"},
+		"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q,"fspId":"greenbank"}},
+		"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27820000001","fspId":"pinkbank"}},
+		"transactionType":{"scenario":"TRANSFER","initiator":"PAYER","initiatorType":"CONSUMER"}}`, id, p.id, phone))
+	flow, err := p.client.Lookup(p.t.Context(), sdk.OnceKey{Tenant: dev.PayerBank, API: contract.APISchemeQuotes, Key: id})
+	if err == nil {
+		err = json.Unmarshal([]byte(p.hears("/quotes/"+id, "ilpPacket")), &terms)
+	}
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	p.instance = flow.Key
+	return terms
+}
+
+// transfer sends a transfer that lives so long, waits for an answer with a text in it, and gives its id.
+func (p *payee) transfer(terms fspiop.QuotesPut, life time.Duration, answer string) string {
+	p.t.Helper()
+	id := uuid.NewString()
+	p.say(http.MethodPost, "pinkbank", "transfers", "", fmt.Sprintf(`{"transferId":%q,"payerFsp":"pinkbank","payeeFsp":"greenbank","amount":{"amount":"10","currency":"USD"},
+		"ilpPacket":%q,"condition":%q,"expiration":%q}`, id, terms.ILPPacket, terms.Condition, fspiop.FormatDateTime(time.Now().Add(life))))
+	p.hears("/transfers/"+id, answer)
+	return id
+}
+
+// owns waits until Ann and Bob have so much.
+func (p *payee) owns(want string) {
+	p.t.Helper()
+	p.eventually(want, func() string {
+		first, _ := p.books.System().Balance(p.t.Context(), ann).Value()
+		second, _ := p.books.System().Balance(p.t.Context(), bob).Value()
+		return "Ann " + first.Ledger.Decimal() + ", Bob " + second.Ledger.Decimal()
+	})
+}
+
+// The published flow knows a transfer by its transaction only, and nothing of its expiry.
+func TestThePayeeGetsWhatTheSchemeSettles(t *testing.T) {
+	t.Run("an expired transfer is refused", func(t *testing.T) {
+		p := newPayee(t)
+		p.transfer(p.quote(ann), -time.Second, `"3303"`)
+		p.owns("Ann 0.00, Bob 0.00")
+	})
+	t.Run("two transfers of one transaction are two credits", func(t *testing.T) {
+		p := newPayee(t)
+		for range 2 {
+			p.transfer(p.quote(ann), time.Minute, "COMMITTED")
+		}
+		p.owns("Ann 20.00, Bob 0.00")
+	})
+	t.Run("a transfer that reaches the flow of another payee's quote is refused", func(t *testing.T) {
+		p := newPayee(t)
+		forAnn := p.quote(ann)
+		p.transfer(forAnn, time.Minute, "COMMITTED")
+		p.quote(bob)
+		p.transfer(forAnn, time.Minute, "errorInformation")
+		p.owns("Ann 10.00, Bob 0.00")
+	})
+	t.Run("a fulfilment that came too late: a person has the credit reversed", func(t *testing.T) {
+		p := newPayee(t)
+		id := p.transfer(p.quote(ann), time.Minute, "COMMITTED")
+		p.over()
+		p.say(http.MethodPut, "switch", "transfers", "/"+id+"/error", `{"errorInformation":{"errorCode":"3303","errorDescription":"expired"}}`)
+		var desk struct {
+			Items []struct{ Key, Outcome string }
+		}
+		p.eventually("late", func() string {
+			p.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").JSON(t, &desk)
+			return fmt.Sprint(desk)
+		})
+		p.order("/inbox/" + desk.Items[0].Key + "/refund")
+		p.owns("Ann 0.00, Bob 0.00")
+		p.eventually(`"state":"ABORTED"`, func() string { return p.Ask(http.MethodGet, "/api/v1/transfers/"+p.id, "").Body })
+	})
+}
