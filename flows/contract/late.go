@@ -39,7 +39,13 @@ type EndedPayment struct {
 // a person has its credit reversed.
 func AfterLate(given Status, message, settling []byte) (now Status, why string) {
 	inDoubt := func(step, reason string) (Status, string) { return doubt(step, reason), reason }
+	var m struct {
+		Inbound InboundStatus `json:"inbound"`
+	}
 	if given.State == Committed {
+		if len(settling) == 0 && json.Unmarshal(message, &m) == nil && !m.Inbound.Resolved.IsZero() {
+			return given, "the scheme said that it took the payment back, and a person decided that it changes nothing"
+		}
 		var s struct {
 			Reversal Result `json:"reversal"`
 		}
@@ -48,9 +54,6 @@ func AfterLate(given Status, message, settling []byte) (now Status, why string) 
 			return aborted(VarCredit, Result{Reason: reason}), reason
 		}
 		return inDoubt(VarCredit, "the scheme took the payment back, and the credit is being reversed")
-	}
-	var m struct {
-		Inbound InboundStatus `json:"inbound"`
 	}
 	if err := json.Unmarshal(message, &m); len(message) > 0 && err != nil {
 		return inDoubt(VarCredit, "the payment was given up, and what came about it afterwards cannot be read: "+err.Error())

@@ -3,6 +3,7 @@ package contract_test
 import (
 	"encoding/json"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -77,5 +78,12 @@ func TestAfterRelease(t *testing.T) {
 		if got, changed := contract.AfterRelease(contract.Status{State: contract.InDoubt}, []byte(check)); got.State != c.want || changed != got.State.Final() {
 			t.Errorf("%s: %+v", check, got)
 		}
+	}
+}
+
+func TestAReversalThatWasGivenUpLeavesThePaymentCommitted(t *testing.T) {
+	message, err := json.Marshal(map[string]contract.InboundStatus{"inbound": {Resolved: time.Unix(1, 0)}})
+	if got, _ := contract.AfterLate(contract.Status{State: contract.Committed}, message, nil); err != nil || got.State != contract.Committed {
+		t.Errorf("%+v, %v", got, err)
 	}
 }

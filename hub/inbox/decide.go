@@ -179,7 +179,7 @@ func (w *work) reversible(ctx context.Context, payment map[string]json.RawMessag
 	case err != nil:
 		return err
 	case now.State != contract.Aborted:
-		return fmt.Errorf("%w: the payee's institution gives the payment back already: refund %s is %s", errNotDone, refund, now.State)
+		return fmt.Errorf("%w: the payee's institution gives the payment back already: refund %s is %s; try again if that fails", errNotDone, refund, now.State)
 	}
 	return nil
 }
@@ -207,8 +207,12 @@ func (w *work) followed(ctx context.Context) error {
 
 // payment are the variables of the instance that the message belongs to; none if it is not known, errNotDone while it runs.
 func (w *work) payment(ctx context.Context) (map[string]json.RawMessage, error) {
-	if w.s.Instance == 0 {
-		return nil, nil
+	if w.s.Instance == 0 { // an orphan's alias may have been bound since
+		owner, err := w.whose(ctx)
+		if owner == nil {
+			return nil, err
+		}
+		w.s.Instance = owner.key
 	}
 	v, err := w.engine.LookupInstance(ctx, w.s.Instance)
 	if errors.Is(err, sdk.ErrNotFound) {

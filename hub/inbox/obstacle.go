@@ -74,8 +74,12 @@ func (s standing) unproven(m contract.Inbound) string {
 	switch {
 	case !m.Facts.Collected && s.Hold.Outcome != contract.Done:
 		return "nothing was held for the payment, so that it was not sent"
-	case m.Name == contract.MessageTransfers && (s.Terms.Condition == "" || said.Answer.Condition != s.Terms.Condition):
+	case m.Name != contract.MessageTransfers: // its connector has checked it
+		return ""
+	case s.Terms.Condition == "" || said.Answer.Condition != s.Terms.Condition:
 		return "it has no fulfilment that fits the payment's condition"
+	case s.Credit.Outcome == contract.Rejected && s.Credit.Source == contract.SourceScheme:
+		return "the scheme had said that the transfer did not take place"
 	}
 	return ""
 }

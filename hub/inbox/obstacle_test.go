@@ -22,6 +22,10 @@ func (e *onePayment) LookupInstance(context.Context, int64) (sdk.InstanceView, e
 	return e.view, nil
 }
 
+func (e *onePayment) Lookup(context.Context, sdk.OnceKey) (sdk.InstanceView, error) {
+	return e.view, nil
+}
+
 func (e *onePayment) Bind(context.Context, sdk.OnceKey, int64) error {
 	e.bound = true
 	return nil
@@ -99,5 +103,18 @@ func TestNoPolicyBelievesTheSuccessOfWhatWasNeverSent(t *testing.T) {
 		if why := payment.unproven(success); (why == "") != (hold == contract.Done) {
 			t.Errorf("hold %q: %q", hold, why)
 		}
+		payment.Credit = contract.Result{Outcome: contract.Rejected, Source: contract.SourceScheme}
+		if payment.unproven(success) == "" {
+			t.Errorf("hold %q: it is believed against the scheme", hold)
+		}
+	}
+}
+
+// The scheme's error came while the credit was held up, and its transfer led to no instance yet.
+func TestAnOrphanFindsItsPaymentLater(t *testing.T) {
+	e := &onePayment{view: sdk.InstanceView{Instance: sdk.Instance{Key: 7}, Ended: true, Variables: []byte(`{"tenantId":"blue","incomingTransferId":"t-1"}`)}}
+	w := &work{Inbox: New(e, Action(contract.InboxRefund, "reversal")), m: contract.Inbound{Channel: contract.ChannelMojaloop, Aliases: []contract.Alias{{Key: "t-1"}}}}
+	if _, err := w.act(t.Context(), contract.InboxDecision{Action: contract.InboxRefund}); err != nil || e.started != "reversal" || w.s.After != 7 {
+		t.Errorf("started %q, about %d: %v", e.started, w.s.After, err)
 	}
 }

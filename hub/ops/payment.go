@@ -13,7 +13,7 @@ var factNames = []string{
 	contract.VarTransactionID, contract.VarTenant, contract.VarPayeeTenant, contract.VarPayer, contract.VarPayee, contract.VarAmount,
 	contract.VarPayerLookup, contract.VarPayeeLookup, contract.VarQuote, contract.VarHold, contract.VarCredit, contract.VarBook,
 	contract.VarRelease, contract.VarConsentTime, contract.VarConsent, contract.VarTransfer, contract.VarOriginal,
-	contract.VarRefundCheck, contract.VarQuoteID, contract.VarCheck, contract.VarState, contract.VarAccount,
+	contract.VarRefundCheck, contract.VarQuoteID, contract.VarCheck, contract.VarState, contract.VarAccount, contract.VarIncomingTransferID,
 	"clientRefId", "clientCorrelationId", "initiator", "initiatorType", "scenario", "authType", "note", "batchId", contract.VarBatchRow, "X-Registering-Institution-ID",
 }
 
@@ -53,7 +53,8 @@ type facts struct {
 	Refund        contract.RefundCheckResult `json:"refundCheck"`
 	QuoteID       string                     `json:"quoteId"`
 	Original      string                     `json:"originalTransactionId"`
-	Account       string                     `json:"account"` // the payee's, of a transfer that a scheme brought
+	Account       string                     `json:"account"`            // the payee's, of a transfer that a scheme brought
+	Incoming      string                     `json:"incomingTransferId"` // what the keys derive from, where that is not the transaction
 	Labels        labels                     `json:"-"`
 }
 
@@ -115,7 +116,9 @@ const (
 // kindOf tells what an instance with these root variables is: none without a transaction id, or with an empty amount, as when a
 // party is registered. What a scheme names in its own way is given the names of payments.
 func kindOf(known map[string]json.RawMessage) string {
-	contract.NameIncoming(known)
+	if known[contract.VarTransactionID] == nil {
+		contract.NameIncoming(known)
+	}
 	switch {
 	case known[contract.VarTransactionID] == nil, amountless(known[contract.VarAmount]):
 		return ""
@@ -195,7 +198,7 @@ func (f *facts) details(known []byte) TransferDetails {
 		{contract.OpRelease, f.Tenant, f.Movements.Release},
 	} {
 		if m.result.Outcome != "" {
-			d.Movements = append(d.Movements, Movement{Operation: m.operation, Tenant: m.tenant, Key: contract.Key(f.TransactionID, m.operation), Result: m.result})
+			d.Movements = append(d.Movements, Movement{Operation: m.operation, Tenant: m.tenant, Key: contract.Key(firstOf(f.Incoming, f.TransactionID), m.operation), Result: m.result})
 		}
 	}
 	return d

@@ -49,19 +49,21 @@ func LateBookings(engine Engine, changed Changed, apis ...string) Settle {
 	}
 }
 
-// dismissed says whether a person has closed a payment's late success without anything being done: it was settled outside.
+// dismissed says whether a person has closed a payment's late success without anything being done: it was settled outside. Not so
+// one of Mojaloop: a committed transfer is never undone there, and what was dismissed may have had a false fulfilment.
 func dismissed(ctx context.Context, engine Engine, tenant, transactionID string) (bool, error) {
 	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: contract.APILate, Key: transactionID})
 	if errors.Is(err, sdk.ErrNotFound) {
 		return false, nil
 	}
 	var message struct {
+		Message contract.Inbound       `json:"message"`
 		Inbound contract.InboundStatus `json:"inbound"`
 	}
 	if err == nil {
 		err = json.Unmarshal(view.Variables, &message)
 	}
-	if err != nil || message.Inbound.Resolved.IsZero() {
+	if err != nil || message.Inbound.Resolved.IsZero() || message.Message.Channel == contract.ChannelMojaloop {
 		return false, err
 	}
 	if _, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: contract.APILateSettled, Key: transactionID}); errors.Is(err, sdk.ErrNotFound) {

@@ -2,7 +2,9 @@ package reaper_test
 
 import (
 	"context"
+	"encoding/json"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/adapters/ams/reaper"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -11,8 +13,9 @@ import (
 
 // late is an engine with a payment that was cancelled, and with what is done about its late success.
 type late struct {
-	booking sdk.InstanceView // zero Key: there is none
-	other   bool             // something else is done about it
+	booking   sdk.InstanceView // zero Key: there is none
+	other     bool             // something else is done about it
+	dismissed string           // the channel of a success that a person has dismissed
 }
 
 func (e late) CreateOnce(context.Context, sdk.Once) (sdk.Instance, bool, error) {
@@ -23,7 +26,13 @@ func (e late) CreateOnce(context.Context, sdk.Once) (sdk.Instance, bool, error) 
 }
 
 func (e late) Lookup(_ context.Context, key sdk.OnceKey) (sdk.InstanceView, error) {
-	if key.API == contract.APILateSettled {
+	switch {
+	case key.API == contract.APILate && e.dismissed == "", key.API == contract.APILateSettled && e.booking.Key == 0:
+		return sdk.InstanceView{}, sdk.ErrNotFound
+	case key.API == contract.APILate:
+		text, err := json.Marshal(map[string]any{"message": contract.Inbound{Channel: e.dismissed}, "inbound": contract.InboundStatus{Resolved: time.Unix(1, 0)}})
+		return sdk.InstanceView{Variables: text}, err
+	case key.API == contract.APILateSettled:
 		return e.booking, nil
 	}
 	return sdk.InstanceView{Ended: true, Variables: []byte(`{"tenantId":"greenbank","transactionId":"t-1","clientCorrelationId":"c-1"}`)}, nil
@@ -41,6 +50,8 @@ func TestALateBookingThatWasStartedBefore(t *testing.T) {
 		{"it runs", late{booking: sdk.InstanceView{Instance: there}}, contract.Done},
 		{"it has booked", late{booking: sdk.InstanceView{Instance: there, Ended: true, Completed: true}}, contract.Done},
 		{"it was cancelled", late{booking: sdk.InstanceView{Instance: there, Ended: true}}, contract.Unknown},
+		{"it was settled at the provider", late{dismissed: contract.ChannelGSMA}, contract.Unknown},
+		{"a false fulfilment was dismissed", late{dismissed: contract.ChannelMojaloop}, contract.Done},
 		{"the credit is being reversed", late{other: true}, contract.Rejected},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -169,6 +169,8 @@ func TestThePayeeGetsWhatTheSchemeSettles(t *testing.T) {
 		})
 		p.order("/inbox/" + desk.Items[0].Key + "/refund")
 		p.owns("Ann 0.00, Bob 0.00")
-		p.eventually(`"state":"ABORTED"`, func() string { return p.Ask(http.MethodGet, "/api/v1/transfers/"+p.id, "").Body })
+		shown := func() string { return p.Ask(http.MethodGet, "/api/v1/transfers/"+p.id, "").Body }
+		p.eventually(`"state":"ABORTED"`, shown)
+		p.eventually(`"key":"`+id+`:credit"`, shown)
 	})
 }
