@@ -2,7 +2,6 @@ package mojaloop
 
 import (
 	"encoding/json"
-	"net"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -14,6 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/freeport"
 )
 
 // shop serves the jobs of bluebank.
@@ -240,12 +240,10 @@ func TestARefusedTransferIsAskedAbout(t *testing.T) {
 
 // A hub that cannot be reached surely has nothing, but an earlier attempt may have: it is never said to be refused.
 func TestAHubThatIsAway(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	address, err := freeport.Address("127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	address := l.Addr().String()
-	l.Close()
 	s := newShop(t, func(o *Options) { o.Hub = "http://" + address })
 	if got := s.do(t, contract.JobTransferQuery, contract.TransferQuery{Tenant: "bluebank", TransferID: otherID}, 2); got.Outcome != contract.Unknown {
 		t.Errorf("%+v", got)

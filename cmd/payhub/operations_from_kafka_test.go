@@ -13,7 +13,7 @@ import (
 
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/internal/config"
-	"github.com/payhub/payhub/test/chaos/fleet"
+	"github.com/payhub/payhub/internal/freeport"
 )
 
 func TestTheStoreIsFilledFromKafkaOnlyWithAllThatItNeeds(t *testing.T) {
@@ -36,7 +36,7 @@ func TestTheStoreIsFilledFromKafkaOnlyWithAllThatItNeeds(t *testing.T) {
 
 // Filled from Kafka, the store says like any exporter that it does not get on, with the reason. It has every payment when Kafka is there.
 func TestAStoreThatIsFilledFromKafkaSaysWhenItIsNot(t *testing.T) {
-	address, err := fleet.FreePort("127.0.0.1")
+	address, err := freeport.Address("127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}

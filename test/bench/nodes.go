@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/payhub/payhub/internal/freeport"
 )
 
 // nodes are the payhub servers of one cluster on this machine.
@@ -18,11 +20,11 @@ type nodes []*payhub
 func (b *bench) startCluster(ctx context.Context, size, partitions, factor int, settings ...string) (nodes, error) {
 	var gossip []string
 	for range size {
-		port, err := freePorts(1)
+		address, err := freeport.Address("127.0.0.1")
 		if err != nil {
 			return nil, err
 		}
-		gossip = append(gossip, fmt.Sprintf("127.0.0.1:%d", port))
+		gossip = append(gossip, address)
 	}
 	var cluster nodes
 	for i := range size {

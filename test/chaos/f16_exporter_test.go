@@ -17,7 +17,7 @@ import (
 
 	"github.com/payhub/payhub/exporter/audit/verify"
 	exporter "github.com/payhub/payhub/exporter/kafka"
-	"github.com/payhub/payhub/test/chaos/fleet"
+	"github.com/payhub/payhub/internal/freeport"
 	"github.com/payhub/payhub/test/kafka"
 )
 
@@ -42,7 +42,7 @@ func TestF16ExporterAway(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	nobody, err := fleet.FreePort("127.0.0.1")
+	nobody, err := freeport.Address("127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,13 +1,10 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -18,6 +15,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/enginepb"
+	"github.com/payhub/payhub/test/oracle"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 )
@@ -35,7 +33,7 @@ type target struct {
 func startTarget(what, home string) (*target, error) {
 	switch what {
 	case "oracle":
-		return startOracle(filepath.Join(home, "..", "..", "..", "shared", "oracle", "run"))
+		return startOracle(filepath.Join(home, "..", ".."))
 	case "payhub":
 		return startPayhub(filepath.Join(home, "..", ".."))
 	}
@@ -43,31 +41,13 @@ func startTarget(what, home string) (*target, error) {
 }
 
 // startOracle starts the real Zeebe in memory.
-func startOracle(run string) (*target, error) {
-	if _, err := os.Stat(run); err != nil {
-		return nil, fmt.Errorf("the oracle is absent (expected beside the repository): %w", err)
-	}
-	grpcPort, controlPort, err := twoPorts()
+func startOracle(root string) (*target, error) {
+	zeebe, err := oracle.Start(oracle.Program(root))
 	if err != nil {
 		return nil, err
 	}
-	command := exec.Command(run, "engine", grpcPort, controlPort)
-	out, err := command.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	if err := command.Start(); err != nil {
-		return nil, err
-	}
-	stop := func() { endProcess(command) }
-	lines := bufio.NewScanner(out)
-	for lines.Scan() {
-		if len(lines.Text()) > 5 && lines.Text()[:5] == "READY" {
-			return &target{address: "127.0.0.1:" + grpcPort, incident: recordedIncident("127.0.0.1:" + controlPort), stop: stop}, nil
-		}
-	}
-	stop()
-	return nil, fmt.Errorf("the oracle ended before it was ready")
+	stop := func() { _ = zeebe.Close() } // an error says that it had ended
+	return &target{address: zeebe.GRPC, incident: recordedIncident(zeebe), stop: stop}, nil
 }
 
 // startPayhub starts the binary in $PAYHUB_BIN, default bin/payhub, with a folder of its own.
@@ -122,44 +102,19 @@ func endProcess(command *exec.Cmd) {
 	_ = command.Wait()
 }
 
-// twoPorts finds free ports for a program that cannot say which it took.
-func twoPorts() (string, string, error) {
-	var ports [2]string
-	for i := range ports {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return "", "", err
-		}
-		defer listener.Close()
-		ports[i] = strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)
-	}
-	return ports[0], ports[1], nil
-}
-
 // recordedIncident reads the oracle's records.
-func recordedIncident(control string) func(string) (string, error) {
+func recordedIncident(zeebe *oracle.Server) func(string) (string, error) {
 	return func(instance string) (string, error) {
-		response, err := http.Get("http://" + control + "/records?from=0")
+		records, err := zeebe.Records(0)
 		if err != nil {
 			return "", err
 		}
-		defer response.Body.Close()
-		lines := bufio.NewScanner(response.Body)
-		lines.Buffer(nil, 16<<20)
-		for lines.Scan() {
-			var record struct {
-				Key               json.Number
-				ValueType, Intent string
-				Value             struct{ ProcessInstanceKey json.Number }
-			}
-			if err := json.Unmarshal(lines.Bytes(), &record); err != nil {
-				return "", err
-			}
-			if record.ValueType == "INCIDENT" && record.Intent == "CREATED" && record.Value.ProcessInstanceKey.String() == instance {
-				return record.Key.String(), nil
+		for _, r := range records {
+			if r.ValueType == "INCIDENT" && r.Intent == "CREATED" && fmt.Sprint(r.Value["processInstanceKey"]) == instance {
+				return fmt.Sprint(r.Key), nil
 			}
 		}
-		return "", fmt.Errorf("no such record (%v)", lines.Err())
+		return "", errors.New("no such record")
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/freeport"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 
@@ -76,7 +77,7 @@ func TestAClusterFindsItselfAgainOnOtherAddresses(t *testing.T) {
 	for _, n := range g.members {
 		for _, address := range []*string{&n.NodeToNode, &n.Gossip} {
 			var err error
-			*address, err = fleet.FreePort("127.0.0.1")
+			*address, err = freeport.Address("127.0.0.1")
 			g.must(err)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/test/chaos/fleet"
+	"github.com/payhub/payhub/internal/freeport"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -58,7 +58,7 @@ func onScheme(t *testing.T) (blue, green *site, scheme *simhub.Hub) {
 // freeAddress is one that nobody listens on: the scheme has to know where its participants are, also after a restart.
 func freeAddress(t *testing.T) string {
 	t.Helper()
-	address, err := fleet.FreePort("127.0.0.1")
+	address, err := freeport.Address("127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/payhub/payhub/internal/freeport"
 	"github.com/payhub/payhub/test/chaos/fleet"
 	"github.com/payhub/payhub/test/maven"
 )
@@ -49,13 +50,13 @@ func Start(ctx context.Context) (*Broker, error) {
 
 // prepare writes the broker's settings, and its data folder as formatting does.
 func (b *Broker) prepare() (err error) {
-	if b.Address, err = fleet.FreePort("127.0.0.1"); err != nil {
+	if b.Address, err = freeport.Address("127.0.0.1"); err != nil {
 		return err
 	}
-	if b.Tokens, err = fleet.FreePort("127.0.0.1"); err != nil {
+	if b.Tokens, err = freeport.Address("127.0.0.1"); err != nil {
 		return err
 	}
-	controller, err := fleet.FreePort("127.0.0.1")
+	controller, err := freeport.Address("127.0.0.1")
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/payhub/payhub/test/chaos/fleet"
+	"github.com/payhub/payhub/internal/freeport"
 	"github.com/payhub/payhub/test/maven"
 )
 
@@ -36,7 +36,7 @@ func StartRegistry(ctx context.Context) (*Registry, error) {
 		if text, err := unpack.CombinedOutput(); err != nil {
 			return nil, "", fmt.Errorf("unpack it: %w: %s", err, text)
 		}
-		address, err := fleet.FreePort("127.0.0.1")
+		address, err := freeport.Address("127.0.0.1")
 		r.URL = "http://" + address + "/apis/ccompat/v6"
 		return exec.Command("java", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dquarkus.http.host=127.0.0.1",
 			"-Dquarkus.http.port="+strings.TrimPrefix(address, "127.0.0.1:"), "-jar", name+"-runner.jar"), r.URL + "/subjects", err

@@ -17,7 +17,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/test/chaos/fleet"
+	"github.com/payhub/payhub/internal/freeport"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -127,7 +127,7 @@ func publicKey(t *testing.T, key *rsa.PrivateKey) string {
 // freeAddress is one that nobody listens on: the scheme has to know where its participants are, also after a restart.
 func freeAddress(t *testing.T) string {
 	t.Helper()
-	address, err := fleet.FreePort("127.0.0.1")
+	address, err := freeport.Address("127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}

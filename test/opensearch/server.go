@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/payhub/payhub/test/chaos/fleet"
+	"github.com/payhub/payhub/internal/freeport"
 	"github.com/payhub/payhub/test/maven"
 )
 
@@ -37,11 +37,11 @@ func Start(ctx context.Context) (*Server, error) {
 	}
 	s := &Server{}
 	s.Server, err = maven.Serve(ctx, "opensearch", func(folder string) (*exec.Cmd, string, error) {
-		address, err := fleet.FreePort("127.0.0.1")
+		address, err := freeport.Address("127.0.0.1")
 		if err != nil {
 			return nil, "", err
 		}
-		own, err := fleet.FreePort("127.0.0.1")
+		own, err := freeport.Address("127.0.0.1")
 		if err != nil {
 			return nil, "", err
 		}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -17,6 +16,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/coretest"
+	"github.com/payhub/payhub/internal/freeport"
 )
 
 // ErrAbsent is returned by Start where no Zeebe is there to compare with.
@@ -42,57 +42,48 @@ func Start(program string) (*Server, error) {
 	if _, err := os.Stat(program); err != nil {
 		return nil, fmt.Errorf("%w (looked at %s)", ErrAbsent, program)
 	}
-	grpc, err := freePort()
+	grpc, err := freeport.Port()
 	if err != nil {
 		return nil, err
 	}
-	control, err := freePort()
+	control, err := freeport.Port()
 	if err != nil {
 		return nil, err
 	}
 	s := &Server{
-		GRPC: net.JoinHostPort("127.0.0.1", grpc), control: "http://" + net.JoinHostPort("127.0.0.1", control),
-		process: exec.Command(program, "engine", grpc, control),
+		GRPC: fmt.Sprintf("127.0.0.1:%d", grpc), control: fmt.Sprintf("http://127.0.0.1:%d", control),
+		process: exec.Command(program, "engine", strconv.Itoa(grpc), strconv.Itoa(control)),
 	}
 	s.process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	out, err := s.process.StdoutPipe()
 	if err != nil {
 		return nil, err
 	}
+	s.process.Stderr = s.process.Stdout
 	if err := s.process.Start(); err != nil {
 		return nil, err
 	}
-	ready := make(chan error, 1)
-	go func() { ready <- waitReady(out) }()
-	select {
-	case err = <-ready:
-	case <-time.After(3 * time.Minute): // the first start may fetch what it needs
-		err = errors.New("not ready after 3 minutes")
-	}
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("%s: %w", program, err), s.Close())
+	patience := time.AfterFunc(5*time.Minute, func() { _ = out.Close() }) // the first start may fetch what it needs
+	defer patience.Stop()
+	if said, ready := waitReady(out); !ready {
+		return nil, errors.Join(fmt.Errorf("%s did not become ready; it said:\n%s", program, said), s.Close())
 	}
 	return s, nil
 }
 
-func waitReady(out io.Reader) error {
-	lines := bufio.NewScanner(out)
-	for lines.Scan() {
+// waitReady reads what the engine says until it is ready or cannot become so. When its main thread fails, the JVM lives on by the others.
+func waitReady(out io.Reader) (said string, ready bool) {
+	for lines := bufio.NewScanner(out); lines.Scan(); {
 		if strings.HasPrefix(lines.Text(), "READY") {
 			go func() { _, _ = io.Copy(io.Discard, out) }() // ends with the process
-			return nil
+			return said, true
+		}
+		said += lines.Text() + "\n"
+		if strings.Contains(lines.Text(), `Exception in thread "main"`) {
+			break
 		}
 	}
-	return errors.New("ended before it was ready")
-}
-
-func freePort() (string, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
-	}
-	defer func() { _ = l.Close() }()
-	return strconv.Itoa(l.Addr().(*net.TCPAddr).Port), nil
+	return said, false
 }
 
 // Close stops the engine.

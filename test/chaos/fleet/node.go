@@ -16,6 +16,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/payhub/payhub/internal/freeport"
 )
 
 // Node is one node: its place, and the process that runs it now, if one does.
@@ -257,4 +259,14 @@ func (n *Node) LastWords() string {
 		return strings.Contains(line, "level=INFO msg=request ")
 	})
 	return strings.Join(lines[max(0, len(lines)-12):], "\n")
+}
+
+// addresses draws the node's addresses, which it keeps over restarts.
+func (n *Node) addresses(host string) (err error) {
+	for _, a := range []*string{&n.GRPC, &n.HTTP, &n.Management, &n.NodeToNode, &n.Gossip} {
+		if *a, err = freeport.Address(host); err != nil {
+			return err
+		}
+	}
+	return nil
 }

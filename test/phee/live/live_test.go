@@ -5,7 +5,6 @@ package live
 import (
 	"context"
 	"fmt"
-	"net"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -13,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/internal/freeport"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -104,12 +104,10 @@ func TestMojaloopFlowsThroughAScheme(t *testing.T) {
 		ended.Wait()
 		server.Close()
 	})
-	l, err := net.Listen("tcp", "127.0.0.1:0") // the scheme has to know where its participants are
+	address, err := freeport.Address("127.0.0.1") // the scheme has to know where its participants are
 	if err != nil {
 		t.Fatal(err)
 	}
-	address := l.Addr().String()
-	l.Close()
 	tenants := "["
 	for bank, phone := range map[string]string{dev.PayerBank: dev.Payer, dev.PayeeBank: dev.Payee} {
 		if err := hub.Register(simhub.Participant{FSPID: bank, URL: "http://" + address + "/fspiop/" + bank}); err != nil {

@@ -6,7 +6,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"os/user"
@@ -18,6 +17,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/amstest"
+	"github.com/payhub/payhub/internal/freeport"
 )
 
 // ErrNoPostgres says that this machine has no PostgreSQL server to start.
@@ -87,7 +87,7 @@ func (p *Postgres) start(ctx context.Context, initdb, server string) error {
 	if text, err := made.CombinedOutput(); err != nil {
 		return fmt.Errorf("initdb: %w: %s", err, bytes.TrimSpace(text))
 	}
-	port, err := freePort()
+	port, err := freeport.Port()
 	if err != nil {
 		return err
 	}
@@ -137,15 +137,6 @@ func (p *Postgres) command(ctx context.Context, name string, args ...string) *ex
 	cmd.Env = append(os.Environ(), "HOME="+p.folder, "LC_ALL=C")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: p.owner}
 	return cmd
-}
-
-func freePort() (int, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return 0, err
-	}
-	port := l.Addr().(*net.TCPAddr).Port
-	return port, l.Close()
 }
 
 // URL is the address of books of their own: a schema of the server's database. An empty name is the server's own schema.
