@@ -89,3 +89,20 @@ func TestSignedRequests(t *testing.T) {
 		})
 	}
 }
+
+// phee-v1 signs the values of its headers, joined by ":", and not their names. Whoever has seen a request must not be able to make another
+// one with the same signature and another idempotency key.
+func TestASignedPaymentCannotBeSentAgainUnderAnotherKey(t *testing.T) {
+	now := time.Now()
+	h, s := signing(t, signature.PHEE, now)
+	for _, c := range []struct{ signed, sent []string }{
+		{nil, []string{"X-BatchID: c-1", "-X-CorrelationID", "X-Correlation-ID: fresh"}},
+		{nil, []string{"X-BatchID: c-1", "X-CorrelationID: greenbank", "-Platform-TenantId", "X-Platform-TenantId: greenbank"}},
+		{[]string{"X-BatchID: b-1"}, []string{"-X-BatchID", "X-CorrelationID: b-1:c-1"}},
+	} {
+		got := h.pay(append(signed(t, s, "/channel/transfer", payment, now, c.signed...), c.sent...)...)
+		if got.status != 400 || got.json["errorCode"] != "InvalidJsonWebSignature" || h.count() != 0 {
+			t.Errorf("with %q: %d %s", c.sent, got.status, got.text)
+		}
+	}
+}

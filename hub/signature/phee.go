@@ -6,6 +6,7 @@ import (
 	"crypto/sha3"
 	"encoding/base64"
 	"encoding/hex"
+	"net/http"
 	"strings"
 )
 
@@ -39,10 +40,8 @@ func (s *Signer) signPHEE(m Message) (string, error) {
 }
 
 func (v *Verifier) verifyPHEE(m Message, text string) error {
-	for _, name := range pheeHeaders {
-		if len(m.Header.Values(name)) > 1 {
-			return invalid("the header %s is there more than once", name)
-		}
+	if err := unambiguous(m.Header); err != nil {
+		return err
 	}
 	value, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {
@@ -55,4 +54,24 @@ func (v *Verifier) verifyPHEE(m Message, text string) error {
 		}
 	}
 	return invalid("it is not the sender's signature of these headers (%s) and this body", strings.Join(pheeHeaders, ", "))
+}
+
+// unambiguous refuses headers that could have been made of those of another request with the same digest. It has no names, so that a value
+// could be moved to its neighbour, and the place of the idempotency key be taken by a spelling that is not signed.
+func unambiguous(h http.Header) error {
+	for _, name := range pheeHeaders {
+		switch {
+		case len(h.Values(name)) > 1:
+			return invalid("the header %s is there more than once", name)
+		case strings.Contains(h.Get(name), ":"):
+			return invalid("the header %s has a colon, which phee-v1 cannot tell from those between its values", name)
+		}
+	}
+	if h.Get("Platform-TenantId") == "" {
+		return invalid("phee-v1 needs the header Platform-TenantId, in this spelling")
+	}
+	if h.Get("X-CorrelationID") == "" && h.Get("X-Correlation-ID")+h.Get("X-Client-Correlation-ID") != "" {
+		return invalid("phee-v1 needs the header X-CorrelationID in this spelling")
+	}
+	return nil
 }
