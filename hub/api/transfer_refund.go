@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -30,8 +31,8 @@ type refunding struct {
 }
 
 // refundTransfer serves POST /channel/transfer/{transactionId}/refund: the institution that was paid gives a payment back, by a
-// transfer of its own in the other direction. A payment is given back once: its id is the key, whatever the caller's own id. Only a
-// refund that was ABORTED can be followed by another one, under another id of the caller's.
+// transfer of its own in the other direction. A payment is given back once: its id is the key, and another id of the caller's is
+// refused, unless all refunds before it were ABORTED.
 func (a *API) refundTransfer(r *http.Request) reply {
 	in, p := a.take(r, apiRefund)
 	if p != nil {
@@ -67,14 +68,17 @@ func (a *API) startRefund(ctx context.Context, in intake, original string, reque
 	}
 	try := slices.IndexFunc(given, func(s seen) bool { return s.callerID == in.callerID })
 	if try < 0 {
-		try = len(given)
-		if try > 0 && !given[try-1].failed() {
-			try-- // which says that it is there already, or answers the same request again
+		if other, ok := standing(given); ok {
+			p := problem(in.caller.ConflictStatus, codeExists, fmt.Sprintf(
+				"a payment is given back once, and its refund %s is %s", other.answer.TransactionID, other.status.State)).at("transactionId")
+			p.cause = sdk.ErrKeyReused
+			return refuse(p)
 		}
+		try = len(given)
 	}
 	id := refundID(in.caller.ID, original, try)
 	return a.begin(ctx, in, work{
-		api: apiRefund, flow: flow, id: id, hash: in.hash(original), answer: Created{id},
+		api: apiRefund, flow: flow, id: id, hash: in.hash(original, in.callerID), answer: Created{id},
 		variables: refunding{
 			TransactionID: id, Tenant: in.caller.ID, Original: original, Amount: request.Amount, Reason: request.Reason, CallerID: in.callerID,
 		},
@@ -89,19 +93,28 @@ func refundID(tenantID, original string, try int) string {
 	return transactionID(tenantID, apiRefund, original)
 }
 
-// refundsOf are the refunds that a tenant has given of a payment, in their order. All but the last have failed.
+// refundsOf are the refunds that a tenant has given of a payment, in their order.
 func (a *API) refundsOf(ctx context.Context, tenantID, original string) (given []seen, err error) {
-	for len(given) == 0 || given[len(given)-1].failed() {
+	for {
 		next, err := a.look(ctx, tenantID, apiRefund, refundID(tenantID, original, len(given)))
 		if errors.Is(err, sdk.ErrNotFound) {
-			break
+			return given, nil
 		}
 		if err != nil {
 			return nil, err
 		}
 		given = append(given, next)
 	}
-	return given, nil
+}
+
+// standing is the latest refund that has not failed. That need not be the last one: an earlier one may have succeeded late.
+func standing(given []seen) (seen, bool) {
+	for _, s := range slices.Backward(given) {
+		if !s.failed() {
+			return s, true
+		}
+	}
+	return seen{}, false
 }
 
 // Refund does for a tenant that was paid what POST /channel/transfer/{original}/refund does, and returns the refund's
@@ -124,7 +137,7 @@ func (a *API) Refund(ctx context.Context, tenantID, original, callerID string, a
 }
 
 // RefundOf finds the refund that a tenant gave of a payment, by its transaction id, with its state; sdk.ErrNotFound if there is
-// none. Of several it is the last: those before were ABORTED.
+// none. Of several it is the latest one that was not ABORTED, or else the last.
 func (a *API) RefundOf(ctx context.Context, tenantID, original string) (string, contract.Status, error) {
 	given, err := a.refundsOf(ctx, tenantID, original)
 	if err == nil && len(given) == 0 {
@@ -133,6 +146,9 @@ func (a *API) RefundOf(ctx context.Context, tenantID, original string) (string, 
 	if err != nil {
 		return "", contract.Status{}, err
 	}
-	last := given[len(given)-1]
+	last, ok := standing(given)
+	if !ok {
+		last = given[len(given)-1]
+	}
 	return last.answer.TransactionID, last.status, nil
 }

@@ -18,8 +18,9 @@ func TestAPaymentIsGivenBackOnce(t *testing.T) {
 	if first.status != 200 || string(v["originalTransactionId"]) != `"`+original+`"` || string(v["tenantId"]) != `"greenbank"` || string(v["amount"]) != `{"amount":"4.00","currency":"USD"}` {
 		t.Fatalf("%d %s: %s", first.status, first.text, v)
 	}
-	if again := h.call("POST", path, `{"amount":{"amount":"4.00","currency":"USD"}}`, "X-CorrelationID: another"); again.status != 200 || again.json["transactionId"] != id {
-		t.Errorf("the same under another id of the caller's: %d %s", again.status, again.text)
+	// A second part of the same size must not be taken for paid.
+	if second := h.call("POST", path, `{"amount":{"amount":"4.00","currency":"USD"}}`, "X-CorrelationID: another"); second.status != 409 || !strings.Contains(second.text, id) {
+		t.Errorf("the same under another id of the caller's: %d %s", second.status, second.text)
 	}
 	if more := h.call("POST", path, `{}`); more.status != 409 {
 		t.Errorf("another amount: %d %s", more.status, more.text)
@@ -38,7 +39,7 @@ func TestAPaymentIsGivenBackOnce(t *testing.T) {
 	if next.status != 200 || next.json["transactionId"] == id {
 		t.Fatalf("a new try: %d %s", next.status, next.text)
 	}
-	for caller, want := range map[string]any{"a new try": next.json["transactionId"], "a third": next.json["transactionId"], "c-1": id} {
+	for caller, want := range map[string]any{"a new try": next.json["transactionId"], "c-1": id} {
 		body := `{}`
 		if caller == "c-1" {
 			body = `{"amount":{"amount":"4.00","currency":"USD"}}`
@@ -46,6 +47,9 @@ func TestAPaymentIsGivenBackOnce(t *testing.T) {
 		if got := h.call("POST", path, body, "X-CorrelationID: "+caller); got.status != 200 || got.json["transactionId"] != want {
 			t.Errorf("%s: %d %s, want %s", caller, got.status, got.text, want)
 		}
+	}
+	if third := h.call("POST", path, `{}`, "X-CorrelationID: a third"); third.status != 409 || h.count() != 2 {
+		t.Errorf("a third, while the second runs: %d %s", third.status, third.text)
 	}
 }
 

@@ -121,7 +121,7 @@ func (a *API) refund(ctx context.Context, action contract.OperatorAction, t cont
 	}
 	id, err := a.refunds.Refund(ctx, t.Tenant, t.TransactionID, action.ID, action.Amount, action.Reason)
 	if errors.Is(err, sdk.ErrKeyReused) {
-		return failed("the payment was given back before, for another reason or with another amount"), nil
+		return failed("the payment has another refund already"), nil
 	}
 	if err != nil {
 		return contract.ActionItem{}, err
