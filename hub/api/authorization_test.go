@@ -45,7 +45,7 @@ func TestThePayerEntersAPassword(t *testing.T) {
 	}{
 		{`{}`, "greenbank", 400, "MandatoryValueNotSupplied"},
 		{`{"response":"MAYBE"}`, "greenbank", 400, "FormatError"},
-		{`{"response":"ENTERED"}`, "greenbank", 400, "FormatError"},
+		{`{"response":"ENTERED"}`, "greenbank", 400, "MandatoryValueNotSupplied"},
 		{`{"response":"ENTERED","otp":"12a"}`, "greenbank", 400, "FormatError"},
 		{`{"response":"RESEND","otp":"1234"}`, "greenbank", 400, "FormatError"},
 		{`{"response":"RESEND"}`, "bluebank", 404, "TransactionIdNotFound"},

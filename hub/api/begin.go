@@ -49,7 +49,8 @@ type work struct {
 	hash      []byte
 	variables any
 	answer    any
-	with      string // the other institution, if there is one
+	with      string    // the other institution, if there is one
+	expires   time.Time // from when on it is not begun; zero is never
 }
 
 // flowFor is the process that a tenant has for a purpose. What it leaves to the request ({scheme} …) is put in from pairs of
@@ -101,6 +102,9 @@ func (a *API) begin(ctx context.Context, in intake, w work) reply {
 	answer := ok(w.answer)
 	answer.transactionID = w.id
 	once := sdk.Once{OnceKey: sdk.OnceKey{Tenant: in.caller.ID, API: w.api, Key: w.id}, BodyHash: w.hash, ProcessID: w.flow, Variables: w.variables}
+	if p := a.expired(ctx, w, once.OnceKey); p != nil {
+		return refuse(p)
+	}
 	once.MaxJobWait, once.Calls = a.jobWait, []string{in.caller.ID, w.with}
 	if a.admit != nil {
 		done, err := a.admit(once)
@@ -136,6 +140,20 @@ func (a *API) begin(ctx context.Context, in intake, w work) reply {
 		return refuse(engineProblem(ctx, err, flows.CallbackDelivery))
 	}
 	return answer
+}
+
+// expired refuses work whose time is over. The repeat of a request that came in time still gets its first answer.
+func (a *API) expired(ctx context.Context, w work, key sdk.OnceKey) *Problem {
+	if w.expires.IsZero() || a.now().Before(w.expires) {
+		return nil
+	}
+	switch _, err := a.engine.Lookup(ctx, key); {
+	case errors.Is(err, sdk.ErrNotFound), errors.Is(err, sdk.ErrNotSupported):
+		return problem(http.StatusBadRequest, codeExpired, "expiration has passed; this request starts nothing").at("expiration")
+	case err != nil:
+		return engineProblem(ctx, err, w.flow)
+	}
+	return nil
 }
 
 // createOnce repeats the call while the engine has no leader: the log decides whether the first one got through.

@@ -17,6 +17,7 @@ const (
 	codeSameParties  = "SamePartiesError"
 	codeSyntax       = "SyntaxError"
 	codeExists       = "TransactionExists"
+	codeExpired      = "TransferExpired"
 	codeSignature    = "InvalidJsonWebSignature"
 	codePayerFSP     = "PayerFspNotConfigured"
 	codePayeeFSP     = "PayeeFspNotConfigured"
@@ -48,7 +49,7 @@ var categories = map[string]string{
 	"RequiredElement": categoryInterop, codeIDNotFound: categoryInterop, codePayerFSPID: categoryInterop,
 	codePayeeFSPID: categoryInterop, codePayerUnknown: categoryInterop, codePayeeUnknown: categoryInterop,
 	"CurrencyPairNotFound": categoryInterop, codeNoTransfer: categoryInterop, "TransferIdNotFound": categoryInterop,
-	"InactiveAccountStatus": categoryInterop, "TransferExpired": categoryInterop, "PayerCurrencyInvalid": categoryInterop,
+	"InactiveAccountStatus": categoryInterop, codeExpired: categoryInterop, "PayerCurrencyInvalid": categoryInterop,
 	"GenericPayerError": categoryInterop, "PayerFSPTransactionTypeInvalid": categoryInterop,
 	"PayerInsufficientBalance": categoryInterop, "PayeeCurrencyInvalid": categoryInterop, "PayeeUnauthorized": categoryInterop,
 	"PayeeFSPTransactionTypeInvalid": categoryInterop, codePayerFSP: categoryInterop, codePayeeFSP: categoryInterop,

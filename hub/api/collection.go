@@ -103,4 +103,7 @@ func (t TransactionType) validate(v *violations) {
 	text(v, "transactionType.subScenario", t.SubScenario, 64)
 	text(v, "transactionType.initiator", t.Initiator, 64)
 	text(v, "transactionType.initiatorType", t.InitiatorType, 64)
+	text(v, "transactionType.balanceOfPayments", t.BalanceOfPayments, 64)
+	text(v, "transactionType.refundInfo.originalTransactionId", t.RefundInfo.Original, 128)
+	text(v, "transactionType.refundInfo.refundReason", t.RefundInfo.Reason, 256)
 }

@@ -175,3 +175,10 @@ func (e *engine) count() int {
 	defer e.mu.Unlock()
 	return len(e.once)
 }
+
+// forget leaves no instance.
+func (e *engine) forget() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	clear(e.once)
+}

@@ -41,6 +41,11 @@ const maxHeader = 128
 
 // one reads a header that may be there at most once, in any of its spellings.
 func one(r *http.Request, v *violations, names ...string) string {
+	return oneUpTo(maxHeader, r, v, names...)
+}
+
+// oneUpTo is one for a value of at most limit bytes.
+func oneUpTo(limit int, r *http.Request, v *violations, names ...string) string {
 	var found []string
 	for _, name := range names {
 		for _, value := range r.Header.Values(name) {
@@ -58,8 +63,8 @@ func one(r *http.Request, v *violations, names ...string) string {
 			return ""
 		}
 	}
-	if !printable(found[0], maxHeader) {
-		v.add(codeFormat, names[0], "must be printable text of at most %d bytes", maxHeader)
+	if !printable(found[0], limit) {
+		v.add(codeFormat, names[0], "must be printable text of at most %d bytes", limit)
 		return ""
 	}
 	return found[0]

@@ -6,7 +6,9 @@ import (
 	"errors"
 	"net/http"
 	"reflect"
+	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
@@ -67,7 +69,7 @@ func (in *intake) headers(r *http.Request) {
 	in.trace, _ = trace.Parse(r.Header.Get(trace.Parent), r.Header.Get(trace.State))
 	v := &in.mistakes
 	in.callerID = correlation(r, v)
-	if in.callback = one(r, v, headersCallback...); in.callback != "" {
+	if in.callback = oneUpTo(callback.MaxURL, r, v, headersCallback...); in.callback != "" {
 		policy := callback.Policy{Hosts: in.caller.CallbackHosts, Private: in.caller.CallbackPrivate}
 		if err := policy.Check(in.callback); err != nil {
 			v.add(codeFormat, headerCallback, "%s", strings.TrimPrefix(err.Error(), "this address "))
@@ -102,17 +104,22 @@ func decode(body []byte, into any, v *violations) bool {
 	var wrong *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &wrong):
-		field := wrong.Field
-		if field == "" {
-			field = "the body"
-		}
-		v.add(codeFormat, field, "must be %s, and is a JSON %s", kindOf(wrong), wrong.Value)
+		v.add(codeFormat, fieldOf(wrong), "must be %s, and is a JSON %s", kindOf(wrong), wrong.Value)
 	case err != nil:
 		v.add(codeSyntax, "the body", "cannot be read")
 	default:
 		spelling(body, reflect.TypeOf(into).Elem(), "", v)
 	}
 	return err == nil
+}
+
+// fieldOf is the path to a field as the request has it. Go's reader puts the names of embedded types in, which alone begin with a capital.
+func fieldOf(wrong *json.UnmarshalTypeError) string {
+	if wrong.Field == "" {
+		return "the body"
+	}
+	embedded := func(name string) bool { return strings.IndexFunc(name, unicode.IsUpper) == 0 }
+	return strings.Join(slices.DeleteFunc(strings.Split(wrong.Field, "."), embedded), ".")
 }
 
 func kindOf(wrong *json.UnmarshalTypeError) string {

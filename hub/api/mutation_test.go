@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http/httptest"
 	"slices"
 	"strings"
@@ -13,14 +12,22 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 
 	"github.com/payhub/payhub/engine/enginepb"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
+)
+
+const (
+	fullExpiration = "2126-01-01T00:00:00.000Z"
+	someID         = "b0a19ee0-658a-50dc-a248-6862c6c20576"
 )
 
 // full are bodies in which every field is there.
 var full = map[string]string{
 	"/channel/transfer": `{"clientRefId":"ref-7","payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27710101999","partySubIdOrType":"s","fspId":"greenbank"}},
 		"payee":{"partyIdInfo":{"partyIdType":"ALIAS","partyIdentifier":"bob","partySubIdOrType":"s","fspId":"bluebank"}},"amountType":"SEND","amount":{"amount":"10.50","currency":"USD"},
-		"transactionType":{"scenario":"TRANSFER","subScenario":"x","initiator":"PAYER","initiatorType":"CONSUMER"},"note":"rent","expiration":"2030","payerCurrency":"USD","customData":[{"key":"a","value":"b"}]}`,
+		"transactionType":{"scenario":"TRANSFER","subScenario":"x","initiator":"PAYER","initiatorType":"CONSUMER","balanceOfPayments":"123",
+		"refundInfo":{"originalTransactionId":"t-1","refundReason":"broken"}},"geoCode":{"latitude":"+45.4215","longitude":"-75.6972"},
+		"extensionList":{"extension":[{"key":"a","value":"b"}]},"authenticationType":"","note":"rent","expiration":"` + fullExpiration + `","payerCurrency":"USD","customData":[{"key":"a","value":"b"}]}`,
 	"/channel/collection": `{"clientRefId":"ref-7","payer":[{"key":"MSISDN","value":"27710101999"},{"key":"ACCOUNTID","value":"L-1"}],"amount":{"amount":"10.50","currency":"USD"},
 		"transactionType":{"scenario":"TRANSFER","subScenario":"x","initiator":"PAYER","initiatorType":"CONSUMER"},"customData":[{"key":"a","value":"b"}]}`,
 	"/channel/gsma/transfer": `{"amount":"10.50","currency":"USD","type":"transfer","subType":"x","requestingOrganisationTransactionReference":"ref-7","descriptionText":"rent","requestDate":"2026",
@@ -33,7 +40,24 @@ var full = map[string]string{
 	"/channel/partyRegistration/holder":  `{"idType":"MSISDN","idValue":"27710101999"}`,
 	"/accounts/validate/accountid/a-1": `{"primaryIdentifier":{"key":"accountid","value":"a-1"},"secondaryIdentifier":{"key":"msisdn","value":"27713803912"},
 		"customData":[{"key":"amount","value":"10.50"},{"key":"currency","value":"USD"}]}`,
+	"/channel/transfer/" + someID + "/refund": `{"amount":{"amount":"4.00","currency":"USD"},"reason":"broken"}`,
 }
+
+// answering are the endpoints that start nothing, with bodies in which every field is there and the status when all are right: nothing
+// waits for an answer in these hubs, and operators get what they ask for.
+var answering = map[string]struct {
+	body   string
+	status int
+}{
+	"/channel/transfer/" + someID + "/consent":                 {`{"accept":true}`, 404},
+	"/channel/transactionRequest/" + someID + "/consent":       {`{"accept":true}`, 404},
+	"/channel/transactionRequest/" + someID + "/authorization": {`{"response":"ENTERED","otp":"123456"}`, 404},
+	"/channel/transaction/t-1/resolve":                         {decision, 200},
+	"/channel/job/resolve":                                     {mendedWhole, 200},
+	"/channel/workflow/resolve":                                {mendedWhole, 200},
+}
+
+const mendedWhole = `{"incident":{"key":"2251799813685301","jobKey":2251799813685290,"elementInstanceKey":7,"newRetries":3},"variables":{}}`
 
 func init() {
 	full["/channel/transactionRequest"] = strings.NewReplacer("greenbank", "bluebank", "bluebank", "greenbank").Replace(full["/channel/transfer"])
@@ -112,63 +136,134 @@ func with(v any, way []any, value json.RawMessage) any {
 	return v
 }
 
-// Every field of every endpoint, with everything that can be wrong with it: refused as 400 with the field, or a request
+// Every field of every endpoint, with everything that can be wrong with it: refused as 400 with the field and a code that fits, or a request
 // that the description allows; nothing started unless it is taken; no engine's error, and no personal data in the log.
 func TestEveryFieldOfEveryEndpoint(t *testing.T) {
 	doc := served(t)
-	tried, taken := 0, 0
-	for _, path := range slices.Sorted(maps.Keys(full)) {
-		h := newHub(t)
-		var whole any
-		if err := json.Unmarshal([]byte(full[path]), &whole); err != nil {
-			t.Fatal(path, err)
+	var all []endpoint
+	for path, body := range full {
+		all = append(all, endpoint{path: path, body: body, taken: 200, starts: 1})
+	}
+	for path, a := range answering {
+		all = append(all, endpoint{path: path, body: a.body, taken: a.status})
+	}
+	tried := map[*openapi3.Schema]int{}
+	for _, e := range all {
+		e.schema = schemaOf(t, doc, e.path)
+		tried[e.schema] += e.tryAll(t)
+	}
+	for path, item := range doc.Paths.Map() {
+		if item.Post == nil || item.Post.RequestBody == nil || path == "/batchtransactions" { // whose rows have tests of their own
+			continue
 		}
-		if got := h.call("POST", path, full[path], "X-CorrelationID: good"); got.status != 200 {
-			t.Fatalf("%s: the body that all others are made of: %d %s", path, got.status, got.text)
-		}
-		schema := schemaOf(t, doc, path)
-		for _, way := range fieldsOf(whole, nil) {
-			name, _ := way[len(way)-1].(string)
-			for what, value := range wrongs(name) {
-				body, err := json.Marshal(with(whole, way, value))
-				if err != nil {
-					t.Fatal(err)
-				}
-				tried++
-				if h.tryField(path, fmt.Sprint(way, " ", what), string(body), schema) {
-					taken++
-				}
-			}
-			h.tryCase(path, whole, way, string(full[path]))
-		}
-		if log := h.log.String(); strings.Contains(log, canaryText) || strings.Contains(log, "27710101999") {
-			t.Errorf("%s: personal data is in the log", path)
+		if tried[item.Post.RequestBody.Value.Content["application/json"].Schema.Value] == 0 {
+			t.Errorf("no body of %s is tried", path)
 		}
 	}
-	t.Logf("%d requests with one wrong field, %d of them allowed", tried, taken)
 }
 
-// tryField sends one request and says whether it was taken.
-func (h *hub) tryField(path, what, body string, schema *openapi3.Schema) bool {
+// endpoint is a POST with a body in which every field is there and right.
+type endpoint struct {
+	path, body string
+	taken      int // the status when nothing is wrong with the body
+	starts     int // instances, then
+	schema     *openapi3.Schema
+}
+
+// tryAll makes each field wrong in each way, and says how many requests that were.
+func (e endpoint) tryAll(t *testing.T) (tried int) {
+	h := newHub(t, api.Operators(&desk{item: contract.ActionItem{Done: true}}), api.Authorize(anybody))
+	var whole any
+	if err := json.Unmarshal([]byte(e.body), &whole); err != nil {
+		t.Fatal(e.path, err)
+	}
+	if got := h.call("POST", e.path, e.body, "X-CorrelationID: good"); got.status != e.taken {
+		t.Fatalf("%s: the body that all others are made of: %d %s", e.path, got.status, got.text)
+	}
+	for _, way := range fieldsOf(whole, nil) {
+		name, _ := way[len(way)-1].(string)
+		for what, value := range wrongs(name) {
+			body, err := json.Marshal(with(whole, way, value))
+			if err != nil {
+				t.Fatal(err)
+			}
+			tried++
+			e.try(h, way, what, string(body))
+		}
+		h.tryCase(e.path, whole, way, e.body)
+	}
+	if log := h.log.String(); strings.Contains(log, canaryText) || strings.Contains(log, "27710101999") {
+		t.Errorf("%s: personal data is in the log", e.path)
+	}
+	return tried
+}
+
+// try sends one request with one field changed.
+func (e endpoint) try(h *hub, way []any, what, body string) {
 	h.Helper()
-	before := h.count()
-	got := h.call("POST", path, body, fmt.Sprintf("X-CorrelationID: %d-%s", len(body), strings.Map(plain, what)))
-	started := h.count() - before
+	h.forget() // a payment is given back once
+	got := h.call("POST", e.path, body)
 	var value any
 	if err := json.Unmarshal([]byte(body), &value); err != nil {
 		h.Fatal(err)
 	}
-	switch invalid := schema.VisitJSON(withoutNulls(value)); {
-	case got.status == 200 && invalid != nil:
-		h.Errorf("%s %s is taken, and the description does not allow it: %v", path, what, invalid)
-	case got.status == 200 && started != 1 || got.status != 200 && started != 0:
-		h.Errorf("%s %s: %d, and %d started", path, what, got.status, started)
-	case got.status != 200 && got.status != 400:
-		h.Errorf("%s %s: %d %s", path, what, got.status, got.text)
-	case got.status == 400 && !strings.Contains(got.text, `"key":"field"`):
-		h.Errorf("%s %s: no field is named: %s", path, what, got.text)
+	var wrong string
+	switch invalid := e.schema.VisitJSON(withoutNulls(value)); {
+	case got.status == e.taken && invalid != nil:
+		wrong = "it is taken, and the description does not allow it: " + invalid.Error()
+	case got.status == e.taken && h.count() != e.starts || got.status != e.taken && h.count() != 0:
+		wrong = fmt.Sprint(h.count(), " instances were started")
+	case got.status == e.taken:
+	case got.status != 400:
+		wrong = "it is neither taken nor refused"
+	default:
+		wrong = misnamed(way, what, got)
 	}
-	return got.status == 200
+	if wrong != "" {
+		h.Errorf("%s %v %s: %s: %d %s", e.path, way, what, wrong, got.status, got.text)
+	}
+}
+
+// misnamed says what is wrong with the field and the code that a refusal names.
+func misnamed(way []any, what string, got answer) string {
+	var problem api.Problem
+	if err := json.Unmarshal([]byte(got.text), &problem); err != nil {
+		return err.Error()
+	}
+	var names []string
+	for _, step := range way {
+		if name, ok := step.(string); ok {
+			names = append(names, name)
+		}
+	}
+	// A pair of key and value may be named as a whole, or by its key.
+	last := names[len(names)-1]
+	pair := last == "key" || last == "value"
+	if pair {
+		names = names[:len(names)-1]
+	}
+	named := slices.ContainsFunc(problem.Parameters, func(p api.KeyValue) bool { // what is missing within the field counts
+		return strings.HasPrefix(strings.ReplaceAll(p.Value, "[0]", "")+".", strings.Join(names, ".")+".")
+	})
+	codes := []string{"FormatError"}
+	switch {
+	case pair || slices.Contains([]string{"empty", "blank", "an empty list", "an empty object", "an object"}, what):
+		codes = append(codes, "MandatoryValueNotSupplied")
+	case what == "absent" || what == "null":
+		codes = []string{"MandatoryValueNotSupplied"}
+	case slices.Contains([]string{"amount -1", "amount -0.01", "amount 0", "amount 0.00"}, what):
+		codes = append(codes, "NegativeValue")
+	}
+	if last == "fspId" {
+		codes = append(codes, "PayerFSPIdNotFound", "PayeeFSPIdNotFound", "PayeeFspNotConfigured")
+	}
+	switch {
+	case !named:
+		return "the field is not named"
+	case !slices.Contains(codes, problem.Code):
+		return fmt.Sprint("the code is none of ", codes)
+	}
+	return ""
 }
 
 // withoutNulls takes away the fields that are null: the API treats them as absent, because many writers of JSON send them so.
@@ -199,13 +294,6 @@ func (h *hub) tryCase(path string, whole any, way []any, body string) {
 	if got.status != 400 {
 		h.Errorf("%s: %s in capital letters: %d %s", path, name, got.status, got.text)
 	}
-}
-
-func plain(c rune) rune {
-	if c > ' ' && c < 0x7f {
-		return c
-	}
-	return '_'
 }
 
 // schemaOf is the schema of the body of a POST.

@@ -64,7 +64,7 @@ paths:
       operationId: refundTransfer
       tags: [payments]
       summary: Give a payment back
-      description: "The caller is the institution that was paid. The refund is a transfer of its own in the other direction; a payment is given back once, wholly or in part. After a refund that ended ABORTED it can be tried again, with another X-CorrelationID. A payment that came over a scheme is named by the scheme's id of the transfer. Its state is that of the transfer back."
+      description: "The caller is the institution that was paid. The refund is a transfer of its own in the other direction; a payment is given back once, wholly or in part. Another X-CorrelationID is refused (409), unless all refunds before it ended ABORTED. A payment that came over a scheme is named by the scheme's id of the transfer. Its state is that of the transfer back."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -1140,7 +1140,21 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         transactionType: {$ref: "#/components/schemas/TransactionType"}
         note: {type: string, maxLength: 256}
-        expiration: {type: string, maxLength: 64}
+        expiration: {type: string, description: "RFC 3339; UTC without a zone. From then on the request is refused (TransferExpired), unless it was taken before. What was taken in time goes on."}
+        geoCode:
+          type: object
+          description: Decimal degrees.
+          required: [latitude, longitude]
+          properties:
+            latitude: {type: string}
+            longitude: {type: string}
+        extensionList:
+          type: object
+          properties:
+            extension:
+              type: array
+              maxItems: 16
+              items: {type: object, required: [key], properties: {key: {type: string, minLength: 1, maxLength: 32}, value: {type: string, maxLength: 128}}}
         customData: {$ref: "#/components/schemas/CustomData"}
         payerCurrency:
           type: string
@@ -1187,6 +1201,13 @@ components:
         subScenario: {type: string, maxLength: 64}
         initiator: {type: string, maxLength: 64}
         initiatorType: {type: string, maxLength: 64}
+        balanceOfPayments: {type: string, maxLength: 64}
+        refundInfo:
+          type: object
+          description: Passed on to the flow. A payment is given back by its /refund.
+          properties:
+            originalTransactionId: {type: string, maxLength: 128}
+            refundReason: {type: string, maxLength: 256}
     Identifier:
       type: object
       required: [key, value]

@@ -58,17 +58,28 @@ func (a *API) order(r *http.Request, action contract.OperatorAction, outcome, fi
 // Incident is what an operator has mended: the body of POST /channel/job/resolve and /channel/workflow/resolve.
 type Incident struct {
 	Incident struct {
-		Key                json.Number `json:"key"`
-		JobKey             json.Number `json:"jobKey"`
-		ElementInstanceKey json.Number `json:"elementInstanceKey"`
-		NewRetries         json.Number `json:"newRetries"`
+		Key                Number `json:"key"`
+		JobKey             Number `json:"jobKey"`
+		ElementInstanceKey Number `json:"elementInstanceKey"`
+		NewRetries         Number `json:"newRetries"`
 	} `json:"incident"`
 	Variables map[string]json.RawMessage `json:"variables"`
 }
 
-// engineKey reads a key of the engine: a number, or a text of one, because many readers of JSON lose digits of the number.
-func engineKey(v *violations, field string, n json.Number) int64 {
-	key, err := strconv.ParseInt(n.String(), 10, 64)
+// Number is a whole number as it was sent: a JSON number, or a text, because many readers of JSON lose digits of the number.
+type Number string
+
+// UnmarshalJSON takes any text, where json.Number would fail without saying in which field.
+func (n *Number) UnmarshalJSON(value []byte) error {
+	if value[0] == '"' {
+		return json.Unmarshal(value, (*string)(n))
+	}
+	return json.Unmarshal(value, (*json.Number)(n))
+}
+
+// engineKey reads a key of the engine.
+func engineKey(v *violations, field string, n Number) int64 {
+	key, err := strconv.ParseInt(string(n), 10, 64)
 	switch {
 	case n == "":
 		v.add(codeMissing, field, "is missing")

@@ -39,6 +39,8 @@ func (r AuthorizationRequest) validate(v *violations) {
 		v.add(codeFormat, "response", "must be one of %s", strings.Join(passwordResponses, ", "))
 	case r.Response != passwordEntered && r.OTP != "":
 		v.add(codeFormat, "otp", "is only there with the response %s", passwordEntered)
+	case r.Response == passwordEntered && r.OTP == "":
+		v.add(codeMissing, "otp", "is missing: what the payer has entered")
 	case r.Response == passwordEntered && !oneTimePassword.MatchString(r.OTP):
 		v.add(codeFormat, "otp", "must be a one-time password of 3 to 10 digits")
 	}

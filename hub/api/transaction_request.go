@@ -58,8 +58,9 @@ func (a *API) requestTransaction(r *http.Request) reply {
 	}
 	s.PayeeTenant, s.DestinationFSP = in.caller.ID, payer.ID
 	s.PartyIDType, s.PartyID = request.Payer.PartyIDInfo.Type, request.Payer.PartyIDInfo.ID
+	expires, _ := request.expires() // it was validated
 	return a.begin(r.Context(), in, work{
-		api: apiRequest, flow: flow, id: id, hash: in.hash(payer.ID), variables: s, answer: Created{id}, with: payer.ID,
+		api: apiRequest, flow: flow, id: id, hash: in.hash(payer.ID), variables: s, answer: Created{id}, with: payer.ID, expires: expires,
 	})
 }
 

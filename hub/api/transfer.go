@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"regexp"
+	"time"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -19,7 +20,9 @@ type TransferRequest struct {
 	Amount          contract.Amount `json:"amount"`
 	TransactionType TransactionType `json:"transactionType"`
 	Note            string          `json:"note"`
-	Expiration      string          `json:"expiration"`
+	Expiration      string          `json:"expiration"` // RFC 3339, UTC without a zone: from then on it is not begun
+	GeoCode         *GeoCode        `json:"geoCode"`
+	ExtensionList   ExtensionList   `json:"extensionList"`
 	CustomData      []CustomDatum   `json:"customData"`
 	PayerCurrency   string          `json:"payerCurrency"` // of the payer's account; empty is the amount's
 	// AuthenticationType of a request to pay is OTP when the payer agrees by a one-time password at the payee's device.
@@ -33,10 +36,29 @@ type PartyRef struct {
 
 // TransactionType says what kind of transfer it is.
 type TransactionType struct {
-	Scenario      string `json:"scenario"`
-	SubScenario   string `json:"subScenario"`
-	Initiator     string `json:"initiator"`
-	InitiatorType string `json:"initiatorType"`
+	Scenario          string     `json:"scenario"`
+	SubScenario       string     `json:"subScenario"`
+	Initiator         string     `json:"initiator"`
+	InitiatorType     string     `json:"initiatorType"`
+	BalanceOfPayments string     `json:"balanceOfPayments"` // a code of the IMF
+	RefundInfo        RefundInfo `json:"refundInfo"`
+}
+
+// RefundInfo names the payment that a transfer gives back. It is passed on to the flow, and links nothing: see RefundRequest.
+type RefundInfo struct {
+	Original string `json:"originalTransactionId"`
+	Reason   string `json:"refundReason"`
+}
+
+// GeoCode is where a request was made, in decimal degrees as texts.
+type GeoCode struct {
+	Latitude  string `json:"latitude"`
+	Longitude string `json:"longitude"`
+}
+
+// ExtensionList holds values that a scheme or a flow defines.
+type ExtensionList struct {
+	Extension []KeyValue `json:"extension"`
 }
 
 // CustomDatum is a value of the caller's own.
@@ -48,6 +70,8 @@ type CustomDatum struct {
 var (
 	partyTypes = []string{"MSISDN", "EMAIL", "PERSONAL_ID", "BUSINESS", "DEVICE", "ACCOUNT_ID", "IBAN", "ALIAS"}
 	msisdn     = regexp.MustCompile(`^\+?[0-9]{5,15}$`)
+	latitude   = regexp.MustCompile(`^[+-]?(90(\.0+)?|[1-8]?[0-9](\.[0-9]{1,15})?)$`)
+	longitude  = regexp.MustCompile(`^[+-]?(180(\.0+)?|(1[0-7][0-9]|[1-9]?[0-9])(\.[0-9]{1,15})?)$`)
 )
 
 // parseTransfer reads a body that is known to be a JSON object.
@@ -68,13 +92,58 @@ func (r TransferRequest) validate(v *violations) {
 	text(v, "clientRefId", r.ClientRefID, 128)
 	r.TransactionType.validate(v)
 	text(v, "note", r.Note, 256)
-	text(v, "expiration", r.Expiration, 64)
+	if _, err := r.expires(); err != nil {
+		v.add(codeFormat, "expiration", "must be a date and time such as 2030-01-31T12:00:00Z")
+	}
+	r.GeoCode.validate(v)
+	r.ExtensionList.validate(v)
 	if _, err := money.ParseCurrency(r.PayerCurrency); r.PayerCurrency != "" && err != nil {
 		v.add(codeFormat, "payerCurrency", "is no currency of ISO 4217 (three capital letters)")
 	}
 	validateCustomData(r.CustomData, v)
 	if a, b := r.Payer.PartyIDInfo, r.Payee.PartyIDInfo; len(*v) == 0 && a == b {
 		v.add(codeSameParties, "payee", "is the payer")
+	}
+}
+
+// expires is when the request is not to be begun any more; zero is never. Payment Hub EE's callers write no zone.
+func (r TransferRequest) expires() (time.Time, error) {
+	if r.Expiration == "" {
+		return time.Time{}, nil
+	}
+	if at, err := time.Parse("2006-01-02T15:04:05", r.Expiration); err == nil {
+		return at, nil
+	}
+	return time.Parse(time.RFC3339, r.Expiration)
+}
+
+func (g *GeoCode) validate(v *violations) {
+	if g == nil {
+		return
+	}
+	degrees := func(field, value string, form *regexp.Regexp, most int) {
+		if value == "" {
+			v.add(codeMissing, field, "is missing")
+		} else if !form.MatchString(value) {
+			v.add(codeFormat, field, "must be decimal degrees from -%d to %d", most, most)
+		}
+	}
+	degrees("geoCode.latitude", g.Latitude, latitude, 90)
+	degrees("geoCode.longitude", g.Longitude, longitude, 180)
+}
+
+// validate keeps to the limits of FSPIOP's ExtensionList.
+func (l ExtensionList) validate(v *violations) {
+	if len(l.Extension) > 16 {
+		v.add(codeFormat, "extensionList.extension", "has more than 16 entries")
+		return
+	}
+	for _, e := range l.Extension {
+		if e.Key == "" {
+			v.add(codeMissing, "extensionList.extension.key", "is missing")
+		}
+		text(v, "extensionList.extension.key", e.Key, 32)
+		text(v, "extensionList.extension.value", e.Value, 128)
 	}
 }
 

@@ -20,6 +20,9 @@ func (a *API) createTransfer(r *http.Request) reply {
 		return refuse(p)
 	}
 	request := parseTransfer(in.body, &in.mistakes)
+	if request.AuthenticationType != "" {
+		in.mistakes.add(codeFormat, "authenticationType", "must be empty: one-time passwords are for requests to pay")
+	}
 	named := one(r, &in.mistakes, headerPayee)
 	payerCurrency := request.exchanged(&in.mistakes, in.caller.Scheme == tenant.SchemeMojaloop)
 	if p := in.mistakes.problem(); p != nil {
@@ -43,8 +46,9 @@ func (a *API) createTransfer(r *http.Request) reply {
 	s.PayerCurrency = payerCurrency
 	s.PayeeTenant, s.DestinationFSP = payee.ID, payee.ID
 	s.PartyIDType, s.PartyID = request.Payee.PartyIDInfo.Type, request.Payee.PartyIDInfo.ID
+	expires, _ := request.expires() // it was validated
 	return a.begin(r.Context(), in, work{
-		api: apiTransfer, flow: flow, id: id, hash: in.hash(payee.ID), variables: s, answer: Created{id}, with: payee.ID,
+		api: apiTransfer, flow: flow, id: id, hash: in.hash(payee.ID), variables: s, answer: Created{id}, with: payee.ID, expires: expires,
 	})
 }
 

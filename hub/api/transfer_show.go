@@ -192,5 +192,5 @@ func errorCode(s contract.Status) string {
 	case contract.CodeTimeout:
 		return "TimeOut"
 	}
-	return side("GenericPayerError", "PayeeUnauthorized")
+	return side("GenericPayerError", "ExtGenericServerError")
 }

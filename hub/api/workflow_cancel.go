@@ -1,7 +1,6 @@
 package api
 
 import (
-	"encoding/json"
 	"net/http"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -11,7 +10,7 @@ import (
 // cancelling moves no money back.
 func (a *API) cancelWorkflow(r *http.Request) reply {
 	var v violations
-	key := engineKey(&v, "key", json.Number(r.PathValue("key")))
+	key := engineKey(&v, "key", Number(r.PathValue("key")))
 	if p := v.problem(); p != nil {
 		return refuse(p)
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/payhub/payhub/hub/signature"
 )
 
-// maxURL bounds the length of an address in bytes.
-const maxURL = 2048
+// MaxURL bounds the length of an address in bytes.
+const MaxURL = 2048
 
 // Policy says where the callers of one tenant may be called back, and how.
 type Policy struct {
@@ -41,8 +41,8 @@ func forbidden(format string, args ...any) error {
 func (p Policy) Check(text string) error {
 	u, err := url.Parse(text)
 	switch {
-	case len(text) > maxURL:
-		return forbidden("it is longer than %d bytes", maxURL)
+	case len(text) > MaxURL:
+		return forbidden("it is longer than %d bytes", MaxURL)
 	case err != nil || u.Opaque != "" || u.Host == "" || !utf8.ValidString(text) || strings.ContainsFunc(text, unprintable):
 		return forbidden("it is no absolute URL")
 	case u.Scheme != "https" && !(u.Scheme == "http" && p.Private):

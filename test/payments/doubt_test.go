@@ -25,7 +25,7 @@ func TestAPersonDecidesWhatStaysUnknown(t *testing.T) {
 		},
 		{
 			name: "the credit is ruled out", bank: "bluebank", operation: "credit", kind: "error-5xx",
-			decision: "rejected", meanwhile: "green 1000.00 (held 7.00), blue 0.00", want: outcome{"ABORTED", "PayeeUnauthorized"},
+			decision: "rejected", meanwhile: "green 1000.00 (held 7.00), blue 0.00", want: outcome{"ABORTED", "ExtGenericServerError"},
 		},
 		{
 			name: "the credit is asked for again", bank: "bluebank", operation: "credit", kind: "answer-lost-after-commit", clear: true,
