@@ -79,7 +79,7 @@ type InboundStatus struct {
 	Peer     string       `json:"peer,omitempty"`     // the peer that it was handed over to
 	Reason   string       `json:"reason,omitempty"`   // why it stands where it stands, for a person
 
-	// After is the instance of a payment that had ended when this message said that it succeeded: from then on the payment is what
+	// After is the instance of a payment that did not take this message, which says that it succeeded: once it has ended, the payment is what
 	// AfterLate says. Of several such messages the first has it.
 	After int64 `json:"after,omitempty"`
 

@@ -72,13 +72,14 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 	return w.byPolicy(ctx, owner)
 }
 
-// doubted has the payment lead to a success that came when it had been given up: whoever asks for its status must hear of it.
+// doubted has the payment lead to a success that came when it had been given up: whoever asks for its status must hear of it. One that still
+// runs with the payer's money held may be about to give it back, and nobody looks at the message again when it has.
 func (w *work) doubted(ctx context.Context, owner *owner) error {
-	if owner.running || !success(w.m.Facts.State) {
+	if !success(w.m.Facts.State) {
 		return nil
 	}
 	v, err := w.engine.LookupInstance(ctx, owner.key)
-	if errors.Is(err, sdk.ErrNotFound) || err == nil && contract.StateOf(v.Variables).State == contract.Committed {
+	if errors.Is(err, sdk.ErrNotFound) || err == nil && (contract.StateOf(v.Variables).State == contract.Committed || !v.Ended && !heldHere(v.Variables)) {
 		return nil
 	}
 	var payment contract.EndedPayment
@@ -91,7 +92,14 @@ func (w *work) doubted(ctx context.Context, owner *owner) error {
 	return err
 }
 
-// lead has the status of a payment that had ended follow this message, and its caller hear of it, unless it follows an earlier message.
+// heldHere says whether a payment has had its payer's money held at an account system of this hub.
+func heldHere(payment []byte) bool {
+	var steps contract.Steps
+	_ = json.Unmarshal(payment, &steps) // what a flow keeps in another shape counts as not reached
+	return steps.Hold.Outcome == contract.Done && steps.Hold.Source != contract.SourceScheme
+}
+
+// lead has the status of a payment, from its end on, follow this message, and its caller hear of it, unless it follows an earlier message.
 func (w *work) lead(ctx context.Context, payment contract.EndedPayment) (first bool, err error) {
 	err = w.engine.Bind(ctx, sdk.OnceKey{Tenant: w.m.Tenant, API: contract.APILate, Key: payment.TransactionID}, w.self)
 	if errors.Is(err, sdk.ErrKeyReused) {

@@ -111,3 +111,25 @@ func TestN3_LateSuccessIsSeen(t *testing.T) {
 		p.seen(c.state, true)
 	}
 }
+
+// A success that the flow did not wait for counts also when the flow ends later, and knows nothing of it.
+func TestN3_LateSuccessBeforeTheEndIsSeen(t *testing.T) {
+	s := one(t)
+	for flow, credit := range map[string]contract.Outcome{"ABORTED": contract.Rejected, "COMMITTED": contract.Done} {
+		p := s.pay("PT0.1S", "operator", map[string]any{"credit": contract.Result{Outcome: credit}}).credited().listened()
+		p.has(`"hold"`)
+		success := p.callback("COMMITTED")
+		success.Name, success.PatienceSeconds = "not-waited-for", 0
+		late := s.becomes(s.deliver(success).Instance, contract.InboxLate)
+		s.publish(contract.Inbound{Name: "operator-recovery", Key: p.id, Variables: json.RawMessage(`{"state":"` + flow + `"}`)}, time.Minute)
+		p.ends()
+		if flow == "ABORTED" {
+			if a := s.Ask(http.MethodGet, "/channel/transfer/"+p.id, "", "Platform-TenantId: "+dev.PayerBank); !strings.Contains(a.Body, "succeeded after it had been given up") {
+				t.Fatalf("the payee is paid, and the payment is %s", a.Body)
+			}
+			s.decide(late.Key, "compensate", `{"reason":"the switch confirms it"}`)
+		}
+		p.seen("COMMITTED", flow == "ABORTED")
+	}
+	s.money("green 979.00 (held 0.00), blue 21.00")
+}
