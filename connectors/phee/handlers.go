@@ -46,7 +46,7 @@ func Handlers(p Parts) []sdk.Handler {
 		ams.BlockFunds(p.Systems), ams.BookFunds(p.Systems), ams.ReleaseBlock(p.Systems, p.became()),
 		channel.SendSuccess(), channel.SendError(), channel.SendUnknown(), channel.NotifyOperator(), channel.NotifyAMSFailure(),
 		channel.SendFineractFailure(), channel.SendConfirmation(), channel.SendFailure(), channel.SendTimeout(),
-		channel.SendPayeeSuccess(p.Inbox), channel.SendPayeeFailure(p.Inbox), channel.Validate(),
+		channel.SendPayeeSuccess(p.Inbox), channel.SendPayeeFailure(p.Inbox), channel.Validate(), channel.SendCallback(),
 		ams.AccountLookup(p.Systems, p.Inbox), ams.TransferValidation("transfer-validation", p.Systems), ams.TransferSettlement("transfer-settlement", p.Systems),
 		ams.TransferValidation("transfer-validation-paygops", p.Systems), ams.TransferSettlement("transfer-settlement-paygops", p.Systems),
 	}

@@ -31,7 +31,7 @@ var posts = []struct {
 	{path: "/channel/gsma/deposit", body: gsma, dearer: `"99.00"`, flow: "gsma_deposit-greenbank", api: "gsma.deposit"},
 	{
 		path: "/channel/gsma/transaction", flow: "inbound_transfer_mifos-greenbank", api: "gsma.transaction", dearer: `"99.00"`, headers: []string{"amsName: mifos"},
-		body: `{"amount":"10.50","currency":"USD","type":"transfer","subType":"inbound","payer":[{"partyIdType":"MSISDN","partyIdIdentifier":"27710101999"}],"payee":[{"partyIdType":"msisdn","partyIdIdentifier":"27713803912"}]}`,
+		body: `{"amount":"10.50","currency":"USD","type":"transfer","subType":"inbound","payer":[{"partyIdType":"MSISDN","partyIdIdentifier":"27710101999"}],"payee":[{"partyIdType":"accountId","partyIdIdentifier":"S123"}]}`,
 	},
 	{
 		path: "/channel/partyRegistration", body: `{"accountId":"10.50","idType":"MSISDN","idValue":"27710101999"}`, dearer: `"99.00"`,

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -27,6 +28,11 @@ type GSMATransfer struct {
 type GSMAParty struct {
 	Type string `json:"partyIdType"`
 	ID   string `json:"partyIdIdentifier"`
+}
+
+// kind is the type as the channel names it. Payment Hub EE's callers write it as GSMA does: accountId.
+func (p GSMAParty) kind() string {
+	return cmp.Or(gsmaKinds[strings.ToLower(p.Type)], strings.ToUpper(p.Type))
 }
 
 // gsmaTransaction serves POST /channel/gsma/transaction. The tenant's flow for it may leave {subType}, {type} and {amsName}
@@ -71,7 +77,7 @@ func namedParty(v *violations, field string, all []GSMAParty) (party contract.Pa
 		switch {
 		case p.Type == "":
 			v.add(codeMissing, field+".partyIdType", "is missing")
-		case !slices.Contains(partyTypes, strings.ToUpper(p.Type)):
+		case !slices.Contains(partyTypes, p.kind()):
 			v.add(codeFormat, field+".partyIdType", "must be one of %s", strings.Join(partyTypes, ", "))
 		case strings.TrimSpace(p.ID) == "":
 			v.add(codeMissing, field+".partyIdIdentifier", "is missing")
@@ -79,5 +85,5 @@ func namedParty(v *violations, field string, all []GSMAParty) (party contract.Pa
 			v.add(codeFormat, field+".partyIdIdentifier", "must be printable text of at most 128 bytes, of an MSISDN 5 to 15 digits")
 		}
 	}
-	return contract.Party{Type: strings.ToUpper(all[0].Type), ID: all[0].ID}
+	return contract.Party{Type: all[0].kind(), ID: all[0].ID}
 }

@@ -40,8 +40,8 @@ type TransactionType struct {
 	SubScenario       string     `json:"subScenario"`
 	Initiator         string     `json:"initiator"`
 	InitiatorType     string     `json:"initiatorType"`
-	BalanceOfPayments string     `json:"balanceOfPayments"` // a code of the IMF
-	RefundInfo        RefundInfo `json:"refundInfo"`
+	BalanceOfPayments string     `json:"balanceOfPayments,omitempty"` // a code of the IMF
+	RefundInfo        RefundInfo `json:"refundInfo,omitzero"`
 }
 
 // RefundInfo names the payment that a transfer gives back. It is passed on to the flow, and links nothing: see RefundRequest.

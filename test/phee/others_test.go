@@ -27,6 +27,9 @@ func TestOtherPublishedFlows(t *testing.T) {
 			}
 		}
 	}
+	into := func(account string) map[string]any {
+		return map[string]any{"channelRequest": `{"payee":{"partyIdInfo":{"partyIdType":"ACCOUNT_ID","partyIdentifier":"` + account + `"}}}`}
+	}
 	for _, r := range []struct {
 		row
 		file, process string
@@ -42,6 +45,9 @@ func TestOtherPublishedFlows(t *testing.T) {
 		{row{name: "minimal mock", prepare: mocks(), end: "Event_1sh6bqo", state: contract.Committed, money: untouched}, "minimal_mock_fund_transfer-DFSPID.bpmn", "minimal_mock_fund_transfer"},
 		{row{name: "minimal mock fails", prepare: mocks("mockInitiateTransfer"), end: "Event_0yilwue", state: contract.Aborted, money: untouched}, "minimal_mock_fund_transfer-DFSPID.bpmn", "minimal_mock_fund_transfer"},
 		{row{name: "deposit", end: "Event_0hyfpib", state: contract.Committed, money: "green 1000.00 (held 0.00), blue 10.50"}, "international-remittance-payee-process-DFSPID.bpmn", "international_remittance_payee_process-ibank-usa"},
+		{row{name: "inbound transfer to a phone", end: "Event_1bh40y1", state: contract.Committed, money: "green 1000.00 (held 0.00), blue 10.50"}, "inbound_transfer-mifos-DFSPID.bpmn", "inbound_transfer-mifos-" + green},
+		{row{name: "inbound transfer", start: into("Sblue-1"), end: "Event_1bh40y1", state: contract.Committed, money: "green 1000.00 (held 0.00), blue 10.50"}, "inbound_transfer-mifos-DFSPID.bpmn", "inbound_transfer-mifos-" + green},
+		{row{name: "inbound transfer to a loan that is not there", start: into("L456"), end: "Event_1bh40y1", state: contract.Aborted, money: untouched}, "inbound_transfer-mifos-DFSPID.bpmn", "inbound_transfer-mifos-" + green},
 		{row{
 			name: "deposit to a closed account", end: "Event_1rvkkk9", state: contract.Aborted, money: untouched,
 			prepare: func(s *stage, _ *phee.Parts) { s.stand(blue, "blue-1", ams.StandingClosed) },
