@@ -44,7 +44,7 @@ func IncomingState(variables []byte) Status {
 		Check  Result `json:"check"`
 		Quote  Result `json:"quote"` // of one that is reserved first: would the ledger take it?
 		Credit Result `json:"credit"`
-		State  string `json:"transferState"` // what the scheme was told last
+		State  string `json:"transferState"` // what the scheme was told last, or has decided
 	}
 	if err := json.Unmarshal(variables, &v); err != nil {
 		return Status{State: InDoubt, Reason: "the transfer's variables cannot be read: " + err.Error()}
@@ -54,6 +54,8 @@ func IncomingState(variables []byte) Status {
 		return Status{State: Committed, Step: VarCredit}
 	case v.Credit.Outcome == Unknown:
 		return doubt(VarCredit, "it is not known whether the payee is credited")
+	case v.Credit.Outcome == Rejected && v.State == "COMMITTED": // the payer has paid, and the flow tries until the credit is done
+		return doubt(VarCredit, "the scheme has settled the transfer, and the payee's ledger refuses the credit: "+v.Credit.why())
 	case v.Credit.Outcome == Rejected:
 		return aborted(VarCredit, v.Credit)
 	case v.Check.Outcome == Rejected:
@@ -62,7 +64,7 @@ func IncomingState(variables []byte) Status {
 		return aborted(VarQuote, v.Quote)
 	case v.State == "ABORTED":
 		return aborted(VarCredit, Result{Reason: "the scheme gave the transfer up"})
-	case v.State == "RESERVED":
+	case v.State == "RESERVED", v.State == "COMMITTED":
 		return Status{State: Reserved, Step: VarCredit}
 	}
 	return Status{State: Received, Step: VarCredit}
