@@ -85,10 +85,6 @@ func (l *log) Bind(_ context.Context, key sdk.OnceKey, instance int64) error {
 	return l.down
 }
 
-func (l *log) BindShared(ctx context.Context, key sdk.OnceKey, instance int64) ([]int64, error) {
-	return []int64{instance}, l.Bind(ctx, key, instance)
-}
-
 func (l *log) Publish(_ context.Context, m sdk.Message) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -29,7 +29,6 @@ type Lookup interface {
 type Keys interface {
 	Lookup
 	Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
-	BindShared(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) ([]int64, error)
 }
 
 // JobEngine is what the jobs need of the engine.

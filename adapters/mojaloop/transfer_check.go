@@ -1,6 +1,7 @@
 package mojaloop
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/late"
 )
 
 // incoming is contract.TransferCheck with its body as the scheme writes it.
@@ -58,11 +60,11 @@ func transferCheck(all Participants, engine Keys) sdk.Handler {
 			if code := t.compare(t.request, packet, quote, t.Now()); code != "" {
 				return refuse(code)
 			}
-			for _, key := range paidRequest(quote.Body) {
-				_, err := engine.BindShared(ctx, sdk.OnceKey{Tenant: t.Tenant, API: contract.APISchemeRequestsPaid, Key: key}, t.job.ProcessInstanceKey)
-				if err != nil && !errors.Is(err, sdk.ErrNotSupported) {
-					return sdk.NotSent[answer](err)
-				}
+			switch fits, err := t.paysRequest(ctx, engine, quote.Body); {
+			case err != nil:
+				return sdk.NotSent[answer](err)
+			case !fits:
+				return refuse(fspiop.CodeValidation)
 			}
 			return sdk.Done(answer{Result: contract.SchemeResult{
 				Result: contract.Result{Outcome: contract.Done, Reference: id}, QuoteID: id, Account: quote.PayeeLookup.Account,
@@ -70,15 +72,41 @@ func transferCheck(all Participants, engine Keys) sdk.Handler {
 		})
 }
 
-// paidRequest are the ids by which a request to pay is known that a quote follows; none when it follows no request.
-func paidRequest(quote fspiop.QuotesPost) (ids []string) {
-	if quote.TransactionRequestID != "" {
-		ids = append(ids, quote.TransactionRequestID)
+// paysRequest has the request to pay that a quote follows lead to the transfer. fits is false when the request asks for something else, or
+// when another transfer has paid it or still may. A quote that follows no request fits.
+func (t task[In]) paysRequest(ctx context.Context, engine Keys, quote fspiop.QuotesPost) (fits bool, err error) {
+	if quote.TransactionRequestID == "" && quote.TransactionType.Initiator != "PAYEE" {
+		return true, nil
 	}
-	if quote.TransactionType.Initiator == "PAYEE" && quote.TransactionID != quote.TransactionRequestID {
-		ids = append(ids, quote.TransactionID)
+	id := cmp.Or(quote.TransactionRequestID, quote.TransactionID)
+	switch request, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: t.Tenant, API: apiTransactionRequest, Key: id}); {
+	case errors.Is(err, sdk.ErrNotFound): // the payer may name the transaction in its answer: it is compared when the request is read
+	case err != nil:
+		return false, err
+	default:
+		var due contract.Due
+		_ = json.Unmarshal(request.Variables, &due) // what cannot be read is the same as nothing else
+		payee := quote.Payee.PartyIDInfo
+		if !due.Same(contract.Due{
+			Payee:  contract.Party{Type: payee.PartyIDType, ID: payee.PartyIdentifier, SubID: payee.PartySubIDOrType},
+			Amount: contract.Amount{Value: quote.Amount.Amount, Currency: quote.Amount.Currency},
+		}) {
+			return false, nil
+		}
 	}
-	return ids
+	last, next, err := late.LastAttempt(ctx, engine, t.Tenant, id)
+	switch {
+	case errors.Is(err, sdk.ErrNotFound):
+	case err != nil:
+		return false, err
+	case last.State != contract.Aborted:
+		return last.Instance == t.job.ProcessInstanceKey, nil // this job may be done a second time
+	}
+	err = engine.Bind(ctx, next, t.job.ProcessInstanceKey)
+	if errors.Is(err, sdk.ErrKeyReused) {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 // quote reads a quote that was answered.

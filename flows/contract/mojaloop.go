@@ -80,7 +80,7 @@ const (
 	APISchemeBulkQuotes          = "mojaloop.bulkQuotes"
 	APISchemeBulkTransfers       = "mojaloop.bulkTransfers"
 	APISchemeAuthorizations      = "mojaloop.authorizations" // the key is an [AuthorizationKey]
-	// APISchemeRequestsPaid finds the transfer that paid a request of ours, by the id of the request or of the payer's transaction.
+	// APISchemeRequestsPaid finds the transfers that came to pay a request of ours, by the id of the request or of the payer's transaction.
 	APISchemeRequestsPaid = "mojaloop.requests.paid"
 )
 

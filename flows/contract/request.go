@@ -1,6 +1,10 @@
 package contract
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	"github.com/payhub/payhub/flows/contract/money"
+)
 
 // JobTransferStart starts a transfer, once per origin: TransferStartRequest → TransferStartResult.
 const JobTransferStart = "hub.transfer.start"
@@ -47,6 +51,20 @@ type TransferStartRequest struct {
 type TransferStartResult struct {
 	Result
 	TransactionID string `json:"transactionId,omitempty"`
+}
+
+// Due is who gets how much: by a request to pay, whose root variables it is read from, or by a transfer.
+type Due struct {
+	Payee  Party  `json:"payee"`
+	Amount Amount `json:"amount"`
+}
+
+// Same tells whether the same party gets the same money by both, however the amounts are written.
+func (d Due) Same(other Due) bool {
+	one, err := money.Parse(d.Amount.Value, d.Amount.Currency)
+	two, otherErr := money.Parse(other.Amount.Value, other.Amount.Currency)
+	d.Payee.FSP = other.Payee.FSP // a tenant has one name here and may have another in its scheme
+	return err == nil && otherErr == nil && one == two && d.Payee == other.Payee
 }
 
 // RequestState is where a request to pay stands, in the words of schemes.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -74,6 +75,7 @@ func (a *API) requestState(ctx context.Context, view sdk.InstanceView, status co
 		Tenant        string `json:"tenantId"`
 		TransactionID string `json:"transactionId"`
 		Original      string `json:"originalTransactionId"` // of a refund: then we are the payer
+		contract.Due
 	}
 	_ = json.Unmarshal(view.Variables, &v) // they were read before
 	request := contract.RequestStateOf(view.Variables)
@@ -81,7 +83,7 @@ func (a *API) requestState(ctx context.Context, view sdk.InstanceView, status co
 	overScheme := asker.Scheme != tenant.SchemeLocal && v.Original == ""
 	if overScheme {
 		// The payer may have paid without a word, or after it was given up: what came counts, not what was said.
-		paid, err := a.requestPaid(ctx, v.Tenant, v.TransactionID, request.TransactionID)
+		paid, err := a.requestPaid(ctx, v.Tenant, v.Due, v.TransactionID, request.TransactionID)
 		if !errors.Is(err, sdk.ErrNotFound) {
 			return paid, err
 		}
@@ -111,20 +113,24 @@ func (a *API) requestState(ctx context.Context, view sdk.InstanceView, status co
 const schemePatience = 10 * time.Minute
 
 // requestPaid is the state of the scheme's transfer that paid a request, by any of the ids it may be known by; sdk.ErrNotFound while there
-// is none.
-func (a *API) requestPaid(ctx context.Context, tenantID string, ids ...string) (contract.Status, error) {
+// is none. One that failed counts only when there is no other.
+func (a *API) requestPaid(ctx context.Context, tenantID string, due contract.Due, ids ...string) (contract.Status, error) {
+	failed, none := contract.Status{}, sdk.ErrNotFound
 	for _, id := range ids {
 		if id == "" {
 			continue
 		}
-		view, err := a.engine.Lookup(ctx, sdk.OnceKey{Tenant: tenantID, API: contract.APISchemeRequestsPaid, Key: id})
-		if errors.Is(err, sdk.ErrNotFound) {
-			continue
-		}
-		if err != nil {
+		switch last, _, err := late.LastAttempt(ctx, a.engine, tenantID, id); {
+		case errors.Is(err, sdk.ErrNotFound):
+		case err != nil:
 			return contract.Status{}, err
+		case last.State == contract.Aborted:
+			failed, none = last.Status, nil
+		case !due.Same(last.Due): // its quote named no request, so it was taken as any other payment is
+			return contract.Status{State: contract.InDoubt, Step: contract.VarTransfer, Reason: "the payment that the payer names is of another amount, or to another payee"}, nil
+		default:
+			return last.Status, nil
 		}
-		return contract.IncomingState(view.Variables), nil
 	}
-	return contract.Status{}, sdk.ErrNotFound
+	return failed, none
 }

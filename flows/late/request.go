@@ -1,0 +1,59 @@
+package late
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"strconv"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+)
+
+// Attempt is a transfer that a scheme brought to pay a request of ours.
+type Attempt struct {
+	contract.Status
+	contract.Due
+	Instance int64
+}
+
+// LastAttempt reads the last transfer under the id of a request to pay or of the payer's transaction; sdk.ErrNotFound when there is none.
+// Each attempt has a key of its own, and binds next only when the one before is ABORTED: so the last one tells all, and of two that come
+// at once one gets the key.
+func LastAttempt(ctx context.Context, engine Engine, tenant, id string) (last Attempt, next sdk.OnceKey, err error) {
+	next = sdk.OnceKey{Tenant: tenant, API: contract.APISchemeRequestsPaid, Key: id}
+	for n := 0; ; n++ {
+		view, err := engine.Lookup(ctx, next)
+		if errors.Is(err, sdk.ErrNotFound) && n > 0 {
+			return last, next, nil
+		}
+		if err == nil {
+			last, err = attemptOf(ctx, engine, tenant, view)
+		}
+		if err != nil {
+			return Attempt{}, next, err
+		}
+		next.Key = id + "/" + strconv.Itoa(n+1)
+	}
+}
+
+func attemptOf(ctx context.Context, engine Engine, tenant string, view sdk.InstanceView) (Attempt, error) {
+	var v struct {
+		Payee contract.Party `json:"payee"`
+		Body  struct {
+			ID     string          `json:"transferId"`
+			Amount contract.Amount `json:"amount"`
+		} `json:"body"`
+	}
+	_ = json.Unmarshal(view.Variables, &v) // what cannot be read is IN_DOUBT, and pays nothing
+	a := Attempt{contract.IncomingState(view.Variables), contract.Due{Payee: v.Payee, Amount: v.Body.Amount}, view.Key}
+	if a.State != contract.Committed {
+		return a, nil
+	}
+	now, err := Read(ctx, engine, tenant, v.Body.ID, a.Status) // the scheme may have taken it back
+	if errors.Is(err, sdk.ErrNotFound) {
+		return a, nil
+	}
+	a.Status = now.Status
+	return a, err
+}
