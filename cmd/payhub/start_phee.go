@@ -18,7 +18,6 @@ import (
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/connectors/phee/switchsim"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/hub/tenant"
@@ -65,12 +64,12 @@ func (n *node) startPhee(ctx context.Context, client *sdk.Client, inbox shape.In
 	return n.serveJobs(ctx, client, "phee", phee.Handlers(parts))
 }
 
-// takesPheeFlows tells whether a tenant of the scheme mojaloop pays by a flow that is not one of payhub's own: then what the scheme
-// sends goes to Payment Hub EE's flows.
+// takesPheeFlows tells whether what a Mojaloop scheme sends to a tenant goes to Payment Hub EE's flows. Unless the tenant says, it does
+// when it pays by one of those that are published.
 func takesPheeFlows(t config.Tenant) bool {
-	named := tenant.Expand(t.Flows[tenant.PurposeTransfer], t.ID)
-	_, ours := flows.Find(named)
-	return t.Scheme == tenant.SchemeMojaloop && named != "" && !ours
+	pays := t.Flows[tenant.PurposeTransfer]
+	published := strings.HasPrefix(pays, "PayerFundTransfer") || strings.HasPrefix(pays, "payer-fund-transfer")
+	return t.Scheme == tenant.SchemeMojaloop && (t.Mojaloop.Flows == "phee" || t.Mojaloop.Flows == "" && published)
 }
 
 // pheeParticipants are the scheme's sides of the tenants that take Payment Hub EE's flows, for what they send.

@@ -110,6 +110,9 @@ type Mojaloop struct {
 	HubIDs []string `koanf:"hubIds"`
 	// Version is the FSPIOP version that is spoken: 1.0, 1.1 (the default) or 2.0.
 	Version string `koanf:"version"`
+	// Flows says whose flows get what the scheme sends: payhub (the ready flows, and copies of them) or phee (Payment Hub EE's). Empty is phee when the name
+	// of the flow for payment-transfer begins with PayerFundTransfer or payer-fund-transfer, else payhub.
+	Flows string `koanf:"flows"`
 	// Secret is what fulfilments are made with, at least 32 bytes; empty makes one at the first start, beside the data.
 	Secret string `koanf:"secret"`
 	// SignKey is the file of the private key that requests are signed with; empty signs none.
@@ -196,6 +199,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("latePolicy", t.LatePolicy, "book", "reverse", "operator")
 		choice("accountSystem.kind", t.AccountSystem.Kind, "ledger", "fineract", "blnk")
 		choice("mojaloop.version", t.Mojaloop.Version, "1.0", "1.1", "2.0")
+		choice("mojaloop.flows", t.Mojaloop.Flows, "payhub", "phee")
 		choice("callbacks.method", t.Callbacks.Method, "POST", "PUT")
 		choice("signature.mode", t.Signature.Mode, "off", "phee-v1", "jws")
 		if t.Scheme == "mojaloop" {
