@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -29,6 +30,7 @@ type Options struct {
 	Hub     string         // base URL of the scheme's hub
 	HubIDs  []string       // the names that the hub itself sends under; empty takes those of Mojaloop's own, see FromHub
 	Version fspiop.Version // that is spoken when we begin; zero is 1.1. Answers are in the version that was asked for
+	ILP     ilp.Version    // of the packets in quotes that we give; zero is 1
 
 	// Secret is what fulfilments are made with: at least 32 bytes that never change, else quotes given before cannot be fulfilled.
 	Secret []byte
@@ -81,6 +83,7 @@ const mostSaidAgain = 64
 func NewParticipant(o Options) (*Participant, error) {
 	o.FSPID = cmp.Or(o.FSPID, o.Tenant)
 	o.Version = cmp.Or(o.Version, fspiop.V1_1)
+	o.ILP = cmp.Or(o.ILP, ilp.V1)
 	o.QuoteExpiry = cmp.Or(o.QuoteExpiry, 5*time.Minute)
 	o.Timeout = cmp.Or(o.Timeout, 10*time.Second)
 	o.Log = cmp.Or(o.Log, slog.Default()).With("tenant", o.Tenant)

@@ -51,7 +51,7 @@ func (p *Participant) terms(request fspiop.QuotesPost, fee contract.Amount, at t
 	if err != nil {
 		return contract.Terms{}, err
 	}
-	sealed, err := ilp.Build(ilp.V1, p.Secret, tx)
+	sealed, err := ilp.Build(p.ILP, p.Secret, tx)
 	if err != nil {
 		return contract.Terms{}, err
 	}

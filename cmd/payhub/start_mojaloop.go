@@ -17,6 +17,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -97,6 +98,9 @@ func (n *node) participant(t config.Tenant) (*mojaloop.Participant, error) {
 			Party: flows.MojaloopParty, Quote: flows.MojaloopQuote, Transfer: flows.MojaloopIncomingTransfer, TransactionRequest: flows.MojaloopRequest,
 			PasswordEntry: flows.MojaloopPasswordEntry, Bulk: flows.MojaloopBulk,
 		},
+	}
+	if m.ILP == "v4" {
+		o.ILP = ilp.V4
 	}
 	if m.Passwords != "" {
 		tell := notify.NewTeller(notify.Options{WebhookKey: []byte(n.Connectors.Webhook.Key)})

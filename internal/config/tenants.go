@@ -113,6 +113,8 @@ type Mojaloop struct {
 	// Flows says whose flows get what the scheme sends: payhub (the ready flows, and copies of them) or phee (Payment Hub EE's). Empty is phee when the name
 	// of the flow for payment-transfer begins with PayerFundTransfer or payer-fund-transfer, else payhub.
 	Flows string `koanf:"flows"`
+	// ILP is the version of the packets in the quotes that it gives: v1 (the default) or v4. It pays under either, and quotes given before a change hold.
+	ILP string `koanf:"ilp"`
 	// Secret is what fulfilments are made with, at least 32 bytes; empty makes one at the first start, beside the data.
 	Secret string `koanf:"secret"`
 	// SignKey is the file of the private key that requests are signed with; empty signs none.
@@ -200,6 +202,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("accountSystem.kind", t.AccountSystem.Kind, "ledger", "fineract", "blnk")
 		choice("mojaloop.version", t.Mojaloop.Version, "1.0", "1.1", "2.0")
 		choice("mojaloop.flows", t.Mojaloop.Flows, "payhub", "phee")
+		choice("mojaloop.ilp", t.Mojaloop.ILP, "v1", "v4")
 		choice("callbacks.method", t.Callbacks.Method, "POST", "PUT")
 		choice("signature.mode", t.Signature.Mode, "off", "phee-v1", "jws")
 		if t.Scheme == "mojaloop" {
