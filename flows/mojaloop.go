@@ -49,8 +49,8 @@ func mojaloopFlows() []Flow {
 		{ProcessID: MojaloopPasswordEntry, File: "mojaloop/password-entry.bpmn", files: &mojaloopFiles, Summary: "payee: has a payer's one-time password entered at a customer's device"},
 		{ProcessID: MojaloopRegistration, File: "mojaloop/party-registration.bpmn", files: &mojaloopFiles, Summary: "tells a Mojaloop scheme that a party is our customer"},
 		{ProcessID: MojaloopRegistrations, File: "mojaloop/parties-registration.bpmn", files: &mojaloopFiles, Summary: "tells a Mojaloop scheme that many parties are our customers"},
-		{ProcessID: MojaloopRemoval, File: "mojaloop/party-removal.bpmn", files: &mojaloopFiles, Summary: "tells a Mojaloop scheme that a party is no longer our customer"},
 		{ProcessID: MojaloopHolder, File: "mojaloop/party-holder.bpmn", files: &mojaloopFiles, Summary: "asks a Mojaloop scheme which institution holds a party"},
+		{ProcessID: MojaloopRemoval, File: "mojaloop/party-removal.bpmn", files: &mojaloopFiles, Summary: "tells a Mojaloop scheme that a party is no longer our customer"},
 	}
 }
 

@@ -15,7 +15,7 @@ type lookedUp struct {
 // mojaloopRequests are the request types of the jobs of a Mojaloop scheme.
 func mojaloopRequests() map[string]reflect.Type {
 	return map[string]reflect.Type{
-		contract.JobPartyRegister: reflect.TypeFor[contract.PartyRequest](), contract.JobPartyRemove: reflect.TypeFor[contract.PartyRequest](),
+		contract.JobPartyRegister: reflect.TypeFor[contract.PartyRequest](), contract.JobPartyRemove: reflect.TypeFor[contract.PartyRemoval](),
 		contract.JobPartyHolder: reflect.TypeFor[contract.PartyRequest](), contract.JobPartiesRegister: reflect.TypeFor[contract.PartiesRequest](),
 		contract.JobPartyRequest: reflect.TypeFor[contract.PartyRequest](), contract.JobQuoteRequest: reflect.TypeFor[contract.QuoteAsk](),
 		contract.JobTransferPrepare: reflect.TypeFor[contract.TransferPrepare](), contract.JobTransferQuery: reflect.TypeFor[contract.TransferQuery](),

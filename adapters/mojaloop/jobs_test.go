@@ -115,7 +115,7 @@ func TestWhatIsSent(t *testing.T) {
 			`PUT /authorizations/` + anID + ` {"responseType":"RESEND"}`,
 		},
 		{contract.JobPartyRegister, contract.PartyRequest{Tenant: "bluebank", Party: party}, `POST /participants/MSISDN/2 {"fspId":"bluebank"}`},
-		{contract.JobPartyRemove, contract.PartyRequest{Tenant: "bluebank", Party: contract.Party{Type: "BUSINESS", ID: "a b", SubID: "c/d"}}, "DELETE /participants/BUSINESS/a%20b/c%2Fd"},
+		{contract.JobPartyRemove, contract.PartyRemoval{Tenant: "bluebank", Holder: "bluebank", Party: contract.Party{Type: "BUSINESS", ID: "a b", SubID: "c/d"}}, "DELETE /participants/BUSINESS/a%20b/c%2Fd"},
 		{contract.JobPartyHolder, contract.PartyRequest{Tenant: "bluebank", Party: party}, "GET /participants/MSISDN/2"},
 		{
 			contract.JobPartiesRegister,

@@ -12,8 +12,13 @@ import (
 // partyRemove serves contract.JobPartyRemove: tell the scheme that a party is no longer our customer (API §6.2.3.4). It answers by
 // PUT /participants/{Type}/{ID}.
 func partyRemove(all Participants) sdk.Handler {
-	return serve(all, contract.JobPartyRemove, func(r contract.PartyRequest) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.PartyRequest]) sdk.Outcome[answer] {
+	return serve(all, contract.JobPartyRemove, func(r contract.PartyRemoval) string { return r.Tenant },
+		func(ctx context.Context, t task[contract.PartyRemoval]) sdk.Outcome[answer] {
+			if holder := t.request.Holder; holder != "" && holder != t.FSPID {
+				return sdk.Done(answer{Result: contract.SchemeResult{Result: contract.Result{
+					Outcome: contract.Rejected, Code: contract.CodePartyNotFound, Reason: "another institution holds the party", Source: contract.SourceScheme,
+				}}})
+			}
 			return t.deliver(ctx, message{
 				method: http.MethodDelete, resource: fspiop.Participants, path: partyPath(t.request.Party), version: t.Version,
 			}, contract.SchemeResult{})

@@ -4,7 +4,7 @@ package contract
 const (
 	JobPartyRequest    = "mojaloop.party.request"    // PartyRequest → SchemeResult: GET /parties is sent.
 	JobPartyRegister   = "mojaloop.party.register"   // PartyRequest → SchemeResult: POST /participants/{Type}/{ID} is sent.
-	JobPartyRemove     = "mojaloop.party.remove"     // PartyRequest → SchemeResult: DELETE /participants/{Type}/{ID} is sent.
+	JobPartyRemove     = "mojaloop.party.remove"     // PartyRemoval → SchemeResult: DELETE /participants/{Type}/{ID} is sent.
 	JobPartyHolder     = "mojaloop.party.holder"     // PartyRequest → SchemeResult: GET /participants/{Type}/{ID} is sent.
 	JobPartiesRegister = "mojaloop.parties.register" // PartiesRequest → SchemeResult: POST /participants is sent.
 	JobQuoteRequest    = "mojaloop.quote.request"    // QuoteAsk → SchemeResult: POST /quotes is sent.

@@ -4,6 +4,7 @@ package contract
 const (
 	VarAccountID     = "accountId"     // the account that the caller names
 	VarRegistration  = "registration"  // SchemeResult: what came of it; fspId says who holds a party that was asked for
+	VarHolder        = "holder"        // of a removal: the fspId that the scheme has for the party
 	VarParties       = "parties"       // a list of [NamedAccount], of a registration of many
 	VarNext          = "next"          // which of them the account system is asked for, from 1 on
 	VarAccepted      = "accepted"      // a list of [Party]: those whose account it confirmed
@@ -11,7 +12,7 @@ const (
 )
 
 func registrationVariables() []string {
-	return []string{VarAccountID, VarRegistration, VarParties, VarNext, VarAccepted, VarRegistrations}
+	return []string{VarAccountID, VarRegistration, VarHolder, VarParties, VarNext, VarAccepted, VarRegistrations}
 }
 
 // NamedAccount is a party and the account that its identifier is to lead to.
@@ -24,6 +25,13 @@ type NamedAccount struct {
 type RegisteredParty struct {
 	Party Party `json:"party"`
 	Result
+}
+
+// PartyRemoval tells the scheme that a party is no longer our customer.
+type PartyRemoval struct {
+	Tenant string `json:"tenant"`
+	Party  Party  `json:"party"`
+	Holder string `json:"holder"` // whose customer the scheme says it is: another institution's is refused; empty leaves that to the scheme
 }
 
 // PartiesRequest tells the scheme that parties are our customers.

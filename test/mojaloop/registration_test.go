@@ -10,7 +10,7 @@ import (
 )
 
 // A number that moves to another institution: the scheme is told by the new one, and the next payment goes there. An identifier that leads
-// to another account is not registered. What is taken back leads nowhere.
+// to another account is not registered. What is taken back leads nowhere, and only its holder takes it back.
 func TestARegisteredPartyIsPaid(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, false)
@@ -19,6 +19,7 @@ func TestARegisteredPartyIsPaid(t *testing.T) {
 	party := fmt.Sprintf(`"idType":"MSISDN","idValue":%q`, dev.Payee)
 	for _, step := range []struct{ path, body, want string }{
 		{"", `{"accountId":"another",` + party + `}`, `"registrationState":"REJECTED"`},
+		{"/removal", `{` + party + `}`, "anotherinstitutionholdstheparty"},
 		{"/holder", `{` + party + `}`, `"fspId":"` + dev.PayerBank + `"`},
 		{"", fmt.Sprintf(`{"accountId":%q,%s}`, account, party), `"registrationState":"DONE"`},
 		{"/holder", `{` + party + `}`, `"fspId":"` + dev.PayeeBank + `"`},
