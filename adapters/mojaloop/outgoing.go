@@ -34,13 +34,21 @@ func (p *Participant) SayPartyRequest(ctx context.Context, party contract.Party)
 	return p.say(ctx, message{method: http.MethodGet, resource: fspiop.Parties, path: partyPath(party), version: p.Version, destination: party.FSP})
 }
 
-// SayParty sends PUT /parties/… about a customer of ours.
-func (p *Participant) SayParty(ctx context.Context, party contract.Party, name, to string) error {
+// SayRegistration sends POST /participants/…: a party is our customer. currency may be empty.
+func (p *Participant) SayRegistration(ctx context.Context, party contract.Party, currency string) error {
+	return p.say(ctx, message{
+		method: http.MethodPost, resource: fspiop.Participants, path: partyPath(party), version: p.Version,
+		body: fspiop.ParticipantsTypeIDPost{FSPID: p.FSPID, Currency: currency},
+	})
+}
+
+// SayParty sends PUT /parties/… about a customer of ours. As with all answers, version is the one that was asked for; empty is our own.
+func (p *Participant) SayParty(ctx context.Context, party contract.Party, name, to, version string) error {
 	body := fspiop.PartiesPut{Party: fspiop.Party{PartyIDInfo: partyID(party, p.FSPID)}}
 	if fspiop.IsName(name) {
 		body.Party.Name = name
 	}
-	return p.say(ctx, message{method: http.MethodPut, resource: fspiop.Parties, path: partyPath(party), version: p.Version, destination: to, body: body})
+	return p.say(ctx, message{method: http.MethodPut, resource: fspiop.Parties, path: partyPath(party), version: p.version(version), destination: to, body: body})
 }
 
 // SayQuoteRequest sends POST /quotes.
@@ -48,14 +56,14 @@ func (p *Participant) SayQuoteRequest(ctx context.Context, body fspiop.QuotesPos
 	return p.say(ctx, message{method: http.MethodPost, resource: fspiop.Quotes, version: p.Version, destination: to, body: body})
 }
 
-// SayQuote sends PUT /quotes/{id}: the terms of a request, made with the tenant's secret. The error of a request that no packet can
-// hold is a *Refusal.
-func (p *Participant) SayQuote(ctx context.Context, request fspiop.QuotesPost, fee contract.Amount, at time.Time, to string) error {
+// SayQuote sends PUT /quotes/{id}: the terms of a request, made with the tenant's secret. A request that no packet can hold is answered
+// with an error. said has the terms, or the code of that error.
+func (p *Participant) SayQuote(ctx context.Context, request fspiop.QuotesPost, fee contract.Amount, at time.Time, to, version string) (said contract.SchemeResult, err error) {
 	terms, err := p.terms(request, fee, at)
 	if err != nil {
-		return &Refusal{fspiop.CodeValidation}
+		return contract.SchemeResult{SchemeCode: fspiop.CodeValidation}, p.SayError(ctx, fspiop.Quotes, "/"+request.QuoteID, to, version, fspiop.CodeValidation)
 	}
-	return p.say(ctx, p.quoteMessage(request.QuoteID, terms, p.Version.String(), to))
+	return contract.SchemeResult{Terms: &terms}, p.say(ctx, p.quoteMessage(request.QuoteID, terms, version, to))
 }
 
 // SayTransferRequest sends POST /transfers.
@@ -69,9 +77,9 @@ func (p *Participant) SayTransferQuery(ctx context.Context, id, to string) error
 }
 
 // SayTransfer sends PUT /transfers/{id}: COMMITTED, with the fulfilment of the packet.
-func (p *Participant) SayTransfer(ctx context.Context, request fspiop.TransfersPost, at time.Time) error {
+func (p *Participant) SayTransfer(ctx context.Context, request fspiop.TransfersPost, at time.Time, version string) error {
 	m, err := p.transferMessage(contract.TransferReply{
-		TransferID: request.TransferID, ILPPacket: request.ILPPacket, State: fspiop.StateCommitted, Destination: request.PayerFSP, Version: p.Version.String(),
+		TransferID: request.TransferID, ILPPacket: request.ILPPacket, State: fspiop.StateCommitted, Destination: request.PayerFSP, Version: version,
 	}, fspiop.FormatDateTime(at))
 	if err != nil {
 		return &Refusal{fspiop.CodeValidation}
@@ -80,8 +88,8 @@ func (p *Participant) SayTransfer(ctx context.Context, request fspiop.TransfersP
 }
 
 // SayError sends PUT {resource}{path}/error; path begins with a slash and is escaped.
-func (p *Participant) SayError(ctx context.Context, resource fspiop.Resource, path, to, code string) error {
-	return p.say(ctx, p.errorMessage(resource, path, p.Version.String(), to, fspiop.NewError(code, "")))
+func (p *Participant) SayError(ctx context.Context, resource fspiop.Resource, path, to, version, code string) error {
+	return p.say(ctx, p.errorMessage(resource, path, version, to, fspiop.NewError(code, "")))
 }
 
 // PartyPath is a party below /parties, escaped, with a leading slash.

@@ -140,7 +140,8 @@ func (p Parts) refuseQuote() ams.RefuseQuote {
 	if p.Scheme == nil {
 		return nil
 	}
-	return func(ctx context.Context, tenant string, request shape.Raw, e shape.ErrorInformation) error {
-		return p.Scheme.AnswerQuote(ctx, mojaloop.QuoteAnswer{Tenant: tenant, Request: request, Error: &e})
+	return func(ctx context.Context, tenant, version string, request shape.Raw, e shape.ErrorInformation) error {
+		_, err := p.Scheme.AnswerQuote(ctx, mojaloop.QuoteAnswer{Tenant: tenant, Version: version, Request: request, Error: &e})
+		return err
 	}
 }

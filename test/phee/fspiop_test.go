@@ -3,8 +3,10 @@ package phee_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -134,4 +136,18 @@ func TestFlowsOverFSPIOP(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestPartyRegistrationOverFSPIOP(t *testing.T) {
+	t.Parallel()
+	f := &fspiop{}
+	s := newStage(t, f.prepare, "party-registration-DFSPID.bpmn "+green)
+	f.hub.RegisterParty("MSISDN", payerPhone, "", blue)
+	s.pay("PartyRegistration-"+green, map[string]any{"partyIdType": "MSISDN", "partyId": payerPhone, "account": "green-1"}).at("EndEvent_1x1l5ms", 1)
+	await(t, "the registration", func() bool {
+		oracle := httptest.NewRecorder()
+		f.hub.Handler().ServeHTTP(oracle, httptest.NewRequest(http.MethodGet, "/sim/mojaloop/parties", nil))
+		var parties []simhub.Party
+		return json.Unmarshal(oracle.Body.Bytes(), &parties) == nil && slices.Contains(parties, simhub.Party{PartyIDType: "MSISDN", PartyIdentifier: payerPhone, FSPID: green})
+	})
 }

@@ -11,15 +11,16 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// RefuseQuote tells a scheme that a tenant will not take a transfer: request is the body of its POST /quotes. An error means
-// that it should be told again.
-type RefuseQuote func(ctx context.Context, tenant string, request json.RawMessage, refusal shape.ErrorInformation) error
+// RefuseQuote tells a scheme that a tenant will not take a transfer: request is the body of its POST /quotes, version the one
+// that it wants the answer in. An error means that it should be told again.
+type RefuseQuote func(ctx context.Context, tenant, version string, request json.RawMessage, refusal shape.ErrorInformation) error
 
 // quotation is what payee-quote reads.
 type quotation struct {
 	shape.Payment
 	QuoteRequest shape.Text[json.RawMessage] `json:"quoteSwitchRequest"`
 	QuoteID      string                      `json:"quoteId"`
+	Version      string                      `json:"version"`
 }
 
 // id is the quote's id. One of the flows waits by it, and nobody else sets it there.
@@ -43,7 +44,9 @@ func PayeeQuote(dfsp string, systems jobs.Systems, refuse RefuseQuote) sdk.Handl
 		refused := func(r contract.Result) sdk.Outcome[shape.Variables] {
 			answer := failed(shape.VarQuoteFailed, r, shape.PayeeSide).With(shape.Variables{contract.VarQuote: contract.QuoteResult{Result: r}})
 			if refuse != nil {
-				err := refuse(ctx, q.Tenant, q.QuoteRequest.Value, shape.Refusal(r, shape.PayeeSide).Value)
+				why := shape.Refusal(r, shape.PayeeSide).Value
+				answer[contract.VarRefusal] = contract.SchemeResult{Result: r, SchemeCode: why.ErrorInformation.Code} // to be said again
+				err := refuse(ctx, q.Tenant, q.Version, q.QuoteRequest.Value, why)
 				if err != nil && !jobs.Last(j.JobInfo) {
 					return sdk.NotSent[shape.Variables](err)
 				}

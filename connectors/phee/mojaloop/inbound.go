@@ -146,6 +146,7 @@ func (in *Inbound) TransactionAnswered(ctx context.Context, a TransactionAnswere
 type PartyAsked struct {
 	Tenant, ID  string
 	From        string // the FSP that asks
+	Version     string // of FSPIOP, that the answer is wanted in; empty is the tenant's
 	Party       contract.Party
 	CallbackURL string
 }
@@ -154,7 +155,7 @@ type PartyAsked struct {
 func (in *Inbound) PartyAsked(ctx context.Context, a PartyAsked) error {
 	return in.start(ctx, sdk.OnceKey{Tenant: a.Tenant, API: APIParties, Key: a.ID}, "PayeePartyLookup-"+a.Tenant, nil, shape.Variables{
 		contract.VarTenant: a.Tenant, contract.VarTransactionID: a.ID, "partyIdType": a.Party.Type, "partyId": a.Party.ID,
-		"initiatorFspId": a.From, "X-Lookup-Callback-Url": a.CallbackURL,
+		"initiatorFspId": a.From, "X-Lookup-Callback-Url": a.CallbackURL, contract.VarVersion: a.Version,
 	})
 }
 
@@ -162,6 +163,7 @@ func (in *Inbound) PartyAsked(ctx context.Context, a PartyAsked) error {
 type QuoteAsked struct {
 	Tenant, QuoteID, TransactionID string
 	From                           string
+	Version                        string // of FSPIOP, that the answer is wanted in; empty is the tenant's
 	Body                           json.RawMessage
 }
 
@@ -178,7 +180,7 @@ func (in *Inbound) QuoteAskedOnce(ctx context.Context, a QuoteAsked, hash []byte
 		OnceKey: sdk.OnceKey{Tenant: a.Tenant, API: APIQuotes, Key: a.QuoteID}, BodyHash: hash, ProcessID: "PayeeQuoteTransfer-" + a.Tenant,
 		Variables: shape.Variables{
 			contract.VarTenant: a.Tenant, contract.VarTransactionID: a.TransactionID, shape.VarQuoteID: a.QuoteID,
-			"initiatorFspId": a.From, "source": a.From, "quoteSwitchRequest": shape.TextOf(a.Body),
+			"initiatorFspId": a.From, "source": a.From, "quoteSwitchRequest": shape.TextOf(a.Body), contract.VarVersion: a.Version,
 		},
 	})
 }
@@ -187,6 +189,7 @@ func (in *Inbound) QuoteAskedOnce(ctx context.Context, a QuoteAsked, hash []byte
 type TransferAsked struct {
 	Tenant, TransferID, TransactionID string
 	From                              string
+	Version                           string // of FSPIOP, that the answer is wanted in; empty is the tenant's
 	Body                              json.RawMessage
 	Payee                             contract.Party // whom its packet names; zero where the scheme has no packets
 	Life                              time.Duration  // until it expires; 0 when it does not
@@ -197,7 +200,7 @@ type TransferAsked struct {
 func (in *Inbound) TransferAsked(ctx context.Context, a TransferAsked) error {
 	m, err := shape.Message(a.Tenant, contract.ChannelMojaloop, a.From, MessageTransferMessage, a.TransactionID, shape.Variables{
 		shape.VarTransferRequest: shape.TextOf(a.Body), contract.VarIncomingTransferID: a.TransferID, contract.VarPayee: a.Payee,
-		contract.VarHold: contract.Result{Outcome: contract.Done, Source: shape.SourceScheme},
+		contract.VarHold: contract.Result{Outcome: contract.Done, Source: shape.SourceScheme}, contract.VarVersion: a.Version,
 	}, a.TransferID)
 	if err != nil {
 		return err

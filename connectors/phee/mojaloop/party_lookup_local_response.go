@@ -17,6 +17,7 @@ func PartyLookupLocalResponse(dfsp string, scheme Scheme) sdk.Handler {
 		Type        string                             `json:"partyIdType"`
 		ID          string                             `json:"partyId"`
 		Asker       string                             `json:"initiatorFspId"`
+		Version     string                             `json:"version"`
 		Party       shape.Text[json.RawMessage]        `json:"payeePartyResponse"`
 		Failed      bool                               `json:"partyLookupFailed"`
 		Error       shape.Text[shape.ErrorInformation] `json:"errorInformation"`
@@ -25,7 +26,7 @@ func PartyLookupLocalResponse(dfsp string, scheme Scheme) sdk.Handler {
 	return request[input]{
 		jobType: "party-lookup-local-response-" + dfsp, must: true,
 		send: func(ctx context.Context, _ sdk.JobInfo, in input) error {
-			answer := PartyAnswer{Tenant: in.Tenant, To: in.Asker, ID: contract.Party{Type: in.Type, ID: in.ID}, Party: in.Party.Value, CallbackURL: in.CallbackURL}
+			answer := PartyAnswer{Tenant: in.Tenant, To: in.Asker, Version: in.Version, ID: contract.Party{Type: in.Type, ID: in.ID}, Party: in.Party.Value, CallbackURL: in.CallbackURL}
 			if in.Failed || !in.Party.Set {
 				answer.Party, answer.Error = nil, reason(in.Error, "3204", "the party is not known here")
 			}

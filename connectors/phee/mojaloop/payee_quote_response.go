@@ -9,7 +9,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// PayeeQuoteResponse serves payee-quote-response-{dfsp}: answer a quote with packet and condition.
+// PayeeQuoteResponse serves payee-quote-response-{dfsp}: answer a quote with packet and condition. What was said stays in the
+// instance: it is said again when the quote is asked for again.
 func PayeeQuoteResponse(dfsp string, scheme Scheme) sdk.Handler {
 	type charges struct {
 		Fee        contract.Amount `json:"fspFee"`
@@ -17,20 +18,25 @@ func PayeeQuoteResponse(dfsp string, scheme Scheme) sdk.Handler {
 	}
 	type input struct {
 		Tenant  string                             `json:"tenantId"`
+		Version string                             `json:"version"`
 		Request shape.Text[json.RawMessage]        `json:"quoteSwitchRequest"`
 		Local   shape.Text[charges]                `json:"localQuoteResponse"`
 		Failed  bool                               `json:"quoteFailed"`
 		Error   shape.Text[shape.ErrorInformation] `json:"errorInformation"`
 	}
-	return request[input]{
-		jobType: "payee-quote-response-" + dfsp, must: true,
-		send: func(ctx context.Context, _ sdk.JobInfo, in input) error {
-			answer := QuoteAnswer{Tenant: in.Tenant, Request: in.Request.Value, Fee: in.Local.Value.Fee, Commission: in.Local.Value.Commission}
-			if in.Failed || !in.Local.Set {
-				answer.Error = reason(in.Error, "5100", "the payee's institution gives no quote")
-			}
-			return scheme.AnswerQuote(ctx, answer)
-		},
-		answer: func(input) shape.Variables { return shape.Variables{} },
-	}.handler()
+	return sdk.Handle("payee-quote-response-"+dfsp, func(ctx context.Context, j sdk.Job[input]) sdk.Outcome[shape.Variables] {
+		in := j.Variables
+		answer := QuoteAnswer{Tenant: in.Tenant, Version: in.Version, Request: in.Request.Value, Fee: in.Local.Value.Fee, Commission: in.Local.Value.Commission}
+		if in.Failed || !in.Local.Set {
+			answer.Error = reason(in.Error, "5100", "the payee's institution gives no quote")
+		}
+		said, err := scheme.AnswerQuote(ctx, answer)
+		switch {
+		case err != nil:
+			return sdk.NotSent[shape.Variables](err)
+		case said.SchemeCode != "":
+			return sdk.Done(shape.Variables{contract.VarRefusal: said})
+		}
+		return sdk.Done(shape.Variables{contract.VarTerms: said.Terms})
+	})
 }

@@ -15,6 +15,7 @@ import (
 func PayeeTransferResponse(dfsp string, scheme Scheme) sdk.Handler {
 	type input struct {
 		Tenant  string                             `json:"tenantId"`
+		Version string                             `json:"version"`
 		Request shape.Text[json.RawMessage]        `json:"switchTransferRequest"`
 		Quote   shape.Text[json.RawMessage]        `json:"quoteSwitchRequest"`
 		Failed  bool                               `json:"transferCreateFailed"`
@@ -26,7 +27,7 @@ func PayeeTransferResponse(dfsp string, scheme Scheme) sdk.Handler {
 		if in.Credit.Outcome == contract.Unknown {
 			return sdk.Fatal[shape.Variables](errUnknownCredit)
 		}
-		answer := TransferAnswer{Tenant: in.Tenant, Request: in.Request.Value, Quote: in.Quote.Value, InstanceKey: j.ProcessInstanceKey}
+		answer := TransferAnswer{Tenant: in.Tenant, Version: in.Version, Request: in.Request.Value, Quote: in.Quote.Value, InstanceKey: j.ProcessInstanceKey}
 		end := shape.Variables{contract.VarBook: contract.Result{Outcome: contract.Done, Source: shape.SourceScheme}}
 		if in.Failed {
 			answer.Error = reason(in.Error, "5000", "the payee's institution does not take the transfer")

@@ -18,8 +18,9 @@ type Scheme interface {
 	AnswerParty(ctx context.Context, a PartyAnswer) error
 	// RequestQuote sends POST /quotes.
 	RequestQuote(ctx context.Context, r QuoteRequest) error
-	// AnswerQuote answers POST /quotes: PUT /quotes with packet and condition, or its /error.
-	AnswerQuote(ctx context.Context, a QuoteAnswer) error
+	// AnswerQuote answers POST /quotes: PUT /quotes with packet and condition, or its /error. said has the terms or the error's code, where
+	// they may have to be said again.
+	AnswerQuote(ctx context.Context, a QuoteAnswer) (said contract.SchemeResult, err error)
 	// PrepareTransfer sends POST /transfers with the packet and condition of the quote.
 	PrepareTransfer(ctx context.Context, r TransferRequest) error
 	// AnswerTransfer answers POST /transfers: PUT /transfers with the fulfilment, or its /error.
@@ -55,6 +56,7 @@ type PartyRequest struct {
 type PartyAnswer struct {
 	Tenant      string
 	To          string // the FSP that asked
+	Version     string // of FSPIOP, that the answer is wanted in; empty is the tenant's
 	ID          contract.Party
 	Party       json.RawMessage
 	Error       *shape.ErrorInformation
@@ -76,6 +78,7 @@ type QuoteRequest struct {
 type QuoteAnswer struct {
 	Tenant          string
 	Request         json.RawMessage // the body of POST /quotes
+	Version         string          // of FSPIOP, that the answer is wanted in; empty is the tenant's
 	Fee, Commission contract.Amount
 	Error           *shape.ErrorInformation
 }
@@ -94,7 +97,8 @@ type TransferAnswer struct {
 	Request     json.RawMessage // the body of POST /transfers
 	Quote       json.RawMessage // the body of POST /quotes that it belongs to
 	Error       *shape.ErrorInformation
-	InstanceKey int64 // of the flow that answers
+	InstanceKey int64  // of the flow that answers
+	Version     string // of FSPIOP, that the answer is wanted in; empty is the tenant's
 }
 
 // TransactionRequest asks a payer's DFSP to pay.

@@ -15,23 +15,30 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
+// Log starts and finds instances; *sdk.Client is one.
+type Log interface {
+	adapter.Engine
+	Binder
+}
+
 // Engine is what a participant's server starts instances with: its requests become those of Payment Hub EE's flows. Everything else
 // goes to the engine as it is.
 type Engine struct {
-	adapter.Engine
+	Log
 	in          *mojaloop.Inbound
 	participant *adapter.Participant
 }
 
 // NewEngine makes the engine of a participant.
-func NewEngine(engine adapter.Engine, in *mojaloop.Inbound, participant *adapter.Participant) *Engine {
-	return &Engine{Engine: engine, in: in, participant: participant}
+func NewEngine(engine Log, in *mojaloop.Inbound, participant *adapter.Participant) *Engine {
+	return &Engine{Log: engine, in: in, participant: participant}
 }
 
 // begin is what a request starts with.
 type begin struct {
 	Tenant   string          `json:"tenantId"`
 	Source   string          `json:"source"`
+	Version  string          `json:"version"`
 	Body     json.RawMessage `json:"body"`
 	Resource string          `json:"resource"`
 	Party    contract.Party  `json:"party"`
@@ -52,9 +59,9 @@ func (e *Engine) Create(ctx context.Context, processID string, variables any) (s
 		return sdk.Instance{}, err
 	}
 	if b.Resource != string(fspiop.Parties) {
-		return e.Engine.Create(ctx, processID, variables)
+		return e.Log.Create(ctx, processID, variables)
 	}
-	return sdk.Instance{}, e.in.PartyAsked(ctx, mojaloop.PartyAsked{Tenant: b.Tenant, ID: uuid.NewString(), From: b.Source, Party: b.Party})
+	return sdk.Instance{}, e.in.PartyAsked(ctx, mojaloop.PartyAsked{Tenant: b.Tenant, ID: uuid.NewString(), From: b.Source, Version: b.Version, Party: b.Party})
 }
 
 // CreateOnce starts PayeeQuoteTransfer-{tenant} for POST /quotes, and passes POST /transfers on to the instance of its quote.
@@ -69,22 +76,26 @@ func (e *Engine) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, b
 		if err := json.Unmarshal(b.Body, &body); err != nil {
 			return sdk.Instance{}, false, err
 		}
-		asked := mojaloop.QuoteAsked{Tenant: b.Tenant, QuoteID: body.QuoteID, TransactionID: body.TransactionID, From: b.Source, Body: b.Body}
+		asked := mojaloop.QuoteAsked{Tenant: b.Tenant, QuoteID: body.QuoteID, TransactionID: body.TransactionID, From: b.Source, Version: b.Version, Body: b.Body}
 		return e.in.QuoteAskedOnce(ctx, asked, once.BodyHash)
 	case contract.APISchemeTransfers:
-		return sdk.Instance{}, true, e.transfer(ctx, b)
+		return sdk.Instance{}, true, e.transfer(ctx, b, once)
 	}
-	return e.Engine.CreateOnce(ctx, once)
+	return e.Log.CreateOnce(ctx, once)
 }
 
-// transfer passes a transfer on that is under terms of ours and in time, and refuses any other at once.
-func (e *Engine) transfer(ctx context.Context, b begin) error {
+// transfer passes a transfer on that is under terms of ours and in time, and refuses any other at once. The error is sdk.ErrKeyReused
+// when another one with its id was passed on.
+func (e *Engine) transfer(ctx context.Context, b begin, once sdk.Once) error {
+	if err := e.unmodified(ctx, once); err != nil {
+		return err
+	}
 	var body fspiop.TransfersPost
 	if err := json.Unmarshal(b.Body, &body); err != nil {
 		return err
 	}
 	packet, err := e.own(body)
-	_, transactionID := packet.IDs()
+	quoteID, transactionID := packet.IDs()
 	if err != nil || transactionID == "" {
 		return e.refuse(ctx, b, body, fspiop.CodeValidation)
 	}
@@ -93,9 +104,12 @@ func (e *Engine) transfer(ctx context.Context, b begin) error {
 	if life <= 0 {
 		return e.refuse(ctx, b, body, fspiop.CodeTransferExpired)
 	}
+	if err := e.remember(ctx, once, quoteID); err != nil {
+		return err
+	}
 	_, payee := packet.Parties()
 	return e.in.TransferAsked(ctx, mojaloop.TransferAsked{
-		Tenant: b.Tenant, TransferID: body.TransferID, TransactionID: transactionID, From: b.Source, Body: b.Body, Life: life,
+		Tenant: b.Tenant, TransferID: body.TransferID, TransactionID: transactionID, From: b.Source, Version: b.Version, Body: b.Body, Life: life,
 		Payee: contract.Party{Type: payee.PartyIDType, ID: payee.PartyIdentifier, SubID: payee.PartySubIDOrType},
 	})
 }
@@ -106,7 +120,7 @@ func (e *Engine) refuse(ctx context.Context, b begin, body fspiop.TransfersPost,
 	if !errors.Is(err, sdk.ErrNotFound) {
 		return err
 	}
-	return settled(e.participant.SayError(ctx, fspiop.Transfers, "/"+body.TransferID, b.Source, code))
+	return settled(e.participant.SayError(ctx, fspiop.Transfers, "/"+body.TransferID, b.Source, b.Version, code))
 }
 
 // own checks packet, condition and amount of a transfer, and gives the packet.

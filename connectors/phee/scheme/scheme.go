@@ -94,13 +94,13 @@ func (s *Scheme) AnswerParty(ctx context.Context, a mojaloop.PartyAnswer) error 
 		return err
 	}
 	if a.Error != nil {
-		return settled(p.SayError(ctx, fspiop.Parties, adapter.PartyPath(a.ID), a.To, a.Error.ErrorInformation.Code))
+		return settled(p.SayError(ctx, fspiop.Parties, adapter.PartyPath(a.ID), a.To, a.Version, a.Error.ErrorInformation.Code))
 	}
 	var party struct {
 		Name string `json:"name"`
 	}
 	_ = json.Unmarshal(a.Party, &party) // without a name it is answered too
-	return settled(p.SayParty(ctx, a.ID, party.Name, a.To))
+	return settled(p.SayParty(ctx, a.ID, party.Name, a.To, a.Version))
 }
 
 // settled ends an answer that the hub will never take: telling it again changes nothing.
@@ -137,20 +137,22 @@ func party(p contract.Party, fsp string) fspiop.Party {
 }
 
 // AnswerQuote sends PUT /quotes, or its /error.
-func (s *Scheme) AnswerQuote(ctx context.Context, a mojaloop.QuoteAnswer) error {
+func (s *Scheme) AnswerQuote(ctx context.Context, a mojaloop.QuoteAnswer) (said contract.SchemeResult, err error) {
 	p, err := s.participant(a.Tenant)
 	if err != nil {
-		return err
+		return said, err
 	}
 	var request fspiop.QuotesPost
 	if err := json.Unmarshal(a.Request, &request); err != nil {
-		return fmt.Errorf("quoteSwitchRequest is no body of POST /quotes: %w", err)
+		return said, fmt.Errorf("quoteSwitchRequest is no body of POST /quotes: %w", err)
 	}
 	to := request.Payer.PartyIDInfo.FSPID
 	if a.Error != nil {
-		return settled(p.SayError(ctx, fspiop.Quotes, "/"+request.QuoteID, to, a.Error.ErrorInformation.Code))
+		said.SchemeCode = a.Error.ErrorInformation.Code
+		return said, settled(p.SayError(ctx, fspiop.Quotes, "/"+request.QuoteID, to, a.Version, said.SchemeCode))
 	}
-	return settled(p.SayQuote(ctx, request, a.Fee, s.now(), to))
+	said, err = p.SayQuote(ctx, request, a.Fee, s.now(), to, a.Version)
+	return said, settled(err)
 }
 
 // PrepareTransfer sends POST /transfers under the terms of the quote. It expires with the quote, so that a repeat has the same bytes.
@@ -185,12 +187,12 @@ func (s *Scheme) AnswerTransfer(ctx context.Context, a mojaloop.TransferAnswer) 
 		return fmt.Errorf("switchTransferRequest is no body of POST /transfers: %w", err)
 	}
 	if a.Error != nil {
-		return settled(p.SayError(ctx, fspiop.Transfers, "/"+request.TransferID, request.PayerFSP, a.Error.ErrorInformation.Code))
+		return settled(p.SayError(ctx, fspiop.Transfers, "/"+request.TransferID, request.PayerFSP, a.Version, a.Error.ErrorInformation.Code))
 	}
 	if _, err := s.engine.BindShared(ctx, sdk.OnceKey{Tenant: a.Tenant, API: contract.APISchemeTransfers, Key: request.TransferID}, a.InstanceKey); err != nil {
 		return err
 	}
-	return refusal(p.SayTransfer(ctx, request, s.now()))
+	return refusal(p.SayTransfer(ctx, request, s.now(), a.Version))
 }
 
 // AskTransfer sends GET /transfers. The answer comes as a callback, which the flow gets as its transfer-response: here it is not
@@ -207,7 +209,7 @@ func (s *Scheme) AskTransfer(ctx context.Context, tenant, transferID string) con
 	return unknown
 }
 
-var errNotServed = &mojaloop.Refusal{Information: shape.ErrorOf("3001", "requests to pay and registrations are not served for Payment Hub EE's flows over this scheme")}
+var errNotServed = &mojaloop.Refusal{Information: shape.ErrorOf("3001", "requests to pay are not served for Payment Hub EE's flows over this scheme")}
 
 // RequestTransaction is refused: see errNotServed.
 func (s *Scheme) RequestTransaction(context.Context, mojaloop.TransactionRequest) error {
@@ -219,7 +221,11 @@ func (s *Scheme) AnswerTransaction(context.Context, mojaloop.TransactionAnswer) 
 	return errNotServed
 }
 
-// RegisterParty is refused.
-func (s *Scheme) RegisterParty(context.Context, string, contract.Party, string) error {
-	return errNotServed
+// RegisterParty sends POST /participants. The flow does not wait for the scheme's answer.
+func (s *Scheme) RegisterParty(ctx context.Context, tenant string, party contract.Party, currency string) error {
+	p, err := s.participant(tenant)
+	if err != nil {
+		return err
+	}
+	return refusal(p.SayRegistration(ctx, party, currency))
 }

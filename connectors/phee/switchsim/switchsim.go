@@ -246,10 +246,10 @@ type named struct {
 }
 
 // AnswerQuote routes PUT /quotes.
-func (s *Switch) AnswerQuote(ctx context.Context, a mojaloop.QuoteAnswer) error {
+func (s *Switch) AnswerQuote(ctx context.Context, a mojaloop.QuoteAnswer) (said contract.SchemeResult, err error) {
 	var about named
 	if err := json.Unmarshal(a.Request, &about); err != nil {
-		return err
+		return said, err
 	}
 	s.mu.Lock()
 	asked := s.quotes[about.QuoteID]
@@ -261,7 +261,7 @@ func (s *Switch) AnswerQuote(ctx context.Context, a mojaloop.QuoteAnswer) error 
 			"ilpPacket": about.TransactionID, "condition": condition(about.TransactionID),
 		})
 		if err != nil {
-			return err
+			return said, err
 		}
 		answer.Quote = quote
 	}
@@ -269,7 +269,7 @@ func (s *Switch) AnswerQuote(ctx context.Context, a mojaloop.QuoteAnswer) error 
 		answer.Error = e
 		return s.in.QuoteAnswered(ctx, answer)
 	}
-	return s.through(PutQuotes, failed, func() error { return s.in.QuoteAnswered(ctx, answer) })
+	return said, s.through(PutQuotes, failed, func() error { return s.in.QuoteAnswered(ctx, answer) })
 }
 
 // condition stands for an ILP condition: it binds a transfer to its quote.

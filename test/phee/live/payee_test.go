@@ -31,6 +31,8 @@ type payee struct {
 	overdue
 	books     *fineracttest.Subject
 	callbacks sync.Map // path → body
+	media     sync.Map // path → content type
+	version   string   // that answers are asked for in
 }
 
 const ann, bob = "27710000001", "27710000002"
@@ -41,7 +43,7 @@ func newPayee(t *testing.T) *payee {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &payee{overdue: overdue{t: t, id: uuid.NewString()}}
+	p := &payee{overdue: overdue{t: t, id: uuid.NewString()}, version: "1.1"}
 	if p.books, err = fineracttest.Make(fineractdouble.Options{}); err != nil {
 		t.Fatal(err)
 	}
@@ -53,6 +55,7 @@ func newPayee(t *testing.T) *payee {
 	}
 	scheme := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
+		p.media.Store(strings.TrimSuffix(r.URL.Path, "/error"), r.Header.Get("Content-Type"))
 		p.callbacks.Store(strings.TrimSuffix(r.URL.Path, "/error"), string(body))
 	}))
 	t.Cleanup(scheme.Close)
@@ -69,7 +72,7 @@ func (p *payee) say(method, source, resource, path, body string) {
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	media := "application/vnd.interoperability." + resource + "+json;version=1.1"
+	media := "application/vnd.interoperability." + resource + "+json;version=" + p.version
 	r.Close, r.Header = true, http.Header{
 		"Content-Type": {media}, "Accept": {media}, "Date": {time.Now().UTC().Format(http.TimeFormat)}, "Fspiop-Source": {source}, "Fspiop-Destination": {"greenbank"},
 	}
@@ -94,14 +97,20 @@ func (p *payee) hears(path, text string) (body string) {
 	return body
 }
 
-// quote asks for the terms of 10 USD to a customer; instance is its flow from then on.
-func (p *payee) quote(phone string) (terms fspiop.QuotesPut) {
+// askQuote asks for the terms of 10 USD to a customer.
+func (p *payee) askQuote(id, phone string) {
 	p.t.Helper()
-	id := uuid.NewString()
 	p.say(http.MethodPost, "pinkbank", "quotes", "", fmt.Sprintf(`{"quoteId":%q,"transactionId":%q,"amountType":"SEND","amount":{"amount":"10","currency":"USD"},
 		"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q,"fspId":"greenbank"}},
 		"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27820000001","fspId":"pinkbank"}},
 		"transactionType":{"scenario":"TRANSFER","initiator":"PAYER","initiatorType":"CONSUMER"}}`, id, p.id, phone))
+}
+
+// quote asks for terms and waits for them; instance is its flow from then on.
+func (p *payee) quote(phone string) (terms fspiop.QuotesPut) {
+	p.t.Helper()
+	id := uuid.NewString()
+	p.askQuote(id, phone)
 	flow, err := p.client.Lookup(p.t.Context(), sdk.OnceKey{Tenant: dev.PayerBank, API: contract.APISchemeQuotes, Key: id})
 	if err == nil {
 		err = json.Unmarshal([]byte(p.hears("/quotes/"+id, "ilpPacket")), &terms)
@@ -116,9 +125,14 @@ func (p *payee) quote(phone string) (terms fspiop.QuotesPut) {
 // transfer sends a transfer that lives so long, waits for an answer with a text in it, and gives its id.
 func (p *payee) transfer(terms fspiop.QuotesPut, life time.Duration, answer string) string {
 	p.t.Helper()
-	id := uuid.NewString()
+	return p.transferAs(uuid.NewString(), terms, time.Now().Add(life), answer)
+}
+
+// transferAs is transfer with an id and a time of expiry.
+func (p *payee) transferAs(id string, terms fspiop.QuotesPut, expires time.Time, answer string) string {
+	p.t.Helper()
 	p.say(http.MethodPost, "pinkbank", "transfers", "", fmt.Sprintf(`{"transferId":%q,"payerFsp":"pinkbank","payeeFsp":"greenbank","amount":{"amount":"10","currency":"USD"},
-		"ilpPacket":%q,"condition":%q,"expiration":%q}`, id, terms.ILPPacket, terms.Condition, fspiop.FormatDateTime(time.Now().Add(life))))
+		"ilpPacket":%q,"condition":%q,"expiration":%q}`, id, terms.ILPPacket, terms.Condition, fspiop.FormatDateTime(expires)))
 	p.hears("/transfers/"+id, answer)
 	return id
 }
