@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"strings"
 	"time"
@@ -31,25 +32,28 @@ type step struct {
 	action, role string
 	code         string // the transfer code
 	move         guard.Move
+	// halfway says that an earlier step of the move has had its effect, so that no refusal of this one is the last word.
+	halfway bool
 }
 
 // steps are what a move takes. A credit is undone by a hold and its booking, so that what has been spent is refused.
 func steps(m guard.Move) []step {
 	own, target := transferCode(m.Reference), transferCode(m.Target)
-	switch m.Operation {
-	case ams.OperationHold:
-		return []step{{actionPrepare, rolePayer, own, m}}
-	case ams.OperationBook:
-		return []step{{actionCreate, rolePayer, target, m}}
-	case ams.OperationRelease:
-		return []step{{actionRelease, rolePayer, target, m}}
-	case ams.OperationCredit:
-		return []step{{actionCreate, rolePayee, own, m}}
+	switch {
+	case m.Operation == ams.OperationHold:
+		return []step{{action: actionPrepare, role: rolePayer, code: own, move: m}}
+	case m.Operation == ams.OperationBook:
+		return []step{{action: actionCreate, role: rolePayer, code: target, move: m}}
+	case m.Operation == ams.OperationRelease:
+		return []step{{action: actionRelease, role: rolePayer, code: target, move: m}}
+	case m.Operation == ams.OperationCredit || m.TargetOperation == ams.OperationBook:
+		return []step{{action: actionCreate, role: rolePayee, code: own, move: m}}
+	default:
+		return []step{
+			{action: actionPrepare, role: rolePayer, code: own, move: m},
+			{action: actionCreate, role: rolePayer, code: own, move: m, halfway: true},
+		}
 	}
-	if m.TargetOperation == ams.OperationBook {
-		return []step{{actionCreate, rolePayee, own, m}}
-	}
-	return []step{{actionPrepare, rolePayer, own, m}, {actionCreate, rolePayer, own, m}}
 }
 
 // namespace makes our ids of version 5 unlike everybody else's.
@@ -107,10 +111,10 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 		return c.moveLoan(ctx, number, m)
 	}
 	var outcome ams.Outcome[time.Time]
-	for i, s := range steps(m) {
+	for _, s := range steps(m) {
 		sent := c.command(ctx, s, "/interoperation/transfers?action="+s.action, s.body())
 		outcome = then(sent, func(reply wire.Reply) ams.Outcome[time.Time] { return c.judge(ctx, s, reply) })
-		if _, no := outcome.Rejection(); no && i > 0 {
+		if _, no := outcome.Rejection(); no && s.halfway {
 			return ams.Unknown[time.Time](outcome.Err()) // half of it is done: it is gone on with later
 		}
 		if outcome.Kind() != ams.KindDone {
@@ -133,11 +137,14 @@ func (c *core) command(ctx context.Context, s step, path string, body any) ams.O
 			return failed(err)
 		}
 		last = fmt.Errorf("fineract answers %d to %s: %s", reply.Status, s.action, reason(reply))
+		stored := reply.Header.Get("x-served-from-cache") == "true"
 		switch {
 		case reply.Status == http.StatusTooEarly || reply.Status == http.StatusConflict:
 			// The command with this key is still running, or lost a race for the account: the same again.
-		case reply.Status >= 500 && reply.Header.Get("x-served-from-cache") == "true":
+		case reply.Status >= 500 && stored:
 			again++ // it failed for good under this key; the transfer code keeps it from being done twice under another
+		case reply.Status >= 400 && stored && s.halfway:
+			again = rand.Int() // likewise, but it may have been refused any number of times, and nobody counts them
 		default:
 			return ams.Done(reply)
 		}
