@@ -99,7 +99,7 @@ type Capabilities struct {
 	// Fees: Quote may answer charges above zero.
 	Fees bool
 	// HoldSurvivesFreeze: a hold can be booked and released although its account has been frozen since. A system without it
-	// refuses the booking until the account is open again; the booking is then repeated under the same reference.
+	// refuses both with CodeAccountFrozen until the account is open again, and takes them then under the same reference.
 	HoldSurvivesFreeze bool
 	// Loans: a Credit to a LoanAccount is a repayment, which Validate, Quote, Status and Reverse know as any other credit. Nothing is
 	// paid from a loan, and it has neither Balance nor Statement here: CodeUnsupported. The adapter's own tests assert it.

@@ -21,6 +21,7 @@ func Rules() []Rule {
 		{"a booked hold cannot be released", ruleReleaseBooked},
 		{"a released hold cannot be booked", ruleBookReleased},
 		{"a hold is kept on a frozen account", ruleHoldIsAPromise},
+		{"a release that a freeze kept back is taken afterwards", ruleReleaseAfterFreeze},
 		{"a hold past its expiry is visible and still there", ruleExpiry},
 		{"a credit adds", ruleCredit},
 		{"a booking is reversed wholly and once", ruleReverseBooking},

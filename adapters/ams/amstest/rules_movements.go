@@ -202,6 +202,29 @@ func ruleHoldIsAPromise(c *Case) {
 	c.balance("alice", 300, 0)
 }
 
+// ruleReleaseAfterFreeze lets a system refuse releases while the account is frozen, but neither for good nor as done already.
+func ruleReleaseAfterFreeze(c *Case) {
+	c.account("alice", 500)
+	done(c, c.hold("t", "alice", 200))
+	done(c, c.hold("u", "alice", 100))
+	another := func() ams.Outcome[ams.Receipt] {
+		return c.sys().Release(c.ctx, ams.ReleaseRequest{Reference: releaseOf("other"), Hold: holdOf("u")})
+	}
+	c.standing("alice", ams.StandingFrozen)
+	for range 6 {
+		c.release("t")
+	}
+	if first := c.release("u"); first.Kind() != ams.KindDone {
+		rejected(c, first, ams.CodeAccountFrozen)
+		rejected(c, another(), ams.CodeAccountFrozen)
+		c.balance("alice", 500, 300)
+	}
+	c.standing("alice", ams.StandingOpen)
+	done(c, c.release("t"))
+	rejected(c, another(), ams.CodeHoldReleased)
+	c.balance("alice", 500, 0)
+}
+
 func ruleExpiry(c *Case) {
 	c.needs(c.sys().Capabilities().ExpiryVisible, "ExpiryVisible")
 	c.account("alice", 500)

@@ -10,7 +10,7 @@
 //
 // What Fineract lacks is added by package guard, on notes that are kept outside of Fineract: a status by reference, fences, and
 // that a released hold is never booked (Fineract itself books it). What cannot be promised: a hold does not survive that its
-// account is blocked (the booking is refused until it is unblocked, and is then taken); part of a hold cannot be booked; charges
+// account is blocked (booking and release are refused until it is unblocked); part of a hold cannot be booked; charges
 // that a product has on withdrawals are taken by Fineract, whatever was quoted; and whoever uses the interoperation API beside
 // payhub with payhub's transfer codes goes past the fence.
 package fineract

@@ -8,8 +8,8 @@
 // decision, although the system itself would take a booking after a release. What the guard cannot rule out is what does not pass
 // it: a clerk or another program that moves the same money at the system directly.
 //
-// A refusal is final, with one exception: a booking that the system refused may be sent again under the same reference. The
-// money has moved at the scheme by then, so the only way out is that the booking is taken in the end.
+// A refusal is final, with one exception: a booking or release that the system refused may be sent again under the same reference.
+// The scheme has decided by then and nobody else may end the hold, so the only way out is that it is taken in the end.
 package guard
 
 import (
@@ -36,7 +36,7 @@ type Move struct {
 	Reason string `json:"reason,omitempty"`
 	// At is when the operation was first asked for, by the clock of payhub.
 	At time.Time `json:"at"`
-	// Attempt is how often the system has refused this booking for good: a system that stores refusals under an idempotency key
+	// Attempt is how often the system has refused this booking or release: a system that stores refusals under an idempotency key
 	// needs another key then. Zero for everything else.
 	Attempt int `json:"-"`
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"sort"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -139,9 +140,15 @@ func (o *operation) done(now, at time.Time) effect {
 	return effect{Account: o.Account, Amount: o.Amount, At: at.UTC().Truncate(time.Millisecond)}
 }
 
-// refusedBySystem notes a refusal of the system. Of a booking it is not the last word.
+// endsHold says whether the move is a booking or a release. It keeps its hold's register when the system refuses it, so nobody else
+// can end that hold: the refusal must not be the last word.
+func (m Move) endsHold() bool {
+	return m.Operation == ams.OperationBook || m.Operation == ams.OperationRelease
+}
+
+// refusedBySystem notes a refusal of the system: for good, or as one attempt to end a hold.
 func (g *Guard) refusedBySystem(ctx context.Context, o *operation, r ams.Rejection) ams.Outcome[ams.Receipt] {
-	if o.Operation != ams.OperationBook {
+	if !o.endsHold() {
 		return g.refuse(ctx, o, &r)
 	}
 	if _, _, err := g.notes.Once(ctx, refusalName(o.Reference, o.Attempt), []byte("{}")); err != nil {
@@ -150,16 +157,24 @@ func (g *Guard) refusedBySystem(ctx context.Context, o *operation, r ams.Rejecti
 	return refused[ams.Receipt](r)
 }
 
-// refusals counts how often the system has refused a booking.
+// refusals counts how often the system has refused to end a hold. An account may be frozen for months, with an attempt every few
+// minutes, so the first free number is found by doubling and halving.
 func (g *Guard) refusals(ctx context.Context, m Move) (n int, err error) {
-	for m.Operation == ams.OperationBook {
-		there, err := g.notes.Read(ctx, refusalName(m.Reference, n))
-		if err != nil || there == nil {
-			return n, err
-		}
-		n++
+	if !m.endsHold() {
+		return 0, nil
 	}
-	return 0, nil
+	free := func(attempt int) bool {
+		var there []byte
+		if err == nil {
+			there, err = g.notes.Read(ctx, refusalName(m.Reference, attempt))
+		}
+		return err != nil || there == nil
+	}
+	for !free(n) {
+		n = 2*n + 1
+	}
+	n = sort.Search(n, free)
+	return n, err
 }
 
 // refuse notes a refusal and answers what is noted: the first word counts.

@@ -91,7 +91,7 @@ func (g *Guard) Release(ctx context.Context, request ams.ReleaseRequest) ams.Out
 		case err != nil:
 			return ams.NotSent[ams.Receipt](err)
 		case end.By != o.Reference:
-			return g.refuse(ctx, o, end.rejection(o.Target))
+			return g.secondRelease(ctx, o, end)
 		}
 		hold, err = g.intention(ctx, o.Target)
 		switch {
@@ -110,6 +110,17 @@ func (g *Guard) Release(ctx context.Context, request ams.ReleaseRequest) ams.Out
 			return g.carryOut(ctx, o)
 		})
 	})
+}
+
+// secondRelease answers a release of a hold that another operation ends. That the hold has been released is said only when it is
+// so: the first release may have been refused or lost, and is carried out first.
+func (g *Guard) secondRelease(ctx context.Context, o *operation, end *ending) ams.Outcome[ams.Receipt] {
+	if end.Operation == ams.OperationRelease {
+		if first := g.Release(ctx, ams.ReleaseRequest{Reference: end.By, Hold: o.Target}); first.Kind() != ams.KindDone {
+			return first
+		}
+	}
+	return g.refuse(ctx, o, end.rejection(o.Target))
 }
 
 // Reverse undoes a booking or credit, or keeps it from ever coming.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -34,6 +35,22 @@ type stage struct {
 	payments map[string]contract.Outcome
 	schemes  map[string]contract.Outcome
 	asked    map[string]int
+
+	// refusals is how many more releases are refused, as by a system whose holds do not survive a freeze.
+	refusals atomic.Int64
+}
+
+// refusing is the stage's ledger with its refusals.
+type refusing struct {
+	ams.System
+	left *atomic.Int64
+}
+
+func (r refusing) Release(ctx context.Context, request ams.ReleaseRequest) ams.Outcome[ams.Receipt] {
+	if r.left.Add(-1) >= 0 {
+		return ams.Rejected[ams.Receipt](ams.CodeAccountFrozen, "frozen")
+	}
+	return r.System.Release(ctx, request)
 }
 
 func newStage(t *testing.T) *stage {
@@ -69,7 +86,8 @@ func newStage(t *testing.T) *stage {
 			return contract.Result{Outcome: outcome}, nil
 		},
 	})
-	worker := s.client.NewWorker(append(handlers, jobs.Release(systems)), sdk.Name("reaper"))
+	release := jobs.Release(func(string) (ams.System, bool) { return refusing{books.Ledger, &s.refusals}, true })
+	worker := s.client.NewWorker(append(handlers, release), sdk.Name("reaper"))
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- worker.Run(ctx) }()
@@ -173,6 +191,17 @@ func TestAHoldOfAPaymentThatIsSurelyOverIsReleased(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A hold is checked once only, so its check must outlast a frozen account.
+func TestAReleaseThatIsRefusedIsRepeated(t *testing.T) {
+	s := newStage(t)
+	s.hold("h", time.Time{})
+	s.say("h", contract.Rejected, contract.Rejected)
+	s.refusals.Store(2)
+	s.advance(2 * time.Hour)
+	s.start()
+	s.until("the hold is released", func() bool { return !s.held("h") })
 }
 
 func TestAHoldIsKeptWhileMoneyMayMove(t *testing.T) {
