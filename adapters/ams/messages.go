@@ -89,7 +89,7 @@ type Quote struct {
 type HoldRequest struct {
 	Reference Reference
 	Account   Account
-	// Amount is what to reserve, fees included; positive.
+	// Amount is what to reserve; positive. A system that takes a fee by itself with the booking reserves that beside it.
 	Amount money.Amount
 	// Expires is when the payment is surely over. It is no part of the body that makes a repeated reference a conflict: the first
 	// expiry stays.

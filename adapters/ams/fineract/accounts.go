@@ -113,8 +113,11 @@ type entry struct {
 	Note     string      `json:"note"`
 }
 
+// debits are the types of transactions that take money from an account; Fineract's amounts have no sign.
+var debits = []string{"WITHDRAWAL", "WITHDRAWAL_FEE", "ANNUAL_FEE", "PAY_CHARGE", "OVERDRAFT_INTEREST", "WITHHOLD_TAX"}
+
 // Statement lists an account's debits and credits. The references are those in the notes that go with transfers; what was not
-// moved by payhub has none.
+// moved by payhub has none, nor has a fee.
 func (c *core) Statement(ctx context.Context, request ams.StatementRequest) ams.Outcome[ams.Statement] {
 	if _, loan := request.Account.Loan(); loan {
 		return notOfALoan[ams.Statement](request.Account)
@@ -157,7 +160,7 @@ func (e entry) line() (ams.Line, error) {
 		return ams.Line{}, err
 	}
 	line := ams.Line{Sequence: number(e.ID), At: at, Amount: amount, Balance: balance}
-	if e.Type == "WITHDRAWAL" {
+	if slices.Contains(debits, e.Type) {
 		line.Amount = amount.Neg()
 	}
 	line.Operation, line.Reference = remarked(e.Note)

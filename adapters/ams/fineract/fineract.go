@@ -5,14 +5,17 @@
 // Fineract's interoperation has none. The transfer code is the reference of the hold, so that it is the same in every attempt.
 // Every command carries an Idempotency-Key that is made of the reference too.
 //
+// A product's charge on withdrawals is quoted before a hold and held with its amount, so that an account that cannot pay both is
+// refused then. Receipts and statuses name the amount alone; the fee is a line of its own on the statement.
+//
 // An ams.LoanAccount is the account number of a loan, and so is the party ACCOUNT_ID with the sub-id LOAN. A credit to it is a
 // repayment by the loans API, with the transfer code as its external id, which Fineract takes once; a reversal adjusts it to nothing.
 //
 // What Fineract lacks is added by package guard, on notes that are kept outside of Fineract: a status by reference, fences, and
 // that a released hold is never booked (Fineract itself books it). What cannot be promised: a hold does not survive that its
-// account is blocked (booking and release are refused until it is unblocked); part of a hold cannot be booked; charges
-// that a product has on withdrawals are taken by Fineract, whatever was quoted; and whoever uses the interoperation API beside
-// payhub with payhub's transfer codes goes past the fence.
+// account is blocked (booking and release are refused until it is unblocked); part of a hold cannot be booked; Fineract
+// takes the charge that is in force at the booking, whatever was held; and whoever uses the interoperation API beside payhub with
+// payhub's transfer codes goes past the fence.
 package fineract
 
 import (

@@ -166,7 +166,7 @@ func TestAnswersThatAreNoAnswer(t *testing.T) {
 			system := bank(t, fineractdouble.Options{User: "mifos", Password: "password"}, func(h http.Handler) http.Handler {
 				return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 					mu.Lock()
-					answer := broken && r.Method == http.MethodPost
+					answer := broken && r.URL.Query().Has("action")
 					mu.Unlock()
 					if answer {
 						w.WriteHeader(test.status)
@@ -202,11 +202,11 @@ func TestAKeyWithAStoredFailureIsLeftBehind(t *testing.T) {
 			key := r.Header.Get("Idempotency-Key")
 			mu.Lock()
 			cached, first := failed[key], len(failed) == 0
-			if r.Method == http.MethodPost && first {
+			if r.URL.Query().Has("action") && first {
 				failed[key] = true
 			}
 			mu.Unlock()
-			if r.Method == http.MethodPost && (first || cached) {
+			if r.URL.Query().Has("action") && (first || cached) {
 				if cached {
 					w.Header().Set("x-served-from-cache", "true")
 				}
@@ -272,7 +272,6 @@ func TestABookingIsRepeatedUntilItIsTaken(t *testing.T) {
 	}
 }
 
-// Fineract's fee is told, and is no part of what is held: it takes it itself.
 func TestAQuoteTellsTheFee(t *testing.T) {
 	system := bank(t, fineractdouble.Options{User: "mifos", Password: "password", WithdrawalFee: 25}, plain, basic)
 	quote, _ := system.Quote(t.Context(), ams.QuoteRequest{Reference: "t:quote", Account: "alice", Direction: ams.DirectionDebit, Amount: usd(100)}).Value()

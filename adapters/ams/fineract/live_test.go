@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/amstest"
 	"github.com/payhub/payhub/adapters/ams/fineract"
+	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -82,7 +83,7 @@ func (l *live) Restart() (err error) {
 	l.Renamed.System, err = fineract.New(fineract.Options{
 		URL: os.Getenv("FINERACT_URL"), Tenant: setting("FINERACT_TENANT", "default"), User: setting("FINERACT_USER", "mifos"),
 		Password: setting("FINERACT_PASSWORD", "password"), Notes: l.notes,
-		HTTP: &http.Client{Transport: l.network.Around(http.DefaultTransport, nil)},
+		HTTP: &http.Client{Transport: l.network.Around(http.DefaultTransport, fineracttest.Moves)},
 	})
 	return err
 }

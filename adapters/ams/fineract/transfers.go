@@ -32,6 +32,8 @@ type step struct {
 	action, role string
 	code         string // the transfer code
 	move         guard.Move
+	// fee is what is held beside the move's amount, in minor units.
+	fee int64
 	// halfway says that an earlier step of the move has had its effect, so that no refusal of this one is the last word.
 	halfway bool
 }
@@ -99,10 +101,14 @@ func body(a money.Amount) amountBody {
 
 func (s step) body() map[string]any {
 	initiator := map[string]string{"scenario": "TRANSFER", "initiator": s.role, "initiatorType": "CONSUMER"}
-	return map[string]any{
+	fields := map[string]any{
 		"transactionCode": s.code, "transferCode": s.code, "accountId": s.move.Account, "amount": body(s.move.Amount),
 		"transactionRole": s.role, "transactionType": initiator, "note": remark(s.move),
 	}
+	if s.fee > 0 {
+		fields["fspFee"] = body(money.Amount{Minor: s.fee, Currency: s.move.Amount.Currency})
+	}
+	return fields
 }
 
 // Do carries a move out.
@@ -110,8 +116,14 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 	if number, is := m.Account.Loan(); is {
 		return c.moveLoan(ctx, number, m)
 	}
-	var outcome ams.Outcome[time.Time]
-	for _, s := range steps(m) {
+	all := steps(m)
+	return then(c.fee(ctx, all[0]), func(fee int64) ams.Outcome[time.Time] { return c.take(ctx, all, fee) })
+}
+
+// take takes the steps of a move, one after the other.
+func (c *core) take(ctx context.Context, all []step, fee int64) (outcome ams.Outcome[time.Time]) {
+	for _, s := range all {
+		s.fee = fee
 		sent := c.command(ctx, s, "/interoperation/transfers?action="+s.action, s.body())
 		outcome = then(sent, func(reply wire.Reply) ams.Outcome[time.Time] { return c.judge(ctx, s, reply) })
 		if _, no := outcome.Rejection(); no && s.halfway {
@@ -174,10 +186,7 @@ func (c *core) judge(ctx context.Context, s step, reply wire.Reply) ams.Outcome[
 	case has(reply, codeOnHold, codeCommitted) || s.action == actionRelease && has(reply, codeMissing):
 		return c.repeated(ctx, s, told)
 	}
-	if no, definite := refusal(reply); definite {
-		if has(reply, codeNotAllowed) {
-			no.Code = c.whyNotAllowed(ctx, s.move.Account)
-		}
+	if no, definite := c.refusalOn(ctx, s.move.Account, reply); definite {
 		return ams.Rejected[time.Time](no.Code, "%s", no.Reason)
 	}
 	if reply.Status == http.StatusForbidden {
@@ -186,12 +195,14 @@ func (c *core) judge(ctx context.Context, s step, reply wire.Reply) ams.Outcome[
 	return ams.Unknown[time.Time](told)
 }
 
-// whyNotAllowed tells an account that is closed from one that is blocked: Fineract has one code for both.
-func (c *core) whyNotAllowed(ctx context.Context, id ams.Account) ams.Code {
-	if a, known := c.account(ctx, id).Value(); known && a.standing() == ams.StandingClosed {
-		return ams.CodeAccountClosed
+// refusalOn is refusal that tells an account that is closed from one that is blocked: Fineract has one code for both.
+func (c *core) refusalOn(ctx context.Context, id ams.Account, reply wire.Reply) (no ams.Rejection, definite bool) {
+	if no, definite = refusal(reply); definite && has(reply, codeNotAllowed) {
+		if a, known := c.account(ctx, id).Value(); known && a.standing() == ams.StandingClosed {
+			no.Code = ams.CodeAccountClosed
+		}
 	}
-	return ams.CodeAccountFrozen
+	return no, definite
 }
 
 // accepted reads the answer to a command that was taken. A command under maker-checker is answered with success as well, and has
@@ -225,7 +236,7 @@ func (c *core) repeated(ctx context.Context, s step, told error) ams.Outcome[tim
 		func(found rows) ams.Outcome[time.Time] {
 			switch {
 			case s.action == actionPrepare && found.hold.Minor > 0:
-				return same(found.hold, s.move.Amount, told)
+				return same(found.hold, money.Amount{Minor: s.move.Amount.Minor + s.fee, Currency: s.move.Amount.Currency}, told)
 			case s.action == actionCreate && s.role == rolePayer && found.debit.Minor > 0:
 				return same(found.debit, s.move.Amount, told)
 			case s.action == actionCreate && s.role == rolePayee && found.credit.Minor > 0:
@@ -251,47 +262,4 @@ func same(there, asked money.Amount, told error) ams.Outcome[time.Time] {
 		return ams.Rejected[time.Time](ams.CodeReferenceConflict, "%s; it is of %s, not of %s", told, there, asked)
 	}
 	return ams.Done(time.Time{})
-}
-
-// Quote asks for the fee. Only a payer's quote has one.
-func (c *core) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcome[ams.Quote] {
-	free := money.Amount{Currency: request.Amount.Currency}
-	quote := ams.Quote{Reference: request.Reference, Amount: request.Amount, Fee: free, Commission: free, Total: request.Amount}
-	if request.Direction == ams.DirectionCredit {
-		return ams.Done(quote)
-	}
-	if _, loan := request.Account.Loan(); loan {
-		return notOfALoan[ams.Quote](request.Account)
-	}
-	code := transferCode(request.Reference)
-	key := uuid.NewSHA1(namespace, []byte(c.options.Tenant+"|quote|"+code)).String()
-	reply, err := c.call(ctx, http.MethodPost, "/interoperation/quotes", key, map[string]any{
-		"transactionCode": code, "quoteCode": code, "accountId": request.Account, "amount": body(request.Amount), "amountType": "SEND", "transactionRole": rolePayer,
-		"transactionType": map[string]string{"scenario": "TRANSFER", "initiator": rolePayer, "initiatorType": "CONSUMER"},
-	})
-	if err != nil {
-		return ams.NotSent[ams.Quote](err) // a quote has no effect
-	}
-	if reply.Status != http.StatusOK {
-		if no, definite := refusal(reply); definite {
-			return ams.Rejected[ams.Quote](no.Code, "%s", no.Reason)
-		}
-		return ams.NotSent[ams.Quote](fmt.Errorf("fineract answers %d to a quote: %s", reply.Status, reason(reply)))
-	}
-	var answer struct {
-		Fee struct {
-			Amount   json.Number `json:"amount"`
-			Currency string      `json:"currency"`
-		} `json:"fspFee"`
-	}
-	if err := json.Unmarshal(reply.Body, &answer); err != nil {
-		return ams.NotSent[ams.Quote](fmt.Errorf("fineract's quote cannot be read: %w", err))
-	}
-	if answer.Fee.Amount != "" {
-		if quote.Fee, err = wire.Amount(answer.Fee.Amount, string(request.Amount.Currency)); err != nil {
-			return ams.NotSent[ams.Quote](fmt.Errorf("fineract's fee: %w", err))
-		}
-	}
-	quote.Total.Minor += quote.Fee.Minor
-	return ams.Done(quote)
 }

@@ -24,9 +24,13 @@ type account struct {
 const (
 	typeDeposit    = 1
 	typeWithdrawal = 2
+	typeFee        = 4
 	typeHold       = 20
 	typeRelease    = 21
 )
+
+// typeNames are what interoperation calls the types that move money.
+var typeNames = map[int]string{typeDeposit: "DEPOSIT", typeWithdrawal: "WITHDRAWAL", typeFee: "WITHDRAWAL_FEE"}
 
 // line is a savings transaction.
 type line struct {
@@ -127,6 +131,13 @@ func (s *Server) SetStanding(tenant, externalID string, standing ams.Standing) e
 	return nil
 }
 
+// SetWithdrawalFee changes Options.WithdrawalFee, also for transfers that are on hold.
+func (s *Server) SetWithdrawalFee(minor int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.options.WithdrawalFee = minor
+}
+
 // Check proves the books of a tenant: running balances add up, what is held is covered, no transfer was debited or credited
 // twice. It says what is wrong.
 func (s *Server) Check(tenant string) error {
@@ -141,7 +152,7 @@ func (s *Server) Check(tenant string) error {
 			switch l.kind {
 			case typeDeposit:
 				balance += l.amount.Minor
-			case typeWithdrawal:
+			case typeWithdrawal, typeFee:
 				balance -= l.amount.Minor
 			}
 			once := fmt.Sprint(l.kind, "|", l.receipt)
@@ -201,7 +212,7 @@ func (a *account) balance() money.Amount {
 		case l.reversed:
 		case l.kind == typeDeposit:
 			sum.Minor += l.amount.Minor
-		case l.kind == typeWithdrawal:
+		case l.kind == typeWithdrawal || l.kind == typeFee:
 			sum.Minor -= l.amount.Minor
 		}
 	}
@@ -275,12 +286,12 @@ func (s *Server) listTransactions(c *call) answer {
 	}
 	list := []map[string]any{}
 	for _, l := range a.lines {
-		debit, credit := l.kind == typeWithdrawal, l.kind == typeDeposit
+		debit, credit := l.kind == typeWithdrawal || l.kind == typeFee, l.kind == typeDeposit
 		if l.reversed || !(debit && wants("debit", true) || credit && wants("credit", false)) {
 			continue
 		}
 		list = append(list, map[string]any{
-			"accountId": a.externalID, "savingTransactionId": strconv.FormatInt(l.id, 10), "transactionType": map[int]string{typeDeposit: "DEPOSIT", typeWithdrawal: "WITHDRAWAL"}[l.kind],
+			"accountId": a.externalID, "savingTransactionId": strconv.FormatInt(l.id, 10), "transactionType": typeNames[l.kind],
 			"amount": decimal(l.amount), "chargeAmount": 0, "currency": a.currency, "accountBalance": decimal(l.balance),
 			"bookingDateTime": l.at.UTC().Format("2006-01-02T15:04:05"), "valueDateTime": l.at.UTC().Format("2006-01-02T00:00:00"), "note": l.note,
 		})

@@ -41,7 +41,8 @@ type Options struct {
 	Slow time.Duration
 	// SwappedCodes has the errors of a second PREPARE and a second CREATE carry each other's code, as some versions do.
 	SwappedCodes bool
-	// WithdrawalFee is the fee in minor units that a quote to a payer names. Zero is none.
+	// WithdrawalFee is the fee in minor units that a quote to a payer names and the commit of a payer's transfer charges, whatever
+	// its fspFee says. Zero is none.
 	WithdrawalFee int64
 }
 

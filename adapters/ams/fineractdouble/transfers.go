@@ -150,7 +150,7 @@ func (s *Server) prepare(c *call, r *interopRequest) *answer {
 	return nil
 }
 
-// commit withdraws from a payer, after giving up the hold if it is still there, or deposits to a payee.
+// commit withdraws from a payer, with the product's fee and after giving up the hold if it is still there, or deposits to a payee.
 func (s *Server) commit(c *call, r *interopRequest) *answer {
 	a, amount, no := r.account(c.bank)
 	if no != nil {
@@ -170,11 +170,14 @@ func (s *Server) commit(c *call, r *interopRequest) *answer {
 		}
 	}
 	c.bank.post(a, &line{kind: kind, amount: amount, at: s.options.Now(), routing: interoperation, receipt: r.transferCode, note: r.note})
+	if fee := s.options.WithdrawalFee; fee > 0 && kind == typeWithdrawal {
+		c.bank.post(a, &line{kind: typeFee, amount: money.Amount{Minor: fee, Currency: a.currency}, at: s.options.Now()})
+	}
 	return nil
 }
 
 // giveUpHold releases the hold of a transfer that is being committed. One that was released before counts as well: the withdrawal
-// goes through if the balance allows.
+// goes through if the balance allows it and its fee.
 func (s *Server) giveUpHold(c *call, r *interopRequest, a *account, amount money.Amount) *answer {
 	total, no := r.total(amount)
 	if no != nil {
@@ -189,7 +192,7 @@ func (s *Server) giveUpHold(c *call, r *interopRequest, a *account, amount money
 	if hold.releaseID == 0 {
 		free += hold.amount.Minor
 	}
-	if free < total.Minor {
+	if free < max(total.Minor, amount.Minor+s.options.WithdrawalFee) {
 		no := insufficient()
 		return &no
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -51,9 +52,12 @@ func Make(options fineractdouble.Options) (*Subject, error) {
 	return s, s.start()
 }
 
+// Moves says whether a command reserves or moves money: the kit's faults are meant for those, not for the quote before a hold.
+func Moves(r *http.Request) bool { return !strings.HasSuffix(r.URL.Path, "/quotes") }
+
 // start makes the adapter anew, as a process that restarts does. What it noted stays.
 func (s *Subject) start() (err error) {
-	s.client = &http.Client{Transport: s.network.Around(&http.Transport{MaxIdleConnsPerHost: 32}, nil)}
+	s.client = &http.Client{Transport: s.network.Around(&http.Transport{MaxIdleConnsPerHost: 32}, Moves)}
 	s.system, err = fineract.New(fineract.Options{
 		URL: s.Server.URL + fineractdouble.Root, Tenant: Tenant, User: "mifos", Password: "password", Notes: s.notes, HTTP: s.client, Now: s.Now,
 	})

@@ -1,0 +1,111 @@
+package fineract
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/adapters/ams/wire"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// actionQuote names a quote in keys and errors.
+const actionQuote = "QUOTE"
+
+// Quote asks for the fee. Only a payer's quote has one.
+func (c *core) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcome[ams.Quote] {
+	free := money.Amount{Currency: request.Amount.Currency}
+	quote := ams.Quote{Reference: request.Reference, Amount: request.Amount, Fee: free, Commission: free, Total: request.Amount}
+	if request.Direction == ams.DirectionCredit {
+		return ams.Done(quote)
+	}
+	if _, loan := request.Account.Loan(); loan {
+		return notOfALoan[ams.Quote](request.Account)
+	}
+	m := guard.Move{Operation: ams.OperationQuote, Reference: request.Reference, Account: request.Account, Amount: request.Amount}
+	return then(c.askFee(ctx, m), func(fee int64) ams.Outcome[ams.Quote] {
+		quote.Fee.Minor = fee
+		quote.Total.Minor += fee
+		return ams.Done(quote)
+	})
+}
+
+// askFee asks what a withdrawal would cost, in minor units. It is never Unknown: a quote has no effect.
+func (c *core) askFee(ctx context.Context, m guard.Move) ams.Outcome[int64] {
+	code := transferCode(m.Reference)
+	sent := c.command(ctx, step{action: actionQuote, move: m}, "/interoperation/quotes", map[string]any{
+		"transactionCode": code, "quoteCode": code, "accountId": m.Account, "amount": body(m.Amount), "amountType": "SEND", "transactionRole": rolePayer,
+		"transactionType": map[string]string{"scenario": "TRANSFER", "initiator": rolePayer, "initiatorType": "CONSUMER"},
+	})
+	reply, answered := sent.Value()
+	if !answered {
+		return ams.NotSent[int64](fmt.Errorf("no quote from fineract: %v", sent.Err()))
+	}
+	if no, definite := c.refusalOn(ctx, m.Account, reply); definite {
+		return ams.Rejected[int64](no.Code, "%s", no.Reason)
+	}
+	if reply.Status != http.StatusOK {
+		return ams.NotSent[int64](fmt.Errorf("fineract answers %d to a quote: %s (the user needs the permission CREATE on INTERQUOTE)", reply.Status, reason(reply)))
+	}
+	var answer struct {
+		State string     `json:"state"`
+		Fee   amountBody `json:"fspFee"`
+	}
+	switch err := json.Unmarshal(reply.Body, &answer); {
+	case err != nil:
+		return ams.NotSent[int64](fmt.Errorf("fineract's quote cannot be read: %w", err))
+	case answer.State != "ACCEPTED":
+		return ams.NotSent[int64](fmt.Errorf("fineract's quote has the state %q (take INTERQUOTE out of maker-checker)", answer.State))
+	case answer.Fee.Amount == "":
+		return ams.Done[int64](0)
+	}
+	fee, err := wire.Amount(answer.Fee.Amount, string(m.Amount.Currency))
+	if err != nil {
+		return ams.NotSent[int64](fmt.Errorf("fineract's fee: %w", err))
+	}
+	return ams.Done(fee.Minor)
+}
+
+// quoted is the note of what Fineract quoted for a transfer: its fee in minor units, or why there is none.
+type quoted struct {
+	Fee    int64    `json:"fee"`
+	Code   ams.Code `json:"code,omitempty"`
+	Reason string   `json:"reason,omitempty"`
+}
+
+// fee is what is held beside the amount of a move that begins with this step. Fineract charges it with the withdrawal whether it
+// was held or not, and finds a hold only by the same total, so the first quote is noted before anything is held. Its refusal is
+// noted too: a later quote may be refused for the very money that another worker has held meanwhile.
+func (c *core) fee(ctx context.Context, first step) ams.Outcome[int64] {
+	if first.role != rolePayer || first.action == actionRelease {
+		return ams.Done[int64](0)
+	}
+	name := "fee:" + first.code
+	note, err := c.options.Notes.Read(ctx, name)
+	if err == nil && note == nil && first.action == actionPrepare {
+		asked := c.askFee(ctx, first.move)
+		if asked.Kind() == ams.KindNotSent {
+			return asked
+		}
+		fee, _ := asked.Value()
+		no, _ := asked.Rejection()
+		if note, err = json.Marshal(quoted{Fee: fee, Code: no.Code, Reason: no.Reason}); err == nil {
+			note, _, err = c.options.Notes.Once(ctx, name, note)
+		}
+	}
+	var q quoted
+	if err == nil && note != nil {
+		err = json.Unmarshal(note, &q)
+	}
+	switch {
+	case err != nil:
+		return ams.NotSent[int64](fmt.Errorf("the note %s: %w", name, err))
+	case q.Code != "":
+		return ams.Rejected[int64](q.Code, "%s", q.Reason)
+	default:
+		return ams.Done(q.Fee)
+	}
+}
