@@ -19,7 +19,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -155,34 +154,6 @@ func ask[T any](ctx context.Context, c *core, method, path string, body any) (va
 	return value, true, nil
 }
 
-// filter lists what matches every field.
-func filter[T any](ctx context.Context, c *core, collection string, fields map[string]string, limit int) ([]T, error) {
-	type condition struct {
-		Field    string `json:"field"`
-		Operator string `json:"operator"`
-		Value    string `json:"value"`
-	}
-	var conditions []condition
-	for field, value := range fields {
-		conditions = append(conditions, condition{field, "eq", value})
-	}
-	slices.SortFunc(conditions, func(a, b condition) int { return strings.Compare(a.Field, b.Field) })
-	text, _, err := ask[json.RawMessage](ctx, c, http.MethodPost, "/"+collection+"/filter", map[string]any{"filters": conditions, "limit": limit})
-	if err != nil || len(text) == 0 || string(text) == "null" {
-		return nil, err
-	}
-	var list []T
-	if text[0] == '[' {
-		err = json.Unmarshal(text, &list)
-		return list, err
-	}
-	var page struct {
-		Data []T `json:"data"`
-	}
-	err = json.Unmarshal(text, &page)
-	return page.Data, err
-}
-
 // balance is a balance; amounts are in minor units.
 type balance struct {
 	ID            string      `json:"balance_id"`
@@ -249,14 +220,14 @@ func (c *core) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams.
 	if !known || id.SubID != "" {
 		return ams.Rejected[ams.Party](ams.CodePartyNotFound, "blnk's identities are found by MSISDN and EMAIL, not by %s", id.Type)
 	}
-	people, err := filter[identity](ctx, c, "identities", map[string]string{field: id.Identifier}, 2)
+	people, err := filter[identity](ctx, c, "identities", query{Filters: []condition{is(field, id.Identifier)}, Limit: 2})
 	if err != nil {
 		return ams.NotSent[ams.Party](err)
 	}
 	if len(people) != 1 {
 		return ams.Rejected[ams.Party](ams.CodePartyNotFound, "%d identities have the %s %s", len(people), id.Type, id.Identifier)
 	}
-	balances, err := filter[balance](ctx, c, "balances", map[string]string{"identity_id": people[0].ID}, 2)
+	balances, err := filter[balance](ctx, c, "balances", query{Filters: []condition{is("identity_id", people[0].ID)}, Limit: 2})
 	if err != nil {
 		return ams.NotSent[ams.Party](err)
 	}

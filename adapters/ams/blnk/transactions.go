@@ -235,15 +235,9 @@ func (c *core) update(ctx context.Context, m guard.Move, hold transaction, body 
 	}
 }
 
-// mostRows bounds how many transactions of a balance or hold are read.
-const mostRows = 10_000
-
-func (c *core) children(ctx context.Context, parent string) ams.Outcome[[]transaction] {
-	rows, err := filter[transaction](ctx, c, "transactions", map[string]string{"parent_transaction": parent}, mostRows)
-	if err != nil {
-		return ams.NotSent[[]transaction](err)
-	}
-	return ams.Done(rows)
+// children are the commits and voids of a hold.
+func (c *core) children(ctx context.Context, parent string) ([]transaction, error) {
+	return all[transaction](ctx, c, is("parent_transaction", parent))
 }
 
 // Trace looks for the effect of a move: for the transaction of its reference, or for the child of its hold.
@@ -262,15 +256,17 @@ func (c *core) Trace(ctx context.Context, m guard.Move) ams.Outcome[bool] {
 	case !found:
 		return ams.Done(false)
 	}
-	return then(c.children(ctx, t.ID), func(children []transaction) ams.Outcome[bool] {
-		has := func(status string) bool {
-			return slices.ContainsFunc(children, func(t transaction) bool { return t.Status == status })
-		}
-		if m.Operation == ams.OperationBook {
-			return ams.Done(has(statusApplied))
-		}
-		return ams.Done(has(statusVoid) && !has(statusApplied))
-	})
+	children, err := c.children(ctx, t.ID)
+	if err != nil {
+		return ams.NotSent[bool](err)
+	}
+	has := func(status string) bool {
+		return slices.ContainsFunc(children, func(t transaction) bool { return t.Status == status })
+	}
+	if m.Operation == ams.OperationBook {
+		return ams.Done(has(statusApplied))
+	}
+	return ams.Done(has(statusVoid) && !has(statusApplied))
 }
 
 // Statement lists what was applied to a balance. Blnk numbers nothing, so a line's number is the time of its transaction in
@@ -279,7 +275,7 @@ func (c *core) Statement(ctx context.Context, request ams.StatementRequest) ams.
 	return then(c.balance(ctx, request.Account), func(b balance) ams.Outcome[ams.Statement] {
 		var rows []transaction
 		for _, side := range []string{"source", "destination"} {
-			found, err := filter[transaction](ctx, c, "transactions", map[string]string{side: b.ID, "status": statusApplied}, mostRows)
+			found, err := all[transaction](ctx, c, is(side, b.ID), is("status", statusApplied))
 			if err != nil {
 				return ams.NotSent[ams.Statement](err)
 			}
@@ -289,7 +285,7 @@ func (c *core) Statement(ctx context.Context, request ams.StatementRequest) ams.
 		page := ams.Statement{Account: request.Account}
 		sum := money.Amount{Currency: money.Currency(b.Currency)}
 		for _, t := range rows {
-			line, err := c.line(ctx, b, t)
+			line, err := t.line(b)
 			if err != nil {
 				return ams.NotSent[ams.Statement](err)
 			}
@@ -301,14 +297,17 @@ func (c *core) Statement(ctx context.Context, request ams.StatementRequest) ams.
 			if page.More = len(page.Lines) == request.Limit; page.More {
 				break
 			}
+			if line, err = c.byHold(ctx, t, line); err != nil {
+				return ams.NotSent[ams.Statement](err)
+			}
 			page.Lines = append(page.Lines, line)
 		}
 		return ams.Done(page)
 	})
 }
 
-// line is a transaction on a statement; a commit is named by its hold.
-func (c *core) line(ctx context.Context, b balance, t transaction) (ams.Line, error) {
+// line is a transaction on the statement of a balance.
+func (t transaction) line(b balance) (ams.Line, error) {
 	amount, err := minor(t.Amount, t.Currency)
 	if err != nil {
 		return ams.Line{}, err
@@ -317,6 +316,11 @@ func (c *core) line(ctx context.Context, b balance, t transaction) (ams.Line, er
 	if t.Source == b.ID {
 		line.Amount = amount.Neg()
 	}
+	return line, nil
+}
+
+// byHold names the line of a commit by its hold. That takes a request, so it is done for the lines of the page alone.
+func (c *core) byHold(ctx context.Context, t transaction, line ams.Line) (ams.Line, error) {
 	if t.Parent != "" && strings.HasPrefix(t.Parent, "txn") {
 		hold, found, err := ask[transaction](ctx, c, http.MethodGet, "/transactions/"+url.PathEscape(t.Parent), nil)
 		if err != nil {
@@ -327,32 +331,4 @@ func (c *core) line(ctx context.Context, b balance, t transaction) (ams.Line, er
 		}
 	}
 	return line, nil
-}
-
-// HeldBefore lists inflight transactions of payhub without children.
-func (c *core) HeldBefore(ctx context.Context, before time.Time, limit int) ams.Outcome[[]ams.HeldAmount] {
-	rows, err := filter[transaction](ctx, c, "transactions", map[string]string{"status": statusInflight}, mostRows)
-	if err != nil {
-		return ams.NotSent[[]ams.HeldAmount](err)
-	}
-	slices.SortFunc(rows, func(x, y transaction) int { return x.CreatedAt.Compare(y.CreatedAt) })
-	var found []ams.HeldAmount
-	for _, t := range rows {
-		if t.Meta.Payhub != string(ams.OperationHold) || !t.CreatedAt.Before(before) || len(found) == limit {
-			continue
-		}
-		children := c.children(ctx, t.ID)
-		ended, known := children.Value()
-		if !known {
-			return then(children, func([]transaction) ams.Outcome[[]ams.HeldAmount] { return ams.Done(found) })
-		}
-		amount, err := minor(t.Amount, t.Currency)
-		if err != nil {
-			return ams.NotSent[[]ams.HeldAmount](err)
-		}
-		if len(ended) == 0 {
-			found = append(found, ams.HeldAmount{Reference: ams.Reference(t.Reference), Account: ams.Account(t.Source), Amount: amount, Placed: t.CreatedAt})
-		}
-	}
-	return ams.Done(found)
 }

@@ -1,6 +1,7 @@
 // Package blnkdouble is a small double of Blnk for tests: balances, identities and transactions with their inflight life, as Blnk
 // 0.15 was seen to behave on the wire. Transactions are queued unless skip_queue is sent, references are unique for ever, a hold
-// stays INFLIGHT after its commit or void, and what has ended cannot be ended again.
+// stays INFLIGHT after its commit or void, and what has ended cannot be ended again. Filters give a page at a time, as in
+// its source.
 package blnkdouble
 
 import (
@@ -350,35 +351,4 @@ func (s *Server) addBalance(r *http.Request) (int, any) {
 	b := &Balance{ID: fmt.Sprintf("bln_%d", len(s.balances)+1), IdentityID: in.IdentityID, Currency: in.Currency}
 	s.balances = append(s.balances, b)
 	return 201, b
-}
-
-func (s *Server) filterTransactions(r *http.Request) (int, any) { return filter(r, s.transactions) }
-func (s *Server) filterBalances(r *http.Request) (int, any)     { return filter(r, s.balances) }
-func (s *Server) filterIdentities(r *http.Request) (int, any)   { return filter(r, s.identities) }
-
-// filter lists the rows whose JSON fields equal what is asked.
-func filter[T any](r *http.Request, rows []T) (int, any) {
-	var in struct {
-		Filters []struct{ Field, Operator, Value string } `json:"filters"`
-		Limit   int                                       `json:"limit"`
-	}
-	if json.NewDecoder(r.Body).Decode(&in) != nil {
-		return refuse(400, "GEN_INVALID_INPUT", "invalid input")
-	}
-	found := []T{}
-	for _, row := range rows {
-		text, err := json.Marshal(row)
-		fields := map[string]any{}
-		if err != nil || json.Unmarshal(text, &fields) != nil {
-			continue
-		}
-		matches := true
-		for _, f := range in.Filters {
-			matches = matches && f.Operator == "eq" && fmt.Sprint(fields[f.Field]) == f.Value
-		}
-		if matches && (in.Limit == 0 || len(found) < in.Limit) {
-			found = append(found, row)
-		}
-	}
-	return 200, found
 }
