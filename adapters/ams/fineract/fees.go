@@ -40,10 +40,14 @@ func (c *core) askFee(ctx context.Context, m guard.Move) ams.Outcome[int64] {
 		"transactionCode": code, "quoteCode": code, "accountId": m.Account, "amount": body(m.Amount), "amountType": "SEND", "transactionRole": rolePayer,
 		"transactionType": map[string]string{"scenario": "TRANSFER", "initiator": rolePayer, "initiatorType": "CONSUMER"},
 	})
-	reply, answered := sent.Value()
-	if !answered {
-		return ams.NotSent[int64](fmt.Errorf("no quote from fineract: %v", sent.Err()))
-	}
+	return ams.Match(sent,
+		func(reply wire.Reply) ams.Outcome[int64] { return c.feeIn(ctx, m, reply) },
+		func(r ams.Rejection) ams.Outcome[int64] { return ams.NotSent[int64](r) },
+		ams.NotSent[int64], ams.NotSent[int64])
+}
+
+// feeIn reads the answer to a quote.
+func (c *core) feeIn(ctx context.Context, m guard.Move, reply wire.Reply) ams.Outcome[int64] {
 	if no, definite := c.refusalOn(ctx, m.Account, reply); definite {
 		return ams.Rejected[int64](no.Code, "%s", no.Reason)
 	}
