@@ -122,17 +122,12 @@ func (c *core) Statement(ctx context.Context, request ams.StatementRequest) ams.
 	if _, loan := request.Account.Loan(); loan {
 		return notOfALoan[ams.Statement](request.Account)
 	}
-	type list struct {
-		Transactions []entry `json:"transactions"`
-	}
 	path := "/interoperation/accounts/" + url.PathEscape(string(request.Account)) + "/transactions?debit=true&credit=true"
-	return then(ask[list](ctx, c, path), func(all list) ams.Outcome[ams.Statement] {
+	later := history(ctx, c, path, func(e entry) bool { return number(e.ID) > request.After })
+	return then(later, func(entries []entry) ams.Outcome[ams.Statement] {
 		page := ams.Statement{Account: request.Account}
-		slices.SortFunc(all.Transactions, func(a, b entry) int { return int(number(a.ID) - number(b.ID)) })
-		for _, e := range all.Transactions {
-			if number(e.ID) <= request.After {
-				continue
-			}
+		slices.SortFunc(entries, func(a, b entry) int { return int(number(a.ID) - number(b.ID)) })
+		for _, e := range entries {
 			if page.More = len(page.Lines) == request.Limit; page.More {
 				break
 			}

@@ -31,7 +31,6 @@ type savings struct {
 	Currency   struct {
 		Code string `json:"code"`
 	} `json:"currency"`
-	Transactions []transaction `json:"transactions"`
 }
 
 type transaction struct {
@@ -70,23 +69,23 @@ func (c *core) rows(ctx context.Context, id ams.Account, code string) ams.Outcom
 	return then(ask[page](ctx, c, "/savingsaccounts?externalId="+url.QueryEscape(string(id))), func(p page) ams.Outcome[rows] {
 		for _, item := range p.Items {
 			if item.ExternalID == string(id) {
-				return then(c.savings(ctx, item.ID), func(s savings) ams.Outcome[rows] { return s.rows(code) })
+				return then(c.transfers(ctx, item, func(t transaction) bool { return t.Payment.Receipt == code }), item.rows)
 			}
 		}
 		return ams.Rejected[rows](ams.CodeAccountNotFound, "there is no savings account with the external id %q", id)
 	})
 }
 
-func (c *core) savings(ctx context.Context, id int64) ams.Outcome[savings] {
-	return ask[savings](ctx, c, fmt.Sprintf("/savingsaccounts/%d?associations=transactions", id))
+// transfers reads those transactions of an account's transfers that stand and are wanted.
+func (c *core) transfers(ctx context.Context, s savings, wanted func(transaction) bool) ams.Outcome[[]transaction] {
+	return history(ctx, c, fmt.Sprintf("/savingsaccounts/%d?associations=transactions", s.ID), func(t transaction) bool {
+		return t.Payment.Routing == routing && !t.Reversed && wanted(t)
+	})
 }
 
-func (s savings) rows(code string) ams.Outcome[rows] {
+func (s savings) rows(transfer []transaction) ams.Outcome[rows] {
 	var found rows
-	for _, t := range s.Transactions {
-		if t.Payment.Routing != routing || t.Payment.Receipt != code || t.Reversed {
-			continue
-		}
+	for _, t := range transfer {
 		amount, err := wire.Amount(t.Amount, s.Currency.Code)
 		if err != nil {
 			return ams.NotSent[rows](fmt.Errorf("fineract's transaction %d: %w", t.ID, err))
@@ -149,12 +148,12 @@ func (c *core) HeldBefore(ctx context.Context, before time.Time, limit int) ams.
 			if held, err := wire.Amount(item.OnHold, item.Currency.Code); item.OnHold != "" && err == nil && held.Minor == 0 {
 				continue
 			}
-			detail := c.savings(ctx, item.ID)
-			s, ok := detail.Value()
+			read := c.transfers(ctx, item, func(t transaction) bool { return t.Type.ID == typeHold && t.ReleaseID == 0 && t.day().Before(before) })
+			open, ok := read.Value()
 			if !ok {
-				return then(detail, func(savings) ams.Outcome[[]ams.HeldAmount] { return ams.Done(found) })
+				return then(read, func([]transaction) ams.Outcome[[]ams.HeldAmount] { return ams.Done(found) })
 			}
-			if found = append(found, s.holds(before)...); len(found) >= limit {
+			if found = append(found, item.holds(open)...); len(found) >= limit {
 				return ams.Done(found[:limit])
 			}
 		}
@@ -164,11 +163,8 @@ func (c *core) HeldBefore(ctx context.Context, before time.Time, limit int) ams.
 	}
 }
 
-func (s savings) holds(before time.Time) (found []ams.HeldAmount) {
-	for _, t := range s.Transactions {
-		if t.Type.ID != typeHold || t.ReleaseID != 0 || t.Reversed || t.Payment.Routing != routing || !t.day().Before(before) {
-			continue
-		}
+func (s savings) holds(open []transaction) (found []ams.HeldAmount) {
+	for _, t := range open {
 		if amount, err := wire.Amount(t.Amount, s.Currency.Code); err == nil {
 			found = append(found, ams.HeldAmount{Reference: ams.Reference(t.Payment.Receipt), Account: ams.Account(s.ExternalID), Amount: amount, Placed: t.day()})
 		}

@@ -23,6 +23,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -108,7 +109,7 @@ func (c *core) Can() ams.Capabilities {
 
 // Health reads accounts: the health of the interoperation API says nothing about the database.
 func (c *core) Health(ctx context.Context) error {
-	reply, err := c.get(ctx, "/savingsaccounts?limit=1")
+	reply, err := c.call(ctx, http.MethodGet, "/savingsaccounts?limit=1", "", nil)
 	if err != nil {
 		return fmt.Errorf("fineract at %s cannot be read: %w", c.url, err)
 	}
@@ -118,12 +119,13 @@ func (c *core) Health(ctx context.Context) error {
 	return nil
 }
 
-func (c *core) get(ctx context.Context, path string) (wire.Reply, error) {
-	return c.call(ctx, http.MethodGet, path, "", nil)
+// call sends a request with a body and an Idempotency-Key, either of which may be missing.
+func (c *core) call(ctx context.Context, method, path, key string, body any) (wire.Reply, error) {
+	return c.send(ctx, wire.Request{Method: method, URL: c.url + path, Body: body}, key)
 }
 
-// call sends one request within the time for one.
-func (c *core) call(ctx context.Context, method, path, key string, body any) (wire.Reply, error) {
+// send sends one request within the time for one.
+func (c *core) send(ctx context.Context, request wire.Request, key string) (wire.Reply, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
 	defer cancel()
 	header := http.Header{"Fineract-Platform-Tenantid": {c.options.Tenant}}
@@ -140,26 +142,34 @@ func (c *core) call(ctx context.Context, method, path, key string, body any) (wi
 		}
 		token.SetAuthHeader(r)
 	}
-	return wire.Call(ctx, c.http, wire.Request{Method: method, URL: c.url + path, Header: header, Body: body})
+	request.Header = header
+	return wire.Call(ctx, c.http, request)
 }
 
-// ask reads something; a read without an answer has had no effect.
+// ask reads something.
 func ask[T any](ctx context.Context, c *core, path string) ams.Outcome[T] {
-	var value T
-	reply, err := c.get(ctx, path)
-	switch {
-	case err != nil:
-		return ams.NotSent[T](err)
-	case reply.Status == http.StatusOK:
-		if err := json.Unmarshal(reply.Body, &value); err != nil {
+	return then(c.read(ctx, path, nil), func(body []byte) ams.Outcome[T] {
+		var value T
+		if err := json.Unmarshal(body, &value); err != nil {
 			return ams.NotSent[T](fmt.Errorf("fineract's answer to %s cannot be read: %w", path, err))
 		}
 		return ams.Done(value)
+	})
+}
+
+// read gets a body, or has stream read it (see wire.Request); a read without an answer has had no effect.
+func (c *core) read(ctx context.Context, path string, stream func(io.Reader) error) ams.Outcome[[]byte] {
+	reply, err := c.send(ctx, wire.Request{Method: http.MethodGet, URL: c.url + path, Stream: stream}, "")
+	switch {
+	case err != nil:
+		return ams.NotSent[[]byte](fmt.Errorf("ask fineract for %s: %w", path, err))
+	case reply.Status == http.StatusOK:
+		return ams.Done(reply.Body)
 	}
 	if no, definite := refusal(reply); definite {
-		return ams.Rejected[T](no.Code, "%s", no.Reason)
+		return ams.Rejected[[]byte](no.Code, "%s", no.Reason)
 	}
-	return ams.NotSent[T](fmt.Errorf("fineract answers %d to %s: %s", reply.Status, path, reason(reply)))
+	return ams.NotSent[[]byte](fmt.Errorf("fineract answers %d to %s: %s", reply.Status, path, reason(reply)))
 }
 
 // then goes on with the value of a Done outcome and passes every other kind on.

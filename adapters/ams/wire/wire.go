@@ -24,6 +24,8 @@ type Request struct {
 	Header      http.Header
 	// Body is sent as JSON, nil for none.
 	Body any
+	// Stream, unless nil, reads an answer with the status 200 as it arrives, however long it is. The Reply has no Body then.
+	Stream func(io.Reader) error
 }
 
 // Reply is what came back, whatever its status.
@@ -42,7 +44,7 @@ func (e NotSent) Error() string { return e.Cause.Error() }
 // Unwrap gives the cause.
 func (e NotSent) Unwrap() error { return e.Cause }
 
-// mostBytes bounds an answer.
+// mostBytes bounds an answer that is kept in memory.
 const mostBytes = 16 << 20
 
 // Call sends a request. It has been sent as soon as there was a connection for it: until then nothing of it left this machine.
@@ -76,11 +78,23 @@ func Call(ctx context.Context, client *http.Client, request Request) (Reply, err
 		return Reply{}, err
 	}
 	defer func() { _ = answer.Body.Close() }() // the error of reading is what counts
-	text, err := io.ReadAll(io.LimitReader(answer.Body, mostBytes))
+	text, err := request.read(answer)
 	if err != nil {
 		return Reply{}, fmt.Errorf("read the answer: %w", err)
 	}
 	return Reply{Status: answer.StatusCode, Header: answer.Header, Body: text}, nil
+}
+
+// read reads the body of an answer: all of it, or it fails.
+func (r Request) read(answer *http.Response) ([]byte, error) {
+	if r.Stream != nil && answer.StatusCode == http.StatusOK {
+		return nil, r.Stream(answer.Body)
+	}
+	text, err := io.ReadAll(io.LimitReader(answer.Body, mostBytes+1))
+	if len(text) > mostBytes {
+		return nil, fmt.Errorf("it has more than %d MiB (check that the URL is that of the account system's API)", mostBytes>>20)
+	}
+	return text, err
 }
 
 // IsNotSent says whether an error of Call is one of a call that did not reach the system.

@@ -1,0 +1,82 @@
+package fineract_test
+
+import (
+	"bytes"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/fineract"
+	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+)
+
+// rewriting is a Fineract whose answers to reads are changed, and whose answer to the first hold was lost.
+func rewriting(t *testing.T, rewrite func([]byte) []byte) ams.System {
+	t.Helper()
+	var lost atomic.Bool
+	system := bank(t, fineractdouble.Options{User: "mifos", Password: "password"}, func(h http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			answer := httptest.NewRecorder()
+			h.ServeHTTP(answer, r)
+			if r.URL.Query().Has("action") && !lost.Swap(true) {
+				answer.Code = http.StatusBadGateway
+			}
+			w.WriteHeader(answer.Code)
+			_, _ = w.Write(rewrite(answer.Body.Bytes()))
+		})
+	}, func(o *fineract.Options, url string) {
+		basic(o, url)
+		o.Timeout = time.Minute
+	})
+	if outcome := hold(system, t); outcome.Kind() != ams.KindUnknown {
+		t.Fatalf("the hold: %s", outcome)
+	}
+	return system
+}
+
+const listBegins = `"transactions":[`
+
+func TestAHistoryOfAnyLengthIsRead(t *testing.T) {
+	history := strings.Repeat(`{"other":"`+strings.Repeat("x", 1<<10)+`"},`, 17<<10)
+	system := rewriting(t, func(body []byte) []byte {
+		return bytes.Replace(body, []byte(listBegins), []byte(listBegins+history), 1)
+	})
+	status := system.Status(t.Context(), "t:hold")
+	if got, _ := status.Value(); got.State != ams.StateHeld {
+		t.Errorf("the status is %s", status)
+	}
+	holds := system.(ams.HoldLister).HeldBefore(t.Context(), time.Now().Add(48*time.Hour), 10)
+	if got, _ := holds.Value(); len(got) != 1 {
+		t.Errorf("the holds are %s", holds)
+	}
+	statement := system.Statement(t.Context(), ams.StatementRequest{Account: "alice"})
+	if got, _ := statement.Value(); len(got.Lines) != 1 {
+		t.Errorf("the statement is %s", statement)
+	}
+}
+
+// What is missing from half a history has not been shown not to be there.
+func TestAHistoryThatBreaksOffIsNoAnswer(t *testing.T) {
+	system := rewriting(t, func(body []byte) []byte {
+		if head, _, found := bytes.Cut(body, []byte(listBegins)); found {
+			return append(head, listBegins+"{}"...)
+		}
+		return body
+	})
+	if status := system.Status(t.Context(), "t:hold"); status.Kind() != ams.KindNotSent {
+		t.Errorf("the status is %s", status)
+	}
+}
+
+func TestAnAnswerThatIsTooLongIsCalledSo(t *testing.T) {
+	system := rewriting(t, func(body []byte) []byte {
+		return bytes.Replace(body, []byte(`"Wallet"`), []byte(`"`+strings.Repeat("x", 16<<20)+`"`), 1)
+	})
+	if err := system.Balance(t.Context(), "alice").Err(); err == nil || !strings.Contains(err.Error(), "16 MiB") {
+		t.Errorf("the balance: %v", err)
+	}
+}
