@@ -52,7 +52,7 @@ func (c *core) feeIn(ctx context.Context, m guard.Move, reply wire.Reply) ams.Ou
 		return ams.Rejected[int64](no.Code, "%s", no.Reason)
 	}
 	if reply.Status != http.StatusOK {
-		return ams.NotSent[int64](fmt.Errorf("fineract answers %d to a quote: %s (the user needs the permission CREATE on INTERQUOTE)", reply.Status, reason(reply)))
+		return ams.NotSent[int64](fmt.Errorf("fineract answers %d to a quote: %s (check the credentials and the permission CREATE_INTERQUOTE)", reply.Status, reason(reply)))
 	}
 	var answer struct {
 		State string     `json:"state"`
