@@ -41,6 +41,7 @@ func (c *caller) do(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[
 	if err := c.authenticate(ctx, r, in.Authentication); err != nil {
 		return sdk.NotSent[Response](err)
 	}
+	sdk.SendOnce(r)
 	response, err := c.client.Do(r)
 	if err != nil {
 		return notAnswered(in, withoutAddress(err))

@@ -130,7 +130,7 @@ func (b bank) Status(ctx context.Context, reference ams.Reference) ams.Outcome[a
 func (b bank) call(ctx context.Context, method, path, key string) (status int, about string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, b.timeout)
 	defer cancel()
-	reply, err := wire.Call(ctx, &http.Client{Transport: unkept}, wire.Request{Method: method, URL: b.url + path, Header: http.Header{"Idempotency-Key": {key}}})
+	reply, err := wire.Call(ctx, http.DefaultClient, wire.Request{Method: method, URL: b.url + path, Header: http.Header{"Idempotency-Key": {key}}})
 	if err != nil || reply.Status != http.StatusOK {
 		return reply.Status, "", err
 	}

@@ -55,13 +55,10 @@ func target(api sdktest.API) func() (sdktest.Target, error) {
 	return func() (sdktest.Target, error) { return sdktest.NewTarget(api) }
 }
 
-// toTarget sends every request to the double, whatever host it names. Nothing is kept open: net/http would repeat requests that
-// break a kept connection by itself.
+// toTarget sends every request to the double, whatever host it names.
 func toTarget(t sdktest.Target) http.RoundTripper { return redirected{t.URL()} }
 
 type redirected struct{ to string }
-
-var unkept = &http.Transport{DisableKeepAlives: true}
 
 // RoundTrip implements http.RoundTripper.
 func (d redirected) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -71,7 +68,7 @@ func (d redirected) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	r = r.Clone(r.Context())
 	r.URL.Scheme, r.URL.Host = at.Scheme, at.Host
-	return unkept.RoundTrip(r)
+	return http.DefaultTransport.RoundTrip(r)
 }
 
 // receipt is the kit's own answer without its date, which would make equal answers differ.

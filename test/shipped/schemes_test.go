@@ -87,7 +87,7 @@ func gsmaTransfer() connector {
 			`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"2"}},"amount":{"amount":"10.50","currency":"USD"}}}`,
 		Start: start("initiateTransfer", func(s sdktest.Setup) []sdk.Handler {
 			client, err := gsma.New(gsma.Config{
-				BaseURL: s.Target.URL(), Tenant: "green", Timeout: s.CallTimeout, HTTP: &http.Client{Transport: unkept},
+				BaseURL: s.Target.URL(), Tenant: "green", Timeout: s.CallTimeout,
 				Token: func(context.Context) (string, error) { return s.Secrets["TOKEN"], nil },
 			})
 			if err != nil {
@@ -133,7 +133,7 @@ func mpesaPush() connector {
 		Start: start("init-transfer", func(s sdktest.Setup) []sdk.Handler {
 			client, err := mpesa.New(mpesa.Config{
 				BaseURL: s.Target.URL(), CallbackURL: "https://hub.test", Tenant: "green", Shortcode: "174379", Passkey: "p", ConsumerKey: "k",
-				ConsumerSecret: s.Secrets["MPESA"], Timeout: s.CallTimeout, HTTP: &http.Client{Transport: unkept},
+				ConsumerSecret: s.Secrets["MPESA"], Timeout: s.CallTimeout,
 			})
 			if err != nil {
 				panic(err)

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/flows/contract/money"
 )
@@ -70,6 +71,7 @@ func Call(ctx context.Context, client *http.Client, request Request) (Reply, err
 		r.Header.Set("Content-Type", "application/json")
 	}
 	r.Header.Set("Accept", "application/json")
+	sdk.SendOnce(r)
 	answer, err := trace.Do(client, r)
 	if err != nil {
 		if !connected.Load() {
