@@ -39,13 +39,14 @@ func Handlers(o Options) []sdk.Handler {
 	c := newCaller(o)
 	about := sdk.Describe(sdk.Description{
 		Title: "Call a REST service", Version: 1,
-		Text: "Sends one HTTP request. A 2xx answer becomes status, headers and body. Any other answer below 500 is a BPMN error whose code is the " +
-			"status. A request that changes something and whose answer was lost is never sent again blindly: the status request is asked, or a person.",
+		Text: "Sends one HTTP request. A 2xx answer becomes status, headers and body. Any other answer below 500, except 408, 425 and 429, is a BPMN " +
+			"error whose code is the status. A POST or PATCH whose answer was lost, or whose worker was killed, is never sent again blindly: the status " +
+			"request is asked, or a person. What is idempotent is sent again; 401, 403 and 409 to such a repeat leave the outcome open.",
 		Errors: []sdk.ErrorCode{{Code: "400 to 499", Meaning: "the service refused the request"}, {Code: CodeForbidden, Meaning: "the model names a host that is not to be called"}},
 	})
 	var handlers []sdk.Handler
 	for _, jobType := range []string{JobType, JobTypeCamunda} {
-		handlers = append(handlers, sdk.HandleResolving(jobType, c.resolve, sdk.Resolving[Request, Response]{Do: c.do}, about))
+		handlers = append(handlers, sdk.HandleResolving(jobType, c.resolve, sdk.Resolving[Request, Response]{Do: c.do, AskFirst: Request.asksFirst}, about))
 	}
 	return handlers
 }

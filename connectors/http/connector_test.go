@@ -154,9 +154,9 @@ func TestLostAnswers(t *testing.T) {
 		sent      []string
 	}{
 		"nothing to ask: never sent again": {`{"method":"POST","url":"%s/pay"}`, "waiting", []string{"POST /pay"}},
-		"the status says done":             {`{"method":"POST","url":"%[1]s/pay","statusRequest":{"url":"%[1]s/status/{{key}}"}}`, "completed", []string{"POST /pay", "GET /status/1-2"}},
-		"the service honours the key":      {`{"method":"POST","url":"%s/pay","idempotent":true}`, "waiting", []string{"POST /pay"}},
-		"a PUT may be repeated":            {`{"method":"PUT","url":"%s/pay"}`, "waiting", []string{"PUT /pay"}},
+		"the status says done":             {`{"method":"POST","url":"%[1]s/pay","statusRequest":{"url":"%[1]s/status/{{key}}"}}`, "completed", []string{"GET /status/1-2", "POST /pay", "GET /status/1-2"}},
+		"the service honours the key":      {`{"method":"POST","url":"%s/pay","idempotent":true}`, "completed", []string{"POST /pay", "POST /pay"}},
+		"a PUT may be repeated":            {`{"method":"PUT","url":"%s/pay"}`, "completed", []string{"PUT /pay", "PUT /pay"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newService(t)

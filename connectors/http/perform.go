@@ -26,28 +26,47 @@ const CodeForbidden = "HostForbidden"
 // maxBody is how much of an answer becomes variables.
 const maxBody = 1 << 20
 
-// do sends the request once.
+// do sends a request of which none is in doubt, once.
 func (c *caller) do(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
 	in := job.Variables
-	ctx, cancel := context.WithTimeout(limit.ForTenant(ctx, job.Institution), in.timeout())
+	ctx, cancel := callContext(ctx, job)
 	defer cancel()
-	r, err := c.build(ctx, in, job.IdempotencyKey)
-	if err != nil {
-		return sdk.Fatal[Response](err)
+	r, unsent := c.prepare(ctx, in, job.IdempotencyKey)
+	if unsent != nil {
+		return unsent
 	}
-	if !c.allowed(r.URL.Hostname()) {
-		return sdk.Rejected[Response](CodeForbidden, "the host "+r.URL.Hostname()+" is not among those that may be called")
+	if in.changes() && !in.asksFirst() {
+		if err := job.Announce(ctx); err != nil {
+			return sdk.NotSent[Response](err)
+		}
 	}
-	if err := c.authenticate(ctx, r, in.Authentication); err != nil {
-		return sdk.NotSent[Response](err)
-	}
-	sdk.SendOnce(r)
 	response, err := c.client.Do(r)
 	if err != nil {
 		return notAnswered(in, withoutAddress(err))
 	}
 	defer response.Body.Close()
 	return c.judge(in, response)
+}
+
+// callContext is that of one call for a job.
+func callContext(ctx context.Context, job sdk.Job[Request]) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(limit.ForTenant(ctx, job.Institution), job.Variables.timeout())
+}
+
+// prepare makes the request ready to leave, or says why it cannot.
+func (c *caller) prepare(ctx context.Context, in Request, key string) (r *nethttp.Request, unsent sdk.Outcome[Response]) {
+	r, err := c.build(ctx, in, key)
+	if err != nil {
+		return nil, sdk.Fatal[Response](err)
+	}
+	if !c.allowed(r.URL.Hostname()) {
+		return nil, sdk.Rejected[Response](CodeForbidden, "the host "+r.URL.Hostname()+" is not among those that may be called")
+	}
+	if err := c.authenticate(ctx, r, in.Authentication); err != nil {
+		return nil, sdk.NotSent[Response](err)
+	}
+	sdk.SendOnce(r)
+	return r, nil
 }
 
 func (r Request) timeout() time.Duration {
@@ -75,7 +94,7 @@ func (c *caller) build(ctx context.Context, in Request, key string) (*nethttp.Re
 		r.Header.Set("Content-Type", contentType)
 	}
 	r.Header.Set("Accept", "application/json, */*;q=0.5")
-	if in.method() != nethttp.MethodGet && in.method() != nethttp.MethodHead {
+	if in.changes() {
 		name := in.IdempotencyHeader
 		if name == "" {
 			name = "Idempotency-Key"
@@ -101,12 +120,11 @@ func content(body json.RawMessage) (raw []byte, contentType string) {
 	return trimmed, "application/json"
 }
 
-// notAnswered says what is known when no answer came: a request that may be sent twice is as good as not sent.
+// notAnswered says what is known when no answer came: a request that only reads is as good as not sent.
 func notAnswered(in Request, err error) sdk.MaybeUnknown[Response] {
-	var busy *sdk.Busy
 	var dial *net.OpError
 	switch {
-	case errors.As(err, &busy), errors.Is(err, syscall.ECONNREFUSED), errors.As(err, &dial) && dial.Op == "dial", in.repeatable():
+	case sdk.IsBusy(err), errors.Is(err, syscall.ECONNREFUSED), errors.As(err, &dial) && dial.Op == "dial", !in.changes():
 		return sdk.NotSent[Response](err)
 	}
 	return sdk.Unknown[Response](err)
@@ -136,7 +154,7 @@ func (c *caller) judge(in Request, response *nethttp.Response) sdk.MaybeUnknown[
 	case status == nethttp.StatusUnauthorized && in.Authentication.Type == "oauth-client-credentials-flow":
 		c.tokens.forget(in.Authentication)
 		return sdk.NotSent[Response](errors.New("the service refused the token (401)"))
-	case status >= 500 || status == nethttp.StatusRequestTimeout:
+	case status >= 500 || status == nethttp.StatusRequestTimeout || status == nethttp.StatusTooEarly:
 		return notAnswered(in, fmt.Errorf("the service answered %d", status))
 	}
 	return sdk.RejectedWith[Response](sdk.Rejection{
@@ -167,40 +185,4 @@ func read(response *nethttp.Response) (Response, error) {
 	}
 	out.Body, err = json.Marshal(string(raw))
 	return out, err
-}
-
-// resolve asks the status request what became of the request.
-func (c *caller) resolve(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
-	in := job.Variables
-	if in.StatusRequest == nil {
-		return sdk.Unknown[Response](errors.New("the answer was lost, and the task has no statusRequest: find out at the service, then resolve the incident or complete the task"))
-	}
-	ctx, cancel := context.WithTimeout(limit.ForTenant(ctx, job.Institution), in.timeout())
-	defer cancel()
-	question := Request{
-		URL: strings.ReplaceAll(in.StatusRequest.URL, "{{key}}", url.QueryEscape(job.IdempotencyKey)), Headers: in.StatusRequest.Headers,
-		Authentication: in.Authentication, TimeoutSeconds: in.TimeoutSeconds,
-	}
-	r, err := c.build(ctx, question, "")
-	if err != nil || !c.allowed(r.URL.Hostname()) {
-		return sdk.Fatal[Response](errors.New("statusRequest.url is no address that may be called; find out at the service what became of the request"))
-	}
-	if err := c.authenticate(ctx, r, question.Authentication); err != nil {
-		return sdk.Unknown[Response](err)
-	}
-	response, err := c.client.Do(r)
-	if err != nil {
-		return sdk.Unknown[Response](withoutAddress(err))
-	}
-	defer response.Body.Close()
-	out, err := read(response)
-	switch {
-	case err != nil:
-		return sdk.Unknown[Response](err)
-	case response.StatusCode/100 == 2:
-		return sdk.Done(out)
-	case response.StatusCode == nethttp.StatusNotFound:
-		return sdk.NotSent[Response](errors.New("the service knows nothing of the request"))
-	}
-	return sdk.Unknown[Response](fmt.Errorf("the status request was answered %d", response.StatusCode))
 }

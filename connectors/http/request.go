@@ -21,7 +21,7 @@ type Request struct {
 	Idempotent        bool   `json:"idempotent" label:"The service honours the key" doc:"Then a POST whose answer was lost is sent again with the same key."`
 
 	// StatusRequest asks what became of a request whose answer was lost.
-	StatusRequest *StatusRequest `json:"statusRequest" label:"Status request" doc:"Asked when an answer was lost: 2xx = it was carried out, 404 = it was not."`
+	StatusRequest *StatusRequest `json:"statusRequest" label:"Status request" doc:"2xx = the request was carried out, 404 = it was not and is not under way. Asked when an answer was lost, and before a POST or PATCH that is not idempotent is sent."`
 }
 
 // StatusRequest is a GET that tells whether a request was carried out. {{key}} in its URL stands for the idempotency key.
@@ -44,6 +44,14 @@ func (r Request) method() string {
 	}
 	return r.Method
 }
+
+// changes says whether the request may have an effect.
+func (r Request) changes() bool {
+	return r.method() != nethttp.MethodGet && r.method() != nethttp.MethodHead
+}
+
+// asksFirst says whether the status request goes before every sending: the service knows best what a killed worker has sent.
+func (r Request) asksFirst() bool { return !r.repeatable() && r.StatusRequest != nil }
 
 // repeatable says whether sending the request twice has the effect of sending it once (RFC 9110 §9.2.2, or the service says so).
 func (r Request) repeatable() bool {

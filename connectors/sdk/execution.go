@@ -28,7 +28,9 @@ func (e *execution) run() {
 	e.worker.observer.JobStarted(e.job.Type)
 	ctx, cancel := context.WithTimeout(trace.Recording(e.work, e.worker.record), e.handler.settings.timeout)
 	stop := e.keepLease(ctx)
-	v := e.handler.perform(ctx, attempt{job: e.job, log: e.log, settings: e.handler.settings, secrets: e.worker.secrets, seen: e.worker.seen, places: e.places})
+	v := e.handler.perform(ctx, attempt{
+		job: e.job, gateway: e.worker.client.gateway, log: e.log, settings: e.handler.settings, secrets: e.worker.secrets, seen: e.worker.seen, places: e.places,
+	})
 	stop()
 	cancel()
 	v.message, v.variables = e.worker.seen.Redact(v.message), e.worker.seen.Redact(v.variables)

@@ -43,6 +43,11 @@ type Resolving[In, Out any] struct {
 	// OnRejected, when set, turns a rejection into an ordinary answer instead of a BPMN error.
 	OnRejected func(Rejection) Out
 
+	// AskFirst says of which jobs the resolver is asked before anything is sent, for targets that know no idempotency keys: a worker that
+	// was killed after its request leaves no sign of it, unless it has called [JobInfo.Announce]. It narrows the gap and does not close
+	// it: two workers that have the same job at the same time may both be told that nothing happened.
+	AskFirst func(In) bool
+
 	// OnUnknown, when set, turns an outcome that the resolver could not clear up into an ordinary answer, for
 	// flows that ask themselves; else the job fails with back-off and is resolved first when it comes again.
 	OnUnknown func(error) Out
@@ -127,7 +132,7 @@ func HandleResolving[In, Out any](jobType string, resolve Resolver[In, Out], how
 	return makeHandler(jobType, doing[In, Out]{
 		do:      func(ctx context.Context, j Job[In]) result[Out] { return contentOf(how.Do(ctx, j)) },
 		resolve: func(ctx context.Context, j Job[In]) result[Out] { return contentOf(resolve(ctx, j)) },
-		key:     how.Key, calls: how.Calls, onRejected: how.OnRejected, onUnknown: how.OnUnknown,
+		key:     how.Key, calls: how.Calls, onRejected: how.OnRejected, onUnknown: how.OnUnknown, askFirst: how.AskFirst,
 	}, options)
 }
 
@@ -138,6 +143,7 @@ type doing[In, Out any] struct {
 	calls       func(In) string
 	onRejected  func(Rejection) Out
 	onUnknown   func(error) Out
+	askFirst    func(In) bool
 }
 
 func makeHandler[In, Out any](jobType string, how doing[In, Out], options []HandlerOption) Handler {
@@ -173,7 +179,6 @@ type settings struct {
 	timeout time.Duration
 	backoff Backoff
 	asks    int
-	first   bool // ask before sending, always
 	urgent  bool
 
 	description Description
@@ -224,11 +229,6 @@ type ErrorCode struct{ Code, Meaning string }
 
 // Describe says what people are told about the handler.
 func Describe(d Description) HandlerOption { return func(s *settings) { s.description = d } }
-
-// AskFirst asks the resolver before anything is sent, for targets that know no idempotency keys: a worker that was killed
-// after its request leaves no sign that it was sent. It narrows the gap and does not close it: two workers that have the
-// same job at the same time may both be told that nothing happened.
-func AskFirst() HandlerOption { return func(s *settings) { s.first = true } }
 
 // variablesOf names the variables that fit into a struct, so that only those travel. Anything but a struct of named
 // fields wants all: nil.

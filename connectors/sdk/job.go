@@ -1,6 +1,7 @@
 package sdk
 
 import (
+	"context"
 	"log/slog"
 	"time"
 
@@ -42,4 +43,6 @@ type JobInfo struct {
 	Trace trace.Context
 
 	Log *slog.Logger // carries the fields above
+
+	announce func(context.Context) error
 }

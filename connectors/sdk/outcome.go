@@ -147,7 +147,8 @@ func contentOf[Out any](o MaybeUnknown[Out]) result[Out] {
 	return o.content()
 }
 
-func isBusy(err error) bool {
+// IsBusy says whether an error is a *[Busy], or wraps one.
+func IsBusy(err error) bool {
 	var busy *Busy
 	return errors.As(err, &busy)
 }

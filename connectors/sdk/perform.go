@@ -75,13 +75,18 @@ func (p performer[In, Out]) perform(ctx context.Context) verdict {
 
 // outcome does the job, or finds out first what became of it.
 func (p performer[In, Out]) outcome(ctx context.Context, job Job[In], mark marker) verdict {
-	if (mark.Unresolved || p.settings.first) && p.resolve != nil {
+	if p.resolve != nil && (mark.Unresolved || p.askFirst != nil && p.askFirst(job.Variables)) {
 		if o := p.clearUp(ctx, job); o.kind != kindNotSent {
 			return p.judge(o, mark)
 		}
 		// Surely nothing happened: it may be sent, with the same key.
 	}
+	told := &announcement{attempt: p.attempt, failures: mark.Failures}
+	job.announce = told.make
 	o := p.call(ctx, p.do, job)
+	if o.kind == kindNotSent || o.kind == kindRejected {
+		told.withdraw(ctx)
+	}
 	if o.kind == kindUnknown && p.resolve != nil {
 		o = p.clearUp(ctx, job)
 	}
@@ -98,7 +103,7 @@ func (p performer[In, Out]) unreadable(err error) verdict {
 		}
 		return verdict{kind: kindRejected, code: CodeInvalidInput, message: invalid.Error(), variables: text}
 	}
-	if isBusy(err) {
+	if IsBusy(err) {
 		mark := p.readOwn([]byte(p.job.Variables)).Marker
 		return p.again(result[Out]{err: err}, mark, mark.Unresolved)
 	}
@@ -128,7 +133,7 @@ func (p performer[In, Out]) clearUp(ctx context.Context, job Job[In]) result[Out
 	pause := Backoff{Min: p.settings.backoff.Min / 8, Max: p.settings.backoff.Max, Factor: p.settings.backoff.Factor}
 	for n := 1; ; n++ {
 		o := p.call(ctx, p.resolve, job)
-		if o.kind == kindNotSent && isBusy(o.err) {
+		if o.kind == kindNotSent && IsBusy(o.err) {
 			o.kind = kindUnknown
 			return o
 		}
@@ -168,7 +173,7 @@ func (p performer[In, Out]) again(o result[Out], before marker, unresolved bool)
 	if busy := (*Busy)(nil); o.after <= 0 && errors.As(o.err, &busy) {
 		o.after = busy.After
 	}
-	v := verdict{kind: kindNotSent, message: o.err.Error(), after: o.after, asked: o.after > 0, free: isBusy(o.err)}
+	v := verdict{kind: kindNotSent, message: o.err.Error(), after: o.after, asked: o.after > 0, free: IsBusy(o.err)}
 	v.marker = marker{Failures: before.Failures, Unresolved: unresolved}
 	if !v.free {
 		v.marker.Failures++

@@ -39,6 +39,7 @@ type marker struct {
 // attempt is one delivery of a job.
 type attempt struct {
 	job      *gatewaypb.ActivatedJob
+	gateway  gatewaypb.GatewayClient
 	log      *slog.Logger
 	settings settings
 	secrets  secret.Provider

@@ -127,16 +127,17 @@ func TestBusyCostsNoRetry(t *testing.T) {
 
 // At a target that knows no keys, work that was done by a worker that was killed is found before it is sent again.
 func TestAskFirst(t *testing.T) {
+	always := func(in) bool { return true }
 	var calls []string
 	note := func(what string, o sdk.MaybeUnknown[out]) func(context.Context, sdk.Job[in]) sdk.MaybeUnknown[out] {
 		return func(context.Context, sdk.Job[in]) sdk.MaybeUnknown[out] { calls = append(calls, what); return o }
 	}
 	g, client := sdktest.NewGateway(t)
-	stop := sdktest.Run(t, client, sdk.HandleResolving("pay", note("ask", sdk.NotSent[out](errors.New("no trace"))), sdk.Resolving[in, out]{Do: note("send", sdk.Done(out{"new"}))}, quick, sdk.AskFirst()))
+	stop := sdktest.Run(t, client, sdk.HandleResolving("pay", note("ask", sdk.NotSent[out](errors.New("no trace"))), sdk.Resolving[in, out]{Do: note("send", sdk.Done(out{"new"})), AskFirst: always}, quick))
 	g.Await(t, add(g), "completed")
 	stop()
 	g, client = sdktest.NewGateway(t) // the first may still hand a job to the worker that was stopped
-	sdktest.Run(t, client, sdk.HandleResolving("pay", note("ask", sdk.Done(out{"old"})), sdk.Resolving[in, out]{Do: note("send", sdk.Done(out{"new"}))}, quick, sdk.AskFirst()))
+	sdktest.Run(t, client, sdk.HandleResolving("pay", note("ask", sdk.Done(out{"old"})), sdk.Resolving[in, out]{Do: note("send", sdk.Done(out{"new"})), AskFirst: always}, quick))
 	if end := g.Await(t, add(g), "completed"); end.Variables != `{"reference":"old"}` || strings.Join(calls, " ") != "ask send ask" {
 		t.Errorf("%+v after %v", end, calls)
 	}

@@ -1,0 +1,117 @@
+package http
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	nethttp "net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/limit"
+)
+
+// errNobodyToAsk is for the person who gets the incident.
+var errNobodyToAsk = errors.New("the request may have been carried out, and the task has no statusRequest: find out at the service; " +
+	"if it was, complete the job; if not, set the task's variable payhubAttempt to null and resolve the incident")
+
+// resolve finds out what became of a request that may have been sent.
+func (c *caller) resolve(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
+	switch in := job.Variables; {
+	case in.repeatable():
+		return c.repeat(ctx, job)
+	case in.StatusRequest != nil:
+		return c.ask(ctx, job)
+	}
+	return sdk.Unknown[Response](errNobodyToAsk)
+}
+
+// repeat finds out by sending the request again. That a repeat does not get through says nothing about the request before it.
+func (c *caller) repeat(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
+	in := job.Variables
+	within, cancel := callContext(ctx, job)
+	defer cancel()
+	r, unsent := c.prepare(within, in, job.IdempotencyKey)
+	if unsent != nil {
+		return sdk.Unknown[Response](unsent.Err())
+	}
+	response, err := c.inquire(r)
+	if err != nil {
+		return stillOpen(err)
+	}
+	defer response.Body.Close()
+	outcome := c.judge(in, response)
+	if !turnedAway(response.StatusCode) {
+		return outcome
+	}
+	if in.StatusRequest != nil { // some services answer every repeat so
+		if out, done := c.ask(ctx, job).Value(); done {
+			return sdk.Done(out)
+		}
+	}
+	return sdk.Unknown[Response](fmt.Errorf("the request may have been carried out, and its repeat was answered %d", response.StatusCode))
+}
+
+// turnedAway says that an answer is about the repeat alone: it was not let in, or the request before it still runs.
+func turnedAway(status int) bool {
+	switch status {
+	case nethttp.StatusUnauthorized, nethttp.StatusForbidden, nethttp.StatusConflict, nethttp.StatusTooEarly:
+		return true
+	}
+	return false
+}
+
+// ask finds out by the status request.
+func (c *caller) ask(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
+	in := job.Variables
+	ctx, cancel := callContext(ctx, job)
+	defer cancel()
+	question := Request{URL: strings.ReplaceAll(in.StatusRequest.URL, "{{key}}", url.QueryEscape(job.IdempotencyKey)), Headers: in.StatusRequest.Headers}
+	r, err := c.build(ctx, question, "")
+	if err != nil || !c.allowed(r.URL.Hostname()) {
+		return sdk.Fatal[Response](errors.New("statusRequest.url is no address that may be called; find out at the service what became of the request"))
+	}
+	if err := c.authenticate(ctx, r, in.Authentication); err != nil {
+		return stillOpen(err)
+	}
+	response, err := c.inquire(r)
+	if err != nil {
+		return stillOpen(err)
+	}
+	defer response.Body.Close()
+	out, err := read(response)
+	switch {
+	case err != nil:
+		return sdk.Unknown[Response](err)
+	case response.StatusCode/100 == 2:
+		return sdk.Done(out)
+	case response.StatusCode == nethttp.StatusNotFound:
+		return sdk.NotSent[Response](errors.New("the service knows nothing of the request"))
+	case response.StatusCode == nethttp.StatusUnauthorized:
+		c.tokens.forget(in.Authentication)
+	}
+	return sdk.Unknown[Response](fmt.Errorf("the status request was answered %d", response.StatusCode))
+}
+
+// inquire sends a repeat or a status request. A service that wants to be left alone for a while is *sdk.Busy.
+func (c *caller) inquire(r *nethttp.Request) (*nethttp.Response, error) {
+	response, err := c.client.Do(r)
+	if err != nil {
+		return nil, withoutAddress(err)
+	}
+	if after, _, refused := limit.Refused(response, time.Now()); refused {
+		response.Body.Close()
+		return nil, &sdk.Busy{After: after, Cause: errors.New("the service answered " + response.Status)}
+	}
+	return response, nil
+}
+
+// stillOpen is a resolver's outcome when it got no answer. With NotSent for Busy it says that nobody could be asked, and is not asked again at once.
+func stillOpen(err error) sdk.MaybeUnknown[Response] {
+	if sdk.IsBusy(err) {
+		return sdk.NotSent[Response](err)
+	}
+	return sdk.Unknown[Response](err)
+}

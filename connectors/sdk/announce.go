@@ -1,0 +1,62 @@
+package sdk
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/engine/gatewaypb"
+)
+
+// Announce writes down in the engine that the job's request is about to leave. Whoever gets the job next, after this worker was killed
+// or has lost its lease, asks the resolver before anything is sent. It is for the Do of [HandleResolving], right before it sends, and
+// is taken back when Do answers NotSent or Rejected. After an error nothing must be sent: report it as NotSent.
+//
+// It does not stop a worker that was handed the job before and has not begun it.
+func (j JobInfo) Announce(ctx context.Context) error {
+	if j.announce == nil { // a job that a test has made up
+		return nil
+	}
+	return j.announce(ctx)
+}
+
+// announcement is what one run of Do has told the engine.
+type announcement struct {
+	attempt
+	failures int
+	made     bool
+}
+
+func (a *announcement) make(ctx context.Context) error {
+	a.made = true // a call that fails may have had its effect too
+	err := a.mark(ctx, true)
+	if err == nil {
+		return nil
+	}
+	err = fmt.Errorf("the engine cannot be told that the request is about to be sent: %w", err)
+	if transient(status.Code(err)) {
+		return &Busy{Cause: err}
+	}
+	return err
+}
+
+// withdraw says that the request did nothing. When that fails it stays in doubt, which is safe.
+func (a *announcement) withdraw(ctx context.Context) {
+	if !a.made {
+		return
+	}
+	if err := a.mark(ctx, false); err != nil {
+		a.log.Warn("the engine cannot be told that the request did nothing", "error", err)
+	}
+}
+
+func (a *announcement) mark(ctx context.Context, unresolved bool) error {
+	local, err := json.Marshal(map[string]marker{markerVariable: {Failures: a.failures, Unresolved: unresolved}})
+	if err != nil {
+		return err
+	}
+	_, err = a.gateway.SetVariables(ctx, &gatewaypb.SetVariablesRequest{ElementInstanceKey: a.job.ElementInstanceKey, Variables: string(local), Local: true})
+	return err
+}
