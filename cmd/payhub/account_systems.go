@@ -88,13 +88,13 @@ func accountSystem(t config.Tenant, client *sdk.Client, l *ledgers) (ams.System,
 		if err != nil {
 			return nil, fmt.Errorf("timeZone: %w (name one such as Africa/Nairobi)", err)
 		}
-		o := fineract.Options{URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, Zone: zone, Notes: notes}
+		o := fineract.Options{URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, Zone: zone, Notes: notes, HTTP: limitedClient(t.ID, a.Limits)}
 		if a.OAuth.TokenURL != "" {
 			o.OAuth = &clientcredentials.Config{TokenURL: a.OAuth.TokenURL, ClientID: a.OAuth.ClientID, ClientSecret: a.OAuth.ClientSecret}
 		}
 		return fineract.New(o)
 	case "blnk":
-		return blnk.New(blnk.Options{URL: a.URL, Key: a.Password, Notes: notes})
+		return blnk.New(blnk.Options{URL: a.URL, Key: a.Password, Notes: notes, HTTP: limitedClient(t.ID, a.Limits)})
 	}
 	return l.books[t.ID], nil
 }

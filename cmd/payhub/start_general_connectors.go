@@ -9,7 +9,6 @@ import (
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/internal/config"
 )
@@ -31,9 +30,7 @@ func (n *node) generalHandlers() ([]sdk.Handler, error) {
 
 // restOptions say how models call hosts.
 func (n *node) restOptions(c config.REST) (http.Options, error) {
-	o := http.Options{Hosts: c.Hosts, TLS: map[string]*tls.Config{}, Limits: limit.Limits{
-		PerSecond: float64(c.Limits.PerSecond), Burst: c.Limits.PerSecond, Concurrent: c.Limits.Concurrent, Failures: c.Limits.Failures,
-	}}
+	o := http.Options{Hosts: c.Hosts, TLS: map[string]*tls.Config{}, Limits: limits(c.Limits)}
 	for _, h := range c.Certificates {
 		var err error
 		if o.TLS[h.Host], err = n.certificatesFor("host "+h.Host, h.Host, config.Certificates{Cert: h.Cert, Key: h.Key, CA: h.CA}); err != nil {

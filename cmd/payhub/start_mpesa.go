@@ -34,6 +34,7 @@ func (n *node) mpesaBusinesses(faults *sim.Faults) (pheempesa.Providers, error) 
 		if c.BaseURL == "" {
 			continue
 		}
+		c.HTTP = limitedClient(t.ID, t.MPESA.Limits)
 		client, err := mpesa.New(c)
 		if err != nil {
 			return nil, failed("start", "hub.tenants: "+t.ID+": "+err.Error(), "")

@@ -127,7 +127,7 @@ func (n *node) providers(ctx context.Context, faults *sim.Faults) (pheegsma.Prov
 	}
 	clients := map[string]pheegsma.Provider{}
 	for _, t := range n.Hub.Tenants {
-		c := gsma.Config{BaseURL: t.GSMA.URL, Tenant: t.ID, APIKey: t.GSMA.APIKey, ClientID: t.GSMA.ClientID}
+		c := gsma.Config{BaseURL: t.GSMA.URL, Tenant: t.ID, APIKey: t.GSMA.APIKey, ClientID: t.GSMA.ClientID, HTTP: limitedClient(t.ID, t.GSMA.Limits)}
 		if t.GSMA.CallbackURL != "" {
 			c.CallbackURL = strings.TrimSuffix(t.GSMA.CallbackURL, "/") + gsmaCallbacks
 		}

@@ -10,11 +10,11 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 )
 
@@ -99,18 +99,18 @@ func (c *Client) call(ctx context.Context, method, path string, header http.Head
 		}
 		return response.StatusCode, nil
 	}
-	return response.StatusCode, failure(method, path, response, text)
+	return response.StatusCode, c.failure(method, path, response, text)
 }
 
 // failure is what an answer says that is not a success.
-func failure(method, path string, response *http.Response, text []byte) error {
+func (c *Client) failure(method, path string, response *http.Response, text []byte) error {
 	said := &Error{}
 	known := json.Unmarshal(text, said) == nil && said.Code != ""
 	what := fmt.Errorf("gsma: %s %s was answered with %d", method, path, response.StatusCode)
 	switch status := response.StatusCode; {
 	case status == http.StatusTooManyRequests:
-		after, _ := strconv.Atoi(response.Header.Get("Retry-After"))
-		return &sdk.Busy{After: time.Duration(after) * time.Second, Cause: what}
+		after, _ := limit.RetryAfter(response.Header, c.config.Now())
+		return &sdk.Busy{After: after, Cause: what}
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
 		return fmt.Errorf("%w: %w (check the credentials for the provider)", ErrNotSent, what)
 	case known && status/100 == 4:

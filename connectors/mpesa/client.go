@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 )
 
@@ -140,8 +141,8 @@ func (c *Client) do(r *http.Request, into any) error {
 		}
 		return nil
 	case status == http.StatusTooManyRequests:
-		after, _ := strconv.Atoi(response.Header.Get("Retry-After"))
-		return &sdk.Busy{After: time.Duration(after) * time.Second, Cause: said}
+		after, _ := limit.RetryAfter(response.Header, c.config.Now())
+		return &sdk.Busy{After: after, Cause: said}
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
 		c.forget()
 		return fmt.Errorf("%w: %w (check the consumer key and secret)", ErrNotSent, said)
@@ -167,6 +168,9 @@ func (c *Client) bearer(ctx context.Context) (string, error) {
 		return "", err
 	}
 	defer func() { _ = response.Body.Close() }() // read to its end, or of no use
+	if _, busy, refused := limit.Refused(response, c.config.Now()); refused {
+		return "", busy
+	}
 	var made struct {
 		Token   string `json:"access_token"`
 		Expires digits `json:"expires_in"` // seconds, as text

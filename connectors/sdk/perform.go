@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk/internal/delivery"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 )
 
@@ -60,7 +61,7 @@ func (p performer[In, Out]) perform(ctx context.Context) verdict {
 		}
 		defer end()
 	}
-	ctx = trace.With(ctx, job.Trace)
+	ctx = delivery.Begin(trace.With(ctx, job.Trace))
 	began := time.Now()
 	v := mapping.apply(p.outcome(ctx, job, mark), p.job.Retries)
 	trace.Record(ctx, trace.Span{

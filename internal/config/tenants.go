@@ -90,6 +90,9 @@ type AccountSystem struct {
 	Password string `koanf:"password"`
 	// OAuth is used in place of them.
 	OAuth OAuth `koanf:"oauth"`
+	// Limits are those of each node's requests to a Fineract or Blnk: so many a second, so many at the same time, and none for 10 s after so many
+	// failures in a row. 0 is no limit.
+	Limits Limits `koanf:"limits"`
 }
 
 // OAuth is a client's registration at an authorization server, for the client credentials grant.
@@ -145,6 +148,8 @@ type GSMA struct {
 	ClientID string `koanf:"clientId"`
 	// OAuth gets the bearer token for the provider; empty sends none.
 	OAuth OAuth `koanf:"oauth"`
+	// Limits are those of requests to the provider, as accountSystem.limits.
+	Limits Limits `koanf:"limits"`
 }
 
 // MPESA is a business at M-PESA's Daraja API. All of it is needed where there is a URL.
@@ -159,6 +164,8 @@ type MPESA struct {
 	// ConsumerKey and ConsumerSecret are exchanged for bearer tokens.
 	ConsumerKey    string `koanf:"consumerKey"`
 	ConsumerSecret string `koanf:"consumerSecret"`
+	// Limits are those of requests to M-PESA, as accountSystem.limits.
+	Limits Limits `koanf:"limits"`
 }
 
 // Signature says how the requests of a tenant's callers are signed.
@@ -217,6 +224,11 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 			}
 			if l.Scheme.Listen == "" {
 				refuse("scheme.listen", "is empty, and tenant %q is reached by its scheme there: name an address", t.ID)
+			}
+		}
+		for i, limits := range []Limits{t.AccountSystem.Limits, t.GSMA.Limits, t.MPESA.Limits} {
+			if min(limits.PerSecond, limits.Concurrent, limits.Failures) < 0 {
+				refuse("hub.tenants", "has a tenant %q with a negative number in %s.limits: 0 is no limit", t.ID, []string{"accountSystem", "gsma", "mpesa"}[i])
 			}
 		}
 		if kind := t.AccountSystem.Kind; (kind == "fineract" || kind == "blnk") && t.AccountSystem.URL == "" {

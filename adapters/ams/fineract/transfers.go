@@ -145,6 +145,9 @@ func (c *core) command(ctx context.Context, s step, path string, body any) ams.O
 	var last error
 	for range mostRepeats {
 		reply, err := c.call(ctx, http.MethodPost, path, s.key(c.options.Tenant, again), body)
+		if err != nil && last != nil {
+			return ams.Unknown[wire.Reply](fmt.Errorf("%w; then: %w", last, err)) // the one before may still run
+		}
 		if err != nil {
 			return failed(err)
 		}

@@ -97,7 +97,7 @@ func (m movement[In]) handler(systems Systems) sdk.Handler {
 			outcome := call(ctx, systems, tenant, func(ctx context.Context, system ams.System) ams.Outcome[ams.Receipt] {
 				return trust(m.do(ctx, system, job.Variables.Request), ams.Reference(job.IdempotencyKey))
 			})
-			if outcome.Kind() == ams.KindNotSent && last(job.JobInfo) {
+			if outcome.Kind() == ams.KindNotSent && last(job.JobInfo) && !sdk.IsBusy(outcome.Err()) {
 				return sdk.Unknown[resultAnswer](outcome.Err()) // an earlier delivery may have been sent
 			}
 			return report(outcome, func(r ams.Receipt) resultAnswer {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/flows/contract/money"
 )
@@ -36,7 +37,8 @@ type Reply struct {
 	Body   []byte
 }
 
-// NotSent marks the error of a call that provably did not reach the system. Every other error leaves that open.
+// NotSent marks the error of a call that provably did not reach the system, or that it turned away for now (429: the cause is
+// *sdk.Busy). It says nothing about earlier calls. Every other error leaves that open.
 type NotSent struct{ Cause error }
 
 // Error gives the cause.
@@ -83,6 +85,10 @@ func Call(ctx context.Context, client *http.Client, request Request) (Reply, err
 	text, err := request.read(answer)
 	if err != nil {
 		return Reply{}, fmt.Errorf("read the answer: %w", err)
+	}
+	if answer.StatusCode == http.StatusTooManyRequests {
+		_, busy, _ := limit.Refused(answer, time.Now())
+		return Reply{}, NotSent{busy}
 	}
 	return Reply{Status: answer.StatusCode, Header: answer.Header, Body: text}, nil
 }

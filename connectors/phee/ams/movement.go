@@ -66,7 +66,7 @@ func (m movement[In]) handler(systems jobs.Systems) sdk.Handler {
 				func(r ams.Rejection) outcome { return sdk.Done(m.answer(j.Variables, jobs.Refused(r.Code))) },
 				func(cause error) outcome { return sdk.Unknown[shape.Variables](cause) },
 				func(cause error) outcome {
-					if jobs.Last(j.JobInfo) { // an earlier delivery may have been sent
+					if jobs.Last(j.JobInfo) && !sdk.IsBusy(cause) { // an earlier delivery may have been sent
 						return sdk.Unknown[shape.Variables](cause)
 					}
 					return sdk.NotSent[shape.Variables](cause)
@@ -111,7 +111,7 @@ func (m movement[In]) resolver(systems jobs.Systems) sdk.Resolver[In, shape.Vari
 func read[In interface{ Institution() string }](jobType string, ask func(context.Context, sdk.JobInfo, In) ams.Outcome[shape.Variables], refused func(In, contract.Result) shape.Variables) sdk.Handler {
 	do := func(ctx context.Context, j sdk.Job[In]) sdk.Outcome[shape.Variables] {
 		again := func(cause error) sdk.Outcome[shape.Variables] {
-			if jobs.Last(j.JobInfo) {
+			if jobs.Last(j.JobInfo) && !sdk.IsBusy(cause) {
 				return sdk.Done(refused(j.Variables, contract.Result{
 					Outcome: contract.Rejected, Code: contract.CodeTimeout, Source: contract.SourceTimer, Reason: "the account system gave no answer in time",
 				}))

@@ -66,9 +66,12 @@ const placePause = 100 * time.Millisecond
 // Enter asks for a place. The error is a *sdk.Busy that wraps ErrRate, ErrBulkhead or ErrOpen and says when to come
 // again; nothing may be sent then. Else leave must be called once at the end of the call: with true when the target
 // could be reached and was able to answer, be it a refusal.
-func (s *Set) Enter(t Target) (leave func(answered bool), err error) {
+func (s *Set) Enter(t Target) (leave func(answered bool), err error) { return s.enter(t, false) }
+
+// enter is Enter; with begun the call is part of work that the rate has let begin.
+func (s *Set) enter(t Target, begun bool) (leave func(answered bool), err error) {
 	g := s.gate(t)
-	after, why := g.enter(s.now())
+	after, why := g.enter(s.now(), begun)
 	if why != nil {
 		return nil, &sdk.Busy{After: after, Cause: fmt.Errorf("%s for tenant %q: %w", t.Name, t.Tenant, why)}
 	}
@@ -106,7 +109,7 @@ type gate struct {
 }
 
 // enter takes a place, or says when to come again and why.
-func (g *gate) enter(now time.Time) (after time.Duration, why error) {
+func (g *gate) enter(now time.Time, begun bool) (after time.Duration, why error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	open := g.Failures > 0 && g.failures >= g.Failures
@@ -119,7 +122,7 @@ func (g *gate) enter(now time.Time) (after time.Duration, why error) {
 		return placePause, ErrBulkhead
 	}
 	if g.rate != nil {
-		if r := g.rate.ReserveN(now, 1); r.DelayFrom(now) > 0 {
+		if r := g.rate.ReserveN(now, 1); !begun && r.DelayFrom(now) > 0 {
 			after := r.DelayFrom(now)
 			r.CancelAt(now)
 			return after, ErrRate

@@ -1,6 +1,7 @@
 package limit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/internal/delivery"
 )
 
 type tenantKey struct{}
@@ -20,25 +22,41 @@ func ForTenant(ctx context.Context, tenant string) context.Context {
 // Transport keeps the limits of a set for HTTP: a target is a host (with its port), the tenant is that of [ForTenant].
 // A request that may not go out now fails with *sdk.Busy before anything was sent. For the breaker, no answer and the
 // statuses 502, 503 and 504 are failures; any other answer shows that the target works. Nil is http.DefaultTransport.
+//
+// The rate holds a job back at its first request. Those that follow go out and count, so that other jobs wait the longer: a job that is
+// stopped halfway begins again, and under a tight rate would never end.
 func Transport(set *Set, next http.RoundTripper) http.RoundTripper {
+	return TenantTransport("", set, next)
+}
+
+// TenantTransport is [Transport] for a client that belongs to one tenant, which contexts then need not name.
+func TenantTransport(tenant string, set *Set, next http.RoundTripper) http.RoundTripper {
 	if next == nil {
 		next = http.DefaultTransport
 	}
-	return transport{set, next}
+	return transport{tenant, set, next}
 }
 
+// callsOfAJob is how many requests a job gets for one turn: more than any one operation takes.
+const callsOfAJob = 16
+
 type transport struct {
-	set  *Set
-	next http.RoundTripper
+	tenant string
+	set    *Set
+	next   http.RoundTripper
 }
 
 // RoundTrip implements http.RoundTripper.
 func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	tenant, _ := r.Context().Value(tenantKey{}).(string)
-	leave, err := t.set.Enter(Target{r.URL.Host, tenant})
+	target := Target{r.URL.Host, cmp.Or(t.tenant, tenant)}
+	calls := delivery.Calls(r.Context(), target)
+	made := calls.Load()
+	leave, err := t.set.enter(target, made > 0 && made < callsOfAJob)
 	if err != nil {
 		return nil, err
 	}
+	calls.Add(1)
 	response, err := t.next.RoundTrip(r)
 	leave(err == nil && (response.StatusCode < 502 || response.StatusCode > 504))
 	return response, err

@@ -72,3 +72,34 @@ func TestAnOpenBreakerCostsNoRetryAndIsPerTenant(t *testing.T) {
 		t.Errorf("%+v once the target is up", end)
 	}
 }
+
+// Were every call to wait for its turn, a job that needs more calls than the burst would begin again for ever.
+func TestTheRateLetsAJobFinish(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer server.Close()
+	frozen := limit.Clock(func() time.Time { return time.Unix(1, 0) })
+	client := &http.Client{Transport: limit.Transport(limit.New(limit.Same(limit.Limits{PerSecond: 1}), frozen), server.Client().Transport)}
+	type report struct {
+		Calls int
+		After string
+	}
+	g, gatewayClient := sdktest.NewGateway(t)
+	sdktest.Run(t, gatewayClient, sdk.Handle("call", func(ctx context.Context, _ sdk.Job[nothing]) sdk.Outcome[report] {
+		for calls := 0; ; calls++ {
+			r, _ := http.NewRequestWithContext(ctx, http.MethodGet, server.URL, nil)
+			response, err := client.Do(r)
+			if busy := (*sdk.Busy)(nil); errors.As(err, &busy) {
+				return sdk.Done(report{calls, busy.After.String()})
+			} else if err != nil {
+				return sdk.Fatal[report](err)
+			}
+			_ = response.Body.Close() // it is empty
+		}
+	}))
+	// The first job is not let go on without an end, and the next waits for all that it took.
+	for _, want := range []string{`{"Calls":16,"After":"16s"}`, `{"Calls":0,"After":"16s"}`} {
+		if end := g.Await(t, g.Add(&gatewaypb.ActivatedJob{Type: "call"}), "completed", "incident"); end.Variables != want {
+			t.Errorf("%+v, want %s", end, want)
+		}
+	}
+}
