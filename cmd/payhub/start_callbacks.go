@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"net/url"
 	"os"
 	"time"
 
@@ -35,10 +36,14 @@ func (n *node) startAPI(ctx context.Context, client *sdk.Client, tenants *tenant
 	payments := api.New(client, tenants, options...)
 	payments.Register(mux)
 
+	var network callback.Network
+	if n.Hub.CallbackProxy != "" {
+		network.Proxy, _ = url.Parse(n.Hub.CallbackProxy) // checked with the configuration
+	}
 	caller := callback.NewCaller(func(tenant string) (callback.Policy, bool) {
 		p, known := policies[tenant]
 		return p, known
-	}, time.Now, nil)
+	}, time.Now, network)
 	n.onStop("callbacks' connections", func(context.Context) error {
 		caller.Close()
 		return nil

@@ -39,31 +39,43 @@ type Caller struct {
 	inner    *http.Client // connects to any
 }
 
-// NewCaller makes a caller for tenants with a policy. Names are looked up with the resolver; nil is that of the machine.
-func NewCaller(policies func(tenant string) (Policy, bool), now func() time.Time, names *net.Resolver) *Caller {
+// Network is how receivers are reached.
+type Network struct {
+	Names *net.Resolver // looks names up; nil is that of the machine
+	Proxy *url.URL      // http or https; every delivery goes through it. Nil is none
+}
+
+// NewCaller makes a caller for tenants with a policy.
+func NewCaller(policies func(tenant string) (Policy, bool), now func() time.Time, by Network) *Caller {
 	return &Caller{
 		policies: policies, now: now, places: limit.New(limit.Same(limit.Limits{Concurrent: perTenant}), limit.Clock(now)),
-		public: client(Policy{}, names), inner: client(Policy{Private: true}, names),
+		public: client(Policy{}, by), inner: client(Policy{Private: true}, by),
 	}
 }
 
 // client makes an HTTP client that follows no redirect, takes no proxy from the environment, and looks at each address in
 // the moment it connects, after names were resolved: a name that meanwhile points elsewhere does not help.
-func client(p Policy, names *net.Resolver) *http.Client {
-	dialer := &net.Dialer{Timeout: deliveryTime / 2, Resolver: names, ControlContext: func(_ context.Context, network, address string, _ syscall.RawConn) error {
+func client(p Policy, by Network) *http.Client {
+	dialer := &net.Dialer{Timeout: deliveryTime / 2, Resolver: by.Names, ControlContext: func(_ context.Context, network, address string, _ syscall.RawConn) error {
 		to, err := netip.ParseAddrPort(address)
 		if err != nil || network != "tcp4" && network != "tcp6" {
 			return forbidden("it is reached by %s", network)
 		}
 		return p.checkAddress(to.Addr())
 	}}
+	transport := &http.Transport{
+		DialContext: dialer.DialContext, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 8, MaxConnsPerHost: 32,
+		IdleConnTimeout: 30 * time.Second, TLSHandshakeTimeout: deliveryTime / 2, MaxResponseHeaderBytes: maxAnswer,
+	}
+	switch {
+	case by.Proxy != nil && p.Private: // any address will do, so the proxy may look names up
+		transport.Proxy = http.ProxyURL(by.Proxy)
+	case by.Proxy != nil:
+		transport.DialContext = tunnels{by.Proxy, by.Names}.dial
+	}
 	return &http.Client{
-		Timeout:       deliveryTime,
+		Timeout: deliveryTime, Transport: transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		Transport: &http.Transport{
-			DialContext: dialer.DialContext, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 8, MaxConnsPerHost: 32,
-			IdleConnTimeout: 30 * time.Second, TLSHandshakeTimeout: deliveryTime / 2, MaxResponseHeaderBytes: maxAnswer,
-		},
 	}
 }
 

@@ -31,7 +31,7 @@ func clock() time.Time { return at }
 
 // caller makes one for the tenant greenbank.
 func caller(t *testing.T, p callback.Policy, names *net.Resolver) *callback.Caller {
-	c := callback.NewCaller(func(tenant string) (callback.Policy, bool) { return p, tenant == "greenbank" }, clock, names)
+	c := callback.NewCaller(func(tenant string) (callback.Policy, bool) { return p, tenant == "greenbank" }, clock, callback.Network{Names: names})
 	t.Cleanup(c.Close)
 	return c
 }
@@ -186,7 +186,7 @@ func TestPlacesOfATenant(t *testing.T) {
 		<-release
 	}))
 	defer s.Close()
-	c := callback.NewCaller(func(string) (callback.Policy, bool) { return callback.Policy{Private: true}, true }, clock, nil)
+	c := callback.NewCaller(func(string) (callback.Policy, bool) { return callback.Policy{Private: true}, true }, clock, callback.Network{})
 	defer c.Close()
 	var all sync.WaitGroup
 	for range 16 {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -58,6 +59,9 @@ func (l *Loaded) validate() error {
 	}
 	if l.Hub.JobWait < 0 {
 		refuse("hub.jobWait", "is %s: must not be negative", l.Hub.JobWait)
+	}
+	if u, err := url.Parse(l.Hub.CallbackProxy); l.Hub.CallbackProxy != "" && (err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https") {
+		refuse("hub.callbackProxy", "is no address such as http://proxy.example:3128") // not quoted: it may hold a password
 	}
 	if e.Idempotency.Retention <= 0 {
 		refuse("engine.idempotency.retention", "is %s: must be more than 0", e.Idempotency.Retention)
