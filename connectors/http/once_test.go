@@ -74,16 +74,16 @@ func TestAfterACrash(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer g.Close()
-			start := func() sdktest.Process {
+			start := func(lease time.Duration) sdktest.Process {
 				p, err := sdktest.InProcess(func(sdktest.Setup) []sdk.Handler {
-					return []sdk.Handler{hasty().With(sdk.Lease(time.Second))}
+					return []sdk.Handler{hasty().With(sdk.Lease(lease))}
 				})(sdktest.Setup{Gateway: g.Address(), Log: io.Discard})
 				if err != nil {
 					t.Fatal(err)
 				}
 				return p
 			}
-			s, first, killed, posts := newService(t), start(), make(chan struct{}), 0
+			s, first, killed, posts := newService(t), start(time.Second), make(chan struct{}), 0
 			defer first.Stop()
 			s.answer = func(w nethttp.ResponseWriter, r *nethttp.Request) bool {
 				if r.Method != nethttp.MethodPost {
@@ -100,7 +100,7 @@ func TestAfterACrash(t *testing.T) {
 			}
 			job := s.add(g, `{"method":"POST","url":"$/pay"`+c.more+`}`, "")
 			<-killed
-			defer start().Stop()
+			defer start(time.Minute).Stop()
 			if end := ended(t, g, job); end.State != c.state || s.posts() != c.posts {
 				t.Errorf("%+v; the service got %v", end, s.requests())
 			}
