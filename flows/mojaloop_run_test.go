@@ -3,14 +3,12 @@ package flows_test
 import (
 	"encoding/json"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/engine/coretest"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -50,25 +48,12 @@ var payerEnds = map[string]string{
 // decisive are the variables whose refusal makes a payment ABORTED by itself.
 var decisive = []string{contract.VarPayerLookup, contract.VarPayeeLookup, contract.VarQuote, contract.VarCredit}
 
-// history is one line of a trace: what it is about, and the last thing that happened to it.
-var (
-	variableLine = regexp.MustCompile(`^(\w+) of mojaloop-transfer#1: (?:.*, )?(?:created|updated) (.*)$`)
-	flowLine     = regexp.MustCompile(`^(\w+) in ([\w-]+)#\d+: taken`)
-	elementLine  = regexp.MustCompile(`^(\w+)#\d+ \w+(?: in ([\w-]+)#\d+)?.*: .*completed`)
-)
+// variableLine is a line of a trace: a variable of the payment, and its last value.
+var variableLine = regexp.MustCompile(`^(\w+) of mojaloop-transfer#1: (?:.*, )?(?:created|updated) (.*)$`)
 
 func mojaloopTrace(t *testing.T, name string) map[string]*coretest.Trace {
 	t.Helper()
-	path := mojaloopTraces + name + ".trace"
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	traces, err := coretest.ParseTraces(path, string(text))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return traces
+	return readTraces(t, mojaloopTraces+name+".trace")
 }
 
 // Whatever scheme and ledgers do, the payment's state is the truth about the money, and a flow only ends when it is final.
@@ -125,42 +110,5 @@ func TestMojaloopPaymentsKeepTheRulesOfMoney(t *testing.T) {
 		if booked && !proof || released && !refusal || booked && released {
 			t.Errorf("%s: booked %t with proof %t, released %t with a refusal %t", name, booked, proof, released, refusal)
 		}
-	}
-}
-
-// The scenarios together take every sequence flow of every file.
-func TestMojaloopScenariosTakeEveryFlow(t *testing.T) {
-	taken := map[string]bool{}
-	for _, side := range []string{"payer", "payee", "request", "payee_request", "registration", "parties", "authorization", "bulk", "exchange"} {
-		for _, trace := range mojaloopTrace(t, side) {
-			for _, line := range trace.Sections["flows"] {
-				if m := flowLine.FindStringSubmatch(line); m != nil {
-					taken[m[2]+":"+m[1]] = true
-				}
-			}
-			for _, line := range trace.Sections["elements"] {
-				if m := elementLine.FindStringSubmatch(line); m != nil {
-					taken[m[2]+":"+m[1]] = true
-				}
-			}
-		}
-	}
-	for _, m := range models(t) {
-		if !strings.HasPrefix(m.flow.File, "mojaloop/") {
-			continue
-		}
-		gateways := map[string]bool{}
-		for _, g := range m.all("eventBasedGateway") {
-			gateways[g.owner] = true
-		}
-		for _, f := range m.all("sequenceFlow") {
-			// Zeebe has no record of the flow from an event-based gateway to the event that came first.
-			if !taken[m.flow.ProcessID+":"+f.owner] && (!gateways[f.attrs["sourceRef"]] || !taken[m.flow.ProcessID+":"+f.attrs["targetRef"]]) {
-				t.Errorf("no scenario goes %s:%s", m.flow.ProcessID, f.owner)
-			}
-		}
-	}
-	if _, ok := flows.Find(flows.MojaloopTransfer); !ok {
-		t.Error("the catalogue has no flow that pays over a Mojaloop scheme")
 	}
 }

@@ -21,6 +21,9 @@ any Modeler to change a copy, and name the copy in ` + "`hub.tenants`" + ` (` + 
 How long they wait a tenant sets for all its payments, who creates an instance for that one: ` + "`answerTime`" + ` for an account system (mostly 30 s), ` + "`consentTime`" + ` for
 a payer's consent to a request to pay (1 h), ` + "`repeatTime`" + ` until a late booking, credit or reversal that was refused is tried again (1 h). As settings they are
 under ` + "`times`" + ` of a tenant (` + "`times: {answerTime: 45s}`" + `), as variables durations such as ` + "`PT45S`" + `.
+
+Every sequence flow of every file is taken by a scenario that ran on a real Zeebe, and a test names those that are not. Add the scenario to a file in
+` + "`engine/testdata/scenarios`" + ` and record it with ` + "`go test ./test/oracle -run TestElements/NAME -update`" + `; from then on the engine's own tests must do the same.
 `
 
 const mojaloopPageHead = `# Pictures of the flows over a Mojaloop scheme

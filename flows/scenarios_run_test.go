@@ -54,31 +54,6 @@ func TestScenarios(t *testing.T) {
 	}
 }
 
-// The scenarios together take every sequence flow of every file that moves money between tenants of one hub.
-func TestScenariosTakeEveryFlow(t *testing.T) {
-	taken := map[string]bool{}
-	for _, r := range recordings(t) {
-		for _, f := range append(r.Flows, r.Elements...) {
-			taken[f] = true
-		}
-	}
-	for _, m := range models(t) {
-		if !strings.HasPrefix(m.flow.File, "local/") {
-			continue // its tests are beside its jobs
-		}
-		gateways := map[string]bool{}
-		for _, g := range m.all("eventBasedGateway") {
-			gateways[g.owner] = true
-		}
-		for _, f := range m.all("sequenceFlow") {
-			// Zeebe has no record of the flow from an event-based gateway to the event that came first.
-			if !taken[m.flow.ProcessID+":"+f.owner] && !(gateways[f.attrs["sourceRef"]] && taken[m.flow.ProcessID+":"+f.attrs["targetRef"]]) {
-				t.Errorf("no scenario goes %s:%s", m.flow.ProcessID, f.owner)
-			}
-		}
-	}
-}
-
 // Whatever happens, an operation is always sent with the same key, and nothing is released once a credit was sent
 // and not refused.
 func TestScenariosKeepTheRulesOfMoney(t *testing.T) {
