@@ -307,3 +307,13 @@ func TestTenantsAreNamesOrObjects(t *testing.T) {
 		}
 	}
 }
+
+func TestTheTimesOfATenantAreDurations(t *testing.T) {
+	c, err := load(t, "hub: {tenants: [{id: a, times: {answerTime: 45s}, mojaloop: {expiry: 2m}}]}", nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := c.Hub.Tenants[0]; got.Times.AnswerTime != 45*time.Second || got.Mojaloop.Expiry != 2*time.Minute {
+		t.Errorf("answerTime is %v, expiry %v", got.Times.AnswerTime, got.Mojaloop.Expiry)
+	}
+}
