@@ -14,13 +14,17 @@ func (a *app) configCommand() *cobra.Command {
 
 // loadConfig reads the configuration of a command that has config.AddFlags.
 func (a *app) loadConfig(c *cobra.Command, file string, defaults map[string]any) (*config.Loaded, error) {
-	if file == "" {
-		file = a.env("PAYHUB_CONFIG")
+	return a.loadSources(c, config.Sources{File: file, Defaults: defaults})
+}
+
+// loadSources adds the environment and a command's flags to what the command says itself, and reads them all.
+func (a *app) loadSources(c *cobra.Command, s config.Sources) (*config.Loaded, error) {
+	if s.File == "" {
+		s.File = a.env("PAYHUB_CONFIG")
 	}
-	loaded, err := config.Load(config.Sources{
-		File: file, Environ: a.Environ, Flags: c.Flags(), Defaults: defaults,
-		Warn: func(text string) { fmt.Fprintln(a.Err, "payhub: warning: "+text) },
-	})
+	s.Environ, s.Flags = a.Environ, c.Flags()
+	s.Warn = func(text string) { fmt.Fprintln(a.Err, "payhub: warning: "+text) }
+	loaded, err := config.Load(s)
 	if err != nil {
 		return nil, usage("configuration", err.Error(), "payhub config show prints every key; docs/surface.md explains them")
 	}

@@ -55,9 +55,8 @@ type node struct {
 	joined  atomic.Pointer[enginenode.Gateway] // this gateway alone, once it has joined its cluster
 	// reread loads the configuration anew, for what may change while the node runs; nil: it does not change.
 	reread func() (*config.Loaded, error)
-	// dev is set for `payhub dev`: simulators and two tenants with ledgers.
-	dev bool
 
+	simulating
 	served
 	// ending ends when HTTP listeners begin to: then nobody is left waiting for what may come.
 	ending     context.Context
@@ -68,6 +67,16 @@ type node struct {
 	upkeep
 	fatal  chan error
 	failed atomic.Bool // something fatal has happened
+}
+
+// simulating is what only `payhub dev` has.
+type simulating struct {
+	// dev is set for `payhub dev`: simulators and two tenants with ledgers.
+	dev bool
+	// devScheme is what dev is told about the Mojaloop scheme that it simulates.
+	devScheme *simMojaloop
+	// simulatedScheme serves that scheme; nil when no tenant takes part in it.
+	simulatedScheme http.Handler
 }
 
 // served is the gateway of a node; nil without one.

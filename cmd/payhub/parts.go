@@ -10,6 +10,9 @@ import (
 // startParts starts what the node's roles ask for, each part after those it needs, and registers
 // with onStop and onReady how each ends and when it is ready.
 func startParts(ctx context.Context, n *node) error {
+	if err := n.simulateScheme(ctx); err != nil {
+		return err
+	}
 	var store *ops.Store
 	if n.HasRole("engine") {
 		outside, err := n.readExporters(ctx)

@@ -89,6 +89,10 @@ func (n *node) startHub(ctx context.Context, client *sdk.Client, store *ops.Stor
 		}
 		mux.Handle("/sim/", sim.Handler(l.faults, books))
 	}
+	if n.simulatedScheme != nil {
+		mux.Handle("/sim/mojaloop", n.simulatedScheme)
+		mux.Handle("/sim/mojaloop/", n.simulatedScheme)
+	}
 	if n.rest != nil {
 		mux.Handle("/v2/", n.rest)
 	}

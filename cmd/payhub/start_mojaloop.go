@@ -80,11 +80,22 @@ func (n *node) serveScheme(handler http.Handler) error {
 			handler = onlyNamed("scheme.security.names", s.Names, handler)
 		}
 	}
-	if err := n.listeners.bind(listenScheme, n.Scheme.Listen); err != nil {
+	if _, err := n.schemeAddress(); err != nil {
 		return err
 	}
 	n.serveSecured(listenScheme, handler, security)
 	return nil
+}
+
+// schemeAddress is where schemes reach this node; it is bound when it is first asked for. Only the scheme that dev simulates does
+// without scheme.listen: it is told a free port.
+func (n *node) schemeAddress() (string, error) {
+	if n.listeners[listenScheme] == nil {
+		if err := n.listeners.bind(listenScheme, cmp.Or(n.Scheme.Listen, "127.0.0.1:0")); err != nil {
+			return "", err
+		}
+	}
+	return n.listeners[listenScheme].Addr().String(), nil
 }
 
 // participant makes a tenant's part in the scheme of its configuration.

@@ -37,6 +37,8 @@ type Sources struct {
 	Flags *pflag.FlagSet
 	// Defaults replaces standard values by key, as `payhub dev` does.
 	Defaults map[string]any
+	// Simulators says that the command simulates a Mojaloop scheme for tenants that name none, as `payhub dev` does.
+	Simulators bool
 	// Warn is told what works but should be changed; nil means nobody is told.
 	Warn func(text string)
 }
@@ -44,14 +46,15 @@ type Sources struct {
 // Loaded is a configuration with the origin of each value.
 type Loaded struct {
 	Config
-	values map[string]any
-	origin map[string]string
+	values     map[string]any
+	origin     map[string]string
+	simulators bool
 }
 
 // Load reads every source, refuses keys that do not exist and values that cannot be, and gives
 // the configuration in force. The error lists everything that is wrong, one line each.
 func Load(sources Sources) (*Loaded, error) {
-	loaded := &Loaded{values: map[string]any{}, origin: map[string]string{}}
+	loaded := &Loaded{values: map[string]any{}, origin: map[string]string{}, simulators: sources.Simulators}
 	var wrong []error
 	for _, read := range []func(Sources) (layer, []error){defaults, file, zeebeEnvironment, environment, flags} {
 		found, errs := read(sources)

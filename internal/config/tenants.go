@@ -106,7 +106,7 @@ type OAuth struct {
 type Mojaloop struct {
 	// FSPID is the tenant's name in the scheme; empty is its ID.
 	FSPID string `koanf:"fspId"`
-	// Hub is the scheme's address.
+	// Hub is the scheme's address; in payhub dev, empty is a simulated scheme.
 	Hub string `koanf:"hub"`
 	// HubIDs are the names that the hub itself sends under (FSPIOP-Source), and the proxies between it and other schemes; empty is switch and Hub, those of
 	// Mojaloop's own hub. They may say what became of any payment.
@@ -213,7 +213,8 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("callbacks.method", t.Callbacks.Method, "POST", "PUT")
 		choice("signature.mode", t.Signature.Mode, "off", "phee-v1", "jws")
 		if t.Scheme == "mojaloop" {
-			if u, err := url.Parse(t.Mojaloop.Hub); err != nil || u.Host == "" {
+			simulated := l.simulators && t.Mojaloop.Hub == ""
+			if u, err := url.Parse(t.Mojaloop.Hub); !simulated && (err != nil || u.Host == "") {
 				refuse("hub.tenants", "has a tenant %q of the scheme mojaloop whose mojaloop.hub is %q: must be the scheme's address, such as https://hub.example", t.ID, t.Mojaloop.Hub)
 			}
 			if u, err := url.Parse(t.Mojaloop.Passwords); t.Mojaloop.Passwords != "" && (err != nil || u.Host == "") {
@@ -222,7 +223,10 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 			if t.Mojaloop.Passwords != "" && l.Connectors.Webhook.Key == "" {
 				refuse("connectors.webhook.key", "is empty, and one-time passwords of tenant %q are posted to a webhook: set it (openssl rand -hex 32 makes one)", t.ID)
 			}
-			if l.Scheme.Listen == "" {
+			if simulated && l.Scheme.Security.CA != "" {
+				refuse("scheme.security.ca", "is set, and the simulated scheme of tenant %q has no certificate: leave it out, or name mojaloop.hub", t.ID)
+			}
+			if !simulated && l.Scheme.Listen == "" {
 				refuse("scheme.listen", "is empty, and tenant %q is reached by its scheme there: name an address", t.ID)
 			}
 		}

@@ -20,6 +20,14 @@ func Seed(ctx context.Context, books *ledger.Ledger, tenant string) error {
 	return nil
 }
 
+// Parties are the identifiers of the accounts that Seed opens for a tenant.
+func Parties(tenant string) (all []ams.PartyID) {
+	for _, spec := range devAccounts(tenant) {
+		all = append(all, spec.Aliases...)
+	}
+	return all
+}
+
 func devAccounts(tenant string) []ledger.AccountSpec {
 	account := func(name, holder, phone string, cents int64) ledger.AccountSpec {
 		return ledger.AccountSpec{
