@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
 	"sync"
 	"syscall"
@@ -19,6 +21,15 @@ import (
 // onScheme are two sites of the same DFSPs on a simulated Mojaloop scheme, that know each other. The scheme sends what is for the
 // payer's bank to site green, and what is for the payee's to site blue, wherever a payment lives.
 func onScheme(t *testing.T) (blue, green *site, scheme *simhub.Hub) {
+	t.Helper()
+	return onSchemeWith(t, map[string]string{})
+}
+
+// patient are times with which no flow asks again, which would hide an answer that was lost.
+var patient = map[string]string{"partyTimeout": "5m", "quoteTimeout": "5m", "transferTimeout": "5m"}
+
+// onSchemeWith is onScheme with the tenants' times.
+func onSchemeWith(t *testing.T, times map[string]string) (blue, green *site, scheme *simhub.Hub) {
 	t.Helper()
 	t.Parallel()
 	scheme, err := simhub.New(simhub.Options{Seed: 1, Unsigned: true})
@@ -36,24 +47,58 @@ func onScheme(t *testing.T) (blue, green *site, scheme *simhub.Hub) {
 	})
 	var tenants []map[string]any
 	for _, bank := range []string{dev.PayerBank, dev.PayeeBank} {
-		tenants = append(tenants, map[string]any{"id": bank, "scheme": "mojaloop", "mojaloop": map[string]any{"hub": server.URL, "version": "1.1"}})
+		tenants = append(tenants, map[string]any{"id": bank, "scheme": "mojaloop", "times": times, "mojaloop": map[string]any{"hub": server.URL, "version": "1.1"}})
 	}
 	text, err := json.Marshal(tenants)
 	if err != nil {
 		t.Fatal(err)
 	}
 	blue, green = newSite(t), newSite(t)
-	atBlue, atGreen := freeAddress(t), freeAddress(t)
-	blue.run("--hub.tenants", string(text), "--scheme-listen", atBlue, "--hub.peers", "["+green.peer("green")+"]")
-	green.run("--hub.tenants", string(text), "--scheme-listen", atGreen, "--hub.peers", "["+blue.peer("blue")+"]")
-	for bank, at := range map[string][2]string{dev.PayerBank: {atGreen, dev.Payer}, dev.PayeeBank: {atBlue, dev.Payee}} {
-		if err := scheme.Register(simhub.Participant{FSPID: bank, URL: "http://" + at[0] + "/fspiop/" + bank}); err != nil {
-			t.Fatal(err)
-		}
-		scheme.RegisterParty("MSISDN", at[1], "", bank)
-	}
+	blue.run("--hub.tenants", string(text), "--scheme-listen", freeAddress(t), "--hub.peers", "["+green.peer("green")+"]")
+	green.run("--hub.tenants", string(text), "--scheme-listen", freeAddress(t), "--hub.peers", "["+blue.peer("blue")+"]")
+	route(t, scheme, dev.PayerBank, green.Addresses.Scheme)
+	route(t, scheme, dev.PayeeBank, blue.Addresses.Scheme)
+	scheme.RegisterParty("MSISDN", dev.Payer, "", dev.PayerBank)
+	scheme.RegisterParty("MSISDN", dev.Payee, "", dev.PayeeBank)
 	return blue, green, scheme
 }
+
+// route has the scheme send what is for a bank to an address from now on.
+func route(t *testing.T, scheme *simhub.Hub, bank, address string) {
+	t.Helper()
+	if err := scheme.Register(simhub.Participant{FSPID: bank, URL: "http://" + address + "/fspiop/" + bank}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// intercept has the scheme send what is for a bank to a handler of the test.
+func intercept(t *testing.T, scheme *simhub.Hub, bank string, handler http.HandlerFunc) {
+	t.Helper()
+	server := httptest.NewServer(handler)
+	t.Cleanup(server.Close)
+	route(t, scheme, bank, server.Listener.Addr().String())
+}
+
+// fromScheme passes a request of the scheme on to a site.
+func (s *site) fromScheme(w http.ResponseWriter, r *http.Request) {
+	httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: s.Addresses.Scheme}).ServeHTTP(w, r)
+}
+
+// delivered counts the requests with a method that the scheme has delivered to a path and below.
+func delivered(scheme *simhub.Hub, method, path string) (n int) {
+	for _, e := range scheme.Trace().Events(0) {
+		if e.What == "delivered" && e.Method == method && strings.HasPrefix(e.Path, path) {
+			n++
+		}
+	}
+	return n
+}
+
+// Where the money is when the payer's bank is at one site and the payee's at the other, and one payment was made.
+const (
+	debited  = "green 989.50 (held 0.00), blue 0.00"
+	credited = given
+)
 
 // freeAddress is one that nobody listens on: the scheme has to know where its participants are, also after a restart.
 func freeAddress(t *testing.T) string {

@@ -2,7 +2,9 @@ package inbox_test
 
 import (
 	"encoding/json"
+	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -10,6 +12,10 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -71,4 +77,59 @@ func TestN9_SchemeInitiated(t *testing.T) {
 			return body, strings.Count(body, "processInstanceKey") == 2
 		})
 	})
+}
+
+// N9 on a real protocol: the scheme delivers each request twice at once, those of a payment and a request to pay.
+func TestN9_SchemeInitiatedOnMojaloop(t *testing.T) {
+	blue, green, scheme := onSchemeWith(t, patient)
+	if _, err := scheme.Faults().Add(simhub.Fault{Kind: simhub.Double, Method: http.MethodPost, Share: 1}); err != nil {
+		t.Fatal(err)
+	}
+	shop := simhub.DemoPeers()[1]
+	if _, err := scheme.AddPeer(shop); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := scheme.RequestPayment(shop.FSPID, simhub.RequestOrder{
+		Payee:  fspiop.PartyIDInfo{PartyIDType: "MSISDN", PartyIdentifier: shop.Accounts[0].PartyIdentifier},
+		Payer:  fspiop.PartyIDInfo{PartyIDType: "MSISDN", PartyIdentifier: dev.Payer, FSPID: dev.PayerBank},
+		Amount: fspiop.Money{Amount: "3", Currency: "USD"},
+	}); err != nil {
+		t.Fatal(err)
+	}
+	green.committed(green.Begin("one", dev.TransferBody("10.50", "USD")))
+	for _, c := range []struct {
+		at            *site
+		path, process string
+	}{
+		{blue, "/quotes", flows.MojaloopQuote},
+		{blue, "/transfers", flows.MojaloopIncomingTransfer},
+		{green, "/transactionRequests", flows.MojaloopRequest},
+	} {
+		c.at.eventually("both copies of "+c.path+" were taken", func() (string, bool) { return "", delivered(scheme, http.MethodPost, c.path) == 2 })
+		if n := c.at.instances(c.process); n != 1 {
+			t.Errorf("%s has %d instances", c.process, n)
+		}
+	}
+	green.money(debited)
+	blue.money(credited)
+}
+
+// instances counts those of a process that were started until now. Lists are behind the log: it starts one more of another
+// process, and reads when that is listed.
+func (s *site) instances(process string) int {
+	s.t.Helper()
+	list := func(process string) string {
+		return s.Ask(http.MethodGet, "/api/v1/instances?limit=100&processDefinitionId="+process, "").Body
+	}
+	last, _, err := s.client.CreateOnce(s.t.Context(), sdk.Once{
+		OnceKey: sdk.OnceKey{Tenant: dev.PayerBank, API: "test", Key: uuid.NewString()}, BodyHash: []byte{1}, ProcessID: flows.AccountNote,
+	})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.eventually("the lists have caught up", func() (string, bool) {
+		body := list(flows.AccountNote)
+		return body, strings.Contains(body, strconv.FormatInt(last.Key, 10))
+	})
+	return strings.Count(list(process), `"processInstanceKey"`)
 }

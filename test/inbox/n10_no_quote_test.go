@@ -2,12 +2,15 @@ package inbox_test
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // A transfer comes for which there is no quote. Its sender learns that at once, and not by its own time-out.
@@ -33,4 +36,26 @@ func TestN10_TransferWithoutQuote(t *testing.T) {
 		t.Errorf("%+v", r.Status)
 	}
 	s.money(given)
+}
+
+// N10 on a real protocol: site blue gave the quote, and the transfer comes to site green. The scheme and the payer are told 3205, so
+// that neither keeps money reserved until the transfer expires.
+func TestN10_TransferWithoutQuoteOnMojaloop(t *testing.T) {
+	blue, green, scheme := onSchemeWith(t, patient)
+	intercept(t, scheme, dev.PayeeBank, func(w http.ResponseWriter, r *http.Request) {
+		if strings.Contains(r.URL.Path, "/transfers") {
+			green.fromScheme(w, r)
+			return
+		}
+		blue.fromScheme(w, r)
+	})
+	id := green.Begin("one", dev.TransferBody("10.50", "USD"))
+	if end, states := green.AwaitEnd(id); end.TransferState != "ABORTED" || !strings.Contains(end.ErrorInformation.ErrorDescription, fspiop.CodeQuoteNotFound) {
+		t.Errorf("went %v and ended with %+v", states, end.ErrorInformation)
+	}
+	if got, _ := scheme.Transfer(id); got.State != fspiop.StateAborted || got.TimedOut || got.Error.ErrorCode != fspiop.CodeQuoteNotFound {
+		t.Errorf("the scheme has %+v, with %+v", got, got.Error)
+	}
+	blue.money(untouched)
+	green.money(untouched)
 }

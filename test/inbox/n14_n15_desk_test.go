@@ -1,10 +1,15 @@
 package inbox_test
 
 import (
+	"bytes"
 	"encoding/json"
+	"fmt"
+	"io"
 	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -58,6 +63,70 @@ func TestN14_AnswerToAFinishedBatch(t *testing.T) {
 		t.Errorf("%+v", i)
 	}
 	s.money(untouched)
+}
+
+// N14 with a batch that pays over a scheme: the answers to its rows' quotes come when it has ended without them. They are late, a
+// person sees whose they are, and they set nothing going again.
+func TestN14_AnswerToAFinishedBatchOnMojaloop(t *testing.T) {
+	blue, green, scheme := onSchemeWith(t, map[string]string{"quoteTimeout": "1s"})
+	var kept sync.Map // by path: one answer for each row
+	intercept(t, scheme, dev.PayerBank, func(w http.ResponseWriter, r *http.Request) {
+		if !strings.Contains(r.URL.Path, "/quotes/") {
+			green.fromScheme(w, r)
+		} else if body, err := io.ReadAll(r.Body); err == nil {
+			later := httptest.NewRequest(r.Method, r.URL.Path, bytes.NewReader(body))
+			later.Header = r.Header.Clone()
+			kept.Store(r.URL.Path, later)
+		}
+	})
+	batch := green.sendBatch("10.50", "4.00")
+	summary := func() string { return green.Ask(http.MethodGet, batch, "", "Platform-TenantId: "+dev.PayerBank).Body }
+	green.eventually("the batch has ended", func() (string, bool) {
+		body := summary()
+		return body, strings.Contains(body, `"COMPLETED"`) && strings.Contains(body, `"failed":2`)
+	})
+	ended := summary()
+	green.eventually("both answers are late, and at the desk", func() (string, bool) {
+		kept.Range(func(path, later any) bool {
+			kept.Delete(path)
+			green.fromScheme(httptest.NewRecorder(), later.(*http.Request))
+			return true
+		})
+		var desk struct{ Items []item }
+		a := green.Ask(http.MethodGet, "/api/v1/inbox?open=true&outcome=late", "")
+		a.JSON(t, &desk)
+		payments := map[int64]bool{}
+		for _, i := range desk.Items {
+			payments[green.listed(i.Key).Status.Instance] = true
+		}
+		return a.Body, len(payments) == 2 && !payments[0]
+	})
+	if now := summary(); now != ended {
+		t.Errorf("the batch had ended as %s and is %s", ended, now)
+	}
+	if sent := scheme.Transfers(); len(sent) != 0 {
+		t.Errorf("the scheme got %+v", sent)
+	}
+	blue.money(untouched)
+	green.money(untouched)
+}
+
+// sendBatch has a site take a file with a row for each amount, and gives the path to ask at.
+func (s *site) sendBatch(amounts ...string) string {
+	s.t.Helper()
+	file := "id,request_id,payment_mode,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,amount,currency,note\n"
+	for i, amount := range amounts {
+		file += fmt.Sprintf("%d,wage-%d,mojaloop,msisdn,%s,msisdn,%s,%s,USD,wages\n", i, i, dev.Payer, dev.Payee, amount)
+	}
+	form := "--end\r\nContent-Disposition: form-data; name=\"data\"; filename=\"wages.csv\"\r\n\r\n" + file + "\r\n--end--\r\n"
+	a := s.Ask(http.MethodPost, "/batchtransactions", form, "Content-Type: multipart/form-data; boundary=end", "Type: csv", "Purpose: wages",
+		"Platform-TenantId: "+dev.PayerBank, "X-CorrelationID: wages")
+	if a.Status != http.StatusAccepted {
+		s.t.Fatalf("the file is answered with %d %s", a.Status, a.Body)
+	}
+	var taken struct{ PollingPath string }
+	a.JSON(s.t, &taken)
+	return taken.PollingPath
 }
 
 // A provider tells of money for an account that nobody had validated: an unallocated receipt, kept, with the payments that it may

@@ -4,12 +4,15 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // A DFSP moves from site blue to site green under load: from one moment on green gets every new payment and every callback, also
@@ -78,6 +81,44 @@ func TestSwitchOverUnderLoad(t *testing.T) {
 	green.money(total)
 	for _, s := range []*site{blue, green} {
 		s.eventually("nothing waits", func() (string, bool) {
+			body := s.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").Body
+			return body, body == "{\"items\":[]}\n"
+		})
+	}
+}
+
+// The same on a real protocol, while payments keep coming: the payer's bank moves from site blue to site green, first its callbacks and
+// then its new payments. No flow asks twice here, so that a payment ends only if none of its callbacks was lost.
+func TestSwitchOverUnderLoadOnMojaloop(t *testing.T) {
+	blue, green, scheme := onSchemeWith(t, patient)
+	const payments, callbacksMove, paymentsMove, underWay = 40, 15, 20, 8
+	route(t, scheme, dev.PayerBank, blue.Addresses.Scheme)
+	route(t, scheme, dev.PayeeBank, green.Addresses.Scheme)
+	var awaits []func()
+	at := blue
+	for n := range payments {
+		switch n {
+		case callbacksMove:
+			route(t, scheme, dev.PayerBank, green.Addresses.Scheme)
+		case paymentsMove:
+			at = green
+		}
+		home, id := at, at.Begin(strconv.Itoa(n), dev.TransferBody("10.50", "USD"))
+		if awaits = append(awaits, func() { home.committed(id) }); n >= underWay {
+			awaits[n-underWay]()
+		}
+	}
+	for _, await := range awaits {
+		await()
+	}
+	blue.money("green 790.00 (held 0.00), blue 0.00")
+	green.money("green 790.00 (held 0.00), blue 420.00")
+	green.eventually("blue's callbacks were handed over", func() (string, bool) {
+		all := strings.Join(green.outcomes(), ", ")
+		return all, strings.Count(all, "mojaloop.transfers forwarded") >= paymentsMove-callbacksMove
+	})
+	for _, s := range []*site{blue, green} {
+		s.eventually("nothing waits for a person", func() (string, bool) {
 			body := s.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").Body
 			return body, body == "{\"items\":[]}\n"
 		})
