@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/coretest"
-	"github.com/payhub/payhub/flows/contract"
 )
 
 // Lines of a trace: a sequence flow that was taken, and an element that came to its end, each with its process.
@@ -21,9 +20,6 @@ var (
 func TestScenariosTakeEveryFlow(t *testing.T) {
 	taken := takenOnZeebe(t)
 	for _, m := range models(t) {
-		if m.flow.ProcessID == contract.InboundMessage {
-			continue // its jobs say where it goes, and test/inbox runs it with them
-		}
 		gateways := map[string]bool{}
 		for _, g := range m.all("eventBasedGateway") {
 			gateways[g.owner] = true

@@ -13,10 +13,10 @@ import (
 // That a repeat is turned away says nothing about the command that still runs.
 func TestTooManyRequestsAfterTooEarlyIsUnknown(t *testing.T) {
 	var posts atomic.Int32
-	system := bank(t, fineractdouble.Options{}, func(next http.Handler) http.Handler {
+	system := bank(t, fineractdouble.Options{User: "mifos", Password: "password"}, func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			switch {
-			case r.Method != http.MethodPost:
+			case !r.URL.Query().Has("action"): // reads, and the quote before the hold
 				next.ServeHTTP(w, r)
 			case posts.Add(1) == 1:
 				w.WriteHeader(http.StatusTooEarly)
