@@ -109,8 +109,29 @@ type entry struct {
 	Amount   json.Number `json:"amount"`
 	Balance  json.Number `json:"accountBalance"`
 	Currency string      `json:"currency"`
-	Booked   string      `json:"bookingDateTime"`
+	Booked   day         `json:"bookingDateTime"`
 	Note     string      `json:"note"`
+}
+
+// day is a date at midnight UTC. Fineract writes one as [2026, 1, 31] or as "2026-01-31", by endpoint and version, and has no time of day
+// in bookingDateTime either.
+type day struct{ time.Time }
+
+// UnmarshalJSON reads both forms; null is the zero time.
+func (d *day) UnmarshalJSON(value []byte) error {
+	var numbers []int
+	if json.Unmarshal(value, &numbers) == nil {
+		if len(numbers) >= 3 {
+			d.Time = time.Date(numbers[0], time.Month(numbers[1]), numbers[2], 0, 0, 0, 0, time.UTC)
+		}
+		return nil
+	}
+	var text string
+	err := json.Unmarshal(value, &text)
+	if err == nil {
+		d.Time, err = time.Parse(time.DateOnly, text[:min(len(text), len(time.DateOnly))])
+	}
+	return err
 }
 
 // debits are the types of transactions that take money from an account; Fineract's amounts have no sign.
@@ -150,11 +171,7 @@ func (e entry) line() (ams.Line, error) {
 	if err != nil {
 		return ams.Line{}, err
 	}
-	at, err := time.Parse("2006-01-02T15:04:05", e.Booked[:min(len(e.Booked), 19)])
-	if err != nil {
-		return ams.Line{}, err
-	}
-	line := ams.Line{Sequence: number(e.ID), At: at, Amount: amount, Balance: balance}
+	line := ams.Line{Sequence: number(e.ID), At: e.Booked.Time, Amount: amount, Balance: balance}
 	if slices.Contains(debits, e.Type) {
 		line.Amount = amount.Neg()
 	}

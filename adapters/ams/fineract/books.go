@@ -39,20 +39,13 @@ type transaction struct {
 		ID int `json:"id"`
 	} `json:"transactionType"`
 	Amount    json.Number `json:"amount"`
-	Date      []int       `json:"date"`
+	Date      day         `json:"date"`
 	Reversed  bool        `json:"reversed"`
 	ReleaseID int64       `json:"releaseTransactionId"`
 	Payment   struct {
 		Routing string `json:"routingCode"`
 		Receipt string `json:"receiptNumber"`
 	} `json:"paymentDetailData"`
-}
-
-func (t transaction) day() time.Time {
-	if len(t.Date) < 3 {
-		return time.Time{}
-	}
-	return time.Date(t.Date[0], time.Month(t.Date[1]), t.Date[2], 0, 0, 0, 0, time.UTC)
 }
 
 // rows are what an account's transactions say about a transfer code; an amount of zero is what is not there.
@@ -148,7 +141,7 @@ func (c *core) HeldBefore(ctx context.Context, before time.Time, limit int) ams.
 			if held, err := wire.Amount(item.OnHold, item.Currency.Code); item.OnHold != "" && err == nil && held.Minor == 0 {
 				continue
 			}
-			read := c.transfers(ctx, item, func(t transaction) bool { return t.Type.ID == typeHold && t.ReleaseID == 0 && t.day().Before(before) })
+			read := c.transfers(ctx, item, func(t transaction) bool { return t.Type.ID == typeHold && t.ReleaseID == 0 && t.Date.Before(before) })
 			open, ok := read.Value()
 			if !ok {
 				return then(read, func([]transaction) ams.Outcome[[]ams.HeldAmount] { return ams.Done(found) })
@@ -166,7 +159,7 @@ func (c *core) HeldBefore(ctx context.Context, before time.Time, limit int) ams.
 func (s savings) holds(open []transaction) (found []ams.HeldAmount) {
 	for _, t := range open {
 		if amount, err := wire.Amount(t.Amount, s.Currency.Code); err == nil {
-			found = append(found, ams.HeldAmount{Reference: ams.Reference(t.Payment.Receipt), Account: ams.Account(s.ExternalID), Amount: amount, Placed: t.day()})
+			found = append(found, ams.HeldAmount{Reference: ams.Reference(t.Payment.Receipt), Account: ams.Account(s.ExternalID), Amount: amount, Placed: t.Date.Time})
 		}
 	}
 	return found

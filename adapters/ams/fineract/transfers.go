@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"regexp"
 	"strings"
 	"time"
 
@@ -81,12 +82,15 @@ func (s step) key(tenant string, again int) string {
 // remark is the note that a transfer carries, which statements are read by.
 func remark(m guard.Move) string { return string(m.Operation) + " " + string(m.Reference) }
 
+// ourRemark finds a remark in the note of a transaction, which Fineract puts the name of its type before and a blank behind.
+var ourRemark = regexp.MustCompile(`(?:^| )(book|credit|reverse) (\S.*?) *$`)
+
 func remarked(note string) (ams.Operation, ams.Reference) {
-	operation, reference, ours := strings.Cut(note, " ")
-	if !ours {
+	found := ourRemark.FindStringSubmatch(note)
+	if found == nil {
 		return "", ""
 	}
-	return ams.Operation(operation), ams.Reference(reference)
+	return ams.Operation(found[1]), ams.Reference(found[2])
 }
 
 // amountBody is an amount in a request.

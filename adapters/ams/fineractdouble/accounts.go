@@ -293,7 +293,7 @@ func (s *Server) listTransactions(c *call) answer {
 		list = append(list, map[string]any{
 			"accountId": a.externalID, "savingTransactionId": strconv.FormatInt(l.id, 10), "transactionType": typeNames[l.kind],
 			"amount": decimal(l.amount), "chargeAmount": 0, "currency": a.currency, "accountBalance": decimal(l.balance),
-			"bookingDateTime": l.at.UTC().Format("2006-01-02T15:04:05"), "valueDateTime": l.at.UTC().Format("2006-01-02T00:00:00"), "note": l.note,
+			"bookingDateTime": l.at.UTC().Format(time.DateOnly), "valueDateTime": l.at.UTC().Format(time.DateOnly), "note": l.shownNote(),
 		})
 	}
 	return answer{200, map[string]any{"transactions": list}}
@@ -309,4 +309,13 @@ func (s *Server) showClient(c *call) answer {
 
 func (s *Server) listPaymentTypes(*call) answer {
 	return answer{200, []map[string]any{{"id": 1, "name": "Money Transfer", "isCashPayment": false, "position": 1}}}
+}
+
+// shownNote is the name of a transaction's type, and after it its note with a blank behind.
+func (l *line) shownNote() string {
+	name := map[int]string{typeDeposit: "Deposit", typeWithdrawal: "Withdrawal", typeFee: "Withdrawal Fee"}[l.kind]
+	if l.note == "" {
+		return name
+	}
+	return name + " " + l.note + " "
 }
