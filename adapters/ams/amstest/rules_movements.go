@@ -217,6 +217,7 @@ func ruleReleaseAfterFreeze(c *Case) {
 	if first := c.release("u"); first.Kind() != ams.KindDone {
 		rejected(c, first, ams.CodeAccountFrozen)
 		rejected(c, another(), ams.CodeAccountFrozen)
+		rejected(c, c.book("u", 100), ams.CodeAccountFrozen) // who hears that it was released holds the money once more
 		c.balance("alice", 500, 300)
 	}
 	c.standing("alice", ams.StandingOpen)

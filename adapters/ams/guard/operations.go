@@ -39,7 +39,7 @@ func (g *Guard) book(ctx context.Context, o *operation) ams.Outcome[ams.Receipt]
 	case err != nil:
 		return ams.NotSent[ams.Receipt](err)
 	case end != nil && end.By != o.Reference:
-		return g.refuse(ctx, o, end.rejection(o.Target))
+		return g.afterEnd(ctx, o, end)
 	case hold == nil || hold.Operation != ams.OperationHold:
 		return g.refuse(ctx, o, no(ams.CodeHoldNotFound, "there is no hold %s", o.Target))
 	case hold.Amount.Currency != o.Amount.Currency:
@@ -58,7 +58,7 @@ func (g *Guard) book(ctx context.Context, o *operation) ams.Outcome[ams.Receipt]
 		case err != nil:
 			return ams.NotSent[ams.Receipt](err)
 		case end.By != o.Reference:
-			return g.refuse(ctx, o, end.rejection(o.Target))
+			return g.afterEnd(ctx, o, end)
 		}
 		o.Account = hold.Account
 		return g.carryOut(ctx, o)
@@ -91,7 +91,7 @@ func (g *Guard) Release(ctx context.Context, request ams.ReleaseRequest) ams.Out
 		case err != nil:
 			return ams.NotSent[ams.Receipt](err)
 		case end.By != o.Reference:
-			return g.secondRelease(ctx, o, end)
+			return g.afterEnd(ctx, o, end)
 		}
 		hold, err = g.intention(ctx, o.Target)
 		switch {
@@ -112,9 +112,9 @@ func (g *Guard) Release(ctx context.Context, request ams.ReleaseRequest) ams.Out
 	})
 }
 
-// secondRelease answers a release of a hold that another operation ends. That the hold has been released is said only when it is
+// afterEnd answers a booking or release of a hold that another operation ends. That the hold has been released is said only when it is
 // so: the first release may have been refused or lost, and is carried out first.
-func (g *Guard) secondRelease(ctx context.Context, o *operation, end *ending) ams.Outcome[ams.Receipt] {
+func (g *Guard) afterEnd(ctx context.Context, o *operation, end *ending) ams.Outcome[ams.Receipt] {
 	if end.Operation == ams.OperationRelease {
 		if first := g.Release(ctx, ams.ReleaseRequest{Reference: end.By, Hold: o.Target}); first.Kind() != ams.KindDone {
 			return first
