@@ -10,7 +10,7 @@ import (
 
 func TestTheProxyOfCallbacksIsCheckedAndItsPasswordCovered(t *testing.T) {
 	for address, fits := range map[string]bool{
-		"http://hub:canary@proxy:3128": true, "https://proxy": true,
+		"http://hub:canary@proxy:3128": true, "http://canary@proxy": true, "https://proxy": true,
 		"hub:canary@proxy:3128": false, "socks5://hub:canary@proxy": false, "http://hub:canary%@proxy": false, "http://:3128": false,
 	} {
 		l, err := config.Load(config.Sources{Defaults: map[string]any{"hub.callbackProxy": address}})

@@ -85,5 +85,10 @@ func masked(v any) any {
 // hold one that was not escaped.
 var password = regexp.MustCompile(`^([a-zA-Z][a-zA-Z0-9+.-]*://[^:/?#]*):.*@`)
 
-// maskURL covers the password of an address.
-func maskURL(s string) string { return password.ReplaceAllString(s, "$1:"+covered+"@") }
+// token finds the user of a web address that has no password: there the user is the secret.
+var token = regexp.MustCompile(`^(https?://)[^:/?#]*@`)
+
+// maskURL covers the password of an address, or the token in its place.
+func maskURL(s string) string {
+	return token.ReplaceAllString(password.ReplaceAllString(s, "$1:"+covered+"@"), "${1}"+covered+"@")
+}
