@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -85,6 +86,7 @@ func doubt(cause error) Answer {
 // Became asks what became of a request: by the provider's correlation id when it is known (requeststates), else by the client's
 // (responses). It never fails: what cannot be found out is Unknown.
 func (c *Client) Became(ctx context.Context, correlationID, serverCorrelationID string) Answer {
+	ctx = limit.Patient(ctx)
 	if serverCorrelationID != "" {
 		var state RequestState
 		if _, err := c.call(ctx, http.MethodGet, "/requeststates/"+url.PathEscape(serverCorrelationID), nil, nil, &state); err != nil {

@@ -3,6 +3,8 @@ package mpesa
 import (
 	"context"
 	"errors"
+
+	"github.com/payhub/payhub/connectors/sdk/limit"
 )
 
 // codeProcessing is the error code of a query about a push that the customer has not answered.
@@ -15,7 +17,7 @@ func (c *Client) Query(ctx context.Context, checkoutRequestID string) Answer {
 		CheckoutRequestID string
 		ResultCode        digits
 	}
-	err := c.post(ctx, "/mpesa/stkpushquery/v1/query", map[string]string{
+	err := c.post(limit.Patient(ctx), "/mpesa/stkpushquery/v1/query", map[string]string{
 		"BusinessShortCode": c.config.Shortcode, "Password": password, "Timestamp": timestamp, "CheckoutRequestID": checkoutRequestID,
 	}, &said)
 	fault := (*Fault)(nil)

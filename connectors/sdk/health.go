@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/payhub/payhub/connectors/sdk/internal/delivery"
 )
 
 // check is one real read on what a handler calls.
@@ -73,7 +75,7 @@ func (h *health) ask(ctx context.Context) Health {
 	}
 	checks := h.checks()
 	answer := Health{Status: "UP", Checks: make([]HealthCheck, len(checks))}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), healthTimeout)
+	ctx, cancel := context.WithTimeout(delivery.Patient(context.WithoutCancel(ctx)), healthTimeout) // a target in full use is up
 	defer cancel()
 	var asking sync.WaitGroup
 	for i, c := range checks {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -42,14 +43,14 @@ func (o Options) look(ctx context.Context, request contract.HoldsExpiredRequest)
 	if !able {
 		return unknown("the account system cannot list its holds")
 	}
-	limit := o.Now().Add(-time.Duration(request.Grace) * time.Second)
-	holds, listed := lister.HeldBefore(ctx, limit, mostHolds).Value()
+	before := o.Now().Add(-time.Duration(request.Grace) * time.Second)
+	holds, listed := lister.HeldBefore(limit.Patient(ctx), before, mostHolds).Value()
 	if !listed {
 		return unknown("the account system did not list its holds")
 	}
 	result := contract.HoldsExpiredResult{Result: contract.Result{Outcome: contract.Done}}
 	for _, hold := range holds {
-		if !hold.Expires.IsZero() && !hold.Expires.Before(limit) {
+		if !hold.Expires.IsZero() && !hold.Expires.Before(before) {
 			continue
 		}
 		result.Found++

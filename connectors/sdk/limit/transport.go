@@ -19,6 +19,13 @@ func ForTenant(ctx context.Context, tenant string) context.Context {
 	return context.WithValue(ctx, tenantKey{}, tenant)
 }
 
+// Patient has the requests of a context wait for a turn of rate and bulkhead, each for some seconds at most. It is for those that are no job
+// which could wait in the engine: a question on which money depends, the pages of a long list.
+func Patient(ctx context.Context) context.Context { return delivery.Patient(ctx) }
+
+// patience is how long a request of a Patient context waits.
+const patience = 5 * time.Second
+
 // Transport keeps the limits of a set for HTTP: a target is a host (with its port), the tenant is that of [ForTenant].
 // A request that may not go out now fails with *sdk.Busy before anything was sent. For the breaker, no answer and the
 // statuses 502, 503 and 504 are failures; any other answer shows that the target works. Nil is http.DefaultTransport.
@@ -51,8 +58,7 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	tenant, _ := r.Context().Value(tenantKey{}).(string)
 	target := Target{r.URL.Host, cmp.Or(t.tenant, tenant)}
 	calls := delivery.Calls(r.Context(), target)
-	made := calls.Load()
-	leave, err := t.set.enter(target, made > 0 && made < callsOfAJob)
+	leave, err := t.turn(r.Context(), target, calls.Load())
 	if err != nil {
 		return nil, err
 	}
@@ -60,6 +66,27 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	response, err := t.next.RoundTrip(r)
 	leave(err == nil && (response.StatusCode < 502 || response.StatusCode > 504))
 	return response, err
+}
+
+// turn enters the target's limits for a request before which its job has made so many.
+func (t transport) turn(ctx context.Context, target Target, made int32) (leave func(answered bool), err error) {
+	if !delivery.IsPatient(ctx) {
+		return t.set.enter(target, made > 0 && made < callsOfAJob)
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for {
+		leave, err = t.set.Enter(target)
+		var busy *sdk.Busy
+		if !errors.As(err, &busy) || errors.Is(err, ErrOpen) {
+			return leave, err
+		}
+		select {
+		case <-time.After(busy.After):
+		case <-ctx.Done():
+			return nil, err
+		}
+	}
 }
 
 // RetryAfter reads the header Retry-After (RFC 9110 §10.2.3): seconds, or a date. False when there is none.

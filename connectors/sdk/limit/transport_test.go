@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
@@ -102,4 +103,29 @@ func TestTheRateLetsAJobFinish(t *testing.T) {
 			t.Errorf("%+v, want %s", end, want)
 		}
 	}
+}
+
+type answering struct{}
+
+func (answering) RoundTrip(*http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: http.StatusOK, Body: http.NoBody}, nil
+}
+
+// A list of many pages is read to its end at the rate, and nobody waits without an end.
+func TestPatientRequestsWaitForTheirTurn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		get := func(limits limit.Limits, requests int) (took time.Duration, err error) {
+			transport, began := limit.Transport(limit.New(limit.Same(limits)), answering{}), time.Now()
+			for i := 0; i < requests && err == nil; i++ {
+				_, err = transport.RoundTrip(httptest.NewRequestWithContext(limit.Patient(t.Context()), http.MethodGet, "http://bank", nil))
+			}
+			return time.Since(began), err
+		}
+		if took, err := get(limit.Limits{PerSecond: 2}, 41); err != nil || took != 20*time.Second {
+			t.Errorf("41 requests at two a second: %v after %v", err, took)
+		}
+		if took, err := get(limit.Limits{PerSecond: 0.01}, 2); !errors.Is(err, limit.ErrRate) || took != 5*time.Second {
+			t.Errorf("a turn that is far away: %v after %v", err, took)
+		}
+	})
 }
