@@ -1,22 +1,9 @@
-// Command payhub is the whole of payhub in one binary: the node, and the commands to use and
-// operate it. Each command is a file of its own, named after it.
+// Command payhub is the payment hub: the server, and the commands to use and operate it.
 package main
 
-import (
-	"context"
-	"os"
-	"os/signal"
-	"syscall"
-)
+import "github.com/payhub/payhub/internal/cli"
 
-// version is set when the binary is built by make.
+// version is set by the linker.
 var version = "unknown"
 
-func main() {
-	tuneCollector()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	context.AfterFunc(ctx, stop) // a second signal ends the process at once
-	code := execute(ctx, os.Args[1:], terminal{In: os.Stdin, Out: os.Stdout, Err: os.Stderr, Environ: os.Environ()})
-	stop()
-	os.Exit(code)
-}
+func main() { cli.Main(version) }

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/signature"
+	"github.com/payhub/payhub/internal/network"
 )
 
 // Bounds of one delivery.
@@ -64,7 +65,7 @@ func client(p Policy, by Network) *http.Client {
 		return p.checkAddress(to.Addr())
 	}}
 	transport := &http.Transport{
-		DialContext: dialer.DialContext, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 8, MaxConnsPerHost: 32,
+		DialContext: network.Dialer(dialer), ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 8, MaxConnsPerHost: 32,
 		IdleConnTimeout: 30 * time.Second, TLSHandshakeTimeout: deliveryTime / 2, MaxResponseHeaderBytes: maxAnswer,
 	}
 	switch {

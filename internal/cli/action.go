@@ -1,0 +1,133 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/spf13/cobra"
+)
+
+func (a *app) actionCommand() *cobra.Command {
+	return group("action", "what operators did, and what waits for a second person's yes", "  payhub action list --state WAITING\n  payhub action approve 0c0b1c8e-… --by grace --reason 'seen in the ledger'",
+		a.actionListCommand(), a.actionShowCommand(),
+		a.actionAnswerCommand("approve", "agree to what somebody else wants to do"), a.actionAnswerCommand("refuse", "refuse it, or take your own back"))
+}
+
+// act is how every command that repairs something is asked for: who does it and why is written down.
+type act struct {
+	reason, by, id string
+	dryRun, watch  bool
+}
+
+// flags adds the flags that all of them have.
+func (o *act) flags(c *cobra.Command) {
+	f := c.Flags()
+	f.StringVar(&o.reason, "reason", "", "why; it is kept with the action")
+	f.StringVar(&o.by, "by", "", "who does it, in payhub dev")
+	f.StringVar(&o.id, "id", "", "your own id of the action (X-CorrelationID): repeating it acts once; made up when empty")
+	f.BoolVar(&o.dryRun, "dry-run", false, "only say what would happen")
+	f.BoolVar(&o.watch, "watch", false, "wait until it is over, also for a second person")
+}
+
+// perform sends an action to the operations API and prints what came of it. One that could not be done is a failure.
+func (a *app) perform(ctx context.Context, what, path string, o act, body map[string]any) error {
+	switch {
+	case strings.TrimSpace(o.reason) != "":
+	case o.dryRun:
+		o.reason = "dry run" // nothing is kept
+	default:
+		return usage(what, "--reason is missing", "say why: it is kept with the action")
+	}
+	if o.id == "" {
+		o.id = uuid.Must(uuid.NewV7()).String()
+	}
+	if body == nil {
+		body = map[string]any{}
+	}
+	body["reason"] = o.reason
+	call := httpCall{method: http.MethodPost, path: path, body: body, header: map[string]string{"X-CorrelationID": o.id}}
+	if o.by != "" {
+		call.header["X-Operator"] = o.by
+	}
+	if o.dryRun {
+		call.path += "?dryRun=true"
+		var p operations.Preview
+		if err := a.callHTTP(ctx, what, call, &p); err != nil {
+			return err
+		}
+		return a.print(p, func(w io.Writer) {
+			fmt.Fprintf(w, "this touches %d: %s\n", p.Touches, p.Effect)
+			if p.Approval {
+				fmt.Fprintln(w, "a second person would have to agree")
+			}
+		})
+	}
+	var done ops.Action
+	if err := a.callHTTP(ctx, what, call, &done); err != nil {
+		return err
+	}
+	for o.watch && open(done.State) {
+		select {
+		case <-ctx.Done():
+			return failed(what, "interrupted while the action is "+string(done.State), "payhub action show "+done.Action.ID)
+		case <-time.After(time.Second):
+		}
+		if err := a.callHTTP(ctx, what, httpCall{method: http.MethodGet, path: "/api/v1/actions/" + done.Action.ID}, &done); err != nil {
+			return err
+		}
+	}
+	if err := a.print(done, func(w io.Writer) { printAction(w, done) }); err != nil {
+		return err
+	}
+	if done.State == contract.ActionStateFailed || done.State == contract.ActionStatePartly {
+		return failed(what, "not everything was done", "see payhub action show "+done.Action.ID)
+	}
+	return nil
+}
+
+// open tells whether an action is not over.
+func open(s contract.ActionState) bool {
+	return s == contract.ActionStateWaiting || s == contract.ActionStateRunning
+}
+
+// printAction writes what is known of an action.
+func printAction(w io.Writer, r ops.Action) {
+	fmt.Fprintf(w, "%s %s: %s\n  by %s at %s: %s\n", r.Action.Kind, r.Action.ID, r.State, r.Action.By, r.Action.At.Format(time.RFC3339), r.Action.Reason)
+	if r.Approval != nil {
+		answer := "refused"
+		if r.Approval.Approve {
+			answer = "approved"
+		}
+		fmt.Fprintf(w, "  %s by %s at %s: %s\n", answer, r.Approval.By, r.Approval.At.Format(time.RFC3339), r.Approval.Reason)
+	}
+	if r.State == contract.ActionStateWaiting {
+		fmt.Fprintf(w, "  a second person has until %s: payhub action approve %s\n", r.Action.Until.Format(time.RFC3339), r.Action.ID)
+	}
+	if r.Result == nil {
+		return
+	}
+	for _, item := range r.Result.Items {
+		fmt.Fprintf(w, "  %s: %s\n", targetText(item.ActionTarget), item.Detail)
+	}
+}
+
+// targetText names what an action was done to.
+func targetText(t contract.ActionTarget) string {
+	switch {
+	case t.Message != "":
+		return "message " + t.Message
+	case t.Incident != 0:
+		return fmt.Sprintf("incident %d", t.Incident)
+	case t.TransactionID != "":
+		return "transfer " + t.TransactionID
+	}
+	return fmt.Sprintf("instance %d", t.Instance)
+}

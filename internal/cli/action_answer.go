@@ -1,0 +1,23 @@
+package cli
+
+import (
+	"net/url"
+
+	"github.com/spf13/cobra"
+)
+
+// actionAnswerCommand makes the command by which a second person agrees or refuses.
+func (a *app) actionAnswerCommand(answer, short string) *cobra.Command {
+	var o act
+	what := "action " + answer
+	c := &cobra.Command{
+		Use: answer + " ID", Short: short, Args: arguments(1, 1, "one action id"),
+		Example: "  payhub action " + answer + " 0c0b1c8e-… --by grace --reason 'asked the customer'",
+		RunE: func(c *cobra.Command, args []string) error {
+			return a.perform(c.Context(), what, "/api/v1/actions/"+url.PathEscape(args[0])+"/"+answer, o, nil)
+		},
+	}
+	c.Flags().StringVar(&o.reason, "reason", "", "why (needed)")
+	c.Flags().StringVar(&o.by, "by", "", "who answers, in payhub dev")
+	return c
+}

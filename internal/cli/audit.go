@@ -1,0 +1,213 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/exporter/audit/verify"
+	"github.com/payhub/payhub/exporter/elasticsearch"
+	"github.com/payhub/payhub/exporter/file"
+	"github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/internal/config"
+	"github.com/spf13/cobra"
+)
+
+func (a *app) auditCommand() *cobra.Command {
+	return group("audit", "the audit stream: follow it, verify it, go through a payment again",
+		"  payhub audit verify /var/lib/payhub/audit\n  payhub audit replay --payment 6f2d0c1e-… --config payhub.yaml --exporter kafka",
+		a.auditTailCommand(), a.auditVerifyCommand(), a.auditReplayCommand(), a.auditKeyCommand())
+}
+
+// auditReader reads back what a sink was sent.
+type auditReader func(context.Context, verify.Reading) ([]verify.Source, error)
+
+// auditReaders make readers from the settings of an entry of exporters, by its kind.
+var auditReaders = map[string]func(settings map[string]any, exporter string) (auditReader, error){
+	"elasticsearch": readerOf(func(s elasticsearch.Settings, _ string) auditReader { return s.Sources }),
+	"file":          readerOf(func(s file.Settings, id string) auditReader { return folders([]string{cmp.Or(s.Dir, "audit")}, id) }),
+	"kafka":         readerOf(func(s kafka.Settings, _ string) auditReader { return s.Sources }),
+}
+
+// folders reads what a file exporter has written.
+func folders(dirs []string, exporter string) auditReader {
+	return func(_ context.Context, reading verify.Reading) ([]verify.Source, error) {
+		return file.Sources(dirs, exporter, reading)
+	}
+}
+
+// readerOf makes a reader out of settings with koanf tags.
+func readerOf[S any](reader func(S, string) auditReader) func(map[string]any, string) (auditReader, error) {
+	return func(settings map[string]any, exporter string) (auditReader, error) {
+		var typed S
+		if err := config.Object(settings, &typed); err != nil {
+			return nil, err
+		}
+		return reader(typed, exporter), nil
+	}
+}
+
+// auditSource is where a command of audit reads.
+type auditSource struct {
+	a        *app
+	what     string
+	config   string
+	exporter string
+	key      string
+}
+
+// placesHelp says what a PLACE is.
+const placesHelp = "PLACE is a folder of a file exporter (several: one of each node), kafka://HOST:PORT/TOPIC, or " +
+	" http(s)://HOST:PORT/PREFIX of Elasticsearch or OpenSearch. Without one, it is what --exporter of the configuration writes to, " +
+	"with its passwords and certificates."
+
+func (s *auditSource) addFlags(c *cobra.Command) {
+	c.Long = c.Short + ". " + placesHelp
+	c.Flags().StringVar(&s.config, "config", "", "configuration file, for the exporter's place and the audit key (PAYHUB_CONFIG)")
+	c.Flags().StringVar(&s.exporter, "exporter", "", "id of the exporter; needed where there are several")
+	c.Flags().StringVar(&s.key, "public-key", "", "public key that payhub audit key prints, or a file with it; default: the key of the configuration")
+}
+
+// open finds the place that the command line means, and what its seals are verified with.
+func (s *auditSource) open(c *cobra.Command, places []string) (reader auditReader, key ed25519.PublicKey, err error) {
+	if reader, err = s.reader(c, places); err == nil {
+		key, err = s.publicKey(c)
+	}
+	return reader, key, err
+}
+
+// reader finds the place that the command line means.
+func (s *auditSource) reader(c *cobra.Command, places []string) (auditReader, error) {
+	if len(places) == 0 {
+		return s.configured(c)
+	}
+	if !strings.Contains(places[0], "://") {
+		return folders(places, s.exporter), nil
+	}
+	kind, settings, err := placeSettings(places)
+	if err != nil {
+		return nil, usage(s.what, err.Error(), "see payhub "+s.what+" --help")
+	}
+	return s.make(kind, settings)
+}
+
+func (s *auditSource) make(kind string, settings map[string]any) (auditReader, error) {
+	make, ok := auditReaders[kind]
+	if !ok {
+		return nil, notAvailable(s.what, "what an exporter of the kind "+kind+" writes cannot be read")
+	}
+	reader, err := make(settings, s.exporter)
+	if err != nil {
+		return nil, usage(s.what, err.Error(), "see docs/exporters.md")
+	}
+	return reader, nil
+}
+
+// placeSettings turns places of a command line into the settings of an exporter that writes there.
+func placeSettings(places []string) (kind string, settings map[string]any, err error) {
+	if len(places) > 1 {
+		return "", nil, errors.New("only folders can be several")
+	}
+	u, err := url.Parse(places[0])
+	if err != nil {
+		return "", nil, fmt.Errorf("%s is no address", places[0])
+	}
+	path := strings.Trim(u.Path, "/")
+	switch u.Scheme {
+	case "http", "https":
+		settings = map[string]any{"url": u.Scheme + "://" + u.Host}
+		if path != "" {
+			settings["prefix"] = path
+		}
+		if password, ok := u.User.Password(); ok {
+			settings["user"], settings["password"] = u.User.Username(), password
+		}
+		return "elasticsearch", settings, nil
+	case "kafka":
+		return "kafka", map[string]any{"brokers": strings.Split(u.Host, ","), "topic": path}, nil
+	}
+	return "", nil, fmt.Errorf("%s:// is no kind of place", u.Scheme)
+}
+
+// configured gives the place of an exporter of the configuration.
+func (s *auditSource) configured(c *cobra.Command) (auditReader, error) {
+	loaded, err := s.a.loadConfig(c, s.config, nil)
+	if err != nil {
+		return nil, err
+	}
+	n, found := &node{Loaded: loaded}, map[string]exporterEntry{}
+	for _, settings := range loaded.Exporters {
+		resolved, err := withSecrets(c.Context(), n.secrets(), settings)
+		if err != nil {
+			return nil, usage(s.what, err.Error(), "")
+		}
+		var entry exporterEntry
+		if err := config.Object(resolved.(map[string]any), &entry); err != nil {
+			return nil, usage(s.what, "exporters: "+err.Error(), "see docs/exporters.md")
+		}
+		if entry.ID == "" {
+			entry.ID = entry.Kind
+		}
+		found[entry.ID] = entry
+	}
+	ids := slices.Sorted(maps.Keys(found))
+	if s.exporter == "" && len(ids) == 1 {
+		s.exporter = ids[0]
+	}
+	entry, ok := found[s.exporter]
+	switch {
+	case len(ids) == 0:
+		return nil, usage(s.what, "there is no place to read, and no exporter in the configuration", "name a place, or the configuration with --config")
+	case s.exporter == "":
+		return nil, usage(s.what, "the configuration has several exporters: "+strings.Join(ids, ", "), "name one with --exporter")
+	case !ok:
+		return nil, usage(s.what, "there is no exporter "+s.exporter, "there is "+strings.Join(ids, ", "))
+	}
+	return s.make(entry.Kind, entry.Rest)
+}
+
+// publicKey is what seals are verified with.
+func (s *auditSource) publicKey(c *cobra.Command) (ed25519.PublicKey, error) {
+	if s.key != "" {
+		text, err := os.ReadFile(s.key)
+		if errors.Is(err, fs.ErrNotExist) {
+			text = []byte(s.key)
+		}
+		key, err := inbox.ParsePublicKey(strings.TrimSpace(string(text)))
+		if err != nil {
+			return nil, usage(s.what, "--public-key: "+err.Error(), "payhub audit key prints it")
+		}
+		return key, nil
+	}
+	loaded, err := s.a.loadConfig(c, s.config, nil)
+	if err != nil {
+		return nil, err
+	}
+	file := auditKeyFile(&loaded.Config)
+	if _, err := os.Stat(file); err != nil {
+		return nil, usage(s.what, "the public key is missing: "+err.Error(), "payhub audit key prints it on a node; name it with --public-key")
+	}
+	key, err := signingKey(file)
+	if err != nil {
+		return nil, failed(s.what, err.Error(), "")
+	}
+	return key.Public().(ed25519.PublicKey), nil
+}
+
+// auditKeyFile is where the key is that audit streams are signed with.
+func auditKeyFile(c *config.Config) string {
+	if c.Audit.Key != "" {
+		return c.Audit.Key
+	}
+	return filepath.Join(c.Engine.Data, "audit.key")
+}

@@ -1,0 +1,184 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/engine/gateway/actuator"
+	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/exporter/audit/verify"
+	"github.com/payhub/payhub/exporter/opsstore"
+	"github.com/spf13/cobra"
+)
+
+// auditVerify is one run of audit verify.
+type auditVerify struct {
+	auditSource
+	management []string
+	heads      string
+	from       int64
+}
+
+func (a *app) auditVerifyCommand() *cobra.Command {
+	v := auditVerify{auditSource: auditSource{a: a, what: "audit verify"}}
+	c := &cobra.Command{
+		Use: "verify [PLACE…]", Short: "tell whether a topic, files or indexes hold all that payhub sent, as it was sent",
+		Example: "  payhub audit verify /var/lib/payhub/audit\n  payhub audit verify kafka://broker:9092/zeebe --public-key audit.pub -o json\n" +
+			"  payhub audit verify --config payhub.yaml --exporter elasticsearch",
+		RunE: v.run,
+	}
+	v.addFlags(c)
+	c.Flags().StringSliceVar(&v.management, "management-address", nil,
+		"management listeners of the nodes, which know what was delivered (default 127.0.0.1:9600, if it answers; PAYHUB_MANAGEMENT_ADDRESS)")
+	c.Flags().StringVar(&v.heads, "heads", "", "file with what GET /actuator/exporters/acknowledged answered, in place of asking")
+	c.Flags().Int64Var(&v.from, "from", 0, "sequence from which on nothing may be missing; default: the beginning, or what retention has left")
+	return c
+}
+
+func (v *auditVerify) run(c *cobra.Command, places []string) error {
+	reader, key, err := v.open(c, places)
+	if err != nil {
+		return err
+	}
+	heads, err := v.knownHeads(c.Context())
+	if err != nil {
+		return err
+	}
+	verifier := verify.New(verify.Options{Key: key, Exporter: v.exporter, Heads: heads, From: v.from})
+	if err := v.read(c.Context(), reader, verifier.Add); err != nil {
+		return err
+	}
+	report := verifier.Report()
+	if err := v.a.print(report, func(w io.Writer) { printReport(w, &report) }); err != nil {
+		return err
+	}
+	if !report.Complete {
+		return failed(v.what, "this is not all that payhub sent, as it was sent", "docs/howto-verify-the-audit-stream.md says what each answer means")
+	}
+	if len(report.Streams) == 0 {
+		return failed(v.what, "there is no record of an audit stream", "look at the place")
+	}
+	return nil
+}
+
+// read goes through all items once, with progress on a terminal.
+func (s *auditSource) read(ctx context.Context, reader auditReader, visit func(*verify.Item)) error {
+	ctx, end := context.WithCancel(ctx)
+	defer end() // closes what the sources have opened
+	sources, err := reader(ctx, verify.Reading{})
+	if err != nil {
+		return failed(s.what, err.Error(), "")
+	}
+	shown, count, last := onTerminal(s.a.Err), 0, time.Now()
+	err = verify.Merge(ctx, sources, func(item *verify.Item) {
+		visit(item)
+		count++
+		if shown && count%1000 == 0 && time.Since(last) > 200*time.Millisecond {
+			fmt.Fprintf(s.a.Err, "\r%d records", count)
+			last = time.Now()
+		}
+	})
+	if shown {
+		fmt.Fprint(s.a.Err, "\r\033[K")
+	}
+	if err != nil {
+		return failed(s.what, err.Error(), "")
+	}
+	return nil
+}
+
+// onTerminal tells whether somebody watches.
+func onTerminal(w io.Writer) bool {
+	file, ok := w.(*os.File)
+	if !ok {
+		return false
+	}
+	about, err := file.Stat()
+	return err == nil && about.Mode()&os.ModeCharDevice != 0
+}
+
+// knownHeads asks the nodes what was delivered. Where none is named and none answers, the ends of the streams are not
+// checked, and that is said.
+func (v *auditVerify) knownHeads(ctx context.Context) (map[int32]audit.Head, error) {
+	var all []actuator.Acknowledged
+	if v.heads != "" {
+		text, err := os.ReadFile(v.heads)
+		if err == nil {
+			err = json.Unmarshal(text, &all)
+		}
+		if err != nil {
+			return nil, usage(v.what, "--heads: "+err.Error(), "")
+		}
+		return v.headsOf(all)
+	}
+	addresses := v.management
+	if len(addresses) == 0 {
+		addresses = strings.Split(v.a.or("127.0.0.1:9600", "PAYHUB_MANAGEMENT_ADDRESS"), ",")
+	}
+	for _, address := range addresses {
+		var some []actuator.Acknowledged
+		m := managementClient{a: v.a, address: strings.TrimSpace(address)}
+		if err := m.call(ctx, v.what, http.MethodGet, "/exporters/acknowledged", nil, &some); err != nil {
+			if len(v.management) > 0 {
+				return nil, err
+			}
+			fmt.Fprintln(v.a.Err, "payhub: warning: nobody says what was delivered last, so that a missing end is not noticed: name the nodes with --management-address")
+			return nil, nil
+		}
+		all = append(all, some...)
+	}
+	return v.headsOf(all)
+}
+
+// headsOf takes the heads of the exporter that is verified.
+func (v *auditVerify) headsOf(all []actuator.Acknowledged) (map[int32]audit.Head, error) {
+	heads := map[int32]audit.Head{}
+	exporter := v.exporter
+	for _, one := range all {
+		if one.ExporterID == opsstore.ID || v.exporter != "" && one.ExporterID != v.exporter {
+			continue
+		}
+		if exporter != "" && exporter != one.ExporterID {
+			return nil, usage(v.what, fmt.Sprintf("there are several exporters, such as %s and %s", exporter, one.ExporterID), "name the one that wrote this with --exporter")
+		}
+		exporter = one.ExporterID
+		head, err := audit.ReadHead(one.Metadata)
+		if err != nil {
+			return nil, failed(v.what, err.Error(), "")
+		}
+		if known, ok := heads[one.PartitionID]; !ok || head.Sequence > known.Sequence {
+			heads[one.PartitionID] = head
+		}
+	}
+	return heads, nil
+}
+
+func printReport(w io.Writer, r *verify.Report) {
+	for i := range r.Streams {
+		s := &r.Streams[i]
+		answer := "NOT complete"
+		if s.Complete {
+			answer = "complete"
+		}
+		fmt.Fprintf(w, "partition %d of exporter %s: %s from %d to %d", s.Partition, s.Exporter, answer, s.From, s.To)
+		if s.Head > 0 {
+			fmt.Fprintf(w, ", %d known to be delivered", s.Head)
+		}
+		fmt.Fprintf(w, " (%d records read)\n", s.Items)
+		for j := range s.Findings {
+			fmt.Fprintln(w, "  "+s.Findings[j].String())
+		}
+		if s.More > 0 {
+			fmt.Fprintf(w, "  and %d more\n", s.More)
+		}
+	}
+	for i := range r.Astray {
+		fmt.Fprintln(w, r.Astray[i].String())
+	}
+}

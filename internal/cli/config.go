@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/payhub/payhub/internal/config"
+	"github.com/spf13/cobra"
+)
+
+func (a *app) configCommand() *cobra.Command {
+	return group("config", "look at the configuration", "  payhub config show --config payhub.yaml", a.configShowCommand())
+}
+
+// loadConfig reads the configuration of a command that has config.AddFlags.
+func (a *app) loadConfig(c *cobra.Command, file string, defaults map[string]any) (*config.Loaded, error) {
+	return a.loadSources(c, config.Sources{File: file, Defaults: defaults})
+}
+
+// loadSources adds the environment and a command's flags to what the command says itself, and reads them all.
+func (a *app) loadSources(c *cobra.Command, s config.Sources) (*config.Loaded, error) {
+	if s.File == "" {
+		s.File = a.env("PAYHUB_CONFIG")
+	}
+	s.Environ, s.Flags = a.Environ, c.Flags()
+	s.Warn = func(text string) { fmt.Fprintln(a.Err, "payhub: warning: "+text) }
+	loaded, err := config.Load(s)
+	if err != nil {
+		return nil, usage("configuration", err.Error(), "payhub config show prints every key; docs/surface.md explains them")
+	}
+	return loaded, nil
+}
+
+func (a *app) configShowCommand() *cobra.Command {
+	var file string
+	c := &cobra.Command{
+		Use: "show", Short: "print what is in force and where each value came from, secrets masked", Args: noArguments,
+		Example: "  payhub config show --config payhub.yaml\n  PAYHUB_ENGINE_PARTITIONS=3 payhub config show -o json",
+		RunE: func(c *cobra.Command, _ []string) error {
+			loaded, err := a.loadConfig(c, file, nil)
+			if err != nil {
+				return err
+			}
+			shown := loaded.Show()
+			return a.print(shown, func(w io.Writer) {
+				rows := make([][]string, 0, len(shown))
+				for _, s := range shown {
+					rows = append(rows, []string{s.Key, s.Text(), s.Origin})
+				}
+				table(w, []string{"KEY", "VALUE", "FROM"}, rows)
+			})
+		},
+	}
+	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")
+	config.AddFlags(c.Flags())
+	return c
+}

@@ -1,0 +1,55 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestConnectorCommandLines(t *testing.T) {
+	dir := t.TempDir()
+	write := func(name, text string) string {
+		file := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return file
+	}
+	job, typeless := write("job.json", `{"type":"x","variables":{}}`), write("typeless.json", `{}`)
+	half := filepath.Dir(write("half/connector.json", `{"jobType":"x"}`))
+	mute := filepath.Dir(write("mute/connector.json", `{"jobType":"x","variables":{},"command":["true"]}`))
+	keyless := filepath.Dir(write("keyless/connector.json", `{"jobType":"x","variables":{},"command":["true"],"target":{"send":{"method":"POST","path":"/a"}}}`))
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"connector test " + keyless, 2, "target: a protocol needs send and ask"},
+		{"connector new Acme", 2, `"Acme" is no name`},
+		{"connector new acme --dir " + dir, 2, "is not empty"},
+		{"connector new acme --dir " + dir + "/new --replace " + dir, 2, "is no working tree of payhub"},
+		{"connector new", 2, "takes one name"},
+		{"connector test " + dir + "/none", 2, "payhub connector new makes one"},
+		{"connector test " + half, 2, "jobType, variables and command are needed"},
+		{"connector test " + half + " --row x", 2, "the rows are: duplicate delivery, "},
+		{"connector test " + mute, 1, "the connector could not be started"},
+		{"connector try", 2, "--job is missing"},
+		{"connector try --job " + dir + "/none.json", 2, "none.json"},
+		{"connector try --job " + typeless, 2, "type is missing"},
+		{"connector try --job " + job + " --dir " + mute, 1, "ended before it was ready"},
+		{"connector try --job " + job + " --handler nobody", 2, "the connectors are: "},
+		{"connector describe", 2, "takes a folder and names of connectors"},
+		{"connector describe " + dir + " nobody", 2, `there is no connector "nobody"`},
+		{"connector run", 2, "takes names of connectors"},
+		{"connector run nobody", 2, `there is no connector "nobody"`},
+	} {
+		r := payhub(nil, strings.Fields(c.args)...)
+		if r.code != c.code || !strings.Contains(r.out+r.err, c.want) {
+			t.Errorf("payhub %s: exit code %d, want %d; output:\n%s%s\nwant in it: %s", c.args, r.code, c.code, r.out, r.err, c.want)
+		}
+	}
+}

@@ -1,0 +1,89 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/payhub/payhub/engine/gateway/actuator"
+	"github.com/spf13/cobra"
+)
+
+// exporterCommand groups what is done to exporters while payhub runs.
+func (a *app) exporterCommand() *cobra.Command {
+	m := &managementClient{a: a}
+	c := group("exporter", "see how far exporters are, and stop and start them in all partitions",
+		"  payhub exporter list\n  payhub exporter pause kafka",
+		m.exporterListCommand(),
+		m.exporterActionCommand("pause", "stop an exporter; the log is kept for it"),
+		m.exporterActionCommand("resume", "go on with a paused exporter where it was"),
+		m.exporterActionCommand("disable", "stop an exporter and give up what it lacks: the log is no longer kept for it"),
+		m.exporterActionCommand("enable", "go on with a disabled exporter, with what comes from now on"),
+		m.exporterActionCommand("delete", "disable an exporter and forget how far it is"))
+	m.addFlag(c)
+	return c
+}
+
+func (m *managementClient) exporterListCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "list", Short: "list exporters, and how far each is in all partitions of the cluster", Args: noArguments,
+		Example: "  payhub exporter list\n  payhub exporter list --management-address 10.0.0.2:9600",
+		RunE: func(c *cobra.Command, _ []string) error {
+			var all []actuator.Exporter
+			if err := m.call(c.Context(), "exporter list", http.MethodGet, "/exporters", nil, &all); err != nil {
+				return err
+			}
+			return m.a.print(all, func(w io.Writer) { exporterTable(w, all) })
+		},
+	}
+}
+
+// exporterTable has a line for each partition of each exporter.
+func exporterTable(w io.Writer, all []actuator.Exporter) {
+	var rows [][]string
+	for _, e := range all {
+		if len(e.Partitions) == 0 {
+			rows = append(rows, []string{e.ExporterID, e.Status, "", "", "", "", ""})
+		}
+		for _, p := range e.Partitions {
+			if p.Silent != "" {
+				rows = append(rows, []string{e.ExporterID, e.Status, fmt.Sprint(p.ID), "?", "?", "?", "not known: " + p.Silent})
+				continue
+			}
+			since := ""
+			if at, err := time.Parse(time.RFC3339Nano, p.Since); err == nil {
+				since = time.Since(at).Round(time.Second).String()
+			}
+			rows = append(rows, []string{
+				e.ExporterID, e.Status, fmt.Sprint(p.ID), fmt.Sprint(p.Behind), since, fmt.Sprintf("%.1f MiB", float64(p.HeldBytes)/(1<<20)), p.Failure,
+			})
+		}
+	}
+	table(w, []string{"EXPORTER", "STATUS", "PARTITION", "RECORDS BEHIND", "FOR", "LOG KEPT", "FAILURE"}, rows)
+}
+
+func (m *managementClient) exporterActionCommand(action, short string) *cobra.Command {
+	var from string
+	c := &cobra.Command{
+		Use: action + " EXPORTER", Short: short, Args: cobra.ExactArgs(1),
+		Example: "  payhub exporter " + action + " kafka",
+		RunE: func(c *cobra.Command, args []string) error {
+			var request any
+			if from != "" {
+				request = map[string]string{"initializeFrom": from}
+			}
+			var answer actuator.ExporterChange
+			what := "exporter " + action
+			if err := m.call(c.Context(), what, http.MethodPost, "/exporters/"+url.PathEscape(args[0])+"/"+action, request, &answer); err != nil {
+				return err
+			}
+			return m.a.print(answer, func(w io.Writer) { fmt.Fprintf(w, "%s %s: done in all partitions\n", what, args[0]) })
+		},
+	}
+	if action == "enable" {
+		c.Flags().StringVar(&from, "initialize-from", "", "exporter whose position it begins with, in place of now")
+	}
+	return c
+}

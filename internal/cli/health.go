@@ -1,0 +1,75 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// healthCommand asks a node whether it works. Probes that can show no certificate of their own call it.
+func (a *app) healthCommand() *cobra.Command {
+	m := &managementClient{a: a}
+	var live, started bool
+	c := &cobra.Command{
+		Use: "health", Short: "ask a node whether it takes work, and if not, why", Args: noArguments,
+		Long: "Ends with 0 when the node takes work, with 1 and the reasons when it does not, and with 3 when it does not answer.",
+		Example: "  payhub health\n  payhub health --live --management-address 10.0.0.5:9600\n" +
+			"  payhub health --cert tls.crt --key tls.key --ca ca.crt   # where payhub asks for certificates",
+		RunE: func(c *cobra.Command, _ []string) error {
+			path := "/health/ready"
+			switch {
+			case live:
+				path = "/health/live"
+			case started:
+				path = "/health/started"
+			}
+			h, err := m.health(c, path)
+			if err != nil {
+				return err
+			}
+			if h.Status != "UP" {
+				return failed("health", strings.Join(h.Reasons, "; "), "")
+			}
+			return a.print(h, func(w io.Writer) {
+				fmt.Fprintln(w, h.Status)
+				for _, warning := range h.Warnings {
+					fmt.Fprintln(w, "warning: "+warning)
+				}
+			})
+		},
+	}
+	m.addFlag(c)
+	c.Flags().Bool("ready", true, "ask whether it takes work")
+	c.Flags().BoolVar(&live, "live", false, "ask whether the process works, which a restart would mend if not")
+	c.Flags().BoolVar(&started, "started", false, "ask whether it has ever taken work since its start")
+	c.MarkFlagsMutuallyExclusive("ready", "live", "started")
+	return c
+}
+
+// health reads the answer of a health endpoint, which is there for 200 and 503 alike.
+func (m *managementClient) health(c *cobra.Command, path string) (h health, err error) {
+	at := *m.a
+	at.httpAddress = m.address
+	client, base, err := at.httpClient()
+	if err != nil {
+		return h, err
+	}
+	r, err := http.NewRequestWithContext(c.Context(), http.MethodGet, base+path, nil)
+	if err != nil {
+		return h, usage("health", "the address "+m.address+" is wrong: "+err.Error(), "write host:port")
+	}
+	answer, err := client.Do(r)
+	if err != nil {
+		return h, unreachable("health", fmt.Sprintf("the management listener at %s is not reachable: %s", m.address, innermost(err)),
+			m.a.files.cure(err.Error(), "start payhub, or name its management address with --management-address"))
+	}
+	defer answer.Body.Close()
+	if err := json.NewDecoder(io.LimitReader(answer.Body, maxAnswer)).Decode(&h); err != nil {
+		return h, failed("health", "the answer is not the JSON that was expected: "+err.Error(), "is --management-address that of a payhub of this version?")
+	}
+	return h, nil
+}

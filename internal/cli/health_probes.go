@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"sync/atomic"
+)
+
+// progress is how far the start of a node has come.
+type progress struct {
+	doing   atomic.Pointer[string]
+	started atomic.Bool // the node was ready once
+}
+
+// starts notes what the node does now, for whoever asks why it is not ready: what it is, and what it may wait for.
+func (n *node) starts(what string) { n.progress.doing.Store(&what) }
+
+// isStarting is why a node whose parts have not all started is not ready.
+func (n *node) isStarting() error {
+	if what := n.progress.doing.Load(); what != nil {
+		return errors.New(*what)
+	}
+	return errors.New("not all parts have started")
+}
+
+// health is the answer of /health/live and /health/ready.
+type health struct {
+	Status string `json:"status"` // UP or DOWN
+	// Reasons are why it is DOWN, with what to do.
+	Reasons []string `json:"reasons,omitempty"`
+	// Warnings are what somebody should look at although the node serves.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// live answers 200 while the process works: a restart would help nothing. After an error of its disk it does not.
+func (n *node) live(w http.ResponseWriter, _ *http.Request) {
+	if n.failed.Load() {
+		writeHealth(w, http.StatusServiceUnavailable, health{Status: "DOWN", Reasons: []string{"the node ends after an error of its disk or a listener (its log has it)"}})
+		return
+	}
+	writeHealth(w, http.StatusOK, health{Status: "UP"})
+}
+
+// started answers 200 from the moment on when the node was ready, whatever came later.
+func (n *node) started(w http.ResponseWriter, r *http.Request) {
+	if n.progress.started.Load() {
+		writeHealth(w, http.StatusOK, health{Status: "UP"})
+		return
+	}
+	n.ready(w, r)
+}
+
+// ready answers 200 while the node takes work.
+func (n *node) ready(w http.ResponseWriter, _ *http.Request) {
+	if reasons := n.notReady(); len(reasons) > 0 {
+		writeHealth(w, http.StatusServiceUnavailable, health{Status: "DOWN", Reasons: reasons, Warnings: n.warnings()})
+		return
+	}
+	writeHealth(w, http.StatusOK, health{Status: "UP", Warnings: n.warnings()})
+}
+
+// warnings are what is wrong while the node serves: payments go on, and something else does not.
+func (n *node) warnings() (list []string) {
+	engine := n.backups.engine.Load()
+	if engine == nil {
+		return nil
+	}
+	space := engine.Space()
+	if text := space.Warning(); text != "" {
+		list = append(list, text)
+	}
+	for _, id := range space.GivenUp {
+		list = append(list, fmt.Sprintf("exporter %s was given up, so that payments go on: the log kept for it had nearly filled a disk. It gets nothing "+
+			"until it is enabled again (mend its target, then payhub exporter enable %s; docs/exporters.md says what it lacks)", id, id))
+	}
+	for i, h := range engine.Hosted() {
+		if err := h.Replica.Full(); err != nil && i == 0 { // it is one disk
+			list = append(list, "new work is refused: "+err.Error())
+		}
+		for _, e := range h.Exporters() {
+			if e.Failure != "" {
+				list = append(list, fmt.Sprintf("exporter %s does not get on at partition %d: %s (payments go on; it tries again by itself)", e.ID, h.ID, e.Failure))
+			}
+		}
+	}
+	return list
+}

@@ -1,0 +1,64 @@
+package cli
+
+import (
+	"crypto/ed25519"
+	"fmt"
+	"io"
+	"net/url"
+	"path/filepath"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/spf13/cobra"
+)
+
+func (a *app) inboxCommand() *cobra.Command {
+	return group("inbox", "messages from outside, and those that nobody wants", "  payhub inbox list --open true",
+		a.inboxListCommand(), a.inboxShowCommand(), a.inboxKeyCommand(),
+		a.inboxActionCommand(contract.InboxAttach, "give a message to somebody who waits", "  payhub inbox attach 3f9a… --target 6f2d0c1e-… --by grace --reason 'the switch confirms it'"),
+		a.inboxActionCommand(contract.InboxCompensate, "make the books say what a late success says", "  payhub inbox compensate 3f9a… --by grace --reason 'the payee has the money'"),
+		a.inboxActionCommand(contract.InboxRefund, "have the money of a late success given back", "  payhub inbox refund 3f9a… --by grace --reason 'the payer has paid otherwise'"),
+		a.inboxActionCommand(contract.InboxDismiss, "settle a message without doing anything", "  payhub inbox dismiss 3f9a… --by grace --reason 'a test of the switch'"),
+	)
+}
+
+// inboxActionCommand makes the command that decides about one message.
+func (a *app) inboxActionCommand(action contract.InboxAction, short, example string) *cobra.Command {
+	var o act
+	var to contract.Attachment
+	c := &cobra.Command{
+		Use: string(action) + " KEY", Short: short, Example: example, Args: arguments(1, 1, "one message key"),
+		RunE: func(c *cobra.Command, args []string) error {
+			body := map[string]any{}
+			if action == contract.InboxAttach {
+				body["target"], body["name"] = to.Target, to.Name
+			}
+			return a.perform(c.Context(), "inbox "+string(action), "/api/v1/inbox/"+url.PathEscape(args[0])+"/"+string(action), o, body)
+		},
+	}
+	o.flags(c)
+	if action == contract.InboxAttach {
+		c.Flags().StringVar(&to.Target, "target", "", "correlation key that somebody waits with, or the key of an instance (needed)")
+		c.Flags().StringVar(&to.Name, "name", "", "name of the message that is waited for, if it is another one")
+	}
+	return c
+}
+
+// inboxKeyCommand prints what peers need to know of this hub.
+func (a *app) inboxKeyCommand() *cobra.Command {
+	var data string
+	c := &cobra.Command{
+		Use: "key", Short: "print this hub's public key, for hub.peers of other hubs", Args: noArguments,
+		Example: "  payhub inbox key --data ./payhub-data",
+		RunE: func(*cobra.Command, []string) error {
+			key, err := signingKey(filepath.Join(data, "hub.key"))
+			if err != nil {
+				return failed("inbox key", err.Error(), "")
+			}
+			public := inbox.PublicKeyText(key.Public().(ed25519.PublicKey))
+			return a.print(map[string]string{"publicKey": public}, func(w io.Writer) { fmt.Fprintln(w, public) })
+		},
+	}
+	c.Flags().StringVar(&data, "data", "./payhub-data", "data folder of the hub; a key is made when it has none")
+	return c
+}

@@ -1,0 +1,32 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/spf13/cobra"
+)
+
+func (a *app) inboxListCommand() *cobra.Command {
+	return listCommand(a, listOf[ops.Inbound]{
+		what: "inbox list", short: "list messages from outside, newest first", example: "  payhub inbox list --open true --age 10m",
+		path: "/api/v1/inbox",
+		filters: map[string]filter{
+			"outcome": {"outcome", "correlated, started, buffered, forwarded, duplicate, late or orphaned"},
+			"tenant":  {"tenant", "whose they are"},
+			"open":    {"open", "true: those that wait for a person; false: the others"},
+			"age":     {"age", "received at least so long ago, such as 10m"},
+		},
+		heading: []string{"KEY", "OUTCOME", "OPEN", "TENANT", "CHANNEL", "FROM", "MESSAGE", "AMOUNT", "RECEIVED", "REASON"},
+		row: func(i *ops.Inbound) []string {
+			open := ""
+			if i.Open {
+				open = "open"
+			}
+			return []string{
+				i.Key, string(i.Outcome), open, i.Tenant, i.Channel, i.Source, i.Name,
+				fmt.Sprintf("%s %s", i.Facts.Amount.Value, i.Facts.Amount.Currency), timeText(i.Since), i.Status.Reason,
+			}
+		},
+	})
+}

@@ -1,0 +1,51 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/spf13/cobra"
+)
+
+func (a *app) inboxShowCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "show KEY", Short: "print a message from outside: what became of it, and the payments it may be about", Args: arguments(1, 1, "one message key"),
+		Example: "  payhub inbox show 3f9a… -o json",
+		RunE: func(c *cobra.Command, args []string) error {
+			var i ops.Inbound
+			if err := a.callHTTP(c.Context(), "inbox show", httpCall{method: http.MethodGet, path: "/api/v1/inbox/" + url.PathEscape(args[0])}, &i); err != nil {
+				return err
+			}
+			return a.print(i, func(w io.Writer) { printInbound(w, i) })
+		},
+	}
+}
+
+func printInbound(w io.Writer, i ops.Inbound) {
+	fmt.Fprintf(w, "%s  %s", i.Key, i.Outcome)
+	if i.Open {
+		fmt.Fprint(w, "  (a person must decide)")
+	}
+	fmt.Fprintf(w, "\n%s\n\n", i.Status.Reason)
+	table(w, []string{"TENANT", "CHANNEL", "FROM", "MESSAGE", "INSTANCE", "RECEIVED"}, [][]string{
+		{i.Tenant, i.Channel, i.Source, i.Name, fmt.Sprint(i.Status.Instance), timeText(i.Since)},
+	})
+	var rows [][]string
+	for _, e := range i.Status.Steps {
+		rows = append(rows, []string{timeText(e.At.UnixMilli()), e.What, e.Got, e.By, e.Note})
+	}
+	fmt.Fprintln(w)
+	table(w, []string{"WHEN", "WHAT", "GOT", "BY", "NOTE"}, rows)
+	rows = nil
+	for _, m := range i.Matches {
+		rows = append(rows, []string{m.Transfer.TransactionID, m.Transfer.Amount + " " + m.Transfer.Currency, m.Transfer.State, strings.Join(m.Because, ", ")})
+	}
+	if len(rows) > 0 {
+		fmt.Fprintln(w)
+		table(w, []string{"MAY BE ABOUT", "AMOUNT", "STATE", "BECAUSE"}, rows)
+	}
+}

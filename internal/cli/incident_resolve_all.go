@@ -1,0 +1,27 @@
+package cli
+
+import "github.com/spf13/cobra"
+
+func (a *app) incidentResolveAllCommand() *cobra.Command {
+	const what = "incident resolve-all"
+	var o act
+	var process, element, errorType string
+	c := &cobra.Command{
+		Use: "resolve-all", Short: "resolve all open incidents of one cause once it is cured", Args: noArguments,
+		Example: "  payhub incident resolve-all --process local-transfer --element hold --dry-run\n" +
+			"  payhub incident resolve-all --process local-transfer --element hold --reason 'the ledger is back'",
+		RunE: func(c *cobra.Command, _ []string) error {
+			if process == "" && element == "" && errorType == "" {
+				return usage(what, "nothing says which incidents are meant", "give --process, --element or --error-type; payhub incident list shows them")
+			}
+			return a.perform(c.Context(), what, "/api/v1/incidents/resolve", o, map[string]any{
+				"filter": map[string]string{"processDefinitionId": process, "elementId": element, "errorType": errorType},
+			})
+		},
+	}
+	c.Flags().StringVar(&process, "process", "", "only of this process")
+	c.Flags().StringVar(&element, "element", "", "only at this element")
+	c.Flags().StringVar(&errorType, "error-type", "", "only of this type, such as JOB_NO_RETRIES")
+	o.flags(c)
+	return c
+}

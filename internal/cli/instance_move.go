@@ -1,0 +1,44 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+)
+
+// instanceMoveCommand moves a token through the operations API alone: the engine, which every worker may ask to move one, does not know
+// what that leaves out.
+func (a *app) instanceMoveCommand() *cobra.Command {
+	const what = "instance move"
+	var to string
+	var token int64
+	var settled bool
+	var o act
+	c := &cobra.Command{
+		Use: "move KEY --to ELEMENT --reason WHY", Short: "move a token of an instance to another element", Args: arguments(1, 1, "one key"),
+		Example: "  payhub instance move 2251799813685251 --to hold_money --reason 'the ledger was restored' --dry-run   # what it means for money\n" +
+			"  payhub instance move 2251799813685251 --to hold_money --reason 'the ledger was restored'",
+		RunE: func(c *cobra.Command, args []string) error {
+			key, err := parseKey(what, args[0])
+			if err != nil {
+				return err
+			}
+			if to == "" {
+				return usage(what, "--to is missing", "name an element by its id in the model")
+			}
+			body := map[string]any{"to": to}
+			if token != 0 {
+				body["elementInstanceKey"] = token
+			}
+			if settled {
+				body["settled"] = true
+			}
+			return a.perform(c.Context(), what, fmt.Sprintf("/api/v1/instances/%d/move", key), o, body)
+		},
+	}
+	c.Flags().StringVar(&to, "to", "", "the element that it goes to, by its id in the model")
+	c.Flags().Int64Var(&token, "token", 0, "the token, by the key of the element instance that it is in; needed where there are several")
+	c.Flags().BoolVar(&settled, "settled", false, "you have looked up at the ledgers what became of the steps that it leaves behind")
+	o.flags(c)
+	return c
+}

@@ -1,0 +1,168 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/payhub/payhub/engine/export"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/exporter/audit/verify"
+	"github.com/payhub/payhub/exporter/opsstore"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/spf13/cobra"
+)
+
+func (a *app) operationsCommand() *cobra.Command {
+	return group("operations", "the operations store, which lists and the console read",
+		"  payhub operations rebuild /var/lib/payhub/audit --store operations.db", a.operationsRebuildCommand())
+}
+
+// operationsRebuild fills a new operations store from the audit stream.
+type operationsRebuild struct {
+	auditSource
+	store string
+}
+
+func (a *app) operationsRebuildCommand() *cobra.Command {
+	r := operationsRebuild{auditSource: auditSource{a: a, what: "operations rebuild"}}
+	c := &cobra.Command{
+		Use: "rebuild [PLACE…] --store ADDRESS", Short: "fill a new operations store from the audit stream, when the old one is lost or belongs to another log",
+		Example: "  payhub operations rebuild /var/lib/payhub/audit --store operations.db\n" +
+			"  payhub operations rebuild --config payhub.yaml --exporter kafka --store 'postgres://payhub@db/payhub?search_path=lists'",
+		RunE: r.run,
+	}
+	r.addFlags(c)
+	c.Flags().StringVar(&r.store, "store", a.env("PAYHUB_OPERATIONS_STORE"),
+		"the new store, as in operations.store: the path of a SQLite file, or postgres://… (PAYHUB_OPERATIONS_STORE)")
+	return c
+}
+
+func (r *operationsRebuild) run(c *cobra.Command, places []string) error {
+	if r.store == "" {
+		return usage(r.what, "--store is missing", "name a new file or database; docs/howto-back-up.md says how it comes into use")
+	}
+	reader, key, err := r.open(c, places)
+	if err != nil {
+		return err
+	}
+	store, err := ops.Open(c.Context(), r.store)
+	if err != nil {
+		return failed(r.what, err.Error(), "")
+	}
+	report, err := r.fill(c.Context(), reader, verify.Options{Key: key, Exporter: r.exporter}, store)
+	if err = errors.Join(err, store.Close()); err != nil {
+		return err
+	}
+	if err := r.a.print(report, func(w io.Writer) { printReport(w, report) }); err != nil {
+		return err
+	}
+	switch {
+	case len(report.Streams) == 0:
+		return failed(r.what, "there is no record of an audit stream", "look at the place")
+	case !report.Complete:
+		return failed(r.what, "the store has all that is there, but that is not all that payhub sent: lists miss the rest",
+			"docs/howto-verify-the-audit-stream.md says what each answer means")
+	}
+	return nil
+}
+
+// fill writes the records that count into the store, and tells what the stream is like.
+func (r *operationsRebuild) fill(ctx context.Context, reader auditReader, options verify.Options, store *ops.Store) (*verify.Report, error) {
+	now, err := store.Overview(ctx)
+	switch {
+	case err != nil:
+		return nil, failed(r.what, err.Error(), "")
+	case len(now.Partitions) > 0:
+		return nil, failed(r.what, "there are records in this store already", "name a new file, or an empty schema")
+	}
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	f := refill{ctx: ctx, store: store, waiting: map[place][]byte{}, exporters: map[int32]*opsstore.Exporter{}}
+	options.Counts = func(partition int32, link audit.Link) {
+		if err := f.write(place{partition, link}); err != nil {
+			stop(err) // the first one is kept
+		}
+	}
+	verifier := verify.New(options)
+	err = r.read(ctx, reader, func(item *verify.Item) {
+		if item.Broken == "" {
+			f.waiting[place{item.Partition, item.Link}] = slices.Clone(item.JSON)
+		}
+		verifier.Add(item)
+	})
+	if err != nil && context.Cause(ctx) == nil {
+		return nil, err
+	}
+	report := verifier.Report() // which decides about the last records
+	if err := f.flush(); err != nil {
+		stop(err)
+	}
+	if err := context.Cause(ctx); err != nil {
+		return nil, failed(r.what, err.Error(), "begin again with an empty store")
+	}
+	return &report, nil
+}
+
+// refillRecords are written at once.
+const refillRecords = 5_000
+
+// refill writes records into an operations store as the verifier decides that they count: after a restart or a restore there may be several
+// in one place of the stream.
+type refill struct {
+	ctx       context.Context // of the command
+	store     *ops.Store
+	waiting   map[place][]byte // records of which that is not decided
+	exporters map[int32]*opsstore.Exporter
+	unsaved   int
+}
+
+// place is where a record stands in the audit streams.
+type place struct {
+	partition int32
+	link      audit.Link
+}
+
+// write takes a record that counts.
+func (f *refill) write(at place) error {
+	text, here := f.waiting[at]
+	if !here || f.ctx.Err() != nil {
+		return f.ctx.Err()
+	}
+	delete(f.waiting, at)
+	r, _, err := record.ReadEnvelope(text)
+	if err != nil {
+		return fmt.Errorf("partition %d, sequence %d: %w", at.partition, at.link.Sequence, err)
+	}
+	if !opsstore.Accept(&r) {
+		return nil
+	}
+	e := f.exporters[at.partition]
+	if e == nil {
+		e = opsstore.New(f.store)
+		if err := errors.Join(e.Configure(export.Context{ID: opsstore.ID, Partition: at.partition}), e.Open(f.ctx)); err != nil {
+			return err
+		}
+		f.exporters[at.partition] = e
+	}
+	if err := e.Export(f.ctx, &r); err != nil {
+		return err
+	}
+	if f.unsaved++; f.unsaved < refillRecords {
+		return nil
+	}
+	return f.flush()
+}
+
+// flush has everything written that was taken.
+func (f *refill) flush() (err error) {
+	for _, e := range f.exporters {
+		_, failed := e.Flush(f.ctx)
+		err = errors.Join(err, failed)
+	}
+	f.unsaved = 0
+	return err
+}

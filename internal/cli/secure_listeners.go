@@ -1,0 +1,192 @@
+package cli
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"net/http"
+	"strings"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/certificate"
+	"github.com/payhub/payhub/internal/config"
+)
+
+// openCertificates reads the files that the gRPC, HTTP and management listeners show and verify clients by. Without
+// mTLS there are none. Whoever replaces them later needs no restart: see internal/certificate.
+func (n *node) openCertificates() error {
+	s := n.Gateway.Security
+	if s.Mode != "mtls" {
+		return nil
+	}
+	source, err := n.certificates("gateway", config.Certificates{Cert: s.Cert, Key: s.Key, CA: s.CA})
+	n.clients = source
+	return err
+}
+
+// certificates opens the files of a part's setting security, until the node ends.
+func (n *node) certificates(part string, files config.Certificates) (*certificate.Source, error) {
+	source, err := certificate.Open(files.Cert, files.Key, files.CA, n.log)
+	if err != nil {
+		return nil, failed("start", part+".security: "+err.Error(), "")
+	}
+	n.metrics.MustRegister(certificateMetric(source, part))
+	n.onStop("certificates of the "+part, func(context.Context) error { source.Close(); return nil })
+	return source, nil
+}
+
+// forOutsiders is the security of an HTTP listener that is called by programs of others: TLS 1.2 is the least, as many of
+// them speak nothing newer.
+func forOutsiders(source *certificate.Source, client tls.ClientAuthType) *tls.Config {
+	security := source.Server(client, "h2", "http/1.1")
+	inForce := security.GetConfigForClient
+	security.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		c, err := inForce(hello)
+		if err == nil {
+			c.MinVersion = tls.VersionTLS12
+		}
+		return c, err
+	}
+	return security
+}
+
+// grpcSecurity are the options of the gRPC server: every client shows a certificate where mTLS is on.
+func (n *node) grpcSecurity() []grpc.ServerOption {
+	if n.clients == nil {
+		return nil
+	}
+	return []grpc.ServerOption{grpc.Creds(credentials.NewTLS(n.clients.Server(tls.RequireAndVerifyClientCert)))}
+}
+
+// serveOn serves HTTP on a listener until the server ends, with TLS if the server has a configuration of it.
+func serveOn(server *http.Server, listener net.Listener) error {
+	if server.TLSConfig == nil {
+		return server.Serve(listener)
+	}
+	return server.ServeTLS(listener, "", "")
+}
+
+// ownGatewaySecurity is how hub and connectors call the gateway of their own process: with the files of its
+// listeners, which its peers' authorities must then have signed for both uses.
+func (n *node) ownGatewaySecurity() ([]sdk.ClientOption, error) {
+	if n.clients == nil {
+		return nil, nil
+	}
+	if err := n.clients.CheckMutual(); err != nil {
+		return nil, failed("start", "gateway.security: hub and connectors call this node's gateway with its own certificate: "+err.Error(), "")
+	}
+	return []sdk.ClientOption{sdk.WithTLS(credentials.NewTLS(n.clients.Client()))}, nil
+}
+
+// otherGatewaySecurity is how hub and connectors call the gateway that hub.gateway names.
+func (n *node) otherGatewaySecurity() ([]sdk.ClientOption, error) {
+	s := n.Hub.Security
+	if !s.On() {
+		return nil, nil
+	}
+	host, _, err := net.SplitHostPort(n.Hub.Gateway)
+	if err != nil {
+		return nil, failed("start", "hub.gateway: "+innermost(err).Error(), "write host:port")
+	}
+	source, err := n.certificates("hub", s)
+	if err != nil {
+		return nil, err
+	}
+	return []sdk.ClientOption{sdk.WithTLS(credentials.NewTLS(source.ClientOf(host)))}, nil
+}
+
+// certificatesFor is how a server of others is called that wants a certificate, or has an authority of its own; nil is the system's default.
+// use names the server in metrics, host is its own, without a port.
+func (n *node) certificatesFor(use, host string, files config.Certificates) (*tls.Config, error) {
+	if files == (config.Certificates{}) {
+		return nil, nil
+	}
+	source, err := certificate.Open(files.Cert, files.Key, files.CA, n.log)
+	if err != nil {
+		return nil, err
+	}
+	if files.Cert != "" {
+		_ = n.metrics.Register(certificateMetric(source, use)) // refused when two parts call the same server: then the first one tells of the file
+	}
+	n.onStop("certificates for the "+use, func(context.Context) error { source.Close(); return nil })
+	return source.HTTP(host), nil
+}
+
+// clientFiles are the files with which a command calls a gateway: --cert, --key and --ca.
+type clientFiles struct{ cert, key, ca string }
+
+// on tells whether calls are made with TLS.
+func (f clientFiles) on() bool { return f != clientFiles{} }
+
+// open reads the files for calls of host; it is called only where TLS is on. A command is over long before a file is
+// replaced, so that nothing needs to watch them.
+func (f clientFiles) open(host string) (*tls.Config, error) {
+	source, err := certificate.Open(f.cert, f.key, f.ca, nil)
+	if err != nil {
+		return nil, usage("--cert, --key, --ca", err.Error(), "")
+	}
+	source.Close()
+	return source.ClientOf(host), nil
+}
+
+// credentials are those of gRPC calls of an address.
+func (f clientFiles) credentials(address string) (credentials.TransportCredentials, error) {
+	if !f.on() {
+		return insecure.NewCredentials(), nil
+	}
+	c, err := f.open(hostOf(address))
+	if err != nil {
+		return nil, err
+	}
+	return credentials.NewTLS(c), nil
+}
+
+// httpClient gives what calls the HTTP API, and where it is.
+func (a *app) httpClient() (client *http.Client, base string, err error) {
+	host := bareAddress(a.httpAddress)
+	if !a.files.on() {
+		if strings.Contains(a.httpAddress, "://") {
+			return http.DefaultClient, a.httpAddress, nil
+		}
+		return http.DefaultClient, "http://" + host, nil
+	}
+	c, err := a.files.open(hostOf(host))
+	if err != nil {
+		return nil, "", err
+	}
+	return &http.Client{Transport: &http.Transport{TLSClientConfig: c, ForceAttemptHTTP2: true, DisableKeepAlives: true}}, "https://" + host, nil
+}
+
+// bareAddress is an address without http:// or https:// before it.
+func bareAddress(address string) string {
+	if _, bare, ok := strings.Cut(address, "://"); ok {
+		return bare
+	}
+	return address
+}
+
+// hostOf is the host of host:port.
+func hostOf(address string) string {
+	if host, _, err := net.SplitHostPort(address); err == nil {
+		return host
+	}
+	return address
+}
+
+// cure says what to do about a call that got no answer: a handshake that fails has another reason than a payhub that
+// is not there.
+func (f clientFiles) cure(text, otherwise string) string {
+	switch {
+	case !f.on() && strings.Contains(text, "server preface"): // what gRPC says when the other side wants TLS
+		return "if it runs with gateway.security.mode mtls, name --cert, --key and --ca; " + otherwise
+	case !f.on(), strings.Contains(text, "connection refused"), strings.Contains(text, "no such host"):
+		return otherwise
+	case strings.Contains(text, "first record does not look like a TLS handshake"), strings.Contains(text, "server gave HTTP response"):
+		return "it speaks without TLS: leave --cert, --key and --ca out"
+	}
+	return "--ca must hold what signed its certificate, which must bear the host of the address; --cert and --key must be signed by its gateway.security.ca"
+}

@@ -1,0 +1,71 @@
+package cli
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/hub/sim"
+	"github.com/spf13/cobra"
+)
+
+func (a *app) simFineractCommand() *cobra.Command {
+	return fineractSystem().command(a, "Serves the part of Apache Fineract that payhub uses as an account system: interoperation, savings and clients.")
+}
+
+// The tenant and the user that a new Fineract has.
+const (
+	fineractTenant   = "default"
+	fineractUser     = "mifos"
+	fineractPassword = "password"
+)
+
+// fineractSystem is a simulated Apache Fineract.
+func fineractSystem() simSystem {
+	return simSystem{
+		System: sim.System{
+			Name:       "fineract",
+			Operations: map[string][]string{"prepare": nil, "create": nil, "release": nil, "change": nil, "read": nil},
+			Operation: func(r *http.Request) string {
+				action := strings.ToLower(r.URL.Query().Get("action"))
+				switch {
+				case r.Method == http.MethodGet:
+					return "read"
+				case action == "prepare" || action == "create" || action == "release":
+					return action
+				}
+				return "change"
+			},
+		},
+		short: "an account system: Apache Fineract", listen: "127.0.0.1:4400", accounts: demoAccounts(),
+		start: func(_ *sim.Front, accounts []simAccount) (http.Handler, func(), error) {
+			double := fineractdouble.New(fineractdouble.Options{Tenants: []string{fineractTenant}, User: fineractUser, Password: fineractPassword})
+			for _, account := range accounts {
+				balance, err := account.balance()
+				if err == nil {
+					err = double.OpenAccount(fineractdouble.Account{
+						Tenant: fineractTenant, ExternalID: account.Phone, Holder: account.Name, Opening: balance,
+						Aliases: []ams.PartyID{{Type: "MSISDN", Identifier: account.Phone}},
+					})
+				}
+				if err != nil {
+					return nil, nil, err
+				}
+			}
+			return double, func() {}, nil
+		},
+		settings: func(address string) string {
+			return `accountSystem: {kind: fineract, url: "http://` + address + fineractdouble.Root + `", tenant: ` + fineractTenant +
+				`, user: ` + fineractUser + `, password: ` + fineractPassword + `}`
+		},
+	}
+}
+
+// demoAccounts are the customers of payhub dev: one who pays, and one who is paid.
+func demoAccounts() []simAccount {
+	return []simAccount{
+		{Phone: "27710101999", Name: "Grace Green", Balance: "1000.00", Currency: "USD"},
+		{Phone: "27713803912", Name: "Ben Blue", Balance: "0.00", Currency: "USD"},
+	}
+}

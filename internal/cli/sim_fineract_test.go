@@ -1,0 +1,25 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/fineract"
+	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/adapters/ams/guard"
+)
+
+func TestSimFineract(t *testing.T) {
+	at := func(url string) ams.System {
+		system, err := fineract.New(fineract.Options{
+			URL: url + fineractdouble.Root, Tenant: fineractTenant, User: fineractUser, Password: fineractPassword, Notes: guard.NewMemory(),
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return system
+	}
+	url := simulator(t, "fineract")
+	holdsOnce(t, url, "unanswered", "fineract/prepare", at(url))
+	looksUpAgain(t, "fineract", at)
+}

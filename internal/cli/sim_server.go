@@ -1,0 +1,52 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+)
+
+// simServer is where a simulator is served.
+type simServer struct {
+	command       string // such as sim mojaloop
+	name          string // of its address in the addresses file
+	listen        string
+	addressesFile string
+}
+
+// serve runs a simulator's handler, and what goes on beside it, until the context ends. says tells whoever started it where it is.
+func (s simServer) serve(ctx context.Context, a *app, handler http.Handler, beside func(context.Context), says func(address string) string) error {
+	listener, err := net.Listen("tcp", s.listen)
+	if err != nil {
+		return failed(s.command, err.Error(), "choose another address with --listen")
+	}
+	server := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second}
+	running, stop := context.WithCancel(ctx)
+	var ending sync.WaitGroup
+	ending.Go(func() { beside(running) })
+	ending.Go(func() {
+		<-running.Done()
+		patience, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+		defer cancel()
+		if server.Shutdown(patience) != nil {
+			_ = server.Close() // whoever still waits is not waited for
+		}
+	})
+	defer ending.Wait()
+	defer stop()
+	if s.addressesFile != "" {
+		if err := (listeners{s.name: listener}).write(s.addressesFile); err != nil {
+			return err
+		}
+	}
+	if _, err := a.Out.Write([]byte(says(listener.Addr().String()))); err != nil {
+		return failed(s.command, err.Error(), "")
+	}
+	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+		return failed(s.command, err.Error(), "")
+	}
+	return nil
+}

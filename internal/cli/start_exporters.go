@@ -1,0 +1,168 @@
+package cli
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/connectors/sdk/secret"
+	"github.com/payhub/payhub/engine/export"
+	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/exporter/elasticsearch"
+	"github.com/payhub/payhub/exporter/file"
+	"github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/exporter/opsstore"
+	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/mask"
+)
+
+// sinkKind reads the settings of one entry of exporters. It gives what makes the sink of a partition each time this
+// node takes up its leadership; an error names the setting that is wrong.
+type sinkKind func(settings map[string]any) (func() audit.Sink, error)
+
+// sinkKinds are the kinds of exporters that there are, by the name in the configuration.
+var sinkKinds = map[string]sinkKind{
+	"elasticsearch": sinksOf(func(s elasticsearch.Settings) (func() audit.Sink, error) { return s.Sinks(gatewayVersion) }),
+	"file":          sinksOf(file.New),
+	"kafka":         sinksOf(kafka.Sinks),
+}
+
+// sinksOf makes a kind out of the function that makes its sinks from settings with koanf tags.
+func sinksOf[S any](sinks func(S) (func() audit.Sink, error)) sinkKind {
+	return func(settings map[string]any) (func() audit.Sink, error) {
+		var typed S
+		if err := config.Object(settings, &typed); err != nil {
+			return nil, err
+		}
+		return sinks(typed)
+	}
+}
+
+// exporterEntry is what all entries of exporters have in common; the rest is the kind's.
+type exporterEntry struct {
+	Kind   string       `koanf:"kind"`
+	ID     string       `koanf:"id"`
+	Filter audit.Filter `koanf:"filter"`
+	Mask   *bool        `koanf:"mask"`
+	// Required says that payments are refused rather than that this exporter is given up.
+	Required bool           `koanf:"required"`
+	Rest     map[string]any `koanf:",remain"`
+}
+
+// outsideExporter is an entry of exporters that was read and found right.
+type outsideExporter struct {
+	id       string
+	accept   func(*record.Record) bool
+	masks    bool // personal data is hidden
+	required bool // it is never given up
+	sink     func() audit.Sink
+}
+
+// readExporters reads the entries of exporters, before anything is started.
+func (n *node) readExporters(ctx context.Context) (list []outsideExporter, err error) {
+	seen := map[string]bool{opsstore.ID: true}
+	for i, settings := range n.Exporters {
+		one, err := n.readExporter(ctx, settings)
+		if err == nil && seen[one.id] {
+			err = fmt.Errorf("the id %s is taken: give each exporter an id of its own", one.id)
+		}
+		if err != nil {
+			return nil, usage("configuration", fmt.Sprintf("exporters: entry %d (%v): %s", i+1, settings["kind"], err), "see docs/exporters.md")
+		}
+		seen[one.id] = true
+		list = append(list, one)
+	}
+	return list, nil
+}
+
+func (n *node) readExporter(ctx context.Context, settings map[string]any) (one outsideExporter, err error) {
+	resolved, err := withSecrets(ctx, n.secrets(), settings)
+	if err != nil {
+		return one, err
+	}
+	var entry exporterEntry
+	if err := config.Object(resolved.(map[string]any), &entry); err != nil {
+		return one, err
+	}
+	kind, ok := sinkKinds[entry.Kind]
+	if !ok {
+		return one, fmt.Errorf("this version has no exporter of the kind %q (it has: %s)", entry.Kind, strings.Join(slices.Sorted(maps.Keys(sinkKinds)), ", "))
+	}
+	if one.id = entry.ID; one.id == "" {
+		one.id = entry.Kind
+	}
+	if one.accept, err = entry.Filter.Accept(); err != nil {
+		return one, err
+	}
+	if one.masks = n.Mask.Mode == "on"; entry.Mask != nil {
+		one.masks = *entry.Mask
+	}
+	one.required = entry.Required
+	one.sink, err = kind(entry.Rest)
+	return one, err
+}
+
+// withSecrets copies settings with the secrets in place of their references, {{secrets.NAME}}.
+func withSecrets(ctx context.Context, from secret.Provider, v any) (any, error) {
+	switch v := v.(type) {
+	case string:
+		return secret.Resolve(ctx, from, v, nil)
+	case []any:
+		list := make([]any, len(v))
+		for i, item := range v {
+			var err error
+			if list[i], err = withSecrets(ctx, from, item); err != nil {
+				return nil, err
+			}
+		}
+		return list, nil
+	case map[string]any:
+		object := make(map[string]any, len(v))
+		for name, item := range v {
+			var err error
+			if object[name], err = withSecrets(ctx, from, item); err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
+		}
+		return object, nil
+	}
+	return v, nil
+}
+
+// makeExporters makes the engine's exporters of the entries. It makes the key at the first start, so the data folder
+// must be this process's own.
+func (n *node) makeExporters(list []outsideExporter) ([]enginenode.Exporter, error) {
+	if len(list) == 0 {
+		return nil, nil
+	}
+	key, err := auditKey(&n.Config)
+	if err != nil {
+		return nil, failed("start", "audit.key: "+err.Error(), "")
+	}
+	// Who has the key of the streams, the nodes of this cluster, makes the same pseudonyms.
+	secret := sha256.Sum256(append([]byte("payhub pseudonyms "), key.Seed()...))
+	masker, err := mask.New(mask.Options{Fields: n.Mask.Fields, Patterns: n.Mask.Patterns, Key: secret[:]})
+	if err != nil {
+		return nil, failed("start", err.Error(), "")
+	}
+	exporters := make([]enginenode.Exporter, 0, len(list))
+	for _, one := range list {
+		options := audit.Options{Key: key, Version: gatewayVersion}
+		if one.masks {
+			options.Mask = masker.JSON
+		}
+		exporters = append(exporters, enginenode.Exporter{
+			ID: one.id, Accept: one.accept, Required: one.required, New: func() export.Exporter { return audit.New(one.sink(), options) },
+		})
+	}
+	return exporters, nil
+}
+
+// auditKey is the key that audit streams are signed with. It is made at the first start.
+func auditKey(c *config.Config) (ed25519.PrivateKey, error) { return signingKey(auditKeyFile(c)) }

@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// startOperationsAPI serves the operations API over the store, if there is one, and the job by which operators act. payments and box are nil
+// when the hub has no tenants. What it returns ends streams of events; the listener waits for them.
+func (n *node) startOperationsAPI(ctx context.Context, client *sdk.Client, store *ops.Store, payments *api.API, box *inbox.Inbox, mux *http.ServeMux) (end func(), err error) {
+	var kinds []contract.ActionKind
+	for _, name := range n.Operations.FourEyes {
+		if !slices.Contains(contract.ActionKinds(), contract.ActionKind(name)) {
+			return nil, failed("start", fmt.Sprintf("operations.fourEyes: there is no action %q", name), fmt.Sprintf("use any of %v", contract.ActionKinds()))
+		}
+		kinds = append(kinds, contract.ActionKind(name))
+	}
+	options := []operations.Option{
+		operations.Logger(n.log), operations.FourEyes(n.Operations.ApprovalTime, kinds...), operations.Actions(operator{client}, nil),
+		operations.Authorize(n.gate()),
+	}
+	if n.HasRole("engine") || n.HasRole("gateway") {
+		options = append(options, operations.Engines(n.clusterFacts))
+	}
+	if payments != nil {
+		options = append(options, operations.Actions(operator{client}, payments), operations.Inbox(box))
+	}
+	a := operations.New(store, options...)
+	a.Register(mux)
+	if payments != nil {
+		api.Operators(a)(payments) // each needs the other
+	}
+	return a.Close, n.serveJobs(ctx, client, "operators", a.Handlers())
+}
+
+// gate says who may see and mend payments over HTTP: the one place where that is decided, for all endpoints of operators.
+func (n *node) gate() operations.Gate {
+	if n.dev {
+		return operations.Loopback // only this machine reaches it
+	}
+	return operations.Certificates(n.Operations.Operators...)
+}
+
+// decides says who sends an operator's request: whom the certificate names; in dev nothing proves it, and who is named is believed.
+func (n *node) decides(r *http.Request, named string) string {
+	if n.dev && named != "" {
+		return named
+	}
+	actor, _ := n.gate()(r, operations.Money) // who may not is refused before
+	return actor
+}
+
+// mayOperate is the gate for the endpoints of operators that the payment API has.
+func (n *node) mayOperate(r *http.Request, _ string) error {
+	gate := n.gate()
+	_, repair := gate(r, operations.Repair)
+	_, money := gate(r, operations.Money)
+	return errors.Join(repair, money)
+}

@@ -1,0 +1,24 @@
+package cli
+
+import (
+	"fmt"
+
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/spf13/cobra"
+)
+
+func (a *app) timerCommand() *cobra.Command {
+	return group("timer", "timers that have not gone off", "  payhub timer list", a.timerListCommand())
+}
+
+func (a *app) timerListCommand() *cobra.Command {
+	return listCommand(a, listOf[ops.Timer]{
+		what: "timer list", short: "list timers that have not gone off, the next one first", example: "  payhub timer list --instance 2251799813685251 -o json",
+		path:    "/api/v1/timers",
+		filters: map[string]filter{"instance": {"processInstanceKey", "key of an instance"}},
+		heading: []string{"TIMER", "DUE", "ELEMENT", "INSTANCE"},
+		row: func(t *ops.Timer) []string {
+			return []string{fmt.Sprint(t.Key), timeText(t.DueAt), t.ElementID, fmt.Sprint(t.InstanceKey)}
+		},
+	})
+}

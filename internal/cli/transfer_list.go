@@ -1,0 +1,24 @@
+package cli
+
+import (
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/spf13/cobra"
+)
+
+func (a *app) transferListCommand() *cobra.Command {
+	return listCommand(a, listOf[ops.Transfer]{
+		what: "transfer list", short: "list payments, newest first", example: "  payhub transfer list --state IN_DOUBT --tenant greenbank -o json",
+		path: "/api/v1/transfers",
+		filters: map[string]filter{
+			"state":      {"state", "RECEIVED, RESERVED, COMMITTED, ABORTED or IN_DOUBT"},
+			"requests":   {"requests", "true: requests to pay and refunds instead, in the states RECEIVED, PENDING, ACCEPTED and REJECTED"},
+			"tenant":     {"tenant", "the payer's tenant"},
+			"client-ref": {"clientRefId", "the caller's own reference"},
+			"error":      {"error", "the code that it was rejected with, or a part of the reason"},
+		},
+		heading: []string{"TRANSFER", "STATE", "AMOUNT", "TENANT", "PAYER", "PAYEE TENANT", "PAYEE", "STARTED", "REASON"},
+		row: func(t *ops.Transfer) []string {
+			return []string{t.TransactionID, t.State, t.Amount + " " + t.Currency, t.Tenant, t.Payer, t.PayeeTenant, t.Payee, timeText(t.StartedAt), t.Reason}
+		},
+	})
+}
