@@ -86,7 +86,7 @@ var layers = []layer{
 	{"internal/mask", nil},
 	{"internal/network", nil},
 	{"internal/testkit", nil},
-	{"internal/testkit/hubtest", []string{"internal/testkit", "internal/cli", "internal/network", "internal/freeport"}},
+	{"internal/testkit/hubtest", []string{"connectors/sdk", "internal/testkit", "internal/cli", "internal/network", "internal/freeport"}},
 	{"internal/tidy", nil},
 	{"internal/tracing", []string{"connectors/sdk"}},
 	{"cmd", []string{everything}},

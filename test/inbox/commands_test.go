@@ -5,11 +5,14 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // A person works on an orphan with commands.
-func TestCommands(t *testing.T) {
+func TestCommands(t *testing.T) { hubtest.Test(t, testCommands) }
+
+func testCommands(t *testing.T) {
 	s := one(t)
 	m := s.pay("PT1M", "release").callback("COMMITTED")
 	m.Aliases, m.Key, m.PatienceSeconds = nil, "nobody", 0

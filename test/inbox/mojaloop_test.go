@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"strings"
@@ -14,7 +13,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -31,12 +30,11 @@ var patient = map[string]string{"partyTimeout": "5m", "quoteTimeout": "5m", "tra
 // onSchemeWith is onScheme with the tenants' times.
 func onSchemeWith(t *testing.T, times map[string]string) (blue, green *site, scheme *simhub.Hub) {
 	t.Helper()
-	t.Parallel()
 	scheme, err := simhub.New(simhub.Options{Seed: 1, Unsigned: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := httptest.NewServer(scheme.Handler())
+	server := hubtest.NewServer(t, scheme.Handler())
 	running, stop := context.WithCancel(context.Background())
 	var ended sync.WaitGroup
 	ended.Go(func() { scheme.Run(running) })
@@ -54,8 +52,8 @@ func onSchemeWith(t *testing.T, times map[string]string) (blue, green *site, sch
 		t.Fatal(err)
 	}
 	blue, green = newSite(t), newSite(t)
-	blue.run("--hub.tenants", string(text), "--scheme-listen", freeAddress(t), "--hub.peers", "["+green.peer("green")+"]")
-	green.run("--hub.tenants", string(text), "--scheme-listen", freeAddress(t), "--hub.peers", "["+blue.peer("blue")+"]")
+	blue.run("--hub.tenants", string(text), "--scheme-listen", hubtest.FreeAddress(t), "--hub.peers", "["+green.peer("green")+"]")
+	green.run("--hub.tenants", string(text), "--scheme-listen", hubtest.FreeAddress(t), "--hub.peers", "["+blue.peer("blue")+"]")
 	route(t, scheme, dev.PayerBank, green.Addresses.Scheme)
 	route(t, scheme, dev.PayeeBank, blue.Addresses.Scheme)
 	scheme.RegisterParty("MSISDN", dev.Payer, "", dev.PayerBank)
@@ -74,8 +72,7 @@ func route(t *testing.T, scheme *simhub.Hub, bank, address string) {
 // intercept has the scheme send what is for a bank to a handler of the test.
 func intercept(t *testing.T, scheme *simhub.Hub, bank string, handler http.HandlerFunc) {
 	t.Helper()
-	server := httptest.NewServer(handler)
-	t.Cleanup(server.Close)
+	server := hubtest.NewServer(t, handler)
 	route(t, scheme, bank, server.Listener.Addr().String())
 }
 
@@ -99,16 +96,6 @@ const (
 	debited  = "green 989.50 (held 0.00), blue 0.00"
 	credited = given
 )
-
-// freeAddress is one that nobody listens on: the scheme has to know where its participants are, also after a restart.
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	address, err := freeport.Address("127.0.0.1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return address
-}
 
 // committed waits until a payment is committed.
 func (s *site) committed(id string) {
@@ -134,7 +121,7 @@ func (s *site) outcomes() (all []string) {
 
 // N1 on a real protocol: a payment of site blue, and the scheme calls site green with every answer to it.
 func TestN1_WrongEngineOnMojaloop(t *testing.T) {
-	t.Run("every callback is handed over", func(t *testing.T) {
+	hubtest.Run(t, "every callback is handed over", func(t *testing.T) {
 		blue, green, _ := onScheme(t)
 		id := blue.Begin("one", dev.TransferBody("10.50", "USD"))
 		blue.committed(id)
@@ -145,7 +132,7 @@ func TestN1_WrongEngineOnMojaloop(t *testing.T) {
 			return all, strings.Count(all, string(contract.InboxForwarded)) == 3 && strings.Count(all, ",") == 2
 		})
 	})
-	t.Run("the owner is killed when the transfer has been sent, and settles it when it is back", func(t *testing.T) {
+	hubtest.Run(t, "the owner is killed when the transfer has been sent, and settles it when it is back", func(t *testing.T) {
 		blue, green, scheme := onScheme(t)
 		late := simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank, Delay: "1s", Count: 1}
 		if _, err := scheme.Faults().Add(late); err != nil {

@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // A callback reaches site green, and its payment lives at site blue.
 func TestN1_WrongEngine(t *testing.T) {
-	t.Run("it is handed over and settles the payment", func(t *testing.T) {
+	hubtest.Run(t, "it is handed over and settles the payment", func(t *testing.T) {
 		blue, green := two(t)
 		p := blue.pay("PT30S", "release").credited()
 		r := green.deliver(p.callback("COMMITTED"))
@@ -30,7 +31,7 @@ func TestN1_WrongEngine(t *testing.T) {
 		}
 		blue.money(paid)
 	})
-	t.Run("the owner is down, and gets it when it is back", func(t *testing.T) {
+	hubtest.Run(t, "the owner is down, and gets it when it is back", func(t *testing.T) {
 		blue, green := two(t)
 		p := blue.pay("PT5M", "release").credited()
 		p.has(`"sent"`) // before, its worker would go down with the job
@@ -46,7 +47,7 @@ func TestN1_WrongEngine(t *testing.T) {
 		p.ends()
 		blue.money(paid)
 	})
-	t.Run("contrast: plain publishing loses it", func(t *testing.T) {
+	hubtest.Run(t, "contrast: plain publishing loses it", func(t *testing.T) {
 		blue, green := two(t)
 		p := blue.pay("PT1S", "release").credited()
 		green.publish(p.callback("COMMITTED"), 30*time.Second)
@@ -57,7 +58,7 @@ func TestN1_WrongEngine(t *testing.T) {
 
 // As N1, for callbacks that name no payment.
 func TestN1_WrongEngineWithoutAlias(t *testing.T) {
-	t.Run("nothing but its key is known of it: whoever waits gets it, also a little later", func(t *testing.T) {
+	hubtest.Run(t, "nothing but its key is known of it: whoever waits gets it, also a little later", func(t *testing.T) {
 		blue, green := two(t)
 		blue.hold.Store(true)
 		p := blue.pay("PT1M", "release").credited()
@@ -77,7 +78,7 @@ func TestN1_WrongEngineWithoutAlias(t *testing.T) {
 		blue.money(paid)
 		green.money(untouched)
 	})
-	t.Run("nobody knows it: an orphan where it came in, once", func(t *testing.T) {
+	hubtest.Run(t, "nobody knows it: an orphan where it came in, once", func(t *testing.T) {
 		blue, green := two(t)
 		p := blue.pay("PT1M", "release")
 		m := p.callback("COMMITTED")

@@ -5,11 +5,12 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // The scheme's success comes after the payment has given up waiting for it, and a person must decide.
 func TestN2_LateSuccess(t *testing.T) {
-	t.Run("it is late, and attached to what the payment waits for now", func(t *testing.T) {
+	hubtest.Run(t, "it is late, and attached to what the payment waits for now", func(t *testing.T) {
 		s := one(t)
 		p := s.pay("PT1S", "operator").credited()
 		time.Sleep(1500 * time.Millisecond)
@@ -30,7 +31,7 @@ func TestN2_LateSuccess(t *testing.T) {
 		p.ends()
 		s.money(paid)
 	})
-	t.Run("it comes in time for the next attempt", func(t *testing.T) {
+	hubtest.Run(t, "it comes in time for the next attempt", func(t *testing.T) {
 		s := one(t)
 		p := s.pay("PT1S", "again").credited()
 		time.Sleep(1500 * time.Millisecond)
@@ -38,7 +39,7 @@ func TestN2_LateSuccess(t *testing.T) {
 		p.ends()
 		s.money(paid)
 	})
-	t.Run("contrast: plain publishing leaves the payment stuck", func(t *testing.T) {
+	hubtest.Run(t, "contrast: plain publishing leaves the payment stuck", func(t *testing.T) {
 		s := one(t)
 		p := s.pay("PT1S", "operator").credited()
 		time.Sleep(1500 * time.Millisecond)

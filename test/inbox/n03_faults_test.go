@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -36,7 +37,7 @@ func TestN3_LateSuccessUnderFaults(t *testing.T) {
 		{"bluebank/reverse", contract.LateReverse, untouched},
 	} {
 		for _, kind := range []string{"answer-lost-after-commit", "error-5xx", "stall", "wrong-id", "duplicate-answer"} {
-			t.Run(c.target+" "+kind, func(t *testing.T) {
+			hubtest.Run(t, c.target+" "+kind, func(t *testing.T) {
 				s := one(t)
 				p := s.pay("PT1S", "release", map[string]any{"latePolicy": c.policy}).credited()
 				p.ends()
@@ -52,7 +53,9 @@ func TestN3_LateSuccessUnderFaults(t *testing.T) {
 }
 
 // The payer has spent the money meanwhile: the booking is tried again when a person says so (or an hour later).
-func TestN3_LateSuccessWithoutMoney(t *testing.T) {
+func TestN3_LateSuccessWithoutMoney(t *testing.T) { hubtest.Test(t, testN3_LateSuccessWithoutMoney) }
+
+func testN3_LateSuccessWithoutMoney(t *testing.T) {
 	s := one(t)
 	p := s.pay("PT1S", "release", map[string]any{"latePolicy": contract.LateBook}).credited()
 	p.ends()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // The scheme's success comes when the payment has ended: the payer has the money back, and the payee has it too.
@@ -17,15 +18,15 @@ func TestN3_LateAfterRelease(t *testing.T) {
 		s.money(given)
 		return p, s.becomes(s.deliver(p.callback("COMMITTED")).Instance, contract.InboxLate)
 	}
-	t.Run("by policy the payer is debited after all", func(t *testing.T) {
+	hubtest.Run(t, "by policy the payer is debited after all", func(t *testing.T) {
 		p, _ := late(t, contract.LateBook)
 		p.money(paid)
 	})
-	t.Run("by policy the payee's credit is reversed", func(t *testing.T) {
+	hubtest.Run(t, "by policy the payee's credit is reversed", func(t *testing.T) {
 		p, _ := late(t, contract.LateReverse)
 		p.money(untouched)
 	})
-	t.Run("a person has the payer debited", func(t *testing.T) {
+	hubtest.Run(t, "a person has the payer debited", func(t *testing.T) {
 		p, status := late(t, contract.LateOperator)
 		if status.Instance != p.key || status.Next != contract.InboxDesk {
 			t.Errorf("%+v", status)
@@ -41,7 +42,7 @@ func TestN3_LateAfterRelease(t *testing.T) {
 		}
 		p.money(paid)
 	})
-	t.Run("two late messages: one is done about the payment", func(t *testing.T) {
+	hubtest.Run(t, "two late messages: one is done about the payment", func(t *testing.T) {
 		p, status := late(t, contract.LateBook)
 		p.money(paid)
 		same := p.callback("COMMITTED")
@@ -58,7 +59,7 @@ func TestN3_LateAfterRelease(t *testing.T) {
 		}
 		p.money(paid)
 	})
-	t.Run("contrast: plain publishing drops it, and both have the money", func(t *testing.T) {
+	hubtest.Run(t, "contrast: plain publishing drops it, and both have the money", func(t *testing.T) {
 		s := one(t)
 		p := s.pay("PT1S", "release").credited()
 		p.ends()
@@ -70,7 +71,7 @@ func TestN3_LateAfterRelease(t *testing.T) {
 
 func TestN3_WhatAPolicyLeavesToAPerson(t *testing.T) {
 	for condition, money := range map[string]string{"agreed": paid, "another": given} {
-		t.Run("a policy believes a Mojaloop transfer by its fulfilment: "+condition, func(t *testing.T) {
+		hubtest.Run(t, "a policy believes a Mojaloop transfer by its fulfilment: "+condition, func(t *testing.T) {
 			s := one(t)
 			p := s.pay("PT1S", "release", map[string]any{"latePolicy": contract.LateBook, "terms": map[string]string{"condition": "agreed"}}).credited()
 			p.ends()
@@ -83,7 +84,7 @@ func TestN3_WhatAPolicyLeavesToAPerson(t *testing.T) {
 		})
 	}
 	for _, policy := range []contract.LatePolicy{contract.LateBook, contract.LateReverse} {
-		t.Run("a payment that a person had completed is left alone by policy "+string(policy), func(t *testing.T) {
+		hubtest.Run(t, "a payment that a person had completed is left alone by policy "+string(policy), func(t *testing.T) {
 			s := one(t)
 			p := s.pay("PT1S", "operator", map[string]any{"latePolicy": policy}).credited()
 			s.publish(contract.Inbound{

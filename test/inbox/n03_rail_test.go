@@ -10,11 +10,14 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/inbound"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // The late success comes through an integrator's connector, for a payment of each endpoint.
-func TestN3_LateAtAnotherRail(t *testing.T) {
+func TestN3_LateAtAnotherRail(t *testing.T) { hubtest.Test(t, testN3_LateAtAnotherRail) }
+
+func testN3_LateAtAnotherRail(t *testing.T) {
 	s := one(t)
 	rail, err := inbound.New(inbound.Options{
 		Rail: "acme", URL: "https://connector.example", Key: bytes.Repeat([]byte("k"), 32), Hub: s.door.URL, Client: s.door.Client(),

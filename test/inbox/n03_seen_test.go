@@ -3,7 +3,6 @@ package inbox_test
 import (
 	"encoding/json"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
@@ -14,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -35,7 +35,7 @@ type listener struct {
 func (p *payment) listened() *listener {
 	p.t.Helper()
 	l := &listener{payment: p}
-	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	receiver := hubtest.NewServer(p.t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		var now told
 		if err := json.NewDecoder(r.Body).Decode(&now); err != nil || r.Header.Get("X-SIGNATURE") == "" {
 			p.t.Errorf("called back with %+v, signed %q: %v", now, r.Header.Get("X-SIGNATURE"), err)
@@ -98,7 +98,9 @@ func (l *listener) seen(state string, late bool) {
 }
 
 // What comes after a payment's end is seen everywhere.
-func TestN3_LateSuccessIsSeen(t *testing.T) {
+func TestN3_LateSuccessIsSeen(t *testing.T) { hubtest.Test(t, testN3_LateSuccessIsSeen) }
+
+func testN3_LateSuccessIsSeen(t *testing.T) {
 	s := one(t)
 	for _, c := range []struct {
 		policy contract.LatePolicy
@@ -114,6 +116,10 @@ func TestN3_LateSuccessIsSeen(t *testing.T) {
 
 // A success that the flow did not wait for counts also when the flow ends later, and knows nothing of it.
 func TestN3_LateSuccessBeforeTheEndIsSeen(t *testing.T) {
+	hubtest.Test(t, testN3_LateSuccessBeforeTheEndIsSeen)
+}
+
+func testN3_LateSuccessBeforeTheEndIsSeen(t *testing.T) {
 	s := one(t)
 	for flow, credit := range map[string]contract.Outcome{"ABORTED": contract.Rejected, "COMMITTED": contract.Done} {
 		p := s.pay("PT0.1S", "operator", map[string]any{"credit": contract.Result{Outcome: credit}}).credited().listened()

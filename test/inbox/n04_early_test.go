@@ -4,10 +4,13 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // The answer comes before the flow has come to where it waits for it.
-func TestN4_EarlyCallback(t *testing.T) {
+func TestN4_EarlyCallback(t *testing.T) { hubtest.Test(t, testN4_EarlyCallback) }
+
+func testN4_EarlyCallback(t *testing.T) {
 	s := newHeldSite(t)
 	p := s.pay("PT1M", "release").credited()
 	p.has(`"hold"`)

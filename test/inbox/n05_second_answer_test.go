@@ -5,11 +5,12 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // A second answer to the same question comes after the first one has settled it.
 func TestN5_SecondAnswer(t *testing.T) {
-	t.Run("the same again, as another message: a duplicate of the first", func(t *testing.T) {
+	hubtest.Run(t, "the same again, as another message: a duplicate of the first", func(t *testing.T) {
 		s := one(t)
 		p := s.pay("PT1M", "release").credited()
 		first := s.deliver(p.callback("COMMITTED"))
@@ -22,7 +23,7 @@ func TestN5_SecondAnswer(t *testing.T) {
 		}
 		s.money(paid)
 	})
-	t.Run("another one: it contradicts the first, and a person is told", func(t *testing.T) {
+	hubtest.Run(t, "another one: it contradicts the first, and a person is told", func(t *testing.T) {
 		s := one(t)
 		p := s.pay("PT1M", "release").credited()
 		first := s.deliver(p.callback("COMMITTED"))

@@ -7,12 +7,17 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // A callback carries none of our ids, and its trace headers have been rewritten on the way: only the scheme's own id, which the
 // payment was bound to when it was sent, leads to it.
 func TestN6_NoCorrelationIDInTheProtocol(t *testing.T) {
+	hubtest.Test(t, testN6_NoCorrelationIDInTheProtocol)
+}
+
+func testN6_NoCorrelationIDInTheProtocol(t *testing.T) {
 	s := one(t)
 	p := s.pay("PT1M", "release").credited()
 	quote := uuid.NewString()

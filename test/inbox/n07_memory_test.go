@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -18,7 +19,7 @@ func TestN7_CorrelationInMemory(t *testing.T) {
 		return m
 	}
 	key := sdk.OnceKey{Tenant: dev.PayerBank, API: "gsma", Key: "server-42"}
-	t.Run("what it is bound to is in the log", func(t *testing.T) {
+	hubtest.Run(t, "what it is bound to is in the log", func(t *testing.T) {
 		s := one(t)
 		p := s.pay("PT2M", "release").credited()
 		if err := s.client.Bind(t.Context(), key, p.key); err != nil {
@@ -31,7 +32,7 @@ func TestN7_CorrelationInMemory(t *testing.T) {
 		p.ends()
 		s.money(paid)
 	})
-	t.Run("the callback is faster than the answer that tells the provider's id", func(t *testing.T) {
+	hubtest.Run(t, "the callback is faster than the answer that tells the provider's id", func(t *testing.T) {
 		s := one(t)
 		p := s.pay("PT2M", "release").credited()
 		r := s.deliver(callback(p))

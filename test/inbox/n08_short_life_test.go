@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // A message is published with a life of 300 ms, and the engine or the flow is busy for longer.
 func TestN8_VeryShortTTL(t *testing.T) {
-	t.Run("the flow is a second late", func(t *testing.T) {
+	hubtest.Run(t, "the flow is a second late", func(t *testing.T) {
 		s := newHeldSite(t)
 		p := s.pay("PT1M", "release").credited()
 		m := p.callback("COMMITTED")
@@ -22,7 +23,7 @@ func TestN8_VeryShortTTL(t *testing.T) {
 		p.ends()
 		s.money(paid)
 	})
-	t.Run("the engine is killed between the acknowledgement and the delivery", func(t *testing.T) {
+	hubtest.Run(t, "the engine is killed between the acknowledgement and the delivery", func(t *testing.T) {
 		s := one(t)
 		p := s.pay("PT2M", "release").credited()
 		p.has(`"hold"`)
@@ -37,7 +38,7 @@ func TestN8_VeryShortTTL(t *testing.T) {
 		}
 		s.money(paid)
 	})
-	t.Run("contrast: plain publishing with 300 ms loses it", func(t *testing.T) {
+	hubtest.Run(t, "contrast: plain publishing with 300 ms loses it", func(t *testing.T) {
 		s := newHeldSite(t)
 		p := s.pay("PT2S", "release").credited()
 		s.publish(p.callback("COMMITTED"), 300*time.Millisecond)

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -38,7 +39,7 @@ func (s *site) credits() int {
 
 // A request of the scheme starts an instance; it comes several times, also at once.
 func TestN9_SchemeInitiated(t *testing.T) {
-	t.Run("one instance, and the repeats are known as such", func(t *testing.T) {
+	hubtest.Run(t, "one instance, and the repeats are known as such", func(t *testing.T) {
 		s := one(t)
 		id := uuid.NewString()
 		var all []received
@@ -61,7 +62,7 @@ func TestN9_SchemeInitiated(t *testing.T) {
 		s.eventually("the payee is credited", func() (string, bool) { return "", s.credits() == 1 })
 		s.money(given)
 	})
-	t.Run("contrast: plain publishing starts twins", func(t *testing.T) {
+	hubtest.Run(t, "contrast: plain publishing starts twins", func(t *testing.T) {
 		s := one(t)
 		id := uuid.NewString()
 		for range 2 {
@@ -81,6 +82,10 @@ func TestN9_SchemeInitiated(t *testing.T) {
 
 // N9 on a real protocol: the scheme delivers each request twice at once, those of a payment and a request to pay.
 func TestN9_SchemeInitiatedOnMojaloop(t *testing.T) {
+	hubtest.Test(t, testN9_SchemeInitiatedOnMojaloop)
+}
+
+func testN9_SchemeInitiatedOnMojaloop(t *testing.T) {
 	blue, green, scheme := onSchemeWith(t, patient)
 	if _, err := scheme.Faults().Add(simhub.Fault{Kind: simhub.Double, Method: http.MethodPost, Share: 1}); err != nil {
 		t.Fatal(err)

@@ -10,11 +10,14 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // A transfer comes for which there is no quote. Its sender learns that at once, and not by its own time-out.
-func TestN10_TransferWithoutQuote(t *testing.T) {
+func TestN10_TransferWithoutQuote(t *testing.T) { hubtest.Test(t, testN10_TransferWithoutQuote) }
+
+func testN10_TransferWithoutQuote(t *testing.T) {
 	s := one(t)
 	began := time.Now()
 	a := s.hand(request("transfer-request", uuid.NewString()), "?wait=5s")
@@ -41,6 +44,10 @@ func TestN10_TransferWithoutQuote(t *testing.T) {
 // N10 on a real protocol: site blue gave the quote, and the transfer comes to site green. The scheme and the payer are told 3205, so
 // that neither keeps money reserved until the transfer expires.
 func TestN10_TransferWithoutQuoteOnMojaloop(t *testing.T) {
+	hubtest.Test(t, testN10_TransferWithoutQuoteOnMojaloop)
+}
+
+func testN10_TransferWithoutQuoteOnMojaloop(t *testing.T) {
 	blue, green, scheme := onSchemeWith(t, patient)
 	intercept(t, scheme, dev.PayeeBank, func(w http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.URL.Path, "/transfers") {

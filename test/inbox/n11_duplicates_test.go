@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // approve is an approval of a payment, by one of those who must.
@@ -19,7 +20,7 @@ func (p *payment) approve(by string) contract.Inbound {
 
 // A message is delivered several times, and the flow waits for another one of the same name next.
 func TestN11_DuplicateDelivery(t *testing.T) {
-	t.Run("the copies satisfy nothing, and are recorded", func(t *testing.T) {
+	hubtest.Run(t, "the copies satisfy nothing, and are recorded", func(t *testing.T) {
 		s := one(t)
 		p := s.start("test-twice", "", "")
 		p.has(`"hold"`)
@@ -38,7 +39,7 @@ func TestN11_DuplicateDelivery(t *testing.T) {
 		p.ends()
 		s.money("green 989.50 (held 0.00), blue 0.00")
 	})
-	t.Run("contrast: plain publishing takes the copy for the second approval", func(t *testing.T) {
+	hubtest.Run(t, "contrast: plain publishing takes the copy for the second approval", func(t *testing.T) {
 		s := one(t)
 		p := s.start("test-twice", "", "")
 		p.has(`"hold"`)

@@ -5,10 +5,13 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // A message is for a tenant that this hub does not serve: its sender is told, and nothing is started.
-func TestN12_WrongTenant(t *testing.T) {
+func TestN12_WrongTenant(t *testing.T) { hubtest.Test(t, testN12_WrongTenant) }
+
+func testN12_WrongTenant(t *testing.T) {
 	s := one(t)
 	for _, tenant := range []string{"nobodysbank", "", "Greenbank", "greenbank "} {
 		m := s.pay("PT1M", "release").callback("COMMITTED")
@@ -28,6 +31,10 @@ func TestN12_WrongTenant(t *testing.T) {
 
 // An operator's message has no key, or one that nobody has: the operator is told.
 func TestN13_OperatorMessageWithoutKey(t *testing.T) {
+	hubtest.Test(t, testN13_OperatorMessageWithoutKey)
+}
+
+func testN13_OperatorMessageWithoutKey(t *testing.T) {
 	s := one(t)
 	p := s.pay("PT1S", "operator")
 	m := p.callback("COMMITTED")

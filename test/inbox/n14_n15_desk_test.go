@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -41,7 +42,9 @@ func (s *site) listed(key string) item {
 }
 
 // An authorisation comes when its batch has given up waiting for it: the flow has ended, and a person sees it.
-func TestN14_AnswerToAFinishedBatch(t *testing.T) {
+func TestN14_AnswerToAFinishedBatch(t *testing.T) { hubtest.Test(t, testN14_AnswerToAFinishedBatch) }
+
+func testN14_AnswerToAFinishedBatch(t *testing.T) {
 	s := one(t)
 	p := s.pay("PT1S", "release")
 	p.ends()
@@ -68,6 +71,10 @@ func TestN14_AnswerToAFinishedBatch(t *testing.T) {
 // N14 with a batch that pays over a scheme: the answers to its rows' quotes come when it has ended without them. They are late, a
 // person sees whose they are, and they set nothing going again.
 func TestN14_AnswerToAFinishedBatchOnMojaloop(t *testing.T) {
+	hubtest.Test(t, testN14_AnswerToAFinishedBatchOnMojaloop)
+}
+
+func testN14_AnswerToAFinishedBatchOnMojaloop(t *testing.T) {
 	blue, green, scheme := onSchemeWith(t, map[string]string{"quoteTimeout": "1s"})
 	var kept sync.Map // by path: one answer for each row
 	intercept(t, scheme, dev.PayerBank, func(w http.ResponseWriter, r *http.Request) {
@@ -132,6 +139,10 @@ func (s *site) sendBatch(amounts ...string) string {
 // A provider tells of money for an account that nobody had validated: an unallocated receipt, kept, with the payments that it may
 // be about, until a person has found its place.
 func TestN15_UnknownCorrelationInANotification(t *testing.T) {
+	hubtest.Test(t, testN15_UnknownCorrelationInANotification)
+}
+
+func testN15_UnknownCorrelationInANotification(t *testing.T) {
 	s := one(t)
 	p := s.pay("PT10M", "release").credited() // the payment that it is about, as a person will find
 	id := s.Begin("caller-1", dev.TransferBody("10.50", "USD"))

@@ -21,6 +21,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -52,7 +53,7 @@ func (s secured) run(site *site, args ...string) *site {
 		"server", "--engine.data", site.data, "--roles", "[engine, gateway, hub]", "--hub.tenants", "[greenbank]", "--connectors.clients", "[connector]",
 		"--gateway.security.mode", "mtls", "--gateway.security.cert", f.Cert, "--gateway.security.key", f.Key, "--gateway.security.ca", f.CA,
 	}, args...)...)
-	client, err := sdk.Dial(site.Addresses.GRPC, sdk.WithTLS(credentials.NewTLS(s.shows("worker"))))
+	client, err := hubtest.Dial(site.Addresses.GRPC, sdk.WithTLS(credentials.NewTLS(s.shows("worker"))))
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -74,7 +75,7 @@ func (s secured) hand(to *site, name string, m contract.Inbound) dev.Answer {
 // post sends JSON to a site as somebody with a certificate of this common name.
 func (s secured) post(to *site, name, path, body string) dev.Answer {
 	s.t.Helper()
-	client := &http.Client{Timeout: limit, Transport: &http.Transport{TLSClientConfig: s.shows(name), DisableKeepAlives: true}}
+	client := hubtest.TLSClient(s.shows(name))
 	response, err := client.Post("https://"+to.Addresses.HTTP+path, "application/json", strings.NewReader(body))
 	if err != nil {
 		s.t.Fatal(err)
@@ -97,7 +98,10 @@ func transferRequest(id string) contract.Inbound {
 
 // Who may call the inbox can say what a scheme said.
 func TestOnlyNamedConnectorsHandInMessages(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testOnlyNamedConnectorsHandInMessages)
+}
+
+func testOnlyNamedConnectorsHandInMessages(t *testing.T) {
 	s := secured{t, certificatetest.NewAuthority(t, "everybody")}
 	hub := s.run(newSite(t), "--hub.tenants", "[{id: greenbank, clients: [channel]}]")
 	if !strings.Contains(hub.Log(), "name who may in gateway.security.engine") {
@@ -116,7 +120,10 @@ func TestOnlyNamedConnectorsHandInMessages(t *testing.T) {
 
 // As N1, with hubs on machines of their own: each shows its certificate to the other.
 func TestN1_WrongEngineWithCertificates(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testN1_WrongEngineWithCertificates)
+}
+
+func testN1_WrongEngineWithCertificates(t *testing.T) {
 	s := secured{t, certificatetest.NewAuthority(t, "everybody")}
 	blue, green := newSite(t), newSite(t)
 	s.run(blue, "--hub.peers", "["+green.peer("green")+"]")
@@ -143,8 +150,9 @@ func TestN1_WrongEngineWithCertificates(t *testing.T) {
 }
 
 // What operators decide reaches the engine from operators alone, whichever way it is sent.
-func TestOnlyOperatorsDecide(t *testing.T) {
-	t.Parallel()
+func TestOnlyOperatorsDecide(t *testing.T) { hubtest.Test(t, testOnlyOperatorsDecide) }
+
+func testOnlyOperatorsDecide(t *testing.T) {
 	s := secured{t, certificatetest.NewAuthority(t, "everybody")}
 	hub := s.run(newSite(t), "--operations.operators", "[ada]", "--gateway.security.engine", "[worker]")
 	decision := sdk.Message{Name: contract.MessageInboxDecision, CorrelationKey: "t-1", Variables: contract.InboxMessage{}}
@@ -177,8 +185,9 @@ func TestOnlyOperatorsDecide(t *testing.T) {
 }
 
 // Providers and hubs of other authorities have no certificate to show: they get to what they prove otherwise, and to nothing else.
-func TestCallbacksNeedNoCertificate(t *testing.T) {
-	t.Parallel()
+func TestCallbacksNeedNoCertificate(t *testing.T) { hubtest.Test(t, testCallbacksNeedNoCertificate) }
+
+func testCallbacksNeedNoCertificate(t *testing.T) {
 	s := secured{t, certificatetest.NewAuthority(t, "everybody")}
 	public := certificatetest.NewAuthority(t, "public")
 	f := public.Issue(t, certificatetest.Options{Name: "hub.example", IPs: []net.IP{net.IPv4(127, 0, 0, 1)}}).Write(t, t.TempDir(), public)
@@ -192,7 +201,7 @@ func TestCallbacksNeedNoCertificate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	old := &http.Client{Timeout: limit, Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: trusted, MaxVersion: tls.VersionTLS12}}}
+	old := hubtest.TLSClient(&tls.Config{RootCAs: trusted, MaxVersion: tls.VersionTLS12})
 	for _, c := range []struct {
 		what, method, path, body string
 		want                     int

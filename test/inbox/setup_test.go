@@ -26,6 +26,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -62,7 +64,7 @@ func newSite(t *testing.T) *site {
 	if err := os.WriteFile(filepath.Join(s.data, "hub.key"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.door = httptest.NewServer(&httputil.ReverseProxy{
+	s.door = hubtest.NewServer(t, &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			if to := s.inside.Load(); to != nil {
 				r.SetURL(to)
@@ -70,7 +72,6 @@ func newSite(t *testing.T) *site {
 		},
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
 	})
-	t.Cleanup(s.door.Close)
 	return s
 }
 
@@ -98,7 +99,7 @@ func (s *site) run(args ...string) *site {
 	}
 	s.Process = dev.Start(s.t, s.data, args...)
 	s.inside.Store(&url.URL{Scheme: "http", Host: s.Addresses.HTTP})
-	client, err := sdk.Dial(s.Addresses.GRPC)
+	client, err := hubtest.Dial(s.Addresses.GRPC)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -142,14 +143,12 @@ func (s *site) run(args ...string) *site {
 // one is a single site that runs.
 func one(t *testing.T, args ...string) *site {
 	t.Helper()
-	t.Parallel()
 	return newSite(t).run(args...)
 }
 
 // two are sites that know each other.
 func two(t *testing.T) (blue, green *site) {
 	t.Helper()
-	t.Parallel()
 	blue, green = newSite(t), newSite(t)
 	blue.run("--hub.peers", "["+green.peer("green")+"]")
 	green.run("--hub.peers", "["+blue.peer("blue")+"]")
@@ -333,19 +332,16 @@ func (p *payment) has(text string) {
 	})
 }
 
-// limit is how long something may take that takes a moment.
-const limit = 40 * time.Second
-
+// eventually waits for a condition, and shows the log if it never holds.
 func (s *site) eventually(what string, holds func() (string, bool)) {
 	s.t.Helper()
-	var seen string
-	for end := time.Now().Add(limit); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-		var ok bool
-		if seen, ok = holds(); ok {
-			return
+	testkit.Succeeds(s.t, what, func() error {
+		seen, ok := holds()
+		if ok {
+			return nil
 		}
-	}
-	s.t.Fatalf("not so after %v: %s\nlast seen: %s\nthe log ends:\n%s", limit, what, seen, s.Log()[max(0, len(s.Log())-3000):])
+		return fmt.Errorf("last seen: %s\nthe log ends:\n%s", seen, s.Log()[max(0, len(s.Log())-3000):])
+	})
 }
 
 // Where the money is after one payment, as dev.Process.Money says it.

@@ -12,13 +12,16 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // A DFSP moves from site blue to site green under load: from one moment on green gets every new payment and every callback, also
 // those of the payments that blue still runs, and blue is restarted in between. No callback is lost, and every payment is settled
 // at the site where it lives.
-func TestSwitchOverUnderLoad(t *testing.T) {
+func TestSwitchOverUnderLoad(t *testing.T) { hubtest.Test(t, testSwitchOverUnderLoad) }
+
+func testSwitchOverUnderLoad(t *testing.T) {
 	blue, green := two(t)
 	const payments = 60
 	const perSite = payments / 2
@@ -90,6 +93,10 @@ func TestSwitchOverUnderLoad(t *testing.T) {
 // The same on a real protocol, while payments keep coming: the payer's bank moves from site blue to site green, first its callbacks and
 // then its new payments. No flow asks twice here, so that a payment ends only if none of its callbacks was lost.
 func TestSwitchOverUnderLoadOnMojaloop(t *testing.T) {
+	hubtest.Test(t, testSwitchOverUnderLoadOnMojaloop)
+}
+
+func testSwitchOverUnderLoadOnMojaloop(t *testing.T) {
 	blue, green, scheme := onSchemeWith(t, patient)
 	const payments, callbacksMove, paymentsMove, underWay = 40, 15, 20, 8
 	route(t, scheme, dev.PayerBank, blue.Addresses.Scheme)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -14,8 +15,9 @@ const stranger = "27810000099" // the scheme believes that it is a customer of t
 
 // Many payments that arrive as one are each credited once, whatever the scheme does to the messages about them; those that cannot be are
 // refused one by one.
-func TestABulkArrives(t *testing.T) {
-	t.Parallel()
+func TestABulkArrives(t *testing.T) { hubtest.Test(t, testABulkArrives) }
+
+func testABulkArrives(t *testing.T) {
 	s := newScheme(t, false)
 	s.addOutside(t)
 	s.hub.RegisterParty("MSISDN", stranger, "", dev.PayeeBank)
@@ -61,8 +63,9 @@ func TestABulkArrives(t *testing.T) {
 }
 
 // A bulk whose answer the scheme takes too late is given up by it, and nothing is credited.
-func TestABulkIsAnsweredTooLate(t *testing.T) {
-	t.Parallel()
+func TestABulkIsAnsweredTooLate(t *testing.T) { hubtest.Test(t, testABulkIsAnsweredTooLate) }
+
+func testABulkIsAnsweredTooLate(t *testing.T) {
 	s := newScheme(t, false)
 	s.addOutside(t)
 	s.fault(t, simhub.Fault{Kind: simhub.Unavailable, Method: http.MethodPut, Resource: "bulkTransfers", From: dev.PayeeBank, Share: 1})

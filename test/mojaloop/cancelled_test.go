@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"testing"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -27,8 +27,7 @@ func TestTheHoldOfACancelledPayment(t *testing.T) {
 		{"the scheme committed the transfer", false, "COMMITTED", paid},
 		{"the scheme aborted the transfer", true, "ABORTED", unpaid},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			t.Parallel()
+		hubtest.Run(t, c.name, func(t *testing.T) {
 			s := newScheme(t, true)
 			if c.expired { // at once: a payee answers within milliseconds
 				s.fault(t, simhub.Fault{Kind: simhub.Expired, Method: http.MethodPost, Resource: "transfers", From: dev.PayerBank, Delay: "0s"})
@@ -38,14 +37,13 @@ func TestTheHoldOfACancelledPayment(t *testing.T) {
 				t.Fatal(err)
 			}
 			told := make(chan string, 16)
-			caller := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			caller := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 				var event dev.Transfer
 				if err := json.NewDecoder(r.Body).Decode(&event); err != nil {
 					t.Error(err)
 				}
 				told <- event.TransferState
 			}))
-			t.Cleanup(caller.Close)
 			id := s.Begin("cancelled", dev.TransferBody("10.50", "USD"), "X-CallbackURL: "+caller.URL)
 			s.awaitTransfer(t, id, c.at)
 			s.cancel(t, id)

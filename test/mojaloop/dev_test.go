@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // One command gives a scheme: its tenants pay each other and a simulated DFSP over FSPIOP, and what was to go wrong does.
-func TestDevRunsASchemeOfItsOwn(t *testing.T) {
-	t.Parallel()
+func TestDevRunsASchemeOfItsOwn(t *testing.T) { hubtest.Test(t, testDevRunsASchemeOfItsOwn) }
+
+func testDevRunsASchemeOfItsOwn(t *testing.T) {
 	p := dev.Start(t, "", "--hub.tenants", "[{id: greenbank, scheme: mojaloop}, {id: bluebank, scheme: mojaloop, mojaloop: {fspId: blue}}]",
 		"--mojaloop-seed", "7", "--mojaloop-faults", "[{kind: double, method: POST, resource: transfers, count: 1}]")
 	body := dev.TransferBody("10.50", "USD")

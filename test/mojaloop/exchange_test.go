@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -15,8 +16,9 @@ const abroad = "27810000002" // a payee whose account is in shillings
 
 // Payments in another currency than the payer's account has: the rate and both amounts are shown, nothing moves before the payer agrees,
 // and then the exchange and the transfer are committed together or not at all, whatever the scheme does to the messages about them.
-func TestPaymentsInAnotherCurrency(t *testing.T) {
-	t.Parallel()
+func TestPaymentsInAnotherCurrency(t *testing.T) { hubtest.Test(t, testPaymentsInAnotherCurrency) }
+
+func testPaymentsInAnotherCurrency(t *testing.T) {
 	s := newScheme(t, false)
 	kes := func(minor int64) money.Amount { return money.Amount{Minor: minor, Currency: "KES"} }
 	for _, peer := range []simhub.PeerOptions{

@@ -8,19 +8,21 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // The payee seals its terms by ILP version 4; the payer pays under them, and takes the fulfilment as proof.
-func TestAPaymentWithILPVersion4(t *testing.T) {
-	t.Parallel()
+func TestAPaymentWithILPVersion4(t *testing.T) { hubtest.Test(t, testAPaymentWithILPVersion4) }
+
+func testAPaymentWithILPVersion4(t *testing.T) {
 	s := newSchemeWith(t, map[string]any{"ilp": "v4"})
 	id := s.Begin("v4", dev.TransferBody("10.50", "USD"))
 	if end, states := s.AwaitEnd(id); end.TransferState != "COMMITTED" {
 		t.Fatalf("went %v and ended %+v", states, end)
 	}
 	awaitMoney(t, s, paid)
-	client, err := sdk.Dial("passthrough:///" + s.Addresses.GRPC)
+	client, err := hubtest.Dial("passthrough:///" + s.Addresses.GRPC)
 	if err != nil {
 		t.Fatal(err)
 	}

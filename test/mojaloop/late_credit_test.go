@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -40,8 +41,7 @@ func TestACreditThatLandsAfterTheExpiry(t *testing.T) {
 		{"it knows nothing of the transfer, and a person rules it out", nil, true, "rejected", unpaid, "ABORTED"},
 		{"it knows nothing of the transfer, and a person finds that it counts", nil, true, "done", credited, "COMMITTED"},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			t.Parallel()
+		hubtest.Run(t, c.name, func(t *testing.T) {
 			s := newScheme(t, false)
 			if c.fault != nil {
 				s.fault(t, *c.fault)
@@ -68,8 +68,9 @@ func TestACreditThatLandsAfterTheExpiry(t *testing.T) {
 }
 
 // A transfer that is answered shortly before its expiry counts when the scheme says so, and is not touched.
-func TestACreditJustBeforeTheExpiry(t *testing.T) {
-	t.Parallel()
+func TestACreditJustBeforeTheExpiry(t *testing.T) { hubtest.Test(t, testACreditJustBeforeTheExpiry) }
+
+func testACreditJustBeforeTheExpiry(t *testing.T) {
 	s := newScheme(t, false)
 	id := s.payFromOutside(t, "4s")
 	s.awaitTransfer(t, id, "COMMITTED")
@@ -78,8 +79,9 @@ func TestACreditJustBeforeTheExpiry(t *testing.T) {
 }
 
 // The scheme's error about a transfer that was answered in good time comes when nobody waits for it: a person has the credit reversed.
-func TestAnErrorAfterTheEnd(t *testing.T) {
-	t.Parallel()
+func TestAnErrorAfterTheEnd(t *testing.T) { hubtest.Test(t, testAnErrorAfterTheEnd) }
+
+func testAnErrorAfterTheEnd(t *testing.T) {
 	s := newScheme(t, false)
 	id := s.payFromOutside(t, "30s")
 	s.awaitTransfer(t, id, "COMMITTED")

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -21,16 +21,16 @@ func passwordRequest() string {
 
 // A payer agrees at the payee's device: the bank sends a password, a wrong one costs a try, the right one pays. A payer who declines there
 // pays nothing. The password is neither in the log nor in what is exported.
-func TestAPayerAgreesByAPassword(t *testing.T) {
-	t.Parallel()
+func TestAPayerAgreesByAPassword(t *testing.T) { hubtest.Test(t, testAPayerAgreesByAPassword) }
+
+func testAPayerAgreesByAPassword(t *testing.T) {
 	sent := make(chan string, 10)
-	bank := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	bank := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		var event struct{ Data struct{ OTP string } }
 		if json.NewDecoder(r.Body).Decode(&event) == nil {
 			sent <- event.Data.OTP
 		}
 	}))
-	t.Cleanup(bank.Close)
 	exported := t.TempDir()
 	s := newSchemeWith(t, map[string]any{"passwords": bank.URL}, "--connectors.webhook.key", strings.Repeat("k", 32),
 		"--exporters", fmt.Sprintf("[{kind: file, dir: %q, filter: {records: [event, command, rejection]}}]", exported))

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -44,7 +45,10 @@ func (s *scheme) awaitMetric(t *testing.T, line string) {
 // "My customer was sent money": operators find a transfer of the scheme by whatever they have in hand, see that nobody knows whether it
 // is credited, and decide.
 func TestOperatorsFindWhatTheSchemeBrings(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testOperatorsFindWhatTheSchemeBrings)
+}
+
+func testOperatorsFindWhatTheSchemeBrings(t *testing.T) {
 	s := newScheme(t, false)
 	s.Ask(http.MethodPost, "/sim/faults", `{"kind":"answer-lost-after-commit","target":"bluebank/credit","count":1}`)
 	s.Ask(http.MethodPost, "/sim/faults", `{"kind":"error-5xx","target":"bluebank/status","share":1}`)
@@ -75,8 +79,9 @@ func TestOperatorsFindWhatTheSchemeBrings(t *testing.T) {
 }
 
 // With both institutions at one payhub, each has its own side of the payment, and operators can look at either.
-func TestBothSidesOfAPaymentAreSeen(t *testing.T) {
-	t.Parallel()
+func TestBothSidesOfAPaymentAreSeen(t *testing.T) { hubtest.Test(t, testBothSidesOfAPaymentAreSeen) }
+
+func testBothSidesOfAPaymentAreSeen(t *testing.T) {
 	s := newScheme(t, false)
 	id := s.Begin("both", dev.TransferBody("10.50", "USD"))
 	s.AwaitEnd(id)

@@ -5,12 +5,14 @@ import (
 	"net/http"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // What came over the scheme goes back over it: by the institution that was paid, once, and at most what came.
-func TestARefundOverTheScheme(t *testing.T) {
-	t.Parallel()
+func TestARefundOverTheScheme(t *testing.T) { hubtest.Test(t, testARefundOverTheScheme) }
+
+func testARefundOverTheScheme(t *testing.T) {
 	s := newScheme(t, false)
 	refund := func(id, body string) dev.Answer {
 		return s.Ask(http.MethodPost, "/channel/transfer/"+id+"/refund", body, "Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: back-"+id, "Content-Type: application/json")

@@ -6,13 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // A number that moves to another institution: the scheme is told by the new one, and the next payment goes there. An identifier that leads
 // to another account is not registered. What is taken back leads nowhere, and only its holder takes it back.
-func TestARegisteredPartyIsPaid(t *testing.T) {
-	t.Parallel()
+func TestARegisteredPartyIsPaid(t *testing.T) { hubtest.Test(t, testARegisteredPartyIsPaid) }
+
+func testARegisteredPartyIsPaid(t *testing.T) {
 	s := newScheme(t, false)
 	s.hub.RegisterParty("MSISDN", dev.Payee, "", dev.PayerBank)
 	account := s.AccountOf(dev.PayeeBank).Account

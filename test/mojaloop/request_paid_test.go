@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
@@ -14,6 +13,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -28,11 +29,10 @@ type played struct {
 func newPlayed(t *testing.T, more string) *played {
 	t.Helper()
 	p := &played{t: t}
-	hub := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	hub := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // what is cut short is not what the test waits for
 		p.heard.Store(strings.TrimSuffix(r.URL.Path, "/error"), string(body))
 	}))
-	t.Cleanup(hub.Close)
 	tenants := fmt.Sprintf(`[greenbank, {id: bluebank, scheme: mojaloop, mojaloop: {hub: %q, reserve: true}, %s}]`, hub.URL, more)
 	p.Process = dev.Start(t, "", "--hub.tenants", tenants, "--scheme-listen", "127.0.0.1:0")
 	return p
@@ -55,22 +55,9 @@ func (p *played) say(method, from string, resource fspiop.Resource, path, body s
 	}
 }
 
-// until waits for a text in what is read, and gives that.
-func (p *played) until(text string, read func() string) (got string) {
-	p.t.Helper()
-	for range 300 {
-		if got = read(); strings.Contains(got, text) {
-			return got
-		}
-		sleep()
-	}
-	p.t.Fatalf("%s has no %s", got, text)
-	return ""
-}
-
 func (p *played) hears(path, text string) string {
 	p.t.Helper()
-	return p.until(text, func() string {
+	return testkit.Contains(p.t, text, func() string {
 		body, _ := p.heard.Load(path)
 		return fmt.Sprint(body)
 	})
@@ -79,7 +66,7 @@ func (p *played) hears(path, text string) string {
 // shows waits for a request's state; IN_DOUBT is told as an error code.
 func (p *played) shows(request, state string) {
 	p.t.Helper()
-	p.until(`":"`+state+`"`, func() string {
+	testkit.Contains(p.t, `":"`+state+`"`, func() string {
 		return p.Ask(http.MethodGet, "/channel/transfer/"+request, "", "Platform-TenantId: "+dev.PayeeBank).Body
 	})
 }
@@ -122,21 +109,19 @@ func (p *played) pay(request, amount, answer string) string {
 func (p *played) settle(id, state string) {
 	p.t.Helper()
 	p.say(http.MethodPatch, "switch", fspiop.Transfers, "/"+id, `{"completedTimestamp":"2026-12-20T04:00:00.000Z","transferState":"`+state+`"}`)
-	p.until(`"state":"`+state+`"`, func() string { return p.Ask(http.MethodGet, "/api/v1/transfers/"+id, "").Body })
+	testkit.Contains(p.t, `"state":"`+state+`"`, func() string { return p.Ask(http.MethodGet, "/api/v1/transfers/"+id, "").Body })
 }
 
 // A merchant hands the goods over when its request is COMMITTED: so that says that what was asked for has come, once.
 func TestARequestIsPaidByWhatItAskedFor(t *testing.T) {
-	t.Parallel()
 	const refused, reserved = `"3100"`, "RESERVED"
-	p := newPlayed(t, "")
-	t.Run("another amount or payee is refused", func(t *testing.T) {
-		p.t = t
+	hubtest.Run(t, "another amount or payee is refused", func(t *testing.T) {
+		p := newPlayed(t, "")
 		p.pay(p.request(dev.Payee), "0.01", refused)
 		p.pay(p.request("27719999999"), "100", refused)
 	})
-	t.Run("one transfer at a time, and none after the one that paid", func(t *testing.T) {
-		p.t = t
+	hubtest.Run(t, "one transfer at a time, and none after the one that paid", func(t *testing.T) {
+		p := newPlayed(t, "")
 		request := p.request(dev.Payee)
 		p.settle(p.pay(request, "100", reserved), "ABORTED")
 		p.shows(request, "ABORTED")
@@ -146,8 +131,8 @@ func TestARequestIsPaidByWhatItAskedFor(t *testing.T) {
 		p.pay(request, "100", refused)
 		p.shows(request, "COMMITTED")
 	})
-	t.Run("a transaction that the payer names counts if it is what was asked for", func(t *testing.T) {
-		p.t = t
+	hubtest.Run(t, "a transaction that the payer names counts if it is what was asked for", func(t *testing.T) {
+		p := newPlayed(t, "")
 		for amount, state := range map[string]string{"0.01": "IN_DOUBT", "100": "COMMITTED"} {
 			request := p.request(dev.Payee)
 			p.settle(p.pay(request, "100", reserved), "ABORTED") // hides nothing
@@ -161,6 +146,9 @@ func TestARequestIsPaidByWhatItAskedFor(t *testing.T) {
 
 // A tenant that pays by its own copy of a ready flow is paid by the ready flows.
 func TestACopyOfAReadyFlowChangesNothingElse(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testACopyOfAReadyFlowChangesNothingElse)
+}
+
+func testACopyOfAReadyFlowChangesNothingElse(t *testing.T) {
 	newPlayed(t, "flows: {payment-transfer: my-transfer}").pay("", "1", "RESERVED")
 }

@@ -9,13 +9,15 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // Our customer asks a payer elsewhere for money: what the payer decides is what the caller is told, and whether the payment got
 // through. The money comes as a transfer of the scheme.
-func TestAskingForMoney(t *testing.T) {
-	t.Parallel()
+func TestAskingForMoney(t *testing.T) { hubtest.Test(t, testAskingForMoney) }
+
+func testAskingForMoney(t *testing.T) {
 	s := newScheme(t, false)
 	gateway := gatewaypb.NewGatewayClient(s.Dial())
 	for _, c := range []struct {
@@ -59,7 +61,10 @@ func TestAskingForMoney(t *testing.T) {
 // A payer's institution of the scheme's own, which pays at once and never says more than RECEIVED: the money arrives all the same, and
 // nobody is told that the payer declined.
 func TestAskingAnInstitutionThatJustPays(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testAskingAnInstitutionThatJustPays)
+}
+
+func testAskingAnInstitutionThatJustPays(t *testing.T) {
 	s := newScheme(t, false)
 	const payer = "27810000001"
 	balance, err := money.Parse("50", "USD")

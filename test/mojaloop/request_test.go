@@ -8,13 +8,15 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // A payee elsewhere asks our customer for money: with the payer's consent a payment starts, without it none does, and the scheme is
 // told either.
-func TestARequestToPay(t *testing.T) {
-	t.Parallel()
+func TestARequestToPay(t *testing.T) { hubtest.Test(t, testARequestToPay) }
+
+func testARequestToPay(t *testing.T) {
 	s := newScheme(t, false)
 	if _, err := s.hub.AddPeer(simhub.PeerOptions{FSPID: "pinkbank", Accounts: []simhub.PeerAccount{{
 		PartyIDType: "MSISDN", PartyIdentifier: "27810000001", Balance: money.Amount{Currency: "USD"},

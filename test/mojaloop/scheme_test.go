@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -53,8 +54,7 @@ func TestOneMessageGoesWrong(t *testing.T) {
 		{"the payee's answer is not answered by the hub", false, with(sent(http.MethodPut, "transfers", dev.PayeeBank), simhub.Unanswered, "")},
 		{"the hub is not available for the payee's answer", false, with(sent(http.MethodPut, "transfers", dev.PayeeBank), simhub.Unavailable, "")},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			t.Parallel()
+		hubtest.Run(t, c.name, func(t *testing.T) {
 			s := newScheme(t, c.reserve)
 			if c.fault != nil {
 				s.fault(t, *c.fault)
@@ -74,7 +74,10 @@ func TestOneMessageGoesWrong(t *testing.T) {
 
 // One wrong fulfilment is mended by asking the scheme. While every answer has one, the payment is in doubt and its money held.
 func TestAWrongFulfilmentIsNeverSuccess(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testAWrongFulfilmentIsNeverSuccess)
+}
+
+func testAWrongFulfilmentIsNeverSuccess(t *testing.T) {
 	s := newScheme(t, false)
 	s.fault(t, simhub.Fault{Kind: simhub.WrongFulfilment, To: dev.PayerBank, Share: 1})
 	id := s.Begin("wrong", dev.TransferBody("10.50", "USD"))
@@ -101,8 +104,9 @@ func awaitMoney(t *testing.T, s *scheme, want string) {
 }
 
 // A payer whose customer is unknown to the scheme, or whose payee's ledger refuses, gets nothing taken.
-func TestRefusedPaymentsTakeNothing(t *testing.T) {
-	t.Parallel()
+func TestRefusedPaymentsTakeNothing(t *testing.T) { hubtest.Test(t, testRefusedPaymentsTakeNothing) }
+
+func testRefusedPaymentsTakeNothing(t *testing.T) {
 	s := newScheme(t, false)
 	body := strings.Replace(dev.TransferBody("10.50", "USD"), dev.Payee, "27999999999", 1)
 	if end, _ := s.AwaitEnd(s.Begin("nobody", body)); end.TransferState != "ABORTED" || end.Code() != "PayeeNotFound" {
@@ -117,8 +121,9 @@ func TestRefusedPaymentsTakeNothing(t *testing.T) {
 }
 
 // A hub that is killed while a payment is on its way finishes it when it is back: nothing of it was in memory alone.
-func TestKilledInTheMiddle(t *testing.T) {
-	t.Parallel()
+func TestKilledInTheMiddle(t *testing.T) { hubtest.Test(t, testKilledInTheMiddle) }
+
+func testKilledInTheMiddle(t *testing.T) {
 	s := newScheme(t, false)
 	s.fault(t, simhub.Fault{Kind: simhub.Late, Delay: "1s", Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank})
 	id := s.Begin("killed", dev.TransferBody("10.50", "USD"))

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -37,7 +37,10 @@ func asWritten(t *testing.T, howto, folder string) string {
 
 // The how-to's configuration starts as it is written, and from then on the scheme's hub speaks for the scheme and nobody else does.
 func TestTheHowtoLetsTheSchemeInAlone(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testTheHowtoLetsTheSchemeInAlone)
+}
+
+func testTheHowtoLetsTheSchemeInAlone(t *testing.T) {
 	scheme, clients := certificatetest.NewAuthority(t, "scheme"), certificatetest.NewAuthority(t, "payhub clients")
 	here := []net.IP{net.IPv4(127, 0, 0, 1)}
 	folder := t.TempDir()
@@ -72,9 +75,7 @@ func TestTheHowtoLetsTheSchemeInAlone(t *testing.T) {
 		trusted := x509.NewCertPool()
 		trusted.AddCert(scheme.Certificate)
 		trusted.AddCert(clients.Certificate)
-		caller := &http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{
-			DisableKeepAlives: true, TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: trusted, Certificates: []tls.Certificate{shown}},
-		}}
+		caller := hubtest.TLSClient(&tls.Config{MinVersion: tls.VersionTLS13, RootCAs: trusted, Certificates: []tls.Certificate{shown}})
 		_, port, err := net.SplitHostPort(p.Addresses.Scheme)
 		if err != nil {
 			t.Fatal(err)

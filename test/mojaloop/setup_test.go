@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"encoding/pem"
 	"maps"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"sync"
@@ -17,7 +16,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -56,7 +55,7 @@ func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *sche
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := httptest.NewServer(hub.Handler())
+	server := hubtest.NewServer(t, hub.Handler())
 	running, stop := context.WithCancel(context.Background())
 	var ended sync.WaitGroup
 	ended.Go(func() { hub.Run(running) })
@@ -65,7 +64,7 @@ func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *sche
 		ended.Wait()
 		server.Close()
 	})
-	address := freeAddress(t)
+	address := hubtest.FreeAddress(t)
 	var tenants []map[string]any
 	for bank, phone := range map[string]string{dev.PayerBank: dev.Payer, dev.PayeeBank: dev.Payee} {
 		public := publicKey(t, writeKey(t, folder, bank))
@@ -122,16 +121,6 @@ func publicKey(t *testing.T, key *rsa.PrivateKey) string {
 		t.Fatal(err)
 	}
 	return string(text)
-}
-
-// freeAddress is one that nobody listens on: the scheme has to know where its participants are, also after a restart.
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	address, err := freeport.Address("127.0.0.1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return address
 }
 
 // fault makes the next message of a kind go wrong.

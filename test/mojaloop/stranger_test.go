@@ -10,13 +10,17 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // While payer and payee wait for the scheme's word, another participant says it, rightly signed with its own key. It is refused, and the
 // payment ends as the scheme says.
 func TestAnotherParticipantDecidesNothing(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testAnotherParticipantDecidesNothing)
+}
+
+func testAnotherParticipantDecidesNothing(t *testing.T) {
 	s := newScheme(t, true)
 	s.fault(t, simhub.Fault{Kind: simhub.Late, Delay: "2s", Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank})
 	s.fault(t, simhub.Fault{Kind: simhub.Late, Delay: "2s", Method: http.MethodPatch, Resource: "transfers", To: dev.PayeeBank})

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/books"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -39,12 +40,10 @@ type drawn struct {
 // and does not always answer. In the end the scheme's books and both ledgers' files, read by code that knows nothing of payhub, agree
 // about each payment, and its status is what they say.
 func TestStatusIsWhatTheSchemeAndBothLedgersSay(t *testing.T) {
-	t.Parallel()
 	count, seed := number(t, "MOJALOOP_PAYMENTS", truthPayments), uint64(number(t, "MOJALOOP_SEED", 1))
 	t.Logf("MOJALOOP_PAYMENTS=%d MOJALOOP_SEED=%d", count, seed)
 	for _, reserve := range []bool{false, true} {
-		t.Run(fmt.Sprintf("reserve=%t", reserve), func(t *testing.T) {
-			t.Parallel()
+		hubtest.Run(t, fmt.Sprintf("reserve=%t", reserve), func(t *testing.T) {
 			s := newScheme(t, reserve)
 			for kind, share := range map[string]float64{
 				simhub.Lost: 0.02, simhub.Late: 0.05, simhub.Double: 0.05, simhub.Reordered: 0.03, simhub.WrongSignature: 0.01, simhub.WrongFulfilment: 0.02,

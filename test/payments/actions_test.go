@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -27,8 +28,9 @@ type acted struct {
 
 // An operator ends a doubt, at the payment API and with a second person's yes, has the payment given back with one that comes after a
 // restart, mends a job and cancels an instance; both ledgers and the list of actions show it.
-func TestOperatorsMendPayments(t *testing.T) {
-	t.Parallel()
+func TestOperatorsMendPayments(t *testing.T) { hubtest.Test(t, testOperatorsMendPayments) }
+
+func testOperatorsMendPayments(t *testing.T) {
 	four := []string{"--operations.fourEyes", "[refund, decide]"}
 	p := dev.Start(t, "", four...)
 	setFaults(t, p, dev.Fault{Kind: "answer-lost-after-commit", Target: "bluebank/credit", Count: 1}, dev.Fault{Kind: "error-5xx", Target: "bluebank/status", Share: 1})

@@ -8,12 +8,16 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // How long an account system may take to answer is a variable of the payment.
 func TestAPaymentSaysHowLongItWaitsForAnswers(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testAPaymentSaysHowLongItWaitsForAnswers)
+}
+
+func testAPaymentSaysHowLongItWaitsForAnswers(t *testing.T) {
 	p := dev.Start(t, "")
 	setFaults(t, p, dev.Fault{Kind: "stall", Target: "greenbank/lookup-party", Count: 1, Delay: "3s"})
 	engine := enginepb.NewEngineClient(p.Dial())

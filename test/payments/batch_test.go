@@ -8,13 +8,14 @@ import (
 	"maps"
 	"mime/multipart"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/books"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -70,25 +71,25 @@ func sendBatch(t *testing.T, p *dev.Process, id, file string, header ...string) 
 // awaitBatch asks for a batch until it satisfies a condition.
 func awaitBatch(t *testing.T, p *dev.Process, path string, reached func(batchSummary) bool) (s batchSummary) {
 	t.Helper()
-	for deadline := time.Now().Add(3 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
+	testkit.Succeeds(t, "the batch", func() error {
 		s = batchSummary{}
 		a := p.Ask(http.MethodGet, path, "", "Platform-TenantId: "+dev.PayerBank)
 		if a.Status != http.StatusOK {
 			t.Fatalf("the batch is answered with %d %s", a.Status, a.Body)
 		}
 		if a.JSON(t, &s); reached(s) {
-			return s
+			return nil
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the batch stays at %+v", s)
-		}
-	}
+		return fmt.Errorf("it stays at %+v", s)
+	})
+	return s
 }
 
 // payhub is killed right after it took a file, and in the middle of it, and the file is sent again each time: every row is in both
 // ledgers exactly once, and those that cannot be paid in none.
-func TestABatchThatIsKilled(t *testing.T) {
-	t.Parallel()
+func TestABatchThatIsKilled(t *testing.T) { hubtest.Test(t, testABatchThatIsKilled) }
+
+func testABatchThatIsKilled(t *testing.T) {
 	p := dev.Start(t, "")
 	file, cents := wages(350)
 	path := sendBatch(t, p, "wages-may", file)
@@ -158,14 +159,17 @@ func expectResult(t *testing.T, p *dev.Process, id string, want batchSummary) {
 
 // The caller of a batch hears of every fifth of it, each once or more, and of the end with what it came to.
 func TestTheCallerOfABatchIsCalledBack(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testTheCallerOfABatchIsCalledBack)
+}
+
+func testTheCallerOfABatchIsCalledBack(t *testing.T) {
 	type news struct {
 		EventID, ClientCorrelationID string
 		Percentage                   int
 		batchSummary
 	}
 	heard := make(chan news, 64)
-	hook := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	hook := hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var n news
 		if err := json.NewDecoder(r.Body).Decode(&n); err != nil || r.Header.Get("X-SIGNATURE") == "" || r.Header.Get("X-Event-ID") != n.EventID {
 			t.Errorf("%v %v", r.Header, err)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -16,7 +17,10 @@ const callingFlow = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/M
 <sequenceFlow id="b" sourceRef="pay" targetRef="e"/><endEvent id="e"/></process></definitions>`
 
 func TestAFlowOfSomebodyElsePaysBetweenTenants(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testAFlowOfSomebodyElsePaysBetweenTenants)
+}
+
+func testAFlowOfSomebodyElsePaysBetweenTenants(t *testing.T) {
 	p := dev.Start(t, "")
 	g := gatewaypb.NewGatewayClient(p.Dial())
 	if _, err := g.DeployResource(t.Context(), &gatewaypb.DeployResourceRequest{Resources: []*gatewaypb.Resource{{Name: "calls.bpmn", Content: []byte(callingFlow)}}}); err != nil {

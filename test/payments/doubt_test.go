@@ -5,13 +5,13 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // An operation whose answer is lost, at an account system that does not answer the question for the status either, is
 // in doubt: the channel says so, nothing is released, and a person's decision ends it.
 func TestAPersonDecidesWhatStaysUnknown(t *testing.T) {
-	t.Parallel()
 	for _, c := range []struct {
 		name, bank, operation, kind, decision string
 		clear                                 bool // the account system answers again before the decision
@@ -44,8 +44,7 @@ func TestAPersonDecidesWhatStaysUnknown(t *testing.T) {
 			decision: "rejected", meanwhile: "green 1000.00 (held 7.00), blue 7.00", want: committed, moved: 700,
 		},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			t.Parallel()
+		hubtest.Run(t, c.name, func(t *testing.T) {
 			p := dev.Start(t, "")
 			setFaults(t, p,
 				dev.Fault{Kind: c.kind, Target: c.bank + "/" + c.operation, Count: 1},
@@ -72,14 +71,12 @@ func TestAPersonDecidesWhatStaysUnknown(t *testing.T) {
 
 // What is unknown is asked for again by itself: nobody has to decide when the account system comes back.
 func TestDoubtEndsByItselfWhenTheAccountSystemAnswersAgain(t *testing.T) {
-	t.Parallel()
 	for _, target := range []struct{ bank, operation, kind string }{
 		{"greenbank", "hold", "answer-lost-after-commit"},
 		{"bluebank", "credit", "error-5xx"},
 		{"greenbank", "book", "wrong-id"},
 	} {
-		t.Run(target.operation, func(t *testing.T) {
-			t.Parallel()
+		hubtest.Run(t, target.operation, func(t *testing.T) {
 			p := dev.Start(t, "")
 			setFaults(t, p,
 				dev.Fault{Kind: target.kind, Target: target.bank + "/" + target.operation, Count: 1},
@@ -98,10 +95,8 @@ func TestDoubtEndsByItselfWhenTheAccountSystemAnswersAgain(t *testing.T) {
 // An answer that comes after the caller stopped waiting for it is no answer: the outcome is asked for, and the late
 // answer changes nothing.
 func TestAnAnswerThatComesTooLate(t *testing.T) {
-	t.Parallel()
 	for _, target := range []string{"greenbank/hold", "bluebank/credit", "greenbank/book"} {
-		t.Run(target, func(t *testing.T) {
-			t.Parallel()
+		hubtest.Run(t, target, func(t *testing.T) {
 			p := dev.Start(t, "")
 			setFaults(t, p, dev.Fault{Kind: "stall", Target: target, Count: 1, Delay: "20s"})
 			id := p.Begin("late", dev.TransferBody("7.00", "USD"))

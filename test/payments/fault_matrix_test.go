@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -24,7 +25,6 @@ var (
 // Each operation of a payment meets each fault once. Whatever the answer's fate, the outcome is found out, nothing is
 // done twice, and the status is what the ledgers' books say.
 func TestEveryFaultAtEveryOperation(t *testing.T) {
-	t.Parallel()
 	for _, operation := range []struct {
 		target string
 		except map[string]outcome // other than committed, by kind
@@ -36,8 +36,7 @@ func TestEveryFaultAtEveryOperation(t *testing.T) {
 		{target: "bluebank/credit"},
 		{target: "greenbank/book"},
 	} {
-		t.Run(operation.target, func(t *testing.T) {
-			t.Parallel()
+		hubtest.Run(t, operation.target, func(t *testing.T) {
 			p := dev.Start(t, "")
 			books := newExpectation(p)
 			for _, kind := range []string{"answer-lost-after-commit", "error-5xx", "stall", "wrong-id", "duplicate-answer"} {
@@ -57,8 +56,9 @@ func TestEveryFaultAtEveryOperation(t *testing.T) {
 
 // Every operation fails in every way at random, in many payments at once. In the end each one is final, and the money
 // moved as often as payments say so.
-func TestAStormOfFaults(t *testing.T) {
-	t.Parallel()
+func TestAStormOfFaults(t *testing.T) { hubtest.Test(t, testAStormOfFaults) }
+
+func testAStormOfFaults(t *testing.T) {
 	p := dev.Start(t, "")
 	var faults []dev.Fault
 	for _, kind := range []string{"answer-lost-after-commit", "error-5xx", "duplicate-answer"} {

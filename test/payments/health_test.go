@@ -4,12 +4,16 @@ import (
 	"net/http"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // Whoever asks how the connectors are gets what each thing that they call answered to a real read.
 func TestTheHealthOfConnectorsIsWhatTheyCall(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testTheHealthOfConnectorsIsWhatTheyCall)
+}
+
+func testTheHealthOfConnectorsIsWhatTheyCall(t *testing.T) {
 	p := dev.Start(t, "")
 	var health struct {
 		Status string

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -15,8 +16,9 @@ const replayed = "X-Idempotency-Replayed"
 
 // One id is one payment: while it runs, after it has ended, after a restart, also one without a clean end; and with
 // another body it is refused at all these times.
-func TestOneIDIsOnePayment(t *testing.T) {
-	t.Parallel()
+func TestOneIDIsOnePayment(t *testing.T) { hubtest.Test(t, testOneIDIsOnePayment) }
+
+func testOneIDIsOnePayment(t *testing.T) {
 	p := dev.Start(t, "")
 	body := dev.TransferBody("10.50", "USD")
 	setFaults(t, p, dev.Fault{Kind: "stall", Target: "greenbank/hold", Count: 1, Delay: "500ms"})
@@ -69,8 +71,9 @@ func expectReplay(t *testing.T, p *dev.Process, when, want string) {
 }
 
 // A hundred requests at once with one id are one payment with one answer; a hundred ids are a hundred payments.
-func TestAHundredAtOnce(t *testing.T) {
-	t.Parallel()
+func TestAHundredAtOnce(t *testing.T) { hubtest.Test(t, testAHundredAtOnce) }
+
+func testAHundredAtOnce(t *testing.T) {
 	p := dev.Start(t, "")
 	for _, c := range []struct {
 		name  string
@@ -112,7 +115,10 @@ func TestAHundredAtOnce(t *testing.T) {
 
 // Right after the 200 a payment is there, under both its names; before, and for others, it is not.
 func TestAPaymentIsThereRightAfterItsAnswer(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testAPaymentIsThereRightAfterItsAnswer)
+}
+
+func testAPaymentIsThereRightAfterItsAnswer(t *testing.T) {
 	p := dev.Start(t, "")
 	green := "Platform-TenantId: greenbank"
 	for i := range 200 {
@@ -153,8 +159,9 @@ func TestAPaymentIsThereRightAfterItsAnswer(t *testing.T) {
 }
 
 // A tenant's ids are its own: the same id at another tenant is another payment.
-func TestTenantsHaveTheirOwnIDs(t *testing.T) {
-	t.Parallel()
+func TestTenantsHaveTheirOwnIDs(t *testing.T) { hubtest.Test(t, testTenantsHaveTheirOwnIDs) }
+
+func testTenantsHaveTheirOwnIDs(t *testing.T) {
 	p := dev.Start(t, "")
 	there := p.Begin("shared", dev.TransferBody("5.00", "USD"))
 	p.AwaitEnd(there)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -24,8 +25,9 @@ func lateSuccess(t *testing.T, p *dev.Process, id string) string {
 
 // A payment that was given up and then succeeded all the same is not ABORTED: it is in doubt until the books agree, and COMMITTED or
 // ABORTED by what they say then.
-func TestALateSuccessIsShown(t *testing.T) {
-	t.Parallel()
+func TestALateSuccessIsShown(t *testing.T) { hubtest.Test(t, testALateSuccessIsShown) }
+
+func testALateSuccessIsShown(t *testing.T) {
 	p := dev.Start(t, "")
 	nobody := strings.Replace(dev.TransferBody("10.50", "USD"), dev.Payee, "27719999999", 1)
 	shows := func(id, state, code string) {

@@ -5,13 +5,17 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // The payee is credited, and nobody knows it. The token goes back to the hold: hold and credit are sent again with the keys they had,
 // and the money moves once. It does not go to where the hold is released: that would make money.
 func TestAMovedTokenMovesNoMoneyTwice(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testAMovedTokenMovesNoMoneyTwice)
+}
+
+func testAMovedTokenMovesNoMoneyTwice(t *testing.T) {
 	p := dev.Start(t, "")
 	setFaults(t, p, dev.Fault{Kind: "answer-lost-after-commit", Target: "bluebank/credit", Count: 1}, dev.Fault{Kind: "error-5xx", Target: "bluebank/status", Share: 1})
 	id := p.Begin("moved", dev.TransferBody("7.00", "USD"))

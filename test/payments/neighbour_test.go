@@ -7,16 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // hangingCore is an account system that takes connections and never answers.
 func hangingCore(t *testing.T) (address string) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := hubtest.Listen(t)
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -42,7 +40,10 @@ func hangingCore(t *testing.T) (address string) {
 // A bank whose account system hangs keeps nobody else's payments from being made: they are taken, and committed while it hangs. Payments to that
 // bank are taken until its jobs pile up, and refused then.
 func TestABankThatHangsStopsNobodyElse(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testABankThatHangsStopsNobodyElse)
+}
+
+func testABankThatHangsStopsNobodyElse(t *testing.T) {
 	p := dev.Start(t, "", "--hub.tenants", fmt.Sprintf("[{id: greenbank, defaultPayee: bluebank}, bluebank, "+
 		"{id: redbank, accountSystem: {kind: fineract, url: 'http://%s', tenant: default, user: hub, password: hub}}]", hangingCore(t)))
 	plain := dev.TransferBody("0.10", "USD")

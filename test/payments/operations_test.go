@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -19,8 +20,9 @@ type listed struct {
 }
 
 // The operations lists say what the channel says of each payment, in their own five states, also after a restart.
-func TestTheOperationsListsAgree(t *testing.T) {
-	t.Parallel()
+func TestTheOperationsListsAgree(t *testing.T) { hubtest.Test(t, testTheOperationsListsAgree) }
+
+func testTheOperationsListsAgree(t *testing.T) {
 	p := dev.Start(t, "")
 	states := map[string]string{}
 	for i, c := range []struct{ body, state string }{

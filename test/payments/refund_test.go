@@ -5,13 +5,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // A refund is a transfer of its own, in the other direction, that both ledgers show; a payment is given back once, by whom it was
 // paid, and only if it was COMMITTED.
-func TestRefund(t *testing.T) {
-	t.Parallel()
+func TestRefund(t *testing.T) { hubtest.Test(t, testRefund) }
+
+func testRefund(t *testing.T) {
 	p := dev.Start(t, "")
 	paid := p.Begin("refund-original", dev.TransferBody("10.00", "USD"))
 	p.AwaitEnd(paid)

@@ -6,12 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // What the account systems refuse ends a payment before money moves, with the reason, and nothing stays held.
-func TestRefusals(t *testing.T) {
-	t.Parallel()
+func TestRefusals(t *testing.T) { hubtest.Test(t, testRefusals) }
+
+func testRefusals(t *testing.T) {
 	p := dev.Start(t, "")
 	plain := dev.TransferBody("10.00", "USD")
 	for i, c := range []struct {
@@ -42,7 +44,10 @@ func TestRefusals(t *testing.T) {
 // The payee's bank refuses the credit when the payer's money is held already: the hold is released, whatever becomes
 // of the answers to the release.
 func TestARefusedCreditReleasesTheHold(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testARefusedCreditReleasesTheHold)
+}
+
+func testARefusedCreditReleasesTheHold(t *testing.T) {
 	p := dev.Start(t, "")
 	for i, release := range []string{"", "answer-lost-after-commit", "error-5xx", "stall", "wrong-id", "duplicate-answer"} {
 		setStanding(t, p, "bluebank/accounts/blue-1", "")

@@ -8,12 +8,16 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/enginepb"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // Without a scheme a party is registered when the tenant's account system knows it under the account that is named.
 func TestAPartyIsRegisteredWithoutAScheme(t *testing.T) {
-	t.Parallel()
+	hubtest.Test(t, testAPartyIsRegisteredWithoutAScheme)
+}
+
+func testAPartyIsRegisteredWithoutAScheme(t *testing.T) {
 	p := dev.Start(t, "")
 	engine := enginepb.NewEngineClient(p.Dial())
 	for account, want := range map[string]string{p.AccountOf(dev.PayeeBank).Account: `"outcome":"done"`, "another": `"code":"ACCOUNT_NOT_FOUND"`} {

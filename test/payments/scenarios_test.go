@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/flowstest"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -54,10 +55,11 @@ func recordings(t *testing.T) map[string]recording {
 }
 
 // The scenarios that were recorded on a real Zeebe do here what they did there: the same jobs with the same requests,
-// the same events, the same variables at the end. Time is real, so the model's 30 seconds are made 3 and the first
+// the same events, the same variables at the end. HUBTEST=binary runs this in real time, so the model's 30 seconds are made 3 and the first
 // pause of 5 seconds 1; where a scenario lets time pass, the next job is waited for. All run at once.
-func TestScenariosRecordedOnZeebe(t *testing.T) {
-	t.Parallel()
+func TestScenariosRecordedOnZeebe(t *testing.T) { hubtest.Test(t, testScenariosRecordedOnZeebe) }
+
+func testScenariosRecordedOnZeebe(t *testing.T) {
 	data := t.TempDir()
 	p := dev.StartCommand(t, data, "server", "--engine.data", data, "--roles", "[engine, gateway, hub]")
 	conn := p.Dial()
@@ -79,9 +81,8 @@ func TestScenariosRecordedOnZeebe(t *testing.T) {
 	workers.Wait()
 	elements, recorded := s.elements(t, plays), recordings(t)
 	for _, played := range plays {
-		t.Run(played.scenario.Name, func(t *testing.T) {
-			played.compare(t, recorded[played.scenario.Name], elements[played.instance])
-		})
+		t.Log(played.scenario.Name)
+		played.compare(t, recorded[played.scenario.Name], elements[played.instance])
 	}
 }
 

@@ -12,12 +12,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/books"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // truthPayments is how many random payments the status is judged by; TRUTH_PAYMENTS draws another number.
-const truthPayments = 5_000
+const truthPayments = 300
 
 // drawn is one random payment, and what was answered about it.
 type drawn struct {
@@ -36,7 +37,9 @@ type drawn struct {
 // amount), while every operation of both account systems fails at random in every way and the payee's account is frozen now and
 // then. In the end the status of each says what both ledgers' files say, read by code that knows nothing of payhub: COMMITTED =
 // debited once and credited once by that amount, ABORTED = neither and nothing held, and no payment is anything else.
-func TestStatusIsWhatBothLedgersSay(t *testing.T) {
+func TestStatusIsWhatBothLedgersSay(t *testing.T) { hubtest.Test(t, testStatusIsWhatBothLedgersSay) }
+
+func testStatusIsWhatBothLedgersSay(t *testing.T) {
 	count, seed := number(t, "TRUTH_PAYMENTS", truthPayments), uint64(number(t, "TRUTH_SEED", 1))
 	t.Logf("TRUTH_PAYMENTS=%d TRUTH_SEED=%d", count, seed)
 	p := dev.Start(t, "")

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/books"
 	"github.com/payhub/payhub/test/oracle"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -19,6 +20,7 @@ import (
 // The money is safe all the same: keys at the ledgers derive from the payment, so each payment moves its amount once at most, under
 // repeats and faults.
 func TestOnARealZeebe(t *testing.T) {
+	testkit.Integration(t)
 	zeebe, err := oracle.Start(oracle.Program(dev.Root()))
 	if errors.Is(err, oracle.ErrAbsent) {
 		t.Skip(err)

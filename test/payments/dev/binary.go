@@ -2,26 +2,49 @@ package dev
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/payhub/payhub/internal/cli"
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
-// binary is the payhub that Main found or built.
-var binary string
+// buildDir is where the binary is built when PAYHUB_BIN names none.
+var buildDir string
 
-// atOnce is how many tests run at the same time: most of them wait for timers of flows, not for a processor.
+// binary finds or builds the payhub binary, when the first test needs it.
+var binary = sync.OnceValues(func() (string, error) {
+	if file := os.Getenv("PAYHUB_BIN"); file != "" {
+		return file, nil
+	}
+	var err error
+	if buildDir, err = os.MkdirTemp("", "payhub-test-"); err != nil {
+		return "", err
+	}
+	file := filepath.Join(buildDir, "payhub")
+	build := exec.Command("go", "build", "-o", file, "./cmd/payhub")
+	build.Dir = Root()
+	if out, err := build.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("payhub cannot be built: %w\n%s", err, out)
+	}
+	return file, nil
+})
+
+// atOnce is how many tests of the binary run at the same time: most of them wait for timers of flows, not for a processor.
 const atOnce = "6"
 
-// Main is TestMain of a package of black box tests: it takes the payhub that PAYHUB_BIN names or builds one, runs the tests,
-// looks for goroutines that were left, and exits.
+// Main is TestMain of a package of black box tests: it runs the tests, looks for leaked goroutines, and exits.
 func Main(m *testing.M) { os.Exit(run(m)) }
 
 func run(m *testing.M) int {
@@ -30,24 +53,11 @@ func run(m *testing.M) int {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
-	if binary = os.Getenv("PAYHUB_BIN"); binary == "" {
-		dir, err := os.MkdirTemp("", "payhub-test-")
-		if err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			return 1
-		}
-		defer os.RemoveAll(dir)
-		binary = filepath.Join(dir, "payhub")
-		build := exec.Command("go", "build", "-o", binary, "./cmd/payhub")
-		build.Dir = Root()
-		if out, err := build.CombinedOutput(); err != nil {
-			fmt.Fprintf(os.Stderr, "payhub cannot be built: %v\n%s", err, out)
-			return 1
-		}
-	}
+	running := goleak.IgnoreCurrent()
 	code := m.Run()
-	client.CloseIdleConnections()
-	if err := goleak.Find(); code == 0 && err != nil {
+	os.RemoveAll(buildDir)
+	sharedTransport.CloseIdleConnections()
+	if err := goleak.Find(running); code == 0 && err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
@@ -74,19 +84,22 @@ type Result struct {
 	Out, Err string
 }
 
-// commandLimit is how long a command that ends by itself may take.
-const commandLimit = 30 * time.Second
-
 // Run runs a payhub command that ends by itself, with variables NAME=VALUE in its environment beside a bare one.
 func Run(t testing.TB, environ []string, args ...string) Result {
 	t.Helper()
 	var out, errs bytes.Buffer
-	c := command(environ, args)
+	if hubtest.InProcess() {
+		ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
+		defer cancel()
+		code := cli.Run(ctx, args, environ, &out, &errs)
+		return Result{code, out.String(), errs.String()}
+	}
+	c := command(t, environ, args)
 	c.Stdout, c.Stderr = &out, &errs
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}
-	late := time.AfterFunc(commandLimit, func() { c.Process.Kill() })
+	late := time.AfterFunc(testkit.Timeout, func() { c.Process.Kill() })
 	defer late.Stop()
 	err := c.Wait()
 	var exit *exec.ExitError
@@ -97,8 +110,13 @@ func Run(t testing.TB, environ []string, args ...string) Result {
 }
 
 // command makes a payhub process with an environment that holds nothing of the caller's payhub.
-func command(environ, args []string) *exec.Cmd {
-	c := exec.Command(binary, args...)
+func command(t testing.TB, environ, args []string) *exec.Cmd {
+	t.Helper()
+	file, err := binary()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := exec.Command(file, args...)
 	c.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + os.TempDir(), "TMPDIR=" + os.TempDir()}, environ...)
 	return c
 }

@@ -3,7 +3,8 @@ package dev
 import (
 	"fmt"
 	"net/http"
-	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // The two parties of payhub dev, and the accounts that they have.
@@ -96,10 +97,11 @@ func (t Transfer) Code() string {
 // Insist is Post, again while it is refused for now, as callers do.
 func (p *Process) Insist(id, body string, header ...string) Answer {
 	p.t.Helper()
-	a := p.Post(id, body, header...)
-	for end := time.Now().Add(awaitLimit); a.Status == http.StatusTooManyRequests && time.Now().Before(end); a = p.Post(id, body, header...) {
-		time.Sleep(50 * time.Millisecond)
-	}
+	var a Answer
+	testkit.Eventually(p.t, "the transfer "+id+" is admitted", func() bool {
+		a = p.Post(id, body, header...)
+		return a.Status != http.StatusTooManyRequests
+	})
 	return a
 }
 
@@ -126,24 +128,20 @@ func (p *Process) Show(transactionID string) (t Transfer) {
 	return t
 }
 
-// awaitLimit is how long a payment may take to come where it is waited for.
-const awaitLimit = 60 * time.Second
-
 // Await waits until a transfer satisfies a condition, and gives all states it was seen in, each change once.
 func (p *Process) Await(transactionID string, reached func(Transfer) bool) (t Transfer, states []string) {
 	p.t.Helper()
-	for deadline := time.Now().Add(awaitLimit); ; time.Sleep(10 * time.Millisecond) {
+	testkit.Succeeds(p.t, "the transfer "+transactionID, func() error {
 		t = p.Show(transactionID)
 		if len(states) == 0 || states[len(states)-1] != t.TransferState {
 			states = append(states, t.TransferState)
 		}
 		if reached(t) {
-			return t, states
+			return nil
 		}
-		if time.Now().After(deadline) {
-			p.t.Fatalf("the transfer %s is %s (%+v) after %v; payhub's log ends:\n%s", transactionID, t.TransferState, t.ErrorInformation, awaitLimit, tail(p.Log()))
-		}
-	}
+		return fmt.Errorf("it is %s (%+v); payhub's log ends:\n%s", t.TransferState, t.ErrorInformation, tail(p.Log()))
+	})
+	return t, states
 }
 
 // AwaitEnd waits until a transfer is final.

@@ -1,3 +1,3 @@
-// Package dev runs the payhub binary as a child process, on free ports and a data folder of its own, for tests that
-// know nothing of payhub but its surface: command line, HTTP, gRPC, exit code and log.
+// Package dev runs payhub on free ports and a data folder of its own, for tests that use only its surface: command line, HTTP,
+// gRPC, exit code and log. Inside hubtest.Test the hub runs in the test's process on a fake clock; elsewhere it is the binary.
 package dev

@@ -8,11 +8,21 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
-// client calls payhub; a request that gets no answer in this time is a failure of the test.
-var client = &http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: 128}}
+// sharedTransport serves all tests of the binary.
+var sharedTransport = &http.Transport{MaxIdleConnsPerHost: 128}
+
+// client calls payhub on the network of the running test.
+func client() *http.Client {
+	if hubtest.InProcess() {
+		return &http.Client{Timeout: testkit.Timeout}
+	}
+	return &http.Client{Timeout: testkit.Timeout, Transport: sharedTransport}
+}
 
 // Answer is an answer over HTTP.
 type Answer struct {
@@ -50,7 +60,7 @@ func (p *Process) Try(method, path, body string, header ...string) (Answer, erro
 		name, value, _ := strings.Cut(line, ":")
 		request.Header.Add(name, strings.TrimSpace(value))
 	}
-	response, err := client.Do(request)
+	response, err := client().Do(request)
 	if err != nil {
 		return Answer{}, err
 	}
@@ -69,7 +79,7 @@ func (p *Process) Manage(path string) Answer {
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	response, err := client.Do(request)
+	response, err := client().Do(request)
 	if err != nil {
 		p.t.Fatal(err)
 	}

@@ -11,6 +11,9 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // Process is a running payhub.
@@ -21,13 +24,11 @@ type Process struct {
 	Data string
 
 	t     testing.TB
-	cmd   *exec.Cmd
+	cmd   *exec.Cmd    // the binary, or
+	hub   *hubtest.Hub // the hub in this process
 	log   buffer
-	ended chan struct{}
+	ended <-chan struct{}
 }
-
-// readyLimit is how long payhub may take until it serves.
-const readyLimit = 60 * time.Second
 
 // Start runs payhub dev on a data folder until the test ends, and waits until it is ready; "" is a new folder. At the
 // end of the test it must still run, end cleanly when asked to, and never have panicked.
@@ -54,34 +55,40 @@ func FreePorts() []string {
 	return []string{"--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0"}
 }
 
+// launch starts payhub and waits until it is ready or has ended.
 func launch(t testing.TB, data string, args []string) (*Process, bool) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "addresses.json")
 	args = append(append(args[:len(args):len(args)], "--addresses-file", file), FreePorts()...)
-	p := &Process{Data: data, t: t, cmd: command(nil, args), ended: make(chan struct{})}
+	p := &Process{Data: data, t: t}
+	if hubtest.InProcess() {
+		p.hub = hubtest.Start(args, &p.log)
+		p.ended = p.hub.Done()
+	} else {
+		p.startBinary(args)
+	}
+	t.Cleanup(p.check)
+	var text []byte
+	testkit.Eventually(t, "payhub is ready", func() bool {
+		text, _ = os.ReadFile(file) // written atomically, once payhub is ready
+		return text != nil || !p.Running()
+	})
+	return p, json.Unmarshal(text, &p.Addresses) == nil
+}
+
+func (p *Process) startBinary(args []string) {
+	p.t.Helper()
+	p.cmd = command(p.t, nil, args)
 	p.cmd.Stdout, p.cmd.Stderr = &p.log, &p.log
 	if err := p.cmd.Start(); err != nil {
-		t.Fatal(err)
+		p.t.Fatal(err)
 	}
+	ended := make(chan struct{})
+	p.ended = ended
 	go func() {
-		defer close(p.ended)
+		defer close(ended)
 		p.cmd.Wait() // the exit code is in ProcessState
 	}()
-	t.Cleanup(p.check)
-	for deadline := time.Now().Add(readyLimit); time.Now().Before(deadline); {
-		if text, err := os.ReadFile(file); err == nil {
-			if err := json.Unmarshal(text, &p.Addresses); err != nil {
-				t.Fatal(err)
-			}
-			return p, true
-		}
-		select {
-		case <-p.ended:
-			return p, false
-		case <-time.After(10 * time.Millisecond):
-		}
-	}
-	return p, false
 }
 
 // check ends a process that still runs, and looks for panics.
@@ -98,23 +105,43 @@ func (p *Process) check() {
 	}
 }
 
-// endLimit is how long payhub may take to end; surface.md promises 10 s.
-const endLimit = 12 * time.Second
-
 // End sends a signal, waits for the end and gives the exit code; -1 after SIGKILL, or when it did not end in time.
 func (p *Process) End(signal os.Signal) int {
 	p.t.Helper()
+	if p.hub != nil {
+		return p.endInProcess(signal)
+	}
 	if err := p.cmd.Process.Signal(signal); err != nil {
 		p.t.Errorf("payhub cannot be ended: %v; its log ends:\n%s", err, tail(p.Log()))
 	}
 	select {
 	case <-p.ended:
-	case <-time.After(endLimit):
-		p.t.Errorf("payhub did not end within %v after %v; its log ends:\n%s", endLimit, signal, tail(p.Log()))
+	case <-time.After(testkit.Timeout):
+		p.t.Errorf("payhub did not end within %v after %v; its log ends:\n%s", testkit.Timeout, signal, tail(p.Log()))
 		p.cmd.Process.Kill()
 		<-p.ended
 	}
 	return p.cmd.ProcessState.ExitCode()
+}
+
+// drainLimit is the documented time within which SIGTERM ends payhub. It is checked on the fake clock only.
+const drainLimit = 10 * time.Second
+
+func (p *Process) endInProcess(signal os.Signal) int {
+	p.t.Helper()
+	if signal == syscall.SIGKILL {
+		a := p.Addresses
+		if err := p.hub.Kill(p.Data, a.GRPC, a.HTTP, a.Management, a.Scheme, a.Callbacks); err != nil {
+			p.t.Fatal(err)
+		}
+		return -1
+	}
+	start := time.Now()
+	code := p.hub.Stop()
+	if took := time.Since(start); took > drainLimit {
+		p.t.Errorf("payhub took %v to stop; its log ends:\n%s", took, tail(p.Log()))
+	}
+	return code
 }
 
 // Again ends the process with a signal and starts it on the same data folder, with further flags.
@@ -137,7 +164,7 @@ func (p *Process) Running() bool {
 // Log is what it wrote so far.
 func (p *Process) Log() string { return p.log.String() }
 
-// Pid is its process id.
+// Pid is the process id of the binary.
 func (p *Process) Pid() int { return p.cmd.Process.Pid }
 
 func tail(log string) string { return log[max(0, len(log)-4000):] }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -15,6 +14,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -38,7 +38,6 @@ var transferTimer = regexp.MustCompile(`(?s)(attachedToRef="Activity_1gw7o1y".*?
 
 // payWallet sends a transfer by the published flow, with another time to wait, and has things go wrong with it.
 func payWallet(t *testing.T, policy contract.LatePolicy, wait string, faults ...gsmasim.Fault) *toWallet {
-	t.Parallel()
 	flow, err := os.ReadFile(filepath.Join(corpus(t), "gsma_base_transaction-DFSPID.bpmn"))
 	if err != nil {
 		t.Fatal(err)
@@ -47,7 +46,7 @@ func payWallet(t *testing.T, policy contract.LatePolicy, wait string, faults ...
 	w := &toWallet{overdue: overdue{t: t}, provider: gsmasim.New()}
 	w.provider.Open(dev.Payee, money.Amount{Currency: "USD"})
 	w.provider.Script(faults...)
-	api := httptest.NewServer(w.provider)
+	api := hubtest.NewServer(t, w.provider)
 	t.Cleanup(w.provider.Close)
 	t.Cleanup(api.Close)
 	w.run(fmt.Sprintf(`latePolicy: %s, flows: {gsma-transfer: "gsma_base_transaction-{dfspid}"}, gsma: {url: %q, callbackUrl: %q}`, policy, api.URL, w.door()), flow)
@@ -111,13 +110,13 @@ func (w *toWallet) release() {
 
 // The provider pays the wallet when the flow has ended.
 func TestALateSuccessOfAProvider(t *testing.T) {
-	t.Run("by policy the hold is booked", func(t *testing.T) {
+	hubtest.Run(t, "by policy the hold is booked", func(t *testing.T) {
 		w := payWallet(t, contract.LateBook, "PT0.1S", gsmasim.Pending).send()
 		w.ends(contract.InDoubt)
 		w.provider.Settle()
 		w.is(contract.Committed, walletPaid)
 	})
-	t.Run("what is in a wallet cannot be reversed: a person has the hold booked", func(t *testing.T) {
+	hubtest.Run(t, "what is in a wallet cannot be reversed: a person has the hold booked", func(t *testing.T) {
 		w := payWallet(t, contract.LateReverse, "PT0.1S", gsmasim.Pending).send()
 		w.ends(contract.InDoubt)
 		w.provider.Settle()
@@ -127,7 +126,7 @@ func TestALateSuccessOfAProvider(t *testing.T) {
 		w.is(contract.Committed, walletPaid)
 	})
 	for name, lost := range map[string]bool{"": false, ", whose answer had been lost": true} {
-		t.Run("it is ABORTED no more after the release of its hold"+name, func(t *testing.T) {
+		hubtest.Run(t, "it is ABORTED no more after the release of its hold"+name, func(t *testing.T) {
 			w := payWallet(t, contract.LateOperator, "PT0.1S", gsmasim.Pending)
 			if lost {
 				if a := w.Ask(http.MethodPost, "/sim/faults", `{"kind":"answer-lost-after-commit","target":"greenbank/hold","count":1}`); a.Status/100 != 2 {
@@ -143,7 +142,7 @@ func TestALateSuccessOfAProvider(t *testing.T) {
 			w.is(contract.Committed, walletPaid)
 		})
 	}
-	t.Run("a failure that is not the provider's word leaves the hold to be booked", func(t *testing.T) {
+	hubtest.Run(t, "a failure that is not the provider's word leaves the hold to be booked", func(t *testing.T) {
 		w := payWallet(t, contract.LateBook, "PT60S", gsmasim.Pending).send()
 		w.giveUp()
 		w.ends(contract.InDoubt)
@@ -159,7 +158,7 @@ func TestTheHoldOfAnOverdueTransfer(t *testing.T) {
 		state contract.State
 		money string
 	}{gsmasim.Pending: {contract.Committed, walletPaid}, gsmasim.Expired: {contract.Aborted, nothingMoved}} {
-		t.Run(string(want.state), func(t *testing.T) {
+		hubtest.Run(t, string(want.state), func(t *testing.T) {
 			w := payWallet(t, contract.LateOperator, "PT0.1S", fault).send()
 			w.ends(contract.InDoubt)
 			w.inside.Store(nil)
@@ -168,7 +167,7 @@ func TestTheHoldOfAnOverdueTransfer(t *testing.T) {
 			w.is(want.state, want.money)
 		})
 	}
-	t.Run("a success that a person has dismissed is not booked", func(t *testing.T) {
+	hubtest.Run(t, "a success that a person has dismissed is not booked", func(t *testing.T) {
 		w := payWallet(t, contract.LateOperator, "PT0.1S", gsmasim.Pending).send()
 		w.ends(contract.InDoubt)
 		w.provider.Settle()
@@ -176,7 +175,7 @@ func TestTheHoldOfAnOverdueTransfer(t *testing.T) {
 		w.has(w.checkHold(), "a person has dismissed the success")
 		w.is(contract.InDoubt, heldAndPaid)
 	})
-	t.Run("a request without an answer and without a trace is for a person", func(t *testing.T) {
+	hubtest.Run(t, "a request without an answer and without a trace is for a person", func(t *testing.T) {
 		w := payWallet(t, contract.LateOperator, "PT0.1S", gsmasim.Broken, gsmasim.Declined).send()
 		w.ends(contract.InDoubt)
 		w.release()

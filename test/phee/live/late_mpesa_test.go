@@ -2,7 +2,6 @@ package live
 
 import (
 	"fmt"
-	"net/http/httptest"
 	"os"
 	"testing"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/mpesa/mpesasim"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // collection is an overdue payment of 10 shillings from a customer's phone to a shop's account.
@@ -24,7 +24,6 @@ const customer = "254708374149"
 
 // collectLate asks the customer, cancels the flow, and has the customer pay. The customer has an account at the institution too.
 func collectLate(t *testing.T, policy contract.LatePolicy) *collection {
-	t.Parallel()
 	flow, err := os.ReadFile("../testdata/mpesa-collection.bpmn")
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +41,7 @@ func collectLate(t *testing.T, policy contract.LatePolicy) *collection {
 	mpesa := mpesasim.New()
 	mpesa.Open(customer, 100)
 	mpesa.Script(mpesasim.Pending)
-	api := httptest.NewServer(mpesa)
+	api := hubtest.NewServer(t, mpesa)
 	t.Cleanup(mpesa.Close)
 	t.Cleanup(api.Close)
 	c.run(fmt.Sprintf(`latePolicy: %s, flows: {collection: mpesa_collection}, accountSystem: {kind: fineract, url: %q, tenant: %s, user: mifos, password: password},
@@ -70,10 +69,10 @@ func (c *collection) is(state contract.State, shop string) {
 
 // The customer pays when the flow has ended: the money is there, and what is missing is the credit.
 func TestALateCollection(t *testing.T) {
-	t.Run("by policy the account is credited", func(t *testing.T) {
+	hubtest.Run(t, "by policy the account is credited", func(t *testing.T) {
 		collectLate(t, contract.LateBook).is(contract.Committed, "110.00")
 	})
-	t.Run("there is no credit to reverse: a person has the account credited", func(t *testing.T) {
+	hubtest.Run(t, "there is no credit to reverse: a person has the account credited", func(t *testing.T) {
 		c := collectLate(t, contract.LateReverse)
 		message := c.atDesk("not done: the money was collected by a provider")
 		c.is(contract.InDoubt, "100.00")

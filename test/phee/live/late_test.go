@@ -4,16 +4,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
-	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -29,7 +28,7 @@ type overdue struct {
 
 // door is where the provider calls back: it has to be configured before the hub's port is known.
 func (o *overdue) door() string {
-	door := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	door := hubtest.NewServer(o.t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if to := o.inside.Load(); to != nil {
 			httputil.NewSingleHostReverseProxy(to).ServeHTTP(w, r)
 		}
@@ -44,7 +43,7 @@ func (o *overdue) run(settings string, flow []byte, flags ...string) {
 	o.Process = dev.Start(o.t, "", append(flags, "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank, "+settings+"}, bluebank]")...)
 	o.inside.Store(&url.URL{Scheme: "http", Host: o.Addresses.HTTP})
 	var err error
-	if o.client, err = sdk.Dial(o.Addresses.GRPC); err != nil {
+	if o.client, err = hubtest.Dial(o.Addresses.GRPC); err != nil {
 		o.t.Fatal(err)
 	}
 	o.t.Cleanup(func() { _ = o.client.Close() })
@@ -62,31 +61,17 @@ func (o *overdue) begin(path, api, body, variable string) {
 		o.t.Fatalf("%s: %d %s", path, a.Status, a.Body)
 	}
 	o.id = created.TransactionID
-	o.eventually(`"`+variable+`"`, func() string {
+	testkit.Contains(o.t, `"`+variable+`"`, func() string {
 		v, err := o.client.Lookup(o.t.Context(), sdk.OnceKey{Tenant: dev.PayerBank, API: api, Key: o.id})
 		o.instance = v.Key
 		return fmt.Sprint(string(v.Variables), err)
 	})
 }
 
-// eventually waits until what is seen has a text in it.
-func (o *overdue) eventually(want string, see func() string) {
-	o.t.Helper()
-	for end := time.Now().Add(40 * time.Second); ; time.Sleep(20 * time.Millisecond) {
-		seen := see()
-		if strings.Contains(seen, want) {
-			return
-		}
-		if time.Now().After(end) {
-			o.t.Fatalf("still %s\nwant %s", seen, want)
-		}
-	}
-}
-
 // has waits until the variables of an instance have a text in them.
 func (o *overdue) has(instance int64, text string) {
 	o.t.Helper()
-	o.eventually(text, func() string {
+	testkit.Contains(o.t, text, func() string {
 		v, err := o.client.LookupInstance(o.t.Context(), instance)
 		return fmt.Sprint(string(v.Variables), err)
 	})
@@ -95,7 +80,7 @@ func (o *overdue) has(instance int64, text string) {
 // over waits for the end of the payment's flow.
 func (o *overdue) over() {
 	o.t.Helper()
-	o.eventually("ended true", func() string {
+	testkit.Contains(o.t, "ended true", func() string {
 		v, err := o.client.LookupInstance(o.t.Context(), o.instance)
 		return fmt.Sprint("ended ", v.Ended, err)
 	})
@@ -111,7 +96,7 @@ func (o *overdue) ends(state contract.State) {
 // becomes waits until operators and the caller are told a state.
 func (o *overdue) becomes(state contract.State) {
 	o.t.Helper()
-	o.eventually(fmt.Sprintf("operators %s, caller %s", state, state), func() string {
+	testkit.Contains(o.t, fmt.Sprintf("operators %s, caller %s", state, state), func() string {
 		var shown struct{ State string }
 		_ = json.Unmarshal([]byte(o.Ask(http.MethodGet, "/api/v1/transfers/"+o.id, "").Body), &shown) // empty until it is there
 		told := contract.State(o.Show(o.id).TransferState)
@@ -134,7 +119,7 @@ func (o *overdue) order(path string) {
 func (o *overdue) atDesk(reason string) string {
 	o.t.Helper()
 	var message struct{ Inbound contract.InboundStatus }
-	o.eventually(fmt.Sprint(contract.InboxDesk, ": ", reason), func() string {
+	testkit.Contains(o.t, fmt.Sprint(contract.InboxDesk, ": ", reason), func() string {
 		v, err := o.client.Lookup(o.t.Context(), sdk.OnceKey{Tenant: dev.PayerBank, API: contract.APILate, Key: o.id})
 		if err == nil {
 			err = json.Unmarshal(v.Variables, &message)

@@ -5,14 +5,13 @@ package live
 import (
 	"context"
 	"fmt"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"sync"
 	"testing"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -69,7 +68,9 @@ func (c check) run(t *testing.T, p *dev.Process) {
 // check is a payment and what the API and the ledgers must say of it.
 type check struct{ id, body, state, code, money string }
 
-func TestMojaloopFlowsThroughTheAPI(t *testing.T) {
+func TestMojaloopFlowsThroughTheAPI(t *testing.T) { hubtest.Test(t, testMojaloopFlowsThroughTheAPI) }
+
+func testMojaloopFlowsThroughTheAPI(t *testing.T) {
 	p := start(t, "PayerFundTransfer-{dfspid}", "PayerFundTransfer-DFSPID.bpmn", "PayeePartyLookup-DFSPID.bpmn", "PayeeQuoteTransfer-DFSPID.bpmn")
 	for _, c := range []check{
 		{"too-much", dev.TransferBody("5000.00", "USD"), "ABORTED", "PayerInsufficientBalance", before},
@@ -82,20 +83,24 @@ func TestMojaloopFlowsThroughTheAPI(t *testing.T) {
 	p.CheckBooks()
 }
 
-func TestGSMAFlowThroughTheAPI(t *testing.T) {
+func TestGSMAFlowThroughTheAPI(t *testing.T) { hubtest.Test(t, testGSMAFlowThroughTheAPI) }
+
+func testGSMAFlowThroughTheAPI(t *testing.T) {
 	p := start(t, "gsma_base_transaction-{dfspid}", "gsma_base_transaction-DFSPID.bpmn")
 	check{"good", dev.TransferBody("10.50", "USD"), "COMMITTED", "", "green 989.50 (held 0.00), blue 0.00"}.run(t, p) // the payee's wallet is the provider's
 	p.CheckBooks()
 }
 
 // Both tenants are participants of a simulated scheme over FSPIOP, and pay by the published flows.
-func TestMojaloopFlowsThroughAScheme(t *testing.T) {
+func TestMojaloopFlowsThroughAScheme(t *testing.T) { hubtest.Test(t, testMojaloopFlowsThroughAScheme) }
+
+func testMojaloopFlowsThroughAScheme(t *testing.T) {
 	corpus(t)
 	hub, err := simhub.New(simhub.Options{Seed: 1, Unsigned: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := httptest.NewServer(hub.Handler())
+	server := hubtest.NewServer(t, hub.Handler())
 	running, stop := context.WithCancel(context.Background())
 	var ended sync.WaitGroup
 	ended.Go(func() { hub.Run(running) })
@@ -104,10 +109,7 @@ func TestMojaloopFlowsThroughAScheme(t *testing.T) {
 		ended.Wait()
 		server.Close()
 	})
-	address, err := freeport.Address("127.0.0.1") // the scheme has to know where its participants are
-	if err != nil {
-		t.Fatal(err)
-	}
+	address := hubtest.FreeAddress(t) // the scheme has to know where its participants are
 	tenants := "["
 	for bank, phone := range map[string]string{dev.PayerBank: dev.Payer, dev.PayeeBank: dev.Payee} {
 		if err := hub.Register(simhub.Participant{FSPID: bank, URL: "http://" + address + "/fspiop/" + bank}); err != nil {

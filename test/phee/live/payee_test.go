@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -23,6 +22,8 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -38,7 +39,6 @@ type payee struct {
 const ann, bob = "27710000001", "27710000002"
 
 func newPayee(t *testing.T) *payee {
-	t.Parallel()
 	flow, err := os.ReadFile(filepath.Join(corpus(t), "PayeeQuoteTransfer-DFSPID.bpmn"))
 	if err != nil {
 		t.Fatal(err)
@@ -53,7 +53,7 @@ func newPayee(t *testing.T) *payee {
 			t.Fatal(err)
 		}
 	}
-	scheme := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	scheme := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		p.media.Store(strings.TrimSuffix(r.URL.Path, "/error"), r.Header.Get("Content-Type"))
 		p.callbacks.Store(strings.TrimSuffix(r.URL.Path, "/error"), string(body))
@@ -89,7 +89,7 @@ func (p *payee) say(method, source, resource, path, body string) {
 // hears waits for a callback with a text in it.
 func (p *payee) hears(path, text string) (body string) {
 	p.t.Helper()
-	p.eventually(text, func() string {
+	testkit.Contains(p.t, text, func() string {
 		got, _ := p.callbacks.Load(path)
 		body = fmt.Sprint(got)
 		return body
@@ -140,7 +140,7 @@ func (p *payee) transferAs(id string, terms fspiop.QuotesPut, expires time.Time,
 // owns waits until Ann and Bob have so much.
 func (p *payee) owns(want string) {
 	p.t.Helper()
-	p.eventually(want, func() string {
+	testkit.Contains(p.t, want, func() string {
 		first, _ := p.books.System().Balance(p.t.Context(), ann).Value()
 		second, _ := p.books.System().Balance(p.t.Context(), bob).Value()
 		return "Ann " + first.Ledger.Decimal() + ", Bob " + second.Ledger.Decimal()
@@ -149,19 +149,19 @@ func (p *payee) owns(want string) {
 
 // The published flow knows a transfer by its transaction only, and nothing of its expiry.
 func TestThePayeeGetsWhatTheSchemeSettles(t *testing.T) {
-	t.Run("an expired transfer is refused", func(t *testing.T) {
+	hubtest.Run(t, "an expired transfer is refused", func(t *testing.T) {
 		p := newPayee(t)
 		p.transfer(p.quote(ann), -time.Second, `"3303"`)
 		p.owns("Ann 0.00, Bob 0.00")
 	})
-	t.Run("two transfers of one transaction are two credits", func(t *testing.T) {
+	hubtest.Run(t, "two transfers of one transaction are two credits", func(t *testing.T) {
 		p := newPayee(t)
 		for range 2 {
 			p.transfer(p.quote(ann), time.Minute, "COMMITTED")
 		}
 		p.owns("Ann 20.00, Bob 0.00")
 	})
-	t.Run("a transfer that reaches the flow of another payee's quote is refused", func(t *testing.T) {
+	hubtest.Run(t, "a transfer that reaches the flow of another payee's quote is refused", func(t *testing.T) {
 		p := newPayee(t)
 		forAnn := p.quote(ann)
 		p.transfer(forAnn, time.Minute, "COMMITTED")
@@ -169,7 +169,7 @@ func TestThePayeeGetsWhatTheSchemeSettles(t *testing.T) {
 		p.transfer(forAnn, time.Minute, "errorInformation")
 		p.owns("Ann 10.00, Bob 0.00")
 	})
-	t.Run("a fulfilment that came too late: a person has the credit reversed", func(t *testing.T) {
+	hubtest.Run(t, "a fulfilment that came too late: a person has the credit reversed", func(t *testing.T) {
 		p := newPayee(t)
 		id := p.transfer(p.quote(ann), time.Minute, "COMMITTED")
 		p.over()
@@ -177,14 +177,14 @@ func TestThePayeeGetsWhatTheSchemeSettles(t *testing.T) {
 		var desk struct {
 			Items []struct{ Key, Outcome string }
 		}
-		p.eventually("late", func() string {
+		testkit.Contains(p.t, "late", func() string {
 			p.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").JSON(t, &desk)
 			return fmt.Sprint(desk)
 		})
 		p.order("/inbox/" + desk.Items[0].Key + "/refund")
 		p.owns("Ann 0.00, Bob 0.00")
 		shown := func() string { return p.Ask(http.MethodGet, "/api/v1/transfers/"+p.id, "").Body }
-		p.eventually(`"state":"ABORTED"`, shown)
-		p.eventually(`"key":"`+id+`:credit"`, shown)
+		testkit.Contains(p.t, `"state":"ABORTED"`, shown)
+		testkit.Contains(p.t, `"key":"`+id+`:credit"`, shown)
 	})
 }

@@ -8,11 +8,14 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // The published flows know nothing of versions, repeats and ids that are used again: the scheme is answered as its API says all the same.
 func TestThePayeeKeepsToTheProtocol(t *testing.T) {
-	t.Run("answers are in the version that was asked for", func(t *testing.T) {
+	hubtest.Run(t, "answers are in the version that was asked for", func(t *testing.T) {
 		p := newPayee(t)
 		deploy(t, p.Process, "PayeePartyLookup-DFSPID.bpmn")
 		p.version = "1.0"
@@ -32,7 +35,7 @@ func TestThePayeeKeepsToTheProtocol(t *testing.T) {
 			}
 		}
 	})
-	t.Run("a quote that is asked for again is answered again", func(t *testing.T) {
+	hubtest.Run(t, "a quote that is asked for again is answered again", func(t *testing.T) {
 		p := newPayee(t)
 		for phone, answer := range map[string]string{ann: "ilpPacket", "27000000000": "errorInformation"} {
 			id := uuid.NewString()
@@ -40,7 +43,7 @@ func TestThePayeeKeepsToTheProtocol(t *testing.T) {
 			first := p.hears("/quotes/"+id, answer)
 			for _, ask := range []func(){func() { p.askQuote(id, phone) }, func() { p.say(http.MethodGet, "pinkbank", "quotes", "/"+id, "") }} {
 				p.callbacks.Delete("/quotes/" + id)
-				p.eventually(first, func() string { // the first answer may be faster than the log
+				testkit.Contains(p.t, first, func() string { // the first answer may be faster than the log
 					ask()
 					got, _ := p.callbacks.Load("/quotes/" + id)
 					return fmt.Sprint(got)
@@ -48,7 +51,7 @@ func TestThePayeeKeepsToTheProtocol(t *testing.T) {
 			}
 		}
 	})
-	t.Run("another transfer with the same id is refused", func(t *testing.T) {
+	hubtest.Run(t, "another transfer with the same id is refused", func(t *testing.T) {
 		p := newPayee(t)
 		terms, expires := p.quote(ann), time.Now().Add(time.Minute)
 		id := p.transferAs(uuid.NewString(), terms, expires, "COMMITTED")

@@ -1,0 +1,53 @@
+package testkit
+
+import (
+	"os"
+	"strconv"
+	"testing"
+)
+
+// OtherTier starts the message of a test that is skipped because a slower tier runs it. The gate counts those apart.
+const OtherTier = "runs in make "
+
+// Torturing reports whether the long forms of tests are wanted, as in `make torture`.
+func Torturing() bool { return os.Getenv("PAYHUB_TORTURE") != "" }
+
+// Torture skips a test outside `make torture`. Tests with a latency or CPU mark belong there.
+func Torture(t testing.TB) {
+	t.Helper()
+	if !Torturing() {
+		t.Skip(OtherTier + "torture")
+	}
+}
+
+// Integration skips a test that needs a real server or another program when it is run by `make test`, which passes -short.
+// The gate runs the tests that were skipped this way in `make test-integration`.
+func Integration(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip(OtherTier + "test-integration")
+	}
+}
+
+// Scale returns short, or long in `make torture`.
+func Scale[N any](short, long N) N {
+	if Torturing() {
+		return long
+	}
+	return short
+}
+
+// Seed returns $SEED, or 1, and logs it. Only `make torture` draws a new one.
+func Seed(t testing.TB) uint64 {
+	t.Helper()
+	text := os.Getenv("SEED")
+	if text == "" {
+		text = "1"
+	}
+	seed, err := strconv.ParseUint(text, 10, 64)
+	if err != nil {
+		t.Fatalf("SEED=%s is not a number", text)
+	}
+	t.Logf("SEED=%d", seed)
+	return seed
+}
