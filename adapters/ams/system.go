@@ -16,6 +16,8 @@
 //  5. Never release while a booking is Unknown, never reverse because an answer was lost.
 //  6. The sum over all accounts of a system, its own clearing accounts included, is always zero; no customer has less than nothing
 //     available.
+//  7. Only an error code that the adapter knows is a rejection; any other error is Unknown. After an attempt with an unknown outcome,
+//     a rejection of the repeat is final only once the books confirm that the earlier attempt had no effect.
 //
 // Package amstest checks all of it on any System.
 package ams

@@ -62,12 +62,7 @@ func (r MatrixRow) Rules() (rules []Rule) {
 
 func (c *Case) play(row MatrixRow, column Column) {
 	p := &payment{Case: c, column: column}
-	if subject, ok := c.subject.(Networked); ok {
-		p.network = subject.Network()
-	} else {
-		p.network = &Network{}
-		c.between = func(system ams.System) ams.System { return disturbed{System: system, network: p.network} }
-	}
+	p.connect()
 	c.account("alice", 1000)
 	c.account("bob", 500)
 	row.play(p)
@@ -86,6 +81,16 @@ type payment struct {
 	network *Network
 	// what the accounts have at the end, in minor units, and what of alice's is held
 	alice, held, bob int64
+}
+
+// connect finds the network in front of the subject, or puts one there.
+func (p *payment) connect() {
+	if subject, ok := p.subject.(Networked); ok {
+		p.network = subject.Network()
+		return
+	}
+	p.network = &Network{}
+	p.between = func(system ams.System) ams.System { return disturbed{System: system, network: p.network} }
 }
 
 // soon is how long a caller waits for an answer that never comes in time.

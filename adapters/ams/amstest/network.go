@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"sync"
+	"sync/atomic"
 
 	"github.com/payhub/payhub/adapters/ams"
 )
@@ -40,6 +41,8 @@ type Network struct {
 	late   []func()
 	random *rand.Rand
 	share  float64
+	// response, while it is set, is sent in place of the system's.
+	response atomic.Pointer[errorResponse]
 }
 
 // Storm makes faults at random on a share (0 to 1) of what follows, the same for the same seed and order; a share of zero ends it.
@@ -99,7 +102,11 @@ func (n *Network) arrive() {
 // changes does not rule out. Nil changes rules nothing out.
 func (n *Network) Around(base http.RoundTripper, changes func(*http.Request) bool) http.RoundTripper {
 	return roundTripper(func(r *http.Request) (*http.Response, error) {
-		if r.Method == http.MethodGet || changes != nil && !changes(r) {
+		read := r.Method == http.MethodGet || changes != nil && !changes(r)
+		if response := n.response.Load(); response != nil && (response.reads || !read) {
+			return response.to(r)
+		}
+		if read {
 			return base.RoundTrip(r)
 		}
 		switch n.take() {

@@ -38,6 +38,8 @@ func Rules() []Rule {
 		{"a reversal that comes first fences its credit", ruleFenceCredit},
 		{"status knows every operation by its own reference", ruleStatus},
 		{"an unknown outcome is found by status and repeated once", ruleLostAnswer},
+		{"an unrecognised error is never a rejection", ruleUnrecognisedError},
+		{"a repeat is not rejected when the books show the first attempt", ruleRejectedRepeat},
 		{"an outcome says the truth when the caller gives up", ruleGivingUp},
 		{"what was answered is there after a restart", ruleRestart},
 		{"one reference asked at once by many has its effect once", ruleSameReferenceAtOnce},

@@ -142,7 +142,7 @@ func ask[T any](ctx context.Context, c *core, method, path string, body any) (va
 	if err != nil {
 		return value, false, err
 	}
-	if reply.Status == http.StatusNotFound || strings.HasSuffix(parseFailure(reply).Detail.Code, "_NOT_FOUND") {
+	if strings.HasSuffix(parseFailure(reply).Detail.Code, "_NOT_FOUND") { // a bare 404 may be a proxy's
 		return value, false, nil
 	}
 	if reply.Status != http.StatusOK && reply.Status != http.StatusCreated {

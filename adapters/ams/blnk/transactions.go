@@ -23,8 +23,9 @@ const (
 	statusVoid     = "VOID"
 )
 
-// The codes of refusals.
+// The codes of refusals. Any other code says nothing about the money.
 const (
+	codeInvalid      = "TXN_VALIDATION_ERROR"
 	codeInsufficient = "TXN_INSUFFICIENT_FUNDS"
 	codeDuplicate    = "TXN_DUPLICATE_REFERENCE"
 	codeCommitted    = "TXN_ALREADY_COMMITTED"
@@ -113,7 +114,7 @@ func (c *core) record(ctx context.Context, m guard.Move) ams.Outcome[time.Time] 
 		return c.repeated(ctx, m, told)
 	case f.Detail.Code == codeInsufficient:
 		return c.fence(ctx, m, f)
-	case reply.Status == http.StatusBadRequest && f.Detail.Code != "":
+	case f.Detail.Code == codeInvalid:
 		return ams.Rejected[time.Time](ams.CodeInvalidRequest, "%s", told)
 	case reply.Status == http.StatusUnauthorized || reply.Status == http.StatusForbidden:
 		return ams.NotSent[time.Time](fmt.Errorf("%w (check the key)", told))

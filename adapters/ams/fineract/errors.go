@@ -23,7 +23,8 @@ const codeNotAllowed = "error.msg.interop.transaction.not.allowed"
 // codeMissing comes for a hold that never was, was released or was committed.
 const codeMissing = "error.msg.interop.onhold.transfer.missing"
 
-// meanings are Fineract's codes by their beginning, in our words. The longest that fits counts.
+// meanings is the allow-list of rejections: Fineract's codes by prefix. The first match counts. Any other code says nothing about
+// the money: error.msg.data.integrity.issue, for one, is the response to a copy of a command whose other copy is executed.
 var meanings = []struct {
 	prefix string
 	code   ams.Code
@@ -33,10 +34,16 @@ var meanings = []struct {
 	{"error.msg.savingsaccount.id.invalid", ams.CodeAccountNotFound},
 	{"error.msg.saving.account.not.found", ams.CodeAccountNotFound},
 	{"error.msg.client.id.invalid", ams.CodeAccountNotFound},
+	{"error.msg.loan.id.invalid", ams.CodeAccountNotFound},
+	{"error.msg.loan.transaction.id.invalid", ams.CodeAccountNotFound},
+	{"error.msg.loan.transaction.external.id.invalid", ams.CodeAccountNotFound},
 	{"error.msg.savingsaccount.transaction.insufficient.account.balance", ams.CodeInsufficientFunds},
 	{"error.msg.savingsaccount.insufficient.balance", ams.CodeInsufficientFunds},
 	{"error.msg.currency.different", ams.CodeCurrencyMismatch},
 	{"error.msg.different.currencies", ams.CodeCurrencyMismatch},
+	{"error.msg.accounttransfer.different.currencies", ams.CodeCurrencyMismatch},
+	{"error.msg.savings.account.debit.transaction.not.allowed", ams.CodeAccountFrozen},
+	{"error.msg.savings.account.credit.transaction.not.allowed", ams.CodeAccountFrozen},
 	{codeNotAllowed, ams.CodeAccountFrozen},
 	{"error.msg.saving.account.blocked", ams.CodeAccountFrozen},
 	{"error.msg.savingsaccount.blocked", ams.CodeAccountFrozen},
@@ -46,6 +53,7 @@ var meanings = []struct {
 	{codeMissing, ams.CodeHoldNotFound},
 	{codeOnHold, ams.CodeReferenceConflict},
 	{codeCommitted, ams.CodeReferenceConflict},
+	{"validation.msg.domain.rule.violation", ams.CodeLimitExceeded}, // a business rule rolled the command back
 	{"validation.msg.", ams.CodeInvalidRequest},
 	{"error.msg.parameter.unsupported", ams.CodeInvalidRequest},
 }
@@ -121,9 +129,10 @@ func refusal(reply wire.Reply) (no ams.Rejection, definite bool) {
 			}
 		}
 	}
-	no.Code = ams.CodeLimitExceeded // a rule of the institution that has no name here
-	if reply.Status == http.StatusNotFound {
-		no.Code = ams.CodeAccountNotFound
-	}
-	return no, true
+	return ams.Rejection{}, false
+}
+
+// forbidden reports whether a request was turned away before it became a command: for a missing permission, or by a proxy.
+func forbidden(reply wire.Reply) bool {
+	return reply.Status == http.StatusForbidden && (len(codes(reply)) == 0 || has(reply, "error.msg.not.authorized"))
 }

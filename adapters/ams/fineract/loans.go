@@ -184,7 +184,7 @@ func (c *core) loanCommand(ctx context.Context, l loan, s step, path string, bod
 			return ams.Done(time.Time{})
 		case refused:
 			return ams.Rejected[time.Time](no.Code, "%s", no.Reason)
-		case reply.Status == http.StatusUnauthorized || reply.Status == http.StatusForbidden:
+		case reply.Status == http.StatusUnauthorized || forbidden(reply):
 			return ams.NotSent[time.Time](fmt.Errorf("%w (the user needs the permission %s_LOAN)", told, s.action))
 		}
 		return ams.Unknown[time.Time](fmt.Errorf("%w, and its books do not show it (is %s_LOAN under maker-checker?)", told, s.action))

@@ -196,7 +196,7 @@ func (c *core) judge(ctx context.Context, s step, reply wire.Reply) ams.Outcome[
 	if no, definite := c.refusalOn(ctx, s.move.Account, reply); definite {
 		return ams.Rejected[time.Time](no.Code, "%s", no.Reason)
 	}
-	if reply.Status == http.StatusForbidden {
+	if forbidden(reply) {
 		return ams.NotSent[time.Time](fmt.Errorf("%w (the user needs the permissions PREPARE, CREATE and RELEASE on INTERTRANSFER)", told))
 	}
 	return ams.Unknown[time.Time](told)
@@ -227,8 +227,10 @@ func accepted(s step, reply wire.Reply) ams.Outcome[time.Time] {
 		return ams.Unknown[time.Time](errors.New("fineract took the command and did not say that it was carried out: it may wait for an approval (take INTERTRANSFER out of maker-checker)"))
 	case answer.Code != s.code:
 		return ams.Unknown[time.Time](fmt.Errorf("asked about transfer %s, fineract answered about %q", s.code, answer.Code))
-	case answer.State != "ACCEPTED":
+	case answer.State == "REJECTED":
 		return ams.Rejected[time.Time](ams.CodeLimitExceeded, "fineract answered the state %s", answer.State)
+	case answer.State != "ACCEPTED":
+		return ams.Unknown[time.Time](fmt.Errorf("fineract answered the unrecognised state %q", answer.State))
 	}
 	at, err := time.Parse("2006-01-02T15:04:05", answer.Completed[:min(len(answer.Completed), 19)])
 	if err != nil {

@@ -8,7 +8,7 @@
 // decision, although the system itself would take a booking after a release. What the guard cannot rule out is what does not pass
 // it: a clerk or another program that moves the same money at the system directly.
 //
-// A refusal is final, with one exception: a booking or release that the system refused may be sent again under the same reference.
+// A refusal is checked against the books before it is noted. It is final then, with one exception: a booking or release that the system refused may be sent again under the same reference.
 // The scheme has decided by then and nobody else may end the hold, so the only way out is that it is taken in the end.
 package guard
 

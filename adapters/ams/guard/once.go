@@ -129,8 +129,24 @@ func (g *Guard) carryOut(ctx context.Context, o *operation) ams.Outcome[ams.Rece
 	}
 	return ams.Match(g.core.Do(ctx, o.Move),
 		func(at time.Time) ams.Outcome[ams.Receipt] { return g.answer(ctx, o, o.done(g.now(), at)) },
-		func(r ams.Rejection) ams.Outcome[ams.Receipt] { return g.refusedBySystem(ctx, o, r) },
+		func(r ams.Rejection) ams.Outcome[ams.Receipt] { return g.confirmRejection(ctx, o, r) },
 		ams.Unknown[ams.Receipt], ams.NotSent[ams.Receipt])
+}
+
+// confirmRejection accepts a rejection only if the books do not show the operation. The rejection is about one request, and another
+// copy, from an earlier attempt or another worker, may have been executed.
+func (g *Guard) confirmRejection(ctx context.Context, o *operation, r ams.Rejection) ams.Outcome[ams.Receipt] {
+	if r.Code == ams.CodeReferenceConflict { // the books show the other operation
+		return g.refusedBySystem(ctx, o, r)
+	}
+	trace := g.core.Trace(ctx, o.Move)
+	switch booked, read := trace.Value(); {
+	case !read:
+		return ams.Unknown[ams.Receipt](fmt.Errorf("the rejection %q is not confirmed by the books: %w", r.Code, trace.Err()))
+	case booked:
+		return g.answer(ctx, o, o.done(g.now(), time.Time{}))
+	}
+	return g.refusedBySystem(ctx, o, r)
 }
 
 func (o *operation) done(now, at time.Time) effect {
