@@ -108,9 +108,11 @@ func (c *Client) failure(method, path string, response *http.Response, text []by
 	known := json.Unmarshal(text, said) == nil && said.Code != ""
 	what := fmt.Errorf("gsma: %s %s was answered with %d", method, path, response.StatusCode)
 	switch status := response.StatusCode; {
-	case status == http.StatusTooManyRequests:
+	case status == http.StatusTooManyRequests || said.is("rateLimitError"):
 		after, _ := limit.RetryAfter(response.Header, c.config.Now())
 		return &sdk.Busy{After: after, Cause: what}
+	case status/100 == 4 && said.is("requestDeclined"): // by the debit party; it comes with 401
+		return said
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
 		return fmt.Errorf("%w: %w (check the credentials for the provider)", ErrNotSent, what)
 	case known && status/100 == 4:

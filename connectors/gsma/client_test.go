@@ -61,6 +61,13 @@ func TestTransferAnswers(t *testing.T) {
 		{"accepted, and failed already", 202, `{"serverCorrelationId":"S1","status":"failed","error":{"errorCategory":"businessRule","errorCode":"insufficientFunds"}}`, contract.Rejected, contract.CodeInsufficientFunds},
 		{"refused", 400, `{"errorCategory":"validation","errorCode":"formatError"}`, contract.Rejected, contract.CodeInvalidRequest},
 		{"no such account", 404, `{"errorCategory":"identification","errorCode":"identifierError"}`, contract.Rejected, contract.CodeAccountNotFound},
+		{"an unlisted code", 400, `{"errorCategory":"businessRule","errorCode":"databaseBusy"}`, contract.Unknown, ""},
+		{"an internal error with a 4xx", 409, `{"errorCategory":"internal","errorCode":"genericError"}`, contract.Unknown, ""},
+		{"an unnamed business rule", 400, `{"errorCategory":"businessRule","errorCode":"genericError"}`, contract.Rejected, contract.CodeOther},
+		{"a daily limit", 400, `{"errorCategory":"businessRule","errorCode":"dailyValueLimitExceeded"}`, contract.Rejected, contract.CodeLimitExceeded},
+		{"a code in upper camel case", 400, `{"errorCategory":"BusinessRule","errorCode":"MaxBalanceExceeded"}`, contract.Rejected, contract.CodeLimitExceeded},
+		{"a frozen account", 400, `{"errorCategory":"businessRule","errorCode":"incorrectState"}`, contract.Rejected, contract.CodeAccountFrozen},
+		{"declined by the payer", 401, `{"errorCategory":"authorisation","errorCode":"requestDeclined"}`, contract.Rejected, contract.CodeOther},
 		{"refused without a word", 400, `<html>`, contract.Unknown, ""},
 		{"broken", 500, `{"errorCategory":"internal","errorCode":"genericError"}`, contract.Unknown, ""},
 		{"down", 503, `{"errorCategory":"serviceUnavailable","errorCode":"genericError"}`, contract.Unknown, ""},
@@ -132,6 +139,29 @@ func TestARefusedRepeatIsAskedFor(t *testing.T) {
 	}))
 	if answer, err := c.Transfer(t.Context(), transfer("t1")); err != nil || answer.Outcome != contract.Done {
 		t.Errorf("%+v, %v", answer, err)
+	}
+}
+
+func TestLinksToTheProviderAreResolved(t *testing.T) {
+	for _, link := range []string{"/transactions/R1", "transactions/R1", "/v1.2/mm/transactions/R1", "http://HOST/v1.2/mm/transactions/R1"} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch r.URL.Path {
+			case "/v1.2/mm/responses/c":
+				fmt.Fprintf(w, `{"link":%q}`, strings.Replace(link, "HOST", r.Host, 1))
+			case "/v1.2/mm/transactions/R1":
+				fmt.Fprint(w, `{"transactionReference":"R1","transactionStatus":"completed"}`)
+			default:
+				http.NotFound(w, r)
+			}
+		}))
+		t.Cleanup(server.Close)
+		c, err := gsma.New(gsma.Config{BaseURL: server.URL + "/v1.2/mm", HTTP: server.Client()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if answer := c.Became(t.Context(), "c", ""); answer.Outcome != contract.Done {
+			t.Errorf("%s: %+v", link, answer)
+		}
 	}
 }
 

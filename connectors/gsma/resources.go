@@ -79,26 +79,6 @@ type Answer struct {
 	Declined bool
 }
 
-// refusal is an error of the API as a result.
-func refusal(e *Error) contract.Result {
-	code := contract.CodeOther
-	switch e.Code {
-	case "insufficientFunds":
-		code = contract.CodeInsufficientFunds
-	case "identifierError", "accountNotFound":
-		code = contract.CodeAccountNotFound
-	case "accountInactive", "accountBarred", "accountStatusError":
-		code = contract.CodeAccountFrozen
-	case "amountLimitExceeded", "lessThanTransactionAmountLimit", "greaterThanTransactionAmountLimit", "maximumBalanceExceeded":
-		code = contract.CodeLimitExceeded
-	case "currencyNotSupported", "currencyMismatch":
-		code = contract.CodeCurrencyMismatch
-	case "formatError", "mandatoryValueNotSupplied", "negativeValue", "lengthError":
-		code = contract.CodeInvalidRequest
-	}
-	return contract.Result{Outcome: contract.Rejected, Code: code, Source: "scheme", Reason: "the provider refused: " + e.Code}
-}
-
 // judge says what a transaction's status means.
 func judge(t Transaction) Answer {
 	switch t.Status {

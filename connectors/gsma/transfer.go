@@ -1,6 +1,7 @@
 package gsma
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -41,9 +42,9 @@ func (c *Client) Transfer(ctx context.Context, r TransferRequest) (Answer, error
 	status, err := c.call(ctx, http.MethodPost, "/transactions/type/"+url.PathEscape(r.Type), header, body, &raw)
 	said, busy := (*Error)(nil), (*sdk.Busy)(nil)
 	switch {
-	case errors.As(err, &said) && said.Code == CodeDuplicate:
+	case errors.As(err, &said) && said.is(CodeDuplicate):
 		return c.Became(ctx, r.CorrelationID, ""), nil
-	case errors.As(err, &said):
+	case errors.As(err, &said) && said.rejects():
 		// Refused may be a repeat only, by a provider that checks other things before it looks for duplicates.
 		if became := c.Became(ctx, r.CorrelationID, ""); became.Outcome != contract.None {
 			became.Declined = became.Outcome == contract.Unknown && !became.Accepted
@@ -102,7 +103,7 @@ func (c *Client) Became(ctx context.Context, correlationID, serverCorrelationID 
 	case err != nil:
 		return doubt(err)
 	}
-	return c.at(ctx, found.Link)
+	return c.at(ctx, c.below(found.Link))
 }
 
 // outcome is what the state of a request means.
@@ -118,6 +119,25 @@ func (c *Client) outcome(ctx context.Context, state RequestState) Answer {
 	}
 	answer.ServerCorrelationID, answer.PollLimit = state.ServerCorrelationID, state.PollLimit
 	return answer
+}
+
+// below returns a link as a path below the base URL. It is empty for a link to another origin, which must not get our credentials.
+func (c *Client) below(link string) string {
+	base, baseErr := url.Parse(c.config.BaseURL)
+	to, err := url.Parse(link)
+	if err != nil || baseErr != nil || origin(base.ResolveReference(to)) != origin(base) {
+		return ""
+	}
+	rooted := "/" + strings.TrimPrefix(to.EscapedPath(), "/")
+	if rest, ok := strings.CutPrefix(rooted, base.EscapedPath()+"/"); ok {
+		return "/" + rest
+	}
+	return rooted
+}
+
+func origin(u *url.URL) string {
+	port := cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
+	return u.Scheme + "://" + strings.ToLower(u.Hostname()) + ":" + port
 }
 
 // at reads the resource behind a link of the provider: a transaction, or the state of a request that is still under way.

@@ -23,20 +23,12 @@ func refused(code contract.Code, reason string) Answer {
 // judge says what a result code of a push means. What is not known to be a refusal is none.
 func judge(code, checkoutRequestID string) Answer {
 	var a Answer
-	switch code {
-	case "0":
+	switch d, declined := declinedResults[code]; {
+	case code == "0":
 		a = Answer{Result: contract.Result{Outcome: contract.Done, Source: "scheme", Reference: checkoutRequestID}}
-	case "1":
-		a = refused(contract.CodeInsufficientFunds, "the customer has not enough money")
-	case "1032":
-		a = refused(contract.CodeOther, "the customer cancelled")
-	case "1019", "1037":
-		a = refused(contract.CodeTimeout, "the customer did not answer in time")
-	case "2001":
-		a = refused(contract.CodeOther, "the customer gave a wrong PIN")
-	case "1025":
-		a = refused(contract.CodeOther, "the customer's phone could not be asked")
-	case "4999":
+	case declined:
+		a = refused(d.code, d.reason)
+	case code == "4999":
 		a = Answer{Result: pending, Accepted: true}
 	default:
 		a = doubt("result code " + code + " is not known")

@@ -101,6 +101,20 @@ func (f *Fault) Error() string {
 func (c *Client) post(ctx context.Context, path string, body, into any) error {
 	ctx, cancel := context.WithTimeout(ctx, c.config.Timeout)
 	defer cancel()
+	for attempt := 1; ; attempt++ {
+		if err := c.postOnce(ctx, path, body, into); !errors.Is(err, errToken) || attempt == tokenAttempts {
+			return err
+		}
+	}
+}
+
+// tokenAttempts bounds how often one request is sent with a new token. A new token invalidates those of other nodes, so even a
+// fresh one may be rejected.
+const tokenAttempts = 3
+
+var errToken = errors.New("the token was rejected (check the consumer key and secret)")
+
+func (c *Client) postOnce(ctx context.Context, path string, body, into any) error {
 	token, err := c.bearer(ctx)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrNotSent, err)
@@ -116,7 +130,10 @@ func (c *Client) post(ctx context.Context, path string, body, into any) error {
 	r.GetBody = nil // never sent twice behind our back
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Set("Authorization", "Bearer "+token)
-	return c.do(r, into)
+	if err = c.do(r, into); errors.Is(err, errToken) {
+		c.forget(token)
+	}
+	return err
 }
 
 func (c *Client) do(r *http.Request, into any) error {
@@ -134,20 +151,19 @@ func (c *Client) do(r *http.Request, into any) error {
 		return err
 	}
 	said := &Fault{Status: response.StatusCode}
+	_ = json.Unmarshal(text, said) // what is no fault of Daraja has no code
 	switch status := response.StatusCode; {
 	case status/100 == 2:
 		if err := json.Unmarshal(text, into); err != nil {
 			return fmt.Errorf("mpesa: %s was answered with %d and no JSON object", r.URL.Path, status)
 		}
 		return nil
-	case status == http.StatusTooManyRequests:
+	case status == http.StatusTooManyRequests || said.throttled():
 		after, _ := limit.RetryAfter(response.Header, c.config.Now())
 		return &sdk.Busy{After: after, Cause: said}
-	case status == http.StatusUnauthorized || status == http.StatusForbidden:
-		c.forget()
-		return fmt.Errorf("%w: %w (check the consumer key and secret)", ErrNotSent, said)
+	case status == http.StatusUnauthorized || status == http.StatusForbidden || said.invalidToken():
+		return fmt.Errorf("%w: %w: %w", ErrNotSent, said, errToken)
 	}
-	_ = json.Unmarshal(text, said) // what is no fault of Daraja has no code
 	return said
 }
 
@@ -184,11 +200,13 @@ func (c *Client) bearer(ctx context.Context) (string, error) {
 	return c.token, nil
 }
 
-// forget has the next request fetch a new token.
-func (c *Client) forget() {
+// forget drops a rejected token, unless a concurrent request has replaced it already: a second renewal would invalidate the first.
+func (c *Client) forget(token string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.token = ""
+	if c.token == token {
+		c.token = ""
+	}
 }
 
 // nairobi is the zone of Daraja's timestamps.
@@ -200,10 +218,13 @@ func (c *Client) signed() (timestamp, password string) {
 	return timestamp, base64.StdEncoding.EncodeToString([]byte(c.config.Shortcode + c.config.Passkey + timestamp))
 }
 
-// digits is a number that is written as one or as text.
+// digits is a code or number that is written as a JSON number or a string. Some result codes have letters.
 type digits string
 
 func (d *digits) UnmarshalJSON(data []byte) error {
+	if json.Unmarshal(data, (*string)(d)) == nil {
+		return nil
+	}
 	var number json.Number
 	if err := json.Unmarshal(data, &number); err != nil {
 		return errors.New("mpesa: a number is no number")

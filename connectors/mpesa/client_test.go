@@ -96,6 +96,11 @@ func TestPushAnswers(t *testing.T) {
 		code                   contract.Code
 	}{
 		{"refused", "10", "KES", 400, `{"errorCode":"400.002.02"}`, contract.Rejected, contract.CodeInvalidRequest},
+		{"an unlisted code", "10", "KES", 400, `{"errorCode":"400.009.09"}`, contract.Unknown, ""},
+		{"no such merchant", "10", "KES", 500, `{"errorCode":"500.001.1001","errorMessage":"Merchant does not exist"}`, contract.Rejected, contract.CodeInvalidRequest},
+		{"a wrong passkey", "10", "KES", 500, `{"errorCode":"500.001.1001","errorMessage":"[MerchantValidate] - Wrong credentials"}`, contract.Rejected, contract.CodeInvalidRequest},
+		{"another session", "10", "KES", 500, `{"errorCode":"500.001.1001","errorMessage":"Unable to lock subscriber, a transaction is already in process"}`, contract.Rejected, contract.CodeOther},
+		{"the same code with an unlisted message", "10", "KES", 500, `{"errorCode":"500.001.1001","errorMessage":"Error"}`, contract.Unknown, ""},
 		{"refused without a word", "10", "KES", 400, `<html>`, contract.Unknown, ""},
 		{"broken", "10", "KES", 500, `{"errorCode":"500.001.1000"}`, contract.Unknown, ""},
 		{"a gateway gave up", "10", "KES", 504, ``, contract.Unknown, ""},
@@ -131,6 +136,45 @@ func TestPushAnswers(t *testing.T) {
 	}
 }
 
+func TestThrottlingWithStatus500IsBusy(t *testing.T) {
+	for _, code := range []string{"500.003.02", "500.003.03"} {
+		c := against(t, answering(nil, 500, `{"errorCode":"`+code+`"}`), "https://hub.example/cb")
+		if answer, err := c.Push(t.Context(), push("10", "KES")); !sdk.IsBusy(err) {
+			t.Errorf("%s: %+v, %v", code, answer, err)
+		}
+	}
+}
+
+// Each new token invalidates the one before it, so two nodes keep invalidating each other's.
+func TestAnInvalidatedTokenIsRenewed(t *testing.T) {
+	provider := mpesasim.New(mpesasim.SingleToken())
+	defer provider.Close()
+	provider.Open(customer, 100)
+	nodes := []*mpesa.Client{against(t, provider, "https://hub.example/cb"), against(t, provider, "https://hub.example/cb")}
+	for i := range 4 {
+		provider.Script(mpesasim.Lost)
+		if answer, err := nodes[i%2].Push(t.Context(), push("10", "KES")); err != nil || !answer.Accepted {
+			t.Fatalf("push %d: %+v, %v", i, answer, err)
+		}
+	}
+	if provider.Takings() != 40 {
+		t.Errorf("the business received %d", provider.Takings())
+	}
+}
+
+func TestHealthFailsOnBadCredentials(t *testing.T) {
+	for body, status := range map[string]int{
+		`{"errorCode":"404.001.03","errorMessage":"Invalid Access Token"}`:      404,
+		`{"errorCode":"404.001.01","errorMessage":"Resource not found"}`:        404,
+		`{"errorCode":"500.001.1001","errorMessage":"Wrong credentials"}`:       500,
+		`{"errorCode":"500.001.1001","errorMessage":"Merchant does not exist"}`: 500,
+	} {
+		if against(t, answering(nil, status, body), "https://hub.example/cb").Health(t.Context()) == nil {
+			t.Errorf("%s counts as healthy", body)
+		}
+	}
+}
+
 func TestQueryAnswers(t *testing.T) {
 	for _, test := range []struct {
 		status   int
@@ -145,6 +189,10 @@ func TestQueryAnswers(t *testing.T) {
 		{200, `{"CheckoutRequestID":"C1","ResultCode":"1"}`, contract.Rejected, contract.CodeInsufficientFunds, false},
 		{200, `{"CheckoutRequestID":"C1","ResultCode":"1032"}`, contract.Rejected, contract.CodeOther, false},
 		{200, `{"CheckoutRequestID":"C1","ResultCode":"1037"}`, contract.Rejected, contract.CodeTimeout, false},
+		{200, `{"CheckoutRequestID":"C1","ResultCode":"4"}`, contract.Rejected, contract.CodeLimitExceeded, false},
+		{200, `{"CheckoutRequestID":"C1","ResultCode":1001}`, contract.Rejected, contract.CodeOther, false},
+		{200, `{"CheckoutRequestID":"C1","ResultCode":"2028"}`, contract.Rejected, contract.CodeInvalidRequest, false},
+		{200, `{"CheckoutRequestID":"C1","ResultCode":"SFC_IC0003"}`, contract.Rejected, contract.CodeInvalidRequest, false},
 		{200, `{"CheckoutRequestID":"C1","ResultCode":"4999"}`, contract.Unknown, "", true},
 		{200, `{"CheckoutRequestID":"C1","ResultCode":"77"}`, contract.Unknown, "", false},
 		{200, `{"CheckoutRequestID":"C1"}`, contract.Unknown, "", false},

@@ -3,6 +3,7 @@ package mpesa
 import (
 	"context"
 	"errors"
+	"fmt"
 )
 
 // Health does a real read: it asks for a push that never was. M-PESA is well when it says so in its own words.
@@ -12,8 +13,12 @@ func (c *Client) Health(ctx context.Context) error {
 	err := c.post(ctx, "/mpesa/stkpushquery/v1/query", map[string]string{
 		"BusinessShortCode": c.config.Shortcode, "Password": password, "Timestamp": timestamp, "CheckoutRequestID": "ws_CO_health",
 	}, &said)
-	if fault := (*Fault)(nil); errors.As(err, &fault) && fault.Code != "" && !errors.Is(err, ErrNotSent) {
-		return nil
+	fault := (*Fault)(nil)
+	if !errors.As(err, &fault) || fault.Code == "" || errors.Is(err, ErrNotSent) {
+		return err
 	}
-	return err
+	if d, misconfigured := fault.declined(); misconfigured {
+		return fmt.Errorf("%w: %s", err, d.reason)
+	}
+	return nil
 }

@@ -3,7 +3,6 @@ package mpesa
 import (
 	"context"
 	"errors"
-	"net/http"
 	"regexp"
 	"strconv"
 	"strings"
@@ -71,8 +70,11 @@ func (c *Client) Push(ctx context.Context, r PushRequest) (Answer, error) {
 	switch {
 	case errors.Is(err, ErrNotSent) || errors.As(err, &busy):
 		return Answer{}, err
-	case errors.As(err, &fault) && fault.Status/100 == 4 && fault.Code != "" && fault.Status != http.StatusRequestTimeout:
-		return refused(contract.CodeInvalidRequest, "M-PESA refused: error code "+fault.Code), nil
+	case errors.As(err, &fault):
+		if d, _ := fault.declined(); d.code != "" {
+			return refused(d.code, "M-PESA refused with error code "+fault.Code+": "+d.reason), nil
+		}
+		return doubt(err.Error()), nil
 	case err != nil:
 		return doubt(err.Error()), nil
 	case said.ResponseCode != "0" || said.CheckoutRequestID == "":

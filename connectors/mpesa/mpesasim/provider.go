@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -37,6 +38,9 @@ func Faults() []Fault {
 type Provider struct {
 	mux    *http.ServeMux
 	client *http.Client
+
+	singleToken bool
+	tokens      atomic.Int64 // the number of the valid token
 
 	mu       sync.Mutex
 	balances map[string]int64 // of customers by phone, in whole shillings
@@ -81,6 +85,9 @@ func Seeded(seed uint64, share map[Fault]int) Option {
 func Told(by func(*http.Request) (Fault, time.Duration)) Option {
 	return func(p *Provider) { p.told = by }
 }
+
+// SingleToken makes each new access token invalidate the previous one, as Daraja does for the tokens of one app.
+func SingleToken() Option { return func(p *Provider) { p.singleToken = true } }
 
 // Through sends the callbacks through a transport.
 func Through(transport http.RoundTripper) Option {

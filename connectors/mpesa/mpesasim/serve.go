@@ -14,19 +14,26 @@ func (p *Provider) routes() {
 			fault(w, http.StatusBadRequest, "400.008.01", "Invalid Authentication passed")
 			return
 		}
-		answer(w, http.StatusOK, map[string]string{"access_token": token, "expires_in": "3599"})
+		answer(w, http.StatusOK, map[string]string{"access_token": p.issueToken(), "expires_in": "3599"})
 	})
 	p.mux.HandleFunc("POST /mpesa/stkpush/v1/processrequest", p.process)
 	p.mux.HandleFunc("POST /mpesa/stkpushquery/v1/query", p.query)
 }
 
-// token is what the simulator gives to whoever has a key and a secret.
-const token = "simulated"
+// issueToken returns the valid token: a new one each time with SingleToken.
+func (p *Provider) issueToken() string {
+	if p.singleToken {
+		return token(p.tokens.Add(1))
+	}
+	return token(0)
+}
+
+func token(n int64) string { return "simulated-" + strconv.FormatInt(n, 10) }
 
 // ServeHTTP serves the API.
 func (p *Provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.Method == http.MethodPost && r.Header.Get("Authorization") != "Bearer "+token {
-		fault(w, http.StatusUnauthorized, "404.001.03", "Invalid Access Token")
+	if r.Method == http.MethodPost && r.Header.Get("Authorization") != "Bearer "+token(p.tokens.Load()) {
+		fault(w, http.StatusNotFound, "404.001.03", "Invalid Access Token")
 		return
 	}
 	p.mux.ServeHTTP(w, r)
