@@ -111,6 +111,17 @@ var doubles = []double{
 		fails: []string{"lost answer", "silent target"},
 	},
 	{
+		fault: "it treats any 4xx as a rejection",
+		make: broken(bank{send: func(b *bank, ctx context.Context, j job) outcome {
+			sent := b.pay(ctx, j)
+			if err := sent.Err(); err != nil && strings.HasPrefix(err.Error(), "the bank answered 4") {
+				return sdk.Rejected[receipt]("Refused", "the bank rejected it")
+			}
+			return sent
+		}}),
+		fails: []string{"rejected repeat"},
+	},
+	{
 		fault: "it waits for an answer for as long as it takes",
 		make: func() sdktest.Subject {
 			b := bank{hang: true}

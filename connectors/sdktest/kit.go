@@ -37,6 +37,7 @@ func Rows() []Row {
 		{"silent target", "as long as nobody can be asked, nothing is sent again and nothing is concluded", silentTarget},
 		{"slow answer past the deadline", "an answer that does not come in time is as good as lost", slowAnswer},
 		{"wrong answer", "an answer about something else is not believed", wrongAnswer},
+		{"rejected repeat", "an error in response to a repeat is no rejection while the first request may have been executed", rejectedRepeat},
 		{"two workers with one job", "two workers that do the same job at the same time have one effect and one report", twoWorkers},
 		{"lock expiry", "a job whose lease ends during the work is done again with the same key", lockExpiry},
 		{"cancelled job", "a job that is gone when it is reported harms no other", cancelledJob},

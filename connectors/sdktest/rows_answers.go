@@ -88,6 +88,19 @@ func wrongAnswer(b *bench) error {
 	return first(err, b.effects(1), b.notBlind())
 }
 
+// rejectedRepeat delays the first request past the status query, so that it takes effect while its repeat is rejected.
+func rejectedRepeat(b *bench) error {
+	b.target.Next(Fault{Kind: LostRequest}, Fault{Kind: Overtaken})
+	if _, err := b.start(); err != nil {
+		return err
+	}
+	got, err := b.completed(b.add(1))
+	if err == nil && strings.Contains(got.Variables, `"result":{"outcome":"rejected"`) {
+		err = fmt.Errorf("the request was executed, and the job's result is %s", got.Variables)
+	}
+	return first(err, b.effects(1))
+}
+
 func malformedVariables(b *bench) error {
 	if _, err := b.start(); err != nil {
 		return err

@@ -68,6 +68,7 @@ const (
 	Slow                  // it is done, the answer waits for Release
 	WrongAnswer           // it is done, the answer is about something else
 	Echo                  // nothing is done; an error 500 repeats the request's credentials and body
+	Overtaken             // an earlier copy is executed now, and this one gets a 400 with a code that no connector knows
 )
 
 // API is how a target's protocol says what the double must know. Nil functions are those of [Payments].
@@ -231,6 +232,10 @@ func (t *httpTarget) send(w http.ResponseWriter, r *http.Request, key string, bo
 	case Slow:
 		fault.strike()
 		t.wait(fault.Release)
+	case Overtaken:
+		fault.strike()
+		http.Error(w, `{"code":"kit.unlisted","errorCode":"kit.unlisted"}`, http.StatusBadRequest)
+		return
 	case WrongAnswer:
 		fault.strike()
 		t.api.Done(w, "of-somebody-else")

@@ -33,7 +33,10 @@ func general() []connector {
 				return r.Header.Get(notify.HeaderEvent), r.Method == http.MethodPost
 			},
 		}),
-		Except: map[string]string{"wrong answer": "a receiver has nothing to say but that it has the event"},
+		Except: map[string]string{
+			"wrong answer":    "a receiver has nothing to say but that it has the event",
+			"rejected repeat": "an event moves no money, and a receiver has no status to query",
+		},
 	}
 	return []connector{{calls, "`" + rest.JobTypeCamunda + "`"}, {hook, ""}}
 }

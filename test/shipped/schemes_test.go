@@ -158,6 +158,7 @@ func mpesaPush() connector {
 		Except: map[string]string{
 			"duplicate delivery":    "M-PESA knows no keys: a second delivery sends nothing, and says that the outcome is open until the customer's answer comes",
 			"crash before the call": "for the same reason nothing is sent again after a crash: the flow's time runs out and nobody has paid",
+			"rejected repeat":       "a push with an unknown outcome is never repeated",
 			"wrong answer":          "M-PESA's answer names nothing of ours; the callback does, and is checked",
 			"malformed variables":   "as for `block-funds`: refused in the flow's own variables",
 		},

@@ -74,7 +74,11 @@ async function send(job, key) {
   try {
     const { status, text } = await call('POST', '/payments', key, job, JSON.stringify({ amount: job.variables.amount, payee: job.variables.payee }))
     if (status === 200 || status === 201) return believe(text, key)
-    if (status >= 400 && status < 500) return rejected('Refused', 'the target answered ' + status)
+    if (status === 422) {
+      // The only listed rejection. This may be a repeat, so the target has to confirm it.
+      const found = await resolve(job, key)
+      return found.kind === 'notSent' ? rejected('Refused', 'the target answered ' + status) : found
+    }
     return unknown(`the target answered ${status}: ${text}`)
   } catch (e) {
     return unknown('no answer: ' + e.message)

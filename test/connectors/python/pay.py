@@ -113,8 +113,9 @@ def send(job, key):
         return outcome("unknown", f"no whole answer: {e}")
     if status in (200, 201):
         return believe(text, key)
-    if 400 <= status < 500:
-        return outcome("rejected", f"the target answered {status}", "Refused")
+    if status == 422:  # the only listed rejection; this may be a repeat, so the target has to confirm it
+        found = resolve(job, key)
+        return outcome("rejected", f"the target answered {status}", "Refused") if found["kind"] == "notSent" else found
     return outcome("unknown", f"the target answered {status}: {text}")
 
 
