@@ -39,6 +39,9 @@ var payerEnds = map[string]string{
 	"silence-for-an-hour-holds-the-money-and-a-late-answer-ends-it": "COMMITTED",
 	"silence-a-person-finds-it-committed":                           "COMMITTED", "silence-a-person-has-it-asked-again": "COMMITTED",
 	"an-answer-of-another-tenant-is-none": "RESERVED",
+
+	"rejected-by-an-operator-and-the-scheme-has-committed": "COMMITTED", "rejected-by-an-operator-and-held-until-the-expiry": "ABORTED",
+
 	"booking-refused-then-taken":          "COMMITTED", "booking-unknown-it-was-there": "COMMITTED",
 	"release-unknown-it-was-there": "ABORTED", "release-unknown-sent-again": "ABORTED",
 	"a-payment-waits-for-as-long-as-it-says": "COMMITTED", "a-wrong-limit-ends-it-before-money-moves": "ABORTED",

@@ -59,6 +59,11 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 	return nil
 }
 
+// fenced makes the release of a payment's hold wait until its credit is reversed or fenced.
+func fenced(systems jobs.Systems, client *sdk.Client) jobs.Systems {
+	return reaper.FenceBeforeRelease(systems, client, api.TransferAPIs()...)
+}
+
 // carriers asks everybody who may have carried a tenant's transfer: its mobile money provider, then the Mojaloop scheme or, between tenants
 // of this hub, the payee's account system. What the provider knows of went that way.
 func carriers(tenants []config.Tenant, wallets gsma.Connector, mojaloop, local reaper.Scheme) reaper.Scheme {
