@@ -42,7 +42,7 @@ var payerEnds = map[string]string{
 
 	"rejected-by-an-operator-and-the-scheme-has-committed": "COMMITTED", "rejected-by-an-operator-and-held-until-the-expiry": "ABORTED",
 
-	"booking-refused-then-taken":          "COMMITTED", "booking-unknown-it-was-there": "COMMITTED",
+	"booking-refused-then-taken": "COMMITTED", "booking-unknown-it-was-there": "COMMITTED",
 	"release-unknown-it-was-there": "ABORTED", "release-unknown-sent-again": "ABORTED",
 	"a-payment-waits-for-as-long-as-it-says": "COMMITTED", "a-wrong-limit-ends-it-before-money-moves": "ABORTED",
 	"a-limit-below-zero-ends-it-before-money-moves": "ABORTED", "a-limit-that-is-no-duration-ends-it-before-money-moves": "ABORTED",

@@ -69,6 +69,9 @@ func TestScenariosKeepTheRulesOfMoney(t *testing.T) {
 			}
 			seen[typ] = request
 		}
+		if reversal, ok := seen[contract.JobReverse]; ok && !strings.Contains(reversal, `"originalKey":"t-1:credit"`) {
+			t.Errorf("%s: the reversal is not of the credit: %s", r.Name, reversal)
+		}
 		_, credited := seen[contract.JobCredit]
 		_, released := seen[contract.JobRelease]
 		_, booked := seen[contract.JobBook]
