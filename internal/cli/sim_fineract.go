@@ -40,7 +40,7 @@ func fineractSystem() simSystem {
 		},
 		short: "an account system: Apache Fineract", listen: "127.0.0.1:4400", accounts: demoAccounts(),
 		start: func(_ *sim.Front, accounts []simAccount) (http.Handler, func(), error) {
-			double := fineractdouble.New(fineractdouble.Options{Tenants: []string{fineractTenant}, User: fineractUser, Password: fineractPassword})
+			double := fineractdouble.New(fineractdouble.Options{Tenants: []string{fineractTenant}, User: fineractUser, Password: fineractPassword, SwappedCodes: true})
 			for _, account := range accounts {
 				balance, err := account.balance()
 				if err == nil {

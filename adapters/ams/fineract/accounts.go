@@ -1,6 +1,7 @@
 package fineract
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -102,19 +103,7 @@ func (c *core) Balance(ctx context.Context, id ams.Account) ams.Outcome[ams.Bala
 	})
 }
 
-// entry is a transaction as the interoperation API shows it.
-type entry struct {
-	ID       string      `json:"savingTransactionId"`
-	Type     string      `json:"transactionType"`
-	Amount   json.Number `json:"amount"`
-	Balance  json.Number `json:"accountBalance"`
-	Currency string      `json:"currency"`
-	Booked   day         `json:"bookingDateTime"`
-	Note     string      `json:"note"`
-}
-
-// day is a date at midnight UTC. Fineract writes one as [2026, 1, 31] or as "2026-01-31", by endpoint and version, and has no time of day
-// in bookingDateTime either.
+// day is a date at midnight UTC. Fineract writes one as [2026, 1, 31] or as "2026-01-31", by endpoint and version.
 type day struct{ time.Time }
 
 // UnmarshalJSON reads both forms; null is the zero time.
@@ -134,47 +123,47 @@ func (d *day) UnmarshalJSON(value []byte) error {
 	return err
 }
 
-// debits are the types of transactions that take money from an account; Fineract's amounts have no sign.
-var debits = []string{"WITHDRAWAL", "WITHDRAWAL_FEE", "ANNUAL_FEE", "PAY_CHARGE", "OVERDRAFT_INTEREST", "WITHHOLD_TAX"}
-
 // Statement lists an account's debits and credits. The references are those in the notes that go with transfers; what was not
-// moved by payhub has none, nor has a fee.
+// moved by payhub has none, nor has a fee. It reads the savings API, because the interoperation statement fails with 500 in Fineract
+// 1.10. The running balances there include holds, so the balance is summed here.
 func (c *core) Statement(ctx context.Context, request ams.StatementRequest) ams.Outcome[ams.Statement] {
 	if _, loan := request.Account.Loan(); loan {
 		return notOfALoan[ams.Statement](request.Account)
 	}
-	path := "/interoperation/accounts/" + url.PathEscape(string(request.Account)) + "/transactions?debit=true&credit=true"
-	later := history(ctx, c, path, func(e entry) bool { return number(e.ID) > request.After })
-	return then(later, func(entries []entry) ams.Outcome[ams.Statement] {
-		page := ams.Statement{Account: request.Account}
-		slices.SortFunc(entries, func(a, b entry) int { return int(number(a.ID) - number(b.ID)) })
-		for _, e := range entries {
-			if page.More = len(page.Lines) == request.Limit; page.More {
-				break
+	return then(c.savings(ctx, request.Account), func(s savings) ams.Outcome[ams.Statement] {
+		page, balance := ams.Statement{Account: request.Account}, money.Amount{Currency: money.Currency(s.Currency.Code)}
+		var unreadable error
+		read := c.transactions(ctx, s, func(t transaction) bool {
+			if t.Entry == "" || t.Type.ID == typeHold || t.Type.ID == typeRelease {
+				return false
 			}
-			line, err := e.line()
+			amount, err := wire.Amount(t.Amount, s.Currency.Code)
 			if err != nil {
-				return ams.NotSent[ams.Statement](fmt.Errorf("fineract's transaction %s of %q: %w", e.ID, request.Account, err))
+				unreadable = fmt.Errorf("fineract's transaction %d of %q: %w", t.ID, request.Account, err)
 			}
+			if t.Entry == "DEBIT" {
+				amount = amount.Neg()
+			}
+			if t.ID <= request.After {
+				balance.Minor += amount.Minor
+				return false
+			}
+			line := ams.Line{Sequence: t.ID, At: t.Date.Time, Amount: amount}
+			line.Operation, line.Reference = remarked(t.Note)
 			page.Lines = append(page.Lines, line)
+			return false
+		})
+		if err := cmp.Or(read.Err(), unreadable); err != nil {
+			return ams.NotSent[ams.Statement](err)
+		}
+		slices.SortFunc(page.Lines, func(a, b ams.Line) int { return cmp.Compare(a.Sequence, b.Sequence) })
+		if page.More = len(page.Lines) > request.Limit; page.More {
+			page.Lines = page.Lines[:request.Limit]
+		}
+		for i := range page.Lines {
+			balance.Minor += page.Lines[i].Amount.Minor
+			page.Lines[i].Balance = balance
 		}
 		return ams.Done(page)
 	})
-}
-
-func (e entry) line() (ams.Line, error) {
-	amount, err := wire.Amount(e.Amount, e.Currency)
-	if err != nil {
-		return ams.Line{}, err
-	}
-	balance, err := wire.Amount(e.Balance, e.Currency)
-	if err != nil {
-		return ams.Line{}, err
-	}
-	line := ams.Line{Sequence: number(e.ID), At: e.Booked.Time, Amount: amount, Balance: balance}
-	if slices.Contains(debits, e.Type) {
-		line.Amount = amount.Neg()
-	}
-	line.Operation, line.Reference = remarked(e.Note)
-	return line, nil
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
-	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
@@ -18,6 +17,7 @@ const (
 	typeDeposit    = 1
 	typeWithdrawal = 2
 	typeHold       = 20
+	typeRelease    = 21
 )
 
 // routing marks the transactions of transfers.
@@ -29,8 +29,28 @@ type savings struct {
 	ExternalID string      `json:"externalId"`
 	OnHold     json.Number `json:"savingsAmountOnHold"`
 	Currency   struct {
-		Code string `json:"code"`
+		Code      string `json:"code"`
+		Places    *int   `json:"decimalPlaces"`
+		Multiples int64  `json:"inMultiplesOf"`
 	} `json:"currency"`
+	SubStatus struct {
+		Block      bool `json:"block"`
+		BlockDebit bool `json:"blockDebit"`
+	} `json:"subStatus"`
+	Summary struct {
+		Balance json.Number `json:"accountBalance"`
+	} `json:"summary"`
+	Timeline struct {
+		Activated day `json:"activatedOnDate"`
+	} `json:"timeline"`
+	Lockin     int         `json:"lockinPeriodFrequency"`
+	LockinUnit enumeration `json:"lockinPeriodFrequencyType"`
+	Overdraft  bool        `json:"allowOverdraft"`
+	QuotesFee  bool        `json:"withdrawalFeeForTransfers"`
+}
+
+type savingsPage struct {
+	Items []savings `json:"pageItems"`
 }
 
 type transaction struct {
@@ -39,6 +59,8 @@ type transaction struct {
 		ID int `json:"id"`
 	} `json:"transactionType"`
 	Amount    json.Number `json:"amount"`
+	Entry     string      `json:"entryType"`
+	Note      string      `json:"note"`
 	Date      day         `json:"date"`
 	Reversed  bool        `json:"reversed"`
 	ReleaseID int64       `json:"releaseTransactionId"`
@@ -50,29 +72,32 @@ type transaction struct {
 
 // rows are what an account's transactions say about a transfer code; an amount of zero is what is not there.
 type rows struct {
-	hold, debit, credit money.Amount
-	released            bool
+	debit, credit money.Amount
+}
+
+// savings finds an account in the savings API.
+func (c *core) savings(ctx context.Context, id ams.Account) ams.Outcome[savings] {
+	return then(ask[savingsPage](ctx, c, "/savingsaccounts?externalId="+url.QueryEscape(string(id))), func(p savingsPage) ams.Outcome[savings] {
+		for _, item := range p.Items {
+			if item.ExternalID == string(id) && id != "" {
+				return ams.Done(item)
+			}
+		}
+		return ams.Rejected[savings](ams.CodeAccountNotFound, "there is no savings account with the external id %q", id)
+	})
 }
 
 // rows reads what is in the books about a transfer. Interoperation has no such question, so the savings API is asked.
 func (c *core) rows(ctx context.Context, id ams.Account, code string) ams.Outcome[rows] {
-	type page struct {
-		Items []savings `json:"pageItems"`
-	}
-	return then(ask[page](ctx, c, "/savingsaccounts?externalId="+url.QueryEscape(string(id))), func(p page) ams.Outcome[rows] {
-		for _, item := range p.Items {
-			if item.ExternalID == string(id) {
-				return then(c.transfers(ctx, item, func(t transaction) bool { return t.Payment.Receipt == code }), item.rows)
-			}
-		}
-		return ams.Rejected[rows](ams.CodeAccountNotFound, "there is no savings account with the external id %q", id)
+	return then(c.savings(ctx, id), func(s savings) ams.Outcome[rows] {
+		return then(c.transactions(ctx, s, func(t transaction) bool { return t.Payment.Routing == routing && t.Payment.Receipt == code }), s.rows)
 	})
 }
 
-// transfers reads those transactions of an account's transfers that stand and are wanted.
-func (c *core) transfers(ctx context.Context, s savings, wanted func(transaction) bool) ams.Outcome[[]transaction] {
+// transactions reads those transactions of an account that stand and are wanted.
+func (c *core) transactions(ctx context.Context, s savings, wanted func(transaction) bool) ams.Outcome[[]transaction] {
 	return history(ctx, c, fmt.Sprintf("/savingsaccounts/%d?associations=transactions", s.ID), func(t transaction) bool {
-		return t.Payment.Routing == routing && !t.Reversed && wanted(t)
+		return !t.Reversed && wanted(t)
 	})
 }
 
@@ -84,8 +109,6 @@ func (s savings) rows(transfer []transaction) ams.Outcome[rows] {
 			return ams.NotSent[rows](fmt.Errorf("fineract's transaction %d: %w", t.ID, err))
 		}
 		switch t.Type.ID {
-		case typeHold:
-			found.hold, found.released = amount, t.ReleaseID != 0
 		case typeWithdrawal:
 			found.debit = amount
 		case typeDeposit:
@@ -100,14 +123,13 @@ func (c *core) Trace(ctx context.Context, m guard.Move) ams.Outcome[bool] {
 	if number, is := m.Account.Loan(); is {
 		return c.traceLoan(ctx, number, m)
 	}
+	if m.Operation == ams.OperationHold || m.Operation == ams.OperationRelease {
+		return c.traceHold(ctx, m)
+	}
 	all := steps(m)
 	last := all[len(all)-1]
 	outcome := then(c.rows(ctx, m.Account, last.code), func(found rows) ams.Outcome[bool] {
 		switch {
-		case last.action == actionPrepare:
-			return ams.Done(found.hold.Minor > 0)
-		case last.action == actionRelease:
-			return ams.Done(found.hold.Minor > 0 && found.released && found.debit.Minor == 0)
 		case last.role == rolePayer:
 			return ams.Done(found.debit.Minor > 0)
 		default:
@@ -118,49 +140,4 @@ func (c *core) Trace(ctx context.Context, m guard.Move) ams.Outcome[bool] {
 		return ams.Done(false) // nothing happens on an account that is not there
 	}
 	return outcome
-}
-
-// pageSize is how many accounts are listed at a time.
-const pageSize = 200
-
-// HeldBefore lists the holds of transfers, account by account. It reads every account of the tenant, so it is for once in a while;
-// Fineract keeps the day of a hold only.
-func (c *core) HeldBefore(ctx context.Context, before time.Time, limit int) ams.Outcome[[]ams.HeldAmount] {
-	type page struct {
-		Total int       `json:"totalFilteredRecords"`
-		Items []savings `json:"pageItems"`
-	}
-	var found []ams.HeldAmount
-	for offset := 0; ; offset += pageSize {
-		listed := ask[page](ctx, c, fmt.Sprintf("/savingsaccounts?offset=%d&limit=%d", offset, pageSize))
-		p, ok := listed.Value()
-		if !ok {
-			return then(listed, func(page) ams.Outcome[[]ams.HeldAmount] { return ams.Done(found) })
-		}
-		for _, item := range p.Items {
-			if held, err := wire.Amount(item.OnHold, item.Currency.Code); item.OnHold != "" && err == nil && held.Minor == 0 {
-				continue
-			}
-			read := c.transfers(ctx, item, func(t transaction) bool { return t.Type.ID == typeHold && t.ReleaseID == 0 && t.Date.Before(before) })
-			open, ok := read.Value()
-			if !ok {
-				return then(read, func([]transaction) ams.Outcome[[]ams.HeldAmount] { return ams.Done(found) })
-			}
-			if found = append(found, item.holds(open)...); len(found) >= limit {
-				return ams.Done(found[:limit])
-			}
-		}
-		if len(p.Items) < pageSize {
-			return ams.Done(found)
-		}
-	}
-}
-
-func (s savings) holds(open []transaction) (found []ams.HeldAmount) {
-	for _, t := range open {
-		if amount, err := wire.Amount(t.Amount, s.Currency.Code); err == nil {
-			found = append(found, ams.HeldAmount{Reference: ams.Reference(t.Payment.Receipt), Account: ams.Account(s.ExternalID), Amount: amount, Placed: t.Date.Time})
-		}
-	}
-	return found
 }

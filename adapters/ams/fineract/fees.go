@@ -19,40 +19,43 @@ const actionQuote = "QUOTE"
 func (c *core) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcome[ams.Quote] {
 	free := money.Amount{Currency: request.Amount.Currency}
 	quote := ams.Quote{Reference: request.Reference, Amount: request.Amount, Fee: free, Commission: free, Total: request.Amount}
-	if request.Direction == ams.DirectionCredit {
+	if _, loan := request.Account.Loan(); loan && request.Direction == ams.DirectionCredit {
 		return ams.Done(quote)
+	}
+	if request.Direction == ams.DirectionCredit {
+		return then(c.storing(ctx, request.Account, request.Amount), func(savings) ams.Outcome[ams.Quote] { return ams.Done(quote) })
 	}
 	if _, loan := request.Account.Loan(); loan {
 		return notOfALoan[ams.Quote](request.Account)
 	}
-	m := guard.Move{Operation: ams.OperationQuote, Reference: request.Reference, Account: request.Account, Amount: request.Amount}
-	return then(c.askFee(ctx, m), func(fee int64) ams.Outcome[ams.Quote] {
+	m := guard.Move{Operation: ams.OperationQuote, Reference: request.Reference, Account: request.Account, Amount: request.Amount, At: c.options.Now()}
+	return then(c.bookable(ctx, m), func(fee int64) ams.Outcome[ams.Quote] {
 		quote.Fee.Minor = fee
 		quote.Total.Minor += fee
 		return ams.Done(quote)
 	})
 }
 
-// askFee asks what a withdrawal would cost, in minor units. It is never Unknown: a quote has no effect.
-func (c *core) askFee(ctx context.Context, m guard.Move) ams.Outcome[int64] {
+// askFee asks what a withdrawal would cost. It is never Unknown: a quote has no effect.
+func (c *core) askFee(ctx context.Context, m guard.Move) ams.Outcome[json.Number] {
 	code := transferCode(m.Reference)
 	sent := c.command(ctx, step{action: actionQuote, move: m}, "/interoperation/quotes", map[string]any{
 		"transactionCode": code, "quoteCode": code, "accountId": m.Account, "amount": body(m.Amount), "amountType": "SEND", "transactionRole": rolePayer,
 		"transactionType": map[string]string{"scenario": "TRANSFER", "initiator": rolePayer, "initiatorType": "CONSUMER"},
 	})
 	return ams.Match(sent,
-		func(reply wire.Reply) ams.Outcome[int64] { return c.feeIn(ctx, m, reply) },
-		func(r ams.Rejection) ams.Outcome[int64] { return ams.NotSent[int64](r) },
-		ams.NotSent[int64], ams.NotSent[int64])
+		func(reply wire.Reply) ams.Outcome[json.Number] { return c.feeIn(ctx, m, reply) },
+		func(r ams.Rejection) ams.Outcome[json.Number] { return ams.NotSent[json.Number](r) },
+		ams.NotSent[json.Number], ams.NotSent[json.Number])
 }
 
 // feeIn reads the answer to a quote.
-func (c *core) feeIn(ctx context.Context, m guard.Move, reply wire.Reply) ams.Outcome[int64] {
+func (c *core) feeIn(ctx context.Context, m guard.Move, reply wire.Reply) ams.Outcome[json.Number] {
 	if no, definite := c.refusalOn(ctx, m.Account, reply); definite {
-		return ams.Rejected[int64](no.Code, "%s", no.Reason)
+		return ams.Rejected[json.Number](no.Code, "%s", no.Reason)
 	}
 	if reply.Status != http.StatusOK {
-		return ams.NotSent[int64](fmt.Errorf("fineract answers %d to a quote: %s (check the credentials and the permission CREATE_INTERQUOTE)", reply.Status, reason(reply)))
+		return ams.NotSent[json.Number](fmt.Errorf("fineract answers %d to a quote: %s (check the credentials and the permission CREATE_INTERQUOTE)", reply.Status, reason(reply)))
 	}
 	var answer struct {
 		State string     `json:"state"`
@@ -60,17 +63,11 @@ func (c *core) feeIn(ctx context.Context, m guard.Move, reply wire.Reply) ams.Ou
 	}
 	switch err := json.Unmarshal(reply.Body, &answer); {
 	case err != nil:
-		return ams.NotSent[int64](fmt.Errorf("fineract's quote cannot be read: %w", err))
+		return ams.NotSent[json.Number](fmt.Errorf("fineract's quote cannot be read: %w", err))
 	case answer.State != "ACCEPTED":
-		return ams.NotSent[int64](fmt.Errorf("fineract's quote has the state %q (take INTERQUOTE out of maker-checker)", answer.State))
-	case answer.Fee.Amount == "":
-		return ams.Done[int64](0)
+		return ams.NotSent[json.Number](fmt.Errorf("fineract's quote has the state %q (take INTERQUOTE out of maker-checker)", answer.State))
 	}
-	fee, err := wire.Amount(answer.Fee.Amount, string(m.Amount.Currency))
-	if err != nil {
-		return ams.NotSent[int64](fmt.Errorf("fineract's fee: %w", err))
-	}
-	return ams.Done(fee.Minor)
+	return ams.Done(answer.Fee.Amount)
 }
 
 // quoted is the note of what Fineract quoted for a transfer: its fee in minor units, or why there is none.
@@ -78,6 +75,15 @@ type quoted struct {
 	Fee    int64    `json:"fee"`
 	Code   ams.Code `json:"code,omitempty"`
 	Reason string   `json:"reason,omitempty"`
+}
+
+// quoted reads the note of a transfer's quote; nil if there is none.
+func (c *core) quoted(ctx context.Context, code string) (q *quoted, err error) {
+	note, err := c.options.Notes.Read(ctx, "fee:"+code)
+	if err == nil && note != nil {
+		err = json.Unmarshal(note, &q)
+	}
+	return q, err
 }
 
 // fee is what is held beside the amount of a move that begins with this step. Fineract charges it with the withdrawal whether it
@@ -90,12 +96,17 @@ func (c *core) fee(ctx context.Context, first step) ams.Outcome[int64] {
 	name := "fee:" + first.code
 	note, err := c.options.Notes.Read(ctx, name)
 	if err == nil && note == nil && first.action == actionPrepare {
-		asked := c.askFee(ctx, first.move)
+		asked := c.bookable(ctx, first.move)
 		if asked.Kind() == ams.KindNotSent {
 			return asked
 		}
 		fee, _ := asked.Value()
-		no, _ := asked.Rejection()
+		no, rejected := asked.Rejection()
+		if !rejected && first.move.Operation == ams.OperationHold {
+			if err := c.index(ctx, first.move, first.move.Amount.Minor+fee); err != nil {
+				return ams.NotSent[int64](err)
+			}
+		}
 		if note, err = json.Marshal(quoted{Fee: fee, Code: no.Code, Reason: no.Reason}); err == nil {
 			note, _, err = c.options.Notes.Once(ctx, name, note)
 		}

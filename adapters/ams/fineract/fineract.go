@@ -8,12 +8,15 @@
 // A product's charge on withdrawals is quoted before a hold and held with its amount, so that an account that cannot pay both is
 // refused then. Receipts and statuses name the amount alone; the fee is a line of its own on the statement.
 //
+// Fineract accepts holds that it will not book, so the adapter rejects them first: on an account that is blocked for debits or in its
+// lock-in period, of an amount with more decimals than the product has, and on an overdraft while another hold is open.
+//
 // An ams.LoanAccount is the account number of a loan, and so is the party ACCOUNT_ID with the sub-id LOAN. A credit to it is a
 // repayment by the loans API, with the transfer code as its external id, which Fineract takes once; a reversal adjusts it to nothing.
 //
 // What Fineract lacks is added by package guard, on notes that are kept outside of Fineract: a status by reference, fences, and
 // that a released hold is never booked (Fineract itself books it). What cannot be promised: a hold does not survive that its
-// account is blocked (booking and release are refused until it is unblocked); part of a hold cannot be booked; Fineract
+// account is blocked (the booking is refused until it is unblocked); part of a hold cannot be booked; Fineract
 // takes the charge that is in force at the booking, whatever was held; and whoever uses the interoperation API beside payhub with
 // payhub's transfer codes goes past the fence.
 package fineract
@@ -26,7 +29,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
@@ -73,12 +75,15 @@ func New(options Options) (*guard.Guard, error) {
 	if _, err := url.Parse(options.URL); err != nil {
 		return nil, fmt.Errorf("fineract: URL: %w", err)
 	}
-	c := &core{options: options, url: strings.TrimSuffix(options.URL, "/"), http: options.HTTP}
+	c := &core{options: options, url: strings.TrimSuffix(options.URL, "/"), http: options.HTTP, locks: newAccountLocks()}
 	if c.http == nil {
 		c.http = &http.Client{}
 	}
 	if c.options.Timeout == 0 {
 		c.options.Timeout = 8 * time.Second
+	}
+	if c.options.Now == nil {
+		c.options.Now = time.Now
 	}
 	if c.options.Zone == nil {
 		c.options.Zone = time.UTC
@@ -95,6 +100,7 @@ type core struct {
 	url     string
 	http    *http.Client
 	tokens  oauth2.TokenSource
+	locks   accountLocks
 }
 
 var (
@@ -177,9 +183,4 @@ func then[T, R any](outcome ams.Outcome[T], next func(T) ams.Outcome[R]) ams.Out
 	return ams.Match(outcome, next,
 		func(r ams.Rejection) ams.Outcome[R] { return ams.Rejected[R](r.Code, "%s", r.Reason) },
 		ams.Unknown[R], ams.NotSent[R])
-}
-
-func number(text string) int64 {
-	n, _ := strconv.ParseInt(text, 10, 64) // zero sorts what has no number to the front
-	return n
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"regexp"
 	"strings"
@@ -120,7 +119,15 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 	if number, is := m.Account.Loan(); is {
 		return c.moveLoan(ctx, number, m)
 	}
+	unlock, err := c.locks.lock(ctx, m.Account)
+	if err != nil {
+		return ams.NotSent[time.Time](err)
+	}
+	defer unlock()
 	all := steps(m)
+	if m.Operation == ams.OperationCredit {
+		return then(c.storing(ctx, m.Account, m.Amount), func(savings) ams.Outcome[time.Time] { return c.take(ctx, all, 0) })
+	}
 	return then(c.fee(ctx, all[0]), func(fee int64) ams.Outcome[time.Time] { return c.take(ctx, all, fee) })
 }
 
@@ -133,6 +140,11 @@ func (c *core) take(ctx context.Context, all []step, fee int64) (outcome ams.Out
 		if _, no := outcome.Rejection(); no && s.halfway {
 			return ams.Unknown[time.Time](outcome.Err()) // half of it is done: it is gone on with later
 		}
+		if outcome.Kind() == ams.KindRejected && s.action == actionPrepare {
+			if err := c.releaseAbandoned(ctx, s); err != nil {
+				return ams.Unknown[time.Time](errors.Join(outcome.Err(), err))
+			}
+		}
 		if outcome.Kind() != ams.KindDone {
 			return outcome
 		}
@@ -140,46 +152,17 @@ func (c *core) take(ctx context.Context, all []step, fee int64) (outcome ams.Out
 	return outcome
 }
 
-// mostRepeats bounds how often a command is sent in one attempt while Fineract says that it is busy.
-const mostRepeats = 6
-
-// command sends one command until Fineract has an answer to it.
-func (c *core) command(ctx context.Context, s step, path string, body any) ams.Outcome[wire.Reply] {
-	pause, again := 20*time.Millisecond, 0
-	var last error
-	for range mostRepeats {
-		reply, err := c.call(ctx, http.MethodPost, path, s.key(c.options.Tenant, again), body)
-		if err != nil && last != nil {
-			return ams.Unknown[wire.Reply](fmt.Errorf("%w; then: %w", last, err)) // the one before may still run
-		}
-		if err != nil {
-			return failed(err)
-		}
-		last = fmt.Errorf("fineract answers %d to %s: %s", reply.Status, s.action, reason(reply))
-		stored := reply.Header.Get("x-served-from-cache") == "true"
-		switch {
-		case reply.Status == http.StatusTooEarly || reply.Status == http.StatusConflict:
-			// The command with this key is still running, or lost a race for the account: the same again.
-		case reply.Status >= 500 && stored:
-			again++ // it failed for good under this key; the transfer code keeps it from being done twice under another
-		case reply.Status >= 400 && stored && s.halfway:
-			again = rand.Int() // likewise, but it may have been refused any number of times, and nobody counts them
-		default:
-			return ams.Done(reply)
-		}
-		if !wire.Wait(ctx, pause) {
-			break
-		}
-		pause *= 2
+// releaseAbandoned makes the rejection of a PREPARE true. The command may have been executed under an earlier key, and Fineract
+// checks the funds before the transfer code: it then rejects the repeat for the very money that is held.
+func (c *core) releaseAbandoned(ctx context.Context, s step) error {
+	if key, err := c.currentKey(ctx, s); key == 0 || err != nil {
+		return err
 	}
-	return ams.Unknown[wire.Reply](last)
-}
-
-func failed(err error) ams.Outcome[wire.Reply] {
-	if wire.IsNotSent(err) {
-		return ams.NotSent[wire.Reply](err)
+	s.action = actionRelease
+	if released := c.take(ctx, []step{s}, 0); released.Kind() != ams.KindRejected {
+		return released.Err()
 	}
-	return ams.Unknown[wire.Reply](err)
+	return nil
 }
 
 // judge says what an answer to a command means.
@@ -232,30 +215,29 @@ func accepted(s step, reply wire.Reply) ams.Outcome[time.Time] {
 	case answer.State != "ACCEPTED":
 		return ams.Unknown[time.Time](fmt.Errorf("fineract answered the unrecognised state %q", answer.State))
 	}
-	at, err := time.Parse("2006-01-02T15:04:05", answer.Completed[:min(len(answer.Completed), 19)])
+	at, err := time.Parse("2006-01-02T15:04:05Z0700", answer.Completed)
 	if err != nil {
-		at = time.Time{} // the guard's clock then
+		at = time.Time{} // without an offset the instant is unknown: the guard's clock then
 	}
 	return ams.Done(at)
 }
 
 // repeated says what it means that the transfer code was known already, or known no more: the books decide.
 func (c *core) repeated(ctx context.Context, s step, told error) ams.Outcome[time.Time] {
+	if s.action == actionPrepare {
+		return ams.Done(time.Time{}) // the books do not show the code of a hold
+	}
 	return ams.Match(c.rows(ctx, s.move.Account, s.code),
 		func(found rows) ams.Outcome[time.Time] {
 			switch {
-			case s.action == actionPrepare && found.hold.Minor > 0:
-				return same(found.hold, money.Amount{Minor: s.move.Amount.Minor + s.fee, Currency: s.move.Amount.Currency}, told)
 			case s.action == actionCreate && s.role == rolePayer && found.debit.Minor > 0:
 				return same(found.debit, s.move.Amount, told)
 			case s.action == actionCreate && s.role == rolePayee && found.credit.Minor > 0:
 				return same(found.credit, s.move.Amount, told)
 			case s.action == actionRelease && found.debit.Minor > 0:
 				return ams.Rejected[time.Time](ams.CodeHoldBooked, "%s", told)
-			case s.action == actionRelease && found.hold.Minor > 0 && found.released:
+			case s.action == actionRelease: // the hold was placed, is not open and was not booked
 				return ams.Done(time.Time{})
-			case s.action == actionRelease && found.hold.Minor == 0:
-				return ams.Rejected[time.Time](ams.CodeHoldNotFound, "%s", told)
 			default:
 				return ams.Unknown[time.Time](fmt.Errorf("%w, and its books have no trace of that", told))
 			}

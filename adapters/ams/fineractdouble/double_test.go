@@ -122,7 +122,7 @@ func TestTransfers(t *testing.T) {
 		{"PREPARE of a payee does nothing, not even look", "PREPARE PAYEE nobody t 2.00 = 200", "10.00 10.00", "0.00 0.00"},
 		{"PREPARE twice", "PREPARE PAYER alice t 2.00 = 200; PREPARE PAYER alice t 2.00 = 403 " + onHold, "10.00 8.00", "0.00 0.00"},
 		{"PREPARE after the hold was released", "PREPARE PAYER alice t 2.00 = 200; RELEASE PAYER alice t 2.00 = 200; PREPARE PAYER alice t 2.00 = 403 " + onHold, "10.00 10.00", "0.00 0.00"},
-		{"PREPARE of too much", "PREPARE PAYER alice t 10.01 = 403 error.msg.savingsaccount.transaction.insufficient.account.balance.withdraw", "10.00 10.00", "0.00 0.00"},
+		{"PREPARE of too much", "PREPARE PAYER alice t 10.01 = 403 error.msg.savingsaccount.transaction.insufficient.account.balance", "10.00 10.00", "0.00 0.00"},
 		{"CREATE of a held payer", "PREPARE PAYER alice t 2.00 = 200; CREATE PAYER alice t 2.00 = 200", "8.00 8.00", "0.00 0.00"},
 		{"CREATE without a hold", "CREATE PAYER alice t 2.00 = 404 " + missing, "10.00 10.00", "0.00 0.00"},
 		{"CREATE of another total than the hold's", "PREPARE PAYER alice t 2.00 = 200; CREATE PAYER alice t 1.00 = 404 " + missing, "10.00 8.00", "0.00 0.00"},
@@ -179,8 +179,7 @@ func TestThereIsNoStatus(t *testing.T) {
 	id := page["pageItems"].([]any)[0].(map[string]any)["id"]
 	_, _, account, _ := b.send("GET", fmt.Sprintf("/savingsaccounts/%v?associations=transactions", id), "", nil)
 	newest := account["transactions"].([]any)[0].(map[string]any)
-	detail := newest["paymentDetailData"].(map[string]any)
-	if detail["receiptNumber"] != "t" || detail["routingCode"] != "INTEROPERATION" || fmt.Sprint(newest["transactionType"].(map[string]any)["id"]) != "20" {
+	if newest["paymentDetailData"] != nil || fmt.Sprint(newest["transactionType"].(map[string]any)["id"]) != "20" { // a hold shows no transfer code
 		t.Errorf("the newest transaction is %v", newest)
 	}
 }
@@ -229,7 +228,7 @@ func TestTheSameKeyAtOnceIs425(t *testing.T) {
 	b.balance("bob", "2.00", "2.00")
 }
 
-func TestAnOptimisticLockHasNoEffectAndLeavesTheKeyFree(t *testing.T) {
+func TestAnOptimisticLockHasNoEffectAndIsStoredUnderItsKey(t *testing.T) {
 	b := newBank(t, fineractdouble.Options{Seed: 3, Conflicts: 0.9})
 	seen := map[int]int{}
 	for range 50 {
@@ -239,10 +238,10 @@ func TestAnOptimisticLockHasNoEffectAndLeavesTheKeyFree(t *testing.T) {
 			break
 		}
 	}
-	if seen[409] == 0 || seen[200] == 0 {
+	if seen[409] != 2 || len(seen) != 1 {
 		t.Errorf("the answers were %v", seen)
 	}
-	b.balance("bob", "2.00", "2.00")
+	b.balance("bob", "0.00", "0.00")
 }
 
 func TestWhoMayAsk(t *testing.T) {
@@ -318,7 +317,7 @@ func TestSavingsAndLoans(t *testing.T) {
 	b.balance("alice", "10.00", "10.00")
 	b.send("POST", alice+"?command=block", "", map[string]any{})
 	status, code = b.transfer("CREATE", "PAYEE", "alice", "t", "1.00")
-	b.expect(status, code, 403, "error.msg.interop.transaction.not.allowed")
+	b.expect(status, code, 403, "error.msg.saving.account.blocked.transaction.not.allowed")
 	b.send("POST", alice+"?command=unblock", "", map[string]any{})
 	status, _, quote, _ := b.send("POST", "/interoperation/quotes", "", map[string]any{
 		"transactionCode": "t", "quoteCode": "q", "accountId": "alice", "transactionRole": "PAYER", "amountType": "SEND", "amount": map[string]any{"amount": 1, "currency": "USD"},

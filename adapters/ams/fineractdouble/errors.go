@@ -46,9 +46,16 @@ const (
 	codeNotAllowed   = "error.msg.interop.transaction.not.allowed"
 	codeNoParty      = "error.msg.interop.account.not.found"
 	codeNoSavings    = "error.msg.saving.account.id.invalid"
-	codeCurrency     = "error.msg.currency.different"
+	codeCurrency     = "error.msg.accounttransfer.different.currencies"
 	codeDuplicateID  = "error.msg.interop.duplicate.account.identifier"
 )
+
+// blockCodes are the errors of a commit on a blocked account, by its sub-status.
+var blockCodes = map[string]string{
+	"BLOCK":        "error.msg.saving.account.blocked.transaction.not.allowed",
+	"BLOCK_DEBIT":  "error.msg.savings.account.debit.transaction.not.allowed",
+	"BLOCK_CREDIT": "error.msg.savings.account.credit.transaction.not.allowed",
+}
 
 func (s *Server) alreadyOnHold(code string) answer {
 	if s.options.SwappedCodes {

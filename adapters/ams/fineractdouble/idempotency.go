@@ -42,16 +42,16 @@ func (s *Server) command(w http.ResponseWriter, r *http.Request, c command) {
 	if key != "" {
 		if known := s.begin(key); known != nil {
 			if known.answer == nil {
-				write(w, failed(425, "error.msg.idempotent.command.under.processing", "The command is still running", ""), false)
+				write(w, failed(425, "error.msg.idempotent.command.under.processing", "The command is still running", ""), true)
 				return
 			}
 			write(w, *known.answer, true)
 			return
 		}
 	}
-	a, locked := s.run(admitted, c)
+	a := s.run(admitted, c)
 	if key != "" {
-		s.keep(key, a, locked)
+		s.keep(key, a)
 	}
 	write(w, a, false)
 }
@@ -67,18 +67,14 @@ func (s *Server) begin(key string) *result {
 	return nil
 }
 
-// keep stores the answer to a command; one that lost against an optimistic lock leaves its key free.
-func (s *Server) keep(key string, a answer, locked bool) {
+// keep stores the answer to a command, a lost optimistic lock included.
+func (s *Server) keep(key string, a answer) {
 	s.keys.Lock()
 	defer s.keys.Unlock()
-	if locked {
-		delete(s.results, key)
-		return
-	}
 	s.results[key].answer = &a
 }
 
-func (s *Server) run(c *call, todo command) (a answer, locked bool) {
+func (s *Server) run(c *call, todo command) answer {
 	s.mu.Lock()
 	conflict := s.random.Float64() < s.options.Conflicts
 	pause := time.Duration(s.random.Int64N(int64(s.options.Slow) + 1))
@@ -87,9 +83,9 @@ func (s *Server) run(c *call, todo command) (a answer, locked bool) {
 		time.Sleep(pause)
 	}
 	if conflict {
-		return failed(409, "error.msg.platform.service.optimistic.lock", "Row was updated by another transaction", ""), true
+		return failed(409, "error.msg.platform.service.query.conflict", "Concurrent modification", "")
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return todo.do(c), false
+	return todo.do(c)
 }

@@ -46,8 +46,9 @@ func savings(a *account, transactions bool) map[string]any {
 	held := money.Amount{Minor: a.balance().Minor - a.available().Minor, Currency: a.currency}
 	shown := map[string]any{
 		"id": a.id, "accountNo": "00000" + strconv.FormatInt(a.id, 10), "externalId": a.externalID, "clientId": a.clientID, "clientName": a.holder,
-		"status":   map[string]any{"id": status, "value": value, "active": !a.closed, "closed": a.closed},
-		"currency": map[string]any{"code": a.currency}, "savingsAmountOnHold": decimal(held),
+		"status":    map[string]any{"id": status, "value": value, "active": !a.closed, "closed": a.closed},
+		"subStatus": map[string]any{"block": a.blocked == "BLOCK", "blockDebit": a.blocked == "BLOCK_DEBIT", "blockCredit": a.blocked == "BLOCK_CREDIT"},
+		"currency":  map[string]any{"code": a.currency}, "savingsAmountOnHold": decimal(held),
 		"summary": map[string]any{"accountBalance": decimal(a.balance()), "availableBalance": decimal(a.available())},
 	}
 	if transactions {
@@ -69,7 +70,14 @@ func transaction(a *account, l *line) map[string]any {
 			"amountHold": l.kind == typeHold, "amountRelease": l.kind == typeRelease,
 		},
 	}
-	if l.receipt != "" {
+	shown["entryType"] = "DEBIT"
+	if l.kind == typeDeposit || l.kind == typeRelease {
+		shown["entryType"] = "CREDIT"
+	}
+	if l.note != "" {
+		shown["note"] = l.note
+	}
+	if l.receipt != "" && l.kind != typeHold && l.kind != typeRelease {
 		shown["paymentDetailData"] = map[string]any{
 			"id": l.id, "paymentType": map[string]any{"id": 1, "name": "Money Transfer"}, "accountNumber": a.externalID, "checkNumber": "",
 			"routingCode": l.routing, "receiptNumber": l.receipt, "bankNumber": "",

@@ -1,11 +1,11 @@
 // Package fineractdouble is a double of Apache Fineract 1.x for tests and simulations: its interoperation API, and as much of
 // savings, loans, clients and payment types as goes with it, on the wire as Fineract has it, faults included. It exists because
-// Fineract itself cannot be had from a package registry; it is made from Fineract's source, not from a run of it.
+// Fineract itself cannot be had from a package registry; it is made from Fineract's source and from recordings of version 1.10.1.
 //
 // What it reproduces on purpose: accounts are named by external id; one tenant per header; HTTP Basic or a bearer token; commands
 // are stored under their Idempotency-Key and replayed with x-served-from-cache, failures too; 425 while a command with the key
 // runs; 409 on optimistic locks; one error code for a hold that never was, was released or was committed; a commit after a
-// release; no status query; holds that never expire.
+// release; no status query; holds that never expire, show no transfer code and are accepted on blocked accounts.
 package fineractdouble
 
 import (
@@ -39,7 +39,7 @@ type Options struct {
 	Conflicts float64
 	// Slow is how long at most a command runs, which is when the same key gets 425.
 	Slow time.Duration
-	// SwappedCodes has the errors of a second PREPARE and a second CREATE carry each other's code, as some versions do.
+	// SwappedCodes has the errors of a second PREPARE and a second CREATE carry each other's code, as in version 1.10.1.
 	SwappedCodes bool
 	// WithdrawalFee is the fee in minor units that a quote to a payer names and the commit of a payer's transfer charges, whatever
 	// its fspFee says. Zero is none.

@@ -3,12 +3,16 @@ package fineractdouble
 import (
 	"encoding/json"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
 // interoperation is the routing code that marks transactions of transfers.
 const interoperation = "INTEROPERATION"
+
+// tenantZone is the time zone of Fineract's default tenant.
+var tenantZone = time.FixedZone("IST", 5*3600+1800)
 
 // wireAmount is an amount in a request: a number or a decimal string.
 type wireAmount struct {
@@ -75,7 +79,7 @@ func (r *interopRequest) account(b *bank) (*account, money.Amount, *answer) {
 	case amount.Currency != a.currency:
 		no := failed(403, codeCurrency, "Different currencies", "currency")
 		return nil, amount, &no
-	case !a.allows(r.role == "PAYER"):
+	case a.closed: // a block stops the commit only
 		no := failed(403, codeNotAllowed, "Transaction not allowed on account "+r.accountID, "")
 		return nil, amount, &no
 	}
@@ -121,7 +125,7 @@ func (s *Server) transfer(c *call) answer {
 	}
 	return answer{200, map[string]any{
 		"transactionCode": r.transactionCode, "transferCode": r.transferCode, "state": "ACCEPTED", "expiration": nil,
-		"completedTimestamp": s.options.Now().UTC().Format("2006-01-02T15:04:05.000"),
+		"completedTimestamp": s.options.Now().In(tenantZone).Format("2006-01-02T15:04:05-0700"),
 	}}
 }
 
@@ -139,8 +143,7 @@ func (s *Server) prepare(c *call, r *interopRequest) *answer {
 		return no
 	}
 	if a.available().Minor < total.Minor {
-		no := insufficient()
-		return &no
+		return new(failed(403, codeInsufficient, "Insufficient account balance.", "transactionAmount"))
 	}
 	if a.find(typeHold, r.transferCode) != nil { // released or not
 		no := s.alreadyOnHold(r.transferCode)
@@ -163,6 +166,9 @@ func (s *Server) commit(c *call, r *interopRequest) *answer {
 	if a.find(kind, r.transferCode) != nil {
 		no := s.alreadyCommitted(r.transferCode)
 		return &no
+	}
+	if !a.allows(kind == typeWithdrawal) {
+		return new(failed(403, blockCodes[a.blocked], "The account is blocked", ""))
 	}
 	if kind == typeWithdrawal {
 		if no := s.giveUpHold(c, r, a, amount); no != nil {
@@ -193,8 +199,7 @@ func (s *Server) giveUpHold(c *call, r *interopRequest, a *account, amount money
 		free += hold.amount.Minor
 	}
 	if free < max(total.Minor, amount.Minor+s.options.WithdrawalFee) {
-		no := insufficient()
-		return &no
+		return new(failed(403, codeInsufficient, "Insufficient account balance.", "transactionAmount"))
 	}
 	s.releaseHold(c, a, hold)
 	return nil

@@ -30,9 +30,16 @@ func (g *Guard) HeldBefore(ctx context.Context, before time.Time, limit int) ams
 			if move != nil {
 				hold.Placed, hold.Expires = move.At, move.Expires
 			}
-			if hold.Placed.Before(before) {
-				kept = append(kept, hold)
+			if !hold.Placed.Before(before) || len(kept) == limit {
+				continue
 			}
+			if move != nil { // a core that cannot tell holds apart lists ended ones too
+				status, known := g.Status(ctx, hold.Reference).Value()
+				if known && status.State != ams.StateHeld {
+					continue
+				}
+			}
+			kept = append(kept, hold)
 		}
 		return ams.Done(kept)
 	})

@@ -1,0 +1,127 @@
+package fineract
+
+import (
+	"context"
+	"fmt"
+	"hash/crc32"
+	"net/http"
+	"sort"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/wire"
+)
+
+const (
+	// mostRepeats bounds how often a command is sent in one attempt.
+	mostRepeats = 6
+	// abandonAfter is the age of an operation from which a key that keeps responding 425 counts as left behind by a crash.
+	abandonAfter = time.Minute
+)
+
+// The verdicts on an idempotency key. Fineract replays whatever it stored under a key, so a command that failed there needs the next
+// key; the transfer code prevents a second effect. A key has one verdict, so no worker moves on from a key whose rejection another
+// worker has reported.
+const (
+	keySpent    = "spent"
+	keyRejected = "rejected"
+)
+
+func (c *core) keyNote(s step, n int) string { return "key:" + s.key(c.options.Tenant, n) }
+
+// currentKey returns the number of the first key of a step that is not spent.
+func (c *core) currentKey(ctx context.Context, s step) (int, error) {
+	return c.firstNote(ctx, func(n int) string { return c.keyNote(s, n) }, func(note []byte) bool { return string(note) != keySpent })
+}
+
+// firstNote finds the first of a series of notes that matches, by doubling and halving. All later ones must match too.
+func (c *core) firstNote(ctx context.Context, name func(int) string, match func([]byte) bool) (n int, err error) {
+	matches := func(n int) bool {
+		var note []byte
+		if err == nil {
+			note, err = c.options.Notes.Read(ctx, name(n))
+		}
+		return err != nil || match(note)
+	}
+	for !matches(n) {
+		n = 2*n + 1
+	}
+	n = sort.Search(n, matches)
+	return n, err
+}
+
+// verdict returns what a response means for its key; empty if the key stays in use.
+func (c *core) verdict(s step, reply wire.Reply, lastRepeat bool) string {
+	stored := reply.Header.Get("x-served-from-cache") == "true"
+	_, rejected := refusal(reply)
+	switch {
+	case reply.Status == http.StatusConflict && (stored || len(codes(reply)) > 0), reply.Status >= 500 && stored, rejected && s.halfway && stored:
+		return keySpent
+	case reply.Status == http.StatusTooEarly && lastRepeat && c.options.Now().Sub(s.move.At) > abandonAfter:
+		return keySpent
+	case rejected && !s.halfway:
+		return keyRejected
+	}
+	return ""
+}
+
+// command sends one command until Fineract has a response to it.
+func (c *core) command(ctx context.Context, s step, path string, body any) ams.Outcome[wire.Reply] {
+	key, err := c.currentKey(ctx, s)
+	if err != nil {
+		return ams.NotSent[wire.Reply](err)
+	}
+	var last error
+	for repeat := range mostRepeats {
+		if repeat > 0 && !wire.Wait(ctx, 10*time.Millisecond<<repeat) {
+			break
+		}
+		reply, err := c.call(ctx, http.MethodPost, path, s.key(c.options.Tenant, key), body)
+		if err != nil && last != nil {
+			return ams.Unknown[wire.Reply](fmt.Errorf("%w; then: %w", last, err)) // the one before may still run
+		}
+		if err != nil {
+			return failed(err)
+		}
+		last = fmt.Errorf("fineract answers %d to %s: %s", reply.Status, s.action, reason(reply))
+		var noted []byte
+		if verdict := c.verdict(s, reply, repeat == mostRepeats-1); verdict != "" {
+			if noted, _, err = c.options.Notes.Once(ctx, c.keyNote(s, key), []byte(verdict)); err != nil {
+				return ams.Unknown[wire.Reply](err)
+			}
+		}
+		if string(noted) == keySpent {
+			key++
+		} else if reply.Status != http.StatusTooEarly && reply.Status != http.StatusConflict {
+			return ams.Done(reply)
+		}
+	}
+	return ams.Unknown[wire.Reply](last)
+}
+
+func failed(err error) ams.Outcome[wire.Reply] {
+	if wire.IsNotSent(err) {
+		return ams.NotSent[wire.Reply](err)
+	}
+	return ams.Unknown[wire.Reply](err)
+}
+
+// accountLocks serialise this process's writes to an account. Of concurrent ones, all but one lose against Fineract's optimistic lock.
+type accountLocks [256]chan struct{}
+
+func newAccountLocks() (locks accountLocks) {
+	for i := range locks {
+		locks[i] = make(chan struct{}, 1)
+	}
+	return locks
+}
+
+func (l *accountLocks) lock(ctx context.Context, account ams.Account) (unlock func(), err error) {
+	slot := l[crc32.ChecksumIEEE([]byte(account))%uint32(len(l))]
+	select {
+	case slot <- struct{}{}:
+		return func() { <-slot }, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
