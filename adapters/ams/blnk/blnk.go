@@ -8,7 +8,8 @@
 // Blnk stores nothing when it refuses. So that a refusal stays one whatever arrives late, its reference is then taken by a
 // transaction between two balances of payhub's own, which is voided. An expiry is not told to Blnk: it would give the money back
 // although a scheme may still commit. A part of a hold is never committed, although Blnk can: such a commit has no reference, so
-// sent twice it would debit twice. Blnk has no standing of an account and no fees. What Blnk lacks beside that is added by package
+// sent twice it would debit twice. A balance that is kept at another precision than the minor unit of its currency is rejected.
+// Blnk has no standing of an account and no fees. What Blnk lacks beside that is added by package
 // guard.
 package blnk
 
@@ -174,8 +175,21 @@ func (c *core) balance(ctx context.Context, id ams.Account) ams.Outcome[balance]
 	case !found:
 		return ams.Rejected[balance](ams.CodeAccountNotFound, "there is no balance %q", id)
 	default:
-		return ams.Done(b)
+		return c.checkPrecision(ctx, b)
 	}
+}
+
+// checkPrecision rejects a balance that is not kept in minor units of its currency. A balance is a bare integer to which Blnk adds
+// amounts of any precision, so the first transaction into it decides what it means.
+func (c *core) checkPrecision(ctx context.Context, b balance) ams.Outcome[balance] {
+	first, err := filter[transaction](ctx, c, "transactions", query{Filters: []condition{is("destination", b.ID)}, Limit: 1, SortBy: "created_at", Order: "asc"})
+	if err != nil {
+		return ams.NotSent[balance](err)
+	}
+	if want := precision(money.Currency(b.Currency)); len(first) > 0 && first[0].Precision != 0 && first[0].Precision != want {
+		return ams.Rejected[balance](ams.CodeUnsupported, "balance %q is kept at precision %d, and %s needs %d", b.ID, first[0].Precision, b.Currency, want)
+	}
+	return ams.Done(b)
 }
 
 // Balance is what Blnk says: what is inflight out of the account is held.

@@ -42,6 +42,7 @@ type transaction struct {
 	Currency    string      `json:"currency"`
 	Status      string      `json:"status"`
 	Amount      json.Number `json:"precise_amount"`
+	Precision   int64       `json:"precision"`
 	CreatedAt   time.Time   `json:"created_at"`
 	Meta        struct {
 		Payhub string `json:"payhub"`
@@ -148,6 +149,13 @@ func failed(err error) ams.Outcome[time.Time] {
 
 // find reads a transaction by its reference.
 func (c *core) find(ctx context.Context, r ams.Reference) (transaction, bool, error) {
+	if strings.Contains(string(r), "/") { // Blnk has no route for it, escaped or not
+		found, err := filter[transaction](ctx, c, "transactions", query{Filters: []condition{is("reference", string(r))}, Limit: 1})
+		if len(found) == 0 {
+			return transaction{}, false, err
+		}
+		return found[0], true, err
+	}
 	return ask[transaction](ctx, c, http.MethodGet, "/transactions/reference/"+url.PathEscape(string(r)), nil)
 }
 

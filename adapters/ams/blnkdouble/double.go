@@ -23,6 +23,7 @@ type Transaction struct {
 	Currency    string         `json:"currency"`
 	Status      string         `json:"status"`
 	Amount      int64          `json:"precise_amount"`
+	Precision   int64          `json:"precision"`
 	CreatedAt   time.Time      `json:"created_at"`
 	Meta        map[string]any `json:"meta_data"`
 }
@@ -320,6 +321,9 @@ func (s *Server) showTransaction(r *http.Request) (int, any) {
 }
 
 func (s *Server) showReference(r *http.Request) (int, any) {
+	if strings.Contains(r.PathValue("reference"), "/") { // Blnk's router decodes the path first
+		return 404, "404 page not found"
+	}
 	if t := s.byReference(r.PathValue("reference")); t != nil {
 		return 200, t
 	}

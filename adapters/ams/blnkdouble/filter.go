@@ -27,6 +27,8 @@ func (t *Transaction) column(name string) string {
 		return t.ID
 	case "parent_transaction":
 		return t.Parent
+	case "reference":
+		return t.Reference
 	case "source":
 		return t.Source
 	case "destination":
