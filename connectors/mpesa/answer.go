@@ -8,6 +8,7 @@ type Answer struct {
 	contract.Result
 	Accepted          bool
 	CheckoutRequestID string // M-PESA's id of the push; empty when its answer is not known
+	Receipt           string // the MpesaReceiptNumber of a paid push, if its callback has brought it
 }
 
 var pending = contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "the customer has not answered yet"}

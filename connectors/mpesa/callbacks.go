@@ -10,13 +10,16 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"regexp"
 )
 
 // Notification is a callback of M-PESA: it is about a push for a payment of a tenant. Code is what its URL ends with, see
-// Client.Told. Its claims are not kept: only a query is believed.
+// Client.Told. The outcome that it claims is not kept: only a query is believed.
 type Notification struct {
 	Tenant, TransactionID, Code string
 	CheckoutRequestID           string
+	// Receipt is the MpesaReceiptNumber, which customers quote and no query returns; empty if the callback has none.
+	Receipt string
 }
 
 // ErrForeign means that a callback is none of ours: nobody but M-PESA is told the URLs, and each is for one payment.
@@ -48,6 +51,7 @@ func Callbacks(prefix string, take func(context.Context, Notification) error) ht
 			Body struct {
 				Callback struct {
 					CheckoutRequestID string
+					CallbackMetadata  metadata
 				} `json:"stkCallback"`
 			}
 		}
@@ -60,7 +64,7 @@ func Callbacks(prefix string, take func(context.Context, Notification) error) ht
 			answer(w, http.StatusBadRequest, 1, "the callback is about no push")
 			return
 		}
-		switch err := take(r.Context(), Notification{r.PathValue("tenant"), r.PathValue("transactionId"), r.PathValue("code"), id}); {
+		switch err := take(r.Context(), Notification{r.PathValue("tenant"), r.PathValue("transactionId"), r.PathValue("code"), id, body.Body.Callback.CallbackMetadata.receipt()}); {
 		case errors.Is(err, ErrForeign):
 			answer(w, http.StatusForbidden, 1, "the callback belongs to no push")
 		case err != nil:
@@ -70,6 +74,25 @@ func Callbacks(prefix string, take func(context.Context, Notification) error) ht
 		}
 	})
 	return mux
+}
+
+// metadata is what the callback of a paid push says about the payment.
+type metadata struct {
+	Item []struct {
+		Name  string
+		Value any
+	}
+}
+
+var receiptNumber = regexp.MustCompile(`^\w{1,32}$`)
+
+func (m metadata) receipt() string {
+	for _, item := range m.Item {
+		if number, _ := item.Value.(string); item.Name == "MpesaReceiptNumber" && receiptNumber.MatchString(number) {
+			return number
+		}
+	}
+	return ""
 }
 
 func answer(w http.ResponseWriter, status, code int, words string) {

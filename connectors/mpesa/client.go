@@ -32,6 +32,8 @@ type Config struct {
 	Tenant string
 	// Shortcode is the business that is paid, Passkey its secret for pushes.
 	Shortcode, Passkey string
+	// Till is the Buy Goods till that is paid, with Shortcode as its store or head office number; empty pays Shortcode as a Pay Bill.
+	Till string
 	// ConsumerKey and ConsumerSecret are exchanged for bearer tokens.
 	ConsumerKey, ConsumerSecret string
 	// Timeout is how long one call may take; 0 is 10 s.

@@ -136,6 +136,21 @@ func TestPushAnswers(t *testing.T) {
 	}
 }
 
+func TestAPushPaysATill(t *testing.T) {
+	var sent map[string]string
+	server := httptest.NewServer(answering(func(_ string, body map[string]string) { sent = body }, 200, `{}`))
+	defer server.Close()
+	c, err := mpesa.New(mpesa.Config{
+		BaseURL: server.URL, CallbackURL: server.URL, Shortcode: "174379", Till: "555", Passkey: "p", ConsumerKey: "k", ConsumerSecret: "s", HTTP: server.Client(),
+	})
+	if err == nil {
+		_, err = c.Push(t.Context(), push("10", "KES"))
+	}
+	if err != nil || sent["TransactionType"] != "CustomerBuyGoodsOnline" || sent["PartyB"] != "555" || sent["BusinessShortCode"] != "174379" {
+		t.Errorf("%v, %v", sent, err)
+	}
+}
+
 func TestThrottlingWithStatus500IsBusy(t *testing.T) {
 	for _, code := range []string{"500.003.02", "500.003.03"} {
 		c := against(t, answering(nil, 500, `{"errorCode":"`+code+`"}`), "https://hub.example/cb")

@@ -55,6 +55,9 @@ func (c *Client) Push(ctx context.Context, r PushRequest) (Answer, error) {
 		PartyA: number, PartyB: c.config.Shortcode, PhoneNumber: number, CallBackURL: c.CallbackURL(r.TransactionID),
 		Reference: cut(r.Reference, 12), Note: cut(r.Note, 13),
 	}
+	if c.config.Till != "" {
+		body.Type, body.PartyB = "CustomerBuyGoodsOnline", c.config.Till
+	}
 	if body.Reference == "" {
 		body.Reference = cut(r.TransactionID, 12)
 	}

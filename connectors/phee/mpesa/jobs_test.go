@@ -159,6 +159,9 @@ func TestTheFlowHearsTheTruthOnce(t *testing.T) {
 				t.Fatalf("%d pushes, %d messages: %+v", b.sim.Pushes(), len(messages), messages)
 			}
 			m := messages[0]
+			if test.fault == mpesasim.None && !strings.Contains(string(m.Variables), `"book":{"outcome":"done","reference":"Rws_CO_1"`) {
+				t.Errorf("the receipt number is not the booking's reference: %s", m.Variables)
+			}
 			if m.Name != "transaction-request" || m.Key != "t-1" || m.Aliases[0] != (contract.Alias{API: mpesa.APICheckout, Key: "ws_CO_1"}) || m.PatienceSeconds < 300 {
 				t.Errorf("%+v", m)
 			}

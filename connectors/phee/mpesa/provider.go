@@ -28,6 +28,7 @@ const MessageTransactionRequest = "transaction-request"
 // The names of variables of the M-PESA flows.
 const (
 	varCheckoutID = "mpesaTransactionId" // M-PESA's id of the push, its CheckoutRequestID
+	varReceipt    = "mpesaReceiptNumber"
 	varServerID   = "serverTransactionId"
 	varRetries    = "mpesaTransactionStatusRetryCount"
 	varTimer      = "timer" // how long the flow waits, in ISO 8601
@@ -64,6 +65,9 @@ func collected(answer mpesa.Answer) shape.Variables {
 	}
 	switch answer.Outcome {
 	case contract.Done:
+		if answer.Receipt != "" { // payments are searchable by the references of their movements
+			v[varReceipt], answer.Reference = answer.Receipt, answer.Receipt
+		}
 		v.With(shape.Variables{
 			contract.VarBook: answer.Result, shape.VarTransactionFailed: false, shape.VarTransferState: shape.StateCommitted,
 			shape.VarError: nil, varErrorCode: nil, varErrorText: nil,

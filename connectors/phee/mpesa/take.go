@@ -21,7 +21,9 @@ func (c Connector) Take(ctx context.Context, n mpesa.Notification) error {
 	if err := c.own(ctx, n.Tenant, n.TransactionID, n.CheckoutRequestID); err != nil {
 		return err
 	}
-	done, err := c.tell(ctx, n.Tenant, n.TransactionID, p.Query(ctx, n.CheckoutRequestID))
+	answer := p.Query(ctx, n.CheckoutRequestID)
+	answer.Receipt = n.Receipt
+	done, err := c.tell(ctx, n.Tenant, n.TransactionID, answer)
 	if err == nil && !done {
 		err = ErrNotOver
 	}
