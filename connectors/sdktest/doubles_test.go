@@ -75,7 +75,7 @@ var doubles = []double{
 			}}
 			return b.subject()
 		},
-		fails: []string{"crash before the call"},
+		fails: []string{"rejected repeat", "crash before the call"},
 	},
 	{
 		fault: "it sends again when the connection breaks",
@@ -108,7 +108,7 @@ var doubles = []double{
 			}
 			return o
 		}}),
-		fails: []string{"lost answer", "silent target"},
+		fails: []string{"rejected repeat", "lost answer", "silent target"},
 	},
 	{
 		fault: "it treats any 4xx as a rejection",
