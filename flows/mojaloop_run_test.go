@@ -41,6 +41,7 @@ var payerEnds = map[string]string{
 	"an-answer-of-another-tenant-is-none": "RESERVED",
 
 	"rejected-by-an-operator-and-the-scheme-has-committed": "COMMITTED", "rejected-by-an-operator-and-held-until-the-expiry": "ABORTED",
+	"an-error-after-an-unknown-send-may-be-about-the-repeat": "COMMITTED",
 
 	"booking-refused-then-taken": "COMMITTED", "booking-unknown-it-was-there": "COMMITTED",
 	"release-unknown-it-was-there": "ABORTED", "release-unknown-sent-again": "ABORTED",
