@@ -75,7 +75,7 @@ var doubles = []double{
 			}}
 			return b.subject()
 		},
-		fails: []string{"crash before the call"},
+		fails: []string{"rejected repeat", "crash before the call"},
 	},
 	{
 		fault: "it sends again when the connection breaks",
@@ -108,7 +108,18 @@ var doubles = []double{
 			}
 			return o
 		}}),
-		fails: []string{"lost answer", "silent target"},
+		fails: []string{"rejected repeat", "lost answer", "silent target"},
+	},
+	{
+		fault: "it treats any 4xx as a rejection",
+		make: broken(bank{send: func(b *bank, ctx context.Context, j job) outcome {
+			sent := b.pay(ctx, j)
+			if err := sent.Err(); err != nil && strings.HasPrefix(err.Error(), "the bank answered 4") {
+				return sdk.Rejected[receipt]("Refused", "the bank rejected it")
+			}
+			return sent
+		}}),
+		fails: []string{"rejected repeat"},
 	},
 	{
 		fault: "it waits for an answer for as long as it takes",

@@ -23,8 +23,9 @@ const (
 	statusVoid     = "VOID"
 )
 
-// The codes of refusals.
+// The codes of refusals. Any other code says nothing about the money.
 const (
+	codeInvalid      = "TXN_VALIDATION_ERROR"
 	codeInsufficient = "TXN_INSUFFICIENT_FUNDS"
 	codeDuplicate    = "TXN_DUPLICATE_REFERENCE"
 	codeCommitted    = "TXN_ALREADY_COMMITTED"
@@ -41,6 +42,7 @@ type transaction struct {
 	Currency    string      `json:"currency"`
 	Status      string      `json:"status"`
 	Amount      json.Number `json:"precise_amount"`
+	Precision   int64       `json:"precision"`
 	CreatedAt   time.Time   `json:"created_at"`
 	Meta        struct {
 		Payhub string `json:"payhub"`
@@ -113,7 +115,7 @@ func (c *core) record(ctx context.Context, m guard.Move) ams.Outcome[time.Time] 
 		return c.repeated(ctx, m, told)
 	case f.Detail.Code == codeInsufficient:
 		return c.fence(ctx, m, f)
-	case reply.Status == http.StatusBadRequest && f.Detail.Code != "":
+	case f.Detail.Code == codeInvalid:
 		return ams.Rejected[time.Time](ams.CodeInvalidRequest, "%s", told)
 	case reply.Status == http.StatusUnauthorized || reply.Status == http.StatusForbidden:
 		return ams.NotSent[time.Time](fmt.Errorf("%w (check the key)", told))
@@ -147,6 +149,13 @@ func failed(err error) ams.Outcome[time.Time] {
 
 // find reads a transaction by its reference.
 func (c *core) find(ctx context.Context, r ams.Reference) (transaction, bool, error) {
+	if strings.Contains(string(r), "/") { // Blnk has no route for it, escaped or not
+		found, err := filter[transaction](ctx, c, "transactions", query{Filters: []condition{is("reference", string(r))}, Limit: 1})
+		if len(found) == 0 {
+			return transaction{}, false, err
+		}
+		return found[0], true, err
+	}
 	return ask[transaction](ctx, c, http.MethodGet, "/transactions/reference/"+url.PathEscape(string(r)), nil)
 }
 
