@@ -31,6 +31,9 @@ func transferPrepare(all Participants) sdk.Handler {
 				reason := "the scheme's hub refused the transfer, which may have been a repeat, and is asked: " + err.Error()
 				return sdk.Done(answer{Result: contract.SchemeResult{Result: contract.Result{Outcome: contract.Unknown, Reason: reason}}})
 			}
+			if what == accepted && t.job.Attempt > 1 { // an error callback may be about this repeat alone
+				return sdk.Done(answer{Result: contract.SchemeResult{Result: contract.Result{Outcome: contract.Unknown, Reason: "the transfer was sent more than once"}}})
+			}
 			return t.said(what, err, contract.SchemeResult{})
 		})
 }

@@ -41,7 +41,7 @@ func Handlers(o Options) []sdk.Handler {
 		Title: "Call a REST service", Version: 1,
 		Text: "Sends one HTTP request. A 2xx answer becomes status, headers and body. Any other answer below 500, except 408, 425 and 429, is a BPMN " +
 			"error whose code is the status. A POST or PATCH whose answer was lost, or whose worker was killed, is never sent again blindly: the status " +
-			"request is asked, or a person. What is idempotent is sent again; 401, 403 and 409 to such a repeat leave the outcome open.",
+			"request is asked, or a person. What is idempotent is sent again; a 4xx to a repeat is final only if the status request finds nothing.",
 		Errors: []sdk.ErrorCode{{Code: "400 to 499", Meaning: "the service refused the request"}, {Code: CodeForbidden, Meaning: "the model names a host that is not to be called"}},
 	})
 	var handlers []sdk.Handler

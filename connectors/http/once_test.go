@@ -122,7 +122,8 @@ func TestARepeatThatIsTurnedAwayIsNoRefusal(t *testing.T) {
 		{[]int{504, 403}, "", "incident"},
 		{[]int{504, 409}, "", "incident"},
 		{[]int{504, 409}, `,"statusRequest":{"url":"$/status/{{key}}"}`, "completed"},
-		{[]int{504, 422}, "", "error"},
+		{[]int{504, 422}, "", "incident"},
+		{[]int{504, 422}, `,"statusRequest":{"url":"$/status/{{key}}"}`, "completed"},
 		{[]int{409}, "", "error"},
 	} {
 		for _, headers := range []string{"", anyErrorIsARefusal} {

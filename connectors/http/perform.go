@@ -45,7 +45,12 @@ func (c *caller) do(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[
 		return notAnswered(in, withoutAddress(err))
 	}
 	defer response.Body.Close()
-	return c.judge(in, response)
+	outcome := c.judge(in, response)
+	// An earlier delivery may have been on its way when the status request found nothing.
+	if in.changes() && in.StatusRequest != nil && rejected(outcome) && (job.Attempt > 1 || turnedAway(response.StatusCode)) {
+		return c.confirm(ctx, job, outcome)
+	}
+	return outcome
 }
 
 // callContext is that of one call for a job.

@@ -17,6 +17,8 @@ import (
 var errNobodyToAsk = errors.New("the request may have been carried out, and the task has no statusRequest: find out at the service; " +
 	"if it was, complete the job; if not, set the task's variable payhubAttempt to null and resolve the incident")
 
+var errNoTrace = errors.New("the service knows nothing of the request")
+
 // resolve finds out what became of a request that may have been sent.
 func (c *caller) resolve(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
 	switch in := job.Variables; {
@@ -43,16 +45,33 @@ func (c *caller) repeat(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnkn
 	}
 	defer response.Body.Close()
 	outcome := c.judge(in, response)
-	if !turnedAway(response.StatusCode) {
+	away := turnedAway(response.StatusCode)
+	if !away && (!rejected(outcome) || !in.changes()) {
 		return outcome
 	}
-	if in.StatusRequest != nil { // some services answer every repeat so
-		if out, done := c.ask(ctx, job).Value(); done {
-			return sdk.Done(out)
-		}
+	open := sdk.Unknown[Response](fmt.Errorf("the request may have been carried out, and its repeat was answered %d", response.StatusCode))
+	switch {
+	case in.StatusRequest == nil:
+		return open
+	case away:
+		return c.confirm(ctx, job, open)
 	}
-	return sdk.Unknown[Response](fmt.Errorf("the request may have been carried out, and its repeat was answered %d", response.StatusCode))
+	return c.confirm(ctx, job, outcome)
 }
+
+// confirm returns ifAbsent only when the status request finds no trace of the request.
+func (c *caller) confirm(ctx context.Context, job sdk.Job[Request], ifAbsent sdk.MaybeUnknown[Response]) sdk.MaybeUnknown[Response] {
+	status := c.ask(ctx, job)
+	if _, done := status.Value(); done {
+		return status
+	}
+	if errors.Is(status.Err(), errNoTrace) {
+		return ifAbsent
+	}
+	return sdk.Unknown[Response](status.Err())
+}
+
+func rejected(outcome sdk.MaybeUnknown[Response]) bool { return outcome.String() == "rejected" }
 
 // turnedAway says that an answer is about the repeat alone: it was not let in, or the request before it still runs.
 func turnedAway(status int) bool {
@@ -88,7 +107,7 @@ func (c *caller) ask(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown
 	case response.StatusCode/100 == 2:
 		return sdk.Done(out)
 	case response.StatusCode == nethttp.StatusNotFound:
-		return sdk.NotSent[Response](errors.New("the service knows nothing of the request"))
+		return sdk.NotSent[Response](errNoTrace)
 	case response.StatusCode == nethttp.StatusUnauthorized:
 		c.tokens.forget(in.Authentication)
 	}

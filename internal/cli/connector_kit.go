@@ -26,7 +26,7 @@ func (a *app) connectorTestCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "test [DIR]", Short: "play the contract tests against a connector's program", Args: arguments(0, 1, "at most one folder"),
 		Long: "Builds and starts the connector that connector.json in the folder describes, in any language, and plays a gateway and\n" +
-			"a target to it that fail in thirteen ways. Nothing else needs to run.",
+			"a target to it that fail in fourteen ways. Nothing else needs to run.",
 		Example: "  payhub connector test acme-bank\n  payhub connector test --row 'lost answer' -o json",
 		RunE: func(c *cobra.Command, args []string) error {
 			rows, err := chosenRows(names)

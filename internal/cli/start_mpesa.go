@@ -50,7 +50,7 @@ func (n *node) mpesaBusinesses(faults *sim.Faults) (pheempesa.Providers, error) 
 // mpesaConfig is what a tenant's configuration says of M-PESA.
 func mpesaConfig(t config.Tenant) mpesa.Config {
 	c := mpesa.Config{
-		BaseURL: t.MPESA.URL, Tenant: t.ID, Shortcode: t.MPESA.Shortcode, Passkey: t.MPESA.Passkey,
+		BaseURL: t.MPESA.URL, Tenant: t.ID, Shortcode: t.MPESA.Shortcode, Passkey: t.MPESA.Passkey, Till: t.MPESA.Till,
 		ConsumerKey: t.MPESA.ConsumerKey, ConsumerSecret: t.MPESA.ConsumerSecret,
 	}
 	if t.MPESA.CallbackURL != "" {

@@ -161,6 +161,8 @@ type MPESA struct {
 	// Shortcode is the business that is paid, Passkey its secret for pushes.
 	Shortcode string `koanf:"shortcode"`
 	Passkey   string `koanf:"passkey"`
+	// Till is the Buy Goods till that is paid, with Shortcode as its store or head office number; empty is a Pay Bill.
+	Till string `koanf:"till"`
 	// ConsumerKey and ConsumerSecret are exchanged for bearer tokens.
 	ConsumerKey    string `koanf:"consumerKey"`
 	ConsumerSecret string `koanf:"consumerSecret"`

@@ -28,6 +28,10 @@ func TestAPersonDecidesWhatStaysUnknown(t *testing.T) {
 			decision: "rejected", meanwhile: "green 1000.00 (held 7.00), blue 0.00", want: outcome{"ABORTED", "ExtGenericServerError"},
 		},
 		{
+			name: "the credit is rejected although it was executed: it is reversed", bank: "bluebank", operation: "credit", kind: "answer-lost-after-commit",
+			decision: "rejected", meanwhile: "green 1000.00 (held 7.00), blue 7.00", want: outcome{"ABORTED", "ExtGenericServerError"},
+		},
+		{
 			name: "the credit is asked for again", bank: "bluebank", operation: "credit", kind: "answer-lost-after-commit", clear: true,
 			decision: "retry", meanwhile: "green 1000.00 (held 7.00), blue 7.00", want: committed, moved: 700,
 		},

@@ -60,7 +60,7 @@ func (s *stage) hand(ctx context.Context, jobType string) {
 
 // owner is the key of the inbox that a job belongs to.
 func owner(job *gatewaypb.ActivatedJob) string {
-	if job.Type != contract.JobStatus {
+	if job.Type != contract.JobStatus && job.Type != contract.JobReverse {
 		return fmt.Sprint(job.ProcessInstanceKey)
 	}
 	var variables struct{ Request struct{ Key string } }
@@ -147,7 +147,7 @@ func (p *play) step(ctx context.Context, words []string) error {
 // answer waits for the next job, which must be of the step's type, and answers it.
 func (p *play) answer(ctx context.Context, words []string) error {
 	from := fmt.Sprint(p.instance)
-	if words[0] == "status" {
+	if words[0] == "status" || words[0] == "reverse" {
 		from = p.id
 	}
 	var job *gatewaypb.ActivatedJob
