@@ -1,22 +1,21 @@
-# payhub: `make run` makes a first payment, `make test` runs every test, `make help` lists the rest.
+# payhub: `make run` makes a first payment, `make test` runs the fast tests, `make help` lists the rest.
 
 SHELL := /bin/sh
 GO ?= go
 TOOL := $(GO) tool -modfile=tools.mod
 BIN := bin/payhub
 STAY ?= 1
-# Property tests draw from this seed, so that a run can be repeated; make torture draws anew each time.
+# Property tests draw from this seed, so that a run can be repeated; make torture draws a new one.
 SEED ?= 1
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 LDFLAGS := -X main.version=$(VERSION)
 # Debian's RocksDB is linked as it is installed.
 export CGO_ENABLED := 1
-# Test modules and suites outside the main module; each is run when it is there.
-TEST_PACKAGES ?= ./...
-# SQLite's own code, C that was translated to Go, is not searched for races: that takes two thirds of the time of tests with ledgers.
-TEST_FLAGS ?= -race -gcflags=modernc.org/sqlite/lib=-race=false -p 2 -timeout 15m
+# Without paths in the objects, every checkout shares one build cache.
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+TEST_ENV := SEED=$(SEED) RAPID_SEED=$(SEED) RAPID_CHECKS=50 PAYHUB_BIN='$(CURDIR)/$(BIN)'
 
-.PHONY: console help run build test test-go test-modules check format lint vet mod tidy generate bench torture setup setup-test clean
+.PHONY: console help run build test test-integration check format lint vet mod tidy generated compat shellcheck console-check generate bench torture setup setup-test clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -34,15 +33,14 @@ setup: ## install what is missing to build
 setup-test: ## install what is missing to build and test
 	@.ci/setup test
 
-test: setup-test test-go test-modules ## every test; race detector on where there are goroutines
+test: build ## unit, scenario and property tests; whole hubs in process on a fake clock
+	$(TEST_ENV) $(GO) run ./test/gate test
 
-test-go: build
-	@GO='$(GO)' SEED='$(SEED)' PAYHUB_BIN='$(CURDIR)/$(BIN)' .ci/go-test $(TEST_FLAGS) $(TEST_PACKAGES)
-
-test-modules: build
+test-integration: setup-test build ## real processes and servers: cluster, crash, upgrade, Kafka, PostgreSQL, clients, browser
+	$(TEST_ENV) $(GO) run ./test/gate test-integration
 	@.ci/test-modules
 
-check: setup format vet lint mod tidy ## format, vet, lint, go.mod, house rules, docs
+check: setup-test format vet lint mod tidy generated compat shellcheck console-check ## every static check
 
 format:
 	@files=$$($(TOOL) gofumpt -l $$(.ci/go-files)); \
@@ -70,6 +68,20 @@ mod:
 tidy: ## the house rules: imports, purity, sizes, docs
 	$(GO) test -count=1 ./internal/tidy
 
+generated: ## generated code is current
+	@out=$$(mktemp -d) && trap 'rm -rf "$$out"' EXIT && OUT=$$out engine/gatewaypb/generate.sh && \
+	for file in $$(cd "$$out" && find . -name '*.go'); do cmp "$$out/$$file" "$$file" || { echo "fix: make generate"; exit 1; }; done
+
+compat: ## the Go API, commands, flags, settings and routes of the last release still exist
+	.ci/api-check
+	$(GO) test -count=1 -run '^TestReleased' ./internal/cli
+
+shellcheck:
+	git grep -Il '^#!/bin/sh' -- ':!*.go' ':!*.md' ':!Makefile' | xargs shellcheck --severity=warning
+
+console-check: ## svelte-check, and the committed console is what its sources build
+	CHECK=build test/console/run
+
 generate: setup ## rebuild generated code
 	$(GO) generate ./...
 
@@ -79,7 +91,7 @@ console: ## build the console for operators from its sources (needs Node.js 20.1
 bench: setup ## benchmarks; each figure with its ratio to a baseline of the same run
 	@.ci/bench
 
-torture: setup-test build ## the long forms: crash, fuzzing
+torture: setup-test build ## chaos, thousands of seeds and payments, fuzzing, latency marks; draws a new seed
 	@.ci/torture
 
 clean:

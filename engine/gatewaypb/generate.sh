@@ -2,7 +2,7 @@
 # Generates the Go code of the gRPC services and of exported records from their .proto files.
 # The plugins' versions are pinned here and come from the Go module proxy;
 # protoc itself is Debian's package protobuf-compiler. OUT names another target
-# folder (default: the repository itself), as the test that compares does.
+# folder (default: the repository itself), as make generated does.
 set -eu
 cd "$(dirname "$0")/../.."
 PROTOC_GEN_GO=v1.36.12

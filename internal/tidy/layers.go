@@ -66,7 +66,7 @@ var layers = []layer{
 	{"flows/contract", nil},
 	{"flows/late", []string{"connectors/sdk", "flows/contract"}},
 	{"flows", []string{"flows/contract"}},
-	{"adapters", []string{"connectors/sdk", "flows/contract", "flows/late", "internal/freeport", "internal/libcrypto"}},
+	{"adapters", []string{"connectors/sdk", "flows/contract", "flows/late", "internal/freeport", "internal/libcrypto", "internal/network"}},
 	{"hub/api", []string{"hub", "flows", "connectors/sdk"}},
 	{"hub/batch", []string{"connectors/sdk", "flows"}},
 	{"hub/callback", []string{"hub/signature", "connectors/sdk", "flows/contract", "internal/network"}},

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/bank"
 	"github.com/payhub/payhub/test/chaos/fleet"
 	"github.com/payhub/payhub/test/chaos/history"
@@ -66,7 +67,7 @@ func enter(t *testing.T, f form) *arena {
 	if testing.Short() {
 		t.Skip("starts and harms real processes: not in the short form")
 	}
-	seed := setting(t, "CHAOS_SEED", uint64(time.Now().UnixNano()))
+	seed := setting(t, "CHAOS_SEED", testkit.Seed(t))
 	t.Logf("CHAOS_SEED=%d", seed)
 	a := &arena{T: t, ctx: t.Context(), dice: rand.New(rand.NewPCG(seed, 0))}
 	a.build(f)

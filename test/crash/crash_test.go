@@ -16,6 +16,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // defaultKills is the short form: every phase is aimed at once.
@@ -26,7 +28,7 @@ func TestNothingIsLostOrDoubledByKills(t *testing.T) {
 	if testing.Short() {
 		t.Skip("kills a real process many times: not in the short form")
 	}
-	kills, seed := setting(t, "CRASH_KILLS", defaultKills), setting(t, "CRASH_SEED", uint64(time.Now().UnixNano()))
+	kills, seed := setting(t, "CRASH_KILLS", defaultKills), setting(t, "CRASH_SEED", testkit.Seed(t))
 	t.Logf("CRASH_KILLS=%d CRASH_SEED=%d", kills, seed)
 	r := &run{t: t, dice: rand.New(rand.NewPCG(seed, 0)), binary: buildPayhub(t), folder: workFolder(t), killed: map[phase]int{}}
 	var err error

@@ -107,7 +107,7 @@ func New(options ...Option) *Provider {
 	p := &Provider{
 		mux: http.NewServeMux(), now: time.Now, wallets: map[string]*wallet{}, requests: map[string]*request{},
 		closed: make(chan struct{}),
-		client: &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{}},
+		client: &http.Client{Timeout: 5 * time.Second, Transport: http.DefaultTransport.(*http.Transport).Clone()},
 	}
 	for _, o := range options {
 		o(p)

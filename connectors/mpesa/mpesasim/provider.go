@@ -98,7 +98,7 @@ func Through(transport http.RoundTripper) Option {
 func New(options ...Option) *Provider {
 	p := &Provider{
 		mux: http.NewServeMux(), balances: map[string]int64{}, closed: make(chan struct{}),
-		client: &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{}},
+		client: &http.Client{Timeout: 5 * time.Second, Transport: http.DefaultTransport.(*http.Transport).Clone()},
 	}
 	for _, o := range options {
 		o(p)

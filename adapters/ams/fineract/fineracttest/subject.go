@@ -3,6 +3,7 @@ package fineracttest
 
 import (
 	"errors"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/network"
 )
 
 // Tenant is the tenant of every subject's Fineract.
@@ -48,7 +50,12 @@ func Make(options fineractdouble.Options) (*Subject, error) {
 	s.now.Store(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC).UnixMilli())
 	options.Tenants, options.User, options.Password, options.Now = []string{Tenant, "other"}, "mifos", "password", s.Now
 	s.Double = fineractdouble.New(options)
-	s.Server = httptest.NewServer(s.Double)
+	listener, err := network.Listen("127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	s.Server = &httptest.Server{Listener: listener, Config: &http.Server{Handler: s.Double}}
+	s.Server.Start()
 	return s, s.start()
 }
 
@@ -57,7 +64,7 @@ func Moves(r *http.Request) bool { return !strings.HasSuffix(r.URL.Path, "/quote
 
 // start makes the adapter anew, as a process that restarts does. What it noted stays.
 func (s *Subject) start() (err error) {
-	s.client = &http.Client{Transport: s.network.Around(&http.Transport{MaxIdleConnsPerHost: 32}, Moves)}
+	s.client = &http.Client{Transport: s.network.Around(&http.Transport{DialContext: network.Dialer(&net.Dialer{}), MaxIdleConnsPerHost: 32}, Moves)}
 	s.system, err = fineract.New(fineract.Options{
 		URL: s.Server.URL + fineractdouble.Root, Tenant: Tenant, User: "mifos", Password: "password", Notes: s.notes, HTTP: s.client, Now: s.Now,
 	})

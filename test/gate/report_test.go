@@ -1,0 +1,45 @@
+package main
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+)
+
+func TestVerdict(t *testing.T) {
+	pass := []event{{Action: "pass", Test: "TestA"}}
+	skip := func(reason string) []event {
+		return append(pass[:1:1],
+			event{Action: "output", Test: "TestB", Output: "    b_test.go:1: " + reason + "\n"},
+			event{Action: "output", Test: "TestB", Output: "--- SKIP: TestB (0.00s)\n"},
+			event{Action: "skip", Test: "TestB"})
+	}
+	for name, c := range map[string]struct {
+		events             []event
+		strict, haveShared bool
+		passes             bool
+		prints             string
+	}{
+		"a pass":                     {pass, true, true, true, "1 passed, 0 failed"},
+		"no test":                    {nil, true, true, false, "0 passed"},
+		"a panic":                    {append(pass[:1:1], event{Action: "output", Test: "TestB", Output: "panic: boom\n"}, event{Action: "fail"}), false, true, false, "panic: boom"},
+		"an unlisted skip":           {skip("kcat is missing"), false, true, true, "p: kcat is missing"},
+		"an unlisted skip in CI":     {skip("kcat is missing"), true, true, false, "p: kcat is missing"},
+		"a listed skip in CI":        {skip("no Zeebe was named with -zeebe"), true, true, true, "1 skipped"},
+		"another tier":               {skip("runs in make torture"), true, true, true, "1 tests that another tier runs"},
+		"shared data that is absent": {skip("../shared/x is absent"), true, false, true, "1 skipped"},
+		"shared data that is there":  {skip("../shared/x is absent"), true, true, false, "1 skipped"},
+	} {
+		var out strings.Builder
+		r := newReport(&out)
+		for _, e := range c.events {
+			e.Package = module + "p"
+			if err := json.NewEncoder(r).Encode(e); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := r.summarize(c.strict, c.haveShared); (err == nil) != c.passes || !strings.Contains(out.String(), c.prints) {
+			t.Errorf("%s: %v\n%s", name, err, &out)
+		}
+	}
+}
