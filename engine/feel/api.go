@@ -3,6 +3,7 @@ package feel
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -14,7 +15,8 @@ const (
 	// Camunda is what Zeebe 8.8 evaluates (feel-scala 1.19): names are Java identifiers or quoted in backticks, a missing
 	// variable is null, ranges are tests.
 	Camunda Profile = iota
-	// DMN accepts what the standard has beyond it: ranges as values, generic type names, typed parameters.
+	// DMN is the standard: names with spaces, ranges and built-in functions as values, generic types, typed parameters and
+	// implicit conversions. What cannot be computed is null.
 	DMN
 )
 
@@ -78,6 +80,9 @@ type Program struct {
 	variables []string
 	slots     int
 	eval      node
+	cost      int            // steps of one evaluation, without its loops and calls
+	height    int            // levels of nesting
+	constants *constantTests // of unary tests; may be nil
 }
 
 // Source returns the text the program was parsed from.
@@ -159,23 +164,12 @@ func (e *ParseError) Error() string {
 // Parse reads a FEEL expression. In the DMN profile names in scope that are no plain identifiers, as "Applicant Age",
 // must be given. The error is a *ParseError.
 func Parse(src string, p Profile, names ...string) (*Program, error) {
-	tree, problem := parseExpression(src, p, names)
-	if problem != nil {
-		return nil, problem
-	}
-	c := newCompiler(p)
-	return c.program(src, c.compile(tree)), nil
+	return Parser{Profile: p, Names: names}.Parse(src)
 }
 
 // ParseUnaryTests reads unary tests, as in a cell of a decision table; names as for Parse. The error is a *ParseError.
 func ParseUnaryTests(src string, p Profile, names ...string) (*Program, error) {
-	tree, problem := parseCell(src, p, names)
-	if problem != nil {
-		return nil, problem
-	}
-	c := newCompiler(p)
-	c.push("?")
-	return c.program(src, compileTest(c, tree)), nil
+	return Parser{Profile: p, Names: names}.ParseUnaryTests(src)
 }
 
 // Eval evaluates the program. A nil scope has no variables. The error is a failed assertion or ErrBudget.
@@ -187,17 +181,23 @@ func (p *Program) Eval(env *Env, scope Scope) (Value, error) {
 // decided.
 func (p *Program) EvalTests(env *Env, scope Scope, input Value) (Value, error) {
 	m := &env.machine
-	m.start(env, scope, p)
-	if len(m.locals) > 0 {
-		m.locals[0] = input
+	if m.hosts > 0 {
+		if c := p.constants; c != nil && c.kind == input.kind {
+			m.steps -= p.cost // the host's next step notices when none are left
+			return Bool(c.match(input)), nil
+		}
+		return m.result(p.evalNested(m, scope, input))
+	}
+	m.start(env)
+	locals := slices.Grow(m.frame.locals[:0], p.slots)[:p.slots]
+	m.frame = activation{scope: scope, locals: locals, source: p.source, standard: p.profile == DMN}
+	if p.slots > 0 {
+		locals[0] = input
 	}
 	v := p.eval(m)
-	m.scope, m.nesting = nil, 0
+	m.frame.scope, m.nesting = nil, 0
 	if m.err == nil && (v.kind == KindList || v.kind == KindContext) {
 		m.measure(v, 0)
 	}
-	if m.err != nil {
-		return Null, m.err
-	}
-	return v, nil
+	return m.result(v)
 }

@@ -83,9 +83,9 @@ func subtractValues(m *machine, a, b Value) Value {
 		if v := distance(a, b); v.kind != KindNull {
 			return v
 		}
-	case m.timeline && a.kind == KindDateTime && b.kind == KindDate:
+	case m.frame.standard && a.kind == KindDateTime && b.kind == KindDate:
 		return distance(a, midnight(b))
-	case m.timeline && a.kind == KindDate && b.kind == KindDateTime:
+	case m.frame.standard && a.kind == KindDate && b.kind == KindDateTime:
 		return distance(midnight(a), b)
 	}
 	return m.warn(InvalidType, "Can't subtract '%' from '%'", "", b, a)
@@ -243,6 +243,9 @@ func raiseValue(m *machine, a, b Value) Value {
 		if v.kind != KindNumber {
 			return m.warn(InvalidType, "Expected number but found '%'", "", v)
 		}
+	}
+	if !(isInt(b) && magnitude(b.n) <= 64) && !m.step(powerSteps) {
+		return Null
 	}
 	v, ok := powerNumbers(a, b)
 	if !ok {

@@ -28,7 +28,7 @@ type (
 	between    struct{ x, low, high expr }
 	instanceOf struct {
 		x  expr
-		of *typeRef
+		of *Type
 	}
 	inTests     struct{ x, test expr }
 	conditional struct{ condition, yes, no expr }
@@ -55,8 +55,7 @@ type (
 		lowClosed, highClosed bool
 	}
 	lambda struct {
-		params   []string
-		types    []*typeRef // nil where a parameter has none
+		params   []Field
 		body     expr
 		external bool
 	}
@@ -95,11 +94,19 @@ const (
 	greaterOrEqual
 )
 
-// typeRef is a type behind "instance of" or of a parameter, with its arguments: list<number>, context<a: number>,
-// range<date>, function<number> -> string.
-type typeRef struct {
-	name   string
-	args   []*typeRef
-	keys   []string // of a context type
-	result *typeRef // of a function type
+// holds reports whether the comparison is true of two values whose order is o.
+func (op comparator) holds(o int) bool {
+	switch op {
+	case equal:
+		return o == 0
+	case notEqual:
+		return o != 0
+	case less:
+		return o < 0
+	case lessOrEqual:
+		return o <= 0
+	case greater:
+		return o > 0
+	}
+	return o >= 0
 }

@@ -1,6 +1,8 @@
 package feel
 
 import (
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -23,6 +25,8 @@ func kindsOf(list ...Kind) (k kinds) {
 	return k
 }
 
+func (k kinds) has(kind Kind) bool { return k&(1<<kind) != 0 }
+
 // letters are the types in the signatures of this package; "?" behind a letter admits null.
 var letters = map[byte]kinds{
 	'a': 1<<16 - 1,
@@ -43,6 +47,13 @@ var letters = map[byte]kinds{
 // builtins holds the signatures of each name. It is filled once, before any evaluation, and then only read.
 var builtins = collect(conversionFunctions, booleanFunctions, stringFunctions, regexFunctions, numericFunctions, listFunctions,
 	statisticFunctions, contextFunctions, temporalFunctions, rangeFunctions, engineFunctions)
+
+// standardBuiltins is builtins for the DMN profile.
+var standardBuiltins = func() map[string][]*builtin {
+	all := maps.Clone(builtins)
+	maps.Copy(all, collect(standardFunctions))
+	return all
+}()
 
 func collect(families ...[]builtin) map[string][]*builtin {
 	all := make(map[string][]*builtin)
@@ -85,43 +96,61 @@ func (b *builtin) accepts(n int) bool {
 	return n == len(b.params) || b.variadic && n >= len(b.params)
 }
 
+func (b *builtin) kindsAt(i int) kinds { return b.kinds[min(i, len(b.kinds)-1)] }
+
 // takes reports whether the arguments have the right types.
 func (b *builtin) takes(args []Value) bool {
 	for i, v := range args {
-		if b.kinds[min(i, len(b.kinds)-1)]&(1<<v.kind) == 0 {
+		if !b.kindsAt(i).has(v.kind) {
 			return false
 		}
 	}
 	return true
 }
 
-// compileCallBuiltin compiles the call of a built-in function: the signatures that fit by number or names of arguments are
-// known now; which one fits by type shows when it is called.
-func compileCallBuiltin(c *compiler, e *call, args []node, overloads []*builtin) node {
-	var fitting []*builtin
+func fitByNumber(overloads []*builtin, n int) []*builtin {
+	return slices.DeleteFunc(slices.Clone(overloads), func(b *builtin) bool { return !b.accepts(n) })
+}
+
+// fitByName chooses the parameters for named arguments: the fewest that include all the names. It returns the signatures with
+// these parameters, and the order of the arguments as argumentOrder does.
+func fitByName(overloads []*builtin, names []string) (fitting []*builtin, order []int) {
 	for _, b := range overloads {
-		if e.params == nil && b.accepts(len(args)) {
+		switch o := argumentOrder(b.params, names); {
+		case o == nil:
+		case fitting == nil || len(o) < len(order):
+			fitting, order = []*builtin{b}, o
+		case slices.Equal(b.params, fitting[0].params) && b.variadic == fitting[0].variadic:
 			fitting = append(fitting, b)
 		}
-		if e.params != nil && b.sorted(e.params) != nil {
-			fitting = append(fitting, b)
-			args = reorder(args, b.sorted(e.params))
-			break
-		}
+	}
+	return fitting, order
+}
+
+// compileCallBuiltin compiles the call of a built-in function: the signatures that fit by number or names of arguments are
+// known now; which one fits by type shows when it is called. A parameter that no argument names is null.
+func compileCallBuiltin(site *callSite, args []node, overloads []*builtin) node {
+	fitting, given, spread := fitByNumber(overloads, len(args)), len(args), false
+	if site.params != nil {
+		var order []int
+		fitting, order = fitByName(overloads, site.params)
+		args = reorder(args, order, func(*machine) Value { return Null })
+		spread = fitting != nil && fitting[0].variadic && !site.standard
 	}
 	if len(fitting) == 0 {
-		return missingFunction(e)
+		return func(m *machine) Value { return site.missing(m, given) }
 	}
-	name := e.name
 	return func(m *machine) Value {
 		base := len(m.stack)
-		for _, arg := range args {
-			m.stack = append(m.stack, arg(m))
-		}
-		given := m.stack[base:len(m.stack):len(m.stack)]
-		v := Null
-		if m.step(1) {
-			v = m.builtin(name, fitting, given)
+		values, v := pushArguments(m, args), Null
+		switch last := len(values) - 1; {
+		case !m.step(1):
+		case !spread:
+			v = m.builtin(site.name, fitting, values)
+		case values[last].kind == KindList: // feel-scala names the list of the variable arguments
+			v = m.builtin(site.name, fitting, slices.Concat(values[:last], m.items(values[last])))
+		default:
+			m.illegal(site.name, values)
 		}
 		m.stack = m.stack[:base]
 		return v
@@ -129,17 +158,36 @@ func compileCallBuiltin(c *compiler, e *call, args []node, overloads []*builtin)
 }
 
 func (m *machine) builtin(name string, fitting []*builtin, args []Value) Value {
-	for i, v := range args {
-		if v.x == rawJSON && v.kind == KindList {
-			args[i] = List(m.items(v)...) // decoded once; functions go over it as they like
-		}
+	if prepareArguments(m, args); m.err != nil {
+		return Null
 	}
 	for _, b := range fitting {
 		if b.takes(args) {
 			return b.call(m, args)
 		}
 	}
+	if m.frame.standard {
+		for _, b := range fitting {
+			if converted := b.convertArguments(m, args); b.takes(converted) {
+				return b.call(m, converted)
+			}
+		}
+	}
 	return m.illegal(name, args)
+}
+
+// prepareArguments decodes lists once, so that functions go over them as they like, and charges for long strings.
+func prepareArguments(m *machine, args []Value) {
+	steps := len(args) / nodesPerStep
+	for i, v := range args {
+		switch {
+		case v.kind == KindString:
+			steps += int(v.n / bytesPerStep)
+		case v.kind == KindList && v.x == rawJSON:
+			args[i] = List(m.items(v)...)
+		}
+	}
+	m.step(steps)
 }
 
 // illegal warns that a function does not take these arguments.
@@ -148,7 +196,7 @@ func (m *machine) illegal(name string, args []Value) Value {
 		return Null
 	}
 	var b strings.Builder
-	for i, v := range args {
+	for i, v := range args[:min(len(args), maxWarnings)] {
 		if i > 0 {
 			b.WriteString(", ")
 		}
@@ -164,26 +212,4 @@ func (m *machine) refuse(name, why string) Value {
 		m.warnings[len(m.warnings)-1].detail = why
 	}
 	return Null
-}
-
-// sorted returns for each parameter the index of the argument of its name; nil when names and parameters differ.
-func (b *builtin) sorted(names []string) []int {
-	if len(names) != len(b.params) {
-		return nil
-	}
-	order := make([]int, len(b.params))
-	for i, param := range b.params {
-		if order[i] = indexOf(names, param); order[i] < 0 {
-			return nil
-		}
-	}
-	return order
-}
-
-func reorder(args []node, order []int) []node {
-	sorted := make([]node, len(args))
-	for i, from := range order {
-		sorted[i] = args[from]
-	}
-	return sorted
 }

@@ -4,13 +4,17 @@ var contextFunctions = []builtin{
 	def("get value", "context c, key s", getValue),
 	def("get value", "m c, key s", getValue),
 	def("get value", "context c, keys l", getPath),
+	def("get value", "context c, key l", getPath),
+	def("get value", "m c, key l", getPath),
 	def("get entries", "context c", getEntries),
 	def("get entries", "m c", getEntries),
 	def("context put", "context c, key s, value a", contextPut),
 	def("context put", "context c, keys l, value a", contextPutPath),
+	def("context put", "context c, key l, value a", contextPutPath),
 	def("put", "context c, key s, value a", contextPut),
 	def("context merge", "contexts l", func(m *machine, args []Value) Value { return mergeContexts(m, args[0].items()) }),
 	def("context merge", "contexts c...", func(m *machine, args []Value) Value { return mergeContexts(m, args) }),
+	def("put all", "contexts l", func(m *machine, args []Value) Value { return mergeContexts(m, args[0].items()) }),
 	def("put all", "contexts c...", func(m *machine, args []Value) Value { return mergeContexts(m, args) }),
 	def("context", "entries l", contextOf),
 }
@@ -82,8 +86,11 @@ func putAtPath(m *machine, v Value, keys []Value, value Value) Value {
 		return Null
 	}
 	if len(keys) > 1 {
-		inner, _ := m.get(v, key)
+		inner, found := m.get(v, key)
 		if inner.kind != KindContext {
+			if found && m.frame.standard {
+				return m.refuse("context put", "the entry '"+clip(key)+"' is no context")
+			}
 			inner = NewContext()
 		}
 		if value = putAtPath(m, inner, keys[1:], value); value.kind == KindNull {
@@ -101,7 +108,7 @@ func mergeContexts(m *machine, contexts []Value) Value {
 			return Null
 		}
 		entries := m.entries(v)
-		if !m.step(len(entries)) || !m.grow(len(entries)*entrySize) {
+		if !m.step(1+len(entries)) || !m.grow(len(entries)*entrySize) {
 			return Null
 		}
 		for _, e := range entries {

@@ -18,6 +18,7 @@ var conversionFunctions = []builtin{
 	def("date and time", "from sdT", toDateTime),
 	def("date and time", "date dT, time t", dateTimeFromParts),
 	def("date and time", "date T, timezone s", dateTimeInZone),
+	def("date and time", "date T, time s", dateTimeInZone),
 	def("duration", "from s", func(_ *machine, args []Value) Value { return durationValue(args[0].str()) }),
 	def("years and months duration", "from dT, to dT", yearsMonthsBetween),
 	def("from json", "value s", fromJSON),
@@ -83,10 +84,10 @@ func dateFromParts(m *machine, args []Value) Value {
 	return dateValue(daysOf(year, month, day))
 }
 
-func toTime(_ *machine, args []Value) Value {
+func toTime(m *machine, args []Value) Value {
 	switch v := args[0]; v.kind {
 	case KindString:
-		return parseTime(v.str())
+		return readClock(m, v.str(), parseTime)
 	case KindDateTime:
 		_, second := floorDiv(v.n, 86400)
 		return timeValue(second, v.x, v.zone())
@@ -95,6 +96,23 @@ func toTime(_ *machine, args []Value) Value {
 	default:
 		return v
 	}
+}
+
+// readClock parses a time or a date and time. The DMN profile has XML Schema's 24:00:00, the start of the next day.
+func readClock(m *machine, text string, parse func(string) Value) Value {
+	if strings.Contains(text, "@") && !m.step(zoneSteps) {
+		return Null
+	}
+	v := parse(text)
+	if v.kind == KindNull && m.frame.standard {
+		if before, after, found := strings.Cut(text, "24:00:00"); found && (before == "" || strings.HasSuffix(before, "T")) {
+			if v = parse(before + "23:59:59" + after); v.x != 0 {
+				return Null
+			}
+			return move(v, daysTime(1, 0))
+		}
+	}
+	return v
 }
 
 func timeFromParts(m *machine, args []Value) Value {
@@ -124,10 +142,10 @@ func offsetZone(seconds int64) *zone {
 	return &zone{offset: int32(seconds)}
 }
 
-func toDateTime(_ *machine, args []Value) Value {
+func toDateTime(m *machine, args []Value) Value {
 	switch v := args[0]; v.kind {
 	case KindString:
-		return parseDateTime(v.str())
+		return readClock(m, v.str(), parseDateTime)
 	case KindDate:
 		return dateTimeValue(DateTime{seconds: v.n * 86400})
 	default:
@@ -147,6 +165,7 @@ func dateTimeFromParts(m *machine, args []Value) Value {
 
 // dateTimeInZone shows an instant in another zone; a local date-time gets the zone.
 func dateTimeInZone(m *machine, args []Value) Value {
+	m.step(zoneSteps / 10) // the same whether or not the zone is cached, so that every replica counts alike
 	z := zoneOf(m, args[1].str())
 	if z == nil {
 		return m.refuse("date and time", "unknown timezone '"+args[1].str()+"'")

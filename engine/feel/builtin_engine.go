@@ -10,6 +10,7 @@ var engineFunctions = []builtin{
 	def("fromAi", "value a, description s?, type s?, schema c?", fromAI),
 	def("fromAi", "value a, description s?, type s?, schema c?, options c?", fromAI),
 	def("cycle", "interval DM", func(_ *machine, args []Value) Value { return cycle("R", args[0]) }),
+	def("cycle", "repetitions DM", func(_ *machine, args []Value) Value { return cycle("R", args[0]) }),
 	def("cycle", "repetitions n?, interval DM", func(m *machine, args []Value) Value {
 		if args[0].kind == KindNull {
 			return cycle("R", args[1])

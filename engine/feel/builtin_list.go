@@ -8,19 +8,19 @@ var listFunctions = []builtin{
 	}),
 	def("count", "list l", func(_ *machine, args []Value) Value { return Int(int64(len(args[0].items()))) }),
 	def("is empty", "list l", func(_ *machine, args []Value) Value { return Bool(len(args[0].items()) == 0) }),
-	def("all", "list l", func(_ *machine, args []Value) Value { return junction(args[0].items(), noTri) }),
-	def("all", "list a...", func(_ *machine, args []Value) Value { return junction(args, noTri) }),
-	def("and", "list l", func(_ *machine, args []Value) Value { return junction(args[0].items(), noTri) }),
-	def("and", "list a...", func(_ *machine, args []Value) Value { return junction(args, noTri) }),
-	def("any", "list l", func(_ *machine, args []Value) Value { return junction(args[0].items(), yesTri) }),
-	def("any", "list a...", func(_ *machine, args []Value) Value { return junction(args, yesTri) }),
-	def("or", "list l", func(_ *machine, args []Value) Value { return junction(args[0].items(), yesTri) }),
-	def("or", "list a...", func(_ *machine, args []Value) Value { return junction(args, yesTri) }),
+	def("all", "list l", func(m *machine, args []Value) Value { return junction(m, args[0].items(), noTri) }),
+	def("all", "list a...", func(m *machine, args []Value) Value { return junction(m, args, noTri) }),
+	def("and", "list l", func(m *machine, args []Value) Value { return junction(m, args[0].items(), noTri) }),
+	def("and", "list a...", func(m *machine, args []Value) Value { return junction(m, args, noTri) }),
+	def("any", "list l", func(m *machine, args []Value) Value { return junction(m, args[0].items(), yesTri) }),
+	def("any", "list a...", func(m *machine, args []Value) Value { return junction(m, args, yesTri) }),
+	def("or", "list l", func(m *machine, args []Value) Value { return junction(m, args[0].items(), yesTri) }),
+	def("or", "list a...", func(m *machine, args []Value) Value { return junction(m, args, yesTri) }),
 	def("sublist", "list l, start position n", sublist),
 	def("sublist", "list l, start position n, length n", sublist),
-	def("append", "list l, items a...", func(m *machine, args []Value) Value {
-		return newList(m, args[0].items(), args[1:])
-	}),
+	def("sublist", "list l, start n", sublist),
+	def("sublist", "list l, start n, length n", sublist),
+	def("append", "list l, items a...", appendItems),
 	def("concatenate", "lists a...", concatenate),
 	def("insert before", "list l, position n, newItem a", insertBefore),
 	def("list replace", "list l, position n, newItem a", listReplace),
@@ -32,9 +32,7 @@ var listFunctions = []builtin{
 		return newList(m, reversed)
 	}),
 	def("index of", "list l, match a", indexesOf),
-	def("union", "lists a...", func(m *machine, args []Value) Value {
-		return distinctItems(m, concatenate(m, args).items())
-	}),
+	def("union", "lists a...", union),
 	def("distinct values", "list l", func(m *machine, args []Value) Value { return distinctItems(m, args[0].items()) }),
 	def("duplicate values", "list l", func(m *machine, args []Value) Value { return duplicateItems(m, args[0].items()) }),
 	def("flatten", "list l", func(m *machine, args []Value) Value {
@@ -68,7 +66,8 @@ func findItem(m *machine, items []Value, v Value, from int) int {
 
 // junction is the conjunction or disjunction of items: the decisive truth value when it occurs, null when something
 // else than a boolean does.
-func junction(items []Value, decisive tri) Value {
+func junction(m *machine, items []Value, decisive tri) Value {
+	m.step(len(items) / nodesPerStep)
 	result := decisive.not()
 	for _, item := range items {
 		switch {
@@ -117,6 +116,10 @@ func sublist(m *machine, args []Value) Value {
 	return List(items[start:end:end]...)
 }
 
+func appendItems(m *machine, args []Value) Value { return newList(m, args[0].items(), args[1:]) }
+
+func union(m *machine, args []Value) Value { return distinctItems(m, concatenate(m, args).items()) }
+
 func concatenate(m *machine, args []Value) Value {
 	parts := make([][]Value, len(args))
 	for i, v := range args {
@@ -150,10 +153,11 @@ func listReplace(m *machine, args []Value) Value {
 // listReplaceMatching replaces the items for which match(item, newItem) is true.
 func listReplaceMatching(m *machine, args []Value) Value {
 	f := (*function)(args[1].p)
-	if len(f.params) != 2 {
+	if !f.takes(2) {
 		return m.refuse("list replace", "match must be a function with two parameters")
 	}
 	items := slices.Clone(args[0].items())
+	m.step(len(items) / nodesPerStep)
 	for i, item := range items {
 		v := m.invoke(f, []Value{item, args[2]})
 		if v.kind != KindBoolean || m.err != nil {
@@ -232,10 +236,11 @@ func flattenInto(m *machine, dst, items []Value, depth int) []Value {
 // sortList sorts stably by precedes(a, b). A result that is no boolean ends it with null.
 func sortList(m *machine, args []Value) Value {
 	f := (*function)(args[1].p)
-	if len(f.params) != 2 {
+	if !f.takes(2) {
 		return m.illegal("sort", args)
 	}
 	sorted := slices.Clone(args[0].items())
+	m.step(len(sorted) / nodesPerStep)
 	bad, failed := Null, false
 	before := func(a, b Value) bool {
 		if failed || m.err != nil {

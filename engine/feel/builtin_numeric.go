@@ -1,11 +1,14 @@
 package feel
 
 import (
+	"strings"
+
 	"github.com/cockroachdb/apd/v3"
 )
 
 var numericFunctions = []builtin{
 	def("decimal", "n n, scale n", rounding("decimal", apd.RoundHalfEven)),
+	def("decimal", "n n, scale n, mode s", roundInMode),
 	def("floor", "n n", rounding("floor", apd.RoundFloor)),
 	def("floor", "n n, scale n", rounding("floor", apd.RoundFloor)),
 	def("ceiling", "n n", rounding("ceiling", apd.RoundCeiling)),
@@ -14,21 +17,24 @@ var numericFunctions = []builtin{
 	def("round down", "n n, scale n", rounding("round down", apd.RoundDown)),
 	def("round half up", "n n, scale n", rounding("round half up", apd.RoundHalfUp)),
 	def("round half down", "n n, scale n", rounding("round half down", apd.RoundHalfDown)),
+	def("floor", "n n, scala n", rounding("floor", apd.RoundFloor)), // feel-scala's spelling
+	def("round half down", "n n, scala n", rounding("round half down", apd.RoundHalfDown)),
 	def("abs", "n nDM", abs),
+	def("abs", "number nDM", abs),
 	def("modulo", "dividend n, divisor n", modulo),
 	def("sqrt", "number n", func(m *machine, args []Value) Value {
 		if args[0].sign() < 0 {
 			return Null
 		}
-		return unary(args[0], (*apd.Context).Sqrt)
+		return unary(m, args[0], (*apd.Context).Sqrt)
 	}),
 	def("log", "number n", func(m *machine, args []Value) Value {
 		if args[0].sign() <= 0 {
 			return m.hard("log of a number that is not positive")
 		}
-		return unary(args[0], (*apd.Context).Ln)
+		return unary(m, args[0], (*apd.Context).Ln)
 	}),
-	def("exp", "number n", func(m *machine, args []Value) Value { return unary(args[0], (*apd.Context).Exp) }),
+	def("exp", "number n", func(m *machine, args []Value) Value { return unary(m, args[0], (*apd.Context).Exp) }),
 	def("odd", "number n", func(_ *machine, args []Value) Value { return parity(args[0], 1) }),
 	def("even", "number n", func(_ *machine, args []Value) Value { return parity(args[0], 0) }),
 	def("random number", "", func(m *machine, _ []Value) Value {
@@ -52,6 +58,26 @@ func rounding(name string, mode apd.Rounder) func(m *machine, args []Value) Valu
 		}
 		return roundTo(args[0], int32(scale), mode)
 	}
+}
+
+// roundingModes are the names of Java's RoundingMode.
+var roundingModes = map[string]apd.Rounder{
+	"UP": apd.RoundUp, "DOWN": apd.RoundDown, "CEILING": apd.RoundCeiling, "FLOOR": apd.RoundFloor, "HALF_UP": apd.RoundHalfUp,
+	"HALF_DOWN": apd.RoundHalfDown, "HALF_EVEN": apd.RoundHalfEven, "UNNECESSARY": apd.RoundDown,
+}
+
+func roundInMode(m *machine, args []Value) Value {
+	name := strings.ToUpper(args[2].str())
+	mode, known := roundingModes[name]
+	if !known {
+		return m.refuse("decimal", "Illegal argument '"+clip(args[2].str())+
+			"' for rounding mode. Must be one of: UP, DOWN, CEILING, FLOOR, HALF_UP, HALF_DOWN, HALF_EVEN, UNNECESSARY")
+	}
+	v := rounding("decimal", mode)(m, args[:2])
+	if name == "UNNECESSARY" && v.kind == KindNumber && compareNumbers(v, args[0]) != 0 {
+		return m.refuse("decimal", "Failed to apply rounding mode 'UNNECESSARY': Rounding necessary")
+	}
+	return v
 }
 
 func roundTo(v Value, scale int32, mode apd.Rounder) Value {
@@ -118,7 +144,10 @@ func modulo(m *machine, args []Value) Value {
 	return r
 }
 
-func unary(v Value, op func(c *apd.Context, d, x *apd.Decimal) (apd.Condition, error)) Value {
+func unary(m *machine, v Value, op func(c *apd.Context, d, x *apd.Decimal) (apd.Condition, error)) Value {
+	if !m.step(powerSteps) {
+		return Null
+	}
 	var small apd.Decimal
 	result := new(apd.Decimal)
 	if _, err := op(decimals, result, v.dec(&small)); err != nil {

@@ -1,22 +1,38 @@
 package feel
 
+import (
+	"slices"
+	"strings"
+)
+
 // The relations between points and ranges (DMN table 78). Arguments that cannot be compared give null.
-var rangeFunctions = []builtin{
-	def("range", "from s", toRange),
-	def("before", "a a, b a", relation(func(a, b *span) bool { return a.endsBefore(b) })),
-	def("after", "a a, b a", relation(func(a, b *span) bool { return b.endsBefore(a) })),
-	def("meets", "range1 r, range2 r", relation(func(a, b *span) bool { return a.meets(b) })),
-	def("met by", "range1 r, range2 r", relation(func(a, b *span) bool { return b.meets(a) })),
-	def("overlaps", "range1 r, range2 r", relation(func(a, b *span) bool { return !a.endsBefore(b) && !b.endsBefore(a) })),
-	def("overlaps before", "range1 r, range2 r", relation(func(a, b *span) bool { return a.overlapsBefore(b) })),
-	def("overlaps after", "range1 r, range2 r", relation(func(a, b *span) bool { return b.overlapsBefore(a) })),
-	def("finishes", "a a, range r", relation(func(a, b *span) bool { return a.finishes(b) })),
-	def("finished by", "range r, b a", relation(func(a, b *span) bool { return b.finishes(a) })),
-	def("includes", "range r, b a", relation(func(a, b *span) bool { return a.includes(b) })),
-	def("during", "a a, range r", relation(func(a, b *span) bool { return b.includes(a) })),
-	def("starts", "a a, range r", relation(func(a, b *span) bool { return a.starts(b) })),
-	def("started by", "range r, b a", relation(func(a, b *span) bool { return b.starts(a) })),
-	def("coincides", "a a, b a", relation(func(a, b *span) bool { return a.startOrder(b) == 0 && a.endOrder(b) == 0 })),
+var rangeFunctions = slices.Concat(
+	[]builtin{def("range", "from s", toRange)},
+	relation("before", (*span).endsBefore, points, pointRange, rangePoint),
+	relation("after", converse((*span).endsBefore), points, pointRange, rangePoint),
+	relation("meets", (*span).meets),
+	relation("met by", converse((*span).meets)),
+	relation("overlaps", func(a, b *span) bool { return !a.endsBefore(b) && !b.endsBefore(a) }),
+	relation("overlaps before", (*span).overlapsBefore),
+	relation("overlaps after", converse((*span).overlapsBefore)),
+	relation("finishes", (*span).finishes, pointRange),
+	relation("finished by", converse((*span).finishes), rangePoint),
+	relation("includes", (*span).includes, rangePoint),
+	relation("during", converse((*span).includes), pointRange),
+	relation("starts", (*span).starts, pointRange),
+	relation("started by", converse((*span).starts), rangePoint),
+	relation("coincides", func(a, b *span) bool { return a.startOrder(b) == 0 && a.endOrder(b) == 0 }, points),
+)
+
+// The signatures that a relation may have besides two ranges.
+const (
+	points     = "point1 a, point2 a"
+	pointRange = "point a, range r"
+	rangePoint = "range r, point a"
+)
+
+func converse(holds func(a, b *span) bool) func(a, b *span) bool {
+	return func(a, b *span) bool { return holds(b, a) }
 }
 
 // span is a range; a point is a closed range from itself to itself.
@@ -29,8 +45,8 @@ func spanOf(v Value) *span {
 	return &span{Low: v, High: v, LowClosed: true, HighClosed: true}
 }
 
-func relation(holds func(a, b *span) bool) func(m *machine, args []Value) Value {
-	return func(m *machine, args []Value) Value {
+func relation(name string, holds func(a, b *span) bool, signatures ...string) (overloads []builtin) {
+	call := func(m *machine, args []Value) Value {
 		a, b := spanOf(args[0]), spanOf(args[1])
 		if _, ok := order(a.Low, b.High); !ok {
 			m.warn(NotComparable, notComparable, "", args[0], args[1])
@@ -41,6 +57,10 @@ func relation(holds func(a, b *span) bool) func(m *machine, args []Value) Value 
 		}
 		return Bool(holds(a, b))
 	}
+	for _, signature := range append(signatures, "range1 r, range2 r") {
+		overloads = append(overloads, def(name, signature, call))
+	}
+	return overloads
 }
 
 func sure(a, b Value) int {
@@ -93,7 +113,11 @@ func (a *span) finishes(b *span) bool { return a.endOrder(b) == 0 && a.startOrde
 
 // toRange reads a range whose ends are literals (DMN 1.4, table 73).
 func toRange(m *machine, args []Value) Value {
-	tree, problem := parseExpression(args[0].str(), DMN, nil)
+	text := args[0].str()
+	if !m.step(len(text)/4 + strings.Count(text, "/")*zoneSteps) {
+		return Null
+	}
+	tree, problem := parseWhole(newParser(text, Parser{Profile: DMN}), (*parser).expression)
 	if problem != nil {
 		return m.refuse("range", problem.Error())
 	}

@@ -27,11 +27,12 @@ func prepareSearch(m *machine, name, text, pattern, flags string) (*matcher, boo
 
 // nextMatch finds the next match from a position on; it ends the evaluation when the pattern needs too many steps.
 func nextMatch(m *machine, s *matcher, from int) bool {
+	before := s.steps
 	found, err := s.find(from)
 	if err != nil {
 		m.fail(fmt.Errorf("%w: %w", ErrBudget, err))
 	}
-	return found && m.step(1)
+	return m.step((before-s.steps)/nodesPerStep) && found && m.step(1)
 }
 
 // after is where to look for the next match: a match of nothing is not found twice.

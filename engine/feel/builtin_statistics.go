@@ -45,8 +45,9 @@ func extremeItem(m *machine, name string, items []Value, sign int) Value {
 
 // onlyNumbers checks that all items are numbers.
 func onlyNumbers(m *machine, name string, items []Value) bool {
-	for _, item := range items {
+	for i, item := range items {
 		if item.kind != KindNumber {
+			m.step(i)
 			m.refuse(name, "expected number but found '"+excerptOf(item, maxExcerpt)+"'")
 			return false
 		}
@@ -121,7 +122,7 @@ func stddev(m *machine, items []Value) Value {
 		total = sum
 	}
 	variance, _ := divideNumbers(total, Int(int64(len(items)-1)))
-	return unary(variance, (*apd.Context).Sqrt)
+	return unary(m, variance, (*apd.Context).Sqrt)
 }
 
 // mode returns the most frequent numbers in ascending order.

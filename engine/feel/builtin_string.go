@@ -113,6 +113,7 @@ func stringJoin(m *machine, args []Value) Value {
 	}
 	var b strings.Builder
 	b.WriteString(prefix)
+	m.step(len(args[0].items()) / nodesPerStep)
 	first := true
 	for _, item := range args[0].items() {
 		if item.kind == KindNull {

@@ -169,15 +169,10 @@ func properties(v Value) string {
 // warns of).
 func compileFilter(c *compiler, e *filter) node {
 	of := c.compile(e.of)
-	probe := node(nil)
-	if needsProbe(e.condition) {
-		known := len(c.variables)
-		probe = c.compile(e.condition)
-		c.variables = c.variables[:known] // the condition itself names them, but for "item"
-	}
+	probe := needsProbe(e.condition, c.profile)
 	layers, slots := c.mark()
 	slot := c.pushItem()
-	condition := c.compile(e.condition)
+	condition, steps := c.weigh(e.condition)
 	c.release(layers, slots)
 	scalars := c.profile == DMN
 	return func(m *machine) Value {
@@ -188,21 +183,26 @@ func compileFilter(c *compiler, e *filter) node {
 			}
 			v = List(v) // DMN 10.3.2.5: a value is taken for a list of one
 		}
-		if probe != nil {
-			if index := probe(m); index.kind == KindNumber {
+		if probe {
+			m.frame.locals[slot] = Value{x: noItem}
+			warned := len(m.warnings)
+			if index := condition(m); index.kind == KindNumber {
 				return itemAt(m.items(v), index)
 			}
+			if scalars {
+				m.warnings = m.warnings[:warned]
+			}
 		}
-		return filterItems(m, m.items(v), slot, condition)
+		return filterItems(m, m.items(v), slot, condition, steps)
 	}
 }
 
-func needsProbe(e expr) bool {
+func needsProbe(e expr, p Profile) bool {
 	switch e := e.(type) {
 	case *comparison:
 		return e.op == notEqual
 	case *call:
-		return false
+		return p == DMN
 	}
 	return true
 }
@@ -221,13 +221,13 @@ func itemAt(items []Value, index Value) Value {
 	return Null
 }
 
-func filterItems(m *machine, items []Value, slot int, condition node) Value {
+func filterItems(m *machine, items []Value, slot int, condition node, steps int) Value {
 	var kept []Value
 	for _, item := range items {
-		if !m.step(1) {
+		if !m.step(steps) {
 			return Null
 		}
-		m.locals[slot] = item
+		m.frame.locals[slot] = item
 		switch v := condition(m); {
 		case v.kind == KindNumber:
 			return itemAt(items, v)
@@ -239,51 +239,4 @@ func filterItems(m *machine, items []Value, slot int, condition node) Value {
 		return Null
 	}
 	return List(kept...)
-}
-
-func compileInstanceOf(c *compiler, e *instanceOf) node {
-	x, t := c.compile(e.x), e.of
-	return func(m *machine) Value { return Bool(conforms(x(m), t)) }
-}
-
-// conforms reports whether v has a type. Null has none (feel-scala, also for Any).
-func conforms(v Value, t *typeRef) bool {
-	if v.kind == KindNull {
-		return t.name == "Null"
-	}
-	if t.name == "Any" {
-		return true
-	}
-	if kind, known := typeKinds[t.name]; !known || kind != v.kind {
-		return false
-	}
-	if len(t.args) == 0 {
-		return true
-	}
-	switch v.kind {
-	case KindList:
-		for _, item := range v.items() {
-			if !conforms(item, t.args[0]) {
-				return false
-			}
-		}
-	case KindContext:
-		for i, key := range t.keys {
-			if member, found := v.context().Get(key); !found || !conforms(member, t.args[i]) {
-				return false
-			}
-		}
-	case KindRange:
-		r := (*Range)(v.p)
-		return conforms(r.Low, t.args[0]) && conforms(r.High, t.args[0])
-	}
-	return true
-}
-
-var typeKinds = map[string]Kind{
-	"boolean": KindBoolean, "number": KindNumber, "string": KindString, "list": KindList, "context": KindContext,
-	"date": KindDate, "time": KindTime, "date and time": KindDateTime, "days and time duration": KindDaysTimeDuration,
-	"years and months duration": KindYearsMonthsDuration, "range": KindRange, "function": KindFunction,
-	"day-time-duration": KindDaysTimeDuration, "year-month-duration": KindYearsMonthsDuration,
-	"date-time": KindDateTime,
 }

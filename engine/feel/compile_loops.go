@@ -32,6 +32,7 @@ func (d *domain) at(i int64) Value {
 type turn struct {
 	slot     int
 	from, to node // to nil: from is a list
+	steps    int  // that evaluating the domain takes beyond the first
 	ranges   bool // a range that is a value may be run through
 }
 
@@ -40,11 +41,12 @@ type turn struct {
 func compileTurns(c *compiler, iterators []iterator) []turn {
 	all := make([]turn, len(iterators))
 	domains := func(i int) {
-		it := iterators[i]
+		it, before := iterators[i], c.nodes
 		all[i].from, all[i].ranges = c.compile(it.from), c.profile == DMN
 		if it.to != nil {
 			all[i].to = c.compile(it.to)
 		}
+		all[i].steps = (c.nodes - before) / nodesPerStep
 	}
 	if c.profile == Camunda {
 		for i := range iterators {
@@ -62,6 +64,9 @@ func compileTurns(c *compiler, iterators []iterator) []turn {
 
 // domainOf evaluates what a variable runs over.
 func domainOf(m *machine, t *turn) (d domain, ok bool) {
+	if !m.step(t.steps) {
+		return d, false
+	}
 	from := t.from(m)
 	var to Value
 	switch r, isRange := from.AsRange(); {
@@ -72,6 +77,10 @@ func domainOf(m *machine, t *turn) (d domain, ok bool) {
 		if o, ok := order(from, to); !ok || o > 0 {
 			m.warn(InvalidType, "Expected a range that runs upwards but found '%'", "", NewRange(*r))
 			return d, false
+		}
+		from, to = closedEnd(from, r.LowClosed, 1), closedEnd(to, r.HighClosed, -1)
+		if o, _ := order(from, to); o > 0 {
+			return d, true
 		}
 	case from.kind == KindList:
 		return domain{items: m.items(from)}, true
@@ -97,6 +106,18 @@ func domainOf(m *machine, t *turn) (d domain, ok bool) {
 		return d, false
 	}
 	return d, true
+}
+
+// closedEnd moves the open end of a range of numbers or dates one step inwards.
+func closedEnd(end Value, closed bool, inwards int64) Value {
+	switch {
+	case closed:
+	case end.kind == KindDate:
+		end = dateValue(end.n + inwards)
+	case end.kind == KindNumber:
+		end, _ = addNumbers(end, Int(inwards))
+	}
+	return end
 }
 
 // datesOf lists the days of a range of dates.
@@ -145,7 +166,7 @@ func nestTurns(m *machine, turns []turn, domains []domain, level int, lazy bool,
 		if !m.step(1) {
 			return false, false
 		}
-		m.locals[turns[level].slot] = d.at(i)
+		m.frame.locals[turns[level].slot] = d.at(i)
 		if goOn, ok := nestTurns(m, turns, domains, level+1, lazy, visit); !goOn {
 			return false, ok
 		}
@@ -157,16 +178,16 @@ func compileLoop(c *compiler, e *loop) node {
 	layers, slots := c.mark()
 	turns := compileTurns(c, e.iterators)
 	partial := c.push("partial")
-	body := c.compile(e.body)
+	body, steps := c.weigh(e.body)
 	c.release(layers, slots)
 	lazy := c.profile == DMN
 	return func(m *machine) Value {
 		var results []Value
 		done := iterate(m, turns, lazy, func() bool {
-			m.locals[partial] = List(results...)
+			m.frame.locals[partial] = List(results...)
 			v := body(m)
 			results = append(results, v)
-			return m.grow(valueSize)
+			return m.grow(valueSize) && m.step(steps-1)
 		})
 		if !done {
 			return Null
@@ -178,7 +199,7 @@ func compileLoop(c *compiler, e *loop) node {
 func compileQuantified(c *compiler, e *quantified) node {
 	layers, slots := c.mark()
 	turns := compileTurns(c, e.iterators)
-	condition := c.compile(e.condition)
+	condition, steps := c.weigh(e.condition)
 	c.release(layers, slots)
 	decisive, lazy := triOf(!e.every), c.profile == DMN
 	return func(m *machine) Value {
@@ -191,7 +212,7 @@ func compileQuantified(c *compiler, e *quantified) node {
 			case unknownTri:
 				result = unknownTri
 			}
-			return true
+			return m.step(steps - 1)
 		})
 		if !ok {
 			return Null

@@ -10,13 +10,14 @@ func compileInTests(c *compiler, e *inTests) node {
 	c.release(layers, slots)
 	c.usesInput = outer
 	return func(m *machine) Value {
-		m.locals[slot] = x(m)
+		m.frame.locals[slot] = x(m)
 		return test(m)
 	}
 }
 
 // compileTest compiles what tests the input value: a boolean, or null when it cannot be decided.
 func compileTest(c *compiler, e expr) node {
+	c.nodes++
 	switch e := e.(type) {
 	case *ownTest:
 		return compileExpressionTest(c, e.of)
@@ -88,10 +89,16 @@ func matchesTest(m *machine, input, v Value) tri {
 	case v.kind == KindList:
 		return containsInput(m, input, v)
 	case v.kind == KindRange:
-		r, _ := v.AsRange()
-		return m.inRange(input, r)
+		return inRangeValue(m, input, v)
 	}
 	return m.compare(equal, input, v)
+}
+
+func inRangeValue(m *machine, input, r Value) tri {
+	if op, to, ok := comparisonOf(r); ok {
+		return m.compare(op, input, to)
+	}
+	return m.inRange(input, (*Range)(r.p))
 }
 
 // containsInput reports whether a list is or has the input.
@@ -104,7 +111,7 @@ func containsInput(m *machine, input, list Value) tri {
 		return unknownTri
 	}
 	for _, item := range items {
-		if r, isRange := item.AsRange(); isRange && m.inRange(input, r) == yesTri {
+		if item.kind == KindRange && inRangeValue(m, input, item) == yesTri {
 			return yesTri
 		}
 		if m.equal(input, item) == yesTri {

@@ -10,40 +10,56 @@ type node func(m *machine) Value
 // maxWarnings bounds the list of warnings: a filter over a long list must not fill an incident.
 const maxWarnings = 100
 
-// machine is the state of one evaluation. It lives in the Env, so that its slices are used again.
-type machine struct {
+// What takes one step of the budget besides a round of a loop, a call and a comparison of items.
+const (
+	nodesPerStep = 64  // of an expression that is evaluated repeatedly
+	bytesPerStep = 256 // of a string that is searched or compared
+)
+
+// Steps that the slow operations take.
+const (
+	powerSteps = 50  // a root, logarithm or power in decimals
+	zoneSteps  = 200 // reading the rules of a time zone
+)
+
+// activation is the state of the program or function that is being evaluated.
+type activation struct {
 	scope    Scope
 	locals   []Value // variables of loops, contexts, filters and functions, by slot
-	stack    []Value // arguments of calls in progress
+	source   string
+	standard bool // the DMN profile
+}
+
+// machine is the state of one evaluation. It lives in the Env, so that its slices are used again.
+type machine struct {
+	frame    activation
+	stack    []Value // arguments of calls in progress, and locals of nested programs
 	warnings []Warning
 	env      *Env
-	source   string
-	timeline bool // DMN: zoned times are equal when they are the same instant, and a date is a midnight in UTC
 	err      error
 	steps    int // left
 	size     int // bytes left
 	depth    int // of function calls
+	height   int // of the expressions that are being evaluated
 	nesting  int // of values that are compared or searched
+	hosts    int // calls into the host that are in progress
 	zones    map[string]*zone
 	regexes  map[string]*regex
 }
 
-// start prepares the machine for a program.
-func (m *machine) start(env *Env, scope Scope, p *Program) {
-	m.env, m.scope, m.source, m.err, m.depth, m.nesting = env, scope, p.source, nil, 0, 0
-	m.timeline = p.profile == DMN
+// start prepares the machine for an evaluation.
+func (m *machine) start(env *Env) {
+	m.env, m.err, m.depth, m.height, m.nesting = env, nil, 0, 0, 0
 	m.warnings, m.stack = m.warnings[:0], m.stack[:0]
-	m.steps, m.size = env.MaxSteps, env.MaxSize
-	if m.steps == 0 {
-		m.steps = DefaultMaxSteps
+	m.steps, m.size = m.limit(env.MaxSteps, DefaultMaxSteps), m.limit(env.MaxSize, DefaultMaxSize)
+}
+
+// result returns v, unless the evaluation has failed.
+func (m *machine) result(v Value) (Value, error) {
+	if m.err != nil {
+		return Null, m.err
 	}
-	if m.size == 0 {
-		m.size = DefaultMaxSize
-	}
-	if cap(m.locals) < p.slots {
-		m.locals = make([]Value, p.slots)
-	}
-	m.locals = m.locals[:p.slots]
+	return v, nil
 }
 
 // fail ends the evaluation with an error; the first one counts.
@@ -55,9 +71,12 @@ func (m *machine) fail(err error) Value {
 }
 
 // hard ends the evaluation because the text asks for what cannot be computed; feel-scala throws there, which Zeebe makes
-// an incident of.
+// an incident of. In the DMN profile the result is null.
 func (m *machine) hard(why string) Value {
-	return m.fail(fmt.Errorf("failed to evaluate expression '%s': %s", m.source, why))
+	if m.frame.standard {
+		return m.warn(FunctionInvocationFailure, "#", why)
+	}
+	return m.fail(fmt.Errorf("failed to evaluate expression '%s': %s", m.frame.source, why))
 }
 
 // enter guards the recursion over a nested value; leave must follow when it returned true.
@@ -75,7 +94,7 @@ func (m *machine) leave() { m.nesting-- }
 // step takes n steps off the budget and reports whether the evaluation may go on.
 func (m *machine) step(n int) bool {
 	m.steps -= n
-	if m.steps < 0 {
+	if m.steps < 0 && m.err == nil {
 		m.fail(fmt.Errorf("%w: more than %d steps; simplify it or split the data", ErrBudget, m.limit(m.env.MaxSteps, DefaultMaxSteps)))
 	}
 	return m.err == nil

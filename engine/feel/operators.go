@@ -119,36 +119,35 @@ func (m *machine) compare(op comparator, a, b Value) tri {
 		}
 		return result
 	}
-	order, ok := order(a, b)
+	order, ok := m.order(a, b)
 	if !ok {
 		m.warn(NotComparable, notComparable, "", a, b)
 		return unknownTri
 	}
-	switch op {
-	case less:
-		return triOf(order < 0)
-	case lessOrEqual:
-		return triOf(order <= 0)
-	case greater:
-		return triOf(order > 0)
-	default:
-		return triOf(order >= 0)
+	return triOf(op.holds(order))
+}
+
+// order is order in the profile of the program: the standard compares instants, to the millisecond.
+func (m *machine) order(a, b Value) (int, bool) {
+	switch {
+	case a.kind != b.kind:
+	case a.kind == KindString:
+		m.steps -= int(min(a.n, b.n) / bytesPerStep)
+	case m.frame.standard && (a.kind == KindTime || a.kind == KindDateTime) && (a.p == nil) == (b.p == nil):
+		if a.p != nil {
+			a.n, b.n = a.n-int64(a.zone().offset), b.n-int64(b.zone().offset)
+		}
+		return orderPair(a.n, b.n, a.x/1e6, b.x/1e6), true
 	}
+	return order(a, b)
 }
 
 // inRange tests whether v lies in a range.
 func (m *machine) inRange(v Value, r *Range) tri {
-	result := insideRange(v, r)
-	if result == unknownTri {
-		m.warn(NotComparable, "Can't compare '%' with '%' and '%'", "", v, r.Low, r.High)
-	}
-	return result
-}
-
-func insideRange(v Value, r *Range) tri {
-	low, ok1 := order(v, r.Low)
-	high, ok2 := order(v, r.High)
+	low, ok1 := m.order(v, r.Low)
+	high, ok2 := m.order(v, r.High)
 	if !ok1 || !ok2 {
+		m.warn(NotComparable, "Can't compare '%' with '%' and '%'", "", v, r.Low, r.High)
 		return unknownTri
 	}
 	return triOf((low > 0 || low == 0 && r.LowClosed) && (high < 0 || high == 0 && r.HighClosed))
@@ -174,6 +173,7 @@ func (m *machine) equal(a, b Value) tri {
 	case KindBoolean, KindDate, KindYearsMonthsDuration:
 		return triOf(a.n == b.n)
 	case KindString:
+		m.steps -= int(min(a.n, b.n) / bytesPerStep)
 		return triOf(a.str() == b.str())
 	case KindNumber:
 		return triOf(compareNumbers(a, b) == 0)
@@ -183,8 +183,9 @@ func (m *machine) equal(a, b Value) tri {
 		if (a.p == nil) != (b.p == nil) {
 			return unknownTri // one has a zone, the other is local
 		}
-		if m.timeline && a.p != nil {
-			return triOf(a.x == b.x && a.n-int64(a.zone().offset) == b.n-int64(b.zone().offset))
+		if m.frame.standard {
+			o, _ := m.order(a, b)
+			return triOf(o == 0)
 		}
 		return triOf(a.n == b.n && a.x == b.x && sameZone(a.zone(), b.zone()))
 	case KindList:
@@ -192,6 +193,9 @@ func (m *machine) equal(a, b Value) tri {
 	case KindContext:
 		return m.equalContexts(a, b)
 	case KindRange:
+		if a.x != b.x {
+			return noTri
+		}
 		return m.equalRanges((*Range)(a.p), (*Range)(b.p))
 	default:
 		return unknownTri
@@ -241,6 +245,10 @@ func (m *machine) equalContexts(a, b Value) tri {
 }
 
 func (m *machine) equalRanges(a, b *Range) tri {
+	if !m.step(1) || !m.enter() {
+		return unknownTri
+	}
+	defer m.leave()
 	return triOf(a.LowClosed == b.LowClosed && a.HighClosed == b.HighClosed &&
 		m.equal(a.Low, b.Low) == yesTri && m.equal(a.High, b.High) == yesTri)
 }

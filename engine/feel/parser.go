@@ -6,31 +6,35 @@ import "strings"
 // missing or broken; the scanner remembers why. It never reads anything twice that may be nested, so that the time is
 // linear in the source.
 //
-// Precedence, from loose to tight: if/for/some/every; or; and; comparison, between, in, instance of (not chained);
+// Precedence, from loose to tight: if/for/some/every; or; and; comparison, between, in, instance of (chained in DMN only);
 // + and -; * and /; ** (from the left); negation; path, filter, invocation.
 type parser struct {
 	scanner
 	profile Profile
 	depth   int
 	tooDeep bool
-	names   []string // known names that are no plain identifiers (DMN profile), the longest first
+	// The rest is for the DMN profile.
+	names       []string // known names that are no plain identifiers, the longest first
+	keys        []string // such names of context entries
+	filters     int      // that are open
+	types       []*Type
+	unknownType string // the last name of a type that was not found
 }
 
-// parseExpression reads the whole source as one expression.
-func parseExpression(src string, profile Profile, names []string) (expr, *ParseError) {
-	return parseWhole(src, profile, names, (*parser).expression)
-}
-
-// parseCell reads the whole source as unary tests: "-", "not(…)" or tests separated by commas.
-func parseCell(src string, profile Profile, names []string) (expr, *ParseError) {
-	return parseWhole(src, profile, names, parseUnaryTests)
-}
-
-func parseWhole(src string, profile Profile, names []string, rule func(*parser) expr) (expr, *ParseError) {
-	p := &parser{scanner: scanner{src: src}, profile: profile}
-	for _, name := range names {
+func newParser(src string, declared Parser) *parser {
+	p := &parser{scanner: scanner{src: src}, profile: declared.Profile, types: declared.Types}
+	for _, name := range declared.Names {
 		p.learn(name)
 	}
+	for _, key := range declared.Keys {
+		p.keys = withName(p, p.keys, key)
+	}
+	return p
+}
+
+// parseWhole reads the whole source by one rule.
+func parseWhole(p *parser, rule func(*parser) expr) (expr, *ParseError) {
+	src := p.src
 	if len(src) > MaxSource {
 		p.src = src[:64] + "…"
 		return nil, p.problemAt(0, "the expression is longer than the allowed 256 KiB")
@@ -89,6 +93,9 @@ func (p *parser) expression() expr {
 // stands something that begins an operand.
 func (p *parser) startsWith(word string) bool {
 	if !p.atWord(word) {
+		return false
+	}
+	if _, n := longestName(p.names, p.src[p.pos:]); n > 0 {
 		return false
 	}
 	back := p.pos
@@ -224,6 +231,17 @@ func (p *parser) comparison() expr {
 	if left == nil || p.bareRange(left) {
 		return left
 	}
+	for {
+		e := p.compared(left)
+		if e == nil || e == left || p.profile == Camunda {
+			return e
+		}
+		left = e
+	}
+}
+
+// compared reads a comparison whose left side has been read; without one it returns left.
+func (p *parser) compared(left expr) expr {
 	if p.space(); p.profile == Camunda && p.has("==") {
 		p.want("an operator")
 		return left
@@ -251,7 +269,7 @@ func (p *parser) comparison() expr {
 		if !p.keyword("of") {
 			return nil
 		}
-		of := parseTypeRef(p)
+		of := parseType(p)
 		if of == nil {
 			return nil
 		}

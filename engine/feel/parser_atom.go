@@ -27,7 +27,9 @@ func parsePostfix(p *parser) expr {
 			e = next
 		case p.peek() == '[' && !filterIsRange(p):
 			p.pos++
+			p.filters++
 			condition := p.expression()
+			p.filters--
 			if condition == nil || !p.symbol("]") {
 				return nil
 			}
@@ -66,6 +68,9 @@ func parseMember(p *parser, e expr) (next expr, ok bool) {
 	if atTimeOffset(p) {
 		return &path{of: e, key: "time offset"}, true
 	}
+	if key, found := parseKnownName(p, true); found {
+		return &path{of: e, key: key}, true
+	}
 	if atCallOf(p, e) {
 		name := parseCallName(p)
 		args, params, good := parseArguments(p)
@@ -74,10 +79,7 @@ func parseMember(p *parser, e expr) (next expr, ok bool) {
 		}
 		return &call{target: e, name: name, args: args, params: params}, true
 	}
-	key, ok := p.known()
-	if !ok {
-		key, ok = p.name()
-	}
+	key, ok := parseVariableName(p)
 	if !ok {
 		return nil, false
 	}
@@ -137,7 +139,7 @@ func parseCallName(p *parser) string {
 	start, end := p.pos, p.pos
 	for {
 		word := p.word()
-		if word == "" || reserved(word) {
+		if word == "" || reserved(word) || end > start && endsName(p, word) {
 			break
 		}
 		end = p.pos
@@ -173,6 +175,15 @@ func atom(p *parser) expr {
 
 // parseNamed reads what begins with a word or a backtick.
 func parseNamed(p *parser) expr {
+	if name, found := parseKnownName(p, p.filters > 0); found {
+		if p.space(); p.peek() != '(' {
+			return &nameRef{name}
+		}
+		return parseCallOf(p, name)
+	}
+	if p.profile == DMN && (p.startsWith("if") || p.startsWith("for") || p.startsWith("some") || p.startsWith("every")) {
+		return p.expression()
+	}
 	for _, word := range [...]struct {
 		text  string
 		value Value
@@ -185,17 +196,11 @@ func parseNamed(p *parser) expr {
 	if p.atWord("function") {
 		return parseLambda(p)
 	}
-	if name, found := p.known(); found {
-		if p.space(); p.peek() != '(' {
-			return &nameRef{name}
-		}
-		return parseCallOf(p, name)
-	}
 	if atCall(p) {
 		return parseCallOf(p, parseCallName(p))
 	}
 	start := p.pos
-	name, ok := p.name()
+	name, ok := parseVariableName(p)
 	if !ok {
 		p.pos = start
 		p.want("a value")
@@ -224,7 +229,7 @@ func parseArguments(p *parser) (args []expr, params []string, ok bool) {
 	named := atNamedArgument(p)
 	for {
 		if named {
-			name := p.words()
+			name := parseArgumentName(p)
 			if name == "" || !p.symbol(":") {
 				p.want("the name of a parameter")
 				return nil, nil, false
@@ -245,7 +250,7 @@ func parseArguments(p *parser) (args []expr, params []string, ok bool) {
 
 func atNamedArgument(p *parser) bool {
 	back := p.pos
-	name := p.words()
+	name := parseArgumentName(p)
 	p.space()
 	named := name != "" && p.peek() == ':'
 	p.pos = back
@@ -327,12 +332,12 @@ func parseContextLiteral(p *parser) expr {
 		if !ok || !p.symbol(":") {
 			return nil
 		}
+		p.learn(key)
 		value := p.expression()
 		if value == nil {
 			return nil
 		}
 		c.keys, c.values = append(c.keys, key), append(c.values, value)
-		p.learn(key)
 		if p.symbol(",") {
 			continue
 		}
@@ -391,13 +396,13 @@ func parseParameters(p *parser, f *lambda) bool {
 		if !ok {
 			return false
 		}
-		var t *typeRef
+		var t *Type
 		if p.profile == DMN && p.symbol(":") {
-			if t = parseTypeRef(p); t == nil {
+			if t = parseType(p); t == nil {
 				return false
 			}
 		}
-		f.params, f.types = append(f.params, name), append(f.types, t)
+		f.params = append(f.params, Field{Name: name, Type: t})
 		if !p.symbol(",") {
 			return true
 		}

@@ -258,6 +258,10 @@ func namedSet(name string) runeSet {
 		return func(r rune) bool { return unicode.Is(table, r) }
 	}
 	switch bare {
+	case "BasicLatin":
+		return runesBetween(0, 0x7f)
+	case "Latin-1Supplement":
+		return runesBetween(0x80, 0xff)
 	case "Alphabetic":
 		return unicode.IsLetter
 	case "Uppercase":

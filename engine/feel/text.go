@@ -74,9 +74,14 @@ func (w *textWriter) value(v Value) {
 	case KindContext:
 		w.context(v.context().Entries())
 	case KindRange:
-		w.span((*Range)(v.p))
+		if op, to, ok := comparisonOf(v); ok {
+			w.add([...]string{"= ", "!= ", "< ", "<= ", "> ", ">= "}[op])
+			w.value(to)
+		} else {
+			w.span((*Range)(v.p))
+		}
 	case KindFunction:
-		w.add("function(" + strings.Join((*function)(v.p).params, ", ") + ")")
+		w.add("function(" + strings.Join((*function)(v.p).names(), ", ") + ")")
 	default:
 		var buf [64]byte
 		w.add(string(v.appendTemporal(buf[:0])))

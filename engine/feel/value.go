@@ -39,7 +39,7 @@ const (
 //	date-time             n: local seconds since 1970-01-01T00:00, x: nanosecond, p: *zone or nil
 //	days-time duration    n: seconds, x: nanoseconds of the same direction as Java's Duration (0 ≤ x < 1e9)
 //	years-months duration n: months
-//	range                 p: *Range
+//	range                 p: *Range; x: 1 + the comparator when it was written as a comparison
 //	function              p: *function
 //
 // Values are compared with Equal, never with ==.
@@ -174,6 +174,9 @@ const rawJSON = 1
 
 // missing in x marks the null of a variable that was not found: what is read from it is no news.
 const missing = 1
+
+// noItem in x marks the null in the slot of a filter's item while the filter is evaluated without one.
+const noItem = 2
 
 func (v Value) str() string { return unsafe.String((*byte)(v.p), int(v.n)) }
 
