@@ -17,6 +17,8 @@ type table struct {
 	outputs     []column
 	rules       []rule
 	subject     string
+	cells       int // in all rules
+	distinct    int // of these
 }
 
 type column struct {
@@ -26,14 +28,22 @@ type column struct {
 	priorities      *feel.Program // the output values as a list; may be nil
 }
 
+// cellKey identifies the entries that share an index.
+type cellKey struct {
+	input int
+	text  string
+}
+
 type rule struct {
 	id      string
 	tests   []cell // without those that every value passes
 	outputs []*feel.Program
 }
 
+// cell is an input entry. Equal constant entries of a column share an index, so that they are tested once.
 type cell struct {
 	input int
+	index int
 	tests *feel.Program
 }
 
@@ -74,8 +84,9 @@ func (c *compiler) table(e *element) expression {
 		}
 		t.outputs = append(t.outputs, c.output(t, output, len(outputs) == 1))
 	}
+	constant := map[cellKey]cell{}
 	for _, r := range e.all("rule") {
-		t.rules = append(t.rules, c.rule(t, r))
+		t.rules = append(t.rules, c.rule(t, r, constant))
 	}
 	if t.givesList() && structure(c.typeNamed(e, e.attr("typeRef"))).Kind != feel.KindList {
 		return t.evaluate // some modelers write the type of one hit there
@@ -117,7 +128,7 @@ func (c *compiler) output(t *table, e *element, only bool) column {
 	return o
 }
 
-func (c *compiler) rule(t *table, e *element) rule {
+func (c *compiler) rule(t *table, e *element, constant map[cellKey]cell) rule {
 	r := rule{id: e.attr("id")}
 	inputs, outputs := e.all("inputEntry"), e.all("outputEntry")
 	if len(inputs) != len(t.inputs) || len(outputs) != len(t.outputs) {
@@ -125,9 +136,21 @@ func (c *compiler) rule(t *table, e *element) rule {
 			len(inputs), len(outputs), len(t.inputs), len(t.outputs))
 	}
 	for i, entry := range inputs {
-		if tests := c.tests(entry); tests != nil {
-			r.tests = append(r.tests, cell{i, tests})
+		tests := c.tests(entry)
+		if tests == nil {
+			continue
 		}
+		key := cellKey{i, tests.Source()}
+		test, shared := constant[key]
+		if !shared {
+			test = cell{input: i, index: t.distinct, tests: tests}
+			t.distinct++
+		}
+		if len(tests.Variables()) == 0 && !strings.Contains(key.text, "random") && !strings.Contains(key.text, "uuid") {
+			constant[key] = test
+		}
+		r.tests = append(r.tests, test)
+		t.cells++
 	}
 	for _, entry := range outputs {
 		if c.model.standard && entry.childText("text") == "-" {
@@ -152,9 +175,17 @@ func (t *table) evaluate(r *run, scope feel.Scope, trace *EvaluatedDecision) (fe
 		}
 		trace.Inputs = append(trace.Inputs, EvaluatedInput{ID: in.id, Name: in.label, Value: v})
 	}
+	if err := r.env.Spend((len(t.rules)+t.cells)/32, feel.Null); err != nil {
+		return feel.Null, err
+	}
+	var few [256]verdict
+	verdicts := few[:]
+	if t.distinct > len(few) {
+		verdicts = make([]verdict, t.distinct)
+	}
 	for i := range t.rules {
 		rule := &t.rules[i]
-		if matches, err := rule.matches(r.env, scope, trace.Inputs); err != nil {
+		if matches, err := rule.matches(r.env, scope, trace.Inputs, verdicts); err != nil {
 			return feel.Null, err
 		} else if !matches {
 			continue
@@ -194,11 +225,27 @@ func (t *table) columnValue(r *run, c *column, p *feel.Program, scope feel.Scope
 	return v, ok && err == nil, err
 }
 
-func (r *rule) matches(env *feel.Env, scope feel.Scope, inputs []EvaluatedInput) (bool, error) {
+// verdict is what is known of a cell in one evaluation.
+type verdict uint8
+
+const (
+	untested verdict = iota
+	passed
+	failed
+)
+
+func (r *rule) matches(env *feel.Env, scope feel.Scope, inputs []EvaluatedInput, verdicts []verdict) (bool, error) {
 	for _, c := range r.tests {
-		v, err := c.tests.EvalTests(env, scope, inputs[c.input].Value)
-		if holds, isBoolean := v.AsBool(); !holds || !isBoolean {
-			return false, err
+		switch verdicts[c.index] {
+		case failed:
+			return false, nil
+		case untested:
+			v, err := c.tests.EvalTests(env, scope, inputs[c.input].Value)
+			if holds, isBoolean := v.AsBool(); !holds || !isBoolean {
+				verdicts[c.index] = failed
+				return false, err
+			}
+			verdicts[c.index] = passed
 		}
 	}
 	return true, nil

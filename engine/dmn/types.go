@@ -143,6 +143,14 @@ func (r *run) apply(p *feel.Program, x feel.Value) (feel.Value, error) {
 
 // fromJSON reads the strings in an input as the type demands, and adds null for the components that a context leaves out.
 func (r *run) fromJSON(v feel.Value, t *feel.Type) feel.Value {
+	if t != nil && t.Name == "Any" && v.Kind() == feel.KindString {
+		// JSON has no other way to give a date to an input of this type.
+		for _, kind := range [...]feel.Kind{feel.KindDate, feel.KindDateTime} {
+			if converted, _ := r.apply(fromText[kind], v); !converted.IsNull() {
+				return converted
+			}
+		}
+	}
 	t = structure(t)
 	if t.Kind == feel.KindNull || r.env.Spend(1, feel.Null) != nil {
 		return v

@@ -98,21 +98,28 @@ func toTime(m *machine, args []Value) Value {
 	}
 }
 
-// readClock parses a time or a date and time. The DMN profile has XML Schema's 24:00:00, the start of the next day.
+// readClock parses a time or a date and time.
 func readClock(m *machine, text string, parse func(string) Value) Value {
 	if strings.Contains(text, "@") && !m.step(zoneSteps) {
 		return Null
 	}
 	v := parse(text)
 	if v.kind == KindNull && m.frame.standard {
-		if before, after, found := strings.Cut(text, "24:00:00"); found && (before == "" || strings.HasSuffix(before, "T")) {
-			if v = parse(before + "23:59:59" + after); v.x != 0 {
-				return Null
-			}
-			return move(v, daysTime(1, 0))
-		}
+		return parseEndOfDay(text, parse)
 	}
 	return v
+}
+
+// parseEndOfDay reads XML Schema's 24:00:00, the start of the next day; any other text is null.
+func parseEndOfDay(text string, parse func(string) Value) Value {
+	before, after, found := strings.Cut(text, "24:00:00")
+	if !found || before != "" && !strings.HasSuffix(before, "T") {
+		return Null
+	}
+	if v := parse(before + "23:59:59" + after); v.x == 0 {
+		return move(v, daysTime(1, 0))
+	}
+	return Null
 }
 
 func timeFromParts(m *machine, args []Value) Value {

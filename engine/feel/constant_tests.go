@@ -1,5 +1,7 @@
 package feel
 
+import "strings"
+
 // constantTests are unary tests that only compare the input with constants of one kind, as most cells of a decision table
 // do. They are decided without the machine.
 type constantTests struct {
@@ -80,9 +82,10 @@ func holds(op comparator, a, b Value) bool {
 	switch {
 	case a.kind == KindString && op == equal:
 		return a.str() == b.str()
+	case a.kind == KindString:
+		return op.holds(strings.Compare(a.str(), b.str()))
 	case a.p == nil && b.p == nil:
 		return op.holds(orderInts(a.n, b.n))
 	}
-	o, _ := order(a, b)
-	return op.holds(o)
+	return op.holds(compareNumbers(a, b))
 }

@@ -9,4 +9,6 @@
 // inputs give the same result on every machine. Wrong types and missing variables are no errors in FEEL: they give null
 // and a [Warning]. An error is returned only for what the model author must not ignore: a failed assert() and a
 // budget that ran out.
+//
+// [Parser], [Type] and [Env.Run] let a host such as package dmn evaluate many texts as one.
 package feel

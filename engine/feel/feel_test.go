@@ -171,3 +171,25 @@ func TestLookupAllocatesNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestNestedFiltersCompileInLinearTime(t *testing.T) {
+	program, err := Parse(strings.Repeat("[1][", 100)+"1"+strings.Repeat("]", 100), Camunda)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v, err := program.Eval(&Env{}, nil); err != nil || !v.Equal(Int(1)) {
+		t.Errorf("got %s, %v", v, err)
+	}
+}
+
+func TestFromAiTakesAnyNamedArguments(t *testing.T) {
+	for _, text := range []string{`fromAi(value: 7, type: "number")`, `fromAi(options: {}, value: 7)`} {
+		program, err := Parse(text, Camunda)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if v, err := program.Eval(&Env{}, nil); err != nil || !v.Equal(Int(7)) {
+			t.Errorf("%s: got %s, %v", text, v, err)
+		}
+	}
+}

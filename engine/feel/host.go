@@ -36,7 +36,10 @@ func (p Parser) ParseUnaryTests(src string) (*Program, error) {
 		return nil, problem
 	}
 	c := newCompiler(p)
-	c.push("?")
+	input := c.push("?")
+	if p.Profile == Camunda {
+		c.layers = append(c.layers, layer{name: "cellInput", slot: input})
+	}
 	program := c.program(src, compileTest(c, tree))
 	program.constants = constantTestsOf(tree)
 	return program, nil

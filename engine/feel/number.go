@@ -125,8 +125,28 @@ func compareNumbers(a, b Value) int {
 		}
 		return 0
 	}
+	if x, ok := inMillionths(a); ok {
+		if y, ok := inMillionths(b); ok {
+			return orderInts(x, y)
+		}
+	}
 	var x, y apd.Decimal
 	return a.dec(&x).Cmp(b.dec(&y))
+}
+
+// inMillionths scales a number with at most six decimals to an integer, which compares much faster than a decimal.
+func inMillionths(v Value) (int64, bool) {
+	const limit = 1 << 43 // times a million, this fits in an int64
+	n, exponent := v.n, int32(0)
+	if d := (*apd.Decimal)(v.p); d != nil {
+		if exponent = d.Exponent; exponent < -6 || exponent > 0 || !d.Coeff.IsUint64() {
+			return 0, false
+		}
+		if n = int64(min(d.Coeff.Uint64(), limit)); d.Negative {
+			n = -n
+		}
+	}
+	return n * [...]int64{1, 10, 100, 1e3, 1e4, 1e5, 1e6}[exponent+6], n > -limit && n < limit
 }
 
 // operation is one of apd's context methods.

@@ -57,6 +57,10 @@ func filterIsRange(p *parser) bool {
 	switch rest[0] {
 	case ',', ')', ']', '}':
 		return true
+	case '.':
+		return len(rest) > 1 && !isDigit(rest[1])
+	case '=', '!':
+		return p.profile == DMN
 	}
 	return false
 }
@@ -131,8 +135,8 @@ func parseCallName(p *parser) string {
 		return name
 	}
 	for _, name := range [...]string{"date and time", "years and months duration", "get or else", "and", "or"} {
-		if p.atWord(name) {
-			p.pos += len(name)
+		if n := matchWords(p.src[p.pos:], name); n > 0 && (p.profile == DMN || p.has(name)) {
+			p.pos += n
 			return name
 		}
 	}
@@ -146,6 +150,9 @@ func parseCallName(p *parser) string {
 		p.space()
 	}
 	p.pos = end
+	if p.profile == DMN {
+		return strings.Join(strings.Fields(p.src[start:end]), " ")
+	}
 	return p.src[start:end]
 }
 

@@ -128,5 +128,9 @@ func parseTemporalLiteral(p *parser) expr {
 	if !ok {
 		return nil
 	}
-	return &literal{parseTemporal(text)}
+	v := parseTemporal(text)
+	if v.kind == KindNull && p.profile == DMN {
+		v = parseEndOfDay(text, parseTemporal)
+	}
+	return &literal{v}
 }

@@ -153,8 +153,8 @@ func parseType(p *parser) *Type {
 	}
 	name := ""
 	for _, words := range [...]string{"date and time", "days and time duration", "years and months duration", "function"} {
-		if p.atWord(words) {
-			p.pos += len(words)
+		if n := matchWords(p.src[p.pos:], words); n > 0 {
+			p.pos += n
 			name = words
 			break
 		}
