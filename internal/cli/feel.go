@@ -1,11 +1,12 @@
 package cli
 
 import (
-	"crypto/rand"
-	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
+	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/engine/feel"
@@ -29,11 +30,11 @@ func (a *app) feelCommand() *cobra.Command {
 		Example: `  payhub feel 'amount > 100 and status = "OK"' --vars '{"amount": 120, "status": "OK"}'
   payhub feel --unary '> 5, [1..3]' --vars '{"cellInput": 2}' --profile dmn`,
 		RunE: func(_ *cobra.Command, args []string) error {
-			scope, err := readVariables(vars)
+			scope, err := readVariables("feel", vars)
 			if err != nil {
 				return err
 			}
-			dialect, err := profileNamed(profile)
+			dialect, err := profileNamed("feel", profile)
 			if err != nil {
 				return err
 			}
@@ -41,56 +42,64 @@ func (a *app) feelCommand() *cobra.Command {
 			if unary {
 				parse = feel.ParseUnaryTests
 			}
-			program, err := parse(args[0], dialect)
+			program, err := parse(args[0], dialect, slices.Sorted(maps.Keys(scope))...)
 			if err != nil {
 				return usage("feel", err.Error(), "")
 			}
-			var seed [8]byte
-			if _, err := rand.Read(seed[:]); err != nil {
-				return failed("feel", err.Error(), "")
-			}
-			env := feel.Env{Now: time.Now().UnixMilli(), Zone: time.Local, Seed: binary.LittleEndian.Uint64(seed[:])}
-			value, err := program.Eval(&env, scope)
+			env := currentEnv()
+			value, err := program.EvalTests(env, scope, scope["cellInput"])
 			if err != nil {
 				return failed("feel", err.Error(), "")
 			}
-			for _, w := range env.Warnings() {
-				fmt.Fprintln(a.Err, "payhub: warning: "+w.String())
-			}
-			answer := json.RawMessage(value.AppendJSON(nil))
-			return a.print(answer, func(w io.Writer) { fmt.Fprintln(w, string(answer)) })
+			a.printWarnings(env)
+			return a.printValue(value)
 		},
 	}
 	c.Flags().StringVar(&vars, "vars", "", "variables, a JSON object")
 	c.Flags().StringVar(&profile, "profile", "camunda", "dialect: camunda or dmn")
-	c.Flags().BoolVar(&unary, "unary", false, "read the text as unary tests of a decision table's cell")
+	c.Flags().BoolVar(&unary, "unary", false, "read the text as unary tests of a decision table's cell; the variable cellInput is the value that they test")
 	return c
 }
 
-func profileNamed(name string) (feel.Profile, error) {
+func currentEnv() *feel.Env {
+	return &feel.Env{Now: time.Now().UnixMilli(), Zone: time.Local, Seed: rand.Uint64()}
+}
+
+func (a *app) printWarnings(env *feel.Env) {
+	for _, w := range env.Warnings() {
+		fmt.Fprintln(a.Err, "payhub: warning: "+w.String())
+	}
+}
+
+func (a *app) printValue(value feel.Value) error {
+	text := json.RawMessage(value.AppendJSON(nil))
+	return a.print(text, func(w io.Writer) { fmt.Fprintln(w, string(text)) })
+}
+
+func profileNamed(command, name string) (feel.Profile, error) {
 	switch name {
 	case "camunda":
 		return feel.Camunda, nil
 	case "dmn":
 		return feel.DMN, nil
 	}
-	return 0, usage("feel", fmt.Sprintf("%q is no profile", name), "use camunda or dmn")
+	return 0, usage(command, fmt.Sprintf("%q is no profile", name), "use camunda or dmn")
 }
 
 // readVariables reads a JSON object as a scope.
-func readVariables(text string) (variables, error) {
+func readVariables(command, text string) (variables, error) {
 	scope := variables{}
-	if err := checkVariables("feel", text); err != nil || text == "" {
+	if err := checkVariables(command, text); err != nil || text == "" {
 		return scope, err
 	}
 	var object map[string]json.RawMessage
 	if err := json.Unmarshal([]byte(text), &object); err != nil {
-		return nil, usage("feel", err.Error(), "")
+		return nil, usage(command, err.Error(), "")
 	}
 	for name, raw := range object {
 		value, err := feel.FromJSON(raw)
 		if err != nil {
-			return nil, usage("feel", name+": "+err.Error(), "")
+			return nil, usage(command, name+": "+err.Error(), "")
 		}
 		scope[name] = value
 	}

@@ -128,7 +128,7 @@ func TestCommandLinesThatAreWrongOrReachNobody(t *testing.T) {
 		{[]string{"ZEEBE_ADDRESS=127.0.0.1:9"}, "topology", 3, "127.0.0.1:9 is not reachable"},
 		{[]string{"ZEEBE_ADDRESS=127.0.0.1:9", "PAYHUB_ADDRESS=127.0.0.1:19"}, "topology", 3, "127.0.0.1:19 is not reachable"},
 		{nil, "transfer list --http-address 127.0.0.1:9", 3, "the HTTP API at 127.0.0.1:9 is not reachable"},
-		{nil, "dmn x.dmn --decision d", 1, "payhub: dmn: not available in this version"},
+		{nil, "dmn x.dmn --decision d", 1, "payhub: dmn: open x.dmn: no such file"},
 		{nil, "backup take", 2, "there is no command \"take\""},
 		{nil, "backup list --management-address 127.0.0.1:9", 3, "the management listener at 127.0.0.1:9 is not reachable"},
 		{nil, "backup restore --from x", 2, "--from, --backup and --data are needed"},
