@@ -14,6 +14,9 @@ const (
 	traceBytesPerStep = 8
 )
 
+// requirementSteps is what evaluating a requirement takes of the budget.
+const requirementSteps = 8
+
 // run is one evaluation, or one call of a decision service in it.
 type run struct {
 	env       *feel.Env
@@ -116,6 +119,10 @@ func (r *run) scopeOf(n *node, parent feel.Scope) (feel.Scope, error) {
 	if len(n.requires) == 0 {
 		return parent, nil
 	}
+	// Charging first also bounds the stack of a service that calls itself through a long chain of decisions.
+	if err := r.env.Spend(requirementSteps*len(n.requires), feel.Null); err != nil {
+		return nil, err
+	}
 	scope := r.frame(parent)
 	for _, required := range n.requires {
 		v, err := r.value(required.node)
@@ -124,7 +131,7 @@ func (r *run) scopeOf(n *node, parent feel.Scope) (feel.Scope, error) {
 		}
 		scope.entries = append(scope.entries, feel.Entry{Key: required.as, Value: v})
 	}
-	return scope, r.env.Spend(len(n.requires), feel.Null)
+	return scope, nil
 }
 
 func (r *run) decide(n *node) (feel.Value, error) {
