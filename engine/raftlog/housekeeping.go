@@ -94,7 +94,7 @@ func (r *Replica) followExporters() {
 	if ids == nil || r.exporters.keepLog.Load() {
 		return
 	}
-	_ = r.view.Keep(r.exported(*ids)) // an error of the disk is latched
+	_ = r.view.setKeep(r.exported(*ids)) // an error of the disk is latched
 }
 
 // exported is the index through which all exporters have what they need. An exporter that has

@@ -2,7 +2,9 @@ package raftlog
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"maps"
 	"testing"
 
 	"github.com/hashicorp/raft"
@@ -15,7 +17,7 @@ func TestLogEqualsItsTwin(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		tw := &logTwin{disk: newFaultDisk(), parts: map[uint16]*partTwin{}}
 		for p := range uint16(3) {
-			tw.parts[p] = &partTwin{first: 1, stable: map[string]string{}}
+			tw.parts[p] = &partTwin{first: 1, stable: map[string]string{}, compacted: map[uint64]string{}}
 		}
 		tw.open(t)
 		defer func() { tw.log.close() }()
@@ -25,6 +27,7 @@ func TestLogEqualsItsTwin(t *testing.T) {
 			"append2": func(t *rapid.T) { tw.step(t, tw.drawAppend(t)) },
 			"hide":    func(t *rapid.T) { tw.step(t, tw.drawHide(t)) },
 			"cut":     func(t *rapid.T) { tw.step(t, tw.drawCut(t)) },
+			"replace": tw.replace,
 			"reset":   func(t *rapid.T) { tw.step(t, tw.drawReset(t)) },
 			"set":     func(t *rapid.T) { tw.step(t, tw.drawSet(t)) },
 			"keep":    tw.keep,
@@ -44,6 +47,9 @@ type partTwin struct {
 	first   uint64 // index of entries[0]
 	entries []string
 	stable  map[string]string
+
+	exported  uint64
+	compacted map[uint64]string // entries that raft no longer sees and exporters still need
 }
 
 func (p *partTwin) last() uint64 { return p.first + uint64(len(p.entries)) - 1 }
@@ -118,6 +124,12 @@ func (tw *logTwin) differs() string {
 				return fmt.Sprintf("partition %d entry %d: %q %v, want %q", id, p.first+uint64(i), e.Data, err, want)
 			}
 		}
+		for index, want := range p.compacted {
+			var e raft.Log
+			if err := v.Read(index, &e); err != nil || string(e.Data) != want {
+				return fmt.Sprintf("partition %d unexported entry %d: %q %v, want %q", id, index, e.Data, err, want)
+			}
+		}
 		for k, want := range p.stable {
 			if got, err := v.Get([]byte(k)); err != nil || string(got) != want {
 				return fmt.Sprintf("partition %d value %s: %q %v, want %q", id, k, got, err, want)
@@ -153,7 +165,15 @@ func (tw *logTwin) drawHide(t *rapid.T) operation {
 	first := p.first
 	return operation{
 		func() error { return tw.log.Partition(id).DeleteRange(first, first+uint64(n)-1) },
-		func() { p.first += uint64(n); p.entries = p.entries[n:] },
+		func() {
+			for _, text := range p.entries[:n] {
+				if p.first > p.exported {
+					p.compacted[p.first] = text
+				}
+				p.first++
+			}
+			p.entries = p.entries[n:]
+		},
 	}
 }
 
@@ -175,12 +195,22 @@ func (tw *logTwin) drawCut(t *rapid.T) operation {
 	}
 }
 
+// replace is a conflict at the first entry that raft sees: all of them give way to one of a new leader.
+func (tw *logTwin) replace(t *rapid.T) {
+	id, p := tw.draw(t)
+	v := tw.log.Partition(id)
+	if err := errors.Join(v.DeleteRange(p.first, p.last()), v.StoreLog(&raft.Log{Index: p.first, Data: []byte("new leader")})); err != nil {
+		t.Fatal(err)
+	}
+	p.entries = []string{"new leader"}
+}
+
 func (tw *logTwin) drawReset(t *rapid.T) operation {
 	id, p := tw.draw(t)
 	index := p.last() + rapid.Uint64Range(0, 9).Draw(t, "ahead")
 	return operation{
 		func() error { return tw.log.Partition(id).Reset(index) },
-		func() { p.first, p.entries = index+1, nil },
+		func() { p.first, p.entries = index+1, nil; clear(p.compacted) },
 	}
 }
 
@@ -195,7 +225,10 @@ func (tw *logTwin) drawSet(t *rapid.T) operation {
 
 func (tw *logTwin) keep(t *rapid.T) {
 	id, p := tw.draw(t)
-	if err := tw.log.Partition(id).Keep(rapid.Uint64Range(0, p.last()+1).Draw(t, "keep")); err != nil {
+	keep := rapid.Uint64Range(0, p.last()+1).Draw(t, "keep")
+	if err := tw.log.Partition(id).Keep(keep); err != nil {
 		t.Fatal(err)
 	}
+	p.exported = max(p.exported, keep)
+	maps.DeleteFunc(p.compacted, func(index uint64, _ string) bool { return index <= keep })
 }

@@ -35,6 +35,7 @@ func (m membership) RecoverAlone(voters []raft.Server) error {
 	}
 	// Changes of the members in the log are those of the cluster that was lost: nobody may see them.
 	if first, _ := r.view.FirstIndex(); first > 0 {
+		r.view.setSnapshot(r.store.FlushedIndex())
 		if err := r.view.DeleteRange(first, r.view.newest()); err != nil {
 			return err
 		}

@@ -33,6 +33,7 @@ func newSnapshots(store State, view *PartitionLog, dir string) (*snapshots, erro
 		return nil, err
 	}
 	s := &snapshots{store: store, view: view, dir: dir}
+	view.setSnapshot(store.FlushedIndex())
 	if index := store.FlushedIndex(); index > 0 {
 		n, err := parseNote(store.Note())
 		if err != nil {
@@ -185,6 +186,7 @@ func (k *sinkFile) Close() error {
 	}
 	meta.ID = stateID
 	k.owner.last = &meta
+	k.owner.view.setSnapshot(meta.Index)
 	return nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"runtime"
 	"slices"
 	"sync/atomic"
@@ -34,6 +35,8 @@ type PartitionLog struct {
 	keep   uint64  // entries up to here are exported; math.MaxUint64: nobody exports
 	stable map[string][]byte
 	holds  []*hold // readers of entries
+	// snapshot is the index of raft's newest snapshot, above which it never compacts; math.MaxUint64 while unknown.
+	snapshot uint64
 
 	pending int // entries on their way to the disk
 
@@ -44,7 +47,7 @@ type PartitionLog struct {
 func (l *Log) view(id uint16) *PartitionLog {
 	v := l.views[id]
 	if v == nil {
-		v = &PartitionLog{log: l, id: id, first: 1, stable: map[string][]byte{}}
+		v = &PartitionLog{log: l, id: id, first: 1, snapshot: math.MaxUint64, stable: map[string][]byte{}}
 		l.views[id] = v
 	}
 	return v
@@ -78,11 +81,12 @@ func (v *PartitionLog) place(index uint64, p place) {
 	p.seg.newest[v.id] = max(p.seg.newest[v.id], index)
 }
 
-// cut voids the entries from index on.
+// cut voids the entries from index on, hidden ones too.
 func (v *PartitionLog) cut(index uint64) {
 	if index <= v.last() {
 		v.places = v.places[:max(index, v.first)-v.first]
 	}
+	v.first, v.hidden = min(v.first, index), min(v.hidden, index-1)
 }
 
 // hide takes the entries before index from raft's sight.
@@ -211,6 +215,11 @@ func (v *PartitionLog) StoreLogs(logs []*raft.Log) error {
 		return nil
 	}
 	return v.log.commit(func(g *group) error {
+		if index := logs[0].Index; index <= v.hidden && v.last() <= v.hidden {
+			// What DeleteRange took for compaction was a conflict. The entries before it stay for exporters.
+			g.add(v, &rec{kind: kindCut, partition: v.id, index: index})
+			v.cut(index)
+		}
 		if last := v.last(); len(v.places) > 0 && logs[0].Index != last+1 {
 			if v.hidden < last {
 				return fmt.Errorf("raftlog: entry %d cannot follow entry %d of partition %d", logs[0].Index, last, v.id)
@@ -227,17 +236,19 @@ func (v *PartitionLog) StoreLogs(logs []*raft.Log) error {
 }
 
 // DeleteRange removes entries from one of the ends: from the front they are hidden (and kept for
-// exporters), at the end they are void.
+// exporters), at the end they are void. A range that touches both ends is a conflicting suffix if it
+// lies above the snapshot, and compaction otherwise.
 func (v *PartitionLog) DeleteRange(from, to uint64) error {
 	err := v.log.commit(func(g *group) error {
 		first, last := max(v.first, v.hidden+1), v.last()
 		switch {
 		case from > last || to < first:
-		case from <= first:
+		case from <= first && (to < last || first <= v.snapshot):
 			to = min(to, last)
 			g.add(v, &rec{kind: kindHide, partition: v.id, index: to + 1})
 			v.hide(to + 1)
 		case to >= last:
+			from = max(from, first)
 			g.add(v, &rec{kind: kindCut, partition: v.id, index: from})
 			v.cut(from)
 		default:
@@ -249,6 +260,13 @@ func (v *PartitionLog) DeleteRange(from, to uint64) error {
 		return err
 	}
 	return v.log.prune()
+}
+
+// setSnapshot records the index of raft's newest snapshot.
+func (v *PartitionLog) setSnapshot(index uint64) {
+	v.log.mu.Lock()
+	defer v.log.mu.Unlock()
+	v.snapshot = index
 }
 
 // Reset removes all entries; the next one follows index. A state installed from another node, which
@@ -273,6 +291,14 @@ func (v *PartitionLog) IsMonotonic() bool { return true }
 func (v *PartitionLog) Keep(exported uint64) error {
 	v.log.mu.Lock()
 	v.keep = max(v.keep, exported)
+	v.log.mu.Unlock()
+	return v.log.prune()
+}
+
+// setKeep is Keep for a limit that may go back: an exporter that is enabled again needs what is left of the log.
+func (v *PartitionLog) setKeep(exported uint64) error {
+	v.log.mu.Lock()
+	v.keep = exported
 	v.log.mu.Unlock()
 	return v.log.prune()
 }
