@@ -20,7 +20,7 @@ func (a *app) exporterCommand() *cobra.Command {
 		m.exporterActionCommand("pause", "stop an exporter; the log is kept for it"),
 		m.exporterActionCommand("resume", "go on with a paused exporter where it was"),
 		m.exporterActionCommand("disable", "stop an exporter and give up what it lacks: the log is no longer kept for it"),
-		m.exporterActionCommand("enable", "go on with a disabled exporter, with what comes from now on"),
+		m.exporterActionCommand("enable", "continue a disabled exporter with new records, or a stopped one after its gap"),
 		m.exporterActionCommand("delete", "disable an exporter and forget how far it is"))
 	m.addFlag(c)
 	return c

@@ -46,6 +46,8 @@ type Entry struct {
 	BusyFlushInterval time.Duration
 	// Acknowledged is how far it has come, read from the partition's state.
 	Acknowledged Position
+	// Gap is handed to the exporter; nil: it never skipped records.
+	Gap *Gap
 }
 
 // Director runs the exporters of one partition while this node leads it.
@@ -69,7 +71,7 @@ func Start(config Config) (*Director, error) {
 		}
 		seen[entry.ID] = true
 		log := config.Log.With("exporter", entry.ID)
-		err := entry.Exporter.Configure(Context{entry.ID, config.Partition, entry.Settings, entry.Acknowledged, config.Restored, log})
+		err := entry.Exporter.Configure(Context{entry.ID, config.Partition, entry.Settings, entry.Acknowledged, config.Restored, entry.Gap, log})
 		if err != nil {
 			cancel()
 			return nil, fmt.Errorf("exporter %s: %w", entry.ID, err)

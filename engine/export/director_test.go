@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -376,6 +377,25 @@ func TestABusyExporterGathersForLonger(t *testing.T) {
 			if got := len(s.positions()) - before; early != 0 || got != records {
 				t.Errorf("of %d records %d are flushed before %v, and %d after it", records, early, want, got)
 			}
+		}
+	})
+}
+
+func TestExporterStopsAtAGap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		log, s := newLog(), &sink{}
+		for range 3 {
+			log.add(2, &record.Job{})
+		}
+		log.gone = 2
+		d := start(t, config(log, &acknowledgements{}, export.Entry{ID: "a", Exporter: s, Acknowledged: export.Position{Record: 2, Index: 1}}))
+		defer d.Stop()
+		time.Sleep(time.Second)
+		if got := s.positions(); len(got) > 0 {
+			t.Errorf("delivered %v behind the gap", got)
+		}
+		if got := d.Status()[0].Failure; !strings.Contains(got, "gap: positions 3 to 4 are no longer in the log") {
+			t.Errorf("the failure is %q", got)
 		}
 	})
 }

@@ -48,6 +48,8 @@ type Context struct {
 	Acknowledged Position
 	// Restored says that the partition began anew with a backup; nil: it did not.
 	Restored *Restored
+	// Gap is the newest range of records that this exporter was told to skip; nil: there is none.
+	Gap *Gap
 	// Log is where the exporter may write.
 	Log *slog.Logger
 }
@@ -60,6 +62,14 @@ type Restored struct {
 	// Time is when it was restored, ms since the epoch, and By who did it.
 	Time int64
 	By   string
+}
+
+// Gap is a range of records that an exporter never gets, because it was disabled or the log no longer had them.
+type Gap struct {
+	// From and To are positions, both included.
+	From, To int64
+	// Metadata is what the exporter had acknowledged before the gap.
+	Metadata []byte
 }
 
 // Position is how far an exporter has come in a partition.
@@ -76,7 +86,7 @@ type Position struct {
 type Source interface {
 	// Read calls visit with the committed entries from an index on, in order, until there is
 	// none left or visit fails; it gives the index to go on from. Entries below what is kept
-	// are passed over, or an error that says so. An entry without a batch (the log's own) is left out.
+	// are passed over, or an error that says so; either stops an exporter that needs them. An entry without a batch (the log's own) is left out.
 	Read(ctx context.Context, from uint64, visit func(index uint64, entry []byte) error) (next uint64, err error)
 	// Wait returns when an entry with this index or a later one is committed, or with the
 	// context's error.

@@ -14,6 +14,9 @@ import (
 // firstBackOff is the wait before the second try of what fails; each further one is twice as long.
 const firstBackOff = 100 * time.Millisecond
 
+// errGap stops an exporter until an operator accepts that records are lost to it.
+var errGap = errors.New("gap")
+
 // line is one exporter at work. Everything but the status belongs to its goroutine.
 type line struct {
 	config Config
@@ -94,6 +97,11 @@ func (l *line) exportEntry(ctx context.Context, index uint64, entry []byte) erro
 		r := &batch.Records[i]
 		if r.Position <= l.taken.position {
 			continue
+		}
+		// Positions are consecutive. Only an exporter that has seen nothing yet may begin anywhere.
+		if l.taken.position > 0 && r.Position > l.taken.position+1 {
+			return fmt.Errorf("%w: positions %d to %d are no longer in the log (payhub exporter enable %s accepts the loss and continues)",
+				errGap, l.taken.position+1, r.Position-1, l.entry.ID)
 		}
 		if l.entry.Accept == nil || l.entry.Accept(r) {
 			if err := l.entry.Exporter.Export(ctx, r); err != nil {
@@ -237,7 +245,11 @@ func (l *line) retry(ctx context.Context, what string, do func() error) bool {
 			return false
 		}
 		l.setFailure(what + ": " + err.Error())
-		l.log.Warn("exporter does not get on; it tries again", "doing", what, "error", err, "in", backOff)
+		level := slog.LevelWarn
+		if errors.Is(err, errGap) {
+			level = slog.LevelError
+		}
+		l.log.Log(ctx, level, "exporter does not get on; it tries again", "doing", what, "error", err, "in", backOff)
 		select {
 		case <-ctx.Done():
 			return false

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // Acknowledged is what the log knows of an exporter: how far it has delivered the records of a partition.
@@ -28,7 +29,9 @@ func (x *exporting) acknowledged() (all []Acknowledged) {
 	x.acked.Lock()
 	defer x.acked.Unlock()
 	for id, at := range x.known {
-		all = append(all, Acknowledged{id, x.partition, at.Record, at.Metadata})
+		if !strings.HasSuffix(id, gapSuffix) {
+			all = append(all, Acknowledged{id, x.partition, at.Record, at.Metadata})
+		}
 	}
 	slices.SortFunc(all, func(a, b Acknowledged) int { return cmp.Compare(a.ExporterID, b.ExporterID) })
 	return all

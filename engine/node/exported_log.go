@@ -8,8 +8,8 @@ import (
 	"github.com/payhub/payhub/engine/raftlog"
 )
 
-// exportedLog is a partition's log as an exporter reads it: one that asks for what is no longer there goes on with the oldest
-// entry that is. So begins an exporter that is new in the settings, or was away from them, or was given up.
+// exportedLog is a partition's log as an exporter reads it: a read of entries that are gone continues with the oldest
+// one that is left. That is where a new exporter begins; any other notices the missing positions and stops.
 type exportedLog struct {
 	*raftlog.Replica
 	log *slog.Logger
@@ -22,9 +22,8 @@ func (l exportedLog) Read(ctx context.Context, from uint64, visit func(index uin
 	if !errors.As(err, &truncated) || truncated.Oldest <= next {
 		return next, err
 	}
-	if truncated.Oldest > next+1 { // the entry that was acknowledged last is read again, and may be gone
-		l.log.Warn("an exporter begins with the oldest record that is still in the log; those before it are not exported",
-			"entry", next, "oldest", truncated.Oldest)
+	if from <= 1 {
+		l.log.Warn("the log no longer has its first records; a new exporter begins with the oldest one that is left", "oldest", truncated.Oldest)
 	}
 	return truncated.Oldest, nil
 }

@@ -8,9 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/export"
-	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 )
@@ -36,7 +34,8 @@ type exporterChange struct {
 
 // SetExporter has an exporter enabled, paused, disabled, deleted or given up (record.ExporterStatus) in all partitions, for
 // good: restarts and other leaders keep to it. One that was disabled begins with what comes from then on, or where the exporter
-// from is; one that was given up goes on where it was, as far as the log still has that. What did not reach every partition is
+// from is; one that was given up goes on where it was, as far as the log still has that. Records that it skips
+// are recorded as an export.Gap. What did not reach every partition is
 // an error, and is to be repeated.
 func (n *Node) SetExporter(ctx context.Context, id, status, from string) error {
 	known := n.exporterIDs()
@@ -73,12 +72,7 @@ func (n *Node) exporterHere(ctx context.Context, _ string, body []byte) ([]byte,
 	}
 	var begin *export.Position
 	if c.Status == record.ExporterEnabled {
-		if begin, err = h.beginning(ctx, c); err != nil {
-			return nil, err
-		}
-	}
-	if begin != nil {
-		if err := h.exporting.acknowledge(ctx, c.ID, *begin); err != nil {
+		if begin, err = h.reposition(ctx, c); err != nil {
 			return nil, err
 		}
 	}
@@ -93,35 +87,3 @@ func (n *Node) exporterHere(ctx context.Context, _ string, body []byte) ([]byte,
 	return nil, nil
 }
 
-// beginning is where an exporter begins that is enabled; nil: where it was, because the log was kept for it, or has perhaps a part
-// of what it lacks since it was given up.
-func (h *Hosted) beginning(ctx context.Context, c exporterChange) (begin *export.Position, err error) {
-	index := h.Replica.Store().AppliedIndex() // before the position: what is between comes once more, and is passed over
-	now := position(h)
-	err = h.Partition.Query(ctx, func(m partition.Machine) {
-		machine, ok := m.(*core.Core)
-		if !ok {
-			return
-		}
-		disabled := slices.ContainsFunc(machine.ExporterStatuses(), func(s record.ExporterStatus) bool {
-			return s.ExporterID == c.ID && !record.HoldsLog(s.Status) && (s.Status != record.ExporterGivenUp || c.From != "")
-		})
-		if !disabled {
-			return
-		}
-		begin = &export.Position{Record: now, Index: index}
-		var own record.Exporter
-		for _, e := range machine.Exporters() {
-			switch e.ExporterID {
-			case c.From:
-				begin.Record, begin.Index = e.Position, e.Index
-			case c.ID:
-				own = e
-			}
-		}
-		if begin.Metadata = own.Metadata; own.Position > begin.Record { // what it has delivered does not come again
-			begin.Record, begin.Index = own.Position, own.Index
-		}
-	})
-	return begin, err
-}

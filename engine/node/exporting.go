@@ -130,6 +130,7 @@ func (x *exporting) settle() {
 			Acknowledge: x.acknowledge, Restored: x.restored,
 			Exporters: []export.Entry{{
 				ID: e.ID, Exporter: e.New(), Settings: e.Settings, Accept: e.Accept, BusyFlushInterval: e.BusyFlushInterval, Acknowledged: known,
+				Gap: x.gap(e.ID),
 			}},
 		})
 		if err != nil {

@@ -107,7 +107,9 @@ func (w *world) begin(ids ...int32) []chan error {
 	}
 	var results []chan error
 	for _, c := range all {
-		c.Network.ContactPoints = slices.Clone(w.known)
+		if c.Network != nil {
+			c.Network.ContactPoints = slices.Clone(w.known)
+		}
 		done := make(chan error, 1)
 		results = append(results, done)
 		ctx, cancel := context.WithCancel(w.t.Context())

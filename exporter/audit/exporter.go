@@ -41,6 +41,7 @@ type Exporter struct {
 	run       string
 	first     int64     // sequence of this run's first item, 0 before it
 	restored  *Restored // the mark that the first item behind it gets; nil: none is due
+	gap       *Gap      // the mark that the next item gets; nil: none is due
 	waiting   []Item
 	bytes     int
 	space     []byte // where the next text goes
@@ -72,6 +73,12 @@ func (e *Exporter) Configure(c export.Context) (err error) {
 	if r := c.Restored; r != nil && c.Acknowledged.Record <= r.Position {
 		mark := Restored(*r)
 		e.restored = &mark
+	}
+	if g := c.Gap; g != nil {
+		// The mark is due until an item behind the gap is acknowledged. Positions cannot tell: filtered records advance them too.
+		if before, err := ReadHead(g.Metadata); err == nil && before == e.head {
+			e.gap = &Gap{From: g.From, To: g.To}
+		}
 	}
 	var run [8]byte
 	_, _ = rand.Read(run[:]) // never fails (crypto/rand)
@@ -223,7 +230,8 @@ func (e *Exporter) delivers(count int) {
 
 // seal signs the chain up to a link, and the mark of a restore if that stands there.
 func (e *Exporter) seal(at Link, restored *Restored) *Seal {
-	s := &Seal{Exporter: e.stream.Exporter, Run: e.run, First: e.first, Time: e.options.Now().UnixMilli(), Restored: restored}
+	s := &Seal{Exporter: e.stream.Exporter, Run: e.run, First: e.first, Time: e.options.Now().UnixMilli(), Restored: restored, Gap: e.gap}
+	e.gap = nil // the first item of a run is always sealed
 	s.Signature = ed25519.Sign(e.options.Key, s.Text(e.stream.Partition, at))
 	return s
 }

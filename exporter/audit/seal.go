@@ -20,6 +20,8 @@ type Seal struct {
 	Time int64 `json:"time"`
 	// Restored stands at the first item after a backup was restored; nil on all others.
 	Restored *Restored `json:"restored,omitempty"`
+	// Gap stands at the first item after records that were never exported; nil on all others.
+	Gap *Gap `json:"gap,omitempty"`
 	// Signature is Ed25519 over Text.
 	Signature []byte `json:"signature"`
 }
@@ -33,11 +35,21 @@ type Restored struct {
 	By       string `json:"by"`
 }
 
+// Gap is a range of positions, both included, whose records are not in the stream: the exporter was disabled, or the
+// log no longer had them. Sequences do not show it, because they count only what was exported.
+type Gap struct {
+	From int64 `json:"from"`
+	To   int64 `json:"to"`
+}
+
 // Text is what the signature covers: the seal, the partition and the link of the item it stands at.
 func (s *Seal) Text(partition int32, at Link) []byte {
 	text := fmt.Appendf(nil, "payhub audit 1\n%q %d %s %d %d\n%d %s", s.Exporter, partition, s.Run, s.First, s.Time, at.Sequence, at.Hash)
 	if r := s.Restored; r != nil {
 		text = fmt.Appendf(text, "\nrestored %d %d %d %q", r.Backup, r.Position, r.Time, r.By)
+	}
+	if g := s.Gap; g != nil {
+		text = fmt.Appendf(text, "\ngap %d %d", g.From, g.To)
 	}
 	return text
 }

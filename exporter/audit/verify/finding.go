@@ -7,7 +7,7 @@ type Kind string
 
 // What is wrong: the sink does not hold what payhub sent.
 const (
-	// Gap are items that are missing.
+	// Gap are items that are missing, or records before an item that were never exported.
 	Gap Kind = "gap"
 	// Altered is an item whose text is not what was sent. Where no seal stands between, it may be any of a range.
 	Altered Kind = "altered"

@@ -125,6 +125,12 @@ func (s *stream) seal(item *Item) int32 {
 	if seal.Restored != nil {
 		s.restore(item)
 	}
+	if g := seal.Gap; g != nil && sequence > s.options.From {
+		s.answer.find(Finding{
+			Kind: Gap, From: sequence, To: sequence,
+			Detail: fmt.Sprintf("the records before it, at positions %d to %d, were never exported", g.From, g.To),
+		})
+	}
 	return index
 }
 
