@@ -36,6 +36,9 @@ type Network struct {
 	GossipKeys [][]byte
 	// ReadGossipKeys gives the keys as the configuration says now, for their rotation; nil: it cannot be read again.
 	ReadGossipKeys func() ([][]byte, error)
+	// Calls are further calls that the process serves to other nodes from the moment it joins, by name. from is the
+	// caller's server id.
+	Calls map[string]func(ctx context.Context, from string, body []byte) ([]byte, error)
 }
 
 // company is a process among the others of its cluster, a node or a gateway alone: its connections, gossip, and
@@ -92,6 +95,9 @@ func (c *company) join(ctx context.Context, e entry) error {
 	c.keys = e.network.ReadGossipKeys
 	c.router.Calls().Handle(manageKeys, c.answerKeys)
 	for name, h := range e.calls {
+		c.router.Calls().Handle(name, h)
+	}
+	for name, h := range e.network.Calls {
 		c.router.Calls().Handle(name, h)
 	}
 	c.serving.Add(1)

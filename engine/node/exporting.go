@@ -75,6 +75,20 @@ func (x *exporting) pause(paused bool) {
 	x.settle()
 }
 
+// RestartExporters makes the running exporters anew. They continue at their last acknowledgement.
+func (n *Node) RestartExporters() {
+	for _, h := range n.Hosted() {
+		h.exporting.restart()
+	}
+}
+
+func (x *exporting) restart() {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.stop(func(string) bool { return true })
+	x.settle()
+}
+
 // want notes what an operator wants of an exporter after the log has it. An exporter that is enabled again goes on at a
 // position; nil: where it was.
 func (x *exporting) want(id, status string, at *export.Position) {

@@ -63,7 +63,7 @@ type auditSource struct {
 	what     string
 	config   string
 	exporter string
-	key      string
+	keys     []string
 }
 
 // placesHelp says what a PLACE is.
@@ -75,15 +75,15 @@ func (s *auditSource) addFlags(c *cobra.Command) {
 	c.Long = c.Short + ". " + placesHelp
 	c.Flags().StringVar(&s.config, "config", "", "configuration file, for the exporter's place and the audit key (PAYHUB_CONFIG)")
 	c.Flags().StringVar(&s.exporter, "exporter", "", "id of the exporter; needed where there are several")
-	c.Flags().StringVar(&s.key, "public-key", "", "public key that payhub audit key prints, or a file with it; default: the key of the configuration")
+	c.Flags().StringArrayVar(&s.keys, "public-key", nil, "public keys that payhub audit key prints, or a file with them; may be repeated; default: the keys of the configured node")
 }
 
 // open finds the place that the command line means, and what its seals are verified with.
-func (s *auditSource) open(c *cobra.Command, places []string) (reader auditReader, key ed25519.PublicKey, err error) {
+func (s *auditSource) open(c *cobra.Command, places []string) (reader auditReader, keys []ed25519.PublicKey, err error) {
 	if reader, err = s.reader(c, places); err == nil {
-		key, err = s.publicKey(c)
+		keys, err = s.publicKeys(c)
 	}
-	return reader, key, err
+	return reader, keys, err
 }
 
 // reader finds the place that the command line means.
@@ -176,18 +176,24 @@ func (s *auditSource) configured(c *cobra.Command) (auditReader, error) {
 	return s.make(entry.Kind, entry.Rest)
 }
 
-// publicKey is what seals are verified with.
-func (s *auditSource) publicKey(c *cobra.Command) (ed25519.PublicKey, error) {
-	if s.key != "" {
-		text, err := os.ReadFile(s.key)
-		if errors.Is(err, fs.ErrNotExist) {
-			text = []byte(s.key)
+// publicKeys are what seals are verified with.
+func (s *auditSource) publicKeys(c *cobra.Command) (keys []ed25519.PublicKey, err error) {
+	for _, given := range slices.DeleteFunc(s.keys, func(k string) bool { return k == "" }) {
+		if text, err := os.ReadFile(given); err == nil {
+			given = string(text)
+		} else if errors.Is(err, fs.ErrPermission) {
+			return nil, usage(s.what, "--public-key: "+err.Error(), "")
 		}
-		key, err := inbox.ParsePublicKey(strings.TrimSpace(string(text)))
-		if err != nil {
-			return nil, usage(s.what, "--public-key: "+err.Error(), "payhub audit key prints it")
+		for line := range strings.SplitSeq(strings.TrimSpace(given), "\n") {
+			key, err := inbox.ParsePublicKey(strings.TrimSpace(line))
+			if err != nil {
+				return nil, usage(s.what, "--public-key: "+err.Error(), "payhub audit key prints it")
+			}
+			keys = append(keys, key)
 		}
-		return key, nil
+	}
+	if len(keys) > 0 {
+		return keys, nil
 	}
 	loaded, err := s.a.loadConfig(c, s.config, nil)
 	if err != nil {
@@ -197,11 +203,10 @@ func (s *auditSource) publicKey(c *cobra.Command) (ed25519.PublicKey, error) {
 	if _, err := os.Stat(file); err != nil {
 		return nil, usage(s.what, "the public key is missing: "+err.Error(), "payhub audit key prints it on a node; name it with --public-key")
 	}
-	key, err := signingKey(file)
-	if err != nil {
+	if keys, err = auditPublicKeys(loaded.Engine.Data, file); err != nil {
 		return nil, failed(s.what, err.Error(), "")
 	}
-	return key.Public().(ed25519.PublicKey), nil
+	return keys, nil
 }
 
 // auditKeyFile is where the key is that audit streams are signed with.

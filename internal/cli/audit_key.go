@@ -5,16 +5,27 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"strings"
 
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/internal/cli/auditkey"
 	"github.com/spf13/cobra"
 )
+
+// auditPublicKeys returns the public half of a node's key, which is made if it is missing, and of all earlier ones.
+func auditPublicKeys(data, file string) ([]ed25519.PublicKey, error) {
+	key, err := signingKey(file)
+	if err != nil {
+		return nil, err
+	}
+	return auditkey.PublicKeys(data, key.Public().(ed25519.PublicKey))
+}
 
 // auditKeyCommand prints what others need to verify the audit stream.
 func (a *app) auditKeyCommand() *cobra.Command {
 	var file, data string
 	c := &cobra.Command{
-		Use: "key", Short: "print the public key that verifies the audit stream", Args: noArguments,
+		Use: "key", Short: "print the public key that verifies the audit stream, then any that signed before", Args: noArguments,
 		Example: "  payhub audit key --config payhub.yaml\n  payhub audit key --data ./payhub-data",
 		RunE: func(c *cobra.Command, _ []string) error {
 			at := filepath.Join(data, "audit.key")
@@ -23,14 +34,21 @@ func (a *app) auditKeyCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				at = auditKeyFile(&loaded.Config)
+				data, at = loaded.Engine.Data, auditKeyFile(&loaded.Config)
 			}
-			key, err := signingKey(at)
+			keys, err := auditPublicKeys(data, at)
 			if err != nil {
 				return failed("audit key", err.Error(), "")
 			}
-			public := inbox.PublicKeyText(key.Public().(ed25519.PublicKey))
-			return a.print(map[string]string{"publicKey": public}, func(w io.Writer) { fmt.Fprintln(w, public) })
+			var lines []string
+			for _, key := range keys {
+				lines = append(lines, inbox.PublicKeyText(key))
+			}
+			result := map[string]any{"publicKey": lines[0]}
+			if len(lines) > 1 {
+				result["earlierKeys"] = lines[1:]
+			}
+			return a.print(result, func(w io.Writer) { fmt.Fprintln(w, strings.Join(lines, "\n")) })
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")

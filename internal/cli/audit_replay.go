@@ -49,7 +49,7 @@ func (r *auditReplay) run(c *cobra.Command, places []string) error {
 	if r.payment == "" {
 		return usage(r.what, "--payment is missing", "name a payment by its transaction id")
 	}
-	reader, key, err := r.open(c, places)
+	reader, keys, err := r.open(c, places)
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func (r *auditReplay) run(c *cobra.Command, places []string) error {
 	if err != nil {
 		return err
 	}
-	answer, err := r.replay(c.Context(), reader, verify.Options{Key: key, Exporter: r.exporter}, partition, instance)
+	answer, err := r.replay(c.Context(), reader, verify.Options{Keys: keys, Exporter: r.exporter}, partition, instance)
 	if err != nil {
 		return err
 	}

@@ -42,7 +42,7 @@ func (a *app) auditVerifyCommand() *cobra.Command {
 }
 
 func (v *auditVerify) run(c *cobra.Command, places []string) error {
-	reader, key, err := v.open(c, places)
+	reader, keys, err := v.open(c, places)
 	if err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 	if err != nil {
 		return err
 	}
-	verifier := verify.New(verify.Options{Key: key, Exporter: v.exporter, Heads: heads, From: v.from})
+	verifier := verify.New(verify.Options{Keys: keys, Exporter: v.exporter, Heads: heads, From: v.from})
 	if err := v.read(c.Context(), reader, verifier.Add); err != nil {
 		return err
 	}

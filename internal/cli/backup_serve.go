@@ -7,11 +7,13 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/internal/cli/auditkey"
 )
 
-// backupService gives the endpoints of backups the engine when it runs.
+// backupService holds what endpoints and calls need of the engine, once it runs.
 type backupService struct {
-	engine atomic.Pointer[enginenode.Node]
+	auditKey *auditkey.Ring // set before the engine joins its cluster
+	engine   atomic.Pointer[enginenode.Node]
 }
 
 // backups is nil until the engine runs.

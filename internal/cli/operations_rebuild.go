@@ -45,7 +45,7 @@ func (r *operationsRebuild) run(c *cobra.Command, places []string) error {
 	if r.store == "" {
 		return usage(r.what, "--store is missing", "name a new file or database; docs/howto-back-up.md says how it comes into use")
 	}
-	reader, key, err := r.open(c, places)
+	reader, keys, err := r.open(c, places)
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (r *operationsRebuild) run(c *cobra.Command, places []string) error {
 	if err != nil {
 		return failed(r.what, err.Error(), "")
 	}
-	report, err := r.fill(c.Context(), reader, verify.Options{Key: key, Exporter: r.exporter}, store)
+	report, err := r.fill(c.Context(), reader, verify.Options{Keys: keys, Exporter: r.exporter}, store)
 	if err = errors.Join(err, store.Close()); err != nil {
 		return err
 	}

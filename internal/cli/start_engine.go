@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/internal/certificate"
+	"github.com/payhub/payhub/internal/cli/auditkey"
 )
 
 // clustered tells whether the node is, or may become, one of several.
@@ -46,6 +47,7 @@ func (n *node) startEngine(ctx context.Context, exporters func() ([]enginenode.E
 			return nil, err
 		}
 		c.Heartbeat = n.Engine.Heartbeat
+		c.Network.Calls = map[string]func(context.Context, string, []byte) ([]byte, error){auditkey.CallName: n.serveAuditKey}
 	}
 	if c.Backups, err = n.backupConfig(); err != nil {
 		return nil, err
@@ -61,6 +63,9 @@ func (n *node) startEngine(ctx context.Context, exporters func() ([]enginenode.E
 	n.backups.engine.Store(engine)
 	engine.Router().Calls().Handle(actuator.CallName, actuator.Answer(n.operations()))
 	n.onStop("engine", func(context.Context) error { return engine.Close() })
+	if n.clustered() {
+		n.agreeOnAuditKey(ctx, engine)
+	}
 	n.onReady("engine", engine.Ready)
 	n.metrics.MustRegister(logMetrics(engine, n.Engine.Data), spaceMetrics(engine), backupMetric(engine))
 	return engine, nil

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"crypto/ed25519"
-	"crypto/sha256"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,7 +18,6 @@ import (
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/internal/config"
-	"github.com/payhub/payhub/internal/mask"
 )
 
 // sinkKind reads the settings of one entry of exporters. It gives what makes the sink of a partition each time this
@@ -135,34 +133,32 @@ func withSecrets(ctx context.Context, from secret.Provider, v any) (any, error) 
 	return v, nil
 }
 
-// makeExporters makes the engine's exporters of the entries. It makes the key at the first start, so the data folder
-// must be this process's own.
+// makeExporters makes the engine's exporters of the entries. It opens the audit key, so the data folder must be this
+// process's own.
 func (n *node) makeExporters(list []outsideExporter) ([]enginenode.Exporter, error) {
-	if len(list) == 0 {
-		return nil, nil
-	}
-	key, err := auditKey(&n.Config)
-	if err != nil {
+	if err := n.openAuditKey(len(list) > 0); err != nil {
 		return nil, failed("start", "audit.key: "+err.Error(), "")
 	}
-	// Who has the key of the streams, the nodes of this cluster, makes the same pseudonyms.
-	secret := sha256.Sum256(append([]byte("payhub pseudonyms "), key.Seed()...))
-	masker, err := mask.New(mask.Options{Fields: n.Mask.Fields, Patterns: n.Mask.Patterns, Key: secret[:]})
-	if err != nil {
+	if _, err := n.auditMasker(nil); err != nil {
 		return nil, failed("start", err.Error(), "")
 	}
-	exporters := make([]enginenode.Exporter, 0, len(list))
+	var exporters []enginenode.Exporter
 	for _, one := range list {
-		options := audit.Options{Key: key, Version: gatewayVersion}
-		if one.masks {
-			options.Mask = masker.JSON
+		build := func(key ed25519.PrivateKey) (*audit.Exporter, error) {
+			options := audit.Options{Key: key, Version: gatewayVersion}
+			if one.masks {
+				masker, err := n.auditMasker(key.Seed())
+				if err != nil {
+					return nil, err
+				}
+				options.Mask = masker.JSON
+			}
+			return audit.New(one.sink(), options), nil
 		}
 		exporters = append(exporters, enginenode.Exporter{
-			ID: one.id, Accept: one.accept, Required: one.required, New: func() export.Exporter { return audit.New(one.sink(), options) },
+			ID: one.id, Accept: one.accept, Required: one.required,
+			New: func() export.Exporter { return &keyedExporter{ring: n.backups.auditKey, build: build} },
 		})
 	}
 	return exporters, nil
 }
-
-// auditKey is the key that audit streams are signed with. It is made at the first start.
-func auditKey(c *config.Config) (ed25519.PrivateKey, error) { return signingKey(auditKeyFile(c)) }

@@ -65,7 +65,7 @@ func (i *Item) Describe() error {
 }
 
 // sum gives the SHA-256 of the whole record, and whether payhub vouches for what is left of a shortened one.
-func (i *Item) sum(key ed25519.PublicKey) (audit.Hash, bool) {
+func (i *Item) sum(keys []ed25519.PublicKey) (audit.Hash, bool) {
 	text := i.JSON
 	if i.Packed != nil {
 		text = i.Packed
@@ -74,7 +74,7 @@ func (i *Item) sum(key ed25519.PublicKey) (audit.Hash, bool) {
 		return sha256.Sum256(text), true
 	}
 	sum, err := audit.ParseHash(i.Omitted.Hash)
-	return sum, err == nil && i.Omitted.Valid(key, i.Partition, i.Link, text)
+	return sum, err == nil && slices.ContainsFunc(keys, func(key ed25519.PublicKey) bool { return i.Omitted.Valid(key, i.Partition, i.Link, text) })
 }
 
 // leadingNumber reads the digits that a text begins with; 0 if there are none or too many.
@@ -95,6 +95,8 @@ func leadingNumber(text []byte) (n int64) {
 type Options struct {
 	// Key is the public key of the payhub that made the streams.
 	Key ed25519.PublicKey
+	// Keys are further keys that may have signed, such as those that nodes used before they agreed on one.
+	Keys []ed25519.PublicKey
 	// Exporter is the id of the exporter; "" takes that of the first valid seal of each stream.
 	Exporter string
 	// Heads are the heads that the engine has acknowledged, by partition, asked for before the sink was read.
@@ -127,6 +129,9 @@ func New(options Options) *Verifier {
 	}
 	if options.BatchItems <= 0 {
 		options.BatchItems = 10_000
+	}
+	if options.Key != nil {
+		options.Keys = append([]ed25519.PublicKey{options.Key}, options.Keys...)
 	}
 	return &Verifier{options: options, streams: map[int32]*stream{}}
 }

@@ -1,7 +1,9 @@
 package verify
 
 import (
+	"crypto/ed25519"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/exporter/audit"
@@ -102,7 +104,7 @@ func (s *stream) seal(item *Item) int32 {
 	if seal == nil {
 		return 0
 	}
-	if !seal.Valid(s.options.Key, item.Partition, item.Link) {
+	if !slices.ContainsFunc(s.options.Keys, func(key ed25519.PublicKey) bool { return seal.Valid(key, item.Partition, item.Link) }) {
 		s.answer.find(Finding{Kind: Rewritten, From: sequence, To: sequence, Detail: "its seal was not made for it with this key"})
 		return 0
 	}
@@ -200,7 +202,7 @@ func (s *stream) grow(sequence int64) {
 // insert puts an item into its row, and links it with what it follows from and what follows from it.
 func (s *stream) insert(item *Item, run int32) {
 	sequence := item.Link.Sequence
-	sum, whole := item.sum(s.options.Key)
+	sum, whole := item.sum(s.options.Keys)
 	if !whole {
 		s.answer.find(Finding{Kind: Altered, From: sequence, To: sequence, Detail: "what is left of a shortened record is not signed by payhub"})
 	}
