@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/exporter/audit"
@@ -28,10 +29,19 @@ type outcome struct {
 	} `json:"index"`
 }
 
-// refusedForGood tells whether the server will never take the document as it is. What is forbidden, not found or
-// blocked is a state of the index, which somebody will mend.
+// refusedForGood reports whether the document itself is at fault. Any other error, such as the cluster's shard limit,
+// is a state of the server: the stream waits and shows the failure.
 func (o *outcome) refusedForGood() bool {
-	return o.Index.Status == http.StatusBadRequest && o.Index.Error != nil && o.Index.Error.Type != "index_closed_exception"
+	if o.Index.Status != http.StatusBadRequest || o.Index.Error == nil {
+		return false
+	}
+	switch o.Index.Error.Type {
+	case "mapper_parsing_exception", "document_parsing_exception", "strict_dynamic_mapping_exception", "mapper_exception":
+		return true
+	case "illegal_argument_exception": // a value that cannot be indexed; on some versions also an index that cannot be created
+		return !strings.HasPrefix(o.Index.Error.Reason, "Validation Failed")
+	}
+	return false
 }
 
 // write writes documents until each has its place: the index of its kind or, if the server refuses it there, the one

@@ -72,9 +72,23 @@ func TestDocumentsPutOffComeAgainAloneUntilTheyAreTaken(t *testing.T) {
 func TestWhatNoIndexTakesHoldsTheStreamAndSaysSo(t *testing.T) {
 	d, s := startDouble(t)
 	sink := open(t, elasticsearch.Settings{URL: s.URL}, t.Output())
-	d.answer = func(string, string) (int, string) { return http.StatusBadRequest, "validation_exception" }
+	d.answer = func(string, string) (int, string) { return http.StatusBadRequest, "mapper_parsing_exception" }
 	if err := sink.Deliver(t.Context(), items(job("1"))); err == nil || !strings.Contains(err.Error(), "zeebe-record-refused") {
 		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestTheShardLimitHoldsTheStream(t *testing.T) {
+	d, s := startDouble(t)
+	sink := open(t, elasticsearch.Settings{URL: s.URL}, t.Output())
+	d.answer = func(index, _ string) (int, string) {
+		if strings.Contains(index, "refused") { // this index exists already
+			return http.StatusCreated, ""
+		}
+		return http.StatusBadRequest, "validation_exception"
+	}
+	if err := sink.Deliver(t.Context(), items(job("1"))); err == nil || !strings.Contains(err.Error(), "validation_exception") || d.count() != 0 {
+		t.Errorf("the error is %v, and %d documents were diverted", err, d.count())
 	}
 }
 
