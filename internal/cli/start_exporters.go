@@ -53,6 +53,9 @@ type exporterEntry struct {
 	Rest     map[string]any `koanf:",remain"`
 }
 
+// pheeValueTypes are what Payment Hub EE's own exporter sends by default. Its importer drops batches with a TIMER record.
+var pheeValueTypes = []string{"DEPLOYMENT", "ERROR", "INCIDENT", "JOB", "PROCESS_INSTANCE", "VARIABLE", "VARIABLE_DOCUMENT"}
+
 // outsideExporter is an entry of exporters that was read and found right.
 type outsideExporter struct {
 	id       string
@@ -94,6 +97,9 @@ func (n *node) readExporter(ctx context.Context, settings map[string]any) (one o
 	}
 	if one.id = entry.ID; one.id == "" {
 		one.id = entry.Kind
+	}
+	if entry.Kind == "kafka" && entry.Rest["profile"] == "phee" && len(entry.Filter.Include) == 0 {
+		entry.Filter.Include = pheeValueTypes
 	}
 	if one.accept, err = entry.Filter.Accept(); err != nil {
 		return one, err
