@@ -3,6 +3,7 @@ package gossip
 import (
 	"bytes"
 	"crypto/sha256"
+	"os"
 	"runtime"
 	"sync/atomic"
 	"testing"
@@ -11,8 +12,8 @@ import (
 
 // Five nodes on a machine whose every processor is busy twice over keep seeing each other.
 func TestABusyMachineDoesNotFlap(t *testing.T) {
-	if raceDetector {
-		t.Skip("times are not measured under the race detector")
+	if os.Getenv("PAYHUB_TORTURE") != "1" {
+		t.Skip("saturates every processor: set PAYHUB_TORTURE=1")
 	}
 	nodes := cluster(t, 5, nil)
 	changes := make([]int, len(nodes))
