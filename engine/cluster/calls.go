@@ -23,6 +23,9 @@ func newCalls(r *Router) *Calls {
 	return &Calls{r: r, handlers: map[string]func(context.Context, string, []byte) ([]byte, error){}}
 }
 
+// Self is this node's server id, which others see as the caller.
+func (c *Calls) Self() string { return c.r.config.ServerID }
+
 // Handle names who answers calls of a name on this node: request and answer are JSON, from is the
 // caller's server id. Calls that come before are refused.
 func (c *Calls) Handle(name string, handler func(ctx context.Context, from string, body []byte) ([]byte, error)) {

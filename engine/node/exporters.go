@@ -86,4 +86,3 @@ func (n *Node) exporterHere(ctx context.Context, _ string, body []byte) ([]byte,
 	h.exporting.want(c.ID, c.Status, begin)
 	return nil, nil
 }
-

@@ -75,14 +75,9 @@ func (x *exporting) pause(paused bool) {
 	x.settle()
 }
 
-// RestartExporters makes the running exporters anew. They continue at their last acknowledgement.
-func (n *Node) RestartExporters() {
-	for _, h := range n.Hosted() {
-		h.exporting.restart()
-	}
-}
-
-func (x *exporting) restart() {
+// RestartExporters makes the partition's running exporters anew. They continue at their last acknowledgement.
+func (h *Hosted) RestartExporters() {
+	x := h.exporting
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.stop(func(string) bool { return true })

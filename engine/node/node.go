@@ -236,9 +236,6 @@ func (n *Node) checkSettings(c *placement.Configuration) error {
 // Router takes commands to the cluster's partitions.
 func (n *Node) Router() *cluster.Router { return n.router }
 
-// ServerID is the node's name in the cluster: its number and the generation of its disk.
-func (n *Node) ServerID() string { return string(n.log.ServerID()) }
-
 // Log is the node's log.
 func (n *Node) Log() *raftlog.Log { return n.log.Log() }
 

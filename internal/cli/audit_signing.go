@@ -51,9 +51,15 @@ func memberIDs(engine *enginenode.Node) (ids []string) {
 // agreeOnAuditKey keeps the audit key in agreement with the cluster until the node ends.
 func (n *node) agreeOnAuditKey(ctx context.Context, engine *enginenode.Node) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	cluster := auditkey.Cluster{Self: engine.ServerID(), Members: func() []string { return memberIDs(engine) }, Call: engine.Router().Calls().Call}
+	calls := engine.Router().Calls()
+	restart := func() {
+		for _, h := range engine.Hosted() {
+			h.RestartExporters()
+		}
+	}
+	cluster := auditkey.Cluster{Self: calls.Self(), Members: func() []string { return memberIDs(engine) }, Call: calls.Call}
 	var running sync.WaitGroup
-	running.Go(func() { n.backups.auditKey.Run(ctx, cluster, engine.RestartExporters) })
+	running.Go(func() { n.backups.auditKey.Run(ctx, cluster, restart) })
 	n.onStop("agreement on the audit key", func(context.Context) error {
 		cancel()
 		running.Wait()
