@@ -200,7 +200,7 @@ func (t *Topics) arrival(ctx context.Context, m *sarama.ConsumerMessage) (a arri
 		}
 	}
 	var r record.Record
-	r, a.partition, a.err = record.ReadEnvelope(text)
+	r, a.partition, a.err = ReadRecord(text)
 	a.record = &r
 	return a
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/engine/export"
-	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/exporter/opsstore"
@@ -133,7 +132,7 @@ func (f *refill) write(at place) error {
 		return f.ctx.Err()
 	}
 	delete(f.waiting, at)
-	r, _, err := record.ReadEnvelope(text)
+	r, _, err := opsstore.ReadRecord(text)
 	if err != nil {
 		return fmt.Errorf("partition %d, sequence %d: %w", at.partition, at.link.Sequence, err)
 	}
