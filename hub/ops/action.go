@@ -73,7 +73,7 @@ func (t *transaction) action(key int64, change *ActionChange) {
 	}
 	for _, target := range record.Action.Targets {
 		for _, name := range targetNames(target) {
-			t.exec("INSERT INTO action_targets (name, instance_key) VALUES (?, ?) ON CONFLICT DO NOTHING", name, key)
+			t.exec("INSERT INTO action_targets (name, instance_key) VALUES (?, ?) ON CONFLICT DO NOTHING", indexable(name, 1), key)
 		}
 	}
 }

@@ -98,7 +98,7 @@ func (t *transaction) instances(c *Changes) {
 		if i := change.New; i != nil {
 			t.exec(`INSERT INTO instances (key, process_id, version, definition_key, parent_key, parent_element_key, business_id, tags, state, started_at, ended_at)
 				VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`,
-				key, i.ProcessID, i.Version, i.DefinitionKey, i.ParentKey, i.ParentElementKey, i.BusinessID, tagsText(i.Tags), int64(change.State), i.StartedAt, change.EndedAt)
+				key, indexable(i.ProcessID, 1), i.Version, i.DefinitionKey, i.ParentKey, i.ParentElementKey, indexable(i.BusinessID, 1), tagsText(i.Tags), int64(change.State), i.StartedAt, change.EndedAt)
 			t.begin(key, change)
 			continue
 		}
@@ -194,7 +194,7 @@ func (t *transaction) elements(c *Changes) {
 			continue
 		}
 		t.exec("INSERT INTO elements (key, instance_key, scope_key, process_id, definition_key, element_id, type, started_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
-			key, e.InstanceKey, e.ScopeKey, e.ProcessID, e.DefinitionKey, e.ElementID, e.Type, e.EnteredAt)
+			key, e.InstanceKey, e.ScopeKey, e.ProcessID, e.DefinitionKey, indexable(e.ElementID, 1), e.Type, e.EnteredAt)
 	}
 	for _, at := range slices.SortedFunc(maps.Keys(c.Ended), func(a, b DefinitionElement) int {
 		return cmp.Or(cmp.Compare(a.DefinitionKey, b.DefinitionKey), cmp.Compare(a.ElementID, b.ElementID))
@@ -203,7 +203,7 @@ func (t *transaction) elements(c *Changes) {
 		t.exec(`INSERT INTO element_counts (definition_key, element_id, partition, completed, terminated) VALUES (?, ?, ?, ?, ?)
 			ON CONFLICT (definition_key, element_id, partition) DO UPDATE SET
 			completed = element_counts.completed + excluded.completed, terminated = element_counts.terminated + excluded.terminated`,
-			at.DefinitionKey, at.ElementID, c.Partition, ends.Completed, ends.Terminated)
+			at.DefinitionKey, indexable(at.ElementID, 1), c.Partition, ends.Completed, ends.Terminated)
 	}
 }
 

@@ -18,11 +18,11 @@ func (t *transaction) work(c *Changes) {
 		t.exec(`INSERT INTO jobs (key, instance_key, element_key, definition_key, process_id, element_id, type, worker, retries, deadline, created_at, error)
 			VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (key) DO UPDATE SET
 			worker = excluded.worker, retries = excluded.retries, deadline = excluded.deadline, error = excluded.error`,
-			key, j.InstanceKey, j.ElementKey, j.DefinitionKey, j.ProcessID, j.ElementID, j.Type, j.Worker, j.Retries, j.Deadline, j.CreatedAt, j.Error)
+			key, j.InstanceKey, j.ElementKey, j.DefinitionKey, j.ProcessID, j.ElementID, indexable(j.Type, 2), j.Worker, j.Retries, j.Deadline, j.CreatedAt, j.Error)
 	}
 	for _, w := range slices.SortedFunc(maps.Keys(c.Workers), func(a, b JobWorker) int { return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Name, b.Name)) }) {
 		t.exec(`INSERT INTO workers (type, name, partition, last_seen) VALUES (?, ?, ?, ?)
-			ON CONFLICT (type, name, partition) DO UPDATE SET last_seen = excluded.last_seen`, w.Type, w.Name, c.Partition, c.Workers[w])
+			ON CONFLICT (type, name, partition) DO UPDATE SET last_seen = excluded.last_seen`, indexable(w.Type, 2), indexable(w.Name, 2), c.Partition, c.Workers[w])
 	}
 	for _, key := range slices.Sorted(maps.Keys(c.Incidents)) {
 		i := c.Incidents[key]

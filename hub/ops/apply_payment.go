@@ -155,7 +155,7 @@ func (t *transaction) names(key int64, before *storedPayment, names []string) {
 	}
 	args := make([]any, 0, 2*len(names))
 	for _, name := range names {
-		args = append(args, name, key)
+		args = append(args, indexable(name, 1), key)
 	}
 	t.exec("INSERT INTO payment_names (name, instance_key) VALUES (?, ?)"+strings.Repeat(", (?, ?)", len(names)-1)+" ON CONFLICT DO NOTHING", args...)
 }

@@ -94,7 +94,7 @@ func (t *transaction) oneBatch(key int64, change *BatchChange) {
 	t.exec(`INSERT INTO batches (instance_key, id, correlation_id, tenant, institution, state, started_at, ended_at, record) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)
 		ON CONFLICT (instance_key) DO UPDATE SET id = excluded.id, correlation_id = excluded.correlation_id, tenant = excluded.tenant,
 		institution = excluded.institution, state = excluded.state, started_at = excluded.started_at, ended_at = excluded.ended_at, record = excluded.record`,
-		key, record.Batch.ID, record.Batch.CorrelationID, record.Tenant, record.Batch.Institution, state, record.Batch.TakenAt, endedAt, string(whole))
+		key, indexable(record.Batch.ID, 3), record.Batch.CorrelationID, record.Tenant, record.Batch.Institution, state, record.Batch.TakenAt, endedAt, string(whole))
 }
 
 // batchGroup is what payments of a batch are added up by.
@@ -139,7 +139,7 @@ func (t *transaction) batchSums(partition int32, changes batchTallies) {
 			t.exec(`INSERT INTO batch_sums (batch_id, partition, payee_fsp, currency, state, payments, billions, rest) VALUES (?, ?, ?, ?, ?, ?, ?, ?)
 				ON CONFLICT (batch_id, partition, payee_fsp, currency, state) DO UPDATE SET
 				payments = batch_sums.payments + excluded.payments, billions = batch_sums.billions + excluded.billions, rest = batch_sums.rest + excluded.rest`,
-				group.id, partition, group.payeeFSP, group.currency, group.state, by.payments, by.billions, by.rest)
+				indexable(group.id, 3), partition, indexable(group.payeeFSP, 3), indexable(group.currency, 4), group.state, by.payments, by.billions, by.rest)
 			if by.payments < 0 { // a state that payments only went through leaves no row
 				t.exec("DELETE FROM batch_sums WHERE batch_id = ? AND partition = ? AND payee_fsp = ? AND currency = ? AND state = ? AND payments = 0",
 					group.id, partition, group.payeeFSP, group.currency, group.state)

@@ -6,6 +6,7 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net/url"
 	"strconv"
 	"strings"
@@ -103,34 +104,43 @@ var abandoned = map[string]string{
 
 // openPool makes a pool of connections on which nothing takes longer than a time.
 func openPool(address string, longest time.Duration, connections int) (*sql.DB, error) {
-	c, err := connection(address, longest)
+	c, settings, err := connection(address, longest)
 	if err != nil {
 		return nil, err
 	}
-	db := stdlib.OpenDB(*c)
+	db := stdlib.OpenDB(*c, stdlib.OptionAfterConnect(func(ctx context.Context, conn *pgx.Conn) error {
+		batch := &pgx.Batch{}
+		for name, value := range settings {
+			batch.Queue("SELECT set_config($1, $2, false)", name, value)
+		}
+		return conn.SendBatch(ctx, batch).Close()
+	}))
 	db.SetMaxOpenConns(connections)
 	db.SetMaxIdleConns(connections)
 	db.SetConnMaxIdleTime(5 * time.Minute)
 	return db, nil
 }
 
-// connection says how a connection is made, and what the server is to do with it.
-func connection(address string, longest time.Duration) (*pgx.ConnConfig, error) {
-	c, err := pgx.ParseConfig(address)
-	if err != nil {
-		return nil, fmt.Errorf("the address cannot be read (write postgres://user:password@host:5432/database): %w", err)
+// connection says how a connection is made, and which settings it gets afterwards: PgBouncer rejects them as startup parameters.
+func connection(address string, longest time.Duration) (c *pgx.ConnConfig, settings map[string]string, err error) {
+	if c, err = pgx.ParseConfig(address); err != nil {
+		return nil, nil, fmt.Errorf("the address cannot be read (write postgres://user:password@host:5432/database): %w", err)
 	}
 	if c.ConnectTimeout == 0 {
 		c.ConnectTimeout = 5 * time.Second
 	}
 	c.RuntimeParams["application_name"] = "payhub operations"
-	c.RuntimeParams["statement_timeout"] = strconv.FormatInt(longest.Milliseconds(), 10)
-	for name, value := range abandoned {
-		if _, chosen := c.RuntimeParams[name]; !chosen {
-			c.RuntimeParams[name] = value
+	settings = maps.Clone(abandoned)
+	for name := range settings {
+		if value, chosen := c.RuntimeParams[name]; chosen {
+			settings[name] = value
 		}
 	}
-	return c, nil
+	settings["statement_timeout"] = strconv.FormatInt(longest.Milliseconds(), 10)
+	for name := range settings {
+		delete(c.RuntimeParams, name)
+	}
+	return c, settings, nil
 }
 
 // migrate brings the schema to this version. Several nodes may do so at once.

@@ -227,7 +227,7 @@ func (t *transaction) inbound(key int64, c *InboundChange) (payment int64) {
 	}
 	t.exec(`INSERT INTO inbound (instance_key, key, tenant, channel, source, name, outcome, open, since, changed_at, payment_key, status, message)
 		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (instance_key) DO UPDATE SET `+set,
-		key, status.Key, message.Tenant, message.Channel, message.Source, message.Name,
-		string(status.Outcome), open, status.Since.UnixMilli(), c.ChangedAt, status.After, string(c.Status), string(c.Message))
+		key, indexable(status.Key, 1), message.Tenant, message.Channel, message.Source, message.Name,
+		indexable(string(status.Outcome), 1), open, status.Since.UnixMilli(), c.ChangedAt, status.After, string(c.Status), string(c.Message))
 	return status.After
 }

@@ -2,7 +2,9 @@ package ops
 
 import (
 	"context"
+	"crypto/sha256"
 	"database/sql"
+	"fmt"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -156,4 +158,18 @@ func storable(text string) string {
 		text = strings.ReplaceAll(text, "\x00", "\uFFFD")
 	}
 	return text
+}
+
+// indexBytes is how much text one index entry may hold. PostgreSQL rejects entries above 2,704 bytes.
+const indexBytes = 2600
+
+// indexable shortens a text that goes into an index with a number of text columns. The hash at its end keeps different
+// texts apart. Without this one record would fail every transaction, and block the exporter for good.
+func indexable(text string, columns int) string {
+	text, limit := storable(text), indexBytes/columns
+	if len(text) <= limit {
+		return text
+	}
+	suffix := fmt.Sprintf("…%x", sha256.Sum256([]byte(text)))
+	return strings.ToValidUTF8(text[:limit-len(suffix)], "") + suffix
 }
