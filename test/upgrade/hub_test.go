@@ -1,0 +1,149 @@
+package upgrade
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/test/chaos/fleet"
+)
+
+// hub is a process of payhub dev in a folder that holds its data, audit stream and backups.
+type hub struct {
+	t         *testing.T
+	binary    string
+	dir       string
+	process   *exec.Cmd
+	addresses struct{ GRPC, HTTP, Management string }
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (h *hub) start(args ...string) {
+	h.t.Helper()
+	scratch := h.t.TempDir()
+	addresses := filepath.Join(scratch, "addresses.json")
+	log, err := os.Create(filepath.Join(scratch, "log"))
+	must(h.t, err)
+	defer log.Close()
+	h.process = exec.Command(h.binary, append([]string{
+		"dev", "--addresses-file", addresses, "--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0",
+		"--engine.idempotency.retention", century,
+	}, args...)...)
+	h.process.Dir, h.process.Env, h.process.SysProcAttr, h.process.Stderr = h.dir, fleet.Environment(), fleet.DieWithParent(), log
+	must(h.t, h.process.Start())
+	h.t.Cleanup(func() {
+		h.kill()
+		if text, err := os.ReadFile(log.Name()); err == nil && h.t.Failed() {
+			h.t.Logf("log:\n%s", text)
+		}
+	})
+	text := h.await(`"grpc"`, func() string { text, _ := os.ReadFile(addresses); return string(text) })
+	must(h.t, json.Unmarshal([]byte(text), &h.addresses))
+}
+
+func (h *hub) kill() {
+	_, _ = h.process.Process.Kill(), h.process.Wait() // it may have ended before
+}
+
+// await polls until a text matches a pattern, and returns the pattern's group, or else the whole text.
+func (h *hub) await(pattern string, read func() string) string {
+	h.t.Helper()
+	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
+		text := read()
+		if match := regexp.MustCompile(pattern).FindStringSubmatch(text); len(match) > 1 {
+			return match[1]
+		} else if match != nil {
+			return text
+		}
+		if time.Now().After(deadline) {
+			h.t.Fatalf("never matched %s: %s", pattern, text)
+		}
+	}
+}
+
+// run runs a command against the hub. It must succeed.
+func (h *hub) run(args ...string) string {
+	h.t.Helper()
+	c := exec.Command(h.binary, args...)
+	c.Dir = h.dir
+	c.Env = append(fleet.Environment(), "PAYHUB_MANAGEMENT_ADDRESS="+h.addresses.Management)
+	out, err := c.CombinedOutput()
+	if err != nil {
+		h.t.Fatalf("payhub %v: %v\n%s", args, err, out)
+	}
+	return string(out)
+}
+
+// send makes an HTTP request, and returns the status followed by the body. headers alternate names and values.
+func (h *hub) send(method, path, body string, headers ...string) string {
+	h.t.Helper()
+	r, err := http.NewRequestWithContext(h.t.Context(), method, "http://"+h.addresses.HTTP+path, strings.NewReader(body))
+	must(h.t, err)
+	r.Close = true
+	headers = append(headers, "Content-Type", "application/json", "Platform-TenantId", "greenbank")
+	for i := 0; i < len(headers); i += 2 {
+		r.Header.Set(headers[i], headers[i+1])
+	}
+	response, err := http.DefaultClient.Do(r)
+	must(h.t, err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	must(h.t, err)
+	return fmt.Sprint(response.StatusCode, " ", string(text))
+}
+
+// do sends a request that must succeed.
+func (h *hub) do(method, path, body string, headers ...string) string {
+	h.t.Helper()
+	text := h.send(method, path, body, headers...)
+	if text[0] != '2' {
+		h.t.Fatalf("%s %s: %s", method, path, text)
+	}
+	return text
+}
+
+// awaitGet polls a path until the response matches a pattern.
+func (h *hub) awaitGet(path, pattern string) string {
+	h.t.Helper()
+	return h.await(pattern, func() string { return h.send("GET", path, "") })
+}
+
+// pay starts a payment, or repeats the request, and returns its transaction id.
+func (h *hub) pay(id, amount string) string {
+	h.t.Helper()
+	const party = `{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}}`
+	body := fmt.Sprintf(`{"payer":`+party+`,"payee":`+party+`,"amount":{"amount":%q,"currency":"USD"}}`, "27710101999", "27713803912", amount)
+	return h.await(`"transactionId":"([^"]+)"`, func() string { return h.do("POST", "/channel/transfer", body, "X-CorrelationID", id) })
+}
+
+// activate waits for a job of a type and returns its key.
+func (h *hub) activate(jobType string) string {
+	h.t.Helper()
+	return h.await(`"jobKey":"(\d+)"`, func() string {
+		return h.do("POST", "/v2/jobs/activation", fmt.Sprintf(`{"type":%q,"timeout":600000,"maxJobsToActivate":1,"requestTimeout":500}`, jobType))
+	})
+}
+
+func (h *hub) complete(jobType string) {
+	h.t.Helper()
+	h.do("POST", "/v2/jobs/"+h.activate(jobType)+"/completion", "{}")
+}
+
+func (h *hub) publish(key string) {
+	h.t.Helper()
+	h.do("POST", "/v2/messages/publication", fmt.Sprintf(`{"name":"go","correlationKey":%q,"timeToLive":%d}`, key, (876000*time.Hour).Milliseconds()))
+}

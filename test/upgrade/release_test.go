@@ -1,0 +1,89 @@
+package upgrade
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+)
+
+var release = flag.String("release", "", "write "+archive+" anew with this released binary, then test it")
+
+const (
+	archive = "testdata/release.tar.gz"
+	// century is the lifetime of whatever must not expire, however old the archive gets.
+	century = "876000h"
+)
+
+// auditing are the settings of a hub with an audit stream and backups.
+var auditing = []string{"--data", "data", "--backup.store", "backups", "--exporters", "[{kind: file, dir: audit}]"}
+
+// contents names what the release left behind: transaction ids, process instance keys and the incident.
+type contents struct {
+	Payments, Instances map[string]string
+	Job, Incident       string
+}
+
+// amounts are those of the payments. Each has its own digit, so a balance shows which were booked how often.
+var amounts = map[string]string{"committed": "1.00", "aborted": "5000.00", "in-doubt": "10.00", "running": "100.00"}
+
+// writeArchive has a released binary start work of every kind, kills it, and packs what it left.
+func writeArchive(t *testing.T, binary string) {
+	h := &hub{t: t, binary: binary, dir: t.TempDir()}
+	h.start(auditing...)
+	c := contents{Payments: map[string]string{}, Instances: map[string]string{}}
+	for _, p := range [][2]string{{"committed", "COMMITTED"}, {"aborted", "ABORTED"}} {
+		c.Payments[p[0]] = h.pay(p[0], amounts[p[0]])
+		h.awaitGet("/channel/transfer/"+c.Payments[p[0]], p[1])
+	}
+	model, err := filepath.Abs("testdata/waits.bpmn")
+	must(t, err)
+	h.run("deploy", model, "--address", h.addresses.GRPC)
+	create := func(id, delay string) {
+		c.Instances[id] = h.await(`"processInstanceKey":"(\d+)"`, func() string {
+			return h.do("POST", "/v2/process-instances", fmt.Sprintf(`{"processDefinitionId":"waits","variables":{"id":%q,"delay":%q}}`, id, delay))
+		})
+	}
+	for _, id := range []string{"job", "incident", "subscription"} {
+		create(id, "PT0S")
+	}
+	h.complete("subscription")
+	c.Job = h.activate("incident")
+	h.do("POST", "/v2/jobs/"+c.Job+"/failure", `{"retries":0,"errorMessage":"the worker failed"}`)
+	c.Incident = h.await(`"incidentKey":"(\d+)"`, func() string { return h.do("POST", "/v2/incidents/search", "{}") })
+	for _, id := range []string{"job", "incident", "timer"} {
+		h.publish(id) // buffered until the instance subscribes
+	}
+	h.run("backup", "create", "--backup", "1")
+
+	const statusFails = `{"kind":"error-5xx","target":"bluebank/status","share":1}`
+	h.do("PUT", "/sim/faults", `{"faults":[{"kind":"answer-lost-after-commit","target":"bluebank/credit","count":1},`+statusFails+`]}`)
+	c.Payments["in-doubt"] = h.pay("in-doubt", amounts["in-doubt"])
+	h.awaitGet("/channel/transfer/"+c.Payments["in-doubt"], "IN_DOUBT")
+	h.do("PUT", "/sim/faults", `{"faults":[{"kind":"stall","target":"greenbank/book","count":1,"delay":"20s"},`+statusFails+`]}`)
+	c.Payments["running"] = h.pay("running", amounts["running"])
+	h.awaitGet("/sim/faults", `(?i)"hit": ?1\b.*bluebank/status`)
+	create("timer", "PT5S")
+	h.awaitGet("/v2/process-instances/"+c.Instances["timer"], "ACTIVE")
+	h.kill()
+
+	text, err := json.Marshal(c)
+	must(t, err)
+	must(t, os.WriteFile(filepath.Join(h.dir, "contents.json"), text, 0o600))
+	spare, err := filepath.Glob(filepath.Join(h.dir, "data", "partitions", "*", "state", "LOG*")) // RocksDB's log names this machine
+	must(t, err)
+	for _, file := range spare {
+		must(t, os.Remove(file))
+	}
+	tar(t, "--sparse", "--owner=0", "--group=0", "-czf", archive, "-C", h.dir, ".")
+}
+
+func tar(t *testing.T, args ...string) {
+	t.Helper()
+	if out, err := exec.Command("tar", args...).CombinedOutput(); err != nil {
+		t.Fatalf("tar %v: %v\n%s", args, err, out)
+	}
+}

@@ -1,0 +1,115 @@
+package upgrade
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/payhub/payhub/engine/dataformat"
+)
+
+func program(t *testing.T) string {
+	if binary := os.Getenv("PAYHUB_BIN"); binary != "" {
+		return binary
+	}
+	binary := filepath.Join(t.TempDir(), "payhub")
+	if out, err := exec.Command("go", "build", "-o", binary, "../../cmd/payhub").CombinedOutput(); err != nil {
+		t.Fatalf("build payhub: %v\n%s", err, out)
+	}
+	return binary
+}
+
+func TestDataOfTheRelease(t *testing.T) {
+	if *release != "" {
+		writeArchive(t, *release)
+	}
+	binary := program(t)
+	for name, test := range map[string]func(*hub, contents){
+		"finishes in its own format": func(h *hub, c contents) {
+			h.start(auditing...)
+			h.finishAll(c)
+			h.raiseFormat()
+			h.kill()
+			h.start(auditing...)
+			h.awaitGet("/channel/transfer/"+h.pay("after-raise", "0.50"), "COMMITTED")
+			h.verifyAudit()
+		},
+		"finishes in the newest format": func(h *hub, c contents) {
+			h.start(auditing...)
+			h.raiseFormat()
+			h.finishAll(c)
+		},
+		"is restored from its backup": func(h *hub, c contents) {
+			h.run("backup", "restore", "--from", "backups", "--backup", "1", "--data", "restored")
+			h.start("--data", "restored")
+			h.checkEnded(c)
+			h.finishInstances(c)
+			h.awaitGet("/channel/transfer/"+h.pay("after-restore", "0.50"), "COMMITTED")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := &hub{t: t, binary: binary, dir: t.TempDir()}
+			tar(t, "-xzf", archive, "-C", h.dir)
+			text, err := os.ReadFile(filepath.Join(h.dir, "contents.json"))
+			must(t, err)
+			var c contents
+			must(t, json.Unmarshal(text, &c))
+			test(h, c)
+		})
+	}
+}
+
+func (h *hub) raiseFormat() {
+	const releaseFormat = 1
+	if dataformat.Known().Newest > releaseFormat {
+		h.run("cluster", "raise-format")
+	}
+	h.await(fmt.Sprintf(`(?i)format\W+%d\b`, dataformat.Known().Newest), func() string { return h.run("cluster", "status", "-o", "json") })
+}
+
+// checkEnded checks that payments keep their results and their idempotency keys.
+func (h *hub) checkEnded(c contents) {
+	for id, state := range map[string]string{"committed": "COMMITTED", "aborted": "ABORTED"} {
+		h.awaitGet("/channel/transfer/"+c.Payments[id], `"transferState":"`+state+`"`)
+		if again := h.pay(id, amounts[id]); again != c.Payments[id] {
+			h.t.Errorf("repeating the %s payment started %s", id, again)
+		}
+	}
+}
+
+// finishInstances lets the instances finish that wait for a job, an incident or a message.
+func (h *hub) finishInstances(c contents) {
+	h.do("PATCH", "/v2/jobs/"+c.Job, `{"changeset":{"retries":1}}`)
+	h.do("POST", "/v2/incidents/"+c.Incident+"/resolution", "{}")
+	h.complete("incident")
+	h.complete("job")
+	h.publish("subscription")
+	for _, id := range []string{"incident", "job", "subscription"} {
+		h.awaitGet("/v2/process-instances/"+c.Instances[id], `"state":"COMPLETED"`)
+	}
+}
+
+func (h *hub) finishAll(c contents) {
+	h.checkEnded(c)
+	h.finishInstances(c)
+	h.complete("timer") // the job exists once the timer has fired
+	h.awaitGet("/v2/process-instances/"+c.Instances["timer"], `"state":"COMPLETED"`)
+	for _, id := range []string{"committed", "in-doubt", "running"} {
+		h.awaitGet("/channel/transfer/"+c.Payments[id], `"transferState":"COMMITTED"`)
+		h.awaitGet("/api/v1/transfers/"+c.Payments[id], `"state":"COMMITTED"`)
+	}
+	h.awaitGet("/sim/ledgers/greenbank/accounts", `"balance":"889.00","held":"0.00"`)
+	h.awaitGet("/sim/ledgers/bluebank/accounts", `"balance":"111.00","held":"0.00"`)
+	h.verifyAudit()
+}
+
+// verifyAudit checks that the release's part of the stream and this build's are one chain.
+func (h *hub) verifyAudit() {
+	h.await(`: complete from 1 to`, func() string {
+		return h.run("audit", "verify", "audit", "--public-key", h.run("audit", "key", "--data", "data"), "--management-address", h.addresses.Management)
+	})
+}
