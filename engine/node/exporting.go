@@ -75,6 +75,15 @@ func (x *exporting) pause(paused bool) {
 	x.settle()
 }
 
+// RestartExporters makes the partition's running exporters anew. They continue at their last acknowledgement.
+func (h *Hosted) RestartExporters() {
+	x := h.exporting
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.stop(func(string) bool { return true })
+	x.settle()
+}
+
 // want notes what an operator wants of an exporter after the log has it. An exporter that is enabled again goes on at a
 // position; nil: where it was.
 func (x *exporting) want(id, status string, at *export.Position) {
@@ -130,6 +139,7 @@ func (x *exporting) settle() {
 			Acknowledge: x.acknowledge, Restored: x.restored,
 			Exporters: []export.Entry{{
 				ID: e.ID, Exporter: e.New(), Settings: e.Settings, Accept: e.Accept, BusyFlushInterval: e.BusyFlushInterval, Acknowledged: known,
+				Gap: x.gap(e.ID),
 			}},
 		})
 		if err != nil {

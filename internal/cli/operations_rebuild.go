@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/engine/export"
-	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/exporter/opsstore"
@@ -45,7 +44,7 @@ func (r *operationsRebuild) run(c *cobra.Command, places []string) error {
 	if r.store == "" {
 		return usage(r.what, "--store is missing", "name a new file or database; docs/howto-back-up.md says how it comes into use")
 	}
-	reader, key, err := r.open(c, places)
+	reader, keys, err := r.open(c, places)
 	if err != nil {
 		return err
 	}
@@ -53,7 +52,7 @@ func (r *operationsRebuild) run(c *cobra.Command, places []string) error {
 	if err != nil {
 		return failed(r.what, err.Error(), "")
 	}
-	report, err := r.fill(c.Context(), reader, verify.Options{Key: key, Exporter: r.exporter}, store)
+	report, err := r.fill(c.Context(), reader, verify.Options{Keys: keys, Exporter: r.exporter}, store)
 	if err = errors.Join(err, store.Close()); err != nil {
 		return err
 	}
@@ -133,7 +132,7 @@ func (f *refill) write(at place) error {
 		return f.ctx.Err()
 	}
 	delete(f.waiting, at)
-	r, _, err := record.ReadEnvelope(text)
+	r, _, err := opsstore.ReadRecord(text)
 	if err != nil {
 		return fmt.Errorf("partition %d, sequence %d: %w", at.partition, at.link.Sequence, err)
 	}
