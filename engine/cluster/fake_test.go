@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 	"go.uber.org/goleak"
 )
 
@@ -63,7 +64,7 @@ func newWorld(t *testing.T, nodes, partitions int, change func(*Config)) *world 
 	t.Cleanup(w.stop)
 	for id := int32(1); id <= int32(partitions); id++ {
 		for _, n := range w.nodes {
-			eventually(t, n.id+" knows the leaders", func() bool { return n.Leader(id) == w.nodes[(int(id)-1)%nodes].id })
+			testkit.Eventually(t, n.id+" knows the leaders", func() bool { return n.Leader(id) == w.nodes[(int(id)-1)%nodes].id })
 		}
 	}
 	return w
@@ -334,14 +335,4 @@ func complete(id int32, reference uint64) record.Record {
 	command := record.NewCommand(record.Key(id, int64(reference)), record.JobComplete, &record.Job{Variables: variables, TenantID: record.DefaultTenant})
 	command.OperationReference = reference
 	return command
-}
-
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(30 * time.Second); !holds(); {
-		if time.Now().After(end) {
-			t.Fatalf("it never came about that %s", what)
-		}
-		time.Sleep(time.Millisecond)
-	}
 }

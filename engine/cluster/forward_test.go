@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // A command reaches the leader of its partition from every node, and its answer comes back whole.
@@ -88,7 +89,7 @@ func TestOverloadIsAnsweredAtOnce(t *testing.T) {
 	w.replica(1, 0).full.Store(true)
 	begin := time.Now()
 	_, err := w.nodes[1].Submit(t.Context(), 1, complete(1, 1))
-	if !errors.Is(err, ErrOverloaded) || time.Since(begin) > 2*time.Second {
+	if !errors.Is(err, ErrOverloaded) || testkit.TooSlow(time.Since(begin), 2*time.Second) {
 		t.Errorf("%v after %v", err, time.Since(begin))
 	}
 	t.Log(err)
@@ -132,12 +133,12 @@ func TestWaitingForALeaderEnds(t *testing.T) {
 	for _, from := range w.nodes {
 		begin := time.Now()
 		_, err := from.Submit(t.Context(), 1, complete(1, 1))
-		if !errors.Is(err, ErrUnavailable) || time.Since(begin) < 40*time.Millisecond || time.Since(begin) > 2*time.Second {
+		if !errors.Is(err, ErrUnavailable) || time.Since(begin) < 40*time.Millisecond || testkit.TooSlow(time.Since(begin), 2*time.Second) {
 			t.Errorf("%s: %v after %v", from.id, err, time.Since(begin))
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 		begin = time.Now()
-		if _, err := from.Submit(ctx, 1, complete(1, 1)); !errors.Is(err, ErrUnavailable) || time.Since(begin) > time.Second {
+		if _, err := from.Submit(ctx, 1, complete(1, 1)); !errors.Is(err, ErrUnavailable) || testkit.TooSlow(time.Since(begin), time.Second) {
 			t.Errorf("%s: %v after %v", from.id, err, time.Since(begin))
 		}
 		cancel()
@@ -270,7 +271,7 @@ func TestChangesUnderLoad(t *testing.T) {
 func TestConnectionLost(t *testing.T) {
 	t.Run("before it is made", func(t *testing.T) {
 		w := newWorld(t, 2, 1, func(c *Config) { c.Patience = 2 * time.Second })
-		eventually(t, "the leader is known", func() bool { return w.nodes[1].table.leader(1).server == "n0" })
+		testkit.Eventually(t, "the leader is known", func() bool { return w.nodes[1].table.leader(1).server == "n0" })
 		w.nodes[1].isolate("n0", true)
 		time.AfterFunc(100*time.Millisecond, func() { w.nodes[1].isolate("n0", false) })
 		if _, err := w.nodes[1].Submit(t.Context(), 1, complete(1, 1)); err != nil {
@@ -320,7 +321,7 @@ func TestSlowPeerIsOverloaded(t *testing.T) {
 			}
 		})
 	}
-	eventually(t, "all are under way", func() bool {
+	testkit.Eventually(t, "all are under way", func() bool {
 		p, err := w.nodes[2].roster.peer("n0")
 		if err != nil || p.lane.Load() == nil {
 			return false
@@ -332,7 +333,7 @@ func TestSlowPeerIsOverloaded(t *testing.T) {
 	})
 	begin := time.Now()
 	_, err := w.nodes[2].Submit(t.Context(), 1, complete(1, 51))
-	if !errors.Is(err, ErrOverloaded) || time.Since(begin) > time.Second {
+	if !errors.Is(err, ErrOverloaded) || testkit.TooSlow(time.Since(begin), time.Second) {
 		t.Errorf("%v after %v, expected an overload at once", err, time.Since(begin))
 	}
 	if _, err := w.nodes[2].Submit(t.Context(), 2, complete(2, 52)); err != nil {
@@ -356,7 +357,7 @@ func TestSilentPeerIsGivenUp(t *testing.T) {
 	w.nodes[1].mu.Unlock()
 	begin := time.Now()
 	_, err := w.nodes[1].SubmitNow(t.Context(), 1, complete(1, 2))
-	if !errors.Is(err, ErrOutcomeUnknown) || !errors.Is(err, errSilent) || time.Since(begin) > 3*time.Second {
+	if !errors.Is(err, ErrOutcomeUnknown) || !errors.Is(err, errSilent) || testkit.TooSlow(time.Since(begin), 3*time.Second) {
 		t.Errorf("%v after %v, expected that the outcome is unknown", err, time.Since(begin))
 	}
 	w.nodes[1].mu.Lock()
@@ -383,7 +384,7 @@ func TestSilentPeerIsGivenUpByJobStreams(t *testing.T) {
 		defer g.mu.Unlock()
 		return len(g.sources) == 1
 	}
-	eventually(t, "the stream is opened at the leader", open)
+	testkit.Eventually(t, "the stream is opened at the leader", open)
 	// state is what there is to say of the newest connection, and of all that were there before it.
 	seen, connected, silent := map[*lane]bool{}, false, false
 	state := func() {
@@ -398,16 +399,16 @@ func TestSilentPeerIsGivenUpByJobStreams(t *testing.T) {
 			l.mu.Unlock()
 		}
 	}
-	eventually(t, "the leader was heard", func() bool { state(); return connected })
+	testkit.Eventually(t, "the leader was heard", func() bool { state(); return connected })
 	e.nodes[1].mu.Lock()
 	e.nodes[1].slow = time.Second
 	e.nodes[1].mu.Unlock()
 	// On a busy machine the silence is so short that a connection may end for it before anything is slow: that counts, too.
-	eventually(t, "a connection is given up because the peer is silent", func() bool { state(); return silent })
+	testkit.Eventually(t, "a connection is given up because the peer is silent", func() bool { state(); return silent })
 	e.nodes[1].mu.Lock()
 	e.nodes[1].slow = 0
 	e.nodes[1].mu.Unlock()
-	eventually(t, "the stream is open again", open)
+	testkit.Eventually(t, "the stream is open again", open)
 }
 
 // Questions are answered from any node.
@@ -441,14 +442,14 @@ func TestPosts(t *testing.T) {
 	}
 	w.nodes[0].Post(1, complete(1, 1))
 	w.nodes[1].Post(1, complete(1, 2))
-	eventually(t, "both have arrived", func() bool { return posted()+w.logs[1].count(2) == 2 })
+	testkit.Eventually(t, "both have arrived", func() bool { return posted()+w.logs[1].count(2) == 2 })
 	log := w.logs[1]
 	log.mu.Lock()
 	log.leader = nil
 	log.mu.Unlock()
 	w.nodes[0].Led(1, false, 1, nil)
-	eventually(t, "it is known", func() bool { return w.nodes[1].table.leader(1).server == "" })
+	testkit.Eventually(t, "it is known", func() bool { return w.nodes[1].table.leader(1).server == "" })
 	w.nodes[1].Post(1, complete(1, 3))
 	w.elect(1, 0)
-	eventually(t, "the third has arrived", func() bool { return posted()+log.count(2)+log.count(3) == 3 })
+	testkit.Eventually(t, "the third has arrived", func() bool { return posted()+log.count(2)+log.count(3) == 3 })
 }

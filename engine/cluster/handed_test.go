@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // A poll is decided only when its connection is lost and the next one is in use: nobody can read its answer any more,
@@ -38,12 +39,12 @@ func testLateAnswer(t *testing.T, heard bool) {
 	})); err == nil {
 		t.Fatal("the poll is answered over a connection that was cut")
 	}
-	eventually(t, "the next connection is in use", func() bool {
+	testkit.Eventually(t, "the next connection is in use", func() bool {
 		_, err := poller.Submit(t.Context(), 1, complete(1, 1))
 		return err == nil
 	})
 	close(decided)
-	eventually(t, "the job is handed back", func() bool {
+	testkit.Eventually(t, "the job is handed back", func() bool {
 		log := w.logs[1]
 		log.mu.Lock()
 		defer log.mu.Unlock()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // One worker gets the jobs of every partition, wherever it is connected and they are led.
@@ -72,7 +73,7 @@ func TestCreditsGoToWhoUsesThem(t *testing.T) {
 		return len(g.jobs)
 	}
 	// The worker takes nothing, so what arrives is what the partition could use: all but one credit of each other.
-	eventually(t, "61 jobs have arrived", func() bool { return held() == 61 })
+	testkit.Eventually(t, "61 jobs have arrived", func() bool { return held() == 61 })
 }
 
 // A job that was pushed and not received is available again at once: when its stream is closed, its
@@ -100,7 +101,7 @@ func TestUndeliveredJobsAreAvailableAgain(t *testing.T) {
 				}
 			}
 			g := stream.(*gathered)
-			eventually(t, "they have arrived", func() bool {
+			testkit.Eventually(t, "they have arrived", func() bool {
 				g.mu.Lock()
 				defer g.mu.Unlock()
 				return len(g.jobs) == 10
@@ -222,10 +223,10 @@ func TestJobsWhileTheClusterMoves(t *testing.T) {
 			time.Sleep(time.Millisecond)
 		}
 	}
-	eventually(t, "the jobs are done while the cluster moves", func() bool { return all.finished.Load() >= instances*9/10 })
+	testkit.Eventually(t, "the jobs are done while the cluster moves", func() bool { return all.finished.Load() >= instances*9/10 })
 	close(stop)
 	moving.Wait()
-	eventually(t, "all jobs are done", func() bool { return all.finished.Load() >= instances })
+	testkit.Eventually(t, "all jobs are done", func() bool { return all.finished.Load() >= instances })
 	cancel()
 	working.Wait()
 	t.Logf("%d instances, %d jobs done, %d held twice", created, all.finished.Load(), all.doubled)
@@ -237,10 +238,10 @@ func TestNoticesCrossNodes(t *testing.T) {
 	e.deploy()
 	noticed := make(chan string, 100)
 	e.nodes[2].OnJobsAvailable(func(jobType string) { noticed <- jobType })
-	eventually(t, "the nodes know each other", func() bool { return len(e.nodes[2].roster.living()) == 2 })
+	testkit.Eventually(t, "the nodes know each other", func() bool { return len(e.nodes[2].roster.living()) == 2 })
 	for id := int32(1); id <= 3; id++ {
 		e.nodes[2].AwaitJobs("work")
-		eventually(t, "the leader knows of it", func() bool {
+		testkit.Eventually(t, "the leader knows of it", func() bool {
 			leader := (int(id) - 1) % 3
 			return leader == 2 || e.nodes[leader].notices.asks.Load() == 1
 		})

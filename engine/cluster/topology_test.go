@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 	"pgregory.net/rapid"
 )
 
@@ -31,7 +32,7 @@ func TestTopologyFollowsLeaders(t *testing.T) {
 	var told atomic.Int64
 	w := newWorld(t, 3, 3, func(c *Config) { c.TopologyChanged = func() { told.Add(1) } })
 	for _, n := range w.nodes {
-		eventually(t, n.id+" knows the leaders", func() bool { return leaders(n) == "1@0 2@1 3@2" })
+		testkit.Eventually(t, n.id+" knows the leaders", func() bool { return leaders(n) == "1@0 2@1 3@2" })
 		topology := n.Topology()
 		if len(topology.Brokers) != 3 || topology.PartitionsCount != 3 || len(topology.Brokers[0].Partitions) != 3 {
 			t.Errorf("%s: %+v", n.id, topology)
@@ -45,11 +46,11 @@ func TestTopologyFollowsLeaders(t *testing.T) {
 		begin := time.Now()
 		want := fmt.Sprintf("%d@%d", i%3+1, to)
 		for _, n := range w.nodes {
-			eventually(t, n.id+" knows the new leader", func() bool { return strings.Contains(leaders(n), want) && strings.Count(leaders(n), "@") == 3 })
+			testkit.Eventually(t, n.id+" knows the new leader", func() bool { return strings.Contains(leaders(n), want) && strings.Count(leaders(n), "@") == 3 })
 		}
 		worst = max(worst, time.Since(begin))
 	}
-	if worst > 2*time.Second {
+	if testkit.TooSlow(worst, 2*time.Second) {
 		t.Errorf("the topology was wrong for %v", worst)
 	}
 	if told.Load() == 0 {
@@ -62,7 +63,7 @@ func TestTopologyFollowsLeaders(t *testing.T) {
 func TestTopologyFollowsMembers(t *testing.T) {
 	w := newWorld(t, 3, 3, nil)
 	last := w.nodes[2]
-	eventually(t, "it knows the leaders", func() bool { return leaders(last) == "1@0 2@1 3@2" })
+	testkit.Eventually(t, "it knows the leaders", func() bool { return leaders(last) == "1@0 2@1 3@2" })
 	for _, n := range w.nodes[:2] {
 		n.isolate(last.id, true)
 		last.isolate(n.id, true)
@@ -72,7 +73,7 @@ func TestTopologyFollowsMembers(t *testing.T) {
 		n.isolate(last.id, false)
 		last.isolate(n.id, false)
 	}
-	eventually(t, "it learns what it missed", func() bool { return leaders(last) == "1@1 2@1 3@2" || leaders(last) == "2@1 1@1 3@2" })
+	testkit.Eventually(t, "it learns what it missed", func() bool { return leaders(last) == "1@1 2@1 3@2" || leaders(last) == "2@1 1@1 3@2" })
 	last.kill()
 	for _, n := range w.nodes[:2] {
 		n.MembersChanged()
@@ -121,13 +122,13 @@ func TestLeadershipTableAgrees(t *testing.T) {
 func TestCreatesPreferShortQueues(t *testing.T) {
 	w := newWorld(t, 2, 4, nil)
 	n := w.nodes[0]
-	eventually(t, "all leaders are known", func() bool { return strings.Count(leaders(n), "@") == 4 })
+	testkit.Eventually(t, "all leaders are known", func() bool { return strings.Count(leaders(n), "@") == 4 })
 	log := w.logs[4]
 	log.mu.Lock()
 	log.leader = nil
 	log.mu.Unlock()
 	w.nodes[1].Led(4, false, 1, nil)
-	eventually(t, "it is known that partition 4 has no leader", func() bool { return n.Leader(4) == "" })
+	testkit.Eventually(t, "it is known that partition 4 has no leader", func() bool { return n.Leader(4) == "" })
 	n.loads.at(2).queued.Store(1000)
 	count := map[int32]int{}
 	for range 3000 {
@@ -142,7 +143,7 @@ func TestCreatesPreferShortQueues(t *testing.T) {
 func TestJobWaitsAreTold(t *testing.T) {
 	w := newWorld(t, 2, 2, nil)
 	n := w.nodes[0]
-	eventually(t, "all leaders are known", func() bool { return strings.Count(leaders(n), "@") == 2 })
+	testkit.Eventually(t, "all leaders are known", func() bool { return strings.Count(leaders(n), "@") == 2 })
 	away := int32(2)
 	if local := n.view.Load().locals[away]; local != nil && local.Leads() {
 		away = 1
@@ -192,7 +193,7 @@ func TestCreatesStayOnTheNodeAsLongAsThatIsFair(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, 3, 3, nil)
 			n := w.nodes[0]
-			eventually(t, "all leaders are known", func() bool { return strings.Count(leaders(n), "@") == 3 })
+			testkit.Eventually(t, "all leaders are known", func() bool { return strings.Count(leaders(n), "@") == 3 })
 			now := time.Now()
 			for id, rate := range c.rates {
 				l := n.loads.at(int32(id + 1))
@@ -218,7 +219,7 @@ func TestCreatesStayOnTheNodeAsLongAsThatIsFair(t *testing.T) {
 func TestCreatesGoToANodesPartitionsInRuns(t *testing.T) {
 	w := newWorld(t, 1, 4, nil)
 	n := w.nodes[0]
-	eventually(t, "all leaders are known", func() bool { return strings.Count(leaders(n), "@") == 4 })
+	testkit.Eventually(t, "all leaders are known", func() bool { return strings.Count(leaders(n), "@") == 4 })
 	for _, id := range n.PartitionIDs() {
 		n.loads.at(id).rate.Store(1000)
 		n.loads.at(id).heard.Store(time.Now().Add(time.Hour).UnixNano()) // not measured again
@@ -286,7 +287,7 @@ func TestFrozenLeaderIsNotWaitedFor(t *testing.T) {
 	log.mu.Unlock()
 	begin := time.Now()
 	w.nodes[1].Led(1, true, 2, nil) // n0 says nothing
-	if err := <-told; !errors.Is(err, ErrOutcomeUnknown) || time.Since(begin) > time.Second {
+	if err := <-told; !errors.Is(err, ErrOutcomeUnknown) || testkit.TooSlow(time.Since(begin), time.Second) {
 		t.Errorf("%v after %v", err, time.Since(begin))
 	}
 	if _, err := w.nodes[2].Submit(t.Context(), 1, complete(1, 2)); err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 	"go.uber.org/goleak"
 	"pgregory.net/rapid"
 )
@@ -163,16 +164,6 @@ func start(t rapid.TB, c export.Config) *export.Director {
 	return d
 }
 
-// eventually waits until a condition holds.
-func eventually(t rapid.TB, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(5 * time.Second); !holds(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("it never came true that %s", what)
-		}
-	}
-}
-
 func upTo(n int64) []int64 {
 	list := make([]int64, 0, n)
 	for i := int64(1); i <= n; i++ {
@@ -186,7 +177,7 @@ func TestRecordsComeInOrderAndAreAcknowledgedAfterFlush(t *testing.T) {
 	log.add(3, &record.Job{})
 	d := start(t, config(log, acks, export.Entry{ID: "a", Exporter: s}))
 	log.add(2, &record.Job{})
-	eventually(t, "5 records are acknowledged", func() bool { p, _ := acks.get(); return p.Record == 5 })
+	testkit.Eventually(t, "5 records are acknowledged", func() bool { p, _ := acks.get(); return p.Record == 5 })
 	d.Stop()
 	if got := s.positions(); !slices.Equal(got, upTo(5)) {
 		t.Errorf("delivered %v", got)
@@ -213,7 +204,7 @@ func TestAnEntryIsNeededUntilAllItsRecordsAreDelivered(t *testing.T) {
 	c.FlushRecords = 1
 	c.AcknowledgeInterval = time.Nanosecond
 	d := start(t, c)
-	eventually(t, "half of the second entry is acknowledged", func() bool { p, _ := acks.get(); return p.Record == 2 })
+	testkit.Eventually(t, "half of the second entry is acknowledged", func() bool { p, _ := acks.get(); return p.Record == 2 })
 	d.Stop()
 	if p, _ := acks.get(); p.Index != 1 {
 		t.Errorf("the log may let go of entry %d", p.Index)
@@ -225,7 +216,7 @@ func TestAcknowledgementsDoNotCauseAcknowledgements(t *testing.T) {
 	acks, s := &acknowledgements{log: log}, &sink{}
 	log.add(1, &record.Job{})
 	d := start(t, config(log, acks, export.Entry{ID: "a", Exporter: s}))
-	eventually(t, "the record is acknowledged", func() bool { _, n := acks.get(); return n == 1 })
+	testkit.Eventually(t, "the record is acknowledged", func() bool { _, n := acks.get(); return n == 1 })
 	time.Sleep(50 * time.Millisecond)
 	d.Stop()
 	if _, n := acks.get(); n != 1 {
@@ -249,7 +240,7 @@ func TestAnExporterMayWantToSeeMoreBeforeItIsAcknowledged(t *testing.T) {
 		t.Errorf("acknowledged %+v; the status is %+v", p, d.Status()[0])
 	}
 	log.add(1, &record.Job{})
-	eventually(t, "both are acknowledged", func() bool { p, _ := acks.get(); return p.Record == 2 })
+	testkit.Eventually(t, "both are acknowledged", func() bool { p, _ := acks.get(); return p.Record == 2 })
 	d.Stop()
 }
 
@@ -260,7 +251,7 @@ func TestFilteredRecordsAreAcknowledgedToo(t *testing.T) {
 	log.add(2, &record.Timer{})
 	onlyJobs := func(r *record.Record) bool { return r.ValueType == record.JobValue }
 	d := start(t, config(log, acks, export.Entry{ID: "a", Exporter: s, Accept: onlyJobs}))
-	eventually(t, "5 records are acknowledged", func() bool { p, _ := acks.get(); return p.Record == 5 })
+	testkit.Eventually(t, "5 records are acknowledged", func() bool { p, _ := acks.get(); return p.Record == 5 })
 	d.Stop()
 	if got := s.positions(); !slices.Equal(got, []int64{3}) {
 		t.Errorf("delivered %v", got)
@@ -278,8 +269,8 @@ func TestAFailingExporterDoesNotHoldUpAnother(t *testing.T) {
 	sound := &sink{}
 	log.add(4, &record.Job{})
 	d := start(t, config(log, acks, export.Entry{ID: "broken", Exporter: broken}, export.Entry{ID: "sound", Exporter: sound}))
-	eventually(t, "the sound one has 4", func() bool { return len(sound.positions()) == 4 })
-	eventually(t, "the broken one says why", func() bool { return d.Status()[0].Failure == "read: record 1: sink is down" })
+	testkit.Eventually(t, "the sound one has 4", func() bool { return len(sound.positions()) == 4 })
+	testkit.Eventually(t, "the broken one says why", func() bool { return d.Status()[0].Failure == "read: record 1: sink is down" })
 	d.Stop()
 	if got := broken.positions(); len(got) != 0 {
 		t.Errorf("the broken one delivered %v", got)
@@ -334,7 +325,7 @@ func TestNothingIsLostOverFailuresAndRestarts(t *testing.T) {
 				log.lock.Lock()
 				last := log.next - 1
 				log.lock.Unlock()
-				eventually(t, "everything is delivered", func() bool {
+				testkit.Eventually(t, "everything is delivered", func() bool {
 					p := s.positions()
 					return last <= from.Record || len(p) > 0 && p[len(p)-1] >= last
 				})

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // expressions reads the questions of testdata as seeds.
@@ -62,7 +64,7 @@ func evaluateTwice(t *testing.T, program *Program, scope Scope) {
 		env := &Env{Seed: 7, Now: 1_600_000_000_000, MaxSteps: 20_000, MaxSize: 1 << 20}
 		start := time.Now()
 		v, err := program.Eval(env, scope)
-		if took := time.Since(start); took > 5*time.Second {
+		if took := time.Since(start); testkit.TooSlow(took, 5*time.Second) {
 			t.Fatalf("took %s", took)
 		}
 		if err != nil {

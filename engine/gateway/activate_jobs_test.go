@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/engine/gateway/gatewaytest"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/testing/protocmp"
@@ -101,7 +102,7 @@ func TestEmptyPollsEndWell(t *testing.T) {
 	} {
 		start := time.Now()
 		keys, err := g.activate(t.Context(), c.request)
-		if took := time.Since(start); err != nil || len(keys) > 0 || took < c.min || took > c.max {
+		if took := time.Since(start); err != nil || len(keys) > 0 || took < c.min || testkit.TooSlow(took, c.max) {
 			t.Errorf("requestTimeout %d, max %d: %v, %v after %v", c.request.RequestTimeout, c.request.MaxJobsToActivate, keys, err, took)
 		}
 	}

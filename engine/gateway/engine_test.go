@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
+	"github.com/payhub/payhub/internal/testkit"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
@@ -264,7 +265,7 @@ func TestEngineWakesPolls(t *testing.T) {
 	eventually(t, "one poll waits", func() bool { return g.polls.waiting.Load() == 1 })
 	began := time.Now()
 	g.startPaid(t, 1)
-	if keys := <-found; len(keys) != 1 || time.Since(began) > time.Second {
+	if keys := <-found; len(keys) != 1 || testkit.TooSlow(time.Since(began), time.Second) {
 		t.Errorf("jobs %v after %v", keys, time.Since(began))
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/engine/gateway/gatewaytest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/encoding/gzip"
@@ -81,9 +82,7 @@ func (c *connections) HandleConn(_ context.Context, s stats.ConnStats) {
 // enforcement ends the connection at the third ping. Shown with pings every 11 s, since the
 // limit is 10 s: four of them, with no call open.
 func TestPingsWithoutCallsAreAllowed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes 45 s of real time: gRPC clients cannot ping faster")
-	}
+	testkit.Integration(t) // 45 s of real time: gRPC clients cannot ping faster
 	t.Parallel()
 	var seen connections
 	g := serve(t, Config{Router: &gatewaytest.Router{}, Options: []grpc.ServerOption{grpc.StatsHandler(&seen)}},

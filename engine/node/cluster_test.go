@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestAClusterFormsAndRestartsWithOtherAddresses(t *testing.T) {
@@ -68,7 +70,7 @@ func TestANodeThatEndsHandsItsLeadershipOver(t *testing.T) {
 	if _, err := create(t.Context(), w.node(1), 1); err != nil {
 		t.Error(err)
 	}
-	if gap := time.Since(began); gap > 10*time.Second {
+	if gap := time.Since(began); testkit.TooSlow(gap, 10*time.Second) {
 		t.Errorf("nobody led for %v after a graceful end", gap)
 	} else {
 		t.Logf("the first command after a graceful end took %v", gap)

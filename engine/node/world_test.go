@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/cluster/gossip"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // TestMain looks for goroutines that are left. A probe of memberlist ends with its own time, seconds after its Shutdown.
@@ -226,13 +227,7 @@ const patience = 60 * time.Second
 // waitFor waits until a condition holds.
 func (w *world) waitFor(what string, check func() error) {
 	w.t.Helper()
-	var err error
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-		if err = check(); err == nil {
-			return
-		}
-	}
-	w.t.Fatalf("%s: %v", what, err)
+	testkit.Succeeds(w.t, what, check)
 }
 
 // settled is an error while a change is under way, or Raft's voters are not the configuration's, or a

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // network connects nodes over TCP on loopback, as the node-to-node listener does; a node can be cut
@@ -227,7 +229,7 @@ func (c *lan) agree(members ...*member) {
 	c.t.Helper()
 	applied := c.leader().Store().AppliedIndex()
 	for _, m := range members {
-		waitFor(c.t, "a member catches up", func() bool { return m.Store().AppliedIndex() >= applied })
+		testkit.Eventually(c.t, "a member catches up", func() bool { return m.Store().AppliedIndex() >= applied })
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/storage"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestReplicasComputeTheSameChecksumOfTheirStateAtTheSameEntry(t *testing.T) {
@@ -27,7 +28,7 @@ func TestReplicasComputeTheSameChecksumOfTheirStateAtTheSameEntry(t *testing.T) 
 	c.put("k200", "later")
 	var first StateSum
 	for _, m := range c.members {
-		waitFor(t, "the checksum", func() bool { s, ok := m.StateSum(); return ok && s.Index == index })
+		testkit.Eventually(t, "the checksum", func() bool { s, ok := m.StateSum(); return ok && s.Index == index })
 		s, _ := m.StateSum()
 		if m == c.members[0] {
 			first = s
@@ -45,7 +46,7 @@ func TestReplicasComputeTheSameChecksumOfTheirStateAtTheSameEntry(t *testing.T) 
 	}
 	index, err = l.Scan()
 	must(t, err)
-	waitFor(t, "the next one", func() bool { s, _ := l.StateSum(); return s.Index == index })
+	testkit.Eventually(t, "the next one", func() bool { s, _ := l.StateSum(); return s.Index == index })
 	if s, _ := l.StateSum(); s.Hash == first.Hash {
 		t.Error("another state has the same checksum")
 	}
@@ -244,7 +245,7 @@ func TestTheLatencyOfWritesIsMeasuredAlsoWhileOneDoesNotEnd(t *testing.T) {
 	l := mustOpen(t, d)
 	defer l.close()
 	fillLog(t, l.Partition(1), 1, 10, 10)
-	if took := l.SyncLatency(); took <= 0 || took > 5*time.Second {
+	if took := l.SyncLatency(); took <= 0 || testkit.TooSlow(took, 5*time.Second) {
 		t.Errorf("latency %v of a disk in memory", took)
 	}
 	gate := make(chan struct{})
@@ -253,7 +254,7 @@ func TestTheLatencyOfWritesIsMeasuredAlsoWhileOneDoesNotEnd(t *testing.T) {
 	d.mu.Unlock()
 	done := make(chan struct{})
 	go func() { defer close(done); fillLog(t, l.Partition(1), 11, 11, 10) }()
-	waitFor(t, "the write that stands still to count", func() bool { return l.SyncLatency() > 80*time.Millisecond })
+	testkit.Eventually(t, "the write that stands still to count", func() bool { return l.SyncLatency() > 80*time.Millisecond })
 	close(gate)
 	<-done
 }

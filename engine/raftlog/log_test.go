@@ -14,6 +14,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	"go.uber.org/goleak"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -197,7 +199,7 @@ func TestManyWritersShareFsyncs(t *testing.T) {
 // awaitPrepared waits for the next segment, so that a fault that is meant for a commit does not hit its making.
 func awaitPrepared(t *testing.T, l *Log) {
 	t.Helper()
-	waitFor(t, "the next segment", func() bool { return len(l.prep.ready) == 1 })
+	testkit.Eventually(t, "the next segment", func() bool { return len(l.prep.ready) == 1 })
 }
 
 func TestTheFirstDiskErrorIsLatched(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/payhub/payhub/engine/partition"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestANodeJoinsCatchesUpVotesAndLeaves(t *testing.T) {
@@ -31,8 +32,8 @@ func TestANodeJoinsCatchesUpVotesAndLeaves(t *testing.T) {
 	if l.Voter(id) {
 		t.Error("it has a vote at once")
 	}
-	waitFor(t, "it catches up", func() bool { ok, behind := l.CaughtUp(id); return ok && behind == 0 })
-	waitFor(t, "it has applied what it has", func() bool { return fresh.value("a1") == "x" })
+	testkit.Eventually(t, "it catches up", func() bool { ok, behind := l.CaughtUp(id); return ok && behind == 0 })
+	testkit.Eventually(t, "it has applied what it has", func() bool { return fresh.value("a1") == "x" })
 	must(t, l.AddVoter(id))
 	if !l.Voter(id) || len(l.Members().Servers) != 4 {
 		t.Errorf("members %v", l.Members())
@@ -49,7 +50,7 @@ func TestANodeJoinsCatchesUpVotesAndLeaves(t *testing.T) {
 	if len(fresh.Members().Servers) != 3 || fresh.Voter(l.node.ServerID()) {
 		t.Errorf("members %v", fresh.Members())
 	}
-	waitFor(t, "the new leader is told everywhere", func() bool {
+	testkit.Eventually(t, "the new leader is told everywhere", func() bool {
 		mu.Lock()
 		defer mu.Unlock()
 		return slices.Contains(leaders, id)
@@ -59,7 +60,7 @@ func TestANodeJoinsCatchesUpVotesAndLeaves(t *testing.T) {
 	must(t, l.node.Forget(1))
 	c.replica(l, nil) // it may come again
 	must(t, fresh.AddNonvoter(l.node.ServerID()))
-	waitFor(t, "it catches up again", func() bool { return l.value("a2") == "y" })
+	testkit.Eventually(t, "it catches up again", func() bool { return l.value("a2") == "y" })
 }
 
 func TestAMemberThatIsRemovedDoesNotDisturbTheOthers(t *testing.T) {
@@ -86,7 +87,7 @@ func TestALeaderThatIsCutOffGivesUpWithinItsLeaseAndDoesNotDisturbWhenItIsBack(t
 	if err := old.Propose(old.term, entry, rows); !errors.Is(err, partition.ErrUnknownOutcome) {
 		t.Errorf("the leader without followers says %v", err)
 	}
-	if took := time.Since(began); took > 5*time.Second {
+	if took := time.Since(began); testkit.TooSlow(took, 5*time.Second) {
 		t.Errorf("it gave up after %v", took)
 	}
 	old.leads = false
@@ -94,7 +95,7 @@ func TestALeaderThatIsCutOffGivesUpWithinItsLeaseAndDoesNotDisturbWhenItIsBack(t
 	now.put(t, "a1", "y")
 	term := now.Term()
 	old.layer.setCut(false)
-	waitFor(t, "the old leader follows", func() bool { return old.value("a1") == "y" })
+	testkit.Eventually(t, "the old leader follows", func() bool { return old.value("a1") == "y" })
 	time.Sleep(time.Second)
 	if now.Term() != term {
 		t.Errorf("the term went from %d to %d", term, now.Term())
@@ -119,7 +120,7 @@ func TestFailover(t *testing.T) {
 		must(t, now.Propose(now.term, entry, rows))
 		gaps = append(gaps, time.Since(began))
 		old.layer.setCut(false)
-		waitFor(t, "the old leader follows", func() bool { return old.value(fmt.Sprintf("b%d", i)) == "y" })
+		testkit.Eventually(t, "the old leader follows", func() bool { return old.value(fmt.Sprintf("b%d", i)) == "y" })
 	}
 	slices.Sort(gaps)
 	t.Logf("%d failovers: p50 %v, p99 %v, longest %v", len(gaps), gaps[len(gaps)/2], gaps[len(gaps)*99/100], gaps[len(gaps)-1])

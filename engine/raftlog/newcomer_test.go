@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/payhub/payhub/engine/partition"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // lossOfADisk commits an entry on two of three nodes while the third is away, then one of the two
@@ -35,7 +36,7 @@ func lossOfADisk(t *testing.T, again func(c *lan, lost *member, voters []raft.Se
 	c.put("k2", "acknowledged") // by the leader and by the one that will lose its disk
 	c.agree(lost)
 	l.layer.setCut(true)
-	waitFor(t, "the leader without followers gives up", func() bool { return l.Raft().State() != raft.Leader })
+	testkit.Eventually(t, "the leader without followers gives up", func() bool { return l.Raft().State() != raft.Leader })
 	lost.erase(t)
 	again(c, lost, voters)
 	away.layer.setCut(false)
@@ -100,7 +101,7 @@ func TestANodeWithAnEmptyDiskIsANewGenerationAndNothingIsLost(t *testing.T) {
 		}
 	}
 	must(t, l.AddNonvoter(fresh.node.ServerID()))
-	waitFor(t, "it catches up", func() bool { ok, _ := l.CaughtUp(fresh.node.ServerID()); return ok })
+	testkit.Eventually(t, "it catches up", func() bool { ok, _ := l.CaughtUp(fresh.node.ServerID()); return ok })
 	must(t, l.AddVoter(fresh.node.ServerID()))
 	c.agree(fresh)
 	if fresh.value("k2") != "acknowledged" {

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/storage"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // TestPowerLossLosesNothingAcknowledged cuts the power of a whole partition (real core, log and state) under load, at a random
@@ -28,7 +29,7 @@ import (
 //
 // POWERLOSS_ROUNDS is how often (60), POWERLOSS_SEED repeats a run.
 func TestPowerLossLosesNothingAcknowledged(t *testing.T) {
-	rounds, seed := number(t, "POWERLOSS_ROUNDS", 60), number(t, "POWERLOSS_SEED", uint64(time.Now().UnixNano()))
+	rounds, seed := number(t, "POWERLOSS_ROUNDS", 60), number(t, "POWERLOSS_SEED", testkit.Seed(t))
 	if testing.Short() {
 		rounds = 20
 	}

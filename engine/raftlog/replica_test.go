@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/storage"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // quiet is a replica that flushes only when a test says so.
@@ -89,7 +90,7 @@ func TestASingleNodeLeadsSoonAndKeepsWhatWasProposed(t *testing.T) {
 	data := t.TempDir()
 	began := time.Now()
 	r := start(t, data, quiet())
-	if took := time.Since(began); took > 2*time.Second {
+	if took := time.Since(began); testkit.TooSlow(took, 2*time.Second) {
 		t.Errorf("it took %v to lead", took)
 	}
 	r.put(t, "a1", "x")
@@ -378,15 +379,6 @@ func (c *cluster) stop(t *testing.T) {
 	}
 }
 
-func waitFor(t testing.TB, what string, done func() bool) {
-	t.Helper()
-	for end := time.Now().Add(30 * time.Second); !done(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("not within 30 s: %s", what)
-		}
-	}
-}
-
 func TestAnIsolatedLeaderLosesItsUnacknowledgedBatch(t *testing.T) {
 	c := startCluster(t)
 	defer c.stop(t)
@@ -401,7 +393,7 @@ func TestAnIsolatedLeaderLosesItsUnacknowledgedBatch(t *testing.T) {
 	c.nodes[now].put(t, "a1", "after")
 	c.heal()
 	for i, n := range c.nodes {
-		waitFor(t, fmt.Sprintf("node %d catches up", i), func() bool {
+		testkit.Eventually(t, fmt.Sprintf("node %d catches up", i), func() bool {
 			lock := n.Store().RLocker()
 			lock.Lock()
 			defer lock.Unlock()
@@ -424,7 +416,7 @@ func TestAFollowerFarBehindGetsTheStateAsFiles(t *testing.T) {
 	must(t, l.Snapshot())
 	c.heal()
 	n := c.nodes[behind]
-	waitFor(t, "the follower catches up", func() bool { return n.Store().AppliedIndex() >= l.Store().AppliedIndex() })
+	testkit.Eventually(t, "the follower catches up", func() bool { return n.Store().AppliedIndex() >= l.Store().AppliedIndex() })
 	lock := n.Store().RLocker()
 	lock.Lock()
 	n.want(t, "a00000", "x")

@@ -17,10 +17,11 @@ import (
 
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/storage"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 var (
-	clusterSeeds = flag.Int("cluster.seeds", 4, "how many seeded lives of a cluster are run")
+	clusterSeeds = flag.Int("cluster.seeds", testkit.Scale(1, 4), "how many seeded lives of a cluster are run")
 	clusterSeed  = flag.Uint64("cluster.seed", 0, "the one seed to run")
 	clusterSteps = flag.Int("cluster.steps", 120, "faults in one life of a cluster")
 )

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // exporterRow is the row by which the state says how far an exporter has come.
@@ -70,7 +71,7 @@ func TestWhoeverLeadsNextExportsWithoutAGapAlsoAfterItsStateCameFromAnother(t *t
 	_, indexes := keysFrom(t, l.Replica, 0)
 	c.acknowledge("audit", indexes[250])
 	for _, m := range c.members { // followers learn of it as the leader does: from the state
-		waitFor(t, "the log is kept from the acknowledged position on", func() bool {
+		testkit.Eventually(t, "the log is kept from the acknowledged position on", func() bool {
 			m.followExporters()
 			return m.view.keptUpTo() == indexes[250]
 		})
@@ -295,7 +296,7 @@ func TestOneSurvivorOfALostMajorityGoesOnAloneAndGrowsAgain(t *testing.T) {
 	}
 	fresh := c.join()
 	must(t, l.AddNonvoter(fresh.node.ServerID()))
-	waitFor(t, "the newcomer catches up", func() bool { ok, _ := l.CaughtUp(fresh.node.ServerID()); return ok })
+	testkit.Eventually(t, "the newcomer catches up", func() bool { ok, _ := l.CaughtUp(fresh.node.ServerID()); return ok })
 	must(t, l.AddVoter(fresh.node.ServerID()))
 	c.put("k32", "together")
 	c.agree(fresh)

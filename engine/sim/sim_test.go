@@ -69,7 +69,7 @@ const runsToShrink = 100
 func TestVolume(t *testing.T) {
 	seeds := *seedsFlag
 	if seeds == 0 {
-		seeds = 4 // test/sim/run has them all
+		seeds = 20 // test/sim/torture has thousands
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
 	v := RunMany(*fromFlag, seeds, func(seed uint64) Options { return Options{Seed: seed, Hasty: *hastyFlag} }, func(r *Report) {

@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -178,7 +179,7 @@ func TestTheBackgroundFlushHappensByTimeAndBySize(t *testing.T) {
 		s := open(t, filepath.Join(t.TempDir(), "state"), Options{FlushInterval: 5 * time.Millisecond, DurableInterval: time.Nanosecond})
 		defer closeStore(t, s)
 		s.Apply(4, []record.Row{row(record.RowInsert, "a", "x")})
-		waitFor(t, func() bool { return s.FlushedIndex() == 4 })
+		testkit.Eventually(t, "the store", func() bool { return s.FlushedIndex() == 4 })
 	})
 	t.Run("size", func(t *testing.T) {
 		s := open(t, filepath.Join(t.TempDir(), "state"), Options{FlushInterval: time.Hour, LayerBytes: 1 << 16})
@@ -190,15 +191,6 @@ func TestTheBackgroundFlushHappensByTimeAndBySize(t *testing.T) {
 			}
 		}
 	})
-}
-
-func waitFor(t testing.TB, done func() bool) {
-	t.Helper()
-	for end := time.Now().Add(10 * time.Second); !done(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("did not happen within 10 s")
-		}
-	}
 }
 
 func TestTheFirstErrorOfTheDiskIsLatched(t *testing.T) {

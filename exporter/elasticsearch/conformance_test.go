@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/exporter/elasticsearch"
 	"github.com/payhub/payhub/exporter/exportertest"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/opensearch"
 )
 
@@ -43,6 +44,7 @@ func (w *way) fault(name string, status int32) exportertest.Fault {
 }
 
 func TestConformance(t *testing.T) {
+	testkit.Integration(t)
 	s := server{t, opensearch.Shared(t).URL}
 	target, err := url.Parse(s.url)
 	if err != nil {
@@ -92,6 +94,7 @@ func readBack(t *testing.T, settings elasticsearch.Settings) (items []audit.Item
 
 // TestManyRecordsAreReadBackInPages, some numbers of which are missing.
 func TestManyRecordsAreReadBackInPages(t *testing.T) {
+	testkit.Integration(t)
 	settings := elasticsearch.Settings{URL: opensearch.Shared(t).URL, Prefix: prefix(t), Templates: new(bool), BulkItems: 5000}
 	sink := open(t, settings, t.Output())
 	list := items(slices.Repeat([]record.Value{job("pay")}, 5000)...)

@@ -12,11 +12,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/payhub/payhub/exporter/elasticsearch"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/opensearch"
 )
 
 // TestTheDoubleAnswersLikeTheRealServer sends both a document that they take and one that they refuse.
 func TestTheDoubleAnswersLikeTheRealServer(t *testing.T) {
+	testkit.Integration(t)
 	d, s := startDouble(t)
 	p := prefix(t)
 	d.answer = func(_, id string) (int, string) {

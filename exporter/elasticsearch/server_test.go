@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/elasticsearch"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/opensearch"
 )
 
@@ -112,6 +113,7 @@ func prefix(t *testing.T) string {
 }
 
 func TestQueriesMadeForZeebeFindTheirFields(t *testing.T) {
+	testkit.Integration(t)
 	s := server{t, opensearch.Shared(t).URL}
 	p := prefix(t)
 	sink := open(t, elasticsearch.Settings{URL: s.url, Prefix: p, Shards: 1}, t.Output())
@@ -144,6 +146,7 @@ func TestQueriesMadeForZeebeFindTheirFields(t *testing.T) {
 }
 
 func TestADocumentRefusedForGoodIsKeptBesideTheOthers(t *testing.T) {
+	testkit.Integration(t)
 	s := server{t, opensearch.Shared(t).URL}
 	p := prefix(t)
 	var log bytes.Buffer
@@ -163,6 +166,7 @@ func TestADocumentRefusedForGoodIsKeptBesideTheOthers(t *testing.T) {
 }
 
 func TestAnIndexThatIsReadOnlyHoldsUpNothingElseAndLosesNothing(t *testing.T) {
+	testkit.Integration(t)
 	s := server{t, opensearch.Shared(t).URL}
 	p := prefix(t)
 	sink := open(t, elasticsearch.Settings{URL: s.url, Prefix: p, Templates: new(bool)}, t.Output())
@@ -181,6 +185,7 @@ func TestAnIndexThatIsReadOnlyHoldsUpNothingElseAndLosesNothing(t *testing.T) {
 }
 
 func TestRetentionWithoutItsPluginSaysWhatIsMissing(t *testing.T) {
+	testkit.Integration(t)
 	settings := elasticsearch.Settings{URL: opensearch.Shared(t).URL, Prefix: prefix(t), Retention: 24 * time.Hour}
 	make, err := settings.Sinks("8.7.0")
 	if err != nil {

@@ -17,11 +17,13 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/testkit"
 	"pgregory.net/rapid"
 )
 
 // TestPostgreSQL is every test that needs a server: they share one.
 func TestPostgreSQL(t *testing.T) {
+	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	schema := func(t rapid.TB) string {
 		t.Helper()

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/goccy/go-yaml"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // manifest is what the tests read of a Kubernetes object.
@@ -86,6 +88,7 @@ func renderChart(t *testing.T, values string) (all []manifest) {
 
 // What the chart gives a node as configuration is accepted by payhub, together with the variables of the pod.
 func TestTheChartsConfigurationIsAccepted(t *testing.T) {
+	testkit.Integration(t)
 	for _, values := range []string{
 		`{}`,
 		`{"replicas":1,"antiAffinity":"preferred","networkPolicy":{"enabled":false},"config":{"engine":{"partitions":1,"replicationFactor":1}}}`,

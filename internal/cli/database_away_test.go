@@ -9,12 +9,14 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/network"
 )
 
 // The PostgreSQL server of the operations store gets slow, is stopped and started, and has a full disk. Payments go on each time; health
 // and console say what is wrong and what to do; afterwards the lists have every payment.
 func TestPaymentsGoOnWithoutTheDatabase(t *testing.T) {
+	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	direct, err := server.Schema(t.Context())
 	if err != nil {
@@ -87,7 +89,7 @@ func (n *liveNode) listed(t *testing.T, paid []string) {
 func (n *liveNode) says(t *testing.T, exporter, reason string) {
 	t.Helper()
 	named := "exporter " + exporter + " does not get on"
-	eventually(t, func() error {
+	testkit.Succeeds(t, "the hub", func() error {
 		var cluster struct {
 			Findings []struct{ What, Cure string }
 		}

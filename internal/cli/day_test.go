@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // repairModel has one job, whose worker is the test.
@@ -50,25 +52,11 @@ func (n *liveNode) ask(t *testing.T, method, path, body string, answer any, head
 // must is ask until it succeeds: lists are a little behind.
 func (n *liveNode) must(t *testing.T, method, path, body string, answer any, headers ...string) {
 	t.Helper()
-	eventually(t, func() error { return n.ask(t, method, path, body, answer, headers...) })
+	testkit.Succeeds(t, "the hub", func() error { return n.ask(t, method, path, body, answer, headers...) })
 }
 
 // eventuallyTime is how long something may take on a busy machine.
 const eventuallyTime = time.Minute
-
-// eventually repeats something until it succeeds.
-func eventually(t *testing.T, do func() error) {
-	t.Helper()
-	for deadline := time.Now().Add(eventuallyTime); ; time.Sleep(50 * time.Millisecond) {
-		err := do()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
-}
 
 // command runs a command against the node until it succeeds, and gives its output.
 func (n *liveNode) command(t *testing.T, args ...string) (out string) {
@@ -78,7 +66,7 @@ func (n *liveNode) command(t *testing.T, args ...string) (out string) {
 	case "transfer", "incident", "instance":
 		where = []string{"--http-address", n.addresses[listenHTTP]}
 	}
-	eventually(t, func() error {
+	testkit.Succeeds(t, "the hub", func() error {
 		r := payhub(nil, append(args, where...)...)
 		out = r.out
 		if r.code != 0 {
@@ -103,7 +91,7 @@ func (n *liveNode) transfer(t *testing.T, amount, payee, state string) (id strin
 // becomes waits until the operations store shows a payment in a state, and no more as under way if that is a last one.
 func (n *liveNode) becomes(t *testing.T, id, state string) {
 	t.Helper()
-	eventually(t, func() error {
+	testkit.Succeeds(t, "the hub", func() error {
 		var shown struct {
 			State   string
 			EndedAt int64
@@ -153,7 +141,7 @@ func (n *liveNode) batch(t *testing.T, payees ...string) {
 			"paymentMode":"closedloop","amount":"1.25","currency":"USD","descriptionText":"wages"}`, i, payee)
 	}
 	n.must(t, http.MethodPost, "/batchtransactions", "["+strings.Join(rows, ",")+"]", nil, "Type: raw", "Platform-TenantId: greenbank", "X-CorrelationID: "+uuid.NewString())
-	eventually(t, func() error {
+	testkit.Succeeds(t, "the hub", func() error {
 		var all struct {
 			Data []struct{ Total, Successful, Failed, CompletedAt int64 }
 		}
@@ -175,7 +163,7 @@ func (n *liveNode) repairs(t *testing.T) {
 	n.command(t, "deploy", model)
 	fail := func(count int) {
 		t.Helper()
-		eventually(t, func() error {
+		testkit.Succeeds(t, "the hub", func() error {
 			var jobs []struct{ Key string }
 			out := n.command(t, "job", "activate", "repair-work", "--max", "10", "--lease", "1h", "--wait", "1s", "-o", "json")
 			if err := json.Unmarshal([]byte(out), &jobs); err != nil || len(jobs) == 0 {
@@ -198,7 +186,7 @@ func (n *liveNode) repairs(t *testing.T) {
 	var open struct {
 		Items []struct{ IncidentKey, ProcessInstanceKey string }
 	}
-	eventually(t, func() error {
+	testkit.Succeeds(t, "the hub", func() error {
 		err := n.ask(t, http.MethodGet, "/api/v1/incidents?state=OPEN", "", &open)
 		if err == nil && len(open.Items) != 3 {
 			err = fmt.Errorf("%d incidents are listed, not 3", len(open.Items))

@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/spf13/cobra"
 	"go.uber.org/goleak"
 	"google.golang.org/grpc"
@@ -289,7 +290,7 @@ func TestASlowCallerDoesNotHoldUpTheEnd(t *testing.T) {
 	if err := <-done; err != nil {
 		t.Errorf("it ended with %v", err)
 	}
-	if took := time.Since(asked); took > requestDrain+time.Second {
+	if took := time.Since(asked); testkit.TooSlow(took, requestDrain+time.Second) {
 		t.Errorf("the end took %s, want %s for the caller and hardly more", took, requestDrain)
 	}
 }

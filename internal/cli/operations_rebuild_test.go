@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/twmb/franz-go/pkg/kfake"
 )
 
@@ -51,6 +52,7 @@ func (r *recording) Deliver(_ context.Context, items []audit.Item) error {
 // The operations store of a payhub with real payments, filled while they were made, holds row for row what it holds when it is filled
 // anew from the recorded stream, in a file or at a PostgreSQL server, and when it is filled through Kafka. The command does it from files.
 func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
+	testkit.Integration(t)
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +86,7 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 	// All is done, but the last records may still be on their way.
 	var live, fromKafka []string
 	livePath := filepath.Join(n.Engine.Data, "operations.db")
-	eventually(t, func() error {
+	testkit.Succeeds(t, "the hub", func() error {
 		live, fromKafka = rows(t, "sqlite", livePath), rows(t, "sqlite", filepath.Join(dir, "through.db"))
 		if a, b := reached(live), reached(fromKafka); a != b {
 			return fmt.Errorf("the store is at %s, and the one that is filled through Kafka at %s", a, b)
@@ -122,7 +124,7 @@ func (n *liveNode) rebuiltByCommand(t *testing.T, dir string, live []string) {
 	t.Helper()
 	file := filepath.Join(dir, "command.db")
 	args := []string{"operations", "rebuild", filepath.Join(dir, "audit"), "--store", file, "--public-key", payhub(nil, "audit", "key", "--data", n.Engine.Data).out}
-	eventually(t, func() error { // the last records may still be on their way into the files
+	testkit.Succeeds(t, "the hub", func() error { // the last records may still be on their way into the files
 		if err := os.RemoveAll(file); err != nil {
 			return err
 		}

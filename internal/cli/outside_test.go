@@ -15,6 +15,7 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/twmb/franz-go/pkg/kfake"
 )
 
@@ -97,7 +98,7 @@ func TestNoCanaryLeaves(t *testing.T) {
 	transaction := canaryPayment(t, n, receives.URL)
 	canaryJob(t, n)
 	inside := ""
-	eventually(t, func() error {
+	testkit.Succeeds(t, "the hub", func() error {
 		rows := rows(t, "sqlite", filepath.Join(n.Engine.Data, "operations.db"))
 		if inside = strings.Join(rows, "\n"); !strings.Contains(inside, canaries["a worker's error"]) || !strings.Contains(inside, "the receiver answered 502") {
 			return fmt.Errorf("the operations store has not got everything yet")
@@ -132,7 +133,7 @@ func TestNoCanaryLeaves(t *testing.T) {
 	}
 	for way, read := range ways {
 		text := ""
-		eventually(t, func() error { // the last of it may be on its way
+		testkit.Succeeds(t, "the hub", func() error { // the last of it may be on its way
 			if text = read(); !strings.Contains(text, marks[way]) {
 				return fmt.Errorf("%s: there is no %s", way, marks[way])
 			}

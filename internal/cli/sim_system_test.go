@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // simulator runs a command of sim until the test ends, and gives its URL.
@@ -38,7 +39,7 @@ func simulator(t *testing.T, args ...string) string {
 			t.Errorf("exit code %d, %q %q", code, out.String(), errs.String())
 		}
 	})
-	eventually(t, func() error {
+	testkit.Succeeds(t, "the hub", func() error {
 		text, err := os.ReadFile(addresses)
 		if err != nil {
 			return err

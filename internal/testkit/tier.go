@@ -4,6 +4,7 @@ import (
 	"os"
 	"strconv"
 	"testing"
+	"time"
 )
 
 // OtherTier starts the message of a test that is skipped because a slower tier runs it. The gate counts those apart.
@@ -51,3 +52,6 @@ func Seed(t testing.TB) uint64 {
 	t.Logf("SEED=%d", seed)
 	return seed
 }
+
+// TooSlow reports whether a duration misses its latency mark. Marks count only in `make torture`: on a busy machine anything can be slow.
+func TooSlow(took, mark time.Duration) bool { return Torturing() && took > mark }

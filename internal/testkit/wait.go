@@ -20,12 +20,29 @@ type T interface {
 // Eventually polls until holds reports true, and fails the test after Timeout.
 func Eventually(t T, what string, holds func() bool) {
 	t.Helper()
-	Succeeds(t, what, func() error {
+	Succeeds(t, what, True(holds))
+}
+
+// True turns a condition into a check for Succeeds and Within.
+func True(holds func() bool) func() error {
+	return func() error {
 		if holds() {
 			return nil
 		}
 		return errors.New("the condition is false")
-	})
+	}
+}
+
+// Within is Succeeds with a latency mark, which counts only in `make torture`. It returns how long it waited.
+func Within(t T, mark time.Duration, what string, check func() error) time.Duration {
+	t.Helper()
+	start := time.Now()
+	Succeeds(t, what, check)
+	took := time.Since(start)
+	if TooSlow(took, mark) {
+		t.Fatalf("took %v, and the mark is %v: %s", took, mark, what)
+	}
+	return took
 }
 
 // Contains polls until read returns a string that contains want, and returns that string.

@@ -89,6 +89,7 @@ func Rules() []Rule {
 		{"function-length", checkFunctionLength},
 		{"type-size", checkTypeSize},
 		{"money", checkMoney},
+		{"determinism", checkDeterminism},
 		{"links", checkLinks},
 		{"dependencies", checkDependencies},
 	}

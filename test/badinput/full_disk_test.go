@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -132,14 +133,7 @@ func smallDisk(t *testing.T) string {
 // await waits until something holds, and says how long it took.
 func await(t *testing.T, what string, holds func() bool) time.Duration {
 	t.Helper()
-	began := time.Now()
-	for !holds() {
-		if time.Since(began) > 20*time.Second {
-			t.Fatalf("not within 20 s: %s", what)
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
-	return time.Since(began)
+	return testkit.Within(t, 20*time.Second, what, testkit.True(holds))
 }
 
 // moneyAfter is where all money is after so many good payments.

@@ -18,6 +18,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 
@@ -226,17 +227,9 @@ func (g *group) whole() {
 }
 
 // waitFor waits until there is no error, and says how long that took.
-func (g *group) waitFor(within time.Duration, what string, holds func() error) time.Duration {
+func (g *group) waitFor(mark time.Duration, what string, holds func() error) time.Duration {
 	g.t.Helper()
-	for began := time.Now(); ; time.Sleep(5 * time.Millisecond) {
-		err := holds()
-		if err == nil {
-			return time.Since(began)
-		}
-		if time.Since(began) > within {
-			g.t.Fatalf("not within %v: %s: %v", within, what, err)
-		}
-	}
+	return testkit.Within(g.t, mark, what, holds)
 }
 
 // waitLog waits until a process has said each of the texts.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // got is a job that a worker got.
@@ -146,7 +147,7 @@ func TestAStreamGetsTheNextJobAfterTheLeaderDied(t *testing.T) {
 		instance, at = g.instanceOn(member, round)
 		took := g.delivered(l, instance, at)
 		t.Logf("partition %d: first instance %v after the kill of its leader, its job %v later", round, at.Sub(killed).Round(time.Millisecond), took.Round(time.Millisecond))
-		if took > time.Second {
+		if testkit.TooSlow(took, time.Second) {
 			t.Errorf("the job of partition %d came %v after its instance was acknowledged, within 1 s is promised", round, took)
 		}
 		end()

@@ -3,7 +3,6 @@ package kafka_test
 import (
 	"crypto/ed25519"
 	"errors"
-	"os"
 	"testing"
 	"time"
 
@@ -12,15 +11,14 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
 	exporter "github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/kafka"
 	"github.com/twmb/franz-go/pkg/sr"
 )
 
 // TestARealRegistryTakesTheSchemas, with the strictest rule for their changes, and payhub verifies what it wrote with them.
 func TestARealRegistryTakesTheSchemas(t *testing.T) {
-	if os.Getenv("SCHEMA_REGISTRY") == "" {
-		t.Skip("the registry takes 10 s to start: make torture runs this, or SCHEMA_REGISTRY=1")
-	}
+	testkit.Torture(t)
 	registry, err := kafka.StartRegistry(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // binary is the payhub to test: the one that PAYHUB_BIN names, or one that is built now, once.
@@ -160,7 +162,7 @@ func TestAPaymentGoesThroughOnceAndIsListed(t *testing.T) {
 	if code, out := p.pay("too-much", "5000.00"); code != 1 || !strings.Contains(out, "ABORTED") {
 		t.Errorf("more than there is: exit code %d:\n%s", code, out)
 	}
-	eventually(t, "both payments are listed", func() bool {
+	testkit.Eventually(t, "both payments are listed", func() bool {
 		code, out := run("transfer", "list", "--http-address", p.addresses.HTTP)
 		return code == 0 && strings.Count(out, "27710101999") == 2 && strings.Contains(out, "COMMITTED") && strings.Contains(out, "ABORTED")
 	})
@@ -189,7 +191,7 @@ func TestItEndsWithinTenSecondsWithoutComplaint(t *testing.T) {
 	for _, signal := range []os.Signal{syscall.SIGTERM, os.Interrupt} {
 		p := start(t, t.TempDir())
 		started := time.Now()
-		if code := p.end(signal); code != 0 || time.Since(started) > 10*time.Second {
+		if code := p.end(signal); code != 0 || testkit.TooSlow(time.Since(started), 10*time.Second) {
 			t.Errorf("%s: exit code %d after %s; its log:\n%s", signal, code, time.Since(started), p.log.String())
 		}
 	}
@@ -204,7 +206,7 @@ func TestATemporaryFolderIsGoneAtTheEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer cmd.Process.Kill()
-	eventually(t, "it is ready", func() bool { _, err := os.Stat(file); return err == nil })
+	testkit.Eventually(t, "it is ready", func() bool { _, err := os.Stat(file); return err == nil })
 	cmd.Process.Signal(syscall.SIGTERM)
 	if err := cmd.Wait(); err != nil {
 		t.Error(err)
@@ -228,15 +230,5 @@ func TestTwoProcessesDoNotShareAFolderOrAPort(t *testing.T) {
 	}
 	if code, body := p.get("http://" + p.addresses.Management + "/health/ready"); code != http.StatusOK {
 		t.Errorf("the first process is not ready any more: %d %s", code, body)
-	}
-}
-
-// eventually waits until a condition holds.
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); !holds(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("it never came true that %s", what)
-		}
 	}
 }

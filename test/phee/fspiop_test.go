@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/mojaloop"
 	"github.com/payhub/payhub/connectors/phee/scheme"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // fspiop is a simulated scheme that both institutions are participants of, over HTTP.
@@ -104,12 +105,12 @@ func TestFlowsOverFSPIOP(t *testing.T) {
 		{row{name: "the hub takes the transfer and gives no answer", end: endCompleted, state: contract.Committed, money: paid}, fault(simhub.Fault{Kind: simhub.Unanswered, Method: http.MethodPost, Resource: "transfers"})},
 		{row{name: "the transfer's answer is lost: the scheme is asked", end: endCompleted, state: contract.Committed, money: paid, then: func(p *payment) {
 			p.at(waitsForTransfer, 1)
-			await(p.t, "the payee's credit", func() bool { return p.money() == credited })
+			testkit.Eventually(p.t, "the payee's credit", func() bool { return p.money() == credited })
 			p.advance(minute)
 		}}, fault(put("transfers", simhub.Lost))},
 		{row{name: "a wrong fulfilment proves nothing: the scheme is asked", end: endCompleted, state: contract.Committed, money: paid, then: func(p *payment) {
 			p.at(waitsForTransfer, 1)
-			await(p.t, "the payee's credit", func() bool { return p.money() == credited })
+			testkit.Eventually(p.t, "the payee's credit", func() bool { return p.money() == credited })
 			p.advance(minute)
 		}}, fault(put("transfers", simhub.WrongFulfilment))},
 	} {
@@ -144,7 +145,7 @@ func TestPartyRegistrationOverFSPIOP(t *testing.T) {
 	s := newStage(t, f.prepare, "party-registration-DFSPID.bpmn "+green)
 	f.hub.RegisterParty("MSISDN", payerPhone, "", blue)
 	s.pay("PartyRegistration-"+green, map[string]any{"partyIdType": "MSISDN", "partyId": payerPhone, "account": "green-1"}).at("EndEvent_1x1l5ms", 1)
-	await(t, "the registration", func() bool {
+	testkit.Eventually(t, "the registration", func() bool {
 		oracle := httptest.NewRecorder()
 		f.hub.Handler().ServeHTTP(oracle, httptest.NewRequest(http.MethodGet, "/sim/mojaloop/parties", nil))
 		var parties []simhub.Party

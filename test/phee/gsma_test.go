@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // The published GSMA flows: D of the table, and its variants.
@@ -197,7 +198,7 @@ func TestDGSMATransfer(t *testing.T) {
 					r.then(m, p)
 				}
 				p.at(r.end, 1)
-				await(t, "the end of the instance", func() bool { return p.view().Ended })
+				testkit.Eventually(t, "the end of the instance", func() bool { return p.view().Ended })
 				if got := p.state(); got.State != r.state {
 					t.Errorf("the payment is %+v, want %s; its way: %v\n%s", got, r.state, p.way(), p.view().Variables)
 				}
@@ -248,7 +249,7 @@ func TestADeclinedTransferIsNotRepeated(t *testing.T) {
 // ends waits for the end of a payment, and asserts its state and where the money is.
 func (m *mobile) ends(p *payment, state contract.State, money string) {
 	m.t.Helper()
-	await(m.t, "the end of the instance", func() bool { return p.view().Ended })
+	testkit.Eventually(m.t, "the end of the instance", func() bool { return p.view().Ended })
 	if is, got := p.state().State, m.wallets(); is != state || got != money {
 		m.t.Errorf("%s with %s, want %s with %s", is, got, state, money)
 	}
@@ -279,7 +280,7 @@ func TestARefusalOfARepeatDoesNotReleaseTheHold(t *testing.T) {
 	m.provider.Script(gsmasim.Declined)
 	p := s.pay(flowsOfD[2].process, nil)
 	waits(waitsForProvider, 1)(p)
-	await(t, "the flow waits again, or ends", func() bool { return p.view().Ended || slices.Contains(p.way(), asksForState) })
+	testkit.Eventually(t, "the flow waits again, or ends", func() bool { return p.view().Ended || slices.Contains(p.way(), asksForState) })
 	if _, err := slow.Provider.Transfer(t.Context(), *slow.first.Load()); err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/switchsim"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // The ends of flow B.
@@ -26,7 +27,7 @@ const (
 func (p *payment) payee() *payment {
 	p.t.Helper()
 	q := &payment{stage: p.stage, id: p.id, payer: p}
-	await(p.t, "the payee's instance", func() bool {
+	testkit.Eventually(p.t, "the payee's instance", func() bool {
 		v, err := p.client.Lookup(p.t.Context(), sdk.OnceKey{Tenant: blue, API: mojaloop.APIQuotes, Key: mojaloop.QuoteID(p.id)})
 		q.key = v.Key
 		return err == nil
@@ -92,7 +93,7 @@ func TestBPayeeQuoteTransfer(t *testing.T) {
 				r.then(payee)
 			}
 			payee.at(r.end, 1)
-			await(t, "the end of the payer's side", func() bool { return r.end == endNoTransfer || payer.view().Ended })
+			testkit.Eventually(t, "the end of the payer's side", func() bool { return r.end == endNoTransfer || payer.view().Ended })
 			payee.ends(r.end, r.state, r.money)
 			if got := s.scheme.State(payer.id); got != r.scheme {
 				t.Errorf("the switch has the transfer as %q, want %q", got, r.scheme)
@@ -109,7 +110,7 @@ func TestBUnknownCreditIsNotAnswered(t *testing.T) {
 		broken(blue+" status")(s, p)
 	}, flowsOfA...)
 	payee := s.pay(flowA, nil).payee()
-	await(t, "the incident", func() bool { return payee.view().Stuck })
+	testkit.Eventually(t, "the incident", func() bool { return payee.view().Stuck })
 	payee.is(contract.InDoubt, credited)
 	if got := s.scheme.State(payee.id); got != shape.StateReserved {
 		t.Errorf("the switch was told %s", got)

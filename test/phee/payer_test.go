@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/connectors/phee/switchsim"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // flowsOfA are the payer's flow at greenbank and the payee's at bluebank, as published.
@@ -345,7 +346,7 @@ func (s *stage) called(call switchsim.Call, n int) {
 		}
 		return seen
 	}
-	await(s.t, string(call), func() bool { return count() >= n })
+	testkit.Eventually(s.t, string(call), func() bool { return count() >= n })
 	if got := count(); got > n {
 		s.t.Errorf("the switch has seen %s %d times, want %d", call, got, n)
 	}

@@ -32,6 +32,7 @@ import (
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -197,7 +198,7 @@ func (s *stage) startEngine() {
 	t.Cleanup(s.engine.Close)
 	router.Host(1, s.engine)
 	s.log.leader <- partition.Leadership{Leader: true, Term: 1}
-	await(t, "the partition leads", s.engine.Leads)
+	testkit.Eventually(t, "the partition leads", s.engine.Leads)
 	server, err := gateway.New(gateway.Config{Router: router})
 	if err != nil {
 		t.Fatal(err)
@@ -223,15 +224,6 @@ func (s *stage) startEngine() {
 
 // limit is how long anything is waited for: machines that test are busy.
 const limit = 60 * time.Second
-
-func await(t testing.TB, what string, reached func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(limit); !reached(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("not within %v: %s", limit, what)
-		}
-	}
-}
 
 // advance moves the engine's clock.
 func (s *stage) advance(by time.Duration) {
@@ -298,7 +290,7 @@ func (p *payment) way() []string {
 // at waits until the payment has been at an element n times.
 func (p *payment) at(element string, n int) {
 	p.t.Helper()
-	await(p.t, fmt.Sprintf("%s for the %d. time", element, n), func() bool {
+	testkit.Eventually(p.t, fmt.Sprintf("%s for the %d. time", element, n), func() bool {
 		v, count := p.view(), 0 // looked at before its way: who ended has been everywhere
 		for _, e := range p.way() {
 			if e == element {
@@ -341,7 +333,7 @@ func (p *payment) state() contract.Status {
 func (p *payment) ends(element string, state contract.State, money string) {
 	p.t.Helper()
 	p.at(element, 1)
-	await(p.t, "the end of the instance", func() bool { return p.view().Ended })
+	testkit.Eventually(p.t, "the end of the instance", func() bool { return p.view().Ended })
 	p.is(state, money)
 }
 

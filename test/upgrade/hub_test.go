@@ -2,6 +2,7 @@ package upgrade
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 
@@ -60,19 +62,20 @@ func (h *hub) kill() {
 }
 
 // await polls until a text matches a pattern, and returns the pattern's group, or else the whole text.
-func (h *hub) await(pattern string, read func() string) string {
+func (h *hub) await(pattern string, read func() string) (found string) {
 	h.t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
-		text := read()
-		if match := regexp.MustCompile(pattern).FindStringSubmatch(text); len(match) > 1 {
-			return match[1]
-		} else if match != nil {
-			return text
+	testkit.Succeeds(h.t, pattern, func() error {
+		found = read()
+		match := regexp.MustCompile(pattern).FindStringSubmatch(found)
+		if match == nil {
+			return errors.New(found)
 		}
-		if time.Now().After(deadline) {
-			h.t.Fatalf("never matched %s: %s", pattern, text)
+		if len(match) > 1 {
+			found = match[1]
 		}
-	}
+		return nil
+	})
+	return found
 }
 
 // run runs a command against the hub. It must succeed.

@@ -12,9 +12,11 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestTheReferenceLedgerKeepsTheContractOnPostgreSQL(t *testing.T) {
+	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	usual := flag.Lookup("rapid.checks").Value.String()
 	if err := flag.Set("rapid.checks", "15"); err != nil { // each history is a schema of its own; the file has them all
@@ -25,6 +27,7 @@ func TestTheReferenceLedgerKeepsTheContractOnPostgreSQL(t *testing.T) {
 }
 
 func TestNothingAcknowledgedIsLostOnPostgreSQLWhenTheProcessIsKilled(t *testing.T) {
+	testkit.Integration(t)
 	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -36,6 +39,7 @@ func usd(cents int64) money.Amount { return money.Amount{Minor: cents, Currency:
 
 // Two nodes that have the same books open write one after the other: nothing is overdrawn, nothing is done twice.
 func TestTwoNodesShareBooksOnPostgreSQL(t *testing.T) {
+	testkit.Integration(t)
 	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -84,6 +88,7 @@ func TestTwoNodesShareBooksOnPostgreSQL(t *testing.T) {
 
 // A server that drops every connection, as one that fails over does, is gone on with; what was unknown is repeated.
 func TestBooksOnPostgreSQLOutliveTheirConnections(t *testing.T) {
+	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	address, err := server.Schema(t.Context())
 	if err != nil {

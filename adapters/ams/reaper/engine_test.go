@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // memoryLog commits at once, to a store in memory.
@@ -86,20 +87,9 @@ func engine(t *testing.T, time0 time.Time) (*sdk.Client, *clock) {
 		f, _ := flows.Find(id)
 		resources = append(resources, sdk.Resource{Name: filepath.Base(f.File), Content: f.BPMN()})
 	}
-	eventually(t, "the flows are deployed", func() bool {
+	testkit.Eventually(t, "the flows are deployed", func() bool {
 		_, err = client.Deploy(t.Context(), resources...)
 		return err == nil
 	})
 	return client, c
-}
-
-// eventually waits for something that follows from what was done.
-func eventually(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
-		if is() {
-			return
-		}
-	}
-	t.Fatalf("it did not come to it that %s", what)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -162,7 +163,7 @@ func (s *stage) decide(id string, decision contract.Decision) {
 // until moves the clock in steps until something is so: pauses end one by one.
 func (s *stage) until(what string, is func() bool) {
 	s.Helper()
-	eventually(s.T, what, func() bool {
+	testkit.Eventually(s.T, what, func() bool {
 		if is() {
 			return true
 		}
@@ -182,7 +183,7 @@ func TestAHoldOfAPaymentThatIsSurelyOverIsReleased(t *testing.T) {
 			s.hold("young", time.Time{})
 			s.hold("unexpired", s.clock.now().Add(48*time.Hour))
 			s.start()
-			eventually(t, "the old hold is released", func() bool { return !s.held("old") })
+			testkit.Eventually(t, "the old hold is released", func() bool { return !s.held("old") })
 			if !s.held("young") || !s.held("unexpired") {
 				t.Error("a hold that may be needed was released")
 			}
@@ -240,16 +241,16 @@ func TestAPersonDecidesAboutAHold(t *testing.T) {
 	}
 	s.advance(2 * time.Hour)
 	s.start()
-	eventually(t, "all are asked about", func() bool {
+	testkit.Eventually(t, "all are asked about", func() bool {
 		return s.times("payment never") > 0 && s.times("payment did") > 0 && s.times("payment again") > 0
 	})
 	s.decide("never", contract.DecideRejected)
-	eventually(t, "what never happened is released", func() bool { return !s.held("never") })
+	testkit.Eventually(t, "what never happened is released", func() bool { return !s.held("never") })
 	s.say("again", contract.Rejected, contract.None)
 	s.decide("again", contract.DecideRetry)
-	eventually(t, "what is asked again is released", func() bool { return !s.held("again") })
+	testkit.Eventually(t, "what is asked again is released", func() bool { return !s.held("again") })
 	s.decide("did", contract.DecideDone)
-	eventually(t, "the check has ended", func() bool {
+	testkit.Eventually(t, "the check has ended", func() bool {
 		view, err := s.client.Lookup(t.Context(), sdk.OnceKey{Tenant: "green", API: "reaper.hold", Key: "did:hold"})
 		return err == nil && view.Completed
 	})

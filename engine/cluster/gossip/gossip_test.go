@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -13,6 +12,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 var discard = slog.New(slog.DiscardHandler)
@@ -116,16 +117,9 @@ func (n *node) ids() string {
 }
 
 // eventually waits until something holds.
-func eventually(t *testing.T, within time.Duration, what string, holds func() bool) time.Duration {
+func eventually(t *testing.T, mark time.Duration, what string, holds func() bool) time.Duration {
 	t.Helper()
-	begin := time.Now()
-	for !holds() {
-		if time.Since(begin) > within {
-			t.Fatalf("not within %v: %s", within, what)
-		}
-		time.Sleep(2 * time.Millisecond)
-	}
-	return time.Since(begin)
+	return testkit.Within(t, mark, what, testkit.True(holds))
 }
 
 func (n *node) sees(within time.Duration, ids string) time.Duration {
@@ -199,7 +193,7 @@ func TestAFactIsEverywhereWithin100Milliseconds(t *testing.T) {
 		}
 	}
 	t.Logf("slowest of 80: %v", worst)
-	if worst > 100*time.Millisecond && os.Getenv("PAYHUB_TORTURE") == "1" {
+	if testkit.TooSlow(worst, 100*time.Millisecond) {
 		t.Errorf("a fact took %v, at most 100ms are promised", worst)
 	}
 }
@@ -288,7 +282,7 @@ func TestADeadNodeIsKnownSoon(t *testing.T) {
 		n.sees(10*time.Second, everyone(4))
 	}
 	t.Logf("known everywhere after %v", time.Since(begin))
-	if took := time.Since(begin); took > 4*time.Second {
+	if took := time.Since(begin); testkit.TooSlow(took, 4*time.Second) {
 		t.Errorf("it took %v until the death was known", took)
 	}
 }

@@ -3,18 +3,17 @@ package gossip
 import (
 	"bytes"
 	"crypto/sha256"
-	"os"
 	"runtime"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // Five nodes on a machine whose every processor is busy twice over keep seeing each other.
 func TestABusyMachineDoesNotFlap(t *testing.T) {
-	if os.Getenv("PAYHUB_TORTURE") != "1" {
-		t.Skip("saturates every processor: set PAYHUB_TORTURE=1")
-	}
+	testkit.Torture(t) // it saturates every processor
 	nodes := cluster(t, 5, nil)
 	changes := make([]int, len(nodes))
 	count := func(i int) int {

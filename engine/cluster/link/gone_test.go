@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/payhub/payhub/engine/cluster/link"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // TestAnEndedProcessIsToldFromAnEndedConnection ends a connection of a node that goes on, and then the node.
@@ -36,7 +37,7 @@ func TestAnEndedProcessIsToldFromAnEndedConnection(t *testing.T) {
 		if _, err := io.ReadAll(near); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "node 0 asks whether node 1 is still there", func() bool { return b.Stats().Accepted > before })
+		testkit.Eventually(t, "node 0 asks whether node 1 is still there", func() bool { return b.Stats().Accepted > before })
 		select {
 		case server := <-gone:
 			t.Errorf("%s is taken for ended, and answers", server)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/cluster/link"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // honest calls a node many times while something else goes on, and says how long the slowest took.
@@ -56,7 +57,7 @@ func TestAThousandIdleConnectionsKeepNobodyOut(t *testing.T) {
 		if pending := b.Stats().Pending; pending > 256 {
 			t.Errorf("%d handshakes are under way", pending)
 		}
-		if slowest > 5*time.Second {
+		if testkit.TooSlow(slowest, 5*time.Second) {
 			t.Errorf("an honest call took %v", slowest)
 		}
 		if n := len(b.log.lines("")); n > 30 {
@@ -86,7 +87,7 @@ func TestSlowAndBrokenHandshakesEnd(t *testing.T) {
 	}
 	conns := crowd(t, b.address, 20*len(kinds), func(i int, c net.Conn) { kinds[i%len(kinds)](c) })
 	slowest := honest(t, a, "1-g1", 20)
-	eventually(t, "every handshake has ended", func() bool { return b.Stats().Pending == 0 })
+	testkit.Eventually(t, "every handshake has ended", func() bool { return b.Stats().Pending == 0 })
 	for i, c := range conns {
 		_ = c.SetReadDeadline(time.Now().Add(5 * time.Second))
 		if _, err := io.Copy(io.Discard, c); isTimeout(err) {
@@ -130,7 +131,7 @@ func TestTooManyConnectionsOfAPeerEndItsOldest(t *testing.T) {
 		defer func() { _ = in.Close() }()
 		go func() { _, _ = io.Copy(in, in) }()
 	}
-	eventually(t, "the oldest are ended", func() bool { return b.Stats().Open == 128 })
+	testkit.Eventually(t, "the oldest are ended", func() bool { return b.Stats().Open == 128 })
 	works := func(c net.Conn) bool { return say(c, "x") == nil }
 	if slices.ContainsFunc(out[:12], works) {
 		t.Error("an old connection is open")
@@ -156,6 +157,6 @@ func TestConnectionsThatNobodyTakesUpAreBounded(t *testing.T) {
 			defer func() { _ = c.Close() }()
 		}
 	}
-	eventually(t, "a full queue", func() bool { return b.Stats().Accepted == 180 && b.Stats().Open == 128 })
-	eventually(t, "a line about it", func() bool { return len(b.log.lines("nobody accepts connections of rpc")) > 0 })
+	testkit.Eventually(t, "a full queue", func() bool { return b.Stats().Accepted == 180 && b.Stats().Open == 128 })
+	testkit.Eventually(t, "a line about it", func() bool { return len(b.log.lines("nobody accepts connections of rpc")) > 0 })
 }

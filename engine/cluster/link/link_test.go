@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/engine/cluster/link"
 	"github.com/payhub/payhub/internal/certificate"
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -171,16 +172,6 @@ func visit(t *testing.T, from *node, serverID string) error {
 	return say(c, "hello")
 }
 
-// eventually waits until something holds.
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(10 * time.Second); !holds(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("this did not come: %s", what)
-		}
-	}
-}
-
 // guarded runs a test in each way a cluster can be guarded.
 func guarded(t *testing.T, test func(t *testing.T, guard func(n int32) func(*link.Config))) {
 	t.Run("open", func(t *testing.T) {
@@ -305,7 +296,7 @@ func TestCallsEndWithTheirContext(t *testing.T) {
 	if _, err := a.DialRPC(t.Context(), "1-g1"); err == nil {
 		t.Error("a closed link connected")
 	}
-	if took := time.Since(begin); took > 5*time.Second {
+	if took := time.Since(begin); testkit.TooSlow(took, 5*time.Second) {
 		t.Errorf("it took %v", took)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/payhub/payhub/engine/cluster/link"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // ledger is a state machine that keeps what was applied.
@@ -120,7 +121,7 @@ func group(t *testing.T, partition uint16, nodes ...*node) (replicas []*replica)
 // leader waits for a leader among replicas that knows that it is one.
 func leader(t *testing.T, replicas []*replica) (leads *replica) {
 	t.Helper()
-	eventually(t, "a leader", func() bool {
+	testkit.Eventually(t, "a leader", func() bool {
 		for _, r := range replicas {
 			if r.State() == raft.Leader && r.VerifyLeader().Error() == nil {
 				leads = r
@@ -156,7 +157,7 @@ func others(replicas []*replica, without *replica) (rest []*replica) {
 func agree(t *testing.T, size int, replicas ...*replica) {
 	t.Helper()
 	for _, r := range replicas {
-		eventually(t, fmt.Sprintf("%d bytes at %s", size, r.node.id.ServerID()), func() bool { return r.state.size() == size })
+		testkit.Eventually(t, fmt.Sprintf("%d bytes at %s", size, r.node.id.ServerID()), func() bool { return r.state.size() == size })
 	}
 }
 
@@ -250,7 +251,7 @@ func TestHeartbeatsDoNotWaitBehindASnapshot(t *testing.T) {
 	}
 	written, longest := size+50, time.Duration(0)
 	for late.state.size() < size {
-		if time.Since(begin) > 30*time.Second {
+		if time.Now().After(begin.Add(testkit.Timeout)) {
 			t.Fatal("the snapshot did not arrive")
 		}
 		sent := time.Now()

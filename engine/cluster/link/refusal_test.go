@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/engine/cluster/link"
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // refusalCase is two nodes that cannot be connected: what differs from two that can, and what both
@@ -127,11 +128,11 @@ func refuses(t *testing.T, c refusalCase) {
 	if n := len(caller.log.lines(want)); n != 1 {
 		t.Errorf("the caller said it %d times", n)
 	}
-	eventually(t, "the called side says it once", func() bool { return len(called.log.lines(want)) == 1 })
+	testkit.Eventually(t, "the called side says it once", func() bool { return len(called.log.lines(want)) == 1 })
 	if caller.Stats().Open != 0 {
 		t.Error("a refused connection is open")
 	}
-	eventually(t, "the called side has nothing open", func() bool { s := called.Stats(); return s.Open+s.Pending == 0 })
+	testkit.Eventually(t, "the called side has nothing open", func() bool { s := called.Stats(); return s.Open+s.Pending == 0 })
 }
 
 func TestBadCertificatesAreRefused(t *testing.T) {
@@ -171,7 +172,7 @@ func TestBadCertificatesAreRefused(t *testing.T) {
 			if err := visit(t, caller, "1-g1"); err == nil || !strings.Contains(err.Error(), c.atCaller) {
 				t.Errorf("the caller's error is %v, it should contain %q", err, c.atCaller)
 			}
-			eventually(t, "the called side says why", func() bool { return len(called.log.lines(c.logged)) == 1 })
+			testkit.Eventually(t, "the called side says why", func() bool { return len(called.log.lines(c.logged)) == 1 })
 		})
 	}
 }
@@ -213,7 +214,7 @@ func TestTheSameRefusalIsLoggedOnceAMinute(t *testing.T) {
 			t.Fatal("it was accepted")
 		}
 	}
-	eventually(t, "20 refusals", func() bool { return b.Stats().Refused == 20 })
+	testkit.Eventually(t, "20 refusals", func() bool { return b.Stats().Refused == 20 })
 	if x, y := len(a.log.lines("engine.secret")), len(b.log.lines("engine.secret")); x != 1 || y != 1 {
 		t.Errorf("20 refusals made %d and %d lines", x, y)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/engine/cluster/link"
 	"github.com/payhub/payhub/internal/certificate"
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // renewable is a node's certificate files.
@@ -91,7 +92,7 @@ func TestCertificatesAndAuthorityAreReplacedWithoutADrop(t *testing.T) {
 		for _, r := range files { // one node after the other
 			r.renew(t, step.signs, step.trusted...)
 			words, dials := said.Load(), dialled.Load()
-			eventually(t, "traffic after a renewal", func() bool {
+			testkit.Eventually(t, "traffic after a renewal", func() bool {
 				return t.Failed() || said.Load() >= words+50 && dialled.Load() >= dials+3
 			})
 		}

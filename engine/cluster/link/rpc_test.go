@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/peer"
 
 	"github.com/payhub/payhub/engine/cluster/link"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestGRPCKnowsWhoCalls(t *testing.T) {
@@ -57,7 +58,7 @@ func TestGRPCKnowsWhoCalls(t *testing.T) {
 			defer close(stopped)
 			server.GracefulStop()
 		}()
-		eventually(t, "the listener is closed", func() bool { return visit(t, a, "1-g1") != nil })
+		testkit.Eventually(t, "the listener is closed", func() bool { return visit(t, a, "1-g1") != nil })
 		select {
 		case <-stopped:
 			t.Error("a call under way was ended")
