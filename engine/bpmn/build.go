@@ -1,6 +1,7 @@
 package bpmn
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -115,12 +116,16 @@ func (b *builder) mapping(n *node) Mapping {
 	return mapping
 }
 
-// compile compiles a text that the checks have already compiled; an error here
-// would be a rule that is missing, and is reported as such.
+// compile compiles a text that was valid when it was deployed. If it no longer
+// compiles, the result is an expression that fails with the parser's message.
 func (b *builder) compile(text string) *feel.Expression {
 	expr, err := feel.Compile(text)
-	if err != nil && b.err == nil {
-		b.err = err
+	if err == nil {
+		return expr
 	}
+	b.err = cmp.Or(b.err, err)
+	expr, _ = feel.Compile(`=assert(null, false, "` + feelEscapes.Replace(err.Error()) + `")`) // a call with literals always compiles
 	return expr
 }
+
+var feelEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`)

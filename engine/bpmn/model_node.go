@@ -1,6 +1,7 @@
 package bpmn
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"unicode"
@@ -29,27 +30,37 @@ type usage struct {
 	starts, others int
 }
 
-// newModel indexes the document. It fails where ids or flags are unusable.
+// newModel indexes the document. The error names the first id or flag that is
+// invalid; the model is complete all the same.
 func newModel(doc *node) (*model, error) {
 	m := &model{doc: doc, byID: map[string]*node{}, attached: map[*node][]*node{}, used: map[*node]usage{}, lists: map[list][]*node{}}
 	var err error
 	doc.walk(func(n *node) bool {
-		if err == nil {
-			err = m.index(n)
-		}
-		return err == nil
+		m.index(n)
+		err = cmp.Or(err, m.checkSchema(n))
+		return true
 	})
-	if err != nil {
-		return nil, err
-	}
 	doc.walk(func(n *node) bool {
 		m.refer(n)
 		return true
 	})
-	return m, nil
+	return m, err
 }
 
-func (m *model) index(n *node) error {
+func (m *model) index(n *node) {
+	if n.space != bpmnNamespace {
+		return
+	}
+	if id, found := n.attr("id"); found && m.byID[id] == nil {
+		m.byID[id] = n
+	}
+	if n.name == "process" && n.parent == m.doc && n.isSet("isExecutable", false) {
+		m.processes = append(m.processes, n)
+	}
+}
+
+// checkSchema applies the rules of XML Schema for ids and flags.
+func (m *model) checkSchema(n *node) error {
 	if n.space != bpmnNamespace {
 		return nil
 	}
@@ -57,18 +68,14 @@ func (m *model) index(n *node) error {
 		if !isName(id) {
 			return &syntaxError{n.line, fmt.Sprintf("%q is no id for <%s>: %s", id, n.name, nameRule)}
 		}
-		if first, found := m.byID[id]; found {
+		if first := m.byID[id]; first != n {
 			return &syntaxError{n.line, fmt.Sprintf("id '%s' of <%s> is already that of <%s> in line %d; ids must be unique", id, n.name, first.name, first.line)}
 		}
-		m.byID[id] = n
 	}
 	for _, flag := range [...]string{"isExecutable", "cancelActivity", "triggeredByEvent", "isForCompensation"} {
 		if _, err := n.flag(flag, false); err != nil {
 			return err
 		}
-	}
-	if executable, _ := n.flag("isExecutable", false); executable && n.name == "process" && n.parent == m.doc {
-		m.processes = append(m.processes, n)
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func distributed(s *step.Step, v *record.Deployment, metadata *record.ProcessMet
 		if r.ResourceName != metadata.ResourceName {
 			continue
 		}
-		resource, err := bpmn.Read(r.ResourceName, r.Resource)
+		resource, err := bpmn.Load(r.ResourceName, r.Resource)
 		if err != nil {
 			return incoming{}, err
 		}

@@ -56,9 +56,9 @@ func (v *View) Definition(key int64) *Definition {
 	if !ok {
 		return nil
 	}
-	resource, err := bpmn.Read(p.ResourceName, p.Resource)
+	resource, err := bpmn.Load(p.ResourceName, p.Resource)
 	if err != nil {
-		panic("state: a deployed resource can no longer be read: " + err.Error())
+		panic("state: a deployed resource is damaged: " + err.Error())
 	}
 	for _, graph := range resource.Processes {
 		if graph.ID == p.BpmnProcessID {
