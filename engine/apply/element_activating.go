@@ -23,9 +23,11 @@ func elementActivating(t *state.Tables, r *record.Record) {
 		if caller := t.ElementInstance(v.ParentElementInstanceKey); caller != nil {
 			caller.CalledKey = r.Key
 			t.PutElementInstance(caller)
+			t.ElementInstance(r.Key).RootKey = use(t, caller.ProcessInstanceKey, func(u *state.Usage) { u.Descendants++ })
 		}
 		return
 	}
+	use(t, v.ProcessInstanceKey, func(u *state.Usage) { u.Steps++ })
 	scope := t.ElementInstance(v.FlowScopeKey)
 	scope.Children++
 	switch {

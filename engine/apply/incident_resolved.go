@@ -10,6 +10,7 @@ import (
 func incidentResolved(t *state.Tables, r *record.Record) {
 	v := r.Value.(*record.Incident)
 	t.DeleteIncident(&state.Incident{Incident: *v, Key: r.Key})
+	waited(t, v.ProcessInstanceKey)
 	if v.JobKey <= 0 {
 		return
 	}

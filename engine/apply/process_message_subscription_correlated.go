@@ -8,6 +8,7 @@ import (
 // processMessageSubscriptionCorrelated ends an interrupting subscription that got its message.
 func processMessageSubscriptionCorrelated(t *state.Tables, r *record.Record) {
 	v := r.Value.(*record.ProcessMessageSubscription)
+	waited(t, v.ProcessInstanceKey)
 	if s := t.ProcessMessageSubscription(v.ElementInstanceKey, v.MessageName); s != nil && s.IsInterrupting {
 		t.DeleteProcessMessageSubscription(s)
 	}

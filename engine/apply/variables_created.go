@@ -10,7 +10,7 @@ func variablesCreated(t *state.Tables, r *record.Record) {
 	v := r.Value.(*record.Variables)
 	present := t.Variables(v.ScopeKey)
 	if len(present) == 0 {
-		t.PutVariables(v.ScopeKey, v.Document, true)
+		putVariables(t, v, v.Document, true)
 		return
 	}
 	b := record.BuilderFor(present, v.Document)
@@ -20,5 +20,5 @@ func variablesCreated(t *state.Tables, r *record.Record) {
 	}
 	present.Each(add)
 	v.Document.Each(add)
-	t.PutVariables(v.ScopeKey, b.Document(), false)
+	putVariables(t, v, b.Document(), false)
 }

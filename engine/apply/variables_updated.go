@@ -18,5 +18,5 @@ func variablesUpdated(t *state.Tables, r *record.Record) {
 		b.Add(e.Name, e.KeyOffset, e.Value)
 		return true
 	})
-	t.PutVariables(v.ScopeKey, b.Document(), false)
+	putVariables(t, v, b.Document(), false)
 }

@@ -112,9 +112,13 @@ func (b *builder) mapping(n *node) Mapping {
 	mapping := Mapping{Target: strings.Split(n.value("target"), ".")}
 	if source := n.value("source"); source != "" {
 		mapping.Source = b.compile(source)
+		mapping.Text = staticEscapes.Replace(source)
 	}
 	return mapping
 }
+
+// staticEscapes are resolved in a static source, which Zeebe reads as a string literal.
+var staticEscapes = strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\r`, "\r", `\t`, "\t")
 
 // compile compiles a text that was valid when it was deployed. If it no longer
 // compiles, the result is an expression that fails with the parser's message.

@@ -1,10 +1,14 @@
 package bpmn
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
+
+	"github.com/payhub/payhub/engine/feel"
 )
 
 // Cycle is when a repeating timer fires: R[n]/[start/]duration of ISO 8601, or
@@ -17,6 +21,8 @@ type Cycle struct {
 	hasStart bool
 	interval Interval
 	cron     *cron
+	// zone is the named zone of the start, whose calendar the interval follows; nil is UTC.
+	zone *time.Location
 }
 
 // ParseCycle reads a cycle. What starts with R is an ISO 8601 repeating
@@ -41,7 +47,11 @@ func ParseCycle(text string) (Cycle, error) {
 		}
 		c.Repetitions = int(n)
 	}
-	if start, rest, found := strings.Cut(interval, "/"); found {
+	if at := strings.LastIndexByte(interval, '/'); at >= 0 { // the name of a zone may contain slashes
+		start, rest := interval[:at], interval[at+1:]
+		if _, name, named := strings.Cut(strings.TrimSuffix(start, "]"), "["); named {
+			c.zone, _ = feel.ZoneRules(name) // without rules the offset alone counts
+		}
 		ms, err := parseDate(start)
 		if err != nil {
 			return Cycle{}, fmt.Errorf("%q is no date time with an offset, as 2030-01-31T12:00:00Z", start)
@@ -69,5 +79,5 @@ func (c Cycle) next(due, now int64) int64 {
 	if c.cron != nil {
 		return c.cron.after(max(due, now))
 	}
-	return max(c.interval.After(due), now)
+	return max(c.interval.after(due, cmp.Or(c.zone, time.UTC)), now)
 }

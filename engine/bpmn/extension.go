@@ -22,7 +22,10 @@ func (m *model) checkExtension(n *node) {
 		m.requiredFormula(n, "source")
 		m.checkTarget(n)
 	case "executionListeners", "linkedResources":
-		m.fail(n, notYet, "Elements of type 'zeebe:"+n.name+"'")
+		if len(n.children) > 0 {
+			m.fail(n, notYet, "Elements of type 'zeebe:"+n.name+"'")
+		}
+		m.needsFormat2(n, "zeebe:"+n.name)
 	}
 }
 

@@ -16,6 +16,9 @@ type Resource struct {
 	Name string
 	// Processes are the executable processes, in document order.
 	Processes []*Process
+	// NeedsFormat2 names the first thing in the resource that a program of data
+	// format 1 cannot load; empty if there is none.
+	NeedsFormat2 string
 }
 
 // Process is one executable process.
@@ -142,6 +145,8 @@ type Mapping struct {
 	Source *feel.Expression
 	// Target is the dotted path, split: "a.b" is ["a" "b"]. Never empty.
 	Target []string
+	// Text is the string that a static source stands for.
+	Text string
 }
 
 // TaskDefinition is zeebe:taskDefinition with the task headers beside it.

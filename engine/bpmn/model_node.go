@@ -22,6 +22,8 @@ type model struct {
 	used     map[*node]usage
 	lists    map[list][]*node
 	findings []Finding
+	// format2 is Resource.NeedsFormat2.
+	format2 string
 }
 
 // usage is who refers to a message.
@@ -33,7 +35,7 @@ type usage struct {
 // newModel indexes the document. The error names the first id or flag that is
 // invalid; the model is complete all the same.
 func newModel(doc *node) (*model, error) {
-	m := &model{doc: doc, byID: map[string]*node{}, attached: map[*node][]*node{}, used: map[*node]usage{}, lists: map[list][]*node{}}
+	m := &model{doc: doc, format2: doc.encoding, byID: map[string]*node{}, attached: map[*node][]*node{}, used: map[*node]usage{}, lists: map[list][]*node{}}
 	var err error
 	doc.walk(func(n *node) bool {
 		m.index(n)
@@ -177,6 +179,11 @@ func (m *model) listed(n *node, direction string) []*node {
 	}
 	m.lists[list{n, direction}] = flows
 	return flows
+}
+
+// needsFormat2 notes something that a program of data format 1 cannot load.
+func (m *model) needsFormat2(at *node, what string) {
+	m.format2 = cmp.Or(m.format2, what+" in element '"+at.path()+"'")
 }
 
 // fail adds a finding at a node.

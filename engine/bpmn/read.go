@@ -69,7 +69,7 @@ func parse(resourceName string, resource []byte) (doc *node, err error) {
 // build builds every executable process. The resource is complete even if
 // there is an error, which names the first expression that does not compile.
 func (m *model) build(resourceName string) (r *Resource, first error) {
-	r = &Resource{Name: resourceName}
+	r = &Resource{Name: resourceName, NeedsFormat2: m.format2}
 	for _, n := range m.processes {
 		p, err := buildProcess(m, n)
 		r.Processes, first = append(r.Processes, p), cmp.Or(first, err)

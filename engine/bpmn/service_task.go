@@ -1,5 +1,7 @@
 package bpmn
 
+import "cmp"
+
 func checkServiceTask(m *model, n *node) {
 	m.single(n, "taskDefinition")
 }
@@ -9,10 +11,7 @@ const defaultRetries = "3"
 
 func buildServiceTask(b *builder, n *node, e *Element) {
 	definition := n.extension("taskDefinition")
-	retries, found := definition.attr("retries")
-	if !found {
-		retries = defaultRetries
-	}
+	retries := cmp.Or(definition.value("retries"), defaultRetries)
 	e.Task = &TaskDefinition{Type: b.compile(definition.value("type")), Retries: b.compile(retries)}
 	headers := n.extension("taskHeaders")
 	if headers == nil {

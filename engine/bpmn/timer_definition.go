@@ -1,6 +1,10 @@
 package bpmn
 
-import "github.com/payhub/payhub/engine/feel"
+import (
+	"strings"
+
+	"github.com/payhub/payhub/engine/feel"
+)
 
 // timerElements are the children of a timer event definition, by kind.
 var timerElements = [...]string{TimerDate: "timeDate", TimerDuration: "timeDuration", TimerCycle: "timeCycle"}
@@ -28,7 +32,11 @@ func checkTimerDefinition(m *model, n *node) {
 		m.fail(n, "Must be exactly one type of timer: timeDuration, timeDate or timeCycle")
 		return
 	}
-	m.parses(n, timerSource(n, kind))
+	source := timerSource(n, kind)
+	m.parses(n, source)
+	if _, zone, _ := strings.Cut(source, "["); kind == TimerCycle && strings.Count(zone, "/") > 1 {
+		m.needsFormat2(n, "a cycle with a time zone")
+	}
 }
 
 // timerDepth says how far a timer is checked: expressions of start events are

@@ -38,6 +38,8 @@ type node struct {
 	line        int
 	// seq is the place in document order.
 	seq int
+	// encoding names, at the root, the document's encoding unless it is UTF-8.
+	encoding string
 }
 
 // attr is the attribute without a namespace of that name, as BPMN and Zeebe
@@ -141,9 +143,14 @@ func parseXML(document []byte) (*node, error) {
 	if len(document) > maxDocumentBytes {
 		return nil, &syntaxError{1, fmt.Sprintf("the document has %d bytes, the limit is %d", len(document), maxDocumentBytes)}
 	}
+	document, encoding := fromUTF16(document)
 	p := xmlParser{dec: xml.NewDecoder(bytes.NewReader(bytes.TrimPrefix(document, []byte("\xef\xbb\xbf"))))}
-	p.dec.CharsetReader = func(charset string, _ io.Reader) (io.Reader, error) {
-		return nil, fmt.Errorf("encoding %s is not supported; save the model as UTF-8", charset)
+	p.dec.CharsetReader = func(charset string, rest io.Reader) (io.Reader, error) {
+		if encoding != "" { // converted already
+			return rest, nil
+		}
+		encoding = "the encoding " + charset
+		return fromLatin1(charset, rest)
 	}
 	for {
 		token, err := p.dec.Token()
@@ -160,6 +167,7 @@ func parseXML(document []byte) (*node, error) {
 	if p.root == nil {
 		return nil, p.located(errors.New("the document has no root element; a BPMN model starts with bpmn:definitions"))
 	}
+	p.root.encoding = encoding
 	return p.root, nil
 }
 

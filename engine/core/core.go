@@ -125,7 +125,7 @@ func (c *Core) Decide(in Input) Output {
 	c.step.Begin(in.Now, in.Seed, raised, in.Streams)
 	due := c.collectDue(&c.decided)
 	if c.leaving = in.LeavePutOff; !c.leaving {
-		c.resume()
+		c.resume(len(in.Commands) > 0)
 	}
 	c.decideDue(due)
 	for i := range in.Commands {
@@ -148,9 +148,19 @@ func (c *Core) Decide(in Input) Output {
 // limit, an instance is there once its key is told: a command that names it, say to cancel it, must
 // not be processed before its activation and find nothing. Zeebe processes commands in the order of
 // its log; here new ones do not wait until all that was put off is done.
+//
+// A command that finds the decision full still gets a share of its own, so that a short step never queues behind the
+// work of a busy instance.
 func (c *Core) followUp() {
+	const share, most = 25, 2 // a 25th of the limits each, up to twice the limits
+	records, bytes := c.limits.MaxRecords, c.limits.MaxBytes
+	c.followUpUntil(min(max(records, c.step.Size()+records/share), most*records), min(max(bytes, c.step.Written()+bytes/share), most*bytes))
+}
+
+// followUpUntil processes follow-up commands until the decision has that many records or bytes.
+func (c *Core) followUpUntil(records, bytes int) {
 	for {
-		full := c.step.Size() >= c.limits.MaxRecords || c.step.Written() >= c.limits.MaxBytes
+		full := c.step.Size() >= records || c.step.Written() >= bytes
 		if full && !step.BeginsInstance(c.step) {
 			c.step.PutOff()
 			return
@@ -166,13 +176,17 @@ func (c *Core) followUp() {
 // resumed is how many commands that were put off one decision takes up again.
 const resumed = 100
 
-// resume goes on with what earlier decisions put off.
-func (c *Core) resume() {
+// resume goes on with what earlier decisions put off. While commands wait it takes a tenth of the decision only.
+func (c *Core) resume(busy bool) {
 	if !c.cursors.followUps {
 		return
 	}
 	n := c.step.Resume(resumed)
 	c.decided.followUps = n == resumed
+	if busy {
+		c.followUpUntil(c.limits.MaxRecords/10+1, c.limits.MaxBytes/10+1)
+		return
+	}
 	c.followUp()
 }
 

@@ -76,7 +76,8 @@ var knownDifferences = map[string]string{
 	"TestScenarios/process_instance_modification/element-instance-of-another-instance":       refusesWhatBreaks,
 	"TestScenarios/deploy/several": "elements that are still to come are refused with our own text, and a condition on a " +
 		"flow from another node than a gateway is not reported beside other errors",
-	"TestScenarios/deploy/flow-target": "a flow to nowhere is told by element; Zeebe stops at its XML schema",
+	"TestScenarios/static_values/nested-outputs-over-a-number": "a nested output replaces a value that is no context; Zeebe loses the output and stores null",
+	"TestScenarios/deploy/flow-target":                         "a flow to nowhere is told by element; Zeebe stops at its XML schema",
 }
 
 const subProcessSubscribes = "a sub-process opens its boundary events before it is activated; Zeebe opens them when its " +

@@ -90,7 +90,7 @@ func (w *world) chance(percent int) bool { return percent > 0 && w.random.IntN(1
 
 // decide has a partition decide and commits.
 func (w *world) decide(m *member, commands ...core.Command) (core.Output, error) {
-	out := m.core.Decide(core.Input{Now: w.now, Seed: uint64(len(m.log)) + 1, Commands: commands})
+	out := m.core.Decide(core.Input{Format: 2, Now: w.now, Seed: uint64(len(m.log)) + 1, Commands: commands})
 	if out.Batch == nil {
 		return out, nil
 	}

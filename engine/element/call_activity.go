@@ -56,16 +56,39 @@ func (x *Execution) depth() int {
 
 // called finds the process to call.
 func (x *Execution) called(id string) (*state.Definition, *Failure) {
-	called := x.View.LatestDefinition(x.Value.TenantID, id)
+	called, missing := x.bound(id)
 	switch {
 	case called == nil:
-		return nil, &Failure{Type: record.ErrorTypeCalledElement, Message: fmt.Sprintf(
-			"Expected process with BPMN process id '%s' to be deployed, but not found.", id)}
+		return nil, &Failure{Type: record.ErrorTypeCalledElement, Message: missing}
 	case called.Graph.Root().NoneStart == nil:
 		return nil, &Failure{Type: record.ErrorTypeCalledElement, Message: fmt.Sprintf(
 			"Expected process with BPMN process id '%s' to have a none start event, but not found.", id)}
 	}
 	return called, nil
+}
+
+// bound finds the version of a process that the call activity is bound to, or says why there is none.
+func (x *Execution) bound(id string) (found *state.Definition, missing string) {
+	switch tag, deployment := x.Element.Called.VersionTag, x.Definition.DeploymentKey; x.Element.Called.Binding {
+	case bpmn.BindingVersionTag:
+		return x.View.FindDefinition(x.Value.TenantID, id, func(p *record.Process) bool { return p.VersionTag == tag }), fmt.Sprintf(
+			"Expected to call process with BPMN process id '%s' and version tag '%s', but no such process found. "+
+				"To resolve this incident, deploy a process with the given process id and version tag.", id, tag)
+	case bpmn.BindingDeployment:
+		found = x.View.FindDefinition(x.Value.TenantID, id, func(p *record.Process) bool {
+			// An older release gave an unchanged process of the deployment no new version.
+			return p.DeploymentKey == deployment || x.Definition.Legacy && p.DeploymentKey < deployment
+		})
+		if found != nil || !x.Definition.Legacy {
+			return found, fmt.Sprintf("Expected to call process with BPMN process id '%s' with binding type 'deployment', but no such process "+
+				"found in the deployment with key %d which contained the current process. To resolve this incident, migrate the process "+
+				"instance to a process definition that is deployed together with the intended process definition to call.", id, deployment)
+		}
+	}
+	if found = x.View.LatestDefinition(x.Value.TenantID, id); found == nil {
+		missing = fmt.Sprintf("Expected process with BPMN process id '%s' to be deployed, but not found.", id)
+	}
+	return found, missing
 }
 
 // call starts an instance of the called process with copies of the caller's variables.

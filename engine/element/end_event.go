@@ -16,7 +16,7 @@ func (endEvent) activate(x *Execution) *Failure {
 
 // throwErrorEvent throws the end event's error at the scopes around it, which ends this instance.
 func (x *Execution) throwErrorEvent() *Failure {
-	code, failure := x.evalString(x.Element.Error.Code, x.Key)
+	code, failure := x.evalText(x.Element.Error.Code)
 	if failure != nil {
 		return failure
 	}

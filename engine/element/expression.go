@@ -64,6 +64,14 @@ func (x *Execution) evalString(e *feel.Expression, scope int64) (string, *Failur
 	return "", wrongType(x.Step, e, "'STRING'", value)
 }
 
+// evalText is evalString for an attribute whose static value is a string even if it looks like a number.
+func (x *Execution) evalText(e *feel.Expression) (string, *Failure) {
+	if e.IsStatic() {
+		return e.Text(), nil
+	}
+	return x.evalString(e, x.Key)
+}
+
 // evalCorrelationKey evaluates an expression that must give a string or a number, which counts
 // without its fraction.
 func (x *Execution) evalCorrelationKey(e *feel.Expression, scope int64) (string, *Failure) {

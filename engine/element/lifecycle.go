@@ -31,6 +31,10 @@ func Activate(s *step.Step, key int64, v *record.ProcessInstance) {
 	} else if existing.State != record.ElementActivating {
 		return
 	}
+	if failure := x.checkLimits(); failure != nil {
+		x.raise(failure)
+		return
+	}
 	x.raise(behaviours[x.Element.Type].activate(x))
 }
 
@@ -43,6 +47,9 @@ func canActivate(x *Execution) bool {
 	scope := x.View.ElementInstance(x.Value.FlowScopeKey)
 	if scope == nil || !scope.Active() {
 		return false
+	}
+	if root := x.View.Root(x.Value.ProcessInstanceKey); root != nil && root.Terminating() {
+		return false // otherwise a call hierarchy could grow faster than it is terminated
 	}
 	if x.Element.Type == bpmn.ParallelGateway && x.Value.Origin&record.Placed == 0 {
 		for _, flow := range x.Element.Incoming {

@@ -1,6 +1,7 @@
 package element
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/engine/bpmn"
@@ -12,6 +13,7 @@ import (
 type mappingResult struct {
 	names  []string
 	values []feel.Value
+	outer  *mappingResult // the context around a nested one
 }
 
 func (m *mappingResult) get(name string) (feel.Value, bool) {
@@ -19,6 +21,9 @@ func (m *mappingResult) get(name string) (feel.Value, bool) {
 		if n == name {
 			return m.values[i], true
 		}
+	}
+	if m.outer != nil {
+		return m.outer.get(name)
 	}
 	return feel.Value{}, false
 }
@@ -42,48 +47,106 @@ func (m *mappingResult) document() record.Document {
 	return b.Document()
 }
 
-// put sets the value at a path. What is there already is kept beside it where it is a context.
-func put(root feel.Value, path []string, value feel.Value) feel.Value {
-	if len(path) == 0 {
-		return value
+// mapAll evaluates mappings as Zeebe does: as one context, in which a dotted target is a nested context. An entry sees the
+// entries before it. With merge, a nested context keeps the other entries of the variable that it replaces.
+func (x *Execution) mapAll(mappings []bpmn.Mapping, merge bool) (record.Document, *Failure) {
+	m := mapper{Execution: x, all: mappings, merge: merge}
+	result, failure := m.context(mappings, 0, nil)
+	if failure != nil {
+		return nil, failure
 	}
-	var entries []feel.Entry
-	if c, ok := root.AsContext(); ok {
-		entries = append(entries, c.Entries()...)
-	}
-	for i := range entries {
-		if entries[i].Key == path[0] {
-			entries[i].Value = put(entries[i].Value, path[1:], value)
-			return feel.NewContext(entries...)
-		}
-	}
-	return feel.NewContext(append(entries, feel.Entry{Key: path[0], Value: put(feel.Value{}, path[1:], value)})...)
+	doc := result.document()
+	return doc, checkSize(doc)
 }
 
-// mapAll evaluates mappings in their order: a later source sees the targets of earlier ones. A
-// dotted target builds a context; with merge it starts from the variable that is there, which
-// keeps its other entries.
-func (x *Execution) mapAll(mappings []bpmn.Mapping, merge bool) (record.Document, *Failure) {
-	result := &mappingResult{}
-	scope := variableScope{view: x.View, scope: x.Key, over: result}
-	for _, m := range mappings {
-		var value feel.Value
-		if m.Source != nil {
-			var failure *Failure
-			if value, failure = eval(x.Step, m.Source, scope); failure != nil {
-				return nil, mappingFailure(failure, mappings, m.Source)
+type mapper struct {
+	*Execution
+	all   []bpmn.Mapping
+	merge bool
+}
+
+// context evaluates mappings whose targets have the same first depth names.
+func (m *mapper) context(mappings []bpmn.Mapping, depth int, outer *mappingResult) (*mappingResult, *Failure) {
+	result := &mappingResult{outer: outer}
+	for i, first := range mappings {
+		name := first.Target[depth]
+		if slices.Contains(result.names, name) {
+			continue
+		}
+		// Of the mappings to one name the last counts; those to entries inside it count together.
+		last, nested := first, []bpmn.Mapping(nil)
+		for _, other := range mappings[i:] {
+			switch {
+			case other.Target[depth] != name:
+			case len(other.Target) == depth+1:
+				last, nested = other, nil
+			default:
+				nested = append(nested, other)
 			}
 		}
-		name := m.Target[0]
-		root, known := result.get(name)
-		if !known && merge && len(m.Target) > 1 {
-			if raw, ok := x.View.Variable(x.Value.FlowScopeKey, name); ok {
-				root = feel.FromValidJSON(raw)
-			}
+		value, failure := m.entry(last, nested, depth+1, result)
+		if failure != nil {
+			return nil, failure
 		}
-		result.set(name, put(root, m.Target[1:], value))
+		result.set(name, value)
 	}
-	return result.document(), nil
+	return result, nil
+}
+
+// entry evaluates one entry of a context: the nested mappings if there are any, else the leaf.
+func (m *mapper) entry(leaf bpmn.Mapping, nested []bpmn.Mapping, depth int, seen *mappingResult) (feel.Value, *Failure) {
+	if nested == nil {
+		return m.source(leaf, seen)
+	}
+	inner, failure := m.context(nested, depth, seen)
+	if failure != nil {
+		return feel.Value{}, failure
+	}
+	var entries []feel.Entry
+	if m.merge {
+		path := nested[0].Target[:depth]
+		present, _ := m.seen(m.Key).Lookup(path[0])
+		for _, name := range path[1:] {
+			present = member(present, name)
+		}
+		if c, ok := present.AsContext(); ok {
+			entries = append(entries, c.Entries()...)
+		}
+	}
+	for i, name := range inner.names {
+		if at := slices.IndexFunc(entries, func(e feel.Entry) bool { return e.Key == name }); at >= 0 {
+			entries[at].Value = inner.values[i]
+		} else {
+			entries = append(entries, feel.Entry{Key: name, Value: inner.values[i]})
+		}
+	}
+	return feel.NewContext(entries...), nil
+}
+
+// member is an entry of a context; null for any other value.
+func member(of feel.Value, name string) (value feel.Value) {
+	if c, ok := of.AsContext(); ok {
+		value, _ = c.Get(name)
+	}
+	return value
+}
+
+// source evaluates the source of a mapping. A static source is a string, except that a legacy definition keeps
+// the numbers that lose no character.
+func (m *mapper) source(mapping bpmn.Mapping, seen *mappingResult) (feel.Value, *Failure) {
+	switch source := mapping.Source; {
+	case source == nil:
+		return feel.Value{}, nil
+	case !source.IsStatic():
+		value, failure := eval(m.Step, source, variableScope{view: m.View, scope: m.Key, over: seen})
+		if failure != nil {
+			failure = mappingFailure(failure, m.all, source)
+		}
+		return value, failure
+	case m.Definition.Legacy && (source.Static().Kind() == feel.KindString || string(source.Static().AppendJSON(nil)) == source.Text()):
+		return source.Static(), nil
+	}
+	return feel.String(mapping.Text), nil
 }
 
 // mappingFailure words the failure of one mapping as Zeebe does, which evaluates all mappings of an

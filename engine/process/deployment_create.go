@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
@@ -59,12 +60,19 @@ func deploymentCreate(s *step.Step, command *record.Record) {
 // read reads the resources of a deployment and collects everything that is wrong with them.
 func read(s *step.Step, v *record.Deployment) (processes []incoming, problems []error) {
 	seen := map[string]string{}
+	var models []*bpmn.Resource
 	for _, r := range v.Resources {
 		resource, err := bpmn.Read(r.ResourceName, r.Resource)
 		if err != nil {
 			problems = append(problems, err)
 			continue
 		}
+		if resource.NeedsFormat2 != "" && s.View.Format() < 2 {
+			problems = append(problems, fmt.Errorf("'%s': %s needs data format 2, but this cluster writes format 1. "+
+				"Upgrade every node, then run 'payhub cluster raise-format'", r.ResourceName, resource.NeedsFormat2))
+			continue
+		}
+		models = append(models, resource)
 		checksum := sha256.Sum256(r.Resource)
 		for _, graph := range resource.Processes {
 			if first, twice := seen[graph.ID]; twice {
@@ -86,7 +94,37 @@ func read(s *step.Step, v *record.Deployment) (processes []incoming, problems []
 			processes = append(processes, p)
 		}
 	}
-	return processes, problems
+	if len(problems) > 0 {
+		return nil, problems
+	}
+	return processes, bind(processes, models)
+}
+
+// bind checks the call activities that are bound to the deployment. If there are any and a process has changed, every
+// process gets a new version, so that all of them belong to this deployment.
+func bind(processes []incoming, models []*bpmn.Resource) (problems []error) {
+	var ids []string
+	changed, bound := false, false
+	for _, p := range processes {
+		ids, changed = append(ids, p.graph.ID), changed || !p.metadata.IsDuplicate
+		bound = bound || slices.ContainsFunc(p.graph.Elements, func(e *bpmn.Element) bool {
+			return e.Called != nil && e.Called.Binding == bpmn.BindingDeployment
+		})
+	}
+	if !changed || !bound {
+		return nil
+	}
+	for i := range processes {
+		if m := &processes[i].metadata; m.IsDuplicate {
+			m.IsDuplicate, m.Version = false, m.Version+1
+		}
+	}
+	for _, model := range models {
+		if err := bpmn.MissingInDeployment(model, ids); err != nil {
+			problems = append(problems, err)
+		}
+	}
+	return problems
 }
 
 // compare gives the process its version: the latest one if nothing has changed, else the next.

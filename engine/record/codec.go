@@ -172,3 +172,12 @@ func List[T any](c *Codec, list *[]T, fields func(*T, *Codec)) {
 		fields(&(*list)[i], c)
 	}
 }
+
+// Tail reports whether optional fields follow at the end of a row: when encoding, present; when decoding, whether bytes are
+// left. A program that does not know the fields ignores them. Records in a batch cannot have a tail.
+func (c *Codec) Tail(present bool) bool {
+	if c.decoding {
+		return len(c.buf) > 0
+	}
+	return present
+}

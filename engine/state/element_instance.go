@@ -24,6 +24,7 @@ type ElementInstance struct {
 	Tags                     []string
 	BusinessID               string
 	TenantID                 string
+	Usage
 }
 
 // Fields implements the row codec.
@@ -43,6 +44,9 @@ func (e *ElementInstance) Fields(c *record.Codec) {
 	c.Strings(&e.Tags)
 	c.String(&e.BusinessID)
 	c.String(&e.TenantID)
+	if c.Tail(e.Usage != Usage{}) {
+		e.Usage.fields(c)
+	}
 }
 
 // Active tells whether the instance has been activated and is neither completing nor terminating.

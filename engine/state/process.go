@@ -10,9 +10,26 @@ import (
 // Definition is a deployed process definition, ready to run.
 type Definition struct {
 	record.Process
-	Key     int64
-	Graph   *bpmn.Process
+	Key   int64
+	Graph *bpmn.Process
+	// Legacy is set for a definition that the first release stored. That release read a static input such as "5" as a
+	// number and did not check deployment bindings, and the definition may rely on both.
+	Legacy  bool
 	headers []record.Document // per element, of its job
+}
+
+// processRow is a stored definition. Rows of the first release have no tail.
+type processRow struct {
+	record.Process
+	current bool
+}
+
+// Fields implements the row codec.
+func (p *processRow) Fields(c *record.Codec) {
+	p.Process.Fields(c)
+	if c.Tail(p.current) {
+		c.Bool(&p.current)
+	}
 }
 
 // Headers are the custom headers of an element's job.
@@ -52,7 +69,7 @@ func (v *View) Definition(key int64) *Definition {
 	if d := v.definitions.byKey[key]; d != nil {
 		return d
 	}
-	p, ok := load[record.Process](v, v.key(tableProcess).num(key))
+	p, ok := load[processRow](v, v.key(tableProcess).num(key))
 	if !ok {
 		return nil
 	}
@@ -62,7 +79,8 @@ func (v *View) Definition(key int64) *Definition {
 	}
 	for _, graph := range resource.Processes {
 		if graph.ID == p.BpmnProcessID {
-			d := newDefinition(key, p, graph)
+			d := newDefinition(key, &p.Process, graph)
+			d.Legacy = !p.current
 			v.definitions.byKey[key] = d
 			if key >= v.fresh {
 				v.definitions.made = append(v.definitions.made, key)
@@ -128,11 +146,25 @@ func (v *View) DefinitionVersion(tenant, id string, version int32) *Definition {
 	return v.Definition(key)
 }
 
+// FindDefinition finds the newest version of a process that matches; nil if there is none.
+func (v *View) FindDefinition(tenant, id string, matches func(*record.Process) bool) *Definition {
+	latest := v.LatestDefinition(tenant, id)
+	if latest == nil {
+		return nil
+	}
+	for version := latest.Version; version > 0; version-- {
+		if d := v.DefinitionVersion(tenant, id, version); d != nil && matches(&d.Process) {
+			return d
+		}
+	}
+	return nil
+}
+
 // InsertProcess adds a definition. It is the newest of its process from now on, unless a newer one
 // is there already: partitions that are new may get to know them in another order.
 func (t *Tables) InsertProcess(key int64, p *record.Process) {
 	latest := t.LatestDefinition(p.TenantID, p.BpmnProcessID)
-	t.overlay.insert(t.key(tableProcess).num(key), t.overlay.encode(p))
+	t.overlay.insert(t.key(tableProcess).num(key), t.overlay.encode(&processRow{*p, true}))
 	delete(t.definitions.latest, processName{p.TenantID, p.BpmnProcessID})
 	value := rowKey(nil).num(key)
 	tenant := tenantKey(p.TenantID)

@@ -34,6 +34,7 @@ func TestTheDocumentAsItIsWritten(t *testing.T) {
 		}},
 		LastChange: &Ended{ID: 1, Cancelled: true, Started: 10, Completed: 20},
 	}
+	want.Format = 1
 	if got := string(want.Encode()); got != written {
 		t.Errorf("got\n%s\nwant\n%s", got, written)
 	}
@@ -76,9 +77,9 @@ func TestRefusedDocuments(t *testing.T) {
 }
 
 func TestADocumentOfANewerProgram(t *testing.T) {
-	_, err := Decode([]byte(`{"format":2,"program":"1.1.0","regions":["north"]}`), dataformat.Known())
+	_, err := Decode([]byte(`{"format":99,"program":"1.1.0","regions":["north"]}`), dataformat.Known())
 	newer := (*dataformat.UnreadableError)(nil)
-	if !errors.As(err, &newer) || newer.Format != 2 || newer.Version != "1.1.0" {
+	if !errors.As(err, &newer) || newer.Format != 99 || newer.Version != "1.1.0" {
 		t.Errorf("got %v", err)
 	}
 }
