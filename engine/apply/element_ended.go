@@ -33,6 +33,10 @@ func elementEnded(t *state.Tables, r *record.Record) {
 	}
 	if scope := t.ElementInstance(e.FlowScopeKey); e.FlowScopeKey >= 0 && scope != nil {
 		scope.Children--
+		if r.Intent == record.ElementCompleted && element.Event == bpmn.EventTerminate {
+			scope.Interrupted, scope.Flows = true, 0
+			t.DeleteTakenFlows(scope.Key)
+		}
 		t.PutElementInstance(scope)
 	}
 }

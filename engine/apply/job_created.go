@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 )
@@ -8,10 +9,14 @@ import (
 // jobCreated adds a job that waits for a worker.
 func jobCreated(t *state.Tables, r *record.Record) {
 	v := r.Value.(*record.Job)
-	t.PutJob(v.TenantID, nil, &state.Job{
+	job := &state.Job{
 		Key: r.Key, State: state.JobActivatable, Type: v.Type, Retries: v.Retries, ElementInstanceKey: v.ElementInstanceKey,
-	})
+	}
 	e := t.ElementInstance(v.ElementInstanceKey)
+	if v.Type == bpmn.UserTaskJobType {
+		job.Headers = string(v.CustomHeaders)
+	}
+	t.PutJob(v.TenantID, nil, job)
 	e.JobKey = r.Key
 	t.PutElementInstance(e)
 }

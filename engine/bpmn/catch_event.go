@@ -14,7 +14,9 @@ func checkCatchEvent(m *model, n *node) {
 		} else {
 			m.checkTimerOf(n, definition, staticOnly)
 		}
-	case EventSignal, EventLink:
+	case EventLink:
+		checkLink(m, n)
+	case EventSignal:
 		m.notYetEvent(n)
 	default:
 		m.fail(n, "Event definition must be one of: message, timer, signal, or link")

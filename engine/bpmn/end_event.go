@@ -14,9 +14,11 @@ func checkEndEvent(m *model, n *node) {
 		m.fail(n, "End events must be one of: none, error, message, terminate, signal, escalation or compensation")
 		return
 	}
-	if eventOf(n) == EventMessage {
-		m.fail(n, notYet, "Message end events")
-		return
+	switch eventOf(n) {
+	case EventMessage:
+		checkJobTask(m, n)
+	case EventTerminate:
+		m.needsFormat2(n, "a terminate event")
 	}
 	m.notYetEvent(n)
 }

@@ -15,10 +15,15 @@ type kind struct {
 // kinds are the flow nodes that are executed.
 var kinds = map[string]kind{
 	"startEvent":             {StartEvent, checkStartEvent, buildEvent},
-	"endEvent":               {EndEvent, checkEndEvent, buildEvent},
+	"endEvent":               {EndEvent, checkEndEvent, buildThrowEvent},
 	"intermediateCatchEvent": {IntermediateCatchEvent, checkCatchEvent, buildEvent},
 	"boundaryEvent":          {BoundaryEvent, checkBoundaryEvent, buildBoundaryEvent},
 	"serviceTask":            {ServiceTask, checkServiceTask, buildServiceTask},
+	"intermediateThrowEvent": {IntermediateThrowEvent, checkThrowEvent, buildThrowEvent},
+	"sendTask":               {SendTask, checkJobTask, buildServiceTask},
+	"businessRuleTask":       {BusinessRuleTask, checkJobTask, buildServiceTask},
+	"scriptTask":             {ScriptTask, checkScriptTask, buildScriptTask},
+	"userTask":               {UserTask, checkUserTask, buildUserTask},
 	"receiveTask":            {ReceiveTask, checkReceiveTask, buildReceiveTask},
 	"manualTask":             {ManualTask, nil, nil},
 	"task":                   {Task, nil, nil},
@@ -45,7 +50,7 @@ var events = map[string]EventType{
 
 // executedEvent says which events this version runs.
 func executedEvent(t EventType) bool {
-	return t == EventNone || t == EventMessage || t == EventTimer || t == EventError
+	return t == EventNone || t == EventMessage || t == EventTimer || t == EventError || t == EventLink || t == EventTerminate
 }
 
 // silent says which children of a scope have no meaning for execution: data,
@@ -98,7 +103,7 @@ func (m *model) checkBPMN(n *node) {
 	case "timerEventDefinition":
 		checkTimerDefinition(m, n)
 	case "messageEventDefinition":
-		if m.message(n) == nil {
+		if m.message(n) == nil && !isThrow(n.parent) {
 			m.fail(n, needsMessage)
 		}
 	case "errorEventDefinition":

@@ -14,10 +14,10 @@ func straightThroughLoop(p *Process) []*Element {
 		}
 	}
 	for _, e := range p.Elements {
-		if e.Type != Task && e.Type != ManualTask && !callsItself(e) {
+		if e.Type != Task && e.Type != ManualTask && e.Script == nil && e.Type != IntermediateThrowEvent && !callsItself(e) {
 			continue
 		}
-		if way := t.wayBack(e); way != nil {
+		if way := t.wayBack(e); way != nil && passes(e) {
 			return way
 		}
 	}
@@ -47,13 +47,13 @@ func callsItself(e *Element) bool {
 
 // passes says that a token does not wait at the element.
 func passes(e *Element) bool {
-	if callsItself(e) {
+	if callsItself(e) || e.Script != nil || e.Event == EventLink {
 		return true
 	}
 	switch e.Type {
 	case Task, ManualTask, ExclusiveGateway, ParallelGateway, SubProcess:
 		return true
-	case StartEvent, EndEvent:
+	case StartEvent, EndEvent, IntermediateThrowEvent:
 		return e.Event == EventNone
 	}
 	return false
@@ -62,6 +62,10 @@ func passes(e *Element) bool {
 // straightSuccessors are the elements a token reaches next at once. It enters
 // a sub-process at its start and leaves it where a way inside ends.
 func straightSuccessors(e *Element, visit func(*Element)) {
+	if e.Link != nil {
+		visit(e.Link)
+		return
+	}
 	if e.Type == SubProcess {
 		visit(e.NoneStart)
 		return

@@ -114,6 +114,8 @@ type Work struct {
 	Task *TaskDefinition
 	// Called is the process a call activity starts.
 	Called *CalledElement
+	// Script is what a script task without a job evaluates.
+	Script *Script
 }
 
 // Catch is what an event or a receive task waits for, or an end event throws.
@@ -124,6 +126,8 @@ type Catch struct {
 	// EventTargets are the catch events behind an event-based gateway, in the
 	// order of its outgoing flows.
 	EventTargets []*Element
+	// Link is the catch event at which a link throw event continues.
+	Link *Element
 }
 
 // SequenceFlow leads from one element to another in the same scope.
@@ -157,6 +161,8 @@ type TaskDefinition struct {
 	Retries *feel.Expression
 	// Headers are the custom headers in document order.
 	Headers []Header
+	// Attributes are those of a user task.
+	Attributes []TaskAttribute
 }
 
 // Header is one zeebe:header.

@@ -105,7 +105,7 @@ func (m *model) refer(n *node) {
 		}
 	case "receiveTask", "messageEventDefinition":
 		message := m.message(n)
-		if message == nil || n.parent == nil {
+		if message == nil || n.parent == nil || isThrow(n.parent) {
 			return
 		}
 		u := m.used[message]

@@ -12,15 +12,31 @@ const defaultRetries = "3"
 func buildServiceTask(b *builder, n *node, e *Element) {
 	definition := n.extension("taskDefinition")
 	retries := cmp.Or(definition.value("retries"), defaultRetries)
-	e.Task = &TaskDefinition{Type: b.compile(definition.value("type")), Retries: b.compile(retries)}
+	e.Task = &TaskDefinition{Type: b.compile(definition.value("type")), Retries: b.compile(retries), Headers: taskHeaders(n)}
+}
+
+func taskHeaders(n *node) (all []Header) {
 	headers := n.extension("taskHeaders")
 	if headers == nil {
-		return
+		return nil
 	}
 	for _, h := range headers.childrenNamed(zeebeNamespace, "header") {
 		// Zeebe leaves out headers that lack one of the two.
 		if key, value := h.value("key"), h.value("value"); key != "" && value != "" {
-			e.Task.Headers = append(e.Task.Headers, Header{Key: key, Value: value})
+			all = append(all, Header{Key: key, Value: value})
 		}
 	}
+	return all
+}
+
+// checkJobTask applies the rules of the other elements that run as a job.
+func checkJobTask(m *model, n *node) {
+	m.needsFormat2(n, "<"+n.name+">")
+	for _, other := range [...]string{"calledDecision", "publishMessage"} {
+		if n.extension(other) != nil {
+			m.fail(n, notYet, "Elements of type 'zeebe:"+other+"'")
+			return
+		}
+	}
+	m.single(n, "taskDefinition")
 }

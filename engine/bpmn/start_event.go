@@ -17,6 +17,8 @@ func checkStartEvent(m *model, n *node) {
 	switch eventOf(n) {
 	case EventMessage:
 		m.constantName(n)
+	case EventLink, EventTerminate:
+		m.fail(n, unsupportedDef)
 	case EventError:
 		m.fail(n, "A process cannot start with an error event; use an error boundary event where the error is thrown")
 	}

@@ -2,10 +2,14 @@ package element
 
 import "github.com/payhub/payhub/engine/bpmn"
 
-// endEvent is where a token ends: quietly, or by throwing an error.
-type endEvent struct{}
+// endEvent is where a token ends: quietly, after the job that sends a message, by throwing an error, or together with
+// everything else in its scope.
+type endEvent struct{ serviceTask }
 
-func (endEvent) activate(x *Execution) *Failure {
+func (t endEvent) activate(x *Execution) *Failure {
+	if x.Element.Task != nil {
+		return t.serviceTask.activate(x)
+	}
 	if x.Element.Event == bpmn.EventError {
 		return x.throwErrorEvent()
 	}
@@ -32,7 +36,8 @@ func (endEvent) complete(x *Execution) *Failure {
 		return failure
 	}
 	x.completed(nil)
+	if x.Element.Event == bpmn.EventTerminate {
+		x.scope().terminateChildren() // the scope completes when the last one has ended
+	}
 	return nil
 }
-
-func (endEvent) terminate(x *Execution) { x.terminated() }

@@ -93,7 +93,7 @@ func Waits(s *step.Step, instance int64) bool {
 		return false
 	}
 	scope := s.View.ElementInstance(e.FlowScopeKey)
-	return e.FlowScopeKey < 0 || scope != nil && scope.Active()
+	return e.FlowScopeKey < 0 || scope != nil && scope.Open()
 }
 
 // Scope lets an expression read the variables that an element instance sees.

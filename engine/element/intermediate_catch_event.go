@@ -1,5 +1,7 @@
 package element
 
+import "github.com/payhub/payhub/engine/bpmn"
+
 // intermediateCatchEvent waits for a message or a timer. Behind an event-based gateway it has
 // happened already when it is activated, and has the event's variables.
 type intermediateCatchEvent struct{}
@@ -12,12 +14,15 @@ func (intermediateCatchEvent) activate(x *Execution) *Failure {
 		return failure
 	}
 	x.activated()
+	if x.Element.Event == bpmn.EventLink {
+		x.requestCompletion()
+	}
 	return nil
 }
 
 func (intermediateCatchEvent) complete(x *Execution) *Failure {
 	mapped := x.mapOutputs
-	if x.View.ProcessEvent(x.Key) == nil {
+	if x.View.ProcessEvent(x.Key) == nil && x.Element.Event != bpmn.EventLink {
 		mapped = x.mapEventOutputs
 	}
 	if failure := mapped(); failure != nil {

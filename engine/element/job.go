@@ -19,6 +19,9 @@ func JobValue(view *state.View, j *state.Job) *record.Job {
 		ProcessDefinitionVersion: definition.Version, ProcessDefinitionKey: definition.Key,
 		ProcessInstanceKey: e.ProcessInstanceKey, TenantID: e.TenantID, Tags: e.Tags,
 	}
+	if j.Headers != "" {
+		v.CustomHeaders = record.Document(j.Headers)
+	}
 	if j.Deadline > 0 {
 		v.Deadline = j.Deadline
 	}

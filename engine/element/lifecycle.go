@@ -45,7 +45,7 @@ func canActivate(x *Execution) bool {
 		return true
 	}
 	scope := x.View.ElementInstance(x.Value.FlowScopeKey)
-	if scope == nil || !scope.Active() {
+	if scope == nil || !scope.Open() {
 		return false
 	}
 	if root := x.View.Root(x.Value.ProcessInstanceKey); root != nil && root.Terminating() {
@@ -75,7 +75,7 @@ func Complete(s *step.Step, key int64) {
 	if e == nil || e.State != record.ElementActivated && e.State != record.ElementCompleting {
 		return
 	}
-	if scope := s.View.ElementInstance(e.FlowScopeKey); e.FlowScopeKey >= 0 && (scope == nil || !scope.Active()) {
+	if scope := s.View.ElementInstance(e.FlowScopeKey); e.FlowScopeKey >= 0 && (scope == nil || !scope.Open()) {
 		return
 	}
 	x := execution(s, e)
@@ -146,7 +146,7 @@ func (x *Execution) terminated() {
 	if scope == nil {
 		return
 	}
-	if event != nil && scope.instance().Active() {
+	if event != nil && scope.instance().Open() {
 		if target := x.Definition.Graph.Element(event.TargetElementID); target != nil && target.Type == bpmn.BoundaryEvent {
 			x.activateBoundary(target, event.Variables)
 			return

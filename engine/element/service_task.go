@@ -4,7 +4,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 )
 
-// serviceTask has a worker do a job.
+// serviceTask has a worker do a job. It also runs the other elements that are jobs.
 type serviceTask struct{}
 
 func (serviceTask) activate(x *Execution) *Failure {
@@ -19,10 +19,14 @@ func (serviceTask) activate(x *Execution) *Failure {
 	if failure != nil {
 		return failure
 	}
+	headers, failure := x.jobHeaders()
+	if failure != nil {
+		return failure
+	}
 	if failure := x.subscribe(); failure != nil {
 		return failure
 	}
-	x.createJob(jobType, int32(retries))
+	x.createJob(jobType, int32(retries), headers)
 	x.activated()
 	return nil
 }
@@ -36,10 +40,10 @@ func (serviceTask) terminate(x *Execution) {
 }
 
 // createJob makes the instance's job and gives it to a stream that takes it, if there is one.
-func (x *Execution) createJob(jobType string, retries int32) {
+func (x *Execution) createJob(jobType string, retries int32, headers record.Document) {
 	key := x.NextKey()
 	job := &record.Job{
-		Type: jobType, Retries: retries, RecurringTime: -1, Deadline: -1, CustomHeaders: x.Definition.Headers(x.Element),
+		Type: jobType, Retries: retries, RecurringTime: -1, Deadline: -1, CustomHeaders: headers,
 		ElementID: x.Element.ID, ElementInstanceKey: x.Key, BpmnProcessID: x.Value.BpmnProcessID,
 		ProcessDefinitionVersion: x.Value.Version, ProcessDefinitionKey: x.Value.ProcessDefinitionKey,
 		ProcessInstanceKey: x.Value.ProcessInstanceKey, TenantID: x.Value.TenantID, Tags: x.Value.Tags,

@@ -46,6 +46,7 @@ func (l *list) String() string { return strings.Join(*l, ", ") }
 var activatable = []bpmn.ElementType{
 	bpmn.SubProcess, bpmn.IntermediateCatchEvent, bpmn.EndEvent, bpmn.ServiceTask, bpmn.ReceiveTask, bpmn.ManualTask,
 	bpmn.Task, bpmn.ExclusiveGateway, bpmn.ParallelGateway, bpmn.EventBasedGateway, bpmn.CallActivity,
+	bpmn.SendTask, bpmn.ScriptTask, bpmn.BusinessRuleTask, bpmn.UserTask, bpmn.IntermediateThrowEvent,
 }
 
 func (m *modification) checkElements() string {
@@ -115,7 +116,7 @@ func (m *modification) checkAncestors() string {
 		p := m.placements[n]
 		p.Alone, p.Scope = true, i.AncestorScopeKey
 		e := m.View.ElementInstance(i.AncestorScopeKey)
-		if e == nil || !e.Active() {
+		if e == nil || !e.Open() {
 			unknown.add("'%d'", i.AncestorScopeKey)
 		} else if e.ProcessInstanceKey != m.root.Key {
 			foreign.add("'%d'", i.AncestorScopeKey)
@@ -184,7 +185,7 @@ func (m *modification) checkScopes() string {
 func (m *modification) instances(scopes []int64, of *bpmn.Element) (found []int64) {
 	for _, scope := range scopes {
 		m.View.Children(scope, func(child *state.ElementInstance) bool {
-			if int(child.ElementIndex) == of.Index && child.Active() {
+			if int(child.ElementIndex) == of.Index && child.Open() {
 				found = append(found, child.Key)
 			}
 			return true

@@ -24,6 +24,7 @@ type ElementInstance struct {
 	Tags                     []string
 	BusinessID               string
 	TenantID                 string
+	Interrupted              bool // a terminate end event has ended everything in this scope
 	Usage
 }
 
@@ -44,13 +45,17 @@ func (e *ElementInstance) Fields(c *record.Codec) {
 	c.Strings(&e.Tags)
 	c.String(&e.BusinessID)
 	c.String(&e.TenantID)
-	if c.Tail(e.Usage != Usage{}) {
+	if c.Tail(e.Usage != Usage{} || e.Interrupted) {
 		e.Usage.fields(c)
+		c.Bool(&e.Interrupted)
 	}
 }
 
 // Active tells whether the instance has been activated and is neither completing nor terminating.
 func (e *ElementInstance) Active() bool { return e.State == record.ElementActivated }
+
+// Open reports whether the elements in this scope may continue.
+func (e *ElementInstance) Open() bool { return e.Active() && !e.Interrupted }
 
 // Terminating tells whether the instance is being terminated.
 func (e *ElementInstance) Terminating() bool { return e.State == record.ElementTerminating }

@@ -31,6 +31,7 @@ type Job struct {
 	ErrorMessage       string
 	ErrorCode          string
 	ElementInstanceKey int64
+	Headers            string // a record.Document, if the headers were evaluated; otherwise the definition has them
 }
 
 // Fields implements the row codec.
@@ -44,6 +45,9 @@ func (j *Job) Fields(c *record.Codec) {
 	c.String(&j.ErrorMessage)
 	c.String(&j.ErrorCode)
 	c.Int(&j.ElementInstanceKey)
+	if c.Tail(j.Headers != "") {
+		c.String(&j.Headers)
+	}
 }
 
 // Job finds a job by its key; nil if there is none.

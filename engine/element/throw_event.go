@@ -1,0 +1,30 @@
+package element
+
+import "github.com/payhub/payhub/engine/record"
+
+// throwEvent is an intermediate throw event. A message event is a job; a link event continues at its catch event.
+type throwEvent struct{ serviceTask }
+
+func (t throwEvent) activate(x *Execution) *Failure {
+	if x.Element.Task != nil {
+		return t.serviceTask.activate(x)
+	}
+	x.activated()
+	x.requestCompletion()
+	return nil
+}
+
+func (throwEvent) complete(x *Execution) *Failure {
+	if x.Element.Link == nil {
+		return x.completeActivity()
+	}
+	if failure := x.mapOutputs(); failure != nil {
+		return failure
+	}
+	x.Emit(x.Key, record.ElementCompleted, x.Value)
+	// No sequence flow keeps the scope alive, so the catch event is activated at once.
+	target := x.inScope(x.Element.Link, x.Value.FlowScopeKey)
+	target.Origin = record.Placed
+	Activate(x.Step, 0, target)
+	return nil
+}
