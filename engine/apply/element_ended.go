@@ -20,6 +20,9 @@ func elementEnded(t *state.Tables, r *record.Record) {
 		}
 	}
 	t.DeleteElementInstance(e)
+	if e.RootKey != 0 {
+		use(t, e.RootKey, func(u *state.Usage) { u.Descendants = max(0, u.Descendants-1) })
+	}
 	if e.Origin&record.StartedByMessage != 0 {
 		if started := t.StartedByMessage(e.Key); started != nil {
 			t.UnlockMessageStart(e.Key, started)
@@ -30,6 +33,10 @@ func elementEnded(t *state.Tables, r *record.Record) {
 	}
 	if scope := t.ElementInstance(e.FlowScopeKey); e.FlowScopeKey >= 0 && scope != nil {
 		scope.Children--
+		if r.Intent == record.ElementCompleted && element.Event == bpmn.EventTerminate {
+			scope.Interrupted, scope.Flows = true, 0
+			t.DeleteTakenFlows(scope.Key)
+		}
 		t.PutElementInstance(scope)
 	}
 }

@@ -16,6 +16,9 @@ type Resource struct {
 	Name string
 	// Processes are the executable processes, in document order.
 	Processes []*Process
+	// NeedsFormat2 names the first thing in the resource that a program of data
+	// format 1 cannot load; empty if there is none.
+	NeedsFormat2 string
 }
 
 // Process is one executable process.
@@ -111,6 +114,8 @@ type Work struct {
 	Task *TaskDefinition
 	// Called is the process a call activity starts.
 	Called *CalledElement
+	// Script is what a script task without a job evaluates.
+	Script *Script
 }
 
 // Catch is what an event or a receive task waits for, or an end event throws.
@@ -121,6 +126,8 @@ type Catch struct {
 	// EventTargets are the catch events behind an event-based gateway, in the
 	// order of its outgoing flows.
 	EventTargets []*Element
+	// Link is the catch event at which a link throw event continues.
+	Link *Element
 }
 
 // SequenceFlow leads from one element to another in the same scope.
@@ -142,6 +149,8 @@ type Mapping struct {
 	Source *feel.Expression
 	// Target is the dotted path, split: "a.b" is ["a" "b"]. Never empty.
 	Target []string
+	// Text is the string that a static source stands for.
+	Text string
 }
 
 // TaskDefinition is zeebe:taskDefinition with the task headers beside it.
@@ -152,6 +161,8 @@ type TaskDefinition struct {
 	Retries *feel.Expression
 	// Headers are the custom headers in document order.
 	Headers []Header
+	// Attributes are those of a user task.
+	Attributes []TaskAttribute
 }
 
 // Header is one zeebe:header.

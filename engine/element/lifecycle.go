@@ -31,6 +31,10 @@ func Activate(s *step.Step, key int64, v *record.ProcessInstance) {
 	} else if existing.State != record.ElementActivating {
 		return
 	}
+	if failure := x.checkLimits(); failure != nil {
+		x.raise(failure)
+		return
+	}
 	x.raise(behaviours[x.Element.Type].activate(x))
 }
 
@@ -41,8 +45,11 @@ func canActivate(x *Execution) bool {
 		return true
 	}
 	scope := x.View.ElementInstance(x.Value.FlowScopeKey)
-	if scope == nil || !scope.Active() {
+	if scope == nil || !scope.Open() {
 		return false
+	}
+	if root := x.View.Root(x.Value.ProcessInstanceKey); root != nil && root.Terminating() {
+		return false // otherwise a call hierarchy could grow faster than it is terminated
 	}
 	if x.Element.Type == bpmn.ParallelGateway && x.Value.Origin&record.Placed == 0 {
 		for _, flow := range x.Element.Incoming {
@@ -68,7 +75,7 @@ func Complete(s *step.Step, key int64) {
 	if e == nil || e.State != record.ElementActivated && e.State != record.ElementCompleting {
 		return
 	}
-	if scope := s.View.ElementInstance(e.FlowScopeKey); e.FlowScopeKey >= 0 && (scope == nil || !scope.Active()) {
+	if scope := s.View.ElementInstance(e.FlowScopeKey); e.FlowScopeKey >= 0 && (scope == nil || !scope.Open()) {
 		return
 	}
 	x := execution(s, e)
@@ -139,7 +146,7 @@ func (x *Execution) terminated() {
 	if scope == nil {
 		return
 	}
-	if event != nil && scope.instance().Active() {
+	if event != nil && scope.instance().Open() {
 		if target := x.Definition.Graph.Element(event.TargetElementID); target != nil && target.Type == bpmn.BoundaryEvent {
 			x.activateBoundary(target, event.Variables)
 			return
