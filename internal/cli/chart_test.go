@@ -19,7 +19,10 @@ type manifest struct {
 	Data map[string]string
 	Spec struct {
 		Template struct {
-			Spec struct{ Containers []container }
+			Spec struct {
+				Containers         []container
+				EnableServiceLinks *bool `yaml:"enableServiceLinks"`
+			}
 		}
 	}
 }
@@ -98,6 +101,9 @@ func TestTheChartsConfigurationIsAccepted(t *testing.T) {
 				if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 					t.Fatal(err)
 				}
+			}
+			if links := m.Spec.Template.Spec.EnableServiceLinks; m.Kind == "StatefulSet" && (links == nil || *links) {
+				t.Error("the pod does not set enableServiceLinks: false")
 			}
 			for _, c := range m.Spec.Template.Spec.Containers {
 				for _, v := range c.Env {

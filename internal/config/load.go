@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"sort"
 	"strings"
 	"time"
@@ -26,6 +27,10 @@ var envOfClients = map[string]bool{
 	"PAYHUB_ADDRESS": true, "PAYHUB_HTTP_ADDRESS": true, "PAYHUB_MANAGEMENT_ADDRESS": true, "PAYHUB_CONFIG": true,
 	"PAYHUB_CERT": true, "PAYHUB_KEY": true, "PAYHUB_CA": true,
 }
+
+// serviceLink matches the variables that Kubernetes injects for each Service whose name begins with payhub. NAME_PORT counts
+// only with an address as its value, so that a guess such as PAYHUB_HTTP_PORT=8080 is still reported.
+var serviceLink = regexp.MustCompile(`^\w+_(SERVICE_HOST=|SERVICE_PORT(_\w+)?=|PORT=(tcp|udp|sctp)://|PORT_\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?=)`)
 
 // Sources is where a configuration comes from.
 type Sources struct {
@@ -160,6 +165,9 @@ func environment(s Sources) (found layer, wrong []error) {
 			continue
 		}
 		setting, ok := byName[name]
+		if !ok && serviceLink.MatchString(entry) {
+			continue
+		}
 		if !ok {
 			wrong = append(wrong, fmt.Errorf("environment: unknown variable %s (the nearest is %s)", name, nearest(name, names)))
 			continue

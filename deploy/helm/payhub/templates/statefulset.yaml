@@ -26,6 +26,8 @@ spec:
     spec:
       serviceAccountName: {{ include "payhub.name" . }}
       automountServiceAccountToken: false
+      # Service links would add PAYHUB_* variables that are not settings.
+      enableServiceLinks: false
       # A node drains within 10 seconds.
       terminationGracePeriodSeconds: 30
       securityContext:
