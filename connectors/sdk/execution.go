@@ -29,7 +29,8 @@ func (e *execution) run() {
 	ctx, cancel := context.WithTimeout(trace.Recording(e.work, e.worker.record), e.handler.settings.timeout)
 	stop := e.keepLease(ctx)
 	v := e.handler.perform(ctx, attempt{
-		job: e.job, gateway: e.worker.client.gateway, log: e.log, settings: e.handler.settings, secrets: e.worker.secrets, seen: e.worker.seen, places: e.places,
+		job: e.job, gateway: e.worker.client.gateway, engine: e.worker.client.engine, log: e.log, settings: e.handler.settings,
+		secrets: e.worker.secrets, seen: e.worker.seen, places: e.places,
 	})
 	stop()
 	cancel()

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/schema"
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
 )
 
@@ -40,10 +41,12 @@ type marker struct {
 type attempt struct {
 	job      *gatewaypb.ActivatedJob
 	gateway  gatewaypb.GatewayClient
+	engine   enginepb.EngineClient
 	log      *slog.Logger
 	settings settings
 	secrets  secret.Provider
 	seen     *secret.Redactor // what was put in for references
+	authored secretInputs     // set when the headers have been read
 	places   *places          // of the handler's jobs; nil when they are not shared
 
 	input        *schema.Schema
@@ -88,12 +91,15 @@ func (p performer[In, Out]) read(ctx context.Context) (Job[In], marker, error) {
 }
 
 // readHeaders reads the model's headers, with secrets in their places.
-func (a attempt) readHeaders(ctx context.Context, job *JobInfo) error {
+func (a *attempt) readHeaders(ctx context.Context, job *JobInfo) (err error) {
 	if a.job.CustomHeaders == "" {
 		return nil
 	}
 	if err := json.Unmarshal([]byte(a.job.CustomHeaders), &job.Headers); err != nil {
 		return errors.New("the job's headers are not a JSON object of texts")
+	}
+	if a.authored, err = takeSecretInputs(job.Headers); err != nil {
+		return err
 	}
 	for name, text := range job.Headers {
 		if !secret.Refers(text) {
@@ -199,8 +205,8 @@ func holdsSecrets(s *schema.Schema) bool {
 	return s.Items != nil && holdsSecrets(s.Items) || s.Additional != nil && holdsSecrets(s.Additional)
 }
 
-// resolveVariables puts secrets into the fields that may refer to them. Other fields keep their text: it may come from
-// a customer, who must not choose which secrets are sent where.
+// resolveVariables resolves the author's references in the fields that are tagged as secret. All other text stays as it
+// is: it may come from a caller, who must not choose which secrets are sent where.
 func (a attempt) resolveVariables(ctx context.Context) ([]byte, error) {
 	text := []byte(a.job.Variables)
 	if len(text) == 0 {
@@ -230,11 +236,7 @@ func (a attempt) putIn(ctx context.Context, s *schema.Schema, path string, value
 		if !allowed || !secret.Refers(v) {
 			return v, nil
 		}
-		out, err := secret.Resolve(ctx, a.secrets, v, a.seen)
-		if err != nil {
-			return nil, ofSecret("variable "+path, err)
-		}
-		return out, nil
+		return a.resolveInput(ctx, path, v)
 	case []any:
 		for i := range v {
 			if s.Items == nil {

@@ -43,7 +43,8 @@ func Name(name string) WorkerOption { return func(w *Worker) { w.name = name } }
 func Logger(log *slog.Logger) WorkerOption { return func(w *Worker) { w.log = log } }
 
 // Secrets is where references of the form {{secrets.NAME}} find their values: in job headers, and in input fields with
-// the tag secret:"true". Default is nowhere. What was put in is taken out again of logs, errors and answers.
+// the tag secret:"true" as far as [HeaderSecretInputs] lists them.
+// Default is nowhere. What was put in is taken out again of logs, errors and answers.
 func Secrets(p secret.Provider) WorkerOption { return func(w *Worker) { w.secrets = p } }
 
 // Redact shares what is known of secrets, so that others than the worker can take them out of what they write.

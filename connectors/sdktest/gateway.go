@@ -132,13 +132,14 @@ func (g *Gateway) Address() string { return g.listener.Addr().String() }
 // Close ends the gateway and all its calls.
 func (g *Gateway) Close() error { return g.close() }
 
-// Add makes a job available and returns its key. Retries 0 become 3, variables "" become {}.
+// Add makes a job available and returns its key. Retries 0 become 3, variables "" become {}. Secret references in the
+// variables count as written by the model's author, unless the job has its own sdk.HeaderSecretInputs.
 func (g *Gateway) Add(j *gatewaypb.ActivatedJob) int64 {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	key := int64(len(g.order) + 1)
 	n := &job{local: map[string]json.RawMessage{}}
-	n.Key, n.Type, n.CustomHeaders, n.TenantId = key, j.Type, j.CustomHeaders, sdk.DefaultTenant
+	n.Key, n.Type, n.CustomHeaders, n.TenantId = key, j.Type, withSecretInputs(j.CustomHeaders, j.Variables), sdk.DefaultTenant
 	n.ProcessInstanceKey, n.ElementInstanceKey, n.BpmnProcessId, n.ElementId = j.ProcessInstanceKey, j.ElementInstanceKey, j.BpmnProcessId, j.ElementId
 	n.ActivatedJob.Variables = j.Variables
 	if n.End.Retries = j.Retries; j.Retries == 0 {
