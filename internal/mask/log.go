@@ -10,16 +10,22 @@ import (
 	"strings"
 )
 
-// personal is what is hidden in texts that people read: tokens, e-mail addresses, and every longer number, which may be
-// an account's. It is wider than the patterns of records, because nobody has to compute with such texts.
-var personal = regexp.MustCompile(`(?i:bearer +)[A-Za-z0-9._~+/=-]{8,}|eyJ[A-Za-z0-9_-]+\.[A-Za-z0-9._-]+|[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+|\d(?:[ ]?\d){6,}`)
+// personal and longNumber are what is hidden in texts that people read: tokens, e-mail addresses, and every longer number, which
+// may be an account's. That is wider than the patterns of records, because nobody has to compute with such texts.
+var (
+	personal   = regexp.MustCompile(`(?i:bearer +)[A-Za-z0-9._~+/=-]{8,}|eyJ[A-Za-z0-9_-]+\.[A-Za-z0-9._-]+|[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+`)
+	longNumber = regexp.MustCompile(`\d(?:[ ]?\d){6,}`)
+)
+
+// generatedID matches UUIDs, ULIDs, trace ids, hashes and candidates for engine keys. Their runs of digits are not personal data.
+var generatedID = regexp.MustCompile(`\b([0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}|[0-7][0-9A-HJKMNP-TV-Z]{25}|[0-9a-f]{32}|[0-9a-f]{64}|\d{16,19})\b`)
 
 // hidden stands in texts for what is hidden.
 const hidden = "****"
 
 // Text hides personal data in a log line or an error: of e-mail addresses and of runs of seven or more digits the last
 // three characters stay, so that a person can tell two apart; of tokens nothing, nor of what is called a hidden field, as in
-// token=abc.
+// token=abc. Generated ids such as UUIDs stay whole.
 func Text(text string) string { return standard.line(text) }
 
 // line is Text with the fields of a masker.
@@ -28,13 +34,25 @@ func (m *Masker) line(text string) string {
 	if !suspicious([]byte(text)) { // as most are: the expression would take longer than all else that a refused payment costs
 		return text
 	}
-	return personal.ReplaceAllStringFunc(text, func(s string) string {
+	text = personal.ReplaceAllStringFunc(text, func(s string) string {
 		if strings.HasPrefix(s, "eyJ") || len(s) > 7 && strings.EqualFold(s[:7], "bearer ") {
 			return hidden
 		}
-		return hidden + s[len(s)-3:]
+		return keepEnd(s)
 	})
+	var out strings.Builder
+	at := 0
+	for _, span := range generatedID.FindAllStringIndex(text, -1) {
+		id := text[span[0]:span[1]]
+		if strings.Trim(id, "0123456789") != "" || len(id) <= 19 && isKey([]byte(id)) {
+			out.WriteString(longNumber.ReplaceAllStringFunc(text[at:span[0]], keepEnd) + id)
+			at = span[1]
+		}
+	}
+	return out.String() + longNumber.ReplaceAllStringFunc(text[at:], keepEnd)
 }
+
+func keepEnd(s string) string { return hidden + s[len(s)-3:] }
 
 // standard is the masker of logs that no configuration reaches.
 var standard, _ = New(Options{}) // the package's own names are right
