@@ -4,16 +4,14 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
 )
 
 // parseFile reads the text of a configuration file. Every key of it must exist.
 func parseFile(name string, src []byte) (found layer, wrong []error) {
-	tree, err := parser.ParseBytes(src, 0)
+	tree, err := parseYAML(src)
 	if err != nil {
-		return nil, []error{fmt.Errorf("%s is not YAML: %s", name, firstLine(yaml.FormatError(err, false, false)))}
+		return nil, []error{fmt.Errorf("%s is not YAML: %s", name, err)}
 	}
 	if len(tree.Docs) > 1 {
 		return nil, []error{fmt.Errorf("%s has %d YAML documents, one is read: remove the lines with ---", name, len(tree.Docs))}
@@ -72,8 +70,8 @@ func (r *fileReader) setting(s Setting, entry *ast.MappingValueNode) {
 		return
 	}
 	r.seen[s.Key] = true
-	var raw any
-	if err := yaml.NodeToValue(entry.Value, &raw); err != nil {
+	raw, err := valueOf(entry.Value)
+	if err != nil {
 		r.fail(entry.Key, "%s cannot be read: %s", s.Key, firstLine(err.Error()))
 		return
 	}

@@ -91,7 +91,8 @@ func (l *Loaded) decode() error {
 	}
 	return k.UnmarshalWithConf("", &l.Config, koanf.UnmarshalConf{Tag: "koanf", DecoderConfig: &mapstructure.DecoderConfig{
 		Result: &l.Config, TagName: "koanf", ErrorUnused: true,
-		DecodeHook: mapstructure.StringToTimeDurationHookFunc(), // for those inside of lists, such as the times of a tenant
+		// For values inside of lists, such as those of a tenant.
+		DecodeHook: mapstructure.ComposeDecodeHookFunc(mapstructure.StringToTimeDurationHookFunc(), scalarValue),
 	}})
 }
 

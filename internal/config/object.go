@@ -36,18 +36,31 @@ func Object(settings map[string]any, into any) error {
 	return nil
 }
 
-// objectValue reads durations, and takes numbers for texts: a password may be all digits.
+// objectValue reads durations and other scalars.
 func objectValue(from, to reflect.Type, data any) (any, error) {
+	if to != reflect.TypeFor[time.Duration]() {
+		return scalarValue(from, to, data)
+	}
+	text, _ := data.(string)
+	d, err := time.ParseDuration(text)
+	if err != nil {
+		return nil, errors.New("must be a duration such as 500ms, 1s or 5m")
+	}
+	return d, nil
+}
+
+// scalarValue converts between text and other scalars: a password may be all digits, and valueOf leaves 0400 or True as text.
+func scalarValue(from, to reflect.Type, data any) (any, error) {
+	text, isText := data.(string)
 	switch {
-	case to == reflect.TypeFor[time.Duration]():
-		text, _ := data.(string)
-		d, err := time.ParseDuration(text)
-		if err != nil {
-			return nil, errors.New("must be a duration such as 500ms, 1s or 5m")
-		}
-		return d, nil
 	case to.Kind() == reflect.String && from.Kind() >= reflect.Int && from.Kind() <= reflect.Float64:
 		return fmt.Sprint(data), nil
+	case isText && to.Kind() == reflect.Bool && (strings.EqualFold(text, "true") || strings.EqualFold(text, "false")):
+		return strings.EqualFold(text, "true"), nil
+	case isText && to.Kind() >= reflect.Int && to.Kind() <= reflect.Uint64:
+		if n, err := wholeNumber(text); err == nil {
+			return n, nil
+		}
 	}
 	return data, nil
 }

@@ -3,18 +3,18 @@ package config
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"strconv"
+	"strings"
 	"time"
-
-	"github.com/goccy/go-yaml"
 )
 
 // convert gives the value its setting's type. Text from a variable or a flag is read as what the
-// setting is; lists and objects there are YAML text.
+// setting is; lists and objects there are YAML text, or for a list of texts a,b.
 func (v value) convert() (any, error) {
 	if s, ok := v.raw.(string); ok && v.setting.kind >= texts {
-		var parsed any
-		if err := yaml.Unmarshal([]byte(s), &parsed); err != nil {
+		parsed, err := parseList(s, v.setting.kind != objects)
+		if err != nil {
 			return nil, v.wrong("is not YAML text: %s", firstLine(err.Error()))
 		}
 		v.raw = parsed
@@ -33,6 +33,33 @@ func (v value) convert() (any, error) {
 	default:
 		return v.toText()
 	}
+}
+
+// yamlText matches a value that is meant as YAML and not as a,b; ipv6First one that only looks so, such as [::1]:80.
+var (
+	yamlText  = regexp.MustCompile(`^([\[{"']|- |null$|~$)|: |\n`)
+	ipv6First = regexp.MustCompile(`^\[[0-9A-Fa-f:.]+\]:\d`)
+)
+
+// parseList reads a list that is written as text.
+func parseList(text string, commas bool) (any, error) {
+	if text = strings.TrimSpace(text); commas && (!yamlText.MatchString(text) || ipv6First.MatchString(text)) {
+		return splitCommas(text), nil
+	}
+	tree, err := parseYAML([]byte(text))
+	if err != nil || len(tree.Docs) == 0 || tree.Docs[0].Body == nil {
+		return nil, err
+	}
+	return valueOf(tree.Docs[0].Body)
+}
+
+// wholeNumber parses a decimal number, also with leading zeros, or one in another notation of YAML such as 0x10 or 1_000.
+func wholeNumber(text string) (int, error) {
+	if n, err := strconv.Atoi(text); err == nil {
+		return n, nil
+	}
+	n, err := strconv.ParseInt(text, 0, 32)
+	return int(n), err
 }
 
 func (v value) toText() (any, error) {
@@ -59,7 +86,7 @@ func (v value) toNumber() (any, error) {
 			return int(raw), nil
 		}
 	case string:
-		if n, err := strconv.Atoi(raw); err == nil {
+		if n, err := wholeNumber(raw); err == nil {
 			return n, nil
 		}
 	}
