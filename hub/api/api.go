@@ -39,7 +39,8 @@ type API struct {
 	batchNow batch.Now
 
 	verifiers map[string]*signature.Verifier
-	files     chan struct{} // as many as there are batches' files being taken
+	files     chan struct{}            // as many as there are batches' files being taken
+	uploads   map[string]chan struct{} // the same for each tenant, from the first byte on
 	operator  Operator
 	authorize func(r *http.Request, role string) error
 	decides   func(r *http.Request, named string) string
@@ -78,6 +79,12 @@ func Signatures(verifiers map[string]*signature.Verifier) Option {
 // New makes the API of some tenants.
 func New(engine Engine, tenants *tenant.Directory, options ...Option) *API {
 	a := &API{engine: engine, tenants: tenants, log: slog.Default(), now: time.Now, patience: 10 * time.Second, authorize: nobody, decides: func(_ *http.Request, named string) string { return named }, ending: context.Background(), files: make(chan struct{}, filesAtOnce), refusals: &refusals{}}
+	a.uploads = map[string]chan struct{}{}
+	if tenants != nil {
+		for _, t := range tenants.All() {
+			a.uploads[t.ID] = make(chan struct{}, filesAtOnce)
+		}
+	}
 	for _, o := range options {
 		o(a)
 	}
@@ -107,6 +114,8 @@ func (a *API) routes() []route {
 		{"POST", "/channel/gsma/deposit", a.gsmaDeposit},
 		{"POST", "/channel/gsma/transaction", a.gsmaTransaction},
 		{"POST", "/batchtransactions", a.createBatch},
+		{"POST", "/batchtransactions/{batchId}/approve", a.operators(a.decideBatch(true))},
+		{"POST", "/batchtransactions/{batchId}/reject", a.operators(a.decideBatch(false))},
 		{"GET", "/batch/Summary/{batchId}", a.showBatch},
 		{"POST", "/channel/partyRegistration", a.registerParty},
 		{"POST", "/channel/partyRegistration/bulk", a.registerParties},

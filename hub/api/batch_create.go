@@ -17,7 +17,7 @@ import (
 const (
 	pathBatches   = "/batchtransactions"
 	batchPatience = time.Minute // for a file to arrive, and to be in the log
-	filesAtOnce   = 2           // files that are in memory at the same time; others wait
+	filesAtOnce   = 2           // files that one tenant uploads at the same time, and that the hub checks at the same time; others wait
 )
 
 // BatchCreated is the answer to a file of payments that was taken, with the field names of Payment Hub EE.
@@ -26,25 +26,46 @@ type BatchCreated struct {
 	SuggestedSeconds string `json:"SuggestedCallbackSeconds"`
 }
 
-// createBatch serves POST /batchtransactions: a CSV file (multipart) or a JSON array of payments. The whole file is checked first; with
+// batchAccepted is BatchCreated with what the caller should know about the file.
+type batchAccepted struct {
+	BatchCreated
+	PossibleDuplicateOf string   `json:"possibleDuplicateOf,omitempty"`
+	Held                bool     `json:"held,omitempty"`
+	Warnings            []string `json:"warnings,omitempty"`
+}
+
+// acquire waits for one of a semaphore's slots; the caller frees it by receiving.
+func acquire(r *http.Request, slots chan struct{}) *Problem {
+	select {
+	case slots <- struct{}{}:
+		return nil
+	case <-r.Context().Done():
+		p := problem(http.StatusTooManyRequests, codeDenied, "other files are being taken; repeat the same request with the same "+headerCorrelation)
+		p.retryAfter = 10 * time.Second
+		return p
+	}
+}
+
+// createBatch serves POST /batchtransactions: a CSV file or a workbook (multipart), or a JSON array of payments. The whole file is checked first; with
 // one mistake in it nothing is paid. The same caller's id with the same file names the same batch.
 func (a *API) createBatch(r *http.Request) reply {
 	caller, p := a.caller(r)
 	if p != nil {
 		return refuse(p)
 	}
-	select {
-	case a.files <- struct{}{}:
-		defer func() { <-a.files }()
-	case <-r.Context().Done():
-		p := problem(http.StatusTooManyRequests, codeDenied, "other files are being taken; repeat the same request with the same "+headerCorrelation)
-		p.retryAfter = 10 * time.Second
+	// The client controls how long an upload takes, so it waits in its own tenant's slots and not in the shared ones.
+	if p := acquire(r, a.uploads[caller.ID]); p != nil {
 		return refuse(p)
 	}
+	defer func() { <-a.uploads[caller.ID] }()
 	file, p := readFile(r)
 	if p != nil {
 		return refuse(p)
 	}
+	if p := acquire(r, a.files); p != nil {
+		return refuse(p)
+	}
+	defer func() { <-a.files }()
 	if p := a.verify(r, caller, file.signed(a.verifiers[caller.ID])); p != nil {
 		return refuse(p)
 	}
@@ -58,7 +79,7 @@ func (a *API) createBatch(r *http.Request) reply {
 	if order.FileName == "" {
 		order.FileName = file.name
 	}
-	if kind := one(r, v, headerType); kind != "" && !strings.EqualFold(kind, file.kind) {
+	if kind := one(r, v, headerType); kind != "" && !strings.EqualFold(kind, file.kind) && (!strings.EqualFold(kind, "xlsx") || file.kind == "raw") {
 		v.add(codeFormat, headerType, "must be csv for a multipart request and raw for a JSON array, as the body is")
 	}
 	rows := newBatchRows(a.tenants, caller, one(r, v, headerPayee))
@@ -78,8 +99,12 @@ func (a *API) createBatch(r *http.Request) reply {
 // beginBatch puts the rows into the log, and then the batch.
 func (a *API) beginBatch(r *http.Request, in intake, order contract.BatchOrder, rows *batchRows) reply {
 	hash := hashOf([]byte(rows.rows.Hash()), order.CallbackURL, order.Institution, order.Program, order.Purpose)
-	created, err := batch.Take(r.Context(), a.engine, in.caller.ID, order, &rows.rows, hash)
-	answer := reply{status: http.StatusAccepted, body: BatchCreated{"/batch/Summary/" + order.ID, "120"}}
+	receipt, err := batch.Submit(r.Context(), a.engine, batch.Submission{
+		Tenant: in.caller.ID, Order: order, Rows: &rows.rows, Hash: hash, HoldDuplicate: in.caller.HoldDuplicateBatches,
+	})
+	answer := reply{status: http.StatusAccepted, body: batchAccepted{
+		BatchCreated{"/batch/Summary/" + order.ID, "120"}, receipt.DuplicateOf, receipt.Held, rows.warnings,
+	}}
 	switch {
 	case errors.Is(err, sdk.ErrNotSupported):
 		return refuse(problem(http.StatusNotImplemented, codeNotThere, "the engine behind this hub is a plain Zeebe, which cannot keep a file so that each row is paid once; nothing was started"))
@@ -89,10 +114,13 @@ func (a *API) beginBatch(r *http.Request, in intake, order contract.BatchOrder, 
 		return refuse(p.at(headerCorrelation))
 	case err != nil:
 		return refuse(engineProblem(r.Context(), err, flows.Batch))
-	case !created:
+	case !receipt.Created:
 		answer.header = http.Header{headerReplayed: {"true"}}
 	}
-	a.log.Info("a batch was taken", "batchId", order.ID, "payments", rows.rows.Count(), "new", created)
+	a.log.Info("a batch was taken", "batchId", order.ID, "payments", rows.rows.Count(), "new", receipt.Created)
+	if receipt.Created && receipt.DuplicateOf != "" {
+		a.log.Warn("a batch has the same payments as a recent one", "batchId", order.ID, "duplicateOf", receipt.DuplicateOf, "held", receipt.Held)
+	}
 	return answer
 }
 

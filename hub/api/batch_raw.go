@@ -6,6 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
+	"strings"
 )
 
 // rawNames are the fields of a row in JSON that count, with the names of Payment Hub EE.
@@ -28,12 +31,15 @@ type rawRow struct {
 
 // readRaw reads a JSON array of payments, one after the other.
 func readRaw(content []byte, rows *batchRows) {
-	d := json.NewDecoder(bytes.NewReader(content))
+	d := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(content, []byte(byteOrderMark))))
 	if t, err := d.Token(); err != nil || t != json.Delim('[') {
 		rows.add(codeSyntax, "the body", "is not a JSON array of payments")
 		return
 	}
 	for n := 1; d.More(); n++ {
+		if rows.full() {
+			return
+		}
 		where := fmt.Sprintf("row %d", n)
 		var text json.RawMessage
 		if err := d.Decode(&text); err != nil {
@@ -47,10 +53,15 @@ func readRaw(content []byte, rows *batchRows) {
 		}
 		var row rawRow
 		var wrong violations
-		decode(body, &row, &wrong)
+		if decode(body, &row, &wrong) && len(wrong) == 0 {
+			unknownFields(body, &wrong)
+		}
 		if len(wrong) > 0 {
 			rows.addAll(where, wrong)
 			continue
+		}
+		if len(row.DebitParty) > 1 || len(row.CreditParty) > 1 {
+			rows.warn("only the first identifier of debitParty and creditParty is used")
 		}
 		fields := batchFields{
 			RequestID: row.RequestID, Mode: row.PaymentMode, PayeeFSP: row.PayeeFSP, Amount: row.Amount, Currency: row.Currency, Note: row.Description,
@@ -65,6 +76,25 @@ func readRaw(content []byte, rows *batchRows) {
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
 		rows.add(codeSyntax, "the body", "goes on after the array")
+	}
+}
+
+// rawFields are the keys that a row may have.
+var rawFields = []string{"requestId", "debitParty", "creditParty", "payeeDfspId", "paymentMode", "amount", "currency", "descriptionText"}
+
+// unknownFields rejects the other keys of a row: ignoring payee_dfsp_id, say, would pay at another institution. Keys without
+// a value lose nothing.
+func unknownFields(row []byte, v *violations) {
+	var object map[string]json.RawMessage
+	_ = json.Unmarshal(row, &object) // it was decoded before
+	for _, key := range slices.Sorted(maps.Keys(object)) {
+		if value := string(object[key]); slices.Contains(rawFields, key) || value == "null" || value == `""` {
+			continue
+		}
+		if !printable(key, 64) {
+			key = "a key"
+		}
+		v.add(codeFormat, key, "is not a field of a batch row: there are %s", strings.Join(rawFields, ", "))
 	}
 }
 

@@ -53,6 +53,7 @@ type batchRows struct {
 	seen     map[string]string // where each request id is
 	mistakes violations
 	count    int // of mistakes, the listed ones included
+	warnings []string
 }
 
 func newBatchRows(tenants *tenant.Directory, caller tenant.Tenant, payee string) *batchRows {
@@ -64,6 +65,16 @@ func (b *batchRows) add(code, field, format string, args ...any) {
 		b.mistakes.add(code, field, format, args...)
 	}
 }
+
+// warn notes, once, something that does not stop the batch.
+func (b *batchRows) warn(text string) {
+	if !slices.Contains(b.warnings, text) {
+		b.warnings = append(b.warnings, text)
+	}
+}
+
+// full reports that reading more rows is pointless: the file is rejected for its size or its mistakes.
+func (b *batchRows) full() bool { return b.rows.Count() > maxRows || b.count > maxRows }
 
 // addAll notes the mistakes of one row.
 func (b *batchRows) addAll(where string, all violations) {
@@ -85,9 +96,8 @@ func (b *batchRows) row(where string, names *batchFields, f batchFields) {
 	if want := paymentModes[b.caller.Scheme]; f.Mode != "" && !strings.EqualFold(f.Mode, want) {
 		v.add(codeFormat, names.Mode, "must be %s, or empty: that is how this tenant pays", want)
 	}
-	payer, payee := contract.Party{Type: partyType(f.PayerType), ID: f.Payer}, contract.Party{Type: partyType(f.PayeeType), ID: f.Payee}
-	validateIdentifier(&v, names.PayerType, payer.Type, names.Payer, payer.ID)
-	validateIdentifier(&v, names.PayeeType, payee.Type, names.Payee, payee.ID)
+	payer := batchParty(&v, names.PayerType, f.PayerType, names.Payer, f.Payer)
+	payee := batchParty(&v, names.PayeeType, f.PayeeType, names.Payee, f.Payee)
 	if f.PayeeFSP == "" {
 		f.PayeeFSP = b.payee
 	}
@@ -95,10 +105,10 @@ func (b *batchRows) row(where string, names *batchFields, f batchFields) {
 	if err != nil {
 		v.add(codePayeeFSP, names.PayeeFSP, "does not name an institution that can be paid from here")
 	}
-	if institution.ID == b.caller.ID && payer == payee && payer.ID != "" {
+	if institution.ID == b.caller.ID && sameParty(payer, payee) && payer.ID != "" {
 		v.add(codeSameParties, names.Payee, "is the payer")
 	}
-	amount := contract.Amount{Value: f.Amount, Currency: f.Currency}
+	amount := contract.Amount{Value: f.Amount, Currency: strings.ToUpper(f.Currency)}
 	before := len(v)
 	validateMoney(&v, names.Amount, names.Currency, amount)
 	if len(v) == before {
@@ -170,13 +180,13 @@ func (b *batchRows) problem() *Problem {
 
 // partyType is the type of a party, by its name here, or by that of the GSMA, in any letters.
 func partyType(name string) string {
-	if upper := strings.ToUpper(name); slices.Contains(partyTypes, upper) {
+	if upper := strings.ToUpper(strings.ReplaceAll(name, " ", "_")); slices.Contains(partyTypes, upper) {
 		return upper
 	}
 	if kind := gsmaKinds[strings.ToLower(name)]; kind != "" {
 		return kind
 	}
-	if strings.EqualFold(name, "accountnumber") {
+	if foldName(name) == "accountnumber" {
 		return "ACCOUNT_ID"
 	}
 	return name

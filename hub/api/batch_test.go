@@ -150,11 +150,11 @@ func TestWhatIsWrongWithAFile(t *testing.T) {
 		"a bare quote":         {with("wages", `wa"ges`), `line 3, column`},
 		"an open quote":        {with("wages", `"wages`), `line 3, column 73 has a field in quotes that does not end`},
 		"a decimal too many":   {with("10.50", "10.505"), "line 3, amount has more decimal places than USD has"},
-		"a decimal comma":      {with("10.50", `"10,50"`), "line 3, amount must be a decimal number"},
+		"two decimal commas":   {with("10.50", `"10,50,1"`), "line 3, amount must be a decimal number"},
 		"a negative amount":    {with("10.50", "-10.50"), "line 3, amount must be above zero"},
 		"an exponent":          {with("10.50", "1e3"), "line 3, amount must be a decimal number"},
 		"no amount":            {with("10.50", ""), "line 3, amount is missing"},
-		"a wrong currency":     {with("USD", "usd"), "line 3, currency is no currency of ISO 4217"},
+		"a wrong currency":     {with("USD", "dollar"), "line 3, currency is no currency of ISO 4217"},
 		"no payer":             {with("27710101999", ""), "line 3, payer_identifier is missing"},
 		"no phone number":      {with("27710101999", "abc"), "line 3, payer_identifier must be a phone number"},
 		"a strange party":      {with("msisdn", "face"), "line 3, payer_identifier_type must be one of"},
@@ -163,7 +163,7 @@ func TestWhatIsWrongWithAFile(t *testing.T) {
 		"a line in a field":    {with("wages", "\"a\nb\""), "line 3, note must be printable text"},
 		"an id twice":          {with("r-2", "r-1"), "line 3, request_id is that of line 2"},
 		"sums that do not fit": {with("10.50", "92233720368547758.07"), "line 3, amount is too large"},
-		"not UTF-8":            {with("wages", "caf\xe9"), "the file is not UTF-8"},
+		"not UTF-8":            {with("wages", "\xe7\xe0\xf0\xef\xeb\xe0\xf2\xe0"), "the file is not UTF-8"},
 		"an unknown payee":     {strings.Replace(with("wages", "redbank"), "note", "payee_dfsp_id", 1), "payee_dfsp_id does not name an institution"},
 	} {
 		h := newHub(t)

@@ -18,6 +18,9 @@ const (
 	maxDepth = 16       // objects and arrays within each other
 )
 
+// byteOrderMark is what Windows editors put in front of UTF-8. A JSON parser may ignore it (RFC 8259 §8.1).
+const byteOrderMark = "\ufeff"
+
 // readBody reads a body as it is, which is what signatures are about.
 func readBody(r *http.Request) ([]byte, *Problem) {
 	if t, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || t != "application/json" {
@@ -53,6 +56,7 @@ func canonical(text []byte) ([]byte, *Problem) {
 // canonical spelling. Keys that differ only in case are duplicates: JSON readers differ on which of them counts. Errors
 // never quote values.
 func canonicalObject(text []byte) ([]byte, error) {
+	text = bytes.TrimPrefix(text, []byte(byteOrderMark))
 	if len(bytes.TrimSpace(text)) == 0 {
 		return nil, errors.New("is empty: it must be a JSON object")
 	}

@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"net"
@@ -26,6 +27,7 @@ type engine struct {
 
 	mu     sync.Mutex
 	once   map[string]*instance
+	bound  map[string]*instance
 	plain  []string     // variables of instances made without a key
 	errors []codes.Code // answers of the next calls
 	silent bool         // never answers
@@ -46,7 +48,7 @@ type instance struct {
 
 // newEngine starts the services and a client for them.
 func newEngine(t testing.TB) (*engine, *sdk.Client) {
-	e := &engine{once: map[string]*instance{}, lookup: `{"outcome":"done","account":"a-1"}`}
+	e := &engine{once: map[string]*instance{}, bound: map[string]*instance{}, lookup: `{"outcome":"done","account":"a-1"}`}
 	listener := bufconn.Listen(1 << 20)
 	server := grpc.NewServer(grpc.UnaryInterceptor(e.intercept))
 	enginepb.RegisterEngineServer(server, e)
@@ -109,12 +111,29 @@ func (e *engine) Lookup(_ context.Context, r *enginepb.LookupRequest) (*enginepb
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	k := r.GetIdempotencyKey()
-	i, ok := e.once[k.GetTenantId()+"\x00"+k.GetApi()+"\x00"+k.GetKey()]
-	if !ok {
+	id := k.GetTenantId() + "\x00" + k.GetApi() + "\x00" + k.GetKey()
+	i := cmp.Or(e.once[id], e.bound[id])
+	if i == nil {
 		return nil, status.Error(codes.NotFound, "no such instance")
 	}
 	text, _ := json.Marshal(i.variables)
 	return &enginepb.LookupResponse{ProcessInstanceKey: i.key, State: i.state, Variables: string(text), CreatedAt: 1, EndedAt: i.ended}, nil
+}
+
+func (e *engine) Bind(_ context.Context, r *enginepb.BindRequest) (*enginepb.BindResponse, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	id := r.Key.TenantId + "\x00" + r.Key.Api + "\x00" + r.Key.Key
+	if i := e.bound[id]; i != nil && i.key != r.ProcessInstanceKey {
+		s, _ := status.New(codes.AlreadyExists, "another instance").WithDetails(&enginepb.IdempotencyConflict{})
+		return nil, s.Err()
+	}
+	for _, i := range e.once {
+		if i.key == r.ProcessInstanceKey {
+			e.bound[id] = i
+		}
+	}
+	return &enginepb.BindResponse{}, nil
 }
 
 func (e *engine) PublishWithOutcome(_ context.Context, r *enginepb.PublishWithOutcomeRequest) (*enginepb.PublishWithOutcomeResponse, error) {

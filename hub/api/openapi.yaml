@@ -464,8 +464,8 @@ paths:
         - $ref: "#/components/parameters/Signature"
         - name: Type
           in: header
-          description: csv for a file in a form, raw for a JSON array. It may be left out.
-          schema: {type: string, enum: [csv, raw]}
+          description: csv or xlsx for a file in a form, raw for a JSON array. It may be left out.
+          schema: {type: string, enum: [csv, xlsx, raw]}
         - name: filename
           in: header
           description: What the file is called; else the name in the form counts.
@@ -485,7 +485,7 @@ paths:
                   type: string
                   format: binary
                   description: |
-                    CSV in UTF-8, separated by commas or semicolons. The first line names the columns: request_id, payer_identifier_type,
+                    A CSV file or an xlsx workbook. Its header names the columns: request_id, payer_identifier_type,
                     payer_identifier, payee_identifier_type, payee_identifier, amount, currency, and if wanted id, payment_mode, note, payee_dfsp_id.
           application/json:
             schema:
@@ -507,12 +507,65 @@ paths:
                 properties:
                   PollingPath: {type: string, description: Where to ask how far the batch is; its end is the batch's id.}
                   SuggestedCallbackSeconds: {type: string}
+                  possibleDuplicateOf: {type: string, description: The id of a recent batch with the same payments.}
+                  held: {type: boolean, description: The batch is paid only if an operator approves it.}
+                  warnings: {type: array, items: {type: string}, description: What was ignored or assumed when the file was read.}
               example: {PollingPath: /batch/Summary/b0a19ee0-658a-50dc-a248-6862c6c20576, SuggestedCallbackSeconds: "120"}
         "400": {$ref: "#/components/responses/Problem"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
         "415": {$ref: "#/components/responses/Problem"}
+        "429": {$ref: "#/components/responses/TryAgain"}
+        "500": {$ref: "#/components/responses/Problem"}
+        "501": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/TryAgain"}
+        "504": {$ref: "#/components/responses/Problem"}
+  /batchtransactions/{batchId}/approve:
+    post:
+      operationId: approveBatch
+      tags: [operators]
+      summary: Pay a batch that is held as a possible duplicate
+      description: The first decision on a held batch is final, and may be repeated.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - {name: batchId, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The decision is stored.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Acted"}
+              example: {outcome: approved}
+        "400": {$ref: "#/components/responses/Problem"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "429": {$ref: "#/components/responses/TryAgain"}
+        "500": {$ref: "#/components/responses/Problem"}
+        "501": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/TryAgain"}
+        "504": {$ref: "#/components/responses/Problem"}
+  /batchtransactions/{batchId}/reject:
+    post:
+      operationId: rejectBatch
+      tags: [operators]
+      summary: Cancel a batch that is held as a possible duplicate
+      description: The first decision on a held batch is final, and may be repeated.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - {name: batchId, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The decision is stored.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Acted"}
+              example: {outcome: rejected}
+        "400": {$ref: "#/components/responses/Problem"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
         "429": {$ref: "#/components/responses/TryAgain"}
         "500": {$ref: "#/components/responses/Problem"}
         "501": {$ref: "#/components/responses/Problem"}
@@ -1099,7 +1152,8 @@ components:
         batchId: {type: string}
         requestId: {type: string, description: The same as correlationId.}
         correlationId: {type: string, description: The caller's own id.}
-        status: {type: string, enum: [IN_PROGRESS, COMPLETED, CANCELLED], description: "COMPLETED: every payment has ended, well or not."}
+        status: {type: string, enum: [IN_PROGRESS, COMPLETED, CANCELLED, HELD], description: "COMPLETED: every payment has ended, well or not."}
+        possibleDuplicateOf: {type: string, description: The id of a recent batch with the same payments.}
         file: {type: string}
         purpose: {type: string}
         registeringInstitutionId: {type: string}
@@ -1356,7 +1410,7 @@ components:
       required: [outcome]
       additionalProperties: false
       properties:
-        outcome: {type: string, enum: [correlated, started, resolved, cancelled, waiting, running]}
+        outcome: {type: string, enum: [correlated, started, resolved, cancelled, waiting, running, approved, rejected]}
         actionId: {type: string, description: "of what an operator did: GET /api/v1/actions/{id}"}
     Pending:
       type: object

@@ -100,6 +100,15 @@ func validateIdentifier(v *violations, typeField, kind, idField, id string) {
 	case kind == "MSISDN" && !msisdn.MatchString(id):
 		v.add(codeFormat, idField, "must be a phone number: 5 to 15 digits, with or without a leading +")
 	default:
-		text(v, idField, id, 128)
+		pathSegment(v, idField, id)
 	}
+}
+
+// pathSegment checks an identifier that becomes a segment of a URL's path. Escaping protects everything but . and .., which
+// servers and proxies resolve even when they are escaped (RFC 3986 §6.2.2).
+func pathSegment(v *violations, field, id string) {
+	if id == "." || id == ".." {
+		v.add(codeFormat, field, "must not be . or ..")
+	}
+	text(v, field, id, 128)
 }

@@ -174,7 +174,7 @@ func validateCustomData(all []CustomDatum, v *violations) {
 
 func validateParty(p contract.Party, v *violations, field string) {
 	validateIdentifier(v, field+".partyIdType", p.Type, field+".partyIdentifier", p.ID)
-	text(v, field+".partySubIdOrType", p.SubID, 128)
+	pathSegment(v, field+".partySubIdOrType", p.SubID)
 	text(v, field+".fspId", p.FSP, 64)
 }
 

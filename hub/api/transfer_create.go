@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/tenant"
@@ -75,5 +76,8 @@ func (a *API) institutions(request TransferRequest, payer tenant.Tenant, named s
 
 // sameParty says whether two identifiers of one institution name the same party.
 func sameParty(a, b contract.Party) bool {
+	if a.Type == "MSISDN" {
+		a.ID, b.ID = strings.TrimPrefix(a.ID, "+"), strings.TrimPrefix(b.ID, "+")
+	}
 	return a.Type == b.Type && a.ID == b.ID && a.SubID == b.SubID
 }

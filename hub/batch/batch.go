@@ -7,7 +7,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -28,6 +27,10 @@ const (
 	apiPart    = "batch.part"
 	apiNews    = "batch.news"
 	apiPayment = "transfer" // that of the payment API: a row is found there like any other payment
+
+	apiFingerprint = "batch.fingerprint"
+	apiHeld        = "batch.held"
+	apiDecision    = "batch.decision"
 )
 
 // Engine is what batches need of the engine; [sdk.Client] is one.
@@ -59,12 +62,15 @@ type Rows struct {
 	parts []json.RawMessage
 	last  []contract.BatchRow
 	count int
+
+	fingerprint fingerprint
 }
 
 // Add adds the next row, and gives it its number.
 func (r *Rows) Add(row contract.BatchRow) {
 	r.count++
 	row.Row = r.count
+	r.fingerprint.add(row)
 	if r.last = append(r.last, row); len(r.last) == contract.BatchPart {
 		r.pack()
 	}
@@ -98,31 +104,101 @@ func partKey(tenant string, order contract.BatchOrder, part int) sdk.OnceKey {
 	return sdk.OnceKey{Tenant: tenant, API: apiPart, Key: order.ID + "/" + order.File + "/" + strconv.Itoa(part)}
 }
 
-// Take keeps the rows in the log, and then starts the batch, once: before that nothing is paid, and a request that was cut off leaves
-// rows that nobody reads. Created is false when the batch was there. sdk.ErrKeyReused if the same id was used for another batch, by
-// its hash. It may be called again after any other error.
+// start is the variables that the flow batch starts with.
+type start struct {
+	contract.BatchStart
+	DuplicateOf string `json:"possibleDuplicateOf,omitempty"`
+}
+
+// Submission is a batch to be stored.
+type Submission struct {
+	Tenant string
+	Order  contract.BatchOrder
+	Rows   *Rows
+	Hash   []byte // of the request: the same id with another hash is a conflict
+	// HoldDuplicate keeps a possible duplicate from starting until [Decide] approves it.
+	HoldDuplicate bool
+}
+
+// Receipt says what became of a submission. Apart from Created, a repeat gets the same one.
+type Receipt struct {
+	Created     bool   // false if the batch was already there
+	DuplicateOf string // the id of a recent batch with the same payments, or ""
+	Held        bool
+}
+
+// Take is [Submit] for a batch that is never held.
 func Take(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, rows *Rows, hash []byte) (created bool, err error) {
-	order.File, order.Payments = rows.Hash(), rows.Count()
-	key := sdk.OnceKey{Tenant: tenant, API: apiBatch, Key: order.ID}
-	switch _, err := engine.Lookup(ctx, key); {
-	case errors.Is(err, sdk.ErrNotFound):
-		if err := keep(ctx, engine, tenant, order, rows); err != nil {
-			return false, err
+	receipt, err := Submit(ctx, engine, Submission{Tenant: tenant, Order: order, Rows: rows, Hash: hash})
+	return receipt.Created, err
+}
+
+// Submit stores the rows in the log and then starts or holds the batch, once. Nothing is paid before that, and an interrupted call
+// leaves only unused rows. It returns sdk.ErrKeyReused if the id was used with another hash, and may be repeated after any other error.
+func Submit(ctx context.Context, engine Engine, s Submission) (Receipt, error) {
+	s.Order.File, s.Order.Payments = s.Rows.Hash(), s.Rows.Count()
+	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
+		receipt, err := submit(ctx, engine, s)
+		if err == nil || !passing(err) || !wait(ctx, pause) {
+			return receipt, err
 		}
-	case err != nil && !passing(err):
-		return false, err
 	}
-	return createOnce(ctx, engine, sdk.Once{
-		OnceKey: key, BodyHash: hash, ProcessID: flows.Batch,
-		Variables: contract.BatchStart{Tenant: tenant, Batch: order, Progress: contract.BatchProgress{Open: []int{}, Sums: []contract.BatchSum{}}},
-	})
+}
+
+func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err error) {
+	heldKey := sdk.OnceKey{Tenant: s.Tenant, API: apiHeld, Key: s.Order.ID}
+	held := heldBatch{Hash: s.Hash, Start: start{BatchStart: contract.BatchStart{
+		Tenant: s.Tenant, Batch: s.Order, Progress: contract.BatchProgress{Open: []int{}, Sums: []contract.BatchSum{}},
+	}}}
+	var before heldBatch
+	if r.Held, err = read(ctx, engine, heldKey, &before); err != nil {
+		return r, err
+	}
+	known := r.Held
+	if !known {
+		if known, err = read(ctx, engine, sdk.OnceKey{Tenant: s.Tenant, API: apiBatch, Key: s.Order.ID}, &before.Start); err != nil {
+			return r, err
+		}
+	}
+	if r.DuplicateOf = before.Start.DuplicateOf; !known {
+		if err := keep(ctx, engine, s.Tenant, s.Order, s.Rows); err != nil {
+			return r, err
+		}
+		if r.DuplicateOf, err = findDuplicate(ctx, engine, s.Tenant, s.Order, s.Rows); err != nil {
+			return r, err
+		}
+		r.Held = s.HoldDuplicate && r.DuplicateOf != ""
+	}
+	if held.Start.DuplicateOf = r.DuplicateOf; r.Held {
+		r.Created, err = createOnce(ctx, engine, sdk.Once{OnceKey: heldKey, BodyHash: s.Hash, ProcessID: flows.BatchPart, Variables: held})
+	} else {
+		r.Created, err = begin(ctx, engine, held.Start, s.Hash)
+	}
+	return r, err
+}
+
+// begin starts the flow that pays the rows.
+func begin(ctx context.Context, engine Engine, s start, hash []byte) (created bool, err error) {
+	once := sdk.Once{OnceKey: sdk.OnceKey{Tenant: s.Tenant, API: apiBatch, Key: s.Batch.ID}, BodyHash: hash, ProcessID: flows.Batch, Variables: s.BatchStart}
+	if s.DuplicateOf != "" { // an Engine of a user's own otherwise gets the exported type
+		once.Variables = s
+	}
+	return createOnce(ctx, engine, once)
 }
 
 // keep writes the parts, a few at a time.
 func keep(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, rows *Rows) error {
 	return each(ctx, writers, len(rows.parts), func(ctx context.Context, i int) error {
 		hash := sha256.Sum256(rows.parts[i])
-		_, err := createOnce(ctx, engine, sdk.Once{OnceKey: partKey(tenant, order, i), BodyHash: hash[:], ProcessID: flows.BatchPart, Variables: rows.parts[i]})
+		var variables any = rows.parts[i]
+		if i == 0 {
+			first := firstPart{BatchID: order.ID}
+			if err := json.Unmarshal(rows.parts[0], &first); err != nil {
+				return err
+			}
+			variables = first
+		}
+		_, err := createOnce(ctx, engine, sdk.Once{OnceKey: partKey(tenant, order, i), BodyHash: hash[:], ProcessID: flows.BatchPart, Variables: variables})
 		return err
 	})
 }

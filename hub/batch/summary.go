@@ -44,6 +44,7 @@ const (
 	InProgress = "IN_PROGRESS"
 	Completed  = "COMPLETED" // every payment has ended
 	Cancelled  = "CANCELLED" // what was not started then is not paid
+	Held       = "HELD"      // a possible duplicate that waits for an operator's decision
 )
 
 // Summary is how far a batch is, with the fields of Payment Hub EE's batches.
@@ -58,6 +59,8 @@ type Summary struct {
 	Program       string `json:"programId"`
 	PayerFSP      string `json:"payerFsp"`
 	CreatedAt     int64  `json:"createdAt"` // ms since 1970 UTC
+	// PossibleDuplicateOf is the id of a recent batch with the same payments.
+	PossibleDuplicateOf string `json:"possibleDuplicateOf,omitempty"`
 
 	Counts
 	Sums
@@ -165,10 +168,13 @@ type Now func(ctx context.Context, id string) []contract.BatchSum
 // knows of the end of as many, they count as they are. sdk.ErrNotFound when the tenant has none with this id.
 func Find(ctx context.Context, engine Engine, now Now, tenant, id string) (Summary, error) {
 	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: apiBatch, Key: id})
+	if errors.Is(err, sdk.ErrNotFound) {
+		return findHeld(ctx, engine, tenant, id)
+	}
 	if err != nil {
 		return Summary{}, err
 	}
-	var v contract.BatchStart
+	var v start
 	if err := json.Unmarshal(view.Variables, &v); err != nil {
 		return Summary{}, err
 	}
@@ -178,7 +184,7 @@ func Find(ctx context.Context, engine Engine, now Now, tenant, id string) (Summa
 		status = Completed
 	case view.Ended:
 		status = Cancelled
-		if sums, err = recount(ctx, engine, tenant, v); err != nil {
+		if sums, err = recount(ctx, engine, tenant, v.BatchStart); err != nil {
 			return Summary{}, err
 		}
 	}
@@ -187,7 +193,13 @@ func Find(ctx context.Context, engine Engine, now Now, tenant, id string) (Summa
 			sums = current
 		}
 	}
-	return Summarize(tenant, v.Batch, sums, status)
+	return v.summarize(sums, status)
+}
+
+func (s start) summarize(sums []contract.BatchSum, status string) (Summary, error) {
+	summary, err := Summarize(s.Tenant, s.Batch, sums, status)
+	summary.PossibleDuplicateOf = s.DuplicateOf
+	return summary, err
 }
 
 func started(sums []contract.BatchSum) (payments int) {

@@ -69,6 +69,9 @@ type Tenant struct {
 	// LatePolicy says what happens by itself when a payment's success comes after its end; empty leaves it to a person.
 	LatePolicy contract.LatePolicy
 
+	// HoldDuplicateBatches holds a batch with the same payments as a recent one until an operator approves it.
+	HoldDuplicateBatches bool
+
 	// Times are limits that its payments begin with.
 	Times contract.Times
 

@@ -29,7 +29,7 @@ func (n *node) tenants() (*tenant.Directory, error) {
 			AccountSystem: cmp.Or(t.AccountSystem.Kind, "ledger"), ConflictStatus: t.ConflictStatus, LatePolicy: contract.LatePolicy(t.LatePolicy),
 			SignatureMode: t.Signature.Mode, SignatureKey: t.Signature.Key, SignKey: t.Signature.SignKey,
 			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || n.dev,
-			CallbackMethod: t.Callbacks.Method, Times: timesOf(t),
+			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
 		}
 		list[i].Flows = withStandard(own, tenant.PurposeAccountValidation, flows.AccountValidation)
 		list[i].Flows = withStandard(list[i].Flows, tenant.PurposeRefund, flows.Refund)

@@ -73,7 +73,7 @@ the same as a file to begin with.
 
 A setting stands in ` + "`payhub.yaml`" + ` (` + "`--config FILE` or `PAYHUB_CONFIG`" + `), in the environment, or on the command line: a flag wins over
 the environment, that over the file, that over the default. Its flag is its key (` + "`--engine.nodeId 1`" + `), for addresses also
-` + "`--grpc-listen`" + ` and alike. Lists and objects in a variable or flag are YAML text. An unknown key is an error that names the
+` + "`--grpc-listen`" + ` and alike. Lists and objects in a variable or flag are YAML text; a list of texts may also be a,b. An unknown key is an error that names the
 nearest one. ` + "`payhub config show`" + ` prints what is in force and where each value came from.
 `
 

@@ -29,6 +29,9 @@ type Tenant struct {
 	// LatePolicy says what happens by itself when a payment's success comes after its end: book, reverse, or operator (the default: a
 	// person decides).
 	LatePolicy string `koanf:"latePolicy"`
+	// DuplicateBatches says what happens to a batch with the same payments as one of the same or the previous day: report (the default: it is
+	// paid, and the response names the other batch) or hold (it waits for an operator's approval).
+	DuplicateBatches string `koanf:"duplicateBatches"`
 	// Times are limits for all its payments, in place of those of the flows.
 	Times Times `koanf:"times"`
 	// AccountSystem is where its customers' accounts are.
@@ -124,6 +127,8 @@ type Mojaloop struct {
 	SignKey string `koanf:"signKey"`
 	// VerifyKeys is the folder of the other participants' public keys, NAME.pem each; empty verifies nothing.
 	VerifyKeys string `koanf:"verifyKeys"`
+	// UnsignedParties accepts PUT /parties without a signature, as Mojaloop's reference SDK sends it by default.
+	UnsignedParties bool `koanf:"unsignedParties"`
 	// TLS shows a certificate to the hub and says what signs the hub's.
 	TLS Certificates `koanf:"tls"`
 	// OAuth gets the token for the hub's gateway; empty sends none.
@@ -206,6 +211,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		}
 		choice("scheme", t.Scheme, "local", "mojaloop")
 		choice("latePolicy", t.LatePolicy, "book", "reverse", "operator")
+		choice("duplicateBatches", t.DuplicateBatches, "report", "hold")
 		choice("accountSystem.kind", t.AccountSystem.Kind, "ledger", "fineract", "blnk")
 		choice("mojaloop.version", t.Mojaloop.Version, "1.0", "1.1", "2.0")
 		choice("mojaloop.flows", t.Mojaloop.Flows, "payhub", "phee")

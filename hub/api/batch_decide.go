@@ -1,0 +1,41 @@
+package api
+
+import (
+	"errors"
+	"net/http"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/batch"
+)
+
+// decideBatch serves POST /batchtransactions/{batchId}/approve and /reject, for a batch that is held as a possible duplicate.
+func (a *API) decideBatch(approve bool) func(*http.Request) reply {
+	return func(r *http.Request) reply {
+		// An operator acts on any tenant's batch, and need not be one of its clients.
+		var v violations
+		owner, known := a.tenants.Get(one(r, &v, headerTenant))
+		if !known {
+			v.add(codeMissing, headerTenant, "must name the tenant of the batch")
+		}
+		if p := v.problem(); p != nil {
+			return refuse(p)
+		}
+		id := r.PathValue("batchId")
+		if len(id) != 36 || !printable(id, 36) {
+			return refuse(noBatch())
+		}
+		decision := batch.Decision{Approved: approve, By: a.decides(r, "")}
+		switch err := batch.Decide(r.Context(), a.engine, owner.ID, id, decision); {
+		case errors.Is(err, sdk.ErrNotFound):
+			return refuse(problem(http.StatusNotFound, codeIDNotFound, "this tenant has no such batch that was held"))
+		case errors.Is(err, sdk.ErrKeyReused):
+			return refuse(problem(http.StatusConflict, codeExists, "the opposite was already decided for this batch"))
+		case err != nil:
+			return refuse(engineProblem(r.Context(), err, flows.Batch))
+		case approve:
+			return ok(Acted{Outcome: "approved"})
+		}
+		return ok(Acted{Outcome: "rejected"})
+	}
+}

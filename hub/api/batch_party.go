@@ -1,0 +1,58 @@
+package api
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+
+	"github.com/payhub/payhub/flows/contract"
+)
+
+var (
+	// writtenPhone matches a phone number with the spaces, hyphens and brackets that people type. An apostrophe in front
+	// is how spreadsheets mark text.
+	writtenPhone = regexp.MustCompile(`^'?\(?\+?[0-9()\p{Pd}\p{Zs}]+$`)
+	ibanForm     = regexp.MustCompile(`^[A-Z]{2}[0-9]{2}[A-Z0-9]{11,30}$`)
+)
+
+// batchParty returns the party of a row without the formatting that people add, and validates it.
+func batchParty(v *violations, typeField, kind, idField, id string) contract.Party {
+	party := contract.Party{Type: partyType(kind), ID: id}
+	switch {
+	case party.Type == "MSISDN" && writtenPhone.MatchString(id):
+		// In +27 (0)71 the zero is dialled only within the country.
+		if strings.Contains(id, "+") {
+			id = strings.Replace(id, "(0)", "", 1)
+		}
+		party.ID = strings.Map(func(r rune) rune {
+			if r == '+' || unicode.IsDigit(r) {
+				return r
+			}
+			return -1
+		}, id)
+	case party.Type == "IBAN" && id != "":
+		if party.ID = strings.ToUpper(strings.Join(strings.Fields(id), "")); !validIBAN(party.ID) {
+			v.add(codeFormat, idField, "is not an IBAN, or its check digits do not match: look for a typing error")
+			return party
+		}
+	}
+	validateIdentifier(v, typeField, party.Type, idField, party.ID)
+	return party
+}
+
+// validIBAN applies the check of ISO 13616: with the first four characters moved to the end and letters as 10 to 35, the
+// number leaves 1 when divided by 97.
+func validIBAN(iban string) bool {
+	if !ibanForm.MatchString(iban) {
+		return false
+	}
+	rest := 0
+	for _, c := range iban[4:] + iban[:4] {
+		if c >= 'A' {
+			rest = (rest*100 + int(c-'A') + 10) % 97
+		} else {
+			rest = (rest*10 + int(c-'0')) % 97
+		}
+	}
+	return rest == 1
+}

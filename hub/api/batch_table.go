@@ -1,0 +1,223 @@
+package api
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/api/internal/sheet"
+)
+
+// csvNames are the columns that count, with the names of Payment Hub EE.
+var csvNames = batchFields{
+	ID: "id", RequestID: "request_id", Mode: "payment_mode", PayerType: "payer_identifier_type", Payer: "payer_identifier",
+	PayeeType: "payee_identifier_type", Payee: "payee_identifier", PayeeFSP: "payee_dfsp_id", Amount: "amount", Currency: "currency", Note: "note",
+}
+
+var (
+	csvNeeded = []string{
+		csvNames.RequestID, csvNames.PayerType, csvNames.Payer, csvNames.PayeeType, csvNames.Payee, csvNames.Amount, csvNames.Currency,
+	}
+	// csvIgnored are columns of Payment Hub EE that change nothing here.
+	csvIgnored = []string{"account_number", "program_shortcode", "cycle", "batch_id"}
+	csvKnown   = append(csvAll(), csvIgnored...)
+)
+
+func csvAll() (names []string) {
+	for _, field := range batchFieldList {
+		names = append(names, *field(&csvNames))
+	}
+	return names
+}
+
+// foldName reduces a name to its letters and digits in lower case: "Request ID" and request_id are the same column.
+func foldName(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, name)
+}
+
+// columnName returns the column that a header cell names, or "".
+func columnName(cell string) string {
+	folded := foldName(cell)
+	for _, name := range csvKnown {
+		if folded == strings.ReplaceAll(name, "_", "") {
+			return name
+		}
+	}
+	return ""
+}
+
+// batchTable turns the rows of a CSV file or a workbook into payments. It implements sheet.Visitor.
+type batchTable struct {
+	rows    *batchRows
+	format  sheet.Format
+	header  sheet.Row
+	columns []string // the name of each column; "" if it has none
+	names   batchFields
+	// subtotalled are the sums at the last total row.
+	subtotalled map[string]money.Amount
+}
+
+// readTable reads a CSV file or a workbook.
+func readTable(content []byte, rows *batchRows) {
+	switch err := sheet.Read(content, &batchTable{rows: rows, names: csvNames}); {
+	case err == sheet.ErrNoHeader:
+		rows.add(codeMissing, err.Where, "%s: it needs %s, in a workbook or separated by commas, semicolons or tabs", err.What, strings.Join(csvNeeded, ", "))
+	case err != nil:
+		rows.add(codeSyntax, err.Where, "%s", err.What)
+	}
+}
+
+// IsHeader reports whether most cells name columns. A title such as "Currency,USD" does not count.
+func (t *batchTable) IsHeader(cells []string) bool {
+	known := 0
+	for _, cell := range cells {
+		if columnName(cell) != "" {
+			known++
+		}
+	}
+	return known >= 4 || known >= 2 && known == filled(cells)
+}
+
+func filled(cells []string) (n int) {
+	for _, cell := range cells {
+		if cell != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// Header checks the names of the columns.
+func (t *batchTable) Header(format sheet.Format, header sheet.Row, above []sheet.Row) bool {
+	t.format, t.header = format, header
+	for _, row := range above {
+		if slices.ContainsFunc(row.Cells, func(cell string) bool { return slices.Contains(partyTypes, partyType(cell)) }) && filled(row.Cells) >= 5 {
+			t.rows.add(codeFormat, fmt.Sprintf("line %d", row.Line), "looks like a payment, but is above the names of the columns in line %d", header.Line)
+		}
+	}
+	for i, cell := range header.Cells {
+		name, where := columnName(cell), fmt.Sprintf("line %d, column %d", header.Line, i+1)
+		switch {
+		case name != "" && slices.Contains(t.columns, name):
+			t.rows.add(codeFormat, where, "has the name of a column before it")
+		case name == "" && cell != "":
+			t.rows.add(codeFormat, where, "has a name that is no column of a batch: there are %s", strings.Join(csvKnown, ", "))
+		}
+		t.columns = append(t.columns, name)
+	}
+	if slices.Contains(t.columns, csvNames.ID) && !slices.Contains(t.columns, csvNames.RequestID) {
+		t.names.RequestID = csvNames.ID
+	}
+	for _, name := range csvNeeded {
+		if !slices.Contains(t.columns, name) && (name != csvNames.RequestID || t.names.RequestID == name) {
+			t.rows.add(codeMissing, fmt.Sprintf("line %d, %s", header.Line, name), "is missing: this line names the columns")
+		}
+	}
+	return t.rows.count == 0
+}
+
+// Row checks one row: a payment, a total, or the header again.
+func (t *batchTable) Row(row sheet.Row) bool {
+	where := fmt.Sprintf("line %d", row.Line)
+	if slices.Equal(row.Cells, t.header.Cells) || t.total(where, row) || !t.fitsHeader(where, row) {
+		return !t.rows.full()
+	}
+	var f batchFields
+	var v violations
+	for _, field := range batchFieldList {
+		name := *field(&csvNames)
+		i := slices.Index(t.columns, name)
+		if i < 0 || i >= len(row.Cells) {
+			continue
+		}
+		value, err := t.cell(row, i)
+		if err != nil {
+			v.add(codeFormat, name, "%s", err)
+		}
+		*field(&f) = strings.Clone(value) // the cells of a row share one string, which would be kept whole
+	}
+	for _, name := range csvIgnored {
+		if t.text(row, name) != "" {
+			t.rows.warn("the column " + name + " has no effect")
+		}
+	}
+	if len(v) > 0 {
+		t.rows.addAll(where, v)
+	} else {
+		t.rows.row(where, &t.names, f)
+	}
+	return !t.rows.full()
+}
+
+// cell returns the value of cell i as its column needs it.
+func (t *batchTable) cell(row sheet.Row, i int) (string, error) {
+	name, text := t.columns[i], row.Cells[i]
+	if t.format.GuessedEncoding && strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII && !unicode.IsSpace(r) }) {
+		if name == csvNames.Payer || name == csvNames.Payee {
+			return "", fmt.Errorf("has characters outside ASCII, and the file is not UTF-8: save it as CSV UTF-8")
+		}
+		t.rows.warn("the file is not UTF-8 and was read as Windows-1252")
+	}
+	switch name {
+	case csvNames.Amount:
+		return t.amount(row, t.text(row, csvNames.Currency))
+	case csvNames.Payer, csvNames.Payee, csvNames.PayeeFSP, t.names.RequestID:
+		return row.Identifier(i)
+	}
+	if row.Shown != nil && row.Shown[i] != "" {
+		return row.Shown[i], nil
+	}
+	return text, nil
+}
+
+func (t *batchTable) amount(row sheet.Row, currency string) (string, error) {
+	scale, _ := money.Currency(strings.ToUpper(currency)).Scale() // an unknown currency is reported with the row
+	return row.Decimal(slices.Index(t.columns, csvNames.Amount), t.format, scale)
+}
+
+// text returns the cell of a column; "" if the table or the row has none.
+func (t *batchTable) text(row sheet.Row, column string) string {
+	if i := slices.Index(t.columns, column); i >= 0 && i < len(row.Cells) {
+		return row.Cells[i]
+	}
+	return ""
+}
+
+// fitsHeader reports whether every value of a row is in a named column, and notes a mistake if not.
+func (t *batchTable) fitsHeader(where string, row sheet.Row) bool {
+	if filled(row.Cells) == 1 {
+		t.rows.add(codeFormat, where, "has a single value, so it is neither a payment nor a total: complete it or delete it")
+		return false
+	}
+	named := len(t.columns)
+	for t.columns[named-1] == "" {
+		named--
+	}
+	if t.format.Separator != 0 && len(row.Cells) != len(t.columns) {
+		// An unquoted 10,50 is two cells, and the row is too long by an empty cell if its last one was empty.
+		after := slices.Index(t.columns, csvNames.Amount) + 1
+		split := t.format.Separator == ',' && after < len(row.Cells) && row.Cells[after] != "" && strings.Trim(row.Cells[after], "0123456789.") == ""
+		if split || len(row.Cells) < named || filled(row.Cells[named:]) > 0 {
+			hint := ""
+			if split {
+				hint = ": an amount with a comma must be in quotes"
+			}
+			t.rows.add(codeFormat, where, "has %d columns, and the first line names %d%s", len(row.Cells), len(t.columns), hint)
+			return false
+		}
+	}
+	for i, cell := range row.Cells {
+		if cell != "" && (i >= named || t.columns[i] == "") {
+			t.rows.add(codeFormat, fmt.Sprintf("%s, column %d", where, i+1), "has a value, but its column has no name")
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,50 @@
+package api
+
+import (
+	"maps"
+	"regexp"
+	"strings"
+
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/api/internal/sheet"
+)
+
+var totalLabel = regexp.MustCompile(`(?i)^(grand |sub[- ]?|sous-|gesamt)?(totals?|totale?s?|totaal|sum|summe|suma|somme|gesamt|jumla)\b`)
+
+// total reports whether a row is a total and not a payment: it has an amount or a label such as "Total", and names no party.
+// A total that is the sum of neither all rows above it nor those since the last total is a mistake, because rows are then
+// missing or misread.
+func (t *batchTable) total(where string, row sheet.Row) bool {
+	labelled := false
+	for i, cell := range row.Cells {
+		switch {
+		case cell == "", i < len(t.columns) && (t.columns[i] == csvNames.Amount || t.columns[i] == csvNames.Currency):
+		case totalLabel.MatchString(cell):
+			labelled = true
+		default:
+			return false
+		}
+	}
+	if t.text(row, csvNames.Amount) == "" {
+		return labelled
+	}
+	if t.rows.count > 0 { // the sums lack the rows with mistakes
+		return true
+	}
+	before := t.subtotalled
+	t.subtotalled = maps.Clone(t.rows.sums)
+	currency := strings.ToUpper(t.text(row, csvNames.Currency))
+	if only := t.rows.amounts(); currency == "" && len(only) == 1 {
+		currency = string(only[0].Currency)
+	}
+	if currency == "" && labelled {
+		t.rows.warn("a total without a currency was not checked")
+		return true
+	}
+	text, _ := t.amount(row, currency) // an ambiguous amount is "", which does not parse
+	stated, err := money.Parse(text, currency)
+	if sum := t.rows.sums[currency]; err != nil || stated.Minor != sum.Minor && stated.Minor != sum.Minor-before[currency].Minor {
+		t.rows.add(codeFormat, where, "looks like a total, but its amount is not the sum of the rows above it: correct it or delete it")
+	}
+	return true
+}

@@ -1,0 +1,76 @@
+// Package sheet reads tables as people save them: CSV in common dialects and encodings, and xlsx workbooks. It finds the
+// header below any title rows and skips empty rows. Its errors never quote a cell, which may hold personal data.
+package sheet
+
+import (
+	"bytes"
+	"strings"
+)
+
+// Limits of a table.
+const (
+	MaxTitleRows = 50       // rows above the header
+	MaxColumns   = 256      // cells in a row of a workbook
+	MaxUnpacked  = 64 << 20 // bytes of a workbook after decompression
+)
+
+// Row is one non-empty row.
+type Row struct {
+	Line  int      // in the file, from 1
+	Cells []string // without surrounding white space
+	// Shown has the cells as a spreadsheet displays them, while Cells has the stored values. It is nil for CSV.
+	Shown []string
+
+	longNumbers map[string]bool // values of the workbook that are stored as numbers with more digits than spreadsheets keep
+}
+
+// Format says how a table was stored.
+type Format struct {
+	Separator rune // 0 for a workbook
+	// GuessedEncoding reports that the file is not Unicode and was read as Windows-1252.
+	GuessedEncoding bool
+}
+
+// Visitor receives a table.
+type Visitor interface {
+	// IsHeader reports whether cells name the columns.
+	IsHeader(cells []string) bool
+	// Header receives the header and the rows above it. Reading stops if it returns false.
+	Header(format Format, header Row, above []Row) bool
+	// Row receives each row below the header. Reading stops if it returns false.
+	Row(Row) bool
+}
+
+// Error is why a table cannot be read.
+type Error struct {
+	Where string // such as "line 3" or "the file"
+	What  string // continues the sentence that Where begins
+}
+
+// Error implements error.
+func (e *Error) Error() string { return e.Where + " " + e.What }
+
+func fileError(what string) *Error { return &Error{"the file", what} }
+
+// ErrNoHeader means that the visitor recognised none of the first rows as the header.
+var ErrNoHeader = fileError("has no row that names the columns")
+
+// Read passes the table in content to v. The format is detected from the content.
+func Read(content []byte, v Visitor) *Error {
+	switch {
+	case bytes.HasPrefix(content, []byte("PK\x03\x04")):
+		return readWorkbook(content, v)
+	case bytes.HasPrefix(content, []byte("\xd0\xcf\x11\xe0")):
+		return fileError("is an xls workbook or is protected by a password: save it as xlsx without a password, or as CSV")
+	}
+	return readCSV(content, v)
+}
+
+// trim removes white space and invisible characters around each cell, and reports whether any cell has content.
+func trim(cells []string) (filled bool) {
+	for i, cell := range cells {
+		cells[i] = strings.TrimSpace(strings.Trim(strings.TrimSpace(cell), "\ufeff\u200b\u200e\u200f\u202a\u202c\u202d\x1a"))
+		filled = filled || cells[i] != ""
+	}
+	return filled
+}

@@ -1,0 +1,189 @@
+package sheet
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/xuri/excelize/v2"
+)
+
+// Further bounds on a workbook. An empty XML element takes far more memory than its few bytes.
+const (
+	maxSheets        = 64
+	maxElements      = 5_000_000 // in all worksheets
+	maxOtherElements = 1_500_000 // in the parts that are loaded whole, such as styles and shared strings
+)
+
+var errDamaged = fileError("is not an xlsx workbook, or is damaged: save it as xlsx or CSV")
+
+// readWorkbook reads the one visible worksheet that has a header.
+func readWorkbook(content []byte, v Visitor) (problem *Error) {
+	longNumbers := map[string]bool{}
+	if problem := checkArchive(content, longNumbers); problem != nil {
+		return problem
+	}
+	// Equal limits keep the library from writing temporary files.
+	book, err := excelize.OpenReader(bytes.NewReader(content), excelize.Options{UnzipSizeLimit: MaxUnpacked, UnzipXMLSizeLimit: MaxUnpacked})
+	if err != nil {
+		return errDamaged
+	}
+	defer book.Close()
+	names := book.GetSheetList()
+	switch {
+	case len(names) == 0:
+		return errDamaged
+	case len(names) > maxSheets:
+		return fileError(fmt.Sprintf("has more than %d worksheets", maxSheets))
+	}
+	table, headerLine := "", 0
+	for _, name := range names {
+		if visible, err := book.GetSheetVisible(name); err != nil || !visible {
+			continue
+		}
+		switch line := findHeaderRow(book, name, v); {
+		case line > 0 && table != "":
+			return fileError("has several worksheets with a table: send each as a file of its own")
+		case line > 0:
+			table, headerLine = name, line
+		}
+	}
+	if table == "" {
+		return ErrNoHeader
+	}
+	var above []Row
+	if failed := eachRow(book, table, func(row Row, hidden bool) bool {
+		row.longNumbers = longNumbers
+		switch {
+		case row.Line < headerLine:
+			above = append(above, row)
+			return true
+		case row.Line == headerLine:
+			return v.Header(Format{}, row, above)
+		case hidden:
+			problem = &Error{fmt.Sprintf("line %d", row.Line), "is hidden or filtered out, so it is unclear whether it counts: show it or delete it"}
+			return false
+		}
+		return v.Row(row)
+	}); failed != nil {
+		return failed
+	}
+	return problem
+}
+
+// findHeaderRow returns the line of a worksheet's header, or 0. A worksheet that cannot be read has none.
+func findHeaderRow(book *excelize.File, name string, v Visitor) (line int) {
+	tried := 0
+	_ = eachRow(book, name, func(row Row, _ bool) bool {
+		if v.IsHeader(row.Cells) {
+			line = row.Line
+		}
+		tried++
+		return line == 0 && tried <= MaxTitleRows
+	})
+	return line
+}
+
+// eachRow streams the non-empty rows of a worksheet until visit returns false. The library yields either stored or
+// displayed values, so two iterators run side by side.
+func eachRow(book *excelize.File, name string, visit func(row Row, hidden bool) bool) *Error {
+	stored, err := book.Rows(name)
+	if err != nil {
+		return errDamaged
+	}
+	defer stored.Close()
+	shown, err := book.Rows(name)
+	if err != nil {
+		return errDamaged
+	}
+	defer shown.Close()
+	for line := 1; stored.Next() && shown.Next(); line++ {
+		hidden := stored.GetRowOpts().Hidden
+		cells, err := stored.Columns(excelize.Options{RawCellValue: true})
+		if len(cells) > MaxColumns {
+			return &Error{fmt.Sprintf("line %d", line), fmt.Sprintf("has more than %d columns", MaxColumns)}
+		}
+		displayed, err2 := shown.Columns()
+		if err != nil || err2 != nil {
+			return errDamaged
+		}
+		row := Row{Line: line, Cells: cells, Shown: make([]string, len(cells))}
+		copy(row.Shown, displayed)
+		trim(row.Shown)
+		if trim(row.Cells) && !visit(row, hidden) {
+			return nil
+		}
+	}
+	if stored.Error() != nil {
+		return errDamaged
+	}
+	return nil
+}
+
+// checkArchive bounds the unpacked size and checks that all XML is well formed. The library's row iterator ends without an
+// error at malformed XML, which would drop the remaining rows.
+func checkArchive(content []byte, longNumbers map[string]bool) *Error {
+	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
+	if err != nil {
+		return errDamaged
+	}
+	tooLarge := fileError(fmt.Sprintf("is too large when unpacked (the limit is %d MiB): save it as CSV, or split it", MaxUnpacked>>20))
+	room := uint64(MaxUnpacked)
+	for _, part := range archive.File {
+		if part.UncompressedSize64 > room { // archive/zip fails on a part that is longer than it declares
+			return tooLarge
+		}
+		room -= part.UncompressedSize64
+	}
+	inSheets, inOthers := maxElements, maxOtherElements
+	for _, part := range archive.File {
+		budget := &inOthers
+		if strings.HasPrefix(part.Name, "xl/worksheets/") {
+			budget = &inSheets
+		}
+		if err := scanPart(part, budget, longNumbers); *budget < 0 {
+			return tooLarge
+		} else if err != nil && (strings.HasSuffix(part.Name, ".xml") || budget == &inSheets && !strings.HasSuffix(part.Name, ".bin")) {
+			return errDamaged
+		}
+	}
+	return nil
+}
+
+// scanPart subtracts the XML elements of a part from budget, and stops when that is used up. It also collects long numbers,
+// because the library's row iterator does not tell numbers from text.
+func scanPart(part *zip.File, budget *int, longNumbers map[string]bool) error {
+	r, err := part.Open()
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	decoder := xml.NewDecoder(r)
+	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
+	inNumber := false
+	for *budget >= 0 {
+		token, err := decoder.Token()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			return err
+		}
+		switch t := token.(type) {
+		case xml.StartElement:
+			if *budget--; t.Name.Local == "c" {
+				inNumber = !slices.ContainsFunc(t.Attr, func(a xml.Attr) bool { return a.Name.Local == "t" && a.Value != "n" })
+			}
+		case xml.CharData:
+			if inNumber && len(t) > significantDigits {
+				longNumbers[string(t)] = true
+			}
+		}
+	}
+	return nil
+}
