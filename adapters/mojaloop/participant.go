@@ -37,6 +37,8 @@ type Options struct {
 	// SignKey signs what is sent; nil signs nothing. VerifyKeys are the others' keys; nil verifies nothing.
 	SignKey    crypto.Signer
 	VerifyKeys jws.Keys
+	// UnsignedParties accepts PUT /parties without a signature although VerifyKeys is set.
+	UnsignedParties bool
 	// TLS is for connections to the hub; nil is the system's default.
 	TLS *tls.Config
 	// OAuth gets a bearer token for the hub's gateway; zero sends none.

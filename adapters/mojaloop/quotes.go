@@ -68,10 +68,10 @@ func (s *Server) putQuote(r *request) *fspiop.Error {
 	})
 }
 
-// id is the one in the path, in the form of its version.
+// id is the one in the path, in the form of any version.
 func (r *request) id() (string, *fspiop.Error) {
-	if !fspiop.IsCorrelationID(r.Headers.Version, r.ids[0]) {
-		return "", fspiop.NewError(fspiop.CodeValidation, "path ID: is no id of this version")
+	if !fspiop.IsCorrelationID(fspiop.V2_0, r.ids[0]) {
+		return "", fspiop.NewError(fspiop.CodeValidation, "path ID: is neither a UUID nor a ULID")
 	}
 	return r.ids[0], nil
 }

@@ -165,10 +165,8 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 	case len(body) > fspiop.MaxBodyBytes:
 		return nil, nil, fspiop.NewError(fspiop.CodeTooLargePayload, "the body is larger than 5 MiB")
 	}
-	if s.VerifyKeys != nil && jws.MustSign(r.Method) {
-		if err := jws.Verify(s.VerifyKeys, r.Method, uri, r.Header, body); err != nil {
-			return nil, nil, jws.AsProblem(err)
-		}
+	if err := s.verify(r, uri, path, body); err != nil {
+		return nil, nil, jws.AsProblem(err)
 	}
 	received := &request{Request: r, Headers: headers, Path: path, body: body}
 	for _, segment := range path.Rest {

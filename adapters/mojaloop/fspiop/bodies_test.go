@@ -208,7 +208,7 @@ func TestBodiesThatAreNone(t *testing.T) {
 		t.Errorf("unknown fields are tolerated, and of two the last counts: %+v, %v", got, problem)
 	}
 	ulid := `{"transferId":"01M7ZWV0ZJ778XXHQT9FCVFVJG","payeeFsp":"a","payerFsp":"b","amount":` + usd + `,"ilpPacket":"AYID","condition":` + cond + `,"expiration":` + when + `}`
-	if _, problem := DecodeTransfersPost(V1_1, []byte(ulid)); problem == nil || problem.Code != CodeValidation {
+	if _, problem := DecodeTransfersPost(V1_1, []byte(ulid)); problem != nil {
 		t.Errorf("a ULID in 1.1: %v", problem)
 	}
 	if _, problem := DecodeTransfersPost(V2_0, []byte(ulid)); problem != nil {

@@ -148,6 +148,8 @@ func CheckParty(version Version, idType, id, subID string) *Error {
 		return Errorf(CodeValidation, "path Type: %q is no type of party identifiers", Shorten(idType, 40))
 	case !between(id, 1, maxIdentifier):
 		return NewError(CodeValidation, "path ID: an identifier has 1 to 128 characters")
+	case id == "." || id == ".." || subID == "." || subID == "..": // they would change the path of a request to an account system
+		return NewError(CodeValidation, "path ID: . and .. are not identifiers")
 	case subID != "" && !between(subID, 1, maxIdentifier):
 		return NewError(CodeValidation, "path SubId: an identifier has 1 to 128 characters")
 	}

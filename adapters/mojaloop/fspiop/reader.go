@@ -193,8 +193,8 @@ func maybe[T any](n node, read func(node) T) *T {
 // The formats.
 
 func (n node) id() string {
-	version := n.r.version
-	return n.text(func(s string) bool { return IsCorrelationID(version, s) }, "an id (a UUID in lower case; a ULID from 2.0 on)")
+	// The reference SDK sends the ids of 2.0 in every version.
+	return n.text(func(s string) bool { return IsCorrelationID(V2_0, s) }, "an id (a UUID in lower case, or a ULID)")
 }
 
 func (n node) fsp() string { return n.length(1, maxFSPID) }

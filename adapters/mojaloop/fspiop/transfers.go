@@ -28,6 +28,15 @@ type TransfersPatch struct {
 	ExtensionList      *ExtensionList `json:"extensionList,omitempty"`
 }
 
+// transferState reads the state of a transfer. A switch reports a committed transfer as SETTLED once its settlement is done.
+func (n node) transferState() string {
+	const settled = "SETTLED"
+	if state := n.one(append([]string{settled}, transferStates...)); state != settled {
+		return state
+	}
+	return StateCommitted
+}
+
 // DecodeTransfersPost reads the body of POST /transfers.
 func DecodeTransfersPost(version Version, body []byte) (TransfersPost, *Error) {
 	return decode(version, body, func(r *reader, n node) TransfersPost {
@@ -50,7 +59,7 @@ func DecodeTransfersPut(version Version, body []byte) (TransfersPut, *Error) {
 		return TransfersPut{
 			Fulfilment:         n.optional("fulfilment").condition(),
 			CompletedTimestamp: n.optional("completedTimestamp").dateTime(),
-			TransferState:      n.required("transferState").one(transferStates),
+			TransferState:      n.required("transferState").transferState(),
 			ExtensionList:      r.extensions(n.optional("extensionList")),
 		}
 	})
@@ -61,7 +70,7 @@ func DecodeTransfersPatch(version Version, body []byte) (TransfersPatch, *Error)
 	return decode(version, body, func(r *reader, n node) TransfersPatch {
 		return TransfersPatch{
 			CompletedTimestamp: n.required("completedTimestamp").dateTime(),
-			TransferState:      n.required("transferState").one(transferStates),
+			TransferState:      n.required("transferState").transferState(),
 			ExtensionList:      r.extensions(n.optional("extensionList")),
 		}
 	})
