@@ -17,7 +17,7 @@ var (
 
 // batchParty returns the party of a row without the formatting that people add, and validates it.
 func batchParty(v *violations, typeField, kind, idField, id string) contract.Party {
-	party := contract.Party{Type: partyType(kind), ID: id}
+	party := contract.Party{Type: partyType(strings.TrimSpace(kind)), ID: id}
 	switch {
 	case party.Type == "MSISDN" && writtenPhone.MatchString(id):
 		// In +27 (0)71 the zero is dialled only within the country.

@@ -15,15 +15,20 @@ var totalLabel = regexp.MustCompile(`(?i)^(grand |sub[- ]?|sous-|gesamt)?(totals
 // A total that is the sum of neither all rows above it nor those since the last total is a mistake, because rows are then
 // missing or misread.
 func (t *batchTable) total(where string, row sheet.Row) bool {
-	labelled := false
+	labelled, otherNumbers := false, false
 	for i, cell := range row.Cells {
 		switch {
 		case cell == "", i < len(t.columns) && (t.columns[i] == csvNames.Amount || t.columns[i] == csvNames.Currency):
 		case totalLabel.MatchString(cell):
 			labelled = true
+		case strings.Trim(cell, "0123456789.,E+") == "": // a count, or the sum of another column
+			otherNumbers = true
 		default:
 			return false
 		}
+	}
+	if otherNumbers && !labelled {
+		return false
 	}
 	if t.text(row, csvNames.Amount) == "" {
 		return labelled
