@@ -23,7 +23,7 @@ func (a *app) loadSources(c *cobra.Command, s config.Sources) (*config.Loaded, e
 		s.File = a.env("PAYHUB_CONFIG")
 	}
 	s.Environ, s.Flags = a.Environ, c.Flags()
-	s.Warn = func(text string) { fmt.Fprintln(a.Err, "payhub: warning: "+text) }
+	s.Warn = a.warn
 	loaded, err := config.Load(s)
 	if err != nil {
 		return nil, usage("configuration", err.Error(), "payhub config show prints every key; docs/surface.md explains them")
@@ -31,14 +31,19 @@ func (a *app) loadSources(c *cobra.Command, s config.Sources) (*config.Loaded, e
 	return loaded, nil
 }
 
+func (a *app) warn(text string) { fmt.Fprintln(a.Err, "payhub: warning: "+text) }
+
 func (a *app) configShowCommand() *cobra.Command {
 	var file string
 	c := &cobra.Command{
-		Use: "show", Short: "print what is in force and where each value came from, secrets masked", Args: noArguments,
+		Use: "show", Short: "check the configuration, and print what is in force and where each value came from, secrets masked", Args: noArguments,
 		Example: "  payhub config show --config payhub.yaml\n  PAYHUB_ENGINE_PARTITIONS=3 payhub config show -o json",
 		RunE: func(c *cobra.Command, _ []string) error {
 			loaded, err := a.loadConfig(c, file, nil)
 			if err != nil {
+				return err
+			}
+			if err := checkStart(c.Context(), loaded, a.warn); err != nil {
 				return err
 			}
 			shown := loaded.Show()

@@ -124,6 +124,9 @@ func (e *tenantError) Error() string {
 	return "tenant " + e.tenant + ": " + e.key + ": " + e.cause.Error()
 }
 
+// Unwrap returns the cause.
+func (e *tenantError) Unwrap() error { return e.cause }
+
 // operator carries out what operators ask for over the gateway.
 type operator struct{ *sdk.Client }
 

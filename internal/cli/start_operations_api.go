@@ -18,12 +18,9 @@ import (
 // startOperationsAPI serves the operations API over the store, if there is one, and the job by which operators act. payments and box are nil
 // when the hub has no tenants. What it returns ends streams of events; the listener waits for them.
 func (n *node) startOperationsAPI(ctx context.Context, client *sdk.Client, store *ops.Store, payments *api.API, box *inbox.Inbox, mux *http.ServeMux) (end func(), err error) {
-	var kinds []contract.ActionKind
-	for _, name := range n.Operations.FourEyes {
-		if !slices.Contains(contract.ActionKinds(), contract.ActionKind(name)) {
-			return nil, failed("start", fmt.Sprintf("operations.fourEyes: there is no action %q", name), fmt.Sprintf("use any of %v", contract.ActionKinds()))
-		}
-		kinds = append(kinds, contract.ActionKind(name))
+	kinds, err := n.fourEyes()
+	if err != nil {
+		return nil, err
 	}
 	options := []operations.Option{
 		operations.Logger(n.log), operations.FourEyes(n.Operations.ApprovalTime, kinds...), operations.Actions(operator{client}, nil),
@@ -66,4 +63,16 @@ func (n *node) mayOperate(r *http.Request, _ string) error {
 	_, repair := gate(r, operations.Repair)
 	_, money := gate(r, operations.Money)
 	return errors.Join(repair, money)
+}
+
+// fourEyes returns the actions that need an approval.
+func (n *node) fourEyes() ([]contract.ActionKind, error) {
+	var kinds []contract.ActionKind
+	for _, name := range n.Operations.FourEyes {
+		if !slices.Contains(contract.ActionKinds(), contract.ActionKind(name)) {
+			return nil, failed("start", fmt.Sprintf("operations.fourEyes: there is no action %q", name), fmt.Sprintf("use any of %v", contract.ActionKinds()))
+		}
+		kinds = append(kinds, contract.ActionKind(name))
+	}
+	return kinds, nil
 }
