@@ -1,6 +1,7 @@
 package mojaloop
 
 import (
+	"context"
 	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
@@ -10,7 +11,9 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
+	"github.com/payhub/payhub/connectors/sdk"
 )
 
 func TestSettledCountsAsCommitted(t *testing.T) {
@@ -18,6 +21,35 @@ func TestSettledCountsAsCommitted(t *testing.T) {
 	w := b.ask("PUT", "/transfers/"+anID, `{"transferState":"SETTLED","fulfilment":"`+strings.Repeat("A", 43)+`"}`, nil)
 	if w.Code != http.StatusOK || len(b.log.received) != 1 || !strings.Contains(string(b.log.received[0].Variables), `"state":"COMMITTED"`) {
 		t.Errorf("%d %s, received %v", w.Code, w.Body, b.log.received)
+	}
+}
+
+// withTransfer is an engine in which every key leads to one incoming transfer.
+type withTransfer struct {
+	Engine
+	variables string
+}
+
+func (e withTransfer) Lookup(context.Context, sdk.OnceKey) (sdk.InstanceView, error) {
+	return sdk.InstanceView{Variables: []byte(e.variables)}, nil
+}
+
+func TestAConfirmationThatAgreesOpensNoException(t *testing.T) {
+	fulfilment := strings.Repeat("A", 43)
+	condition, err := ilp.Condition(fulfilment)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		state, credit, condition string
+		inInbox                  int
+	}{{"COMMITTED", "done", condition, 0}, {"ABORTED", "done", condition, 1}, {"COMMITTED", "unknown", condition, 1}, {"COMMITTED", "done", "other", 1}} {
+		b := newBench(t, nil)
+		b.engine = withTransfer{b.engine, `{"credit":{"outcome":"` + c.credit + `"},"body":{"condition":"` + c.condition + `"}}`}
+		w := b.ask("PUT", "/transfers/"+anID, `{"transferState":"`+c.state+`","fulfilment":"`+fulfilment+`"}`, func(h http.Header) { h.Set(fspiop.HeaderSource, "Hub") })
+		if w.Code != http.StatusOK || len(b.log.received) != c.inInbox {
+			t.Errorf("%+v: %d, %d messages in the inbox", c, w.Code, len(b.log.received))
+		}
 	}
 }
 

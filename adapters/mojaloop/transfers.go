@@ -87,7 +87,25 @@ func (s *Server) putTransfer(r *request) *fspiop.Error {
 		}
 		answer.Condition = condition
 	}
+	if s.confirmsCredit(r, id, answer) {
+		return nil
+	}
 	return s.receive(r, callback{key: id, unique: true, answer: answer, facts: contract.Facts{State: body.TransferState}})
+}
+
+// confirmsCredit reports whether a callback only confirms an incoming transfer that we credited. Mojaloop's switch sends one for
+// every transfer by default, and no flow waits for it. Anything that disagrees, or that cannot be checked now, goes to the inbox.
+func (s *Server) confirmsCredit(r *request, id string, answer contract.SchemeAnswer) bool {
+	if answer.State != fspiop.StateCommitted || answer.Condition == "" || !FromHub(s.HubIDs, r.Source) {
+		return false
+	}
+	view, err := s.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeTransfers, Key: id})
+	var t struct {
+		Body   fspiop.TransfersPost `json:"body"`
+		Credit contract.Result      `json:"credit"`
+	}
+	return err == nil && json.Unmarshal(view.Variables, &t) == nil &&
+		t.Credit.Outcome == contract.Done && t.Body.Condition == answer.Condition
 }
 
 // patchTransfer serves PATCH /transfers/{ID} (§6.7.3.3): how a transfer that we reserved ended. It is sent by the scheme itself.
