@@ -28,7 +28,7 @@ type batchFile struct {
 func readFile(r *http.Request) (f batchFile, p *Problem) {
 	kind, parameters, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err != nil || kind != "multipart/form-data" && kind != "application/json" {
-		return f, problem(http.StatusUnsupportedMediaType, codeFormat, "Content-Type must be multipart/form-data with a CSV or xlsx file in the field data, or application/json with an array")
+		return f, problem(http.StatusUnsupportedMediaType, codeFormat, "Content-Type must be multipart/form-data with a CSV file in the field data (or an xlsx file), or application/json with an array")
 	}
 	if e := r.Header.Get("Content-Encoding"); e != "" && e != "identity" {
 		return f, problem(http.StatusUnsupportedMediaType, codeFormat, "a compressed body is not taken")
