@@ -1,6 +1,7 @@
 package bpmn
 
 import (
+	"bytes"
 	"cmp"
 	"path"
 	"strings"
@@ -56,7 +57,10 @@ func parse(resourceName string, resource []byte) (doc *node, err error) {
 	case ".bpmn", ".xml":
 		doc, err = parseXML(resource)
 	case ".yaml", ".yml":
-		doc, err = parseYAML(resource)
+		text, marked := bytes.CutPrefix(resource, []byte("\ufeff"))
+		if doc, err = parseYAML(text); marked && err == nil {
+			doc.encoding = "a byte-order mark"
+		}
 	default:
 		return nil, &UnknownResourceError{resourceName}
 	}

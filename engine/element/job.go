@@ -75,6 +75,7 @@ func RaiseTooLarge(s *step.Step, job *state.Job) {
 // batch's worker and deadline.
 func AddToBatch(s *step.Step, batch *record.JobBatch, key int64, job *record.Job) {
 	job.Worker, job.Timeout, job.Deadline = batch.Worker, batch.Timeout, s.After(batch.Timeout)
+	job.CustomHeaders = withSecretInputs(s, job)
 	batch.JobKeys = append(batch.JobKeys, key)
 	batch.Jobs = append(batch.Jobs, *job)
 }

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"strings"
 
 	"github.com/payhub/payhub/engine/bpmn"
@@ -16,6 +17,9 @@ type Definition struct {
 	// number and did not check deployment bindings, and the definition may rely on both.
 	Legacy  bool
 	headers []record.Document // per element, of its job
+
+	// MentionsSecrets reports whether the model's text may have a reference to a secret.
+	MentionsSecrets bool
 }
 
 // processRow is a stored definition. Rows of the first release have no tail.
@@ -93,6 +97,7 @@ func (v *View) Definition(key int64) *Definition {
 
 func newDefinition(key int64, p *record.Process, graph *bpmn.Process) *Definition {
 	d := &Definition{Process: *p, Key: key, Graph: graph, headers: make([]record.Document, len(graph.Elements))}
+	d.MentionsSecrets = bytes.Contains(bytes.ReplaceAll(p.Resource, []byte{0}, nil), []byte("secrets.")) // without its zeros, UTF-16 reads as ASCII
 	for i, e := range graph.Elements {
 		if e.Task == nil {
 			continue

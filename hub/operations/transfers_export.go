@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"io"
 	"net/http"
+	"regexp"
 	"strings"
 	"time"
 
@@ -76,13 +77,21 @@ func (a *API) writeTransfers(ctx context.Context, w io.Writer, f ops.TransferFil
 // harmless hides secrets, and makes sure that no spreadsheet takes a cell for a formula: one that begins like a formula gets an apostrophe.
 func (a *API) harmless(columns, row []string) []string {
 	for i := range row {
-		cell := a.secrets.Value(columns[i], row[i])
-		row[i] = cell
-		if cell != "" && strings.ContainsRune("=+-@\t\r", rune(cell[0])) {
-			row[i] = "'" + cell
-		}
+		row[i] = asText(a.secrets.Value(columns[i], row[i]))
 	}
 	return row
+}
+
+// formulaStart matches where a spreadsheet may see a formula begin. One that splits at semicolons or tabs does not see our
+// quotes, so a cell can also begin after any separator or line break inside a value.
+var formulaStart = regexp.MustCompile(`(^|[,;|\t\r\n])([\p{Zs}"]*[=+\-@＝＋－＠])`)
+
+func asText(cell string) string {
+	cell = formulaStart.ReplaceAllString(cell, "$1'$2")
+	if strings.HasPrefix(cell, "\t") || strings.HasPrefix(cell, "\r") {
+		return "'" + cell
+	}
+	return cell
 }
 
 // timeOf writes a time in ms since the epoch; empty for 0.

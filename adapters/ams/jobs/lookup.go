@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"context"
+	"strings"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -31,7 +32,13 @@ func Lookup(systems Systems) sdk.Handler {
 }
 
 func lookUp(ctx context.Context, system ams.System, request contract.LookupRequest) ams.Outcome[ams.Party] {
-	outcome := system.LookupParty(ctx, ams.PartyID{Type: request.Party.Type, Identifier: request.Party.ID, SubID: request.Party.SubID})
+	id := ams.PartyID{Type: request.Party.Type, Identifier: request.Party.ID, SubID: request.Party.SubID}
+	outcome := system.LookupParty(ctx, id)
+	// The plus sign of a phone number is optional, and account systems store numbers with or without it.
+	if r, rejected := outcome.Rejection(); rejected && r.Code == ams.CodePartyNotFound && id.Type == "MSISDN" && strings.HasPrefix(id.Identifier, "+") {
+		id.Identifier = id.Identifier[1:]
+		outcome = system.LookupParty(ctx, id)
+	}
 	party, found := outcome.Value()
 	switch {
 	case !found:
