@@ -33,7 +33,7 @@ setup: ## install what is missing to build
 setup-test: ## install what is missing to build and test
 	@.ci/setup test
 
-test: build ## unit, scenario and property tests; whole hubs in process on a fake clock
+test: setup-test build ## unit, scenario and property tests; whole hubs in process on a fake clock
 	$(TEST_ENV) $(GO) run ./test/gate test
 
 test-integration: setup-test build ## real processes and servers: cluster, crash, upgrade, Kafka, PostgreSQL, clients, browser
