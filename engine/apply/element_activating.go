@@ -12,7 +12,7 @@ import (
 // parallel gateway that was placed takes up all that waited for it.
 func elementActivating(t *state.Tables, r *record.Record) {
 	v := r.Value.(*record.ProcessInstance)
-	element := t.Definition(v.ProcessDefinitionKey).Graph.Element(v.ElementID)
+	element := t.Definition(v.ProcessDefinitionKey).Graph.ElementOf(v.ElementID, v.BpmnElementType)
 	t.InsertElementInstance(&state.ElementInstance{
 		Key: r.Key, State: record.ElementActivating, ProcessDefinitionKey: v.ProcessDefinitionKey,
 		ElementIndex: int32(element.Index), ProcessInstanceKey: v.ProcessInstanceKey, FlowScopeKey: v.FlowScopeKey,
@@ -31,6 +31,10 @@ func elementActivating(t *state.Tables, r *record.Record) {
 	scope := t.ElementInstance(v.FlowScopeKey)
 	scope.Children++
 	switch {
+	case element.Parent.Loop != nil:
+		scope.Flows--
+		scope.Loop.Counter++
+		t.ElementInstance(r.Key).Loop.Counter = scope.Loop.Counter
 	case v.Origin&record.Placed != 0 && joins(element):
 		for _, flow := range element.Incoming {
 			taken := t.TakenFlows(scope.Key, element.Index, flow.Index)
@@ -38,6 +42,16 @@ func elementActivating(t *state.Tables, r *record.Record) {
 			scope.Flows -= int32(taken)
 		}
 	case v.Origin&record.Placed != 0:
+	case element.Type != bpmn.ParallelGateway && len(element.Parent.InclusiveGateways) > 0:
+		for _, flow := range element.Incoming { // an inclusive gateway takes a token from each flow that has one
+			if t.TakenFlows(scope.Key, element.Index, flow.Index) > 0 {
+				t.AddTakenFlow(scope.Key, element.Index, flow.Index, -1)
+				scope.Flows--
+				if element.Type != bpmn.InclusiveGateway {
+					break
+				}
+			}
+		}
 	case joins(element):
 		for _, flow := range element.Incoming {
 			t.AddTakenFlow(scope.Key, element.Index, flow.Index, -1)

@@ -15,9 +15,15 @@ func elementEnded(t *state.Tables, r *record.Record) {
 	if r.Intent == record.ElementTerminated {
 		// What completes has taken its event and joined its flows.
 		t.DeleteProcessEvent(e.Key)
-		if element.Type == bpmn.ProcessElement || element.Type == bpmn.SubProcess {
+		if len(element.Starts) > 0 {
 			t.DeleteTakenFlows(e.Key)
 		}
+	}
+	if e.Interrupter != 0 {
+		t.DeleteProcessEvent(e.Interrupter)
+	}
+	if element.Loop != nil {
+		t.DeleteLoopItems(e.Key)
 	}
 	t.DeleteElementInstance(e)
 	if e.RootKey != 0 {
@@ -34,8 +40,12 @@ func elementEnded(t *state.Tables, r *record.Record) {
 	if scope := t.ElementInstance(e.FlowScopeKey); e.FlowScopeKey >= 0 && scope != nil {
 		scope.Children--
 		if r.Intent == record.ElementCompleted && element.Event == bpmn.EventTerminate {
-			scope.Interrupted, scope.Flows = true, 0
-			t.DeleteTakenFlows(scope.Key)
+			interrupt(t, scope, 0)
+		}
+		if e.Loop.Counter > 0 && element.Loop == nil && r.Intent == record.ElementCompleted {
+			scope.Loop.Completed++
+		} else if e.Loop.Counter > 0 && element.Loop == nil {
+			scope.Loop.Terminated++
 		}
 		t.PutElementInstance(scope)
 	}

@@ -17,7 +17,7 @@ func sequenceFlowTaken(t *state.Tables, r *record.Record) {
 	t.PutElementInstance(scope)
 	graph := t.Definition(v.ProcessDefinitionKey).Graph
 	flow := graph.Flow(v.ElementID)
-	if joins(flow.Target) {
+	if joins(flow.Target) || len(flow.Target.Parent.InclusiveGateways) > 0 { // an inclusive gateway needs to know every token
 		t.AddTakenFlow(scope.Key, flow.Target.Index, flow.Index, 1)
 	}
 }

@@ -30,6 +30,9 @@ func buildProcess(m *model, n *node) (*Process, error) {
 	b.collect(n, ProcessElement, nil)
 	b.connect()
 	for i, e := range slices.Backward(b.process.Elements) {
+		if e.Loop != nil {
+			continue
+		}
 		node := b.order[i]
 		b.mappings(node, e)
 		b.starts(e)
@@ -40,13 +43,30 @@ func buildProcess(m *model, n *node) (*Process, error) {
 	return b.process, b.err
 }
 
-// collect adds an element and all below it in document order.
-func (b *builder) collect(n *node, t ElementType, parent *Element) {
+// add adds an element. An id leads to the first element of its node.
+func (b *builder) add(n *node, t ElementType, parent *Element) *Element {
 	e := &Element{Index: len(b.order), ID: n.id(), Name: n.value("name"), Type: t, Parent: parent}
 	b.order = append(b.order, n)
-	b.elements[n] = e
 	b.process.Elements = append(b.process.Elements, e)
-	b.process.byID[e.ID] = e
+	if b.elements[n] == nil {
+		b.elements[n], b.process.byID[e.ID] = e, e
+	}
+	return e
+}
+
+// collect adds an element and all below it in document order.
+func (b *builder) collect(n *node, t ElementType, parent *Element) {
+	if t == SubProcess && n.isSet("triggeredByEvent", false) {
+		t = EventSubProcess
+	}
+	var e *Element
+	if loop := n.child(bpmnNamespace, loopName); loop != nil {
+		body := b.body(n, loop, parent)
+		e = b.add(n, t, body)
+		body.Loop.Inner = e
+	} else {
+		e = b.add(n, t, parent)
+	}
 	if !isScope(n) {
 		return
 	}
@@ -92,6 +112,11 @@ func (b *builder) starts(e *Element) {
 	e.Parent.Starts = append(e.Parent.Starts, e)
 	if eventOf(b.order[e.Index]) == EventNone {
 		e.Parent.NoneStart = e
+	}
+	if sub := e.Parent; sub.Type == EventSubProcess {
+		e.Interrupting = b.order[e.Index].isSet("isInterrupting", true)
+		sub.Interrupting = e.Interrupting
+		sub.Parent.EventSubProcesses = slices.Insert(sub.Parent.EventSubProcesses, 0, sub)
 	}
 }
 

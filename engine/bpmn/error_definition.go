@@ -25,7 +25,7 @@ func checkErrorDefinition(m *model, n *node) {
 // would catch the same error.
 func checkErrorCatches(m *model, activity *node) {
 	count := map[string]int{}
-	for _, event := range m.attached[activity] {
+	for _, event := range m.catching(activity) {
 		if eventOf(event) != EventError {
 			continue
 		}

@@ -30,6 +30,7 @@ var kinds = map[string]kind{
 	"callActivity":           {CallActivity, checkCallActivity, buildCallActivity},
 	"subProcess":             {SubProcess, checkSubProcess, nil},
 	"exclusiveGateway":       {ExclusiveGateway, checkExclusiveGateway, buildExclusiveGateway},
+	"inclusiveGateway":       {InclusiveGateway, checkInclusiveGateway, buildInclusiveGateway},
 	"parallelGateway":        {ParallelGateway, nil, nil},
 	"eventBasedGateway":      {EventBasedGateway, checkEventBasedGateway, buildEventBasedGateway},
 }
@@ -109,7 +110,7 @@ func (m *model) checkBPMN(n *node) {
 	case "errorEventDefinition":
 		checkErrorDefinition(m, n)
 	case "multiInstanceLoopCharacteristics":
-		m.fail(n, notYet, "Multi-instance activities")
+		checkLoop(m, n)
 	default:
 		m.checkNode(n)
 	}
@@ -139,7 +140,7 @@ func (m *model) checkNode(n *node) {
 	if n.isSet("isForCompensation", false) {
 		m.fail(n, notYet, "Compensation handlers")
 	}
-	m.sameNames(n, m.attached[n], everyEvent)
+	m.sameNames(n, m.catching(n), everyEvent)
 	checkErrorCatches(m, n)
 	if k.check != nil {
 		k.check(m, n)

@@ -51,7 +51,7 @@ func passes(e *Element) bool {
 		return true
 	}
 	switch e.Type {
-	case Task, ManualTask, ExclusiveGateway, ParallelGateway, SubProcess:
+	case Task, ManualTask, ExclusiveGateway, ParallelGateway, InclusiveGateway, SubProcess:
 		return true
 	case StartEvent, EndEvent, IntermediateThrowEvent:
 		return e.Event == EventNone

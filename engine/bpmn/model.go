@@ -106,6 +106,8 @@ type Scope struct {
 	Starts []*Element
 	// EventSubProcesses are the event sub-processes that lie directly in it.
 	EventSubProcesses []*Element
+	// InclusiveGateways are the inclusive gateways that lie directly in it.
+	InclusiveGateways []*Element
 }
 
 // Work is what an activity has others do.
@@ -116,6 +118,8 @@ type Work struct {
 	Called *CalledElement
 	// Script is what a script task without a job evaluates.
 	Script *Script
+	// Loop is set for a multi-instance body.
+	Loop *Loop
 }
 
 // Catch is what an event or a receive task waits for, or an end event throws.

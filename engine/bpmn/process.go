@@ -18,6 +18,8 @@ func checkProcess(m *model, n *node) {
 		m.fail(n, "Multiple none start events are not allowed")
 	}
 	m.sameNames(n, starts, distinctMessages)
+	m.sameNames(n, m.catching(n), everyEvent)
+	checkErrorCatches(m, n)
 }
 
 // messageScope says whether one message behind two events counts as the same

@@ -11,7 +11,7 @@ func checkSequenceFlow(m *model, n *node) {
 	if source != nil && target != nil && source.parent != target.parent {
 		m.fail(n, "A sequence flow must not cross the border of a sub-process, as from '%s' to '%s'", source.id(), target.id())
 	}
-	if source == nil || source.name != "exclusiveGateway" {
+	if source == nil || source.name != "exclusiveGateway" && source.name != "inclusiveGateway" {
 		return
 	}
 	conditional := n.child(bpmnNamespace, "conditionExpression") != nil

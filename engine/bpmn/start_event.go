@@ -8,7 +8,7 @@ func checkStartEvent(m *model, n *node) {
 		return
 	}
 	if eventOf(n) == EventTimer {
-		m.checkTimerOf(n, n.definitions[0], evaluated)
+		m.checkTimerOf(n, n.definitions[0], timerDepth(!n.parent.isSet("triggeredByEvent", false)))
 	}
 	if n.parent.name != "process" {
 		return // its sub-process says which types it may have

@@ -77,6 +77,10 @@ var knownDifferences = map[string]string{
 	"TestScenarios/deploy/several": "elements that are still to come are refused with our own text, and a condition on a " +
 		"flow from another node than a gateway is not reported beside other errors",
 	"TestScenarios/static_values/nested-outputs-over-a-number": "a nested output replaces a value that is no context; Zeebe loses the output and stores null",
+	"TestScenarios/inclusive_gateway/branch-leaves-last":       "the join continues when the last token that could reach it goes elsewhere; Zeebe waits for ever",
+	"TestScenarios/multi_instance/at-once-with-condition":      "no iteration begins after the completion condition holds; Zeebe leaves one active in a completed body",
+	"TestScenarios/multi_instance/output-collection-replaced":  "an output collection that is no list is reported as one of size 0",
+	"TestScenarios/event_sub_process/nested-rethrown":          "a boundary event catches an error from the event sub-process of its activity; Zeebe raises an incident",
 	"TestScenarios/deploy/flow-target":                         "a flow to nowhere is told by element; Zeebe stops at its XML schema",
 }
 

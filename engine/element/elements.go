@@ -6,6 +6,9 @@ import "github.com/payhub/payhub/engine/bpmn"
 var behaviours = [...]behaviour{
 	bpmn.ProcessElement:         process{},
 	bpmn.SubProcess:             subProcess{},
+	bpmn.EventSubProcess:        eventSubProcess{},
+	bpmn.MultiInstanceBody:      multiInstanceBody{},
+	bpmn.InclusiveGateway:       inclusiveGateway{},
 	bpmn.StartEvent:             startEvent{},
 	bpmn.IntermediateCatchEvent: intermediateCatchEvent{},
 	bpmn.BoundaryEvent:          boundaryEvent{},

@@ -37,7 +37,9 @@ func (endEvent) complete(x *Execution) *Failure {
 	}
 	x.completed(nil)
 	if x.Element.Event == bpmn.EventTerminate {
-		x.scope().terminateChildren() // the scope completes when the last one has ended
+		scope := x.scope()
+		scope.unsubscribeFrom(func(id string) bool { return !isBoundaryOf(scope.Element, id) })
+		scope.terminateChildren() // the scope completes when the last one has ended
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package element
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/engine/bpmn"
@@ -18,7 +19,11 @@ func throwError(x *Execution, code, message string, variables record.Document) *
 	for key := x.Key; key >= 0; {
 		e := x.View.ElementInstance(key)
 		_, element := x.View.Element(e)
-		if boundary := catcher(element, code, &others); boundary != nil && Trigger(x.Step, key, boundary.ID, variables) {
+		events := element.Boundary
+		if len(element.EventSubProcesses) > 0 && !e.Interrupted {
+			events = slices.Concat(events, eventStarts(element))
+		}
+		if boundary := catcher(events, code, &others); boundary != nil && Trigger(x.Step, key, boundary.ID, variables) {
 			return nil
 		}
 		key = e.FlowScopeKey
@@ -39,10 +44,10 @@ func throwError(x *Execution, code, message string, variables record.Document) *
 	return &Failure{Type: record.ErrorTypeUnhandledErrorEvent, Message: text}
 }
 
-// catcher finds the boundary event that catches a code: the one that names it, else the one that
+// catcher finds the event that catches a code: the one that names it, else the one that
 // catches all. The codes of those that do not are added to others.
-func catcher(e *bpmn.Element, code string, others *[]string) (all *bpmn.Element) {
-	for _, b := range e.Boundary {
+func catcher(events []*bpmn.Element, code string, others *[]string) (all *bpmn.Element) {
+	for _, b := range events {
 		switch {
 		case b.Error == nil:
 		case b.Error.Code == nil:

@@ -17,6 +17,9 @@ func Trigger(s *step.Step, instance int64, target string, variables record.Docum
 	}
 	x := execution(s, s.View.ElementInstance(instance))
 	element := x.Definition.Graph.Element(target)
+	if element.StartsEventSubProcess() {
+		return x.triggerEventSubProcess(element, variables)
+	}
 	if element.Type == bpmn.BoundaryEvent && !element.Interrupting {
 		x.activateBoundary(element, variables)
 		return true
@@ -30,12 +33,14 @@ func Trigger(s *step.Step, instance int64, target string, variables record.Docum
 	return true
 }
 
-// triggering lets an event wait at the instance until the instance takes it.
-func (x *Execution) triggering(target string, variables record.Document) {
-	x.Emit(x.NextKey(), record.ProcessEventTriggering, &record.ProcessEvent{
+// triggering lets an event wait at the instance until the instance takes it, and returns its key.
+func (x *Execution) triggering(target string, variables record.Document) int64 {
+	key := x.NextKey()
+	x.Emit(key, record.ProcessEventTriggering, &record.ProcessEvent{
 		ScopeKey: x.Key, ProcessDefinitionKey: x.Value.ProcessDefinitionKey, ProcessInstanceKey: x.Value.ProcessInstanceKey,
 		TargetElementID: target, Variables: variables, TenantID: x.Value.TenantID,
 	})
+	return key
 }
 
 // activateBoundary makes a boundary event of the instance active and has it completed.
@@ -65,7 +70,7 @@ func (x *Execution) mapEventOutputs() *Failure {
 	if len(x.Element.Outputs) > 0 {
 		doc, failure := x.mapAll(x.Element.Outputs, true)
 		if failure == nil {
-			x.propagate(x.Value.FlowScopeKey, doc)
+			x.propagate(x.outputScope(), doc)
 		}
 		return failure
 	}
@@ -93,7 +98,7 @@ func Waits(s *step.Step, instance int64) bool {
 		return false
 	}
 	scope := s.View.ElementInstance(e.FlowScopeKey)
-	return e.FlowScopeKey < 0 || scope != nil && scope.Open()
+	return e.FlowScopeKey < 0 || scope != nil && scope.Admits(instance)
 }
 
 // Scope lets an expression read the variables that an element instance sees.

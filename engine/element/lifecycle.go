@@ -11,7 +11,7 @@ import (
 // one whose activation failed before. The command is void if its scope is ending.
 func Activate(s *step.Step, key int64, v *record.ProcessInstance) {
 	definition := s.View.Definition(v.ProcessDefinitionKey)
-	x := &Execution{Step: s, Definition: definition, Element: definition.Graph.Element(v.ElementID), Key: key, Value: v}
+	x := &Execution{Step: s, Definition: definition, Element: definition.Graph.ElementOf(v.ElementID, v.BpmnElementType), Key: key, Value: v}
 	existing := (*state.ElementInstance)(nil)
 	if key > 0 {
 		existing = s.View.ElementInstance(key)
@@ -24,6 +24,12 @@ func Activate(s *step.Step, key int64, v *record.ProcessInstance) {
 			x.Key = s.NextKey()
 		}
 		x.Emit(x.Key, record.ElementActivating, v)
+		if parent := x.Element.Parent; parent != nil && parent.Loop != nil {
+			x.beginIteration(parent.Loop)
+			if !parent.Loop.Sequential { // one starts the next, so that a long collection spreads over many decisions
+				defer x.scope().startIteration()
+			}
+		}
 		if x.orphaned() {
 			Terminate(s, x.Key)
 			return
@@ -45,11 +51,14 @@ func canActivate(x *Execution) bool {
 		return true
 	}
 	scope := x.View.ElementInstance(x.Value.FlowScopeKey)
-	if scope == nil || !scope.Open() {
+	if scope == nil || !scope.Admits(x.Key) {
 		return false
 	}
 	if root := x.View.Root(x.Value.ProcessInstanceKey); root != nil && root.Terminating() {
 		return false // otherwise a call hierarchy could grow faster than it is terminated
+	}
+	if x.Element.Type == bpmn.InclusiveGateway && x.Value.Origin&record.Placed == 0 {
+		return x.joinReady(scope.Key)
 	}
 	if x.Element.Type == bpmn.ParallelGateway && x.Value.Origin&record.Placed == 0 {
 		for _, flow := range x.Element.Incoming {
@@ -75,12 +84,12 @@ func Complete(s *step.Step, key int64) {
 	if e == nil || e.State != record.ElementActivated && e.State != record.ElementCompleting {
 		return
 	}
-	if scope := s.View.ElementInstance(e.FlowScopeKey); e.FlowScopeKey >= 0 && (scope == nil || !scope.Open()) {
+	if scope := s.View.ElementInstance(e.FlowScopeKey); e.FlowScopeKey >= 0 && (scope == nil || !scope.Admits(key)) {
 		return
 	}
 	x := execution(s, e)
 	if e.State == record.ElementActivated {
-		if e.Children > 0 || e.Flows > 0 {
+		if e.Children > 0 || e.Flows > 0 { // so it is while an event sub-process runs
 			return
 		}
 		if event := s.View.ProcessEvent(key); event != nil && isBoundaryOf(x.Element, event.TargetElementID) {
@@ -118,7 +127,12 @@ func (x *Execution) passThrough() {
 // completed records the end of the instance and takes the given flows; without any, its
 // execution path ends here.
 func (x *Execution) completed(flows []*bpmn.SequenceFlow) {
+	if loop := x.Element.Parent.Loop; loop != nil {
+		x.raise(x.endIteration(loop))
+		return
+	}
 	x.Emit(x.Key, record.ElementCompleted, x.Value)
+	defer x.retryJoins()
 	for _, flow := range flows {
 		x.take(flow)
 	}
@@ -146,6 +160,7 @@ func (x *Execution) terminated() {
 	if scope == nil {
 		return
 	}
+	defer x.retryJoins()
 	if event != nil && scope.instance().Open() {
 		if target := x.Definition.Graph.Element(event.TargetElementID); target != nil && target.Type == bpmn.BoundaryEvent {
 			x.activateBoundary(target, event.Variables)

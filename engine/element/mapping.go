@@ -191,12 +191,20 @@ func (x *Execution) mapOutputs() *Failure {
 		x.setLocal(x.Key, brought)
 		doc, failure := x.mapAll(x.Element.Outputs, true)
 		if failure == nil {
-			x.propagate(x.Value.FlowScopeKey, doc)
+			x.propagate(x.outputScope(), doc)
 		}
 		return failure
 	}
 	x.propagate(x.Key, brought)
 	return nil
+}
+
+// outputScope is where mapped outputs start to propagate. An iteration keeps those that it has as local variables.
+func (x *Execution) outputScope() int64 {
+	if x.Element.Parent.Loop != nil {
+		return x.Key
+	}
+	return x.Value.FlowScopeKey
 }
 
 // isBoundaryOf tells whether the id is that of a boundary event of the element.

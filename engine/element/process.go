@@ -30,6 +30,7 @@ func (x *Execution) startingEvent() *state.ProcessEvent {
 }
 
 func (process) complete(x *Execution) *Failure {
+	x.unsubscribe()
 	last := x.last()
 	x.Emit(x.Key, record.ElementCompleted, x.Value)
 	x.ended(record.InstanceCompleted, last)
@@ -40,6 +41,7 @@ func (process) complete(x *Execution) *Failure {
 }
 
 func (process) terminate(x *Execution) {
+	x.unsubscribe()
 	if !x.terminateChildren() {
 		x.instanceTerminated()
 	}
@@ -55,9 +57,14 @@ func (process) childTerminated(x *Execution) {
 	x.completeIfIdle()
 }
 
-// completeIfIdle has a scope completed in which nothing goes on any more.
+// completeIfIdle has a scope completed in which nothing goes on any more, or starts the event
+// sub-process that has interrupted it.
 func (x *Execution) completeIfIdle() {
-	if e := x.instance(); e.Active() && e.Children == 0 && e.Flows == 0 {
+	switch e := x.instance(); {
+	case !e.Active() || e.Children > 0 || e.Flows > 0:
+	case e.Interrupter != 0 && x.View.ProcessEvent(e.Interrupter) != nil:
+		x.startEventSubProcess(e.Interrupter)
+	default:
 		x.requestCompletion()
 	}
 }

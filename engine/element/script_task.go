@@ -1,7 +1,5 @@
 package element
 
-import "github.com/payhub/payhub/engine/record"
-
 // scriptTask evaluates a FEEL expression or, without one, has a worker do a job.
 type scriptTask struct{ serviceTask }
 
@@ -17,9 +15,7 @@ func (t scriptTask) activate(x *Execution) *Failure {
 	if failure != nil {
 		return failure
 	}
-	var b record.Builder
-	b.Add(script.ResultVariable, 0, value.AppendJSON(nil))
-	result := b.Document()
+	result := variable(script.ResultVariable, value)
 	if failure := checkSize(result); failure != nil {
 		return failure
 	}

@@ -10,8 +10,18 @@ func (startEvent) activate(x *Execution) *Failure {
 }
 
 func (startEvent) complete(x *Execution) *Failure {
-	if failure := x.mapEventOutputs(); failure != nil {
+	mapped := x.mapEventOutputs
+	if x.Element.StartsEventSubProcess() {
+		mapped = x.mapOutputs
+	}
+	if failure := mapped(); failure != nil {
 		return failure
+	}
+	// The scope subscribes only now, because a correlation key may be among the start event's variables.
+	if starts := eventStarts(x.Element.Parent); len(starts) > 0 {
+		if failure := x.scope().subscribeTo(starts); failure != nil {
+			return failure
+		}
 	}
 	x.completed(x.Element.Outgoing)
 	return nil

@@ -16,8 +16,9 @@ type opening struct {
 
 // subscribe opens the timers and message subscriptions of everything the instance waits for.
 // All expressions are evaluated first: either all are opened or none.
-func (x *Execution) subscribe() *Failure {
-	events := catchEvents(x.Element)
+func (x *Execution) subscribe() *Failure { return x.subscribeTo(catchEvents(x.Element)) }
+
+func (x *Execution) subscribeTo(events []*bpmn.Element) *Failure {
 	if len(events) == 0 {
 		return nil
 	}
@@ -79,7 +80,7 @@ func (x *Execution) evaluate(e *bpmn.Element) (o opening, failure *Failure) {
 
 // openMessage opens a message subscription: here, and at the partition of its correlation key.
 func (x *Execution) openMessage(o opening) {
-	interrupting := o.element.Type != bpmn.BoundaryEvent || o.element.Interrupting
+	interrupting := o.element.Type != bpmn.BoundaryEvent && o.element.Type != bpmn.StartEvent || o.element.Interrupting
 	key := x.NextKey()
 	x.Emit(key, record.ProcessMessageSubscriptionCreating, &record.ProcessMessageSubscription{
 		ProcessInstanceKey: x.Value.ProcessInstanceKey, ElementInstanceKey: x.Key, BpmnProcessID: x.Value.BpmnProcessID,
@@ -104,12 +105,18 @@ func (x *Execution) openTimer(o opening) {
 
 // unsubscribe closes what the instance still waits for.
 func (x *Execution) unsubscribe() {
-	if len(catchEvents(x.Element)) == 0 {
-		return
+	if len(catchEvents(x.Element))+len(x.Element.EventSubProcesses) > 0 {
+		x.unsubscribeFrom(func(string) bool { return true })
 	}
+}
+
+// unsubscribeFrom closes the subscriptions of the events whose ids match.
+func (x *Execution) unsubscribeFrom(matches func(id string) bool) {
 	var timers []*state.Timer
 	x.View.TimersOf(x.Key, func(t *state.Timer) bool {
-		timers = append(timers, t)
+		if matches(t.TargetElementID) {
+			timers = append(timers, t)
+		}
 		return true
 	})
 	for _, t := range timers {
@@ -117,7 +124,7 @@ func (x *Execution) unsubscribe() {
 	}
 	var open []*state.ProcessMessageSubscription
 	x.View.ProcessMessageSubscriptionsOf(x.Key, func(s *state.ProcessMessageSubscription) bool {
-		if !s.Closing {
+		if !s.Closing && matches(s.ElementID) {
 			open = append(open, s)
 		}
 		return true

@@ -13,7 +13,7 @@ import (
 // are Zeebe's where it has one.
 func (m *modification) check() (reason string) {
 	for _, check := range []func() string{
-		m.checkElements, m.checkEventGateways, m.checkTerminated, m.checkAncestors, m.checkScopes, m.checkVariables, m.checkRequired,
+		m.checkElements, m.checkEventGateways, m.checkTerminated, m.checkAncestors, m.checkScopes, m.checkMissing, m.checkVariables, m.checkRequired,
 	} {
 		if reason = check(); reason != "" {
 			return fmt.Sprintf("Expected to modify instance of process '%s' but %s", m.definition.BpmnProcessID, reason)
@@ -47,6 +47,7 @@ var activatable = []bpmn.ElementType{
 	bpmn.SubProcess, bpmn.IntermediateCatchEvent, bpmn.EndEvent, bpmn.ServiceTask, bpmn.ReceiveTask, bpmn.ManualTask,
 	bpmn.Task, bpmn.ExclusiveGateway, bpmn.ParallelGateway, bpmn.EventBasedGateway, bpmn.CallActivity,
 	bpmn.SendTask, bpmn.ScriptTask, bpmn.BusinessRuleTask, bpmn.UserTask, bpmn.IntermediateThrowEvent,
+	bpmn.MultiInstanceBody, bpmn.InclusiveGateway,
 }
 
 func (m *modification) checkElements() string {
@@ -177,6 +178,22 @@ func (m *modification) checkScopes() string {
 				"Please choose one as the ancestor scope key of the activation.", p.Element.ID, keys(there))
 		}
 		p.Scope, p.Missing = there[0], around
+	}
+	return ""
+}
+
+// checkMissing rejects an activation that would have to create a scope that only a collection or an event can start.
+func (m *modification) checkMissing() string {
+	for _, p := range m.placements {
+		for _, e := range p.Missing {
+			switch {
+			case e.Loop != nil || e.Parent.Loop != nil:
+				return fmt.Sprintf("it contains one or more activate instructions that would result in the activation of "+
+					"multi-instance element '%s', which is currently unsupported.", e.ID)
+			case e.Type == bpmn.EventSubProcess || len(e.EventSubProcesses) > 0:
+				return fmt.Sprintf("it would have to activate '%s', which is or contains an event sub-process. This is currently unsupported.", e.ID)
+			}
+		}
 	}
 	return ""
 }

@@ -24,7 +24,9 @@ type ElementInstance struct {
 	Tags                     []string
 	BusinessID               string
 	TenantID                 string
-	Interrupted              bool // a terminate end event has ended everything in this scope
+	Interrupted              bool  // a terminate event, an event sub-process or a completion condition has ended everything in this scope
+	Interrupter              int64 // the event sub-process that continues in an interrupted scope, 0 if none
+	Loop                     Loop
 	Usage
 }
 
@@ -45,9 +47,11 @@ func (e *ElementInstance) Fields(c *record.Codec) {
 	c.Strings(&e.Tags)
 	c.String(&e.BusinessID)
 	c.String(&e.TenantID)
-	if c.Tail(e.Usage != Usage{} || e.Interrupted) {
+	if c.Tail(e.Usage != Usage{} || e.Interrupted || e.Loop != Loop{}) {
 		e.Usage.fields(c)
 		c.Bool(&e.Interrupted)
+		c.Int(&e.Interrupter)
+		e.Loop.fields(c)
 	}
 }
 
@@ -56,6 +60,11 @@ func (e *ElementInstance) Active() bool { return e.State == record.ElementActiva
 
 // Open reports whether the elements in this scope may continue.
 func (e *ElementInstance) Open() bool { return e.Active() && !e.Interrupted }
+
+// Admits reports whether an element instance in this scope may continue.
+func (e *ElementInstance) Admits(child int64) bool {
+	return e.Open() || e.Active() && e.Interrupter == child && child > 0
+}
 
 // Terminating tells whether the instance is being terminated.
 func (e *ElementInstance) Terminating() bool { return e.State == record.ElementTerminating }

@@ -74,6 +74,7 @@ const (
 	tableMessageMemoryID
 	tableMessageMemoryExpiry
 	tableExporterStatus
+	tableLoopItem
 	tableCount
 )
 

@@ -22,8 +22,11 @@ func (v *View) ProcessEvent(scope int64) *ProcessEvent {
 }
 
 // InsertProcessEvent adds an event.
-func (t *Tables) InsertProcessEvent(e *ProcessEvent) {
-	t.overlay.insert(t.key(tableProcessEvent).num(e.ScopeKey), t.overlay.encode(e))
+func (t *Tables) InsertProcessEvent(e *ProcessEvent) { t.InsertProcessEventAt(e.ScopeKey, e) }
+
+// InsertProcessEventAt adds an event that waits at another element instance than the one that it hit.
+func (t *Tables) InsertProcessEventAt(instance int64, e *ProcessEvent) {
+	t.overlay.insert(t.key(tableProcessEvent).num(instance), t.overlay.encode(e))
 }
 
 // DeleteProcessEvent removes the event of a scope, if there is one.
