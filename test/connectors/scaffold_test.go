@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // binary gives the payhub to test: the one that PAYHUB_BIN names, or one that is built now, once.
@@ -96,7 +97,7 @@ func TestANewConnectorServesAJobWithinAMinute(t *testing.T) {
 	if seen := target.Seen(); !strings.Contains(got, `"reference":"p-`) || seen.Total() != 1 || !strings.Contains(seen.Heard, "Bearer a-token") {
 		t.Errorf("the process ended with %s; the target saw %+v", got, seen)
 	}
-	if total := time.Since(began); total > time.Minute {
+	if total := time.Since(began); testkit.TooSlow(total, time.Minute) {
 		t.Errorf("it took %s, a minute is allowed", total)
 	}
 	if err := connector.Stop(); err != nil {

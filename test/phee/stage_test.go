@@ -222,9 +222,6 @@ func (s *stage) startEngine() {
 	t.Cleanup(func() { _ = s.client.Close() })
 }
 
-// limit is how long anything is waited for: machines that test are busy.
-const limit = 60 * time.Second
-
 // advance moves the engine's clock.
 func (s *stage) advance(by time.Duration) {
 	s.t.Helper()
