@@ -60,6 +60,9 @@ func commandSurface(c *cobra.Command) []string {
 	}
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		lines = append(lines, fmt.Sprintf("flag %s --%s %s", c.CommandPath(), f.Name, f.Value.Type()))
+		if f.Value.Type() == "stringArray" { // given once, it is read as a string flag is
+			lines = append(lines, fmt.Sprintf("flag %s --%s string", c.CommandPath(), f.Name))
+		}
 		if f.Shorthand != "" {
 			lines = append(lines, fmt.Sprintf("flag %s --%s -%s", c.CommandPath(), f.Name, f.Shorthand))
 		}
