@@ -74,6 +74,7 @@ func (s *Step) PutOff() {
 	for _, command := range s.waiting() {
 		s.Defer(command)
 	}
+	s.behind = s.behind || s.putOff
 	s.forgetFollowUps()
 	s.Inbox.forget()
 }

@@ -7,7 +7,7 @@ import "github.com/payhub/payhub/engine/record"
 type Inbox struct {
 	mail       []record.Record // each is taken when those before it are through
 	taken      int             // how many of mail are
-	behind     bool            // there may be more that was put off than this decision takes up again
+	behind     bool            // commands wait for a later decision, and no send may overtake them
 	checkpoint int64           // made by this decision, 0 if none
 }
 

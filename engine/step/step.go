@@ -152,16 +152,25 @@ func (s *Step) append(r record.Record) {
 // FollowUp has a command processed after those that wait already, in this decision or, once it
 // has grown to its limit, in the next one. The value must not be changed any more.
 func (s *Step) FollowUp(key int64, intent record.Intent, value record.Value) {
+	s.followUps = append(s.followUps, s.caused(key, intent, value))
+}
+
+// caused makes a command whose source is the command being processed.
+func (s *Step) caused(key int64, intent record.Intent, value record.Value) record.Record {
 	command := record.NewCommand(key, intent, value)
 	command.SourcePosition, command.OperationReference = s.source, s.reference
-	s.followUps = append(s.followUps, command)
+	return command
 }
 
 // Send has a command processed by a partition: another one gets it once the batch is committed. It
 // takes effect there exactly once, in the order of the sends.
 func (s *Step) Send(partition int32, key int64, intent record.Intent, value record.Value) {
 	if partition == s.partition {
-		s.FollowUp(key, intent, value)
+		if s.behind { // an earlier send may be among what was put off
+			s.Defer(s.caused(key, intent, value))
+		} else {
+			s.FollowUp(key, intent, value)
+		}
 		return
 	}
 	send := record.Send{Partition: partition, Checkpoint: s.newestCheckpoint(), Record: record.NewCommand(key, intent, value)}
