@@ -13,7 +13,7 @@ LDFLAGS := -X main.version=$(VERSION)
 export CGO_ENABLED := 1
 # Without paths in the objects, every checkout shares one build cache.
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
-TEST_ENV := SEED=$(SEED) RAPID_SEED=$(SEED) RAPID_CHECKS=50 PAYHUB_BIN='$(CURDIR)/$(BIN)'
+TEST_ENV := SEED=$(SEED) RAPID_SEED=$(SEED) PAYHUB_BIN='$(CURDIR)/$(BIN)'
 
 .PHONY: console help run build test test-integration check format lint vet mod tidy generated compat shellcheck console-check generate bench torture setup setup-test clean
 

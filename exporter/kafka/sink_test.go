@@ -2,7 +2,6 @@ package kafka_test
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"maps"
 	"net"
@@ -12,12 +11,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/exporter/audit"
-	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
+
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestConsumersFindKeyHeadersAndText(t *testing.T) {
@@ -55,11 +56,7 @@ func TestNothingIsLostOrDisordered(t *testing.T) {
 	cluster := newFake(t, kfake.DefaultNumPartitions(3))
 	script := newScript(cluster)
 	number := 0
-	usual := flag.Lookup("rapid.checks").Value.String()
-	if err := flag.Set("rapid.checks", "15"); err != nil { // each makes a topic and several connections
-		t.Fatal(err)
-	}
-	defer func() { _ = flag.Set("rapid.checks", usual) }()
+	testkit.Checks(t, 15) // each makes a topic and several connections
 	rapid.Check(t, func(r *rapid.T) {
 		number++
 		s := kafka.Settings{

@@ -2,19 +2,20 @@ package opsstore_test
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"path/filepath"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"go.uber.org/goleak"
+	"pgregory.net/rapid"
+
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
-	"go.uber.org/goleak"
-	"pgregory.net/rapid"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // The one goroutine of the Kafka client's metrics never ends.
@@ -59,11 +60,7 @@ func send(t rapid.TB, store *ops.Store, records []record.Record, flushAfter func
 // few checks a property a few times only: each check costs databases of its own.
 func few(t *testing.T, checks int, property func(*rapid.T)) {
 	t.Helper()
-	usual := flag.Lookup("rapid.checks").Value.String()
-	if err := flag.Set("rapid.checks", fmt.Sprint(checks)); err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = flag.Set("rapid.checks", usual) }()
+	testkit.Checks(t, checks)
 	rapid.Check(t, property)
 }
 

@@ -1,6 +1,7 @@
 package testkit
 
 import (
+	"flag"
 	"os"
 	"strconv"
 	"testing"
@@ -55,3 +56,17 @@ func Seed(t testing.TB) uint64 {
 
 // TooSlow reports whether a duration misses its latency mark. Marks count only in `make torture`: on a busy machine anything can be slow.
 func TooSlow(took, mark time.Duration) bool { return Torturing() && took > mark }
+
+// Checks makes each property of this test run n cases, in every tier. The test must not be parallel.
+func Checks(t testing.TB, n int) {
+	t.Helper()
+	if testing.Short() {
+		n *= 5 // rapid runs a fifth under -short
+	}
+	const name = "rapid.checks"
+	usual := flag.Lookup(name).Value.String()
+	if err := flag.Set(name, strconv.Itoa(n)); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = flag.Set(name, usual) })
+}

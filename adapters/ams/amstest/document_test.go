@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/blnk/blnktest"
 	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
 	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 var update = flag.Bool("update", false, "write docs/ams-matrix.md")
@@ -30,11 +31,7 @@ const page = "../../../docs/ams-matrix.md"
 
 // What the documentation says about adapters is what the kit finds.
 func TestThePageOfTheMatrixIsTrue(t *testing.T) {
-	usual := flag.Lookup("rapid.checks").Value.String()
-	if err := flag.Set("rapid.checks", "15"); err != nil { // the adapters' own tests have more
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = flag.Set("rapid.checks", usual) })
+	testkit.Checks(t, 15) // the adapters' own tests have more
 	want := document(t)
 	if *update {
 		if err := os.WriteFile(filepath.FromSlash(page), []byte(want), 0o644); err != nil {

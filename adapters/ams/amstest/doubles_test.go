@@ -17,12 +17,13 @@ import (
 	"github.com/payhub/payhub/adapters/ams/amstest"
 	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // Failures of the random row are wanted here: they need no long search for the shortest example and no file to repeat them, and
 // whether a fault is found must not depend on luck.
 func TestMain(m *testing.M) {
-	for flagName, value := range map[string]string{"rapid.shrinktime": "1ms", "rapid.nofailfile": "true", "rapid.seed": "1", "rapid.checks": "100"} {
+	for flagName, value := range map[string]string{"rapid.shrinktime": "1ms", "rapid.nofailfile": "true", "rapid.seed": "1"} {
 		if err := flag.Set(flagName, value); err != nil {
 			panic(err)
 		}
@@ -49,6 +50,7 @@ func TestEveryBrokenDoubleFailsTheRowsThatAreAboutItsFault(t *testing.T) {
 }
 
 func TestTheRandomRowFindsCommonFaultsToo(t *testing.T) {
+	testkit.Checks(t, 100)
 	for _, double := range doubles {
 		if !double.random {
 			continue

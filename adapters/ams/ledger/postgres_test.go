@@ -1,7 +1,6 @@
 package ledger_test
 
 import (
-	"flag"
 	"fmt"
 	"sync"
 	"testing"
@@ -18,11 +17,7 @@ import (
 func TestTheReferenceLedgerKeepsTheContractOnPostgreSQL(t *testing.T) {
 	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
-	usual := flag.Lookup("rapid.checks").Value.String()
-	if err := flag.Set("rapid.checks", "15"); err != nil { // each history is a schema of its own; the file has them all
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = flag.Set("rapid.checks", usual) })
+	testkit.Checks(t, 15) // each history is a schema of its own; the file has them all
 	amstest.Run(t, server.New)
 }
 

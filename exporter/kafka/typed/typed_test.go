@@ -3,7 +3,6 @@ package typed_test
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"maps"
 	"os"
 	"reflect"
@@ -11,12 +10,14 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/exporter/kafka/recordpb"
-	"github.com/payhub/payhub/exporter/kafka/typed"
 	"github.com/twmb/avro"
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
+
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/exporter/kafka/recordpb"
+	"github.com/payhub/payhub/exporter/kafka/typed"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 var schema = avro.MustParse(typed.AvroSchema())
@@ -33,11 +34,7 @@ var forms = map[string]struct {
 // TestNothingOfARecordIsLost: whatever is in a record of whatever type, each form gives back its JSON. Zeebe's value types are in
 // their fields, payhub's own come as JSON.
 func TestNothingOfARecordIsLost(t *testing.T) {
-	usual := flag.Lookup("rapid.checks").Value.String()
-	if err := flag.Set("rapid.checks", "3"); err != nil { // of each value type
-		t.Fatal(err)
-	}
-	defer func() { _ = flag.Set("rapid.checks", usual) }()
+	testkit.Checks(t, 3) // of each value type
 	for _, valueType := range record.ValueTypes() {
 		if valueType == record.VariablesValue { // exporters get each variable alone
 			continue
