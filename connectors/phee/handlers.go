@@ -31,6 +31,7 @@ type Parts struct {
 	Scheme  mojaloop.Scheme   // the Mojaloop scheme; nil is none
 	Inbound *mojaloop.Inbound // what turns the scheme's answers into messages; needed with Scheme
 	Confirm mojaloop.Confirm  // asks payers; nil accepts what the channel sent
+	Outcome ams.Became        // waits for the scheme's final response, or is None for a payment that went another way; nil asks Scheme
 
 	Providers gsma.Providers  // mobile money providers; nil is none
 	MPESA     mpesa.Providers // M-PESA; nil is none
@@ -123,9 +124,16 @@ func (p Parts) Collector() mpesa.Connector {
 // became asks whoever carried a transfer what became of it.
 func (p Parts) became() ams.Became {
 	return func(ctx context.Context, tenant, transactionID string) contract.Result {
+		if p.Outcome != nil {
+			if outcome := p.Outcome(ctx, tenant, transactionID); outcome.Outcome != contract.None {
+				return outcome
+			}
+		}
 		if p.Providers != nil {
 			if _, has := p.Providers(tenant); has {
-				return p.GSMA().Became(ctx, tenant, transactionID)
+				if said := p.GSMA().Became(ctx, tenant, transactionID); said.Outcome != contract.None || p.Scheme == nil {
+					return said
+				}
 			}
 		}
 		if p.Scheme != nil {

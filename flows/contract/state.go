@@ -72,6 +72,8 @@ func (s Steps) Status() Status {
 		return s.released()
 	case s.Release.Outcome == Rejected:
 		return doubt(VarRelease, "the hold could not be released: "+s.Release.why())
+	case s.Release.Outcome == None && s.Credit.Outcome == Rejected && s.Credit.Source == SourceOperator:
+		return doubt(VarRelease, "an operator rejected the credit, but the hold is kept while the payee may be paid")
 	case s.Hold.Outcome == Done:
 		return Status{State: Reserved, Step: VarHold}
 	case s.Hold.Outcome == None:

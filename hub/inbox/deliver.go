@@ -2,6 +2,7 @@ package inbox
 
 import (
 	"context"
+	"errors"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -17,6 +18,9 @@ func (b *Inbox) deliver(ctx context.Context, job sdk.Job[variables]) sdk.Outcome
 	}
 	if settled {
 		return w.settle(w.s.Outcome, "")
+	}
+	if err := w.keepUnclaimed(ctx); err != nil {
+		return again(err)
 	}
 	same, err := w.answered(ctx)
 	if err != nil {
@@ -42,6 +46,19 @@ func (b *Inbox) deliver(ctx context.Context, job sdk.Job[variables]) sdk.Outcome
 	w.s.Instance = owner.key
 	w.s.Outcome, w.s.Next, w.s.Reason = contract.InboxBuffered, contract.InboxToCheck, "its instance has ended"
 	return w.done()
+}
+
+// keepUnclaimed makes a final response about a transfer findable for whoever is about to release the payment's hold.
+func (w *work) keepUnclaimed(ctx context.Context) error {
+	key, final := w.m.UnclaimedKey()
+	if !final {
+		return nil
+	}
+	err := w.engine.Bind(ctx, sdk.OnceKey{Tenant: w.m.Tenant, API: contract.APIUnclaimed, Key: key}, w.self)
+	if errors.Is(err, sdk.ErrKeyReused) {
+		return nil
+	}
+	return err
 }
 
 // later has the flow wait for as long as somebody may still come. A message whose payment is not known yet, because its alias may

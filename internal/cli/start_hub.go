@@ -37,7 +37,7 @@ func (n *node) startConnectors(ctx context.Context, client *sdk.Client, l *ledge
 	if err != nil {
 		return err
 	}
-	if err := n.serveJobs(ctx, client, "ams", n.accountSystemHandlers(fenced(systems, client))); err != nil {
+	if err := n.serveJobs(ctx, client, "ams", n.accountSystemHandlers(n.fenced(systems, client))); err != nil {
 		return err
 	}
 	return n.startReaper(ctx, client, systems, wallets)

@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/switchsim"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/config"
@@ -52,6 +53,7 @@ func (n *node) startPhee(ctx context.Context, client *sdk.Client, inbox shape.In
 		return err
 	case len(participants) > 0:
 		parts.Scheme = scheme.New(participants, client, time.Now)
+		parts.Outcome = adapter.NewOutcomes(participants, client, api.TransferAPIs()...).Query
 	case n.dev:
 		parts.Scheme = switchsim.New(parts.Inbound, directory(parts.Tenants, systems))
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/adapters/ams/reaper"
+	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/phee/gsma"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -59,9 +60,27 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 	return nil
 }
 
-// fenced makes the release of a payment's hold wait until its credit is reversed or fenced.
-func fenced(systems jobs.Systems, client *sdk.Client) jobs.Systems {
-	return reaper.FenceBeforeRelease(systems, client, api.TransferAPIs()...)
+// fenced makes the release of a payment's hold wait until its payee cannot be paid.
+func (n *node) fenced(systems jobs.Systems, client *sdk.Client) jobs.Systems {
+	participants := mojaloop.Participants{}
+	for _, t := range n.Hub.Tenants {
+		if t.Scheme != tenant.SchemeMojaloop {
+			continue
+		}
+		p, err := n.participant(t)
+		if err != nil { // a node without the role hub starts without the scheme's keys
+			n.log.Warn("this node cannot query the scheme, so it keeps the holds of transfers in doubt", "tenant", t.ID, "error", err)
+			p = nil
+		} else {
+			n.onStop("participant "+t.ID, func(context.Context) error {
+				p.Close()
+				return nil
+			})
+		}
+		participants[t.ID] = p
+	}
+	outcomes := mojaloop.NewOutcomes(participants, client, api.TransferAPIs()...)
+	return reaper.FenceBeforeRelease(systems, client, outcomes.Query, api.TransferAPIs()...)
 }
 
 // carriers asks everybody who may have carried a tenant's transfer: its mobile money provider, then the Mojaloop scheme or, between tenants

@@ -12,23 +12,30 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// FenceBeforeRelease returns systems that release the hold of a payment between two tenants only after its credit has been
-// rejected by the payee's system, reversed or fenced. This protects every flow in which an operator's decision leads straight to
-// the release: hold-check, and instances of earlier versions of resolve-outcome. Payments are looked up under apis.
-func FenceBeforeRelease(systems jobs.Systems, engine Engine, apis ...string) jobs.Systems {
+// TransferQuery says what became of a payment's transfer at a scheme: Done, Rejected, Unknown, or None if it sent none there.
+type TransferQuery func(ctx context.Context, tenant, transactionID string) contract.Result
+
+// FenceBeforeRelease returns systems that release the hold of a payment only when its payee cannot be paid: the scheme has aborted
+// the transfer or, between two tenants, the credit has been rejected by the payee's system, reversed or fenced. This protects every
+// flow in which an operator's decision leads straight to the release: hold-check, and instances of earlier versions of
+// resolve-outcome and mojaloop-transfer. Payments are looked up under apis.
+func FenceBeforeRelease(systems jobs.Systems, engine Engine, scheme TransferQuery, apis ...string) jobs.Systems {
 	return func(tenant string) (ams.System, bool) {
 		system, known := systems(tenant)
 		if !known {
 			return nil, false
 		}
-		return fencing{System: system, systems: systems, engine: engine, apis: apis, tenant: tenant}, true
+		return fencing{System: system, systems: systems, engine: engine, scheme: scheme, apis: apis, tenant: tenant}, true
 	}
 }
+
+var errPaid = errors.New("the credit is done")
 
 type fencing struct {
 	ams.System
 	systems jobs.Systems
 	engine  Engine
+	scheme  TransferQuery
 	apis    []string
 	tenant  string
 }
@@ -37,13 +44,21 @@ type fencing struct {
 func (f fencing) Release(ctx context.Context, request ams.ReleaseRequest) ams.Outcome[ams.Receipt] {
 	if id, ours := transaction(request.Hold); ours {
 		if err := f.fenceCredit(ctx, id); err != nil {
-			return ams.NotSent[ams.Receipt](fmt.Errorf("the hold is kept until the credit is reversed or fenced: %w", err))
+			return ams.NotSent[ams.Receipt](fmt.Errorf("the hold is kept while the payee may be paid: %w", err))
 		}
 	}
 	return f.System.Release(ctx, request)
 }
 
 func (f fencing) fenceCredit(ctx context.Context, transactionID string) error {
+	switch transfer := f.scheme(ctx, f.tenant, transactionID); transfer.Outcome {
+	case contract.Rejected:
+		return nil
+	case contract.Done:
+		return errors.New("the scheme has committed the transfer")
+	case contract.Unknown:
+		return errors.New(transfer.Reason)
+	}
 	view, err := findPayment(ctx, f.engine, f.tenant, transactionID, f.apis)
 	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
 		return nil
@@ -58,7 +73,15 @@ func (f fencing) fenceCredit(ctx context.Context, transactionID string) error {
 		Credit      contract.Result       `json:"credit"`
 	}
 	readable := json.Unmarshal(view.Variables, &payment) == nil // a custom flow may use these names for something else
-	if !readable || payment.Payee.Account == "" || payment.Hold.Outcome != contract.Done || !open(payment.Credit) {
+	if !readable || payment.Hold.Outcome != contract.Done {
+		return nil
+	}
+	credit := payment.Credit
+	paid := credit.Outcome == contract.Done
+	if paid && payment.Payee.Account == "" && credit.Source != contract.SourceOperator {
+		return errPaid
+	}
+	if payment.Payee.Account == "" || credit.Outcome == contract.Rejected && credit.Source != contract.SourceOperator {
 		return nil
 	}
 	payee, known := f.systems(payment.PayeeTenant)
@@ -69,15 +92,12 @@ func (f fencing) fenceCredit(ctx context.Context, transactionID string) error {
 	if status.State == ams.StateRejected || status.State == ams.StateReversed {
 		return nil
 	}
+	if paid && status.State != ams.StateNone { // not reversed here: its booking may be on its way
+		return errPaid
+	}
 	fenced, err := fence(ctx, payee, transactionID)
 	if err == nil && fenced.Outcome != contract.None {
 		err = errors.New("the payee's account system cannot reverse or fence")
 	}
 	return err
-}
-
-// open reports whether the payee's system has given no final result. A credit that is done is left alone: its booking may be on
-// its way.
-func open(credit contract.Result) bool {
-	return credit.Outcome != contract.Done && (credit.Outcome != contract.Rejected || credit.Source == contract.SourceOperator)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/adapters/ams/reaper"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
@@ -21,10 +22,16 @@ func (e onePayment) Lookup(context.Context, sdk.OnceKey) (sdk.InstanceView, erro
 	return sdk.InstanceView{Variables: []byte(e.variables)}, nil
 }
 
+func noScheme(context.Context, string, string) contract.Result { return contract.Result{Outcome: contract.None} }
+
 func TestAReleaseAfterAnOperatorsRejectionFencesTheCredit(t *testing.T) {
-	const variables = `{"payeeTenantId":"bank","payeeLookup":{"account":"bob"},"hold":{"outcome":"done"},"credit":{"outcome":"rejected","source":"operator"}}`
 	ten := money.Amount{Minor: 1000, Currency: "USD"}
-	for _, credit := range []string{"executed", "late", "spent"} {
+	for _, credit := range []string{"executed", "late", "spent", "known to be done"} {
+		result, kept := `{"outcome":"rejected","source":"operator"}`, credit == "spent"
+		if credit == "known to be done" {
+			result, kept = `{"outcome":"done"}`, true
+		}
+		variables := `{"payeeTenantId":"bank","payeeLookup":{"account":"bob"},"hold":{"outcome":"done"},"credit":` + result + `}`
 		t.Run(credit, func(t *testing.T) {
 			check := func(err error) {
 				t.Helper()
@@ -47,13 +54,13 @@ func TestAReleaseAfterAnOperatorsRejectionFencesTheCredit(t *testing.T) {
 				check(bank.Hold(ctx, ams.HoldRequest{Reference: "u:hold", Account: "bob", Amount: ten}).Err())
 			}
 
-			payer, _ := reaper.FenceBeforeRelease(func(string) (ams.System, bool) { return bank, true }, onePayment{variables: variables}, "transfer")("bank")
+			payer, _ := reaper.FenceBeforeRelease(func(string) (ams.System, bool) { return bank, true }, onePayment{variables: variables}, noScheme, "transfer")("bank")
 			released := payer.Release(ctx, ams.ReleaseRequest{Reference: "t:release", Hold: "t:hold"})
 			bank.Credit(ctx, pay) // a late copy
 
 			alice, _ := bank.Balance(ctx, "alice").Value()
 			bob, _ := bank.Balance(ctx, "bob").Value()
-			if alice.Available.Minor+bob.Ledger.Minor != ten.Minor || (released.Kind() == ams.KindDone) == (credit == "spent") {
+			if alice.Available.Minor+bob.Ledger.Minor != ten.Minor || (released.Kind() == ams.KindDone) == kept {
 				t.Errorf("the release is %s; alice has %s available, bob has %s", released, alice.Available, bob.Ledger)
 			}
 		})

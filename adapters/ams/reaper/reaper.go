@@ -166,7 +166,7 @@ func Recorded(engine Engine, apis ...string) Scheme {
 			if err := json.Unmarshal(view.Variables, &root); err != nil {
 				return contract.Result{}, err
 			}
-			if root.Credit.Outcome == contract.Done || root.Credit.Outcome == contract.Rejected {
+			if root.Credit.Outcome == contract.Done || root.Credit.Outcome == contract.Rejected && root.Credit.Source != contract.SourceOperator {
 				return root.Credit, nil
 			}
 		}

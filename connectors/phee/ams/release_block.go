@@ -15,7 +15,7 @@ type Became func(ctx context.Context, tenant, transactionID string) contract.Res
 
 // ReleaseBlock serves release-block: give the payer's hold back. The flows also come here when nobody has said what became of
 // the transfer (a condition on a variable that was never set): then became is asked, and nothing is released while the
-// payee may have the money. A mobile money provider, which answers at once, is asked also when somebody else says that it failed.
+// payee may have the money. A scheme or provider is asked also when somebody else, such as an operator, says that it failed.
 func ReleaseBlock(systems jobs.Systems, became Became) sdk.Handler {
 	refuse := func(credit contract.Result) shape.Variables {
 		reason := "the transfer's outcome is not known: the hold stays until it is"
@@ -30,7 +30,7 @@ func ReleaseBlock(systems jobs.Systems, became Became) sdk.Handler {
 	known := func(ctx context.Context, s settlement) contract.Result {
 		credit := s.credited()
 		hearsay := credit.Outcome == contract.Rejected && s.Credit.Outcome != contract.Rejected
-		if hearsay && s.GSMACorrelationID != "" {
+		if hearsay && (s.GSMACorrelationID != "" || s.TransferRetries > 0) {
 			credit = contract.Result{Outcome: contract.Unknown}
 		}
 		if credit.Outcome != contract.Unknown {
@@ -40,7 +40,11 @@ func ReleaseBlock(systems jobs.Systems, became Became) sdk.Handler {
 			return contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Reason: "the transfer was never sent"}
 		}
 		if became != nil {
-			if credit = became(ctx, s.Tenant, s.TransactionID); credit.Outcome == contract.None {
+			credit = became(ctx, s.Tenant, s.TransactionID)
+			if credit.Outcome == contract.None && hearsay && s.GSMACorrelationID == "" { // only a scheme that responds at once says None
+				return s.credited()
+			}
+			if credit.Outcome == contract.None {
 				credit.Outcome, credit.Reason = contract.Unknown, "the scheme has no trace of the transfer yet: it may still arrive"
 			}
 		}
