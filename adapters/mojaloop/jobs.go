@@ -41,7 +41,7 @@ type JobEngine interface {
 // Handlers serves every job type of the vocabulary for the participants.
 func Handlers(all Participants, engine JobEngine) []sdk.Handler {
 	handlers := []sdk.Handler{
-		partyRequest(all), partyRegister(all), partyRemove(all), partyHolder(all), partiesRegister(all),
+		partyRequest(all, engine), partyRegister(all), partyRemove(all), partyHolder(all), partiesRegister(all),
 		quoteRequest(all, engine), transferPrepare(all), transferQuery(all), partyAnswer(all), quoteAnswer(all),
 		transferCheck(all, engine), transferAnswer(all), requestAnswer(all), errorAnswer(all), requestSend(all), requestQuery(all),
 		bulkAnswer(all, engine), bulkQuery(all), bulkTell(all, engine), exchangeAsk(all, engine), exchangeReserve(all, engine),

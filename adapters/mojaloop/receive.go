@@ -49,6 +49,9 @@ func (s *Server) receive(r *request, c callback) *fspiop.Error {
 		Name: "mojaloop." + string(r.Resource), Key: contract.SchemeKey(s.Tenant, c.key), Variables: variables, Facts: c.facts,
 		Raw: contract.RawMessage{Method: r.Method, Path: r.URL.EscapedPath(), Headers: map[string]string{}, Body: string(r.body), ReceivedAt: s.Now().UTC()},
 	}
+	if r.Resource == fspiop.Parties {
+		in.PatienceSeconds = int(contract.PartyPatience / time.Second)
+	}
 	if c.secret {
 		in.Raw.Body = ""
 	}

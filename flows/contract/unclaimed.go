@@ -1,9 +1,13 @@
 package contract
 
-import "encoding/json"
+import (
+	"encoding/json"
+	"strconv"
+	"time"
+)
 
 // APIUnclaimed is the namespace of keys that lead to a Mojaloop scheme's final response about a transfer, if no instance was waiting
-// when it arrived. The keys are those of [CommittedKey] and [AbortedKey].
+// when it arrived. The keys are those of [CommittedKey] and [AbortedKey]. Responses about parties have [UnclaimedPartyKey].
 const APIUnclaimed = "inbox.unclaimed"
 
 // CommittedKey is the key of a COMMITTED whose fulfilment proves condition. The condition is empty if a connector has checked it.
@@ -35,4 +39,13 @@ func (m Inbound) UnclaimedKey() (string, bool) {
 		return AbortedKey(id), true
 	}
 	return "", false
+}
+
+// PartyPatience is how long a response to a party lookup is kept for a flow that has sent the request and does not wait yet.
+const PartyPatience = 3 * time.Second
+
+// UnclaimedPartyKey is the key in APIUnclaimed of the last response about a party that no flow was waiting for. It changes every
+// minute, so that the list of a key's instances stays short.
+func UnclaimedPartyKey(correlationKey string, at time.Time) string {
+	return correlationKey + " party " + strconv.FormatInt(at.Unix()/60, 10)
 }

@@ -13,6 +13,9 @@ import (
 func (b *Inbox) deliver(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[answer] {
 	w := b.work(job)
 	settled, err := w.publish(ctx, w.left())
+	if err == nil && !settled && w.aboutParty() {
+		settled, err = w.offerBriefly(ctx)
+	}
 	if err != nil {
 		return again(err)
 	}

@@ -52,6 +52,9 @@ func (b *Inbox) handOver(ctx context.Context, job sdk.Job[variables]) sdk.Outcom
 
 // keep gives a message that was taken back to the engine once more, and has the flow wait.
 func (w *work) keep(ctx context.Context, pause time.Duration, reason string) sdk.Outcome[answer] {
+	if w.aboutParty() {
+		return w.wait(pause, reason)
+	}
 	w.s.Attempt++
 	settled, err := w.publish(ctx, max(pause, w.left()))
 	if err != nil {

@@ -22,7 +22,9 @@ func (e onePayment) Lookup(context.Context, sdk.OnceKey) (sdk.InstanceView, erro
 	return sdk.InstanceView{Variables: []byte(e.variables)}, nil
 }
 
-func noScheme(context.Context, string, string) contract.Result { return contract.Result{Outcome: contract.None} }
+func noScheme(context.Context, string, string) contract.Result {
+	return contract.Result{Outcome: contract.None}
+}
 
 func TestAReleaseAfterAnOperatorsRejectionFencesTheCredit(t *testing.T) {
 	ten := money.Amount{Minor: 1000, Currency: "USD"}
