@@ -30,7 +30,10 @@ var builtinConnectors = []builtinConnector{
 			return nil, err
 		}
 		systems, err := n.accountSystems(client, l)
-		return n.accountSystemHandlers(systems), err
+		if err != nil {
+			return nil, err
+		}
+		return n.accountSystemHandlers(n.fenced(systems, client)), nil
 	}, func() []sdk.Handler { return jobs.Handlers(nil) }},
 	{"general", "HTTP calls, webhooks and e-mail", func(_ context.Context, n *node, _ *sdk.Client) ([]sdk.Handler, error) {
 		return n.generalHandlers()

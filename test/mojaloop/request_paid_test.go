@@ -77,6 +77,10 @@ func (p *played) request(payee string) string {
 	var created struct{ TransactionID string }
 	p.Ask(http.MethodPost, "/channel/transactionRequest", strings.Replace(dev.TransferBody("100.00", "USD"), dev.Payee, payee, 1),
 		"Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: "+uuid.NewString(), "Content-Type: application/json").JSON(p.t, &created)
+	testkit.Contains(p.t, "asked true", func() string { // a response that comes before the lookup is stale
+		_, asked := p.heard.LoadAndDelete("/parties/MSISDN/" + dev.Payer)
+		return fmt.Sprint("asked ", asked)
+	})
 	p.say(http.MethodPut, "pinkbank", fspiop.Parties, "/MSISDN/"+dev.Payer,
 		`{"party":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"`+dev.Payer+`","fspId":"pinkbank"}}}`)
 	p.hears("/transactionRequests", created.TransactionID)
