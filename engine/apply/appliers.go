@@ -73,6 +73,9 @@ var appliers = [own + 11][24]applier{
 	record.ProcessInstanceCreationValue: {record.ProcessInstanceCreationCreated: processInstanceCreated},
 	record.ProcessInstanceResultValue:   {record.ProcessInstanceResultCompleted: processInstanceResultCompleted},
 	record.ProcessValue:                 {record.ProcessCreated: processCreated},
+	record.DecisionValue:                {record.DecisionCreated: decisionCreated},
+	record.DecisionRequirementsValue:    {record.DecisionRequirementsCreated: decisionRequirementsCreated},
+	record.FormValue:                    {record.FormCreated: formCreated},
 	record.ProcessEventValue: {
 		record.ProcessEventTriggering: processEventTriggering,
 		record.ProcessEventTriggered:  processEventTriggered,

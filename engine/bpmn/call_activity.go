@@ -10,13 +10,8 @@ func buildCallActivity(b *builder, n *node, e *Element) {
 		ProcessID:                   b.compile(called.value("processId")),
 		PropagateAllChildVariables:  propagates(called, "propagateAllChildVariables"),
 		PropagateAllParentVariables: propagates(called, "propagateAllParentVariables"),
+		Binding:                     bindingOf(called),
 		VersionTag:                  called.value("versionTag"),
-	}
-	switch called.value("bindingType") {
-	case "deployment":
-		e.Called.Binding = BindingDeployment
-	case "versionTag":
-		e.Called.Binding = BindingVersionTag
 	}
 }
 

@@ -12,7 +12,8 @@ func (m *model) checkExtension(n *node) {
 	case "taskHeaders":
 		checkHeaders(m, n)
 	case "calledElement":
-		checkCalledElement(m, n)
+		m.required(n, "processId")
+		checkBinding(m, n)
 	case "subscription":
 		m.requiredFormula(n, "correlationKey")
 	case "input":
@@ -46,20 +47,6 @@ func checkHeaders(m *model, n *node) {
 			return
 		}
 		seen[key] = true
-	}
-}
-
-func checkCalledElement(m *model, n *node) {
-	m.required(n, "processId")
-	binding, found := n.attr("bindingType")
-	tag := n.value("versionTag")
-	switch {
-	case found && binding != "deployment" && binding != "latest" && binding != "versionTag":
-		m.fail(n, "Attribute 'bindingType' must be one of: deployment, latest, versionTag")
-	case binding == "versionTag" && tag == "":
-		m.fail(n, "Attribute 'versionTag' must be present and not empty if 'bindingType' is 'versionTag'")
-	case binding != "versionTag" && tag != "":
-		m.fail(n, "Attribute 'versionTag' may only be used if 'bindingType' is 'versionTag'")
 	}
 }
 

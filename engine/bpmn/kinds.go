@@ -21,7 +21,7 @@ var kinds = map[string]kind{
 	"serviceTask":            {ServiceTask, checkServiceTask, buildServiceTask},
 	"intermediateThrowEvent": {IntermediateThrowEvent, checkThrowEvent, buildThrowEvent},
 	"sendTask":               {SendTask, checkJobTask, buildServiceTask},
-	"businessRuleTask":       {BusinessRuleTask, checkJobTask, buildServiceTask},
+	"businessRuleTask":       {BusinessRuleTask, checkBusinessRuleTask, buildBusinessRuleTask},
 	"scriptTask":             {ScriptTask, checkScriptTask, buildScriptTask},
 	"userTask":               {UserTask, checkUserTask, buildUserTask},
 	"receiveTask":            {ReceiveTask, checkReceiveTask, buildReceiveTask},

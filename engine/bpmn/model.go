@@ -118,6 +118,10 @@ type Work struct {
 	Called *CalledElement
 	// Script is what a script task without a job evaluates.
 	Script *Script
+	// Decision is what a business rule task without a job evaluates.
+	Decision *CalledDecision
+	// Form is the deployed form of a user task.
+	Form *LinkedForm
 	// Loop is set for a multi-instance body.
 	Loop *Loop
 }
@@ -192,10 +196,10 @@ type ErrorRef struct {
 	Code *feel.Expression
 }
 
-// Binding says which version of a called process is started.
+// Binding says which version of a process, decision or form is used.
 type Binding uint8
 
-// The bindings of zeebe:calledElement.
+// The values of the attribute bindingType.
 const (
 	// BindingLatest takes the latest version at the time of the call.
 	BindingLatest Binding = iota

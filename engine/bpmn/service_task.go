@@ -32,11 +32,9 @@ func taskHeaders(n *node) (all []Header) {
 // checkJobTask applies the rules of the other elements that run as a job.
 func checkJobTask(m *model, n *node) {
 	m.needsFormat2(n, "<"+n.name+">")
-	for _, other := range [...]string{"calledDecision", "publishMessage"} {
-		if n.extension(other) != nil {
-			m.fail(n, notYet, "Elements of type 'zeebe:"+other+"'")
-			return
-		}
+	if n.extension("publishMessage") != nil {
+		m.fail(n, notYet, "Elements of type 'zeebe:publishMessage'")
+		return
 	}
 	m.single(n, "taskDefinition")
 }

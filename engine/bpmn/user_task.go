@@ -51,9 +51,8 @@ func checkUserTask(m *model, n *node) {
 	m.needsFormat2(n, "<"+n.name+">")
 	if n.extension("userTask") != nil || n.extension("taskListeners") != nil {
 		m.fail(n, notYet, "Native user tasks (zeebe:userTask) and task listeners")
-	}
-	if n.extensionValue("formDefinition", "formId")+n.extensionValue("formDefinition", "externalReference") != "" {
-		m.fail(n, notYet, "Linked and external forms")
+	} else if form := n.extension("formDefinition"); form != nil {
+		checkFormDefinition(m, form)
 	}
 	for _, a := range taskAttributes {
 		text := n.extensionValue(a.extension, a.name)
@@ -68,6 +67,9 @@ func buildUserTask(b *builder, n *node, e *Element) {
 	e.Task = &TaskDefinition{Type: b.compile(UserTaskJobType), Retries: b.compile("1"), Headers: taskHeaders(n)}
 	if key := n.extensionValue("formDefinition", "formKey"); key != "" {
 		e.Task.Headers = append(e.Task.Headers, Header{"io.camunda.zeebe:formKey", key})
+	}
+	if form := n.extension("formDefinition"); form != nil && form.value("formId") != "" {
+		e.Form = &LinkedForm{ID: b.compile(form.value("formId")), Binding: bindingOf(form), VersionTag: form.value("versionTag")}
 	}
 	for _, a := range taskAttributes {
 		if text := n.extensionValue(a.extension, a.name); text != "" {

@@ -106,24 +106,7 @@ func (e *UnknownResourceError) Error() string {
 // finds its process among the given ids; nil if so. Ids that are expressions
 // are left to the running instance.
 func MissingInDeployment(r *Resource, deployed []string) error {
-	var findings []Finding
-	for _, p := range r.Processes {
-		for _, e := range p.Elements {
-			if e.Called == nil || e.Called.Binding != BindingDeployment || !e.Called.ProcessID.IsStatic() {
-				continue
-			}
-			if id := e.Called.ProcessID.Text(); !slices.Contains(deployed, id) {
-				findings = append(findings, Finding{
-					Element: e.ID + " > extensionElements > calledElement",
-					Text:    "Expected to find process with id '" + id + "' in current deployment, but not found.",
-				})
-			}
-		}
-	}
-	if findings == nil {
-		return nil
-	}
-	return &bindingError{r.Name, findings}
+	return DeployedIDs{Processes: deployed}.Missing(r)
 }
 
 // bindingError is worded apart: Zeebe begins a new line after the name here.

@@ -177,6 +177,11 @@ func commandOf(r coretest.Request) (record.Record, error) {
 		return record.NewCommand(r.Key, record.ProcessInstanceCancel, &record.ProcessInstance{TenantID: record.DefaultTenant}), nil
 	case *coretest.Modify:
 		return modifyCommand(r, c)
+	case *coretest.Evaluate:
+		variables, err := document(c.Variables)
+		return record.NewCommand(-1, record.DecisionEvaluationEvaluate, &record.DecisionEvaluation{
+			DecisionID: c.Decision, Variables: variables, TenantID: record.DefaultTenant,
+		}), err
 	case *coretest.Resolve:
 		return record.NewCommand(r.Key, record.IncidentResolve, &record.Incident{TenantID: record.DefaultTenant}), nil
 	case *coretest.Publish:

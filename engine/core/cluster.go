@@ -1,6 +1,10 @@
 package core
 
-import "github.com/payhub/payhub/engine/record"
+import (
+	"slices"
+
+	"github.com/payhub/payhub/engine/record"
+)
 
 // Outbox calls visit with every send that is committed and not acknowledged by its receiver: by
 // target, in the order of their numbers. A courier starts from it when leadership begins.
@@ -8,7 +12,7 @@ func (c *Core) Outbox(visit func(to int32, send *record.Send) bool) {
 	c.view.Outbox(func(s *record.Send) bool { return visit(s.Partition, s) })
 }
 
-// Knows tells whether the partition knows a process definition.
+// Knows tells whether the partition knows a process definition, DMN resource, decision or form.
 func (c *Core) Knows(definitionKey int64) bool { return c.view.KnowsDefinition(definitionKey) }
 
 // Configuration is the cluster's configuration as partition 1 keeps it; version 0 and nil while
@@ -32,12 +36,21 @@ func (c *Core) Routing() (routing record.Routing, ok bool) {
 // Checkpoint is the number of the newest checkpoint, 0 if there is none.
 func (c *Core) Checkpoint() int64 { return c.view.Checkpoint() }
 
-// Definitions lists the keys of all process definitions in ascending order: a new partition is
+// Definitions lists the keys of all processes, DMN resources and forms in ascending order: a new partition is
 // ready when it knows all that partition 1 knows.
 func (c *Core) Definitions() (keys []int64) {
 	c.view.Definitions(0, func(p *record.Process) bool {
 		keys = append(keys, p.ProcessDefinitionKey)
 		return true
 	})
+	c.view.EachDecisionRequirements(0, func(r *record.DecisionRequirements) bool {
+		keys = append(keys, r.DecisionRequirementsKey)
+		return true
+	})
+	c.view.EachForm(0, func(f *record.Form) bool {
+		keys = append(keys, f.FormKey)
+		return true
+	})
+	slices.Sort(keys)
 	return keys
 }

@@ -129,6 +129,9 @@ func (c *Core) Decide(in Input) Output {
 	}
 	c.decideDue(due)
 	for i := range in.Commands {
+		if c.decided.format < 2 && process.RejectInFormat1(c.step, in.Commands[i].RequestID, &in.Commands[i].Record) {
+			continue
+		}
 		c.step.Take(in.Commands[i].RequestID, in.Commands[i].Record)
 		process.Command(c.step, &in.Commands[i].Record)
 		c.followUp()

@@ -22,6 +22,7 @@
 //	  publish "NAME" key "K" [ttl D] [id "ID"] [{variables}]
 //	  set INSTANCE [local] {variables}
 //	  resolve INSTANCE
+//	  evaluate DECISION [{…}]
 //	  advance D
 //	  expect answer|elements|flows|jobs|incidents|variables|messages|timers|all
 //	      …the expected lines, indented deeper than the step; rewritten with -update

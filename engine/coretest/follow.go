@@ -35,6 +35,7 @@ var followers = map[string]func(*Model, *Record){
 	"JOB_BATCH":                        (*Model).jobBatch,
 	"INCIDENT":                         (*Model).incident,
 	"VARIABLE":                         (*Model).variable,
+	"DECISION_EVALUATION":              (*Model).decisionEvaluation,
 	"TIMER":                            (*Model).timer,
 	"MESSAGE":                          (*Model).message,
 	"MESSAGE_SUBSCRIPTION":             (*Model).messageSubscription,
@@ -125,7 +126,7 @@ func (m *Model) job(r *Record) {
 	}
 	head := fmt.Sprintf("%s type %q retries %d", j.Instance.Name, j.Type, r.Int("retries"))
 	if headers, _ := r.Value["customHeaders"].(map[string]any); len(headers) > 0 {
-		head += " headers " + object(headers)
+		head += " headers " + m.Text(object(headers))
 	}
 	e := m.entry("jobs", r.Key, head)
 	switch r.Intent {

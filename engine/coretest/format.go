@@ -68,6 +68,8 @@ func FormatCommand(c Command) string {
 		return line("set", c.Variables, word(c.Instance), when(c.Local, "local"))
 	case *Resolve:
 		return line("resolve", "", word(c.Instance))
+	case *Evaluate:
+		return line("evaluate", c.Variables, word(c.Decision))
 	case *Advance:
 		return line("advance", "", c.By.String())
 	case *Expect:

@@ -247,6 +247,9 @@ var readers = map[string]func(a *arguments, variables string) Command{
 	"set": func(a *arguments, v string) Command {
 		return &SetVariables{Instance: a.next("an instance"), Local: a.flag("local"), Variables: v}
 	},
+	"evaluate": func(a *arguments, v string) Command {
+		return &Evaluate{Decision: a.next("a decision id"), Variables: v}
+	},
 	"resolve": func(a *arguments, _ string) Command { return &Resolve{Instance: a.next("an instance")} },
 	"advance": func(a *arguments, _ string) Command { return &Advance{By: a.duration(a.next("a duration"))} },
 	"expect": func(a *arguments, _ string) Command {

@@ -110,6 +110,9 @@ type SetVariables struct {
 // Resolve resolves the open incident of an element instance.
 type Resolve struct{ Instance string }
 
+// Evaluate evaluates the latest version of a decision.
+type Evaluate struct{ Decision, Variables string }
+
 // Advance moves the clock forward.
 type Advance struct{ By time.Duration }
 
@@ -132,5 +135,6 @@ func (*UpdateTimeout) verb() string { return "timeout" }
 func (*Publish) verb() string       { return "publish" }
 func (*SetVariables) verb() string  { return "set" }
 func (*Resolve) verb() string       { return "resolve" }
+func (*Evaluate) verb() string      { return "evaluate" }
 func (*Advance) verb() string       { return "advance" }
 func (*Expect) verb() string        { return "expect" }

@@ -15,7 +15,7 @@ var behaviours = [...]behaviour{
 	bpmn.EndEvent:               endEvent{},
 	bpmn.ServiceTask:            serviceTask{},
 	bpmn.SendTask:               serviceTask{},
-	bpmn.BusinessRuleTask:       serviceTask{},
+	bpmn.BusinessRuleTask:       businessRuleTask{},
 	bpmn.UserTask:               serviceTask{},
 	bpmn.ScriptTask:             scriptTask{},
 	bpmn.IntermediateThrowEvent: throwEvent{},

@@ -10,10 +10,10 @@ import (
 	"github.com/payhub/payhub/engine/record"
 )
 
-// jobHeaders are the headers of the element's job: those of the model and, for a user task, its evaluated attributes.
+// jobHeaders are the headers of the element's job: those of the model and, for a user task, its evaluated attributes and form.
 func (x *Execution) jobHeaders() (record.Document, *Failure) {
 	static := x.Definition.Headers(x.Element)
-	if len(x.Element.Task.Attributes) == 0 {
+	if len(x.Element.Task.Attributes) == 0 && x.Element.Form == nil {
 		return static, nil
 	}
 	var b record.Builder
@@ -37,7 +37,33 @@ func (x *Execution) jobHeaders() (record.Document, *Failure) {
 			b.Set("io.camunda.zeebe:"+a.Name, 0, record.AppendJSONString(nil, text))
 		}
 	}
+	if x.Element.Form != nil {
+		form, failure := x.linkedForm()
+		if failure != nil {
+			return nil, failure
+		}
+		b.Set("io.camunda.zeebe:formKey", 0, fmt.Appendf(nil, `"%d"`, form.FormKey))
+	}
 	return b.Document(), nil
+}
+
+// linkedForm finds the version of a form that the user task is bound to.
+func (x *Execution) linkedForm() (*record.Form, *Failure) {
+	id, failure := x.evalText(x.Element.Form.ID)
+	if failure != nil {
+		return nil, failure
+	}
+	binding, tag := x.Element.Form.Binding, x.Element.Form.VersionTag
+	form := x.View.FindForm(x.Value.TenantID, id, func(f *record.Form) bool { return x.binds(binding, tag, f.VersionTag, f.DeploymentKey) })
+	if form != nil {
+		return form, nil
+	}
+	message := fmt.Sprintf("Expected to find a form with id '%s', but no form with this id is found, at least a form with this id should "+
+		"be available. To resolve the Incident please deploy a form with the same id", id)
+	if binding != bpmn.BindingLatest {
+		message = x.notBound("use a", "form", id, binding, tag)
+	}
+	return nil, &Failure{Type: record.ErrorTypeFormNotFound, Message: message}
 }
 
 // evalNames evaluates a list of strings, or splits a static value at its commas, and returns it as JSON.

@@ -29,7 +29,31 @@ func (s *Server) DeployResource(ctx context.Context, request *gatewaypb.DeployRe
 	for _, metadata := range processMetadata(deployment) {
 		response.Deployments = append(response.Deployments, &gatewaypb.Deployment{Metadata: &gatewaypb.Deployment_Process{Process: metadata}})
 	}
+	response.Deployments = append(response.Deployments, decisionsAndForms(deployment)...)
 	return response, nil
+}
+
+// decisionsAndForms lists the rest of a deployment in the order that clients expect.
+func decisionsAndForms(deployment *record.Deployment) (list []*gatewaypb.Deployment) {
+	for _, d := range deployment.DecisionsMetadata {
+		list = append(list, &gatewaypb.Deployment{Metadata: &gatewaypb.Deployment_Decision{Decision: &gatewaypb.DecisionMetadata{
+			DmnDecisionId: d.DecisionID, DmnDecisionName: d.DecisionName, Version: d.Version, DecisionKey: d.DecisionKey,
+			DmnDecisionRequirementsId: d.DecisionRequirementsID, DecisionRequirementsKey: d.DecisionRequirementsKey, TenantId: record.DefaultTenant,
+		}}})
+	}
+	for _, r := range deployment.DecisionRequirementsMetadata {
+		list = append(list, &gatewaypb.Deployment{Metadata: &gatewaypb.Deployment_DecisionRequirements{DecisionRequirements: &gatewaypb.DecisionRequirementsMetadata{
+			DmnDecisionRequirementsId: r.DecisionRequirementsID, DmnDecisionRequirementsName: r.DecisionRequirementsName,
+			Version: r.DecisionRequirementsVersion, DecisionRequirementsKey: r.DecisionRequirementsKey, ResourceName: r.ResourceName,
+			TenantId: record.DefaultTenant,
+		}}})
+	}
+	for _, f := range deployment.FormMetadata {
+		list = append(list, &gatewaypb.Deployment{Metadata: &gatewaypb.Deployment_Form{Form: &gatewaypb.FormMetadata{
+			FormId: f.FormID, Version: f.Version, FormKey: f.FormKey, ResourceName: f.ResourceName, TenantId: record.DefaultTenant,
+		}}})
+	}
+	return list
 }
 
 // definitionsKnown is how long the answer to a deployment waits for the other partitions to know it.
@@ -51,6 +75,12 @@ func (s *Server) deploy(ctx context.Context, resources []record.DeploymentResour
 	var keys []int64
 	for _, process := range deployment.ProcessesMetadata {
 		keys = append(keys, process.ProcessDefinitionKey)
+	}
+	for _, r := range deployment.DecisionRequirementsMetadata {
+		keys = append(keys, r.DecisionRequirementsKey)
+	}
+	for _, form := range deployment.FormMetadata {
+		keys = append(keys, form.FormKey)
 	}
 	if len(keys) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, definitionsKnown)

@@ -13,11 +13,6 @@ func later(rpc string) error {
 	return status.Errorf(codes.Unimplemented, "%s is not available in this version of payhub; it comes in a later one", rpc)
 }
 
-// EvaluateDecision implements gatewaypb.GatewayServer; not available yet.
-func (s *Server) EvaluateDecision(context.Context, *gatewaypb.EvaluateDecisionRequest) (*gatewaypb.EvaluateDecisionResponse, error) {
-	return nil, later("EvaluateDecision")
-}
-
 // MigrateProcessInstance implements gatewaypb.GatewayServer; not available yet.
 func (s *Server) MigrateProcessInstance(context.Context, *gatewaypb.MigrateProcessInstanceRequest) (*gatewaypb.MigrateProcessInstanceResponse, error) {
 	return nil, later("MigrateProcessInstance")

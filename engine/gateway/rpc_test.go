@@ -265,10 +265,6 @@ func TestCallsThatComeLater(t *testing.T) {
 	g := serve(t, Config{Router: &gatewaytest.Router{}})
 	ctx := t.Context()
 	calls := map[string]func() error{
-		"EvaluateDecision": func() error {
-			_, err := g.client.EvaluateDecision(ctx, &gatewaypb.EvaluateDecisionRequest{})
-			return err
-		},
 		"MigrateProcessInstance": func() error {
 			_, err := g.client.MigrateProcessInstance(ctx, &gatewaypb.MigrateProcessInstanceRequest{})
 			return err

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
@@ -33,7 +35,8 @@ func deploymentCreate(s *step.Step, command *record.Record) {
 		s.Reject(command, record.InvalidArgument, "Expected to deploy at least one resource, but none given")
 		return
 	}
-	processes, problems := read(s, v)
+	created := &record.Deployment{TenantID: v.TenantID}
+	processes, problems := read(s, v, created)
 	if len(problems) > 0 {
 		s.Reject(command, record.InvalidArgument, "%s", bpmn.DeploymentText(problems...))
 		return
@@ -43,33 +46,42 @@ func deploymentCreate(s *step.Step, command *record.Record) {
 			processes[i].metadata.ProcessDefinitionKey = s.NextKey()
 		}
 	}
-	created := &record.Deployment{DeploymentKey: s.NextKey(), TenantID: v.TenantID}
-	answer := &record.Deployment{DeploymentKey: created.DeploymentKey, TenantID: v.TenantID}
+	numberResources(s, created)
 	for i := range processes {
 		if p := &processes[i]; !p.metadata.IsDuplicate {
 			bring(s, p, created.DeploymentKey)
 		}
-		answer.ProcessesMetadata = append(answer.ProcessesMetadata, processes[i].metadata)
+		created.ProcessesMetadata = append(created.ProcessesMetadata, processes[i].metadata)
 	}
-	created.ProcessesMetadata = answer.ProcessesMetadata
+	mail := bringResources(s, created)
+	dropContents(created)
 	s.Emit(created.DeploymentKey, record.DeploymentCreated, created)
-	distributeToAll(s, created, v.Resources)
-	s.Respond(created.DeploymentKey, record.DeploymentCreated, answer)
+	distributeToAll(s, mail, created.ProcessesMetadata, v.Resources)
+	answer := *created
+	s.Respond(created.DeploymentKey, record.DeploymentCreated, &answer)
 }
 
-// read reads the resources of a deployment and collects everything that is wrong with them.
-func read(s *step.Step, v *record.Deployment) (processes []incoming, problems []error) {
+// resourceReaders read the resources that hold no process, by the suffix of their name.
+var resourceReaders = map[string]func(*step.Step, *record.Deployment, record.DeploymentResource) error{".dmn": readDecisions, ".form": readForm}
+
+// read reads the resources of a deployment and collects everything that is wrong with them. It adds decisions and forms to created.
+func read(s *step.Step, v, created *record.Deployment) (processes []incoming, problems []error) {
 	seen := map[string]string{}
 	var models []*bpmn.Resource
 	for _, r := range v.Resources {
+		if reader := resourceReaders[strings.ToLower(path.Ext(r.ResourceName))]; reader != nil {
+			if err := reader(s, created, r); err != nil {
+				problems = append(problems, err)
+			}
+			continue
+		}
 		resource, err := bpmn.Read(r.ResourceName, r.Resource)
 		if err != nil {
 			problems = append(problems, err)
 			continue
 		}
 		if resource.NeedsFormat2 != "" && s.View.Format() < 2 {
-			problems = append(problems, fmt.Errorf("'%s': %s needs data format 2, but this cluster writes format 1. "+
-				"Upgrade every node, then run 'payhub cluster raise-format'", r.ResourceName, resource.NeedsFormat2))
+			problems = append(problems, needsFormat2(r.ResourceName, resource.NeedsFormat2))
 			continue
 		}
 		models = append(models, resource)
@@ -97,32 +109,45 @@ func read(s *step.Step, v *record.Deployment) (processes []incoming, problems []
 	if len(problems) > 0 {
 		return nil, problems
 	}
-	return processes, bind(processes, models)
+	return processes, bind(processes, models, created)
 }
 
-// bind checks the call activities that are bound to the deployment. If there are any and a process has changed, every
-// process gets a new version, so that all of them belong to this deployment.
-func bind(processes []incoming, models []*bpmn.Resource) (problems []error) {
-	var ids []string
+// bind checks the references that are bound to the deployment. If there are any and a resource has changed, every resource gets a
+// new version, so that all of them belong to this deployment.
+func bind(processes []incoming, models []*bpmn.Resource, d *record.Deployment) (problems []error) {
+	var ids bpmn.DeployedIDs
+	var duplicates []*bool
 	changed, bound := false, false
 	for _, p := range processes {
-		ids, changed = append(ids, p.graph.ID), changed || !p.metadata.IsDuplicate
-		bound = bound || slices.ContainsFunc(p.graph.Elements, func(e *bpmn.Element) bool {
-			return e.Called != nil && e.Called.Binding == bpmn.BindingDeployment
-		})
+		ids.Processes, changed = append(ids.Processes, p.graph.ID), changed || !p.metadata.IsDuplicate
+		bound = bound || slices.ContainsFunc(p.graph.Elements, (*bpmn.Element).BoundToDeployment)
+	}
+	for _, decision := range d.DecisionsMetadata {
+		ids.Decisions = append(ids.Decisions, decision.DecisionID)
+	}
+	for i := range d.DecisionRequirementsMetadata {
+		duplicates = append(duplicates, &d.DecisionRequirementsMetadata[i].IsDuplicate)
+	}
+	for i := range d.FormMetadata {
+		ids.Forms, duplicates = append(ids.Forms, d.FormMetadata[i].FormID), append(duplicates, &d.FormMetadata[i].IsDuplicate)
+	}
+	changed = changed || slices.ContainsFunc(duplicates, func(duplicate *bool) bool { return !*duplicate })
+	ids.AnyProcess = !changed // the first release accepted a bound call without its process, and such a model may be deployed again
+	for _, model := range models {
+		if err := ids.Missing(model); err != nil {
+			problems = append(problems, err)
+		}
 	}
 	if !changed || !bound {
-		return nil
+		return problems
 	}
 	for i := range processes {
 		if m := &processes[i].metadata; m.IsDuplicate {
 			m.IsDuplicate, m.Version = false, m.Version+1
 		}
 	}
-	for _, model := range models {
-		if err := bpmn.MissingInDeployment(model, ids); err != nil {
-			problems = append(problems, err)
-		}
+	for _, duplicate := range duplicates {
+		*duplicate = false
 	}
 	return problems
 }

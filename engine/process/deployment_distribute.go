@@ -12,7 +12,8 @@ import (
 // known already is passed over.
 func deploymentDistribute(s *step.Step, command *record.Record) {
 	v := command.Value.(*record.Deployment)
-	created := &record.Deployment{DeploymentKey: v.DeploymentKey, TenantID: v.TenantID}
+	created := bringResources(s, v)
+	dropContents(created)
 	for i := range v.ProcessesMetadata {
 		metadata := &v.ProcessesMetadata[i]
 		if s.View.KnowsDefinition(metadata.ProcessDefinitionKey) {
@@ -26,7 +27,7 @@ func deploymentDistribute(s *step.Step, command *record.Record) {
 		bring(s, &p, v.DeploymentKey)
 		created.ProcessesMetadata = append(created.ProcessesMetadata, *metadata)
 	}
-	if len(created.ProcessesMetadata) > 0 {
+	if len(created.ProcessesMetadata) > 0 || created.HasDecisionsOrForms() {
 		s.Emit(v.DeploymentKey, record.DeploymentCreated, created)
 	}
 	s.Send(coordinator, v.DeploymentKey, record.CommandDistributionAcknowledge, distribution(s.Partition()))
@@ -52,15 +53,14 @@ func distributed(s *step.Step, v *record.Deployment, metadata *record.ProcessMet
 	return incoming{}, fmt.Errorf("process %s is not in its resource %s", metadata.BpmnProcessID, metadata.ResourceName)
 }
 
-// distributeToAll mails what is new in a deployment to every other partition.
-func distributeToAll(s *step.Step, created *record.Deployment, resources []record.DeploymentResource) {
+// distributeToAll adds the new processes to a mail that has the new decisions and forms, and sends it to every other partition.
+func distributeToAll(s *step.Step, mail *record.Deployment, processes []record.ProcessMetadata, resources []record.DeploymentResource) {
 	others := s.Partitions()
 	if others < 2 {
 		return
 	}
-	mail := &record.Deployment{DeploymentKey: created.DeploymentKey, TenantID: created.TenantID}
-	for i := range created.ProcessesMetadata {
-		metadata := &created.ProcessesMetadata[i]
+	for i := range processes {
+		metadata := &processes[i]
 		if metadata.IsDuplicate {
 			continue
 		}
@@ -71,7 +71,7 @@ func distributeToAll(s *step.Step, created *record.Deployment, resources []recor
 			}
 		}
 	}
-	if len(mail.ProcessesMetadata) == 0 {
+	if len(mail.ProcessesMetadata) == 0 && !mail.HasDecisionsOrForms() {
 		return
 	}
 	s.Emit(mail.DeploymentKey, record.CommandDistributionStarted, distribution(s.Partition()))

@@ -58,8 +58,9 @@ var processors = [own + 11][24]processor{
 		record.ProcessMessageSubscriptionCorrelate: processMessageSubscriptionCorrelate,
 		record.ProcessMessageSubscriptionDelete:    processMessageSubscriptionDelete,
 	},
-	record.TimerValue:            {record.TimerTrigger: timerTrigger},
-	record.VariableDocumentValue: {record.VariableDocumentUpdate: variableDocumentUpdate},
+	record.DecisionEvaluationValue: {record.DecisionEvaluationEvaluate: decisionEvaluationEvaluate},
+	record.TimerValue:              {record.TimerTrigger: timerTrigger},
+	record.VariableDocumentValue:   {record.VariableDocumentUpdate: variableDocumentUpdate},
 	record.CreatedOnceValue - 1000 + own: {
 		record.CreatedOnceCreate: createdOnceCreate,
 		record.CreatedOnceExpire: createdOnceExpire,

@@ -2,6 +2,7 @@ package process
 
 import (
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/step"
 )
 
@@ -13,16 +14,25 @@ func routingDistribute(s *step.Step, command *record.Record) {
 	if s.Partition() != coordinator || v.Partitions == coordinator || v.Partitions > s.Partitions() {
 		return
 	}
-	var mail *record.Deployment
-	next := int64(0)
-	s.View.Definitions(command.Key, func(p *record.Process) bool {
-		if mail == nil {
-			mail = &record.Deployment{DeploymentKey: p.DeploymentKey, TenantID: p.TenantID}
+	if mail := oldestDeployment(s.View, command.Key); mail != nil {
+		distribute(s, v.Partitions, mail)
+		s.FollowUp(mail.DeploymentKey+1, record.RoutingDistribute, v) // a deployment gets its key after its definitions
+	}
+}
+
+// oldestDeployment rebuilds the oldest deployment whose definitions' keys are not below from; nil if there is none.
+func oldestDeployment(view *state.View, from int64) (mail *record.Deployment) {
+	// belongs starts over when a table has an older deployment than the tables before it.
+	belongs := func(deployment int64, tenant string) bool {
+		if mail == nil || deployment < mail.DeploymentKey {
+			mail = &record.Deployment{DeploymentKey: deployment, TenantID: tenant}
 		}
-		if p.DeploymentKey != mail.DeploymentKey {
+		return deployment == mail.DeploymentKey
+	}
+	view.Definitions(from, func(p *record.Process) bool {
+		if !belongs(p.DeploymentKey, p.TenantID) {
 			return false
 		}
-		next = p.ProcessDefinitionKey + 1
 		mail.ProcessesMetadata = append(mail.ProcessesMetadata, record.ProcessMetadata{
 			BpmnProcessID: p.BpmnProcessID, Version: p.Version, ProcessDefinitionKey: p.ProcessDefinitionKey,
 			ResourceName: p.ResourceName, Checksum: p.Checksum, TenantID: p.TenantID,
@@ -32,9 +42,26 @@ func routingDistribute(s *step.Step, command *record.Record) {
 		}
 		return true
 	})
-	if mail == nil {
-		return
-	}
-	distribute(s, v.Partitions, mail)
-	s.FollowUp(next, record.RoutingDistribute, v)
+	view.EachDecisionRequirements(from, func(r *record.DecisionRequirements) bool {
+		if !belongs(r.DeploymentKey, r.TenantID) {
+			return false
+		}
+		mail.DecisionRequirementsMetadata = append(mail.DecisionRequirementsMetadata, *r)
+		return true
+	})
+	view.EachDecision(from, func(r *record.Decision) bool {
+		if !belongs(r.DeploymentKey, r.TenantID) {
+			return false
+		}
+		mail.DecisionsMetadata = append(mail.DecisionsMetadata, *r)
+		return true
+	})
+	view.EachForm(from, func(r *record.Form) bool {
+		if !belongs(r.DeploymentKey, r.TenantID) {
+			return false
+		}
+		mail.FormMetadata = append(mail.FormMetadata, *r)
+		return true
+	})
+	return mail
 }

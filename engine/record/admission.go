@@ -4,7 +4,7 @@ package record
 // an overloaded partition refuses it first.
 func IsNewWork(command *Record) bool {
 	switch command.ValueType {
-	case ProcessInstanceCreationValue, DeploymentValue:
+	case ProcessInstanceCreationValue, DeploymentValue, DecisionEvaluationValue:
 		return true
 	case CreatedOnceValue:
 		return command.Intent == CreatedOnceCreate

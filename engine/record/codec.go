@@ -1,6 +1,7 @@
 package record
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"unsafe"
@@ -171,6 +172,18 @@ func List[T any](c *Codec, list *[]T, fields func(*T, *Codec)) {
 	for i := range *list {
 		fields(&(*list)[i], c)
 	}
+}
+
+// head reports whether fields of data format 2 precede a value whose format 1 begins with a number. They are marked by a zero
+// padded to two bytes, which Uint never writes.
+func (c *Codec) head(present bool) bool {
+	const mark = "\x80\x00"
+	if c.decoding {
+		c.buf, present = bytes.CutPrefix(c.buf, []byte(mark))
+	} else if present {
+		c.buf = append(c.buf, mark...)
+	}
+	return present
 }
 
 // Tail reports whether optional fields follow at the end of a row: when encoding, present; when decoding, whether bytes are

@@ -17,6 +17,16 @@ type Deployment struct {
 	ProcessesMetadata []ProcessMetadata    `json:"processesMetadata"`
 	DeploymentKey     int64                `json:"deploymentKey"`
 	TenantID          string               `json:"tenantId"`
+
+	// These need data format 2. In a distributed deployment they carry their resources.
+	DecisionsMetadata            []Decision             `json:"decisionsMetadata"`
+	DecisionRequirementsMetadata []DecisionRequirements `json:"decisionRequirementsMetadata"`
+	FormMetadata                 []Form                 `json:"formMetadata"`
+}
+
+// HasDecisionsOrForms reports whether the deployment's metadata lists more than processes.
+func (v *Deployment) HasDecisionsOrForms() bool {
+	return len(v.DecisionsMetadata)+len(v.DecisionRequirementsMetadata)+len(v.FormMetadata) > 0
 }
 
 // DeploymentResource is one file of a deployment.
@@ -41,6 +51,13 @@ func (*Deployment) ValueType() ValueType { return DeploymentValue }
 
 // Fields implements Value.
 func (v *Deployment) Fields(c *Codec) {
+	if c.head(v.HasDecisionsOrForms()) {
+		List(c, &v.DecisionsMetadata, (*Decision).Fields)
+		List(c, &v.DecisionRequirementsMetadata, (*DecisionRequirements).Fields)
+		List(c, &v.FormMetadata, (*Form).Fields)
+	} else if c.decoding { // exported as [], like every decoded list
+		v.DecisionsMetadata, v.DecisionRequirementsMetadata, v.FormMetadata = []Decision{}, []DecisionRequirements{}, []Form{}
+	}
 	List(c, &v.Resources, func(r *DeploymentResource, c *Codec) {
 		c.Blob(&r.Resource)
 		c.String(&r.ResourceName)

@@ -19,6 +19,9 @@ const (
 	ErrorTypeCalledElement       = "CALLED_ELEMENT_ERROR"
 	ErrorTypeUnhandledErrorEvent = "UNHANDLED_ERROR_EVENT"
 	ErrorTypeMessageSizeExceeded = "MESSAGE_SIZE_EXCEEDED"
+	ErrorTypeCalledDecision      = "CALLED_DECISION_ERROR"
+	ErrorTypeDecisionEvaluation  = "DECISION_EVALUATION_ERROR"
+	ErrorTypeFormNotFound        = "FORM_NOT_FOUND"
 )
 
 // Incident is a step that cannot go on until somebody mends its cause and resolves it. The

@@ -23,8 +23,12 @@ const (
 	ProcessInstanceResultValue         ValueType = 21
 	ProcessValue                       ValueType = 22
 	ProcessEventValue                  ValueType = 24
+	DecisionValue                      ValueType = 25
+	DecisionRequirementsValue          ValueType = 26
+	DecisionEvaluationValue            ValueType = 27
 	ProcessInstanceModificationValue   ValueType = 28
 	CommandDistributionValue           ValueType = 33
+	FormValue                          ValueType = 36
 
 	// CreatedOnceValue is the life of an idempotency key.
 	CreatedOnceValue ValueType = 1000
@@ -76,8 +80,12 @@ var valueKinds = [...]valueKind{
 	{ProcessInstanceResultValue, "PROCESS_INSTANCE_RESULT", processInstanceResultIntents, func() Value { return &ProcessInstanceResult{} }},
 	{ProcessValue, "PROCESS", processIntents, func() Value { return &Process{} }},
 	{ProcessEventValue, "PROCESS_EVENT", processEventIntents, func() Value { return &ProcessEvent{} }},
+	{DecisionValue, "DECISION", decisionIntents, func() Value { return &Decision{} }},
+	{DecisionRequirementsValue, "DECISION_REQUIREMENTS", decisionRequirementsIntents, func() Value { return &DecisionRequirements{} }},
+	{DecisionEvaluationValue, "DECISION_EVALUATION", decisionEvaluationIntents, func() Value { return &DecisionEvaluation{} }},
 	{ProcessInstanceModificationValue, "PROCESS_INSTANCE_MODIFICATION", processInstanceModificationIntents, func() Value { return &ProcessInstanceModification{} }},
 	{CommandDistributionValue, "COMMAND_DISTRIBUTION", commandDistributionIntents, func() Value { return &CommandDistribution{} }},
+	{FormValue, "FORM", formIntents, func() Value { return &Form{} }},
 	{CreatedOnceValue, "CREATED_ONCE", createdOnceIntents, func() Value { return &CreatedOnce{} }},
 	{VariablesValue, "VARIABLES", variableIntents, func() Value { return &Variables{} }},
 	{ExporterValue, "EXPORTER", exporterIntents, func() Value { return &Exporter{} }},

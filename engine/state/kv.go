@@ -75,6 +75,10 @@ const (
 	tableMessageMemoryExpiry
 	tableExporterStatus
 	tableLoopItem
+	tableDecisionRequirements
+	tableDecision
+	tableForm
+	tableVersion // of the three above
 	tableCount
 )
 
@@ -87,6 +91,7 @@ var ordered = [tableCount]bool{
 	tableCreatedOnceExpiry: true, tableExporter: true, tableFollowUp: true, tableIncidentElement: true,
 	tableProcess: true, tableOutbox: true, tablePosted: true, tableDistribution: true,
 	tableBoundKeyExpiry: true, tableMessageMemoryExpiry: true, tableExporterStatus: true,
+	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableVersion: true,
 }
 
 // Ordered tells whether the rows of a table are ever scanned.
@@ -99,6 +104,7 @@ var lasting = [tableCount]bool{
 	tableExporter: true, tablePosted: true, tableReceived: true, tableConfiguration: true, tableRouting: true,
 	tableCheckpoint: true, tableBoundKey: true, tableBoundKeyName: true, tableBoundKeyExpiry: true,
 	tableMessageMemory: true, tableMessageMemoryID: true, tableMessageMemoryExpiry: true, tableExporterStatus: true,
+	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableVersion: true,
 }
 
 // Lasting tells whether rows of a table outlive process instances, messages and mail: those of all

@@ -2,9 +2,11 @@ package state
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/engine/record"
 )
 
@@ -48,6 +50,8 @@ type Definitions struct {
 	// made are the keys that were read while the decision that makes them was not committed. If it
 	// never is, the next one may give the same key to something else.
 	made []int64
+	// models are parsed DMN resources by their checksum.
+	models map[string]*dmn.Model
 }
 
 // forget drops the definitions that were made by a decision that has come to nothing: their keys,
@@ -65,7 +69,7 @@ type processName struct{ tenant, id string }
 
 // NewDefinitions makes an empty cache.
 func NewDefinitions() *Definitions {
-	return &Definitions{byKey: map[int64]*Definition{}, latest: map[processName]int64{}}
+	return &Definitions{byKey: map[int64]*Definition{}, latest: map[processName]int64{}, models: map[string]*dmn.Model{}}
 }
 
 // Definition finds a process definition by its key; nil if there is none.
@@ -111,16 +115,17 @@ func newDefinition(key int64, p *record.Process, graph *bpmn.Process) *Definitio
 	return d
 }
 
-// KnowsDefinition tells whether there is a process definition of this key, without reading it.
+// KnowsDefinition tells whether there is a process, DMN resource, decision or form of this key, without reading it.
 func (v *View) KnowsDefinition(key int64) bool {
-	return v.has(v.key(tableProcess).num(key))
+	return slices.ContainsFunc([]Table{tableProcess, tableDecisionRequirements, tableDecision, tableForm}, func(t Table) bool {
+		return v.has(v.key(t).num(key))
+	})
 }
 
 // Definitions calls visit with the process definitions whose keys are not below from, in the order
 // of their keys.
 func (v *View) Definitions(from int64, visit func(*record.Process) bool) {
-	first := append([]byte(nil), v.key(tableProcess).num(from)...)
-	v.scanFrom(first, first[:1], func(_, value []byte) bool { return visit(decode[record.Process](v, value)) })
+	eachFrom(v, tableProcess, from, visit)
 }
 
 // LatestDefinition finds the newest version of a process; nil if there is none.

@@ -196,6 +196,15 @@ func (s *Step) Reject(command *record.Record, kind record.RejectionType, format 
 	}
 }
 
+// RejectUnrecorded answers a command that was not taken with a rejection, and writes nothing to the log.
+func RejectUnrecorded(s *Step, requestID uint64, command record.Record, kind record.RejectionType, reason string) {
+	command.Position, command.SourcePosition, command.Timestamp = -1, -1, s.meta.Now
+	command.Type, command.RejectionType, command.RejectionReason = record.CommandRejection, kind, reason
+	if requestID != 0 {
+		s.responses = append(s.responses, Response{RequestID: requestID, Record: command})
+	}
+}
+
 // AcquireStream takes one job's room at a stream for a job type; ok is false if there is none.
 func (s *Step) AcquireStream(jobType, tenant string) (target StreamTarget, ok bool) {
 	if s.streams == nil {

@@ -22,6 +22,12 @@ var notThere = map[string]string{
 	"recordVersion": "=", "authorizations": "=",
 }
 
+// unsampled are the value types of which there is no sample. docs/audit-stream.md names them.
+var unsampled = map[string]bool{
+	"ERROR": true, "PROCESS_INSTANCE_RESULT": true, "COMMAND_DISTRIBUTION": true,
+	"DECISION": true, "DECISION_REQUIREMENTS": true, "DECISION_EVALUATION": true, "FORM": true,
+}
+
 // The samples are records of a real Zeebe 8.8.21. Each is read into payhub's value and written again, and every member
 // must be there with the same value.
 func TestRecordsAreWrittenAsZeebeWritesThem(t *testing.T) {
@@ -47,7 +53,7 @@ func TestRecordsAreWrittenAsZeebeWritesThem(t *testing.T) {
 		}
 	}
 	for _, v := range record.ValueTypes() {
-		if name := v.String(); v < 1000 && !seen[name] && name != "ERROR" && name != "PROCESS_INSTANCE_RESULT" && name != "COMMAND_DISTRIBUTION" {
+		if name := v.String(); v < 1000 && !seen[name] && !unsampled[name] {
 			t.Errorf("there is no sample of %s", name)
 		}
 	}

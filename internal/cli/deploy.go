@@ -27,7 +27,7 @@ type resource struct {
 func (a *app) deployCommand() *cobra.Command {
 	var dfsp string
 	c := &cobra.Command{
-		Use: "deploy FILE|DIR…", Short: "deploy BPMN files and YAML workflows, all or none", Args: arguments(1, -1, "at least one file or folder"),
+		Use: "deploy FILE|DIR…", Short: "deploy BPMN, DMN, form and YAML files, all or none", Args: arguments(1, -1, "at least one file or folder"),
 		Example: "  payhub deploy flows/transfer.bpmn\n  payhub deploy payment-hub-ee-flows --dfsp greenbank",
 		RunE: func(c *cobra.Command, args []string) error {
 			resources, err := readResources("deploy", args, dfsp)
@@ -51,6 +51,24 @@ type deployed struct {
 	ResourceName         string `json:"resourceName"`
 }
 
+// deployedVersion is one deployed decision or form in the answer of deploy.
+type deployedVersion struct {
+	ID      string `json:"id"`
+	Version int32  `json:"version"`
+	Key     int64  `json:"key,string"`
+}
+
+// versionTable prints decisions or forms, if there are any.
+func versionTable(w io.Writer, kind string, versions []deployedVersion) {
+	var rows [][]string
+	for _, v := range versions {
+		rows = append(rows, []string{v.ID, fmt.Sprint(v.Version), fmt.Sprint(v.Key)})
+	}
+	if rows != nil {
+		table(w, []string{kind, "VERSION", "KEY"}, rows)
+	}
+}
+
 func (a *app) deploy(ctx context.Context, g gatewayClient, resources []resource) error {
 	request := &gatewaypb.DeployResourceRequest{}
 	for _, r := range resources {
@@ -61,12 +79,20 @@ func (a *app) deploy(ctx context.Context, g gatewayClient, resources []resource)
 		return err
 	}
 	answer := struct {
-		DeploymentKey int64      `json:"deploymentKey,string"`
-		Processes     []deployed `json:"processes"`
+		DeploymentKey int64             `json:"deploymentKey,string"`
+		Processes     []deployed        `json:"processes"`
+		Decisions     []deployedVersion `json:"decisions,omitempty"`
+		Forms         []deployedVersion `json:"forms,omitempty"`
 	}{DeploymentKey: response.GetKey(), Processes: []deployed{}}
 	for _, d := range response.GetDeployments() {
 		if p := d.GetProcess(); p != nil {
 			answer.Processes = append(answer.Processes, deployed{p.GetBpmnProcessId(), p.GetVersion(), p.GetProcessDefinitionKey(), p.GetResourceName()})
+		}
+		if m := d.GetDecision(); m != nil {
+			answer.Decisions = append(answer.Decisions, deployedVersion{m.GetDmnDecisionId(), m.GetVersion(), m.GetDecisionKey()})
+		}
+		if f := d.GetForm(); f != nil {
+			answer.Forms = append(answer.Forms, deployedVersion{f.GetFormId(), f.GetVersion(), f.GetFormKey()})
 		}
 	}
 	return a.print(answer, func(w io.Writer) {
@@ -74,11 +100,15 @@ func (a *app) deploy(ctx context.Context, g gatewayClient, resources []resource)
 		for _, p := range answer.Processes {
 			rows = append(rows, []string{p.BpmnProcessID, fmt.Sprint(p.Version), fmt.Sprint(p.ProcessDefinitionKey), p.ResourceName})
 		}
-		table(w, []string{"PROCESS", "VERSION", "KEY", "FILE"}, rows)
+		if len(rows) > 0 {
+			table(w, []string{"PROCESS", "VERSION", "KEY", "FILE"}, rows)
+		}
+		versionTable(w, "DECISION", answer.Decisions)
+		versionTable(w, "FORM", answer.Forms)
 	})
 }
 
-// readResources reads files, and of folders every .bpmn, .dmn, .yaml and .yml file below them.
+// readResources reads files, and of folders every .bpmn, .dmn, .form, .yaml and .yml file below them.
 func readResources(what string, paths []string, dfsp string) (list []resource, err error) {
 	for _, path := range paths {
 		before := len(list)
@@ -100,7 +130,7 @@ func readResources(what string, paths []string, dfsp string) (list []resource, e
 			return nil, usage(what, err.Error(), "name files, or folders with .bpmn and .yaml files")
 		}
 		if len(list) == before {
-			return nil, usage(what, path+" holds no .bpmn, .dmn, .yaml or .yml file", "")
+			return nil, usage(what, path+" holds no .bpmn, .dmn, .form, .yaml or .yml file", "")
 		}
 	}
 	return list, nil
@@ -108,7 +138,7 @@ func readResources(what string, paths []string, dfsp string) (list []resource, e
 
 func isModel(file string) bool {
 	switch strings.ToLower(filepath.Ext(file)) {
-	case ".bpmn", ".dmn", ".yaml", ".yml":
+	case ".bpmn", ".dmn", ".form", ".yaml", ".yml":
 		return true
 	}
 	return false

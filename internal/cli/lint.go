@@ -3,8 +3,12 @@ package cli
 import (
 	"fmt"
 	"io"
+	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/dmn"
 	"github.com/spf13/cobra"
 )
 
@@ -12,6 +16,8 @@ import (
 type linted struct {
 	File      string   `json:"file"`
 	Processes []string `json:"processes"`
+	Decisions []string `json:"decisions,omitempty"`
+	Forms     []string `json:"forms,omitempty"`
 	Error     string   `json:"error,omitempty"`
 	// Warnings name what the processes wait for and payhub itself never does; they refuse nothing.
 	Warnings []string `json:"warnings"`
@@ -20,7 +26,7 @@ type linted struct {
 func (a *app) lintCommand() *cobra.Command {
 	var dfsp string
 	c := &cobra.Command{
-		Use: "lint FILE|DIR…", Short: "check BPMN files and YAML workflows as a deployment would, without deploying", Args: arguments(1, -1, "at least one file or folder"),
+		Use: "lint FILE|DIR…", Short: "check BPMN, DMN, form and YAML files as a deployment would", Args: arguments(1, -1, "at least one file or folder"),
 		Example: "  payhub lint flows/transfer.bpmn\n  payhub lint payment-hub-ee-flows -o json",
 		RunE: func(_ *cobra.Command, args []string) error {
 			resources, err := readResources("lint", args, dfsp)
@@ -41,7 +47,7 @@ func (a *app) lintCommand() *cobra.Command {
 						fmt.Fprintln(w, f.Error)
 						continue
 					}
-					fmt.Fprintf(w, "%s: ok, %v\n", f.File, f.Processes)
+					fmt.Fprintf(w, "%s: ok, %v\n", f.File, slices.Concat(f.Processes, f.Decisions, f.Forms))
 					for _, warning := range f.Warnings {
 						fmt.Fprintf(w, "  warning: %s\n", warning)
 					}
@@ -59,14 +65,38 @@ func (a *app) lintCommand() *cobra.Command {
 
 func lint(r resource) linted {
 	file := linted{File: r.name, Processes: []string{}, Warnings: []string{}}
-	read, err := bpmn.Read(r.name, r.content)
-	if err != nil {
+	if err := file.read(r); err != nil {
 		file.Error = err.Error()
-		return file
-	}
-	for _, p := range read.Processes {
-		file.Processes = append(file.Processes, p.ID)
-		file.Warnings = append(file.Warnings, warnings(p)...)
 	}
 	return file
+}
+
+// read notes the ids and warnings of a resource.
+func (file *linted) read(r resource) error {
+	switch strings.ToLower(filepath.Ext(r.name)) {
+	case ".dmn":
+		model, err := dmn.Parse(r.name, r.content, dmn.Options{})
+		if err != nil {
+			return err
+		}
+		for _, d := range model.Decisions {
+			file.Decisions = append(file.Decisions, d.ID)
+		}
+	case ".form":
+		form, err := bpmn.ReadForm(r.name, r.content)
+		if err != nil {
+			return err
+		}
+		file.Forms = []string{form.ID}
+	default:
+		read, err := bpmn.Read(r.name, r.content)
+		if err != nil {
+			return err
+		}
+		for _, p := range read.Processes {
+			file.Processes = append(file.Processes, p.ID)
+			file.Warnings = append(file.Warnings, warnings(p)...)
+		}
+	}
+	return nil
 }

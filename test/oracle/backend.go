@@ -158,6 +158,8 @@ func (b *Backend) call(ctx context.Context, r coretest.Request) (variables strin
 		_, err = b.gateway.SetVariables(ctx, &gatewaypb.SetVariablesRequest{
 			ElementInstanceKey: r.Key, Local: c.Local, Variables: c.Variables,
 		})
+	case *coretest.Evaluate:
+		_, err = b.gateway.EvaluateDecision(ctx, &gatewaypb.EvaluateDecisionRequest{DecisionId: c.Decision, Variables: c.Variables})
 	case *coretest.Resolve:
 		_, err = b.gateway.ResolveIncident(ctx, &gatewaypb.ResolveIncidentRequest{IncidentKey: r.Key})
 	default:

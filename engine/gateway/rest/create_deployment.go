@@ -19,7 +19,37 @@ type deployment struct {
 
 // deployed is one thing that came out of the resources.
 type deployed struct {
-	Process *deployedProcess `json:"processDefinition"`
+	Process      *deployedProcess      `json:"processDefinition,omitempty"`
+	Decision     *deployedDecision     `json:"decisionDefinition,omitempty"`
+	Requirements *deployedRequirements `json:"decisionRequirements,omitempty"`
+	Form         *deployedForm         `json:"form,omitempty"`
+}
+
+type deployedDecision struct {
+	ID              string `json:"decisionDefinitionId"`
+	Name            string `json:"name"`
+	Version         int32  `json:"version"`
+	Key             int64  `json:"decisionDefinitionKey,string"`
+	RequirementsID  string `json:"decisionRequirementsId"`
+	RequirementsKey int64  `json:"decisionRequirementsKey,string"`
+	Tenant          string `json:"tenantId"`
+}
+
+type deployedRequirements struct {
+	ID       string `json:"decisionRequirementsId"`
+	Name     string `json:"decisionRequirementsName"`
+	Version  int32  `json:"version"`
+	Key      int64  `json:"decisionRequirementsKey,string"`
+	Resource string `json:"resourceName"`
+	Tenant   string `json:"tenantId"`
+}
+
+type deployedForm struct {
+	ID       string `json:"formId"`
+	Version  int32  `json:"version"`
+	Key      int64  `json:"formKey,string"`
+	Resource string `json:"resourceName"`
+	Tenant   string `json:"tenantId"`
 }
 
 type deployedProcess struct {
@@ -42,13 +72,31 @@ func (a *api) createDeployment(c *call) (any, error) {
 	}
 	answer := deployment{Key: response.GetKey(), Tenant: response.GetTenantId(), Deployments: []deployed{}}
 	for _, d := range response.GetDeployments() {
-		if p := d.GetProcess(); p != nil {
-			answer.Deployments = append(answer.Deployments, deployed{&deployedProcess{
-				p.GetBpmnProcessId(), p.GetVersion(), p.GetProcessDefinitionKey(), p.GetResourceName(), p.GetTenantId(),
-			}})
-		}
+		answer.Deployments = append(answer.Deployments, deployedOf(d))
 	}
 	return answer, nil
+}
+
+func deployedOf(d *gatewaypb.Deployment) (one deployed) {
+	if p := d.GetProcess(); p != nil {
+		one.Process = &deployedProcess{p.GetBpmnProcessId(), p.GetVersion(), p.GetProcessDefinitionKey(), p.GetResourceName(), p.GetTenantId()}
+	}
+	if m := d.GetDecision(); m != nil {
+		one.Decision = &deployedDecision{
+			m.GetDmnDecisionId(), m.GetDmnDecisionName(), m.GetVersion(), m.GetDecisionKey(),
+			m.GetDmnDecisionRequirementsId(), m.GetDecisionRequirementsKey(), m.GetTenantId(),
+		}
+	}
+	if r := d.GetDecisionRequirements(); r != nil {
+		one.Requirements = &deployedRequirements{
+			r.GetDmnDecisionRequirementsId(), r.GetDmnDecisionRequirementsName(), r.GetVersion(), r.GetDecisionRequirementsKey(),
+			r.GetResourceName(), r.GetTenantId(),
+		}
+	}
+	if f := d.GetForm(); f != nil {
+		one.Form = &deployedForm{f.GetFormId(), f.GetVersion(), f.GetFormKey(), f.GetResourceName(), f.GetTenantId()}
+	}
+	return one
 }
 
 // resources reads the files of the form.

@@ -46,9 +46,9 @@ var refused = []refusal{
 
 // Reasons that several operations have.
 const (
-	noDecisions = "the engine has no decisions yet"
+	noDecisions = "decisions are not in this API yet"
 	noBatches   = "commands are for one instance at a time: search, and call the command for each"
-	noForms     = "the engine has no user tasks and forms yet"
+	noForms     = "user tasks run as jobs, and forms cannot be queried yet"
 	noUsers     = "the engine has no users of its own: gateway.security says who may call it"
 )
 

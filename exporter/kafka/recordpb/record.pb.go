@@ -70,6 +70,10 @@ type Record struct {
 	//	*Record_ProcessEvent
 	//	*Record_ProcessInstanceModification
 	//	*Record_CommandDistribution
+	//	*Record_Decision
+	//	*Record_DecisionRequirements
+	//	*Record_DecisionEvaluation
+	//	*Record_Form
 	Value         isRecord_Value `protobuf_oneof:"value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -395,6 +399,42 @@ func (x *Record) GetCommandDistribution() *CommandDistribution {
 	return nil
 }
 
+func (x *Record) GetDecision() *Decision {
+	if x != nil {
+		if x, ok := x.Value.(*Record_Decision); ok {
+			return x.Decision
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetDecisionRequirements() *DecisionRequirements {
+	if x != nil {
+		if x, ok := x.Value.(*Record_DecisionRequirements); ok {
+			return x.DecisionRequirements
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetDecisionEvaluation() *DecisionEvaluation {
+	if x != nil {
+		if x, ok := x.Value.(*Record_DecisionEvaluation); ok {
+			return x.DecisionEvaluation
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetForm() *Form {
+	if x != nil {
+		if x, ok := x.Value.(*Record_Form); ok {
+			return x.Form
+		}
+	}
+	return nil
+}
+
 type isRecord_Value interface {
 	isRecord_Value()
 }
@@ -475,6 +515,22 @@ type Record_CommandDistribution struct {
 	CommandDistribution *CommandDistribution `protobuf:"bytes,38,opt,name=command_distribution,json=commandDistribution,proto3,oneof"`
 }
 
+type Record_Decision struct {
+	Decision *Decision `protobuf:"bytes,39,opt,name=decision,proto3,oneof"`
+}
+
+type Record_DecisionRequirements struct {
+	DecisionRequirements *DecisionRequirements `protobuf:"bytes,40,opt,name=decision_requirements,json=decisionRequirements,proto3,oneof"`
+}
+
+type Record_DecisionEvaluation struct {
+	DecisionEvaluation *DecisionEvaluation `protobuf:"bytes,41,opt,name=decision_evaluation,json=decisionEvaluation,proto3,oneof"`
+}
+
+type Record_Form struct {
+	Form *Form `protobuf:"bytes,42,opt,name=form,proto3,oneof"`
+}
+
 func (*Record_Job) isRecord_Value() {}
 
 func (*Record_Deployment) isRecord_Value() {}
@@ -512,6 +568,14 @@ func (*Record_ProcessEvent) isRecord_Value() {}
 func (*Record_ProcessInstanceModification) isRecord_Value() {}
 
 func (*Record_CommandDistribution) isRecord_Value() {}
+
+func (*Record_Decision) isRecord_Value() {}
+
+func (*Record_DecisionRequirements) isRecord_Value() {}
+
+func (*Record_DecisionEvaluation) isRecord_Value() {}
+
+func (*Record_Form) isRecord_Value() {}
 
 type Authorizations struct {
 	state             protoimpl.MessageState `protogen:"open.v1"`
@@ -779,13 +843,16 @@ func (x *Job) GetJobToUserTaskMigration() bool {
 }
 
 type Deployment struct {
-	state             protoimpl.MessageState `protogen:"open.v1"`
-	Resources         []*DeploymentResource  `protobuf:"bytes,1,rep,name=resources,proto3" json:"resources,omitempty"`
-	ProcessesMetadata []*ProcessMetadata     `protobuf:"bytes,2,rep,name=processes_metadata,json=processesMetadata,proto3" json:"processes_metadata,omitempty"`
-	DeploymentKey     int64                  `protobuf:"zigzag64,3,opt,name=deployment_key,json=deploymentKey,proto3" json:"deployment_key,omitempty"`
-	TenantId          string                 `protobuf:"bytes,4,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state                        protoimpl.MessageState  `protogen:"open.v1"`
+	Resources                    []*DeploymentResource   `protobuf:"bytes,1,rep,name=resources,proto3" json:"resources,omitempty"`
+	ProcessesMetadata            []*ProcessMetadata      `protobuf:"bytes,2,rep,name=processes_metadata,json=processesMetadata,proto3" json:"processes_metadata,omitempty"`
+	DeploymentKey                int64                   `protobuf:"zigzag64,3,opt,name=deployment_key,json=deploymentKey,proto3" json:"deployment_key,omitempty"`
+	TenantId                     string                  `protobuf:"bytes,4,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	DecisionsMetadata            []*Decision             `protobuf:"bytes,5,rep,name=decisions_metadata,json=decisionsMetadata,proto3" json:"decisions_metadata,omitempty"`
+	DecisionRequirementsMetadata []*DecisionRequirements `protobuf:"bytes,6,rep,name=decision_requirements_metadata,json=decisionRequirementsMetadata,proto3" json:"decision_requirements_metadata,omitempty"`
+	FormMetadata                 []*Form                 `protobuf:"bytes,7,rep,name=form_metadata,json=formMetadata,proto3" json:"form_metadata,omitempty"`
+	unknownFields                protoimpl.UnknownFields
+	sizeCache                    protoimpl.SizeCache
 }
 
 func (x *Deployment) Reset() {
@@ -844,6 +911,27 @@ func (x *Deployment) GetTenantId() string {
 		return x.TenantId
 	}
 	return ""
+}
+
+func (x *Deployment) GetDecisionsMetadata() []*Decision {
+	if x != nil {
+		return x.DecisionsMetadata
+	}
+	return nil
+}
+
+func (x *Deployment) GetDecisionRequirementsMetadata() []*DecisionRequirements {
+	if x != nil {
+		return x.DecisionRequirementsMetadata
+	}
+	return nil
+}
+
+func (x *Deployment) GetFormMetadata() []*Form {
+	if x != nil {
+		return x.FormMetadata
+	}
+	return nil
 }
 
 type DeploymentResource struct {
@@ -2824,11 +2912,835 @@ func (x *CommandDistribution) GetCommandValueJson() string {
 	return ""
 }
 
+type Decision struct {
+	state                   protoimpl.MessageState `protogen:"open.v1"`
+	DecisionId              string                 `protobuf:"bytes,1,opt,name=decision_id,json=decisionId,proto3" json:"decision_id,omitempty"`
+	DecisionName            string                 `protobuf:"bytes,2,opt,name=decision_name,json=decisionName,proto3" json:"decision_name,omitempty"`
+	Version                 int32                  `protobuf:"zigzag32,3,opt,name=version,proto3" json:"version,omitempty"`
+	VersionTag              string                 `protobuf:"bytes,4,opt,name=version_tag,json=versionTag,proto3" json:"version_tag,omitempty"`
+	DecisionKey             int64                  `protobuf:"zigzag64,5,opt,name=decision_key,json=decisionKey,proto3" json:"decision_key,omitempty"`
+	DecisionRequirementsId  string                 `protobuf:"bytes,6,opt,name=decision_requirements_id,json=decisionRequirementsId,proto3" json:"decision_requirements_id,omitempty"`
+	DecisionRequirementsKey int64                  `protobuf:"zigzag64,7,opt,name=decision_requirements_key,json=decisionRequirementsKey,proto3" json:"decision_requirements_key,omitempty"`
+	DeploymentKey           int64                  `protobuf:"zigzag64,8,opt,name=deployment_key,json=deploymentKey,proto3" json:"deployment_key,omitempty"`
+	Duplicate               bool                   `protobuf:"varint,9,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
+	TenantId                string                 `protobuf:"bytes,10,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
+}
+
+func (x *Decision) Reset() {
+	*x = Decision{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Decision) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Decision) ProtoMessage() {}
+
+func (x *Decision) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Decision.ProtoReflect.Descriptor instead.
+func (*Decision) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *Decision) GetDecisionId() string {
+	if x != nil {
+		return x.DecisionId
+	}
+	return ""
+}
+
+func (x *Decision) GetDecisionName() string {
+	if x != nil {
+		return x.DecisionName
+	}
+	return ""
+}
+
+func (x *Decision) GetVersion() int32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Decision) GetVersionTag() string {
+	if x != nil {
+		return x.VersionTag
+	}
+	return ""
+}
+
+func (x *Decision) GetDecisionKey() int64 {
+	if x != nil {
+		return x.DecisionKey
+	}
+	return 0
+}
+
+func (x *Decision) GetDecisionRequirementsId() string {
+	if x != nil {
+		return x.DecisionRequirementsId
+	}
+	return ""
+}
+
+func (x *Decision) GetDecisionRequirementsKey() int64 {
+	if x != nil {
+		return x.DecisionRequirementsKey
+	}
+	return 0
+}
+
+func (x *Decision) GetDeploymentKey() int64 {
+	if x != nil {
+		return x.DeploymentKey
+	}
+	return 0
+}
+
+func (x *Decision) GetDuplicate() bool {
+	if x != nil {
+		return x.Duplicate
+	}
+	return false
+}
+
+func (x *Decision) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type DecisionRequirements struct {
+	state                       protoimpl.MessageState `protogen:"open.v1"`
+	DecisionRequirementsId      string                 `protobuf:"bytes,1,opt,name=decision_requirements_id,json=decisionRequirementsId,proto3" json:"decision_requirements_id,omitempty"`
+	DecisionRequirementsName    string                 `protobuf:"bytes,2,opt,name=decision_requirements_name,json=decisionRequirementsName,proto3" json:"decision_requirements_name,omitempty"`
+	DecisionRequirementsVersion int32                  `protobuf:"zigzag32,3,opt,name=decision_requirements_version,json=decisionRequirementsVersion,proto3" json:"decision_requirements_version,omitempty"`
+	DecisionRequirementsKey     int64                  `protobuf:"zigzag64,4,opt,name=decision_requirements_key,json=decisionRequirementsKey,proto3" json:"decision_requirements_key,omitempty"`
+	Namespace                   string                 `protobuf:"bytes,5,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	ResourceName                string                 `protobuf:"bytes,6,opt,name=resource_name,json=resourceName,proto3" json:"resource_name,omitempty"`
+	Checksum                    []byte                 `protobuf:"bytes,7,opt,name=checksum,proto3" json:"checksum,omitempty"`
+	Resource                    []byte                 `protobuf:"bytes,8,opt,name=resource,proto3" json:"resource,omitempty"`
+	DeploymentKey               int64                  `protobuf:"zigzag64,9,opt,name=deployment_key,json=deploymentKey,proto3" json:"deployment_key,omitempty"`
+	Duplicate                   bool                   `protobuf:"varint,10,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
+	TenantId                    string                 `protobuf:"bytes,11,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields               protoimpl.UnknownFields
+	sizeCache                   protoimpl.SizeCache
+}
+
+func (x *DecisionRequirements) Reset() {
+	*x = DecisionRequirements{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DecisionRequirements) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DecisionRequirements) ProtoMessage() {}
+
+func (x *DecisionRequirements) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DecisionRequirements.ProtoReflect.Descriptor instead.
+func (*DecisionRequirements) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *DecisionRequirements) GetDecisionRequirementsId() string {
+	if x != nil {
+		return x.DecisionRequirementsId
+	}
+	return ""
+}
+
+func (x *DecisionRequirements) GetDecisionRequirementsName() string {
+	if x != nil {
+		return x.DecisionRequirementsName
+	}
+	return ""
+}
+
+func (x *DecisionRequirements) GetDecisionRequirementsVersion() int32 {
+	if x != nil {
+		return x.DecisionRequirementsVersion
+	}
+	return 0
+}
+
+func (x *DecisionRequirements) GetDecisionRequirementsKey() int64 {
+	if x != nil {
+		return x.DecisionRequirementsKey
+	}
+	return 0
+}
+
+func (x *DecisionRequirements) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *DecisionRequirements) GetResourceName() string {
+	if x != nil {
+		return x.ResourceName
+	}
+	return ""
+}
+
+func (x *DecisionRequirements) GetChecksum() []byte {
+	if x != nil {
+		return x.Checksum
+	}
+	return nil
+}
+
+func (x *DecisionRequirements) GetResource() []byte {
+	if x != nil {
+		return x.Resource
+	}
+	return nil
+}
+
+func (x *DecisionRequirements) GetDeploymentKey() int64 {
+	if x != nil {
+		return x.DeploymentKey
+	}
+	return 0
+}
+
+func (x *DecisionRequirements) GetDuplicate() bool {
+	if x != nil {
+		return x.Duplicate
+	}
+	return false
+}
+
+func (x *DecisionRequirements) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type Form struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	FormId        string                 `protobuf:"bytes,1,opt,name=form_id,json=formId,proto3" json:"form_id,omitempty"`
+	Version       int32                  `protobuf:"zigzag32,2,opt,name=version,proto3" json:"version,omitempty"`
+	VersionTag    string                 `protobuf:"bytes,3,opt,name=version_tag,json=versionTag,proto3" json:"version_tag,omitempty"`
+	FormKey       int64                  `protobuf:"zigzag64,4,opt,name=form_key,json=formKey,proto3" json:"form_key,omitempty"`
+	ResourceName  string                 `protobuf:"bytes,5,opt,name=resource_name,json=resourceName,proto3" json:"resource_name,omitempty"`
+	Checksum      []byte                 `protobuf:"bytes,6,opt,name=checksum,proto3" json:"checksum,omitempty"`
+	Resource      []byte                 `protobuf:"bytes,7,opt,name=resource,proto3" json:"resource,omitempty"`
+	DeploymentKey int64                  `protobuf:"zigzag64,8,opt,name=deployment_key,json=deploymentKey,proto3" json:"deployment_key,omitempty"`
+	Duplicate     bool                   `protobuf:"varint,9,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
+	TenantId      string                 `protobuf:"bytes,10,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Form) Reset() {
+	*x = Form{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Form) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Form) ProtoMessage() {}
+
+func (x *Form) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Form.ProtoReflect.Descriptor instead.
+func (*Form) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *Form) GetFormId() string {
+	if x != nil {
+		return x.FormId
+	}
+	return ""
+}
+
+func (x *Form) GetVersion() int32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Form) GetVersionTag() string {
+	if x != nil {
+		return x.VersionTag
+	}
+	return ""
+}
+
+func (x *Form) GetFormKey() int64 {
+	if x != nil {
+		return x.FormKey
+	}
+	return 0
+}
+
+func (x *Form) GetResourceName() string {
+	if x != nil {
+		return x.ResourceName
+	}
+	return ""
+}
+
+func (x *Form) GetChecksum() []byte {
+	if x != nil {
+		return x.Checksum
+	}
+	return nil
+}
+
+func (x *Form) GetResource() []byte {
+	if x != nil {
+		return x.Resource
+	}
+	return nil
+}
+
+func (x *Form) GetDeploymentKey() int64 {
+	if x != nil {
+		return x.DeploymentKey
+	}
+	return 0
+}
+
+func (x *Form) GetDuplicate() bool {
+	if x != nil {
+		return x.Duplicate
+	}
+	return false
+}
+
+func (x *Form) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type DecisionEvaluation struct {
+	state                    protoimpl.MessageState `protogen:"open.v1"`
+	DecisionKey              int64                  `protobuf:"zigzag64,1,opt,name=decision_key,json=decisionKey,proto3" json:"decision_key,omitempty"`
+	DecisionId               string                 `protobuf:"bytes,2,opt,name=decision_id,json=decisionId,proto3" json:"decision_id,omitempty"`
+	DecisionName             string                 `protobuf:"bytes,3,opt,name=decision_name,json=decisionName,proto3" json:"decision_name,omitempty"`
+	DecisionVersion          int32                  `protobuf:"zigzag32,4,opt,name=decision_version,json=decisionVersion,proto3" json:"decision_version,omitempty"`
+	DecisionRequirementsId   string                 `protobuf:"bytes,5,opt,name=decision_requirements_id,json=decisionRequirementsId,proto3" json:"decision_requirements_id,omitempty"`
+	DecisionRequirementsKey  int64                  `protobuf:"zigzag64,6,opt,name=decision_requirements_key,json=decisionRequirementsKey,proto3" json:"decision_requirements_key,omitempty"`
+	DecisionOutput           string                 `protobuf:"bytes,7,opt,name=decision_output,json=decisionOutput,proto3" json:"decision_output,omitempty"`
+	VariablesJson            string                 `protobuf:"bytes,8,opt,name=variables_json,json=variablesJson,proto3" json:"variables_json,omitempty"`
+	BpmnProcessId            string                 `protobuf:"bytes,9,opt,name=bpmn_process_id,json=bpmnProcessId,proto3" json:"bpmn_process_id,omitempty"`
+	ProcessDefinitionKey     int64                  `protobuf:"zigzag64,10,opt,name=process_definition_key,json=processDefinitionKey,proto3" json:"process_definition_key,omitempty"`
+	ProcessInstanceKey       int64                  `protobuf:"zigzag64,11,opt,name=process_instance_key,json=processInstanceKey,proto3" json:"process_instance_key,omitempty"`
+	ElementId                string                 `protobuf:"bytes,12,opt,name=element_id,json=elementId,proto3" json:"element_id,omitempty"`
+	ElementInstanceKey       int64                  `protobuf:"zigzag64,13,opt,name=element_instance_key,json=elementInstanceKey,proto3" json:"element_instance_key,omitempty"`
+	EvaluatedDecisions       []*EvaluatedDecision   `protobuf:"bytes,14,rep,name=evaluated_decisions,json=evaluatedDecisions,proto3" json:"evaluated_decisions,omitempty"`
+	EvaluationFailureMessage string                 `protobuf:"bytes,15,opt,name=evaluation_failure_message,json=evaluationFailureMessage,proto3" json:"evaluation_failure_message,omitempty"`
+	FailedDecisionId         string                 `protobuf:"bytes,16,opt,name=failed_decision_id,json=failedDecisionId,proto3" json:"failed_decision_id,omitempty"`
+	TenantId                 string                 `protobuf:"bytes,17,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
+}
+
+func (x *DecisionEvaluation) Reset() {
+	*x = DecisionEvaluation{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DecisionEvaluation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DecisionEvaluation) ProtoMessage() {}
+
+func (x *DecisionEvaluation) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DecisionEvaluation.ProtoReflect.Descriptor instead.
+func (*DecisionEvaluation) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{29}
+}
+
+func (x *DecisionEvaluation) GetDecisionKey() int64 {
+	if x != nil {
+		return x.DecisionKey
+	}
+	return 0
+}
+
+func (x *DecisionEvaluation) GetDecisionId() string {
+	if x != nil {
+		return x.DecisionId
+	}
+	return ""
+}
+
+func (x *DecisionEvaluation) GetDecisionName() string {
+	if x != nil {
+		return x.DecisionName
+	}
+	return ""
+}
+
+func (x *DecisionEvaluation) GetDecisionVersion() int32 {
+	if x != nil {
+		return x.DecisionVersion
+	}
+	return 0
+}
+
+func (x *DecisionEvaluation) GetDecisionRequirementsId() string {
+	if x != nil {
+		return x.DecisionRequirementsId
+	}
+	return ""
+}
+
+func (x *DecisionEvaluation) GetDecisionRequirementsKey() int64 {
+	if x != nil {
+		return x.DecisionRequirementsKey
+	}
+	return 0
+}
+
+func (x *DecisionEvaluation) GetDecisionOutput() string {
+	if x != nil {
+		return x.DecisionOutput
+	}
+	return ""
+}
+
+func (x *DecisionEvaluation) GetVariablesJson() string {
+	if x != nil {
+		return x.VariablesJson
+	}
+	return ""
+}
+
+func (x *DecisionEvaluation) GetBpmnProcessId() string {
+	if x != nil {
+		return x.BpmnProcessId
+	}
+	return ""
+}
+
+func (x *DecisionEvaluation) GetProcessDefinitionKey() int64 {
+	if x != nil {
+		return x.ProcessDefinitionKey
+	}
+	return 0
+}
+
+func (x *DecisionEvaluation) GetProcessInstanceKey() int64 {
+	if x != nil {
+		return x.ProcessInstanceKey
+	}
+	return 0
+}
+
+func (x *DecisionEvaluation) GetElementId() string {
+	if x != nil {
+		return x.ElementId
+	}
+	return ""
+}
+
+func (x *DecisionEvaluation) GetElementInstanceKey() int64 {
+	if x != nil {
+		return x.ElementInstanceKey
+	}
+	return 0
+}
+
+func (x *DecisionEvaluation) GetEvaluatedDecisions() []*EvaluatedDecision {
+	if x != nil {
+		return x.EvaluatedDecisions
+	}
+	return nil
+}
+
+func (x *DecisionEvaluation) GetEvaluationFailureMessage() string {
+	if x != nil {
+		return x.EvaluationFailureMessage
+	}
+	return ""
+}
+
+func (x *DecisionEvaluation) GetFailedDecisionId() string {
+	if x != nil {
+		return x.FailedDecisionId
+	}
+	return ""
+}
+
+func (x *DecisionEvaluation) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type EvaluatedDecision struct {
+	state                         protoimpl.MessageState `protogen:"open.v1"`
+	DecisionEvaluationInstanceKey string                 `protobuf:"bytes,1,opt,name=decision_evaluation_instance_key,json=decisionEvaluationInstanceKey,proto3" json:"decision_evaluation_instance_key,omitempty"`
+	DecisionId                    string                 `protobuf:"bytes,2,opt,name=decision_id,json=decisionId,proto3" json:"decision_id,omitempty"`
+	DecisionName                  string                 `protobuf:"bytes,3,opt,name=decision_name,json=decisionName,proto3" json:"decision_name,omitempty"`
+	DecisionKey                   int64                  `protobuf:"zigzag64,4,opt,name=decision_key,json=decisionKey,proto3" json:"decision_key,omitempty"`
+	DecisionVersion               int32                  `protobuf:"zigzag32,5,opt,name=decision_version,json=decisionVersion,proto3" json:"decision_version,omitempty"`
+	DecisionType                  string                 `protobuf:"bytes,6,opt,name=decision_type,json=decisionType,proto3" json:"decision_type,omitempty"`
+	DecisionOutput                string                 `protobuf:"bytes,7,opt,name=decision_output,json=decisionOutput,proto3" json:"decision_output,omitempty"`
+	EvaluatedInputs               []*EvaluatedInput      `protobuf:"bytes,8,rep,name=evaluated_inputs,json=evaluatedInputs,proto3" json:"evaluated_inputs,omitempty"`
+	MatchedRules                  []*MatchedRule         `protobuf:"bytes,9,rep,name=matched_rules,json=matchedRules,proto3" json:"matched_rules,omitempty"`
+	TenantId                      string                 `protobuf:"bytes,10,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields                 protoimpl.UnknownFields
+	sizeCache                     protoimpl.SizeCache
+}
+
+func (x *EvaluatedDecision) Reset() {
+	*x = EvaluatedDecision{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EvaluatedDecision) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EvaluatedDecision) ProtoMessage() {}
+
+func (x *EvaluatedDecision) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EvaluatedDecision.ProtoReflect.Descriptor instead.
+func (*EvaluatedDecision) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{30}
+}
+
+func (x *EvaluatedDecision) GetDecisionEvaluationInstanceKey() string {
+	if x != nil {
+		return x.DecisionEvaluationInstanceKey
+	}
+	return ""
+}
+
+func (x *EvaluatedDecision) GetDecisionId() string {
+	if x != nil {
+		return x.DecisionId
+	}
+	return ""
+}
+
+func (x *EvaluatedDecision) GetDecisionName() string {
+	if x != nil {
+		return x.DecisionName
+	}
+	return ""
+}
+
+func (x *EvaluatedDecision) GetDecisionKey() int64 {
+	if x != nil {
+		return x.DecisionKey
+	}
+	return 0
+}
+
+func (x *EvaluatedDecision) GetDecisionVersion() int32 {
+	if x != nil {
+		return x.DecisionVersion
+	}
+	return 0
+}
+
+func (x *EvaluatedDecision) GetDecisionType() string {
+	if x != nil {
+		return x.DecisionType
+	}
+	return ""
+}
+
+func (x *EvaluatedDecision) GetDecisionOutput() string {
+	if x != nil {
+		return x.DecisionOutput
+	}
+	return ""
+}
+
+func (x *EvaluatedDecision) GetEvaluatedInputs() []*EvaluatedInput {
+	if x != nil {
+		return x.EvaluatedInputs
+	}
+	return nil
+}
+
+func (x *EvaluatedDecision) GetMatchedRules() []*MatchedRule {
+	if x != nil {
+		return x.MatchedRules
+	}
+	return nil
+}
+
+func (x *EvaluatedDecision) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type EvaluatedInput struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	InputId       string                 `protobuf:"bytes,1,opt,name=input_id,json=inputId,proto3" json:"input_id,omitempty"`
+	InputName     string                 `protobuf:"bytes,2,opt,name=input_name,json=inputName,proto3" json:"input_name,omitempty"`
+	InputValue    string                 `protobuf:"bytes,3,opt,name=input_value,json=inputValue,proto3" json:"input_value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EvaluatedInput) Reset() {
+	*x = EvaluatedInput{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EvaluatedInput) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EvaluatedInput) ProtoMessage() {}
+
+func (x *EvaluatedInput) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EvaluatedInput.ProtoReflect.Descriptor instead.
+func (*EvaluatedInput) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{31}
+}
+
+func (x *EvaluatedInput) GetInputId() string {
+	if x != nil {
+		return x.InputId
+	}
+	return ""
+}
+
+func (x *EvaluatedInput) GetInputName() string {
+	if x != nil {
+		return x.InputName
+	}
+	return ""
+}
+
+func (x *EvaluatedInput) GetInputValue() string {
+	if x != nil {
+		return x.InputValue
+	}
+	return ""
+}
+
+type MatchedRule struct {
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	RuleId           string                 `protobuf:"bytes,1,opt,name=rule_id,json=ruleId,proto3" json:"rule_id,omitempty"`
+	RuleIndex        int32                  `protobuf:"zigzag32,2,opt,name=rule_index,json=ruleIndex,proto3" json:"rule_index,omitempty"`
+	EvaluatedOutputs []*EvaluatedOutput     `protobuf:"bytes,3,rep,name=evaluated_outputs,json=evaluatedOutputs,proto3" json:"evaluated_outputs,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *MatchedRule) Reset() {
+	*x = MatchedRule{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MatchedRule) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MatchedRule) ProtoMessage() {}
+
+func (x *MatchedRule) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MatchedRule.ProtoReflect.Descriptor instead.
+func (*MatchedRule) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{32}
+}
+
+func (x *MatchedRule) GetRuleId() string {
+	if x != nil {
+		return x.RuleId
+	}
+	return ""
+}
+
+func (x *MatchedRule) GetRuleIndex() int32 {
+	if x != nil {
+		return x.RuleIndex
+	}
+	return 0
+}
+
+func (x *MatchedRule) GetEvaluatedOutputs() []*EvaluatedOutput {
+	if x != nil {
+		return x.EvaluatedOutputs
+	}
+	return nil
+}
+
+type EvaluatedOutput struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	OutputId      string                 `protobuf:"bytes,1,opt,name=output_id,json=outputId,proto3" json:"output_id,omitempty"`
+	OutputName    string                 `protobuf:"bytes,2,opt,name=output_name,json=outputName,proto3" json:"output_name,omitempty"`
+	OutputValue   string                 `protobuf:"bytes,3,opt,name=output_value,json=outputValue,proto3" json:"output_value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EvaluatedOutput) Reset() {
+	*x = EvaluatedOutput{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EvaluatedOutput) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EvaluatedOutput) ProtoMessage() {}
+
+func (x *EvaluatedOutput) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EvaluatedOutput.ProtoReflect.Descriptor instead.
+func (*EvaluatedOutput) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *EvaluatedOutput) GetOutputId() string {
+	if x != nil {
+		return x.OutputId
+	}
+	return ""
+}
+
+func (x *EvaluatedOutput) GetOutputName() string {
+	if x != nil {
+		return x.OutputName
+	}
+	return ""
+}
+
+func (x *EvaluatedOutput) GetOutputValue() string {
+	if x != nil {
+		return x.OutputValue
+	}
+	return ""
+}
+
 var File_exporter_kafka_recordpb_record_proto protoreflect.FileDescriptor
 
 const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\n" +
-	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\xc1\x10\n" +
+	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\xe1\x12\n" +
 	"\x06Record\x12!\n" +
 	"\fpartition_id\x18\x01 \x01(\x11R\vpartitionId\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\x12R\bposition\x12\x10\n" +
@@ -2870,7 +3782,11 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\aprocess\x18# \x01(\v2\x19.payhub.record.v1.ProcessH\x00R\aprocess\x12E\n" +
 	"\rprocess_event\x18$ \x01(\v2\x1e.payhub.record.v1.ProcessEventH\x00R\fprocessEvent\x12s\n" +
 	"\x1dprocess_instance_modification\x18% \x01(\v2-.payhub.record.v1.ProcessInstanceModificationH\x00R\x1bprocessInstanceModification\x12Z\n" +
-	"\x14command_distribution\x18& \x01(\v2%.payhub.record.v1.CommandDistributionH\x00R\x13commandDistributionB\a\n" +
+	"\x14command_distribution\x18& \x01(\v2%.payhub.record.v1.CommandDistributionH\x00R\x13commandDistribution\x128\n" +
+	"\bdecision\x18' \x01(\v2\x1a.payhub.record.v1.DecisionH\x00R\bdecision\x12]\n" +
+	"\x15decision_requirements\x18( \x01(\v2&.payhub.record.v1.DecisionRequirementsH\x00R\x14decisionRequirements\x12W\n" +
+	"\x13decision_evaluation\x18) \x01(\v2$.payhub.record.v1.DecisionEvaluationH\x00R\x12decisionEvaluation\x12,\n" +
+	"\x04form\x18* \x01(\v2\x16.payhub.record.v1.FormH\x00R\x04formB\a\n" +
 	"\x05value\"@\n" +
 	"\x0eAuthorizations\x12.\n" +
 	"\x12authorized_tenants\x18\x01 \x03(\tR\x12authorized_tenants\"\xf5\x06\n" +
@@ -2900,13 +3816,16 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\bjob_kind\x18\x14 \x01(\tR\ajobKind\x125\n" +
 	"\x17job_listener_event_type\x18\x15 \x01(\tR\x14jobListenerEventType\x12-\n" +
 	"\x12changed_attributes\x18\x16 \x03(\tR\x11changedAttributes\x12:\n" +
-	"\x1ajob_to_user_task_migration\x18\x17 \x01(\bR\x16jobToUserTaskMigration\"\xe6\x01\n" +
+	"\x1ajob_to_user_task_migration\x18\x17 \x01(\bR\x16jobToUserTaskMigration\"\xdc\x03\n" +
 	"\n" +
 	"Deployment\x12B\n" +
 	"\tresources\x18\x01 \x03(\v2$.payhub.record.v1.DeploymentResourceR\tresources\x12P\n" +
 	"\x12processes_metadata\x18\x02 \x03(\v2!.payhub.record.v1.ProcessMetadataR\x11processesMetadata\x12%\n" +
 	"\x0edeployment_key\x18\x03 \x01(\x12R\rdeploymentKey\x12\x1b\n" +
-	"\ttenant_id\x18\x04 \x01(\tR\btenantId\"U\n" +
+	"\ttenant_id\x18\x04 \x01(\tR\btenantId\x12I\n" +
+	"\x12decisions_metadata\x18\x05 \x03(\v2\x1a.payhub.record.v1.DecisionR\x11decisionsMetadata\x12l\n" +
+	"\x1edecision_requirements_metadata\x18\x06 \x03(\v2&.payhub.record.v1.DecisionRequirementsR\x1cdecisionRequirementsMetadata\x12;\n" +
+	"\rform_metadata\x18\a \x03(\v2\x16.payhub.record.v1.FormR\fformMetadata\"U\n" +
 	"\x12DeploymentResource\x12\x1a\n" +
 	"\bresource\x18\x01 \x01(\fR\bresource\x12#\n" +
 	"\rresource_name\x18\x02 \x01(\tR\fresourceName\"\x85\x02\n" +
@@ -3099,7 +4018,97 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\n" +
 	"value_type\x18\x03 \x01(\tR\tvalueType\x12\x16\n" +
 	"\x06intent\x18\x04 \x01(\tR\x06intent\x12,\n" +
-	"\x12command_value_json\x18\x05 \x01(\tR\x10commandValueJsonB4P\x01Z0github.com/payhub/payhub/exporter/kafka/recordpbb\x06proto3"
+	"\x12command_value_json\x18\x05 \x01(\tR\x10commandValueJson\"\x86\x03\n" +
+	"\bDecision\x12\x1f\n" +
+	"\vdecision_id\x18\x01 \x01(\tR\n" +
+	"decisionId\x12#\n" +
+	"\rdecision_name\x18\x02 \x01(\tR\fdecisionName\x12\x18\n" +
+	"\aversion\x18\x03 \x01(\x11R\aversion\x12\x1f\n" +
+	"\vversion_tag\x18\x04 \x01(\tR\n" +
+	"versionTag\x12!\n" +
+	"\fdecision_key\x18\x05 \x01(\x12R\vdecisionKey\x128\n" +
+	"\x18decision_requirements_id\x18\x06 \x01(\tR\x16decisionRequirementsId\x12:\n" +
+	"\x19decision_requirements_key\x18\a \x01(\x12R\x17decisionRequirementsKey\x12%\n" +
+	"\x0edeployment_key\x18\b \x01(\x12R\rdeploymentKey\x12\x1c\n" +
+	"\tduplicate\x18\t \x01(\bR\tduplicate\x12\x1b\n" +
+	"\ttenant_id\x18\n" +
+	" \x01(\tR\btenantId\"\xeb\x03\n" +
+	"\x14DecisionRequirements\x128\n" +
+	"\x18decision_requirements_id\x18\x01 \x01(\tR\x16decisionRequirementsId\x12<\n" +
+	"\x1adecision_requirements_name\x18\x02 \x01(\tR\x18decisionRequirementsName\x12B\n" +
+	"\x1ddecision_requirements_version\x18\x03 \x01(\x11R\x1bdecisionRequirementsVersion\x12:\n" +
+	"\x19decision_requirements_key\x18\x04 \x01(\x12R\x17decisionRequirementsKey\x12\x1c\n" +
+	"\tnamespace\x18\x05 \x01(\tR\tnamespace\x12#\n" +
+	"\rresource_name\x18\x06 \x01(\tR\fresourceName\x12\x1a\n" +
+	"\bchecksum\x18\a \x01(\fR\bchecksum\x12\x1a\n" +
+	"\bresource\x18\b \x01(\fR\bresource\x12%\n" +
+	"\x0edeployment_key\x18\t \x01(\x12R\rdeploymentKey\x12\x1c\n" +
+	"\tduplicate\x18\n" +
+	" \x01(\bR\tduplicate\x12\x1b\n" +
+	"\ttenant_id\x18\v \x01(\tR\btenantId\"\xb4\x02\n" +
+	"\x04Form\x12\x17\n" +
+	"\aform_id\x18\x01 \x01(\tR\x06formId\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x11R\aversion\x12\x1f\n" +
+	"\vversion_tag\x18\x03 \x01(\tR\n" +
+	"versionTag\x12\x19\n" +
+	"\bform_key\x18\x04 \x01(\x12R\aformKey\x12#\n" +
+	"\rresource_name\x18\x05 \x01(\tR\fresourceName\x12\x1a\n" +
+	"\bchecksum\x18\x06 \x01(\fR\bchecksum\x12\x1a\n" +
+	"\bresource\x18\a \x01(\fR\bresource\x12%\n" +
+	"\x0edeployment_key\x18\b \x01(\x12R\rdeploymentKey\x12\x1c\n" +
+	"\tduplicate\x18\t \x01(\bR\tduplicate\x12\x1b\n" +
+	"\ttenant_id\x18\n" +
+	" \x01(\tR\btenantId\"\xae\x06\n" +
+	"\x12DecisionEvaluation\x12!\n" +
+	"\fdecision_key\x18\x01 \x01(\x12R\vdecisionKey\x12\x1f\n" +
+	"\vdecision_id\x18\x02 \x01(\tR\n" +
+	"decisionId\x12#\n" +
+	"\rdecision_name\x18\x03 \x01(\tR\fdecisionName\x12)\n" +
+	"\x10decision_version\x18\x04 \x01(\x11R\x0fdecisionVersion\x128\n" +
+	"\x18decision_requirements_id\x18\x05 \x01(\tR\x16decisionRequirementsId\x12:\n" +
+	"\x19decision_requirements_key\x18\x06 \x01(\x12R\x17decisionRequirementsKey\x12'\n" +
+	"\x0fdecision_output\x18\a \x01(\tR\x0edecisionOutput\x12%\n" +
+	"\x0evariables_json\x18\b \x01(\tR\rvariablesJson\x12&\n" +
+	"\x0fbpmn_process_id\x18\t \x01(\tR\rbpmnProcessId\x124\n" +
+	"\x16process_definition_key\x18\n" +
+	" \x01(\x12R\x14processDefinitionKey\x120\n" +
+	"\x14process_instance_key\x18\v \x01(\x12R\x12processInstanceKey\x12\x1d\n" +
+	"\n" +
+	"element_id\x18\f \x01(\tR\telementId\x120\n" +
+	"\x14element_instance_key\x18\r \x01(\x12R\x12elementInstanceKey\x12T\n" +
+	"\x13evaluated_decisions\x18\x0e \x03(\v2#.payhub.record.v1.EvaluatedDecisionR\x12evaluatedDecisions\x12<\n" +
+	"\x1aevaluation_failure_message\x18\x0f \x01(\tR\x18evaluationFailureMessage\x12,\n" +
+	"\x12failed_decision_id\x18\x10 \x01(\tR\x10failedDecisionId\x12\x1b\n" +
+	"\ttenant_id\x18\x11 \x01(\tR\btenantId\"\xec\x03\n" +
+	"\x11EvaluatedDecision\x12G\n" +
+	" decision_evaluation_instance_key\x18\x01 \x01(\tR\x1ddecisionEvaluationInstanceKey\x12\x1f\n" +
+	"\vdecision_id\x18\x02 \x01(\tR\n" +
+	"decisionId\x12#\n" +
+	"\rdecision_name\x18\x03 \x01(\tR\fdecisionName\x12!\n" +
+	"\fdecision_key\x18\x04 \x01(\x12R\vdecisionKey\x12)\n" +
+	"\x10decision_version\x18\x05 \x01(\x11R\x0fdecisionVersion\x12#\n" +
+	"\rdecision_type\x18\x06 \x01(\tR\fdecisionType\x12'\n" +
+	"\x0fdecision_output\x18\a \x01(\tR\x0edecisionOutput\x12K\n" +
+	"\x10evaluated_inputs\x18\b \x03(\v2 .payhub.record.v1.EvaluatedInputR\x0fevaluatedInputs\x12B\n" +
+	"\rmatched_rules\x18\t \x03(\v2\x1d.payhub.record.v1.MatchedRuleR\fmatchedRules\x12\x1b\n" +
+	"\ttenant_id\x18\n" +
+	" \x01(\tR\btenantId\"k\n" +
+	"\x0eEvaluatedInput\x12\x19\n" +
+	"\binput_id\x18\x01 \x01(\tR\ainputId\x12\x1d\n" +
+	"\n" +
+	"input_name\x18\x02 \x01(\tR\tinputName\x12\x1f\n" +
+	"\vinput_value\x18\x03 \x01(\tR\n" +
+	"inputValue\"\x95\x01\n" +
+	"\vMatchedRule\x12\x17\n" +
+	"\arule_id\x18\x01 \x01(\tR\x06ruleId\x12\x1d\n" +
+	"\n" +
+	"rule_index\x18\x02 \x01(\x11R\truleIndex\x12N\n" +
+	"\x11evaluated_outputs\x18\x03 \x03(\v2!.payhub.record.v1.EvaluatedOutputR\x10evaluatedOutputs\"r\n" +
+	"\x0fEvaluatedOutput\x12\x1b\n" +
+	"\toutput_id\x18\x01 \x01(\tR\boutputId\x12\x1f\n" +
+	"\voutput_name\x18\x02 \x01(\tR\n" +
+	"outputName\x12!\n" +
+	"\foutput_value\x18\x03 \x01(\tR\voutputValueB4P\x01Z0github.com/payhub/payhub/exporter/kafka/recordpbb\x06proto3"
 
 var (
 	file_exporter_kafka_recordpb_record_proto_rawDescOnce sync.Once
@@ -3113,7 +4122,7 @@ func file_exporter_kafka_recordpb_record_proto_rawDescGZIP() []byte {
 	return file_exporter_kafka_recordpb_record_proto_rawDescData
 }
 
-var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
 var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*Record)(nil),                        // 0: payhub.record.v1.Record
 	(*Authorizations)(nil),                // 1: payhub.record.v1.Authorizations
@@ -3141,6 +4150,14 @@ var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*ActivateInstruction)(nil),           // 23: payhub.record.v1.ActivateInstruction
 	(*VariableInstruction)(nil),           // 24: payhub.record.v1.VariableInstruction
 	(*CommandDistribution)(nil),           // 25: payhub.record.v1.CommandDistribution
+	(*Decision)(nil),                      // 26: payhub.record.v1.Decision
+	(*DecisionRequirements)(nil),          // 27: payhub.record.v1.DecisionRequirements
+	(*Form)(nil),                          // 28: payhub.record.v1.Form
+	(*DecisionEvaluation)(nil),            // 29: payhub.record.v1.DecisionEvaluation
+	(*EvaluatedDecision)(nil),             // 30: payhub.record.v1.EvaluatedDecision
+	(*EvaluatedInput)(nil),                // 31: payhub.record.v1.EvaluatedInput
+	(*MatchedRule)(nil),                   // 32: payhub.record.v1.MatchedRule
+	(*EvaluatedOutput)(nil),               // 33: payhub.record.v1.EvaluatedOutput
 }
 var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	1,  // 0: payhub.record.v1.Record.authorizations:type_name -> payhub.record.v1.Authorizations
@@ -3163,17 +4180,28 @@ var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	20, // 17: payhub.record.v1.Record.process_event:type_name -> payhub.record.v1.ProcessEvent
 	21, // 18: payhub.record.v1.Record.process_instance_modification:type_name -> payhub.record.v1.ProcessInstanceModification
 	25, // 19: payhub.record.v1.Record.command_distribution:type_name -> payhub.record.v1.CommandDistribution
-	4,  // 20: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
-	5,  // 21: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
-	2,  // 22: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
-	22, // 23: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
-	23, // 24: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
-	24, // 25: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
-	26, // [26:26] is the sub-list for method output_type
-	26, // [26:26] is the sub-list for method input_type
-	26, // [26:26] is the sub-list for extension type_name
-	26, // [26:26] is the sub-list for extension extendee
-	0,  // [0:26] is the sub-list for field type_name
+	26, // 20: payhub.record.v1.Record.decision:type_name -> payhub.record.v1.Decision
+	27, // 21: payhub.record.v1.Record.decision_requirements:type_name -> payhub.record.v1.DecisionRequirements
+	29, // 22: payhub.record.v1.Record.decision_evaluation:type_name -> payhub.record.v1.DecisionEvaluation
+	28, // 23: payhub.record.v1.Record.form:type_name -> payhub.record.v1.Form
+	4,  // 24: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
+	5,  // 25: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
+	26, // 26: payhub.record.v1.Deployment.decisions_metadata:type_name -> payhub.record.v1.Decision
+	27, // 27: payhub.record.v1.Deployment.decision_requirements_metadata:type_name -> payhub.record.v1.DecisionRequirements
+	28, // 28: payhub.record.v1.Deployment.form_metadata:type_name -> payhub.record.v1.Form
+	2,  // 29: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
+	22, // 30: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
+	23, // 31: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
+	24, // 32: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
+	30, // 33: payhub.record.v1.DecisionEvaluation.evaluated_decisions:type_name -> payhub.record.v1.EvaluatedDecision
+	31, // 34: payhub.record.v1.EvaluatedDecision.evaluated_inputs:type_name -> payhub.record.v1.EvaluatedInput
+	32, // 35: payhub.record.v1.EvaluatedDecision.matched_rules:type_name -> payhub.record.v1.MatchedRule
+	33, // 36: payhub.record.v1.MatchedRule.evaluated_outputs:type_name -> payhub.record.v1.EvaluatedOutput
+	37, // [37:37] is the sub-list for method output_type
+	37, // [37:37] is the sub-list for method input_type
+	37, // [37:37] is the sub-list for extension type_name
+	37, // [37:37] is the sub-list for extension extendee
+	0,  // [0:37] is the sub-list for field type_name
 }
 
 func init() { file_exporter_kafka_recordpb_record_proto_init() }
@@ -3201,6 +4229,10 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 		(*Record_ProcessEvent)(nil),
 		(*Record_ProcessInstanceModification)(nil),
 		(*Record_CommandDistribution)(nil),
+		(*Record_Decision)(nil),
+		(*Record_DecisionRequirements)(nil),
+		(*Record_DecisionEvaluation)(nil),
+		(*Record_Form)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -3208,7 +4240,7 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_exporter_kafka_recordpb_record_proto_rawDesc), len(file_exporter_kafka_recordpb_record_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   26,
+			NumMessages:   34,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
