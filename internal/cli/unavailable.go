@@ -6,7 +6,6 @@ import "github.com/spf13/cobra"
 // with 1, never with an answer that only looks like one.
 var unavailable = []struct{ name, short, why string }{
 	{"signal", "broadcast a signal", "the engine has no signals yet"},
-	{"decision", "evaluate and list decisions", "the engine has no DMN yet"},
 }
 
 // unavailableCommands makes the commands that only say that they are not available.

@@ -12,7 +12,6 @@ type refusal struct {
 // refused lists them; docs/rest-v2.md shows the same list.
 var refused = []refusal{
 	{"POST", "/signals/broadcast", "the engine has no signals yet: publish a message"},
-	{"POST", "/decision-definitions/evaluation", noDecisions},
 	{"", "/decision-definitions", noDecisions},
 	{"", "/decision-instances", noDecisions},
 	{"", "/decision-requirements", noDecisions},
@@ -46,7 +45,7 @@ var refused = []refusal{
 
 // Reasons that several operations have.
 const (
-	noDecisions = "decisions are not in this API yet"
+	noDecisions = "decisions cannot be queried yet"
 	noBatches   = "commands are for one instance at a time: search, and call the command for each"
 	noForms     = "user tasks run as jobs, and forms cannot be queried yet"
 	noUsers     = "the engine has no users of its own: gateway.security says who may call it"
