@@ -80,7 +80,8 @@ func (a *api) evaluateDecision(c *call) (any, error) {
 	answer := evaluated{
 		decisionOutput{r.GetDecisionId(), r.GetDecisionName(), r.GetDecisionVersion(), r.GetDecisionKey(), r.GetDecisionOutput(), r.GetTenantId()},
 		r.GetDecisionRequirementsId(), r.GetDecisionRequirementsKey(), r.GetDecisionEvaluationKey(), r.GetDecisionEvaluationKey(),
-		r.GetFailedDecisionId(), r.GetFailureMessage(), []evaluatedDecision{},
+		r.GetFailedDecisionId(), r.GetFailureMessage(),
+		[]evaluatedDecision{},
 	}
 	for _, d := range r.GetEvaluatedDecisions() {
 		answer.Decisions = append(answer.Decisions, evaluatedDecisionOf(d))
@@ -91,7 +92,9 @@ func (a *api) evaluateDecision(c *call) (any, error) {
 func evaluatedDecisionOf(d *gatewaypb.EvaluatedDecision) evaluatedDecision {
 	one := evaluatedDecision{
 		decisionOutput{d.GetDecisionId(), d.GetDecisionName(), d.GetDecisionVersion(), d.GetDecisionKey(), d.GetDecisionOutput(), d.GetTenantId()},
-		d.GetDecisionType(), d.GetDecisionEvaluationInstanceKey(), []evaluatedInput{}, []matchedRule{},
+		d.GetDecisionType(), d.GetDecisionEvaluationInstanceKey(),
+		[]evaluatedInput{},
+		[]matchedRule{},
 	}
 	for _, in := range d.GetEvaluatedInputs() {
 		one.Inputs = append(one.Inputs, evaluatedInput{in.GetInputId(), in.GetInputName(), in.GetInputValue()})
