@@ -137,6 +137,10 @@ func (p *pass) object(outer treatment) bool {
 				text, _ := p.text()
 				named, p.at = p.masker.of(text), at
 			}
+		case "inputValue": // of a decision table, whose record does not say which variable it came from
+			if !p.masker.typed {
+				t = hide
+			}
 		case "scopeKey":
 			variable = !p.masker.typed
 		case "value":
