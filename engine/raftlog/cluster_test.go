@@ -191,6 +191,18 @@ func (c *lan) leader(but ...*member) *member {
 	return nil
 }
 
+// makeLeader transfers leadership to a member. A transfer only starts an election, which another member may win, so it is repeated.
+func (c *lan) makeLeader(want *member) {
+	c.t.Helper()
+	testkit.Eventually(c.t, "leadership is transferred", func() bool {
+		now := c.leader()
+		if now != want && now.TransferTo(want.node.ServerID()) == nil {
+			now.leads = false
+		}
+		return now == want
+	})
+}
+
 func contains(list []*member, m *member) bool {
 	for _, other := range list {
 		if other == m {

@@ -38,10 +38,7 @@ func TestANodeJoinsCatchesUpVotesAndLeaves(t *testing.T) {
 	if !l.Voter(id) || len(l.Members().Servers) != 4 {
 		t.Errorf("members %v", l.Members())
 	}
-	must(t, l.TransferTo(id))
-	if now := c.leader(l); now != fresh {
-		t.Fatalf("%s leads, want %s", now.node.ServerID(), id)
-	}
+	c.makeLeader(fresh)
 	if err := l.AddVoter("9-x"); !errors.Is(err, partition.ErrNotLeader) {
 		t.Errorf("a follower changes the members: %v", err)
 	}

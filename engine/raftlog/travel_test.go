@@ -87,11 +87,7 @@ func TestWhoeverLeadsNextExportsWithoutAGapAlsoAfterItsStateCameFromAnother(t *t
 	}
 	put(20)
 	c.agree(behind)
-	must(t, l.TransferTo(behind.node.ServerID()))
-	l.leads = false
-	if now := c.leader(); now != behind {
-		t.Fatalf("%s leads", now.node.ServerID())
-	}
+	c.makeLeader(behind)
 	check := func(what string) {
 		t.Helper()
 		if keys, _ := keysFrom(t, behind.Replica, indexes[250]+1); !slices.Equal(slices.Compact(keys), want[251:]) {
@@ -241,7 +237,7 @@ func TestDataOfANewerVersionIsRefused(t *testing.T) {
 		must(t, os.WriteFile(name, []byte(changed), 0o644))
 	}
 	next := dataformat.Known().Newest + 1
-	newer, this := fmt.Sprintf(`"format":%d`, next), fmt.Sprintf(`"format":%d`, next-1)
+	newer, this := fmt.Sprintf(`"format":%d`, next), fmt.Sprintf(`"format":%d`, dataformat.Known().Oldest)
 	rewrite(filepath.Join(backup, checkpointFile), this, newer)
 	rewrite(filepath.Join(data, "node.json"), this, newer)
 	var refused *dataformat.UnreadableError
