@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/cluster/link"
+	"github.com/payhub/payhub/engine/dataformat"
 )
 
 // next is the version of the program that nodes are upgraded to: the same code with another name.
@@ -53,7 +54,7 @@ func TestDataOfANewerProgramIsRefused(t *testing.T) {
 		file string
 		says []string
 	}{
-		{"node.json", []string{"a newer version wrote it", "knows 1 at most"}},
+		{"node.json", []string{"a newer version wrote it", fmt.Sprintf("knows %d at most", dataformat.Known().Newest)}},
 		{"cluster.json", []string{"the cluster's configuration has format 99", "a newer version wrote it"}},
 	} {
 		t.Run(c.file, func(t *testing.T) {
@@ -82,8 +83,8 @@ func TestNodesOfOtherVersions(t *testing.T) {
 		identity link.Identity
 		refused  string // "": it is let in
 	}{
-		{"another program that reads the same", link.Identity{Version: "9.9.9", Format: 1}, ""},
-		{"one that reads a newer data format, too", link.Identity{Version: "9.9.9", Format: 2}, ""},
+		{"another program that reads the same", link.Identity{Version: "9.9.9", Format: dataformat.Known().Newest}, ""},
+		{"one that reads a newer data format, too", link.Identity{Version: "9.9.9", Format: dataformat.Known().Newest + 1}, ""},
 		{"one that does not read what is written", link.Identity{Version: "0.1.0", Format: 0}, "runs payhub 0.1.0, which reads 0 at most"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
