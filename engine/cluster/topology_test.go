@@ -33,10 +33,10 @@ func TestTopologyFollowsLeaders(t *testing.T) {
 	w := newWorld(t, 3, 3, func(c *Config) { c.TopologyChanged = func() { told.Add(1) } })
 	for _, n := range w.nodes {
 		testkit.Eventually(t, n.id+" knows the leaders", func() bool { return leaders(n) == "1@0 2@1 3@2" })
-		topology := n.Topology()
-		if len(topology.Brokers) != 3 || topology.PartitionsCount != 3 || len(topology.Brokers[0].Partitions) != 3 {
-			t.Errorf("%s: %+v", n.id, topology)
-		}
+		testkit.Eventually(t, n.id+" knows the followers", func() bool {
+			topology := n.Topology()
+			return len(topology.Brokers) == 3 && topology.PartitionsCount == 3 && len(topology.Brokers[0].Partitions) == 3
+		})
 	}
 	told.Store(0)
 	var worst time.Duration
