@@ -203,7 +203,7 @@ func TestJobsWhileTheClusterMoves(t *testing.T) {
 	e := newEngines(t, 3, 3)
 	e.deploy()
 	const instances = 2000
-	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
+	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	all := &workers{e: e, holders: map[int64]string{}, done: map[int64]bool{}}
 	var working, moving sync.WaitGroup

@@ -51,7 +51,9 @@ func (a *API) resolveTransaction(r *http.Request) reply {
 		return refuse(problem(http.StatusNotFound, codeNoTransfer,
 			"no flow waits for a decision about this transaction now; look at its state, and repeat this when it is in doubt").at("id"))
 	}
-	answer.transactionID = id
+	if answer.status != http.StatusAccepted { // until the action ends, id is only the caller's text and stays out of the log
+		answer.transactionID = id
+	}
 	return answer
 }
 

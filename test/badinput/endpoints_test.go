@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -44,6 +45,12 @@ func TestEndpointsThatRefuse(t *testing.T) {
 	} {
 		id := fmt.Sprint("refused-", i)
 		a := p.Ask(http.MethodPost, c.path, c.body, headers(id, "")...)
+		if c.status == http.StatusNotFound && a.Status == http.StatusAccepted { // an operator's action outlasted its request
+			testkit.Eventually(t, "an action ends within its request", func() bool {
+				a = p.Ask(http.MethodPost, c.path, c.body, headers(id, "")...)
+				return a.Status != http.StatusAccepted
+			})
+		}
 		expectProblem(t, c.path+" "+c.body, a, c.status, c.want...)
 		for _, kind := range []string{"transfers", "transactionsReq"} {
 			if shown := p.Ask(http.MethodGet, "/channel/txnState/"+id, "", "Platform-TenantId: "+dev.PayerBank, "requestType: "+kind); shown.Status != http.StatusNotFound {

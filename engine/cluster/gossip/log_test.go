@@ -5,9 +5,14 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
 )
 
 func TestWhatOthersCanProvokeDoesNotFillTheLog(t *testing.T) {
+	synctest.Test(t, provokeLog) // the clock stands still, so no interval ends
+}
+
+func provokeLog(t *testing.T) {
 	out := &logs{}
 	l := newLimited(slog.New(slog.NewTextHandler(out, nil)))
 	standard := l.standard()
