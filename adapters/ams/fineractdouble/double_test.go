@@ -31,7 +31,8 @@ func newBank(t *testing.T, options fineractdouble.Options) bank {
 	t.Helper()
 	options.Tenants, options.User, options.Password = []string{"green", "blue"}, "mifos", "password"
 	b := bank{t, fineractdouble.New(options)}
-	for name, cents := range map[string]int64{"alice": 1000, "bob": 0} {
+	for _, name := range []string{"alice", "bob"} { // in this order, so that alice has the id 1
+		cents := map[string]int64{"alice": 1000}[name]
 		err := b.double.OpenAccount(fineractdouble.Account{
 			Tenant: "green", ExternalID: name, Holder: strings.ToUpper(name), Opening: money.Amount{Minor: cents, Currency: "USD"},
 			Aliases: []ams.PartyID{{Type: "MSISDN", Identifier: "27" + name}},
