@@ -12,7 +12,7 @@ func (c *Core) Outbox(visit func(to int32, send *record.Send) bool) {
 	c.view.Outbox(func(s *record.Send) bool { return visit(s.Partition, s) })
 }
 
-// Knows tells whether the partition knows a process definition, DMN resource, decision or form.
+// Knows reports whether the partition knows a process definition, DMN resource, decision or form.
 func (c *Core) Knows(definitionKey int64) bool { return c.view.KnowsDefinition(definitionKey) }
 
 // Configuration is the cluster's configuration as partition 1 keeps it; version 0 and nil while

@@ -115,7 +115,7 @@ func newDefinition(key int64, p *record.Process, graph *bpmn.Process) *Definitio
 	return d
 }
 
-// KnowsDefinition tells whether there is a process, DMN resource, decision or form of this key, without reading it.
+// KnowsDefinition reports whether there is a process, DMN resource, decision or form of this key, without reading it.
 func (v *View) KnowsDefinition(key int64) bool {
 	return slices.ContainsFunc([]Table{tableProcess, tableDecisionRequirements, tableDecision, tableForm}, func(t Table) bool {
 		return v.has(v.key(t).num(key))

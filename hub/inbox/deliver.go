@@ -51,7 +51,7 @@ func (b *Inbox) deliver(ctx context.Context, job sdk.Job[variables]) sdk.Outcome
 	return w.done()
 }
 
-// keepUnclaimed makes a final response about a transfer findable for whoever is about to release the payment's hold.
+// keepUnclaimed makes a final response about a transfer available to the query that precedes a hold's release.
 func (w *work) keepUnclaimed(ctx context.Context) error {
 	key, final := w.m.UnclaimedKey()
 	if !final {

@@ -13,7 +13,7 @@ import (
 // managementGate authorizes and records requests to the management listener. Health and metrics are open to every
 // client that the listener accepts.
 type managementGate struct {
-	// mtls says that clients show certificates. Without it, whoever reaches the listener has access.
+	// mtls is true if clients present certificates. Without it, every client that reaches the listener has access.
 	mtls bool
 	// operators and tenantClients are common names. Without operators, all but tenants' clients have access.
 	operators, tenantClients []string

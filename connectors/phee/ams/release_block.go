@@ -15,7 +15,7 @@ type Became func(ctx context.Context, tenant, transactionID string) contract.Res
 
 // ReleaseBlock serves release-block: give the payer's hold back. The flows also come here when nobody has said what became of
 // the transfer (a condition on a variable that was never set): then became is asked, and nothing is released while the
-// payee may have the money. A scheme or provider is asked also when somebody else, such as an operator, says that it failed.
+// payee may have the money. The scheme or provider is also queried when an operator reports a failure.
 func ReleaseBlock(systems jobs.Systems, became Became) sdk.Handler {
 	refuse := func(credit contract.Result) shape.Variables {
 		reason := "the transfer's outcome is not known: the hold stays until it is"

@@ -43,7 +43,7 @@ const (
 	quorumAfter = 10 * time.Second
 )
 
-// Respond serves another node's call. member says whether the caller is a member: no other gets the private key.
+// Respond serves another node's call. Only a caller that is a cluster member gets the private key.
 func (r *Ring) Respond(member bool, body []byte) ([]byte, error) {
 	var request message
 	if err := json.Unmarshal(body, &request); err != nil {
