@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // envSync makes the test a process that writes and syncs a file until its end, and says how each sync went.
@@ -57,37 +59,40 @@ func TestInject(t *testing.T) {
 		c.Process.Kill()
 		c.Wait()
 	}()
-	lines := func() (ms int, eio bool) {
-		if err := said.Truncate(0); err != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(300 * time.Millisecond)
-		text, err := os.ReadFile(said.Name())
+	// await waits for a sync that takes at least delay or not, and fails or not. Any one sync may be slow on a busy disk.
+	const delay = 200 * time.Millisecond
+	await := func(what string, slow, eio bool) {
+		t.Helper()
+		before, err := os.ReadFile(said.Name())
 		if err != nil {
 			t.Fatal(err)
 		}
-		all := strings.Split(strings.Trim(string(text), "\x00\n"), "\n")
-		fmt.Sscan(all[len(all)-1], &ms, &eio)
-		return ms, eio
+		testkit.Eventually(t, what, func() bool {
+			text, _ := os.ReadFile(said.Name()) // a failure is retried
+			for line := range strings.Lines(string(text[min(len(before), len(text)):])) {
+				var ms int64
+				var failed bool
+				if n, _ := fmt.Sscan(line, &ms, &failed); n == 2 && failed == eio && ms >= delay.Milliseconds() == slow {
+					return true
+				}
+			}
+			return false
+		})
 	}
 	for _, step := range []struct {
 		how  string
 		slow bool
 		eio  bool
-	}{{how: "error=EIO", eio: true}, {how: "delay_enter=50ms", slow: true}} {
+	}{{how: "error=EIO", eio: true}, {how: "delay_enter=" + delay.String(), slow: true}} {
 		i, err := Inject(c.Process.Pid, Syncs, step.how)
 		if err != nil {
 			t.Skipf("strace cannot be used here: %v", err)
 		}
-		if ms, eio := lines(); eio != step.eio || ms >= 50 != step.slow {
-			t.Errorf("%s: %d ms, EIO %v", step.how, ms, eio)
-		}
+		await("a sync with "+step.how, step.slow, step.eio)
 		if err := i.End(); err != nil {
 			t.Error(err)
 		}
-		if ms, eio := lines(); eio || ms >= 50 {
-			t.Errorf("after %s: %d ms, EIO %v", step.how, ms, eio)
-		}
+		await("a healthy sync after "+step.how, false, false)
 	}
 }
 
