@@ -31,6 +31,11 @@ func run(tier string) error {
 	for _, args := range runs {
 		// Results are never cached: the cache does not know which binary or server a test has used.
 		test := exec.Command("go", append([]string{"test", "-json", "-count=1", "-vet=off", "-timeout=15m"}, args...)...)
+		// By default each test binary sleeps for a second at exit under the race detector, and small heaps are collected constantly.
+		test.Env = append(os.Environ(), "GORACE=atexit_sleep_ms=0")
+		if tier == "test" {
+			test.Env = append(test.Env, "GOGC=400")
+		}
 		test.Stdout, test.Stderr = r, os.Stderr
 		if err := test.Run(); err != nil {
 			r.failures = append(r.failures, "go test: "+err.Error())

@@ -51,7 +51,7 @@ func plan(tier string) ([][]string, error) {
 	units := take(regexp.MustCompile(``))
 	switch tier {
 	case "test":
-		return [][]string{slices.Concat([]string{"-short", "-p=2"}, plain), slices.Concat([]string{"-short", "-p=3"}, race, units)}, nil
+		return [][]string{slices.Concat([]string{"-short", "-p=3"}, plain), slices.Concat([]string{"-short", "-p=4"}, race, units)}, nil
 	case "test-integration":
 		mixed, err := integrationTests(slices.Concat(plain, units))
 		return [][]string{slices.Concat([]string{"-p=3"}, real), slices.Concat([]string{"-p=3"}, mixed), slices.Concat([]string{"-p=1"}, race, alone)}, err
