@@ -1,5 +1,5 @@
 # payhub.yaml with every setting at its default: keep what you change, and delete the rest.
-# docs/configuration.md has the same as a table. Check a file: payhub config show --config payhub.yaml
+# docs/reference/configuration.md has the same as a table. Check a file: payhub config show --config payhub.yaml
 
 engine:
   # folder of the log, the state and the operations store

@@ -16,7 +16,7 @@ const pageHead = `# The ready flows
 
 Every flow that payhub brings, as its BPMN file says it: what it is for, and its picture. A test keeps this page equal to the files in ` + "`flows/`" + `; open those in
 any Modeler to change a copy, and name the copy in ` + "`hub.tenants`" + ` (` + "`flows: {payment-transfer: my-transfer}`" + `). Those over a Mojaloop scheme are in
-[mojaloop-flows.md](mojaloop-flows.md), with [pictures](mojaloop-flows-pictures.md) of their own. Dotted lines are what happens when a step is interrupted, by a time-out or an error.
+[mojaloop-flows.md](mojaloop-flows.md), with [pictures](mojaloop-flow-diagrams.md) of their own. Dotted lines are what happens when a step is interrupted, by a time-out or an error.
 
 How long they wait a tenant sets for all its payments, who creates an instance for that one: ` + "`answerTime`" + ` for an account system (mostly 30 s), ` + "`consentTime`" + ` for
 a payer's consent to a request to pay (1 h), ` + "`repeatTime`" + ` until a late booking, credit or reversal that was refused is tried again (1 h). As settings they are
@@ -34,8 +34,8 @@ in [mojaloop-flows.md](mojaloop-flows.md), all other flows are in [flows.md](flo
 
 // Two pages show every flow as it is: one those over a Mojaloop scheme, one all others.
 func TestThePagesShowEveryFlow(t *testing.T) {
-	pages := map[string]*strings.Builder{"../docs/flows.md": {}, "../docs/mojaloop-flows-pictures.md": {}}
-	others, mojaloop := pages["../docs/flows.md"], pages["../docs/mojaloop-flows-pictures.md"]
+	pages := map[string]*strings.Builder{"../docs/reference/flows.md": {}, "../docs/reference/mojaloop-flow-diagrams.md": {}}
+	others, mojaloop := pages["../docs/reference/flows.md"], pages["../docs/reference/mojaloop-flow-diagrams.md"]
 	others.WriteString(pageHead)
 	mojaloop.WriteString(mojaloopPageHead)
 	for _, m := range models(t) {

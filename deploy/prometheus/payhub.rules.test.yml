@@ -34,7 +34,7 @@ tests:
             exp_annotations:
               summary: 1 payments of greenbank are in doubt
               description: Half of the money has moved, or a ledger has not said whether it has. payhub asks again by itself; what is still there after ten minutes waits for a person.
-              runbook_url: https://github.com/payhub/payhub/blob/main/docs/alerts.md#paymentsindoubt
+              runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentsindoubt
 
   - name: a partition is without a leader only when no node leads it
     interval: 1m

@@ -30,7 +30,7 @@ func (n *Node) keepRoom(now, last Space) {
 		return
 	}
 	log.Error("an exporter is given up, so that new work goes on: the log kept for it was about to fill the disk. Its target lacks what it had not " +
-		"delivered, and gets nothing until somebody enables the exporter (docs/exporters.md says how to go on)")
+		"delivered, and gets nothing until somebody enables the exporter (docs/reference/exporters.md says how to go on)")
 }
 
 // burden is the exporter that the most of the log is kept for; "" if giving it up gives back less than worth, because the log

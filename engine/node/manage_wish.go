@@ -70,7 +70,7 @@ func (n *Node) wish(now *placement.Configuration, w Wish) (placement.Wish, error
 		if _, known := now.Partition(w.Leave.Partition); known {
 			if err := n.askLeader(n.ctx, w.Leave.Partition, manageMembers, memberRequest{Partition: w.Leave.Partition}, nil); err != nil {
 				return nil, refuse(FaultConflict, "partition %d has no leader who answers: %v (try again; if most of its copies are lost or damaged, "+
-					"the others cannot replace them: docs/howto-repair-a-partition.md)", w.Leave.Partition, err)
+					"the others cannot replace them: docs/guides/operate/repair-a-partition.md)", w.Leave.Partition, err)
 			}
 		}
 		return placement.Leave{Partition: w.Leave.Partition, Node: w.Leave.Node}, nil

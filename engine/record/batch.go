@@ -51,7 +51,7 @@ const HashRowKey = "\x00hash"
 
 // batchVersion is the first byte of a coded batch. A version that is not known is refused; version
 // 1, whose sends had no numbers, is read. A new one is written where the partition's data format has it
-// (docs/howto-add-a-data-format.md).
+// (docs/contributing/checklists.md).
 const batchVersion = 2
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)

@@ -1,7 +1,7 @@
 // Package audit makes the audit stream: what every sink outside of payhub is sent. It writes records as the
 // JSON that consumers of Zeebe's exporters read, masks what must not leave the process, numbers the items and
 // chains them by hash, and signs the chain now and then, so that whoever reads a sink can tell whether
-// something is missing, repeated or altered (docs/howto-verify-the-audit-stream.md).
+// something is missing, repeated or altered (docs/guides/integrate/audit.md).
 //
 // A Sink only carries items; Exporter gathers them, hands them over in batches and keeps the head of the
 // chain in the engine's log with each acknowledgement.

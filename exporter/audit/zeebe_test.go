@@ -13,7 +13,7 @@ import (
 )
 
 // notThere are members of Zeebe's records that payhub leaves out, and "=" those that say something else: the versions
-// of records, and who was authorized, which is nobody in particular in either. docs/audit-stream.md names them all.
+// of records, and who was authorized, which is nobody in particular in either. docs/reference/audit-stream.md names them all.
 var notThere = map[string]string{
 	"value.elementInstancePath": "", "value.processDefinitionPath": "", "value.callingElementPath": "", "value.result": "",
 	"value.jobs[].result": "", "value.jobs[].jobKind": "", "value.jobs[].jobListenerEventType": "", "value.jobs[].changedAttributes": "", "value.jobs[].jobToUserTaskMigration": "",
@@ -22,7 +22,7 @@ var notThere = map[string]string{
 	"recordVersion": "=", "authorizations": "=",
 }
 
-// unsampled are the value types of which there is no sample. docs/audit-stream.md names them.
+// unsampled are the value types of which there is no sample. docs/reference/audit-stream.md names them.
 var unsampled = map[string]bool{
 	"ERROR": true, "PROCESS_INSTANCE_RESULT": true, "COMMAND_DISTRIBUTION": true,
 	"DECISION": true, "DECISION_REQUIREMENTS": true, "DECISION_EVALUATION": true, "FORM": true,
@@ -60,7 +60,7 @@ func TestRecordsAreWrittenAsZeebeWritesThem(t *testing.T) {
 }
 
 func TestWhatDiffersFromZeebeIsSaid(t *testing.T) {
-	page, err := os.ReadFile("../../docs/audit-stream.md")
+	page, err := os.ReadFile("../../docs/reference/audit-stream.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +68,7 @@ func TestWhatDiffersFromZeebeIsSaid(t *testing.T) {
 	differs, _, _ = strings.Cut(differs, "\n## ")
 	for path := range notThere {
 		if name := path[strings.LastIndex(path, ".")+1:]; !strings.Contains(differs, "`"+name+"`") {
-			t.Errorf("docs/audit-stream.md does not say how %s differs", path)
+			t.Errorf("docs/reference/audit-stream.md does not say how %s differs", path)
 		}
 	}
 }

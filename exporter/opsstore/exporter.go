@@ -79,7 +79,7 @@ func sameLog(stored ops.Progress, r *record.Record) error {
 		return nil
 	}
 	return fmt.Errorf("operations store: it holds records of another log up to position %d, and this one is younger at %d "+
-		"(was the engine's data replaced, or restored? docs/howto-back-up.md says how to fill a new store with payhub operations rebuild)", stored.Position, r.Position)
+		"(was the engine's data replaced, or restored? docs/guides/operate/backup.md says how to fill a new store with payhub operations rebuild)", stored.Position, r.Position)
 }
 
 // Flush writes what the records since the last one change. When another node has written some of them meanwhile, only the others

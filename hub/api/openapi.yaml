@@ -1099,7 +1099,7 @@ components:
     Signature:
       name: X-SIGNATURE
       in: header
-      description: The request's signature, when the tenant's callers sign (phee-v1 or a detached JWS, see docs/api.md).
+      description: The request's signature, when the tenant's callers sign (phee-v1 or a detached JWS, see docs/reference/payment-api.md).
       schema: {type: string}
   headers:
     Waits:

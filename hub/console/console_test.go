@@ -95,7 +95,7 @@ func TestCompressedFilesAreTheSame(t *testing.T) {
 	}
 }
 
-// The budget of the console, compressed, in bytes: what the first page needs, and all with the diagrams (docs/console.md).
+// The budget of the console, compressed, in bytes: what the first page needs, and all with the diagrams (docs/guides/operate/console.md).
 const (
 	firstBudget = 110 << 10
 	wholeBudget = 250 << 10

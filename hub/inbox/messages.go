@@ -37,7 +37,7 @@ func (b *Inbox) serveMessage(w http.ResponseWriter, r *http.Request) {
 	}
 	var m contract.Inbound
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&m); err != nil {
-		problem(w, http.StatusBadRequest, "the body is no inbound message: "+err.Error(), "see docs/inbox.md")
+		problem(w, http.StatusBadRequest, "the body is no inbound message: "+err.Error(), "see docs/concepts/inbound-messages.md")
 		return
 	}
 	var wait time.Duration
@@ -54,7 +54,7 @@ func (b *Inbox) serveMessage(w http.ResponseWriter, r *http.Request) {
 		problem(w, http.StatusNotFound, err.Error(), "see hub.tenants")
 		return
 	case errors.Is(err, ErrInvalid):
-		problem(w, http.StatusBadRequest, err.Error(), "see docs/inbox.md")
+		problem(w, http.StatusBadRequest, err.Error(), "see docs/concepts/inbound-messages.md")
 		return
 	case err != nil:
 		b.log.Warn("an inbound message could not be taken", "error", err)

@@ -39,7 +39,7 @@ func refuse(status int, cure, format string, args ...any) *Problem {
 }
 
 // seeSurface is the cure for a request that is wrong in itself.
-const seeSurface = "see docs/surface.md"
+const seeSurface = "see docs/reference/operations-api.md"
 
 // wrong is a request that is wrong in itself.
 func wrong(format string, args ...any) *Problem {

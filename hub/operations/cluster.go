@@ -134,7 +134,7 @@ func (c Cluster) judge() []Finding {
 	}
 	for _, e := range c.Exporters {
 		if e.GivenUp {
-			find(Wait, "Mend its target, then payhub exporter enable "+e.ExporterID+". docs/exporters.md says how to get what it lacks.",
+			find(Wait, "Mend its target, then payhub exporter enable "+e.ExporterID+". docs/reference/exporters.md says how to get what it lacks.",
 				"The exporter %s was given up, so that payments go on: the log kept for it had nearly filled a disk. It gets nothing now.", e.ExporterID)
 		}
 		for _, p := range e.Partitions {
@@ -150,7 +150,7 @@ func (c Cluster) judge() []Finding {
 	}
 	for _, p := range slices.Sorted(maps.Keys(c.Missing)) {
 		if n := c.Missing[p]; n > 0 {
-			find(Wait, "Payments are right; only lists are not. docs/operations-store.md says how to fill the store anew.",
+			find(Wait, "Payments are right; only lists are not. docs/guides/operate/operations-store.md says how to fill the store anew.",
 				"Lists miss %d records of partition %d: Kafka had lost or deleted them before the operations store had read them.", n, p)
 		}
 	}

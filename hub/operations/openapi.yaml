@@ -778,7 +778,7 @@ paths:
       operationId: settleMessage
       tags: [actions]
       summary: "Decide about a message from outside that nobody waited for"
-      description: "attach gives it to who waits with the target; compensate has the payer debited after all, or the payee of a collection credited; refund has the payee's credit taken back; dismiss does nothing. See inbox.md"
+      description: "attach gives it to who waits with the target; compensate has the payer debited after all, or the payee of a collection credited; refund has the payee's credit taken back; dismiss does nothing. See docs/concepts/inbound-messages.md"
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {name: action, in: path, required: true, schema: {type: string, enum: [attach, compensate, refund, dismiss]}}
@@ -1150,7 +1150,7 @@ components:
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Problem"}
-          example: {error: "there is no parameter \"stat\", only state, tenant", cure: see docs/surface.md}
+          example: {error: "there is no parameter \"stat\", only state, tenant", cure: see docs/reference/operations-api.md}
   schemas:
     Key: {type: string, pattern: "^[0-9]+$", description: A key of the engine}
     Time: {type: integer, description: Milliseconds since 1970 UTC}
@@ -1683,7 +1683,7 @@ components:
         active: {type: integer}
         incidents: {type: integer}
         elements: {type: array, items: {type: object, required: [elementId, active, incidents, completed, terminated]}}
-    Inbound: {type: object, required: [processInstanceKey, key, outcome, open, since, status], description: "See inbox.md"}
+    Inbound: {type: object, required: [processInstanceKey, key, outcome, open, since, status], description: "See docs/concepts/inbound-messages.md"}
     Overview: {type: object, required: [payments, minutes, latency, openIncidents, openOrphans, partitions], description: "Payments by state, those settled of the last 24 hours; the last 60 minutes; how far the store is"}
     Found: {type: object, required: [transfers, transactionRequests, instances, incidents, inbound, messages], description: A few of each kind}
     ErrorCode:

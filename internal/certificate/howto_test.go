@@ -11,12 +11,12 @@ import (
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
 )
 
-// TestTheHowtoMakesGoodCertificates runs the commands of docs/howto-secure-a-cluster.md.
+// TestTheHowtoMakesGoodCertificates runs the commands of docs/guides/operate/security.md.
 func TestTheHowtoMakesGoodCertificates(t *testing.T) {
 	if _, err := exec.LookPath("openssl"); err != nil {
 		t.Skip("openssl is not installed: the commands of the howto are not tried")
 	}
-	page, err := os.ReadFile("../../docs/howto-secure-a-cluster.md")
+	page, err := os.ReadFile("../../docs/guides/operate/security.md")
 	if err != nil {
 		t.Fatal(err)
 	}

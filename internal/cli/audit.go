@@ -108,7 +108,7 @@ func (s *auditSource) make(kind string, settings map[string]any) (auditReader, e
 	}
 	reader, err := make(settings, s.exporter)
 	if err != nil {
-		return nil, usage(s.what, err.Error(), "see docs/exporters.md")
+		return nil, usage(s.what, err.Error(), "see docs/reference/exporters.md")
 	}
 	return reader, nil
 }
@@ -153,7 +153,7 @@ func (s *auditSource) configured(c *cobra.Command) (auditReader, error) {
 		}
 		var entry exporterEntry
 		if err := config.Object(resolved.(map[string]any), &entry); err != nil {
-			return nil, usage(s.what, "exporters: "+err.Error(), "see docs/exporters.md")
+			return nil, usage(s.what, "exporters: "+err.Error(), "see docs/reference/exporters.md")
 		}
 		if entry.ID == "" {
 			entry.ID = entry.Kind

@@ -59,7 +59,7 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 		return err
 	}
 	if !report.Complete {
-		return failed(v.what, "this is not all that payhub sent, as it was sent", "docs/howto-verify-the-audit-stream.md says what each answer means")
+		return failed(v.what, "this is not all that payhub sent, as it was sent", "docs/guides/integrate/audit.md says what each answer means")
 	}
 	if len(report.Streams) == 0 {
 		return failed(v.what, "there is no record of an audit stream", "look at the place")

@@ -23,7 +23,7 @@ func (m *managementClient) recoverCommand() *cobra.Command {
 
 What only the lost nodes had is lost. It is refused while one of them is seen or answers, while one of the others does
 not answer, and while every partition still has a majority. Nodes that come back find that they were given up: their
-data is set aside, and they begin anew. Read docs/howto-recover-a-region.md first.`,
+data is set aside, and they begin anew. Read docs/guides/operate/recover-a-region.md first.`,
 		Example: "  payhub cluster recover --lost-zone north --dry-run\n  payhub cluster recover --lost-nodes 2,3",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if (request.LostZone == "") == (len(request.LostBrokers) == 0) {

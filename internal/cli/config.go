@@ -26,7 +26,7 @@ func (a *app) loadSources(c *cobra.Command, s config.Sources) (*config.Loaded, e
 	s.Warn = a.warn
 	loaded, err := config.Load(s)
 	if err != nil {
-		return nil, usage("configuration", err.Error(), "payhub config show prints every key; docs/surface.md explains them")
+		return nil, usage("configuration", err.Error(), "payhub config show prints every key; docs/reference/configuration.md explains them")
 	}
 	return loaded, nil
 }

@@ -9,7 +9,7 @@ import (
 
 // The pages of the built-in connectors are what payhub connector describe writes, there is one for each job type, and the list has them all.
 func TestThePagesOfBuiltinConnectorsAreTrue(t *testing.T) {
-	const docs = "../../docs/connectors"
+	const docs = "../../docs/reference/connectors"
 	dir := t.TempDir()
 	if r := payhub(nil, "connector", "describe", dir); r.code != 0 {
 		t.Fatalf("exit code %d: %s", r.code, r.err)
@@ -35,13 +35,13 @@ func TestThePagesOfBuiltinConnectorsAreTrue(t *testing.T) {
 		}
 		kept, err := os.ReadFile(filepath.Join(docs, name))
 		if err != nil || string(kept) != string(text) {
-			t.Errorf("docs/connectors/%s is not what the handler says (cure: go test ./internal/cli -run PagesOfBuiltin -update): %v", name, err)
+			t.Errorf("docs/reference/connectors/%s is not what the handler says (cure: go test ./internal/cli -run PagesOfBuiltin -update): %v", name, err)
 		}
 		if title, _, _ := strings.Cut(strings.TrimPrefix(string(text), "# "), "\n"); title+".md" == name || !strings.Contains(string(list), "["+title+"]("+name+")") {
-			t.Errorf("%s has the title %q, which docs/connectors/README.md does not link", name, title)
+			t.Errorf("%s has the title %q, which docs/reference/connectors/README.md does not link", name, title)
 		}
 	}
 	if kept, err := filepath.Glob(filepath.Join(docs, "*.md")); err != nil || len(kept) != len(made)+1 {
-		t.Errorf("docs/connectors has %d files, want the list and %d pages: %v", len(kept), len(made), err)
+		t.Errorf("docs/reference/connectors has %d files, want the list and %d pages: %v", len(kept), len(made), err)
 	}
 }

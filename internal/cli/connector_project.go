@@ -37,11 +37,11 @@ func readProject(what, dir string) (*project, error) {
 		return nil, usage(what, file+": "+err.Error(), "")
 	}
 	if p.JobType == "" || len(p.Command) == 0 || len(p.Variables) == 0 {
-		return nil, usage(what, file+": jobType, variables and command are needed", "docs/connector-protocol.md explains the file")
+		return nil, usage(what, file+": jobType, variables and command are needed", "docs/reference/connector-protocol.md explains the file")
 	}
 	if p.Target != nil {
 		if _, err := p.Target.API(); err != nil {
-			return nil, usage(what, file+": target: "+err.Error(), "docs/connector-protocol.md explains the file")
+			return nil, usage(what, file+": target: "+err.Error(), "docs/reference/connector-protocol.md explains the file")
 		}
 	}
 	if p.dir, err = filepath.Abs(dir); err != nil {

@@ -106,15 +106,15 @@ func checkExpressions(t *testing.T, known func(name string) bool) {
 }
 
 func TestEachAlertHasItsPage(t *testing.T) {
-	page, err := os.ReadFile("../../docs/alerts.md")
+	page, err := os.ReadFile("../../docs/guides/operate/alerts.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, g := range readRules(t).Groups {
 		for _, r := range g.Rules {
-			_, anchor, _ := strings.Cut(r.Annotations["runbook_url"], "docs/alerts.md#")
+			_, anchor, _ := strings.Cut(r.Annotations["runbook_url"], "docs/guides/operate/alerts.md#")
 			if anchor != strings.ToLower(r.Alert) || !strings.Contains(string(page), "### "+r.Alert+"\n") {
-				t.Errorf("%s leads to %q: it should lead to its section of docs/alerts.md", r.Alert, r.Annotations["runbook_url"])
+				t.Errorf("%s leads to %q: it should lead to its section of docs/guides/operate/alerts.md", r.Alert, r.Annotations["runbook_url"])
 			}
 		}
 	}

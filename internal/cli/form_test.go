@@ -58,15 +58,18 @@ func TestWhatIsWrittenDownCanBeTyped(t *testing.T) {
 			checkTyped(t, "the example of "+c.CommandPath(), strings.TrimSpace(line))
 		}
 	})
-	files, err := filepath.Glob("../../docs/*.md")
+	var files []string
+	err := filepath.WalkDir("../../docs", func(path string, _ os.DirEntry, err error) error {
+		if strings.HasSuffix(path, ".md") {
+			files = append(files, path)
+		}
+		return err
+	})
 	if err != nil || len(files) == 0 {
 		t.Fatalf("there are no guides: %v", err)
 	}
 	inline := regexp.MustCompile("`(payhub [^`]+)`")
 	for _, file := range append(files, "../../README.md", "../../deploy/README.md") {
-		if name := filepath.Base(file); name == "plan.md" || name == "ARCHITECTURE.md" {
-			continue // they speak of groups of commands, also of those to come
-		}
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -72,7 +72,7 @@ func (n *node) warnings() (list []string) {
 	}
 	for _, id := range space.GivenUp {
 		list = append(list, fmt.Sprintf("exporter %s was given up, so that payments go on: the log kept for it had nearly filled a disk. It gets nothing "+
-			"until it is enabled again (mend its target, then payhub exporter enable %s; docs/exporters.md says what it lacks)", id, id))
+			"until it is enabled again (mend its target, then payhub exporter enable %s; docs/reference/exporters.md says what it lacks)", id, id))
 	}
 	for i, h := range engine.Hosted() {
 		if err := h.Replica.Full(); err != nil && i == 0 { // it is one disk

@@ -95,10 +95,10 @@ func (n *liveNode) families(t *testing.T) map[string]*dto.MetricFamily {
 	return all
 }
 
-// documented is a row of docs/metrics.md.
+// documented is a row of docs/reference/metrics.md.
 var documented = regexp.MustCompile("(?m)^\\| `([a-z0-9_]+)` \\| .* \\|$")
 
-// metricRow is the row that docs/metrics.md should have.
+// metricRow is the row that docs/reference/metrics.md should have.
 func metricRow(f *dto.MetricFamily) string {
 	var labels []string
 	for _, m := range f.GetMetric() {
@@ -115,13 +115,13 @@ func metricRow(f *dto.MetricFamily) string {
 func TestMetricsOfARunningNode(t *testing.T) {
 	n := startDev(t, nil)
 	n.pay(t)
-	text, err := os.ReadFile("../../docs/metrics.md")
+	text, err := os.ReadFile("../../docs/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	always, sometimes, found := strings.Cut(string(text), "## Only when there is something to tell")
 	if !found {
-		t.Fatal("docs/metrics.md has no section of metrics that are not always there")
+		t.Fatal("docs/reference/metrics.md has no section of metrics that are not always there")
 	}
 	rows := map[string]string{}
 	for _, match := range documented.FindAllStringSubmatch(string(text), -1) {
@@ -137,7 +137,7 @@ func TestMetricsOfARunningNode(t *testing.T) {
 			continue
 		}
 		if want := metricRow(f); rows[name] != want {
-			t.Errorf("docs/metrics.md has for %s:\n%s\nit should have:\n%s", name, rows[name], want)
+			t.Errorf("docs/reference/metrics.md has for %s:\n%s\nit should have:\n%s", name, rows[name], want)
 		}
 	}
 	checkExpressions(t, func(name string) bool { return live[name] != nil || rows[name] != "" })
@@ -153,9 +153,9 @@ func TestMetricsOfARunningNode(t *testing.T) {
 		switch {
 		case live[name] != nil:
 		case strings.Contains(always, "`"+name+"`"):
-			t.Errorf("docs/metrics.md has %s, and the node has not", name)
+			t.Errorf("docs/reference/metrics.md has %s, and the node has not", name)
 		case strings.Contains(sometimes, "`"+name+"`") && !strings.Contains(source, `"`+name+`"`):
-			t.Errorf("docs/metrics.md has %s, and nothing in the source makes it", name)
+			t.Errorf("docs/reference/metrics.md has %s, and nothing in the source makes it", name)
 		}
 	}
 }

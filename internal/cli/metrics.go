@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// figures is a collector that reads a list of figures when it is asked. docs/metrics.md has all figures of a node.
+// figures is a collector that reads a list of figures when it is asked. docs/reference/metrics.md has all figures of a node.
 type figures struct {
 	descriptions []*prometheus.Desc
 	kinds        []prometheus.ValueType

@@ -18,11 +18,11 @@ import (
 func (n *node) fillFromKafka(ctx context.Context, store *ops.Store) (func() export.Exporter, error) {
 	settings, err := n.kafkaExporter(ctx)
 	if err != nil {
-		return nil, usage("configuration", "operations.source is kafka: "+err.Error(), "see docs/operations-store.md")
+		return nil, usage("configuration", "operations.source is kafka: "+err.Error(), "see docs/guides/operate/operations-store.md")
 	}
 	reader, err := kafka.NewReader(settings)
 	if err != nil {
-		return nil, usage("configuration", "operations.source is kafka, but its exporter cannot be used: "+err.Error(), "see docs/exporters.md")
+		return nil, usage("configuration", "operations.source is kafka, but its exporter cannot be used: "+err.Error(), "see docs/reference/exporters.md")
 	}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	var reading sync.WaitGroup

@@ -74,7 +74,7 @@ func (n *node) readExporters(ctx context.Context) (list []outsideExporter, err e
 			err = fmt.Errorf("the id %s is taken: give each exporter an id of its own", one.id)
 		}
 		if err != nil {
-			return nil, usage("configuration", fmt.Sprintf("exporters: entry %d (%v): %s", i+1, settings["kind"], err), "see docs/exporters.md")
+			return nil, usage("configuration", fmt.Sprintf("exporters: entry %d (%v): %s", i+1, settings["kind"], err), "see docs/reference/exporters.md")
 		}
 		seen[one.id] = true
 		list = append(list, one)

@@ -15,7 +15,7 @@ import (
 // the one of a PostgreSQL server, which the engine's nodes fill.
 func (n *node) openOperations(ctx context.Context) (*ops.Store, []enginenode.Exporter, error) {
 	address := n.Operations.Store
-	cure := "see docs/operations-store.md"
+	cure := "see docs/guides/operate/operations-store.md"
 	switch {
 	case address == "none", address == "sqlite" && !n.HasRole("engine"):
 		return nil, nil, nil

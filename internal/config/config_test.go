@@ -265,18 +265,6 @@ func FuzzFile(f *testing.F) {
 	})
 }
 
-func TestEverySettingIsInTheSurface(t *testing.T) {
-	text, err := os.ReadFile("../../docs/surface.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, s := range Settings() {
-		if !strings.Contains(string(text), "`"+s.Key+"`") {
-			t.Errorf("docs/surface.md does not explain %s", s.Key)
-		}
-	}
-}
-
 func TestTenantsAreNamesOrObjects(t *testing.T) {
 	loaded, err := Load(Sources{Environ: []string{
 		"PAYHUB_HUB_TENANTS=[a, {id: b, scheme: mojaloop, mojaloop: {hub: 'https://hub.example', secret: s3cret, signKey: b.pem}, accountSystem: {kind: fineract, url: 'https://core.example', password: pw}}]",

@@ -11,7 +11,7 @@ import (
 
 // What a how-to has people write into payhub.yaml is accepted as it stands there.
 func TestConfigurationsOfHowtosAreAccepted(t *testing.T) {
-	pages, err := filepath.Glob("../../docs/howto-*.md")
+	pages, err := filepath.Glob("../../docs/guides/*/*.md")
 	if err != nil || len(pages) == 0 {
 		t.Fatal(err, "no how-to is found")
 	}

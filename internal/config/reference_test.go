@@ -15,13 +15,13 @@ import (
 	"github.com/payhub/payhub/internal/config"
 )
 
-var update = flag.Bool("update", false, "write docs/configuration.md and deploy/payhub.example.yaml anew")
+var update = flag.Bool("update", false, "write docs/reference/configuration.md and deploy/payhub.example.yaml anew")
 
 // The reference and the example are made from the table of settings and the comments of the code.
 func TestReferenceAndExampleAreCurrent(t *testing.T) {
 	defaults := standardValues(t)
 	for file, want := range map[string]string{
-		"../../docs/configuration.md": reference(t, defaults), "../../deploy/payhub.example.yaml": example(defaults),
+		"../../docs/reference/configuration.md": reference(t, defaults), "../../deploy/payhub.example.yaml": example(defaults),
 	} {
 		if *update {
 			if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
@@ -68,7 +68,7 @@ func standardValues(t *testing.T) map[string]string {
 
 const referenceHead = `# Configuration
 
-Every setting of payhub. A test keeps this page equal to the code; [payhub.example.yaml](../deploy/payhub.example.yaml) has
+Every setting of payhub. A test keeps this page equal to the code; [payhub.example.yaml](../../deploy/payhub.example.yaml) has
 the same as a file to begin with.
 
 A setting stands in ` + "`payhub.yaml`" + ` (` + "`--config FILE` or `PAYHUB_CONFIG`" + `), in the environment, or on the command line: a flag wins over
@@ -145,7 +145,7 @@ func fields(t *testing.T, out *strings.Builder, all map[string]*ast.StructType, 
 func example(defaults map[string]string) string {
 	var out strings.Builder
 	out.WriteString("# payhub.yaml with every setting at its default: keep what you change, and delete the rest.\n" +
-		"# docs/configuration.md has the same as a table. Check a file: payhub config show --config payhub.yaml\n")
+		"# docs/reference/configuration.md has the same as a table. Check a file: payhub config show --config payhub.yaml\n")
 	var open []string
 	for _, s := range config.Settings() {
 		path := strings.Split(s.Key, ".")

@@ -31,7 +31,7 @@ type Setting struct {
 	standard any
 }
 
-// settings lists every key there is. Keys are a contract: see docs/surface.md.
+// settings lists every key there is. Keys are a contract: see docs/reference/configuration.md.
 var settings = []Setting{
 	{"engine.data", "folder of the log, the state and the operations store", text, "./payhub-data"},
 	{"engine.nodeId", "number of this node, from 0, unlike any other's", number, 0},

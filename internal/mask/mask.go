@@ -1,5 +1,5 @@
 // Package mask hides personal data and secrets before they leave the process: in logs, and in the records that exporters
-// send. What is hidden is said once, by the names of fields and by patterns (docs/masking.md). In records a value is
+// send. What is hidden is said once, by the names of fields and by patterns (docs/reference/masking.md). In records a value is
 // replaced by a pseudonym, the same for the same value, so that records can still be joined.
 package mask
 

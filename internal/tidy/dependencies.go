@@ -9,7 +9,7 @@ import (
 )
 
 // dependencyTable says why there is each direct dependency.
-const dependencyTable = "docs/dependencies.md"
+const dependencyTable = "docs/contributing/dependencies.md"
 
 // required is a line of go.mod that demands a module.
 var required = regexp.MustCompile(`^(?:require\s+)?([a-z0-9.-]+\.[a-z]+/\S+)\s+v\S+$`)

@@ -17,7 +17,7 @@ type layer struct {
 // everything in a row allows every import.
 const everything = "*"
 
-// layers is the house table (docs/ARCHITECTURE.md). Imports point downwards only. The row with
+// layers is the house table (docs/architecture.md). Imports point downwards only. The row with
 // the longest path that covers a package counts.
 var layers = []layer{
 	{"engine/record", nil},
@@ -110,7 +110,7 @@ func checkImports(h *House) (found []Offence) {
 		if !ok {
 			found = append(found, Offence{
 				Where: p.Path, Name: p.Path,
-				What: "is not in the house table: put the code where it belongs, or add a row to internal/tidy/layers.go and docs/ARCHITECTURE.md with an ADR",
+				What: "is not in the house table: put the code where it belongs, or add a row to internal/tidy/layers.go and docs/architecture.md with an ADR",
 			})
 			continue
 		}

@@ -12,7 +12,7 @@ import (
 	"unicode"
 )
 
-// maxArchitectureLines keeps docs/ARCHITECTURE.md a map that a newcomer reads to the end.
+// maxArchitectureLines keeps docs/architecture.md a map that a newcomer reads to the end.
 const maxArchitectureLines = 200
 
 var (
@@ -29,7 +29,7 @@ func checkLinks(h *House) (found []Offence) {
 			found = append(found, Offence{Where: document, Name: document, What: err.Error()})
 			continue
 		}
-		if n := bytes.Count(src, []byte("\n")); document == "docs/ARCHITECTURE.md" && n > maxArchitectureLines {
+		if n := bytes.Count(src, []byte("\n")); document == "docs/architecture.md" && n > maxArchitectureLines {
 			found = append(found, Offence{Where: document, Name: document, What: fmt.Sprintf("has %d lines, %d are allowed: move detail to the package it is about", n, maxArchitectureLines)})
 		}
 		for number, line := range prose(string(src)) {

@@ -80,7 +80,7 @@ func wanted(t *testing.T, root string) (want []string) {
 func TestDirectDependenciesAreExplained(t *testing.T) {
 	root := t.TempDir()
 	const mod = "module m\n\nrequire (\n\tgithub.com/a/known v1.0.0\n\tgithub.com/a/unknown v1.0.0\n\tgithub.com/a/other v1.0.0 // indirect\n)\nrequire example.org/single v0.1.0\n"
-	for name, text := range map[string]string{"go.mod": mod, "docs/dependencies.md": "| github.com/a/known | for |\n"} {
+	for name, text := range map[string]string{"go.mod": mod, "docs/contributing/dependencies.md": "| github.com/a/known | for |\n"} {
 		file := filepath.Join(root, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 			t.Fatal(err)

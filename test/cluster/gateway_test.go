@@ -46,7 +46,7 @@ func clientOf(t *testing.T, pair certificatetest.Pair, trusted ...*certificatete
 	return &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{c}, RootCAs: roots}
 }
 
-// secured is a cluster with everything that docs/howto-secure-a-cluster.md switches on.
+// secured is a cluster with everything that docs/guides/operate/security.md switches on.
 type secured struct {
 	*group
 	nodes, clients       *certificatetest.Authority

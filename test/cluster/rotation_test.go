@@ -13,7 +13,7 @@ import (
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
 )
 
-// rotation replaces the certificates of all nodes and listeners, then both authorities, as docs/howto-secure-a-cluster.md says it,
+// rotation replaces the certificates of all nodes and listeners, then both authorities, as docs/guides/operate/security.md says it,
 // while clients work. Connections that were open go on with the certificate they began with, new ones get the new one.
 func (s *secured) rotation(t *testing.T) {
 	n := s.members[0]

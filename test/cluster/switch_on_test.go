@@ -7,7 +7,7 @@ import (
 )
 
 // TestAClusterIsSecuredLater stops a cluster without any protection, switches mTLS between nodes and gossip keys on, starts it with
-// what it had, and then replaces the gossip key node after node while clients work, as docs/howto-secure-a-cluster.md says it.
+// what it had, and then replaces the gossip key node after node while clients work, as docs/guides/operate/security.md says it.
 func TestAClusterIsSecuredLater(t *testing.T) {
 	g := form(t, shape{})
 	g.deploy(0)

@@ -1,4 +1,4 @@
-// Takes the pictures of docs/console.md from a payhub dev with real payments: node pictures.mjs [FOLDER], see run. With a folder,
+// Takes the pictures of docs/guides/operate/console.md from a payhub dev with real payments: node pictures.mjs [FOLDER], see run. With a folder,
 // every page is photographed into it, light and dark, at a desk and on a telephone, for somebody to look at.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { close, open, visit } from './browser.mjs';
 import { call, eventually, orphan, pay, stop, stuck } from './hub.mjs';
 
-const docs = new URL('../../docs/console/', import.meta.url).pathname;
+const docs = new URL('../../docs/images/', import.meta.url).pathname;
 const all = process.argv[2];
 
 // What an operator may find in the morning.
@@ -57,10 +57,10 @@ if (all) {
     }
   }
 } else {
-  await picture(docs + 'overview.png', '/', 'Needs you', { width: 1280 });
-  await picture(docs + 'payment.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 1280 });
-  await picture(docs + 'payments.png', '/payments', '42.00', { width: 1280, dark: true });
-  await picture(docs + 'telephone.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 390, dark: true, height: 860 });
+  await picture(docs + 'console-overview.png', '/', 'Needs you', { width: 1280 });
+  await picture(docs + 'console-payment.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 1280 });
+  await picture(docs + 'console-payments.png', '/payments', '42.00', { width: 1280, dark: true });
+  await picture(docs + 'console-telephone.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 390, dark: true, height: 860 });
 }
 await close();
 await stop();

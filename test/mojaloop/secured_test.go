@@ -53,7 +53,7 @@ func testTheHowtoLetsTheSchemeInAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	gateway := clients.Issue(t, certificatetest.Options{Name: "gateway", IPs: here}).Write(t, t.TempDir(), clients)
-	p := dev.StartCommand(t, folder, "server", "--config", asWritten(t, "howto-join-a-mojaloop-scheme.md", folder), "--engine.data", filepath.Join(folder, "data"),
+	p := dev.StartCommand(t, folder, "server", "--config", asWritten(t, "guides/integrate/mojaloop.md", folder), "--engine.data", filepath.Join(folder, "data"),
 		"--gateway.security.mode", "mtls", "--gateway.security.cert", gateway.Cert, "--gateway.security.key", gateway.Key, "--gateway.security.ca", gateway.CA)
 
 	const refused = 0 // in the handshake

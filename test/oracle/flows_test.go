@@ -31,7 +31,7 @@ const root = "../.."
 var (
 	corpus    = filepath.Join(root, "..", "shared", "corpora", "payment-hub-ee-flows")
 	flowData  = filepath.Join(root, "engine", "testdata", "flows")
-	tablePage = filepath.Join(root, "docs", "flows-table.md")
+	tablePage = filepath.Join(root, "docs", "reference", "conformance", "phee-flows.md")
 )
 
 // pool hands out engines.

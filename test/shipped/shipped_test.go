@@ -1,5 +1,5 @@
 // Package shipped holds the connectors that come with payhub against the contract kit of connector authors, and the page that
-// says what each passes (docs/connector-matrix.md) against what the kit finds.
+// says what each passes (docs/reference/conformance/connectors.md) against what the kit finds.
 package shipped
 
 import (
@@ -18,7 +18,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-var update = flag.Bool("update", false, "write docs/connector-matrix.md")
+var update = flag.Bool("update", false, "write docs/reference/conformance/connectors.md")
 
 // connector is a row of the page: a job type that changes something outside, and what it stands for.
 type connector struct {
@@ -73,12 +73,12 @@ func line(t *testing.T, c connector) string {
 	return fmt.Sprintf("| %s | %d of %d | %s |\n", names, held, len(sdktest.Rows()), strings.Join(reasons, "; "))
 }
 
-const page = "../../docs/connector-matrix.md"
+const page = "../../docs/reference/conformance/connectors.md"
 
 const head = `# Connectors: what is proven of each
 
 Written by ` + "`go test ./test/shipped -update`" + `; a test holds it against what the contract kit finds
-([connector-protocol.md](connector-protocol.md#10-the-contract-kit) has its rows). Each row is played with the connector as it
+([connector-protocol.md](../connector-protocol.md#10-the-contract-kit) has its rows). Each row is played with the connector as it
 is shipped, a gateway, and a double of what it calls that fails as real ones do. Rows that do not hold do not get here: the
 test fails.
 
@@ -115,6 +115,6 @@ func compare(t *testing.T, rows []string) {
 		t.Fatal(err)
 	}
 	if string(got) != want {
-		t.Errorf("docs/connector-matrix.md is not what the kit finds: go test ./test/shipped -update\n%s", want)
+		t.Errorf("docs/reference/conformance/connectors.md is not what the kit finds: go test ./test/shipped -update\n%s", want)
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 )
 
-var update = flag.Bool("update", false, "write docs/ams-matrix.md")
+var update = flag.Bool("update", false, "write docs/reference/conformance/account-systems.md")
 
 // subjects are the adapters of the page, in its columns.
 var subjects = []struct {
@@ -27,7 +27,7 @@ var subjects = []struct {
 	{"blnk", blnktest.New},
 }
 
-const page = "../../../docs/ams-matrix.md"
+const page = "../../../docs/reference/conformance/account-systems.md"
 
 // What the documentation says about adapters is what the kit finds.
 func TestThePageOfTheMatrixIsTrue(t *testing.T) {
@@ -44,7 +44,7 @@ func TestThePageOfTheMatrixIsTrue(t *testing.T) {
 		t.Fatal(err)
 	}
 	if string(got) != want {
-		t.Errorf("docs/ams-matrix.md is not what the kit finds: go test ./adapters/ams/amstest -run Matrix -update\n%s", want)
+		t.Errorf("docs/reference/conformance/account-systems.md is not what the kit finds: go test ./adapters/ams/amstest -run Matrix -update\n%s", want)
 	}
 }
 

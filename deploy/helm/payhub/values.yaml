@@ -9,7 +9,7 @@ image:
 imagePullSecrets: []
 
 # payhub.yaml. What stands here is laid over what the chart says itself about the cluster, the listeners and their
-# certificates; docs/configuration.md has every setting. No secrets: those belong into secrets.existing.
+# certificates; docs/reference/configuration.md has every setting. No secrets: those belong into secrets.existing.
 config:
   engine:
     partitions: 3

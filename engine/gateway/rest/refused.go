@@ -9,7 +9,7 @@ type refusal struct {
 	why    string
 }
 
-// refused lists them; docs/rest-v2.md shows the same list.
+// refused lists them; docs/reference/rest-v2.md shows the same list.
 var refused = []refusal{
 	{"POST", "/signals/broadcast", "the engine has no signals yet: publish a message"},
 	{"", "/decision-definitions", noDecisions},

@@ -6,7 +6,7 @@ type served struct {
 	do           operation
 }
 
-// served lists all of them; docs/rest-v2.md shows the same list.
+// served lists all of them; docs/reference/rest-v2.md shows the same list.
 func (a *api) served() []served {
 	return append([]served{
 		{"GET", "/topology", a.getTopology},

@@ -1,4 +1,4 @@
-"""A connector without the Go SDK: docs/connector-protocol.md in one file, with a published Zeebe client. It pays at the
+"""A connector without the Go SDK: docs/reference/connector-protocol.md in one file, with a published Zeebe client. It pays at the
 target of the contract kit. Section numbers are those of that page."""
 
 import asyncio
