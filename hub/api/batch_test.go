@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/signature"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 const columns = "id,request_id,payment_mode,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,amount,currency,note\n"
@@ -224,19 +225,21 @@ func TestHeadersOfABatch(t *testing.T) {
 	}
 }
 
-// Fifty thousand rows are in the log as many small entries, and the file is one batch.
+// A large file is in the log as many small entries, and is one batch. The upload has a deadline in real time, so only
+// `make torture` sends fifty thousand rows.
 func TestALargeFile(t *testing.T) {
+	n := testkit.Scale(2_000, 50_000)
 	var file strings.Builder
 	file.WriteString(columns)
-	for i := range 50_000 {
+	for i := range n {
 		file.WriteString(line(fmt.Sprint("r-", i)))
 	}
 	h := newHub(t)
-	if got := h.batch(file.String()); got.status != 202 || h.count() != 501 {
+	if got := h.batch(file.String()); got.status != 202 || h.count() != 1+n/contract.BatchPart {
 		t.Fatalf("%d %s, %d instances", got.status, got.text, h.count())
 	}
 	rows, order := h.kept()
-	if len(rows) != 50_000 || order.Payments != 50_000 || fmt.Sprint(order.Amounts) != "[525000.00 USD]" {
+	if len(rows) != n || order.Payments != n || fmt.Sprint(order.Amounts) != fmt.Sprintf("[%d.00 USD]", n*21/2) {
 		t.Errorf("%d rows, %+v", len(rows), order)
 	}
 	for _, i := range h.once {
