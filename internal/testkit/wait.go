@@ -74,3 +74,14 @@ func Succeeds(t T, what string, check func() error) {
 		time.Sleep(min(max(waited/20, time.Millisecond), 250*time.Millisecond))
 	}
 }
+
+// Receive returns the next value of a channel, and fails the test after Timeout.
+func Receive[V any](t T, what string, from <-chan V) (value V) {
+	t.Helper()
+	select {
+	case value = <-from:
+	case <-time.After(Timeout):
+		t.Fatalf("waited %v for: %s", Timeout, what)
+	}
+	return value
+}
