@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -11,9 +12,12 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // waitingModel waits for the message "paid" of its id, then for a worker.
@@ -42,13 +46,7 @@ type payments struct {
 
 func newPayments(t *testing.T, n *Node) *payments {
 	t.Helper()
-	answer, err := n.Router().Submit(t.Context(), 1, record.NewCommand(-1, record.DeploymentCreate, &record.Deployment{
-		Resources:     []record.DeploymentResource{{ResourceName: "payment.bpmn", Resource: []byte(waitingModel)}},
-		DeploymentKey: -1, TenantID: record.DefaultTenant,
-	}))
-	if err != nil || answer.IsRejection() {
-		t.Fatal(err, answer.RejectionReason)
-	}
+	deployModel(t, n, "payment.bpmn", waitingModel)
 	return &payments{t: t, n: n, keys: map[string]int64{}}
 }
 
@@ -98,11 +96,7 @@ func (p *payments) acknowledged() map[string]int64 {
 func (p *payments) await(n int) {
 	p.t.Helper()
 	wanted := len(p.acknowledged()) + n
-	for end := time.Now().Add(patience); len(p.acknowledged()) < wanted; time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			p.t.Fatalf("%d payments of %d were acknowledged", len(p.acknowledged()), wanted)
-		}
-	}
+	testkit.Eventually(p.t, "more payments are acknowledged", func() bool { return len(p.acknowledged()) >= wanted })
 }
 
 // load makes payments until stop is called.
@@ -123,26 +117,25 @@ func (p *payments) load(workers int) (stop func()) {
 // none of after is.
 func (p *payments) holds(n *Node, before, all map[string]int64) {
 	p.t.Helper()
-	var group sync.WaitGroup
-	for id := range all {
-		group.Go(func() {
-			if err := publish(p.t.Context(), n, id); err != nil {
-				p.t.Error(err)
-			}
-		})
-	}
-	group.Wait()
+	testkit.Succeeds(p.t, "all messages are published", func() error {
+		var group errgroup.Group
+		for id := range all {
+			group.Go(func() error { return publish(p.t.Context(), n, id) })
+		}
+		return group.Wait()
+	})
 	found := map[int64]int{}
-	for end := time.Now().Add(patience); time.Now().Before(end) && len(p.lack(n, all, found)) > 0; time.Sleep(100 * time.Millisecond) {
+	testkit.Succeeds(p.t, "every restored instance reaches its job", func() error {
 		for partition := int32(1); partition <= 3; partition++ {
 			for key, count := range jobs(p.t.Context(), p.t, n, partition) {
 				found[key] += count
 			}
 		}
-	}
-	if lost := p.lack(n, all, found); len(lost) > 0 {
-		p.t.Errorf("%d instances of %d wait for ever, such as %v", len(lost), len(all), lost[0])
-	}
+		if lost := p.lack(n, all, found); len(lost) > 0 {
+			return fmt.Errorf("%d instances of %d still wait, such as %v", len(lost), len(all), lost[0])
+		}
+		return nil
+	})
 	known := map[int64]bool{}
 	for id, key := range all {
 		known[key] = true
@@ -158,13 +151,13 @@ func (p *payments) holds(n *Node, before, all map[string]int64) {
 	p.t.Logf("%d payments acknowledged before the backup, %d in it, %d at the end", len(before), len(found), len(all))
 }
 
-// lack lists the instances that are there and have had no job.
+// lack lists the instances that may exist and have had no job.
 func (p *payments) lack(n *Node, all map[string]int64, found map[int64]int) (lost []int64) {
 	for _, key := range all {
 		if found[key] > 0 {
 			continue
 		}
-		if _, err := n.Router().Lookup(p.t.Context(), record.PartitionOf(key), cluster.LookupRequest{ProcessInstanceKey: key}, 0); err == nil {
+		if _, err := n.Router().Lookup(p.t.Context(), record.PartitionOf(key), cluster.LookupRequest{ProcessInstanceKey: key}, 0); !errors.Is(err, cluster.ErrNotFound) {
 			lost = append(lost, key)
 		}
 	}
@@ -209,7 +202,7 @@ func TestABackupUnderLoadIsAConsistentCut(t *testing.T) {
 // insist makes backups until one is complete: on a machine that is short of time leaders change.
 func insist(t *testing.T, n *Node, before func()) int64 {
 	t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(testkit.Timeout); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
 		known, err := backup.IDs(t.Context(), n.Backups().config.Store)
 		if err != nil {
 			t.Fatal(err)
@@ -272,20 +265,21 @@ func (g gate) Put(ctx context.Context, name string, content io.ReadSeeker, size 
 func TestABackupThatLosesANodeIsNeverComplete(t *testing.T) {
 	store := gate{backup.Folder(filepath.Join(t.TempDir(), "store")), make(chan struct{})}
 	w := newWorld(t, shape{nodes: 3, partitions: 3, factor: 3, change: func(c *Config) { c.Backups.Store = store }})
-	lost := w.leader(2)
-	if err := lost.Backups().Create(t.Context(), 5); err != nil {
-		t.Fatal(err)
-	}
+	var lost *Node
 	w.waitFor("partition 2 is being copied", func() error {
-		if !slices.Contains(lost.Backups().here().Copies, copying{5, 2}) {
-			return fmt.Errorf("it is not")
+		for _, lost = range w.running() {
+			if slices.Contains(lost.Backups().here().Copies, copying{5, 2}) {
+				return nil
+			}
+		}
+		return errors.Join(errors.New("no node copies it"), lost.Backups().Create(t.Context(), 5)) // rejected once it has begun
+	})
+	w.waitFor("the backup is in progress", func() error {
+		if s, err := w.running()[0].Backups().Status(t.Context(), 5); err != nil || s.State != backup.InProgress {
+			return fmt.Errorf("%+v, %v", s, err)
 		}
 		return nil
 	})
-	s, err := w.running()[0].Backups().Status(t.Context(), 5)
-	if err != nil || s.State != backup.InProgress {
-		t.Errorf("while it is made: %+v, %v", s, err)
-	}
 	if err := lost.Backups().Delete(t.Context(), 5); err == nil {
 		t.Error("a backup that is being made was deleted")
 	}
@@ -300,9 +294,7 @@ func TestABackupThatLosesANodeIsNeverComplete(t *testing.T) {
 	}
 	w.waitFor("others lead", w.ready)
 	next := insist(t, n, func() {})
-	if err := n.Backups().Delete(t.Context(), 5); err != nil {
-		t.Error(err)
-	}
+	w.waitFor("the backup is deleted", func() error { return n.Backups().Delete(t.Context(), 5) })
 	list, err := n.Backups().List(t.Context())
 	if err != nil || len(list) == 0 || list[0].ID == 5 || list[len(list)-1].ID != next {
 		t.Errorf("%+v, %v", list, err)

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,7 +10,9 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/backup"
+	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // alone starts a node that is a cluster of its own.
@@ -36,19 +39,16 @@ func backUp(t *testing.T, n *Node, id int64) backup.Status {
 }
 
 // ended waits until a backup is no longer in progress.
-func ended(t *testing.T, n *Node, id int64) backup.Status {
+func ended(t *testing.T, n *Node, id int64) (s backup.Status) {
 	t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-		s, err := n.Backups().Status(t.Context(), id)
-		if err != nil {
+	testkit.Eventually(t, "the backup ends", func() bool {
+		var err error
+		if s, err = n.Backups().Status(t.Context(), id); err != nil {
 			t.Fatal(err)
 		}
-		if s.State != backup.InProgress {
-			return s
-		}
-	}
-	t.Fatalf("backup %d does not end", id)
-	return backup.Status{}
+		return s.State != backup.InProgress
+	})
+	return s
 }
 
 // restore restores a backup to the data folder of a node.
@@ -73,9 +73,14 @@ func jobs(ctx context.Context, t *testing.T, n *Node, partition int32) map[int64
 	t.Helper()
 	found := map[int64]int{}
 	for {
-		answer, err := n.Router().Submit(ctx, partition, record.NewCommand(-1, record.JobBatchActivate, &record.JobBatch{
-			Type: "work", Worker: "test", Timeout: 3600_000, MaxJobsToActivate: 1000, TenantIDs: []string{record.DefaultTenant},
-		}))
+		var answer record.Record
+		var err error
+		testkit.Eventually(t, "the partition has a leader", func() bool {
+			answer, err = n.Router().Submit(ctx, partition, record.NewCommand(-1, record.JobBatchActivate, &record.JobBatch{
+				Type: "work", Worker: "test", Timeout: 3600_000, MaxJobsToActivate: 1000, TenantIDs: []string{record.DefaultTenant},
+			}))
+			return !errors.Is(err, cluster.ErrUnavailable) && !errors.Is(err, cluster.ErrOverloaded)
+		})
 		if err != nil || answer.IsRejection() {
 			t.Fatal(err, answer.RejectionReason)
 		}
@@ -96,21 +101,13 @@ func TestABackupIsTakenAndRestoredOnOneNode(t *testing.T) {
 	w.deploy(n)
 	want := map[int64]int{}
 	for i := range 20 {
-		w.waitFor("an instance is made", func() error {
-			key, err := create(t.Context(), n, int32(1+i%2))
-			if err == nil {
-				want[key]++
-			}
-			return err
-		})
+		want[w.create(n, int32(1+i%2))]++
 	}
 	s := backUp(t, n, 7)
 	if s.State != backup.Completed || len(s.Details) != 2 || s.Details[1].CheckpointPosition == 0 {
 		t.Fatalf("%+v", s)
 	}
-	if _, err := create(t.Context(), n, 1); err != nil { // not in the backup
-		t.Error(err)
-	}
+	w.create(n, 1) // not in the backup
 	for _, id := range []int64{7, 6, 0} {
 		if err := n.Backups().Create(t.Context(), id); err == nil {
 			t.Errorf("backup %d was made after backup 7", id)
@@ -142,9 +139,7 @@ func TestABackupIsTakenAndRestoredOnOneNode(t *testing.T) {
 	if fmt.Sprint(got) != fmt.Sprint(want) {
 		t.Errorf("restored: jobs of %v, want %v", got, want)
 	}
-	if _, err := create(t.Context(), n, 2); err != nil {
-		t.Error(err)
-	}
+	w.create(n, 2)
 	if err := n.Backups().Create(t.Context(), 7); err == nil {
 		t.Error("the backup that was restored is made again")
 	}

@@ -18,22 +18,34 @@ import (
 // changed asks for a change through a node and waits until it is done and Raft agrees.
 func (w *world) changed(through int32, wish Wish) *placement.Configuration {
 	w.t.Helper()
-	var planned Planned
-	w.waitFor("the change is taken: its nodes are seen", func() (err error) {
-		planned, err = w.node(through).Change(w.t.Context(), wish, false)
-		return err
-	})
-	if len(planned.Operations()) == 0 {
-		w.t.Fatal("nothing was planned")
-	}
-	w.waitFor("the change is done", func() error {
-		c := w.node(through).Configuration()
-		if c.Version < planned.Next.Version {
-			return errors.New("not yet known")
-		}
-		return w.settled()
-	})
+	w.request(through, wish)
+	w.waitFor("the change is done", w.settled)
 	return w.node(through).Configuration()
+}
+
+// request has a change accepted. It retries until the change's
+// nodes are seen. A request that meets a leader change may be accepted without a response.
+func (w *world) request(through int32, wish Wish) {
+	w.t.Helper()
+	n := w.node(through)
+	before := n.Configuration().Version
+	accepted, unknown := false, false
+	w.waitFor("the change is accepted", func() (err error) {
+		if !accepted {
+			_, err = n.Change(w.t.Context(), wish, false)
+			accepted, unknown = err == nil, unknown || refusedAs(err, FaultUnavailable)
+		}
+		if (accepted || unknown) && n.Configuration().Version > before {
+			return nil
+		}
+		return errors.Join(errors.New("the configuration is unchanged"), err)
+	})
+}
+
+// decision returns the coordinator's decision on a wish.
+func (w *world) decision(through int32, wish Wish) (Planned, error) {
+	w.t.Helper()
+	return decided(w, func() (Planned, error) { return w.node(through).Change(w.t.Context(), wish, false) })
 }
 
 // placed says which nodes have each partition.
@@ -107,7 +119,7 @@ func TestANodeIsAddedUnderLoadAndTakesItsShare(t *testing.T) {
 	w := newWorld(t, shape{nodes: 3, partitions: 3, factor: 2})
 	w.deploy(w.node(0))
 	l := w.load()
-	if _, err := w.node(1).Change(t.Context(), Wish{Scale: &Scale{Add: []int32{3}}}, false); !refusedAs(err, FaultInvalid) {
+	if _, err := w.decision(1, Wish{Scale: &Scale{Add: []int32{3}}}); !refusedAs(err, FaultInvalid) {
 		t.Errorf("a node that is not up: %v", err)
 	}
 	added := w.begin(3)[0]
@@ -120,22 +132,11 @@ func TestANodeIsAddedUnderLoadAndTakesItsShare(t *testing.T) {
 	if c := w.node(1).Configuration(); c.Version != 1 {
 		t.Errorf("a dry run changed the configuration: version %d", c.Version)
 	}
-	planned, err := w.node(1).Change(t.Context(), Wish{Scale: &Scale{Add: []int32{3}}}, false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := w.node(2).Change(t.Context(), Wish{Scale: &Scale{ReplicationFactor: 3}}, false); !refusedAs(err, FaultConflict) {
-		t.Errorf("a second change: %v", err)
-	}
+	w.changed(1, Wish{Scale: &Scale{Add: []int32{3}}})
 	if err := <-added; err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor("the change is done", func() error {
-		if w.node(1).Configuration().Version <= planned.Next.Version {
-			return errors.New("it has not begun")
-		}
-		return w.settled()
-	})
+	w.waitFor("node 3 has its share", w.settled)
 	if len(w.node(3).Hosted()) == 0 {
 		t.Error("node 3 got nothing")
 	}
@@ -202,9 +203,7 @@ func TestPartitionsAreAddedUnderLoad(t *testing.T) {
 		t.Errorf("routed %d, message partitions %d, partitions %d", c.RoutedPartitions, c.MessagePartitions, len(c.Partitions))
 	}
 	for id := int32(1); id <= 5; id++ {
-		if _, err := create(t.Context(), w.node(1), id); err != nil {
-			t.Errorf("partition %d: %v", id, err)
-		}
+		w.create(w.node(1), id)
 	}
 	l.end(w)
 	w.stop(0, 1, 2)
@@ -215,14 +214,12 @@ func TestPartitionsAreAddedUnderLoad(t *testing.T) {
 func TestAChangeGoesOnWhenItsCoordinatorEnds(t *testing.T) {
 	w := newWorld(t, shape{nodes: 4, partitions: 4, factor: 3})
 	w.deploy(w.node(0))
-	coordinator := w.leader(1).config.ID
+	coordinator := w.awaitLeader(1).config.ID
 	other := (coordinator + 1) % 4
-	planned, err := w.node(other).Change(t.Context(), Wish{Scale: &Scale{Partitions: 8}}, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	before := w.node(other).Configuration().Version
+	w.request(other, Wish{Scale: &Scale{Partitions: 8}})
 	w.waitFor("some operations are done", func() error {
-		if c := w.node(other).Configuration(); c.Version < planned.Next.Version+2 {
+		if c := w.node(other).Configuration(); c.Version < before+3 {
 			return fmt.Errorf("version %d", c.Version)
 		}
 		return nil
@@ -253,9 +250,7 @@ func TestAChangeThatDoesNotGetOnIsCancelled(t *testing.T) {
 	w := newWorld(t, shape{nodes: 4, partitions: 1, factor: 3})
 	w.deploy(w.node(0))
 	w.stop(3)
-	if _, err := w.node(0).Change(t.Context(), Wish{Join: &Replica{Partition: 1, Node: 3}}, false); err != nil {
-		t.Fatal(err)
-	}
+	w.request(0, Wish{Join: &Replica{Partition: 1, Node: 3}})
 	w.waitFor("the leader has the newcomer as non-voter, and it lacks entries", func() error {
 		s, err := w.node(1).Status(t.Context())
 		switch {
@@ -269,10 +264,14 @@ func TestAChangeThatDoesNotGetOnIsCancelled(t *testing.T) {
 	if err := w.agrees(1); err == nil {
 		t.Error("the non-voter is not there")
 	}
-	if _, err := w.node(2).Cancel(t.Context(), 77); !refusedAs(err, FaultUnknown) {
+	if _, err := w.decision(2, Wish{Scale: &Scale{Partitions: 2}}); !refusedAs(err, FaultConflict) {
+		t.Errorf("a second change: %v", err)
+	}
+	if _, err := decided(w, func() (Planned, error) { return w.node(2).Cancel(t.Context(), 77) }); !refusedAs(err, FaultUnknown) {
 		t.Errorf("another change was cancelled: %v", err)
 	}
-	if _, err := w.node(2).Cancel(t.Context(), 0); err != nil {
+	// FaultUnknown: an earlier attempt succeeded without a response.
+	if _, err := decided(w, func() (Planned, error) { return w.node(2).Cancel(t.Context(), 0) }); err != nil && !refusedAs(err, FaultUnknown) {
 		t.Fatal(err)
 	}
 	w.waitFor("Raft's members are the configuration's again", w.settled)
@@ -296,11 +295,11 @@ func TestWishesThatDoNotFitAreRefused(t *testing.T) {
 		"an unknown partition":    {Leave: &Replica{Partition: 9, Node: 1}},
 		"replaced by who is away": {Replace: &Replace{Node: 1, By: 5}},
 	} {
-		if _, err := w.node(1).Change(t.Context(), wish, false); !refusedAs(err, FaultInvalid) {
+		if _, err := w.decision(1, wish); !refusedAs(err, FaultInvalid) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	planned, err := w.node(1).Change(t.Context(), Wish{Scale: &Scale{}}, false)
+	planned, err := w.decision(1, Wish{Scale: &Scale{}})
 	if err != nil || len(planned.Operations()) != 0 {
 		t.Errorf("a wish that is fulfilled: %v %v", planned.Operations(), err)
 	}
@@ -316,8 +315,13 @@ func (w *world) present(keys map[int64]bool) {
 	w.t.Helper()
 	n := w.running()[0]
 	for key := range keys {
-		if _, err := n.Router().Lookup(w.t.Context(), record.PartitionOf(key), cluster.LookupRequest{ProcessInstanceKey: key}, 0); err != nil {
-			w.t.Errorf("instance %d was acknowledged: %v", key, err)
-		}
+		w.waitFor("the partition responds", func() error {
+			_, err := n.Router().Lookup(w.t.Context(), record.PartitionOf(key), cluster.LookupRequest{ProcessInstanceKey: key}, 0)
+			if errors.Is(err, cluster.ErrNotFound) {
+				w.t.Errorf("instance %d was acknowledged: %v", key, err)
+				return nil
+			}
+			return err
+		})
 	}
 }

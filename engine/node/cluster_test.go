@@ -21,11 +21,7 @@ func TestAClusterFormsAndRestartsWithOtherAddresses(t *testing.T) {
 	keys := map[int64]bool{}
 	for partition := int32(1); partition <= 3; partition++ {
 		for _, n := range w.running() {
-			w.waitFor("an instance is made", func() error {
-				key, err := create(t.Context(), n, partition)
-				keys[key] = true
-				return err
-			})
+			keys[w.create(n, partition)] = true
 		}
 	}
 	if len(keys) != 9 {
@@ -37,9 +33,7 @@ func TestAClusterFormsAndRestartsWithOtherAddresses(t *testing.T) {
 	if c := w.node(0).Configuration(); c.Version != 1 {
 		t.Errorf("the restart made version %d", c.Version)
 	}
-	if _, err := create(t.Context(), w.node(0), 2); err != nil {
-		t.Errorf("after the restart: %v", err)
-	}
+	w.create(w.node(0), 2)
 }
 
 func TestANodeThatLostItsDiskComesBackAsANewGeneration(t *testing.T) {
@@ -67,9 +61,7 @@ func TestANodeThatEndsHandsItsLeadershipOver(t *testing.T) {
 	w.waitFor("node 0 leads, which has the highest priority", w.leads(1, 0))
 	w.stop(0)
 	began := time.Now()
-	if _, err := create(t.Context(), w.node(1), 1); err != nil {
-		t.Error(err)
-	}
+	w.create(w.node(1), 1)
 	if gap := time.Since(began); testkit.TooSlow(gap, 10*time.Second) {
 		t.Errorf("nobody led for %v after a graceful end", gap)
 	} else {

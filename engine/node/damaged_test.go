@@ -24,8 +24,9 @@ func TestACopyThatWasFoundWrongComesBackAnew(t *testing.T) {
 	w := newWorld(t, shape{nodes: 3, partitions: 1, factor: 3})
 	w.deploy(w.node(0))
 	old := w.node(wrong).generation()
+	deployed := position(w.awaitLeader(1).partition(1))
 	w.waitFor("it has rows", func() error {
-		if position(w.node(wrong).partition(1)) == 0 {
+		if position(w.node(wrong).partition(1)) < deployed {
 			return errors.New("the deployment has not reached it")
 		}
 		return nil
@@ -37,7 +38,12 @@ func TestACopyThatWasFoundWrongComesBackAnew(t *testing.T) {
 	if w.compare() {
 		t.Fatal("the replicas do not differ")
 	}
-	w.waitFor("the one that differs ends", func() error { return w.ended(wrong) })
+	w.waitFor("the one that differs ends", func() error {
+		if leader := w.leader(1); leader != nil && w.ended(wrong) != nil { // a replica that lags behind is left out of a comparison
+			leader.compareMembers(leader.partition(1))
+		}
+		return w.ended(wrong)
+	})
 	w.crash(wrong)
 	w.start(wrong)
 	w.isMended(wrong, 1)

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/cluster/link"
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/state"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // TestAnUpgradeToANewDataFormat replaces the program of three nodes by one that reads one more data format, one after the other and once
@@ -154,7 +155,7 @@ func (w *world) keepBusy() (served func() int) {
 }
 
 func (w *world) createSomewhere(ctx context.Context) error {
-	within, cancel := context.WithTimeout(ctx, patience)
+	within, cancel := context.WithTimeout(ctx, testkit.Timeout)
 	defer cancel()
 	var last error
 	for {

@@ -90,15 +90,30 @@ func newExportingWorld(t *testing.T) *exportingWorld {
 	return w
 }
 
-// work makes instances and gives the position that the partition has come to.
-func (w *exportingWorld) work() int64 {
+// work makes instances and returns the position of the last one. The log may end in an acknowledgement, which no exporter acknowledges.
+func (w *exportingWorld) work() (last int64) {
 	w.t.Helper()
+	replica := w.node(0).partition(1).Replica
+	from := replica.Store().AppliedIndex() + 1
 	for range 20 {
-		if _, err := create(w.t.Context(), w.node(0), 1); err != nil {
-			w.t.Fatal(err)
-		}
+		w.submit(w.node(0), createCommand())
 	}
-	return position(w.node(0).partition(1))
+	_, err := replica.Read(w.t.Context(), from, func(_ uint64, entry []byte) error {
+		batch, err := record.DecodeBatch(entry)
+		if err != nil {
+			return err
+		}
+		for _, r := range batch.Records {
+			if r.ValueType != record.ExporterValue {
+				last = r.Position + r.Span() - 1
+			}
+		}
+		return nil
+	})
+	if err != nil || last == 0 {
+		w.t.Fatalf("the log ends at position %d: %v", last, err)
+	}
+	return last
 }
 
 func (w *exportingWorld) waitUntilHas(what string, g *target, position int64) {
@@ -113,9 +128,7 @@ func (w *exportingWorld) waitUntilHas(what string, g *target, position int64) {
 
 func (w *exportingWorld) want(id, status, from string) {
 	w.t.Helper()
-	if err := w.node(0).SetExporter(w.t.Context(), id, status, from); err != nil {
-		w.t.Fatal(err)
-	}
+	w.waitFor("the exporter is "+status, func() error { return w.node(0).SetExporter(w.t.Context(), id, status, from) })
 }
 
 func (w *exportingWorld) lag(id string) ExporterLag {

@@ -11,12 +11,13 @@ import (
 	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/cluster/gossip"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // gateway starts a gateway alone; it is closed at the end of the test at the latest.
 func (w *world) gateway(change func(*GatewayConfig)) *Gateway {
 	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(w.t.Context(), testkit.Timeout)
 	defer cancel()
 	g, err := w.openGateway(ctx, change)
 	if err != nil {
@@ -86,8 +87,8 @@ func take(ctx context.Context, r *cluster.Router, s cluster.JobStream, wanted ma
 		}
 		answer, err := complete()
 		unknown := false
-		for errors.Is(err, cluster.ErrOutcomeUnknown) { // its leader ended with it
-			unknown = true
+		for ctx.Err() == nil && (errors.Is(err, cluster.ErrOutcomeUnknown) || errors.Is(err, cluster.ErrUnavailable)) { // the leader changed
+			unknown = unknown || errors.Is(err, cluster.ErrOutcomeUnknown)
 			answer, err = complete()
 		}
 		if err != nil || answer.IsRejection() && !(unknown && answer.RejectionType == record.NotFound) {
@@ -105,9 +106,7 @@ func TestAGatewayAloneServesAllPartitionsWhileLeadersEnd(t *testing.T) {
 	for _, r := range []*cluster.Router{first.Router(), second.Router(), w.node(1).Router()} {
 		w.waitFor("everybody knows the nodes, and no gateway among them", func() error { return knowsAll(r, 3, 3) })
 	}
-	if err := first.Ready(); err != nil {
-		t.Error(err)
-	}
+	w.waitFor("the gateway is ready", first.Ready)
 	stream, err := second.Router().OpenJobStream(t.Context(), cluster.StreamRequest{Type: "work", Worker: "w", Timeout: 60_000})
 	if err != nil {
 		t.Fatal(err)
@@ -137,7 +136,7 @@ func TestAGatewayAloneServesAllPartitionsWhileLeadersEnd(t *testing.T) {
 // roundOfJobs starts an instance on each partition through one router; the stream of another has their jobs.
 func (w *world) roundOfJobs(starts, works *cluster.Router, stream cluster.JobStream) {
 	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(w.t.Context(), testkit.Timeout)
 	defer cancel()
 	wanted := map[int64]bool{}
 	for id := int32(1); id <= 3; id++ {

@@ -39,12 +39,10 @@ func (w *world) fill(n *Node, instances, kib int) {
 		if err != nil {
 			w.t.Fatal(err)
 		}
-		answer, err := n.Router().Submit(w.t.Context(), 1, record.NewCommand(-1, record.ProcessInstanceCreationCreate, &record.ProcessInstanceCreation{
+		w.submit(n, record.NewCommand(-1, record.ProcessInstanceCreationCreate, &record.ProcessInstanceCreation{
 			BpmnProcessID: "work", ProcessDefinitionKey: -1, Version: -1, TenantID: record.DefaultTenant, Variables: variables,
 		}))
-		if err != nil || answer.IsRejection() {
-			w.t.Fatal(err, answer.RejectionReason)
-		}
+
 	}
 }
 

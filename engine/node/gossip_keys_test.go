@@ -48,14 +48,15 @@ func TestGossipKeysAreReplacedWhileAllWork(t *testing.T) {
 	files.write([][]byte{first}, all...)
 	w := newWorld(t, shape{nodes: 3, partitions: 1, factor: 3, change: func(c *Config) { files.network(c.Network, c.ID) }})
 	g := w.gateway(func(c *GatewayConfig) { files.network(c.Network, -1) })
-	w.waitFor("all see each other", func() error {
+	allSeen := func() error {
 		for _, n := range w.running() {
 			if len(n.everyone()) != 4 {
 				return fmt.Errorf("node %d sees %v", n.config.ID, n.everyone())
 			}
 		}
 		return nil
-	})
+	}
+	w.waitFor("all see each other", allSeen)
 	fact := uint64(0)
 	for _, keys := range [][][]byte{{first, second}, {second, first}, {second}} {
 		files.write(keys, all...)
@@ -71,12 +72,8 @@ func TestGossipKeysAreReplacedWhileAllWork(t *testing.T) {
 			})
 		}
 	}
-	time.Sleep(time.Second) // who is not understood is dead by now
-	for _, n := range w.running() {
-		if len(n.everyone()) != 4 {
-			t.Errorf("node %d sees %v", n.config.ID, n.everyone())
-		}
-	}
+	time.Sleep(time.Second)                        // who is not understood is dead by now
+	w.waitFor("all still see each other", allSeen) // a stalled node comes back, one with a wrong key does not
 }
 
 // reload has keys taken up and compares what is in force with them.
@@ -126,9 +123,7 @@ func TestGossipKeysThatWouldKeepNodesApartAreRefused(t *testing.T) {
 		}
 		return nil
 	})
-	if err := reload(w.node(0), true, [][]byte{first}); err != nil {
-		t.Errorf("forced: %v", err)
-	}
+	w.waitFor("the reload is forced", func() error { return reload(w.node(0), true, [][]byte{first}) })
 }
 
 func TestKeysAreUnderstoodInEveryOrderOfChanges(t *testing.T) {

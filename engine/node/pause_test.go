@@ -32,9 +32,7 @@ func TestPausesArePerNodeAndLastOverRestarts(t *testing.T) {
 		if !n.PartitionStatuses()[0].ExportingPaused {
 			t.Errorf("node %d goes on exporting", n.config.ID)
 		}
-		if err := n.TakeSnapshots(); err != nil {
-			t.Error(err)
-		}
+		w.waitFor("snapshots are taken", n.TakeSnapshots)
 	}
 	w.stop(2)
 	w.waitFor("a node that is away is told of", func() error {

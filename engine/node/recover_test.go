@@ -1,13 +1,13 @@
 package node
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
 	"sync"
 	"testing"
-	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // inTwoZones puts nodes 0 and 1 into zone a, the others into zone b.
@@ -23,7 +23,10 @@ func TestARegionIsLostAndTheOtherGoesOn(t *testing.T) {
 	w := newWorld(t, shape{nodes: 4, partitions: 2, factor: 4, change: inTwoZones})
 	w.deploy(w.node(0))
 	l := w.load()
-	if _, err := w.node(0).Recover(t.Context(), Loss{Zone: "b"}, false); !refusedAs(err, FaultConflict) || !strings.Contains(err.Error(), "still reaches") {
+	recoverZone := func(through int32, zone string) (Recovery, error) {
+		return decided(w, func() (Recovery, error) { return w.node(through).Recover(t.Context(), Loss{Zone: zone}, false) })
+	}
+	if _, err := recoverZone(0, "b"); !refusedAs(err, FaultConflict) || !strings.Contains(err.Error(), "still reaches") {
 		t.Fatalf("a region that is up was given up: %v", err)
 	}
 	if _, err := w.node(0).Recover(t.Context(), Loss{Zone: "nowhere"}, false); !refusedAs(err, FaultInvalid) {
@@ -45,13 +48,13 @@ func TestARegionIsLostAndTheOtherGoesOn(t *testing.T) {
 	if c := w.node(1).Configuration(); c.Version != 1 {
 		t.Fatalf("a dry run made version %d", c.Version)
 	}
-	r, err := w.node(1).Recover(t.Context(), Loss{Zone: "b"}, false)
+	r, err := recoverZone(1, "b")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Logf("partitions go on with the copies of %v", r.Alone)
 	w.waitFor("zone a goes on with two replicas each", w.settled)
-	if _, err := w.node(0).Recover(t.Context(), Loss{Zone: "b"}, false); err != nil {
+	if _, err := recoverZone(0, "b"); err != nil {
 		t.Errorf("asked for once more: %v", err)
 	}
 	l.end(w) // everything acknowledged, before, meanwhile and after, is there
@@ -62,9 +65,7 @@ func TestARegionIsLostAndTheOtherGoesOn(t *testing.T) {
 	if got := fmt.Sprint(placed(c)); got != "[0123 0123]" {
 		t.Errorf("after the fail-back the partitions are on %s", got)
 	}
-	if _, err := create(t.Context(), w.node(3), 2); err != nil {
-		t.Error(err)
-	}
+	w.create(w.node(3), 2)
 }
 
 // comesBackAnew starts a node that was abandoned: it ends when it learns so, and starts anew.
@@ -99,13 +100,8 @@ func (w *world) endOpening(id int32, result chan error) {
 	cancel := w.cancels[id]
 	w.mu.Unlock()
 	cancel()
-	select {
-	case err := <-result:
-		if err == nil {
-			w.stop(id)
-		}
-	case <-time.After(patience):
-		w.t.Fatalf("node %d does not end", id)
+	if testkit.Receive(w.t, "the node ends", result) == nil {
+		w.stop(id)
 	}
 }
 
@@ -121,10 +117,9 @@ func TestWhatHasAMajorityIsNotRecovered(t *testing.T) {
 		return fmt.Errorf("got %v", err)
 	})
 	w.stop(1)
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
-	defer cancel()
+
 	w.waitFor("a survivor that is named lost by nobody must answer", func() error {
-		_, err := w.node(0).Recover(ctx, Loss{Nodes: []int32{2}}, false)
+		_, err := w.node(0).Recover(t.Context(), Loss{Nodes: []int32{2}}, false)
 		if refusedAs(err, FaultUnavailable) {
 			return nil
 		}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -23,7 +24,7 @@ import (
 
 // TestMain looks for goroutines that are left. A probe of memberlist ends with its own time, seconds after its Shutdown.
 func TestMain(m *testing.M) {
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
+	testkit.Main(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
 }
 
 // world is a cluster of nodes in this process, over loopback.
@@ -221,8 +222,12 @@ func (w *world) leader(id int32) *Node {
 	return nil
 }
 
-// patience is how long a test waits for what should come; slow machines need it.
-const patience = 60 * time.Second
+// awaitLeader waits for the node that leads a partition. Leadership can move at any time on a busy machine.
+func (w *world) awaitLeader(id int32) (n *Node) {
+	w.t.Helper()
+	testkit.Eventually(w.t, "the partition has a leader", func() bool { n = w.leader(id); return n != nil })
+	return n
+}
 
 // waitFor waits until a condition holds.
 func (w *world) waitFor(what string, check func() error) {
@@ -295,13 +300,58 @@ const testModel = `<?xml version="1.0" encoding="UTF-8"?>
 // deploy deploys the test's model through a node.
 func (w *world) deploy(n *Node) {
 	w.t.Helper()
-	answer, err := n.Router().Submit(w.t.Context(), 1, record.NewCommand(-1, record.DeploymentCreate, &record.Deployment{
-		Resources:     []record.DeploymentResource{{ResourceName: "work.bpmn", Resource: []byte(testModel)}},
-		DeploymentKey: -1, TenantID: record.DefaultTenant,
-	}))
+	deployModel(w.t, n, "work.bpmn", testModel)
+}
+
+// deployModel retries across leader changes; a deployment is idempotent.
+func deployModel(t *testing.T, n *Node, name, model string) {
+	t.Helper()
+	testkit.Succeeds(t, "the model is deployed", func() error {
+		answer, err := n.Router().Submit(t.Context(), 1, record.NewCommand(-1, record.DeploymentCreate, &record.Deployment{
+			Resources:     []record.DeploymentResource{{ResourceName: name, Resource: []byte(model)}},
+			DeploymentKey: -1, TenantID: record.DefaultTenant,
+		}))
+		if err == nil && answer.IsRejection() {
+			t.Fatalf("deploy: %s", answer.RejectionReason)
+		}
+		return err
+	})
+}
+
+// submit has partition 1 accept a command. It retries while load is shed, which a slow fsync is enough to cause.
+func (w *world) submit(n *Node, command record.Record) (answer record.Record) {
+	w.t.Helper()
+	var err error
+	testkit.Eventually(w.t, "the command is admitted", func() bool {
+		answer, err = n.Router().Submit(w.t.Context(), 1, command)
+		return !errors.Is(err, cluster.ErrOverloaded)
+	})
 	if err != nil || answer.IsRejection() {
-		w.t.Fatalf("deploy: %v %s", err, answer.RejectionReason)
+		w.t.Fatal(err, answer.RejectionReason)
 	}
+	return answer
+}
+
+// create starts an instance. It retries across leader changes, and until the deployment has reached the partition.
+func (w *world) create(n *Node, partition int32) (key int64) {
+	w.t.Helper()
+	w.waitFor("an instance is created", func() (err error) {
+		key, err = create(w.t.Context(), n, partition)
+		return err
+	})
+	return key
+}
+
+// decided repeats a management request while no coordinator is reachable, and returns the first definite result.
+func decided[R any](w *world, request func() (R, error)) (result R, err error) {
+	w.t.Helper()
+	w.waitFor("the coordinator responds", func() error {
+		if result, err = request(); refusedAs(err, FaultUnavailable) {
+			return err
+		}
+		return nil
+	})
+	return result, err
 }
 
 // create starts an instance at a partition, through a node.
@@ -310,9 +360,7 @@ func create(ctx context.Context, n *Node, partition int32) (key int64, err error
 }
 
 func createAt(ctx context.Context, r *cluster.Router, partition int32) (key int64, err error) {
-	answer, err := r.Submit(ctx, partition, record.NewCommand(-1, record.ProcessInstanceCreationCreate, &record.ProcessInstanceCreation{
-		BpmnProcessID: "work", ProcessDefinitionKey: -1, Version: -1, TenantID: record.DefaultTenant,
-	}))
+	answer, err := r.Submit(ctx, partition, createCommand())
 	if err != nil {
 		return 0, err
 	}
@@ -320,4 +368,10 @@ func createAt(ctx context.Context, r *cluster.Router, partition int32) (key int6
 		return 0, fmt.Errorf("rejected: %s", answer.RejectionReason)
 	}
 	return answer.Value.(*record.ProcessInstanceCreation).ProcessInstanceKey, nil
+}
+
+func createCommand() record.Record {
+	return record.NewCommand(-1, record.ProcessInstanceCreationCreate, &record.ProcessInstanceCreation{
+		BpmnProcessID: "work", ProcessDefinitionKey: -1, Version: -1, TenantID: record.DefaultTenant,
+	})
 }
