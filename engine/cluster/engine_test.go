@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // sharedLog is the log and state of one partition as all its replicas agree on them: only the leader
@@ -59,7 +61,7 @@ func newEngines(t *testing.T, nodes, partitions int) *engines {
 // newPatientEngines says how long a peer may say nothing; 0 as usual.
 func newPatientEngines(t *testing.T, nodes, partitions int, silence time.Duration) *engines {
 	t.Helper()
-	e := &engines{world: newWorld(t, nodes, 0, func(c *Config) { c.Partitions, c.Silence = int32(partitions), silence }), shared: map[int32]*sharedLog{}, ends: map[int32][]*replicaLog{}}
+	e := &engines{world: newWorld(t, nodes, 0, func(c *Config) { c.Partitions, c.Silence, c.Patience = int32(partitions), silence, testkit.Timeout }), shared: map[int32]*sharedLog{}, ends: map[int32][]*replicaLog{}}
 	for id := int32(1); id <= int32(partitions); id++ {
 		shared := &sharedLog{store: state.NewMemory(), leader: -1}
 		e.shared[id] = shared
@@ -67,7 +69,7 @@ func newPatientEngines(t *testing.T, nodes, partitions int, silence time.Duratio
 			log := &replicaLog{sharedLog: shared, node: i, change: make(chan partition.Leadership, 4)}
 			e.ends[id] = append(e.ends[id], log)
 			p := partition.Open(partition.Config{
-				ID: id, Log: log, Reading: shared.RLocker(),
+				ID: id, Log: log, QueueLatency: time.Hour, Reading: shared.RLocker(),
 				NewMachine:    func() partition.Machine { return core.New(id, int32(partitions), shared.store, core.Limits{}) },
 				JobsAvailable: n.JobsAvailable, Send: func(sends []record.Send) { n.Sent(id, sends) },
 				Led:         func(leads bool, term uint64, m partition.Machine) { n.Led(id, leads, term, m) },
@@ -142,7 +144,7 @@ func (e *engines) deploy() {
 	for _, p := range answer.Value.(*record.Deployment).ProcessesMetadata {
 		keys = append(keys, p.ProcessDefinitionKey)
 	}
-	ctx, cancel := context.WithTimeout(e.t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(e.t.Context(), testkit.Timeout)
 	defer cancel()
 	AwaitDefinitions(ctx, e.nodes[len(e.nodes)-1], keys)
 	if ctx.Err() != nil {
@@ -171,43 +173,46 @@ func (e *engines) create(from int, id int32, process, orderID string) (int64, er
 // Deployments, subscriptions and correlations cross partitions and nodes: an instance on one
 // partition gets the message that was published to another.
 func TestMailBetweenPartitions(t *testing.T) {
-	e := newEngines(t, 3, 3)
-	e.deploy()
-	stream, err := e.nodes[1].OpenJobStream(t.Context(), StreamRequest{Type: "ship", Worker: "w", Timeout: 60_000})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer stream.Close()
-	stream.Grant(32)
-	want := map[int64]bool{}
-	for i := range 12 {
-		key, err := e.create(i%3, int32(i%3)+1, "order", fmt.Sprintf("o-%d", i))
+	synctest.Test(t, func(t *testing.T) {
+		e := newEngines(t, 3, 3)
+		e.deploy()
+		stream, err := e.nodes[1].OpenJobStream(t.Context(), StreamRequest{Type: "ship", Worker: "w", Timeout: 60_000})
 		if err != nil {
 			t.Fatal(err)
 		}
-		want[key] = true
-	}
-	e.elect(2, 2) // what is on its way goes on from the outbox
-	for i := range 12 {
-		orderID := fmt.Sprintf("o-%d", i)
-		from := e.nodes[(i+1)%3]
-		answer, err := from.Submit(t.Context(), from.PartitionForCorrelationKey(orderID), record.NewCommand(-1, record.MessagePublish, &record.Message{
-			Name: "paid", CorrelationKey: orderID, TimeToLive: 60_000, Deadline: -1, TenantID: record.DefaultTenant,
-		}))
-		if err != nil || answer.IsRejection() {
-			t.Fatalf("publish: %v %s", err, answer.RejectionReason)
+		defer stream.Close()
+		stream.Grant(32)
+		want := map[int64]bool{}
+		for i := range 12 {
+			key, err := e.create(i%3, int32(i%3)+1, "order", fmt.Sprintf("o-%d", i))
+			if err != nil {
+				t.Fatal(err)
+			}
+			want[key] = true
 		}
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-	defer cancel()
-	for range 12 {
-		job, err := stream.Recv(ctx)
-		if err != nil {
-			t.Fatalf("%v; no job came for %v", err, want)
+		e.elect(2, 2) // what is on its way goes on from the outbox
+		synctest.Wait()
+		for i := range 12 {
+			orderID := fmt.Sprintf("o-%d", i)
+			from := e.nodes[(i+1)%3]
+			answer, err := from.Submit(t.Context(), from.PartitionForCorrelationKey(orderID), record.NewCommand(-1, record.MessagePublish, &record.Message{
+				Name: "paid", CorrelationKey: orderID, TimeToLive: 60_000, Deadline: -1, TenantID: record.DefaultTenant,
+			}))
+			if err != nil || answer.IsRejection() {
+				t.Fatalf("publish: %v %s", err, answer.RejectionReason)
+			}
 		}
-		if !want[job.Job.ProcessInstanceKey] {
-			t.Errorf("a second job of instance %d", job.Job.ProcessInstanceKey)
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		defer cancel()
+		for range 12 {
+			job, err := stream.Recv(ctx)
+			if err != nil {
+				t.Fatalf("%v; no job came for %v", err, want)
+			}
+			if !want[job.Job.ProcessInstanceKey] {
+				t.Errorf("a second job of instance %d", job.Job.ProcessInstanceKey)
+			}
+			delete(want, job.Job.ProcessInstanceKey)
 		}
-		delete(want, job.Job.ProcessInstanceKey)
-	}
+	})
 }

@@ -8,21 +8,24 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/internal/testkit"
-	"go.uber.org/goleak"
+	"github.com/payhub/payhub/internal/testkit/memnet"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
-// world is a cluster of routers on loopback, with partitions whose logs are only lists.
+// world is a cluster of routers on a network in memory, with partitions whose logs are only lists. Tests that
+// depend on timeouts run it in a synctest bubble.
 type world struct {
-	t     *testing.T
-	nodes []*node
-	logs  map[int32]*fakeLog
+	network memnet.Network
+	t       *testing.T
+	nodes   []*node
+	logs    map[int32]*fakeLog
 }
 
 // node is one router with its listener and the connections it has made, which a test can cut.
@@ -45,6 +48,7 @@ type node struct {
 // number leads it in term 1.
 func newWorld(t *testing.T, nodes, partitions int, change func(*Config)) *world {
 	t.Helper()
+	calls = sync.Pool{New: calls.New} // a channel from one bubble cannot be used in the next
 	w := &world{t: t, logs: map[int32]*fakeLog{}}
 	for i := range nodes {
 		w.start(i, int32(partitions), change)
@@ -71,7 +75,7 @@ func newWorld(t *testing.T, nodes, partitions int, change func(*Config)) *world 
 }
 
 func (w *world) start(i int, partitions int32, change func(*Config)) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	listener, err := w.network.Listen("127.0.0.1:0")
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -110,6 +114,7 @@ func (w *world) stop() {
 	for _, n := range w.nodes {
 		n.kill()
 	}
+	w.network.Close()
 }
 
 // kill ends a node as a crash does, as far as others see.
@@ -151,7 +156,7 @@ func (n *node) dial(ctx context.Context, server string) (net.Conn, error) {
 	}
 	for _, other := range n.w.nodes {
 		if other.id == server {
-			c, err := new(net.Dialer).DialContext(ctx, "tcp", other.address)
+			c, err := n.w.network.Dial(ctx, other.address)
 			if err != nil {
 				return nil, err
 			}
@@ -335,4 +340,9 @@ func complete(id int32, reference uint64) record.Record {
 	command := record.NewCommand(record.Key(id, int64(reference)), record.JobComplete, &record.Job{Variables: variables, TenantID: record.DefaultTenant})
 	command.OperationReference = reference
 	return command
+}
+
+// bubbled makes a subtest run on a fake clock.
+func bubbled(f func(*testing.T)) func(*testing.T) {
+	return func(t *testing.T) { synctest.Test(t, f) }
 }

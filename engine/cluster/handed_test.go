@@ -11,8 +11,8 @@ import (
 // A poll is decided only when its connection is lost and the next one is in use: nobody can read its answer any more,
 // and the peer, which lives, will not say anything about it. Its jobs are available again at once.
 func TestJobsOfAnAnswerThatComesAfterTheNextConnectionAreHandedBack(t *testing.T) {
-	t.Run("the lost connection had brought answers", func(t *testing.T) { testLateAnswer(t, true) })
-	t.Run("it had brought none", func(t *testing.T) { testLateAnswer(t, false) })
+	t.Run("the lost connection had brought answers", bubbled(func(t *testing.T) { testLateAnswer(t, true) }))
+	t.Run("it had brought none", bubbled(func(t *testing.T) { testLateAnswer(t, false) }))
 }
 
 func testLateAnswer(t *testing.T, heard bool) {

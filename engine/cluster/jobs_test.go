@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/payhub/payhub/engine/record"
@@ -14,66 +15,70 @@ import (
 
 // One worker gets the jobs of every partition, wherever it is connected and they are led.
 func TestJobStreamGetsJobsOfEveryPartition(t *testing.T) {
-	e := newEngines(t, 3, 4)
-	e.deploy()
-	for node := range e.nodes {
-		for id := int32(1); id <= 4; id++ { // half of the jobs are there before the stream is opened
-			if _, err := e.create(0, id, "work", ""); err != nil {
-				t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		e := newEngines(t, 3, 4)
+		e.deploy()
+		for node := range e.nodes {
+			for id := int32(1); id <= 4; id++ { // half of the jobs are there before the stream is opened
+				if _, err := e.create(0, id, "work", ""); err != nil {
+					t.Fatal(err)
+				}
 			}
-		}
-		stream, err := e.nodes[node].OpenJobStream(t.Context(), StreamRequest{Type: "work", Worker: "w", Timeout: 60_000})
-		if err != nil {
-			t.Fatal(err)
-		}
-		stream.Grant(2) // fewer than partitions
-		for id := int32(1); id <= 4; id++ {
-			if _, err := e.create(0, id, "work", ""); err != nil {
-				t.Fatal(err)
-			}
-		}
-		got := map[int32]int{}
-		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-		for range 8 {
-			job, err := stream.Recv(ctx)
+			stream, err := e.nodes[node].OpenJobStream(t.Context(), StreamRequest{Type: "work", Worker: "w", Timeout: 60_000})
 			if err != nil {
-				t.Fatalf("node %d: %v, got %v", node, err, got)
+				t.Fatal(err)
 			}
-			got[record.PartitionOf(job.Key)]++
-			stream.Grant(1)
+			stream.Grant(2) // fewer than partitions
+			for id := int32(1); id <= 4; id++ {
+				if _, err := e.create(0, id, "work", ""); err != nil {
+					t.Fatal(err)
+				}
+			}
+			got := map[int32]int{}
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+			for range 8 {
+				job, err := stream.Recv(ctx)
+				if err != nil {
+					t.Fatalf("node %d: %v, got %v", node, err, got)
+				}
+				got[record.PartitionOf(job.Key)]++
+				stream.Grant(1)
+			}
+			cancel()
+			stream.Close()
+			if fmt.Sprint(got) != "map[1:2 2:2 3:2 4:2]" {
+				t.Errorf("node %d: jobs by partition %v", node, got)
+			}
 		}
-		cancel()
-		stream.Close()
-		if fmt.Sprint(got) != "map[1:2 2:2 3:2 4:2]" {
-			t.Errorf("node %d: jobs by partition %v", node, got)
-		}
-	}
+	})
 }
 
 // A partition whose jobs come all at once gets nearly all credits of a worker, although the others
 // had got their share.
 func TestCreditsGoToWhoUsesThem(t *testing.T) {
-	e := newEngines(t, 2, 4)
-	e.deploy()
-	stream, err := e.nodes[1].OpenJobStream(t.Context(), StreamRequest{Type: "work", Worker: "w", Timeout: 60_000})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer stream.Close()
-	stream.Grant(64)
-	for range 100 {
-		if _, err := e.create(0, 3, "work", ""); err != nil {
+	synctest.Test(t, func(t *testing.T) {
+		e := newEngines(t, 2, 4)
+		e.deploy()
+		stream, err := e.nodes[1].OpenJobStream(t.Context(), StreamRequest{Type: "work", Worker: "w", Timeout: 60_000})
+		if err != nil {
 			t.Fatal(err)
 		}
-	}
-	g := stream.(*gathered)
-	held := func() int {
-		g.mu.Lock()
-		defer g.mu.Unlock()
-		return len(g.jobs)
-	}
-	// The worker takes nothing, so what arrives is what the partition could use: all but one credit of each other.
-	testkit.Eventually(t, "61 jobs have arrived", func() bool { return held() == 61 })
+		defer stream.Close()
+		stream.Grant(64)
+		for range 100 {
+			if _, err := e.create(0, 3, "work", ""); err != nil {
+				t.Fatal(err)
+			}
+		}
+		g := stream.(*gathered)
+		held := func() int {
+			g.mu.Lock()
+			defer g.mu.Unlock()
+			return len(g.jobs)
+		}
+		// The worker takes nothing, so what arrives is what the partition could use: all but one credit of each other.
+		testkit.Eventually(t, "61 jobs have arrived", func() bool { return held() == 61 })
+	})
 }
 
 // A job that was pushed and not received is available again at once: when its stream is closed, its
@@ -87,7 +92,7 @@ func TestUndeliveredJobsAreAvailableAgain(t *testing.T) {
 		{"its gateway dies", func(e *engines, _ JobStream) { e.nodes[1].kill() }},
 		{"its connection loses everything", func(e *engines, _ JobStream) { e.nodes[1].lose(e.nodes[0].id) }},
 	} {
-		t.Run(c.name, func(t *testing.T) {
+		t.Run(c.name, bubbled(func(t *testing.T) {
 			e := newPatientEngines(t, 3, 1, time.Second)
 			e.deploy()
 			stream, err := e.nodes[1].OpenJobStream(t.Context(), StreamRequest{Type: "work", Worker: "w", Timeout: 3600_000})
@@ -120,7 +125,7 @@ func TestUndeliveredJobsAreAvailableAgain(t *testing.T) {
 					t.Fatalf("%d jobs came again: %v", i, err)
 				}
 			}
-		})
+		}))
 	}
 }
 
@@ -200,7 +205,7 @@ func (e *engines) move(stop chan struct{}) {
 // Leaders move and connections are cut while workers on all nodes work: every instance's job is
 // done, and none is held by two workers at a time.
 func TestJobsWhileTheClusterMoves(t *testing.T) {
-	e := newEngines(t, 3, 3)
+	e := newPatientEngines(t, 3, 3, testkit.Timeout)
 	e.deploy()
 	const instances = 2000
 	ctx, cancel := context.WithCancel(t.Context())
@@ -234,30 +239,32 @@ func TestJobsWhileTheClusterMoves(t *testing.T) {
 
 // A notice that a job became available reaches the node where somebody waits for one.
 func TestNoticesCrossNodes(t *testing.T) {
-	e := newEngines(t, 3, 3)
-	e.deploy()
-	noticed := make(chan string, 100)
-	e.nodes[2].OnJobsAvailable(func(jobType string) { noticed <- jobType })
-	testkit.Eventually(t, "the nodes know each other", func() bool { return len(e.nodes[2].roster.living()) == 2 })
-	for id := int32(1); id <= 3; id++ {
-		e.nodes[2].AwaitJobs("work")
-		testkit.Eventually(t, "the leader knows of it", func() bool {
-			leader := (int(id) - 1) % 3
-			return leader == 2 || e.nodes[leader].notices.asks.Load() == 1
-		})
-		if _, err := e.create(int(id)-1, id, "work", ""); err != nil {
-			t.Fatal(err)
-		}
-		select {
-		case jobType := <-noticed:
-			if jobType != "work" {
-				t.Errorf("noticed %q", jobType)
+	synctest.Test(t, func(t *testing.T) {
+		e := newEngines(t, 3, 3)
+		e.deploy()
+		noticed := make(chan string, 100)
+		e.nodes[2].OnJobsAvailable(func(jobType string) { noticed <- jobType })
+		testkit.Eventually(t, "the nodes know each other", func() bool { return len(e.nodes[2].roster.living()) == 2 })
+		for id := int32(1); id <= 3; id++ {
+			e.nodes[2].AwaitJobs("work")
+			testkit.Eventually(t, "the leader knows of it", func() bool {
+				leader := (int(id) - 1) % 3
+				return leader == 2 || e.nodes[leader].notices.asks.Load() == 1
+			})
+			if _, err := e.create(int(id)-1, id, "work", ""); err != nil {
+				t.Fatal(err)
 			}
-		case <-time.After(2 * time.Second):
-			t.Fatalf("no notice of partition %d", id)
+			select {
+			case jobType := <-noticed:
+				if jobType != "work" {
+					t.Errorf("noticed %q", jobType)
+				}
+			case <-time.After(2 * time.Second):
+				t.Fatalf("no notice of partition %d", id)
+			}
+			for len(noticed) > 0 {
+				<-noticed
+			}
 		}
-		for len(noticed) > 0 {
-			<-noticed
-		}
-	}
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -88,110 +89,120 @@ func TestActivateSweepsThePartitions(t *testing.T) {
 // An empty poll: at once when the caller does not want to wait or wants no job, else at the end
 // of its time, and always well.
 func TestEmptyPollsEndWell(t *testing.T) {
-	g := serve(t, Config{Router: &gatewaytest.Router{}, LongPoll: 60 * time.Millisecond})
-	none := activation32(0)
-	none.MaxJobsToActivate = 0
-	for _, c := range []struct {
-		request  *gatewaypb.ActivateJobsRequest
-		min, max time.Duration
-	}{
-		{activation32(-1), 0, 50 * time.Millisecond},
-		{none, 0, 50 * time.Millisecond},
-		{activation32(0), 60 * time.Millisecond, 500 * time.Millisecond},
-		{activation32(120), 120 * time.Millisecond, 600 * time.Millisecond},
-	} {
-		start := time.Now()
-		keys, err := g.activate(t.Context(), c.request)
-		if took := time.Since(start); err != nil || len(keys) > 0 || took < c.min || testkit.TooSlow(took, c.max) {
-			t.Errorf("requestTimeout %d, max %d: %v, %v after %v", c.request.RequestTimeout, c.request.MaxJobsToActivate, keys, err, took)
+	synctest.Test(t, func(t *testing.T) {
+		g := serve(t, Config{Router: &gatewaytest.Router{}, LongPoll: 60 * time.Millisecond})
+		none := activation32(0)
+		none.MaxJobsToActivate = 0
+		for _, c := range []struct {
+			request  *gatewaypb.ActivateJobsRequest
+			min, max time.Duration
+		}{
+			{activation32(-1), 0, 50 * time.Millisecond},
+			{none, 0, 50 * time.Millisecond},
+			{activation32(0), 60 * time.Millisecond, 500 * time.Millisecond},
+			{activation32(120), 120 * time.Millisecond, 600 * time.Millisecond},
+		} {
+			start := time.Now()
+			keys, err := g.activate(t.Context(), c.request)
+			if took := time.Since(start); err != nil || len(keys) > 0 || took < c.min || took > c.max {
+				t.Errorf("requestTimeout %d, max %d: %v, %v after %v", c.request.RequestTimeout, c.request.MaxJobsToActivate, keys, err, took)
+			}
 		}
-	}
+	})
 }
 
 // A poll longer than the caller's deadline ends before it, with OK.
 func TestPollEndsBeforeTheDeadline(t *testing.T) {
-	g := serve(t, Config{Router: &gatewaytest.Router{}})
-	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-	defer cancel()
-	if _, err := g.activate(ctx, activation32(60000)); err != nil {
-		t.Errorf("got %v, expected OK", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		g := serve(t, Config{Router: &gatewaytest.Router{}})
+		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+		defer cancel()
+		if _, err := g.activate(ctx, activation32(60000)); err != nil {
+			t.Errorf("got %v, expected OK", err)
+		}
+	})
 }
 
 // A job that comes into being while a poll waits is there at once, without any probing.
 func TestPollIsWoken(t *testing.T) {
-	router := &gatewaytest.Router{}
-	g := serve(t, Config{Router: router, Probe: time.Hour})
-	found := make(chan []int64)
-	go func() {
-		keys, _ := g.activate(t.Context(), activation32(5000))
-		found <- keys
-	}()
-	eventually(t, "the poll waits", func() bool { return g.polls.waiting.Load() == 1 && len(router.Sent()) == 2 })
-	router.AddJob(key2)
-	if keys := <-found; !slices.Equal(keys, []int64{key2}) {
-		t.Errorf("got %v", keys)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		router := &gatewaytest.Router{}
+		g := serve(t, Config{Router: router, Probe: time.Hour})
+		found := make(chan []int64)
+		go func() {
+			keys, _ := g.activate(t.Context(), activation32(5000))
+			found <- keys
+		}()
+		testkit.Eventually(t, "the poll waits", func() bool { return g.polls.waiting.Load() == 1 && len(router.Sent()) == 2 })
+		router.AddJob(key2)
+		if keys := <-found; !slices.Equal(keys, []int64{key2}) {
+			t.Errorf("got %v", keys)
+		}
+	})
 }
 
 // Many polls, one job: one poll asks for it. It then wakes the next, which finds nothing and
 // waits on; the others are left alone.
 func TestOneJobWakesFewPolls(t *testing.T) {
-	router := &gatewaytest.Router{}
-	g := serve(t, Config{Router: router, Probe: time.Hour})
-	const polls = 20
-	found := make(chan []int64, polls)
-	ctx, cancel := context.WithCancel(t.Context())
-	for range polls {
-		go func() {
-			keys, _ := g.activate(ctx, activation32(60000))
-			found <- keys
-		}()
-	}
-	eventually(t, "all polls wait", func() bool { return g.polls.waiting.Load() == polls && len(router.Sent()) == 2*polls })
-	router.AddJob(key2)
-	if keys := <-found; !slices.Equal(keys, []int64{key2}) {
-		t.Errorf("got %v", keys)
-	}
-	eventually(t, "the others wait", func() bool { return g.polls.waiting.Load() == polls-1 })
-	if n := len(router.Sent()) - 2*polls; n > 4 {
-		t.Errorf("%d commands for one job, expected at most 2 sweeps of 2 partitions", n)
-	}
-	cancel()
-	for range polls - 1 {
-		<-found
-	}
+	synctest.Test(t, func(t *testing.T) {
+		router := &gatewaytest.Router{}
+		g := serve(t, Config{Router: router, Probe: time.Hour})
+		const polls = 20
+		found := make(chan []int64, polls)
+		ctx, cancel := context.WithCancel(t.Context())
+		for range polls {
+			go func() {
+				keys, _ := g.activate(ctx, activation32(60000))
+				found <- keys
+			}()
+		}
+		testkit.Eventually(t, "all polls wait", func() bool { return g.polls.waiting.Load() == polls && len(router.Sent()) == 2*polls })
+		router.AddJob(key2)
+		if keys := <-found; !slices.Equal(keys, []int64{key2}) {
+			t.Errorf("got %v", keys)
+		}
+		testkit.Eventually(t, "the others wait", func() bool { return g.polls.waiting.Load() == polls-1 })
+		if n := len(router.Sent()) - 2*polls; n > 4 {
+			t.Errorf("%d commands for one job, expected at most 2 sweeps of 2 partitions", n)
+		}
+		cancel()
+		for range polls - 1 {
+			<-found
+		}
+	})
 }
 
 // Jobs leased for a caller who has left meanwhile are available again at once.
 func TestCancelledPollHandsJobsBack(t *testing.T) {
-	router := &gatewaytest.Router{}
-	ctx, cancel := context.WithCancel(t.Context())
-	left := make(chan struct{})
-	router.Answer = func(_ context.Context, partition int32, command record.Record) (record.Record, error) {
-		if batch, ok := command.Value.(*record.JobBatch); ok && partition == 2 {
-			cancel() // the caller leaves while the command is under way
-			<-left
-			return router.Lease(partition, command, batch), nil
+	synctest.Test(t, func(t *testing.T) {
+		router := &gatewaytest.Router{}
+		ctx, cancel := context.WithCancel(t.Context())
+		left := make(chan struct{})
+		router.Answer = func(_ context.Context, partition int32, command record.Record) (record.Record, error) {
+			if batch, ok := command.Value.(*record.JobBatch); ok && partition == 2 {
+				cancel() // the caller leaves while the command is under way
+				<-left
+				return router.Lease(partition, command, batch), nil
+			}
+			if command.Intent == record.JobYield && command.ValueType == record.JobValue {
+				router.Yield(command.Key)
+			}
+			return gatewaytest.Event(command.Key, record.JobBatchActivated, &record.JobBatch{}), nil
 		}
-		if command.Intent == record.JobYield && command.ValueType == record.JobValue {
-			router.Yield(command.Key)
+		g := serve(t, Config{Router: router})
+		router.Available = []int64{key2, key2 + 1}
+		go func() {
+			<-ctx.Done()
+			time.Sleep(50 * time.Millisecond) // until the server has heard of it
+			close(left)
+		}()
+		if _, err := g.activate(ctx, activation32(5000)); status.Code(err) != codes.Canceled {
+			t.Fatalf("got %v", err)
 		}
-		return gatewaytest.Event(command.Key, record.JobBatchActivated, &record.JobBatch{}), nil
-	}
-	g := serve(t, Config{Router: router})
-	router.Available = []int64{key2, key2 + 1}
-	go func() {
-		<-ctx.Done()
-		time.Sleep(50 * time.Millisecond) // until the server has heard of it
-		close(left)
-	}()
-	if _, err := g.activate(ctx, activation32(5000)); status.Code(err) != codes.Canceled {
-		t.Fatalf("got %v", err)
-	}
-	eventually(t, "both jobs are available again", func() bool {
-		available, leased := router.Jobs()
-		return len(available) == 2 && len(leased) == 0
+		testkit.Eventually(t, "both jobs are available again", func() bool {
+			available, leased := router.Jobs()
+			return len(available) == 2 && len(leased) == 0
+		})
 	})
 }
 
@@ -233,27 +244,29 @@ func TestLargeBatchesAreSplit(t *testing.T) {
 // One partition that cannot answer does not spoil the call; all of them, or an overload without
 // any job, do.
 func TestPartitionsThatFail(t *testing.T) {
-	for _, c := range []struct {
-		name          string
-		first, second error
-		code          codes.Code
-	}{
-		{"one has no leader", ErrUnavailable, nil, codes.OK},
-		{"none has a leader", ErrUnavailable, ErrUnavailable, codes.Unavailable},
-		{"one is overloaded", nil, ErrOverloaded, codes.ResourceExhausted},
-	} {
-		router := &gatewaytest.Router{}
-		router.Answer = func(_ context.Context, partition int32, _ record.Record) (record.Record, error) {
-			if err := []error{c.first, c.second}[partition-1]; err != nil {
-				return record.Record{}, err
+	synctest.Test(t, func(t *testing.T) {
+		for _, c := range []struct {
+			name          string
+			first, second error
+			code          codes.Code
+		}{
+			{"one has no leader", ErrUnavailable, nil, codes.OK},
+			{"none has a leader", ErrUnavailable, ErrUnavailable, codes.Unavailable},
+			{"one is overloaded", nil, ErrOverloaded, codes.ResourceExhausted},
+		} {
+			router := &gatewaytest.Router{}
+			router.Answer = func(_ context.Context, partition int32, _ record.Record) (record.Record, error) {
+				if err := []error{c.first, c.second}[partition-1]; err != nil {
+					return record.Record{}, err
+				}
+				return gatewaytest.Event(-1, record.JobBatchActivated, &record.JobBatch{}), nil
 			}
-			return gatewaytest.Event(-1, record.JobBatchActivated, &record.JobBatch{}), nil
+			g := serve(t, Config{Router: router, LongPoll: 20 * time.Millisecond})
+			if _, err := g.activate(t.Context(), activation32(0)); status.Code(err) != c.code {
+				t.Errorf("%s: %v, expected %s", c.name, err, c.code)
+			}
 		}
-		g := serve(t, Config{Router: router, LongPoll: 20 * time.Millisecond})
-		if _, err := g.activate(t.Context(), activation32(0)); status.Code(err) != c.code {
-			t.Errorf("%s: %v, expected %s", c.name, err, c.code)
-		}
-	}
+	})
 }
 
 // What could never get a job is refused before any partition is asked.
@@ -290,7 +303,7 @@ func TestStopEndsPolls(t *testing.T) {
 		_, err := g.activate(t.Context(), activation32(60000))
 		ended <- err
 	}()
-	eventually(t, "the poll waits", func() bool { return g.polls.waiting.Load() == 1 })
+	testkit.Eventually(t, "the poll waits", func() bool { return g.polls.waiting.Load() == 1 })
 	g.Stop(t.Context())
 	if err := <-ended; err != nil {
 		t.Errorf("got %v, expected OK", err)

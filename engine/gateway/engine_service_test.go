@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -86,35 +87,37 @@ func TestCreateOnceMindsHowLongJobsWait(t *testing.T) {
 
 // While something does not keep up, only what will call it is refused.
 func TestCreateOnceMindsWhatIsBehind(t *testing.T) {
-	router := &gatewaytest.Router{Answer: func(_ context.Context, _ int32, command record.Record) (record.Record, error) {
-		if command.Intent == record.JobFail {
-			return gatewaytest.Event(1, record.JobFailed, command.Value), nil
+	synctest.Test(t, func(t *testing.T) {
+		router := &gatewaytest.Router{Answer: func(_ context.Context, _ int32, command record.Record) (record.Record, error) {
+			if command.Intent == record.JobFail {
+				return gatewaytest.Event(1, record.JobFailed, command.Value), nil
+			}
+			return gatewaytest.Event(1, record.CreatedOnceCreated, command.Value), nil
+		}}
+		g := serve(t, Config{Router: router})
+		for name, away := range map[string]int64{"redbank": time.Hour.Milliseconds(), "slowbank": 10} {
+			ctx := metadata.AppendToOutgoingContext(t.Context(), BehindKey, name)
+			if _, err := g.client.FailJob(ctx, &gatewaypb.FailJobRequest{JobKey: key2, Retries: 3, RetryBackOff: away}); err != nil {
+				t.Fatal(err)
+			}
 		}
-		return gatewaytest.Event(1, record.CreatedOnceCreated, command.Value), nil
-	}}
-	g := serve(t, Config{Router: router})
-	for name, away := range map[string]int64{"redbank": time.Hour.Milliseconds(), "slowbank": 10} {
-		ctx := metadata.AppendToOutgoingContext(t.Context(), BehindKey, name)
-		if _, err := g.client.FailJob(ctx, &gatewaypb.FailJobRequest{JobKey: key2, Retries: 3, RetryBackOff: away}); err != nil {
-			t.Fatal(err)
+		for _, c := range []struct {
+			calls []string
+			most  int64
+			want  codes.Code
+		}{
+			{[]string{"greenbank", "redbank"}, 1000, codes.ResourceExhausted},
+			{[]string{"greenbank", "redbank"}, 0, codes.OK},
+			{[]string{"greenbank", "bluebank"}, 1000, codes.OK},
+			{[]string{"slowbank"}, 1000, codes.OK},
+		} {
+			request := createOnceRequest()
+			request.MaxJobWait, request.Calls = c.most, c.calls
+			if _, err := g.engine.CreateOnce(t.Context(), request); status.Code(err) != c.want {
+				t.Errorf("%v with at most %d ms: %v", c.calls, c.most, err)
+			}
 		}
-	}
-	for _, c := range []struct {
-		calls []string
-		most  int64
-		want  codes.Code
-	}{
-		{[]string{"greenbank", "redbank"}, 1000, codes.ResourceExhausted},
-		{[]string{"greenbank", "redbank"}, 0, codes.OK},
-		{[]string{"greenbank", "bluebank"}, 1000, codes.OK},
-		{[]string{"slowbank"}, 1000, codes.OK},
-	} {
-		request := createOnceRequest()
-		request.MaxJobWait, request.Calls = c.most, c.calls
-		if _, err := g.engine.CreateOnce(t.Context(), request); status.Code(err) != c.want {
-			t.Errorf("%v with at most %d ms: %v", c.calls, c.most, err)
-		}
-	}
+	})
 }
 
 // A key that was used for another body is refused with whose it is.

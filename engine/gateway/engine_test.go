@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -49,13 +50,13 @@ func withEngine(t *testing.T, config Config) *gatewayUnderTest {
 	log := &memoryLog{store: state.NewMemory(), leader: make(chan partition.Leadership, 1)}
 	router := cluster.NewRouter(cluster.Config{ClusterSize: 1, ReplicationFactor: 1, Host: "127.0.0.1"})
 	p := partition.Open(partition.Config{
-		ID: 1, Log: log, Reading: log.RLocker(), JobsAvailable: router.JobsAvailable,
+		ID: 1, Log: log, QueueLatency: time.Hour, Reading: log.RLocker(), JobsAvailable: router.JobsAvailable,
 		NewMachine: func() partition.Machine { return core.New(1, 1, log.store, core.Limits{}) },
 	})
 	t.Cleanup(p.Close)
 	router.Host(1, p)
 	log.leader <- partition.Leadership{Leader: true, Term: 1}
-	eventually(t, "the partition leads", p.Leads)
+	testkit.Eventually(t, "the partition leads", p.Leads)
 	config.Router = router
 	g := serve(t, config)
 	model, err := os.ReadFile("testdata/order.bpmn")
@@ -196,111 +197,118 @@ var ship = &gatewaypb.ActivateJobsRequest{Type: "ship", Worker: "w", Timeout: 60
 // A job too large for any client becomes an incident that says so, not an endless loop of leases,
 // by poll and by stream; without the large variable a worker can have it.
 func TestEngineJobOverTheMessageLimit(t *testing.T) {
-	for _, streamed := range []bool{false, true} {
-		g := withEngine(t, Config{MaxMessageSize: 2000})
-		if streamed {
-			g.stream(t, t.Context(), &gatewaypb.StreamActivatedJobsRequest{Type: "ship", Worker: "w", Timeout: 60000})
-		}
-		instance, err := g.engine.CreateOnce(t.Context(), orderOnce(1))
-		if err != nil {
-			t.Fatal(err)
-		}
-		large := `{"a":"` + strings.Repeat("x", 1500) + `"}`
-		_, err = g.client.SetVariables(t.Context(), &gatewaypb.SetVariablesRequest{ElementInstanceKey: instance.ProcessInstanceKey, Variables: large})
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, err = g.client.PublishMessage(t.Context(), &gatewaypb.PublishMessageRequest{Name: "paid", CorrelationKey: "o-1", Variables: `{"b` + large[3:]})
-		if err != nil {
-			t.Fatal(err)
-		}
-		all := proto.CloneOf(ship)
-		all.FetchVariable, all.RequestTimeout = nil, 100
-		if !streamed {
-			if keys, err := g.activate(t.Context(), all); err != nil || len(keys) > 0 {
-				t.Fatalf("%v, %v", keys, err)
+	synctest.Test(t, func(t *testing.T) {
+		for _, streamed := range []bool{false, true} {
+			g := withEngine(t, Config{MaxMessageSize: 2000})
+			if streamed {
+				g.stream(t, t.Context(), &gatewaypb.StreamActivatedJobsRequest{Type: "ship", Worker: "w", Timeout: 60000})
+			}
+			instance, err := g.engine.CreateOnce(t.Context(), orderOnce(1))
+			if err != nil {
+				t.Fatal(err)
+			}
+			large := `{"a":"` + strings.Repeat("x", 1500) + `"}`
+			_, err = g.client.SetVariables(t.Context(), &gatewaypb.SetVariablesRequest{ElementInstanceKey: instance.ProcessInstanceKey, Variables: large})
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, err = g.client.PublishMessage(t.Context(), &gatewaypb.PublishMessageRequest{Name: "paid", CorrelationKey: "o-1", Variables: `{"b` + large[3:]})
+			if err != nil {
+				t.Fatal(err)
+			}
+			all := proto.CloneOf(ship)
+			all.FetchVariable, all.RequestTimeout = nil, 100
+			if !streamed {
+				if keys, err := g.activate(t.Context(), all); err != nil || len(keys) > 0 {
+					t.Fatalf("%v, %v", keys, err)
+				}
+			}
+			testkit.Eventually(t, "there is an incident", func() bool { return len(g.lookup(t, instance.ProcessInstanceKey).Incidents) == 1 })
+			incident := g.lookup(t, instance.ProcessInstanceKey).Incidents[0]
+			if incident.ErrorType != record.ErrorTypeMessageSizeExceeded || !strings.Contains(incident.ErrorMessage, "the limit is 2000") {
+				t.Errorf("incident %v", incident)
+			}
+			if streamed {
+				continue
+			}
+			_, err = g.client.UpdateJobRetries(t.Context(), &gatewaypb.UpdateJobRetriesRequest{JobKey: incident.JobKey, Retries: 1})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err = g.client.ResolveIncident(t.Context(), &gatewaypb.ResolveIncidentRequest{IncidentKey: incident.Key}); err != nil {
+				t.Fatal(err)
+			}
+			if keys, err := g.activate(t.Context(), ship); err != nil || !slices.Equal(keys, []int64{incident.JobKey}) {
+				t.Errorf("with fewer variables: %v, %v", keys, err)
 			}
 		}
-		eventually(t, "there is an incident", func() bool { return len(g.lookup(t, instance.ProcessInstanceKey).Incidents) == 1 })
-		incident := g.lookup(t, instance.ProcessInstanceKey).Incidents[0]
-		if incident.ErrorType != record.ErrorTypeMessageSizeExceeded || !strings.Contains(incident.ErrorMessage, "the limit is 2000") {
-			t.Errorf("incident %v", incident)
-		}
-		if streamed {
-			continue
-		}
-		_, err = g.client.UpdateJobRetries(t.Context(), &gatewaypb.UpdateJobRetriesRequest{JobKey: incident.JobKey, Retries: 1})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err = g.client.ResolveIncident(t.Context(), &gatewaypb.ResolveIncidentRequest{IncidentKey: incident.Key}); err != nil {
-			t.Fatal(err)
-		}
-		if keys, err := g.activate(t.Context(), ship); err != nil || !slices.Equal(keys, []int64{incident.JobKey}) {
-			t.Errorf("with fewer variables: %v, %v", keys, err)
-		}
-	}
+	})
 }
 
 // A poll that waits gets a job as soon as there is one, and a cancelled one leaves none behind.
 func TestEngineWakesPolls(t *testing.T) {
-	g := withEngine(t, Config{Probe: time.Hour})
-	for range 20 {
-		ctx, cancel := context.WithCancel(t.Context())
-		go func() {
-			time.Sleep(3 * time.Millisecond)
+	synctest.Test(t, func(t *testing.T) {
+		g := withEngine(t, Config{Probe: time.Hour})
+		for range 20 {
+			ctx, cancel := context.WithCancel(t.Context())
+			go func() {
+				time.Sleep(3 * time.Millisecond)
+				cancel()
+			}()
+			_, _ = g.activate(ctx, ship)
 			cancel()
-		}()
-		_, _ = g.activate(ctx, ship)
-		cancel()
-	}
-	found := make(chan []int64)
-	go func() {
-		keys, err := g.activate(t.Context(), ship)
-		if err != nil {
-			t.Error(err)
 		}
-		found <- keys
-	}()
-	eventually(t, "one poll waits", func() bool { return g.polls.waiting.Load() == 1 })
-	began := time.Now()
-	g.startPaid(t, 1)
-	if keys := <-found; len(keys) != 1 || testkit.TooSlow(time.Since(began), time.Second) {
-		t.Errorf("jobs %v after %v", keys, time.Since(began))
-	}
+		found := make(chan []int64)
+		go func() {
+			keys, err := g.activate(t.Context(), ship)
+			if err != nil {
+				t.Error(err)
+			}
+			found <- keys
+		}()
+		testkit.Eventually(t, "one poll waits", func() bool { return g.polls.waiting.Load() == 1 })
+		began := time.Now()
+		g.startPaid(t, 1)
+		if keys := <-found; len(keys) != 1 || time.Since(began) > time.Second {
+			t.Errorf("jobs %v after %v", keys, time.Since(began))
+		}
+	})
 }
 
 // Two workers' streams share the jobs; what one did not take before it left goes to the other.
 func TestEngineSharesJobsBetweenStreams(t *testing.T) {
-	g := withEngine(t, Config{StreamCredits: 4})
-	request := &gatewaypb.StreamActivatedJobsRequest{Type: "ship", Worker: "w", Timeout: 60000, FetchVariable: []string{"x"}}
-	firstContext, leave := context.WithCancel(t.Context())
-	defer leave()
-	first := g.stream(t, firstContext, request)
-	second := g.stream(t, t.Context(), request)
-	const jobs = 20
-	g.startPaid(t, jobs)
-	got := map[int64]int{}
-	for range jobs / 2 {
-		for _, stream := range []gatewaypb.Gateway_StreamActivatedJobsClient{first, second} {
-			job, err := stream.Recv()
-			if err != nil {
+	synctest.Test(t, func(t *testing.T) {
+		g := withEngine(t, Config{StreamCredits: 4})
+		request := &gatewaypb.StreamActivatedJobsRequest{Type: "ship", Worker: "w", Timeout: 60000, FetchVariable: []string{"x"}}
+		firstContext, leave := context.WithCancel(t.Context())
+		defer leave()
+		first := g.stream(t, firstContext, request)
+		second := g.stream(t, t.Context(), request)
+		const jobs = 20
+		g.startPaid(t, jobs)
+		got := map[int64]int{}
+		for range jobs / 2 {
+			for _, stream := range []gatewaypb.Gateway_StreamActivatedJobsClient{first, second} {
+				job, err := stream.Recv()
+				if err != nil {
+					t.Fatal(err)
+				}
+				if job.Variables != `{"x":1}` {
+					t.Errorf("variables %s", job.Variables)
+				}
+				got[job.Key]++
+			}
+		}
+		if len(got) != jobs {
+			t.Errorf("%d of %d jobs, in turn", len(got), jobs)
+		}
+		leave()
+		synctest.Wait() // the server has noticed
+		g.startPaid(t, 4)
+		for range 4 {
+			if _, err := second.Recv(); err != nil {
 				t.Fatal(err)
 			}
-			if job.Variables != `{"x":1}` {
-				t.Errorf("variables %s", job.Variables)
-			}
-			got[job.Key]++
 		}
-	}
-	if len(got) != jobs {
-		t.Errorf("%d of %d jobs, in turn", len(got), jobs)
-	}
-	leave()
-	g.startPaid(t, 4)
-	for range 4 {
-		if _, err := second.Recv(); err != nil {
-			t.Fatal(err)
-		}
-	}
+	})
 }

@@ -9,19 +9,21 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/engine/record"
-	"go.uber.org/goleak"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/test/bufconn"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
-// gatewayUnderTest is a gateway on a real listener with clients connected to it.
+// gatewayUnderTest is a gateway with clients connected to it. The listener is in memory, so a test can run in a synctest bubble.
 type gatewayUnderTest struct {
 	*Server
-	address string
-	client  gatewaypb.GatewayClient
-	engine  enginepb.EngineClient
+	listener *bufconn.Listener
+	client   gatewaypb.GatewayClient
+	engine   enginepb.EngineClient
 }
 
 func serve(t *testing.T, config Config, options ...grpc.DialOption) *gatewayUnderTest {
@@ -30,10 +32,7 @@ func serve(t *testing.T, config Config, options ...grpc.DialOption) *gatewayUnde
 	if err != nil {
 		t.Fatal(err)
 	}
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	listener := bufconn.Listen(1 << 20)
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(listener) }()
 	t.Cleanup(func() {
@@ -44,7 +43,7 @@ func serve(t *testing.T, config Config, options ...grpc.DialOption) *gatewayUnde
 			t.Errorf("Serve: %v", err)
 		}
 	})
-	g := &gatewayUnderTest{Server: server, address: listener.Addr().String()}
+	g := &gatewayUnderTest{Server: server, listener: listener}
 	connection := g.dial(t, options...)
 	g.client, g.engine = gatewaypb.NewGatewayClient(connection), enginepb.NewEngineClient(connection)
 	return g
@@ -52,7 +51,8 @@ func serve(t *testing.T, config Config, options ...grpc.DialOption) *gatewayUnde
 
 func (g *gatewayUnderTest) dial(t *testing.T, options ...grpc.DialOption) *grpc.ClientConn {
 	t.Helper()
-	connection, err := grpc.NewClient(g.address, append([]grpc.DialOption{grpc.WithTransportCredentials(insecure.NewCredentials())}, options...)...)
+	dialer := grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return g.listener.DialContext(ctx) })
+	connection, err := grpc.NewClient("passthrough:///memory", append(options, dialer, grpc.WithTransportCredentials(insecure.NewCredentials()))...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,16 +68,4 @@ func document(t *testing.T, text string) record.Document {
 		t.Fatal(err)
 	}
 	return d
-}
-
-// eventually waits until a condition holds.
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for range 400 {
-		if holds() {
-			return
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-	t.Fatalf("this never came true: %s", what)
 }

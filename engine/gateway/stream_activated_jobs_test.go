@@ -13,6 +13,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func (g *gatewayUnderTest) stream(t *testing.T, ctx context.Context, request *gatewaypb.StreamActivatedJobsRequest) grpc.ServerStreamingClient[gatewaypb.ActivatedJob] {
@@ -44,7 +46,7 @@ func TestStreamedJobsAreSentAndPaidBack(t *testing.T) {
 			t.Fatalf("%v, %v", job, err)
 		}
 	}
-	eventually(t, "each job sent is a credit again", func() bool { return engine.Granted() == 4+3 })
+	testkit.Eventually(t, "each job sent is a credit again", func() bool { return engine.Granted() == 4+3 })
 }
 
 // A worker that says how many jobs it does at once gets twice as many, and another one for each that it reports, or whose lease ends.
@@ -53,7 +55,7 @@ func TestStreamedJobsArePaidBackByReports(t *testing.T) {
 	g := serve(t, Config{Router: router})
 	stream := g.stream(t, metadata.AppendToOutgoingContext(t.Context(), AtOnceKey, "3", UrgentKey, "true"), &gatewaypb.StreamActivatedJobsRequest{Type: "work", Timeout: 600_000})
 	engine := router.Stream(0)
-	eventually(t, "twice as many credits are granted", func() bool { return engine.Granted() == 6 })
+	testkit.Eventually(t, "twice as many credits are granted", func() bool { return engine.Granted() == 6 })
 	if !engine.Request.Urgent {
 		t.Error("the engine does not hear that the jobs are urgent")
 	}
@@ -96,7 +98,7 @@ func TestAStreamHasACreditForEachPartition(t *testing.T) {
 	router := &gatewaytest.Router{}
 	g := serve(t, Config{Router: router, StreamCredits: 1})
 	g.stream(t, t.Context(), streamRequest)
-	eventually(t, "two credits are granted", func() bool { return router.Stream(0).Granted() == 2 })
+	testkit.Eventually(t, "two credits are granted", func() bool { return router.Stream(0).Granted() == 2 })
 }
 
 // The client leaves: the engine's stream is closed, and a job that came too late is handed back.
@@ -109,7 +111,7 @@ func TestClosedStreamHandsJobsBack(t *testing.T) {
 	router.Lease(2, record.Record{}, &record.JobBatch{MaxJobsToActivate: 1})
 	engine.Late = []StreamedJob{{Key: key2, Job: &record.Job{}}}
 	cancel()
-	eventually(t, "the job is available again", func() bool {
+	testkit.Eventually(t, "the job is available again", func() bool {
 		available, leased := router.Jobs()
 		return len(available) == 1 && len(leased) == 0
 	})

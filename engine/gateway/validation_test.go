@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gateway/gatewaytest"
@@ -144,15 +145,17 @@ func TestCreateAsksWhereDefinitionsAreMade(t *testing.T) {
 
 // A create that waits for the end answers DEADLINE_EXCEEDED at the time it was given.
 func TestWithResultEndsInTime(t *testing.T) {
-	router := &gatewaytest.Router{Answer: func(ctx context.Context, _ int32, _ record.Record) (record.Record, error) {
-		<-ctx.Done()
-		return record.Record{}, ctx.Err()
-	}}
-	g := serve(t, Config{Router: router})
-	_, err := g.client.CreateProcessInstanceWithResult(t.Context(), &gatewaypb.CreateProcessInstanceWithResultRequest{
-		Request: &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: "p"}, RequestTimeout: 20,
+	synctest.Test(t, func(t *testing.T) {
+		router := &gatewaytest.Router{Answer: func(ctx context.Context, _ int32, _ record.Record) (record.Record, error) {
+			<-ctx.Done()
+			return record.Record{}, ctx.Err()
+		}}
+		g := serve(t, Config{Router: router})
+		_, err := g.client.CreateProcessInstanceWithResult(t.Context(), &gatewaypb.CreateProcessInstanceWithResultRequest{
+			Request: &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: "p"}, RequestTimeout: 20,
+		})
+		expectStatus(t, err, codes.DeadlineExceeded, "the process instance did not complete within 20ms; if it was created, it goes on")
 	})
-	expectStatus(t, err, codes.DeadlineExceeded, "the process instance did not complete within 20ms; if it was created, it goes on")
 }
 
 // A call whose deadline is over when it arrives is not executed.

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/payhub/payhub/engine/gateway/gatewaytest"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/testkit"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/encoding/gzip"
@@ -82,18 +82,18 @@ func (c *connections) HandleConn(_ context.Context, s stats.ConnStats) {
 // enforcement ends the connection at the third ping. Shown with pings every 11 s, since the
 // limit is 10 s: four of them, with no call open.
 func TestPingsWithoutCallsAreAllowed(t *testing.T) {
-	testkit.Integration(t) // 45 s of real time: gRPC clients cannot ping faster
-	t.Parallel()
-	var seen connections
-	g := serve(t, Config{Router: &gatewaytest.Router{}, Options: []grpc.ServerOption{grpc.StatsHandler(&seen)}},
-		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 11 * time.Second, PermitWithoutStream: true}))
-	for _, idle := range []time.Duration{45 * time.Second, 0} {
-		if _, err := g.client.Topology(t.Context(), &gatewaypb.TopologyRequest{}); err != nil {
-			t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		var seen connections
+		g := serve(t, Config{Router: &gatewaytest.Router{}, Options: []grpc.ServerOption{grpc.StatsHandler(&seen)}},
+			grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 11 * time.Second, PermitWithoutStream: true}))
+		for _, idle := range []time.Duration{45 * time.Second, 0} {
+			if _, err := g.client.Topology(t.Context(), &gatewaypb.TopologyRequest{}); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(idle)
 		}
-		time.Sleep(idle)
-	}
-	if n := seen.begun.Load(); n != 1 {
-		t.Errorf("%d connections: pings were punished", n)
-	}
+		if n := seen.begun.Load(); n != 1 {
+			t.Errorf("%d connections: pings were punished", n)
+		}
+	})
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestWhoLeadsIsToldWithTheMachineBeforeAnythingIsDecided(t *testing.T) {
@@ -33,7 +34,7 @@ func TestWhoLeadsIsToldWithTheMachineBeforeAnythingIsDecided(t *testing.T) {
 		}
 	})
 	w.log.changes <- Leadership{Term: 2}
-	waitFor(t, "the end of leadership", func() bool { return !w.Leads() })
+	testkit.Eventually(t, "the end of leadership", func() bool { return !w.Leads() })
 	w.log.changes <- Leadership{Term: 3} // still nothing: nobody is told again
 	w.lead(t, 4)
 	mu.Lock()
@@ -89,7 +90,7 @@ func TestACheckpointIsTakenAfterItsBatchAndBeforeTheNextDecision(t *testing.T) {
 		all.Go(func() { w.Submit(background, complete(1)) })
 	}
 	all.Wait()
-	waitFor(t, "the last checkpoint", func() bool { mu.Lock(); defer mu.Unlock(); return len(seen) == 6 })
+	testkit.Eventually(t, "the last checkpoint", func() bool { mu.Lock(); defer mu.Unlock(); return len(seen) == 6 })
 	for i, want := range []string{
 		"send 1 after 1 entries", "checkpoint 1 after 1 entries", "send 2 after 2 entries",
 		"checkpoint 2 after 2 entries", "send 3 after 3 entries", "checkpoint 3 after 3 entries",
@@ -127,7 +128,7 @@ func TestJobsOnTheWayToAWorkerAreGivenToTheNextLeader(t *testing.T) {
 	if _, err := w.Submit(background, create(41)); err != nil {
 		t.Fatal(err)
 	}
-	waitFor(t, "the stream has asked for jobs of before", func() bool { // else that is what fails next, and not the command
+	testkit.Eventually(t, "the stream has asked for jobs of before", func() bool { // else that is what fails next, and not the command
 		asks := true
 		err := w.Query(background, func(Machine) { asks = w.owner.p.streams.hungry() })
 		return err == nil && !asks

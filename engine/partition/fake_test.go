@@ -9,13 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 // fakeLog commits at once, unless a test says otherwise.
 type fakeLog struct {
@@ -211,7 +210,8 @@ func open(t *testing.T, change func(*Config)) *world {
 	}
 	c := Config{
 		ID: 1, Log: w.log,
-		NewMachine: func() Machine { w.made.Add(1); return &fakeMachine{s: w.state, poison: &w.poison} },
+		QueueLatency: time.Hour, // a stall must not shed load; overload_test.go tests that on a fake clock
+		NewMachine:   func() Machine { w.made.Add(1); return &fakeMachine{s: w.state, poison: &w.poison} },
 		JobsAvailable: func(jobType string) {
 			select {
 			case w.available <- jobType:
@@ -231,16 +231,7 @@ func open(t *testing.T, change func(*Config)) *world {
 func (w *world) lead(t *testing.T, term uint64) {
 	t.Helper()
 	w.log.changes <- Leadership{Leader: true, Term: term}
-	waitFor(t, "leadership", w.Leads)
-}
-
-func waitFor(t testing.TB, what string, done func() bool) {
-	t.Helper()
-	for end := time.Now().Add(10 * time.Second); !done(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("not within 10 s: %s", what)
-		}
-	}
+	testkit.Eventually(t, "leadership", w.Leads)
 }
 
 // hold keeps the partition busy with one command, so that others queue up, until it is called off.
@@ -251,7 +242,7 @@ func (w *world) hold(t *testing.T) (release func()) {
 	t.Cleanup(release)
 	w.log.set(func() { w.log.gate = gate })
 	go w.Submit(context.Background(), complete(0)) //nolint:errcheck // it only takes time
-	waitFor(t, "a proposal", w.log.held.Load)
+	testkit.Eventually(t, "a proposal", w.log.held.Load)
 	return release
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // What waits is known by the age of its oldest job; jobs that nobody has an urgent stream for do not count.
@@ -19,10 +20,10 @@ func TestHowLongJobsWait(t *testing.T) {
 	received(t, s, 1)
 	w.Submit(background, create(2))
 	w.Submit(background, create(3))
-	waitFor(t, "jobs that have waited for 100 ms", func() bool { return w.Stats().JobWait > 100*time.Millisecond })
+	testkit.Eventually(t, "jobs that have waited for 100 ms", func() bool { return w.Stats().JobWait > 100*time.Millisecond })
 	s.Grant(3)
 	received(t, s, 2)
-	waitFor(t, "no job", func() bool { return w.Stats().JobWait == 0 })
+	testkit.Eventually(t, "no job", func() bool { return w.Stats().JobWait == 0 })
 }
 
 // The age of the oldest is known within momentGap, and how long a new one will wait by how many were handed out lately.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // running is an engine with one instance, 7, which ends when the job with the key 7 is completed.
@@ -63,7 +64,7 @@ func TestALookupWaitsForTheEndOfAnInstance(t *testing.T) {
 			states <- found.State
 		}()
 	}
-	waitFor(t, "three wait", func() bool {
+	testkit.Eventually(t, "three wait", func() bool {
 		w.ends.mu.Lock()
 		defer w.ends.mu.Unlock()
 		return w.ends.of[7] != nil && w.ends.of[7].waiting == 3
@@ -93,7 +94,7 @@ func TestWhoWaitsForAnEndIsToldWhenTheLeaderIsLost(t *testing.T) {
 		_, err := w.Lookup(background, LookupRequest{ProcessInstanceKey: 7}, time.Minute)
 		lost <- err
 	}()
-	waitFor(t, "it waits", func() bool { w.ends.mu.Lock(); defer w.ends.mu.Unlock(); return len(w.ends.of) == 1 })
+	testkit.Eventually(t, "it waits", func() bool { w.ends.mu.Lock(); defer w.ends.mu.Unlock(); return len(w.ends.of) == 1 })
 	w.log.changes <- Leadership{Term: 2}
 	if err := <-lost; !errors.Is(err, ErrNotLeader) {
 		t.Errorf("error %v", err)

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/storage"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // startMany opens a node that leads a number of partitions, each of which takes itself for the only one, so
@@ -40,11 +41,7 @@ func startMany(b *testing.B, count int) (all []*whole, stop func()) {
 		all = append(all, w)
 	}
 	for _, w := range all {
-		for end := time.Now().Add(10 * time.Second); !w.Leads(); time.Sleep(time.Millisecond) {
-			if time.Now().After(end) {
-				b.Fatal("no leader within 10 s")
-			}
-		}
+		testkit.Eventually(b, "the partition leads", w.Leads)
 	}
 	return all, func() {
 		for _, w := range all {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 var background = context.Background()
@@ -30,7 +31,7 @@ func TestManyCallersGetTheirOwnAnswersAndShareEntries(t *testing.T) {
 			}
 		})
 	}
-	waitFor(t, "commands queue up", func() bool { return w.Stats().Queued == 500 })
+	testkit.Eventually(t, "commands queue up", func() bool { return w.Stats().Queued == 500 })
 	release()
 	all.Wait()
 	if s := w.Stats(); s.Commands != 501 || s.Batches != 3 { // 256 and 244
@@ -48,7 +49,7 @@ func TestAnAnswerMayComeWithALaterCommand(t *testing.T) {
 		}
 		got <- answer
 	}()
-	waitFor(t, "the first entry", func() bool { return w.Stats().Batches == 1 })
+	testkit.Eventually(t, "the first entry", func() bool { return w.Stats().Batches == 1 })
 	if _, err := w.Submit(background, message("release")); err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +67,7 @@ func TestAFullQueueIsRefusedByName(t *testing.T) {
 	for range 2 {
 		all.Go(func() { w.Submit(background, complete(1)) })
 	}
-	waitFor(t, "the queue is full", func() bool { return w.Stats().Queued == 2 })
+	testkit.Eventually(t, "the queue is full", func() bool { return w.Stats().Queued == 2 })
 	_, err := w.Submit(background, complete(1))
 	want := "the partition is overloaded: the command queue of partition 1 is full (2 commands wait); send less or more slowly"
 	if !errors.Is(err, ErrQueueFull) || err.Error() != want {
@@ -82,7 +83,7 @@ func TestAFullDiskRefusesCallersAndRecovers(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 	w.Post(create(7)) // work that has begun goes on
-	waitFor(t, "the internal command", func() bool { return w.Stats().Commands == 1 })
+	testkit.Eventually(t, "the internal command", func() bool { return w.Stats().Commands == 1 })
 	w.log.full.Store(nil)
 	if _, err := w.Submit(background, complete(1)); err != nil {
 		t.Error(err)
@@ -97,7 +98,7 @@ func TestACallerWhoLeavesIsForgotten(t *testing.T) {
 		t.Fatalf("error %v", err)
 	}
 	waiting := -1
-	waitFor(t, "the request is dropped", func() bool {
+	testkit.Eventually(t, "the request is dropped", func() bool {
 		w.Query(background, func(Machine) { waiting = len(w.owner.waiting) })
 		return waiting == 0
 	})
@@ -114,7 +115,7 @@ func TestLosingLeadershipTellsEverybodyWhatIsKnown(t *testing.T) {
 	}
 	awaited := make(chan error)
 	go func() { _, err := w.Submit(background, message("await")); awaited <- err }()
-	waitFor(t, "the first entry", func() bool { return w.Stats().Batches == 1 })
+	testkit.Eventually(t, "the first entry", func() bool { return w.Stats().Batches == 1 })
 
 	w.log.set(func() { w.log.err = fmt.Errorf("%w: raft says so", ErrUnknownOutcome) })
 	if _, err := w.Submit(background, complete(1)); !errors.Is(err, ErrUnknownOutcome) {
@@ -151,7 +152,7 @@ func TestRequestIDsOfOneTermNeverComeAgainInAnother(t *testing.T) {
 	var first, second uint64
 	w.Query(background, func(Machine) { first = w.owner.nextID })
 	w.log.changes <- Leadership{Term: 1}
-	waitFor(t, "leadership is lost", func() bool { return !w.Leads() })
+	testkit.Eventually(t, "leadership is lost", func() bool { return !w.Leads() })
 	w.lead(t, 2)
 	w.Submit(background, complete(1))
 	w.Query(background, func(Machine) { second = w.owner.nextID })
@@ -175,7 +176,7 @@ func TestACommandThatMakesTheEngineFailIsSetAside(t *testing.T) {
 			}
 		})
 	}
-	waitFor(t, "commands queue up", func() bool { return w.Stats().Queued == 30 })
+	testkit.Eventually(t, "commands queue up", func() bool { return w.Stats().Queued == 30 })
 	release()
 	all.Wait()
 	if s := w.Stats(); s.Panics != 1 || s.Quarantined != 1 {
@@ -230,7 +231,7 @@ func TestWhatIsDueHappensByItself(t *testing.T) {
 	w := open(t, nil)
 	at := time.Now().Add(30 * time.Millisecond).UnixMilli()
 	w.Query(background, func(Machine) { w.state.due = []int64{at} })
-	waitFor(t, "the due batch", func() bool { return w.Stats().Batches == 1 })
+	testkit.Eventually(t, "the due batch", func() bool { return w.Stats().Batches == 1 })
 	if now := time.Now().UnixMilli(); now < at {
 		t.Errorf("it happened %d ms early", at-now)
 	}
@@ -242,10 +243,10 @@ func TestWhatIsDueHappensAlsoWhereTheLogIsAheadOfTheClock(t *testing.T) {
 	ahead := time.Now().Add(time.Hour).UnixMilli()
 	w.Query(background, func(Machine) { w.state.now = ahead })
 	w.lead(t, 2)
-	waitFor(t, "an answer in the new term", func() bool {
+	testkit.Eventually(t, "an answer in the new term", func() bool {
 		return w.Query(background, func(Machine) { w.state.due = []int64{ahead + 30} }) == nil
 	})
-	waitFor(t, "the due batch", func() bool { return w.Stats().Batches == 1 })
+	testkit.Eventually(t, "the due batch", func() bool { return w.Stats().Batches == 1 })
 	if answer, err := w.Submit(background, complete(1)); err != nil || answer.Timestamp < ahead+30 || answer.Timestamp > ahead+60_000 {
 		t.Errorf("then it is %d ms later: %v", answer.Timestamp-ahead, err)
 	}
@@ -255,7 +256,7 @@ func TestCloseTellsWaitingCallers(t *testing.T) {
 	w := open(t, nil)
 	done := make(chan error)
 	go func() { _, err := w.Submit(background, message("await")); done <- err }()
-	waitFor(t, "the entry", func() bool { return w.Stats().Batches == 1 })
+	testkit.Eventually(t, "the entry", func() bool { return w.Stats().Batches == 1 })
 	w.Close()
 	if err := <-done; !errors.Is(err, ErrStopped) {
 		t.Errorf("error %v", err)
@@ -279,7 +280,7 @@ func (w *world) stream(t *testing.T, credits int) *Stream {
 // received are the keys of n jobs.
 func received(t *testing.T, s *Stream, n int) (keys []int64) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(background, 5*time.Second)
+	ctx, cancel := context.WithTimeout(background, testkit.Timeout)
 	defer cancel()
 	for range n {
 		job, err := s.Recv(ctx)
@@ -330,7 +331,7 @@ func TestANearWorkerGetsJobsFirstUntilHalfOfItsCreditsAreUsed(t *testing.T) {
 		t.Fatal(err)
 	}
 	near.Grant(8)
-	waitFor(t, "both have asked for jobs of before", func() bool {
+	testkit.Eventually(t, "both have asked for jobs of before", func() bool {
 		asks := true
 		err := w.Query(background, func(Machine) { asks = w.owner.p.streams.hungry() })
 		return err == nil && !asks
@@ -351,7 +352,7 @@ func TestANewStreamGetsJobsThatWaited(t *testing.T) {
 	for key := range int64(250) {
 		w.Submit(background, create(key))
 	}
-	waitFor(t, "a notice for each job", func() bool { return len(w.available) == 250 })
+	testkit.Eventually(t, "a notice for each job", func() bool { return len(w.available) == 250 })
 	if jobType := <-w.available; jobType != "work" {
 		t.Errorf("jobs of type %q are available", jobType)
 	}
@@ -398,7 +399,7 @@ func TestCreditsOfADecisionThatFailedComeBack(t *testing.T) {
 	var all sync.WaitGroup
 	for i, c := range []record.Record{create(7), complete(13)} { // 7 takes the credit, 13 fails
 		all.Go(func() { w.Submit(background, c) })
-		waitFor(t, "it queues up", func() bool { return w.Stats().Queued >= i+1 })
+		testkit.Eventually(t, "it queues up", func() bool { return w.Stats().Queued >= i+1 })
 	}
 	release()
 	all.Wait()
@@ -446,7 +447,7 @@ func TestStreamsUnderFire(t *testing.T) {
 		})
 	}
 	makers.Wait()
-	waitFor(t, "every job reaches a worker", func() bool { mu.Lock(); defer mu.Unlock(); return len(got) == jobs })
+	testkit.Eventually(t, "every job reaches a worker", func() bool { mu.Lock(); defer mu.Unlock(); return len(got) == jobs })
 	cancel()
 	workers.Wait()
 	for key, n := range got {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"testing"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // deposed is a partition whose leadership no majority confirms.
@@ -30,7 +32,7 @@ func TestOnlyACommitAfterAQueryConfirmsIt(t *testing.T) {
 		release := w.hold(t)
 		answered := make(chan error)
 		go func() { answered <- w.Query(background, func(Machine) {}) }()
-		waitFor(t, "the query waits", w.left.Load)
+		testkit.Eventually(t, "the query waits", w.left.Load)
 		if c.next {
 			w.Post(complete(1))
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/storage"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // whole is a partition with the real core, log and state.
@@ -46,11 +47,7 @@ func start(t testing.TB, data string) *whole {
 		ID: 1, Log: w.replica, Reading: w.replica.Store().RLocker(),
 		NewMachine: func() partition.Machine { return core.New(1, 1, w.replica.Store(), core.Limits{}) },
 	})
-	for end := time.Now().Add(10 * time.Second); !w.Leads(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("no leader within 10 s")
-		}
-	}
+	testkit.Eventually(t, "the partition leads", w.Leads)
 	return w
 }
 
@@ -145,9 +142,7 @@ func TestARestartedNodeKnowsWhatTheRunningOneKnew(t *testing.T) {
 		}
 		before := w.picture(t)
 		killed := filepath.Join(t.TempDir(), "killed")
-		if err := os.CopyFS(killed, os.DirFS(data)); err != nil {
-			t.Fatal(err)
-		}
+		testkit.CopyRunning(t, killed, data)
 		again := start(t, killed)
 		if after := again.picture(t); after != before {
 			t.Fatalf("after a restart:\n%s\nbefore:\n%s", after, before)

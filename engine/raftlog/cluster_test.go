@@ -1,6 +1,7 @@
 package raftlog
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -13,16 +14,26 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/memnet"
 )
 
-// network connects nodes over TCP on loopback, as the node-to-node listener does; a node can be cut
+// network connects nodes over byte streams in memory, as the node-to-node listener does over TCP; a node can be cut
 // off from the others and come back.
 type network struct {
+	memnet.Network
+
 	mu     sync.Mutex
 	layers map[raft.ServerAddress]*layer
 }
 
-func newNetwork() *network { return &network{layers: map[raft.ServerAddress]*layer{}} }
+func newNetwork(t testing.TB) *network {
+	n := &network{layers: map[raft.ServerAddress]*layer{}}
+	t.Cleanup(func() {
+		n.Close()
+		time.Sleep(time.Hour) // for what still waits on a timeout
+	})
+	return n
+}
 
 // layer is one node's raft.StreamLayer.
 type layer struct {
@@ -37,7 +48,7 @@ type layer struct {
 
 func (n *network) layer(t testing.TB, id raft.ServerID) *layer {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := n.Listen("127.0.0.1:0")
 	must(t, err)
 	made := &layer{Listener: l, network: n, id: raft.ServerAddress(id), conns: map[net.Conn]bool{}}
 	n.mu.Lock()
@@ -86,7 +97,9 @@ func (l *layer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, er
 	if target == nil {
 		return nil, fmt.Errorf("nobody has the id %s", to)
 	}
-	c, err := net.DialTimeout("tcp", target.Listener.Addr().String(), timeout)
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	c, err := l.network.Dial(ctx, target.Listener.Addr().String())
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +128,8 @@ type member struct {
 	layer *layer
 }
 
-// lan is a cluster over TCP.
+// lan is a cluster with the real transport, log and state. It needs a synctest bubble: there a slow disk or a stall takes no time, so
+// leadership changes only when the test causes it.
 type lan struct {
 	t       testing.TB
 	network *network
@@ -126,7 +140,7 @@ type lan struct {
 // newLAN forms a cluster of n voters.
 func newLAN(t testing.TB, n int, change func(*ReplicaConfig)) *lan {
 	t.Helper()
-	c := &lan{t: t, network: newNetwork(), change: change}
+	c := &lan{t: t, network: newNetwork(t), change: change}
 	var voters []raft.Server
 	for range n {
 		m := c.open(t.TempDir())

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -17,39 +18,41 @@ import (
 )
 
 func TestReplicasComputeTheSameChecksumOfTheirStateAtTheSameEntry(t *testing.T) {
-	c := newLAN(t, 3, nil)
-	defer c.stop()
-	for i := range 200 {
-		c.put(fmt.Sprintf("k%03d", i), strings.Repeat("x", i))
-	}
-	l := c.leader()
-	index, err := l.Scan()
-	must(t, err)
-	c.put("k200", "later")
-	var first StateSum
-	for _, m := range c.members {
-		testkit.Eventually(t, "the checksum", func() bool { s, ok := m.StateSum(); return ok && s.Index == index })
-		s, _ := m.StateSum()
-		if m == c.members[0] {
-			first = s
+	synctest.Test(t, func(t *testing.T) {
+		c := newLAN(t, 3, nil)
+		defer c.stop()
+		for i := range 200 {
+			c.put(fmt.Sprintf("k%03d", i), strings.Repeat("x", i))
 		}
-		if s != first || s.Rows != 201 { // with the row of the hash
-			t.Errorf("%s: %+v, want %+v", m.node.ServerID(), s, first)
+		l := c.leader()
+		index, err := l.Scan()
+		must(t, err)
+		c.put("k200", "later")
+		var first StateSum
+		for _, m := range c.members {
+			testkit.Eventually(t, "the checksum", func() bool { s, ok := m.StateSum(); return ok && s.Index == index })
+			s, _ := m.StateSum()
+			if m == c.members[0] {
+				first = s
+			}
+			if s != first || s.Rows != 201 { // with the row of the hash
+				t.Errorf("%s: %+v, want %+v", m.node.ServerID(), s, first)
+			}
+			want, _ := l.HashAt(index)
+			if got, ok := m.HashAt(index); !ok || got != want {
+				t.Errorf("%s: chain hash %x, want %x", m.node.ServerID(), got, want)
+			}
 		}
-		want, _ := l.HashAt(index)
-		if got, ok := m.HashAt(index); !ok || got != want {
-			t.Errorf("%s: chain hash %x, want %x", m.node.ServerID(), got, want)
+		if _, ok := l.HashAt(1 << 40); ok {
+			t.Error("an entry of the future has a hash")
 		}
-	}
-	if _, ok := l.HashAt(1 << 40); ok {
-		t.Error("an entry of the future has a hash")
-	}
-	index, err = l.Scan()
-	must(t, err)
-	testkit.Eventually(t, "the next one", func() bool { s, _ := l.StateSum(); return s.Index == index })
-	if s, _ := l.StateSum(); s.Hash == first.Hash {
-		t.Error("another state has the same checksum")
-	}
+		index, err = l.Scan()
+		must(t, err)
+		testkit.Eventually(t, "the next one", func() bool { s, _ := l.StateSum(); return s.Index == index })
+		if s, _ := l.StateSum(); s.Hash == first.Hash {
+			t.Error("another state has the same checksum")
+		}
+	})
 }
 
 // damageTables flips a byte in the middle of each table file of a state.
@@ -110,7 +113,7 @@ func TestAScanFindsADamagedFileAndTheNodeNoLongerServes(t *testing.T) {
 	select {
 	case err := <-told:
 		namesTheCure(t, err)
-	case <-time.After(10 * time.Second):
+	case <-time.After(testkit.Timeout):
 		t.Fatal("the damage is not found")
 	}
 	entry, rows := batch("k", "x")

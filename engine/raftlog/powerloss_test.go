@@ -127,10 +127,10 @@ func (h *house) open(p *power) (l *life, err error) {
 		return l, err
 	}
 	l.Partition = partition.Open(partition.Config{
-		ID: 1, Log: l.replica, Reading: l.replica.Store().RLocker(), Logger: slog.New(slog.DiscardHandler),
+		ID: 1, Log: l.replica, QueueLatency: time.Hour, Reading: l.replica.Store().RLocker(), Logger: slog.New(slog.DiscardHandler),
 		NewMachine: func() partition.Machine { return core.New(1, 1, l.replica.Store(), core.Limits{}) },
 	})
-	for end := time.Now().Add(20 * time.Second); !l.Leads(); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(testkit.Timeout); !l.Leads(); time.Sleep(time.Millisecond) {
 		select {
 		case <-p.off:
 			h.stillborn++
@@ -138,7 +138,7 @@ func (h *house) open(p *power) (l *life, err error) {
 		default:
 		}
 		if time.Now().After(end) {
-			return l, errors.New("no leader within 20 s")
+			return l, errors.New("no leader")
 		}
 	}
 	return l, nil

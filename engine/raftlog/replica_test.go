@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -54,8 +55,8 @@ func (r *running) lead(t testing.TB) {
 				r.term = l.Term
 				return
 			}
-		case <-time.After(10 * time.Second):
-			t.Fatal("no leadership within 10 s")
+		case <-time.After(testkit.Timeout):
+			t.Fatal("no leadership")
 		}
 	}
 }
@@ -121,7 +122,7 @@ func TestAKilledNodeReplaysTheLogBehindItsState(t *testing.T) {
 		must(t, settle())
 		r.put(t, fmt.Sprintf("a%d-last", i), "y")
 		killed := filepath.Join(t.TempDir(), "killed")
-		must(t, os.CopyFS(killed, os.DirFS(data)))
+		testkit.CopyRunning(t, killed, data)
 		s := start(t, killed, quiet())
 		for k := range i + 1 {
 			for j := range 20 {
@@ -315,6 +316,7 @@ type cluster struct {
 func startCluster(t *testing.T) *cluster {
 	t.Helper()
 	c := &cluster{}
+	t.Cleanup(func() { time.Sleep(time.Hour) }) // in its bubble, for what still waits on a timeout
 	var voters []raft.Server
 	for i := range 3 {
 		n, err := OpenNode(t.TempDir(), NodeOptions{ID: int32(i), SegmentBytes: 1 << 20})
@@ -380,51 +382,55 @@ func (c *cluster) stop(t *testing.T) {
 }
 
 func TestAnIsolatedLeaderLosesItsUnacknowledgedBatch(t *testing.T) {
-	c := startCluster(t)
-	defer c.stop(t)
-	old := c.leader(t, -1)
-	c.nodes[old].put(t, "a1", "before")
-	c.isolate(old)
-	entry, rows := batch("a1", "lost")
-	if err := c.nodes[old].Propose(c.nodes[old].term, entry, rows); !errors.Is(err, partition.ErrUnknownOutcome) {
-		t.Errorf("the isolated leader says %v", err)
-	}
-	now := c.leader(t, old)
-	c.nodes[now].put(t, "a1", "after")
-	c.heal()
-	for i, n := range c.nodes {
-		testkit.Eventually(t, fmt.Sprintf("node %d catches up", i), func() bool {
-			lock := n.Store().RLocker()
-			lock.Lock()
-			defer lock.Unlock()
-			v, _ := n.Store().Get([]byte("a1"))
-			return string(v) == "after"
-		})
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t)
+		defer c.stop(t)
+		old := c.leader(t, -1)
+		c.nodes[old].put(t, "a1", "before")
+		c.isolate(old)
+		entry, rows := batch("a1", "lost")
+		if err := c.nodes[old].Propose(c.nodes[old].term, entry, rows); !errors.Is(err, partition.ErrUnknownOutcome) {
+			t.Errorf("the isolated leader says %v", err)
+		}
+		now := c.leader(t, old)
+		c.nodes[now].put(t, "a1", "after")
+		c.heal()
+		for i, n := range c.nodes {
+			testkit.Eventually(t, fmt.Sprintf("node %d catches up", i), func() bool {
+				lock := n.Store().RLocker()
+				lock.Lock()
+				defer lock.Unlock()
+				v, _ := n.Store().Get([]byte("a1"))
+				return string(v) == "after"
+			})
+		}
+	})
 }
 
 func TestAFollowerFarBehindGetsTheStateAsFiles(t *testing.T) {
-	c := startCluster(t)
-	defer c.stop(t)
-	leader := c.leader(t, -1)
-	behind := (leader + 1) % 3
-	c.isolate(behind)
-	l := c.nodes[leader]
-	for i := range 300 { // more than the entries that raft keeps behind a snapshot
-		l.put(t, fmt.Sprintf("a%05d", i), "x")
-	}
-	must(t, l.Snapshot())
-	c.heal()
-	n := c.nodes[behind]
-	testkit.Eventually(t, "the follower catches up", func() bool { return n.Store().AppliedIndex() >= l.Store().AppliedIndex() })
-	lock := n.Store().RLocker()
-	lock.Lock()
-	n.want(t, "a00000", "x")
-	n.want(t, "a00299", "x")
-	lock.Unlock()
-	if n.Store().FlushedIndex() == 0 {
-		t.Error("the state was not installed from files")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t)
+		defer c.stop(t)
+		leader := c.leader(t, -1)
+		behind := (leader + 1) % 3
+		c.isolate(behind)
+		l := c.nodes[leader]
+		for i := range 300 { // more than the entries that raft keeps behind a snapshot
+			l.put(t, fmt.Sprintf("a%05d", i), "x")
+		}
+		must(t, l.Snapshot())
+		c.heal()
+		n := c.nodes[behind]
+		testkit.Eventually(t, "the follower catches up", func() bool { return n.Store().AppliedIndex() >= l.Store().AppliedIndex() })
+		lock := n.Store().RLocker()
+		lock.Lock()
+		n.want(t, "a00000", "x")
+		n.want(t, "a00299", "x")
+		lock.Unlock()
+		if n.Store().FlushedIndex() == 0 {
+			t.Error("the state was not installed from files")
+		}
+	})
 }
 
 // Raft panics when it cannot save its term; it must not take the process with it, which has an error to tell.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -53,53 +54,55 @@ func keysFrom(t testing.TB, r *Replica, from uint64) (keys []string, indexes []u
 }
 
 func TestWhoeverLeadsNextExportsWithoutAGapAlsoAfterItsStateCameFromAnother(t *testing.T) {
-	c := newLAN(t, 3, func(conf *ReplicaConfig) {
-		conf.Exporters = []string{"audit"}
-		conf.Trailing, conf.Heartbeat = 16, time.Second
-	})
-	defer c.stop()
-	var want []string
-	put := func(n int) {
-		for range n {
-			key := fmt.Sprintf("k%05d", len(want))
-			c.put(key, strings.Repeat("x", 5000))
-			want = append(want, key)
-		}
-	}
-	put(400)
-	l := c.leader()
-	_, indexes := keysFrom(t, l.Replica, 0)
-	c.acknowledge("audit", indexes[250])
-	for _, m := range c.members { // followers learn of it as the leader does: from the state
-		testkit.Eventually(t, "the log is kept from the acknowledged position on", func() bool {
-			m.followExporters()
-			return m.view.keptUpTo() == indexes[250]
+	synctest.Test(t, func(t *testing.T) {
+		c := newLAN(t, 3, func(conf *ReplicaConfig) {
+			conf.Exporters = []string{"audit"}
+			conf.Trailing, conf.Heartbeat = 16, time.Second
 		})
-	}
-	behind := c.members[(slices.Index(c.members, l)+1)%3]
-	behind.layer.setCut(true)
-	put(300) // more than the entries that raft keeps behind a snapshot
-	must(t, l.Snapshot())
-	behind.layer.setCut(false)
-	c.agree(behind)
-	if behind.Store().FlushedIndex() == 0 {
-		t.Fatal("the state was not installed from files")
-	}
-	put(20)
-	c.agree(behind)
-	c.makeLeader(behind)
-	check := func(what string) {
-		t.Helper()
-		if keys, _ := keysFrom(t, behind.Replica, indexes[250]+1); !slices.Equal(slices.Compact(keys), want[251:]) {
-			t.Errorf("%s: %d batches behind the acknowledged position, want %d", what, len(keys), len(want)-251)
+		defer c.stop()
+		var want []string
+		put := func(n int) {
+			for range n {
+				key := fmt.Sprintf("k%05d", len(want))
+				c.put(key, strings.Repeat("x", 5000))
+				want = append(want, key)
+			}
 		}
-	}
-	check("as leader")
-	must(t, behind.Replica.Close())
-	behind.layer.setCut(true)
-	c.replica(behind, nil)
-	c.agree(behind)
-	check("after a restart")
+		put(400)
+		l := c.leader()
+		_, indexes := keysFrom(t, l.Replica, 0)
+		c.acknowledge("audit", indexes[250])
+		for _, m := range c.members { // followers learn of it as the leader does: from the state
+			testkit.Eventually(t, "the log is kept from the acknowledged position on", func() bool {
+				m.followExporters()
+				return m.view.keptUpTo() == indexes[250]
+			})
+		}
+		behind := c.members[(slices.Index(c.members, l)+1)%3]
+		behind.layer.setCut(true)
+		put(300) // more than the entries that raft keeps behind a snapshot
+		must(t, l.Snapshot())
+		behind.layer.setCut(false)
+		c.agree(behind)
+		if behind.Store().FlushedIndex() == 0 {
+			t.Fatal("the state was not installed from files")
+		}
+		put(20)
+		c.agree(behind)
+		c.makeLeader(behind)
+		check := func(what string) {
+			t.Helper()
+			if keys, _ := keysFrom(t, behind.Replica, indexes[250]+1); !slices.Equal(slices.Compact(keys), want[251:]) {
+				t.Errorf("%s: %d batches behind the acknowledged position, want %d", what, len(keys), len(want)-251)
+			}
+		}
+		check("as leader")
+		must(t, behind.Replica.Close())
+		behind.layer.setCut(true)
+		c.replica(behind, nil)
+		c.agree(behind)
+		check("after a restart")
+	})
 }
 
 // The two moments at which a crash meets a node to which a state comes: its files stand beside the
@@ -144,61 +147,63 @@ func TestACrashWhileAStateArrivesLosesNeitherStateNorEntries(t *testing.T) {
 }
 
 func TestABackupIsRestoredToAnEmptyClusterWithWhatExportersNeed(t *testing.T) {
-	c := newLAN(t, 3, func(conf *ReplicaConfig) { conf.Exporters = []string{"audit"} })
-	for i := range 40 {
-		c.put(fmt.Sprintf("k%02d", i), "x")
-	}
-	l := c.leader()
-	_, indexes := keysFrom(t, l.Replica, 0)
-	c.acknowledge("audit", indexes[24])
-	l.followExporters()
-	backup := filepath.Join(l.data, "backup")
-	index, err := l.Checkpoint(backup)
-	must(t, err)
-	if _, err := l.Checkpoint(backup); err == nil {
-		t.Error("a checkpoint overwrites another")
-	}
-	hash, ok := l.HashAt(index)
-	info, err := ReadCheckpoint(backup)
-	must(t, err)
-	if !ok || info.Hash != fmt.Sprintf("%x", hash) || info.Index != index || info.Partition != 1 {
-		t.Errorf("the checkpoint says %+v", info)
-	}
-	c.put("k99", "after the backup")
-	saved := filepath.Join(t.TempDir(), "backup")
-	must(t, copyTree(backup, saved))
-	c.stop()
+	synctest.Test(t, func(t *testing.T) {
+		c := newLAN(t, 3, func(conf *ReplicaConfig) { conf.Exporters = []string{"audit"} })
+		for i := range 40 {
+			c.put(fmt.Sprintf("k%02d", i), "x")
+		}
+		l := c.leader()
+		_, indexes := keysFrom(t, l.Replica, 0)
+		c.acknowledge("audit", indexes[24])
+		l.followExporters()
+		backup := filepath.Join(l.data, "backup")
+		index, err := l.Checkpoint(backup)
+		must(t, err)
+		if _, err := l.Checkpoint(backup); err == nil {
+			t.Error("a checkpoint overwrites another")
+		}
+		hash, ok := l.HashAt(index)
+		info, err := ReadCheckpoint(backup)
+		must(t, err)
+		if !ok || info.Hash != fmt.Sprintf("%x", hash) || info.Index != index || info.Partition != 1 {
+			t.Errorf("the checkpoint says %+v", info)
+		}
+		c.put("k99", "after the backup")
+		saved := filepath.Join(t.TempDir(), "backup")
+		must(t, copyTree(backup, saved))
+		c.stop()
 
-	d := &lan{t: t, network: newNetwork(), change: func(conf *ReplicaConfig) { conf.Exporters = []string{"audit"} }}
-	var voters []raft.Server
-	for range 3 {
-		data := t.TempDir()
-		must(t, Restore(data, 1, saved))
-		voters = append(voters, voter(d.open(data)))
-	}
-	if err := Restore(d.members[0].data, 1, saved); err == nil {
-		t.Error("a partition that is there is restored over")
-	}
-	if err := Restore(t.TempDir(), 2, saved); err == nil {
-		t.Error("a checkpoint of partition 1 is restored as partition 2")
-	}
-	for _, m := range d.members {
-		d.replica(m, voters)
-	}
-	defer d.stop()
-	now := d.put("k50", "new")
-	d.agree(d.members...)
-	for _, m := range d.members {
-		if m.value("k39") != "x" || m.value("k99") != "" {
-			t.Errorf("restored: %q and %q", m.value("k39"), m.value("k99"))
+		d := &lan{t: t, network: newNetwork(t), change: func(conf *ReplicaConfig) { conf.Exporters = []string{"audit"} }}
+		var voters []raft.Server
+		for range 3 {
+			data := t.TempDir()
+			must(t, Restore(data, 1, saved))
+			voters = append(voters, voter(d.open(data)))
 		}
-		if keys, _ := keysFrom(t, m.Replica, indexes[24]+1); len(keys) != 16 {
-			t.Errorf("%d batches for exporters, want 15 from before and 1 new", len(keys))
+		if err := Restore(d.members[0].data, 1, saved); err == nil {
+			t.Error("a partition that is there is restored over")
 		}
-	}
-	if len(now.Members().Servers) != 3 {
-		t.Errorf("members %v", now.Members())
-	}
+		if err := Restore(t.TempDir(), 2, saved); err == nil {
+			t.Error("a checkpoint of partition 1 is restored as partition 2")
+		}
+		for _, m := range d.members {
+			d.replica(m, voters)
+		}
+		defer d.stop()
+		now := d.put("k50", "new")
+		d.agree(d.members...)
+		for _, m := range d.members {
+			if m.value("k39") != "x" || m.value("k99") != "" {
+				t.Errorf("restored: %q and %q", m.value("k39"), m.value("k99"))
+			}
+			if keys, _ := keysFrom(t, m.Replica, indexes[24]+1); len(keys) != 16 {
+				t.Errorf("%d batches for exporters, want 15 from before and 1 new", len(keys))
+			}
+		}
+		if len(now.Members().Servers) != 3 {
+			t.Errorf("members %v", now.Members())
+		}
+	})
 }
 
 func TestARestoredNodeThatIsAloneFormsItsOwnCluster(t *testing.T) {
@@ -263,46 +268,48 @@ func TestDataOfANewerVersionIsRefused(t *testing.T) {
 }
 
 func TestOneSurvivorOfALostMajorityGoesOnAloneAndGrowsAgain(t *testing.T) {
-	c := newLAN(t, 5, func(conf *ReplicaConfig) { conf.Exporters, conf.Trailing = []string{}, 16 })
-	defer c.stop()
-	for i := range 30 {
-		c.put(fmt.Sprintf("k%02d", i), "x")
-	}
-	l := c.leader()
-	c.agree(c.members...)
-	for _, m := range c.members {
-		if m != l {
-			m.stopMember(t) // for good
+	synctest.Test(t, func(t *testing.T) {
+		c := newLAN(t, 5, func(conf *ReplicaConfig) { conf.Exporters, conf.Trailing = []string{}, 16 })
+		defer c.stop()
+		for i := range 30 {
+			c.put(fmt.Sprintf("k%02d", i), "x")
 		}
-	}
-	entry, rows := batch("k30", "not committed")
-	proposed := l.Propose(l.term, entry, rows)
-	if proposed == nil {
-		t.Fatal("a minority commits")
-	}
-	l.leads = false
-	if err := l.RecoverAlone([]raft.Server{{ID: "9-x", Address: "9-x"}}); err == nil {
-		t.Error("it recovers without itself")
-	}
-	must(t, l.RecoverAlone([]raft.Server{voter(l)}))
-	c.put("k31", "alone")
-	// What reached the log may have been committed: it counts. A leader that had given up before did not write it.
-	if there := l.value("k30") == "not committed"; there == errors.Is(proposed, partition.ErrNotLeader) {
-		t.Errorf("k30 is %q after %v", l.value("k30"), proposed)
-	}
-	fresh := c.join()
-	must(t, l.AddNonvoter(fresh.node.ServerID()))
-	testkit.Eventually(t, "the newcomer catches up", func() bool { ok, _ := l.CaughtUp(fresh.node.ServerID()); return ok })
-	must(t, l.AddVoter(fresh.node.ServerID()))
-	c.put("k32", "together")
-	c.agree(fresh)
-	if fresh.value("k31") != "alone" || fresh.value("k32") != "together" || len(fresh.Members().Servers) != 2 {
-		t.Errorf("the newcomer has %q %q, members %v", fresh.value("k31"), fresh.value("k32"), fresh.Members())
-	}
-	must(t, l.Replica.Close())
-	l.layer.setCut(true)
-	c.replica(l, nil) // the recovery is on the disk
-	c.put("k33", "after a restart")
+		l := c.leader()
+		c.agree(c.members...)
+		for _, m := range c.members {
+			if m != l {
+				m.stopMember(t) // for good
+			}
+		}
+		entry, rows := batch("k30", "not committed")
+		proposed := l.Propose(l.term, entry, rows)
+		if proposed == nil {
+			t.Fatal("a minority commits")
+		}
+		l.leads = false
+		if err := l.RecoverAlone([]raft.Server{{ID: "9-x", Address: "9-x"}}); err == nil {
+			t.Error("it recovers without itself")
+		}
+		must(t, l.RecoverAlone([]raft.Server{voter(l)}))
+		c.put("k31", "alone")
+		// What reached the log may have been committed: it counts. A leader that had given up before did not write it.
+		if there := l.value("k30") == "not committed"; there == errors.Is(proposed, partition.ErrNotLeader) {
+			t.Errorf("k30 is %q after %v", l.value("k30"), proposed)
+		}
+		fresh := c.join()
+		must(t, l.AddNonvoter(fresh.node.ServerID()))
+		testkit.Eventually(t, "the newcomer catches up", func() bool { ok, _ := l.CaughtUp(fresh.node.ServerID()); return ok })
+		must(t, l.AddVoter(fresh.node.ServerID()))
+		c.put("k32", "together")
+		c.agree(fresh)
+		if fresh.value("k31") != "alone" || fresh.value("k32") != "together" || len(fresh.Members().Servers) != 2 {
+			t.Errorf("the newcomer has %q %q, members %v", fresh.value("k31"), fresh.value("k32"), fresh.Members())
+		}
+		must(t, l.Replica.Close())
+		l.layer.setCut(true)
+		c.replica(l, nil) // the recovery is on the disk
+		c.put("k33", "after a restart")
+	})
 }
 
 func TestEveryLogIsKeptWhileNobodyKnowsWhoExports(t *testing.T) {

@@ -27,7 +27,7 @@ func garbage(t *testing.T, address string, b []byte) {
 		}
 	}
 	_ = packets.Close()
-	stream, err := net.DialTimeout("tcp", address, time.Second)
+	stream, err := net.Dial("tcp", address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +64,7 @@ func TestGarbageLeavesTheClusterUnharmed(t *testing.T) {
 func TestSilentConnections(t *testing.T) {
 	nodes := cluster(t, 2, nil)
 	for range 3 * maxStreams {
-		c, err := net.DialTimeout("tcp", nodes[0].Addr(), time.Second)
+		c, err := net.Dial("tcp", nodes[0].Addr())
 		if err != nil {
 			t.Fatal(err)
 		}

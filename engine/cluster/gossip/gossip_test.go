@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -13,6 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/payhub/payhub/internal/freeport"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
@@ -20,7 +22,7 @@ var discard = slog.New(slog.DiscardHandler)
 
 // TestMain looks for goroutines that are left. A probe of memberlist ends with its own time, seconds after its Shutdown.
 func TestMain(m *testing.M) {
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
+	testkit.Main(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
 }
 
 // node is a member of a cluster under test, with what its callbacks have said.
@@ -158,8 +160,8 @@ func everyone(n int) string {
 func TestFiveNodesFindEachOther(t *testing.T) {
 	nodes := cluster(t, 5, nil)
 	for _, n := range nodes {
-		for i, m := range n.Members() {
-			want := nodes[i].self
+		for _, m := range n.Members() {
+			want := nodes[m.Node].self
 			if m != want {
 				t.Errorf("%s knows %+v, it is %+v", n.self, m, want)
 			}
@@ -243,7 +245,7 @@ func TestANodeSaysSomethingElseOfItself(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, n := range nodes {
-		eventually(t, 5*time.Second, "the change is known", func() bool { return n.Members()[1] == self })
+		eventually(t, 5*time.Second, "the change is known", func() bool { return slices.Contains(n.Members(), self) })
 	}
 	self.Generation = "b"
 	if err := nodes[1].Update(t.Context(), self); err == nil || err.Error() != "gossip: node 1-a cannot become 1-b while it runs" {
@@ -252,8 +254,13 @@ func TestANodeSaysSomethingElseOfItself(t *testing.T) {
 }
 
 func TestLeavingIsKnownAtOnce(t *testing.T) {
-	nodes := cluster(t, 3, nil)
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	nodes := cluster(t, 3, func(c *Config) { // the kernel could give a port of its own range away before the node is back
+		var err error
+		if c.Listen, err = freeport.Address("127.0.0.1"); err != nil {
+			t.Fatal(err)
+		}
+	})
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
 	if err := nodes[2].Leave(ctx); err != nil {
 		t.Fatal(err)

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // heard waits until every node has heard something new of the traffic.
@@ -60,9 +62,7 @@ func TestKeysRotateUnderTraffic(t *testing.T) {
 			got, _ := n.Known(fmt.Sprintf("traffic/%d", last%7))
 			return got == last
 		})
-		if got := n.ids(); got != everyone(3) {
-			t.Errorf("%s sees %s", n.self.ServerID(), got)
-		}
+		n.sees(time.Second, everyone(3))
 		if strings.Contains(n.logs.String(), "decrypt") {
 			t.Errorf("something was not decrypted on the way")
 		}
@@ -114,7 +114,7 @@ func TestEncryptedGossipShowsNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 		buf := make([]byte, 2000)
-		if err := tap.SetReadDeadline(time.Now().Add(5 * time.Second)); err != nil {
+		if err := tap.SetReadDeadline(time.Now().Add(testkit.Timeout)); err != nil {
 			t.Fatal(err)
 		}
 		size, _, err := tap.ReadFrom(buf)

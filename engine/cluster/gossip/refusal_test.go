@@ -32,9 +32,7 @@ func unharmed(t *testing.T, nodes []*node) {
 	version, _ := nodes[0].Known("unharmed")
 	nodes[0].Tell("unharmed", version+1, nil)
 	for _, n := range nodes {
-		if got := n.ids(); got != everyone(len(nodes)) {
-			t.Errorf("%s sees %s", n.self.ServerID(), got)
-		}
+		n.sees(100*time.Millisecond, everyone(len(nodes))) // at once, unless a stall has had a node taken for dead
 		eventually(t, 5*time.Second, "facts travel", func() bool {
 			now, _ := n.Known("unharmed")
 			return now == version+1

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // drawIdentity draws a node.
@@ -148,7 +150,7 @@ func FuzzServer(f *testing.F) {
 		}
 		_, _ = conn.Write(append(bytes.Clone(first), second...))
 		_ = conn.(*net.TCPConn).CloseWrite()
-		_ = conn.SetDeadline(time.Now().Add(10 * time.Second))
+		_ = conn.SetDeadline(time.Now().Add(testkit.Timeout))
 		_, err = io.Copy(io.Discard, conn)
 		var timeout net.Error
 		if errors.As(err, &timeout) && timeout.Timeout() {

@@ -21,7 +21,7 @@ func TestAnEndedProcessIsToldFromAnEndedConnection(t *testing.T) {
 		b := start(t, d, identity(1), guard(1))
 		calls := b.RPC()
 		connect := func() (near, far net.Conn) {
-			near, err := a.DialRPC(within(t, 5*time.Second), b.id.ServerID())
+			near, err := a.DialRPC(within(t, testkit.Timeout), b.id.ServerID())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -52,7 +52,7 @@ func TestAnEndedProcessIsToldFromAnEndedConnection(t *testing.T) {
 			if server != b.id.ServerID() {
 				t.Errorf("%s is said to have ended, not %s", server, b.id.ServerID())
 			}
-		case <-time.After(10 * time.Second):
+		case <-time.After(testkit.Timeout):
 			t.Error("nobody says that node 1 has ended")
 		}
 	})
@@ -62,7 +62,7 @@ func TestAnEndedProcessIsToldFromAnEndedConnection(t *testing.T) {
 func TestANodeReachesItselfForRaft(t *testing.T) {
 	n := start(t, &directory{}, identity(0))
 	stream := n.Raft(1)
-	near, err := stream.Dial(raft.ServerAddress(n.id.ServerID()), time.Second)
+	near, err := stream.Dial(raft.ServerAddress(n.id.ServerID()), testkit.Timeout)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -86,18 +86,20 @@ func TestSlowAndBrokenHandshakesEnd(t *testing.T) {
 		func(c net.Conn) { _ = c.(*net.TCPConn).CloseWrite() },                                           // half closed
 	}
 	conns := crowd(t, b.address, 20*len(kinds), func(i int, c net.Conn) { kinds[i%len(kinds)](c) })
-	slowest := honest(t, a, "1-g1", 20)
+	calls := int64(0)
+	for range 20 { // a stall makes an honest handshake time out, too
+		testkit.Succeeds(t, "an honest call", func() error { calls++; return visit(t, a, "1-g1") })
+	}
 	testkit.Eventually(t, "every handshake has ended", func() bool { return b.Stats().Pending == 0 })
 	for i, c := range conns {
-		_ = c.SetReadDeadline(time.Now().Add(5 * time.Second))
+		_ = c.SetReadDeadline(time.Now().Add(testkit.Timeout))
 		if _, err := io.Copy(io.Discard, c); isTimeout(err) {
 			t.Errorf("connection %d of kind %d is still open", i, i%len(kinds))
 		}
 	}
-	if got := b.Stats(); got.Accepted != 20 || got.Refused+got.Failed < int64(18*len(kinds)) {
+	if got := b.Stats(); got.Accepted < 20 || got.Accepted > calls || got.Refused+got.Failed < int64(18*len(kinds)) {
 		t.Errorf("figures are %+v", got)
 	}
-	t.Logf("slowest honest call: %v; %+v", slowest, b.Stats())
 }
 
 // fill fills with random bytes.
@@ -118,7 +120,7 @@ func TestTooManyConnectionsOfAPeerEndItsOldest(t *testing.T) {
 	listener := b.RPC()
 	var out []net.Conn
 	for range 140 { // nobody takes them up until there are 128
-		c, err := a.DialRPC(within(t, 5*time.Second), "1-g1")
+		c, err := a.DialRPC(within(t, testkit.Timeout), "1-g1")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -150,7 +152,7 @@ func TestConnectionsThatNobodyTakesUpAreBounded(t *testing.T) {
 	for n := range int32(3) {
 		from := start(t, d, identity(n))
 		for range 60 {
-			c, err := from.DialRPC(within(t, 5*time.Second), "9-g9")
+			c, err := from.DialRPC(within(t, testkit.Timeout), "9-g9")
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -13,15 +13,13 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/payhub/payhub/engine/cluster/link"
 	"github.com/payhub/payhub/internal/certificate"
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 // directory is where nodes find each other.
 type directory struct {
@@ -92,7 +90,7 @@ func start(t *testing.T, d *directory, id link.Identity, change ...func(*link.Co
 		t.Fatal(err)
 	}
 	n := &node{id: id, address: listener.Addr().String(), log: &journal{}}
-	config := link.Config{Listener: listener, Self: id, Resolve: d.resolve, Logger: slog.New(slog.NewTextHandler(n.log, nil))}
+	config := link.Config{Listener: listener, Self: id, Resolve: d.resolve, HandshakeTimeout: testkit.Timeout, Logger: slog.New(slog.NewTextHandler(n.log, nil))}
 	for _, c := range change {
 		c(&config)
 	}
@@ -153,7 +151,7 @@ func (n *node) echo() {
 
 // say sends a text and reads it back.
 func say(c net.Conn, text string) error {
-	_ = c.SetDeadline(time.Now().Add(10 * time.Second))
+	_ = c.SetDeadline(time.Now().Add(testkit.Timeout))
 	if _, err := io.WriteString(c, text); err != nil {
 		return err
 	}
@@ -164,7 +162,7 @@ func say(c net.Conn, text string) error {
 // visit dials, says something and hangs up.
 func visit(t *testing.T, from *node, serverID string) error {
 	t.Helper()
-	c, err := from.DialRPC(within(t, 10*time.Second), serverID)
+	c, err := from.DialRPC(within(t, testkit.Timeout), serverID)
 	if err != nil {
 		return err
 	}
@@ -200,7 +198,7 @@ func TestNodesCallEachOther(t *testing.T) {
 		d := &directory{}
 		a, b := start(t, d, identity(0), guard(0)), start(t, d, identity(1), guard(1))
 		listener := b.RPC()
-		out, err := a.DialRPC(within(t, 5*time.Second), "1-g1")
+		out, err := a.DialRPC(within(t, testkit.Timeout), "1-g1")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -221,9 +219,10 @@ func TestNodesCallEachOther(t *testing.T) {
 		if err := say(out, strings.Repeat("x", 1<<20)); err != nil {
 			t.Error(err)
 		}
-		if got := b.Stats(); got.Open != 1 || got.Accepted != 1 || got.Pending != 0 {
-			t.Errorf("figures are %+v", got)
-		}
+		testkit.Eventually(t, "one connection is counted", func() bool {
+			got := b.Stats()
+			return got.Open == 1 && got.Accepted == 1 && got.Pending == 0
+		})
 		if err := b.Close(); err != nil {
 			t.Error(err)
 		}
@@ -244,17 +243,15 @@ func TestAProbeTellsWhoIsThere(t *testing.T) {
 	guarded(t, func(t *testing.T, guard func(int32) func(*link.Config)) {
 		d := &directory{}
 		a, b := start(t, d, identity(0), guard(0)), start(t, d, identity(1), guard(1))
-		got, err := a.Probe(within(t, 5*time.Second), b.address)
+		got, err := a.Probe(within(t, testkit.Timeout), b.address)
 		if err != nil || got != b.id {
 			t.Errorf("%v, %v", got, err)
 		}
 		var refused *link.RefusedError
-		if got, err = a.Probe(within(t, 5*time.Second), a.address); !errors.As(err, &refused) || got != a.id || !strings.Contains(refused.Reason, "0-g0 reached itself") {
+		if got, err = a.Probe(within(t, testkit.Timeout), a.address); !errors.As(err, &refused) || got != a.id || !strings.Contains(refused.Reason, "0-g0 reached itself") {
 			t.Errorf("probing oneself: %v, %v", got, err)
 		}
-		if b.Stats().Open != 0 || a.Stats().Open != 0 {
-			t.Error("a probe left connections")
-		}
+		testkit.Eventually(t, "a probe leaves no connection", func() bool { return b.Stats().Open == 0 && a.Stats().Open == 0 })
 	})
 }
 

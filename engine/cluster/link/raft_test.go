@@ -143,6 +143,19 @@ func write(t *testing.T, to *replica, n, size int) {
 	}
 }
 
+// writeUpTo writes entries of 10 bytes through whichever replica leads, until the state has a size.
+func writeUpTo(t *testing.T, replicas []*replica, size int) {
+	t.Helper()
+	testkit.Succeeds(t, "the entries are applied", func() error {
+		to := leader(t, replicas)
+		err := to.Barrier(0).Error() // an entry of an earlier attempt may still be committed
+		for err == nil && to.state.size() < size {
+			err = to.Apply(make([]byte, 10), 0).Error()
+		}
+		return err
+	})
+}
+
 // others is a list without one.
 func others(replicas []*replica, without *replica) (rest []*replica) {
 	for _, r := range replicas {
@@ -166,17 +179,17 @@ func TestRaftElectsReplicatesAndSurvivesALeader(t *testing.T) {
 		d := &directory{}
 		nodes := []*node{start(t, d, identity(0), guard(0)), start(t, d, identity(1), guard(1)), start(t, d, identity(2), guard(2))}
 		one, two := group(t, 1, nodes...), group(t, 2, nodes...) // several groups over the same links
-		write(t, leader(t, one), 50, 10)
-		write(t, leader(t, two), 30, 10)
+		writeUpTo(t, one, 500)
+		writeUpTo(t, two, 300)
 		agree(t, 500, one...)
 		agree(t, 300, two...)
 
 		first := leader(t, one)
 		first.node.CloseRaft(1) // the network of that replica goes, nothing else does
 		rest := others(one, first)
-		write(t, leader(t, rest), 10, 10)
+		writeUpTo(t, rest, 600)
 		agree(t, 600, rest...)
-		write(t, leader(t, two), 10, 10)
+		writeUpTo(t, two, 400)
 		agree(t, 400, two...)
 
 		first.stop()
@@ -218,6 +231,7 @@ func (c *slowConn) Write(p []byte) (int, error) {
 }
 
 func TestHeartbeatsDoNotWaitBehindASnapshot(t *testing.T) {
+	testkit.Torture(t) // a latency mark: any stall of 800 ms changes the leader
 	d := &directory{}
 	nodes := []*node{start(t, d, identity(0)), start(t, d, identity(1))}
 	replicas := group(t, 1, nodes...)

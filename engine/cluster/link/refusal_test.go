@@ -184,16 +184,16 @@ func TestAStreamThatIsNotOpenIsRefused(t *testing.T) {
 		t.Errorf("calls: %v", err)
 	}
 	layer := a.Raft(3)
-	if _, err := layer.Dial("1-g1", time.Second); err == nil || !strings.Contains(err.Error(), "raft of partition 3 is not open at 1-g1") {
+	if _, err := layer.Dial("1-g1", testkit.Timeout); err == nil || !strings.Contains(err.Error(), "raft of partition 3 is not open at 1-g1") {
 		t.Errorf("raft: %v", err)
 	}
 	b.Raft(3)
-	c, err := layer.Dial("1-g1", time.Second)
+	c, err := layer.Dial("1-g1", testkit.Timeout)
 	if err != nil {
 		t.Fatal(err)
 	}
 	b.CloseRaft(3)
-	_ = c.SetDeadline(time.Now().Add(10 * time.Second))
+	_ = c.SetDeadline(time.Now().Add(testkit.Timeout))
 	if _, err := c.Read(make([]byte, 1)); err == nil {
 		t.Error("a connection outlived its partition")
 	}
@@ -201,7 +201,7 @@ func TestAStreamThatIsNotOpenIsRefused(t *testing.T) {
 		t.Error("an open partition has one stream")
 	}
 	a.CloseRaft(3)
-	if _, err := layer.Dial("1-g1", time.Second); err == nil {
+	if _, err := layer.Dial("1-g1", testkit.Timeout); err == nil {
 		t.Error("a closed partition connected")
 	}
 }

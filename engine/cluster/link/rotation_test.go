@@ -51,7 +51,7 @@ func TestCertificatesAndAuthorityAreReplacedWithoutADrop(t *testing.T) {
 	}
 	var open []net.Conn
 	for i := range 50 {
-		c, err := nodes[i%3].DialRPC(within(t, 10*time.Second), identity(int32(i+1)%3).ServerID())
+		c, err := nodes[i%3].DialRPC(within(t, testkit.Timeout), identity(int32(i+1)%3).ServerID())
 		if err != nil {
 			t.Fatal(err)
 		}

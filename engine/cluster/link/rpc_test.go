@@ -37,7 +37,7 @@ func TestGRPCKnowsWhoCalls(t *testing.T) {
 		}
 		defer func() { _ = client.Close() }()
 		stub := grpc_health_v1.NewHealthClient(client)
-		if _, err := stub.Check(within(t, 10*time.Second), &grpc_health_v1.HealthCheckRequest{}); err != nil {
+		if _, err := stub.Check(within(t, testkit.Timeout), &grpc_health_v1.HealthCheckRequest{}); err != nil {
 			t.Fatal(err)
 		}
 		if who := <-callers; who != a.id {
