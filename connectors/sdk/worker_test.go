@@ -8,17 +8,18 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"go.uber.org/goleak"
 	"google.golang.org/grpc/codes"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 type in struct {
 	Amount string `json:"amount"`
@@ -257,128 +258,140 @@ func TestBacklogAndNewJobsWithAndWithoutStreams(t *testing.T) {
 }
 
 func TestCapacityIsABound(t *testing.T) {
-	var running, most atomic.Int32
-	g, client := sdktest.NewGateway(t)
-	sdktest.Run(t, client, sdk.Handle("pay", func(context.Context, sdk.Job[in]) sdk.Outcome[out] {
-		n := running.Add(1)
-		for m := most.Load(); n > m && !most.CompareAndSwap(m, n); m = most.Load() {
+	synctest.Test(t, func(t *testing.T) {
+		var running, most atomic.Int32
+		g, client := sdktest.NewGateway(t)
+		sdktest.Run(t, client, sdk.Handle("pay", func(context.Context, sdk.Job[in]) sdk.Outcome[out] {
+			n := running.Add(1)
+			for m := most.Load(); n > m && !most.CompareAndSwap(m, n); m = most.Load() {
+			}
+			time.Sleep(2 * time.Millisecond)
+			running.Add(-1)
+			return sdk.Done(out{})
+		}, sdk.MaxJobs(3)))
+		var keys []int64
+		for range 60 {
+			keys = append(keys, add(g))
 		}
-		time.Sleep(2 * time.Millisecond)
-		running.Add(-1)
-		return sdk.Done(out{})
-	}, sdk.MaxJobs(3)))
-	var keys []int64
-	for range 60 {
-		keys = append(keys, add(g))
-	}
-	for _, k := range keys {
-		g.Await(t, k, "completed")
-	}
-	if most.Load() != 3 {
-		t.Errorf("at most %d ran at the same time, want 3", most.Load())
-	}
+		for _, k := range keys {
+			g.Await(t, k, "completed")
+		}
+		if most.Load() != 3 {
+			t.Errorf("at most %d ran at the same time, want 3", most.Load())
+		}
+	})
 }
 
 func TestLeaseOfALongHandlerIsExtended(t *testing.T) {
-	g, client := sdktest.NewGateway(t)
-	sdktest.Run(t, client, sdk.Handle("pay", func(context.Context, sdk.Job[in]) sdk.Outcome[out] {
-		time.Sleep(350 * time.Millisecond)
-		return sdk.Done(out{})
-	}, sdk.Lease(100*time.Millisecond)))
-	if end := g.Await(t, add(g), "completed"); end.Delivered != 1 || end.Extended < 2 {
-		t.Errorf("%+v, want one delivery", end)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		g, client := sdktest.NewGateway(t)
+		sdktest.Run(t, client, sdk.Handle("pay", func(context.Context, sdk.Job[in]) sdk.Outcome[out] {
+			time.Sleep(350 * time.Millisecond)
+			return sdk.Done(out{})
+		}, sdk.Lease(100*time.Millisecond)))
+		if end := g.Await(t, add(g), "completed"); end.Delivered != 1 || end.Extended < 2 {
+			t.Errorf("%+v, want one delivery", end)
+		}
+	})
 }
 
 func TestHandlerThatHangsLosesItsLease(t *testing.T) {
-	g, client := sdktest.NewGateway(t)
-	var runs atomic.Int32
-	sdktest.Run(t, client, sdk.Handle("pay", func(ctx context.Context, _ sdk.Job[in]) sdk.Outcome[out] {
-		if runs.Add(1) > 1 {
+	synctest.Test(t, func(t *testing.T) {
+		g, client := sdktest.NewGateway(t)
+		var runs atomic.Int32
+		sdktest.Run(t, client, sdk.Handle("pay", func(ctx context.Context, _ sdk.Job[in]) sdk.Outcome[out] {
+			if runs.Add(1) > 1 {
+				return sdk.Done(out{})
+			}
+			<-ctx.Done()
+			time.Sleep(400 * time.Millisecond) // ignores the end of its time
 			return sdk.Done(out{})
+		}, sdk.Lease(100*time.Millisecond), sdk.Timeout(50*time.Millisecond)))
+		if end := g.Await(t, add(g), "completed"); end.Delivered != 2 {
+			t.Errorf("%+v, want a second delivery", end)
 		}
-		<-ctx.Done()
-		time.Sleep(400 * time.Millisecond) // ignores the end of its time
-		return sdk.Done(out{})
-	}, sdk.Lease(100*time.Millisecond), sdk.Timeout(50*time.Millisecond)))
-	if end := g.Await(t, add(g), "completed"); end.Delivered != 2 {
-		t.Errorf("%+v, want a second delivery", end)
-	}
+	})
 }
 
 // An outcome is reported again while the gateway cannot be reached: losing it would run the handler twice.
 func TestReportSurvivesAnOutage(t *testing.T) {
-	g, client := sdktest.NewGateway(t)
-	g.Fail("CompleteJob", codes.Unavailable)
-	var runs atomic.Int32
-	sdktest.Run(t, client, sdk.Handle("pay", func(context.Context, sdk.Job[in]) sdk.Outcome[out] {
-		runs.Add(1)
-		return sdk.Done(out{})
-	}))
-	key := add(g)
-	time.Sleep(60 * time.Millisecond)
-	g.Fail("CompleteJob", codes.OK)
-	g.Await(t, key, "completed")
-	if runs.Load() != 1 {
-		t.Errorf("the handler ran %d times", runs.Load())
-	}
+	synctest.Test(t, func(t *testing.T) {
+		g, client := sdktest.NewGateway(t)
+		g.Fail("CompleteJob", codes.Unavailable)
+		var runs atomic.Int32
+		sdktest.Run(t, client, sdk.Handle("pay", func(context.Context, sdk.Job[in]) sdk.Outcome[out] {
+			runs.Add(1)
+			return sdk.Done(out{})
+		}))
+		key := add(g)
+		time.Sleep(60 * time.Millisecond)
+		g.Fail("CompleteJob", codes.OK)
+		g.Await(t, key, "completed")
+		if runs.Load() != 1 {
+			t.Errorf("the handler ran %d times", runs.Load())
+		}
+	})
 }
 
 // Stopping lets what runs finish and loses nothing of what waits.
 func TestGracefulStop(t *testing.T) {
-	g, client := sdktest.NewGateway(t)
-	began := make(chan struct{}, 10)
-	stop := sdktest.Run(t, client, sdk.Handle("pay", func(context.Context, sdk.Job[in]) sdk.Outcome[out] {
-		began <- struct{}{}
-		time.Sleep(100 * time.Millisecond)
-		return sdk.Done(out{})
-	}, sdk.MaxJobs(2)))
-	keys := []int64{add(g), add(g), add(g), add(g), add(g)}
-	<-began
-	<-began
-	time.Sleep(20 * time.Millisecond) // the others are on the stream by now, unread
-	stop()
-	completed := 0
-	for _, k := range keys {
-		switch end := g.End(k); end.State {
-		case "completed":
-			completed++
-		case "activatable":
-			if end.Retries != 3 {
-				t.Errorf("job %d was handed back as %+v, want no retry spent", k, end)
+	synctest.Test(t, func(t *testing.T) {
+		g, client := sdktest.NewGateway(t)
+		began := make(chan struct{}, 10)
+		stop := sdktest.Run(t, client, sdk.Handle("pay", func(context.Context, sdk.Job[in]) sdk.Outcome[out] {
+			began <- struct{}{}
+			time.Sleep(100 * time.Millisecond)
+			return sdk.Done(out{})
+		}, sdk.MaxJobs(2)))
+		keys := []int64{add(g), add(g), add(g), add(g), add(g)}
+		<-began
+		<-began
+		time.Sleep(20 * time.Millisecond) // the others are on the stream by now, unread
+		stop()
+		completed := 0
+		for _, k := range keys {
+			switch end := g.End(k); end.State {
+			case "completed":
+				completed++
+			case "activatable":
+				if end.Retries != 3 {
+					t.Errorf("job %d was handed back as %+v, want no retry spent", k, end)
+				}
+			default:
+				t.Errorf("job %d is %+v after the stop, want it done or handed back", k, end)
 			}
-		default:
-			t.Errorf("job %d is %+v after the stop, want it done or handed back", k, end)
 		}
-	}
-	if completed < 2 {
-		t.Errorf("%d jobs completed, want at least the two that ran", completed)
-	}
-	sdktest.Run(t, client, sdk.Handle("pay", always(sdk.Done(out{}))))
-	for _, k := range keys {
-		g.Await(t, k, "completed")
-	}
+		if completed < 2 {
+			t.Errorf("%d jobs completed, want at least the two that ran", completed)
+		}
+		sdktest.Run(t, client, sdk.Handle("pay", always(sdk.Done(out{}))))
+		for _, k := range keys {
+			g.Await(t, k, "completed")
+		}
+	})
 }
 
 func TestStopGivesUpOnAHandlerThatIgnoresItsContext(t *testing.T) {
-	g, client := sdktest.NewGateway(t)
-	release, began := make(chan struct{}), make(chan struct{})
-	worker := client.NewWorker([]sdk.Handler{sdk.Handle("pay", func(context.Context, sdk.Job[in]) sdk.Outcome[out] {
-		close(began)
-		<-release
-		return sdk.Done(out{})
-	})}, sdk.DrainTimeout(10*time.Millisecond), sdk.Logger(slog.New(slog.DiscardHandler)))
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error)
-	go func() { ended <- worker.Run(ctx) }()
-	key := add(g)
-	<-began
-	cancel()
-	if err := <-ended; !errors.Is(err, sdk.ErrDrain) {
-		t.Errorf("got %v, want ErrDrain", err)
-	}
-	close(release)
-	g.Await(t, key, "completed")
+	synctest.Test(t, func(t *testing.T) {
+		g, client := sdktest.NewGateway(t)
+		release, began := make(chan struct{}), make(chan struct{})
+		worker := client.NewWorker([]sdk.Handler{sdk.Handle("pay", func(context.Context, sdk.Job[in]) sdk.Outcome[out] {
+			close(began)
+			<-release
+			return sdk.Done(out{})
+		})}, sdk.DrainTimeout(10*time.Millisecond), sdk.Logger(slog.New(slog.DiscardHandler)))
+		ctx, cancel := context.WithCancel(t.Context())
+		ended := make(chan error)
+		go func() { ended <- worker.Run(ctx) }()
+		key := add(g)
+		<-began
+		cancel()
+		if err := <-ended; !errors.Is(err, sdk.ErrDrain) {
+			t.Errorf("got %v, want ErrDrain", err)
+		}
+		close(release)
+		g.Await(t, key, "completed")
+	})
 }
 
 func TestTwoHandlersForOneTypeAreRefused(t *testing.T) {

@@ -235,9 +235,12 @@ func TestEveryBrokenDoubleFailsTheRowsThatAreAboutItsFault(t *testing.T) {
 				})
 			}
 			playing.Wait()
-			// Some faults are about moments: on a busy machine one may pass by unseen.
+			// The kit's calls time out after a second. A stall can therefore hide a fault, or expose it to another row.
 			for i, row := range rows {
-				for again := 0; again < 3 && found[i] == nil && slices.Contains(d.fails, row.Name); again++ {
+				expected := func() bool {
+					return slices.Contains(d.may, row.Name) || (found[i] != nil) == slices.Contains(d.fails, row.Name)
+				}
+				for again := 0; again < 3 && !expected(); again++ {
 					found[i] = row.Check(d.make())
 				}
 			}

@@ -3,11 +3,10 @@ package sdktest_test
 import (
 	"testing"
 
-	"go.uber.org/goleak"
-
 	"github.com/payhub/payhub/connectors/sdktest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 func TestASoundConnectorPasses(t *testing.T) { sdktest.Kit(t, (&bank{}).subject()) }

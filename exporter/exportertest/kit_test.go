@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/exportertest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // place is a place in memory; what sinks do there can be spoilt.
@@ -118,7 +119,7 @@ func subjects(exact bool, place1 func(*place), sink1 func(*sink)) exportertest.F
 			place1(p)
 		}
 		return exportertest.Subject{
-			Exact: exact, Patience: 5 * time.Second,
+			Exact: exact, Patience: testkit.Timeout,
 			Sink: func() audit.Sink {
 				s := &sink{place: p}
 				if sink1 != nil {

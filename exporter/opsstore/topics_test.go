@@ -17,6 +17,8 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"pgregory.net/rapid"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // broker starts a Kafka in this process with a topic of three partitions for each name.
@@ -64,11 +66,11 @@ func producer(t *testing.T, address string) sarama.SyncProducer {
 }
 
 // reading fills a store from a topic until what it gives back is called.
-func reading(store *ops.Store, address, topic string) (stop func()) {
+func reading(store *ops.Store, address, topic string, patience time.Duration) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	source := &opsstore.Topics{
-		Store: store, Names: []string{topic}, Log: slog.New(slog.DiscardHandler), Patience: 300 * time.Millisecond,
+		Store: store, Names: []string{topic}, Log: slog.New(slog.DiscardHandler), Patience: patience,
 		Connect: func() (sarama.Client, error) { return sarama.NewClient([]string{address}, nil) },
 	}
 	running.Go(func() { source.Run(ctx) })
@@ -122,7 +124,7 @@ func TestThroughKafkaTheRowsAreTheSame(t *testing.T) {
 		all := messages(t, topic, records)
 		half := rapid.IntRange(0, len(all)).Draw(t, "half")
 		again := rapid.IntRange(0, half).Draw(t, "again") // the exporter started anew, a little before
-		stop := reading(through, address, topic)
+		stop := reading(through, address, topic, testkit.Timeout)
 		defer func() { stop() }()
 		for _, part := range [][]*sarama.ProducerMessage{all[:half], all[again:]} {
 			for _, m := range part {
@@ -132,7 +134,7 @@ func TestThroughKafkaTheRowsAreTheSame(t *testing.T) {
 			}
 			if rapid.Bool().Draw(t, "restart") {
 				stop()
-				stop = reading(through, address, topic)
+				stop = reading(through, address, topic, testkit.Timeout)
 			}
 		}
 		reaches(t, through, want.Position)
@@ -148,6 +150,9 @@ func TestTheStoreGoesOnWithoutRecordsThatKafkaHasLost(t *testing.T) {
 	p := producer(t, address)
 	records := many(20)
 	all := messages(t, "t", records)
+	for _, m := range all {
+		m.Partition = 0 // in order, so that a record that is only late cannot pass for lost
+	}
 	for i, m := range all {
 		if i == 30 || i == 31 {
 			continue
@@ -158,7 +163,7 @@ func TestTheStoreGoesOnWithoutRecordsThatKafkaHasLost(t *testing.T) {
 	}
 	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
 	defer store.Close()
-	defer reading(store, address, "t")()
+	defer reading(store, address, "t", 300*time.Millisecond)()
 	last := records[len(records)-1]
 	reaches(t, store, last.Position+last.Span()-1)
 	if list, err := store.Transfers(t.Context(), ops.TransferFilter{States: []string{"COMMITTED"}}, ops.Page{}); err != nil || len(list.Items) < 13 {

@@ -11,13 +11,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/payhub/payhub/internal/certificate"
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 // journal is a log that can be read.
 type journal struct {

@@ -3,16 +3,18 @@ package cli
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/internal/config"
 	dto "github.com/prometheus/client_model/go"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // liveNode is a payhub dev in this process, on free ports.
@@ -48,37 +50,24 @@ func startDev(t *testing.T, settings map[string]any) *liveNode {
 			t.Errorf("payhub dev ended with %v", err)
 		}
 	})
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
-		if text, err := os.ReadFile(file); err == nil {
-			live := &liveNode{node: n, log: log}
-			if err := json.Unmarshal(text, &live.addresses); err != nil {
-				t.Fatal(err)
-			}
-			return live
+	live := &liveNode{node: n, log: log}
+	testkit.Succeeds(t, "payhub dev is ready", func() error {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return fmt.Errorf("its log:\n%s", log)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("payhub dev was not ready within a minute; its log:\n%s", log)
-		}
-	}
+		return json.Unmarshal(text, &live.addresses)
+	})
+	return live
 }
 
 // pay makes a payment and waits until it is committed.
 func (n *liveNode) pay(t *testing.T) (transaction string) {
 	t.Helper()
-	r := payhub(nil, strings.Fields("transfer create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD --http-address "+n.addresses[listenHTTP])...)
-	if r.code != 0 {
-		t.Fatalf("the payment is refused: %s", r.err)
-	}
-	transaction = strings.Fields(r.out)[1]
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
-		shown := payhub(nil, "transfer", "show", transaction, "--tenant", "greenbank", "--http-address", n.addresses[listenHTTP])
-		if strings.Contains(shown.out, "COMMITTED") {
-			return transaction
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the payment is not committed within a minute: %s%s", shown.out, shown.err)
-		}
-	}
+	out := n.command(t, strings.Fields("transfer create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD")...)
+	transaction = strings.Fields(out)[1]
+	testkit.Contains(t, "COMMITTED", func() string { return n.command(t, "transfer", "show", transaction, "--tenant", "greenbank") })
+	return transaction
 }
 
 // families are the node's metrics now, by name.
@@ -128,10 +117,12 @@ func TestMetricsOfARunningNode(t *testing.T) {
 		rows[match[1]] = match[0]
 	}
 	waitForMetric(t, n, "payhub_payment_duration_seconds")
-	live := n.families(t)
-	if up := live["payhub_operations_store_up"].GetMetric(); len(up) != 1 || up[0].GetGauge().GetValue() != 1 {
-		t.Errorf("the operations store does not tell what waits; the log:\n%s", n.log)
-	}
+	var live map[string]*dto.MetricFamily
+	testkit.Eventually(t, "the operations store is up", func() bool { // a scrape gives it two seconds
+		live = n.families(t)
+		up := live["payhub_operations_store_up"].GetMetric()
+		return len(up) == 1 && up[0].GetGauge().GetValue() == 1
+	})
 	for name, f := range live {
 		if strings.HasPrefix(name, "go_") || strings.HasPrefix(name, "process_") {
 			continue
@@ -163,11 +154,7 @@ func TestMetricsOfARunningNode(t *testing.T) {
 // waitForMetric waits until a metric is there.
 func waitForMetric(t *testing.T, n *liveNode, name string) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); n.families(t)[name] == nil; time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("there is no %s within a minute", name)
-		}
-	}
+	testkit.Eventually(t, name, func() bool { return n.families(t)[name] != nil })
 }
 
 // goSource is the text of all Go files that are no tests.

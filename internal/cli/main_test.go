@@ -29,7 +29,7 @@ import (
 
 // The one goroutine of the metrics in the Kafka client never ends.
 func TestMain(m *testing.M) {
-	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("github.com/rcrowley/go-metrics.(*meterArbiter).tick"))
+	testkit.Main(m, goleak.IgnoreTopFunction("github.com/rcrowley/go-metrics.(*meterArbiter).tick"))
 }
 
 // result is what one command line came to.
@@ -193,22 +193,11 @@ func runNode(t *testing.T, ctx context.Context, start func(context.Context, *nod
 	file, ended := filepath.Join(t.TempDir(), "addresses.json"), make(chan error, 1)
 	var log bytes.Buffer
 	go func() { ended <- newNode(loaded, newLog(&log, &loaded.Config)).run(ctx, file, start) }()
-	for range 500 {
-		if text, err := os.ReadFile(file); err == nil {
-			if err := json.Unmarshal(text, &addresses); err != nil {
-				t.Fatal(err)
-			}
-			return addresses, ended
-		}
-		select {
-		case err := <-ended:
-			ended <- err
-			return nil, ended
-		case <-time.After(10 * time.Millisecond):
-		}
-	}
-	t.Fatal("the node did not become ready")
-	return nil, nil
+	testkit.Eventually(t, "the node is ready or has ended", func() bool {
+		text, err := os.ReadFile(file)
+		return err == nil && json.Unmarshal(text, &addresses) == nil || len(ended) > 0
+	})
+	return addresses, ended
 }
 
 func get(t *testing.T, url string) (int, string) {

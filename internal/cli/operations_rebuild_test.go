@@ -21,6 +21,7 @@ import (
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/testkit"
+	dto "github.com/prometheus/client_model/go"
 	"github.com/twmb/franz-go/pkg/kfake"
 )
 
@@ -84,6 +85,10 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 	defer stop()
 
 	// All is done, but the last records may still be on their way.
+	testkit.Eventually(t, "every exporter has caught up", func() bool {
+		lags := n.families(t)["payhub_exporter_lag_seconds"].GetMetric()
+		return len(lags) > 0 && !slices.ContainsFunc(lags, func(m *dto.Metric) bool { return m.GetGauge().GetValue() > 0 })
+	})
 	var live, fromKafka []string
 	livePath := filepath.Join(n.Engine.Data, "operations.db")
 	testkit.Succeeds(t, "the hub", func() error {

@@ -305,7 +305,7 @@ func topicText(t *testing.T, brokers []string) string {
 	for _, topic := range reader.Topics {
 		partitions, err := client.Partitions(topic)
 		if err != nil {
-			t.Fatal(err)
+			return err.Error() // the exporter has not created it yet
 		}
 		for _, partition := range partitions {
 			if end, err := client.GetOffset(topic, partition, sarama.OffsetNewest); err != nil {

@@ -7,7 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestSimMojaloop(t *testing.T) {
@@ -23,16 +24,14 @@ func TestSimMojaloop(t *testing.T) {
 	var payment struct{ TransferID, State string }
 	_ = json.NewDecoder(response.Body).Decode(&payment)
 	_ = response.Body.Close()
-	for deadline := time.Now().Add(10 * time.Second); payment.State != "COMMITTED"; time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%+v", payment)
-		}
+	testkit.Eventually(t, "the payment is committed", func() bool {
 		if response, err = http.Get(base + "/peers/payerpeer/payments/" + payment.TransferID); err != nil {
 			t.Fatal(err)
 		}
 		_ = json.NewDecoder(response.Body).Decode(&payment)
 		_ = response.Body.Close()
-	}
+		return payment.State == "COMMITTED"
+	})
 }
 
 func TestSimMojaloopSaysWhatIsWrong(t *testing.T) {

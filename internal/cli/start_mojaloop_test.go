@@ -14,6 +14,7 @@ import (
 
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // A scheme's hub that lets in who shows a certificate is called with the tenant's, also after that was replaced, and only if it is
@@ -58,11 +59,7 @@ func TestAHubThatWantsACertificateGetsTheTenants(t *testing.T) {
 		t.Errorf("the hub was shown the certificate of %q", by)
 	}
 	authority.Issue(t, certificatetest.Options{Name: "greenbank 2027"}).Write(t, folder, authority)
-	for deadline := time.Now().Add(20 * time.Second); called() != "greenbank 2027"; time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("the new certificate is not shown")
-		}
-	}
+	testkit.Contains(t, "greenbank 2027", called)
 
 	greenbank.Mojaloop.TLS.CA = filepath.Join(folder, "somebody.crt")
 	certificatetest.Replace(t, greenbank.Mojaloop.TLS.CA, certificatetest.NewAuthority(t, "somebody").PEM())

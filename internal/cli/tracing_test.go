@@ -3,17 +3,19 @@ package cli
 import (
 	"bytes"
 	"encoding/hex"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	collector "go.opentelemetry.io/proto/otlp/collector/trace/v1"
 	spans "go.opentelemetry.io/proto/otlp/trace/v1"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // receiver is a collector that keeps what it gets.
@@ -93,16 +95,17 @@ func TestAPaymentIsOneTrace(t *testing.T) {
 		}
 		return ""
 	}
-	for deadline := time.Now().Add(time.Minute); missing() != ""; time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("the trace has no span %q within a minute: %v", missing(), got)
+	testkit.Succeeds(t, "the trace is complete", func() error { // a span may be exported before its parent
+		if name := missing(); name != "" {
+			return fmt.Errorf("there is no span %q: %v", name, got)
 		}
-	}
-	for spanID, s := range got {
-		if parent := hex.EncodeToString(s.GetParentSpanId()); got[parent] == nil && parent != caller {
-			t.Errorf("%s (%s) hangs below %q, which is not in the trace", s.GetName(), spanID, parent)
+		for spanID, s := range got {
+			if parent := hex.EncodeToString(s.GetParentSpanId()); got[parent] == nil && parent != caller {
+				return fmt.Errorf("%s (%s) hangs below %q, which is not in the trace", s.GetName(), spanID, parent)
+			}
 		}
-	}
+		return nil
+	})
 	collected.lock.Lock()
 	defer collected.lock.Unlock()
 	for _, person := range []string{"27710101999", "27713803912", "10.50"} {

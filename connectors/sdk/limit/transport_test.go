@@ -10,68 +10,66 @@ import (
 	"testing/synctest"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 type nothing struct{}
 
 // A target that is down opens the breaker of its tenant: jobs wait in the engine without losing retries, the target is
 // left alone but for one call now and then, and another tenant's is not touched.
 func TestAnOpenBreakerCostsNoRetryAndIsPerTenant(t *testing.T) {
-	var down atomic.Bool
-	var calls atomic.Int32
-	down.Store(true)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		calls.Add(1)
-		if down.Load() && r.URL.Query().Get("tenant") == "green" {
-			w.WriteHeader(http.StatusServiceUnavailable)
-		}
-	}))
-	defer server.Close()
-	transport := &http.Transport{}
-	defer transport.CloseIdleConnections()
-	client := &http.Client{Transport: limit.Transport(limit.New(limit.Same(limit.Limits{Failures: 2, Cooldown: 200 * time.Millisecond})), transport)}
-	handler := sdk.Handle("ask", func(ctx context.Context, j sdk.Job[nothing]) sdk.Outcome[nothing] {
-		tenant := j.Headers["tenant"]
-		r, err := http.NewRequestWithContext(limit.ForTenant(ctx, tenant), http.MethodGet, server.URL+"?tenant="+tenant, nil)
-		if err != nil {
-			return sdk.Fatal[nothing](err)
-		}
-		response, err := client.Do(r)
-		if err != nil {
-			return sdk.NotSent[nothing](err)
-		}
-		_ = response.Body.Close() // it is empty
-		if response.StatusCode != http.StatusOK {
-			return sdk.NotSent[nothing](errors.New(response.Status))
-		}
-		return sdk.Done(nothing{})
-	}, sdk.MaxJobs(1), sdk.RetryBackoff(sdk.Backoff{Min: time.Millisecond, Max: 2 * time.Millisecond, Factor: 1}))
-	g, gatewayClient := sdktest.NewGateway(t)
-	sdktest.Run(t, gatewayClient, handler)
+	synctest.Test(t, func(t *testing.T) {
+		var down atomic.Bool
+		var calls atomic.Int32
+		down.Store(true)
+		transport := inMemory(func(w http.ResponseWriter, r *http.Request) {
+			calls.Add(1)
+			if down.Load() && r.URL.Query().Get("tenant") == "green" {
+				w.WriteHeader(http.StatusServiceUnavailable)
+			}
+		})
+		client := &http.Client{Transport: limit.Transport(limit.New(limit.Same(limit.Limits{Failures: 2, Cooldown: 200 * time.Millisecond})), transport)}
+		handler := sdk.Handle("ask", func(ctx context.Context, j sdk.Job[nothing]) sdk.Outcome[nothing] {
+			tenant := j.Headers["tenant"]
+			r, err := http.NewRequestWithContext(limit.ForTenant(ctx, tenant), http.MethodGet, "http://bank.invalid?tenant="+tenant, nil)
+			if err != nil {
+				return sdk.Fatal[nothing](err)
+			}
+			response, err := client.Do(r)
+			if err != nil {
+				return sdk.NotSent[nothing](err)
+			}
+			_ = response.Body.Close() // it is empty
+			if response.StatusCode != http.StatusOK {
+				return sdk.NotSent[nothing](errors.New(response.Status))
+			}
+			return sdk.Done(nothing{})
+		}, sdk.MaxJobs(1), sdk.RetryBackoff(sdk.Backoff{Min: time.Millisecond, Max: 2 * time.Millisecond, Factor: 1}))
+		g, gatewayClient := sdktest.NewGateway(t)
+		sdktest.Run(t, gatewayClient, handler)
 
-	green := g.Add(&gatewaypb.ActivatedJob{Type: "ask", CustomHeaders: `{"tenant":"green"}`, Retries: 10})
-	time.Sleep(700 * time.Millisecond) // two calls open it, then three or four probes
-	if end := g.End(green); end.Retries < 3 || end.State != "waiting" {
-		t.Errorf("%+v, want it waiting with most of its ten retries", end)
-	}
-	if n := calls.Load(); n > 7 {
-		t.Errorf("%d calls of a target whose breaker is open", n)
-	}
-	if end := g.Await(t, g.Add(&gatewaypb.ActivatedJob{Type: "ask", CustomHeaders: `{"tenant":"blue"}`}), "completed", "incident"); end.State != "completed" || end.Retries != 3 {
-		t.Errorf("the other tenant's job is %+v", end)
-	}
-	down.Store(false)
-	if end := g.Await(t, green, "completed", "incident"); end.State != "completed" {
-		t.Errorf("%+v once the target is up", end)
-	}
+		green := g.Add(&gatewaypb.ActivatedJob{Type: "ask", CustomHeaders: `{"tenant":"green"}`, Retries: 10})
+		time.Sleep(700 * time.Millisecond) // two calls open it, then three or four probes
+		if end := g.End(green); end.Retries < 3 || end.State != "waiting" {
+			t.Errorf("%+v, want it waiting with most of its ten retries", end)
+		}
+		if n := calls.Load(); n > 7 {
+			t.Errorf("%d calls of a target whose breaker is open", n)
+		}
+		if end := g.Await(t, g.Add(&gatewaypb.ActivatedJob{Type: "ask", CustomHeaders: `{"tenant":"blue"}`}), "completed", "incident"); end.State != "completed" || end.Retries != 3 {
+			t.Errorf("the other tenant's job is %+v", end)
+		}
+		down.Store(false)
+		if end := g.Await(t, green, "completed", "incident"); end.State != "completed" {
+			t.Errorf("%+v once the target is up", end)
+		}
+	})
 }
 
 // Were every call to wait for its turn, a job that needs more calls than the burst would begin again for ever.
@@ -128,4 +126,13 @@ func TestPatientRequestsWaitForTheirTurn(t *testing.T) {
 			t.Errorf("a turn that is far away: %v after %v", err, took)
 		}
 	})
+}
+
+// inMemory serves requests without a socket, so that a test can run on a fake clock.
+type inMemory http.HandlerFunc
+
+func (serve inMemory) RoundTrip(r *http.Request) (*http.Response, error) {
+	w := httptest.NewRecorder()
+	serve(w, r)
+	return w.Result(), nil
 }

@@ -12,17 +12,15 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
-
-	"go.uber.org/goleak"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/serve"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 type in struct {
 	Token string `json:"token" secret:"true"`
@@ -91,14 +89,12 @@ func TestAConnectorsProgram(t *testing.T) {
 			t.Errorf("%s: %+v", reference, end)
 		}
 	}
-	address := regexp.MustCompile(`address=(\S+)`).FindStringSubmatch(printed.String())
+	address := regexp.MustCompile(`address=(\S+)`).FindStringSubmatch(testkit.Contains(t, "address=", printed.String))
 	if address == nil {
 		t.Fatalf("no address in %s", printed.String())
 	}
 	for path, want := range map[string]string{"/health": `"name":"nothing","status":"UP"`, "/metrics": `payhub_connector_job_duration_seconds_count{outcome="done",type="measure"}`} {
-		if body := get(t, "http://"+address[1]+path); !strings.Contains(body, want) {
-			t.Errorf("%s answers %s", path, body)
-		}
+		testkit.Contains(t, want, func() string { return get(t, "http://"+address[1]+path) }) // a job is counted after its report
 	}
 	stop()
 	if err := <-ended; err != nil {
@@ -112,21 +108,16 @@ func TestAConnectorsProgram(t *testing.T) {
 func get(t *testing.T, url string) string {
 	t.Helper()
 	defer http.DefaultClient.CloseIdleConnections()
-	var last error
-	for range 100 {
+	var body []byte
+	testkit.Succeeds(t, url, func() error {
 		response, err := http.Get(url)
-		if err == nil {
-			body, err := io.ReadAll(response.Body)
-			if closed := errors.Join(err, response.Body.Close()); closed != nil {
-				t.Fatal(closed)
-			}
-			return string(body)
+		if err != nil {
+			return err
 		}
-		last = err
-		time.Sleep(20 * time.Millisecond)
-	}
-	t.Fatal(last)
-	return ""
+		body, err = io.ReadAll(response.Body)
+		return errors.Join(err, response.Body.Close())
+	})
+	return string(body)
 }
 
 func TestDescribeWritesTemplateAndPage(t *testing.T) {
