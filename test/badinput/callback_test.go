@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/signature"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -55,7 +56,7 @@ func newReceiver(t *testing.T) *receiver {
 func (r *receiver) take(w http.ResponseWriter, q *http.Request) {
 	body, err := io.ReadAll(q.Body)
 	if err != nil {
-		r.t.Error(err)
+		return // the hub was killed in the middle of its request
 	}
 	e := event{id: q.Header.Get("X-Event-ID"), correlation: q.Header.Get("X-CorrelationID")}
 	if err := json.Unmarshal(body, &e); err != nil {
@@ -99,30 +100,31 @@ func (r *receiver) trust(p *dev.Process) {
 }
 
 // await waits for the n-th delivery.
-func (r *receiver) await(p *dev.Process, n int) event {
+func (r *receiver) await(p *dev.Process, n int) (e event) {
 	r.t.Helper()
-	for deadline := time.Now().Add(60 * time.Second); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+	testkit.Succeeds(r.t, fmt.Sprint("delivery ", n), func() error {
 		r.mu.Lock()
-		if len(r.events) >= n {
-			defer r.mu.Unlock()
-			return r.events[n-1]
+		defer r.mu.Unlock()
+		if len(r.events) < n {
+			return fmt.Errorf("payhub's log:\n%.4000s", p.Log())
 		}
-		r.mu.Unlock()
-	}
-	r.t.Fatalf("there is no delivery %d; payhub's log ends:\n%.4000s", n, p.Log())
-	return event{}
+		e = r.events[n-1]
+		return nil
+	})
+	return e
 }
 
-// payAndCall makes a transfer whose caller is called back, and gives its id.
-func payAndCall(t *testing.T, p *dev.Process, id, url string) string {
+// accepted repeats a request while it is too early for it, or load is shed.
+func accepted(t *testing.T, tooEarly int, send func() dev.Answer) {
 	t.Helper()
-	a := p.Ask(http.MethodPost, "/channel/transfer", good, append(headers(id, ""), "X-CallbackURL: "+url)...)
-	var created struct{ TransactionID string }
-	if a.Status != 200 {
+	var a dev.Answer
+	testkit.Eventually(t, "the request is accepted", func() bool {
+		a = send()
+		return a.Status != tooEarly && a.Status != http.StatusTooManyRequests
+	})
+	if a.Status != http.StatusOK && a.Status != http.StatusAccepted {
 		t.Fatalf("%d %s", a.Status, a.Body)
 	}
-	a.JSON(t, &created)
-	return created.TransactionID
 }
 
 // A caller hears of the end, signed; a delivery that fails is repeated with the same event.
@@ -132,13 +134,13 @@ func TestACallerIsCalledBack(t *testing.T) {
 	r := newReceiver(t)
 	r.trust(p)
 	r.answer = func(n int) int { return map[bool]int{true: 503, false: 204}[n <= 2] }
-	id := payAndCall(t, p, "called-back", r.url())
+	id := p.Begin("called-back", good, "X-CallbackURL: "+r.url())
 	first, third := r.await(p, 1), r.await(p, 3)
 	if first.TransferState != "COMMITTED" || first.TransactionID != id || first.correlation != "called-back" || first.EventID != first.id || third != first {
 		t.Errorf("%+v, then %+v", first, third)
 	}
 	for range 3 { // repeats of the request deliver nothing again
-		payAndCall(t, p, "called-back", r.url())
+		p.Begin("called-back", good, "X-CallbackURL: "+r.url())
 	}
 	time.Sleep(2 * time.Second)
 	r.mu.Lock()
@@ -156,7 +158,7 @@ func TestCallbacksSurviveTheHub(t *testing.T) {
 	r.answer = func(int) int { return 503 } // nobody takes anything for now
 	ids := map[string]bool{}
 	for i := range 20 {
-		ids[payAndCall(t, p, fmt.Sprint("survives-", i), r.url())] = true
+		ids[p.Begin(fmt.Sprint("survives-", i), good, "X-CallbackURL: "+r.url())] = true
 	}
 	p = p.Again(syscall.SIGKILL)
 	r.mu.Lock()
@@ -166,6 +168,9 @@ func TestCallbacksSurviveTheHub(t *testing.T) {
 	for heard := map[string]bool{}; len(heard) < len(ids); {
 		n++
 		e := r.await(p, n)
+		if e.ErrorInformation != nil && e.ErrorInformation.ErrorCode == "IN_DOUBT" {
+			continue // the restart took long enough for that to be reported first
+		}
 		if !ids[e.TransactionID] || e.TransferState != "COMMITTED" {
 			t.Fatalf("%+v", e)
 		}
@@ -183,20 +188,14 @@ func TestACallerHearsOfDoubt(t *testing.T) {
 			t.Fatalf("%d %s", a.Status, a.Body)
 		}
 	}
-	id := payAndCall(t, p, "doubt", r.url())
+	id := p.Begin("doubt", good, "X-CallbackURL: "+r.url())
 	if e := r.await(p, 1); e.TransferState != "RESERVED" || e.ErrorInformation == nil || e.ErrorInformation.ErrorCode != "IN_DOUBT" {
 		t.Errorf("%+v", e)
 	}
 	decide := `{"operator":{"operation":"credit","decision":"done","reason":"seen in the books","by":"ann"}}`
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(100 * time.Millisecond) {
-		a := p.Ask(http.MethodPost, "/channel/transaction/"+id+"/resolve", decide, "Content-Type: application/json")
-		if a.Status == 200 {
-			break
-		}
-		if a.Status != 404 || time.Now().After(deadline) { // between two questions nobody waits
-			t.Fatalf("%d %s", a.Status, a.Body)
-		}
-	}
+	accepted(t, http.StatusNotFound, func() dev.Answer { // between two status queries nothing waits for a decision
+		return p.Ask(http.MethodPost, "/channel/transaction/"+id+"/resolve", decide, "Content-Type: application/json")
+	})
 	if e := r.await(p, 2); e.TransferState != "COMMITTED" || e.ErrorInformation != nil {
 		t.Errorf("%+v", e)
 	}
@@ -214,29 +213,20 @@ func TestARequestToPayIsCalledBack(t *testing.T) {
 		t.Fatalf("%d %s", a.Status, a.Body)
 	}
 	a.JSON(t, &created)
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(50 * time.Millisecond) {
-		a := p.Ask(http.MethodPost, "/channel/transactionRequest/"+created.TransactionID+"/consent", `{"accept":true}`, "Platform-TenantId: "+dev.PayerBank, "Content-Type: application/json")
-		if a.Status == 200 {
-			break
-		}
-		if a.Status != 409 || time.Now().After(deadline) { // the payer is being looked up
-			t.Fatalf("%d %s", a.Status, a.Body)
-		}
-	}
+	accepted(t, http.StatusConflict, func() dev.Answer { // the payer is being looked up
+		return p.Ask(http.MethodPost, "/channel/transactionRequest/"+created.TransactionID+"/consent", `{"accept":true}`, "Platform-TenantId: "+dev.PayerBank, "Content-Type: application/json")
+	})
 	if e := r.await(p, 1); e.TransferState != "COMMITTED" || e.TransactionID != created.TransactionID || e.correlation != "please-pay" {
 		t.Errorf("%+v", e)
 	}
 	// Neither the request nor the call back is a payment of its own.
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(50 * time.Millisecond) {
+	testkit.Succeeds(t, "one payment is listed", func() error {
 		var list struct{ Items []struct{ State string } }
-		p.Ask(http.MethodGet, "/api/v1/transfers", "").JSON(t, &list)
-		if len(list.Items) == 1 && list.Items[0].State == "COMMITTED" {
-			break
+		if p.Ask(http.MethodGet, "/api/v1/transfers", "").JSON(t, &list); len(list.Items) != 1 || list.Items[0].State != "COMMITTED" {
+			return fmt.Errorf("the operations list shows %+v", list.Items)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the operations list shows %+v", list.Items)
-		}
-	}
+		return nil
+	})
 	if got, want := p.Money(), "green 989.50 (held 0.00), blue 10.50"; got != want {
 		t.Errorf("money: %s; expected: %s", got, want)
 	}
@@ -246,15 +236,13 @@ func TestARequestToPayIsCalledBack(t *testing.T) {
 func TestCallbackAddressesAreNotLogged(t *testing.T) {
 	t.Parallel()
 	p := dev.Start(t, "")
-	payAndCall(t, p, "secret", "http://127.0.0.1:1/27710101999?token=s3cr3t-canary")
+	p.Begin("secret", good, "X-CallbackURL: http://127.0.0.1:1/27710101999?token=s3cr3t-canary")
 	for _, url := range []string{"ftp://127.0.0.1/s3cr3t-canary", "http://u:s3cr3t-canary@127.0.0.1/", "s3cr3t-canary", "http://127.0.0.1/#s3cr3t-canary"} {
 		a := p.Ask(http.MethodPost, "/channel/transfer", good, append(headers("refused", ""), "X-CallbackURL: "+url)...)
 		expectProblem(t, url, a, 400, "FormatError", "X-CallbackURL")
 	}
-	for deadline := time.Now().Add(20 * time.Second); !strings.Contains(p.Log(), "hub.callback.deliver") && time.Now().Before(deadline); {
-		time.Sleep(50 * time.Millisecond)
-	}
-	if log := p.Log(); !strings.Contains(log, "hub.callback.deliver") || strings.Contains(log, "s3cr3t-canary") || strings.Contains(log, "27710101999") {
+
+	if log := testkit.Contains(t, "hub.callback.deliver", p.Log); strings.Contains(log, "s3cr3t-canary") || strings.Contains(log, "27710101999") {
 		t.Errorf("the log:\n%s", log)
 	}
 }

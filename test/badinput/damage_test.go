@@ -2,6 +2,7 @@ package badinput_test
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -138,7 +139,11 @@ func lastWritten(t *testing.T, data string) (file string, content []byte, end in
 			t.Fatal(err)
 		}
 		if used := len(bytes.TrimRight(text, "\x00")); used > 0 {
-			file, content, end = segment, text, (used+7)&^7
+			file, content = segment, text
+			for end = 0; end < used; { // by frames, because the last one may end in zeros
+				const header, lengthAt = 32, 24
+				end += (header + int(binary.LittleEndian.Uint32(text[end+lengthAt:])) + 7) &^ 7
+			}
 		}
 	}
 	return file, content, end

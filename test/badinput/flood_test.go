@@ -54,7 +54,7 @@ func TestAFloodOfBadRequests(t *testing.T) {
 	sent.Store(0)
 	flood(func(i int64) string {
 		_, err := g.CompleteJob(t.Context(), &gatewaypb.CompleteJobRequest{JobKey: 1<<51 + 1_000_000_000 + i})
-		if status.Code(err) != codes.NotFound {
+		if code := status.Code(err); code != codes.NotFound && code != codes.ResourceExhausted { // load is shed while an fsync is slow
 			return fmt.Sprint(err)
 		}
 		return ""

@@ -1,6 +1,7 @@
 package badinput_test
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -39,11 +40,20 @@ func TestAFullDisk(t *testing.T) {
 	if a := p.Ask(http.MethodPut, "/sim/faults", `{"faults":[{"kind":"stall","target":"greenbank/hold","count":1,"delay":"4s"}]}`); a.Status != http.StatusOK {
 		t.Fatalf("the fault is refused: %d %s", a.Status, a.Body)
 	}
-	onItsWay, began := p.Begin("on its way", good), time.Now()
+	began := time.Now() // not later than the stall begins
+	onItsWay := p.Begin("on its way", good)
 	taken["on its way"] = true
 
 	filler := fill(t, disk, fullFree)
-	await(t, "a transfer is refused", func() bool { return !taken.post(p, fmt.Sprint("probe-", len(taken))) })
+	await(t, "a transfer is refused", func() bool {
+		time.Sleep(50 * time.Millisecond) // the disk is checked once a second, and the payer can afford only 95 probes
+		id := fmt.Sprint("probe-", len(taken))
+		a := p.Post(id, good)
+		if a.Status == http.StatusOK {
+			taken[id] = true
+		}
+		return strings.Contains(a.Body, "disk is full")
+	})
 	inTime := time.Since(began) < 4*time.Second // the answer to the hold comes to a full disk
 	for i := range 20 {
 		a := p.Post(fmt.Sprint("refused-", i), good)
@@ -90,11 +100,10 @@ type tally map[string]bool
 // post sends a transfer, and says whether it was acknowledged.
 func (y tally) post(p *dev.Process, id string) bool {
 	a, err := p.Try(http.MethodPost, "/channel/transfer", good, headers(id, "")...)
-	if err != nil || a.Status != http.StatusOK {
-		return false
+	if err == nil && (a.Status == http.StatusOK || a.Status >= 500) || err != nil && !errors.Is(err, syscall.ECONNREFUSED) {
+		y[id] = true // an unknown outcome counts: expect repeats the request
 	}
-	y[id] = true
-	return true
+	return err == nil && a.Status == http.StatusOK
 }
 
 // expect checks that each acknowledged transfer is there once and went through, and that nothing else moved money.

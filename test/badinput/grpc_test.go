@@ -180,7 +180,7 @@ func TestAMessageOfTheLargestSize(t *testing.T) {
 	if _, err := g.CreateProcessInstance(ctx, &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: "work", Version: -1, Variables: string(large)}); err != nil {
 		t.Fatalf("3 MiB of variables: %v", err)
 	}
-	stream, err := g.ActivateJobs(ctx, &gatewaypb.ActivateJobsRequest{Type: "work", Timeout: 60_000, MaxJobsToActivate: 5, RequestTimeout: 10_000})
+	stream, err := g.ActivateJobs(ctx, &gatewaypb.ActivateJobsRequest{Type: "work", Timeout: 60_000, MaxJobsToActivate: 5, RequestTimeout: 50_000})
 	if err != nil {
 		t.Fatal(err)
 	}

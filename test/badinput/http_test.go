@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -103,7 +104,7 @@ func expectClosed(t *testing.T, address, text string) {
 		return
 	}
 	defer conn.Close()
-	if err := conn.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
+	if err := conn.SetDeadline(time.Now().Add(testkit.Timeout)); err != nil {
 		t.Error(err)
 	}
 	_, _ = io.WriteString(conn, text) // it may close before it has read all

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/signature"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -60,15 +61,21 @@ func TestForgedAndReplayedSignatures(t *testing.T) {
 	if a := p.Ask(http.MethodGet, "/channel/txnState/signed-1", "", "Platform-TenantId: "+dev.PayerBank); a.Status != http.StatusNotFound {
 		t.Errorf("something was started: %d %s", a.Status, a.Body)
 	}
+	send := func() (a dev.Answer) {
+		testkit.Eventually(t, "the transfer is admitted", func() bool {
+			a = p.Ask(http.MethodPost, "/channel/transfer", good, genuine...)
+			return a.Status != http.StatusTooManyRequests
+		})
+		return a
+	}
 	for i := range 5 {
-		a := p.Ask(http.MethodPost, "/channel/transfer", good, genuine...)
+		a := send()
 		if a.Status != 200 || (a.Header.Get("X-Idempotency-Replayed") == "true") != (i > 0) {
 			t.Errorf("sent %d times: %d %s %v", i+1, a.Status, a.Body, a.Header)
 		}
 	}
-	a := p.Ask(http.MethodPost, "/channel/transfer", good, genuine...)
 	var created struct{ TransactionID string }
-	a.JSON(t, &created)
+	send().JSON(t, &created)
 	if end, _ := p.AwaitEnd(created.TransactionID); end.TransferState != "COMMITTED" {
 		t.Errorf("%+v", end)
 	}

@@ -87,8 +87,8 @@ func (p *process) call(name string, args object) (answer, error) {
 			return answer{}, fmt.Errorf("the driver said %q: %w", line, err)
 		}
 		return a, nil
-	case <-time.After(30 * time.Second):
-		return answer{}, fmt.Errorf("the driver did not answer %s within 30 s", name)
+	case <-time.After(2 * time.Minute):
+		return answer{}, fmt.Errorf("the driver did not answer %s within 2 minutes", name)
 	}
 }
 

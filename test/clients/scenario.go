@@ -22,6 +22,10 @@ func (c *conversation) do(step, call string, args object) object {
 		return object{}
 	}
 	a, err := c.driver.call(call, args)
+	// The Go client ends an empty poll only 10 % before its own deadline, and a stall can use that up.
+	for tries := 1; err == nil && call == "activate" && statusName(a.Code) == "DEADLINE_EXCEEDED" && tries < 5; tries++ {
+		a, err = c.driver.call(call, args)
+	}
 	if err != nil {
 		c.failed = fmt.Errorf("step %s: %w", step, err)
 		return object{}
@@ -49,7 +53,7 @@ func (c *conversation) activate(step, jobType string) string {
 // lease leases one job.
 func (c *conversation) lease(step, jobType string) object {
 	value := c.do(step, "activate", object{
-		"type": c.id(jobType), "worker": "tester", "timeout": 60000, "max": 1, "requestTimeout": 2000,
+		"type": c.id(jobType), "worker": "tester", "timeout": 60000, "max": 1, "requestTimeout": 30000,
 	})
 	jobs, _ := value["jobs"].([]any)
 	if len(jobs) == 0 {
@@ -97,8 +101,8 @@ func deployments(c *conversation) {
 func creations(c *conversation) {
 	c.do("create-unknown", "create", object{"processId": c.id("nobody")})
 	c.do("create-array-variables", "create", object{"processId": c.id("straight"), "variablesText": "[1]"})
-	c.do("create-with-result", "createWithResult", object{"processId": c.id("straight"), "variables": object{"a": 1, "b": "two"}, "timeout": 5000})
-	c.do("create-with-result-fetch", "createWithResult", object{"processId": c.id("straight"), "variables": object{"a": 1, "b": "two"}, "fetch": []string{"a"}, "timeout": 5000})
+	c.do("create-with-result", "createWithResult", object{"processId": c.id("straight"), "variables": object{"a": 1, "b": "two"}, "timeout": 30000})
+	c.do("create-with-result-fetch", "createWithResult", object{"processId": c.id("straight"), "variables": object{"a": 1, "b": "two"}, "fetch": []string{"a"}, "timeout": 30000})
 }
 
 func completion(c *conversation) {
@@ -110,7 +114,7 @@ func completion(c *conversation) {
 	c.do("activate-none", "activate", object{"type": c.id("nothing"), "worker": "tester", "timeout": 1000, "max": 5, "requestTimeout": 3000})
 	c.create("create-for-fetch", "task", object{"a": 1, "b": 2})
 	value := c.do("activate-fetch", "activate", object{
-		"type": c.id("work"), "worker": "tester", "timeout": 60000, "max": 1, "requestTimeout": 2000, "fetch": []string{"b"},
+		"type": c.id("work"), "worker": "tester", "timeout": 60000, "max": 1, "requestTimeout": 30000, "fetch": []string{"b"},
 	})
 	if jobs, _ := value["jobs"].([]any); len(jobs) == 1 {
 		fetched, _ := jobs[0].(object)

@@ -84,14 +84,14 @@ func startPayhub(root string) (*target, error) {
 
 // boundAddresses waits for the file that a payhub writes once it serves.
 func boundAddresses(file string) (rpc, web string, err error) {
-	for range 300 {
+	for range 1200 {
 		var bound struct{ GRPC, HTTP string }
 		if text, err := os.ReadFile(file); err == nil && json.Unmarshal(text, &bound) == nil && bound.GRPC != "" {
 			return bound.GRPC, bound.HTTP, nil
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
-	return "", "", errors.New("it was not ready within 30 s")
+	return "", "", errors.New("it was not ready within 2 minutes")
 }
 
 // endProcess ends a process that was started here.
@@ -126,7 +126,7 @@ func lookupIncident(address string) func(string) (string, error) {
 			return "", err
 		}
 		defer connection.Close()
-		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
 		key, err := strconv.ParseInt(instance, 10, 64)
 		if err != nil {

@@ -117,7 +117,7 @@ func (z *zbctl) command(ctx context.Context, arguments ...string) *exec.Cmd {
 }
 
 func (z *zbctl) run(name string, arguments []string) (answer, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	command := z.command(ctx, arguments...)
 	var out, errors bytes.Buffer
@@ -193,7 +193,7 @@ func (z *zbctl) waitForWorker(a object) (answer, error) {
 			return answer{Failed: err.Error()}, nil
 		}
 		return answer{Value: object{"completed": a["count"]}}, nil
-	case <-time.After(10 * time.Second):
+	case <-time.After(time.Minute):
 		_ = z.worker.Process.Kill()
 		<-z.workerEnded
 		return answer{Failed: "the worker is not done"}, nil

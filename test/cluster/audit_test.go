@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 
@@ -22,10 +23,21 @@ func (g *group) command(args ...string) (string, error) {
 	return string(out), err
 }
 
-// exportOn creates a record and waits until the leader has written to its audit folder.
+// succeeds repeats a command until it succeeds, as an operator does during a leader change.
+func (g *group) succeeds(args ...string) {
+	g.t.Helper()
+	testkit.Succeeds(g.t, strings.Join(args, " "), func() error {
+		if out, err := g.command(args...); err != nil {
+			return fmt.Errorf("%w: %s", err, out)
+		}
+		return nil
+	})
+}
+
+// exportOn creates a record and waits until an audit folder has grown. Leadership may move meanwhile.
 func (g *group) exportOn(leader *fleet.Node) {
 	size := func() (total int64) {
-		files, _ := filepath.Glob(filepath.Join(leader.Folder, "audit", "*", "*.jsonl")) // the pattern is valid
+		files, _ := filepath.Glob(filepath.Join(g.Folder, "*", "audit", "*", "*.jsonl")) // the pattern is valid
 		for _, file := range files {
 			if about, err := os.Stat(file); err == nil {
 				total += about.Size()
@@ -73,20 +85,17 @@ func TestTheAuditStreamVerifiesAcrossLeadersAndShowsGaps(t *testing.T) {
 				return err
 			})
 			g.must(leader.Terminate())
-			_, _ = leader.Ended(patience) // its exit code does not matter here
+
 			g.waitFor(time.Minute, "another node leads", func() (err error) { leader, err = g.Leader(t.Context(), 1, g.Running()...); return err })
 			g.exportOn(leader)
 
 			keys, err := g.command("audit", "key", "--data", leader.Data())
 			g.must(err)
 			verify = append(verify, "--public-key", keys, "--management-address", leader.Management)
-			if out, err := g.command(verify...); err != nil {
-				t.Fatalf("after a leader change: %v\n%s", err, out)
-			}
+			g.succeeds(verify...)
 			for _, action := range []string{"disable", "enable"} {
 				g.instanceOn(leader.ID, 1)
-				_, err := g.command("exporter", action, "file", "--management-address", leader.Management)
-				g.must(err)
+				g.succeeds("exporter", action, "file", "--management-address", leader.Management)
 			}
 			g.exportOn(leader)
 			g.waitFor(time.Minute, "verify reports the gap", func() error {

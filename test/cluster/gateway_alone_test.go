@@ -3,13 +3,13 @@ package cluster
 import (
 	"fmt"
 	"net"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 
@@ -43,9 +43,12 @@ func TestAGatewayAlone(t *testing.T) {
 	last := len(g.members) - 1
 	g.must(g.StartThese(t.Context(), gateway))
 	g.whole()
-	if answer, err := g.topology(last); err != nil || len(answer.GetBrokers()) != 3 || answer.GetClusterSize() != 3 {
-		t.Errorf("the gateway says: %v, %v", answer, err)
-	}
+	testkit.Succeeds(t, "the gateway lists the nodes and not itself", func() error {
+		if answer, err := g.topology(last); err != nil || len(answer.GetBrokers()) != 3 || answer.GetClusterSize() != 3 {
+			return fmt.Errorf("%v, %v", answer, err)
+		}
+		return nil
+	})
 	g.operatedAt(gateway)
 	l := &ledger{jobs: map[int64][]got{}}
 	g.worker(last, "cluster.work", l)
@@ -72,10 +75,10 @@ func (g *group) operatedAt(gateway *fleet.Node) {
 		{"exporter list", "EXPORTER"},
 		{"backup list", "backup.store"},
 	} {
-		out, _ := exec.CommandContext(g.t.Context(), g.Binary, append(strings.Fields(c.command), "--management-address", gateway.Management)...).CombinedOutput()
-		if !strings.Contains(string(out), c.want) {
-			g.t.Errorf("payhub %s at a gateway alone says %q, want %q", c.command, out, c.want)
-		}
+		testkit.Contains(g.t, c.want, func() string {
+			out, _ := g.command(append(strings.Fields(c.command), "--management-address", gateway.Management)...)
+			return out
+		})
 	}
 }
 
@@ -92,8 +95,6 @@ func (g *group) refusals(authority *certificatetest.Authority) {
 	g.must(stranger.Launch())
 	g.waitLog(stranger, "payhub is not ready yet", "has answered this gateway")
 	for _, n := range g.members[:3] {
-		if _, err := g.topology(n.ID); err != nil {
-			g.t.Error(fmt.Errorf("node %d: %w", n.ID, err))
-		}
+		testkit.Succeeds(g.t, "the nodes still serve", func() error { return g.knows(n.ID) })
 	}
 }

@@ -23,6 +23,7 @@ import (
 
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 
@@ -85,7 +86,7 @@ func get(security *tls.Config, address, path string) (string, error) {
 	if security == nil {
 		scheme = "http://"
 	}
-	response, err := (&http.Client{Transport: transport, Timeout: 5 * time.Second}).Get(scheme + address + path)
+	response, err := (&http.Client{Transport: transport, Timeout: testkit.Timeout}).Get(scheme + address + path)
 	if err != nil {
 		return "", err
 	}
@@ -177,7 +178,7 @@ func (s *secured) whoMayCall(t *testing.T) {
 
 // whoMayAct asks for what operators do beside the operations API, with a certificate that operations.operators does not name.
 func (s *secured) whoMayAct(t *testing.T) {
-	caller := &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{TLSClientConfig: clientOf(t, s.callerPair, s.clients), DisableKeepAlives: true}}
+	caller := &http.Client{Timeout: testkit.Timeout, Transport: &http.Transport{TLSClientConfig: clientOf(t, s.callerPair, s.clients), DisableKeepAlives: true}}
 	for _, path := range []string{"/api/v1/inbox/1/dismiss", "/channel/transaction/1/resolve", "/channel/job/resolve", "/channel/workflow/resolve", "/channel/workflow/1/cancel"} {
 		answer, err := caller.Post("https://"+s.members[0].HTTP+path, "application/json", strings.NewReader(`{"by":"ada","note":"x"}`))
 		if err != nil {
@@ -218,10 +219,13 @@ func (s *secured) commands(t *testing.T) {
 		{"HTTP", "TRANSFER", 1, nil, append([]string{"transfer", "show", "none", "--tenant", "greenbank", "--http-address", n.HTTP}, flags...)},
 		{"HTTP without", "name --cert, --key and --ca", 1, nil, []string{"transfer", "show", "none", "--tenant", "greenbank", "--http-address", n.HTTP}},
 	} {
-		said, code := s.run(t, c.env, c.args...)
-		if code != c.code || !strings.Contains(strings.ToUpper(said), strings.ToUpper(c.says)) {
-			t.Errorf("%s: exit code %d, not %d: %q does not say %q", c.name, code, c.code, said, c.says)
-		}
+		testkit.Succeeds(t, c.name, func() error { // a command may meet a leader change
+			said, code := s.run(t, c.env, c.args...)
+			if code != c.code || !strings.Contains(strings.ToUpper(said), strings.ToUpper(c.says)) {
+				return fmt.Errorf("exit code %d, not %d: %q does not say %q", code, c.code, said, c.says)
+			}
+			return nil
+		})
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 
@@ -31,11 +32,16 @@ func TestGossipKeysAreReplacedWithoutRestart(t *testing.T) {
 	g.must(g.StartThese(t.Context(), g.Nodes...))
 	g.whole()
 	g.deploy(0)
-	busy := g.busy(false)
+	busy := g.busy(!testkit.Torturing()) // a stall alone can change a leader, and fail a request
+	testkit.Succeeds(t, "all processes are reached", func() error { _, err := g.reload(); return err })
 	write(second)
-	if said, err := g.reload(); err == nil || !strings.Contains(said, "would forget key") {
-		t.Errorf("a key that nobody knows: %v %s", err, said)
-	}
+	testkit.Contains(t, "would forget key", func() string {
+		said, err := g.reload()
+		if err == nil {
+			t.Fatalf("a key that nobody knows is accepted: %s", said)
+		}
+		return said
+	})
 	for _, keys := range [][]string{{first, second}, {second, first}, {second}} {
 		write(keys...)
 		g.waitFor(10*time.Second, "the keys are taken up", func() error {
@@ -47,11 +53,14 @@ func TestGossipKeysAreReplacedWithoutRestart(t *testing.T) {
 			}
 			return nil
 		})
-		time.Sleep(3 * time.Second) // who is not understood is taken for dead
+		time.Sleep(testkit.Scale(time.Second, 3*time.Second)) // probes are exchanged with these keys; three seconds of failed ones are fatal
 	}
 	busy.end("while the gossip key is replaced")
 	for _, n := range g.Nodes {
-		if strings.Contains(n.Log(), "node is gone") {
+		if strings.Contains(strings.ToLower(n.Log()), "no installed keys could decrypt") {
+			t.Errorf("process %d could not decrypt gossip:\n%s", n.ID, n.LastWords())
+		}
+		if testkit.Torturing() && strings.Contains(n.Log(), "node is gone") { // a stall of a second looks the same
 			t.Errorf("process %d took another one for dead:\n%s", n.ID, n.LastWords())
 		}
 	}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 
@@ -130,7 +131,7 @@ func (g *group) payOnce(member int, id string) (key int64, err error) {
 	once := sdk.Once{OnceKey: sdk.OnceKey{Tenant: "t", API: "pay", Key: id}, BodyHash: []byte{1}, ProcessID: "work", Variables: map[string]any{
 		"transactionId": id, "amount": map[string]string{"amount": "1.00", "currency": "EUR"},
 	}}
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); member++ {
+	for end := time.Now().Add(testkit.Timeout); time.Now().Before(end); member++ {
 		ctx, cancel := context.WithTimeout(g.t.Context(), time.Second)
 		i, _, failed := g.clients[member%len(g.clients)].CreateOnce(ctx, once)
 		cancel()
@@ -167,8 +168,11 @@ func (g *group) freezeWriter(address string) (partition int, frozen *fleet.Node)
 func (g *group) listed(p *payers, on int, at *fleet.Node) time.Duration {
 	g.t.Helper()
 	before := p.newest(on)
+	key := before
 	return g.waitFor(20*time.Second, fmt.Sprintf("node %d lists a new payment on partition %d", at.ID, on), func() error {
-		key := p.newest(on)
+		if key == before { // keep to one payment: a lagging store never has the newest
+			key = p.newest(on)
+		}
 		if key == before {
 			return errors.New("none was made")
 		}
@@ -180,7 +184,7 @@ func (g *group) listed(p *payers, on int, at *fleet.Node) time.Duration {
 // query sends a request to a node, and reads its answer.
 func query(n *fleet.Node, what, body string, into any) error {
 	method, path, _ := strings.Cut(what, " ")
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), testkit.Timeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, method, "http://"+n.HTTP+path, strings.NewReader(body))
 	if err != nil {

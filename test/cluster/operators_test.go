@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // TestWhoSeesPayments asks a node with certificates: its operator sees what happened, over every API. Somebody who may call it, as shops
@@ -68,7 +69,7 @@ func (g *group) send(security *tls.Config, request, body string) answered {
 	r, err := http.NewRequestWithContext(g.t.Context(), method, "https://"+g.members[0].HTTP+path, strings.NewReader(body))
 	g.must(err)
 	r.Header.Set("Content-Type", "application/json")
-	client := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{TLSClientConfig: security, DisableKeepAlives: true}}
+	client := &http.Client{Timeout: testkit.Timeout, Transport: &http.Transport{TLSClientConfig: security, DisableKeepAlives: true}}
 	response, err := client.Do(r)
 	g.must(err)
 	defer response.Body.Close()

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // rotation replaces the certificates of all nodes and listeners, then both authorities, as docs/howto-secure-a-cluster.md says it,
@@ -44,13 +45,17 @@ func (s *secured) rotation(t *testing.T) {
 		t.Errorf("the connection that was open has another certificate, or none: %v", err)
 	}
 	caller := loopback(clients, t, "new caller")
-	fresh, err := ask(t, clientOf(t, caller, clients), n.GRPC)
-	if err != nil || fresh.SerialNumber.Cmp(before.SerialNumber) == 0 {
-		t.Errorf("a new connection does not get the new certificate: %v", err)
-	}
-	if _, err := ask(t, clientOf(t, s.callerPair, s.clients, clients), n.GRPC); err == nil {
-		t.Error("a certificate of the authority that was taken away is still let in")
-	}
+	testkit.Succeeds(t, "a new connection gets the new certificate", func() error {
+		fresh, err := ask(t, clientOf(t, caller, clients), n.GRPC)
+		if err == nil && fresh.SerialNumber.Cmp(before.SerialNumber) == 0 {
+			return errNotYet
+		}
+		return err
+	})
+	testkit.Eventually(t, "a certificate of the removed authority is rejected", func() bool {
+		_, err := ask(t, clientOf(t, s.callerPair, s.clients, clients), n.GRPC)
+		return err != nil
+	})
 	busy.end("while certificates and authorities are replaced")
 	// A node that starts again finds the others with the new certificates alone, and its own hub its gateway.
 	s.must(s.members[2].Terminate())

@@ -36,9 +36,9 @@ func TestInstancesOverPartitionsEnd(t *testing.T) {
 		if i%2 == 0 {
 			g.answer(i)
 		}
-		key, created := g.once(i%3, keys[i], i)
-		again, twice := g.once((i+1)%3, keys[i], i)
-		if again != key || twice || !created {
+		key, created, tries := g.once(i%3, keys[i], i)
+		again, twice, _ := g.once((i+1)%3, keys[i], i)
+		if again != key || twice || !created && tries == 1 { // an attempt without a response may have created it
 			t.Errorf("instance %d was started twice: %d (%v) and %d (%v)", i, key, created, again, twice)
 		}
 		started[i] = key
@@ -79,24 +79,24 @@ func (g *group) patiently(what string, call func(context.Context) error) {
 }
 
 // once starts an instance of the long way.
-func (g *group) once(member int, key sdk.OnceKey, i int) (instance int64, created bool) {
+func (g *group) once(member int, key sdk.OnceKey, i int) (instance int64, created bool, tries int) {
 	g.t.Helper()
 	g.patiently(key.Key, func(ctx context.Context) error {
 		a, fresh, err := g.clients[member].CreateOnce(ctx, sdk.Once{
 			OnceKey: key, BodyHash: []byte{byte(i)}, ProcessID: "long-way",
 			Variables: map[string]any{"key": key.Key, "pause": fmt.Sprintf("PT%.3fS", float64(i%10)/10)},
 		})
-		instance, created = a.Key, fresh
+		instance, created, tries = a.Key, fresh, tries+1
 		return err
 	})
-	return instance, created
+	return instance, created, tries
 }
 
 // answer publishes the message of an instance, at any node.
 func (g *group) answer(i int) {
 	g.t.Helper()
 	g.patiently("publish", func(ctx context.Context) error {
-		err := g.clients[(i/2)%3].Publish(ctx, sdk.Message{Name: "cluster-answer", CorrelationKey: fmt.Sprintf("i-%d", i), TimeToLive: time.Minute, ID: fmt.Sprint(i)})
+		err := g.clients[(i/2)%3].Publish(ctx, sdk.Message{Name: "cluster-answer", CorrelationKey: fmt.Sprintf("i-%d", i), TimeToLive: time.Hour, ID: fmt.Sprint(i)})
 		if status.Code(err) == codes.AlreadyExists { // of a try that got no answer
 			return nil
 		}

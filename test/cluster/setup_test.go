@@ -249,7 +249,7 @@ func (g *group) waitLog(n *fleet.Node, texts ...string) {
 func (g *group) refusesToStart(n *fleet.Node, texts ...string) {
 	g.t.Helper()
 	g.must(n.Launch())
-	ended, err := n.Ended(20 * time.Second)
+	ended, err := n.Ended(testkit.Timeout)
 	if !ended {
 		g.t.Errorf("process %d still runs:\n%s", n.ID, n.LastWords())
 		_ = n.Kill() // it is gone either way

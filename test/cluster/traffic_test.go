@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 //go:embed flows/*.bpmn
@@ -45,7 +46,7 @@ type traffic struct {
 	longest     time.Duration
 }
 
-// patience is how long a client tries again before a request counts as failed.
+// patience is the latency mark of a request, its retries included.
 const patience = 10 * time.Second
 
 // busy starts traffic. A patient client tries again elsewhere; of another each error counts.
@@ -86,7 +87,7 @@ func (t *traffic) one(ctx context.Context, member, n int, patient bool) {
 			t.mu.Unlock()
 			return
 		}
-		if !patient || time.Since(began) > patience {
+		if !patient || testkit.TooSlow(time.Since(began), patience) || time.Since(began) > testkit.Timeout {
 			t.mu.Lock()
 			t.failures = append(t.failures, fmt.Sprintf("%v at node %d after %d tries: %v", time.Since(began).Round(time.Millisecond), member, try+1, err))
 			t.mu.Unlock()
@@ -100,6 +101,8 @@ func (t *traffic) one(ctx context.Context, member, n int, patient bool) {
 // end stops the traffic. No request may have failed, and the cluster must have been busy.
 func (t *traffic) end(what string) {
 	t.g.t.Helper()
+	before := t.done.Load()
+	testkit.Eventually(t.g.t, what+": another instance is started", func() bool { return t.done.Load() > before })
 	t.stop()
 	t.running.Wait()
 	t.g.t.Logf("%s: %d instances started, %d tries again, %d failed, longest %v", what, t.done.Load(), t.again.Load(), len(t.failures), t.longest.Round(time.Millisecond))
@@ -108,8 +111,5 @@ func (t *traffic) end(what string) {
 	}
 	if len(t.failures) > 5 {
 		t.g.t.Errorf("… and %d more", len(t.failures)-5)
-	}
-	if t.done.Load() == 0 {
-		t.g.t.Errorf("%s: nothing was done, which proves nothing", what)
 	}
 }

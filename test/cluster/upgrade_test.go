@@ -14,6 +14,7 @@ import (
 
 	"github.com/payhub/payhub/engine/cluster/link"
 	"github.com/payhub/payhub/engine/dataformat"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // next is the version of the program that nodes are upgraded to: the same code with another name.
@@ -114,10 +115,10 @@ func TestNodesOfOtherVersions(t *testing.T) {
 	t.Run("another protocol", func(t *testing.T) {
 		// A header, as it is in every version: magic, version, kind, 0, length of the body.
 		hello := binary.BigEndian.AppendUint32(append(binary.BigEndian.AppendUint16([]byte("PHLN"), 2), 1, 0), 0)
-		c, err := net.DialTimeout("tcp", member.NodeToNode, time.Second)
+		c, err := net.Dial("tcp", member.NodeToNode)
 		g.must(err)
 		defer c.Close()
-		g.must(c.SetDeadline(time.Now().Add(10 * time.Second)))
+		g.must(c.SetDeadline(time.Now().Add(testkit.Timeout)))
 		_, err = c.Write(hello)
 		g.must(err)
 		answer, _ := io.ReadAll(c) // as much as came
@@ -126,7 +127,5 @@ func TestNodesOfOtherVersions(t *testing.T) {
 		}
 		g.waitLog(member, "upgrade one node after the other")
 	})
-	if err := g.knows(0); err != nil {
-		t.Error(fmt.Errorf("after that: %w", err))
-	}
+	g.whole()
 }

@@ -49,7 +49,7 @@ func (g *group) worker(member int, jobType string, l *ledger) {
 	handler := sdk.Handle(jobType, func(_ context.Context, job sdk.Job[payload]) sdk.Outcome[struct{}] {
 		l.note(got{member, job.ProcessInstanceKey, time.Now()})
 		return sdk.Done(struct{}{})
-	}, sdk.Lease(5*time.Second))
+	}, sdk.Lease(30*time.Second)) // longer than any stall: tests count deliveries
 	w := g.clients[member].NewWorker([]sdk.Handler{handler}, sdk.Name(fmt.Sprintf("worker at node %d", member)), sdk.Logger(slog.New(slog.DiscardHandler)),
 		sdk.Reconnect(sdk.Backoff{Min: 50 * time.Millisecond, Max: 200 * time.Millisecond, Factor: 2}))
 	ctx, stop := context.WithCancel(g.t.Context())
@@ -64,8 +64,8 @@ func partition(key int64) int { return int(key >> 51) }
 // instanceOn starts an instance of the flow work on a partition, at a member, and gives its key and when it was acknowledged.
 func (g *group) instanceOn(member, wanted int) (int64, time.Time) {
 	g.t.Helper()
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); {
-		ctx, cancel := context.WithTimeout(g.t.Context(), 2*time.Second)
+	for end := time.Now().Add(testkit.Timeout); time.Now().Before(end); {
+		ctx, cancel := context.WithTimeout(g.t.Context(), 10*time.Second)
 		i, err := g.clients[member].Create(ctx, "work", payload{"w"})
 		cancel()
 		if err == nil && partition(i.Key) == wanted {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 const lookup = `{"request":{"tenant":"greenbank","party":{"partyIdType":"MSISDN","partyIdentifier":"27000000000"},"currency":"USD"}}`
@@ -33,7 +34,7 @@ func TestBuiltInConnectorsRunAlone(t *testing.T) {
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- c.Wait() }()
-	end, err := gateway.Wait(key, 30*time.Second, "completed", "error", "incident")
+	end, err := gateway.Wait(key, testkit.Timeout, "completed", "error", "incident")
 	if err != nil || !strings.Contains(end.Variables, "PARTY_NOT_FOUND") {
 		t.Errorf("%v: the job is %+v", err, end)
 	}
@@ -43,10 +44,10 @@ func TestBuiltInConnectorsRunAlone(t *testing.T) {
 		if err != nil {
 			t.Errorf("it ended with %v:\n%s", err, log.String())
 		}
-	case <-time.After(15 * time.Second):
+	case <-time.After(testkit.Timeout):
 		_ = c.Process.Kill()
 		<-ended
-		t.Error("it did not end within 15 s of SIGTERM")
+		t.Error("it did not end after SIGTERM")
 	}
 }
 

@@ -45,7 +45,7 @@ func payhubBinary(t *testing.T) string {
 // run runs a program and gives what it printed.
 func run(t *testing.T, dir string, environ []string, program string, arguments ...string) (string, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	c := exec.CommandContext(ctx, program, arguments...)
 	c.Dir = dir
@@ -196,7 +196,7 @@ func runProcess(t *testing.T, address, process, variables string) string {
 	}()
 	a, err := client.Gateway().CreateProcessInstanceWithResult(t.Context(), &gatewaypb.CreateProcessInstanceWithResultRequest{
 		Request:        &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: process, Version: -1, Variables: variables},
-		RequestTimeout: 30_000,
+		RequestTimeout: testkit.Timeout.Milliseconds(),
 	})
 	if err != nil {
 		t.Fatal(err)

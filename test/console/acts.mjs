@@ -28,7 +28,7 @@ export function acts() {
     await confirm(s.page, 'redbank is back'); // 5
     await eventually('the incident is resolved', async () => (await state(id)).incidents.every(i => i.resolvedAt));
     await post(job);
-    const record = (await state(id)).actions[0].action;
+    const record = await eventually('the action is listed', async () => (await state(id)).actions[0].action);
     assert.deepEqual([record.kind, record.reason, record.by], ['retry', 'redbank is back', 'dev']);
     await s.done();
   });
@@ -76,7 +76,7 @@ export function acts() {
     await s.page.getByText(new RegExp(`payhub instance move ${instance} --to posted --token \\d+ `)).waitFor();
     await confirm(s.page, 'posted by hand');
     await eventually('the instance is over', async () => (await call('GET', `/api/v1/instances/${instance}`)).state === 'COMPLETED');
-    const record = (await state(id)).actions[0].action;
+    const record = await eventually('the action is listed', async () => (await state(id)).actions[0].action);
     assert.deepEqual([record.kind, record.reason, record.by, record.to], ['move', 'posted by hand', 'ada', 'posted']);
     await s.done();
   });
@@ -106,7 +106,7 @@ export function acts() {
     await s.page.getByText('Nothing is done. The refusal is written down.').waitFor();
     await confirm(s.page, 'it was the right account', 'Refused');
     await s.page.getByText('it was the right account').waitFor();
-    const record = await call('GET', `/api/v1/actions/${action.id}`);
+    const record = await eventually('the refusal is recorded', () => call('GET', `/api/v1/actions/${action.id}`).then(a => a.state === 'REFUSED' && a));
     assert.deepEqual([record.state, record.approval.by, record.approval.reason, record.actionResult], ['REFUSED', 'grace', 'it was the right account', undefined]);
     await s.done();
   });

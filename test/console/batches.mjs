@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { confirm } from './acts.mjs';
 import { open, visit } from './browser.mjs';
-import { origin } from './hub.mjs';
+import { eventually, origin } from './hub.mjs';
 
 /** Has a file paid whose rows go to these phone numbers, and gives the batch's id. */
 export async function batch(name, payees, tenant = 'greenbank') {
@@ -12,6 +12,7 @@ export async function batch(name, payees, tenant = 'greenbank') {
   const rows = payees.map((payee, i) => `row-${i + 1},msisdn,27710101999,msisdn,${payee},1.05,USD`);
   form.append('data', new Blob([['request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,amount,currency', ...rows].join('\n')]), name);
   const r = await fetch(`${origin}/batchtransactions`, { method: 'POST', body: form, headers: { 'Platform-TenantId': tenant, 'X-CorrelationID': name, 'X-PayeeDFSP-ID': 'bluebank' } });
+  if (r.status === 429) return new Promise(later => setTimeout(later, 200)).then(() => batch(name, payees, tenant));
   assert.equal(r.status, 202, await r.clone().text());
   return (await r.json()).PollingPath.split('/').pop();
 }
@@ -25,7 +26,7 @@ export function batches() {
     await s.page.getByText('3 of 3').waitFor();
     await s.page.getByText('2.10 of 3.15 USD').waitFor();
     await s.page.getByRole('table', { name: 'Not paid, or in doubt' }).getByRole('link').waitFor();
-    assert.equal(await s.page.getByRole('table', { name: 'Payments' }).getByRole('link').count(), 2);
+    await eventually('two rows are paid', async () => await s.page.getByRole('table', { name: 'Payments' }).getByRole('link').count() === 2);
     const [download] = await Promise.all([s.page.waitForEvent('download'), s.page.getByRole('link', { name: 'Download the result' }).click()]);
     assert.match(await readFile(await download.path(), 'utf8'), /\n2,row-2,.*,ABORTED,/);
     await s.page.getByRole('table', { name: 'Not paid, or in doubt' }).getByRole('link').click();

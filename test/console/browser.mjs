@@ -10,7 +10,7 @@ const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, ar
 /** Opens a page of the console in a session of its own. done() says that nothing bad happened, and closes it. */
 export async function open(path, { dark = false, name = '', width = 1440, height = 900, route, allow } = {}) {
   const context = await browser.newContext({ viewport: { width, height }, colorScheme: dark ? 'dark' : 'light', locale: 'en', serviceWorkers: 'block' });
-  context.setDefaultTimeout(30_000);
+  context.setDefaultTimeout(120_000);
   const bad = [];
   await context.exposeFunction('reportBreach', text => bad.push('policy: ' + text));
   await context.addInitScript(who => {

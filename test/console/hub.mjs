@@ -6,12 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-const { PAYHUB_BIN: bin, ...env } = process.env; // payhub refuses variables that it does not know
+const { PAYHUB_BIN: bin, PAYHUB_TORTURE: _, ...env } = process.env; // payhub refuses variables that it does not know
 const work = mkdtempSync(join(tmpdir(), 'payhub-console-'));
 const file = join(work, 'addresses.json');
 
 /** Waits until f gives something, for a machine that is busy. */
-export async function eventually(what, f, seconds = 60) {
+export async function eventually(what, f, seconds = 120) {
   const end = Date.now() + seconds * 1000;
   for (let last; ;) {
     try {
@@ -48,6 +48,7 @@ export async function payhub(...args) {
 export async function call(method, path, body, headers = {}) {
   const r = await fetch(origin + path, { method, headers: { 'Content-Type': 'application/json', ...headers }, body: body && JSON.stringify(body) });
   const text = await r.text();
+  if (r.status === 429) return new Promise(later => setTimeout(later, 200)).then(() => call(method, path, body, headers)); // load is shed while an fsync is slow
   if (!r.ok) throw new Error(`${method} ${path}: ${r.status} ${text}`);
   return text ? JSON.parse(text) : undefined;
 }
@@ -79,7 +80,7 @@ export async function stuck(message, amount) {
   const id = await pay({ tenant: 'redbank', amount });
   const { processInstanceKey } = await call('GET', `/api/v1/transfers/${id}`);
   const job = await eventually('the job is there', async () => (await call('GET', `/api/v1/jobs?processInstanceKey=${processInstanceKey}`)).items[0]);
-  await payhub('job', 'activate', 'test.post', '--wait', '10s', '--max', '100', '--lease', '1m');
+  await payhub('job', 'activate', 'test.post', '--wait', '25s', '--max', '100', '--lease', '1m');
   await payhub('job', 'fail', job.jobKey, '--message', message);
   await eventually('the incident is listed', async () => (await call('GET', `/api/v1/transfers/${id}`)).incidents.length);
   return { id, instance: processInstanceKey, job: job.jobKey };

@@ -12,7 +12,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // The parties of payhub dev.
@@ -57,7 +58,7 @@ type caller struct {
 }
 
 func newCaller(j *journal) *caller {
-	return &caller{journal: j, http: http.Client{Timeout: 15 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: 16}}}
+	return &caller{journal: j, http: http.Client{Timeout: testkit.Timeout, Transport: &http.Transport{MaxIdleConnsPerHost: 16}}}
 }
 
 // serving names the address of the program's next life; "" is none.

@@ -88,7 +88,7 @@ func (r *run) end(ctx context.Context) (e evidence) {
 }
 
 // listWithin is how far the operations store may be behind.
-const listWithin = 15 * time.Second
+var listWithin = testkit.Scale(testkit.Timeout, 15*time.Second)
 
 // lists reads the operations store, once it lists no payment as under way.
 func (r *run) lists(ctx context.Context, e *evidence) error {

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // phase is what a process was doing when it was killed.
@@ -105,7 +107,7 @@ func freeze(pid int) error {
 	if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
 		return err
 	}
-	for end := time.Now().Add(10 * time.Second); ; time.Sleep(100 * time.Microsecond) {
+	for end := time.Now().Add(testkit.Timeout); ; time.Sleep(100 * time.Microsecond) {
 		moving, err := threads(pid, func(task string) bool {
 			stat, err := os.ReadFile(filepath.Join(task, "stat"))
 			_, after, ok := bytes.Cut(stat, []byte(") "))
@@ -115,7 +117,7 @@ func freeze(pid int) error {
 			return err
 		}
 		if time.Now().After(end) {
-			return fmt.Errorf("process %d did not stop within 10 s", pid)
+			return fmt.Errorf("process %d did not stop", pid)
 		}
 	}
 }

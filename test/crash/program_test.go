@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // buildPayhub gives the program to test: PAYHUB_BIN, or one that is built now as the Makefile does.
@@ -81,7 +83,7 @@ func launch(binary, folder string, p pace) (*program, error) {
 }
 
 // readyWithin is how long a start may take, on a machine that builds and tests beside it.
-const readyWithin = 60 * time.Second
+const readyWithin = testkit.Timeout
 
 // wait returns when the program serves.
 func (p *program) wait() error {
@@ -136,7 +138,7 @@ func (p *program) terminate() error {
 			return fmt.Errorf("after SIGTERM: %w\n%s", err, p.lastWords())
 		}
 		return nil
-	case <-time.After(20 * time.Second):
-		return errors.Join(errors.New("payhub runs on 20 s after SIGTERM"), p.kill())
+	case <-time.After(testkit.Timeout):
+		return errors.Join(errors.New("payhub does not end after SIGTERM"), p.kill())
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/books"
 )
 
@@ -151,7 +152,7 @@ func (r *run) books(ctx context.Context, tenant string) (books.Books, error) {
 }
 
 // endWithin is how long a payment may take after the last start (I1).
-const endWithin = 60 * time.Second
+var endWithin = testkit.Scale(testkit.Timeout, 60*time.Second)
 
 // settle ends the load, heals everything and waits until every payment has ended.
 func (r *run) settle(ctx context.Context) error {

@@ -3,13 +3,16 @@ package kafka_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/IBM/sarama"
 )
 
 func TestABrokerServes(t *testing.T) {
 	address := broker(t).Address
-	admin, err := sarama.NewClusterAdmin([]string{address}, nil)
+	config := sarama.NewConfig()
+	config.Admin.Timeout = 25 * time.Second // the default of 3 s is short for a broker that has just started
+	admin, err := sarama.NewClusterAdmin([]string{address}, config)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -19,7 +20,11 @@ import (
 	"github.com/payhub/payhub/test/chaos/fleet"
 	"github.com/payhub/payhub/test/kafka"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 const process = `<?xml version="1.0" encoding="UTF-8"?>
@@ -53,27 +58,31 @@ func TestNothingIsLostWhileKafkaIsDown(t *testing.T) {
 	}
 	worker.until(t, worker.done.Load()+20)
 	worker.stop()
-	before, equal := int64(0), 0
-	last := exported(t, node.Management, func(last int64, lag float64) bool { // nothing comes any more
-		if equal++; last != before || lag > 0 {
-			before, equal = last, 0
-		}
-		return equal == 5
+	testkit.Succeeds(t, "the topics have every record", func() error {
+		last := exported(t, node.Management, func(_ int64, lag float64) bool { return lag == 0 })
+		return errors.Join(complete(t, kafka.Address, "at-least-once", last, worker.done.Load()), complete(t, kafka.Address, "exactly-once", last, worker.done.Load()))
 	})
-	for _, topic := range []string{"at-least-once", "exactly-once"} {
-		found := take(t, kafka.Address, topic)
-		lost := 0
-		for position := int64(1); position <= last; position++ {
-			if found.positions[position] == 0 {
-				lost++
-			}
-		}
-		repeated := found.records - len(found.positions)
-		t.Logf("%s, Kafka down for %s: %d produced, %d delivered, %d repeated, %d lost; %d payments", topic, outage, last, found.records, repeated, lost, worker.done.Load())
-		if lost > 0 || found.ended != int(worker.done.Load()) || topic == "exactly-once" && repeated > 0 {
-			t.Errorf("%s: %d lost, %d repeated, %d of %d payments ended in the topic", topic, lost, repeated, found.ended, worker.done.Load())
+}
+
+// complete is an error until a topic has every position up to last, and the end of every payment.
+func complete(t *testing.T, address, topic string, last, payments int64) error {
+	t.Helper()
+	found := take(t, address, topic)
+	lost := 0
+	for position := int64(1); position <= last; position++ {
+		if found.positions[position] == 0 {
+			lost++
 		}
 	}
+	repeated := found.records - len(found.positions)
+	t.Logf("%s: %d produced, %d delivered, %d repeated, %d missing; %d payments", topic, last, found.records, repeated, lost, payments)
+	if topic == "exactly-once" && repeated > 0 {
+		t.Fatalf("%s: %d records are repeated", topic, repeated)
+	}
+	if lost > 0 || found.ended != int(payments) {
+		return fmt.Errorf("%s: %d lost, %d of %d payments ended in the topic", topic, lost, found.ended, payments)
+	}
+	return nil
 }
 
 // start runs a payhub that exports everything there is, so that positions have no gaps.
@@ -131,6 +140,10 @@ func begin(t *testing.T, address string) *work {
 			call, over := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 			_, err := client.CreateProcessInstance(call, &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: "payment", Version: -1, Variables: `{"amount":"10.50","payer":"27710101999"}`})
 			over()
+			if status.Code(err) == codes.ResourceExhausted { // load is shed while an fsync is slow
+				time.Sleep(50 * time.Millisecond)
+				continue
+			}
 			if err != nil {
 				w.ended <- err
 				return
@@ -146,11 +159,7 @@ func begin(t *testing.T, address string) *work {
 // until waits for a number of payments.
 func (w *work) until(t *testing.T, count int64) {
 	t.Helper()
-	for deadline := time.Now().Add(2 * time.Minute); w.done.Load() < count; time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%d payments are not made after 2 minutes", count)
-		}
-	}
+	testkit.Eventually(t, "more payments are made", func() bool { return w.done.Load() >= count })
 }
 
 // exported asks the metrics until they are as they should be, and gives the last position that both exporters have delivered.

@@ -64,7 +64,7 @@ func kcat(t *testing.T, address string, arguments ...string) *exec.Cmd {
 	if err != nil {
 		t.Skip("kcat is missing (cure: make setup-test)")
 	}
-	return exec.CommandContext(t.Context(), path, append([]string{"-b", address}, arguments...)...)
+	return exec.CommandContext(t.Context(), path, append([]string{"-b", address, "-m", "60"}, arguments...)...)
 }
 
 // consumed is a record as kcat shows it.

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	exporter "github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // The exporter gets a token by its client credentials and logs in at a real broker with it. With one that has expired it is refused,
@@ -38,15 +39,13 @@ func TestLogInByToken(t *testing.T) {
 		return one
 	}
 	good := sink(time.Hour)
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) { // a broker that has just started refuses some calls
+	testkit.Succeeds(t, "a valid token is accepted", func() error { // a broker that has just started refuses some calls
 		err := send(good)
-		if err == nil {
-			break
+		if err != nil {
+			_ = good.Close()
 		}
-		if _ = good.Close(); time.Now().After(deadline) {
-			t.Fatal(err)
-		}
-	}
+		return err
+	})
 	if err := send(sink(-time.Hour)); err == nil || !strings.Contains(err.Error(), "SASL Authentication failed") || strings.Contains(err.Error(), "canary") {
 		t.Errorf("with a token that has expired the error is %v", err)
 	}

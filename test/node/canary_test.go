@@ -12,7 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // canaries are the personal data of one payment: nobody else has these numbers and addresses.
@@ -48,32 +49,13 @@ func TestPersonalDataStaysInside(t *testing.T) {
 		body := fmt.Sprintf(`{"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27710101999"}},
 			"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}},"amount":{"amount":"0.01","currency":"USD"},
 			"note":"for %s, card %s","customData":[{"key":"firstName","value":%q}]}`, phone, mail, card, holder)
-		request, err := http.NewRequest(http.MethodPost, "http://"+p.addresses.HTTP+"/channel/transfer", strings.NewReader(body))
-		if err != nil {
-			t.Fatal(err)
-		}
-		request.Header.Set("Platform-TenantId", "greenbank")
-		request.Header.Set("X-CorrelationID", fmt.Sprint("canary-", i))
-		request.Header.Set("Content-Type", "application/json")
-		response, err := http.DefaultClient.Do(request)
-		if err != nil {
-			t.Fatal(err)
-		}
-		answer, _ := io.ReadAll(response.Body)
-		response.Body.Close()
-		if response.StatusCode != http.StatusOK {
-			t.Fatalf("%d %s", response.StatusCode, answer)
-		}
+		testkit.Eventually(t, "the payment is admitted", func() bool { return p.post(fmt.Sprint("canary-", i), body) })
 	}
 	if code, out := p.pay("canary-last", "0.50"); code != 0 { // a whole one, to parties that are there
 		t.Fatal(out)
 	}
 	last, _, _, _ := canaries(payments - 1)
-	for deadline := time.Now().Add(time.Minute); !strings.Contains(content(t, data, "operations.db"), last); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("the operations store has not got the last payee within a minute")
-		}
-	}
+	testkit.Eventually(t, "the operations store has the last payee", func() bool { return strings.Contains(content(t, data, "operations.db"), last) })
 	_, metrics := p.get("http://" + p.addresses.Management + "/metrics")
 	if code := p.end(syscall.SIGTERM); code != 0 {
 		t.Errorf("exit code %d", code)
@@ -92,6 +74,28 @@ func TestPersonalDataStaysInside(t *testing.T) {
 			t.Errorf("%s is in the %s: …%s…", canary, where, text[max(0, at-200):min(len(text), at+100)])
 		}
 	}
+}
+
+// post sends a transfer. It returns false if the hub sheds load.
+func (p *process) post(id, body string) (admitted bool) {
+	p.t.Helper()
+	request, err := http.NewRequest(http.MethodPost, "http://"+p.addresses.HTTP+"/channel/transfer", strings.NewReader(body))
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	request.Header.Set("Platform-TenantId", "greenbank")
+	request.Header.Set("X-CorrelationID", id)
+	request.Header.Set("Content-Type", "application/json")
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	defer response.Body.Close()
+	answer, _ := io.ReadAll(response.Body)
+	if response.StatusCode != http.StatusOK && response.StatusCode != http.StatusTooManyRequests {
+		p.t.Fatalf("%d %s", response.StatusCode, answer)
+	}
+	return response.StatusCode == http.StatusOK
 }
 
 // first finds one of the known texts. All begin with one of a few stems, which are looked for: the files are large.

@@ -62,18 +62,18 @@ func start(t *testing.T, data string, more ...string) *process {
 	t.Cleanup(func() {
 		p.cmd.Process.Kill()
 		p.cmd.Wait()
+		if t.Failed() {
+			t.Logf("the log ends:\n%s", p.log.Bytes()[max(0, p.log.Len()-4000):])
+		}
 	})
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(20 * time.Millisecond) {
-		if text, err := os.ReadFile(file); err == nil {
-			if err := json.Unmarshal(text, &p.addresses); err != nil {
-				t.Fatal(err)
-			}
-			return p
+	testkit.Succeeds(t, "payhub dev is ready", func() error {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return err
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("payhub dev was not ready within 30 s; its log:\n%s", p.log.String())
-		}
-	}
+		return json.Unmarshal(text, &p.addresses)
+	})
+	return p
 }
 
 func devArgs(data string, more ...string) []string {
@@ -104,8 +104,13 @@ func run(args ...string) (code int, output string) {
 
 // pay makes a payment under the caller's id and waits for its end.
 func (p *process) pay(id, amount string) (code int, output string) {
-	return run("transfer", "create", "--http-address", p.addresses.HTTP, "--payer", "27710101999", "--payee", "27713803912",
-		"--currency", "USD", "--amount", amount, "--id", id, "--watch")
+	p.t.Helper()
+	testkit.Eventually(p.t, "the payment is admitted", func() bool {
+		code, output = run("transfer", "create", "--http-address", p.addresses.HTTP, "--payer", "27710101999", "--payee", "27713803912",
+			"--currency", "USD", "--amount", amount, "--id", id, "--watch", "--wait", testkit.Timeout.String())
+		return code == 0 || !strings.Contains(output, "HTTP 429")
+	})
+	return code, output
 }
 
 // balance is the payer's, as the ledger shows it.
@@ -166,9 +171,10 @@ func TestAPaymentGoesThroughOnceAndIsListed(t *testing.T) {
 		code, out := run("transfer", "list", "--http-address", p.addresses.HTTP)
 		return code == 0 && strings.Count(out, "27710101999") == 2 && strings.Contains(out, "COMMITTED") && strings.Contains(out, "ABORTED")
 	})
-	if code, out := run("instance", "list", "--http-address", p.addresses.HTTP, "--state", "COMPLETED"); code != 0 || strings.Count(out, "COMPLETED") < 2 {
-		t.Errorf("instances: exit code %d:\n%s", code, out)
-	}
+	testkit.Eventually(t, "both instances are listed", func() bool {
+		code, out := run("instance", "list", "--http-address", p.addresses.HTTP, "--state", "COMPLETED")
+		return code == 0 && strings.Count(out, "COMPLETED") >= 2
+	})
 }
 
 func TestKilledAndStartedAgainItKnowsEverything(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -47,17 +48,16 @@ func (b *Backend) Reset() error {
 	}
 	b.base += len(records)
 	instances, definitions, buffered := leftovers(records)
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
 	for _, key := range instances {
 		// Gone already is as good as cancelled.
 		_, _ = b.gateway.CancelProcessInstance(ctx, &gatewaypb.CancelProcessInstanceRequest{ProcessInstanceKey: key})
 	}
 	for _, key := range definitions {
-		// The test kit's gateway carries this call out but never answers it.
-		short, cancel := context.WithTimeout(ctx, 50*time.Millisecond)
-		_, _ = b.gateway.DeleteResource(short, &gatewaypb.DeleteResourceRequest{ResourceKey: key})
-		cancel()
+		if err := b.deleteResource(ctx, key); err != nil {
+			return err
+		}
 	}
 	if buffered {
 		if err := b.server.Advance(24 * time.Hour); err != nil {
@@ -70,6 +70,21 @@ func (b *Backend) Reset() error {
 	records, err = b.server.Records(b.base)
 	b.base += len(records)
 	return err
+}
+
+// deleteResource repeats the call until the engine has seen it. The test kit's gateway carries it out but never responds, and a call
+// that is given up may not have been sent yet.
+func (b *Backend) deleteResource(ctx context.Context, key int64) error {
+	for ctx.Err() == nil {
+		short, cancel := context.WithTimeout(ctx, 50*time.Millisecond)
+		_, _ = b.gateway.DeleteResource(short, &gatewaypb.DeleteResourceRequest{ResourceKey: key})
+		cancel()
+		records, err := b.server.Records(b.base)
+		if err != nil || slices.ContainsFunc(records, func(r coretest.Record) bool { return r.ValueType == "RESOURCE_DELETION" && r.Int("resourceKey") == key }) {
+			return err
+		}
+	}
+	return fmt.Errorf("delete resource %d: %w", key, ctx.Err())
 }
 
 func leftovers(records []coretest.Record) (instances, definitions []int64, buffered bool) {
@@ -107,7 +122,7 @@ func (b *Backend) Records(from int) ([]coretest.Record, error) {
 
 // Send makes one call and waits until the engine is idle.
 func (b *Backend) Send(r coretest.Request) (coretest.Answer, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	variables, err := b.call(ctx, r)
 	answer, failed := answerOf(err)

@@ -10,9 +10,8 @@ import (
 	"sync"
 	"testing"
 
-	"go.uber.org/goleak"
-
 	"github.com/payhub/payhub/engine/coretest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 var (
@@ -24,7 +23,7 @@ var (
 )
 
 // TestMain sees to it that no goroutine outlives the tests.
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 const root = "../.."
 

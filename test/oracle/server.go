@@ -111,7 +111,7 @@ func (s *Server) Advance(by time.Duration) error {
 }
 
 // Idle waits until the engine has nothing left to do.
-func (s *Server) Idle() error { return s.post("/idle", 10_000) }
+func (s *Server) Idle() error { return s.post("/idle", 60_000) }
 
 func (s *Server) post(path string, n int64) error {
 	answer, err := http.Post(fmt.Sprintf("%s%s?ms=%d", s.control, path, n), "", nil)

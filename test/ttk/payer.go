@@ -76,8 +76,11 @@ func (s *suite) runPayer(ctx context.Context, h *hub, phase string, list []row) 
 		return err
 	}
 	p := &payer{hub: h, phase: phase}
-	if err := s.fund(ctx); err != nil {
-		return err
+	if err := s.fund(ctx); err != nil { // the toolkit waits only three seconds for a response
+		fmt.Println("ttk: payer  once more, because", err)
+		if err := s.fund(ctx); err != nil {
+			return err
+		}
 	}
 	before, err := p.account(ctx)
 	if err != nil {
@@ -94,7 +97,13 @@ func (s *suite) runPayer(ctx context.Context, h *hub, phase string, list []row) 
 		}
 		fmt.Printf("ttk: payer  %-10s %-30s %s\n", phase, r.name, verdict)
 	}
-	return errors.Join(append(failures, p.books(ctx, list, ids, before))...)
+	for range 5 { // a payment in doubt may end between the reads of its state and of the account
+		if err = p.books(ctx, list, ids, before); err == nil {
+			break
+		}
+		time.Sleep(time.Second)
+	}
+	return errors.Join(append(failures, err)...)
 }
 
 // books holds the payer's account against what the payments say now. One that got no answer may have been answered since: the

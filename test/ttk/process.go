@@ -110,5 +110,9 @@ func call(ctx context.Context, method, url string, header http.Header, body []by
 	}
 	defer answer.Body.Close()
 	text, err := io.ReadAll(answer.Body)
+	if answer.StatusCode == http.StatusTooManyRequests { // load is shed while an fsync is slow
+		time.Sleep(200 * time.Millisecond)
+		return call(ctx, method, url, header, body)
+	}
 	return answer.StatusCode, text, err
 }

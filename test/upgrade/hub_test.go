@@ -112,7 +112,11 @@ func (h *hub) send(method, path, body string, headers ...string) string {
 // do sends a request that must succeed.
 func (h *hub) do(method, path, body string, headers ...string) string {
 	h.t.Helper()
-	text := h.send(method, path, body, headers...)
+	var text string
+	testkit.Eventually(h.t, method+" "+path+" is admitted", func() bool { // load is shed while an fsync is slow
+		text = h.send(method, path, body, headers...)
+		return !strings.HasPrefix(text, "429") && !strings.Contains(text, "RESOURCE_EXHAUSTED")
+	})
 	if text[0] != '2' {
 		h.t.Fatalf("%s %s: %s", method, path, text)
 	}

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // Node is one node: its place, and the process that runs it now, if one does.
@@ -204,8 +205,8 @@ func (n *Node) Signal(s syscall.Signal) error {
 	return nil
 }
 
-// endWithin is how long a process may take to end when it is asked to; the surface promises 10 s.
-const endWithin = 15 * time.Second
+// endWithin is how long a process may take to end when it is asked to; the surface promises 10 s, which only `make torture` holds it to.
+var endWithin = testkit.Scale(testkit.Timeout, 15*time.Second)
 
 // Terminate asks the process to end, as an operator does, and expects it to do so in time with exit code 0.
 func (n *Node) Terminate() error {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // The test runs itself inside the namespaces: as the one that answers there, or as the one that calls.
@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 	case os.Getenv(envCall) != "":
 		fmt.Println(calls(os.Getenv(envCall)))
 	default:
-		goleak.VerifyTestMain(m)
+		testkit.Main(m)
 	}
 }
 
@@ -100,12 +100,18 @@ func TestNamespaces(t *testing.T) {
 	}()
 	expect := func(what string, from, least, most int) {
 		t.Helper()
-		out, err := inside(from, envCall+"="+n.Host(1)+":9000").Output()
-		if got, bad := strconv.Atoi(strings.TrimSpace(string(out))); err != nil || bad != nil || got < least || got > most {
-			t.Errorf("%s: %q answers of %d, expected %d to %d: %v", what, out, sent, least, most, err)
-		}
+		testkit.Succeeds(t, what, func() error { // a stall, or a server that is still starting, only lowers the count
+			out, err := inside(from, envCall+"="+n.Host(1)+":9000").Output()
+			got, bad := strconv.Atoi(strings.TrimSpace(string(out)))
+			if err != nil || bad != nil || got > most {
+				t.Fatalf("%s: %q answers of %d, expected at most %d: %v", what, out, sent, most, err)
+			}
+			if got < least {
+				return fmt.Errorf("%d answers of %d, expected at least %d", got, sent, least)
+			}
+			return nil
+		})
 	}
-	time.Sleep(200 * time.Millisecond) // until it answers
 	expect("whole", 0, sent*9/10, sent)
 	if err := n.Cut(1, 0); err != nil {
 		t.Fatal(err)

@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // echo serves lines back.
@@ -85,23 +87,23 @@ func TestRules(t *testing.T) {
 	c := call(t, p)
 	quick := func(what string) {
 		t.Helper()
-		took, err := c.round(time.Second)
-		for again := 0; again < 10 && took > 50*time.Millisecond; again++ { // a busy machine is slow now and then, a rule always
-			took, err = c.round(time.Second)
-		}
-		if err != nil || took > 50*time.Millisecond {
-			t.Errorf("%s: %s, %v", what, took, err)
-		}
+		testkit.Eventually(t, what, func() bool { // a busy machine is slow now and then, a rule always
+			took, err := c.round(testkit.Timeout)
+			if err != nil {
+				t.Fatalf("%s: %v", what, err)
+			}
+			return took < 50*time.Millisecond
+		})
 	}
 	quick("no rule")
 	p.Set(2, 1, Rule{Blocked: true})
 	quick("a rule of another pair")
 	p.Set(1, 0, Rule{Delay: 100 * time.Millisecond})
-	if took, err := c.round(time.Second); err != nil || took < 100*time.Millisecond {
+	if took, err := c.round(testkit.Timeout); err != nil || took < 100*time.Millisecond {
 		t.Errorf("delayed: %s, %v", took, err)
 	}
 	p.Set(1, 0, Rule{BytesPerSecond: 60})
-	if took, err := c.round(time.Second); err != nil || took < 90*time.Millisecond {
+	if took, err := c.round(testkit.Timeout); err != nil || took < 90*time.Millisecond {
 		t.Errorf("throttled: %s, %v", took, err)
 	}
 	p.Set(1, 0, Rule{Blocked: true})
@@ -109,7 +111,7 @@ func TestRules(t *testing.T) {
 		t.Errorf("blocked: %v", err)
 	}
 	p.Heal()
-	if _, err := c.round(time.Second); err != nil { // the echo of before
+	if _, err := c.round(testkit.Timeout); err != nil { // the echo of before
 		t.Errorf("healed: %v", err)
 	}
 }
@@ -118,7 +120,7 @@ func TestRules(t *testing.T) {
 func TestCuts(t *testing.T) {
 	p := proxies(t)
 	c := call(t, p)
-	if _, err := c.round(time.Second); err != nil {
+	if _, err := c.round(testkit.Timeout); err != nil {
 		t.Fatal(err)
 	}
 	if n := p.Forget(0, 1); n != 1 {
@@ -132,18 +134,26 @@ func TestCuts(t *testing.T) {
 		t.Errorf("forgotten, and the rules lifted: %v", err)
 	}
 	other := call(t, p)
-	if _, err := other.round(time.Second); err != nil {
+	if _, err := other.round(testkit.Timeout); err != nil {
 		t.Fatalf("a new connection: %v", err)
 	}
 	if n := p.Reset(0, 1); n != 2 {
 		t.Errorf("%d connections are reset", n)
 	}
-	if _, err := other.round(time.Second); !errors.Is(err, syscall.ECONNRESET) && !errors.Is(err, syscall.EPIPE) {
+	if _, err := other.round(testkit.Timeout); !errors.Is(err, syscall.ECONNRESET) && !errors.Is(err, syscall.EPIPE) {
 		t.Errorf("reset: %v", err)
 	}
 	p.Set(0, 1, Rule{Refused: true})
-	third := call(t, p)
-	if _, err := third.round(time.Second); err == nil {
+	address, err := p.Open(1, echo(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	third, err := net.Dial("tcp", address) // the reset may already end the dial
+	if err == nil {
+		defer third.Close()
+		_, err = caller{third, bufio.NewReader(third)}.round(testkit.Timeout)
+	}
+	if err == nil {
 		t.Error("a refused connection works")
 	}
 }

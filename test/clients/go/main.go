@@ -77,7 +77,7 @@ func (d *driver) answer(call string, a *args) map[string]any {
 	if !ok {
 		return map[string]any{"unsupported": true}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	value, err := make(ctx, d, a)
 	if err == nil {

@@ -158,7 +158,7 @@ public class Driver {
   }
 
   private Object streamed() throws Exception {
-    ActivatedJob job = streamed.poll(5, TimeUnit.SECONDS);
+    ActivatedJob job = streamed.poll(60, TimeUnit.SECONDS);
     stream.cancel(true);
     if (job == null) {
       throw new IllegalStateException("no job came over the stream");
@@ -177,7 +177,7 @@ public class Driver {
   private Object worked(JsonNode a) throws Exception {
     int count = a.get("count").asInt();
     for (int i = 0; i < count; i++) {
-      if (worked.poll(8, TimeUnit.SECONDS) == null) {
+      if (worked.poll(60, TimeUnit.SECONDS) == null) {
         throw new IllegalStateException("the worker completed " + i + " of " + count + " jobs");
       }
     }

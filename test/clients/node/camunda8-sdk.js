@@ -60,7 +60,7 @@ drive({
   },
   streamed: async () => {
     try {
-      return await within(5000, streamedJob, 'no job came over the stream')
+      return await within(60000, streamedJob, 'no job came over the stream')
     } finally {
       stream.close()
     }
@@ -77,7 +77,7 @@ drive({
     })
   },
   worked: async ({ count }) => {
-    await within(8000, new Promise((resolve) => { notify = () => completed >= count && resolve(); notify() }), 'the worker is not done')
+    await within(60000, new Promise((resolve) => { notify = () => completed >= count && resolve(); notify() }), 'the worker is not done')
     await worker.close()
     return { completed }
   },

@@ -67,7 +67,7 @@ drive({
     })
   },
   worked: async ({ count }) => {
-    await within(8000, new Promise((resolve) => { notify = () => completed >= count && resolve(); notify() }), 'the worker is not done')
+    await within(60000, new Promise((resolve) => { notify = () => completed >= count && resolve(); notify() }), 'the worker is not done')
     await worker.close()
     return { completed }
   },

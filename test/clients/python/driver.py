@@ -89,7 +89,7 @@ class Driver:
         await asyncio.sleep(1)  # nothing tells that it is registered
 
     async def streamed(self, a):
-        return job_value(await asyncio.wait_for(self.next_job, 5))
+        return job_value(await asyncio.wait_for(self.next_job, 60))
 
     async def startWorker(self, a):
         worker = ZeebeWorker(self.channel, request_timeout=1000, stream_enabled=True, tenant_ids=["<default>"])
@@ -102,7 +102,7 @@ class Driver:
         self.worker, self.working = worker, asyncio.create_task(worker.work())
 
     async def worked(self, a):
-        for _ in range(80):
+        for _ in range(600):
             if self.worked_jobs >= a["count"]:
                 break
             await asyncio.sleep(0.1)
