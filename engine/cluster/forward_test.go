@@ -286,7 +286,9 @@ func TestConnectionLost(t *testing.T) {
 	t.Run("before it is made", bubbled(func(t *testing.T) {
 		w := newWorld(t, 2, 1, func(c *Config) { c.Patience = 2 * time.Second })
 		testkit.Eventually(t, "the leader is known", func() bool { return w.nodes[1].table.leader(1).server == "n0" })
+		synctest.Wait()
 		w.nodes[1].isolate("n0", true)
+		synctest.Wait() // the loss is noticed: a command written before that has an unknown outcome
 		time.AfterFunc(100*time.Millisecond, func() { w.nodes[1].isolate("n0", false) })
 		if _, err := w.nodes[1].Submit(t.Context(), 1, complete(1, 1)); err != nil {
 			t.Errorf("%v, expected that it is tried again", err)

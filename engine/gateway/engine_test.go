@@ -285,7 +285,10 @@ func TestEngineSharesJobsBetweenStreams(t *testing.T) {
 		first := g.stream(t, firstContext, request)
 		second := g.stream(t, t.Context(), request)
 		const jobs = 20
-		g.startPaid(t, jobs)
+		for range jobs {
+			synctest.Wait() // both streams have their credits back, so that neither misses its turn
+			g.startPaid(t, 1)
+		}
 		got := map[int64]int{}
 		for range jobs / 2 {
 			for _, stream := range []gatewaypb.Gateway_StreamActivatedJobsClient{first, second} {
