@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/storage"
 	"github.com/payhub/payhub/internal/testkit"
@@ -80,9 +81,12 @@ func damaged(t *testing.T) (r *running, told chan error) {
 	conf := quiet()
 	conf.Storage.Ordered = state.Ordered
 	r = start(t, data, conf)
+	var b record.Batch // one fsync for all rows
 	for i := range 3000 {
-		r.put(t, fmt.Sprintf("k%04d", i), strings.Repeat(fmt.Sprint(i), 20))
+		b.Rows = append(b.Rows, record.Row{Op: record.RowPut, Key: fmt.Appendf(nil, "k%04d", i), Value: []byte(strings.Repeat(fmt.Sprint(i), 20))})
 	}
+	entry := b.Append(nil)
+	must(t, r.Propose(r.term, entry, b.AppliedRows()))
 	r.stop(t)
 	damageTables(t, filepath.Join(partitionDir(data, 1), "state"))
 	told = make(chan error, 9)
