@@ -10,9 +10,10 @@ import (
 )
 
 var (
-	clockSeed = regexp.MustCompile(`(?i)(rand\.New|seed).*time\.Now\(\)\.Unix`)
-	fakeClock = regexp.MustCompile(`/(synctest|hubtest)"$`)
-	failsTest = regexp.MustCompile(`\.(Error|Fatal)f?$`)
+	clockSeed    = regexp.MustCompile(`(?i)(rand\.New|seed).*time\.Now\(\)\.Unix`)
+	fakeClock    = regexp.MustCompile(`/(synctest|hubtest)"$`)
+	underAMinute = regexp.MustCompile(`^(\d+ \* time\.Millisecond|([1-5]?\d \* )?time\.Second)$`)
+	failsTest    = regexp.MustCompile(`\.(Error|Fatal)f?$`)
 )
 
 // checkDeterminism rejects tests that take a seed from the clock, or that fail when something takes too long in real time.
@@ -31,6 +32,14 @@ func checkDeterminism(h *House) (found []Offence) {
 			case *ast.IfStmt:
 				if !mayBoundTime && boundsElapsedTime(n) && slices.ContainsFunc(n.Body.List, reportsFailure) {
 					found = append(found, Offence{Where: h.at(n.Pos()), Name: f.Path, What: "bounds wall time: use a fake clock, testkit.Eventually or testkit.TooSlow"})
+				}
+			case *ast.CommClause:
+				if !mayBoundTime && n.Comm != nil && hasShortTimeout(n.Comm, "time.After") && slices.ContainsFunc(n.Body, reportsFailure) {
+					found = append(found, Offence{Where: h.at(n.Pos()), Name: f.Path, What: "fails after a short timeout: use testkit.Receive or testkit.Timeout"})
+				}
+			case *ast.ForStmt:
+				if !mayBoundTime && n.Init != nil && hasShortTimeout(n.Init, "time.Now().Add") && contains(n.Body, reportsFailure) {
+					found = append(found, Offence{Where: h.at(n.Pos()), Name: f.Path, What: "polls with a short deadline: use testkit.Eventually"})
 				}
 			}
 			return true
@@ -53,6 +62,23 @@ func boundsElapsedTime(s *ast.IfStmt) (bounds bool) {
 		return true
 	})
 	return bounds
+}
+
+// hasShortTimeout reports whether a statement calls a function with a literal duration that a stall can use up.
+func hasShortTimeout(s ast.Stmt, function string) bool {
+	return contains(s, func(call *ast.CallExpr) bool {
+		return types.ExprString(call.Fun) == function && len(call.Args) == 1 && underAMinute.MatchString(types.ExprString(call.Args[0]))
+	})
+}
+
+// contains reports whether a node of type N at or below root matches.
+func contains[N ast.Node](root ast.Node, matches func(N) bool) bool {
+	for node := range ast.Preorder(root) {
+		if n, ok := node.(N); ok && matches(n) {
+			return true
+		}
+	}
+	return false
 }
 
 func reportsFailure(s ast.Stmt) bool {

@@ -19,3 +19,18 @@ func TestTiming(t *testing.T) {
 		t.Error("a lower bound holds on any machine")
 	}
 }
+
+func TestWaiting(t *testing.T) {
+	select {
+	case <-time.After(5 * time.Second): // offends: determinism
+		t.Fatal("nothing came")
+	case <-time.After(time.Minute):
+		t.Fatal("a minute only detects a hang")
+	case <-time.After(time.Millisecond): // nothing came, as expected
+	}
+	for end := time.Now().Add(time.Second); t.Name() != ""; { // offends: determinism
+		if time.Now().After(end) {
+			t.Fatal("it did not happen")
+		}
+	}
+}
