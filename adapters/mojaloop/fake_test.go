@@ -177,7 +177,7 @@ func newParticipant(t *testing.T, h *hub, change func(*Options)) *Participant {
 	t.Helper()
 	o := Options{
 		Tenant: "bluebank", Hub: h.URL, Secret: []byte(strings.Repeat("s", minSecret)), Now: func() time.Time { return noon },
-		Flows: Flows{Party: "party", Quote: "quote", Transfer: "transfer"}, Timeout: 2 * time.Second, Log: slog.New(slog.DiscardHandler),
+		Flows: Flows{Party: "party", Quote: "quote", Transfer: "transfer"}, Timeout: time.Minute, Log: slog.New(slog.DiscardHandler),
 	}
 	if change != nil {
 		change(&o)

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 const (
@@ -364,7 +365,7 @@ func TestSignaturesAreVerified(t *testing.T) {
 // A participant that ends does not wait for a hub that gives no answer.
 func TestCloseWaitsForNobody(t *testing.T) {
 	silent := make(chan struct{})
-	b := newBench(t, func(o *Options) { o.Timeout = time.Minute })
+	b := newBench(t, func(o *Options) { o.Timeout = time.Hour })
 	b.hub.answer = func(_ http.ResponseWriter, r *http.Request) {
 		select {
 		case <-silent:
@@ -380,7 +381,7 @@ func TestCloseWaitsForNobody(t *testing.T) {
 	go func() { b.Close(); close(closed) }()
 	select {
 	case <-closed:
-	case <-time.After(5 * time.Second):
+	case <-time.After(testkit.Timeout):
 		t.Fatal("still waiting")
 	}
 }

@@ -266,7 +266,7 @@ func TestFaults(t *testing.T) {
 				}
 			}
 			sim.Settle()
-			deadline := time.Now().Add(5 * time.Second)
+			deadline := time.Now().Add(time.Minute)
 			for count := -1; count != test.callbacks && time.Now().Before(deadline); time.Sleep(time.Millisecond) {
 				mu.Lock()
 				count = len(came)

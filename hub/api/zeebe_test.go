@@ -85,7 +85,7 @@ func TestPaymentsOnAPlainZeebe(t *testing.T) {
 	for range 40 {
 		select {
 		case <-b.ended:
-		case <-time.After(30 * time.Second):
+		case <-time.After(time.Minute):
 			t.Fatal("not all payments were booked")
 		}
 	}

@@ -3,12 +3,14 @@ package mojaloop
 import (
 	"net/http"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -23,6 +25,12 @@ func (s *scheme) doubtful(t *testing.T, state string) (id, silence string) {
 	id = s.Begin("doubtful", dev.TransferBody("10.50", "USD"))
 	s.awaitTransfer(t, id, state)
 	return id, "silence"
+}
+
+// hits is how often a fault has struck.
+func (s *scheme) hits(id string) int {
+	faults := s.hub.Faults().List()
+	return faults[slices.IndexFunc(faults, func(f simhub.Fault) bool { return f.ID == id })].Hit
 }
 
 func (s *scheme) client(t *testing.T) *sdk.Client {
@@ -49,8 +57,9 @@ func TestRejectingAHoldCheckQueriesTheScheme(t *testing.T) {
 			s := newScheme(t, true)
 			id, silence := s.doubtful(t, c.state)
 			s.cancel(t, id)
+			lost := s.hits(silence)
 			s.checkHold(t, id)
-			time.Sleep(5 * time.Second) // the response to the check's own query is lost
+			testkit.Eventually(t, "the response to the check's own query is lost", func() bool { return s.hits(silence) > lost })
 			if c.answers {
 				s.hub.Faults().Remove(silence)
 			}
@@ -82,7 +91,7 @@ func TestRejectingAnInstanceOfTheReleasedFlowQueriesTheScheme(t *testing.T) {
 			}
 			id, silence := s.doubtful(t, state)
 			s.awaitShown(t, id, "IN_DOUBT")
-			time.Sleep(time.Second) // the response to the flow's own query is lost
+			testkit.Eventually(t, "the response to the flow's own query is lost, too", func() bool { return s.hits(silence) > 1 })
 			s.hub.Faults().Remove(silence)
 			order := func(path, body string) {
 				if a := s.Ask(http.MethodPost, "/api/v1"+path, body, "Content-Type: application/json", "X-Operator: grace"); a.Status/100 != 2 {
@@ -97,7 +106,7 @@ func TestRejectingAnInstanceOfTheReleasedFlowQueriesTheScheme(t *testing.T) {
 				var shown struct{ ProcessInstanceKey string }
 				s.Ask(http.MethodGet, "/api/v1/transfers/"+id, "").JSON(t, &shown)
 				order("/instances/"+shown.ProcessInstanceKey+"/cancel", `{"reason":"a test"}`)
-				time.Sleep(time.Second)
+				testkit.Contains(t, `"TERMINATED"`, func() string { return s.Ask(http.MethodGet, "/api/v1/instances/"+shown.ProcessInstanceKey, "").Body })
 				s.checkHold(t, id)
 			}
 			awaitMoney(t, s, money)

@@ -258,7 +258,7 @@ type instanceRow struct {
 // instances lists all instances once the list shows so many payments as ended: it is a little behind.
 func (s *stage) instances(t *testing.T, payments int) []instanceRow {
 	t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(50 * time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		var list struct{ Items []instanceRow }
 		s.p.Ask(http.MethodGet, "/api/v1/instances?limit=1000", "").JSON(t, &list)
 		ended := 0

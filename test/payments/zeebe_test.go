@@ -42,7 +42,11 @@ func TestOnARealZeebe(t *testing.T) {
 	for i := range ids {
 		sent.Go(func() {
 			for range repeats {
-				a := p.Post(fmt.Sprintf("zeebe-%d", i), dev.TransferBody("1.25", "USD"))
+				var a dev.Answer
+				testkit.Eventually(t, "Zeebe responds in time", func() bool { // a JVM that has just started is slow
+					a = p.Insist(fmt.Sprintf("zeebe-%d", i), dev.TransferBody("1.25", "USD"))
+					return a.Status != http.StatusGatewayTimeout
+				})
 				if a.Status != http.StatusOK || a.Header.Get("Warning") == "" {
 					t.Errorf("payment %d: %d %s, with the warning %q", i, a.Status, a.Body, a.Header.Get("Warning"))
 					return

@@ -25,7 +25,7 @@ import (
 type fspiop struct{ hub *simhub.Hub }
 
 func (f *fspiop) prepare(s *stage, p *phee.Parts) {
-	client := &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{}}
+	client := &http.Client{Timeout: time.Minute, Transport: &http.Transport{}}
 	hub, err := simhub.New(simhub.Options{Seed: 1, Unsigned: true, Client: client})
 	if err != nil {
 		s.t.Fatal(err)

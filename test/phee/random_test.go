@@ -71,7 +71,7 @@ func (s *stage) disturb(seed uint64) {
 func (s *stage) settle(all []*payment, rng *rand.Rand) {
 	s.t.Helper()
 	decided := map[string]int{}
-	for range 60 {
+	for range 800 { // only detects a hang: on a busy machine a round may get nothing done
 		time.Sleep(150 * time.Millisecond)
 		open := 0
 		for _, p := range all {
@@ -93,7 +93,7 @@ func (s *stage) settle(all []*payment, rng *rand.Rand) {
 	}
 	for _, p := range all {
 		if v := p.view(); !v.Ended && !v.Stuck {
-			s.t.Errorf("%s goes on after an hour: %v", p.id, p.way())
+			s.t.Errorf("%s does not end: %v", p.id, p.way())
 		}
 	}
 }

@@ -191,7 +191,7 @@ func (s *stage) startEngine() {
 	s.log = &memoryLog{store: state.NewMemory(), leader: make(chan partition.Leadership, 1), way: map[int64][]string{}}
 	router := cluster.NewRouter(cluster.Config{ClusterSize: 1, ReplicationFactor: 1, Host: "127.0.0.1"})
 	s.engine = partition.Open(partition.Config{
-		ID: 1, Log: s.log, Reading: s.log.RLocker(), JobsAvailable: router.JobsAvailable,
+		ID: 1, Log: s.log, QueueLatency: time.Hour, Reading: s.log.RLocker(), JobsAvailable: router.JobsAvailable,
 		Now:        func() int64 { return time.Now().UnixMilli() + s.ahead.Load() },
 		NewMachine: func() partition.Machine { return core.New(1, 1, s.log.store, core.Limits{}) },
 	})

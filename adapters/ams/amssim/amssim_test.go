@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
@@ -63,23 +64,25 @@ func TestWhatAFaultDoes(t *testing.T) {
 		{amssim.DuplicateAnswer, 0, ams.KindDone, ams.StateHeld},
 	} {
 		t.Run(test.kind+" "+test.delay.String(), func(t *testing.T) {
-			subject := newSubject(t)
-			system := amssim.NewFaulty(subject.System(), "greenbank", always{test.kind, test.delay})
-			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-			defer cancel()
-			outcome := system.Hold(ctx, ams.HoldRequest{Reference: "t:hold", Account: "green-1", Amount: money.Amount{Minor: 100, Currency: "USD"}})
-			if outcome.Kind() != test.want {
-				t.Errorf("got %s, expected %s", outcome, test.want)
-			}
-			if test.want == ams.KindUnknown && !errors.Is(outcome.Err(), amssim.ErrSimulated) {
-				t.Errorf("the cause is %v", outcome.Err())
-			}
-			if receipt, done := outcome.Value(); done && (receipt.Reference == "t:hold") != (test.kind != amssim.WrongID) {
-				t.Errorf("the receipt is for %s", receipt.Reference)
-			}
-			if got, _ := subject.Status(t.Context(), "t:hold").Value(); got.State != test.state {
-				t.Errorf("in the books the hold is %s, expected %s", got.State, test.state)
-			}
+			synctest.Test(t, func(t *testing.T) { // a slow fsync must not use up the deadline
+				subject := newSubject(t)
+				system := amssim.NewFaulty(subject.System(), "greenbank", always{test.kind, test.delay})
+				ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+				defer cancel()
+				outcome := system.Hold(ctx, ams.HoldRequest{Reference: "t:hold", Account: "green-1", Amount: money.Amount{Minor: 100, Currency: "USD"}})
+				if outcome.Kind() != test.want {
+					t.Errorf("got %s, expected %s", outcome, test.want)
+				}
+				if test.want == ams.KindUnknown && !errors.Is(outcome.Err(), amssim.ErrSimulated) {
+					t.Errorf("the cause is %v", outcome.Err())
+				}
+				if receipt, done := outcome.Value(); done && (receipt.Reference == "t:hold") != (test.kind != amssim.WrongID) {
+					t.Errorf("the receipt is for %s", receipt.Reference)
+				}
+				if got, _ := subject.Status(t.Context(), "t:hold").Value(); got.State != test.state {
+					t.Errorf("in the books the hold is %s, expected %s", got.State, test.state)
+				}
+			})
 		})
 	}
 }

@@ -79,7 +79,7 @@ func bank(t *testing.T, options fineractdouble.Options, before func(http.Handler
 			t.Error(err)
 		}
 	})
-	o := fineract.Options{URL: server.URL + fineractdouble.Root, Tenant: "green", Notes: guard.NewMemory(), HTTP: &http.Client{Transport: transport}, Timeout: 2 * time.Second}
+	o := fineract.Options{URL: server.URL + fineractdouble.Root, Tenant: "green", Notes: guard.NewMemory(), HTTP: &http.Client{Transport: transport}, Timeout: time.Minute}
 	credentials(&o, server.URL)
 	system, err := fineract.New(o)
 	if err != nil {

@@ -105,7 +105,7 @@ func TestBooksOnPostgreSQLOutliveTheirConnections(t *testing.T) {
 			}
 		}
 		request := ams.CreditRequest{Reference: ams.Reference(fmt.Sprint(n)), Account: "alice", Amount: usd(1)}
-		for deadline := time.Now().Add(20 * time.Second); ; {
+		for deadline := time.Now().Add(testkit.Timeout); ; {
 			outcome := books.Credit(t.Context(), request)
 			if outcome.Kind() == ams.KindDone {
 				break

@@ -53,7 +53,7 @@ func engine(t *testing.T, time0 time.Time) (*sdk.Client, *clock) {
 	log := &memoryLog{store: state.NewMemory(), leader: make(chan partition.Leadership, 1)}
 	router := cluster.NewRouter(cluster.Config{ClusterSize: 1, ReplicationFactor: 1, Host: "127.0.0.1"})
 	p := partition.Open(partition.Config{
-		ID: 1, Log: log, Reading: log.RLocker(), JobsAvailable: router.JobsAvailable, Now: c.ms.Load,
+		ID: 1, Log: log, QueueLatency: time.Hour, Reading: log.RLocker(), JobsAvailable: router.JobsAvailable, Now: c.ms.Load,
 		NewMachine: func() partition.Machine { return core.New(1, 1, log.store, core.Limits{}) },
 	})
 	t.Cleanup(p.Close)

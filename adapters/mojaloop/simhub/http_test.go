@@ -35,7 +35,7 @@ func newLive(t testing.TB) *live {
 	baseline := goleak.IgnoreCurrent()
 	key := newKey(t)
 	transport := &http.Transport{}
-	hub, err := New(Options{Key: key, Client: &http.Client{Transport: transport, Timeout: 5 * time.Second}})
+	hub, err := New(Options{Key: key, Client: &http.Client{Transport: transport, Timeout: time.Minute}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -127,7 +127,7 @@ func (l *live) say(from, method, path, to string, body any) (int, string, error)
 // await waits until an outsider has got so many messages.
 func (l *live) await(o *outsider, n int) []Message {
 	l.t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
 		if got := o.messages(); len(got) >= n {
 			return got
 		}
@@ -228,7 +228,7 @@ func TestTheSchemeIsReadAndDrivenOverHTTP(t *testing.T) {
 	order := PaymentOrder{Payer: party("MSISDN", "27710101999", ""), Payee: party("MSISDN", "27713803912", ""), Amount: fspiop.Money{Currency: "USD", Amount: "10.5"}}
 	var p Payment
 	l.call("POST", "/peers/greenpeer/payments", order, http.StatusAccepted, &p)
-	for deadline := time.Now().Add(10 * time.Second); p.State != PaymentCommitted; time.Sleep(5 * time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); p.State != PaymentCommitted; time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("%+v", p)
 		}

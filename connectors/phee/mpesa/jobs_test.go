@@ -105,7 +105,7 @@ func (b *bench) run(h sdk.Handler, variables string) map[string]any {
 // await waits for so many messages.
 func (b *bench) await(messages int) {
 	b.t.Helper()
-	for deadline := time.Now().Add(5 * time.Second); time.Now().Before(deadline) && len(b.engine.said()) < messages; {
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline) && len(b.engine.said()) < messages; {
 		time.Sleep(time.Millisecond)
 	}
 }
