@@ -12,24 +12,21 @@ import (
 
 var updatePage = flag.Bool("update", false, "write the pages of docs that show the flows anew")
 
-const pageHead = `# The ready flows
+const pageHead = `# Built-in flows
 
-Every flow that payhub brings, as its BPMN file says it: what it is for, and its picture. A test keeps this page equal to the files in ` + "`flows/`" + `; open those in
-any Modeler to change a copy, and name the copy in ` + "`hub.tenants`" + ` (` + "`flows: {payment-transfer: my-transfer}`" + `). Those over a Mojaloop scheme are in
-[mojaloop-flows.md](mojaloop-flows.md), with [pictures](mojaloop-flow-diagrams.md) of their own. Dotted lines are what happens when a step is interrupted, by a time-out or an error.
+Generated from the models in ` + "`flows/`" + `. The [Mojaloop flows](mojaloop-flows.md) have their own page. Dotted lines lead to timeout and error events.
 
-How long they wait a tenant sets for all its payments, who creates an instance for that one: ` + "`answerTime`" + ` for an account system (mostly 30 s), ` + "`consentTime`" + ` for
-a payer's consent to a request to pay (1 h), ` + "`repeatTime`" + ` until a late booking, credit or reversal that was refused is tried again (1 h). As settings they are
-under ` + "`times`" + ` of a tenant (` + "`times: {answerTime: 45s}`" + `), as variables durations such as ` + "`PT45S`" + `.
+To change a flow, edit a copy in any BPMN modeler, deploy it, and name it in the tenant's ` + "`flows`" + ` (` + "`{payment-transfer: my-transfer}`" + `). A flow that
+pays another tenant can call ` + "`local-transfer`" + ` with ` + "`transactionId`" + `, ` + "`tenantId`" + `, ` + "`payeeTenantId`" + `, ` + "`payer`" + `, ` + "`payee`" + ` and ` + "`amount`" + `, or start it without
+waiting through the job ` + "`hub.transfer.start`" + `.
 
-Every sequence flow of every file is taken by a scenario that ran on a real Zeebe, and a test names those that are not. Add the scenario to a file in
-` + "`engine/testdata/scenarios`" + ` and record it with ` + "`go test ./test/oracle -run TestElements/NAME -update`" + `; from then on the engine's own tests must do the same.
+[Timeouts](configuration.md#tenants) are set per tenant (` + "`times: {answerTime: 45s}`" + `) and can be overridden per instance with a variable (` + "`PT45S`" + `).
 `
 
-const mojaloopPageHead = `# Pictures of the flows over a Mojaloop scheme
+const mojaloopPageHead = `# Mojaloop flow diagrams
 
-Every flow of ` + "`flows/mojaloop`" + `, as its BPMN file says it; a test keeps this page equal to the files. What they do when something goes wrong, and how long they wait, is
-in [mojaloop-flows.md](mojaloop-flows.md), all other flows are in [flows.md](flows.md). Dotted lines are what happens when a step is interrupted, by a time-out or an error.
+Generated from the models in ` + "`flows/mojaloop`" + `. See [Mojaloop flows](mojaloop-flows.md) for failure handling and timeouts. Dotted lines lead to timeout
+and error events.
 `
 
 // Two pages show every flow as it is: one those over a Mojaloop scheme, one all others.

@@ -119,7 +119,7 @@ func TestMetricsOfARunningNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	always, sometimes, found := strings.Cut(string(text), "## Only when there is something to tell")
+	always, sometimes, found := strings.Cut(string(text), "## Conditional metrics")
 	if !found {
 		t.Fatal("docs/reference/metrics.md has no section of metrics that are not always there")
 	}

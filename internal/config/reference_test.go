@@ -68,13 +68,11 @@ func standardValues(t *testing.T) map[string]string {
 
 const referenceHead = `# Configuration
 
-Every setting of payhub. A test keeps this page equal to the code; [payhub.example.yaml](../../deploy/payhub.example.yaml) has
-the same as a file to begin with.
+Generated from the code, like [payhub.example.yaml](../../deploy/payhub.example.yaml).
 
-A setting stands in ` + "`payhub.yaml`" + ` (` + "`--config FILE` or `PAYHUB_CONFIG`" + `), in the environment, or on the command line: a flag wins over
-the environment, that over the file, that over the default. Its flag is its key (` + "`--engine.nodeId 1`" + `), for addresses also
-` + "`--grpc-listen`" + ` and alike. Lists and objects in a variable or flag are YAML text; a list of texts may also be a,b. An unknown key is an error that names the
-nearest one. ` + "`payhub config show`" + ` prints what is in force and where each value came from.
+Flags override environment variables, which override the file (` + "`--config`" + ` or ` + "`PAYHUB_CONFIG`" + `). A flag has the name of its key (` + "`--engine.nodeId 1`" + `),
+except for addresses (` + "`--grpc-listen`" + `). In flags and variables, write lists and objects as YAML; lists of strings may also be comma-separated.
+Zeebe's ` + "`ZEEBE_BROKER_*`" + ` cluster variables are accepted as aliases. Unknown keys are errors. ` + "`payhub config show`" + ` prints each value and its source.
 `
 
 func reference(t *testing.T, defaults map[string]string) string {
@@ -85,12 +83,14 @@ func reference(t *testing.T, defaults map[string]string) string {
 	for _, s := range config.Settings() {
 		if top, _, _ := strings.Cut(s.Key, "."); top != group {
 			group = top
-			fmt.Fprintf(&out, "\n## %s\n\n| Key | Default | What it is | Variable |\n|---|---|---|---|\n", group)
+			fmt.Fprintf(&out, "\n## %s\n\n| Key | Default | Description | Variable |\n|---|---|---|---|\n", group)
 		}
 		fmt.Fprintf(&out, "| `%s` | %s | %s | `%s` |\n", s.Key, code(defaults[s.Key]), cell(s.Usage), s.Env())
 	}
-	out.WriteString("\n## A tenant\n\nAn entry of `hub.tenants` is a name, or an object with these fields. Only `id` is needed.\n\n| Field | What it is |\n|---|---|\n")
-	fields(t, &out, structs(t), "Tenant", "")
+	out.WriteString("\n## Tenants\n\nAn entry of `hub.tenants` is a name, or an object with these fields. Only `id` is required.\n\n| Field | Description |\n|---|---|\n")
+	for _, r := range fields(nil, structs(t), "Tenant", "") {
+		fmt.Fprintf(&out, "| `%s` | %s |\n", strings.Join(r.keys, "`, `"), cell(r.description))
+	}
 	return out.String()
 }
 
@@ -124,21 +124,26 @@ func structs(t *testing.T) map[string]*ast.StructType {
 	return found
 }
 
-// fields writes a row per field, with those of objects below them. A field without a comment of its own belongs to the one
-// before.
-func fields(t *testing.T, out *strings.Builder, all map[string]*ast.StructType, name, prefix string) {
-	t.Helper()
+// row describes one or more fields of a tenant.
+type row struct {
+	keys        []string
+	description string
+}
+
+// fields appends a row per field, recursively. A field without a comment shares the row of the comment before it.
+func fields(rows []row, all map[string]*ast.StructType, name, prefix string) []row {
 	for _, f := range all[name].Fields.List {
 		key := prefix + strings.TrimSuffix(strings.TrimPrefix(f.Tag.Value, "`koanf:\""), "\"`")
-		comment := "see above"
 		if f.Doc != nil {
-			comment = strings.Join(strings.Fields(f.Doc.Text()), " ")
+			rows = append(rows, row{description: strings.Join(strings.Fields(f.Doc.Text()), " ")})
 		}
-		fmt.Fprintf(out, "| `%s` | %s |\n", key, cell(comment))
+		last := &rows[len(rows)-1]
+		last.keys = append(last.keys, key)
 		if of, ok := f.Type.(*ast.Ident); ok && all[of.Name] != nil {
-			fields(t, out, all, of.Name, key+".")
+			rows = fields(rows, all, of.Name, key+".")
 		}
 	}
+	return rows
 }
 
 // example is payhub.yaml with every default.

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -212,41 +213,46 @@ func Page(h sdk.Handler) []byte {
 		fmt.Fprintf(&b, "%s\n\n", d.Text)
 	}
 	fmt.Fprintf(&b, "Job type: `%s`\n\n## Input\n\n", h.Type())
-	table(&b, h.Input())
+	table(&b, h.Input(), true)
 	b.WriteString("## Output\n\n")
-	table(&b, h.Output())
-	b.WriteString("Without the headers `resultVariable` and `resultExpression` these become variables of the process as they are.\n\n## Errors\n\n| Code | Meaning |\n|---|---|\n")
-	fmt.Fprintf(&b, "| `%s` | a variable does not fit: the message and the variable `invalidInput` name the field |\n", sdk.CodeInvalidInput)
+	table(&b, h.Output(), false)
+	b.WriteString("These become process variables unless `resultVariable` or `resultExpression` is set.\n\n## Errors\n\n| Code | Meaning |\n|---|---|\n")
+	fmt.Fprintf(&b, "| `%s` | validation failed; the variable `invalidInput` names the field |\n", sdk.CodeInvalidInput)
 	for _, e := range d.Errors {
 		fmt.Fprintf(&b, "| `%s` | %s |\n", e.Code, cell(e.Meaning))
 	}
-	b.WriteString("\n## When no answer comes\n\n")
+	b.WriteString("\n## Lost responses\n\n")
 	if h.Resolves() {
-		b.WriteString("The target is asked what became of the request before anything is sent again, with the same idempotency key.\n")
+		b.WriteString("The outcome is resolved before any retry, and a retry uses the same idempotency key.\n")
 	} else {
-		b.WriteString("The request is made again: it changes nothing, or always knows its outcome.\n")
+		b.WriteString("The request is safe to repeat and is retried.\n")
 	}
 	return b.Bytes()
 }
 
-// table lists an object's fields, nested ones too.
-func table(b *bytes.Buffer, s *schema.Schema) {
-	rows := rowsOf(s, "", true)
-	if len(rows) == 0 {
-		b.WriteString("Nothing in particular.\n\n")
+// table lists an object's fields, nested ones too. Only inputs have the column Required.
+func table(b *bytes.Buffer, s *schema.Schema, input bool) {
+	if len(s.Properties) == 0 {
+		b.WriteString("None.\n\n")
 		return
 	}
-	b.WriteString("| Field | Type | Required | Meaning |\n|---|---|---|---|\n" + strings.Join(rows, "") + "\n")
+	for _, row := range append([][]string{{"Field", "Type", "Required", "Meaning"}, {"---", "---", "---", "---"}}, rowsOf(s, "", true)...) {
+		if !input {
+			row = slices.Delete(row, 2, 3)
+		}
+		fmt.Fprintf(b, "| %s |\n", strings.Join(row, " | "))
+	}
+	b.WriteString("\n")
 }
 
-func rowsOf(s *schema.Schema, prefix string, required bool) (rows []string) {
+func rowsOf(s *schema.Schema, prefix string, required bool) (rows [][]string) {
 	for _, f := range s.Properties {
-		must := required && f.Required
+		must := required && (f.Required || f.RequiredByHandler)
 		word := "no"
 		if must {
 			word = "yes"
 		}
-		rows = append(rows, fmt.Sprintf("| `%s%s` | %s | %s | %s |\n", prefix, f.Name, cell(typeOf(f.Schema)), word, cell(meaning(f.Schema))))
+		rows = append(rows, []string{"`" + prefix + f.Name + "`", cell(typeOf(f.Schema)), word, cell(meaning(f.Schema))})
 		rows = append(rows, rowsOf(f.Schema, prefix+f.Name+".", must)...)
 		if f.Schema.Items != nil {
 			rows = append(rows, rowsOf(f.Schema.Items, prefix+f.Name+"[].", must)...)
@@ -262,7 +268,7 @@ func typeOf(s *schema.Schema) string {
 	case s.Items != nil:
 		return "list of " + typeOf(s.Items)
 	case s.Type == "":
-		return "anything"
+		return "any"
 	case s.Format != "":
 		return s.Format
 	}

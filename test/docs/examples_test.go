@@ -1,0 +1,142 @@
+// Package docs_test runs the commands of the README and the tutorials. docs/contributing/writing-docs.md has the convention.
+package docs_test
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+func TestMain(m *testing.M) { dev.Main(m) }
+
+// hangTimeout leaves room for tutorials that compile Go programs.
+const hangTimeout = 8 * time.Minute
+
+var (
+	shellBlock = regexp.MustCompile("(?ms)^(<!-- not run: [^\n]+ -->\n)?```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```\n)?")
+	loopback   = regexp.MustCompile(`127\.0\.0\.1:[1-9]\d*`)
+)
+
+// step is a block of commands and the output that the page shows for it.
+type step struct{ commands, output string }
+
+func steps(page string) (found []step) {
+	for _, match := range shellBlock.FindAllStringSubmatch(page, -1) {
+		if match[1] == "" {
+			found = append(found, step{match[2], match[3]})
+		}
+	}
+	return found
+}
+
+// shows reports whether got contains the lines of want in order. "…" matches anything.
+func shows(got, want string) bool {
+	for _, part := range strings.FieldsFunc(want, func(r rune) bool { return r == '\n' || r == '…' }) {
+		var found bool
+		if _, got, found = strings.Cut(got, strings.TrimSpace(part)); !found {
+			return false
+		}
+	}
+	return true
+}
+
+func TestCommandsOfReadmeAndTutorialsRun(t *testing.T) {
+	testkit.Integration(t)
+	pages, err := filepath.Glob(filepath.Join(dev.Root(), "docs", "tutorials", "*.md"))
+	if err != nil || len(pages) == 0 {
+		t.Fatalf("found no tutorials: %v", err)
+	}
+	for _, file := range append(pages, filepath.Join(dev.Root(), "README.md")) {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			page, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			hub := dev.Start(t, "")
+			run(t, hub, steps(withFreePorts(t, hub, string(page))))
+		})
+	}
+}
+
+// withFreePorts points the default addresses at hub, and moves every other loopback address to a free port.
+func withFreePorts(t *testing.T, hub *dev.Process, page string) string {
+	moved := map[string]string{"127.0.0.1:8080": hub.Addresses.HTTP, "127.0.0.1:26500": hub.Addresses.GRPC, "127.0.0.1:9600": hub.Addresses.Management}
+	return loopback.ReplaceAllStringFunc(page, func(address string) string {
+		if moved[address] == "" {
+			free, err := freeport.Address("127.0.0.1")
+			if err != nil {
+				t.Fatal(err)
+			}
+			moved[address] = free
+		}
+		return moved[address]
+	})
+}
+
+// run executes all steps in one shell, so that they share variables and the working directory.
+func run(t *testing.T, hub *dev.Process, all []step) {
+	if len(all) == 0 {
+		t.Fatal("the page has no sh block to run")
+	}
+	scratch := t.TempDir()
+	if err := os.Symlink(dev.Binary(t), filepath.Join(scratch, "payhub")); err != nil {
+		t.Fatal(err)
+	}
+	var script strings.Builder
+	for i, s := range all {
+		fmt.Fprintf(&script, "{\n%s} >'%s/%d' 2>&1\n", s.commands, scratch, i)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), hangTimeout)
+	defer cancel()
+	shell := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", script.String())
+	shell.Dir = t.TempDir()
+	shell.Env = append(slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "PAYHUB_") || strings.HasPrefix(v, "ZEEBE_") }),
+		"PATH="+scratch+":"+os.Getenv("PATH"), "REPO="+dev.Root(), "no_proxy=127.0.0.1,"+cmp.Or(os.Getenv("no_proxy"), os.Getenv("NO_PROXY")),
+		"PAYHUB_ADDRESS="+hub.Addresses.GRPC, "PAYHUB_HTTP_ADDRESS="+hub.Addresses.HTTP, "PAYHUB_MANAGEMENT_ADDRESS="+hub.Addresses.Management)
+	shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	if err := shell.Start(); err != nil {
+		t.Fatal(err)
+	}
+	failure := shell.Wait()
+	_ = syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) // background jobs of the page, if any
+
+	var last string
+	for i, s := range all {
+		got, err := os.ReadFile(fmt.Sprintf("%s/%d", scratch, i))
+		if err != nil {
+			break // the shell stopped before this step
+		}
+		last = fmt.Sprintf("%sprinted:\n%s", s.commands, got)
+		if !shows(string(got), s.output) {
+			t.Errorf("%s\nthe page shows:\n%s", last, s.output)
+		}
+	}
+	if failure != nil {
+		t.Errorf("the shell failed (%v); its last step was:\n%s", failure, last)
+	}
+}
+
+func TestStepsArePairedWithTheirOutput(t *testing.T) {
+	page := "<!-- not run: blocks -->\n```sh\npayhub dev\n```\n\n```sh\na\n```\n\n```text\nA\n```\n\n```sh\nb\n```\n\nProse.\n\n```text\nB\n```\n"
+	if got, want := steps(page), []step{{"a\n", "A\n"}, {"b\n", ""}}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	for want, match := range map[string]bool{"": true, "one…three": true, "one\nfour": true, "four\none": false, "five": false} {
+		if shows("one two three\nfour\n", want) != match {
+			t.Errorf("shows(%q) is not %t", want, match)
+		}
+	}
+}
