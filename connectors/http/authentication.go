@@ -28,7 +28,7 @@ type Authentication struct {
 	ClientSecret string `json:"clientSecret" label:"Client secret" secret:"true"`
 	ClientAuth   string `json:"clientAuthentication" label:"Client authentication" enum:"basicAuthHeader,credentialsBody" default:"basicAuthHeader"`
 	Audience     string `json:"audience" label:"Audience"`
-	Scopes       string `json:"scopes" label:"Scopes" doc:"Separated by blanks."`
+	Scopes       string `json:"scopes" label:"Scopes" doc:"Separated by spaces."`
 }
 
 // authenticate puts the proof into a request. The error means that nothing was sent.

@@ -39,10 +39,10 @@ func Handlers(o Options) []sdk.Handler {
 	c := newCaller(o)
 	about := sdk.Describe(sdk.Description{
 		Title: "Call a REST service", Version: 1,
-		Text: "Sends one HTTP request. A 2xx answer becomes status, headers and body. Any other answer below 500, except 408, 425 and 429, is a BPMN " +
-			"error whose code is the status. A POST or PATCH whose answer was lost, or whose worker was killed, is never sent again blindly: the status " +
-			"request is asked, or a person. What is idempotent is sent again; a 4xx to a repeat is final only if the status request finds nothing.",
-		Errors: []sdk.ErrorCode{{Code: "400 to 499", Meaning: "the service refused the request"}, {Code: CodeForbidden, Meaning: "the model names a host that is not to be called"}},
+		Text: "Sends one HTTP request. A 2xx response becomes status, headers and body. Any other status below 500, except 408, 425 and 429, is a BPMN " +
+			"error with the status as its code. If the outcome of a POST or PATCH is unknown, the status request or an operator resolves it. " +
+			"Idempotent requests are retried; a 4xx to a retry is final only if the status request finds nothing.",
+		Errors: []sdk.ErrorCode{{Code: "400 to 499", Meaning: "the service rejected the request"}, {Code: CodeForbidden, Meaning: "the host is not allowed"}},
 	})
 	var handlers []sdk.Handler
 	for _, jobType := range []string{JobType, JobTypeCamunda} {

@@ -8,20 +8,20 @@ import (
 // Request is what a task's input says.
 type Request struct {
 	Method          string            `json:"method" label:"Method" enum:"GET,HEAD,POST,PUT,PATCH,DELETE" default:"GET" doc:"The HTTP method."`
-	URL             string            `json:"url" label:"URL" required:"true" pattern:"^(https?://|\\{\\{secrets\\.)" secret:"true" doc:"Where to, http:// or https://."`
-	Headers         map[string]string `json:"headers" label:"Headers" secret:"true" doc:"Header fields of the request."`
+	URL             string            `json:"url" label:"URL" required:"true" pattern:"^(https?://|\\{\\{secrets\\.)" secret:"true" doc:"An http:// or https:// URL."`
+	Headers         map[string]string `json:"headers" label:"Headers" secret:"true" doc:"Request headers."`
 	QueryParameters map[string]string `json:"queryParameters" label:"Query parameters" secret:"true" doc:"Added to the URL."`
-	Body            json.RawMessage   `json:"body" label:"Body" doc:"JSON, sent as it is; a text is sent as plain text."`
-	Authentication  Authentication    `json:"authentication" label:"Authentication" doc:"How the request proves who sends it."`
+	Body            json.RawMessage   `json:"body" label:"Body" doc:"JSON; a string is sent as plain text."`
+	Authentication  Authentication    `json:"authentication" label:"Authentication" doc:"Credentials for the request."`
 
-	TimeoutSeconds int `json:"readTimeoutInSeconds" label:"Time-out (s)" min:"1" max:"300" default:"20" doc:"How long to wait for the whole answer."`
+	TimeoutSeconds int `json:"readTimeoutInSeconds" label:"Time-out (s)" min:"1" max:"300" default:"20" doc:"How long to wait for the whole response."`
 
 	// IdempotencyHeader names the header that carries the job's key. Idempotent says that the service honours it.
 	IdempotencyHeader string `json:"idempotencyHeader" label:"Header of the idempotency key" default:"Idempotency-Key" doc:"Carries a key that is the same for every attempt of this task."`
-	Idempotent        bool   `json:"idempotent" label:"The service honours the key" doc:"Then a POST whose answer was lost is sent again with the same key."`
+	Idempotent        bool   `json:"idempotent" label:"The service honours the key" doc:"If set, a POST whose response was lost is retried with the same key."`
 
 	// StatusRequest asks what became of a request whose answer was lost.
-	StatusRequest *StatusRequest `json:"statusRequest" label:"Status request" doc:"2xx = the request was carried out, 404 = it was not and is not under way. Asked when an answer was lost, and before a POST or PATCH that is not idempotent is sent."`
+	StatusRequest *StatusRequest `json:"statusRequest" label:"Status request" doc:"Must return 2xx if the request was executed, and 404 if it was not and is not in flight. Called after a lost response, and before a non-idempotent POST or PATCH."`
 }
 
 // StatusRequest is a GET that tells whether a request was carried out. {{key}} in its URL stands for the idempotency key.
@@ -33,8 +33,8 @@ type StatusRequest struct {
 // Response is the answer.
 type Response struct {
 	Status    int               `json:"status" doc:"The HTTP status."`
-	Headers   map[string]string `json:"headers" doc:"Header fields of the answer, names in canonical form; of several values the first."`
-	Body      json.RawMessage   `json:"body" doc:"JSON as it is, any other content as text, null without any."`
+	Headers   map[string]string `json:"headers" doc:"Response headers, with canonical names and the first value of each."`
+	Body      json.RawMessage   `json:"body" doc:"JSON, a string for other content, or null."`
 	Truncated bool              `json:"truncated,omitempty" doc:"The body was longer than 1 MiB and is left out."`
 }
 

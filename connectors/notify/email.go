@@ -27,7 +27,7 @@ type Email struct {
 
 // Sent says what became of a notification.
 type Sent struct {
-	Sent string `json:"sent" enum:"yes,unknown" doc:"unknown: the server's answer was lost. It is not sent again: nobody wants it twice."`
+	Sent string `json:"sent" enum:"yes,unknown" doc:"unknown if the mail server's response was lost; the e-mail is not resent."`
 }
 
 // email makes the handler of JobEmail.
@@ -39,8 +39,8 @@ func email(m Mail) sdk.Handler {
 		Do:        func(ctx context.Context, job sdk.Job[Email]) sdk.MaybeUnknown[Sent] { return m.send(ctx, job) },
 		OnUnknown: func(error) Sent { return Sent{Sent: "unknown"} },
 	}, sdk.Reads("mail server", m.health), sdk.ResolveAttempts(1), sdk.Timeout(2*time.Minute), sdk.Describe(sdk.Description{
-		Title: "Send an e-mail", Text: "Sends one e-mail, at most once. Its Message-ID is made of the task, so that a repeat can be known.",
-		Errors: []sdk.ErrorCode{{Code: CodeAddressRefused, Meaning: "the server refuses a recipient, or an address is none"}},
+		Title: "Send an e-mail", Text: "Sends one e-mail, at most once. Its Message-ID derives from the task, so duplicates can be detected.",
+		Errors: []sdk.ErrorCode{{Code: CodeAddressRefused, Meaning: "an address is invalid, or the server rejected it"}},
 	}))
 }
 

@@ -32,9 +32,9 @@ const (
 
 // Webhook is what a task of JobWebhook says.
 type Webhook struct {
-	URL   string          `json:"url" label:"URL" required:"true" pattern:"^(https://|http://(127\\.|localhost[:/])|\\{\\{secrets\\.)" secret:"true" doc:"Where to, https://."`
-	Event string          `json:"event" label:"Event" required:"true" max:"100" doc:"What happened, as payment.committed."`
-	Data  json.RawMessage `json:"data" label:"Data" doc:"What to tell about it."`
+	URL   string          `json:"url" label:"URL" required:"true" pattern:"^(https://|http://(127\\.|localhost[:/])|\\{\\{secrets\\.)" secret:"true" doc:"An https:// URL."`
+	Event string          `json:"event" label:"Event" required:"true" max:"100" doc:"The event type, such as payment.committed."`
+	Data  json.RawMessage `json:"data" label:"Data" doc:"The payload."`
 }
 
 // webhook makes the handler of JobWebhook. A receiver knows a repeat by its id, so a lost answer is no reason not to repeat.
@@ -50,8 +50,8 @@ func webhook(client *nethttp.Client, key []byte, now func() time.Time) sdk.Handl
 			return deliver(client, r, now)
 		},
 	}, sdk.Describe(sdk.Description{
-		Title: "Call a webhook", Text: "Posts one event, signed, at least once: the receiver knows a repeat by the header " + HeaderEvent + ".",
-		Errors: []sdk.ErrorCode{{Code: "400 to 499", Meaning: "the receiver refuses the event"}},
+		Title: "Call a webhook", Text: "Posts one signed event, at least once. Receivers deduplicate by the header " + HeaderEvent + ".",
+		Errors: []sdk.ErrorCode{{Code: "400 to 499", Meaning: "the receiver rejected the event"}},
 	}))
 }
 

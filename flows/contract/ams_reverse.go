@@ -11,8 +11,8 @@ const OpReverse Operation = "reverse"
 // its key is fenced. Rejected with CodeInsufficientFunds when a credit has been spent, with CodeAlreadyReversed when another
 // reversal came first, with CodeNotReversible when the key is of something that moved no money.
 type ReverseRequest struct {
-	Tenant      string `json:"tenant"`
-	Key         string `json:"key"`         // Key(transactionId, OpReverse)
-	OriginalKey string `json:"originalKey"` // Key(transactionId, OpCredit) or Key(transactionId, OpBook)
+	Tenant      string `json:"tenant" required:"handler" doc:"tenant id"`
+	Key         string `json:"key" required:"handler" doc:"idempotency key"`                          // Key(transactionId, OpReverse)
+	OriginalKey string `json:"originalKey" required:"handler" doc:"the key of the booking or credit"` // Key(transactionId, OpCredit) or Key(transactionId, OpBook)
 	Reason      string `json:"reason,omitempty"`
 }

@@ -2,16 +2,16 @@ package contract
 
 // Party names a person or business in a scheme's terms. The JSON names are those of partyIdInfo in the channel API.
 type Party struct {
-	Type  string `json:"partyIdType" doc:"MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN or ALIAS"`
-	ID    string `json:"partyIdentifier" doc:"as the scheme writes it, e.g. 27713803912"`
-	SubID string `json:"partySubIdOrType,omitempty" doc:"a sub-identifier, mostly empty"`
-	FSP   string `json:"fspId,omitempty" doc:"the institution, when the caller knows it"`
+	Type  string `json:"partyIdType" required:"handler" doc:"MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN or ALIAS"`
+	ID    string `json:"partyIdentifier" required:"handler" doc:"e.g. 27713803912"`
+	SubID string `json:"partySubIdOrType,omitempty" doc:"a sub-identifier"`
+	FSP   string `json:"fspId,omitempty" doc:"the institution, if known"`
 }
 
 // Amount is money: a decimal string such as "10.50" and an ISO 4217 currency.
 type Amount struct {
-	Value    string `json:"amount" doc:"a decimal text, e.g. 10.50"`
-	Currency string `json:"currency" doc:"ISO 4217, e.g. USD"`
+	Value    string `json:"amount" required:"handler" doc:"a decimal string, e.g. 10.50"`
+	Currency string `json:"currency" required:"handler" doc:"ISO 4217, e.g. USD"`
 }
 
 // Outcome says what an operation came to. It is a closed set: an account system never answers with an exception.
@@ -28,10 +28,10 @@ const (
 // Result is what every job of the vocabulary answers in the variable result.
 type Result struct {
 	Outcome   Outcome `json:"outcome" doc:"done, rejected, unknown or none"`
-	Reference string  `json:"reference,omitempty" doc:"the ledger's own id of what was done"`
-	Code      Code    `json:"code,omitempty" doc:"why it was rejected"`
-	Reason    string  `json:"reason,omitempty" doc:"the same for a person; no personal data"`
-	Source    string  `json:"source,omitempty" doc:"who says so, when it was not the ledger: operator or timer"`
+	Reference string  `json:"reference,omitempty" doc:"the ledger's id of the operation"`
+	Code      Code    `json:"code,omitempty" doc:"rejection code"`
+	Reason    string  `json:"reason,omitempty" doc:"rejection reason, without personal data"`
+	Source    string  `json:"source,omitempty" doc:"operator or timer, if the ledger gave no result"`
 }
 
 // Sources of a result that no ledger gave.
@@ -42,24 +42,24 @@ const (
 
 // LookupRequest asks one tenant's account system for the account of a party.
 type LookupRequest struct {
-	Tenant   string `json:"tenant" doc:"whose account system: a tenant's id"`
-	Party    Party  `json:"party"`
-	Currency string `json:"currency" doc:"the account must be able to hold it; empty asks for no one currency"`
+	Tenant   string `json:"tenant" required:"handler" doc:"tenant id"`
+	Party    Party  `json:"party" required:"handler"`
+	Currency string `json:"currency" doc:"a currency that the account must support"`
 }
 
 // LookupResult names the account. Rejected with CodePartyNotFound when there is none.
 type LookupResult struct {
 	Result
-	Account string `json:"account,omitempty" doc:"the account system's own reference of the account"`
-	Name    string `json:"name,omitempty" doc:"to show to the payer: personal data"`
+	Account string `json:"account,omitempty" doc:"the account system's id of the account"`
+	Name    string `json:"name,omitempty" doc:"the holder's name (personal data)"`
 }
 
 // QuoteRequest asks the payee's account system whether an amount may arrive and what it charges its customer for it.
 type QuoteRequest struct {
-	Tenant  string `json:"tenant" doc:"whose account system: a tenant's id"`
-	Key     string `json:"key" doc:"the same in every attempt, and for nothing else"` // Key(transactionId, OpQuote)
-	Account string `json:"account" doc:"as the look-up answered it"`
-	Amount  Amount `json:"amount"`
+	Tenant  string `json:"tenant" required:"handler" doc:"tenant id"`
+	Key     string `json:"key" required:"handler" doc:"idempotency key"` // Key(transactionId, OpQuote)
+	Account string `json:"account" required:"handler" doc:"as returned by ams.lookup"`
+	Amount  Amount `json:"amount" required:"handler"`
 }
 
 // QuoteResult is the answer. The fee is between the institution and its customer: hold, credit and booking are always of the
@@ -71,48 +71,48 @@ type QuoteResult struct {
 
 // HoldRequest reserves Amount on Account. Rejected with CodeInsufficientFunds when the available balance is smaller.
 type HoldRequest struct {
-	Tenant  string `json:"tenant" doc:"whose account system: a tenant's id"`
-	Key     string `json:"key" doc:"the same in every attempt, and for nothing else"` // Key(transactionId, OpHold)
-	Account string `json:"account" doc:"as the look-up answered it"`
-	Amount  Amount `json:"amount"`
+	Tenant  string `json:"tenant" required:"handler" doc:"tenant id"`
+	Key     string `json:"key" required:"handler" doc:"idempotency key"` // Key(transactionId, OpHold)
+	Account string `json:"account" required:"handler" doc:"as returned by ams.lookup"`
+	Amount  Amount `json:"amount" required:"handler"`
 }
 
 // CreditRequest puts Amount on Account.
 type CreditRequest struct {
-	Tenant  string `json:"tenant" doc:"whose account system: a tenant's id"`
-	Key     string `json:"key" doc:"the same in every attempt, and for nothing else"` // Key(transactionId, OpCredit)
-	Account string `json:"account" doc:"as the look-up answered it"`
-	Amount  Amount `json:"amount"`
+	Tenant  string `json:"tenant" required:"handler" doc:"tenant id"`
+	Key     string `json:"key" required:"handler" doc:"idempotency key"` // Key(transactionId, OpCredit)
+	Account string `json:"account" required:"handler" doc:"as returned by ams.lookup"`
+	Amount  Amount `json:"amount" required:"handler"`
 }
 
 // BookRequest turns the hold named by HoldKey into a debit.
 type BookRequest struct {
-	Tenant  string `json:"tenant" doc:"whose account system: a tenant's id"`
-	Key     string `json:"key" doc:"the same in every attempt, and for nothing else"` // Key(transactionId, OpBook)
-	HoldKey string `json:"holdKey" doc:"the key that the money was held with"`        // Key(transactionId, OpHold)
-	Amount  Amount `json:"amount"`
+	Tenant  string `json:"tenant" required:"handler" doc:"tenant id"`
+	Key     string `json:"key" required:"handler" doc:"idempotency key"`    // Key(transactionId, OpBook)
+	HoldKey string `json:"holdKey" required:"handler" doc:"the hold's key"` // Key(transactionId, OpHold)
+	Amount  Amount `json:"amount" required:"handler"`
 }
 
 // ReleaseRequest gives the hold named by HoldKey back. It is Done also when there is no such hold; from then on the
 // hold key is fenced: a hold with it that arrives late is Rejected with CodeHoldReleased. Rejected with CodeHoldBooked
 // when the hold was booked.
 type ReleaseRequest struct {
-	Tenant  string `json:"tenant" doc:"whose account system: a tenant's id"`
-	Key     string `json:"key" doc:"the same in every attempt, and for nothing else"` // Key(transactionId, OpRelease)
-	HoldKey string `json:"holdKey" doc:"the key that the money was held with"`        // Key(transactionId, OpHold)
+	Tenant  string `json:"tenant" required:"handler" doc:"tenant id"`
+	Key     string `json:"key" required:"handler" doc:"idempotency key"`    // Key(transactionId, OpRelease)
+	HoldKey string `json:"holdKey" required:"handler" doc:"the hold's key"` // Key(transactionId, OpHold)
 }
 
 // StatusRequest asks what became of the operation that was sent with Key. The answer's Outcome is about that
 // operation: Done, Rejected, None, or Unknown when even the question got no trustworthy answer.
 type StatusRequest struct {
-	Tenant    string    `json:"tenant" doc:"whose account system: a tenant's id"`
-	Operation Operation `json:"operation" doc:"hold, book, release, credit or reverse"`
-	Key       string    `json:"key" doc:"that the operation was sent with"`
+	Tenant    string    `json:"tenant" required:"handler" doc:"tenant id"`
+	Operation Operation `json:"operation" required:"handler" doc:"hold, book, release, credit or reverse"`
+	Key       string    `json:"key" required:"handler" doc:"the operation's key"`
 }
 
 // Request is the variable a job of the vocabulary reads. T is one of the request types.
 type Request[T any] struct {
-	Request T `json:"request"`
+	Request T `json:"request" required:"handler"`
 }
 
 // Answer is the variable a job of the vocabulary sets. T is [Result], [LookupResult] or [QuoteResult].

@@ -6,43 +6,41 @@ import (
 )
 
 // unknownToo is what movements have in common.
-const unknownToo = " A refusal is an answer (result.outcome is rejected), and so is an outcome that could not be found out (unknown): ask " +
-	contract.JobStatus + " then, and never take it for a failure."
+const unknownToo = " Check result.outcome: rejected is final, but unknown is not a failure and must be resolved with " + contract.JobStatus + "."
 
 // about is what people are told about the jobs.
 var about = map[string]sdk.Description{
 	contract.JobLookup: {
 		Title: "Look up a party's account",
-		Text: "Finds the account that an identifier such as a phone number stands for. An account that could take no part in a payment now is refused " +
-			"(result.outcome is rejected).",
+		Text:  "Finds the account for an identifier such as a phone number. The outcome is rejected if the account cannot be used for payments.",
 	},
 	contract.JobQuote: {
-		Title: "Ask what a payment costs",
-		Text:  "Asks the payee's institution whether an amount may arrive at an account, and what it charges its customer for it. Nothing is reserved.",
+		Title: "Quote a payment",
+		Text:  "Checks that the payee's account can receive the amount, and returns the fee. Nothing is reserved.",
 	},
 	contract.JobHold: {
 		Title: "Hold money",
-		Text:  "Reserves an amount of the payer's account, for " + contract.JobBook + " or " + contract.JobRelease + ". A hold does not end by itself." + unknownToo,
+		Text:  "Reserves an amount of the payer's account, for " + contract.JobBook + " or " + contract.JobRelease + ". Holds do not expire." + unknownToo,
 	},
 	contract.JobBook: {
 		Title: "Book a hold",
-		Text:  "Debits the payer's account by what was held." + unknownToo,
+		Text:  "Debits the payer's account by the held amount." + unknownToo,
 	},
 	contract.JobRelease: {
 		Title: "Release a hold",
-		Text:  "Gives held money back to the payer. A hold with this key that arrives later is refused." + unknownToo,
+		Text:  "Releases held funds and fences the hold key, so that a delayed hold is rejected." + unknownToo,
 	},
 	contract.JobCredit: {
 		Title: "Credit an account",
-		Text:  "Puts money on the payee's account." + unknownToo,
+		Text:  "Credits the payee's account." + unknownToo,
 	},
 	contract.JobReverse: {
 		Title: "Reverse a booking or credit",
-		Text:  "Undoes one whole booking or credit. One with this key that arrives later is refused." + unknownToo,
+		Text:  "Reverses a booking or credit in full and fences its key." + unknownToo,
 	},
 	contract.JobStatus: {
-		Title: "Ask what became of an operation",
-		Text: "Asks the account system for an operation by its key: done, rejected, none (no trace of it: the same may be sent again with the same key), " +
-			"or unknown (no trustworthy answer: ask again later).",
+		Title: "Query an operation",
+		Text: "Returns the outcome of an operation by its key: done, rejected, none (not found; it may be resent with the same key), " +
+			"or unknown (query again later).",
 	},
 }

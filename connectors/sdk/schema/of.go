@@ -183,7 +183,7 @@ func (b *builder) field(t reflect.Type, f reflect.StructField, name, options str
 			*to = v
 		}
 	}
-	return Field{Name: name, Required: required, Schema: s}
+	return Field{Name: name, Required: required, Schema: s, RequiredByHandler: f.Tag.Get("required") == "handler"}
 }
 
 // definitionName is a type's name with what JSON pointers do not like replaced.

@@ -6,6 +6,7 @@
 //	doc:"text"         what it is, for people
 //	label:"text"       its name for people
 //	required:"true"    it must be there and not null
+//	required:"handler" documented as required, and checked by the handler instead of the schema
 //	enum:"a,b"         the values it may have
 //	pattern:"^x"       a regular expression (of Go, which is that of JSON Schema but for look-around)
 //	format:"date"      date, date-time, email, uri and uuid are checked, others are for people
@@ -49,6 +50,8 @@ type Field struct {
 	Name     string
 	Required bool
 	Schema   *Schema
+	// RequiredByHandler marks a field that documentation shows as required and that Check does not enforce.
+	RequiredByHandler bool
 }
 
 // Limits are what a value must keep beyond its type.
