@@ -27,13 +27,18 @@ func checkBoundaryEvent(m *model, n *node) {
 		} else if one {
 			m.checkTimerOf(n, definition, staticOnly)
 		}
+	case EventCompensation:
+		checkCompensationBoundary(m, n)
+		fallthrough
 	case EventError:
 		if !interrupting {
 			m.fail(n, "Non-Interrupting event of this type is not allowed")
 		}
-	case EventMessage:
-	case EventSignal, EventEscalation, EventCompensation:
-		m.notYetEvent(n)
+	case EventEscalation:
+		if activity != nil && !isScope(activity) && activity.name != "callActivity" {
+			m.fail(n, "An escalation boundary event should only be attached to a subprocess, or a call activity.")
+		}
+	case EventMessage, EventSignal, EventConditional:
 	default:
 		m.fail(n, "Boundary events must be one of: timer, message, error, signal, escalation")
 	}

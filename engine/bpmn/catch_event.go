@@ -7,7 +7,7 @@ func checkCatchEvent(m *model, n *node) {
 	}
 	definition := n.definitions[0]
 	switch eventOf(n) {
-	case EventMessage:
+	case EventMessage, EventSignal, EventConditional:
 	case EventTimer:
 		if kind, one := timerKind(definition); !one || kind == TimerCycle {
 			m.fail(n, "Intermediate timer catch event must have either a time duration or a time date.")
@@ -16,8 +16,6 @@ func checkCatchEvent(m *model, n *node) {
 		}
 	case EventLink:
 		checkLink(m, n)
-	case EventSignal:
-		m.notYetEvent(n)
 	default:
 		m.fail(n, "Event definition must be one of: message, timer, signal, or link")
 	}

@@ -20,5 +20,4 @@ func checkEndEvent(m *model, n *node) {
 	case EventTerminate:
 		m.needsFormat2(n, "a terminate event")
 	}
-	m.notYetEvent(n)
 }

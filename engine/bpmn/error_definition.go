@@ -21,32 +21,23 @@ func checkErrorDefinition(m *model, n *node) {
 	}
 }
 
-// checkErrorCatches refuses two error boundary events of an activity that
-// would catch the same error.
-func checkErrorCatches(m *model, activity *node) {
-	count := map[string]int{}
-	for _, event := range m.catching(activity) {
-		if eventOf(event) != EventError {
-			continue
+// sameCodes rejects two error or escalation events that would catch the same code.
+func (m *model) sameCodes(at *node, events []*node, t EventType) {
+	what := strings.ToLower(t.String())
+	codes := duplicates(events, t, func(definition *node) string {
+		if e := m.reference(definition, what+"Ref", what); e != nil {
+			return e.value(what + "Code")
 		}
-		code := errorCode(m, event)
-		count[code]++
-		switch {
-		case count[code] != 2:
-		case code == "":
-			m.fail(activity, "The same scope can not contain more than one error catch event without error code. An error catch event without error code catches all errors.")
-		default:
-			m.fail(activity, "Multiple error catch events with the same error code '%s' are not supported on the same scope.", code)
+		return ""
+	})
+	for _, code := range codes {
+		if code == "" {
+			m.fail(at, "The same scope can not contain more than one %[1]s catch event without %[1]s code. "+
+				"An %[1]s catch event without %[1]s code catches all %[1]ss.", what)
+		} else {
+			m.fail(at, "Multiple %[1]s catch events with the same %[1]s code '%[2]s' are not supported on the same scope.", what, code)
 		}
 	}
-}
-
-// errorCode is the code an error event catches; empty if it catches all.
-func errorCode(m *model, event *node) string {
-	if e := m.errorOf(event.definitions[0]); e != nil {
-		return e.value("errorCode")
-	}
-	return ""
 }
 
 func (b *builder) errorRef(n *node) *ErrorRef {

@@ -26,6 +26,8 @@ func checkEventBasedGateway(m *model, n *node) {
 		m.fail(n, "Event-based gateway must not have an outgoing sequence flow to other elements than message/timer/signal intermediate catch events.")
 	}
 	m.sameNames(n, targets, everyEvent)
+	m.sameSignals(n, targets)
+	m.sameConditions(n, targets)
 	if shared {
 		m.fail(n, "Target elements of an event gateway must not have any additional incoming sequence flows other than that from the event gateway.")
 	}
@@ -36,7 +38,7 @@ func isCatch(n *node) bool {
 		return false
 	}
 	t := eventOf(n)
-	return t == EventMessage || t == EventTimer || t == EventSignal
+	return t == EventMessage || t == EventTimer || t == EventSignal || t == EventConditional
 }
 
 func buildEventBasedGateway(_ *builder, _ *node, e *Element) {

@@ -5,8 +5,11 @@ import "slices"
 func checkEventSubProcess(m *model, n, start *node) {
 	m.needsFormat2(n, "an event sub-process")
 	interrupting := start.isSet("isInterrupting", true)
+	if interrupting && n.parent.name == "adHocSubProcess" {
+		m.fail(n, "An interrupting event subprocess is not allowed inside an ad-hoc subprocess")
+	}
 	switch eventOf(start) {
-	case EventMessage:
+	case EventMessage, EventSignal, EventEscalation, EventConditional:
 	case EventError:
 		if !interrupting {
 			m.fail(n, "Non-Interrupting event of this type is not allowed")
@@ -15,9 +18,10 @@ func checkEventSubProcess(m *model, n, start *node) {
 		if kind, one := timerKind(start.definitions[0]); one && kind == TimerCycle && interrupting {
 			m.fail(n, "Interrupting timer event with time cycle is not allowed.")
 		}
-	case EventSignal, EventEscalation:
-		m.notYetEvent(start)
 	default:
+		if eventOf(start) == EventCompensation && n.parent.name == "process" {
+			m.fail(n, "A compensation event subprocess is not allowed on the process level")
+		}
 		m.fail(n, "Start events in event subprocesses must be one of: message, timer, error, signal or escalation")
 	}
 	connected := slices.ContainsFunc(n.parent.childrenNamed(bpmnNamespace, "sequenceFlow"), func(f *node) bool {
@@ -28,16 +32,26 @@ func checkEventSubProcess(m *model, n, start *node) {
 	}
 }
 
-// catching are the events that an instance of an element waits for: its boundary events and the start events of its event
-// sub-processes.
-func (m *model) catching(n *node) []*node {
-	events := slices.Clone(m.attached[n])
-	for _, sub := range n.childrenNamed(bpmnNamespace, "subProcess") {
-		if sub.isSet("triggeredByEvent", false) {
-			events = append(events, sub.childrenNamed(bpmnNamespace, "startEvent")...)
+func isEventSubProcess(n *node) bool {
+	return n.name == "subProcess" && n.isSet("triggeredByEvent", false)
+}
+
+// checkCatches rejects two events of an element that would catch the same thing. An event sub-process may share an error, an
+// escalation or a signal with a boundary event, but an instance has one subscription per message name.
+func checkCatches(m *model, n *node) {
+	var starts []*node
+	for _, sub := range n.children {
+		if isEventSubProcess(sub) {
+			starts = append(starts, sub.childrenNamed(bpmnNamespace, "startEvent")...)
 		}
 	}
-	return events
+	m.sameNames(n, slices.Concat(m.attached[n], starts), everyEvent)
+	for _, events := range [...][]*node{m.attached[n], starts} {
+		m.sameCodes(n, events, EventError)
+		m.sameCodes(n, events, EventEscalation)
+		m.sameSignals(n, events)
+		m.sameConditions(n, events)
+	}
 }
 
 // StartsEventSubProcess reports whether the element is the start event of an event sub-process.

@@ -12,7 +12,6 @@ func checkThrowEvent(m *model, n *node) {
 	}
 	switch eventOf(n) {
 	case EventNone, EventSignal, EventEscalation, EventCompensation:
-		m.notYetEvent(n)
 	case EventMessage:
 		checkJobTask(m, n)
 	case EventLink:

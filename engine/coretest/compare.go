@@ -23,12 +23,20 @@ var supportedTypes = regexp.MustCompile(`(Supported element types are): \[[A-Z_,
 // timeOfDay is what now() wrote: the clock's time, to a fraction of a second, which no two runs share. Zeebe names its zone.
 var timeOfDay = regexp.MustCompile(`"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|@Etc/UTC)"`)
 
+// adHocElements is the description of an ad-hoc sub-process's elements, which Zeebe lists in the order of a hash map.
+var adHocElements = regexp.MustCompile(`\[\{"elementId":"[^"]*"\}(?:,\{"elementId":"[^"]*"\})+\]`)
+
 // Loose shortens a line of a trace to what two engines must agree on.
 func Loose(line string) string {
 	line = looseEnds.ReplaceAllString(line, "$1: …")
 	line = notXML.ReplaceAllString(line, "$1: not well-formed XML")
 	line = supportedTypes.ReplaceAllString(line, "$1: …")
 	line = timeOfDay.ReplaceAllString(line, `"now"`)
+	if strings.Contains(line, "adHocSubProcessElements") {
+		line = adHocElements.ReplaceAllStringFunc(line, func(list string) string {
+			return strings.Join(slices.Sorted(strings.SplitSeq(list[1:len(list)-1], ",")), ",")
+		})
+	}
 	// Zeebe lists the elements of a refused model in an order that changes from run to run.
 	parts := strings.Split(strings.TrimSuffix(line, `"`), `- Element: `)
 	slices.Sort(parts[1:])

@@ -20,6 +20,7 @@
 //	  retries JOB N
 //	  timeout JOB D
 //	  publish "NAME" key "K" [ttl D] [id "ID"] [{variables}]
+//	  broadcast "NAME" [{variables}]
 //	  set INSTANCE [local] {variables}
 //	  resolve INSTANCE
 //	  evaluate DECISION [{…}]

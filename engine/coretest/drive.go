@@ -87,6 +87,9 @@ func (d *driver) job(j *Job) error {
 }
 
 func (d *driver) wait(w *Wait) error {
+	if w.Signal != "" {
+		return d.do(&Broadcast{Name: w.Signal, Variables: d.variables(false)})
+	}
 	if w.Message == "" {
 		return d.do(&Advance{By: w.After.Round(3600e9) + 60e9})
 	}
@@ -125,10 +128,10 @@ func (d *driver) modify(element, instance string) error {
 	}
 	m := &Modify{Instance: roots[d.pick(len(roots))]}
 	what := d.pick(8)
-	if what > 0 {
+	if what > 0 && element != "random" && element != "called" { // Zeebe would activate a process inside itself
 		m.Activate = []Placement{{Element: element, Variables: d.variables(false)}}
 	}
-	if what < 6 {
+	if what < 6 || m.Activate == nil {
 		m.Terminate = []string{instance}
 	}
 	return d.do(m)

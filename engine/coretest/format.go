@@ -64,6 +64,8 @@ func FormatCommand(c Command) string {
 	case *Publish:
 		return line("publish", c.Variables, strconv.Quote(c.Name), fmt.Sprintf("key %q", c.Key),
 			when(c.TTL != 0, "ttl %v", c.TTL), when(c.ID != "", "id %q", c.ID))
+	case interface{ format() string }:
+		return c.format()
 	case *SetVariables:
 		return line("set", c.Variables, word(c.Instance), when(c.Local, "local"))
 	case *Resolve:

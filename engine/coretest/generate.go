@@ -10,7 +10,7 @@ import (
 type Choice func(n int) int
 
 // Generate makes a random process that ends if its jobs, messages and timers let it: blocks of tasks, gateways, events
-// and sub-processes in each other, with boundary events, mappings and loops. The model has the process "random" and
+// and sub-processes in each other, with boundary events, event sub-processes, compensation, mappings and loops. The model has the process "random" and
 // what it may call. Conditions and keys use the variables a (number), b (boolean), c (text), key and again (boolean).
 func Generate(pick Choice) (model string) {
 	g := &generator{pick: pick}
@@ -28,6 +28,7 @@ func Generate(pick Choice) (model string) {
 	for i := range errorCodes {
 		fmt.Fprintf(&b, "  <bpmn:error id=\"e%d\" errorCode=\"%s\"/>\n", i, errorCodes[i])
 	}
+	b.WriteString(eventDeclarations())
 	b.WriteString(main)
 	b.WriteString(child)
 	b.WriteString("</bpmn:definitions>\n")
@@ -42,15 +43,17 @@ var (
 )
 
 type generator struct {
-	pick  Choice
-	count int
-	calls bool // whether call activities may be made
+	pick     Choice
+	count    int
+	calls    bool // whether call activities may be made
+	handling int  // how many event sub-processes lie around what is being made
 }
 
 // scope is what lies in one process or sub-process.
 type scope struct {
-	nodes []*element
-	flows []string
+	nodes        []*element
+	flows        []string
+	associations []string
 }
 
 // element is one flow node under construction.
@@ -71,13 +74,20 @@ func (g *generator) fill(s *scope, depth int) {
 	first, last := g.block(s, depth)
 	g.flow(s, start, first, "")
 	g.flow(s, last, g.end(s), "")
+	g.eventSubProcesses(s, depth)
 }
 
 func (g *generator) end(s *scope) *element {
-	if g.pick(8) == 7 {
-		return g.add(s, "endEvent", "", fmt.Sprintf(`<bpmn:errorEventDefinition errorRef="e%d"/>`, g.pick(len(errorCodes))))
+	body := ""
+	switch g.pick(12) {
+	case 11:
+		body = fmt.Sprintf(`<bpmn:errorEventDefinition errorRef="e%d"/>`, g.pick(len(errorCodes)))
+	case 10:
+		body = `<bpmn:terminateEventDefinition/>`
+	case 7, 8, 9:
+		body = g.thrown()
 	}
-	return g.add(s, "endEvent", "", "")
+	return g.add(s, "endEvent", "", body)
 }
 
 func (g *generator) add(s *scope, kind, attributes, body string) *element {
@@ -101,12 +111,24 @@ func (g *generator) flow(s *scope, from, to *element, condition string) string {
 
 // block adds a part with one way in and one way out.
 func (g *generator) block(s *scope, depth int) (first, last *element) {
-	simple := []func(*scope) *element{g.service, g.service, g.undefined, g.receive, g.catchMessage, g.catchTimer}
+	simple := []func(*scope) *element{g.service, g.service, g.undefined, g.receive, g.catchMessage, g.catchTimer, g.catchSignal, g.throw, g.compensable, g.script}
 	if depth <= 0 {
 		e := simple[g.pick(len(simple))](s)
 		return e, e
 	}
-	switch g.pick(10) {
+	switch g.pick(15) {
+	case 10:
+		return g.split(s, depth, "inclusiveGateway")
+	case 11:
+		return g.link(s)
+	case 12:
+		e := g.multiInstance(s, depth)
+		return e, e
+	case 13:
+		e := g.adHoc(s, depth)
+		return e, e
+	case 14:
+		return g.saga(s, depth)
 	case 3:
 		return g.split(s, depth, "exclusiveGateway")
 	case 4:
@@ -185,7 +207,7 @@ func (g *generator) split(s *scope, depth int, kind string) (first, last *elemen
 	n := 2 + g.pick(2)
 	for i := range n {
 		condition := ""
-		if kind == "exclusiveGateway" && i < n-1 {
+		if kind != "parallelGateway" && i < n-1 {
 			condition = conditions[g.pick(len(conditions))]
 		}
 		var in string
@@ -196,7 +218,7 @@ func (g *generator) split(s *scope, depth int, kind string) (first, last *elemen
 			in = g.flow(s, fork, a, condition)
 			g.flow(s, b, join, "")
 		}
-		if kind == "exclusiveGateway" && i == n-1 {
+		if kind != "parallelGateway" && i == n-1 {
 			fork.attributes = fmt.Sprintf(` default="%s"`, in)
 		}
 	}
@@ -209,6 +231,8 @@ func (g *generator) eventBased(s *scope, depth int) (first, last *element) {
 		var e *element
 		if i == 0 && g.pick(2) == 0 {
 			e = g.catchTimer(s)
+		} else if i == 1 && g.pick(2) == 0 {
+			e = g.catchSignal(s)
 		} else {
 			e = g.add(s, "intermediateCatchEvent", "", g.messageEvent(i))
 		}
@@ -256,15 +280,19 @@ func (g *generator) call(s *scope) *element {
 // boundaries may attach boundary events, each with a way to an end event of its own.
 func (g *generator) boundaries(s *scope, host *element, errors bool) {
 	bodies := []string{
-		g.timerEvent("timeDuration", "PT2H"), g.timerEvent("timeCycle", "R2/PT1H"), g.messageEvent(2),
+		g.timerEvent("timeDuration", "PT2H"), g.timerEvent("timeCycle", "R2/PT1H"), g.messageEvent(2), signalEvent(2),
 		fmt.Sprintf(`<bpmn:errorEventDefinition errorRef="e%d"/>`, g.pick(len(errorCodes))), `<bpmn:errorEventDefinition/>`,
+	}
+	if host.kind != "serviceTask" && errors {
+		bodies = append(bodies, escalationEvent(g.pick(len(escalationCodes))), `<bpmn:escalationEventDefinition/>`)
 	}
 	for range g.pick(3) {
 		i := g.pick(len(bodies))
-		if bodies[i] == "" || i >= 3 && !errors {
+		isError := i == 4 || i == 5
+		if bodies[i] == "" || isError && !errors {
 			continue
 		}
-		interrupting := i >= 3 || i != 1 && g.pick(2) == 0
+		interrupting := isError || i != 1 && g.pick(2) == 0
 		e := g.add(s, "boundaryEvent", fmt.Sprintf(` attachedToRef="%s" cancelActivity="%v"`, host.id, interrupting), bodies[i])
 		bodies[i] = ""
 		after, last := e, g.add(s, "endEvent", "", "")
@@ -291,7 +319,7 @@ func (s *scope) String() string {
 		}
 		fmt.Fprintf(&b, "%s</bpmn:%s>\n", e.body, e.kind)
 	}
-	for _, f := range slices.Clone(s.flows) {
+	for _, f := range slices.Concat(s.flows, s.associations) {
 		fmt.Fprintf(&b, "    %s\n", f)
 	}
 	return b.String()

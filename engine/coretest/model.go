@@ -59,12 +59,13 @@ type Incident struct {
 	Open     bool
 }
 
-// Wait is an open message subscription or timer of an element instance.
+// Wait is an open subscription or timer of an element instance.
 type Wait struct {
 	Key      int64
 	Instance *ElementInstance
-	Target   string        // the catching element: the instance's own, a boundary event, or an event behind a gateway
-	Message  string        // "" for a timer
+	Target   string // the catching element: the instance's own, a boundary event, or an event behind a gateway
+	Message  string // "" for a timer or a signal
+	Signal   string
 	Value    string        // the correlation key
 	After    time.Duration // how long after its creation a timer is due; 0 for messages
 	Open     bool

@@ -214,8 +214,9 @@ var readers = map[string]func(a *arguments, variables string) Command{
 		c.Fetch = a.option("fetch", "")
 		return c
 	},
-	"cancel": func(a *arguments, _ string) Command { return &Cancel{Instance: a.next("an instance")} },
-	"modify": readModify,
+	"cancel":    func(a *arguments, _ string) Command { return &Cancel{Instance: a.next("an instance")} },
+	"modify":    readModify,
+	"broadcast": readBroadcast,
 	"activate": func(a *arguments, _ string) Command {
 		return &Activate{
 			Type: a.next("a job type"), Max: a.number(a.option("max", "1")), Timeout: a.duration(a.option("timeout", "24h")),

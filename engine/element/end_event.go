@@ -2,21 +2,8 @@ package element
 
 import "github.com/payhub/payhub/engine/bpmn"
 
-// endEvent is where a token ends: quietly, after the job that sends a message, by throwing an error, or together with
-// everything else in its scope.
-type endEvent struct{ serviceTask }
-
-func (t endEvent) activate(x *Execution) *Failure {
-	if x.Element.Task != nil {
-		return t.serviceTask.activate(x)
-	}
-	if x.Element.Event == bpmn.EventError {
-		return x.throwErrorEvent()
-	}
-	x.activated()
-	x.requestCompletion()
-	return nil
-}
+// endEvent is where a token ends: quietly, after it has thrown its event, or together with everything else in its scope.
+type endEvent struct{ throwEvent }
 
 // throwErrorEvent throws the end event's error at the scopes around it, which ends this instance.
 func (x *Execution) throwErrorEvent() *Failure {

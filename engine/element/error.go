@@ -1,6 +1,7 @@
 package element
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,25 +12,11 @@ import (
 	"github.com/payhub/payhub/engine/step"
 )
 
-// throwError throws an error from an element instance outwards: over the boundary events of the
-// instance itself and of the scopes around it, then of the call activity that called the
-// instance, and so on. The failure says that nobody catches it.
+// throwError throws an error from an element instance outwards. The failure says that no event catches it.
 func throwError(x *Execution, code, message string, variables record.Document) *Failure {
 	var others []string
-	for key := x.Key; key >= 0; {
-		e := x.View.ElementInstance(key)
-		_, element := x.View.Element(e)
-		events := element.Boundary
-		if len(element.EventSubProcesses) > 0 && !e.Interrupted {
-			events = slices.Concat(events, eventStarts(element))
-		}
-		if boundary := catcher(events, code, &others); boundary != nil && Trigger(x.Step, key, boundary.ID, variables) {
-			return nil
-		}
-		key = e.FlowScopeKey
-		if element.Type == bpmn.ProcessElement {
-			key = e.ParentElementInstanceKey
-		}
+	if x.throwOutwards(bpmn.EventError, code, variables, &others) != nil {
+		return nil
 	}
 	text := fmt.Sprintf("Expected to throw an error event with the code '%s'", code)
 	if message != "" {
@@ -44,23 +31,42 @@ func throwError(x *Execution, code, message string, variables record.Document) *
 	return &Failure{Type: record.ErrorTypeUnhandledErrorEvent, Message: text}
 }
 
-// catcher finds the event that catches a code: the one that names it, else the one that
-// catches all. The codes of those that do not are added to others.
-func catcher(events []*bpmn.Element, code string, others *[]string) (all *bpmn.Element) {
-	for _, b := range events {
+// throwOutwards triggers the nearest event that catches an error or an escalation, and returns it: at the instance itself, at
+// the scopes around it, then at the call activity that called the process instance, and so on.
+func (x *Execution) throwOutwards(t bpmn.EventType, code string, variables record.Document, others *[]string) *bpmn.Element {
+	for key := x.Key; key >= 0; {
+		e := x.View.ElementInstance(key)
+		_, element := x.View.Element(e)
+		events := element.Boundary
+		if len(element.EventSubProcesses) > 0 && !e.Interrupted {
+			events = slices.Concat(eventStarts(element), events)
+		}
+		if event := catcher(events, t, code, others); event != nil && Trigger(x.Step, key, event.ID, variables) {
+			return event
+		}
+		key = e.FlowScopeKey
+		if element.Type == bpmn.ProcessElement {
+			key = e.ParentElementInstanceKey
+		}
+	}
+	return nil
+}
+
+// catcher finds the first event that names a code, else the first that catches all. The codes of the others are added to others.
+func catcher(events []*bpmn.Element, t bpmn.EventType, code string, others *[]string) (all *bpmn.Element) {
+	for _, event := range events {
+		caught := event.Escalation
+		if event.Error != nil {
+			caught = event.Error.Code
+		}
 		switch {
-		case b.Error == nil:
-		case b.Error.Code == nil:
-			all = b
+		case event.Event != t:
+		case caught == nil:
+			all = cmp.Or(all, event)
+		case caught.Source() == code:
+			return event
 		default:
-			caught, _ := b.Error.Code.Static().AsString()
-			if !b.Error.Code.IsStatic() || caught == "" {
-				caught = b.Error.Code.Source()
-			}
-			if caught == code {
-				return b
-			}
-			*others = append(*others, caught)
+			*others = append(*others, caught.Source())
 		}
 	}
 	return all

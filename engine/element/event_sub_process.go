@@ -13,12 +13,7 @@ func (eventSubProcess) activate(x *Execution) *Failure {
 		return failure
 	}
 	x.activated()
-	event := x.View.ProcessEvent(x.Key)
-	x.Emit(event.Key, record.ProcessEventTriggered, &event.ProcessEvent)
-	start := x.Element.Starts[0]
-	hit := &Execution{Step: x.Step, Definition: x.Definition, Element: start, Key: x.NextKey(), Value: x.inScope(start, x.Key)}
-	hit.happened(nil)
-	hit.triggering(start.ID, event.Variables)
+	x.FollowUp(0, record.ActivateElement, x.inScope(x.Element.Starts[0], x.Key))
 	return nil
 }
 
@@ -47,10 +42,10 @@ func (x *Execution) triggerEventSubProcess(start *bpmn.Element, variables record
 	return true
 }
 
-// startEventSubProcess activates the event sub-process of a waiting event under the event's key.
+// startEventSubProcess activates the event sub-process of a waiting event under the event's key. Its instance exists at once,
+// so that the scope does not complete before it.
 func (x *Execution) startEventSubProcess(event int64) {
-	start := x.Definition.Graph.Element(x.View.ProcessEvent(event).TargetElementID)
-	sub := &Execution{Step: x.Step, Definition: x.Definition, Element: start.Parent, Key: event, Value: x.inScope(start.Parent, x.Key)}
-	sub.Emit(event, record.ElementActivating, sub.Value)
-	sub.raise(eventSubProcess{}.activate(sub))
+	sub := x.inScope(x.Definition.Graph.Element(x.View.ProcessEvent(event).TargetElementID).Parent, x.Key)
+	x.Emit(event, record.ElementActivating, sub)
+	x.FollowUp(event, record.ActivateElement, sub)
 }

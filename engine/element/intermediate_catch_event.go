@@ -2,7 +2,7 @@ package element
 
 import "github.com/payhub/payhub/engine/bpmn"
 
-// intermediateCatchEvent waits for a message or a timer. Behind an event-based gateway it has
+// intermediateCatchEvent waits for a message, timer, signal or condition. Behind an event-based gateway it has
 // happened already when it is activated, and has the event's variables.
 type intermediateCatchEvent struct{}
 

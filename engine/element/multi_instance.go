@@ -62,16 +62,22 @@ func (x *Execution) startIteration() {
 func (x *Execution) beginIteration(loop *bpmn.Loop) {
 	counter := x.instance().Loop.Counter
 	var b record.Builder
-	if loop.OutputElement != nil { // a result stays local to its iteration
-		if name := outputVariable.FindStringSubmatch(loop.OutputElement.Source()); name != nil {
-			b.Set(name[1], 0, []byte("null"))
-		}
-	}
+	declareOutput(&b, loop.OutputElement)
 	if loop.InputElement != "" {
 		b.Set(loop.InputElement, 0, x.View.LoopItem(x.Value.FlowScopeKey, counter))
 	}
 	b.Set("loopCounter", 0, strconv.AppendInt(nil, int64(counter), 10))
 	x.setLocal(x.Key, b.Document())
+}
+
+// declareOutput adds the variable that an output element reads, so that a result stays local to its iteration.
+func declareOutput(b *record.Builder, outputElement *feel.Expression) {
+	if outputElement == nil {
+		return
+	}
+	if name := outputVariable.FindStringSubmatch(outputElement.Source()); name != nil {
+		b.Set(name[1], 0, []byte("null"))
+	}
 }
 
 // outputVariable matches an output element that is a variable or a path into one.
@@ -96,7 +102,7 @@ func (x *Execution) endIteration(loop *bpmn.Loop) *Failure {
 			return failure
 		}
 	}
-	x.Emit(x.Key, record.ElementCompleted, x.Value)
+	x.emitCompleted()
 	if fulfilled {
 		x.Emit(x.NextKey(), record.ProcessEventTriggered, &record.ProcessEvent{
 			ScopeKey: body.Key, ProcessDefinitionKey: x.Value.ProcessDefinitionKey, ProcessInstanceKey: x.Value.ProcessInstanceKey,

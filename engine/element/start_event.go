@@ -1,9 +1,21 @@
 package element
 
+import (
+	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
+	"github.com/payhub/payhub/engine/step"
+)
+
 // startEvent is where a token begins. One that an event started has the event's variables.
 type startEvent struct{}
 
 func (startEvent) activate(x *Execution) *Failure {
+	if x.Element.StartsEventSubProcess() { // its event has waited at the event sub-process
+		event := x.View.ProcessEvent(x.Value.FlowScopeKey)
+		x.Emit(event.Key, record.ProcessEventTriggered, &event.ProcessEvent)
+		x.triggering(x.Element.ID, event.Variables)
+	}
 	x.activated()
 	x.requestCompletion()
 	return nil
@@ -28,3 +40,27 @@ func (startEvent) complete(x *Execution) *Failure {
 }
 
 func (startEvent) terminate(x *Execution) { x.terminated() }
+
+// OpenStart lets a signal or a condition start a process. A signal's name is constant there.
+func OpenStart(s *step.Step, d *state.Definition, start *bpmn.Element) {
+	if start.Condition != nil {
+		s.Emit(s.NextKey(), record.ConditionalSubscriptionCreated, conditionalSubscription(d, start, -1, -1))
+		return
+	}
+	value, _ := eval(s, start.Signal, nil) // validated at deployment
+	name, _ := value.AsString()
+	openSignal(s, d, start, -1, name)
+}
+
+// CloseStarts ends what OpenStart has opened for a definition.
+func CloseStarts(s *step.Step, d *state.Definition) {
+	closeSignals(s, d, d.Key, everyEvent)
+	closeConditions(s, d, d.Key, everyEvent)
+}
+
+// StartAt starts an instance at a start event that has happened, and returns its key.
+func StartAt(s *step.Step, definition int64, startEvent string, variables record.Document) int64 {
+	key := s.NextKey()
+	startByEvent(s, s.View.Definition(definition), key, startEvent, variables, 0)
+	return key
+}

@@ -32,6 +32,9 @@ func (subProcess) complete(x *Execution) *Failure {
 
 func (subProcess) terminate(x *Execution) {
 	x.unsubscribe()
+	if x.Element.Loop == nil { // as in Zeebe, those of a multi-instance body stay until the process instance ends
+		x.dropCompensationsIn(x.Key)
+	}
 	if !x.terminateChildren() {
 		x.terminated()
 	}

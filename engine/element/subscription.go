@@ -9,12 +9,12 @@ import (
 // opening is an event an instance is about to wait for, with everything evaluated.
 type opening struct {
 	element        *bpmn.Element
-	message        string
+	name           string // of the message or signal
 	correlationKey string
 	schedule       bpmn.Schedule
 }
 
-// subscribe opens the timers and message subscriptions of everything the instance waits for.
+// subscribe opens the timers and subscriptions of everything the instance waits for.
 // All expressions are evaluated first: either all are opened or none.
 func (x *Execution) subscribe() *Failure { return x.subscribeTo(catchEvents(x.Element)) }
 
@@ -46,10 +46,17 @@ func (x *Execution) open(openings []opening) {
 			x.openTimer(o)
 		}
 	}
+	for _, o := range openings {
+		if o.element.Signal != nil {
+			openSignal(x.Step, x.Definition, o.element, x.Key, o.name)
+		} else if o.element.Condition != nil {
+			x.openCondition(o.element)
+		}
+	}
 }
 
 // evaluate evaluates what an event waits for. A boundary event's message is read in the scope
-// around the activity, so that the activity's local variables do not count; its timer is not.
+// around the activity, so that the activity's local variables do not count; its timer and signal are not.
 func (x *Execution) evaluate(e *bpmn.Element) (o opening, failure *Failure) {
 	o.element = e
 	scope := x.Key
@@ -58,12 +65,14 @@ func (x *Execution) evaluate(e *bpmn.Element) (o opening, failure *Failure) {
 	}
 	switch {
 	case e.Message != nil:
-		if o.message, failure = x.evalString(e.Message.Name, scope); failure != nil {
+		if o.name, failure = x.evalString(e.Message.Name, scope); failure != nil {
 			return o, failure
 		}
 		if o.correlationKey, failure = x.evalCorrelationKey(e.Message.CorrelationKey, scope); failure != nil {
 			failure.Scope = scope
 		}
+	case e.Signal != nil:
+		o.name, failure = x.evalText(e.Signal)
 	case e.Timer != nil:
 		value, evalFailure := eval(x.Step, e.Timer.Expr, x.seen(x.Key))
 		if evalFailure != nil {
@@ -78,18 +87,23 @@ func (x *Execution) evaluate(e *bpmn.Element) (o opening, failure *Failure) {
 	return o, failure
 }
 
+// triggersOnce reports whether a subscription ends with its first event.
+func triggersOnce(e *bpmn.Element) bool {
+	return e.Type != bpmn.BoundaryEvent && e.Type != bpmn.StartEvent || e.Interrupting
+}
+
 // openMessage opens a message subscription: here, and at the partition of its correlation key.
 func (x *Execution) openMessage(o opening) {
-	interrupting := o.element.Type != bpmn.BoundaryEvent && o.element.Type != bpmn.StartEvent || o.element.Interrupting
+	interrupting := triggersOnce(o.element)
 	key := x.NextKey()
 	x.Emit(key, record.ProcessMessageSubscriptionCreating, &record.ProcessMessageSubscription{
 		ProcessInstanceKey: x.Value.ProcessInstanceKey, ElementInstanceKey: x.Key, BpmnProcessID: x.Value.BpmnProcessID,
-		MessageName: o.message, MessageKey: -1, CorrelationKey: o.correlationKey, IsInterrupting: interrupting,
+		MessageName: o.name, MessageKey: -1, CorrelationKey: o.correlationKey, IsInterrupting: interrupting,
 		ElementID: o.element.ID, TenantID: x.Value.TenantID,
 	})
 	x.Send(x.PartitionFor(o.correlationKey), -1, record.MessageSubscriptionCreate, &record.MessageSubscription{
 		ProcessInstanceKey: x.Value.ProcessInstanceKey, ElementInstanceKey: x.Key, BpmnProcessID: x.Value.BpmnProcessID,
-		MessageName: o.message, MessageKey: -1, CorrelationKey: o.correlationKey, IsInterrupting: interrupting,
+		MessageName: o.name, MessageKey: -1, CorrelationKey: o.correlationKey, IsInterrupting: interrupting,
 		TenantID: x.Value.TenantID,
 	})
 }
@@ -106,9 +120,11 @@ func (x *Execution) openTimer(o opening) {
 // unsubscribe closes what the instance still waits for.
 func (x *Execution) unsubscribe() {
 	if len(catchEvents(x.Element))+len(x.Element.EventSubProcesses) > 0 {
-		x.unsubscribeFrom(func(string) bool { return true })
+		x.unsubscribeFrom(everyEvent)
 	}
 }
+
+func everyEvent(string) bool { return true }
 
 // unsubscribeFrom closes the subscriptions of the events whose ids match.
 func (x *Execution) unsubscribeFrom(matches func(id string) bool) {
@@ -137,6 +153,8 @@ func (x *Execution) unsubscribeFrom(matches func(id string) bool) {
 			TenantID: s.TenantID,
 		})
 	}
+	closeSignals(x.Step, x.Definition, x.Key, matches)
+	closeConditions(x.Step, x.Definition, x.Key, matches)
 }
 
 // noFlow is the failure of an exclusive gateway none of whose conditions holds.

@@ -1,20 +1,37 @@
 package element
 
-import "github.com/payhub/payhub/engine/record"
+import (
+	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/record"
+)
 
 // throwEvent is an intermediate throw event. A message event is a job; a link event continues at its catch event.
 type throwEvent struct{ serviceTask }
 
 func (t throwEvent) activate(x *Execution) *Failure {
-	if x.Element.Task != nil {
+	switch x.Element.Event {
+	case bpmn.EventMessage:
 		return t.serviceTask.activate(x)
+	case bpmn.EventError:
+		return x.throwErrorEvent()
+	case bpmn.EventSignal:
+		return x.throwSignal()
+	case bpmn.EventEscalation:
+		return x.throwEscalation()
+	case bpmn.EventCompensation:
+		x.throwCompensation()
+	default:
+		x.activated()
+		x.requestCompletion()
 	}
-	x.activated()
-	x.requestCompletion()
 	return nil
 }
 
 func (throwEvent) complete(x *Execution) *Failure {
+	if x.Element.Event == bpmn.EventCompensation { // Zeebe does not apply its output mappings
+		x.completed(x.Element.Outgoing)
+		return nil
+	}
 	if x.Element.Link == nil {
 		return x.completeActivity()
 	}

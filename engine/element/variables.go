@@ -3,6 +3,7 @@ package element
 import (
 	"bytes"
 
+	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/step"
 )
@@ -20,13 +21,50 @@ func (x *Execution) propagate(scope int64, doc record.Document) {
 // SetLocal gives a scope variables of its own: new ones are created, those whose value differs
 // are updated. v is any element instance of the same process instance.
 func SetLocal(s *step.Step, v *record.ProcessInstance, scope int64, doc record.Document) {
+	if len(doc) > 0 {
+		w := newWrite(s, v)
+		w.local(scope, doc)
+		w.finish()
+	}
+}
+
+// Propagate sets each variable in the nearest scope that has it with another value, from a scope
+// outwards, else in the outermost one, the process instance. (As observed on Zeebe 8.8: a scope
+// that has the variable with the same value already does not keep it from going further.)
+func Propagate(s *step.Step, v *record.ProcessInstance, scope int64, doc record.Document) {
+	if len(doc) > 0 {
+		w := newWrite(s, v)
+		w.propagate(scope, doc)
+		w.finish()
+	}
+}
+
+// write is one write of variables, after which conditional events are evaluated once.
+type write struct {
+	*step.Step
+	instance *record.ProcessInstance
+	graph    *bpmn.Process
+	changes  []change // kept only if the process has conditional events
+}
+
+func newWrite(s *step.Step, v *record.ProcessInstance) write {
+	return write{Step: s, instance: v, graph: s.View.Definition(v.ProcessDefinitionKey).Graph}
+}
+
+func (w *write) finish() {
+	if len(w.changes) > 0 {
+		triggerConditions(w.Step, w.graph, w.changes)
+	}
+}
+
+func (w *write) local(scope int64, doc record.Document) {
 	if len(doc) == 0 {
 		return
 	}
-	present := s.View.Variables(scope)
+	present := w.View.Variables(scope)
 	if len(present) == 0 {
-		first := s.NextKeys(doc.Len()) - scope
-		emit(s, v, scope, record.VariableCreated, doc.WithKeys(first))
+		first := w.NextKeys(doc.Len()) - scope
+		w.emit(scope, record.VariableCreated, doc.WithKeys(first))
 		return
 	}
 	var created, updated record.Builder
@@ -42,33 +80,34 @@ func SetLocal(s *step.Step, v *record.ProcessInstance, scope int64, doc record.D
 		return true
 	})
 	if created.Len() > 0 {
-		first := s.NextKeys(created.Len()) - scope
-		emit(s, v, scope, record.VariableCreated, created.Document().WithKeys(first))
+		first := w.NextKeys(created.Len()) - scope
+		w.emit(scope, record.VariableCreated, created.Document().WithKeys(first))
 	}
 	if updated.Len() > 0 {
-		emit(s, v, scope, record.VariableUpdated, updated.Document())
+		w.emit(scope, record.VariableUpdated, updated.Document())
 	}
 }
 
 // emit records created or updated variables of a scope.
-func emit(s *step.Step, v *record.ProcessInstance, scope int64, intent record.Intent, doc record.Document) {
-	s.Emit(scope, intent, &record.Variables{
+func (w *write) emit(scope int64, intent record.Intent, doc record.Document) {
+	v := w.instance
+	w.Emit(scope, intent, &record.Variables{
 		ScopeKey: scope, ProcessInstanceKey: v.ProcessInstanceKey, ProcessDefinitionKey: v.ProcessDefinitionKey,
 		BpmnProcessID: v.BpmnProcessID, Document: doc, TenantID: v.TenantID,
 	})
+	if w.graph.Has(bpmn.EventConditional) {
+		w.changes = append(w.changes, change{scope, [...]string{record.VariableCreated: "create", record.VariableUpdated: "update"}[intent], doc})
+	}
 }
 
-// Propagate sets each variable in the nearest scope that has it with another value, from a scope
-// outwards, else in the outermost one, the process instance. (As observed on Zeebe 8.8: a scope
-// that has the variable with the same value already does not keep it from going further.)
-func Propagate(s *step.Step, v *record.ProcessInstance, scope int64, doc record.Document) {
+func (w *write) propagate(scope int64, doc record.Document) {
 	for scope >= 0 && len(doc) > 0 {
-		parent := s.View.ParentScope(scope)
+		parent := w.View.ParentScope(scope)
 		if parent < 0 {
-			SetLocal(s, v, scope, doc)
+			w.local(scope, doc)
 			return
 		}
-		if present := s.View.Variables(scope); len(present) > 0 {
+		if present := w.View.Variables(scope); len(present) > 0 {
 			var here, further record.Builder
 			finder := present.Finder()
 			doc.Each(func(e record.Entry) bool {
@@ -79,7 +118,7 @@ func Propagate(s *step.Step, v *record.ProcessInstance, scope int64, doc record.
 				}
 				return true
 			})
-			SetLocal(s, v, scope, here.Document())
+			w.local(scope, here.Document())
 			doc = further.Document()
 		}
 		scope = parent

@@ -154,6 +154,8 @@ func (b *Backend) call(ctx context.Context, r coretest.Request) (variables strin
 		_, err = b.gateway.PublishMessage(ctx, &gatewaypb.PublishMessageRequest{
 			Name: c.Name, CorrelationKey: c.Key, TimeToLive: c.TTL.Milliseconds(), MessageId: c.ID, Variables: c.Variables,
 		})
+	case *coretest.Broadcast:
+		_, err = b.gateway.BroadcastSignal(ctx, &gatewaypb.BroadcastSignalRequest{SignalName: c.Name, Variables: c.Variables})
 	case *coretest.SetVariables:
 		_, err = b.gateway.SetVariables(ctx, &gatewaypb.SetVariablesRequest{
 			ElementInstanceKey: r.Key, Local: c.Local, Variables: c.Variables,

@@ -12,10 +12,9 @@ import (
 
 var (
 	seedFlag   = flag.Uint64("seed", 1, "the first seed of random processes")
+	folderFlag = flag.String("folder", filepath.Join(root, "engine", "testdata", "random"), "where random processes are recorded")
 	randomFlag = flag.Int("random", 0, "how many random processes to record")
 )
-
-var randomData = filepath.Join(root, "engine", "testdata", "random")
 
 // TestRecordRandom generates processes from seeds, drives them on Zeebe with random commands, and records model,
 // scenario and trace; only with -random N. The core's tests run the same scenarios and compare.
@@ -41,8 +40,8 @@ func recordRandom(t *testing.T, b *Backend, seed uint64) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	name := fmt.Sprintf("seed-%d", seed)
 	model := coretest.Generate(random.IntN)
-	write(t, filepath.Join(randomData, name+".bpmn"), model)
-	r, err := coretest.NewRunner(b, randomData)
+	write(t, filepath.Join(*folderFlag, name+".bpmn"), model)
+	r, err := coretest.NewRunner(b, *folderFlag)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,6 +57,6 @@ func recordRandom(t *testing.T, b *Backend, seed uint64) {
 		Head:      []string{"# A random process driven by random commands on Zeebe (test/oracle, -random)."},
 		Scenarios: []*coretest.Scenario{{Name: name, Steps: append([]*coretest.Step{{Command: deploy}}, steps...)}},
 	}
-	write(t, filepath.Join(randomData, name+".scn"), coretest.Format(script))
-	write(t, filepath.Join(randomData, name+".trace"), r.Trace(name).String())
+	write(t, filepath.Join(*folderFlag, name+".scn"), coretest.Format(script))
+	write(t, filepath.Join(*folderFlag, name+".trace"), r.Trace(name).String())
 }

@@ -1,0 +1,45 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/spf13/cobra"
+)
+
+const signalExample = `  payhub signal broadcast cut-off --vars '{"day": "2030-01-31"}'`
+
+func (a *app) signalCommand() *cobra.Command {
+	return group("signal", "signals", signalExample, a.signalBroadcastCommand())
+}
+
+// signalResult is the output of signal broadcast.
+type signalResult struct {
+	SignalKey int64 `json:"signalKey,string"`
+}
+
+func (a *app) signalBroadcastCommand() *cobra.Command {
+	const what = "signal broadcast"
+	request := &gatewaypb.BroadcastSignalRequest{}
+	c := &cobra.Command{
+		Use: "broadcast NAME", Short: "broadcast a signal to every event that waits for it", Args: arguments(1, 1, "one signal name"),
+		Example: signalExample,
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := checkVariables(what, request.Variables); err != nil {
+				return err
+			}
+			request.SignalName = args[0]
+			return a.withGateway(c.Context(), what, func(ctx context.Context, g gatewayClient) error {
+				r, err := g.BroadcastSignal(ctx, request)
+				if err != nil {
+					return err
+				}
+				return a.print(signalResult{r.GetKey()}, func(w io.Writer) { fmt.Fprintf(w, "signal %d broadcast\n", r.GetKey()) })
+			})
+		},
+	}
+	c.Flags().StringVar(&request.Variables, "vars", "{}", "variables, a JSON object")
+	return c
+}
