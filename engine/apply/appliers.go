@@ -12,7 +12,7 @@ import (
 type applier func(t *state.Tables, r *record.Record)
 
 // own is where the value types of our own, from 1000 on, stand in the table.
-const own = 64
+const own = 96
 
 // appliers is the index of all state changes. An event without an applier changes nothing.
 var appliers = [own + 11][24]applier{
@@ -79,6 +79,25 @@ var appliers = [own + 11][24]applier{
 	record.ProcessEventValue: {
 		record.ProcessEventTriggering: processEventTriggering,
 		record.ProcessEventTriggered:  processEventTriggered,
+	},
+	record.SignalSubscriptionValue: {
+		record.SignalSubscriptionCreated:  signalSubscriptionChanged,
+		record.SignalSubscriptionMigrated: signalSubscriptionChanged,
+		record.SignalSubscriptionDeleted:  signalSubscriptionEnded,
+	},
+	record.CompensationSubscriptionValue: {
+		record.CompensationSubscriptionCreated:   compensationSubscriptionChanged,
+		record.CompensationSubscriptionTriggered: compensationSubscriptionChanged,
+		record.CompensationSubscriptionMigrated:  compensationSubscriptionChanged,
+		record.CompensationSubscriptionCompleted: compensationSubscriptionEnded,
+		record.CompensationSubscriptionDeleted:   compensationSubscriptionEnded,
+	},
+	record.AdHocSubProcessInstructionValue: {record.AdHocSubProcessInstructionCompleted: adHocSubProcessInstructionCompleted},
+	record.ConditionalSubscriptionValue: {
+		record.ConditionalSubscriptionCreated:   conditionalSubscriptionChanged,
+		record.ConditionalSubscriptionMigrated:  conditionalSubscriptionChanged,
+		record.ConditionalSubscriptionTriggered: conditionalSubscriptionTriggered,
+		record.ConditionalSubscriptionDeleted:   conditionalSubscriptionEnded,
 	},
 	record.CommandDistributionValue: {
 		record.CommandDistributionDistributing: commandDistributionDistributing,

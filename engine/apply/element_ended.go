@@ -15,7 +15,7 @@ func elementEnded(t *state.Tables, r *record.Record) {
 	if r.Intent == record.ElementTerminated {
 		// What completes has taken its event and joined its flows.
 		t.DeleteProcessEvent(e.Key)
-		if len(element.Starts) > 0 {
+		if len(element.Starts) > 0 || element.Type == bpmn.AdHocSubProcessInnerInstance {
 			t.DeleteTakenFlows(e.Key)
 		}
 	}

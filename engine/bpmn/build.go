@@ -30,7 +30,7 @@ func buildProcess(m *model, n *node) (*Process, error) {
 	b.collect(n, ProcessElement, nil)
 	b.connect()
 	for i, e := range slices.Backward(b.process.Elements) {
-		if e.Loop != nil {
+		if e.Loop != nil || e.Type == AdHocSubProcessInnerInstance {
 			continue
 		}
 		node := b.order[i]
@@ -39,6 +39,7 @@ func buildProcess(m *model, n *node) (*Process, error) {
 		if build := kinds[node.name].build; build != nil {
 			build(b, node, e)
 		}
+		b.process.events |= 1 << e.Event
 	}
 	return b.process, b.err
 }
@@ -56,9 +57,6 @@ func (b *builder) add(n *node, t ElementType, parent *Element) *Element {
 
 // collect adds an element and all below it in document order.
 func (b *builder) collect(n *node, t ElementType, parent *Element) {
-	if t == SubProcess && n.isSet("triggeredByEvent", false) {
-		t = EventSubProcess
-	}
 	var e *Element
 	if loop := n.child(bpmnNamespace, loopName); loop != nil {
 		body := b.body(n, loop, parent)
@@ -70,11 +68,17 @@ func (b *builder) collect(n *node, t ElementType, parent *Element) {
 	if !isScope(n) {
 		return
 	}
+	inner := e
+	if t == AdHocSubProcess {
+		inner = b.innerInstance(n, e)
+	}
 	for _, c := range n.children {
 		switch k, found := kinds[c.name]; {
 		case c.space != bpmnNamespace:
+		case found && isEventSubProcess(c):
+			b.collect(c, EventSubProcess, e)
 		case found:
-			b.collect(c, k.element, e)
+			b.collect(c, k.element, inner)
 		case c.name == "sequenceFlow":
 			b.addFlow(c)
 		}

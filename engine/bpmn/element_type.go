@@ -30,6 +30,8 @@ const (
 	BusinessRuleTask
 	ScriptTask
 	SendTask
+	AdHocSubProcess
+	AdHocSubProcessInnerInstance
 )
 
 var elementTypeNames = [...]string{
@@ -57,6 +59,9 @@ var elementTypeNames = [...]string{
 	BusinessRuleTask:       "BUSINESS_RULE_TASK",
 	ScriptTask:             "SCRIPT_TASK",
 	SendTask:               "SEND_TASK",
+
+	AdHocSubProcess:              "AD_HOC_SUB_PROCESS",
+	AdHocSubProcessInnerInstance: "AD_HOC_SUB_PROCESS_INNER_INSTANCE",
 }
 
 // String is Zeebe's name of the type, as it stands in records

@@ -29,6 +29,7 @@ var kinds = map[string]kind{
 	"task":                   {Task, nil, nil},
 	"callActivity":           {CallActivity, checkCallActivity, buildCallActivity},
 	"subProcess":             {SubProcess, checkSubProcess, nil},
+	"adHocSubProcess":        {AdHocSubProcess, checkAdHoc, buildAdHoc},
 	"exclusiveGateway":       {ExclusiveGateway, checkExclusiveGateway, buildExclusiveGateway},
 	"inclusiveGateway":       {InclusiveGateway, checkInclusiveGateway, buildInclusiveGateway},
 	"parallelGateway":        {ParallelGateway, nil, nil},
@@ -49,11 +50,6 @@ var events = map[string]EventType{
 	"conditionalEventDefinition": EventConditional,
 }
 
-// executedEvent says which events this version runs.
-func executedEvent(t EventType) bool {
-	return t == EventNone || t == EventMessage || t == EventTimer || t == EventError || t == EventLink || t == EventTerminate
-}
-
 // silent says which children of a scope have no meaning for execution: data,
 // lanes, artifacts, documentation.
 func silent(name string) bool {
@@ -61,7 +57,7 @@ func silent(name string) bool {
 	case "documentation", "extensionElements", "incoming", "outgoing", "auditing", "monitoring", "category",
 		"laneSet", "property", "ioSpecification", "dataObject", "dataObjectReference", "dataStoreReference",
 		"dataInputAssociation", "dataOutputAssociation", "textAnnotation", "association", "group",
-		"resourceRole", "performer", "humanPerformer", "potentialOwner", "correlationSubscription", "supports":
+		"resourceRole", "performer", "humanPerformer", "potentialOwner", "correlationSubscription", "supports", "completionCondition":
 		return true
 	}
 	return false
@@ -109,6 +105,18 @@ func (m *model) checkBPMN(n *node) {
 		}
 	case "errorEventDefinition":
 		checkErrorDefinition(m, n)
+	case "signal":
+		checkSignal(m, n)
+	case "signalEventDefinition":
+		checkSignalDefinition(m, n)
+	case "escalation":
+		checkEscalation(m, n)
+	case "escalationEventDefinition":
+		checkEscalationDefinition(m, n)
+	case "compensateEventDefinition":
+		checkCompensationDefinition(m, n)
+	case "conditionalEventDefinition":
+		checkConditionalDefinition(m, n)
 	case "multiInstanceLoopCharacteristics":
 		checkLoop(m, n)
 	default:
@@ -119,7 +127,7 @@ func (m *model) checkBPMN(n *node) {
 // checkNode applies the rules of a flow node or an event definition.
 func (m *model) checkNode(n *node) {
 	if strings.HasSuffix(n.name, "EventDefinition") && n.parent != m.doc {
-		if _, known := events[n.name]; !known || n.name == "conditionalEventDefinition" {
+		if _, known := events[n.name]; !known {
 			m.fail(n, unsupportedDef)
 		}
 		return
@@ -138,10 +146,9 @@ func (m *model) checkNode(n *node) {
 		m.fail(n, exactlyOne+" when exists. Please check process definition XML and retain only one extension element.", "zeebe:ioMapping")
 	}
 	if n.isSet("isForCompensation", false) {
-		m.fail(n, notYet, "Compensation handlers")
+		checkCompensationHandler(m, n)
 	}
-	m.sameNames(n, m.catching(n), everyEvent)
-	checkErrorCatches(m, n)
+	checkCatches(m, n)
 	if k.check != nil {
 		k.check(m, n)
 	}
@@ -163,13 +170,4 @@ func eventOf(n *node) EventType {
 		return events[defs[0].name]
 	}
 	return EventNone
-}
-
-// notYetEvent adds a finding when Zeebe runs such events, and this version
-// does not.
-func (m *model) notYetEvent(n *node) {
-	if t := eventOf(n); t != EventUnspecified && !executedEvent(t) && t != EventConditional {
-		name := t.String()
-		m.fail(n, notYet, name[:1]+strings.ToLower(name[1:])+" events")
-	}
 }

@@ -53,8 +53,10 @@ func passes(e *Element) bool {
 	switch e.Type {
 	case Task, ManualTask, ExclusiveGateway, ParallelGateway, InclusiveGateway, SubProcess:
 		return true
-	case StartEvent, EndEvent, IntermediateThrowEvent:
-		return e.Event == EventNone
+	case IntermediateThrowEvent:
+		return e.Event != EventMessage
+	case StartEvent, EndEvent:
+		return e.Event == EventNone || e.Event == EventSignal && e.Type == EndEvent
 	}
 	return false
 }

@@ -36,7 +36,11 @@ type Process struct {
 
 	byID     map[string]*Element
 	flowByID map[string]*SequenceFlow
+	events   uint16 // a bit for each EventType that occurs
 }
+
+// Has reports whether the process has an event of a type. The engine skips the work for those that it lacks.
+func (p *Process) Has(t EventType) bool { return p.events&(1<<t) != 0 }
 
 // Root is the element of the process itself.
 func (p *Process) Root() *Element { return p.Elements[0] }
@@ -124,6 +128,8 @@ type Work struct {
 	Form *LinkedForm
 	// Loop is set for a multi-instance body.
 	Loop *Loop
+	// AdHoc is set for an ad-hoc sub-process.
+	AdHoc *AdHoc
 }
 
 // Catch is what an event or a receive task waits for, or an end event throws.
@@ -136,6 +142,16 @@ type Catch struct {
 	EventTargets []*Element
 	// Link is the catch event at which a link throw event continues.
 	Link *Element
+	// Signal gives the name of a signal.
+	Signal *feel.Expression
+	// Escalation gives the code of an escalation; nil at an event that catches all.
+	Escalation *feel.Expression
+	// Condition is that of a conditional event.
+	Condition *Condition
+	// Compensates is the activity that a compensation throw event names; nil for all in its scope.
+	Compensates *Element
+	// Handler is the activity that a compensation boundary event leads to.
+	Handler *Element
 }
 
 // SequenceFlow leads from one element to another in the same scope.

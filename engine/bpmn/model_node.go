@@ -18,8 +18,10 @@ type model struct {
 	processes []*node
 	// attached holds the boundary events of an activity, in document order.
 	attached map[*node][]*node
-	// used says which messages are referred to, and how.
-	used     map[*node]usage
+	// used says which messages, signals and escalations are referred to, and how.
+	used map[*node]usage
+	// handlers holds what the associations of a boundary event lead to.
+	handlers map[*node][]*node
 	lists    map[list][]*node
 	findings []Finding
 	// format2 is Resource.NeedsFormat2.
@@ -36,6 +38,7 @@ type usage struct {
 // invalid; the model is complete all the same.
 func newModel(doc *node) (*model, error) {
 	m := &model{doc: doc, format2: doc.encoding, byID: map[string]*node{}, attached: map[*node][]*node{}, used: map[*node]usage{}, lists: map[list][]*node{}}
+	m.handlers = map[*node][]*node{}
 	var err error
 	doc.walk(func(n *node) bool {
 		m.index(n)
@@ -102,6 +105,18 @@ func (m *model) refer(n *node) {
 	case "boundaryEvent":
 		if a := m.byID[n.value("attachedToRef")]; a != nil {
 			m.attached[a] = append(m.attached[a], n)
+		}
+	case "association":
+		if source, target := m.reference(n, "sourceRef", "boundaryEvent"), m.byID[local(n.value("targetRef"))]; source != nil && target != nil && !silent(target.name) {
+			m.handlers[source] = append(m.handlers[source], target)
+		}
+	case "signalEventDefinition":
+		if signal := m.signal(n); signal != nil {
+			m.used[signal] = usage{others: 1}
+		}
+	case "escalationEventDefinition":
+		if escalation := m.escalation(n); escalation != nil && isThrow(n.parent) {
+			m.used[escalation] = usage{others: 1}
 		}
 	case "receiveTask", "messageEventDefinition":
 		message := m.message(n)
@@ -199,7 +214,7 @@ const (
 	exactlyOne     = "Must have exactly one '%s' extension element"
 	needsMessage   = "Must reference a message"
 	oneDefinition  = "Must have exactly one event definition"
-	notConstant    = "Expected constant expression of type String for message name '%s', but was %s"
+	notConstant    = "Expected constant expression of type String for %s name '%s', but was %s"
 	staticInstead  = "Expected expression but found static value '%[1]s'. An expression must start with '=' (e.g. '=%[1]s')."
 	idMustBeThere  = "Element id must be present and not empty."
 	misplaced      = "Must lie in a process or sub-process, not in <%s>"

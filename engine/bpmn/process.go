@@ -18,8 +18,9 @@ func checkProcess(m *model, n *node) {
 		m.fail(n, "Multiple none start events are not allowed")
 	}
 	m.sameNames(n, starts, distinctMessages)
-	m.sameNames(n, m.catching(n), everyEvent)
-	checkErrorCatches(m, n)
+	m.sameSignals(n, starts)
+	m.sameConditions(n, starts)
+	checkCatches(m, n)
 }
 
 // messageScope says whether one message behind two events counts as the same

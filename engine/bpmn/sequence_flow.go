@@ -54,5 +54,5 @@ func processOf(n *node) *node {
 
 // isScope says whether flow elements lie directly in the node.
 func isScope(n *node) bool {
-	return n.name == "process" || n.name == "subProcess"
+	return n.name == "process" || n.name == "subProcess" || n.name == "adHocSubProcess"
 }

@@ -182,6 +182,9 @@ func commandOf(r coretest.Request) (record.Record, error) {
 		return record.NewCommand(-1, record.DecisionEvaluationEvaluate, &record.DecisionEvaluation{
 			DecisionID: c.Decision, Variables: variables, TenantID: record.DefaultTenant,
 		}), err
+	case *coretest.Broadcast:
+		variables, err := document(c.Variables)
+		return record.NewCommand(-1, record.SignalBroadcast, &record.Signal{SignalName: c.Name, Variables: variables, TenantID: record.DefaultTenant}), err
 	case *coretest.Resolve:
 		return record.NewCommand(r.Key, record.IncidentResolve, &record.Incident{TenantID: record.DefaultTenant}), nil
 	case *coretest.Publish:

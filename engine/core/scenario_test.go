@@ -1,6 +1,7 @@
 package core_test
 
 import (
+	"flag"
 	"os"
 	"path/filepath"
 	"strings"
@@ -26,7 +27,9 @@ func TestFlows(t *testing.T) {
 }
 
 // TestRandom runs random processes with the random commands that Zeebe was given, and compares with what it did.
-func TestRandom(t *testing.T) { compareFolder(t, filepath.Join(testdata, "random")) }
+func TestRandom(t *testing.T) { compareFolder(t, *randomFolder) }
+
+var randomFolder = flag.String("folder", filepath.Join(testdata, "random"), "where test/oracle has recorded random processes")
 
 func compareFolder(t *testing.T, folder string) {
 	paths, err := filepath.Glob(filepath.Join(folder, "*.scn"))
@@ -81,6 +84,8 @@ var knownDifferences = map[string]string{
 	"TestScenarios/multi_instance/at-once-with-condition":      "no iteration begins after the completion condition holds; Zeebe leaves one active in a completed body",
 	"TestScenarios/multi_instance/output-collection-replaced":  "an output collection that is no list is reported as one of size 0",
 	"TestScenarios/event_sub_process/nested-rethrown":          "a boundary event catches an error from the event sub-process of its activity; Zeebe raises an incident",
+	"TestScenarios/escalation/rethrown":                        "an escalation from an interrupting event sub-process goes outwards; in Zeebe its throw event waits for ever",
+	"TestScenarios/ad_hoc_sub_process/described":               "only the order differs: parallel iterations begin one after the other, Zeebe's all at once",
 	"TestScenarios/deploy/flow-target":                         "a flow to nowhere is told by element; Zeebe stops at its XML schema",
 }
 

@@ -120,7 +120,8 @@ func (w *world) show(m *member, coded []byte, responses []core.Response) error {
 	}
 	for _, r := range b.records {
 		if m.id != 1 && (r.ValueType == "PROCESS" || r.ValueType == "DEPLOYMENT" ||
-			r.ValueType == "MESSAGE_START_EVENT_SUBSCRIPTION" && r.Intent != "CORRELATED") {
+			r.ValueType == "MESSAGE_START_EVENT_SUBSCRIPTION" && r.Intent != "CORRELATED" ||
+			r.ValueType == "SIGNAL_SUBSCRIPTION" && r.Int("catchEventInstanceKey") < 0) || r.ValueType == "SIGNAL" && record.PartitionOf(r.Key) != m.id {
 			continue // the same again
 		}
 		if r.RecordType == "COMMAND_REJECTION" {

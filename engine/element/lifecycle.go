@@ -131,7 +131,11 @@ func (x *Execution) completed(flows []*bpmn.SequenceFlow) {
 		x.raise(x.endIteration(loop))
 		return
 	}
-	x.Emit(x.Key, record.ElementCompleted, x.Value)
+	if adHoc := x.Element.Parent.AdHoc; adHoc != nil {
+		x.raise(x.endAdHocPath(adHoc))
+		return
+	}
+	x.emitCompleted()
 	defer x.retryJoins()
 	for _, flow := range flows {
 		x.take(flow)

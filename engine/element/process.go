@@ -31,6 +31,7 @@ func (x *Execution) startingEvent() *state.ProcessEvent {
 
 func (process) complete(x *Execution) *Failure {
 	x.unsubscribe()
+	x.dropCompensations()
 	last := x.last()
 	x.Emit(x.Key, record.ElementCompleted, x.Value)
 	x.ended(record.InstanceCompleted, last)
@@ -89,6 +90,7 @@ func (x *Execution) last() lastWords {
 
 // instanceTerminated ends a terminated process instance.
 func (x *Execution) instanceTerminated() {
+	x.dropCompensations()
 	last := x.last()
 	x.Emit(x.Key, record.ElementTerminated, x.Value)
 	x.ended(record.InstanceTerminated, last)

@@ -13,6 +13,7 @@ type parser struct {
 	profile Profile
 	depth   int
 	tooDeep bool
+	calls   map[int]*call // by the position of their arguments; nil unless Calls wants them
 	// The rest is for the DMN profile.
 	names       []string // known names that are no plain identifiers, the longest first
 	keys        []string // such names of context entries

@@ -217,11 +217,16 @@ func parseNamed(p *parser) expr {
 }
 
 func parseCallOf(p *parser, name string) expr {
+	at := p.pos
 	args, params, ok := parseArguments(p)
 	if !ok {
 		return nil
 	}
-	return &call{name: name, args: args, params: params}
+	c := &call{name: name, args: args, params: params}
+	if p.calls != nil {
+		p.calls[at] = c
+	}
+	return c
 }
 
 // parseArguments reads "(…)": all positional or all named. params is nil when they are positional.

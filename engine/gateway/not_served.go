@@ -22,13 +22,3 @@ func (s *Server) MigrateProcessInstance(context.Context, *gatewaypb.MigrateProce
 func (s *Server) DeleteResource(context.Context, *gatewaypb.DeleteResourceRequest) (*gatewaypb.DeleteResourceResponse, error) {
 	return nil, later("DeleteResource")
 }
-
-// BroadcastSignal implements gatewaypb.GatewayServer; not available yet.
-func (s *Server) BroadcastSignal(context.Context, *gatewaypb.BroadcastSignalRequest) (*gatewaypb.BroadcastSignalResponse, error) {
-	return nil, later("BroadcastSignal")
-}
-
-// EvaluateConditional implements gatewaypb.GatewayServer; not available yet.
-func (s *Server) EvaluateConditional(context.Context, *gatewaypb.EvaluateConditionalRequest) (*gatewaypb.EvaluateConditionalResponse, error) {
-	return nil, later("EvaluateConditional")
-}

@@ -273,14 +273,6 @@ func TestCallsThatComeLater(t *testing.T) {
 			_, err := g.client.DeleteResource(ctx, &gatewaypb.DeleteResourceRequest{})
 			return err
 		},
-		"BroadcastSignal": func() error {
-			_, err := g.client.BroadcastSignal(ctx, &gatewaypb.BroadcastSignalRequest{})
-			return err
-		},
-		"EvaluateConditional": func() error {
-			_, err := g.client.EvaluateConditional(ctx, &gatewaypb.EvaluateConditionalRequest{})
-			return err
-		},
 	}
 	for name, call := range calls {
 		expectStatus(t, call(), codes.Unimplemented, name+" is not available in this version of payhub; it comes in a later one")

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/element"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/step"
@@ -209,6 +210,8 @@ func bring(s *step.Step, p *incoming, deployment int64) {
 				ElementInstanceKey: -1, ProcessInstanceKey: -1, ProcessDefinitionKey: key, TargetElementID: e.ID,
 				DueDate: schedule.Due, Repetitions: int32(schedule.Repetitions), TenantID: p.metadata.TenantID,
 			})
+		case e.Signal != nil || e.Condition != nil:
+			element.OpenStart(s, s.View.Definition(key), e)
 		case e.Message != nil:
 			name, _ := messageName(s, e)
 			s.Emit(s.NextKey(), record.MessageStartEventSubscriptionCreated, &record.MessageStartEventSubscription{
@@ -228,8 +231,9 @@ func messageName(s *step.Step, e *bpmn.Element) (string, bool) {
 	return value.AsString()
 }
 
-// closeStarts ends the timers and message starts of a version that is no longer the latest.
+// closeStarts ends the timers and subscriptions of a version that is no longer the latest.
 func closeStarts(s *step.Step, before *state.Definition) {
+	element.CloseStarts(s, before)
 	var timers []*state.Timer
 	s.View.TimersOf(before.Key, func(t *state.Timer) bool {
 		timers = append(timers, t)

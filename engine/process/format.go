@@ -16,9 +16,19 @@ func needsFormat2(resource, what string) error {
 
 // RejectInFormat1 rejects a command whose record a program of format 1 could not read from the log, and reports whether it did.
 func RejectInFormat1(s *step.Step, requestID uint64, command *record.Record) bool {
-	v, rejected := command.Value.(*record.DecisionEvaluation)
-	if rejected {
-		step.RejectUnrecorded(s, requestID, *command, record.NotFound, noDecision(v)+". Decisions need "+raiseFormat)
+	kind, reason := record.InvalidState, ""
+	switch v := command.Value.(type) {
+	case *record.DecisionEvaluation:
+		kind, reason = record.NotFound, noDecision(v)+". Decisions need "
+	case *record.Signal:
+		reason = "Signals need "
+	case *record.ConditionalEvaluation:
+		reason = "Conditional events need "
+	case *record.AdHocSubProcessInstruction:
+		reason = "Ad-hoc sub-processes need "
+	default:
+		return false
 	}
-	return rejected
+	step.RejectUnrecorded(s, requestID, *command, kind, reason+raiseFormat)
+	return true
 }

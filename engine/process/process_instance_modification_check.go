@@ -47,7 +47,7 @@ var activatable = []bpmn.ElementType{
 	bpmn.SubProcess, bpmn.IntermediateCatchEvent, bpmn.EndEvent, bpmn.ServiceTask, bpmn.ReceiveTask, bpmn.ManualTask,
 	bpmn.Task, bpmn.ExclusiveGateway, bpmn.ParallelGateway, bpmn.EventBasedGateway, bpmn.CallActivity,
 	bpmn.SendTask, bpmn.ScriptTask, bpmn.BusinessRuleTask, bpmn.UserTask, bpmn.IntermediateThrowEvent,
-	bpmn.MultiInstanceBody, bpmn.InclusiveGateway,
+	bpmn.MultiInstanceBody, bpmn.InclusiveGateway, bpmn.AdHocSubProcess,
 }
 
 func (m *modification) checkElements() string {
@@ -190,6 +190,8 @@ func (m *modification) checkMissing() string {
 			case e.Loop != nil || e.Parent.Loop != nil:
 				return fmt.Sprintf("it contains one or more activate instructions that would result in the activation of "+
 					"multi-instance element '%s', which is currently unsupported.", e.ID)
+			case e.AdHoc != nil:
+				return fmt.Sprintf("it would have to activate the ad-hoc sub-process '%s'. This is currently unsupported.", e.ID)
 			case e.Type == bpmn.EventSubProcess || len(e.EventSubProcesses) > 0:
 				return fmt.Sprintf("it would have to activate '%s', which is or contains an event sub-process. This is currently unsupported.", e.ID)
 			}

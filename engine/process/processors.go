@@ -11,7 +11,7 @@ import (
 type processor func(s *step.Step, command *record.Record)
 
 // own is where the value types of our own, from 1000 on, stand in the table.
-const own = 64
+const own = 96
 
 // processors is the index of everything that can be asked of a partition.
 var processors = [own + 11][24]processor{
@@ -58,9 +58,13 @@ var processors = [own + 11][24]processor{
 		record.ProcessMessageSubscriptionCorrelate: processMessageSubscriptionCorrelate,
 		record.ProcessMessageSubscriptionDelete:    processMessageSubscriptionDelete,
 	},
-	record.DecisionEvaluationValue: {record.DecisionEvaluationEvaluate: decisionEvaluationEvaluate},
-	record.TimerValue:              {record.TimerTrigger: timerTrigger},
-	record.VariableDocumentValue:   {record.VariableDocumentUpdate: variableDocumentUpdate},
+	record.DecisionEvaluationValue:         {record.DecisionEvaluationEvaluate: decisionEvaluationEvaluate},
+	record.TimerValue:                      {record.TimerTrigger: timerTrigger},
+	record.VariableDocumentValue:           {record.VariableDocumentUpdate: variableDocumentUpdate},
+	record.SignalValue:                     {record.SignalBroadcast: signalBroadcast},
+	record.AdHocSubProcessInstructionValue: {record.AdHocSubProcessInstructionActivate: adHocSubProcessInstructionActivate},
+	record.ConditionalSubscriptionValue:    {record.ConditionalSubscriptionTrigger: conditionalSubscriptionTrigger},
+	record.ConditionalEvaluationValue:      {record.ConditionalEvaluationEvaluate: conditionalEvaluationEvaluate},
 	record.CreatedOnceValue - 1000 + own: {
 		record.CreatedOnceCreate: createdOnceCreate,
 		record.CreatedOnceExpire: createdOnceExpire,

@@ -4,7 +4,7 @@ package record
 // an overloaded partition refuses it first.
 func IsNewWork(command *Record) bool {
 	switch command.ValueType {
-	case ProcessInstanceCreationValue, DeploymentValue, DecisionEvaluationValue:
+	case ProcessInstanceCreationValue, DeploymentValue, DecisionEvaluationValue, SignalValue, ConditionalEvaluationValue:
 		return true
 	case CreatedOnceValue:
 		return command.Intent == CreatedOnceCreate

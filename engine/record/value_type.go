@@ -27,8 +27,15 @@ const (
 	DecisionRequirementsValue          ValueType = 26
 	DecisionEvaluationValue            ValueType = 27
 	ProcessInstanceModificationValue   ValueType = 28
+	EscalationValue                    ValueType = 29
+	SignalSubscriptionValue            ValueType = 30
+	SignalValue                        ValueType = 31
 	CommandDistributionValue           ValueType = 33
 	FormValue                          ValueType = 36
+	CompensationSubscriptionValue      ValueType = 39
+	AdHocSubProcessInstructionValue    ValueType = 53
+	ConditionalSubscriptionValue       ValueType = 63
+	ConditionalEvaluationValue         ValueType = 64
 
 	// CreatedOnceValue is the life of an idempotency key.
 	CreatedOnceValue ValueType = 1000
@@ -84,8 +91,15 @@ var valueKinds = [...]valueKind{
 	{DecisionRequirementsValue, "DECISION_REQUIREMENTS", decisionRequirementsIntents, func() Value { return &DecisionRequirements{} }},
 	{DecisionEvaluationValue, "DECISION_EVALUATION", decisionEvaluationIntents, func() Value { return &DecisionEvaluation{} }},
 	{ProcessInstanceModificationValue, "PROCESS_INSTANCE_MODIFICATION", processInstanceModificationIntents, func() Value { return &ProcessInstanceModification{} }},
+	{EscalationValue, "ESCALATION", escalationIntents, func() Value { return &Escalation{} }},
+	{SignalSubscriptionValue, "SIGNAL_SUBSCRIPTION", signalSubscriptionIntents, func() Value { return &SignalSubscription{} }},
+	{SignalValue, "SIGNAL", signalIntents, func() Value { return &Signal{} }},
 	{CommandDistributionValue, "COMMAND_DISTRIBUTION", commandDistributionIntents, func() Value { return &CommandDistribution{} }},
 	{FormValue, "FORM", formIntents, func() Value { return &Form{} }},
+	{CompensationSubscriptionValue, "COMPENSATION_SUBSCRIPTION", compensationSubscriptionIntents, func() Value { return &CompensationSubscription{} }},
+	{AdHocSubProcessInstructionValue, "AD_HOC_SUB_PROCESS_INSTRUCTION", adHocSubProcessInstructionIntents, func() Value { return &AdHocSubProcessInstruction{} }},
+	{ConditionalSubscriptionValue, "CONDITIONAL_SUBSCRIPTION", conditionalSubscriptionIntents, func() Value { return &ConditionalSubscription{} }},
+	{ConditionalEvaluationValue, "CONDITIONAL_EVALUATION", conditionalEvaluationIntents, func() Value { return &ConditionalEvaluation{} }},
 	{CreatedOnceValue, "CREATED_ONCE", createdOnceIntents, func() Value { return &CreatedOnce{} }},
 	{VariablesValue, "VARIABLES", variableIntents, func() Value { return &Variables{} }},
 	{ExporterValue, "EXPORTER", exporterIntents, func() Value { return &Exporter{} }},

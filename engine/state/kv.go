@@ -79,6 +79,12 @@ const (
 	tableDecision
 	tableForm
 	tableVersion // of the three above
+	tableSignalSubscription
+	tableSignalName
+	tableCompensation
+	tableCompensationInstance
+	tableConditional
+	tableConditionalStart
 	tableCount
 )
 
@@ -92,6 +98,8 @@ var ordered = [tableCount]bool{
 	tableProcess: true, tableOutbox: true, tablePosted: true, tableDistribution: true,
 	tableBoundKeyExpiry: true, tableMessageMemoryExpiry: true, tableExporterStatus: true,
 	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableVersion: true,
+	tableSignalSubscription: true, tableSignalName: true, tableCompensation: true, tableCompensationInstance: true,
+	tableConditional: true, tableConditionalStart: true,
 }
 
 // Ordered tells whether the rows of a table are ever scanned.
@@ -105,6 +113,7 @@ var lasting = [tableCount]bool{
 	tableCheckpoint: true, tableBoundKey: true, tableBoundKeyName: true, tableBoundKeyExpiry: true,
 	tableMessageMemory: true, tableMessageMemoryID: true, tableMessageMemoryExpiry: true, tableExporterStatus: true,
 	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableVersion: true,
+	tableSignalSubscription: true, tableSignalName: true, tableConditional: true, tableConditionalStart: true, // of start events
 }
 
 // Lasting tells whether rows of a table outlive process instances, messages and mail: those of all

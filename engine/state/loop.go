@@ -7,12 +7,14 @@ type Loop struct {
 	Counter    int32 // of a body, the iterations begun; of the activity in it, its own number, from 1
 	Completed  int32
 	Terminated int32
+	Fulfilled  bool // of an ad-hoc sub-process: its job worker has declared it complete
 }
 
 func (l *Loop) fields(c *record.Codec) {
 	c.Int32(&l.Counter)
 	c.Int32(&l.Completed)
 	c.Int32(&l.Terminated)
+	c.Bool(&l.Fulfilled)
 }
 
 // LoopItem is an item of a body's input collection as JSON, counted from 1.

@@ -30,6 +30,12 @@ func instanceKey(value record.Value) int64 {
 		key = v.ProcessInstanceKey
 	case *record.ProcessInstanceResult:
 		key = v.ProcessInstanceKey
+	case *record.Escalation:
+		key = v.ProcessInstanceKey
+	case *record.CompensationSubscription:
+		key = v.ProcessInstanceKey
+	case *record.ConditionalSubscription:
+		key = v.ProcessInstanceKey
 	case *record.Error:
 		key = v.ProcessInstanceKey
 	case *record.CreatedOnce:

@@ -26,6 +26,7 @@ var notThere = map[string]string{
 var unsampled = map[string]bool{
 	"ERROR": true, "PROCESS_INSTANCE_RESULT": true, "COMMAND_DISTRIBUTION": true,
 	"DECISION": true, "DECISION_REQUIREMENTS": true, "DECISION_EVALUATION": true, "FORM": true,
+	"AD_HOC_SUB_PROCESS_INSTRUCTION": true, "CONDITIONAL_SUBSCRIPTION": true, "CONDITIONAL_EVALUATION": true,
 }
 
 // The samples are records of a real Zeebe 8.8.21. Each is read into payhub's value and written again, and every member

@@ -105,6 +105,7 @@ func TestCommandsAgainstAGateway(t *testing.T) {
 		{"job complete x", 2, `payhub: job complete: "x" is no key (a key is a number such as`},
 		{"job complete 5 --vars []", 2, "the variables are no JSON object"},
 		{"job fail 5", 1, "payhub: job fail: not available in this version"},
+		{"signal broadcast go --vars []", 2, "the variables are no JSON object"},
 		{"deploy " + model + " --dfsp greenbank", 0, "flow-greenbank  1        2    flow-DFSPID.bpmn"},
 		{"deploy " + filepath.Dir(model) + "/none", 2, "payhub: deploy: "},
 	} {

@@ -99,7 +99,7 @@ func (a *app) root() *cobra.Command {
 		a.operationsCommand(),
 	)
 	root.AddCommand(a.healthCommand(), a.manCommand())
-	root.AddCommand(a.unavailableCommands()...)
+	root.AddCommand(a.signalCommand())
 	return root
 }
 

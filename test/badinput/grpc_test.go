@@ -144,10 +144,10 @@ func TestCallsThatAreRefused(t *testing.T) {
 			_, err := g.DeployResource(ctx, &gatewaypb.DeployResourceRequest{})
 			return err
 		}, codes.InvalidArgument, nil},
-		{"what is not built", func() error {
-			_, err := g.BroadcastSignal(ctx, &gatewaypb.BroadcastSignalRequest{SignalName: "s"})
+		{"a signal whose variables are no object", func() error {
+			_, err := g.BroadcastSignal(ctx, &gatewaypb.BroadcastSignalRequest{SignalName: "s", Variables: "[]"})
 			return err
-		}, codes.Unimplemented, []string{"BroadcastSignal"}},
+		}, codes.InvalidArgument, nil},
 		{"an idempotency key of no bytes", func() error {
 			_, err := enginepb.NewEngineClient(p.Dial()).CreateOnce(ctx, &enginepb.CreateOnceRequest{BpmnProcessId: "work", BodyHash: []byte{1}})
 			return err

@@ -11,7 +11,6 @@ type refusal struct {
 
 // refused lists them; docs/reference/rest-v2.md shows the same list.
 var refused = []refusal{
-	{"POST", "/signals/broadcast", "the engine has no signals yet: publish a message"},
 	{"", "/decision-definitions", noDecisions},
 	{"", "/decision-instances", noDecisions},
 	{"", "/decision-requirements", noDecisions},
@@ -22,7 +21,7 @@ var refused = []refusal{
 	{"POST", "/process-instances/modification", noBatches},
 	{"", "/batch-operations", noBatches},
 	{"", "/batch-operation-items", noBatches},
-	{"POST", "/element-instances/ad-hoc-activities/{adHocSubProcessInstanceKey}/activation", "the engine has no ad-hoc sub-processes yet"},
+	{"POST", "/element-instances/ad-hoc-activities/{adHocSubProcessInstanceKey}/activation", "name the elements in activeElementsCollection"},
 	{"GET", "/process-instances/{processInstanceKey}/sequence-flows", "the way of an instance is told by its element instances"},
 	{"POST", "/correlated-message-subscriptions/search", "only elements that wait now are kept: /v2/message-subscriptions/search"},
 	{"POST", "/resources/{resourceKey}/deletion", "the engine keeps every definition that was deployed"},

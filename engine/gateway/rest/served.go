@@ -23,6 +23,8 @@ func (a *api) served() []served {
 		{"PATCH", "/jobs/{jobKey}", a.updateJob},
 		{"POST", "/messages/publication", a.publishMessage},
 		{"POST", "/messages/correlation", a.correlateMessage},
+		{"POST", "/signals/broadcast", a.broadcastSignal},
+		{"POST", "/conditionals/evaluation", a.evaluateConditional},
 		{"POST", "/decision-definitions/evaluation", a.evaluateDecision},
 		{"POST", "/incidents/{incidentKey}/resolution", a.resolveIncident},
 		{"PUT", "/element-instances/{elementInstanceKey}/variables", a.setVariables},

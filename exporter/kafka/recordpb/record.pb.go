@@ -74,6 +74,13 @@ type Record struct {
 	//	*Record_DecisionRequirements
 	//	*Record_DecisionEvaluation
 	//	*Record_Form
+	//	*Record_Escalation
+	//	*Record_SignalSubscription
+	//	*Record_Signal
+	//	*Record_CompensationSubscription
+	//	*Record_AdHocSubProcessInstruction
+	//	*Record_ConditionalSubscription
+	//	*Record_ConditionalEvaluation
 	Value         isRecord_Value `protobuf_oneof:"value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -435,6 +442,69 @@ func (x *Record) GetForm() *Form {
 	return nil
 }
 
+func (x *Record) GetEscalation() *Escalation {
+	if x != nil {
+		if x, ok := x.Value.(*Record_Escalation); ok {
+			return x.Escalation
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetSignalSubscription() *SignalSubscription {
+	if x != nil {
+		if x, ok := x.Value.(*Record_SignalSubscription); ok {
+			return x.SignalSubscription
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetSignal() *Signal {
+	if x != nil {
+		if x, ok := x.Value.(*Record_Signal); ok {
+			return x.Signal
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetCompensationSubscription() *CompensationSubscription {
+	if x != nil {
+		if x, ok := x.Value.(*Record_CompensationSubscription); ok {
+			return x.CompensationSubscription
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetAdHocSubProcessInstruction() *AdHocSubProcessInstruction {
+	if x != nil {
+		if x, ok := x.Value.(*Record_AdHocSubProcessInstruction); ok {
+			return x.AdHocSubProcessInstruction
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetConditionalSubscription() *ConditionalSubscription {
+	if x != nil {
+		if x, ok := x.Value.(*Record_ConditionalSubscription); ok {
+			return x.ConditionalSubscription
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetConditionalEvaluation() *ConditionalEvaluation {
+	if x != nil {
+		if x, ok := x.Value.(*Record_ConditionalEvaluation); ok {
+			return x.ConditionalEvaluation
+		}
+	}
+	return nil
+}
+
 type isRecord_Value interface {
 	isRecord_Value()
 }
@@ -531,6 +601,34 @@ type Record_Form struct {
 	Form *Form `protobuf:"bytes,42,opt,name=form,proto3,oneof"`
 }
 
+type Record_Escalation struct {
+	Escalation *Escalation `protobuf:"bytes,50,opt,name=escalation,proto3,oneof"`
+}
+
+type Record_SignalSubscription struct {
+	SignalSubscription *SignalSubscription `protobuf:"bytes,51,opt,name=signal_subscription,json=signalSubscription,proto3,oneof"`
+}
+
+type Record_Signal struct {
+	Signal *Signal `protobuf:"bytes,52,opt,name=signal,proto3,oneof"`
+}
+
+type Record_CompensationSubscription struct {
+	CompensationSubscription *CompensationSubscription `protobuf:"bytes,53,opt,name=compensation_subscription,json=compensationSubscription,proto3,oneof"`
+}
+
+type Record_AdHocSubProcessInstruction struct {
+	AdHocSubProcessInstruction *AdHocSubProcessInstruction `protobuf:"bytes,54,opt,name=ad_hoc_sub_process_instruction,json=adHocSubProcessInstruction,proto3,oneof"`
+}
+
+type Record_ConditionalSubscription struct {
+	ConditionalSubscription *ConditionalSubscription `protobuf:"bytes,55,opt,name=conditional_subscription,json=conditionalSubscription,proto3,oneof"`
+}
+
+type Record_ConditionalEvaluation struct {
+	ConditionalEvaluation *ConditionalEvaluation `protobuf:"bytes,56,opt,name=conditional_evaluation,json=conditionalEvaluation,proto3,oneof"`
+}
+
 func (*Record_Job) isRecord_Value() {}
 
 func (*Record_Deployment) isRecord_Value() {}
@@ -576,6 +674,20 @@ func (*Record_DecisionRequirements) isRecord_Value() {}
 func (*Record_DecisionEvaluation) isRecord_Value() {}
 
 func (*Record_Form) isRecord_Value() {}
+
+func (*Record_Escalation) isRecord_Value() {}
+
+func (*Record_SignalSubscription) isRecord_Value() {}
+
+func (*Record_Signal) isRecord_Value() {}
+
+func (*Record_CompensationSubscription) isRecord_Value() {}
+
+func (*Record_AdHocSubProcessInstruction) isRecord_Value() {}
+
+func (*Record_ConditionalSubscription) isRecord_Value() {}
+
+func (*Record_ConditionalEvaluation) isRecord_Value() {}
 
 type Authorizations struct {
 	state             protoimpl.MessageState `protogen:"open.v1"`
@@ -1760,6 +1872,722 @@ func (x *JobBatch) GetTenantIds() []string {
 	return nil
 }
 
+type Escalation struct {
+	state              protoimpl.MessageState `protogen:"open.v1"`
+	ProcessInstanceKey int64                  `protobuf:"zigzag64,1,opt,name=process_instance_key,json=processInstanceKey,proto3" json:"process_instance_key,omitempty"`
+	EscalationCode     string                 `protobuf:"bytes,2,opt,name=escalation_code,json=escalationCode,proto3" json:"escalation_code,omitempty"`
+	ThrowElementId     string                 `protobuf:"bytes,3,opt,name=throw_element_id,json=throwElementId,proto3" json:"throw_element_id,omitempty"`
+	CatchElementId     string                 `protobuf:"bytes,4,opt,name=catch_element_id,json=catchElementId,proto3" json:"catch_element_id,omitempty"`
+	TenantId           string                 `protobuf:"bytes,5,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *Escalation) Reset() {
+	*x = Escalation{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Escalation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Escalation) ProtoMessage() {}
+
+func (x *Escalation) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Escalation.ProtoReflect.Descriptor instead.
+func (*Escalation) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Escalation) GetProcessInstanceKey() int64 {
+	if x != nil {
+		return x.ProcessInstanceKey
+	}
+	return 0
+}
+
+func (x *Escalation) GetEscalationCode() string {
+	if x != nil {
+		return x.EscalationCode
+	}
+	return ""
+}
+
+func (x *Escalation) GetThrowElementId() string {
+	if x != nil {
+		return x.ThrowElementId
+	}
+	return ""
+}
+
+func (x *Escalation) GetCatchElementId() string {
+	if x != nil {
+		return x.CatchElementId
+	}
+	return ""
+}
+
+func (x *Escalation) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type SignalSubscription struct {
+	state                 protoimpl.MessageState `protogen:"open.v1"`
+	SignalName            string                 `protobuf:"bytes,1,opt,name=signal_name,json=signalName,proto3" json:"signal_name,omitempty"`
+	ProcessDefinitionKey  int64                  `protobuf:"zigzag64,2,opt,name=process_definition_key,json=processDefinitionKey,proto3" json:"process_definition_key,omitempty"`
+	BpmnProcessId         string                 `protobuf:"bytes,3,opt,name=bpmn_process_id,json=bpmnProcessId,proto3" json:"bpmn_process_id,omitempty"`
+	CatchEventId          string                 `protobuf:"bytes,4,opt,name=catch_event_id,json=catchEventId,proto3" json:"catch_event_id,omitempty"`
+	CatchEventInstanceKey int64                  `protobuf:"zigzag64,5,opt,name=catch_event_instance_key,json=catchEventInstanceKey,proto3" json:"catch_event_instance_key,omitempty"`
+	TenantId              string                 `protobuf:"bytes,6,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
+}
+
+func (x *SignalSubscription) Reset() {
+	*x = SignalSubscription{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SignalSubscription) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SignalSubscription) ProtoMessage() {}
+
+func (x *SignalSubscription) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SignalSubscription.ProtoReflect.Descriptor instead.
+func (*SignalSubscription) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *SignalSubscription) GetSignalName() string {
+	if x != nil {
+		return x.SignalName
+	}
+	return ""
+}
+
+func (x *SignalSubscription) GetProcessDefinitionKey() int64 {
+	if x != nil {
+		return x.ProcessDefinitionKey
+	}
+	return 0
+}
+
+func (x *SignalSubscription) GetBpmnProcessId() string {
+	if x != nil {
+		return x.BpmnProcessId
+	}
+	return ""
+}
+
+func (x *SignalSubscription) GetCatchEventId() string {
+	if x != nil {
+		return x.CatchEventId
+	}
+	return ""
+}
+
+func (x *SignalSubscription) GetCatchEventInstanceKey() int64 {
+	if x != nil {
+		return x.CatchEventInstanceKey
+	}
+	return 0
+}
+
+func (x *SignalSubscription) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type Signal struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	SignalName    string                 `protobuf:"bytes,1,opt,name=signal_name,json=signalName,proto3" json:"signal_name,omitempty"`
+	VariablesJson string                 `protobuf:"bytes,2,opt,name=variables_json,json=variablesJson,proto3" json:"variables_json,omitempty"`
+	TenantId      string                 `protobuf:"bytes,3,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Signal) Reset() {
+	*x = Signal{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Signal) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Signal) ProtoMessage() {}
+
+func (x *Signal) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Signal.ProtoReflect.Descriptor instead.
+func (*Signal) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *Signal) GetSignalName() string {
+	if x != nil {
+		return x.SignalName
+	}
+	return ""
+}
+
+func (x *Signal) GetVariablesJson() string {
+	if x != nil {
+		return x.VariablesJson
+	}
+	return ""
+}
+
+func (x *Signal) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type CompensationSubscription struct {
+	state                          protoimpl.MessageState `protogen:"open.v1"`
+	TenantId                       string                 `protobuf:"bytes,1,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	ProcessInstanceKey             int64                  `protobuf:"zigzag64,2,opt,name=process_instance_key,json=processInstanceKey,proto3" json:"process_instance_key,omitempty"`
+	ProcessDefinitionKey           int64                  `protobuf:"zigzag64,3,opt,name=process_definition_key,json=processDefinitionKey,proto3" json:"process_definition_key,omitempty"`
+	CompensableActivityId          string                 `protobuf:"bytes,4,opt,name=compensable_activity_id,json=compensableActivityId,proto3" json:"compensable_activity_id,omitempty"`
+	ThrowEventId                   string                 `protobuf:"bytes,5,opt,name=throw_event_id,json=throwEventId,proto3" json:"throw_event_id,omitempty"`
+	ThrowEventInstanceKey          int64                  `protobuf:"zigzag64,6,opt,name=throw_event_instance_key,json=throwEventInstanceKey,proto3" json:"throw_event_instance_key,omitempty"`
+	CompensationHandlerId          string                 `protobuf:"bytes,7,opt,name=compensation_handler_id,json=compensationHandlerId,proto3" json:"compensation_handler_id,omitempty"`
+	CompensationHandlerInstanceKey int64                  `protobuf:"zigzag64,8,opt,name=compensation_handler_instance_key,json=compensationHandlerInstanceKey,proto3" json:"compensation_handler_instance_key,omitempty"`
+	CompensableActivityScopeKey    int64                  `protobuf:"zigzag64,9,opt,name=compensable_activity_scope_key,json=compensableActivityScopeKey,proto3" json:"compensable_activity_scope_key,omitempty"`
+	CompensableActivityInstanceKey int64                  `protobuf:"zigzag64,10,opt,name=compensable_activity_instance_key,json=compensableActivityInstanceKey,proto3" json:"compensable_activity_instance_key,omitempty"`
+	VariablesJson                  string                 `protobuf:"bytes,11,opt,name=variables_json,json=variablesJson,proto3" json:"variables_json,omitempty"`
+	unknownFields                  protoimpl.UnknownFields
+	sizeCache                      protoimpl.SizeCache
+}
+
+func (x *CompensationSubscription) Reset() {
+	*x = CompensationSubscription{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CompensationSubscription) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CompensationSubscription) ProtoMessage() {}
+
+func (x *CompensationSubscription) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CompensationSubscription.ProtoReflect.Descriptor instead.
+func (*CompensationSubscription) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *CompensationSubscription) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+func (x *CompensationSubscription) GetProcessInstanceKey() int64 {
+	if x != nil {
+		return x.ProcessInstanceKey
+	}
+	return 0
+}
+
+func (x *CompensationSubscription) GetProcessDefinitionKey() int64 {
+	if x != nil {
+		return x.ProcessDefinitionKey
+	}
+	return 0
+}
+
+func (x *CompensationSubscription) GetCompensableActivityId() string {
+	if x != nil {
+		return x.CompensableActivityId
+	}
+	return ""
+}
+
+func (x *CompensationSubscription) GetThrowEventId() string {
+	if x != nil {
+		return x.ThrowEventId
+	}
+	return ""
+}
+
+func (x *CompensationSubscription) GetThrowEventInstanceKey() int64 {
+	if x != nil {
+		return x.ThrowEventInstanceKey
+	}
+	return 0
+}
+
+func (x *CompensationSubscription) GetCompensationHandlerId() string {
+	if x != nil {
+		return x.CompensationHandlerId
+	}
+	return ""
+}
+
+func (x *CompensationSubscription) GetCompensationHandlerInstanceKey() int64 {
+	if x != nil {
+		return x.CompensationHandlerInstanceKey
+	}
+	return 0
+}
+
+func (x *CompensationSubscription) GetCompensableActivityScopeKey() int64 {
+	if x != nil {
+		return x.CompensableActivityScopeKey
+	}
+	return 0
+}
+
+func (x *CompensationSubscription) GetCompensableActivityInstanceKey() int64 {
+	if x != nil {
+		return x.CompensableActivityInstanceKey
+	}
+	return 0
+}
+
+func (x *CompensationSubscription) GetVariablesJson() string {
+	if x != nil {
+		return x.VariablesJson
+	}
+	return ""
+}
+
+type AdHocSubProcessInstruction struct {
+	state                        protoimpl.MessageState `protogen:"open.v1"`
+	AdHocSubProcessInstanceKey   int64                  `protobuf:"zigzag64,1,opt,name=ad_hoc_sub_process_instance_key,json=adHocSubProcessInstanceKey,proto3" json:"ad_hoc_sub_process_instance_key,omitempty"`
+	ActivateElements             []*AdHocElement        `protobuf:"bytes,2,rep,name=activate_elements,json=activateElements,proto3" json:"activate_elements,omitempty"`
+	CancelRemainingInstances     bool                   `protobuf:"varint,3,opt,name=cancel_remaining_instances,json=cancelRemainingInstances,proto3" json:"cancel_remaining_instances,omitempty"`
+	CompletionConditionFulfilled bool                   `protobuf:"varint,4,opt,name=completion_condition_fulfilled,json=completionConditionFulfilled,proto3" json:"completion_condition_fulfilled,omitempty"`
+	TenantId                     string                 `protobuf:"bytes,5,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields                protoimpl.UnknownFields
+	sizeCache                    protoimpl.SizeCache
+}
+
+func (x *AdHocSubProcessInstruction) Reset() {
+	*x = AdHocSubProcessInstruction{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AdHocSubProcessInstruction) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AdHocSubProcessInstruction) ProtoMessage() {}
+
+func (x *AdHocSubProcessInstruction) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AdHocSubProcessInstruction.ProtoReflect.Descriptor instead.
+func (*AdHocSubProcessInstruction) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *AdHocSubProcessInstruction) GetAdHocSubProcessInstanceKey() int64 {
+	if x != nil {
+		return x.AdHocSubProcessInstanceKey
+	}
+	return 0
+}
+
+func (x *AdHocSubProcessInstruction) GetActivateElements() []*AdHocElement {
+	if x != nil {
+		return x.ActivateElements
+	}
+	return nil
+}
+
+func (x *AdHocSubProcessInstruction) GetCancelRemainingInstances() bool {
+	if x != nil {
+		return x.CancelRemainingInstances
+	}
+	return false
+}
+
+func (x *AdHocSubProcessInstruction) GetCompletionConditionFulfilled() bool {
+	if x != nil {
+		return x.CompletionConditionFulfilled
+	}
+	return false
+}
+
+func (x *AdHocSubProcessInstruction) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type AdHocElement struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	ElementId     string                 `protobuf:"bytes,1,opt,name=element_id,json=elementId,proto3" json:"element_id,omitempty"`
+	VariablesJson string                 `protobuf:"bytes,2,opt,name=variables_json,json=variablesJson,proto3" json:"variables_json,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AdHocElement) Reset() {
+	*x = AdHocElement{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AdHocElement) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AdHocElement) ProtoMessage() {}
+
+func (x *AdHocElement) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AdHocElement.ProtoReflect.Descriptor instead.
+func (*AdHocElement) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *AdHocElement) GetElementId() string {
+	if x != nil {
+		return x.ElementId
+	}
+	return ""
+}
+
+func (x *AdHocElement) GetVariablesJson() string {
+	if x != nil {
+		return x.VariablesJson
+	}
+	return ""
+}
+
+type ConditionalSubscription struct {
+	state                protoimpl.MessageState `protogen:"open.v1"`
+	ScopeKey             int64                  `protobuf:"zigzag64,1,opt,name=scope_key,json=scopeKey,proto3" json:"scope_key,omitempty"`
+	ElementInstanceKey   int64                  `protobuf:"zigzag64,2,opt,name=element_instance_key,json=elementInstanceKey,proto3" json:"element_instance_key,omitempty"`
+	ProcessInstanceKey   int64                  `protobuf:"zigzag64,3,opt,name=process_instance_key,json=processInstanceKey,proto3" json:"process_instance_key,omitempty"`
+	ProcessDefinitionKey int64                  `protobuf:"zigzag64,4,opt,name=process_definition_key,json=processDefinitionKey,proto3" json:"process_definition_key,omitempty"`
+	BpmnProcessId        string                 `protobuf:"bytes,5,opt,name=bpmn_process_id,json=bpmnProcessId,proto3" json:"bpmn_process_id,omitempty"`
+	CatchEventId         string                 `protobuf:"bytes,6,opt,name=catch_event_id,json=catchEventId,proto3" json:"catch_event_id,omitempty"`
+	Interrupting         bool                   `protobuf:"varint,7,opt,name=interrupting,proto3" json:"interrupting,omitempty"`
+	Condition            string                 `protobuf:"bytes,8,opt,name=condition,proto3" json:"condition,omitempty"`
+	VariableNames        []string               `protobuf:"bytes,9,rep,name=variable_names,json=variableNames,proto3" json:"variable_names,omitempty"`
+	VariableEvents       []string               `protobuf:"bytes,10,rep,name=variable_events,json=variableEvents,proto3" json:"variable_events,omitempty"`
+	TenantId             string                 `protobuf:"bytes,11,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *ConditionalSubscription) Reset() {
+	*x = ConditionalSubscription{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConditionalSubscription) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConditionalSubscription) ProtoMessage() {}
+
+func (x *ConditionalSubscription) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConditionalSubscription.ProtoReflect.Descriptor instead.
+func (*ConditionalSubscription) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *ConditionalSubscription) GetScopeKey() int64 {
+	if x != nil {
+		return x.ScopeKey
+	}
+	return 0
+}
+
+func (x *ConditionalSubscription) GetElementInstanceKey() int64 {
+	if x != nil {
+		return x.ElementInstanceKey
+	}
+	return 0
+}
+
+func (x *ConditionalSubscription) GetProcessInstanceKey() int64 {
+	if x != nil {
+		return x.ProcessInstanceKey
+	}
+	return 0
+}
+
+func (x *ConditionalSubscription) GetProcessDefinitionKey() int64 {
+	if x != nil {
+		return x.ProcessDefinitionKey
+	}
+	return 0
+}
+
+func (x *ConditionalSubscription) GetBpmnProcessId() string {
+	if x != nil {
+		return x.BpmnProcessId
+	}
+	return ""
+}
+
+func (x *ConditionalSubscription) GetCatchEventId() string {
+	if x != nil {
+		return x.CatchEventId
+	}
+	return ""
+}
+
+func (x *ConditionalSubscription) GetInterrupting() bool {
+	if x != nil {
+		return x.Interrupting
+	}
+	return false
+}
+
+func (x *ConditionalSubscription) GetCondition() string {
+	if x != nil {
+		return x.Condition
+	}
+	return ""
+}
+
+func (x *ConditionalSubscription) GetVariableNames() []string {
+	if x != nil {
+		return x.VariableNames
+	}
+	return nil
+}
+
+func (x *ConditionalSubscription) GetVariableEvents() []string {
+	if x != nil {
+		return x.VariableEvents
+	}
+	return nil
+}
+
+func (x *ConditionalSubscription) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type ConditionalEvaluation struct {
+	state                   protoimpl.MessageState    `protogen:"open.v1"`
+	ProcessDefinitionKey    int64                     `protobuf:"zigzag64,1,opt,name=process_definition_key,json=processDefinitionKey,proto3" json:"process_definition_key,omitempty"`
+	VariablesJson           string                    `protobuf:"bytes,2,opt,name=variables_json,json=variablesJson,proto3" json:"variables_json,omitempty"`
+	StartedProcessInstances []*StartedProcessInstance `protobuf:"bytes,3,rep,name=started_process_instances,json=startedProcessInstances,proto3" json:"started_process_instances,omitempty"`
+	TenantId                string                    `protobuf:"bytes,4,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
+}
+
+func (x *ConditionalEvaluation) Reset() {
+	*x = ConditionalEvaluation{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConditionalEvaluation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConditionalEvaluation) ProtoMessage() {}
+
+func (x *ConditionalEvaluation) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConditionalEvaluation.ProtoReflect.Descriptor instead.
+func (*ConditionalEvaluation) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *ConditionalEvaluation) GetProcessDefinitionKey() int64 {
+	if x != nil {
+		return x.ProcessDefinitionKey
+	}
+	return 0
+}
+
+func (x *ConditionalEvaluation) GetVariablesJson() string {
+	if x != nil {
+		return x.VariablesJson
+	}
+	return ""
+}
+
+func (x *ConditionalEvaluation) GetStartedProcessInstances() []*StartedProcessInstance {
+	if x != nil {
+		return x.StartedProcessInstances
+	}
+	return nil
+}
+
+func (x *ConditionalEvaluation) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type StartedProcessInstance struct {
+	state                protoimpl.MessageState `protogen:"open.v1"`
+	ProcessDefinitionKey int64                  `protobuf:"zigzag64,1,opt,name=process_definition_key,json=processDefinitionKey,proto3" json:"process_definition_key,omitempty"`
+	ProcessInstanceKey   int64                  `protobuf:"zigzag64,2,opt,name=process_instance_key,json=processInstanceKey,proto3" json:"process_instance_key,omitempty"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
+}
+
+func (x *StartedProcessInstance) Reset() {
+	*x = StartedProcessInstance{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StartedProcessInstance) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StartedProcessInstance) ProtoMessage() {}
+
+func (x *StartedProcessInstance) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StartedProcessInstance.ProtoReflect.Descriptor instead.
+func (*StartedProcessInstance) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *StartedProcessInstance) GetProcessDefinitionKey() int64 {
+	if x != nil {
+		return x.ProcessDefinitionKey
+	}
+	return 0
+}
+
+func (x *StartedProcessInstance) GetProcessInstanceKey() int64 {
+	if x != nil {
+		return x.ProcessInstanceKey
+	}
+	return 0
+}
+
 type Timer struct {
 	state                protoimpl.MessageState `protogen:"open.v1"`
 	ElementInstanceKey   int64                  `protobuf:"zigzag64,1,opt,name=element_instance_key,json=elementInstanceKey,proto3" json:"element_instance_key,omitempty"`
@@ -1775,7 +2603,7 @@ type Timer struct {
 
 func (x *Timer) Reset() {
 	*x = Timer{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[12]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1787,7 +2615,7 @@ func (x *Timer) String() string {
 func (*Timer) ProtoMessage() {}
 
 func (x *Timer) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[12]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1800,7 +2628,7 @@ func (x *Timer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timer.ProtoReflect.Descriptor instead.
 func (*Timer) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{12}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Timer) GetElementInstanceKey() int64 {
@@ -1869,7 +2697,7 @@ type MessageStartEventSubscription struct {
 
 func (x *MessageStartEventSubscription) Reset() {
 	*x = MessageStartEventSubscription{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[13]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1881,7 +2709,7 @@ func (x *MessageStartEventSubscription) String() string {
 func (*MessageStartEventSubscription) ProtoMessage() {}
 
 func (x *MessageStartEventSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[13]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1894,7 +2722,7 @@ func (x *MessageStartEventSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageStartEventSubscription.ProtoReflect.Descriptor instead.
 func (*MessageStartEventSubscription) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{13}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *MessageStartEventSubscription) GetProcessDefinitionKey() int64 {
@@ -1975,7 +2803,7 @@ type Variable struct {
 
 func (x *Variable) Reset() {
 	*x = Variable{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[14]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1987,7 +2815,7 @@ func (x *Variable) String() string {
 func (*Variable) ProtoMessage() {}
 
 func (x *Variable) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[14]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2000,7 +2828,7 @@ func (x *Variable) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Variable.ProtoReflect.Descriptor instead.
 func (*Variable) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{14}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Variable) GetName() string {
@@ -2064,7 +2892,7 @@ type VariableDocument struct {
 
 func (x *VariableDocument) Reset() {
 	*x = VariableDocument{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[15]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2076,7 +2904,7 @@ func (x *VariableDocument) String() string {
 func (*VariableDocument) ProtoMessage() {}
 
 func (x *VariableDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[15]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2089,7 +2917,7 @@ func (x *VariableDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VariableDocument.ProtoReflect.Descriptor instead.
 func (*VariableDocument) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{15}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *VariableDocument) GetScopeKey() int64 {
@@ -2137,7 +2965,7 @@ type ProcessInstanceCreation struct {
 
 func (x *ProcessInstanceCreation) Reset() {
 	*x = ProcessInstanceCreation{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[16]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2149,7 +2977,7 @@ func (x *ProcessInstanceCreation) String() string {
 func (*ProcessInstanceCreation) ProtoMessage() {}
 
 func (x *ProcessInstanceCreation) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[16]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2162,7 +2990,7 @@ func (x *ProcessInstanceCreation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProcessInstanceCreation.ProtoReflect.Descriptor instead.
 func (*ProcessInstanceCreation) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{16}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ProcessInstanceCreation) GetBpmnProcessId() string {
@@ -2240,7 +3068,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[17]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2252,7 +3080,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[17]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2265,7 +3093,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{17}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Error) GetExceptionMessage() string {
@@ -2312,7 +3140,7 @@ type ProcessInstanceResult struct {
 
 func (x *ProcessInstanceResult) Reset() {
 	*x = ProcessInstanceResult{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[18]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2324,7 +3152,7 @@ func (x *ProcessInstanceResult) String() string {
 func (*ProcessInstanceResult) ProtoMessage() {}
 
 func (x *ProcessInstanceResult) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[18]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2337,7 +3165,7 @@ func (x *ProcessInstanceResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProcessInstanceResult.ProtoReflect.Descriptor instead.
 func (*ProcessInstanceResult) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{18}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ProcessInstanceResult) GetBpmnProcessId() string {
@@ -2414,7 +3242,7 @@ type Process struct {
 
 func (x *Process) Reset() {
 	*x = Process{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[19]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2426,7 +3254,7 @@ func (x *Process) String() string {
 func (*Process) ProtoMessage() {}
 
 func (x *Process) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[19]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2439,7 +3267,7 @@ func (x *Process) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Process.ProtoReflect.Descriptor instead.
 func (*Process) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{19}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Process) GetBpmnProcessId() string {
@@ -2526,7 +3354,7 @@ type ProcessEvent struct {
 
 func (x *ProcessEvent) Reset() {
 	*x = ProcessEvent{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[20]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2538,7 +3366,7 @@ func (x *ProcessEvent) String() string {
 func (*ProcessEvent) ProtoMessage() {}
 
 func (x *ProcessEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[20]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2551,7 +3379,7 @@ func (x *ProcessEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProcessEvent.ProtoReflect.Descriptor instead.
 func (*ProcessEvent) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{20}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *ProcessEvent) GetScopeKey() int64 {
@@ -2609,7 +3437,7 @@ type ProcessInstanceModification struct {
 
 func (x *ProcessInstanceModification) Reset() {
 	*x = ProcessInstanceModification{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[21]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2621,7 +3449,7 @@ func (x *ProcessInstanceModification) String() string {
 func (*ProcessInstanceModification) ProtoMessage() {}
 
 func (x *ProcessInstanceModification) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[21]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2634,7 +3462,7 @@ func (x *ProcessInstanceModification) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProcessInstanceModification.ProtoReflect.Descriptor instead.
 func (*ProcessInstanceModification) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{21}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ProcessInstanceModification) GetProcessInstanceKey() int64 {
@@ -2681,7 +3509,7 @@ type TerminateInstruction struct {
 
 func (x *TerminateInstruction) Reset() {
 	*x = TerminateInstruction{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[22]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2693,7 +3521,7 @@ func (x *TerminateInstruction) String() string {
 func (*TerminateInstruction) ProtoMessage() {}
 
 func (x *TerminateInstruction) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[22]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2706,7 +3534,7 @@ func (x *TerminateInstruction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TerminateInstruction.ProtoReflect.Descriptor instead.
 func (*TerminateInstruction) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{22}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *TerminateInstruction) GetElementInstanceKey() int64 {
@@ -2728,7 +3556,7 @@ type ActivateInstruction struct {
 
 func (x *ActivateInstruction) Reset() {
 	*x = ActivateInstruction{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[23]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2740,7 +3568,7 @@ func (x *ActivateInstruction) String() string {
 func (*ActivateInstruction) ProtoMessage() {}
 
 func (x *ActivateInstruction) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[23]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2753,7 +3581,7 @@ func (x *ActivateInstruction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivateInstruction.ProtoReflect.Descriptor instead.
 func (*ActivateInstruction) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{23}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ActivateInstruction) GetElementId() string {
@@ -2794,7 +3622,7 @@ type VariableInstruction struct {
 
 func (x *VariableInstruction) Reset() {
 	*x = VariableInstruction{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[24]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2806,7 +3634,7 @@ func (x *VariableInstruction) String() string {
 func (*VariableInstruction) ProtoMessage() {}
 
 func (x *VariableInstruction) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[24]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2819,7 +3647,7 @@ func (x *VariableInstruction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VariableInstruction.ProtoReflect.Descriptor instead.
 func (*VariableInstruction) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{24}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *VariableInstruction) GetElementId() string {
@@ -2849,7 +3677,7 @@ type CommandDistribution struct {
 
 func (x *CommandDistribution) Reset() {
 	*x = CommandDistribution{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[25]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2861,7 +3689,7 @@ func (x *CommandDistribution) String() string {
 func (*CommandDistribution) ProtoMessage() {}
 
 func (x *CommandDistribution) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[25]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2874,7 +3702,7 @@ func (x *CommandDistribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommandDistribution.ProtoReflect.Descriptor instead.
 func (*CommandDistribution) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{25}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *CommandDistribution) GetPartitionId() int32 {
@@ -2930,7 +3758,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[26]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2942,7 +3770,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[26]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2955,7 +3783,7 @@ func (x *Decision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Decision.ProtoReflect.Descriptor instead.
 func (*Decision) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{26}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Decision) GetDecisionId() string {
@@ -3047,7 +3875,7 @@ type DecisionRequirements struct {
 
 func (x *DecisionRequirements) Reset() {
 	*x = DecisionRequirements{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[27]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3059,7 +3887,7 @@ func (x *DecisionRequirements) String() string {
 func (*DecisionRequirements) ProtoMessage() {}
 
 func (x *DecisionRequirements) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[27]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3072,7 +3900,7 @@ func (x *DecisionRequirements) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionRequirements.ProtoReflect.Descriptor instead.
 func (*DecisionRequirements) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{27}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *DecisionRequirements) GetDecisionRequirementsId() string {
@@ -3170,7 +3998,7 @@ type Form struct {
 
 func (x *Form) Reset() {
 	*x = Form{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[28]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3182,7 +4010,7 @@ func (x *Form) String() string {
 func (*Form) ProtoMessage() {}
 
 func (x *Form) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[28]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3195,7 +4023,7 @@ func (x *Form) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Form.ProtoReflect.Descriptor instead.
 func (*Form) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{28}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Form) GetFormId() string {
@@ -3293,7 +4121,7 @@ type DecisionEvaluation struct {
 
 func (x *DecisionEvaluation) Reset() {
 	*x = DecisionEvaluation{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3305,7 +4133,7 @@ func (x *DecisionEvaluation) String() string {
 func (*DecisionEvaluation) ProtoMessage() {}
 
 func (x *DecisionEvaluation) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3318,7 +4146,7 @@ func (x *DecisionEvaluation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionEvaluation.ProtoReflect.Descriptor instead.
 func (*DecisionEvaluation) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{29}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *DecisionEvaluation) GetDecisionKey() int64 {
@@ -3458,7 +4286,7 @@ type EvaluatedDecision struct {
 
 func (x *EvaluatedDecision) Reset() {
 	*x = EvaluatedDecision{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3470,7 +4298,7 @@ func (x *EvaluatedDecision) String() string {
 func (*EvaluatedDecision) ProtoMessage() {}
 
 func (x *EvaluatedDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3483,7 +4311,7 @@ func (x *EvaluatedDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedDecision.ProtoReflect.Descriptor instead.
 func (*EvaluatedDecision) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{30}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *EvaluatedDecision) GetDecisionEvaluationInstanceKey() string {
@@ -3567,7 +4395,7 @@ type EvaluatedInput struct {
 
 func (x *EvaluatedInput) Reset() {
 	*x = EvaluatedInput{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3579,7 +4407,7 @@ func (x *EvaluatedInput) String() string {
 func (*EvaluatedInput) ProtoMessage() {}
 
 func (x *EvaluatedInput) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3592,7 +4420,7 @@ func (x *EvaluatedInput) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedInput.ProtoReflect.Descriptor instead.
 func (*EvaluatedInput) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{31}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *EvaluatedInput) GetInputId() string {
@@ -3627,7 +4455,7 @@ type MatchedRule struct {
 
 func (x *MatchedRule) Reset() {
 	*x = MatchedRule{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3639,7 +4467,7 @@ func (x *MatchedRule) String() string {
 func (*MatchedRule) ProtoMessage() {}
 
 func (x *MatchedRule) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3652,7 +4480,7 @@ func (x *MatchedRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchedRule.ProtoReflect.Descriptor instead.
 func (*MatchedRule) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{32}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *MatchedRule) GetRuleId() string {
@@ -3687,7 +4515,7 @@ type EvaluatedOutput struct {
 
 func (x *EvaluatedOutput) Reset() {
 	*x = EvaluatedOutput{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3699,7 +4527,7 @@ func (x *EvaluatedOutput) String() string {
 func (*EvaluatedOutput) ProtoMessage() {}
 
 func (x *EvaluatedOutput) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3712,7 +4540,7 @@ func (x *EvaluatedOutput) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedOutput.ProtoReflect.Descriptor instead.
 func (*EvaluatedOutput) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{33}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *EvaluatedOutput) GetOutputId() string {
@@ -3740,7 +4568,7 @@ var File_exporter_kafka_recordpb_record_proto protoreflect.FileDescriptor
 
 const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\n" +
-	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\xe1\x12\n" +
+	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\xd7\x17\n" +
 	"\x06Record\x12!\n" +
 	"\fpartition_id\x18\x01 \x01(\x11R\vpartitionId\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\x12R\bposition\x12\x10\n" +
@@ -3786,7 +4614,16 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\bdecision\x18' \x01(\v2\x1a.payhub.record.v1.DecisionH\x00R\bdecision\x12]\n" +
 	"\x15decision_requirements\x18( \x01(\v2&.payhub.record.v1.DecisionRequirementsH\x00R\x14decisionRequirements\x12W\n" +
 	"\x13decision_evaluation\x18) \x01(\v2$.payhub.record.v1.DecisionEvaluationH\x00R\x12decisionEvaluation\x12,\n" +
-	"\x04form\x18* \x01(\v2\x16.payhub.record.v1.FormH\x00R\x04formB\a\n" +
+	"\x04form\x18* \x01(\v2\x16.payhub.record.v1.FormH\x00R\x04form\x12>\n" +
+	"\n" +
+	"escalation\x182 \x01(\v2\x1c.payhub.record.v1.EscalationH\x00R\n" +
+	"escalation\x12W\n" +
+	"\x13signal_subscription\x183 \x01(\v2$.payhub.record.v1.SignalSubscriptionH\x00R\x12signalSubscription\x122\n" +
+	"\x06signal\x184 \x01(\v2\x18.payhub.record.v1.SignalH\x00R\x06signal\x12i\n" +
+	"\x19compensation_subscription\x185 \x01(\v2*.payhub.record.v1.CompensationSubscriptionH\x00R\x18compensationSubscription\x12r\n" +
+	"\x1ead_hoc_sub_process_instruction\x186 \x01(\v2,.payhub.record.v1.AdHocSubProcessInstructionH\x00R\x1aadHocSubProcessInstruction\x12f\n" +
+	"\x18conditional_subscription\x187 \x01(\v2).payhub.record.v1.ConditionalSubscriptionH\x00R\x17conditionalSubscription\x12`\n" +
+	"\x16conditional_evaluation\x188 \x01(\v2'.payhub.record.v1.ConditionalEvaluationH\x00R\x15conditionalEvaluationB\a\n" +
 	"\x05value\"@\n" +
 	"\x0eAuthorizations\x12.\n" +
 	"\x12authorized_tenants\x18\x01 \x03(\tR\x12authorized_tenants\"\xf5\x06\n" +
@@ -3913,7 +4750,71 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\x04jobs\x18\a \x03(\v2\x15.payhub.record.v1.JobR\x04jobs\x12\x1c\n" +
 	"\ttruncated\x18\b \x01(\bR\ttruncated\x12\x1d\n" +
 	"\n" +
-	"tenant_ids\x18\t \x03(\tR\ttenantIds\"\xa7\x02\n" +
+	"tenant_ids\x18\t \x03(\tR\ttenantIds\"\xd8\x01\n" +
+	"\n" +
+	"Escalation\x120\n" +
+	"\x14process_instance_key\x18\x01 \x01(\x12R\x12processInstanceKey\x12'\n" +
+	"\x0fescalation_code\x18\x02 \x01(\tR\x0eescalationCode\x12(\n" +
+	"\x10throw_element_id\x18\x03 \x01(\tR\x0ethrowElementId\x12(\n" +
+	"\x10catch_element_id\x18\x04 \x01(\tR\x0ecatchElementId\x12\x1b\n" +
+	"\ttenant_id\x18\x05 \x01(\tR\btenantId\"\x8f\x02\n" +
+	"\x12SignalSubscription\x12\x1f\n" +
+	"\vsignal_name\x18\x01 \x01(\tR\n" +
+	"signalName\x124\n" +
+	"\x16process_definition_key\x18\x02 \x01(\x12R\x14processDefinitionKey\x12&\n" +
+	"\x0fbpmn_process_id\x18\x03 \x01(\tR\rbpmnProcessId\x12$\n" +
+	"\x0ecatch_event_id\x18\x04 \x01(\tR\fcatchEventId\x127\n" +
+	"\x18catch_event_instance_key\x18\x05 \x01(\x12R\x15catchEventInstanceKey\x12\x1b\n" +
+	"\ttenant_id\x18\x06 \x01(\tR\btenantId\"m\n" +
+	"\x06Signal\x12\x1f\n" +
+	"\vsignal_name\x18\x01 \x01(\tR\n" +
+	"signalName\x12%\n" +
+	"\x0evariables_json\x18\x02 \x01(\tR\rvariablesJson\x12\x1b\n" +
+	"\ttenant_id\x18\x03 \x01(\tR\btenantId\"\xf0\x04\n" +
+	"\x18CompensationSubscription\x12\x1b\n" +
+	"\ttenant_id\x18\x01 \x01(\tR\btenantId\x120\n" +
+	"\x14process_instance_key\x18\x02 \x01(\x12R\x12processInstanceKey\x124\n" +
+	"\x16process_definition_key\x18\x03 \x01(\x12R\x14processDefinitionKey\x126\n" +
+	"\x17compensable_activity_id\x18\x04 \x01(\tR\x15compensableActivityId\x12$\n" +
+	"\x0ethrow_event_id\x18\x05 \x01(\tR\fthrowEventId\x127\n" +
+	"\x18throw_event_instance_key\x18\x06 \x01(\x12R\x15throwEventInstanceKey\x126\n" +
+	"\x17compensation_handler_id\x18\a \x01(\tR\x15compensationHandlerId\x12I\n" +
+	"!compensation_handler_instance_key\x18\b \x01(\x12R\x1ecompensationHandlerInstanceKey\x12C\n" +
+	"\x1ecompensable_activity_scope_key\x18\t \x01(\x12R\x1bcompensableActivityScopeKey\x12I\n" +
+	"!compensable_activity_instance_key\x18\n" +
+	" \x01(\x12R\x1ecompensableActivityInstanceKey\x12%\n" +
+	"\x0evariables_json\x18\v \x01(\tR\rvariablesJson\"\xcf\x02\n" +
+	"\x1aAdHocSubProcessInstruction\x12C\n" +
+	"\x1fad_hoc_sub_process_instance_key\x18\x01 \x01(\x12R\x1aadHocSubProcessInstanceKey\x12K\n" +
+	"\x11activate_elements\x18\x02 \x03(\v2\x1e.payhub.record.v1.AdHocElementR\x10activateElements\x12<\n" +
+	"\x1acancel_remaining_instances\x18\x03 \x01(\bR\x18cancelRemainingInstances\x12D\n" +
+	"\x1ecompletion_condition_fulfilled\x18\x04 \x01(\bR\x1ccompletionConditionFulfilled\x12\x1b\n" +
+	"\ttenant_id\x18\x05 \x01(\tR\btenantId\"T\n" +
+	"\fAdHocElement\x12\x1d\n" +
+	"\n" +
+	"element_id\x18\x01 \x01(\tR\telementId\x12%\n" +
+	"\x0evariables_json\x18\x02 \x01(\tR\rvariablesJson\"\xcd\x03\n" +
+	"\x17ConditionalSubscription\x12\x1b\n" +
+	"\tscope_key\x18\x01 \x01(\x12R\bscopeKey\x120\n" +
+	"\x14element_instance_key\x18\x02 \x01(\x12R\x12elementInstanceKey\x120\n" +
+	"\x14process_instance_key\x18\x03 \x01(\x12R\x12processInstanceKey\x124\n" +
+	"\x16process_definition_key\x18\x04 \x01(\x12R\x14processDefinitionKey\x12&\n" +
+	"\x0fbpmn_process_id\x18\x05 \x01(\tR\rbpmnProcessId\x12$\n" +
+	"\x0ecatch_event_id\x18\x06 \x01(\tR\fcatchEventId\x12\"\n" +
+	"\finterrupting\x18\a \x01(\bR\finterrupting\x12\x1c\n" +
+	"\tcondition\x18\b \x01(\tR\tcondition\x12%\n" +
+	"\x0evariable_names\x18\t \x03(\tR\rvariableNames\x12'\n" +
+	"\x0fvariable_events\x18\n" +
+	" \x03(\tR\x0evariableEvents\x12\x1b\n" +
+	"\ttenant_id\x18\v \x01(\tR\btenantId\"\xf7\x01\n" +
+	"\x15ConditionalEvaluation\x124\n" +
+	"\x16process_definition_key\x18\x01 \x01(\x12R\x14processDefinitionKey\x12%\n" +
+	"\x0evariables_json\x18\x02 \x01(\tR\rvariablesJson\x12d\n" +
+	"\x19started_process_instances\x18\x03 \x03(\v2(.payhub.record.v1.StartedProcessInstanceR\x17startedProcessInstances\x12\x1b\n" +
+	"\ttenant_id\x18\x04 \x01(\tR\btenantId\"\x80\x01\n" +
+	"\x16StartedProcessInstance\x124\n" +
+	"\x16process_definition_key\x18\x01 \x01(\x12R\x14processDefinitionKey\x120\n" +
+	"\x14process_instance_key\x18\x02 \x01(\x12R\x12processInstanceKey\"\xa7\x02\n" +
 	"\x05Timer\x120\n" +
 	"\x14element_instance_key\x18\x01 \x01(\x12R\x12elementInstanceKey\x120\n" +
 	"\x14process_instance_key\x18\x02 \x01(\x12R\x12processInstanceKey\x124\n" +
@@ -4122,7 +5023,7 @@ func file_exporter_kafka_recordpb_record_proto_rawDescGZIP() []byte {
 	return file_exporter_kafka_recordpb_record_proto_rawDescData
 }
 
-var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
+var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
 var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*Record)(nil),                        // 0: payhub.record.v1.Record
 	(*Authorizations)(nil),                // 1: payhub.record.v1.Authorizations
@@ -4136,28 +5037,37 @@ var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*MessageSubscription)(nil),           // 9: payhub.record.v1.MessageSubscription
 	(*ProcessMessageSubscription)(nil),    // 10: payhub.record.v1.ProcessMessageSubscription
 	(*JobBatch)(nil),                      // 11: payhub.record.v1.JobBatch
-	(*Timer)(nil),                         // 12: payhub.record.v1.Timer
-	(*MessageStartEventSubscription)(nil), // 13: payhub.record.v1.MessageStartEventSubscription
-	(*Variable)(nil),                      // 14: payhub.record.v1.Variable
-	(*VariableDocument)(nil),              // 15: payhub.record.v1.VariableDocument
-	(*ProcessInstanceCreation)(nil),       // 16: payhub.record.v1.ProcessInstanceCreation
-	(*Error)(nil),                         // 17: payhub.record.v1.Error
-	(*ProcessInstanceResult)(nil),         // 18: payhub.record.v1.ProcessInstanceResult
-	(*Process)(nil),                       // 19: payhub.record.v1.Process
-	(*ProcessEvent)(nil),                  // 20: payhub.record.v1.ProcessEvent
-	(*ProcessInstanceModification)(nil),   // 21: payhub.record.v1.ProcessInstanceModification
-	(*TerminateInstruction)(nil),          // 22: payhub.record.v1.TerminateInstruction
-	(*ActivateInstruction)(nil),           // 23: payhub.record.v1.ActivateInstruction
-	(*VariableInstruction)(nil),           // 24: payhub.record.v1.VariableInstruction
-	(*CommandDistribution)(nil),           // 25: payhub.record.v1.CommandDistribution
-	(*Decision)(nil),                      // 26: payhub.record.v1.Decision
-	(*DecisionRequirements)(nil),          // 27: payhub.record.v1.DecisionRequirements
-	(*Form)(nil),                          // 28: payhub.record.v1.Form
-	(*DecisionEvaluation)(nil),            // 29: payhub.record.v1.DecisionEvaluation
-	(*EvaluatedDecision)(nil),             // 30: payhub.record.v1.EvaluatedDecision
-	(*EvaluatedInput)(nil),                // 31: payhub.record.v1.EvaluatedInput
-	(*MatchedRule)(nil),                   // 32: payhub.record.v1.MatchedRule
-	(*EvaluatedOutput)(nil),               // 33: payhub.record.v1.EvaluatedOutput
+	(*Escalation)(nil),                    // 12: payhub.record.v1.Escalation
+	(*SignalSubscription)(nil),            // 13: payhub.record.v1.SignalSubscription
+	(*Signal)(nil),                        // 14: payhub.record.v1.Signal
+	(*CompensationSubscription)(nil),      // 15: payhub.record.v1.CompensationSubscription
+	(*AdHocSubProcessInstruction)(nil),    // 16: payhub.record.v1.AdHocSubProcessInstruction
+	(*AdHocElement)(nil),                  // 17: payhub.record.v1.AdHocElement
+	(*ConditionalSubscription)(nil),       // 18: payhub.record.v1.ConditionalSubscription
+	(*ConditionalEvaluation)(nil),         // 19: payhub.record.v1.ConditionalEvaluation
+	(*StartedProcessInstance)(nil),        // 20: payhub.record.v1.StartedProcessInstance
+	(*Timer)(nil),                         // 21: payhub.record.v1.Timer
+	(*MessageStartEventSubscription)(nil), // 22: payhub.record.v1.MessageStartEventSubscription
+	(*Variable)(nil),                      // 23: payhub.record.v1.Variable
+	(*VariableDocument)(nil),              // 24: payhub.record.v1.VariableDocument
+	(*ProcessInstanceCreation)(nil),       // 25: payhub.record.v1.ProcessInstanceCreation
+	(*Error)(nil),                         // 26: payhub.record.v1.Error
+	(*ProcessInstanceResult)(nil),         // 27: payhub.record.v1.ProcessInstanceResult
+	(*Process)(nil),                       // 28: payhub.record.v1.Process
+	(*ProcessEvent)(nil),                  // 29: payhub.record.v1.ProcessEvent
+	(*ProcessInstanceModification)(nil),   // 30: payhub.record.v1.ProcessInstanceModification
+	(*TerminateInstruction)(nil),          // 31: payhub.record.v1.TerminateInstruction
+	(*ActivateInstruction)(nil),           // 32: payhub.record.v1.ActivateInstruction
+	(*VariableInstruction)(nil),           // 33: payhub.record.v1.VariableInstruction
+	(*CommandDistribution)(nil),           // 34: payhub.record.v1.CommandDistribution
+	(*Decision)(nil),                      // 35: payhub.record.v1.Decision
+	(*DecisionRequirements)(nil),          // 36: payhub.record.v1.DecisionRequirements
+	(*Form)(nil),                          // 37: payhub.record.v1.Form
+	(*DecisionEvaluation)(nil),            // 38: payhub.record.v1.DecisionEvaluation
+	(*EvaluatedDecision)(nil),             // 39: payhub.record.v1.EvaluatedDecision
+	(*EvaluatedInput)(nil),                // 40: payhub.record.v1.EvaluatedInput
+	(*MatchedRule)(nil),                   // 41: payhub.record.v1.MatchedRule
+	(*EvaluatedOutput)(nil),               // 42: payhub.record.v1.EvaluatedOutput
 }
 var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	1,  // 0: payhub.record.v1.Record.authorizations:type_name -> payhub.record.v1.Authorizations
@@ -4169,39 +5079,48 @@ var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	9,  // 6: payhub.record.v1.Record.message_subscription:type_name -> payhub.record.v1.MessageSubscription
 	10, // 7: payhub.record.v1.Record.process_message_subscription:type_name -> payhub.record.v1.ProcessMessageSubscription
 	11, // 8: payhub.record.v1.Record.job_batch:type_name -> payhub.record.v1.JobBatch
-	12, // 9: payhub.record.v1.Record.timer:type_name -> payhub.record.v1.Timer
-	13, // 10: payhub.record.v1.Record.message_start_event_subscription:type_name -> payhub.record.v1.MessageStartEventSubscription
-	14, // 11: payhub.record.v1.Record.variable:type_name -> payhub.record.v1.Variable
-	15, // 12: payhub.record.v1.Record.variable_document:type_name -> payhub.record.v1.VariableDocument
-	16, // 13: payhub.record.v1.Record.process_instance_creation:type_name -> payhub.record.v1.ProcessInstanceCreation
-	17, // 14: payhub.record.v1.Record.error:type_name -> payhub.record.v1.Error
-	18, // 15: payhub.record.v1.Record.process_instance_result:type_name -> payhub.record.v1.ProcessInstanceResult
-	19, // 16: payhub.record.v1.Record.process:type_name -> payhub.record.v1.Process
-	20, // 17: payhub.record.v1.Record.process_event:type_name -> payhub.record.v1.ProcessEvent
-	21, // 18: payhub.record.v1.Record.process_instance_modification:type_name -> payhub.record.v1.ProcessInstanceModification
-	25, // 19: payhub.record.v1.Record.command_distribution:type_name -> payhub.record.v1.CommandDistribution
-	26, // 20: payhub.record.v1.Record.decision:type_name -> payhub.record.v1.Decision
-	27, // 21: payhub.record.v1.Record.decision_requirements:type_name -> payhub.record.v1.DecisionRequirements
-	29, // 22: payhub.record.v1.Record.decision_evaluation:type_name -> payhub.record.v1.DecisionEvaluation
-	28, // 23: payhub.record.v1.Record.form:type_name -> payhub.record.v1.Form
-	4,  // 24: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
-	5,  // 25: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
-	26, // 26: payhub.record.v1.Deployment.decisions_metadata:type_name -> payhub.record.v1.Decision
-	27, // 27: payhub.record.v1.Deployment.decision_requirements_metadata:type_name -> payhub.record.v1.DecisionRequirements
-	28, // 28: payhub.record.v1.Deployment.form_metadata:type_name -> payhub.record.v1.Form
-	2,  // 29: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
-	22, // 30: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
-	23, // 31: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
-	24, // 32: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
-	30, // 33: payhub.record.v1.DecisionEvaluation.evaluated_decisions:type_name -> payhub.record.v1.EvaluatedDecision
-	31, // 34: payhub.record.v1.EvaluatedDecision.evaluated_inputs:type_name -> payhub.record.v1.EvaluatedInput
-	32, // 35: payhub.record.v1.EvaluatedDecision.matched_rules:type_name -> payhub.record.v1.MatchedRule
-	33, // 36: payhub.record.v1.MatchedRule.evaluated_outputs:type_name -> payhub.record.v1.EvaluatedOutput
-	37, // [37:37] is the sub-list for method output_type
-	37, // [37:37] is the sub-list for method input_type
-	37, // [37:37] is the sub-list for extension type_name
-	37, // [37:37] is the sub-list for extension extendee
-	0,  // [0:37] is the sub-list for field type_name
+	21, // 9: payhub.record.v1.Record.timer:type_name -> payhub.record.v1.Timer
+	22, // 10: payhub.record.v1.Record.message_start_event_subscription:type_name -> payhub.record.v1.MessageStartEventSubscription
+	23, // 11: payhub.record.v1.Record.variable:type_name -> payhub.record.v1.Variable
+	24, // 12: payhub.record.v1.Record.variable_document:type_name -> payhub.record.v1.VariableDocument
+	25, // 13: payhub.record.v1.Record.process_instance_creation:type_name -> payhub.record.v1.ProcessInstanceCreation
+	26, // 14: payhub.record.v1.Record.error:type_name -> payhub.record.v1.Error
+	27, // 15: payhub.record.v1.Record.process_instance_result:type_name -> payhub.record.v1.ProcessInstanceResult
+	28, // 16: payhub.record.v1.Record.process:type_name -> payhub.record.v1.Process
+	29, // 17: payhub.record.v1.Record.process_event:type_name -> payhub.record.v1.ProcessEvent
+	30, // 18: payhub.record.v1.Record.process_instance_modification:type_name -> payhub.record.v1.ProcessInstanceModification
+	34, // 19: payhub.record.v1.Record.command_distribution:type_name -> payhub.record.v1.CommandDistribution
+	35, // 20: payhub.record.v1.Record.decision:type_name -> payhub.record.v1.Decision
+	36, // 21: payhub.record.v1.Record.decision_requirements:type_name -> payhub.record.v1.DecisionRequirements
+	38, // 22: payhub.record.v1.Record.decision_evaluation:type_name -> payhub.record.v1.DecisionEvaluation
+	37, // 23: payhub.record.v1.Record.form:type_name -> payhub.record.v1.Form
+	12, // 24: payhub.record.v1.Record.escalation:type_name -> payhub.record.v1.Escalation
+	13, // 25: payhub.record.v1.Record.signal_subscription:type_name -> payhub.record.v1.SignalSubscription
+	14, // 26: payhub.record.v1.Record.signal:type_name -> payhub.record.v1.Signal
+	15, // 27: payhub.record.v1.Record.compensation_subscription:type_name -> payhub.record.v1.CompensationSubscription
+	16, // 28: payhub.record.v1.Record.ad_hoc_sub_process_instruction:type_name -> payhub.record.v1.AdHocSubProcessInstruction
+	18, // 29: payhub.record.v1.Record.conditional_subscription:type_name -> payhub.record.v1.ConditionalSubscription
+	19, // 30: payhub.record.v1.Record.conditional_evaluation:type_name -> payhub.record.v1.ConditionalEvaluation
+	4,  // 31: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
+	5,  // 32: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
+	35, // 33: payhub.record.v1.Deployment.decisions_metadata:type_name -> payhub.record.v1.Decision
+	36, // 34: payhub.record.v1.Deployment.decision_requirements_metadata:type_name -> payhub.record.v1.DecisionRequirements
+	37, // 35: payhub.record.v1.Deployment.form_metadata:type_name -> payhub.record.v1.Form
+	2,  // 36: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
+	17, // 37: payhub.record.v1.AdHocSubProcessInstruction.activate_elements:type_name -> payhub.record.v1.AdHocElement
+	20, // 38: payhub.record.v1.ConditionalEvaluation.started_process_instances:type_name -> payhub.record.v1.StartedProcessInstance
+	31, // 39: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
+	32, // 40: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
+	33, // 41: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
+	39, // 42: payhub.record.v1.DecisionEvaluation.evaluated_decisions:type_name -> payhub.record.v1.EvaluatedDecision
+	40, // 43: payhub.record.v1.EvaluatedDecision.evaluated_inputs:type_name -> payhub.record.v1.EvaluatedInput
+	41, // 44: payhub.record.v1.EvaluatedDecision.matched_rules:type_name -> payhub.record.v1.MatchedRule
+	42, // 45: payhub.record.v1.MatchedRule.evaluated_outputs:type_name -> payhub.record.v1.EvaluatedOutput
+	46, // [46:46] is the sub-list for method output_type
+	46, // [46:46] is the sub-list for method input_type
+	46, // [46:46] is the sub-list for extension type_name
+	46, // [46:46] is the sub-list for extension extendee
+	0,  // [0:46] is the sub-list for field type_name
 }
 
 func init() { file_exporter_kafka_recordpb_record_proto_init() }
@@ -4233,6 +5152,13 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 		(*Record_DecisionRequirements)(nil),
 		(*Record_DecisionEvaluation)(nil),
 		(*Record_Form)(nil),
+		(*Record_Escalation)(nil),
+		(*Record_SignalSubscription)(nil),
+		(*Record_Signal)(nil),
+		(*Record_CompensationSubscription)(nil),
+		(*Record_AdHocSubProcessInstruction)(nil),
+		(*Record_ConditionalSubscription)(nil),
+		(*Record_ConditionalEvaluation)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -4240,7 +5166,7 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_exporter_kafka_recordpb_record_proto_rawDesc), len(file_exporter_kafka_recordpb_record_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   34,
+			NumMessages:   43,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
