@@ -42,11 +42,7 @@ func TestOnARealZeebe(t *testing.T) {
 	for i := range ids {
 		sent.Go(func() {
 			for range repeats {
-				var a dev.Answer
-				testkit.Eventually(t, "Zeebe responds in time", func() bool { // a JVM that has just started is slow
-					a = p.Insist(fmt.Sprintf("zeebe-%d", i), dev.TransferBody("1.25", "USD"))
-					return a.Status != http.StatusGatewayTimeout
-				})
+				a := postToZeebe(t, p, fmt.Sprintf("zeebe-%d", i))
 				if a.Status != http.StatusOK || a.Header.Get("Warning") == "" {
 					t.Errorf("payment %d: %d %s, with the warning %q", i, a.Status, a.Body, a.Header.Get("Warning"))
 					return
@@ -90,4 +86,14 @@ func TestOnARealZeebe(t *testing.T) {
 			t.Errorf("payment %s: the payer's ledger has %+v, the payee's %+v", id, debits[id], credits[id])
 		}
 	}
+}
+
+// postToZeebe repeats a transfer that times out: a JVM that has just started is slow.
+func postToZeebe(t *testing.T, p *dev.Process, id string) (a dev.Answer) {
+	t.Helper()
+	testkit.Eventually(t, "Zeebe responds in time", func() bool {
+		a = p.Insist(id, dev.TransferBody("1.25", "USD"))
+		return a.Status != http.StatusGatewayTimeout
+	})
+	return a
 }
