@@ -11,6 +11,6 @@ func elementActivated(t *state.Tables, r *record.Record) { setElementState(t, r)
 // setElementState moves an element instance to the state that the event is named after.
 func setElementState(t *state.Tables, r *record.Record) {
 	e := t.ElementInstance(r.Key)
-	e.State = r.Intent
+	e.State, e.ListenersDone = r.Intent, 0
 	t.PutElementInstance(e)
 }

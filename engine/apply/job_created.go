@@ -1,7 +1,8 @@
 package apply
 
 import (
-	"github.com/payhub/payhub/engine/bpmn"
+	"bytes"
+
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 )
@@ -11,10 +12,13 @@ func jobCreated(t *state.Tables, r *record.Record) {
 	v := r.Value.(*record.Job)
 	job := &state.Job{
 		Key: r.Key, State: state.JobActivatable, Type: v.Type, Retries: v.Retries, ElementInstanceKey: v.ElementInstanceKey,
+		Kind: v.Kind, ListenerEvent: v.ListenerEvent,
 	}
 	e := t.ElementInstance(v.ElementInstanceKey)
-	if v.Type == bpmn.UserTaskJobType {
-		job.Headers = string(v.CustomHeaders)
+	if len(v.CustomHeaders) > 0 {
+		if definition, element := t.Element(e); v.Kind != "" || !bytes.Equal(v.CustomHeaders, definition.Headers(element)) {
+			job.Headers = string(v.CustomHeaders)
+		}
 	}
 	t.PutJob(v.TenantID, nil, job)
 	e.JobKey = r.Key

@@ -14,6 +14,9 @@ func jobEnded(t *state.Tables, r *record.Record) {
 	t.DeleteJob(v.TenantID, t.Job(r.Key))
 	if e := t.ElementInstance(v.ElementInstanceKey); e != nil {
 		e.JobKey = 0
+		if v.ListenerEvent != "" && r.Intent == record.JobCompleted {
+			e.ListenersDone++
+		}
 		t.PutElementInstance(e)
 	}
 }

@@ -22,7 +22,13 @@ func (m *model) checkExtension(n *node) {
 	case "output":
 		m.requiredFormula(n, "source")
 		m.checkTarget(n)
-	case "executionListeners", "linkedResources":
+	case "executionListeners":
+		checkExecutionListeners(m, n)
+	case "taskListeners":
+		checkTaskListeners(m, n)
+	case "priorityDefinition":
+		checkPriority(m, n)
+	case "linkedResources":
 		if len(n.children) > 0 {
 			m.fail(n, notYet, "Elements of type 'zeebe:"+n.name+"'")
 		}

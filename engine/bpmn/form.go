@@ -34,9 +34,13 @@ type LinkedForm struct {
 	VersionTag string
 }
 
-// checkFormDefinition applies the rules for the form of a user task that runs as a job. Its external form is a formKey.
-func checkFormDefinition(m *model, n *node) {
-	if (n.value("formId") == "") == (n.value("formKey") == "") {
+// checkFormDefinition applies the rules for the form of a user task. An external form is an externalReference for a native task and
+// a formKey for a job.
+func checkFormDefinition(m *model, n *node, native bool) {
+	switch {
+	case native && (n.value("formId") == "") == (n.value("externalReference") == ""):
+		m.fail(n, "Exactly one of the attributes 'formId, externalReference' must be present and not blank for native user tasks")
+	case !native && (n.value("formId") == "") == (n.value("formKey") == ""):
 		m.fail(n, "Exactly one of the attributes 'formId, formKey' must be present and not blank")
 	}
 	m.parses(n, n.value("formId"))

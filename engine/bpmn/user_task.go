@@ -1,7 +1,9 @@
 package bpmn
 
 import (
+	"cmp"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -11,7 +13,21 @@ import (
 // UserTaskJobType is the type of the jobs of user tasks.
 const UserTaskJobType = "io.camunda.zeebe:userTask"
 
-// TaskAttribute is an attribute of a user task, which its job carries as a header.
+// NativeTask is a user task with zeebe:userTask, which the engine manages itself.
+type NativeTask struct {
+	Headers    []Header
+	Attributes []TaskAttribute
+	Priority   *feel.Expression
+	// ExternalForm is nil if the task has no externalReference.
+	ExternalForm *feel.Expression
+}
+
+// MaxPriority is the highest priority of a user task; the lowest is 0.
+const MaxPriority = 100
+
+const defaultPriority = "50"
+
+// TaskAttribute is an attribute of a user task. If the task runs as a job, it is a header.
 type TaskAttribute struct {
 	Name  string
 	Kind  AttributeKind
@@ -49,10 +65,11 @@ func (n *node) extensionValue(extension, attr string) string {
 
 func checkUserTask(m *model, n *node) {
 	m.needsFormat2(n, "<"+n.name+">")
-	if n.extension("userTask") != nil || n.extension("taskListeners") != nil {
-		m.fail(n, notYet, "Native user tasks (zeebe:userTask) and task listeners")
-	} else if form := n.extension("formDefinition"); form != nil {
-		checkFormDefinition(m, form)
+	if len(n.extensions("userTask")) > 1 {
+		m.fail(n, exactlyOne+" when exists. Please check process definition XML and retain only one extension element.", "zeebe:userTask")
+	}
+	if form := n.extension("formDefinition"); form != nil {
+		checkFormDefinition(m, form, n.extension("userTask") != nil)
 	}
 	for _, a := range taskAttributes {
 		text := n.extensionValue(a.extension, a.name)
@@ -63,18 +80,39 @@ func checkUserTask(m *model, n *node) {
 	}
 }
 
-func buildUserTask(b *builder, n *node, e *Element) {
-	e.Task = &TaskDefinition{Type: b.compile(UserTaskJobType), Retries: b.compile("1"), Headers: taskHeaders(n)}
-	if key := n.extensionValue("formDefinition", "formKey"); key != "" {
-		e.Task.Headers = append(e.Task.Headers, Header{"io.camunda.zeebe:formKey", key})
+func checkPriority(m *model, n *node) {
+	text := cmp.Or(n.value("priority"), defaultPriority)
+	switch priority, err := strconv.ParseInt(strings.TrimSpace(text), 10, 32); {
+	case strings.HasPrefix(text, "="):
+		m.parses(n, text)
+	case err != nil:
+		m.fail(n, "Expected static value to be a valid Number between 0 and 100, but found '%s'.", text)
+	case priority < 0 || priority > MaxPriority:
+		m.fail(n, "Priority must be a number between 0 and 100, but was '%s'.", text)
 	}
+}
+
+func buildUserTask(b *builder, n *node, e *Element) {
 	if form := n.extension("formDefinition"); form != nil && form.value("formId") != "" {
 		e.Form = &LinkedForm{ID: b.compile(form.value("formId")), Binding: bindingOf(form), VersionTag: form.value("versionTag")}
 	}
+	var attributes []TaskAttribute
 	for _, a := range taskAttributes {
 		if text := n.extensionValue(a.extension, a.name); text != "" {
-			e.Task.Attributes = append(e.Task.Attributes, TaskAttribute{a.name, a.kind, b.compile(text)})
+			attributes = append(attributes, TaskAttribute{a.name, a.kind, b.compile(text)})
 		}
+	}
+	if n.extension("userTask") == nil {
+		e.Task = &TaskDefinition{Type: b.compile(UserTaskJobType), Retries: b.compile("1"), Headers: taskHeaders(n), Attributes: attributes}
+		if key := n.extensionValue("formDefinition", "formKey"); key != "" {
+			e.Task.Headers = append(e.Task.Headers, Header{"io.camunda.zeebe:formKey", key})
+		}
+		return
+	}
+	priority := cmp.Or(strings.TrimSpace(n.extensionValue("priorityDefinition", "priority")), defaultPriority)
+	e.UserTask = &NativeTask{Headers: taskHeaders(n), Attributes: attributes, Priority: b.compile(priority)}
+	if reference := n.extensionValue("formDefinition", "externalReference"); reference != "" {
+		e.UserTask.ExternalForm = b.compileUnchecked(reference)
 	}
 }
 

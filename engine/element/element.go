@@ -29,6 +29,12 @@ type behaviour interface {
 	terminate(x *Execution)
 }
 
+// finisher is a behaviour that does more after its end listeners than take the outgoing flows. Its complete calls
+// awaitEndListeners and, unless that reports true, finish.
+type finisher interface {
+	finish(x *Execution) *Failure
+}
+
 // container is the behaviour of an element that other element instances lie in.
 type container interface {
 	behaviour

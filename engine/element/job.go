@@ -3,6 +3,7 @@ package element
 import (
 	"fmt"
 
+	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/step"
@@ -17,9 +18,9 @@ func JobValue(view *state.View, j *state.Job) *record.Job {
 		ErrorMessage: j.ErrorMessage, ErrorCode: j.ErrorCode, CustomHeaders: definition.Headers(element),
 		ElementID: element.ID, ElementInstanceKey: e.Key, BpmnProcessID: definition.BpmnProcessID,
 		ProcessDefinitionVersion: definition.Version, ProcessDefinitionKey: definition.Key,
-		ProcessInstanceKey: e.ProcessInstanceKey, TenantID: e.TenantID, Tags: e.Tags,
+		ProcessInstanceKey: e.ProcessInstanceKey, TenantID: e.TenantID, Tags: e.Tags, Kind: j.Kind, ListenerEvent: j.ListenerEvent,
 	}
-	if j.Headers != "" {
+	if j.Headers != "" || j.Kind != "" {
 		v.CustomHeaders = record.Document(j.Headers)
 	}
 	if j.Deadline > 0 {
@@ -31,6 +32,35 @@ func JobValue(view *state.View, j *state.Job) *record.Job {
 	return v
 }
 
+// JobVariables are the variables that the worker of a job gets. A task listener also sees those that its transition would set.
+func JobVariables(view *state.View, j *state.Job) record.Document {
+	visible := view.VisibleVariables(j.ElementInstanceKey)
+	if j.Kind != record.JobKindTaskListener {
+		return visible
+	}
+	b := builderWith(visible)
+	view.UserTask(view.ElementInstance(j.ElementInstanceKey).UserTaskKey).Pending.Variables.Each(func(e record.Entry) bool {
+		b.Set(e.Name, 0, e.Value)
+		return true
+	})
+	return b.Document()
+}
+
+// builderWith returns a builder that has the entries of a document.
+func builderWith(d record.Document) *record.Builder {
+	b := &record.Builder{}
+	d.Each(func(e record.Entry) bool {
+		b.Add(e.Name, 0, e.Value)
+		return true
+	})
+	return b
+}
+
+// AwaitsJob reports whether the element instance of a job still wants its outcome.
+func AwaitsJob(s *step.Step, j *state.Job) bool {
+	return j.Kind == record.JobKindExecutionListener || j.ListenerEvent == bpmn.ListenCanceling || Waits(s, j.ElementInstanceKey)
+}
+
 // PushJob gives a job that waits for a worker to a stream that takes it, if there is one.
 func PushJob(s *step.Step, key int64) {
 	job := s.View.Job(key)
@@ -38,7 +68,7 @@ func PushJob(s *step.Step, key int64) {
 		return
 	}
 	value := JobValue(s.View, job)
-	visible := s.View.VisibleVariables(value.ElementInstanceKey)
+	visible := JobVariables(s.View, job)
 	if len(visible) > MaxJobBytes {
 		return // who asks for it finds out whether he wants all of them
 	}

@@ -46,11 +46,7 @@ func withSecretInputs(s *step.Step, job *record.Job) record.Document {
 		return job.CustomHeaders
 	}
 	text, _ := json.Marshal(inputs) // strings always marshal, and keys are sorted
-	var b record.Builder
-	job.CustomHeaders.Each(func(e record.Entry) bool {
-		b.Add(e.Name, 0, e.Value)
-		return true
-	})
+	b := builderWith(job.CustomHeaders)
 	b.Add(secretInputsHeader, 0, record.AppendJSONString(nil, string(text)))
 	return b.Document()
 }

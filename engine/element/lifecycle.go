@@ -41,7 +41,14 @@ func Activate(s *step.Step, key int64, v *record.ProcessInstance) {
 		x.raise(failure)
 		return
 	}
-	x.raise(behaviours[x.Element.Type].activate(x))
+	x.activate()
+}
+
+// activate runs the next start listener or, when none is left, the behaviour.
+func (x *Execution) activate() {
+	if !x.awaitStartListeners() {
+		x.raise(behaviours[x.Element.Type].activate(x))
+	}
 }
 
 // canActivate tells whether the scope still wants the element: it must be active, and a parallel
@@ -81,7 +88,7 @@ func (x *Execution) orphaned() bool {
 // termination is on the way. So it is for a scope into which a modification has put something since.
 func Complete(s *step.Step, key int64) {
 	e := s.View.ElementInstance(key)
-	if e == nil || e.State != record.ElementActivated && e.State != record.ElementCompleting {
+	if e == nil || e.State != record.ElementActivated && (e.State != record.ElementCompleting || e.JobKey != 0) {
 		return
 	}
 	if scope := s.View.ElementInstance(e.FlowScopeKey); e.FlowScopeKey >= 0 && (scope == nil || !scope.Admits(key)) {
@@ -96,6 +103,9 @@ func Complete(s *step.Step, key int64) {
 			return
 		}
 		x.Emit(key, record.ElementCompleting, x.Value)
+	} else if e.ListenersDone > 0 {
+		x.resumeEndListeners()
+		return
 	}
 	x.raise(behaviours[x.Element.Type].complete(x))
 }
@@ -109,6 +119,7 @@ func Terminate(s *step.Step, key int64) {
 	x := execution(s, e)
 	x.Emit(key, record.ElementTerminating, x.Value)
 	x.resolveIncidents()
+	x.cancelJob()
 	behaviours[x.Element.Type].terminate(x)
 }
 
@@ -125,8 +136,11 @@ func (x *Execution) passThrough() {
 }
 
 // completed records the end of the instance and takes the given flows; without any, its
-// execution path ends here.
+// execution path ends here. End listeners run first.
 func (x *Execution) completed(flows []*bpmn.SequenceFlow) {
+	if x.awaitEndListeners() {
+		return
+	}
 	if loop := x.Element.Parent.Loop; loop != nil {
 		x.raise(x.endIteration(loop))
 		return

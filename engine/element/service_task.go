@@ -1,6 +1,7 @@
 package element
 
 import (
+	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/engine/record"
 )
 
@@ -11,22 +12,17 @@ func (serviceTask) activate(x *Execution) *Failure {
 	if failure := x.mapInputs(); failure != nil {
 		return failure
 	}
-	jobType, failure := x.evalString(x.Element.Task.Type, x.Key)
+	job, failure := x.newJob(x.Element.Task.Type, x.Element.Task.Retries)
 	if failure != nil {
 		return failure
 	}
-	retries, failure := x.evalInt(x.Element.Task.Retries, x.Key)
-	if failure != nil {
-		return failure
-	}
-	headers, failure := x.jobHeaders()
-	if failure != nil {
+	if job.CustomHeaders, failure = x.jobHeaders(); failure != nil {
 		return failure
 	}
 	if failure := x.subscribe(); failure != nil {
 		return failure
 	}
-	x.createJob(jobType, int32(retries), headers)
+	x.createJob(job)
 	x.activated()
 	return nil
 }
@@ -34,20 +30,31 @@ func (serviceTask) activate(x *Execution) *Failure {
 func (serviceTask) complete(x *Execution) *Failure { return x.completeActivity() }
 
 func (serviceTask) terminate(x *Execution) {
-	x.cancelJob()
 	x.unsubscribe()
 	x.terminated()
 }
 
-// createJob makes the instance's job and gives it to a stream that takes it, if there is one.
-func (x *Execution) createJob(jobType string, retries int32, headers record.Document) {
-	key := x.NextKey()
-	job := &record.Job{
-		Type: jobType, Retries: retries, RecurringTime: -1, Deadline: -1, CustomHeaders: headers,
+// newJob evaluates the type and retries of a job of the instance.
+func (x *Execution) newJob(typeOf, retriesOf *feel.Expression) (*record.Job, *Failure) {
+	jobType, failure := x.evalString(typeOf, x.Key)
+	if failure != nil {
+		return nil, failure
+	}
+	retries, failure := x.evalInt(retriesOf, x.Key)
+	if failure != nil {
+		return nil, failure
+	}
+	return &record.Job{
+		Type: jobType, Retries: int32(retries), RecurringTime: -1, Deadline: -1,
 		ElementID: x.Element.ID, ElementInstanceKey: x.Key, BpmnProcessID: x.Value.BpmnProcessID,
 		ProcessDefinitionVersion: x.Value.Version, ProcessDefinitionKey: x.Value.ProcessDefinitionKey,
 		ProcessInstanceKey: x.Value.ProcessInstanceKey, TenantID: x.Value.TenantID, Tags: x.Value.Tags,
-	}
+	}, nil
+}
+
+// createJob makes the instance's job and gives it to a stream that takes it, if there is one.
+func (x *Execution) createJob(job *record.Job) {
+	key := x.NextKey()
 	x.Emit(key, record.JobCreated, job)
 	PushJob(x.Step, key)
 }

@@ -1,104 +1,57 @@
 package element
 
 import (
-	"fmt"
-	"slices"
-	"strings"
-
-	"github.com/payhub/payhub/engine/bpmn"
-	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
 )
 
-// jobHeaders are the headers of the element's job: those of the model and, for a user task, its evaluated attributes and form.
-func (x *Execution) jobHeaders() (record.Document, *Failure) {
-	static := x.Definition.Headers(x.Element)
-	if len(x.Element.Task.Attributes) == 0 && x.Element.Form == nil {
-		return static, nil
+// userTask waits for a user to complete a native task or, without zeebe:userTask, has a worker do a job.
+type userTask struct{ serviceTask }
+
+func (t userTask) activate(x *Execution) *Failure {
+	if x.Element.UserTask == nil {
+		return t.serviceTask.activate(x)
 	}
-	var b record.Builder
-	static.Each(func(e record.Entry) bool {
-		b.Set(e.Name, 0, e.Value)
-		return true
-	})
-	for _, a := range x.Element.Task.Attributes {
-		evaluate := x.evalText
-		switch a.Kind {
-		case bpmn.ListAttribute:
-			evaluate = x.evalNames
-		case bpmn.DateAttribute:
-			evaluate = x.evalDate
-		}
-		text, failure := evaluate(a.Value)
-		if failure != nil {
-			return nil, failure
-		}
-		if text != "" {
-			b.Set("io.camunda.zeebe:"+a.Name, 0, record.AppendJSONString(nil, text))
-		}
+	if failure := x.mapInputs(); failure != nil {
+		return failure
 	}
-	if x.Element.Form != nil {
-		form, failure := x.linkedForm()
-		if failure != nil {
-			return nil, failure
-		}
-		b.Set("io.camunda.zeebe:formKey", 0, fmt.Appendf(nil, `"%d"`, form.FormKey))
+	task, failure := x.evalNativeTask()
+	if failure != nil {
+		return failure
 	}
-	return b.Document(), nil
+	if failure := x.subscribe(); failure != nil {
+		return failure
+	}
+	task.UserTaskKey, task.CreationTimestamp = x.NextKey(), x.Now()
+	x.locate(task)
+	x.beginTransition(record.UserTaskCreating, task)
+	x.activated()
+	return nil
 }
 
-// linkedForm finds the version of a form that the user task is bound to.
-func (x *Execution) linkedForm() (*record.Form, *Failure) {
-	id, failure := x.evalText(x.Element.Form.ID)
-	if failure != nil {
-		return nil, failure
+// terminate cancels the task. The instance terminates when the canceling listeners are done.
+func (t userTask) terminate(x *Execution) {
+	if x.instance().UserTaskKey == 0 {
+		t.serviceTask.terminate(x)
+		return
 	}
-	binding, tag := x.Element.Form.Binding, x.Element.Form.VersionTag
-	form := x.View.FindForm(x.Value.TenantID, id, func(f *record.Form) bool { return x.binds(binding, tag, f.VersionTag, f.DeploymentKey) })
-	if form != nil {
-		return form, nil
-	}
-	message := fmt.Sprintf("Expected to find a form with id '%s', but no form with this id is found, at least a form with this id should "+
-		"be available. To resolve the Incident please deploy a form with the same id", id)
-	if binding != bpmn.BindingLatest {
-		message = x.notBound("use a", "form", id, binding, tag)
-	}
-	return nil, &Failure{Type: record.ErrorTypeFormNotFound, Message: message}
+	x.unsubscribe()
+	task := x.userTask()
+	x.rejectRequest(task, "Expected to finish the transition of user task with key '%d', but the task was canceled", task.Task.UserTaskKey)
+	x.beginTransition(record.UserTaskCanceling, &task.Task)
 }
 
-// evalNames evaluates a list of strings, or splits a static value at its commas, and returns it as JSON.
-func (x *Execution) evalNames(e *feel.Expression) (string, *Failure) {
-	value, failure := eval(x.Step, e, x.seen(x.Key))
-	if failure != nil {
-		return "", failure
-	}
-	names, isList := value.AsList()
-	switch {
-	case e.IsStatic():
-		for name := range strings.SplitSeq(e.Text(), ",") {
-			names = append(names, feel.String(strings.TrimSpace(name)))
-		}
-	case !isList:
-		return "", wrongType(x.Step, e, "'ARRAY'", value)
-	case slices.ContainsFunc(names, func(v feel.Value) bool { return v.Kind() != feel.KindString }):
-		return "", &Failure{Type: record.ErrorTypeExtractValue, Message: fmt.Sprintf("Expected result of the expression '%s' to be 'ARRAY' "+
-			"containing 'STRING' items, but was 'ARRAY' containing at least one non-'STRING' item.", e.Source())}
-	}
-	return string(feel.List(names...).AppendJSON(nil)), nil
+// userTask reads the native task of the instance.
+func (x *Execution) userTask() *state.UserTask {
+	task := x.View.UserTask(x.instance().UserTaskKey)
+	x.locate(&task.Task)
+	x.locate(&task.Pending)
+	return task
 }
 
-// evalDate evaluates a due or follow-up date; empty means none.
-func (x *Execution) evalDate(e *feel.Expression) (string, *Failure) {
-	value, failure := eval(x.Step, e, x.seen(x.Key))
-	if failure != nil {
-		return "", failure
-	}
-	date, ok := bpmn.TaskDate(value)
-	if ok {
-		return date, nil
-	}
-	if text, isText := value.AsString(); isText {
-		return "", &Failure{Type: record.ErrorTypeExtractValue, Message: fmt.Sprintf("Invalid date-time format '%s' for expression '%s'.", text, e.Source())}
-	}
-	return "", wrongType(x.Step, e, "one of '[DATE_TIME, STRING]'", value)
+// locate sets the element and process of a task from its element instance, which a migration may have moved.
+func (x *Execution) locate(task *record.UserTask) {
+	task.ElementID, task.ElementInstanceKey, task.BpmnProcessID = x.Element.ID, x.Key, x.Value.BpmnProcessID
+	task.ProcessDefinitionVersion, task.ProcessDefinitionKey = x.Value.Version, x.Value.ProcessDefinitionKey
+	task.ProcessInstanceKey, task.TenantID = x.Value.ProcessInstanceKey, x.Value.TenantID
 }

@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -13,7 +14,7 @@ import (
 // UNSPECIFIED is not the zero value of the
 // listener's event type: a job left at zero would look like one of an ASSIGNING listener.
 func activatedJob(key int64, job *record.Job, wanted []string) *gatewaypb.ActivatedJob {
-	return &gatewaypb.ActivatedJob{
+	activated := &gatewaypb.ActivatedJob{
 		Key:                      key,
 		Type:                     job.Type,
 		ProcessInstanceKey:       job.ProcessInstanceKey,
@@ -32,6 +33,38 @@ func activatedJob(key int64, job *record.Job, wanted []string) *gatewaypb.Activa
 		ListenerEventType:        gatewaypb.ActivatedJob_UNSPECIFIED,
 		Tags:                     job.Tags,
 	}
+	if job.Kind != "" {
+		activated.Kind = gatewaypb.ActivatedJob_JobKind(gatewaypb.ActivatedJob_JobKind_value[job.Kind])
+	}
+	if job.ListenerEvent != "" {
+		activated.ListenerEventType = gatewaypb.ActivatedJob_ListenerEventType(gatewaypb.ActivatedJob_ListenerEventType_value[job.ListenerEvent])
+	}
+	if job.Kind == record.JobKindTaskListener {
+		activated.UserTask = userTaskProperties(job.CustomHeaders)
+	}
+	return activated
+}
+
+// userTaskProperties reads the task from the headers of a task listener's job.
+func userTaskProperties(headers record.Document) *gatewaypb.UserTaskProperties {
+	header := func(name string) (text *string) {
+		if e, ok := headers.Get(record.TaskHeaderPrefix + name); ok {
+			_ = json.Unmarshal(e.Value, &text) // headers are strings
+		}
+		return text
+	}
+	task := &gatewaypb.UserTaskProperties{
+		Action: header("action"), Assignee: header("assignee"), DueDate: header("dueDate"), FollowUpDate: header("followUpDate"),
+	}
+	for name, field := range map[string]any{
+		"candidateGroups": &task.CandidateGroups, "candidateUsers": &task.CandidateUsers, "changedAttributes": &task.ChangedAttributes,
+		"formKey": &task.FormKey, "priority": &task.Priority, "userTaskKey": &task.UserTaskKey,
+	} {
+		if text := header(name); text != nil {
+			_ = json.Unmarshal([]byte(*text), field) // the engine wrote a JSON list or number
+		}
+	}
+	return task
 }
 
 // handBack makes a leased job available again at once, since its worker never got it. It names the

@@ -29,6 +29,10 @@ func incidentResolve(s *step.Step, command *record.Record) {
 	if e == nil {
 		return
 	}
+	if e.UserTaskKey != 0 {
+		element.ResumeTransition(s, e)
+		return
+	}
 	definition, at := s.View.Element(e)
 	intent := record.CompleteElement
 	if e.State == record.ElementActivating {

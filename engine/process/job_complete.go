@@ -14,11 +14,25 @@ func jobComplete(s *step.Step, command *record.Record) {
 	if job == nil {
 		return
 	}
+	v := command.Value.(*record.Job)
+	if job.Kind == record.JobKindTaskListener {
+		if reason := checkListenerResult(s, job, v); reason != "" {
+			s.Reject(command, record.InvalidArgument, "%s", reason)
+			return
+		}
+	}
 	e := s.View.ElementInstance(job.ElementInstanceKey)
 	completed := element.JobValue(s.View, job)
-	completed.Variables = command.Value.(*record.Job).Variables
+	completed.Variables = v.Variables
 	s.Emit(job.Key, record.JobCompleted, completed)
-	element.CompleteJob(s, e, completed.Variables)
+	switch job.Kind {
+	case record.JobKindExecutionListener:
+		element.CompleteExecutionListener(s, e, v.Variables)
+	case record.JobKindTaskListener:
+		element.CompleteTaskListener(s, e, v.Result)
+	default:
+		element.CompleteJob(s, e, v.Variables)
+	}
 	s.Respond(job.Key, record.JobCompleted, completed)
 }
 
@@ -28,7 +42,7 @@ func jobComplete(s *step.Step, command *record.Record) {
 // termination, which may have been put off, gets to it: else both would go on from there.
 func openJob(s *step.Step, command *record.Record, what string) *state.Job {
 	job := s.View.Job(command.Key)
-	if job == nil || !element.Waits(s, job.ElementInstanceKey) {
+	if job == nil || !element.AwaitsJob(s, job) {
 		s.Reject(command, record.NotFound, "Expected to %s job with key '%d', but no such job was found", what, command.Key)
 		return nil
 	}

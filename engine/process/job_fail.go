@@ -32,8 +32,13 @@ func jobFail(s *step.Step, command *record.Record) {
 			message = noRetriesMessage
 		}
 		kind := record.ErrorTypeJobNoRetries
-		if v.ErrorCode == record.ErrorTypeMessageSizeExceeded { // by the gateway; workers cannot set it
+		switch {
+		case v.ErrorCode == record.ErrorTypeMessageSizeExceeded: // by the gateway; workers cannot set it
 			kind = record.ErrorTypeMessageSizeExceeded
+		case job.Kind == record.JobKindExecutionListener:
+			kind = record.ErrorTypeExecutionListenerNoRetries
+		case job.Kind == record.JobKindTaskListener:
+			kind = record.ErrorTypeTaskListenerNoRetries
 		}
 		element.RaiseJobIncident(s, job.Key, e, &element.Failure{Type: kind, Message: message})
 	}

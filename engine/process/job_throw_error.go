@@ -15,6 +15,11 @@ func jobThrowError(s *step.Step, command *record.Record) {
 	}
 	v := command.Value.(*record.Job)
 	e := s.View.ElementInstance(job.ElementInstanceKey)
+	if job.ListenerEvent != "" {
+		s.Reject(command, record.InvalidState, "Cannot throw BPMN error from %s job with key '%d', type '%s' and processInstanceKey '%d'",
+			job.Kind, job.Key, job.Type, e.ProcessInstanceKey)
+		return
+	}
 	thrown := element.JobValue(s.View, job)
 	thrown.ErrorCode, thrown.ErrorMessage, thrown.Variables = v.ErrorCode, v.ErrorMessage, v.Variables
 	failure := element.ThrowError(s, e, v.ErrorCode, v.ErrorMessage, v.Variables)

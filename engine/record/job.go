@@ -51,8 +51,26 @@ type Job struct {
 	ProcessInstanceKey       int64    `json:"processInstanceKey"`
 	TenantID                 string   `json:"tenantId"`
 	Tags                     []string `json:"tags"`
+	// Kind and ListenerEvent are empty for the job of an element. Other jobs need data format 2.
+	Kind          string `json:"jobKind,omitempty"`
+	ListenerEvent string `json:"jobListenerEventType,omitempty"`
+	// Result is what the worker of a task listener decided; nil lets the transition continue unchanged.
+	Result *JobResult `json:"-"`
 	// Uncaught says, with ERROR_THROWN, that no error event catches the error.
 	Uncaught bool `json:"-"`
+}
+
+// The kinds of a listener's job.
+const (
+	JobKindExecutionListener = "EXECUTION_LISTENER"
+	JobKindTaskListener      = "TASK_LISTENER"
+)
+
+// JobResult denies the transition of a user task, or corrects the attributes that Corrections.ChangedAttributes names.
+type JobResult struct {
+	Denied       bool
+	DeniedReason string
+	Corrections  UserTask
 }
 
 // ValueType implements Value.
@@ -60,6 +78,9 @@ func (*Job) ValueType() ValueType { return JobValue }
 
 // Fields implements Value.
 func (v *Job) Fields(c *Codec) {
+	if c.head(v.Kind != "" || v.ListenerEvent != "" || v.Result != nil) {
+		v.listenerFields(c)
+	}
 	c.String(&v.Type)
 	c.String(&v.Worker)
 	c.Int32(&v.Retries)
@@ -80,4 +101,19 @@ func (v *Job) Fields(c *Codec) {
 	tenant(c, &v.TenantID)
 	c.Strings(&v.Tags)
 	c.Bool(&v.Uncaught)
+}
+
+func (v *Job) listenerFields(c *Codec) {
+	c.String(&v.Kind)
+	c.String(&v.ListenerEvent)
+	hasResult := v.Result != nil
+	if c.Bool(&hasResult); !hasResult {
+		return
+	}
+	if c.decoding {
+		v.Result = &JobResult{}
+	}
+	c.Bool(&v.Result.Denied)
+	c.String(&v.Result.DeniedReason)
+	v.Result.Corrections.Fields(c)
 }

@@ -24,10 +24,22 @@ type ElementInstance struct {
 	Tags                     []string
 	BusinessID               string
 	TenantID                 string
-	Interrupted              bool  // a terminate event, an event sub-process or a completion condition has ended everything in this scope
-	Interrupter              int64 // the event sub-process that continues in an interrupted scope, 0 if none
 	Loop                     Loop
+	Interruption
+	Progress
 	Usage
+}
+
+// Interruption is set for a scope whose content was ended.
+type Interruption struct {
+	Interrupted bool  // a terminate event, an event sub-process or a completion condition has ended everything in this scope
+	Interrupter int64 // the event sub-process that continues in an interrupted scope, 0 if none
+}
+
+// Progress is the state of an element instance's listeners and user task.
+type Progress struct {
+	ListenersDone int32 // completed listener jobs of the current transition
+	UserTaskKey   int64 // its native user task, 0 if none
 }
 
 // Fields implements the row codec.
@@ -47,11 +59,15 @@ func (e *ElementInstance) Fields(c *record.Codec) {
 	c.Strings(&e.Tags)
 	c.String(&e.BusinessID)
 	c.String(&e.TenantID)
-	if c.Tail(e.Usage != Usage{} || e.Interrupted || e.Loop != Loop{}) {
+	if c.Tail(e.Usage != Usage{} || e.Interrupted || e.Loop != Loop{} || e.Progress != Progress{}) {
 		e.Usage.fields(c)
 		c.Bool(&e.Interrupted)
 		c.Int(&e.Interrupter)
 		e.Loop.fields(c)
+	}
+	if c.Tail(e.Progress != Progress{}) {
+		c.Int32(&e.ListenersDone)
+		c.Int(&e.UserTaskKey)
 	}
 }
 

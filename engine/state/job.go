@@ -32,6 +32,8 @@ type Job struct {
 	ErrorCode          string
 	ElementInstanceKey int64
 	Headers            string // a record.Document, if the headers were evaluated; otherwise the definition has them
+	Kind               string // as in record.Job
+	ListenerEvent      string
 }
 
 // Fields implements the row codec.
@@ -45,8 +47,10 @@ func (j *Job) Fields(c *record.Codec) {
 	c.String(&j.ErrorMessage)
 	c.String(&j.ErrorCode)
 	c.Int(&j.ElementInstanceKey)
-	if c.Tail(j.Headers != "") {
+	if c.Tail(j.Headers != "" || j.Kind != "") {
 		c.String(&j.Headers)
+		c.String(&j.Kind)
+		c.String(&j.ListenerEvent)
 	}
 }
 
