@@ -16,8 +16,7 @@ func checkListenerResult(s *step.Step, job *state.Job, v *record.Job) string {
 	e := s.View.ElementInstance(job.ElementInstanceKey)
 	where := fmt.Sprintf("(job key '%d', type '%s', processInstanceKey '%d')", job.Key, job.Type, e.ProcessInstanceKey)
 	if v.Variables.Len() > 0 {
-		return "Task Listener job completion with variables payload provided is not yet supported " + where +
-			". Support will be enabled with the resolution of issue #23702.\n"
+		return "Task Listener job completion with variables payload provided is not yet supported " + where + ".\n"
 	}
 	if v.Result == nil {
 		return ""

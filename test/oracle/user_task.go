@@ -3,12 +3,15 @@ package oracle
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 
 	"github.com/payhub/payhub/engine/coretest"
 )
+
+var errNoCommands = errors.New("this oracle has no POST /command, which user task steps need")
 
 // task writes a command straight to the engine's log (POST /command), because Zeebe's gRPC API has no calls for user tasks.
 func (b *Backend) task(key int64, t *coretest.Task) (answer coretest.Answer, err error) {
@@ -28,6 +31,9 @@ func (b *Backend) task(key int64, t *coretest.Task) (answer coretest.Answer, err
 		return answer, err
 	}
 	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode == http.StatusNotFound {
+		return answer, errNoCommands
+	}
 	if text, _ := io.ReadAll(response.Body); response.StatusCode != http.StatusOK {
 		return answer, fmt.Errorf("/command: %s: %s", response.Status, text)
 	}

@@ -105,7 +105,7 @@ func TestUserTasksOverREST(t *testing.T) {
 func TestUserTasksOnTheCommandLine(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startTaskHub(t, "native_form.bpmn", "native_review.form")
-		h.run("instance", "create", "native_form", "--vars", `{"amount":5}`)
+		h.run("instance", "create", "native_form", "--vars", `{"amount":5,"password":"hunter2"}`)
 		key := h.await(`{"assignee":"007"}`)
 		h.expect("GET /user-tasks/"+key+"/form", "", 200, `"formId":"native_review"`, `\"components\"`)
 		h.run("task", "unassign", key)
@@ -115,7 +115,8 @@ func TestUserTasksOnTheCommandLine(t *testing.T) {
 			t.Errorf("list: %s", out)
 		}
 		var shown struct{ Variables struct{ Amount int } }
-		if out := h.run("task", "show", key, "-o", "json"); json.Unmarshal([]byte(out), &shown) != nil || shown.Variables.Amount != 5 {
+		if out := h.run("task", "show", key, "-o", "json"); json.Unmarshal([]byte(out), &shown) != nil || shown.Variables.Amount != 5 ||
+			strings.Contains(out, "hunter2") {
 			t.Errorf("show: %s", out)
 		}
 		h.run("task", "complete", key, "--vars", `{"approved":true}`)
