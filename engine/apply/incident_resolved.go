@@ -12,6 +12,10 @@ func incidentResolved(t *state.Tables, r *record.Record) {
 	t.DeleteIncident(&state.Incident{Incident: *v, Key: r.Key})
 	waited(t, v.ProcessInstanceKey)
 	if v.JobKey <= 0 {
+		if e := t.ElementInstance(v.ElementInstanceKey); e != nil && e.ListenersDone > 0 {
+			e.ListenersDone = 0 // the transition runs again from its mappings and its first listener
+			t.PutElementInstance(e)
+		}
 		return
 	}
 	job := t.Job(v.JobKey)

@@ -35,6 +35,7 @@ func buildProcess(m *model, n *node) (*Process, error) {
 		}
 		node := b.order[i]
 		b.mappings(node, e)
+		b.listeners(node, e)
 		b.starts(e)
 		if build := kinds[node.name].build; build != nil {
 			build(b, node, e)

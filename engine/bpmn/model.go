@@ -91,6 +91,8 @@ type Element struct {
 	// Inputs and Outputs are the mappings of zeebe:ioMapping in their order.
 	Inputs  []Mapping
 	Outputs []Mapping
+	// Listeners are the execution and task listeners in document order.
+	Listeners []Listener
 
 	Scope
 	Work
@@ -120,6 +122,8 @@ type Work struct {
 	Script *Script
 	// Decision is what a business rule task without a job evaluates.
 	Decision *CalledDecision
+	// UserTask is set for a native user task, which has no job.
+	UserTask *NativeTask
 	// Form is the deployed form of a user task.
 	Form *LinkedForm
 	// Loop is set for a multi-instance body.

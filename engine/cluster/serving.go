@@ -308,6 +308,9 @@ func (v *serving) write(stream nodepb.Node_CommandsServer) {
 
 // answeredLate tells whether a command's answer may come long after it is committed.
 func answeredLate(command *record.Record) bool {
+	if command.ValueType == record.UserTaskValue || command.ValueType == record.VariableDocumentValue {
+		return true // after the task listeners
+	}
 	return command.ValueType == record.ProcessInstanceCreationValue &&
 		command.Intent == record.ProcessInstanceCreationCreateWithAwaitingResult
 }

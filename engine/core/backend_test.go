@@ -150,7 +150,7 @@ func (b *backend) Send(r coretest.Request) (coretest.Answer, error) {
 		}
 		answer, ok = b.answers[b.request]
 	}
-	if !ok {
+	if _, waits := r.Command.(*coretest.Task); !ok && !waits {
 		return coretest.Answer{}, fmt.Errorf("no answer to %s", coretest.FormatCommand(r.Command))
 	}
 	if answer.IsRejection() {
@@ -182,6 +182,8 @@ func commandOf(r coretest.Request) (record.Record, error) {
 		return record.NewCommand(-1, record.DecisionEvaluationEvaluate, &record.DecisionEvaluation{
 			DecisionID: c.Decision, Variables: variables, TenantID: record.DefaultTenant,
 		}), err
+	case *coretest.Task:
+		return taskCommand(r.Key, c)
 	case *coretest.Resolve:
 		return record.NewCommand(r.Key, record.IncidentResolve, &record.Incident{TenantID: record.DefaultTenant}), nil
 	case *coretest.Publish:

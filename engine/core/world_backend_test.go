@@ -1,6 +1,7 @@
 package core_test
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -8,6 +9,8 @@ import (
 	"github.com/payhub/payhub/engine/coretest"
 	"github.com/payhub/payhub/engine/record"
 )
+
+var errNoAnswer = errors.New("no answer")
 
 // Records implements coretest.Backend.
 func (w *world) Records(from int) ([]coretest.Record, error) { return w.records[from:], nil }
@@ -30,6 +33,9 @@ func (w *world) Send(r coretest.Request) (coretest.Answer, error) {
 		answer, err = w.activate(batch)
 	} else {
 		answer, err = w.ask(w.route(&command), command)
+	}
+	if _, waits := r.Command.(*coretest.Task); waits && errors.Is(err, errNoAnswer) {
+		return coretest.Answer{}, nil
 	}
 	if err != nil {
 		return coretest.Answer{}, err
@@ -86,7 +92,7 @@ func (w *world) ask(partition int32, command record.Record) (record.Record, erro
 	}
 	answer, ok := w.answers[id]
 	if !ok {
-		return answer, fmt.Errorf("no answer to %s %s", command.ValueType, command.IntentName())
+		return answer, fmt.Errorf("%w to %s %s", errNoAnswer, command.ValueType, command.IntentName())
 	}
 	return answer, nil
 }

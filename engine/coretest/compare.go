@@ -28,6 +28,7 @@ func Loose(line string) string {
 	line = looseEnds.ReplaceAllString(line, "$1: …")
 	line = notXML.ReplaceAllString(line, "$1: not well-formed XML")
 	line = supportedTypes.ReplaceAllString(line, "$1: …")
+	line = strings.Replace(line, " Support will be enabled with the resolution of issue #23702.", "", 1) // Zeebe's plan
 	line = timeOfDay.ReplaceAllString(line, `"now"`)
 	// Zeebe lists the elements of a refused model in an order that changes from run to run.
 	parts := strings.Split(strings.TrimSuffix(line, `"`), `- Element: `)

@@ -32,6 +32,7 @@ var followers = map[string]func(*Model, *Record){
 	"PROCESS":                          (*Model).process,
 	"PROCESS_INSTANCE":                 (*Model).element,
 	"JOB":                              (*Model).job,
+	"USER_TASK":                        (*Model).userTask,
 	"JOB_BATCH":                        (*Model).jobBatch,
 	"INCIDENT":                         (*Model).incident,
 	"VARIABLE":                         (*Model).variable,
@@ -124,7 +125,7 @@ func (m *Model) job(r *Record) {
 		m.jobs = append(m.jobs, j)
 		m.names[r.Key] = "job of " + j.Instance.Name
 	}
-	head := fmt.Sprintf("%s type %q retries %d", j.Instance.Name, j.Type, r.Int("retries"))
+	head := fmt.Sprintf("%s type %q retries %d", j.Instance.Name, j.Type, r.Int("retries")) + listener(r)
 	if headers, _ := r.Value["customHeaders"].(map[string]any); len(headers) > 0 {
 		head += " headers " + m.Text(object(headers))
 	}

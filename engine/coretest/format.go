@@ -46,6 +46,8 @@ func FormatCommand(c Command) string {
 		return line("cancel", "", word(c.Instance))
 	case *Modify:
 		return formatModify(c)
+	case *Task:
+		return line("task", c.Value, c.Verb, word(c.Target))
 	case *Activate:
 		return line("activate", "", word(c.Type), when(c.Max != 1, "max %d", c.Max),
 			when(c.Timeout.Hours() != 24, "timeout %v", c.Timeout), when(c.Worker != "worker", "worker %s", word(c.Worker)),

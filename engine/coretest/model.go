@@ -39,6 +39,9 @@ type ElementInstance struct {
 	Type    string // as in records: SERVICE_TASK…
 	Process string // the process id
 	Active  bool   // neither completed nor terminated
+
+	userTask int64
+	lastTask *Record
 }
 
 // Job is one job.

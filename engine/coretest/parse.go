@@ -216,6 +216,7 @@ var readers = map[string]func(a *arguments, variables string) Command{
 	},
 	"cancel": func(a *arguments, _ string) Command { return &Cancel{Instance: a.next("an instance")} },
 	"modify": readModify,
+	"task":   readTask,
 	"activate": func(a *arguments, _ string) Command {
 		return &Activate{
 			Type: a.next("a job type"), Max: a.number(a.option("max", "1")), Timeout: a.duration(a.option("timeout", "24h")),

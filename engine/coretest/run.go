@@ -172,6 +172,8 @@ func (r *Runner) request(c Command) (Request, error) {
 		request.Key, err = r.Model.InstanceKey(c.Instance)
 	case *Resolve:
 		request.Key, err = r.Model.IncidentKey(c.Instance)
+	case *Task:
+		request.Key, err = r.taskKey(c)
 	case *Complete:
 		request.Key, err = r.worker(c.Job)
 	case *Fail:

@@ -16,7 +16,7 @@ var behaviours = [...]behaviour{
 	bpmn.ServiceTask:            serviceTask{},
 	bpmn.SendTask:               serviceTask{},
 	bpmn.BusinessRuleTask:       businessRuleTask{},
-	bpmn.UserTask:               serviceTask{},
+	bpmn.UserTask:               userTask{},
 	bpmn.ScriptTask:             scriptTask{},
 	bpmn.IntermediateThrowEvent: throwEvent{},
 	bpmn.ReceiveTask:            receiveTask{},

@@ -31,10 +31,17 @@ func (x *Execution) throwErrorEvent() *Failure {
 	return nil
 }
 
-func (endEvent) complete(x *Execution) *Failure {
+func (t endEvent) complete(x *Execution) *Failure {
 	if failure := x.mapOutputs(); failure != nil {
 		return failure
 	}
+	if x.awaitEndListeners() {
+		return nil
+	}
+	return t.finish(x)
+}
+
+func (endEvent) finish(x *Execution) *Failure {
 	x.completed(nil)
 	if x.Element.Event == bpmn.EventTerminate {
 		scope := x.scope()

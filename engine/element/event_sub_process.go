@@ -52,5 +52,5 @@ func (x *Execution) startEventSubProcess(event int64) {
 	start := x.Definition.Graph.Element(x.View.ProcessEvent(event).TargetElementID)
 	sub := &Execution{Step: x.Step, Definition: x.Definition, Element: start.Parent, Key: event, Value: x.inScope(start.Parent, x.Key)}
 	sub.Emit(event, record.ElementActivating, sub.Value)
-	sub.raise(eventSubProcess{}.activate(sub))
+	sub.activate()
 }

@@ -169,7 +169,7 @@ func mappingFailure(f *Failure, mappings []bpmn.Mapping, failed *feel.Expression
 
 // mapInputs makes the element's local variables.
 func (x *Execution) mapInputs() *Failure {
-	if len(x.Element.Inputs) == 0 {
+	if len(x.Element.Inputs) == 0 || x.listenersDone() > 0 { // inputs are mapped before the start listeners
 		return nil
 	}
 	doc, failure := x.mapAll(x.Element.Inputs, false)

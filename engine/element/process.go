@@ -29,8 +29,15 @@ func (x *Execution) startingEvent() *state.ProcessEvent {
 	return x.View.ProcessEvent(x.Key)
 }
 
-func (process) complete(x *Execution) *Failure {
+func (p process) complete(x *Execution) *Failure {
 	x.unsubscribe()
+	if x.awaitEndListeners() {
+		return nil
+	}
+	return p.finish(x)
+}
+
+func (process) finish(x *Execution) *Failure {
 	last := x.last()
 	x.Emit(x.Key, record.ElementCompleted, x.Value)
 	x.ended(record.InstanceCompleted, last)

@@ -9,7 +9,7 @@ func (startEvent) activate(x *Execution) *Failure {
 	return nil
 }
 
-func (startEvent) complete(x *Execution) *Failure {
+func (t startEvent) complete(x *Execution) *Failure {
 	mapped := x.mapEventOutputs
 	if x.Element.StartsEventSubProcess() {
 		mapped = x.mapOutputs
@@ -17,6 +17,13 @@ func (startEvent) complete(x *Execution) *Failure {
 	if failure := mapped(); failure != nil {
 		return failure
 	}
+	if x.awaitEndListeners() {
+		return nil
+	}
+	return t.finish(x)
+}
+
+func (startEvent) finish(x *Execution) *Failure {
 	// The scope subscribes only now, because a correlation key may be among the start event's variables.
 	if starts := eventStarts(x.Element.Parent); len(starts) > 0 {
 		if failure := x.scope().subscribeTo(starts); failure != nil {

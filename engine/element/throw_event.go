@@ -14,12 +14,23 @@ func (t throwEvent) activate(x *Execution) *Failure {
 	return nil
 }
 
-func (throwEvent) complete(x *Execution) *Failure {
+func (t throwEvent) complete(x *Execution) *Failure {
 	if x.Element.Link == nil {
 		return x.completeActivity()
 	}
 	if failure := x.mapOutputs(); failure != nil {
 		return failure
+	}
+	if x.awaitEndListeners() {
+		return nil
+	}
+	return t.finish(x)
+}
+
+func (throwEvent) finish(x *Execution) *Failure {
+	if x.Element.Link == nil {
+		x.completed(x.Element.Outgoing)
+		return nil
 	}
 	x.Emit(x.Key, record.ElementCompleted, x.Value)
 	// No sequence flow keeps the scope alive, so the catch event is activated at once.

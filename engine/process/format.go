@@ -2,6 +2,7 @@ package process
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/step"
@@ -16,9 +17,20 @@ func needsFormat2(resource, what string) error {
 
 // RejectInFormat1 rejects a command whose record a program of format 1 could not read from the log, and reports whether it did.
 func RejectInFormat1(s *step.Step, requestID uint64, command *record.Record) bool {
-	v, rejected := command.Value.(*record.DecisionEvaluation)
-	if rejected {
+	switch v := command.Value.(type) {
+	case *record.DecisionEvaluation:
 		step.RejectUnrecorded(s, requestID, *command, record.NotFound, noDecision(v)+". Decisions need "+raiseFormat)
+	case *record.UserTask:
+		reason := fmt.Sprintf(noUserTask, strings.ToLower(command.IntentName()), command.Key)
+		step.RejectUnrecorded(s, requestID, *command, record.NotFound, reason+". User tasks need "+raiseFormat)
+	case *record.Job:
+		if v.Result != nil { // there are no listeners, and the job of an element ignores a result
+			plain := *v
+			plain.Result, command.Value = nil, &plain
+		}
+		return false
+	default:
+		return false
 	}
-	return rejected
+	return true
 }

@@ -41,6 +41,12 @@ var processors = [own + 11][24]processor{
 		record.JobYield:             jobYield,
 		record.JobRecurAfterBackoff: jobRecurAfterBackoff,
 	},
+	record.UserTaskValue: {
+		record.UserTaskComplete: userTaskComplete,
+		record.UserTaskAssign:   userTaskAssign,
+		record.UserTaskClaim:    userTaskClaim,
+		record.UserTaskUpdate:   userTaskUpdate,
+	},
 	record.JobBatchValue: {record.JobBatchActivate: jobBatchActivate},
 	record.IncidentValue: {record.IncidentResolve: incidentResolve},
 	record.MessageValue: {

@@ -11,8 +11,13 @@ import (
 func variableDocumentUpdate(s *step.Step, command *record.Record) {
 	v := *command.Value.(*record.VariableDocument)
 	e := s.View.ElementInstance(v.ScopeKey)
-	if e == nil || e.Terminating() {
+	// A user task stays terminating while a canceling listener has an incident, which may need a variable.
+	if e == nil || e.Terminating() && (e.UserTaskKey == 0 || e.JobKey != 0) {
 		s.Reject(command, record.NotFound, "Expected to update variables for element with key '%d', but no such element was found", v.ScopeKey)
+		return
+	}
+	if e.UserTaskKey != 0 && !e.Terminating() {
+		updateTaskVariables(s, command, e)
 		return
 	}
 	definition, at := s.View.Element(e)

@@ -26,7 +26,7 @@ func AppendEnvelope(dst []byte, r *Record, partition int32, version string) []by
 	if v, ok := r.Value.(extended); ok {
 		dst = append(v.appendMembers(dst[:len(dst)-1]), '}')
 	}
-	if more := constant[r.ValueType]; more != "" {
+	if more := constantsOf(r); more != "" {
 		dst = append(append(dst[:len(dst)-1], more...), '}')
 	}
 	dst = strconv.AppendInt(append(dst, `,"key":`...), r.Key, 10)
@@ -49,7 +49,16 @@ var constant = map[ValueType]string{
 	DeploymentValue:              `,"resourceMetadata":[]`,
 	ProcessValue:                 `,"duplicate":false`,
 	ProcessInstanceCreationValue: `,"startInstructions":[],"runtimeInstructions":[]`,
-	JobValue:                     `,"jobKind":"BPMN_ELEMENT","jobListenerEventType":"UNSPECIFIED","changedAttributes":[],"jobToUserTaskMigration":false`,
+	JobValue:                     `,"jobKind":"BPMN_ELEMENT","jobListenerEventType":"UNSPECIFIED"` + jobConstant,
+}
+
+const jobConstant = `,"changedAttributes":[],"jobToUserTaskMigration":false`
+
+func constantsOf(r *Record) string {
+	if job, ok := r.Value.(*Job); ok && job.Kind != "" {
+		return jobConstant
+	}
+	return constant[r.ValueType]
 }
 
 // extended is a value whose JSON has members that its struct has not.

@@ -74,7 +74,7 @@ func TestAnEnvelopeIsAppendedAsEncodingJSONWritesIt(t *testing.T) {
 				t.Fatal(err)
 			}
 			plain, _ := json.Marshal(value)
-			want = bytes.Replace(want, plain, append(plain[:len(plain)-1:len(plain)-1], constant[valueType]+"}"...), 1)
+			want = bytes.Replace(want, plain, append(plain[:len(plain)-1:len(plain)-1], constantsOf(r)+"}"...), 1)
 			if got.String() != `"before"`+string(want) {
 				t.Fatalf("got\n%s, want\n%s", got.String()[8:], want)
 			}

@@ -22,6 +22,9 @@ const (
 	ErrorTypeCalledDecision      = "CALLED_DECISION_ERROR"
 	ErrorTypeDecisionEvaluation  = "DECISION_EVALUATION_ERROR"
 	ErrorTypeFormNotFound        = "FORM_NOT_FOUND"
+
+	ErrorTypeExecutionListenerNoRetries = "EXECUTION_LISTENER_NO_RETRIES"
+	ErrorTypeTaskListenerNoRetries      = "TASK_LISTENER_NO_RETRIES"
 )
 
 // Incident is a step that cannot go on until somebody mends its cause and resolves it. The

@@ -61,6 +61,9 @@ func (a *arena) alloc(size uintptr) unsafe.Pointer {
 func (a *arena) move(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:
+		if v.IsNil() {
+			return
+		}
 		from := reflect.Indirect(v.Elem())
 		to := reflect.NewAt(from.Type(), a.alloc(from.Type().Size()))
 		to.Elem().Set(from)

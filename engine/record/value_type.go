@@ -29,6 +29,7 @@ const (
 	ProcessInstanceModificationValue   ValueType = 28
 	CommandDistributionValue           ValueType = 33
 	FormValue                          ValueType = 36
+	UserTaskValue                      ValueType = 37
 
 	// CreatedOnceValue is the life of an idempotency key.
 	CreatedOnceValue ValueType = 1000
@@ -86,6 +87,7 @@ var valueKinds = [...]valueKind{
 	{ProcessInstanceModificationValue, "PROCESS_INSTANCE_MODIFICATION", processInstanceModificationIntents, func() Value { return &ProcessInstanceModification{} }},
 	{CommandDistributionValue, "COMMAND_DISTRIBUTION", commandDistributionIntents, func() Value { return &CommandDistribution{} }},
 	{FormValue, "FORM", formIntents, func() Value { return &Form{} }},
+	{UserTaskValue, "USER_TASK", userTaskIntents, func() Value { return &UserTask{} }},
 	{CreatedOnceValue, "CREATED_ONCE", createdOnceIntents, func() Value { return &CreatedOnce{} }},
 	{VariablesValue, "VARIABLES", variableIntents, func() Value { return &Variables{} }},
 	{ExporterValue, "EXPORTER", exporterIntents, func() Value { return &Exporter{} }},

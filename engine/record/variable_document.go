@@ -6,9 +6,11 @@ import "encoding/json"
 const (
 	VariableDocumentUpdate Intent = iota
 	VariableDocumentUpdated
+	VariableDocumentUpdating
+	VariableDocumentUpdateDenied
 )
 
-var variableDocumentIntents = []string{"UPDATE", "UPDATED"}
+var variableDocumentIntents = []string{"UPDATE", "UPDATED", "UPDATING", "UPDATE_DENIED"}
 
 // VariableDocument sets variables from outside: Local on the scope itself, else each where the
 // nearest scope already has it. The command's key is the scope.

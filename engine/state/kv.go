@@ -79,6 +79,7 @@ const (
 	tableDecision
 	tableForm
 	tableVersion // of the three above
+	tableUserTask
 	tableCount
 )
 

@@ -10,6 +10,8 @@ func instanceKey(value record.Value) int64 {
 		key = v.ProcessInstanceKey
 	case *record.Job:
 		key = v.ProcessInstanceKey
+	case *record.UserTask:
+		key = v.ProcessInstanceKey
 	case *record.Variable:
 		key = v.ProcessInstanceKey
 	case *record.Incident:

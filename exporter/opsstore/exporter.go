@@ -59,7 +59,7 @@ func Accept(r *record.Record) bool {
 	case record.ProcessInstanceValue:
 		return r.Intent != record.SequenceFlowTaken
 	case record.JobValue, record.JobBatchValue, record.IncidentValue, record.MessageValue, record.VariablesValue, record.VariableValue,
-		record.ProcessMessageSubscriptionValue, record.TimerValue, record.ProcessValue:
+		record.ProcessMessageSubscriptionValue, record.TimerValue, record.ProcessValue, record.UserTaskValue, record.FormValue:
 		return true
 	}
 	return false

@@ -71,6 +71,9 @@ func (p projection) putJob(r *record.Record, key int64, v *record.Job, worker st
 		Key: key, InstanceKey: v.ProcessInstanceKey, ElementKey: v.ElementInstanceKey, DefinitionKey: v.ProcessDefinitionKey, ProcessID: v.BpmnProcessID,
 		ElementID: v.ElementID, Type: v.Type, Worker: worker, Retries: v.Retries, Deadline: max(0, deadline), CreatedAt: createdAt, Error: v.ErrorMessage,
 	}
+	if v.Kind != "BPMN_ELEMENT" { // as exports name the empty kind
+		p.Jobs[key].Kind, p.Jobs[key].ListenerEvent = v.Kind, v.ListenerEvent
+	}
 }
 
 // dropJob forgets a job; one that this run made needs no row at all.

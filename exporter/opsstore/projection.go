@@ -42,6 +42,10 @@ func (p projection) add(r *record.Record) {
 		p.job(r, v)
 	case *record.JobBatch:
 		p.jobBatch(r, v)
+	case *record.UserTask:
+		p.userTask(r, v)
+	case *record.Form:
+		p.form(r, v)
 	case *record.Incident:
 		p.incident(r, v)
 	case *record.Message:

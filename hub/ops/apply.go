@@ -35,6 +35,7 @@ func (s *Store) Apply(ctx context.Context, c *Changes) error {
 	t.elements(c)
 	t.work(c)
 	t.waiting(c)
+	t.userTasks(&c.Tasks)
 	told := t.settlements(c)
 	for _, key := range slices.Sorted(maps.Keys(c.Inbound)) {
 		if payment := t.inbound(key, c.Inbound[key]); payment != 0 {

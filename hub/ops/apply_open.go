@@ -15,10 +15,10 @@ func (t *transaction) work(c *Changes) {
 			continue
 		}
 		// The time of creation stays as an earlier record told it.
-		t.exec(`INSERT INTO jobs (key, instance_key, element_key, definition_key, process_id, element_id, type, worker, retries, deadline, created_at, error)
-			VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (key) DO UPDATE SET
+		t.exec(`INSERT INTO jobs (key, instance_key, element_key, definition_key, process_id, element_id, type, worker, retries, deadline, created_at, error, kind, listener_event)
+			VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (key) DO UPDATE SET
 			worker = excluded.worker, retries = excluded.retries, deadline = excluded.deadline, error = excluded.error`,
-			key, j.InstanceKey, j.ElementKey, j.DefinitionKey, j.ProcessID, j.ElementID, indexable(j.Type, 2), j.Worker, j.Retries, j.Deadline, j.CreatedAt, j.Error)
+			key, j.InstanceKey, j.ElementKey, j.DefinitionKey, j.ProcessID, j.ElementID, indexable(j.Type, 2), j.Worker, j.Retries, j.Deadline, j.CreatedAt, j.Error, j.Kind, j.ListenerEvent)
 	}
 	for _, w := range slices.SortedFunc(maps.Keys(c.Workers), func(a, b JobWorker) int { return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Name, b.Name)) }) {
 		t.exec(`INSERT INTO workers (type, name, partition, last_seen) VALUES (?, ?, ?, ?)

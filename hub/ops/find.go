@@ -36,7 +36,8 @@ var jobFields = fields{
 	"deadline": {column: "deadline"}, "errorMessage": {column: "error", is: texts}, "elementId": {column: "element_id", is: texts},
 	"elementInstanceKey": {column: "element_key"}, "processInstanceKey": {column: "instance_key"},
 	"processDefinitionId": {column: "process_id", is: texts}, "processDefinitionKey": {column: "definition_key"},
-	"state":                    {column: "CASE WHEN error = '' THEN 0 ELSE 1 END", is: texts, states: []state{{"CREATED", "error = ''"}, {"FAILED", "error <> ''"}}},
+	"state": {column: "CASE WHEN error = '' THEN 0 ELSE 1 END", is: texts, states: []state{{"CREATED", "error = ''"}, {"FAILED", "error <> ''"}}},
+	"kind":  {column: "coalesce(nullif(kind, ''), 'BPMN_ELEMENT')", is: texts}, "listenerEventType": {column: "coalesce(nullif(listener_event, ''), 'UNSPECIFIED')", is: texts},
 	"hasFailedWithRetriesLeft": {column: "error <> '' AND retries > 0", is: flags}, "tenantId": tenant,
 }
 

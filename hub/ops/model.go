@@ -103,6 +103,9 @@ type Job struct {
 	Deadline      int64  `json:"deadline,omitempty"` // end of the lease
 	CreatedAt     int64  `json:"createdAt"`
 	Error         string `json:"errorMessage,omitempty"` // of the last attempt
+	// Kind and ListenerEvent are empty for the job of an element.
+	Kind          string `json:"-"`
+	ListenerEvent string `json:"-"`
 }
 
 // JobType is a kind of work: what of it is open, and who does it.

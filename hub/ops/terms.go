@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -53,6 +54,10 @@ type field struct {
 	states []state
 	// always is the value of a field that all items have in common. It has no column.
 	always any
+	// none is how the column writes a missing value, unless as 0 or an empty text.
+	none string
+	// list is set for a field with several values: a query for the keys of the items, to which a condition on the column is added.
+	list string
 }
 
 // state is a value of a field, and what rows have it.
@@ -77,7 +82,7 @@ func find[T any](ctx context.Context, s *Store, l listing[T], f fields, t Terms,
 	}
 	l.sorts = maps.Clone(l.sorts)
 	for name, field := range f {
-		if field.is != flags && field.always == nil {
+		if field.is != flags && field.always == nil && field.list == "" {
 			l.sorts[name] = order{field.column, field.is == texts && field.states == nil}
 		}
 	}
@@ -157,6 +162,9 @@ func (t Term) sql(f field) (text string, args []any) {
 	if f.always != nil {
 		return map[bool]string{true: "1 = 1", false: "1 = 0"}[t.holds(f.always)], nil
 	}
+	if f.list != "" {
+		return t.inList(f)
+	}
 	if f.states != nil {
 		return t.oneOf(f.states), nil
 	}
@@ -168,7 +176,7 @@ func (t Term) sql(f field) (text string, args []any) {
 	}
 	none := "''"
 	if f.is == numbers {
-		none = "0"
+		none = cmp.Or(f.none, "0")
 	}
 	switch t.Operator {
 	case Exists:
@@ -191,6 +199,23 @@ func (t Term) sql(f field) (text string, args []any) {
 		return f.column + comparisons[t.Operator] + "?", t.Values
 	}
 	return "(" + f.column + comparisons[t.Operator] + "? AND " + f.column + " <> " + none + ")", t.Values
+}
+
+// inList writes a term on a field with several values. A negative term holds if no value matches its opposite.
+func (t Term) inList(f field) (text string, args []any) {
+	in := " NOT IN ("
+	switch {
+	case t.Operator == NotEqual:
+		t.Operator = Equal
+	case t.Operator == NotIn:
+		t.Operator = In
+	case t.Operator == Exists && t.Values[0] == false:
+		t.Values = []any{true}
+	default:
+		in = " IN ("
+	}
+	text, args = t.sql(field{column: f.column, is: f.is})
+	return "key" + in + f.list + " AND " + text + ")", args
 }
 
 // oneOf writes a term on a field with few values: each is compared here.

@@ -22,13 +22,13 @@ type JobFilter struct {
 }
 
 var jobList = listing[Job]{
-	columns: "key, instance_key, element_key, definition_key, process_id, element_id, type, worker, retries, deadline, created_at, error", table: "jobs", key: "key",
+	columns: "key, instance_key, element_key, definition_key, process_id, element_id, type, worker, retries, deadline, created_at, error, kind, listener_event", table: "jobs", key: "key",
 	sorts: map[string]order{
 		"createdAt": {column: "created_at"}, "jobKey": {column: "key"}, "deadline": {column: "deadline"}, "retries": {column: "retries"}, "type": {"type", true},
 	},
 	first: "createdAt",
 	scan: func(r row, j *Job) error {
-		return r.Scan(&j.Key, &j.InstanceKey, &j.ElementKey, &j.DefinitionKey, &j.ProcessID, &j.ElementID, &j.Type, &j.Worker, &j.Retries, &j.Deadline, &j.CreatedAt, &j.Error)
+		return r.Scan(&j.Key, &j.InstanceKey, &j.ElementKey, &j.DefinitionKey, &j.ProcessID, &j.ElementID, &j.Type, &j.Worker, &j.Retries, &j.Deadline, &j.CreatedAt, &j.Error, &j.Kind, &j.ListenerEvent)
 	},
 }
 

@@ -59,6 +59,9 @@ func (a *app) callHTTP(ctx context.Context, what string, call httpCall, answer a
 	if response.StatusCode/100 != 2 {
 		return refused(what, response.StatusCode, content)
 	}
+	if response.StatusCode == http.StatusNoContent {
+		return nil
+	}
 	if err := json.Unmarshal(content, answer); err != nil {
 		return failed(what, "the answer is not the JSON that was expected: "+err.Error(), "is --http-address that of a payhub of this version?")
 	}
@@ -73,6 +76,7 @@ func refused(what string, code int, content []byte) error {
 		DeveloperMessage   string `json:"developerMessage"`
 		DefaultUserMessage string `json:"defaultUserMessage"`
 		Error              string `json:"error"`
+		Detail             string `json:"detail"`
 		Cure               string `json:"cure"`
 		Errors             []struct {
 			ErrorDescription string `json:"errorDescription"`
@@ -80,7 +84,7 @@ func refused(what string, code int, content []byte) error {
 	}
 	text := ""
 	if json.Unmarshal(content, &document) == nil {
-		for _, candidate := range []string{document.ErrorDescription, document.Error, document.DefaultUserMessage, document.DeveloperMessage} {
+		for _, candidate := range []string{document.ErrorDescription, document.Error, document.DefaultUserMessage, document.DeveloperMessage, document.Detail} {
 			if text == "" {
 				text = candidate
 			}

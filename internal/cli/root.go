@@ -94,7 +94,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(
 		a.versionCommand(), a.configCommand(), a.devCommand(), a.serverCommand(),
 		a.feelCommand(), a.dmnCommand(), a.lintCommand(), a.convertCommand(), a.deployCommand(), a.decisionCommand(),
-		a.transferCommand(), a.topologyCommand(), a.instanceCommand(), a.jobCommand(), a.incidentCommand(), a.messageCommand(), a.inboxCommand(), a.actionCommand(), a.timerCommand(),
+		a.transferCommand(), a.topologyCommand(), a.instanceCommand(), a.jobCommand(), a.taskCommand(), a.incidentCommand(), a.messageCommand(), a.inboxCommand(), a.actionCommand(), a.timerCommand(),
 		a.connectorCommand(), a.chaosCommand(), a.simCommand(), a.backupCommand(), a.auditCommand(), a.clusterCommand(), a.rebalanceCommand(), a.exporterCommand(),
 		a.operationsCommand(),
 	)

@@ -13,6 +13,8 @@ var (
 		`the system does not declare|the system under test cannot|the subject names no fault|the handler takes any variables|not applicable`,
 		// Runs against a system that the developer names.
 		`(BLNK|FINERACT)_URL names no|named with -zeebe`,
+		// Scenarios whose traces were recorded on an oracle that can write commands to its log.
+		`this oracle has no POST /command`,
 		// Tools in the form of a test: replay, recording, a child process.
 		`replayed with -seed|no -judged-seed|only with -(explore|random)|only as the process that the crash test kills`,
 	)

@@ -107,6 +107,9 @@ func (b *Backend) Records(from int) ([]coretest.Record, error) {
 
 // Send makes one call and waits until the engine is idle.
 func (b *Backend) Send(r coretest.Request) (coretest.Answer, error) {
+	if t, ok := r.Command.(*coretest.Task); ok {
+		return b.task(r.Key, t)
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Second)
 	defer cancel()
 	variables, err := b.call(ctx, r)

@@ -170,6 +170,9 @@ func replayFile(t *testing.T, b *Backend, path string) {
 		}
 		r.Corpus = corpus
 		mismatches, err := r.Run(s, *updateFlag)
+		if errors.Is(err, errNoCommands) {
+			t.Skip(err)
+		}
 		if err != nil {
 			t.Errorf("%s: %v", path, err)
 		}

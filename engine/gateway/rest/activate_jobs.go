@@ -43,6 +43,32 @@ type activatedJob struct {
 	Kind              string          `json:"kind"`
 	ListenerEvent     string          `json:"listenerEventType"`
 	Tags              []string        `json:"tags"`
+	UserTask          *listenedTask   `json:"userTask,omitempty"`
+}
+
+// listenedTask is the user task of a task listener's job.
+type listenedTask struct {
+	Key               int64    `json:"userTaskKey,string"`
+	Action            string   `json:"action"`
+	Assignee          string   `json:"assignee,omitempty"`
+	CandidateGroups   []string `json:"candidateGroups"`
+	CandidateUsers    []string `json:"candidateUsers"`
+	ChangedAttributes []string `json:"changedAttributes"`
+	DueDate           string   `json:"dueDate,omitempty"`
+	FollowUpDate      string   `json:"followUpDate,omitempty"`
+	FormKey           int64    `json:"formKey,string,omitempty"`
+	Priority          int32    `json:"priority"`
+}
+
+func listenedTaskOf(t *gatewaypb.UserTaskProperties) *listenedTask {
+	if t == nil {
+		return nil
+	}
+	return &listenedTask{
+		Key: t.GetUserTaskKey(), Action: t.GetAction(), Assignee: t.GetAssignee(), CandidateGroups: list(t.GetCandidateGroups()),
+		CandidateUsers: list(t.GetCandidateUsers()), ChangedAttributes: list(t.GetChangedAttributes()), DueDate: t.GetDueDate(),
+		FollowUpDate: t.GetFollowUpDate(), FormKey: t.GetFormKey(), Priority: t.GetPriority(),
+	}
 }
 
 // activateJobs leases jobs, all in one answer. It waits for some as the gRPC call does.
@@ -86,7 +112,7 @@ func (s *collector) Send(response *gatewaypb.ActivateJobsResponse) error {
 			DefinitionKey: j.GetProcessDefinitionKey(), InstanceKey: j.GetProcessInstanceKey(), ElementID: j.GetElementId(),
 			ElementKey: j.GetElementInstanceKey(), CustomHeaders: document(j.GetCustomHeaders()), Worker: j.GetWorker(), Retries: j.GetRetries(),
 			Deadline: j.GetDeadline(), Variables: document(j.GetVariables()), Tenant: j.GetTenantId(), Kind: j.GetKind().String(),
-			ListenerEvent: j.GetListenerEventType().String(), Tags: list(j.GetTags()),
+			ListenerEvent: j.GetListenerEventType().String(), Tags: list(j.GetTags()), UserTask: listenedTaskOf(j.GetUserTask()),
 		})
 	}
 	return nil

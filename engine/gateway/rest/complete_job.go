@@ -9,8 +9,40 @@ import (
 // completion is the body of POST /v2/jobs/{jobKey}/completion.
 type completion struct {
 	Variables json.RawMessage `json:"variables"`
-	// Result is for jobs of listeners and ad-hoc sub-processes; it means nothing for the others, which are all there are.
-	Result json.RawMessage `json:"result"`
+	Result    *jobResult      `json:"result"`
+}
+
+// jobResult denies or corrects the transition of a user task. It means nothing for the job of an element.
+type jobResult struct {
+	Type         string  `json:"type"`
+	Denied       *bool   `json:"denied"`
+	DeniedReason *string `json:"deniedReason"`
+	Corrections  struct {
+		Assignee *string `json:"assignee"`
+		changeset
+	} `json:"corrections"`
+
+	ActivateElements json.RawMessage `json:"activateElements"`
+	Fulfilled        *bool           `json:"isCompletionConditionFulfilled"`
+	CancelRemaining  *bool           `json:"isCancelRemainingInstances"`
+}
+
+func (r *jobResult) message() *gatewaypb.JobResult {
+	if r == nil {
+		return nil
+	}
+	c := &r.Corrections
+	return &gatewaypb.JobResult{Denied: r.Denied, DeniedReason: r.DeniedReason, Corrections: &gatewaypb.JobResultCorrections{
+		Assignee: c.Assignee, DueDate: c.DueDate, FollowUpDate: c.FollowUpDate, Priority: c.Priority,
+		CandidateUsers: stringList(c.CandidateUsers), CandidateGroups: stringList(c.CandidateGroups),
+	}}
+}
+
+func stringList(values *[]string) *gatewaypb.StringList {
+	if values == nil {
+		return nil
+	}
+	return &gatewaypb.StringList{Values: *values}
 }
 
 func (a *api) completeJob(c *call) (any, error) {
@@ -19,6 +51,6 @@ func (a *api) completeJob(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, err = a.Engine.CompleteJob(c.Context(), &gatewaypb.CompleteJobRequest{JobKey: job, Variables: string(body.Variables)})
+	_, err = a.Engine.CompleteJob(c.Context(), &gatewaypb.CompleteJobRequest{JobKey: job, Variables: string(body.Variables), Result: body.Result.message()})
 	return nil, err
 }

@@ -22,7 +22,7 @@ type Job struct {
 }
 
 var jobFields = fields{
-	"jobKey": keyed, "type": text, "worker": text, "state": text, "retries": number, "errorMessage": text, "deadline": moment,
+	"jobKey": keyed, "kind": text, "listenerEventType": text, "type": text, "worker": text, "state": text, "retries": number, "errorMessage": text, "deadline": moment,
 	"hasFailedWithRetriesLeft": flag, "elementId": text, "elementInstanceKey": keyed, "processInstanceKey": keyed, "processDefinitionId": text,
 	"processDefinitionKey": keyed, "tenantId": text,
 }

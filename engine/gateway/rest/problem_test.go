@@ -122,5 +122,5 @@ func TestRefusedOperations(t *testing.T) {
 		}
 		expectProblem(t, r.path, send(handler, method+" /v2"+strings.NewReplacer("{", "", "}", "").Replace(r.path), ""), 501, "UNIMPLEMENTED", r.why)
 	}
-	expectProblem(t, "below", send(handler, "GET /v2/user-tasks/5/form", ""), 501, "UNIMPLEMENTED", noForms)
+	expectProblem(t, "below", send(handler, "GET /v2/users/5", ""), 501, "UNIMPLEMENTED", noUsers)
 }

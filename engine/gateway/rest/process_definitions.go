@@ -11,7 +11,7 @@ type ProcessDefinition struct {
 	VersionTag   string `json:"versionTag,omitempty"`
 	ResourceName string `json:"resourceName"`
 	Tenant       string `json:"tenantId"`
-	HasStartForm bool   `json:"hasStartForm"` // never: start forms are not read
+	HasStartForm bool   `json:"hasStartForm"`
 }
 
 var processDefinitionFields = fields{

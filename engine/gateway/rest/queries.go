@@ -49,6 +49,11 @@ func (a *api) queries() []served {
 		{"GET", "/process-definitions/{processDefinitionKey}", get(a, "processDefinitionKey", Queries.ProcessDefinition)},
 		{"GET", "/process-definitions/{processDefinitionKey}/xml", get(a, "processDefinitionKey", definitionXML)},
 		{"POST", "/process-definitions/{processDefinitionKey}/statistics/element-instances", a.getDefinitionStatistics},
+		{"GET", "/process-definitions/{processDefinitionKey}/form", get(a, "processDefinitionKey", ofTasks(UserTaskQueries.StartForm))},
+		{"POST", "/user-tasks/search", search(a, userTaskFields, ofTasks(UserTaskQueries.UserTasks))},
+		{"GET", "/user-tasks/{userTaskKey}", get(a, "userTaskKey", ofTasks(UserTaskQueries.UserTask))},
+		{"GET", "/user-tasks/{userTaskKey}/form", get(a, "userTaskKey", ofTasks(UserTaskQueries.UserTaskForm))},
+		{"POST", "/user-tasks/{userTaskKey}/variables/search", a.searchUserTaskVariables},
 	}
 }
 
@@ -107,7 +112,14 @@ func get[T any](a *api, name string, find func(Queries, context.Context, int64) 
 
 // shown is what a query has found, without what nobody may read. Models stand as they were deployed.
 func (a *api) shown(found any) (any, error) {
-	if _, model := found.(xmlText); model || a.Hide == nil {
+	if form, ok := found.(*Form); ok && form == nil {
+		return nil, nil
+	}
+	switch found.(type) {
+	case xmlText, *Form:
+		return found, nil
+	}
+	if a.Hide == nil {
 		return found, nil
 	}
 	text, err := json.Marshal(found)

@@ -28,8 +28,6 @@ var refused = []refusal{
 	{"POST", "/resources/{resourceKey}/deletion", "the engine keeps every definition that was deployed"},
 	{"GET", "/resources/{resourceKey}", "models are at /v2/process-definitions/{processDefinitionKey}/xml"},
 	{"GET", "/resources/{resourceKey}/content", "models are at /v2/process-definitions/{processDefinitionKey}/xml"},
-	{"GET", "/process-definitions/{processDefinitionKey}/form", noForms},
-	{"", "/user-tasks", noForms},
 	{"", "/documents", "the engine keeps no documents: put a reference to them into a variable"},
 	{"", "/clock", "the engine's time is that of its node"},
 	{"GET", "/system/usage-metrics", "usage is not metered; /metrics of the management listener counts instances"},
@@ -47,7 +45,6 @@ var refused = []refusal{
 const (
 	noDecisions = "decisions cannot be queried yet"
 	noBatches   = "commands are for one instance at a time: search, and call the command for each"
-	noForms     = "user tasks run as jobs, and forms cannot be queried yet"
 	noUsers     = "the engine has no users of its own: gateway.security says who may call it"
 )
 

@@ -26,6 +26,8 @@ type Engine interface {
 // Config says what the API is served from.
 type Config struct {
 	Engine Engine // required
+	// UserTasks takes the commands for user tasks; nil makes them unavailable.
+	UserTasks UserTaskCommands
 	// Queries answer what is read; nil where there is no operations store.
 	Queries Queries
 	// NoQueries says why there are none and what to do about it.

@@ -26,5 +26,9 @@ func (a *api) served() []served {
 		{"POST", "/decision-definitions/evaluation", a.evaluateDecision},
 		{"POST", "/incidents/{incidentKey}/resolution", a.resolveIncident},
 		{"PUT", "/element-instances/{elementInstanceKey}/variables", a.setVariables},
+		{"POST", "/user-tasks/{userTaskKey}/assignment", a.assignUserTask},
+		{"DELETE", "/user-tasks/{userTaskKey}/assignee", a.unassignUserTask},
+		{"PATCH", "/user-tasks/{userTaskKey}", a.updateUserTask},
+		{"POST", "/user-tasks/{userTaskKey}/completion", a.completeUserTask},
 	}, a.queries()...)
 }

@@ -74,6 +74,7 @@ type Record struct {
 	//	*Record_DecisionRequirements
 	//	*Record_DecisionEvaluation
 	//	*Record_Form
+	//	*Record_UserTask
 	Value         isRecord_Value `protobuf_oneof:"value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -435,6 +436,15 @@ func (x *Record) GetForm() *Form {
 	return nil
 }
 
+func (x *Record) GetUserTask() *UserTask {
+	if x != nil {
+		if x, ok := x.Value.(*Record_UserTask); ok {
+			return x.UserTask
+		}
+	}
+	return nil
+}
+
 type isRecord_Value interface {
 	isRecord_Value()
 }
@@ -531,6 +541,10 @@ type Record_Form struct {
 	Form *Form `protobuf:"bytes,42,opt,name=form,proto3,oneof"`
 }
 
+type Record_UserTask struct {
+	UserTask *UserTask `protobuf:"bytes,50,opt,name=user_task,json=userTask,proto3,oneof"`
+}
+
 func (*Record_Job) isRecord_Value() {}
 
 func (*Record_Deployment) isRecord_Value() {}
@@ -576,6 +590,8 @@ func (*Record_DecisionRequirements) isRecord_Value() {}
 func (*Record_DecisionEvaluation) isRecord_Value() {}
 
 func (*Record_Form) isRecord_Value() {}
+
+func (*Record_UserTask) isRecord_Value() {}
 
 type Authorizations struct {
 	state             protoimpl.MessageState `protogen:"open.v1"`
@@ -3268,6 +3284,218 @@ func (x *Form) GetTenantId() string {
 	return ""
 }
 
+type UserTask struct {
+	state                    protoimpl.MessageState `protogen:"open.v1"`
+	UserTaskKey              int64                  `protobuf:"zigzag64,1,opt,name=user_task_key,json=userTaskKey,proto3" json:"user_task_key,omitempty"`
+	Assignee                 string                 `protobuf:"bytes,2,opt,name=assignee,proto3" json:"assignee,omitempty"`
+	CandidateGroupsList      []string               `protobuf:"bytes,3,rep,name=candidate_groups_list,json=candidateGroupsList,proto3" json:"candidate_groups_list,omitempty"`
+	CandidateUsersList       []string               `protobuf:"bytes,4,rep,name=candidate_users_list,json=candidateUsersList,proto3" json:"candidate_users_list,omitempty"`
+	DueDate                  string                 `protobuf:"bytes,5,opt,name=due_date,json=dueDate,proto3" json:"due_date,omitempty"`
+	FollowUpDate             string                 `protobuf:"bytes,6,opt,name=follow_up_date,json=followUpDate,proto3" json:"follow_up_date,omitempty"`
+	Priority                 int32                  `protobuf:"zigzag32,7,opt,name=priority,proto3" json:"priority,omitempty"`
+	FormKey                  int64                  `protobuf:"zigzag64,8,opt,name=form_key,json=formKey,proto3" json:"form_key,omitempty"`
+	ExternalFormReference    string                 `protobuf:"bytes,9,opt,name=external_form_reference,json=externalFormReference,proto3" json:"external_form_reference,omitempty"`
+	CustomHeadersJson        string                 `protobuf:"bytes,10,opt,name=custom_headers_json,json=customHeadersJson,proto3" json:"custom_headers_json,omitempty"`
+	CreationTimestamp        int64                  `protobuf:"zigzag64,11,opt,name=creation_timestamp,json=creationTimestamp,proto3" json:"creation_timestamp,omitempty"`
+	Action                   string                 `protobuf:"bytes,12,opt,name=action,proto3" json:"action,omitempty"`
+	ChangedAttributes        []string               `protobuf:"bytes,13,rep,name=changed_attributes,json=changedAttributes,proto3" json:"changed_attributes,omitempty"`
+	VariablesJson            string                 `protobuf:"bytes,14,opt,name=variables_json,json=variablesJson,proto3" json:"variables_json,omitempty"`
+	DeniedReason             string                 `protobuf:"bytes,15,opt,name=denied_reason,json=deniedReason,proto3" json:"denied_reason,omitempty"`
+	ElementId                string                 `protobuf:"bytes,16,opt,name=element_id,json=elementId,proto3" json:"element_id,omitempty"`
+	ElementInstanceKey       int64                  `protobuf:"zigzag64,17,opt,name=element_instance_key,json=elementInstanceKey,proto3" json:"element_instance_key,omitempty"`
+	BpmnProcessId            string                 `protobuf:"bytes,18,opt,name=bpmn_process_id,json=bpmnProcessId,proto3" json:"bpmn_process_id,omitempty"`
+	ProcessDefinitionVersion int32                  `protobuf:"zigzag32,19,opt,name=process_definition_version,json=processDefinitionVersion,proto3" json:"process_definition_version,omitempty"`
+	ProcessDefinitionKey     int64                  `protobuf:"zigzag64,20,opt,name=process_definition_key,json=processDefinitionKey,proto3" json:"process_definition_key,omitempty"`
+	ProcessInstanceKey       int64                  `protobuf:"zigzag64,21,opt,name=process_instance_key,json=processInstanceKey,proto3" json:"process_instance_key,omitempty"`
+	TenantId                 string                 `protobuf:"bytes,22,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
+}
+
+func (x *UserTask) Reset() {
+	*x = UserTask{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UserTask) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UserTask) ProtoMessage() {}
+
+func (x *UserTask) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UserTask.ProtoReflect.Descriptor instead.
+func (*UserTask) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{29}
+}
+
+func (x *UserTask) GetUserTaskKey() int64 {
+	if x != nil {
+		return x.UserTaskKey
+	}
+	return 0
+}
+
+func (x *UserTask) GetAssignee() string {
+	if x != nil {
+		return x.Assignee
+	}
+	return ""
+}
+
+func (x *UserTask) GetCandidateGroupsList() []string {
+	if x != nil {
+		return x.CandidateGroupsList
+	}
+	return nil
+}
+
+func (x *UserTask) GetCandidateUsersList() []string {
+	if x != nil {
+		return x.CandidateUsersList
+	}
+	return nil
+}
+
+func (x *UserTask) GetDueDate() string {
+	if x != nil {
+		return x.DueDate
+	}
+	return ""
+}
+
+func (x *UserTask) GetFollowUpDate() string {
+	if x != nil {
+		return x.FollowUpDate
+	}
+	return ""
+}
+
+func (x *UserTask) GetPriority() int32 {
+	if x != nil {
+		return x.Priority
+	}
+	return 0
+}
+
+func (x *UserTask) GetFormKey() int64 {
+	if x != nil {
+		return x.FormKey
+	}
+	return 0
+}
+
+func (x *UserTask) GetExternalFormReference() string {
+	if x != nil {
+		return x.ExternalFormReference
+	}
+	return ""
+}
+
+func (x *UserTask) GetCustomHeadersJson() string {
+	if x != nil {
+		return x.CustomHeadersJson
+	}
+	return ""
+}
+
+func (x *UserTask) GetCreationTimestamp() int64 {
+	if x != nil {
+		return x.CreationTimestamp
+	}
+	return 0
+}
+
+func (x *UserTask) GetAction() string {
+	if x != nil {
+		return x.Action
+	}
+	return ""
+}
+
+func (x *UserTask) GetChangedAttributes() []string {
+	if x != nil {
+		return x.ChangedAttributes
+	}
+	return nil
+}
+
+func (x *UserTask) GetVariablesJson() string {
+	if x != nil {
+		return x.VariablesJson
+	}
+	return ""
+}
+
+func (x *UserTask) GetDeniedReason() string {
+	if x != nil {
+		return x.DeniedReason
+	}
+	return ""
+}
+
+func (x *UserTask) GetElementId() string {
+	if x != nil {
+		return x.ElementId
+	}
+	return ""
+}
+
+func (x *UserTask) GetElementInstanceKey() int64 {
+	if x != nil {
+		return x.ElementInstanceKey
+	}
+	return 0
+}
+
+func (x *UserTask) GetBpmnProcessId() string {
+	if x != nil {
+		return x.BpmnProcessId
+	}
+	return ""
+}
+
+func (x *UserTask) GetProcessDefinitionVersion() int32 {
+	if x != nil {
+		return x.ProcessDefinitionVersion
+	}
+	return 0
+}
+
+func (x *UserTask) GetProcessDefinitionKey() int64 {
+	if x != nil {
+		return x.ProcessDefinitionKey
+	}
+	return 0
+}
+
+func (x *UserTask) GetProcessInstanceKey() int64 {
+	if x != nil {
+		return x.ProcessInstanceKey
+	}
+	return 0
+}
+
+func (x *UserTask) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
 type DecisionEvaluation struct {
 	state                    protoimpl.MessageState `protogen:"open.v1"`
 	DecisionKey              int64                  `protobuf:"zigzag64,1,opt,name=decision_key,json=decisionKey,proto3" json:"decision_key,omitempty"`
@@ -3293,7 +3521,7 @@ type DecisionEvaluation struct {
 
 func (x *DecisionEvaluation) Reset() {
 	*x = DecisionEvaluation{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3305,7 +3533,7 @@ func (x *DecisionEvaluation) String() string {
 func (*DecisionEvaluation) ProtoMessage() {}
 
 func (x *DecisionEvaluation) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3318,7 +3546,7 @@ func (x *DecisionEvaluation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionEvaluation.ProtoReflect.Descriptor instead.
 func (*DecisionEvaluation) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{29}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *DecisionEvaluation) GetDecisionKey() int64 {
@@ -3458,7 +3686,7 @@ type EvaluatedDecision struct {
 
 func (x *EvaluatedDecision) Reset() {
 	*x = EvaluatedDecision{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3470,7 +3698,7 @@ func (x *EvaluatedDecision) String() string {
 func (*EvaluatedDecision) ProtoMessage() {}
 
 func (x *EvaluatedDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3483,7 +3711,7 @@ func (x *EvaluatedDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedDecision.ProtoReflect.Descriptor instead.
 func (*EvaluatedDecision) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{30}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *EvaluatedDecision) GetDecisionEvaluationInstanceKey() string {
@@ -3567,7 +3795,7 @@ type EvaluatedInput struct {
 
 func (x *EvaluatedInput) Reset() {
 	*x = EvaluatedInput{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3579,7 +3807,7 @@ func (x *EvaluatedInput) String() string {
 func (*EvaluatedInput) ProtoMessage() {}
 
 func (x *EvaluatedInput) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3592,7 +3820,7 @@ func (x *EvaluatedInput) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedInput.ProtoReflect.Descriptor instead.
 func (*EvaluatedInput) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{31}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *EvaluatedInput) GetInputId() string {
@@ -3627,7 +3855,7 @@ type MatchedRule struct {
 
 func (x *MatchedRule) Reset() {
 	*x = MatchedRule{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3639,7 +3867,7 @@ func (x *MatchedRule) String() string {
 func (*MatchedRule) ProtoMessage() {}
 
 func (x *MatchedRule) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3652,7 +3880,7 @@ func (x *MatchedRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchedRule.ProtoReflect.Descriptor instead.
 func (*MatchedRule) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{32}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *MatchedRule) GetRuleId() string {
@@ -3687,7 +3915,7 @@ type EvaluatedOutput struct {
 
 func (x *EvaluatedOutput) Reset() {
 	*x = EvaluatedOutput{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3699,7 +3927,7 @@ func (x *EvaluatedOutput) String() string {
 func (*EvaluatedOutput) ProtoMessage() {}
 
 func (x *EvaluatedOutput) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3712,7 +3940,7 @@ func (x *EvaluatedOutput) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedOutput.ProtoReflect.Descriptor instead.
 func (*EvaluatedOutput) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{33}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *EvaluatedOutput) GetOutputId() string {
@@ -3740,7 +3968,7 @@ var File_exporter_kafka_recordpb_record_proto protoreflect.FileDescriptor
 
 const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\n" +
-	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\xe1\x12\n" +
+	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\x9c\x13\n" +
 	"\x06Record\x12!\n" +
 	"\fpartition_id\x18\x01 \x01(\x11R\vpartitionId\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\x12R\bposition\x12\x10\n" +
@@ -3786,7 +4014,8 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\bdecision\x18' \x01(\v2\x1a.payhub.record.v1.DecisionH\x00R\bdecision\x12]\n" +
 	"\x15decision_requirements\x18( \x01(\v2&.payhub.record.v1.DecisionRequirementsH\x00R\x14decisionRequirements\x12W\n" +
 	"\x13decision_evaluation\x18) \x01(\v2$.payhub.record.v1.DecisionEvaluationH\x00R\x12decisionEvaluation\x12,\n" +
-	"\x04form\x18* \x01(\v2\x16.payhub.record.v1.FormH\x00R\x04formB\a\n" +
+	"\x04form\x18* \x01(\v2\x16.payhub.record.v1.FormH\x00R\x04form\x129\n" +
+	"\tuser_task\x182 \x01(\v2\x1a.payhub.record.v1.UserTaskH\x00R\buserTaskB\a\n" +
 	"\x05value\"@\n" +
 	"\x0eAuthorizations\x12.\n" +
 	"\x12authorized_tenants\x18\x01 \x03(\tR\x12authorized_tenants\"\xf5\x06\n" +
@@ -4058,7 +4287,32 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\x0edeployment_key\x18\b \x01(\x12R\rdeploymentKey\x12\x1c\n" +
 	"\tduplicate\x18\t \x01(\bR\tduplicate\x12\x1b\n" +
 	"\ttenant_id\x18\n" +
-	" \x01(\tR\btenantId\"\xae\x06\n" +
+	" \x01(\tR\btenantId\"\x8e\a\n" +
+	"\bUserTask\x12\"\n" +
+	"\ruser_task_key\x18\x01 \x01(\x12R\vuserTaskKey\x12\x1a\n" +
+	"\bassignee\x18\x02 \x01(\tR\bassignee\x122\n" +
+	"\x15candidate_groups_list\x18\x03 \x03(\tR\x13candidateGroupsList\x120\n" +
+	"\x14candidate_users_list\x18\x04 \x03(\tR\x12candidateUsersList\x12\x19\n" +
+	"\bdue_date\x18\x05 \x01(\tR\adueDate\x12$\n" +
+	"\x0efollow_up_date\x18\x06 \x01(\tR\ffollowUpDate\x12\x1a\n" +
+	"\bpriority\x18\a \x01(\x11R\bpriority\x12\x19\n" +
+	"\bform_key\x18\b \x01(\x12R\aformKey\x126\n" +
+	"\x17external_form_reference\x18\t \x01(\tR\x15externalFormReference\x12.\n" +
+	"\x13custom_headers_json\x18\n" +
+	" \x01(\tR\x11customHeadersJson\x12-\n" +
+	"\x12creation_timestamp\x18\v \x01(\x12R\x11creationTimestamp\x12\x16\n" +
+	"\x06action\x18\f \x01(\tR\x06action\x12-\n" +
+	"\x12changed_attributes\x18\r \x03(\tR\x11changedAttributes\x12%\n" +
+	"\x0evariables_json\x18\x0e \x01(\tR\rvariablesJson\x12#\n" +
+	"\rdenied_reason\x18\x0f \x01(\tR\fdeniedReason\x12\x1d\n" +
+	"\n" +
+	"element_id\x18\x10 \x01(\tR\telementId\x120\n" +
+	"\x14element_instance_key\x18\x11 \x01(\x12R\x12elementInstanceKey\x12&\n" +
+	"\x0fbpmn_process_id\x18\x12 \x01(\tR\rbpmnProcessId\x12<\n" +
+	"\x1aprocess_definition_version\x18\x13 \x01(\x11R\x18processDefinitionVersion\x124\n" +
+	"\x16process_definition_key\x18\x14 \x01(\x12R\x14processDefinitionKey\x120\n" +
+	"\x14process_instance_key\x18\x15 \x01(\x12R\x12processInstanceKey\x12\x1b\n" +
+	"\ttenant_id\x18\x16 \x01(\tR\btenantId\"\xae\x06\n" +
 	"\x12DecisionEvaluation\x12!\n" +
 	"\fdecision_key\x18\x01 \x01(\x12R\vdecisionKey\x12\x1f\n" +
 	"\vdecision_id\x18\x02 \x01(\tR\n" +
@@ -4122,7 +4376,7 @@ func file_exporter_kafka_recordpb_record_proto_rawDescGZIP() []byte {
 	return file_exporter_kafka_recordpb_record_proto_rawDescData
 }
 
-var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 34)
+var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
 var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*Record)(nil),                        // 0: payhub.record.v1.Record
 	(*Authorizations)(nil),                // 1: payhub.record.v1.Authorizations
@@ -4153,11 +4407,12 @@ var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*Decision)(nil),                      // 26: payhub.record.v1.Decision
 	(*DecisionRequirements)(nil),          // 27: payhub.record.v1.DecisionRequirements
 	(*Form)(nil),                          // 28: payhub.record.v1.Form
-	(*DecisionEvaluation)(nil),            // 29: payhub.record.v1.DecisionEvaluation
-	(*EvaluatedDecision)(nil),             // 30: payhub.record.v1.EvaluatedDecision
-	(*EvaluatedInput)(nil),                // 31: payhub.record.v1.EvaluatedInput
-	(*MatchedRule)(nil),                   // 32: payhub.record.v1.MatchedRule
-	(*EvaluatedOutput)(nil),               // 33: payhub.record.v1.EvaluatedOutput
+	(*UserTask)(nil),                      // 29: payhub.record.v1.UserTask
+	(*DecisionEvaluation)(nil),            // 30: payhub.record.v1.DecisionEvaluation
+	(*EvaluatedDecision)(nil),             // 31: payhub.record.v1.EvaluatedDecision
+	(*EvaluatedInput)(nil),                // 32: payhub.record.v1.EvaluatedInput
+	(*MatchedRule)(nil),                   // 33: payhub.record.v1.MatchedRule
+	(*EvaluatedOutput)(nil),               // 34: payhub.record.v1.EvaluatedOutput
 }
 var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	1,  // 0: payhub.record.v1.Record.authorizations:type_name -> payhub.record.v1.Authorizations
@@ -4182,26 +4437,27 @@ var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	25, // 19: payhub.record.v1.Record.command_distribution:type_name -> payhub.record.v1.CommandDistribution
 	26, // 20: payhub.record.v1.Record.decision:type_name -> payhub.record.v1.Decision
 	27, // 21: payhub.record.v1.Record.decision_requirements:type_name -> payhub.record.v1.DecisionRequirements
-	29, // 22: payhub.record.v1.Record.decision_evaluation:type_name -> payhub.record.v1.DecisionEvaluation
+	30, // 22: payhub.record.v1.Record.decision_evaluation:type_name -> payhub.record.v1.DecisionEvaluation
 	28, // 23: payhub.record.v1.Record.form:type_name -> payhub.record.v1.Form
-	4,  // 24: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
-	5,  // 25: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
-	26, // 26: payhub.record.v1.Deployment.decisions_metadata:type_name -> payhub.record.v1.Decision
-	27, // 27: payhub.record.v1.Deployment.decision_requirements_metadata:type_name -> payhub.record.v1.DecisionRequirements
-	28, // 28: payhub.record.v1.Deployment.form_metadata:type_name -> payhub.record.v1.Form
-	2,  // 29: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
-	22, // 30: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
-	23, // 31: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
-	24, // 32: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
-	30, // 33: payhub.record.v1.DecisionEvaluation.evaluated_decisions:type_name -> payhub.record.v1.EvaluatedDecision
-	31, // 34: payhub.record.v1.EvaluatedDecision.evaluated_inputs:type_name -> payhub.record.v1.EvaluatedInput
-	32, // 35: payhub.record.v1.EvaluatedDecision.matched_rules:type_name -> payhub.record.v1.MatchedRule
-	33, // 36: payhub.record.v1.MatchedRule.evaluated_outputs:type_name -> payhub.record.v1.EvaluatedOutput
-	37, // [37:37] is the sub-list for method output_type
-	37, // [37:37] is the sub-list for method input_type
-	37, // [37:37] is the sub-list for extension type_name
-	37, // [37:37] is the sub-list for extension extendee
-	0,  // [0:37] is the sub-list for field type_name
+	29, // 24: payhub.record.v1.Record.user_task:type_name -> payhub.record.v1.UserTask
+	4,  // 25: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
+	5,  // 26: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
+	26, // 27: payhub.record.v1.Deployment.decisions_metadata:type_name -> payhub.record.v1.Decision
+	27, // 28: payhub.record.v1.Deployment.decision_requirements_metadata:type_name -> payhub.record.v1.DecisionRequirements
+	28, // 29: payhub.record.v1.Deployment.form_metadata:type_name -> payhub.record.v1.Form
+	2,  // 30: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
+	22, // 31: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
+	23, // 32: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
+	24, // 33: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
+	31, // 34: payhub.record.v1.DecisionEvaluation.evaluated_decisions:type_name -> payhub.record.v1.EvaluatedDecision
+	32, // 35: payhub.record.v1.EvaluatedDecision.evaluated_inputs:type_name -> payhub.record.v1.EvaluatedInput
+	33, // 36: payhub.record.v1.EvaluatedDecision.matched_rules:type_name -> payhub.record.v1.MatchedRule
+	34, // 37: payhub.record.v1.MatchedRule.evaluated_outputs:type_name -> payhub.record.v1.EvaluatedOutput
+	38, // [38:38] is the sub-list for method output_type
+	38, // [38:38] is the sub-list for method input_type
+	38, // [38:38] is the sub-list for extension type_name
+	38, // [38:38] is the sub-list for extension extendee
+	0,  // [0:38] is the sub-list for field type_name
 }
 
 func init() { file_exporter_kafka_recordpb_record_proto_init() }
@@ -4233,6 +4489,7 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 		(*Record_DecisionRequirements)(nil),
 		(*Record_DecisionEvaluation)(nil),
 		(*Record_Form)(nil),
+		(*Record_UserTask)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -4240,7 +4497,7 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_exporter_kafka_recordpb_record_proto_rawDesc), len(file_exporter_kafka_recordpb_record_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   34,
+			NumMessages:   35,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

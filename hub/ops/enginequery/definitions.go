@@ -12,6 +12,7 @@ func (q *Queries) ProcessDefinitions(ctx context.Context, s rest.Search) (rest.F
 	return search(ctx, s, "processDefinitionKey", q.find.Definitions, func(d *ops.Definition) rest.ProcessDefinition {
 		return rest.ProcessDefinition{
 			Key: d.Key, ID: d.ProcessID, Name: d.Name, Version: d.Version, VersionTag: d.VersionTag, ResourceName: d.ResourceName, Tenant: tenant,
+			HasStartForm: q.startFormID(ctx, d.Key, d.ProcessID) != "",
 		}
 	})
 }

@@ -67,9 +67,11 @@ func (q *Queries) ElementInstance(ctx context.Context, key int64) (rest.ElementI
 
 // Variables implements rest.Queries.
 func (q *Queries) Variables(ctx context.Context, s rest.Search) (rest.Found[rest.Variable], error) {
-	return search(ctx, s, "", q.find.Variables, func(v *ops.Variable) rest.Variable {
-		return rest.Variable{Key: v.Key, Name: v.Name, Value: string(v.Value), ScopeKey: v.ScopeKey, InstanceKey: v.InstanceKey, Tenant: tenant}
-	})
+	return search(ctx, s, "", q.find.Variables, variableOf)
+}
+
+func variableOf(v *ops.Variable) rest.Variable {
+	return rest.Variable{Key: v.Key, Name: v.Name, Value: string(v.Value), ScopeKey: v.ScopeKey, InstanceKey: v.InstanceKey, Tenant: tenant}
 }
 
 // Variable implements rest.Queries.

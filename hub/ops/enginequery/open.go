@@ -1,6 +1,7 @@
 package enginequery
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/payhub/payhub/engine/gateway/rest"
@@ -15,7 +16,7 @@ func (q *Queries) Jobs(ctx context.Context, s rest.Search) (rest.Found[rest.Job]
 			state = "FAILED"
 		}
 		return rest.Job{
-			Key: j.Key, Type: j.Type, Worker: j.Worker, State: state, Kind: "BPMN_ELEMENT", ListenerEvent: "UNSPECIFIED", Retries: j.Retries,
+			Key: j.Key, Type: j.Type, Worker: j.Worker, State: state, Kind: cmp.Or(j.Kind, "BPMN_ELEMENT"), ListenerEvent: cmp.Or(j.ListenerEvent, "UNSPECIFIED"), Retries: j.Retries,
 			Retried: j.Error != "" && j.Retries > 0, ErrorMessage: j.Error, Deadline: rest.Time(j.Deadline), CustomHeaders: map[string]string{},
 			ElementID: j.ElementID, ElementKey: j.ElementKey, InstanceKey: j.InstanceKey, DefinitionID: j.ProcessID, DefinitionKey: j.DefinitionKey, Tenant: tenant,
 		}
