@@ -184,6 +184,9 @@ func commandOf(r coretest.Request) (record.Record, error) {
 		}), err
 	case *coretest.Task:
 		return taskCommand(r.Key, c)
+	case *coretest.Broadcast:
+		variables, err := document(c.Variables)
+		return record.NewCommand(-1, record.SignalBroadcast, &record.Signal{SignalName: c.Name, Variables: variables, TenantID: record.DefaultTenant}), err
 	case *coretest.Resolve:
 		return record.NewCommand(r.Key, record.IncidentResolve, &record.Incident{TenantID: record.DefaultTenant}), nil
 	case *coretest.Publish:

@@ -214,9 +214,10 @@ var readers = map[string]func(a *arguments, variables string) Command{
 		c.Fetch = a.option("fetch", "")
 		return c
 	},
-	"cancel": func(a *arguments, _ string) Command { return &Cancel{Instance: a.next("an instance")} },
-	"modify": readModify,
-	"task":   readTask,
+	"cancel":    func(a *arguments, _ string) Command { return &Cancel{Instance: a.next("an instance")} },
+	"modify":    readModify,
+	"broadcast": readBroadcast,
+	"task":      readTask,
 	"activate": func(a *arguments, _ string) Command {
 		return &Activate{
 			Type: a.next("a job type"), Max: a.number(a.option("max", "1")), Timeout: a.duration(a.option("timeout", "24h")),

@@ -38,6 +38,7 @@ func (x *Execution) awaitStartListeners() bool {
 	if x.Element.Listener(bpmn.ListenStart, 0) == nil {
 		return false
 	}
+	x.declareAdHoc()
 	if mapsInputs(x.Element) {
 		if failure := x.mapInputs(); failure != nil {
 			x.raise(failure)

@@ -38,6 +38,7 @@ func (p process) complete(x *Execution) *Failure {
 }
 
 func (process) finish(x *Execution) *Failure {
+	x.dropCompensations()
 	last := x.last()
 	x.Emit(x.Key, record.ElementCompleted, x.Value)
 	x.ended(record.InstanceCompleted, last)
@@ -96,6 +97,7 @@ func (x *Execution) last() lastWords {
 
 // instanceTerminated ends a terminated process instance.
 func (x *Execution) instanceTerminated() {
+	x.dropCompensations()
 	last := x.last()
 	x.Emit(x.Key, record.ElementTerminated, x.Value)
 	x.ended(record.InstanceTerminated, last)

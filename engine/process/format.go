@@ -17,12 +17,18 @@ func needsFormat2(resource, what string) error {
 
 // RejectInFormat1 rejects a command whose record a program of format 1 could not read from the log, and reports whether it did.
 func RejectInFormat1(s *step.Step, requestID uint64, command *record.Record) bool {
+	kind, reason := record.InvalidState, ""
 	switch v := command.Value.(type) {
 	case *record.DecisionEvaluation:
-		step.RejectUnrecorded(s, requestID, *command, record.NotFound, noDecision(v)+". Decisions need "+raiseFormat)
+		kind, reason = record.NotFound, noDecision(v)+". Decisions need "
+	case *record.Signal:
+		reason = "Signals need "
+	case *record.ConditionalEvaluation:
+		reason = "Conditional events need "
+	case *record.AdHocSubProcessInstruction:
+		reason = "Ad-hoc sub-processes need "
 	case *record.UserTask:
-		reason := fmt.Sprintf(noUserTask, strings.ToLower(command.IntentName()), command.Key)
-		step.RejectUnrecorded(s, requestID, *command, record.NotFound, reason+". User tasks need "+raiseFormat)
+		kind, reason = record.NotFound, fmt.Sprintf(noUserTask, strings.ToLower(command.IntentName()), command.Key)+". User tasks need "
 	case *record.Job:
 		if v.Result != nil { // there are no listeners, and the job of an element ignores a result
 			plain := *v
@@ -32,5 +38,6 @@ func RejectInFormat1(s *step.Step, requestID uint64, command *record.Record) boo
 	default:
 		return false
 	}
+	step.RejectUnrecorded(s, requestID, *command, kind, reason+raiseFormat)
 	return true
 }
