@@ -32,6 +32,7 @@ const (
 	SignalValue                        ValueType = 31
 	CommandDistributionValue           ValueType = 33
 	FormValue                          ValueType = 36
+	UserTaskValue                      ValueType = 37
 	CompensationSubscriptionValue      ValueType = 39
 	AdHocSubProcessInstructionValue    ValueType = 53
 	ConditionalSubscriptionValue       ValueType = 63
@@ -96,6 +97,7 @@ var valueKinds = [...]valueKind{
 	{SignalValue, "SIGNAL", signalIntents, func() Value { return &Signal{} }},
 	{CommandDistributionValue, "COMMAND_DISTRIBUTION", commandDistributionIntents, func() Value { return &CommandDistribution{} }},
 	{FormValue, "FORM", formIntents, func() Value { return &Form{} }},
+	{UserTaskValue, "USER_TASK", userTaskIntents, func() Value { return &UserTask{} }},
 	{CompensationSubscriptionValue, "COMPENSATION_SUBSCRIPTION", compensationSubscriptionIntents, func() Value { return &CompensationSubscription{} }},
 	{AdHocSubProcessInstructionValue, "AD_HOC_SUB_PROCESS_INSTRUCTION", adHocSubProcessInstructionIntents, func() Value { return &AdHocSubProcessInstruction{} }},
 	{ConditionalSubscriptionValue, "CONDITIONAL_SUBSCRIPTION", conditionalSubscriptionIntents, func() Value { return &ConditionalSubscription{} }},

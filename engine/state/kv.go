@@ -85,6 +85,7 @@ const (
 	tableCompensationInstance
 	tableConditional
 	tableConditionalStart
+	tableUserTask
 	tableCount
 )
 
