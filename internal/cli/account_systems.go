@@ -1,10 +1,15 @@
 package cli
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"golang.org/x/oauth2/clientcredentials"
@@ -14,6 +19,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/blnk"
 	"github.com/payhub/payhub/adapters/ams/fineract"
 	"github.com/payhub/payhub/adapters/ams/guard"
+	amshttp "github.com/payhub/payhub/adapters/ams/http"
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -25,6 +31,8 @@ import (
 type ledgers struct {
 	books  map[string]*ledger.Ledger
 	faults *sim.Faults
+	// systems are the account systems of all tenants, once they are open.
+	systems jobs.Systems
 }
 
 // openLedgers opens the ledger of each tenant whose account system is one. In dev each begins with its accounts, and faults
@@ -60,11 +68,14 @@ func (n *node) openLedgers(ctx context.Context) (*ledgers, error) {
 	return l, nil
 }
 
-// accountSystems are the account systems of all tenants, in dev with the simulator's faults in front of each.
+// accountSystems returns the account systems of all tenants, in dev with the simulator's faults in front of each. Each is opened once.
 func (n *node) accountSystems(client *sdk.Client, l *ledgers) (jobs.Systems, error) {
+	if l.systems != nil {
+		return l.systems, nil
+	}
 	systems := map[string]ams.System{}
 	for _, t := range n.Hub.Tenants {
-		system, err := accountSystem(t, client, l)
+		system, err := n.accountSystem(t, client, l)
 		if err != nil {
 			return nil, failed("start", "hub.tenants: "+t.ID+": accountSystem: "+err.Error(), "")
 		}
@@ -73,28 +84,103 @@ func (n *node) accountSystems(client *sdk.Client, l *ledgers) (jobs.Systems, err
 		}
 		systems[t.ID] = system
 	}
-	return func(tenant string) (ams.System, bool) {
+	l.systems = func(tenant string) (ams.System, bool) {
 		system, ok := systems[tenant]
 		return system, ok
-	}, nil
+	}
+	return l.systems, nil
 }
 
-// accountSystem is the one of a tenant.
-func accountSystem(t config.Tenant, client *sdk.Client, l *ledgers) (ams.System, error) {
-	a, notes := t.AccountSystem, guard.EngineNotes(client, t.ID)
-	switch a.Kind {
-	case "fineract":
-		zone, err := time.LoadLocation(a.TimeZone)
-		if err != nil {
-			return nil, fmt.Errorf("timeZone: %w (name one such as Africa/Nairobi)", err)
-		}
-		o := fineract.Options{URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, Zone: zone, Notes: notes, HTTP: limitedClient(t.ID, a.Limits)}
-		if a.OAuth.TokenURL != "" {
-			o.OAuth = &clientcredentials.Config{TokenURL: a.OAuth.TokenURL, ClientID: a.OAuth.ClientID, ClientSecret: a.OAuth.ClientSecret}
-		}
-		return fineract.New(o)
-	case "blnk":
-		return blnk.New(blnk.Options{URL: a.URL, Key: a.Password, Notes: notes, HTTP: limitedClient(t.ID, a.Limits)})
+// accountSystem opens the account system of a tenant.
+func (n *node) accountSystem(t config.Tenant, client *sdk.Client, l *ledgers) (ams.System, error) {
+	settings, err := n.resolved(n.AccountSystemSettings(t.ID))
+	if err != nil {
+		return nil, err
 	}
-	return l.books[t.ID], nil
+	open := accountSystemKinds[cmp.Or(t.AccountSystem.Kind, "ledger")] // checked with the configuration
+	return open(tenantSetup{node: n, id: t.ID, notes: guard.EngineNotes(client, t.ID), books: l.books[t.ID]}, settings)
+}
+
+// tenantSetup is what a kind of account system is given beside its settings.
+type tenantSetup struct {
+	node  *node
+	id    string
+	notes guard.Notes
+	books *ledger.Ledger
+}
+
+type accountSystemKind func(tenantSetup, map[string]any) (ams.System, error)
+
+// accountSystemKinds are the values of accountSystem.kind.
+var accountSystemKinds = registry[accountSystemKind]{
+	"ledger":   systemOf(func(t tenantSetup, _ config.AccountSystem) (ams.System, error) { return t.books, nil }),
+	"fineract": systemOf(openFineract),
+	"blnk":     systemOf(openBlnk),
+	"http":     systemOf(openHTTPAdapter),
+}
+
+// systemOf makes a kind from a function with typed settings.
+func systemOf[C any](open func(tenantSetup, C) (ams.System, error)) accountSystemKind {
+	return func(t tenantSetup, settings map[string]any) (ams.System, error) {
+		return withSettings(settings, func(c C) (ams.System, error) { return open(t, c) })
+	}
+}
+
+func openFineract(t tenantSetup, a config.AccountSystem) (ams.System, error) {
+	zone, err := time.LoadLocation(a.TimeZone)
+	if err != nil {
+		return nil, fmt.Errorf("timeZone: %w (name one such as Africa/Nairobi)", err)
+	}
+	return fineract.New(fineract.Options{
+		URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, OAuth: clientCredentials(a), Zone: zone, Notes: t.notes, HTTP: limitedClient(t.id, a.Limits),
+	})
+}
+
+func openBlnk(t tenantSetup, a config.AccountSystem) (ams.System, error) {
+	return blnk.New(blnk.Options{URL: a.URL, Key: a.Password, Notes: t.notes, HTTP: limitedClient(t.id, a.Limits)})
+}
+
+func openHTTPAdapter(t tenantSetup, a config.AccountSystem) (ams.System, error) {
+	switch {
+	case a.User != "" || a.Password != "":
+		return nil, errors.New("the kind http has no user and password: use tls or oauth")
+	case a.OAuth != (config.OAuth{}) && (a.OAuth.TokenURL == "" || a.OAuth.ClientID == ""):
+		return nil, errors.New("oauth needs tokenUrl and clientId")
+	case a.TLS.On() && !strings.HasPrefix(a.URL, "https://"):
+		return nil, errors.New("tls is set, so url must begin with https://")
+	}
+	client, err := t.adapterClient(a.URL, a.TLS, a.Limits)
+	if err != nil {
+		return nil, err
+	}
+	o := amshttp.Options{URL: a.URL, Notes: t.notes, DebitHolds: a.Holds == "debit", HTTP: client, OAuth: clientCredentials(a)}
+	if o.OAuth != nil {
+		if o.TokenHTTP, err = t.adapterClient(a.OAuth.TokenURL, a.TLS, config.Limits{}); err != nil {
+			return nil, err
+		}
+	}
+	return amshttp.New(o)
+}
+
+// adapterClient returns a client for one address, whose connections close with the node.
+func (t tenantSetup) adapterClient(address string, files config.Certificates, limits config.Limits) (*http.Client, error) {
+	parsed, err := url.Parse(address)
+	if err != nil || parsed.Host == "" {
+		return nil, errors.New("url and oauth.tokenUrl must be addresses such as https://bank.example/payhub") // not quoted: it may hold a password
+	}
+	security, err := t.node.certificatesFor("account system of "+t.id, parsed.Hostname(), files)
+	if err != nil {
+		return nil, fmt.Errorf("tls: %w", err)
+	}
+	transport := pooledTransport(security)
+	t.node.onStop("connections to the account system of "+t.id, func(context.Context) error { transport.CloseIdleConnections(); return nil })
+	return limitedClientOn(transport, t.id, limits), nil
+}
+
+// clientCredentials returns nil without a token URL.
+func clientCredentials(a config.AccountSystem) *clientcredentials.Config {
+	if a.OAuth.TokenURL == "" {
+		return nil
+	}
+	return &clientcredentials.Config{TokenURL: a.OAuth.TokenURL, ClientID: a.OAuth.ClientID, ClientSecret: a.OAuth.ClientSecret, Scopes: a.Scopes}
 }

@@ -23,7 +23,7 @@ func (a *app) loadSources(c *cobra.Command, s config.Sources) (*config.Loaded, e
 		s.File = a.env("PAYHUB_CONFIG")
 	}
 	s.Environ, s.Flags = a.Environ, c.Flags()
-	s.Warn = a.warn
+	s.Warn, s.AccountSystems = a.warn, accountSystemKinds.names()
 	loaded, err := config.Load(s)
 	if err != nil {
 		return nil, usage("configuration", err.Error(), "payhub config show prints every key; docs/surface.md explains them")

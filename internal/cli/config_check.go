@@ -86,6 +86,8 @@ func (n *node) checkNode(ctx context.Context, note func(key string, err error)) 
 	if n.HasRole("connectors") {
 		_, err = n.restOptions(n.Connectors.HTTP)
 		note("connectors.http.certificates: ", err)
+		_, err = n.customHandlers()
+		note("", err)
 	}
 	if n.HasRole("hub") {
 		_, err = n.fourEyes()
@@ -103,7 +105,7 @@ func (n *node) checkTenants(ctx context.Context, note func(key string, err error
 	for _, t := range n.Hub.Tenants {
 		key := "hub.tenants: " + t.ID + ": "
 		if n.HasRole("connectors") {
-			_, err = accountSystem(t, nil, &ledgers{})
+			_, err = n.accountSystem(t, nil, &ledgers{})
 			note(key+"accountSystem: ", err)
 		}
 		if n.HasRole("hub") && t.Signature.SignKey != "" {

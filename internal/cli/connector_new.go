@@ -84,7 +84,7 @@ func (s *scaffold) complete() (err error) {
 	}
 	s.Version = "v0.0.0"
 	if strings.HasPrefix(version, "v") {
-		s.Version = version
+		s.Version = strings.TrimSuffix(version, "+dirty")
 	}
 	if s.Replace != "" {
 		if s.Replace, err = filepath.Abs(s.Replace); err != nil {

@@ -8,7 +8,7 @@ import (
 )
 
 func (a *app) devCommand() *cobra.Command {
-	var file, data, addressesFile string
+	var file, data, flowsDir, addressesFile string
 	var temporary bool
 	scheme := simMojaloop{command: "dev", prefix: "mojaloop-"}
 	c := &cobra.Command{
@@ -44,12 +44,13 @@ func (a *app) devCommand() *cobra.Command {
 				return err
 			}
 			n := newNode(loaded, newLog(a.Err, &loaded.Config))
-			n.dev, n.devScheme = true, &scheme
+			n.dev, n.devScheme, n.flowsDir = true, &scheme, flowsDir
 			return n.run(c.Context(), addressesFile, startParts)
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")
 	c.Flags().StringVar(&data, "data", "", "data folder (default ./payhub-data)")
+	c.Flags().StringVar(&flowsDir, "flows", "", "folder of models to deploy at start and on every save")
 	c.Flags().BoolVar(&temporary, "temporary", false, "keep the data in a folder that is deleted at the end")
 	c.Flags().StringVar(&addressesFile, "addresses-file", "", "file to write the bound addresses to, once everything is ready")
 	scheme.addFlags(c.Flags(), "127.0.0.1:0")

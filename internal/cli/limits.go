@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"crypto/tls"
 	"net/http"
 
 	"github.com/payhub/payhub/connectors/sdk/limit"
@@ -14,8 +15,20 @@ func limits(c config.Limits) limit.Limits {
 
 // limitedClient is for one system of one tenant. It follows no redirect: credentials and orders are for the address that is configured.
 func limitedClient(tenant string, c config.Limits) *http.Client {
+	return limitedClientOn(nil, tenant, c)
+}
+
+// limitedClientOn is limitedClient on a transport of its own.
+func limitedClientOn(base http.RoundTripper, tenant string, c config.Limits) *http.Client {
 	return &http.Client{
-		Transport:     limit.TenantTransport(tenant, limit.New(limit.Same(limits(c))), nil),
+		Transport:     limit.TenantTransport(tenant, limit.New(limit.Same(limits(c))), base),
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
+}
+
+// pooledTransport keeps enough idle connections for concurrent jobs; the default keeps two.
+func pooledTransport(security *tls.Config) *http.Transport {
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.TLSClientConfig, transport.MaxIdleConnsPerHost = security, 64
+	return transport
 }

@@ -43,7 +43,7 @@ func TestSystemsOfTenantsHaveTheirLimits(t *testing.T) {
 	}
 	n := newNode(loaded, slog.New(slog.DiscardHandler))
 	defer n.end(time.Minute)
-	accounts, err1 := n.accountSystems(nil, nil)
+	accounts, err1 := n.accountSystems(nil, &ledgers{})
 	providers, err2 := n.providers(t.Context(), nil)
 	businesses, err3 := n.mpesaBusinesses(nil)
 	if err := errors.Join(err1, err2, err3); err != nil {

@@ -10,12 +10,8 @@ import (
 	"syscall"
 )
 
-// version is the version of the running binary.
-var version = "unknown"
-
 // Main runs the command line of the process and exits.
-func Main(buildVersion string) {
-	version = buildVersion
+func Main() {
 	tuneCollector()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once

@@ -77,6 +77,8 @@ type simulating struct {
 	devScheme *simMojaloop
 	// simulatedScheme serves that scheme; nil when no tenant takes part in it.
 	simulatedScheme http.Handler
+	// flowsDir is the folder of models that dev deploys and watches; empty is none.
+	flowsDir string
 }
 
 // served is the gateway of a node; nil without one.

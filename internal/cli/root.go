@@ -65,6 +65,7 @@ func (a *app) root() *cobra.Command {
 		Example: `  payhub dev                              # everything in one process, on loopback
   payhub transfer create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD
   payhub transfer list -o json`,
+		Version:       version,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          noArguments,
@@ -99,6 +100,7 @@ func (a *app) root() *cobra.Command {
 		a.operationsCommand(),
 	)
 	root.AddCommand(a.healthCommand(), a.manCommand())
+	root.AddCommand(a.amsCommand())
 	root.AddCommand(a.unavailableCommands()...)
 	return root
 }

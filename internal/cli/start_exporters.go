@@ -4,8 +4,6 @@ import (
 	"context"
 	"crypto/ed25519"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk/secret"
@@ -25,7 +23,7 @@ import (
 type sinkKind func(settings map[string]any) (func() audit.Sink, error)
 
 // sinkKinds are the kinds of exporters that there are, by the name in the configuration.
-var sinkKinds = map[string]sinkKind{
+var sinkKinds = registry[sinkKind]{
 	"elasticsearch": sinksOf(func(s elasticsearch.Settings) (func() audit.Sink, error) { return s.Sinks(gatewayVersion) }),
 	"file":          sinksOf(file.New),
 	"kafka":         sinksOf(kafka.Sinks),
@@ -33,13 +31,7 @@ var sinkKinds = map[string]sinkKind{
 
 // sinksOf makes a kind out of the function that makes its sinks from settings with koanf tags.
 func sinksOf[S any](sinks func(S) (func() audit.Sink, error)) sinkKind {
-	return func(settings map[string]any) (func() audit.Sink, error) {
-		var typed S
-		if err := config.Object(settings, &typed); err != nil {
-			return nil, err
-		}
-		return sinks(typed)
-	}
+	return func(settings map[string]any) (func() audit.Sink, error) { return withSettings(settings, sinks) }
 }
 
 // exporterEntry is what all entries of exporters have in common; the rest is the kind's.
@@ -93,7 +85,7 @@ func (n *node) readExporter(ctx context.Context, settings map[string]any) (one o
 	}
 	kind, ok := sinkKinds[entry.Kind]
 	if !ok {
-		return one, fmt.Errorf("this version has no exporter of the kind %q (it has: %s)", entry.Kind, strings.Join(slices.Sorted(maps.Keys(sinkKinds)), ", "))
+		return one, fmt.Errorf("this version has no exporter of the kind %q (it has: %s)", entry.Kind, strings.Join(sinkKinds.names(), ", "))
 	}
 	if one.id = entry.ID; one.id == "" {
 		one.id = entry.Kind

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 
 	"github.com/payhub/payhub/connectors/http"
@@ -25,7 +26,8 @@ func (n *node) generalHandlers() ([]sdk.Handler, error) {
 		number, _ := strconv.Atoi(port)
 		o.Mail = notify.Mail{Host: host, Port: number, From: c.Mail.From, User: c.Mail.User, Password: c.Mail.Password, Plain: host == "127.0.0.1" || host == "localhost"}
 	}
-	return append(http.Handlers(rest), notify.Handlers(o)...), nil
+	custom, err := n.customHandlers()
+	return slices.Concat(http.Handlers(rest), notify.Handlers(o), custom), err
 }
 
 // restOptions say how models call hosts.

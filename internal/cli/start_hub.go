@@ -3,14 +3,13 @@ package cli
 import (
 	"context"
 	"net/http"
-	"path/filepath"
+	"os"
 	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/amssim"
 	"github.com/payhub/payhub/connectors/phee/gsma"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/console"
 	"github.com/payhub/payhub/hub/inbox"
@@ -51,10 +50,10 @@ func (n *node) startHub(ctx context.Context, client *sdk.Client, store *ops.Stor
 	mux := http.NewServeMux()
 	var payments *api.API
 	var box *inbox.Inbox
+	if err := n.deployFlows(ctx, client); err != nil {
+		return err
+	}
 	if len(n.Hub.Tenants) > 0 {
-		if err := n.deployFlows(ctx, client); err != nil {
-			return err
-		}
 		tenants, err := n.tenants()
 		if err != nil {
 			return failed("start", "hub.tenants: "+err.Error(), "")
@@ -110,20 +109,27 @@ func (n *node) startHub(ctx context.Context, client *sdk.Client, store *ops.Stor
 	return nil
 }
 
-// deployFlows deploys the ready flows. An engine that takes no new work, because the disk is full or too few nodes of
+// deployFlows deploys the startupFlows. An engine that takes no new work, because the disk is full or too few nodes of
 // its cluster are up, is asked again until it does: whoever starts then can at least see what was paid, and needs no
 // other start later.
 func (n *node) deployFlows(ctx context.Context, client *sdk.Client) error {
-	var resources []sdk.Resource
-	for _, f := range flows.Catalogue() {
-		resources = append(resources, sdk.Resource{Name: filepath.Base(f.File), Content: f.BPMN()})
+	if n.flowsDir != "" {
+		seen, err := readModels(os.DirFS(n.flowsDir))
+		if err != nil {
+			return usage("dev", "--flows "+n.flowsDir+": "+innermost(err).Error(), "name a folder; payhub flow export writes one")
+		}
+		defer n.watchFlows(ctx, client, seen)
 	}
-	_, err := client.Deploy(ctx, resources...)
+	resources, err := n.startupFlows()
+	if err != nil || len(resources) == 0 {
+		return err
+	}
+	_, err = client.Deploy(ctx, resources...)
 	switch {
 	case err == nil:
 		return nil
-	case !slices.Contains([]codes.Code{codes.ResourceExhausted, codes.Unavailable, codes.DeadlineExceeded, codes.Aborted}, status.Code(err)):
-		return failed("start", "the ready flows cannot be deployed: "+err.Error(), "")
+	case !temporary(err):
+		return failed("start", "the flows cannot be deployed: "+err.Error(), "")
 	}
 	n.log.Warn("the ready flows are not deployed; this is tried again every second", "cause", err)
 	trying, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -147,6 +153,11 @@ func (n *node) deployFlows(ctx context.Context, client *sdk.Client) error {
 		return nil
 	})
 	return nil
+}
+
+// temporary reports whether a call to the engine may succeed if it is repeated.
+func temporary(err error) bool {
+	return slices.Contains([]codes.Code{codes.ResourceExhausted, codes.Unavailable, codes.DeadlineExceeded, codes.Aborted}, status.Code(err))
 }
 
 // notServed answers paths that this version does not have.

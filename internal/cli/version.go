@@ -5,11 +5,34 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/internal/libcrypto"
 )
+
+// linkedVersion overrides the build information: -ldflags '-X github.com/payhub/payhub/internal/cli.linkedVersion=v1.2.3'.
+var linkedVersion string
+
+// version is the version of payhub in the running binary.
+var version = cmp.Or(linkedVersion, builtVersion(debug.ReadBuildInfo()))
+
+// builtVersion returns the version of the payhub module, which is a dependency in a custom binary.
+func builtVersion(info *debug.BuildInfo, ok bool) string {
+	if !ok {
+		return "devel"
+	}
+	for _, m := range append([]*debug.Module{&info.Main}, info.Deps...) {
+		if m.Path == "github.com/payhub/payhub" {
+			if v := cmp.Or(m.Replace, m).Version; strings.HasPrefix(v, "v") {
+				return v
+			}
+		}
+	}
+	return "devel"
+}
 
 func (a *app) versionCommand() *cobra.Command {
 	return &cobra.Command{

@@ -172,6 +172,8 @@ type Connectors struct {
 	HTTP    REST    `koanf:"http"`
 	Mail    Mail    `koanf:"mail"`
 	Webhook Webhook `koanf:"webhook"`
+	// Custom configures the connectors of a custom binary.
+	Custom []map[string]any `koanf:"custom"`
 }
 
 // REST says which hosts models may call, and how.

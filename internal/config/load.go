@@ -44,6 +44,8 @@ type Sources struct {
 	Defaults map[string]any
 	// Simulators says that the command simulates a Mojaloop scheme for tenants that name none, as `payhub dev` does.
 	Simulators bool
+	// AccountSystems are the kinds of account system that a custom binary adds.
+	AccountSystems []string
 	// Warn is told what works but should be changed; nil means nobody is told.
 	Warn func(text string)
 }
@@ -54,12 +56,14 @@ type Loaded struct {
 	values     map[string]any
 	origin     map[string]string
 	simulators bool
+	// accountSystems are Sources.AccountSystems.
+	accountSystems []string
 }
 
 // Load reads every source, refuses keys that do not exist and values that cannot be, and gives
 // the configuration in force. The error lists everything that is wrong, one line each.
 func Load(sources Sources) (*Loaded, error) {
-	loaded := &Loaded{values: map[string]any{}, origin: map[string]string{}, simulators: sources.Simulators}
+	loaded := &Loaded{values: map[string]any{}, origin: map[string]string{}, simulators: sources.Simulators, accountSystems: sources.AccountSystems}
 	var wrong []error
 	for _, read := range []func(Sources) (layer, []error){defaults, file, zeebeEnvironment, environment, flags} {
 		found, errs := read(sources)
@@ -92,7 +96,7 @@ func (l *Loaded) decode() error {
 	return k.UnmarshalWithConf("", &l.Config, koanf.UnmarshalConf{Tag: "koanf", DecoderConfig: &mapstructure.DecoderConfig{
 		Result: &l.Config, TagName: "koanf", ErrorUnused: true,
 		// For values inside of lists, such as those of a tenant.
-		DecodeHook: mapstructure.ComposeDecodeHookFunc(mapstructure.StringToTimeDurationHookFunc(), scalarValue),
+		DecodeHook: mapstructure.ComposeDecodeHookFunc(mapstructure.StringToTimeDurationHookFunc(), scalarValue, l.customAccountSystem),
 	}})
 }
 

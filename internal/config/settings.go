@@ -87,6 +87,7 @@ var settings = []Setting{
 	{"connectors.http.limits.perSecond", "calls and webhooks a second of one institution to one host; 0 is no limit", number, 0},
 	{"connectors.http.limits.concurrent", "calls and webhooks of one institution to one host at the same time; 0 is no limit", number, 0},
 	{"connectors.http.limits.failures", "failures in a row after which nothing is sent to a host for an institution for 10 s; 0 is never", number, 0},
+	{"connectors.custom", "settings of the connectors that a custom binary registers: a list of {kind: …}", objects, []any{}},
 	{"connectors.mail.server", "mail server of the notify connector, host:port; empty sends no e-mail", text, ""},
 	{"connectors.mail.from", "sender of its e-mails", text, ""},
 	{"connectors.mail.user", "its user at the mail server", text, ""},

@@ -80,7 +80,8 @@ type Times struct {
 
 // AccountSystem says which account system a tenant has, and how to reach it.
 type AccountSystem struct {
-	// Kind is ledger (the default: payhub's own books), fineract or blnk.
+	// Kind is ledger (the default: payhub's own books), fineract, blnk, http (an adapter of the REST contract), or a kind that a custom
+	// binary registers, which defines its own keys.
 	Kind string `koanf:"kind"`
 	// URL is where it is: http://…, https://…, for a ledger postgres://… or empty for a file in engine.data.
 	URL string `koanf:"url"`
@@ -93,7 +94,13 @@ type AccountSystem struct {
 	Password string `koanf:"password"`
 	// OAuth is used in place of them.
 	OAuth OAuth `koanf:"oauth"`
-	// Limits are those of each node's requests to a Fineract or Blnk: so many a second, so many at the same time, and none for 10 s after so many
+	// Scopes are requested with the OAuth token, for the kind http.
+	Scopes []string `koanf:"scopes"`
+	// TLS is the client certificate for the kind http, and the CA of the adapter and its token endpoint.
+	TLS Certificates `koanf:"tls"`
+	// Holds is for the kind http: native (the default), or debit for a core without holds, where a hold is a debit and a release credits it back.
+	Holds string `koanf:"holds"`
+	// Limits are those of each node's requests to the account system: so many a second, so many at the same time, and none for 10 s after so many
 	// failures in a row. 0 is no limit.
 	Limits Limits `koanf:"limits"`
 }
@@ -214,7 +221,8 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("scheme", t.Scheme, "local", "mojaloop")
 		choice("latePolicy", t.LatePolicy, "book", "reverse", "operator")
 		choice("duplicateBatches", t.DuplicateBatches, "report", "hold")
-		choice("accountSystem.kind", t.AccountSystem.Kind, "ledger", "fineract", "blnk")
+		choice("accountSystem.kind", t.AccountSystem.Kind, slices.Concat(builtInAccountSystems, l.accountSystems)...)
+		choice("accountSystem.holds", t.AccountSystem.Holds, "native", "debit")
 		choice("mojaloop.version", t.Mojaloop.Version, "1.0", "1.1", "2.0")
 		choice("mojaloop.flows", t.Mojaloop.Flows, "payhub", "phee")
 		choice("mojaloop.ilp", t.Mojaloop.ILP, "v1", "v4")
@@ -243,7 +251,10 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 				refuse("hub.tenants", "has a tenant %q with a negative number in %s.limits: 0 is no limit", t.ID, []string{"accountSystem", "gsma", "mpesa"}[i])
 			}
 		}
-		if kind := t.AccountSystem.Kind; (kind == "fineract" || kind == "blnk") && t.AccountSystem.URL == "" {
+		if a := t.AccountSystem; a.Kind != "http" && (a.TLS.On() || a.Holds != "" || len(a.Scopes) > 0) {
+			refuse("hub.tenants", "has a tenant %q with accountSystem.tls, holds or scopes, which only the kind http reads", t.ID)
+		}
+		if kind := t.AccountSystem.Kind; kind != "ledger" && slices.Contains(builtInAccountSystems, kind) && t.AccountSystem.URL == "" {
 			refuse("hub.tenants", "has a tenant %q whose accountSystem is %s without a url: name its address", t.ID, kind)
 		}
 	}

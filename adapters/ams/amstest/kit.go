@@ -169,6 +169,9 @@ func (c *Case) possible(err error, what string) {
 func (c *Case) balance(account ams.Account, ledger, held int64) {
 	c.Helper()
 	got := done(c, c.sys().Balance(c.ctx, account))
+	if got.Held.Minor == 0 && !c.sys().Capabilities().NativeHold { // the held amount has been debited
+		ledger, held = ledger-held, 0
+	}
 	if got.Ledger.Minor != ledger || got.Held.Minor != held || got.Available.Minor != ledger-held {
 		c.Fatalf("account %s has ledger %s, held %s, available %s; expected %d, %d, %d minor units",
 			account, got.Ledger, got.Held, got.Available, ledger, held, ledger-held)

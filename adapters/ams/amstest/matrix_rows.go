@@ -136,6 +136,8 @@ func playRestart(p *payment) {
 func playForgotten(p *payment) {
 	lister, able := p.subject.System().(ams.HoldLister)
 	p.needs(able, "HoldLister")
+	probe, _ := lister.HeldBefore(p.ctx, time.Unix(0, 0), 1).Rejection()
+	p.needs(probe.Code != ams.CodeUnsupported, "HoldLister")
 	p.alice, p.bob = 1000, 500
 	placed := done(p.Case, p.resolve(holdOf("t"), p.holds("t", "alice", 200)))
 	p.must(p.resolve(holdOf("booked"), p.holds("booked", "alice", 100)))

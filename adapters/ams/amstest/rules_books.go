@@ -35,6 +35,9 @@ func ruleStatement(c *Case) {
 				c.Fatalf("line %+v comes after line %d", line, after)
 			}
 			after = line.Sequence
+			if !c.sys().Capabilities().NativeHold && (line.Reference == holdOf("u") || line.Reference == releaseOf("u")) {
+				continue // the debit that stood in for the hold, and its refund
+			}
 			got = append(got, movement{line.Reference, line.Amount.Minor, line.Balance.Minor})
 		}
 		more = page.More && len(page.Lines) > 0

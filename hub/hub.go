@@ -1,0 +1,78 @@
+// Package hub builds a payhub binary with your own account systems, connectors, exporters and flows:
+//
+//	func main() {
+//		hub.Main(
+//			hub.WithAccountSystem("acme", acme.Open),
+//			hub.WithConnector("screening", screening.Handlers),
+//			hub.WithFlows(models),
+//		)
+//	}
+//
+// The binary has every command, setting and built-in part of payhub.
+//
+// # Settings
+//
+// Each part declares its settings as a struct C whose fields have koanf tags. payhub decodes the part's entry in the configuration
+// into it, without the key kind. An unknown key is an error, a time.Duration is written as 5s, and {{secrets.NAME}} in a string is
+// replaced with the secret.
+//
+// A part's constructor validates its settings and must not connect to anything: `payhub config show` calls it too, and a system
+// that is down must not keep the hub from starting. Main panics if a kind is empty or registered twice.
+package hub
+
+import (
+	"io/fs"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/internal/cli"
+)
+
+// Option adds a part to the binary.
+type Option struct{ register func() }
+
+// Main runs the payhub command line with the options' parts and exits the process.
+func Main(options ...Option) {
+	for _, o := range options {
+		if o.register != nil {
+			o.register()
+		}
+	}
+	cli.Main()
+}
+
+// Tenant is the institution that an account system is opened for.
+type Tenant struct {
+	// ID is the tenant's id in the configuration.
+	ID string
+	// Notes are the tenant's durable write-once registers, for guard.New. The constructor must not read or write them.
+	Notes guard.Notes
+}
+
+// WithAccountSystem adds a value of a tenant's accountSystem.kind. Each node that serves jobs calls open once per such tenant.
+// A system that implements io.Closer is closed when the node stops.
+func WithAccountSystem[C any](kind string, open func(Tenant, C) (ams.System, error)) Option {
+	return Option{func() {
+		cli.RegisterAccountSystem(kind, func(id string, notes guard.Notes, settings C) (ams.System, error) {
+			return open(Tenant{ID: id, Notes: notes}, settings)
+		})
+	}}
+}
+
+// WithConnector adds job handlers, which nodes with the role connectors serve. Their settings are the entry of connectors.custom
+// with this kind; without an entry they are the zero value.
+func WithConnector[C any](kind string, handlers func(C) ([]sdk.Handler, error)) Option {
+	return Option{func() { cli.RegisterConnector(kind, handlers) }}
+}
+
+// WithExporter adds a kind of entry in exporters. The function that sinks returns is called each time the node starts to lead a
+// partition. The keys id, filter, mask and required belong to payhub.
+func WithExporter[C any](kind string, sinks func(C) (func() audit.Sink, error)) Option {
+	return Option{func() { cli.RegisterExporter(kind, sinks) }}
+}
+
+// WithFlows adds the BPMN, DMN, form and YAML workflow files in files. Nodes with the role hub deploy them at start. A process with the
+// id of a ready flow replaces that flow.
+func WithFlows(files fs.FS) Option { return Option{func() { cli.RegisterFlows(files) }} }

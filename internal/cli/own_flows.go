@@ -1,0 +1,110 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/flows"
+)
+
+// readModels returns the model files of a tree. Hidden files and folders are left out: editors keep their locks and backups there.
+func readModels(files fs.FS) (models []sdk.Resource, err error) {
+	err = fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
+		hidden := name != "." && strings.HasPrefix(path.Base(name), ".")
+		if err == nil && hidden && entry.IsDir() {
+			return fs.SkipDir
+		}
+		if err != nil || hidden || entry.IsDir() || !isModel(name) {
+			return err
+		}
+		content, err := fs.ReadFile(files, name)
+		models = append(models, sdk.Resource{Name: path.Base(name), Content: content})
+		return err
+	})
+	return models, err
+}
+
+// startupFlows returns what a hub deploys: the ready flows if it has tenants, then those of a custom binary, then those of
+// `dev --flows`. A later source replaces the files of an earlier one that define the same process. Deploying both would make the
+// replaced flow the latest version for a moment at each start.
+func (n *node) startupFlows() (all []sdk.Resource, err error) {
+	if len(n.Hub.Tenants) > 0 {
+		for _, f := range flows.Catalogue() {
+			all = append(all, sdk.Resource{Name: path.Base(f.File), Content: f.BPMN()})
+		}
+	}
+	sources := slices.Clone(registeredFlows)
+	if n.flowsDir != "" {
+		sources = append(sources, os.DirFS(n.flowsDir))
+	}
+	for _, source := range sources {
+		models, err := readModels(source)
+		if err != nil {
+			return nil, fmt.Errorf("read the flows: %w", err)
+		}
+		replaced := processIDs(models...)
+		all = append(slices.DeleteFunc(all, func(r sdk.Resource) bool {
+			return slices.ContainsFunc(processIDs(r), func(id string) bool { return slices.Contains(replaced, id) })
+		}), models...)
+	}
+	return all, nil
+}
+
+// processIDs returns the processes that files define. The deployment reports an invalid file.
+func processIDs(files ...sdk.Resource) (ids []string) {
+	for _, f := range files {
+		if model, err := bpmn.Read(f.Name, f.Content); err == nil {
+			for _, p := range model.Processes {
+				ids = append(ids, p.ID)
+			}
+		}
+	}
+	return ids
+}
+
+// flowsPoll is how often `dev --flows` reads its folder. Polling also works with editors that save by renaming, and on mounted volumes.
+const flowsPoll = 300 * time.Millisecond
+
+// watchFlows redeploys whenever the models in the folder of `dev --flows` differ from seen. An invalid save is logged, and the last
+// deployed version stays in use.
+func (n *node) watchFlows(ctx context.Context, client *sdk.Client, seen []sdk.Resource) {
+	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
+	ended := make(chan struct{})
+	n.onStop("watch of "+n.flowsDir, func(context.Context) error { stop(); <-ended; return nil })
+	go func() {
+		defer close(ended)
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(flowsPoll):
+			}
+			models, err := readModels(os.DirFS(n.flowsDir))
+			if err != nil || reflect.DeepEqual(models, seen) { // a file may be missing in the middle of a save
+				continue
+			}
+			all, err := n.startupFlows()
+			if err == nil {
+				_, err = client.Deploy(ctx, all...)
+			}
+			switch {
+			case err == nil:
+				n.log.Info("flows redeployed", "dir", n.flowsDir, "processes", processIDs(models...))
+			case temporary(err):
+				continue
+			case ctx.Err() == nil:
+				n.log.Error("flows not redeployed; the previous versions stay in use", "dir", n.flowsDir, "cause", err)
+			}
+			seen = models
+		}
+	}()
+}

@@ -1,0 +1,103 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"slices"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/internal/config"
+)
+
+// registry holds the kinds of one part by their name in the configuration. It is written only before a command runs.
+type registry[K any] map[string]K
+
+// add panics on a name that is empty or taken, which is a bug in the custom binary.
+func (r registry[K]) add(part, name string, kind K) {
+	if _, taken := r[name]; taken || name == "" {
+		panic(fmt.Sprintf("payhub: the %s kind %q is empty or already registered", part, name))
+	}
+	r[name] = kind
+}
+
+func (r registry[K]) names() []string { return slices.Sorted(maps.Keys(r)) }
+
+// connectorKinds are the connectors of a custom binary.
+var connectorKinds = registry[func(settings map[string]any) ([]sdk.Handler, error)]{}
+
+// registeredFlows are the models of a custom binary.
+var registeredFlows []fs.FS
+
+// RegisterAccountSystem adds a value of accountSystem.kind.
+func RegisterAccountSystem[C any](kind string, open func(tenant string, notes guard.Notes, settings C) (ams.System, error)) {
+	accountSystemKinds.add("account system", kind, systemOf(func(t tenantSetup, settings C) (ams.System, error) {
+		system, err := open(t.id, t.notes, settings)
+		if closer, ok := system.(io.Closer); ok && err == nil {
+			t.node.onStop("account system of "+t.id, func(context.Context) error { return closer.Close() })
+		}
+		return system, err
+	}))
+}
+
+// RegisterExporter adds a kind of entry in exporters.
+func RegisterExporter[C any](kind string, sinks func(C) (func() audit.Sink, error)) {
+	sinkKinds.add("exporter", kind, sinksOf(sinks))
+}
+
+// RegisterConnector adds job handlers, which an entry of connectors.custom configures.
+func RegisterConnector[C any](kind string, handlers func(C) ([]sdk.Handler, error)) {
+	connectorKinds.add("connector", kind, func(settings map[string]any) ([]sdk.Handler, error) { return withSettings(settings, handlers) })
+}
+
+// RegisterFlows adds models that are deployed at start.
+func RegisterFlows(files fs.FS) { registeredFlows = append(registeredFlows, files) }
+
+// withSettings decodes settings into the type that open takes.
+func withSettings[C, T any](settings map[string]any, open func(C) (T, error)) (part T, err error) {
+	var typed C
+	if err := config.Object(settings, &typed); err != nil {
+		return part, err
+	}
+	return open(typed)
+}
+
+// resolved returns a copy of settings with each {{secrets.NAME}} replaced.
+func (n *node) resolved(settings map[string]any) (map[string]any, error) {
+	copied, err := withSecrets(context.Background(), n.secrets(), settings)
+	if err != nil {
+		return nil, err
+	}
+	return copied.(map[string]any), nil
+}
+
+// customHandlers returns the handlers of all registered connectors. One without an entry in connectors.custom gets zero settings.
+func (n *node) customHandlers() (all []sdk.Handler, err error) {
+	entries := map[string]map[string]any{}
+	for i, entry := range n.Connectors.Custom {
+		kind, _ := entry["kind"].(string)
+		if connectorKinds[kind] == nil || entries[kind] != nil {
+			return nil, usage("configuration", fmt.Sprintf("connectors.custom: entry %d has the kind %q, which is unknown or repeated", i+1, kind),
+				fmt.Sprintf("this binary has %q", connectorKinds.names()))
+		}
+		entries[kind] = entry
+	}
+	for _, kind := range connectorKinds.names() {
+		var handlers []sdk.Handler
+		settings, err := n.resolved(entries[kind])
+		if err == nil {
+			delete(settings, "kind")
+			handlers, err = connectorKinds[kind](settings)
+		}
+		if err != nil {
+			return nil, usage("configuration", "connectors.custom: "+kind+": "+err.Error(), "")
+		}
+		all = append(all, handlers...)
+	}
+	return all, nil
+}
