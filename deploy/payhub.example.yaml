@@ -141,6 +141,8 @@ connectors:
       concurrent: 0
       # failures in a row after which nothing is sent to a host for an institution for 10 s; 0 is never
       failures: 0
+  # settings of the connectors that a custom binary registers: a list of {kind: …}
+  custom: []
   mail:
     # mail server of the notify connector, host:port; empty sends no e-mail
     server: ""
@@ -163,7 +165,7 @@ operations:
   retention: 0s
   # who may see and mend payments over HTTP with gateway.security.mode mtls: common names of client certificates
   operators: []
-  # actions of operators that a second person has to agree to: refund, decide, move, settle, cancel, set-variables, resolve, retry
+  # actions of operators that a second person has to agree to: refund, decide, move, settle, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account; fund is included whenever the list is not empty
   fourEyes: []
   # time that the second person has; after it nothing is done
   approvalTime: 24h0m0s

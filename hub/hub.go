@@ -14,7 +14,7 @@
 //
 // Each part declares its settings as a struct C whose fields have koanf tags. payhub decodes the part's entry in the configuration
 // into it, without the key kind. An unknown key is an error, a time.Duration is written as 5s, and {{secrets.NAME}} in a string is
-// replaced with the secret.
+// replaced with the secret. `payhub config show` masks all of these values.
 //
 // A part's constructor validates its settings and must not connect to anything: `payhub config show` calls it too, and a system
 // that is down must not keep the hub from starting. Main panics if a kind is empty or registered twice.

@@ -122,6 +122,8 @@ func printAction(w io.Writer, r ops.Action) {
 // targetText names what an action was done to.
 func targetText(t contract.ActionTarget) string {
 	switch {
+	case t.Account != "":
+		return "account " + t.Account + " at " + t.Tenant
 	case t.Message != "":
 		return "message " + t.Message
 	case t.Incident != 0:

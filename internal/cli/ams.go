@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -51,6 +52,7 @@ func (a *app) amsNewCommand() *cobra.Command {
 
 func (a *app) amsTestCommand() *cobra.Command {
 	var holds, only string
+	var timeout time.Duration
 	c := &cobra.Command{
 		Use: "test URL", Short: "run the conformance kit against an adapter", Args: arguments(1, 1, "the URL of one adapter"),
 		Long: "Opens accounts through the adapter's /sandbox routes, moves money on them and injects network faults. Run it against a test system only.\n" +
@@ -74,10 +76,11 @@ func (a *app) amsTestCommand() *cobra.Command {
 					return err
 				}
 			}
-			return a.testAdapter(c, amskit.Target{URL: args[0], Transport: transport, Token: a.env("AMS_TOKEN"), DebitHolds: holds == "debit"}, checks)
+			return a.testAdapter(c, amskit.Target{URL: args[0], Transport: transport, Token: a.env("AMS_TOKEN"), DebitHolds: holds == "debit", Timeout: timeout}, checks)
 		},
 	}
 	c.Flags().StringVar(&holds, "holds", "native", "native, or debit for a core without holds, as in accountSystem.holds")
+	c.Flags().DurationVar(&timeout, "timeout", 8*time.Second, "timeout of one request; a hub allows 8s")
 	c.Flags().StringVar(&only, "run", "", "run only the checks with this text in their name")
 	return c
 }

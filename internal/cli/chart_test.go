@@ -17,6 +17,7 @@ import (
 
 // manifest is what the tests read of a Kubernetes object.
 type manifest struct {
+	text string
 	Kind string
 	Data map[string]string
 	Spec struct {
@@ -39,6 +40,10 @@ type container struct {
 			} `yaml:"fieldRef"`
 		} `yaml:"valueFrom"`
 	}
+	VolumeMounts []struct {
+		Name string
+		Path string `yaml:"mountPath"`
+	} `yaml:"volumeMounts"`
 	StartupProbe   probe `yaml:"startupProbe"`
 	ReadinessProbe probe `yaml:"readinessProbe"`
 	LivenessProbe  probe `yaml:"livenessProbe"`
@@ -83,6 +88,7 @@ func renderChart(t *testing.T, values string) (all []manifest) {
 			if err := yaml.Unmarshal([]byte(part), &m); err != nil || m.Kind == "" {
 				t.Errorf("%s is no object of Kubernetes: %v\n%s", file, err, part)
 			}
+			m.text = part
 			all = append(all, m)
 		}
 	}

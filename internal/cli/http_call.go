@@ -2,12 +2,14 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
 	"strings"
+	"time"
 )
 
 // maxAnswer bounds what is read of an HTTP answer.
@@ -17,14 +19,18 @@ const maxAnswer = 64 << 20
 type httpCall struct {
 	method, path string
 	header       map[string]string
-	body         any
+	body         any           // sent as JSON; []byte as it is
+	timeout      time.Duration // zero is callTimeout
+	replayed     *bool         // if not nil, set to whether the response is that of an earlier request
 }
 
 // callHTTP sends the call and reads the JSON answer into it. An answer other than 2xx is a
 // failure with the text of its error document.
 func (a *app) callHTTP(ctx context.Context, what string, call httpCall, answer any) error {
 	var body io.Reader
-	if call.body != nil {
+	if raw, ok := call.body.([]byte); ok {
+		body = bytes.NewReader(raw)
+	} else if call.body != nil {
 		encoded, err := json.Marshal(call.body)
 		if err != nil {
 			return failed(what, err.Error(), "")
@@ -35,7 +41,7 @@ func (a *app) callHTTP(ctx context.Context, what string, call httpCall, answer a
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(call.timeout, callTimeout))
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, call.method, base+call.path, body)
 	if err != nil {
@@ -52,6 +58,9 @@ func (a *app) callHTTP(ctx context.Context, what string, call httpCall, answer a
 		return a.ofHTTP(what, err)
 	}
 	defer response.Body.Close()
+	if call.replayed != nil {
+		*call.replayed = response.Header.Get("X-Idempotency-Replayed") == "true"
+	}
 	content, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
 	if err != nil {
 		return a.ofHTTP(what, err)

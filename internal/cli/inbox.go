@@ -13,7 +13,7 @@ import (
 )
 
 func (a *app) inboxCommand() *cobra.Command {
-	return group("inbox", "messages from outside, and those that nobody wants", "  payhub inbox list --open true",
+	return group("inbox", "messages from outside, and those that nobody wants", "  payhub inbox list --open",
 		a.inboxListCommand(), a.inboxShowCommand(), a.inboxKeyCommand(),
 		a.inboxActionCommand(contract.InboxAttach, "give a message to somebody who waits", "  payhub inbox attach 3f9a… --target 6f2d0c1e-… --by grace --reason 'the switch confirms it'"),
 		a.inboxActionCommand(contract.InboxCompensate, "make the books say what a late success says", "  payhub inbox compensate 3f9a… --by grace --reason 'the payee has the money'"),

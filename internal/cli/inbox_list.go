@@ -9,12 +9,12 @@ import (
 
 func (a *app) inboxListCommand() *cobra.Command {
 	return listCommand(a, listOf[ops.Inbound]{
-		what: "inbox list", short: "list messages from outside, newest first", example: "  payhub inbox list --open true --age 10m",
+		what: "inbox list", short: "list messages from outside, newest first", example: "  payhub inbox list --open --age 10m",
 		path: "/api/v1/inbox",
 		filters: map[string]filter{
 			"outcome": {"outcome", "correlated, started, buffered, forwarded, duplicate, late or orphaned"},
 			"tenant":  {"tenant", "whose they are"},
-			"open":    {"open", "true: those that wait for a person; false: the others"},
+			"open":    {"open", "true: those that wait for an operator; --open=false lists the others"},
 			"age":     {"age", "received at least so long ago, such as 10m"},
 		},
 		heading: []string{"KEY", "OUTCOME", "OPEN", "TENANT", "CHANNEL", "FROM", "MESSAGE", "AMOUNT", "RECEIVED", "REASON"},

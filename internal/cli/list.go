@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/spf13/cobra"
@@ -14,13 +15,14 @@ import (
 // listOf describes a command that lists what the operations store holds.
 type listOf[T any] struct {
 	what, short, example string
-	path                 string
+	path                 string // {tenant} stands for the flag --tenant
 	// filters are the flags that are parameters of the request, by flag name.
 	filters map[string]filter
 	heading []string
 	row     func(*T) []string
 }
 
+// filter is a flag that becomes a parameter. One whose usage begins with "true: " is boolean and needs no value.
 type filter struct{ parameter, usage string }
 
 // listCommand makes the command: it reads GET path of the operations API.
@@ -39,8 +41,10 @@ func listCommand[T any](a *app, l listOf[T]) *cobra.Command {
 					query.Set(f.parameter, value)
 				}
 			}
+			tenant, _ := c.Flags().GetString("tenant")
+			path := strings.Replace(l.path, "{tenant}", url.PathEscape(tenant), 1)
 			var list ops.List[T]
-			if err := a.callHTTP(c.Context(), l.what, httpCall{method: http.MethodGet, path: l.path + "?" + query.Encode()}, &list); err != nil {
+			if err := a.callHTTP(c.Context(), l.what, httpCall{method: http.MethodGet, path: path + "?" + query.Encode()}, &list); err != nil {
 				return err
 			}
 			return a.print(list, func(w io.Writer) {
@@ -58,7 +62,11 @@ func listCommand[T any](a *app, l listOf[T]) *cobra.Command {
 	c.Flags().IntVar(&limit, "limit", 50, "most rows, up to 1000")
 	c.Flags().StringVar(&after, "after", "", "go on after a page: what it said under more (next in JSON)")
 	for flag, f := range l.filters {
-		c.Flags().String(flag, "", f.usage)
+		text, boolean := strings.CutPrefix(f.usage, "true: ")
+		c.Flags().String(flag, "", text)
+		if boolean {
+			c.Flags().Lookup(flag).NoOptDefVal = "true"
+		}
 	}
 	return a.watchable(c)
 }

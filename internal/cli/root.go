@@ -44,7 +44,8 @@ type app struct {
 func execute(ctx context.Context, args []string, t terminal) int {
 	a := &app{terminal: t}
 	root := a.root()
-	root.SetArgs(args)
+	root.SetArgs(joinBooleans(root, args))
+	showOwnFlags(root)
 	root.SetIn(t.In)
 	root.SetOut(t.Out)
 	root.SetErr(t.Err)
@@ -100,7 +101,7 @@ func (a *app) root() *cobra.Command {
 		a.operationsCommand(),
 	)
 	root.AddCommand(a.healthCommand(), a.manCommand())
-	root.AddCommand(a.amsCommand())
+	root.AddCommand(a.amsCommand(), a.accountCommand(), a.batchCommand(), a.flowCommand())
 	root.AddCommand(a.unavailableCommands()...)
 	return root
 }

@@ -17,14 +17,14 @@ import (
 
 // startOperationsAPI serves the operations API over the store, if there is one, and the job by which operators act. payments and box are nil
 // when the hub has no tenants. What it returns ends streams of events; the listener waits for them.
-func (n *node) startOperationsAPI(ctx context.Context, client *sdk.Client, store *ops.Store, payments *api.API, box *inbox.Inbox, mux *http.ServeMux) (end func(), err error) {
+func (n *node) startOperationsAPI(ctx context.Context, client *sdk.Client, store *ops.Store, payments *api.API, box *inbox.Inbox, l *ledgers, mux *http.ServeMux) (end func(), err error) {
 	kinds, err := n.fourEyes()
 	if err != nil {
 		return nil, err
 	}
 	options := []operations.Option{
 		operations.Logger(n.log), operations.FourEyes(n.Operations.ApprovalTime, kinds...), operations.Actions(operator{client}, nil),
-		operations.Authorize(n.gate()),
+		operations.Authorize(n.gate()), operations.Ledgers(l.books),
 	}
 	if n.HasRole("engine") || n.HasRole("gateway") {
 		options = append(options, operations.Engines(n.clusterFacts))
@@ -73,6 +73,9 @@ func (n *node) fourEyes() ([]contract.ActionKind, error) {
 			return nil, failed("start", fmt.Sprintf("operations.fourEyes: there is no action %q", name), fmt.Sprintf("use any of %v", contract.ActionKinds()))
 		}
 		kinds = append(kinds, contract.ActionKind(name))
+	}
+	if len(kinds) > 0 { // funding creates money, and a list written before it existed cannot name it
+		kinds = append(kinds, contract.ActionFund)
 	}
 	return kinds, nil
 }

@@ -49,21 +49,31 @@ func (a *app) transferShowCommand() *cobra.Command {
 	var tenant string
 	c := &cobra.Command{
 		Use: "show TRANSACTION-ID", Short: "print a payment's state, and its steps when the operations store has them", Args: arguments(1, 1, "one transaction id"),
-		Example: "  payhub transfer show 6f2d0c1e-… --tenant greenbank -o json",
+		Example: "  payhub transfer show 6f2d0c1e-… -o json",
 		RunE: func(c *cobra.Command, args []string) error {
 			shown := shownTransfer{Details: a.transferDetails(c.Context(), args[0])}
 			if d := shown.Details; d != nil && (d.Tenant == "" || d.Request) { // the payment API knows only what was sent to it as a transfer
 				shown.TransactionID, shown.TransferState = d.TransactionID, d.State
 				return a.print(shown, shown.text)
 			}
+			if shown.Details != nil && !c.Flags().Changed("tenant") {
+				tenant = shown.Details.Tenant
+			}
 			var err error
-			if shown.channelTransfer, err = a.transferState(c.Context(), "transfer show", tenant, args[0]); err != nil {
+			shown.channelTransfer, err = a.transferState(c.Context(), "transfer show", tenant, args[0])
+			if err != nil && shown.Details == nil && !c.Flags().Changed("tenant") && asFailure(err).code == exitFailed {
+				if shown.Details = a.awaitDetails(c.Context(), args[0]); shown.Details == nil {
+					return failed("transfer show", "the payment is not in the operations store, and as "+tenant+": "+asFailure(err).why, "name the payer's tenant with --tenant")
+				}
+				shown.channelTransfer, err = a.transferState(c.Context(), "transfer show", shown.Details.Tenant, args[0])
+			}
+			if err != nil {
 				return err
 			}
 			return a.print(shown, shown.text)
 		},
 	}
-	c.Flags().StringVar(&tenant, "tenant", "greenbank", "the payer's tenant")
+	c.Flags().StringVar(&tenant, "tenant", "greenbank", "the payer's tenant; needed only if the operations store does not have the payment")
 	return c
 }
 
@@ -83,6 +93,15 @@ func (a *app) transferDetails(ctx context.Context, id string) *ops.Transfer {
 		return nil
 	}
 	return &details
+}
+
+// awaitDetails gives the operations store, which lags behind the log, a second to learn of a new payment.
+func (a *app) awaitDetails(ctx context.Context, id string) (details *ops.Transfer) {
+	for try := 0; try < 10 && details == nil && ctx.Err() == nil; try++ {
+		time.Sleep(100 * time.Millisecond)
+		details = a.transferDetails(ctx, id)
+	}
+	return details
 }
 
 func (s shownTransfer) text(w io.Writer) {

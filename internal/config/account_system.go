@@ -32,3 +32,14 @@ func (l *Loaded) AccountSystemSettings(tenant string) map[string]any {
 	delete(settings, "kind")
 	return settings
 }
+
+// accountSystemKinds returns the built-in kinds, then those of a custom binary.
+func (l *Loaded) accountSystemKinds() []string {
+	kinds := slices.Clone(builtInAccountSystems)
+	for _, kind := range l.accountSystems {
+		if !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	return kinds
+}

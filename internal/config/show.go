@@ -3,6 +3,7 @@ package config
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -55,6 +56,9 @@ var secretName = regexp.MustCompile(`(?i)(passw|secret|token|credential|key)`)
 // notSecret are fields that only look so: public keys, and names of files and addresses.
 var notSecret = regexp.MustCompile(`^(publicKey|signKey|verifyKeys|tokenUrl)$`)
 
+// builtInKinds are the account systems and exporters whose secrets secretName finds.
+var builtInKinds = append([]string{"elasticsearch", "file", "kafka"}, builtInAccountSystems...)
+
 // masked copies a value with the secrets in it covered: fields with a secret's name and
 // passwords in addresses.
 func masked(v any) any {
@@ -71,8 +75,10 @@ func masked(v any) any {
 		return list
 	case map[string]any:
 		object := make(map[string]any, len(v))
+		kind, _ := v["kind"].(string)
+		custom := kind != "" && !slices.Contains(builtInKinds, kind) // any of its settings may be a secret
 		for name, item := range v {
-			if object[name] = masked(item); secretName.MatchString(name) && !notSecret.MatchString(name) {
+			if object[name] = masked(item); secretName.MatchString(name) && !notSecret.MatchString(name) || custom && name != "kind" && name != "id" {
 				object[name] = covered
 			}
 		}

@@ -221,7 +221,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("scheme", t.Scheme, "local", "mojaloop")
 		choice("latePolicy", t.LatePolicy, "book", "reverse", "operator")
 		choice("duplicateBatches", t.DuplicateBatches, "report", "hold")
-		choice("accountSystem.kind", t.AccountSystem.Kind, slices.Concat(builtInAccountSystems, l.accountSystems)...)
+		choice("accountSystem.kind", t.AccountSystem.Kind, l.accountSystemKinds()...)
 		choice("accountSystem.holds", t.AccountSystem.Holds, "native", "debit")
 		choice("mojaloop.version", t.Mojaloop.Version, "1.0", "1.1", "2.0")
 		choice("mojaloop.flows", t.Mojaloop.Flows, "payhub", "phee")

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"golang.org/x/oauth2/clientcredentials"
 
@@ -67,6 +68,7 @@ func TestReferenceServerPassesTheKit(t *testing.T) {
 }
 
 func system(t *testing.T, o amshttp.Options, handler direct) ams.System {
+	o.Timeout = time.Hour
 	o.URL, o.Notes, o.HTTP = "http://adapter.test", guard.NewMemory(), &http.Client{Transport: handler}
 	s, err := amshttp.New(o)
 	if err != nil {

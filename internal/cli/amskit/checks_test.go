@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/getkin/kin-openapi/openapi3"
 	"github.com/getkin/kin-openapi/openapi3filter"
@@ -23,7 +24,7 @@ import (
 func serve(t *testing.T, handler http.Handler) Target {
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
-	return Target{URL: server.URL, Transport: server.Client().Transport}
+	return Target{URL: server.URL, Transport: server.Client().Transport, Timeout: time.Hour}
 }
 
 // Every request and response of these checks is validated against openapi.yaml.

@@ -2,6 +2,7 @@
 package amskit
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -31,6 +32,8 @@ type Target struct {
 	Token string
 	// DebitHolds is for a core without holds.
 	DebitHolds bool
+	// Timeout bounds one request. Zero means 8 seconds, as in a hub.
+	Timeout time.Duration
 }
 
 // subject is one check's view of a target. Its accounts and references carry a random prefix, so runs never meet.
@@ -68,7 +71,7 @@ func (t Target) subject() (*subject, error) {
 // Restart recreates payhub's side. The adapter keeps running.
 func (s *subject) Restart() (err error) {
 	s.Renamed.System, err = amshttp.New(amshttp.Options{
-		URL: s.URL, Notes: s.notes, DebitHolds: s.DebitHolds, HTTP: &http.Client{Transport: s.network.Around(s.Transport, nil)},
+		URL: s.URL, Notes: s.notes, DebitHolds: s.DebitHolds, Timeout: s.Timeout, HTTP: &http.Client{Transport: s.network.Around(s.Transport, nil)},
 		Now: func() time.Time { return time.Now().Add(s.ahead) },
 	})
 	return err
@@ -128,7 +131,7 @@ type exchange struct {
 
 // call sends a request past the guard and the injected faults.
 func (s *subject) call(method, path string, body any) exchange {
-	client := &http.Client{Transport: s.Transport, Timeout: 10 * time.Second, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	client := &http.Client{Transport: s.Transport, Timeout: cmp.Or(s.Timeout, 8*time.Second), CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	reply, err := wire.Call(context.Background(), client, wire.Request{Method: method, URL: strings.TrimSuffix(s.URL, "/") + path, Body: body})
 	e := exchange{request: method + " " + path, status: reply.Status, body: reply.Body, err: err}
 	if body != nil {

@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/operations"
+)
+
+func (a *app) accountCommand() *cobra.Command {
+	return group("account", "manage the accounts of a tenant's built-in ledger", "  payhub account list --tenant greenbank",
+		a.accountListCommand(), a.accountOpenCommand(), a.accountFundCommand(),
+		a.accountAction("block", "make an account reject new payments", "", nil),
+		a.accountAction("unblock", "let a blocked account pay and be paid again", "", nil))
+}
+
+func (a *app) accountListCommand() *cobra.Command {
+	c := listCommand(a, listOf[operations.LedgerAccount]{
+		what: "account list", short: "list accounts with their balances", example: "  payhub account list --tenant greenbank",
+		path:    "/api/v1/ledgers/{tenant}/accounts",
+		heading: []string{"ACCOUNT", "HOLDER", "STATUS", "BALANCE", "HELD", "ALIASES"},
+		row: func(s *operations.LedgerAccount) []string {
+			var aliases []string
+			for _, alias := range s.Aliases {
+				aliases = append(aliases, alias.Type+":"+alias.Identifier)
+			}
+			return []string{s.Account, s.Holder, string(s.Status), s.Balance + " " + s.Currency, s.Held, strings.Join(aliases, " ")}
+		},
+	})
+	return required(c, "tenant", "the tenant that keeps the ledger")
+}
+
+// required adds a string flag that must be given.
+func required(c *cobra.Command, name, description string) *cobra.Command {
+	c.Flags().String(name, "", description+" (required)")
+	_ = c.MarkFlagRequired(name) // the flag exists
+	return c
+}
+
+func flagText(c *cobra.Command, name string) string { return c.Flags().Lookup(name).Value.String() }
+
+// accountAction makes a command that posts an operator's action on one account.
+func (a *app) accountAction(verb, short, example string, body func(c *cobra.Command, account string) (map[string]any, error)) *cobra.Command {
+	var o act
+	c := &cobra.Command{
+		Use: verb + " ACCOUNT", Short: short, Args: arguments(1, 1, "one account"),
+		Example: fmt.Sprintf("  payhub account %s ada-1 --tenant greenbank %s--reason 'ticket 4711'", verb, example),
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			var fields map[string]any
+			if body != nil {
+				if fields, err = body(c, args[0]); err != nil {
+					return err
+				}
+			}
+			path := "/api/v1/ledgers/" + url.PathEscape(flagText(c, "tenant")) + "/accounts"
+			if verb != "open" {
+				path += "/" + url.PathEscape(args[0]) + "/" + verb
+			}
+			return a.perform(c.Context(), "account "+verb, path, o, fields)
+		},
+	}
+	o.flags(c)
+	return required(c, "tenant", "the tenant that keeps the ledger")
+}
+
+func (a *app) accountOpenCommand() *cobra.Command {
+	var written []string
+	c := a.accountAction("open", "open an empty account", "--holder 'Ada Obi' --currency USD --alias MSISDN:27710100001 ",
+		func(c *cobra.Command, account string) (map[string]any, error) {
+			var aliases []contract.AccountAlias
+			for _, alias := range written {
+				kind, id, ok := strings.Cut(alias, ":")
+				if !ok {
+					return nil, usage("account open", fmt.Sprintf("--alias %q has no type", alias), "write it as MSISDN:27710100001")
+				}
+				aliases = append(aliases, contract.AccountAlias{Type: strings.ToUpper(kind), Identifier: id})
+			}
+			return map[string]any{"account": account, "displayName": flagText(c, "holder"), "currency": flagText(c, "currency"), "aliases": aliases}, nil
+		})
+	c.Flags().StringArrayVar(&written, "alias", nil, "what payments find the account by, as TYPE:IDENTIFIER; at least one")
+	required(c, "holder", "the holder's name")
+	return required(c, "currency", "currency, such as USD")
+}
+
+func (a *app) accountFundCommand() *cobra.Command {
+	c := a.accountAction("fund", "add money from outside the hub to an account", "--amount 100.00 --currency USD --reference deposit-17 ",
+		func(c *cobra.Command, _ string) (map[string]any, error) {
+			return map[string]any{"amount": contract.Amount{Value: flagText(c, "amount"), Currency: flagText(c, "currency")}, "reference": flagText(c, "reference")}, nil
+		})
+	required(c, "amount", "amount, such as 100.00")
+	required(c, "currency", "currency, such as USD")
+	return required(c, "reference", "your id of the deposit; each reference funds once")
+}

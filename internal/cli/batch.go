@@ -1,0 +1,126 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/hub/batch"
+)
+
+func (a *app) batchCommand() *cobra.Command {
+	return group("batch", "pay the rows of a file and follow their progress", "  payhub batch create wages.csv --tenant greenbank --watch",
+		a.batchCreateCommand(), a.batchShowCommand())
+}
+
+func (a *app) batchCreateCommand() *cobra.Command {
+	var id string
+	var watch bool
+	c := &cobra.Command{
+		Use: "create FILE", Short: "pay each row of a CSV, xlsx or JSON file", Args: arguments(1, 1, "one file"),
+		Example: "  payhub batch create wages.csv --tenant greenbank --id wages-2026-03 --watch",
+		RunE: func(c *cobra.Command, args []string) error {
+			content, err := os.ReadFile(args[0])
+			if err != nil {
+				return usage("batch create", err.Error(), "")
+			}
+			if id == "" { // a repeat after a lost response must not pay again
+				id = fmt.Sprintf("sha256-%x", sha256.Sum256(content))[:39]
+			}
+			tenant := flagText(c, "tenant")
+			call := batchUpload(filepath.Base(args[0]), content)
+			call.header["Platform-TenantId"], call.header["X-CorrelationID"] = tenant, id
+			var created struct {
+				PollingPath string
+				Warnings    []string
+			}
+			if err := a.callHTTP(c.Context(), "batch create", call, &created); err != nil {
+				return err
+			}
+			for _, warning := range created.Warnings {
+				a.warn(warning)
+			}
+			if *call.replayed {
+				a.warn("this batch was submitted before and is not paid again; pass a new --id to pay the same file again")
+			}
+			return a.showBatch(c.Context(), "batch create", tenant, path.Base(created.PollingPath), watch)
+		},
+	}
+	c.Flags().StringVar(&id, "id", "", "idempotency key of the batch (default: a hash of the file, so that the same file is paid once)")
+	c.Flags().BoolVar(&watch, "watch", false, "print the progress until the batch ends; exit with 1 unless every row was paid")
+	return required(c, "tenant", "the paying tenant")
+}
+
+// batchUpload returns the request for a file: JSON as it is, anything else as a form.
+func batchUpload(name string, content []byte) httpCall {
+	call := httpCall{method: http.MethodPost, path: "/batchtransactions", body: content, header: map[string]string{}, timeout: 70 * time.Second, replayed: new(bool)}
+	if !strings.EqualFold(filepath.Ext(name), ".json") {
+		var body bytes.Buffer
+		form := multipart.NewWriter(&body)
+		part, _ := form.CreateFormFile("data", name) // writes to a buffer cannot fail
+		_, _ = part.Write(content)
+		_ = form.Close()
+		call.body, call.header["Content-Type"] = body.Bytes(), form.FormDataContentType()
+	}
+	return call
+}
+
+func (a *app) batchShowCommand() *cobra.Command {
+	var watch bool
+	c := &cobra.Command{
+		Use: "show BATCH-ID", Short: "print the progress of a batch", Args: arguments(1, 1, "one batch id"),
+		Example: "  payhub batch show 5b1e7c0a-… --tenant greenbank --watch",
+		RunE: func(c *cobra.Command, args []string) error {
+			return a.showBatch(c.Context(), "batch show", flagText(c, "tenant"), args[0], watch)
+		},
+	}
+	c.Flags().BoolVar(&watch, "watch", false, "print the progress until the batch ends; exit with 1 unless every row was paid")
+	return required(c, "tenant", "the paying tenant")
+}
+
+// showBatch prints a batch. With watch it prints a line at each change, until the batch ends or is held for approval.
+func (a *app) showBatch(ctx context.Context, what, tenant, id string, watch bool) error {
+	call := httpCall{method: http.MethodGet, path: "/batch/Summary/" + url.PathEscape(id), header: map[string]string{"Platform-TenantId": tenant}}
+	var s batch.Summary
+	for last := ""; ; {
+		if err := a.callHTTP(ctx, what, call, &s); err != nil {
+			return err
+		}
+		line := fmt.Sprintf("batch %s: %s, %d of %d paid, %d failed, %d in doubt, %d cancelled", id, s.Status, s.Successful, s.Total, s.Failed, s.InDoubt, s.Cancelled)
+		if a.output == "text" && line != last {
+			fmt.Fprintln(a.Out, line)
+		}
+		if last = line; !watch || s.Status != batch.InProgress {
+			break
+		}
+		select {
+		case <-ctx.Done():
+			return failed(what, "interrupted; the batch continues", "payhub batch show "+id+" --tenant "+tenant)
+		case <-time.After(500 * time.Millisecond):
+		}
+	}
+	err := a.print(s, func(w io.Writer) {
+		for _, sum := range s.Amounts {
+			fmt.Fprintf(w, "  %s: %s of %s paid, %s failed, %s pending\n", sum.Currency, sum.SuccessfulAmount, sum.TotalAmount, sum.FailedAmount, sum.PendingAmount)
+		}
+		if s.PossibleDuplicateOf != "" {
+			fmt.Fprintf(w, "  possible duplicate of batch %s\n", s.PossibleDuplicateOf)
+		}
+	})
+	if err == nil && watch && s.Successful != s.Total {
+		return failed(what, fmt.Sprintf("%d of %d rows are not paid", s.Total-s.Successful, s.Total), "GET /api/v1/batches/"+id+"/result.csv lists each row")
+	}
+	return err
+}

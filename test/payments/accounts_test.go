@@ -1,0 +1,151 @@
+package payments_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+// shell returns a function that runs a command line against the hub, and checks its exit code and a part of what it prints.
+func shell(t *testing.T, p *dev.Process) func(line string, code int, want string) string {
+	return func(line string, code int, want string) string {
+		t.Helper()
+		r := dev.Run(t, []string{"PAYHUB_HTTP_ADDRESS=" + p.Addresses.HTTP, "PAYHUB_ADDRESS=" + p.Addresses.GRPC}, strings.Fields(line)...)
+		if r.Code != code || !strings.Contains(strings.Join(strings.Fields(r.Out+r.Err), " "), want) {
+			t.Fatalf("%s: exit code %d, want %d and %q in:\n%s%s", line, r.Code, code, want, r.Out, r.Err)
+		}
+		return r.Out
+	}
+}
+
+const (
+	openAda = "account open ada-1 --tenant bluebank --holder Ada --currency USD --alias MSISDN:27710100001 --reason new"
+	fundAda = "account fund ada-1 --tenant bluebank --currency USD --reason cash "
+	listAda = "account list --tenant bluebank"
+)
+
+func TestOperatorManagesLedgerAccounts(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "")
+		run := shell(t, p)
+		run(openAda, 0, "DONE")
+		run(openAda, 0, "DONE")
+		run(strings.Replace(openAda, "Ada", "Eve", 1), 1, "the name is taken")
+		run(strings.Replace(openAda, "ada-1", "eve-1", 1), 1, "belongs to the account ada-1")
+		run(strings.Replace(openAda, "bluebank", "nobank", 1), 1, "no built-in ledger")
+		run(fundAda+"--amount 100.00 --reference d-1 --by ann", 0, "DONE")
+		run(fundAda+"--amount 100 --reference d-1 --by bob", 0, "DONE")
+		run(fundAda+"--amount 200.00 --reference d-1", 1, "REFERENCE_CONFLICT")
+		run(fundAda+"--amount=-1 --reference d-2", 1, "HTTP 400")
+		run("account fund clearing:USD --tenant bluebank --currency USD --reason x --amount 1 --reference d-3", 1, "there is no account")
+		run(listAda+" --limit 1", 0, "ada-1 Ada OPEN 100.00 USD 0.00 MSISDN:27710100001 more: --after ada-1")
+
+		pay := "transfer create --tenant bluebank --payer 27710100001 --payee " + dev.Payer + " --amount 1.00 --currency USD"
+		run("account block ada-1 --tenant bluebank --reason fraud", 0, "DONE")
+		run(pay+" --watch", 1, "ABORTED")
+		run(fundAda+"--amount 5.00 --reference d-4", 1, "ACCOUNT_FROZEN")
+		run("account unblock ada-1 --tenant bluebank --reason cleared", 0, "DONE")
+		run(fundAda+"--amount 5.00 --reference d-4", 0, "DONE")
+
+		id := strings.Fields(run(pay, 0, "accepted"))[1]
+		testkit.Eventually(t, "the payment commits", func() bool { return strings.Contains(run("transfer show "+id, 0, id), "COMMITTED") })
+		run("transfer show "+id+" --tenant greenbank", 1, "no such transfer")
+		run(listAda, 0, "ada-1 Ada OPEN 104.00 USD")
+		testkit.Contains(t, "ann", func() string { return run("action list --kind fund", 0, "") })
+		p.CheckBooks()
+	})
+}
+
+func TestFundingNeedsApprovalWhereMakerCheckerIsOn(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		run := shell(t, dev.Start(t, "", "--operations.fourEyes", "refund"))
+		run(openAda, 0, "DONE")
+		var waiting struct{ Action struct{ ID string } }
+		if err := json.Unmarshal([]byte(run(fundAda+"--amount 7.00 --reference d-1 --by ann -o json", 0, "WAITING")), &waiting); err != nil {
+			t.Fatal(err)
+		}
+		run("action approve "+waiting.Action.ID+" --by ann --reason mine", 1, "second person")
+		run(listAda, 0, "ada-1 Ada OPEN 0.00 USD")
+		run("action approve "+waiting.Action.ID+" --by bob --reason seen", 0, "DONE")
+		run(listAda, 0, "ada-1 Ada OPEN 7.00 USD")
+	})
+}
+
+func TestLedgerAccountsAreForOperatorsOnly(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		data := t.TempDir()
+		p := dev.StartCommand(t, data, "server", "--engine.data", data, "--hub.tenants", "bluebank", "--gateway.security.mode", "none")
+		for _, route := range []string{"GET ", "POST ", "POST /ada-1/fund", "POST /ada-1/block", "POST /ada-1/unblock"} {
+			method, below, _ := strings.Cut(route, " ")
+			if a := p.Ask(method, "/api/v1/ledgers/bluebank/accounts"+below, ""); a.Status != http.StatusForbidden {
+				t.Errorf("%s: %d %s", route, a.Status, a.Body)
+			}
+		}
+	})
+}
+
+func TestBatchCommandsPayAFileOnce(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "")
+		run, file := shell(t, p), filepath.Join(t.TempDir(), "wages.csv")
+		rows := "request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,amount,currency\n" +
+			"1,MSISDN," + dev.Payer + ",MSISDN," + dev.Payee + ",2.50,USD\n2,MSISDN," + dev.Payer + ",MSISDN,27000000000,1.00,USD\n"
+		if err := os.WriteFile(file, []byte(rows), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		out := run("batch create "+file+" --tenant greenbank --watch", 1, "COMPLETED, 1 of 2 paid, 1 failed")
+		run("batch create "+file+" --tenant greenbank", 0, "not paid again")
+		run("batch show "+strings.TrimSuffix(strings.Fields(out)[1], ":")+" --tenant greenbank", 0, "USD: 2.50 of 3.50 paid")
+		if got := p.Money(); !strings.HasSuffix(got, "blue 2.50") {
+			t.Errorf("the ledgers have %s", got)
+		}
+		for _, flag := range []string{"--open", "--open false", "--open=true", "--open --limit 1"} {
+			run("inbox list "+flag, 0, "OUTCOME")
+		}
+	})
+}
+
+func TestDevRedeploysExportedFlowsOnSave(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		export := func() dev.Result { return dev.Run(t, nil, "flow", "export", "local-transfer", "--dir", dir) }
+		if r := export(); r.Code != 0 || !strings.Contains(r.Out, "resolve-outcome.bpmn") || !strings.Contains(r.Out, "ams.hold.json") {
+			t.Fatalf("%+v", r)
+		}
+		file := filepath.Join(dir, "local-transfer.bpmn")
+		model, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		save := func(content string) {
+			if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		save(string(model) + "<!-- 1 -->")
+		p := dev.Start(t, "", "--flows", dir)
+		runs := func(version string) {
+			t.Helper()
+			p.AwaitEnd(p.Begin("on-"+version, dev.TransferBody("1.00", "USD")))
+			testkit.Contains(t, " local-transfer "+version+" COMPLETED", func() string {
+				return strings.Join(strings.Fields(shell(t, p)("instance list", 0, "")), " ")
+			})
+		}
+		runs("1") // the ready flow was replaced, not deployed first
+		save("<broken")
+		testkit.Contains(t, "flows not redeployed", p.Log)
+		save(string(model) + "<!-- 2 -->")
+		testkit.Contains(t, "flows redeployed", p.Log)
+		runs("2")
+		if r := export(); r.Code != 1 || !strings.Contains(r.Err, "exists with other content") {
+			t.Errorf("an edited file was overwritten: %+v", r)
+		}
+	})
+}
