@@ -23,29 +23,7 @@ const outsideValues = `{"replicas":1,"keys":{"bank":"bank-tls"},
 // the pod's mounts, and its addresses to free loopback ports.
 func TestANodeStartsWithTheChartsConfiguration(t *testing.T) {
 	testkit.Integration(t)
-	var pod container
-	var configuration string
-	rendered := map[string]string{}
-	for _, m := range renderChart(t, outsideValues) {
-		rendered[m.Kind] += m.text
-		configuration += m.Data["payhub.yaml"]
-		if m.Kind == "StatefulSet" {
-			pod = m.Spec.Template.Spec.Containers[0]
-		}
-	}
-	for kind, parts := range map[string][]string{
-		"Service":       {"port: 8443, targetPort: scheme", "port: 8444, targetPort: callbacks", "type: LoadBalancer"},
-		"NetworkPolicy": {"[{port: scheme}]", "[{port: callbacks}]"},
-		"StatefulSet":   {"name: scheme, containerPort: 8443", "name: callbacks, containerPort: 8444", "secretName: payhub-scheme-tls", "secretName: bank-tls"},
-		"ConfigMap":     {"0.0.0.0:8443", "0.0.0.0:8444"},
-	} {
-		for _, part := range parts {
-			if !strings.Contains(rendered[kind], part) {
-				t.Errorf("no %s has %q", kind, part)
-			}
-		}
-	}
-
+	pod, configuration := renderOutside(t)
 	root, ports := t.TempDir(), map[string]string{}
 	local := func(text string) string {
 		text = strings.NewReplacer("/etc/payhub", root+"/etc/payhub", "/var/lib/payhub", root+"/var/lib/payhub").Replace(text)
@@ -97,4 +75,29 @@ func TestANodeStartsWithTheChartsConfiguration(t *testing.T) {
 		}
 		connection.Close()
 	}
+}
+
+// renderOutside renders the chart with both outside listeners, and checks their ports, rules and volumes.
+func renderOutside(t *testing.T) (pod container, configuration string) {
+	rendered := map[string]string{}
+	for _, m := range renderChart(t, outsideValues) {
+		rendered[m.Kind] += m.text
+		configuration += m.Data["payhub.yaml"]
+		if m.Kind == "StatefulSet" {
+			pod = m.Spec.Template.Spec.Containers[0]
+		}
+	}
+	for kind, parts := range map[string][]string{
+		"Service":       {"port: 8443, targetPort: scheme", "port: 8444, targetPort: callbacks", "type: LoadBalancer"},
+		"NetworkPolicy": {"[{port: scheme}]", "[{port: callbacks}]"},
+		"StatefulSet":   {"name: scheme, containerPort: 8443", "name: callbacks, containerPort: 8444", "secretName: payhub-scheme-tls", "secretName: bank-tls"},
+		"ConfigMap":     {"0.0.0.0:8443", "0.0.0.0:8444"},
+	} {
+		for _, part := range parts {
+			if !strings.Contains(rendered[kind], part) {
+				t.Errorf("no %s has %q", kind, part)
+			}
+		}
+	}
+	return pod, configuration
 }

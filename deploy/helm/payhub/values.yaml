@@ -41,6 +41,25 @@ tls:
 hubKey:
   existing: ""
 
+# Further Secrets with keys, by folder: {jws: my-secret} mounts my-secret at /etc/payhub/keys/jws. Name the files in config, as in
+# mojaloop.signKey, mojaloop.verifyKeys, signature.key, accountSystem.tls or connectors.secrets.
+keys: {}
+
+# The listener for a payment scheme (port 8443) and the one for providers' callbacks (port 8444). Each gets its own Service.
+scheme:
+  enabled: false
+  # A Secret with tls.crt and tls.key, and with the ca.crt that signs the scheme's client certificates.
+  tlsSecret: payhub-scheme-tls
+  service: {type: ClusterIP, annotations: {}}
+  # NetworkPolicy peers that may connect, such as [{ipBlock: {cidr: 203.0.113.0/24}}]. Required with networkPolicy.enabled.
+  from: []
+callbacks:
+  enabled: false
+  # A Secret with tls.crt and tls.key. Callers show no certificate.
+  tlsSecret: payhub-callbacks-tls
+  service: {type: ClusterIP, annotations: {}}
+  from: []
+
 storage:
   # A fast local or block disk that honours fsync. Never a network file system.
   size: 50Gi

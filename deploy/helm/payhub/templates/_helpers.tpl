@@ -14,6 +14,17 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end }}
 
+{{/* The enabled listeners for callers outside the cluster, by name, with their ports. */}}
+{{- define "payhub.outside" -}}
+{{- $enabled := dict }}
+{{- range $name, $port := dict "scheme" 8443 "callbacks" 8444 }}
+{{- if (get $.Values $name | default dict).enabled }}
+{{- $_ := set $enabled $name (merge (dict "port" $port) (get $.Values $name)) }}
+{{- end }}
+{{- end }}
+{{- toYaml $enabled }}
+{{- end }}
+
 {{/* payhub.yaml: what the chart knows, with .Values.config laid over it. */}}
 {{- define "payhub.config" -}}
 {{- $name := include "payhub.name" . }}
@@ -28,6 +39,11 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
   "node" (dict "listen" "0.0.0.0:26501") "gossip" (dict "listen" "0.0.0.0:26502")
   "gateway" (dict "security" (merge (dict "mode" "mtls") $files)) }}
 {{- if .Values.hubKey.existing }}{{- $_ := set $own "hub" (dict "key" "/etc/payhub/hub/hub.key") }}{{- end }}
+{{- range $listener, $l := include "payhub.outside" . | fromYaml }}
+{{- $security := dict "cert" (printf "/etc/payhub/%s/tls.crt" $listener) "key" (printf "/etc/payhub/%s/tls.key" $listener) }}
+{{- if eq $listener "scheme" }}{{- $_ := set $security "ca" "/etc/payhub/scheme/ca.crt" }}{{- end }}
+{{- $_ := set $own $listener (dict "listen" (printf "0.0.0.0:%d" (int $l.port)) "security" $security) }}
+{{- end }}
 {{- toYaml (mergeOverwrite $own (deepCopy .Values.config)) }}
 {{- end }}
 

@@ -17,4 +17,9 @@ spec:
       ports: [{port: grpc}, {port: http}]
     - from: {{- toYaml .Values.networkPolicy.monitoring | nindent 8 }}
       ports: [{port: management}]
+    {{- range $name, $l := include "payhub.outside" . | fromYaml }}
+    {{- if not $l.from }}{{ fail (printf "%s.from is empty: list the peers that may connect, since an empty rule would admit all" $name) }}{{ end }}
+    - from: {{- toYaml $l.from | nindent 8 }}
+      ports: [{port: {{ $name }}}]
+    {{- end }}
 {{- end }}

@@ -82,6 +82,9 @@ spec:
             - {name: node, containerPort: 26501}
             - {name: gossip, containerPort: 26502}
             - {name: gossip-udp, containerPort: 26502, protocol: UDP}
+            {{- range $name, $l := include "payhub.outside" . | fromYaml }}
+            - {name: {{ $name }}, containerPort: {{ $l.port }}}
+            {{- end }}
           # A new cluster waits for all its nodes: ten minutes for them to come.
           startupProbe:
             {{- include "payhub.probe" "--started" | nindent 12 }}
@@ -106,7 +109,21 @@ spec:
             {{- if .Values.hubKey.existing }}
             - {name: hub, mountPath: /etc/payhub/hub, readOnly: true}
             {{- end }}
+            {{- range $name, $l := include "payhub.outside" . | fromYaml }}
+            - {name: {{ $name }}, mountPath: /etc/payhub/{{ $name }}, readOnly: true}
+            {{- end }}
+            {{- range $name, $secret := .Values.keys }}
+            - {name: keys-{{ $name }}, mountPath: /etc/payhub/keys/{{ $name }}, readOnly: true}
+            {{- end }}
       volumes:
+        {{- range $name, $l := include "payhub.outside" . | fromYaml }}
+        - name: {{ $name }}
+          secret: {secretName: {{ $l.tlsSecret }}, defaultMode: 0440}
+        {{- end }}
+        {{- range $name, $secret := .Values.keys }}
+        - name: keys-{{ $name }}
+          secret: {secretName: {{ $secret }}, defaultMode: 0440}
+        {{- end }}
         - name: config
           configMap: {name: {{ include "payhub.name" . }}}
         - name: tls
