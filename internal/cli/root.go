@@ -102,7 +102,7 @@ func (a *app) root() *cobra.Command {
 	)
 	root.AddCommand(a.healthCommand(), a.manCommand())
 	root.AddCommand(a.amsCommand(), a.accountCommand(), a.batchCommand(), a.flowCommand())
-	root.AddCommand(a.unavailableCommands()...)
+	root.AddCommand(a.signalCommand())
 	return root
 }
 
