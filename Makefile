@@ -7,15 +7,22 @@ BIN := bin/payhub
 STAY ?= 1
 # Property tests draw from this seed, so that a run can be repeated; make torture draws a new one.
 SEED ?= 1
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
-LDFLAGS := -X main.version=$(VERSION)
-# Debian's RocksDB is linked as it is installed.
+VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null)
+LDFLAGS := -X github.com/payhub/payhub/internal/cli.linkedVersion=$(VERSION)
 export CGO_ENABLED := 1
+# The system's RocksDB is linked, or the one below ROCKSDB_PREFIX. From version 8 on it needs the header in engine/storage/compat.
+ifdef ROCKSDB_PREFIX
+export ROCKSDB_PREFIX
+export CGO_CFLAGS := -I$(CURDIR)/engine/storage/compat -I$(ROCKSDB_PREFIX)/include $(shell $(GO) env CGO_CFLAGS)
+export CGO_LDFLAGS := -L$(ROCKSDB_PREFIX)/lib -Wl,-rpath,$(ROCKSDB_PREFIX)/lib $(shell $(GO) env CGO_LDFLAGS)
+else ifeq ($(shell $(CC) $(CGO_CFLAGS) -E -include rocksdb/c.h -xc /dev/null 2>/dev/null | grep set_block_cache_compressed),)
+export CGO_CFLAGS := -I$(CURDIR)/engine/storage/compat $(or $(shell $(GO) env CGO_CFLAGS),-O2 -g)
+endif
 # Without paths in the objects, every checkout shares one build cache.
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 TEST_ENV := SEED=$(SEED) RAPID_SEED=$(SEED) PAYHUB_BIN='$(CURDIR)/$(BIN)'
 
-.PHONY: console help run build test test-integration check format lint vet mod tidy generated compat shellcheck console-check generate bench torture setup setup-test clean
+.PHONY: console help run build test test-storage test-integration check format lint vet mod tidy generated compat shellcheck console-check generate bench torture setup setup-test clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -35,6 +42,9 @@ setup-test: ## install what is missing to build and test
 
 test: setup-test build ## unit, scenario and property tests; whole hubs in process on a fake clock
 	$(TEST_ENV) $(GO) run ./test/gate test
+
+test-storage: ## the tests of the RocksDB store alone, to try another version with ROCKSDB_PREFIX
+	$(GO) test -short -count=1 ./engine/storage
 
 test-integration: setup-test build ## real processes and servers: cluster, crash, upgrade, Kafka, PostgreSQL, clients, browser
 	$(TEST_ENV) $(GO) run ./test/gate test-integration

@@ -9,7 +9,7 @@ RUN --mount=type=cache,target=/go/pkg/mod go mod download
 COPY . .
 ARG VERSION=unknown
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
-	go build -trimpath -ldflags "-s -w -X main.version=${VERSION}" -o /payhub ./cmd/payhub
+	go build -trimpath -ldflags "-s -w -X github.com/payhub/payhub/internal/cli.linkedVersion=${VERSION}" -o /payhub ./cmd/payhub
 
 FROM debian:bookworm-slim
 # The numeric user is what Kubernetes can check; the data folder is all that is written to.

@@ -41,7 +41,7 @@ const (
 
 // ActionKinds lists every kind.
 func ActionKinds() []ActionKind {
-	return []ActionKind{ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionDecide, ActionRefund, ActionSettle}
+	return append([]ActionKind{ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionDecide, ActionRefund, ActionSettle}, accountActions...)
 }
 
 // OperatorAction is what an operator does, to what, and why.
@@ -68,6 +68,7 @@ type ActionTarget struct {
 	Incident      int64  `json:"incidentKey,string,omitempty"`
 	Job           int64  `json:"jobKey,string,omitempty"`
 	Message       string `json:"inboxKey,omitempty"`
+	Account       string `json:"account,omitempty"` // in the built-in ledger of Tenant
 }
 
 // ActionDetails is what some kinds of actions need beside their targets.
@@ -84,6 +85,8 @@ type ActionDetails struct {
 	Amount    *Amount         `json:"amount,omitempty"`    // refund: what to give back; all of it without
 	Settle    InboxAction     `json:"settle,omitempty"`    // settle: what is done about the message
 	Attach    *Attachment     `json:"attach,omitempty"`    // settle by attaching: to whom
+
+	NewAccount *AccountDetails `json:"newAccount,omitempty"` // open-account
 }
 
 // ApprovalMessage is the content of MessageOperatorApproval.

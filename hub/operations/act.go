@@ -77,6 +77,8 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 		return a.decide(ctx, action, t)
 	case contract.ActionRefund:
 		return a.refund(ctx, action, t)
+	case contract.ActionOpenAccount, contract.ActionFund, contract.ActionBlockAccount, contract.ActionUnblockAccount:
+		return a.changeAccount(ctx, action, t)
 	case contract.ActionSettle:
 		return a.settle(ctx, action, t)
 	}

@@ -207,6 +207,12 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/inbox/{key}/{action}":      operations.Money,
 		"POST /api/v1/transfers":                 operations.Read, // asks for the states of many
 		"POST /api/v1/transactionRequests":       operations.Read,
+
+		"GET /api/v1/ledgers/{tenant}/accounts":                    operations.Repair,
+		"POST /api/v1/ledgers/{tenant}/accounts":                   operations.Repair,
+		"POST /api/v1/ledgers/{tenant}/accounts/{account}/fund":    operations.Money,
+		"POST /api/v1/ledgers/{tenant}/accounts/{account}/block":   operations.Repair,
+		"POST /api/v1/ledgers/{tenant}/accounts/{account}/unblock": operations.Repair,
 	}
 	var asked []operations.Permission
 	d := newDesk(t, operations.Authorize(func(_ *http.Request, needs operations.Permission) (string, error) {
@@ -217,7 +223,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		for method := range item.Operations() {
 			endpoint := method + " " + path
 			want, known := acts[endpoint]
-			if method == http.MethodGet {
+			if method == http.MethodGet && !known {
 				want, known = operations.Read, true
 			}
 			asked = nil

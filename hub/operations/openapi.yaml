@@ -659,6 +659,109 @@ paths:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/ledgers/{tenant}/accounts:
+    get:
+      operationId: listAccounts
+      tags: [lists]
+      summary: "List the accounts of a built-in ledger"
+      description: "For operators only. Sorted by account."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/After"}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200":
+          description: One page
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/LedgerAccount"}}, next: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: openAccount
+      tags: [actions]
+      summary: "Open an empty account"
+      description: "Repeating it with the same details changes nothing."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {allOf: [{$ref: "#/components/schemas/AccountDetails"}, {type: object, required: [reason, account, aliases], properties: {reason: {type: string}, account: {type: string}}}]}
+            example: {reason: new customer, account: ada-1, displayName: Ada Obi, currency: USD, aliases: [{partyIdType: MSISDN, partyIdentifier: "27710100001"}]}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/ledgers/{tenant}/accounts/{account}/fund:
+    post:
+      operationId: fundAccount
+      tags: [actions]
+      summary: "Add money from outside the hub"
+      description: "Each reference funds once. Needs approval whenever operations.fourEyes is not empty."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: account, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason, reference, amount], properties: {reason: {type: string}, reference: {type: string, maxLength: 100}, amount: {$ref: "#/components/schemas/Amount"}}}
+            example: {reason: cash deposit, reference: deposit-17, amount: {amount: "100.00", currency: USD}}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/ledgers/{tenant}/accounts/{account}/block:
+    post:
+      operationId: blockAccount
+      tags: [actions]
+      summary: "Block an account"
+      description: "It rejects new payments. Open holds can still be booked or released."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: account, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            example: {reason: court order}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/ledgers/{tenant}/accounts/{account}/unblock:
+    post:
+      operationId: unblockAccount
+      tags: [actions]
+      summary: "Unblock an account"
+      description: "It accepts payments again."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: account, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            example: {reason: order lifted}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/instances/cancel:
     post:
       operationId: cancelInstances
@@ -1145,6 +1248,11 @@ components:
     Tenant: {name: Platform-TenantId, in: header, required: true, schema: {type: string, maxLength: 64}, description: whose payments are meant}
     LastEvent: {name: Last-Event-ID, in: header, schema: {type: string}, description: id of the last event that was received}
   responses:
+    AccountAction:
+      description: "The action; with status 202 it is running or waits for approval"
+      content:
+        application/json:
+          schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
     Problem:
       description: What is wrong, and what to do about it
       content:
@@ -1288,6 +1396,18 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         settle: {type: string, description: "settle: attach, compensate, refund or dismiss"}
         attach: {$ref: "#/components/schemas/Attachment"}
+        newAccount: {$ref: "#/components/schemas/AccountDetails"}
+    AccountDetails:
+      type: object
+      required: [displayName, currency]
+      properties:
+        displayName: {type: string, description: the holder}
+        currency: {type: string}
+        aliases: {type: array, items: {type: object, required: [partyIdType, partyIdentifier], properties: {partyIdType: {type: string}, partyIdentifier: {type: string}, partySubIdOrType: {type: string}}}}
+    LedgerAccount:
+      allOf:
+        - {$ref: "#/components/schemas/AccountDetails"}
+        - {type: object, required: [account, status, balance, held, available], properties: {account: {type: string}, status: {type: string, enum: [OPEN, FROZEN, CLOSED]}, balance: {type: string}, held: {type: string}, available: {type: string}}}
     Attachment:
       type: object
       required: [target]
@@ -1295,11 +1415,12 @@ components:
       properties:
         target: {type: string, description: "the correlation key that somebody waits with, or the key of an instance"}
         name: {type: string, description: "the message that is waited for, if it is another one"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, decide, refund, settle]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, decide, refund, settle, open-account, fund, block-account, unblock-account]}
     Target:
       type: object
       additionalProperties: false
       properties:
+        account: {type: string}
         transactionId: {type: string}
         tenantId: {type: string}
         processInstanceKey: {$ref: "#/components/schemas/Key"}
@@ -1311,6 +1432,7 @@ components:
       required: [done, detail]
       additionalProperties: false
       properties:
+        account: {type: string}
         transactionId: {type: string}
         tenantId: {type: string}
         processInstanceKey: {$ref: "#/components/schemas/Key"}

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
@@ -23,6 +24,7 @@ type API struct {
 	engine   Engine
 	refunds  Refunds
 	desk     Desk
+	ledgers  map[string]*ledger.Ledger
 	cluster  func(context.Context) Cluster
 	gate     Gate
 	log      *slog.Logger
@@ -144,6 +146,11 @@ func (a *API) recorded() []route {
 		{"POST", "/api/v1/actions/{id}/approve", Approve, a.approveAction},
 		{"POST", "/api/v1/actions/{id}/refuse", Approve, a.refuseAction},
 		{"POST", "/api/v1/inbox/{key}/{action}", Money, a.settleMessage},
+		{"GET", "/api/v1/ledgers/{tenant}/accounts", Repair, a.listAccounts}, // Read is open to all where no operators are named
+		{"POST", "/api/v1/ledgers/{tenant}/accounts", Repair, a.openAccount},
+		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/fund", Money, a.fundAccount},
+		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/block", Repair, a.blockAccount},
+		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/unblock", Repair, a.unblockAccount},
 	})
 }
 

@@ -71,12 +71,13 @@ var layers = []layer{
 	{"hub/batch", []string{"connectors/sdk", "flows"}},
 	{"hub/callback", []string{"hub/signature", "connectors/sdk", "flows/contract", "internal/network"}},
 	{"hub/inbox", []string{"connectors/sdk", "flows/contract"}},
-	{"hub/operations", []string{"hub/ops", "hub/batch", "connectors/sdk", "flows", "internal/mask"}},
+	{"hub/operations", []string{"adapters/ams", "hub/ops", "hub/batch", "connectors/sdk", "flows", "internal/mask"}},
 	{"hub/ops/enginequery", []string{"hub/ops", "engine/gateway/rest"}},
 	{"hub/request", []string{"hub/tenant", "connectors/sdk", "flows/contract", "flows/late"}},
 	{"hub/signature", []string{"internal/libcrypto"}},
 	{"hub/sim", []string{"flows/contract", "adapters"}},
 	{"hub", []string{"flows/contract"}},
+	{"hub/.", []string{"internal/cli", "adapters/ams", "connectors/sdk", "exporter/audit"}}, // the package hub alone
 	{"internal/atomicfile", nil},
 	{"internal/certificate", nil},
 	{"internal/cli", []string{everything}},
@@ -90,13 +91,14 @@ var layers = []layer{
 	{"internal/tidy", nil},
 	{"internal/tracing", []string{"connectors/sdk"}},
 	{"cmd", []string{everything}},
+	{"examples", []string{"hub", "adapters", "connectors", "exporter", "flows"}},
 	{"test", []string{everything}},
 }
 
 // layerOf finds the row of a package.
 func layerOf(path string) (row layer, ok bool) {
 	for _, l := range layers {
-		if within(path, l.path) && len(l.path) >= len(row.path) {
+		if within(path+"/.", l.path) && len(l.path) >= len(row.path) {
 			row, ok = l, true
 		}
 	}

@@ -129,7 +129,7 @@ func (g *Guard) Statement(ctx context.Context, request ams.StatementRequest) ams
 			if err != nil {
 				return ams.NotSent[ams.Statement](err)
 			}
-			if end != nil {
+			if end != nil && end.Operation == ams.OperationBook { // a released hold that was a debit has its refund on a line of its own
 				page.Lines[i].Operation, page.Lines[i].Reference = end.Operation, end.By
 			}
 		}
