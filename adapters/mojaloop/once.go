@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // start is what a request of the scheme starts an instance with.
@@ -57,11 +58,30 @@ func partyOf(p fspiop.PartyIDInfo, fsp string) *contract.Party {
 	return &contract.Party{Type: p.PartyIDType, ID: p.PartyIdentifier, SubID: p.PartySubIDOrType, FSP: fsp}
 }
 
+// journalOf is the journal of an instance that starts with these variables; nil unless it is an incoming transfer.
+func journalOf(variables any) *sdk.Journal {
+	s, _ := variables.(start)
+	transfer, ok := s.Body.(fspiop.TransfersPost)
+	if !ok {
+		return nil
+	}
+	terms := payment.Terms{
+		TransactionID: transfer.TransferID, PayeeTenant: s.Tenant, Incoming: true,
+		Amount: contract.Amount{Value: transfer.Amount.Amount, Currency: transfer.Amount.Currency},
+	}
+	if p := partiesOf(transfer); p.Payer != nil && p.Payee != nil {
+		terms.Payer, terms.Payee = *p.Payer, *p.Payee
+	}
+	return terms.Journal()
+}
+
 // startOnce starts the flow of a request with an id (API §3.2.5.1). The same request again has its callback said again when it was
 // answered, and is let be while it is not; another one with the same id is answered with 3106.
 func (s *Server) startOnce(r *request, api, id, processID string, variables any, again func(sdk.InstanceView)) *fspiop.Error {
 	key := sdk.OnceKey{Tenant: s.Tenant, API: api, Key: id}
-	_, created, err := s.engine.CreateOnce(r.Context(), sdk.Once{OnceKey: key, BodyHash: r.hash(), ProcessID: processID, Variables: variables})
+	_, created, err := s.engine.CreateOnce(r.Context(), sdk.Once{
+		OnceKey: key, BodyHash: r.hash(), ProcessID: processID, Variables: variables, Journal: journalOf(variables),
+	})
 	switch {
 	case errors.Is(err, sdk.ErrKeyReused):
 		s.sayError(r, "/"+id, fspiop.CodeModifiedRequest)

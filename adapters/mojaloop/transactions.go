@@ -52,15 +52,14 @@ func (s *Server) sent(r *request, id string) (t received, found bool, problem *f
 	case err != nil:
 		return t, false, s.failed(string(r.Resource), err)
 	}
-	status, at := contract.PaymentState(view.Variables), view.EndedAt
-	if view.Ended && status.State != contract.Committed {
-		// The payee may have been paid after all, and whoever is told REJECTED asks the payer again.
-		switch now, err := late.Read(r.Context(), s.engine, s.Tenant, id, status.Ended()); {
-		case err == nil:
-			status, at = now.Status, now.SettledAt
-		case !errors.Is(err, sdk.ErrNotFound):
-			return t, false, s.failed(string(r.Resource), err)
-		}
+	// The payee may have been paid after all, and whoever is told REJECTED asks the payer again.
+	status, err := late.Current(r.Context(), s.engine, s.Tenant, id, view)
+	if err != nil {
+		return t, false, s.failed(string(r.Resource), err)
+	}
+	at := view.EndedAt
+	if !status.Since.IsZero() {
+		at = status.SettledAt
 	}
 	t.State = string(status.State)
 	if !at.IsZero() {

@@ -35,6 +35,11 @@ type Once struct {
 	MaxJobWait time.Duration
 	// Calls are what its jobs will call, by the names of [Handling]: while one of these does not keep up, MaxJobWait is about its jobs, too.
 	Calls []string
+	// Journal gives the instance a journal. An engine that writes data format 1 ignores it.
+	Journal *Journal
+	// Companions are started if and only if this instance is; their own Journal and Companions are ignored. On data format 1 that
+	// takes a call each, and an error can mean that only the instance was started: call again.
+	Companions []Once
 }
 
 // CreateOnce starts an instance unless one was started with the same key: then created is false and the answer is
@@ -45,12 +50,21 @@ func (c *Client) CreateOnce(ctx context.Context, once Once) (i Instance, created
 	if err != nil {
 		return i, false, err
 	}
-	a, err := c.engine.CreateOnce(ctx, &enginepb.CreateOnceRequest{
+	request := &enginepb.CreateOnceRequest{
 		TenantId: once.Tenant, Api: once.API, IdempotencyKey: once.Key, BodyHash: once.BodyHash,
 		BpmnProcessId: once.ProcessID, Version: LatestVersion, Variables: text, MaxJobWait: once.MaxJobWait.Milliseconds(), Calls: once.Calls,
-	})
+	}
+	if err := once.addExtras(request); err != nil {
+		return i, false, err
+	}
+	a, err := c.engine.CreateOnce(ctx, request)
 	if err != nil {
 		return i, false, engineError(err)
+	}
+	for n := 0; n < len(once.Companions) && !a.ExtrasApplied; n++ {
+		if _, _, err := c.CreateOnce(ctx, once.Companions[n]); err != nil {
+			return i, false, err
+		}
 	}
 	return Instance{Key: a.ProcessInstanceKey, DefinitionKey: a.ProcessDefinitionKey, ProcessID: a.BpmnProcessId, Version: a.Version}, a.Created, nil
 }

@@ -23,7 +23,8 @@ type InstanceView struct {
 	Stuck     bool // it has an incident and waits for a person
 	Variables []byte
 	CreatedAt time.Time
-	EndedAt   time.Time // zero while it runs
+	EndedAt   time.Time      // zero while it runs
+	Journal   []JournalEntry // empty if it has none
 }
 
 // Lookup reads an instance by the key it was created once with; it is there right after CreateOnce answered.
@@ -62,7 +63,7 @@ func (c *Client) lookup(ctx context.Context, request *enginepb.LookupRequest) (I
 		Instance:  Instance{Key: a.ProcessInstanceKey, DefinitionKey: a.ProcessDefinitionKey, ProcessID: a.BpmnProcessId, Version: a.Version},
 		Completed: a.State == enginepb.InstanceState_INSTANCE_STATE_COMPLETED,
 		Stuck:     a.State == enginepb.InstanceState_INSTANCE_STATE_INCIDENT,
-		Variables: []byte(a.Variables), CreatedAt: time.UnixMilli(a.CreatedAt),
+		Variables: []byte(a.Variables), CreatedAt: time.UnixMilli(a.CreatedAt), Journal: journalOf(a.Journal),
 	}
 	v.Ended = v.Completed || a.State == enginepb.InstanceState_INSTANCE_STATE_TERMINATED
 	if a.EndedAt != 0 {

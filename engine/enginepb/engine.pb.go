@@ -157,7 +157,10 @@ type CreateOnceRequest struct {
 	MaxJobWait int64 `protobuf:"varint,9,opt,name=max_job_wait,json=maxJobWait,proto3" json:"max_job_wait,omitempty"` // ms
 	// What its jobs will call, by the names that workers put jobs back with (metadata payhub-behind-bin of FailJob). While one of these does not keep up,
 	// and jobs are put back for longer than max_job_wait, this is refused, too.
-	Calls         []string `protobuf:"bytes,10,rep,name=calls,proto3" json:"calls,omitempty"`
+	Calls []string `protobuf:"bytes,10,rep,name=calls,proto3" json:"calls,omitempty"`
+	// The next two need data format 2. On format 1 they are ignored, and extras_applied is false.
+	Journal       *OpenJournal `protobuf:"bytes,11,opt,name=journal,proto3" json:"journal,omitempty"`
+	Companions    []*Companion `protobuf:"bytes,12,rep,name=companions,proto3" json:"companions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -262,20 +265,479 @@ func (x *CreateOnceRequest) GetCalls() []string {
 	return nil
 }
 
+func (x *CreateOnceRequest) GetJournal() *OpenJournal {
+	if x != nil {
+		return x.Journal
+	}
+	return nil
+}
+
+func (x *CreateOnceRequest) GetCompanions() []*Companion {
+	if x != nil {
+		return x.Companions
+	}
+	return nil
+}
+
+// Companion is an instance that is created if and only if another one is, under its own
+// idempotency key and in the latest version. It may appear a moment after the response.
+type Companion struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Key           *IdempotencyKey        `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	BodyHash      []byte                 `protobuf:"bytes,2,opt,name=body_hash,json=bodyHash,proto3" json:"body_hash,omitempty"`
+	BpmnProcessId string                 `protobuf:"bytes,3,opt,name=bpmn_process_id,json=bpmnProcessId,proto3" json:"bpmn_process_id,omitempty"`
+	Variables     string                 `protobuf:"bytes,4,opt,name=variables,proto3" json:"variables,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Companion) Reset() {
+	*x = Companion{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Companion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Companion) ProtoMessage() {}
+
+func (x *Companion) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Companion.ProtoReflect.Descriptor instead.
+func (*Companion) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Companion) GetKey() *IdempotencyKey {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *Companion) GetBodyHash() []byte {
+	if x != nil {
+		return x.BodyHash
+	}
+	return nil
+}
+
+func (x *Companion) GetBpmnProcessId() string {
+	if x != nil {
+		return x.BpmnProcessId
+	}
+	return ""
+}
+
+func (x *Companion) GetVariables() string {
+	if x != nil {
+		return x.Variables
+	}
+	return ""
+}
+
+// OpenJournal gives an instance an append-only journal, which is kept as long as its idempotency key.
+type OpenJournal struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`           // of the first entry, which has the kind CLIENT
+	Variables     string                 `protobuf:"bytes,2,opt,name=variables,proto3" json:"variables,omitempty"` // of the first entry
+	Rules         *JournalRules          `protobuf:"bytes,3,opt,name=rules,proto3" json:"rules,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OpenJournal) Reset() {
+	*x = OpenJournal{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OpenJournal) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OpenJournal) ProtoMessage() {}
+
+func (x *OpenJournal) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OpenJournal.ProtoReflect.Descriptor instead.
+func (*OpenJournal) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *OpenJournal) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *OpenJournal) GetVariables() string {
+	if x != nil {
+		return x.Variables
+	}
+	return ""
+}
+
+func (x *OpenJournal) GetRules() *JournalRules {
+	if x != nil {
+		return x.Rules
+	}
+	return nil
+}
+
+// JournalRules select what the engine appends for the instance and the instances that it calls.
+type JournalRules struct {
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	JobTypes         []string               `protobuf:"bytes,1,rep,name=job_types,json=jobTypes,proto3" json:"job_types,omitempty"`                           // prefixes: such jobs get a JOB entry
+	DetailedJobTypes []string               `protobuf:"bytes,2,rep,name=detailed_job_types,json=detailedJobTypes,proto3" json:"detailed_job_types,omitempty"` // prefixes: a JOB entry with the input, and RESULT entries
+	JobVariables     []string               `protobuf:"bytes,3,rep,name=job_variables,json=jobVariables,proto3" json:"job_variables,omitempty"`               // the local variables that are the input, and the returned ones that are the result
+	JobTargets       []string               `protobuf:"bytes,4,rep,name=job_targets,json=jobTargets,proto3" json:"job_targets,omitempty"`                     // a job with an output mapping to one of these variables gets a JOB entry
+	Watched          []string               `protobuf:"bytes,5,rep,name=watched,proto3" json:"watched,omitempty"`                                             // root variables: each change gets a SET entry
+	Protected        []string               `protobuf:"bytes,6,rep,name=protected,proto3" json:"protected,omitempty"`                                         // SetVariables and ModifyProcessInstance reject these names in every scope
+	Constant         []string               `protobuf:"bytes,7,rep,name=constant,proto3" json:"constant,omitempty"`                                           // protected too; at the root the process's own writes are dropped
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *JournalRules) Reset() {
+	*x = JournalRules{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JournalRules) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JournalRules) ProtoMessage() {}
+
+func (x *JournalRules) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JournalRules.ProtoReflect.Descriptor instead.
+func (*JournalRules) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *JournalRules) GetJobTypes() []string {
+	if x != nil {
+		return x.JobTypes
+	}
+	return nil
+}
+
+func (x *JournalRules) GetDetailedJobTypes() []string {
+	if x != nil {
+		return x.DetailedJobTypes
+	}
+	return nil
+}
+
+func (x *JournalRules) GetJobVariables() []string {
+	if x != nil {
+		return x.JobVariables
+	}
+	return nil
+}
+
+func (x *JournalRules) GetJobTargets() []string {
+	if x != nil {
+		return x.JobTargets
+	}
+	return nil
+}
+
+func (x *JournalRules) GetWatched() []string {
+	if x != nil {
+		return x.Watched
+	}
+	return nil
+}
+
+func (x *JournalRules) GetProtected() []string {
+	if x != nil {
+		return x.Protected
+	}
+	return nil
+}
+
+func (x *JournalRules) GetConstant() []string {
+	if x != nil {
+		return x.Constant
+	}
+	return nil
+}
+
+// JournalEntry is one entry of a journal. Entries are numbered from 1.
+type JournalEntry struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	At    int64                  `protobuf:"varint,1,opt,name=at,proto3" json:"at,omitempty"`
+	// CLIENT: written by a client.
+	// JOB: a job of type name was created. Jobs with the same type and input share one entry.
+	// RESULT: the job of entry ref was completed, with another result than the time before.
+	// SET: the process set watched variables.
+	// ERROR: a BPMN error with the code name was thrown; the variable errorMessage has its message.
+	// INCIDENT, RESOLVED: an incident of type name was raised or resolved.
+	// END: the instance is COMPLETED or TERMINATED (name); noJournaledTasks is true if its model has no task that the rules select.
+	Kind          string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	Name          string `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
+	Ref           int32  `protobuf:"varint,4,opt,name=ref,proto3" json:"ref,omitempty"`
+	Variables     string `protobuf:"bytes,5,opt,name=variables,proto3" json:"variables,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *JournalEntry) Reset() {
+	*x = JournalEntry{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JournalEntry) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JournalEntry) ProtoMessage() {}
+
+func (x *JournalEntry) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JournalEntry.ProtoReflect.Descriptor instead.
+func (*JournalEntry) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *JournalEntry) GetAt() int64 {
+	if x != nil {
+		return x.At
+	}
+	return 0
+}
+
+func (x *JournalEntry) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *JournalEntry) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *JournalEntry) GetRef() int32 {
+	if x != nil {
+		return x.Ref
+	}
+	return 0
+}
+
+func (x *JournalEntry) GetVariables() string {
+	if x != nil {
+		return x.Variables
+	}
+	return ""
+}
+
+type AppendJournalRequest struct {
+	state              protoimpl.MessageState `protogen:"open.v1"`
+	ProcessInstanceKey int64                  `protobuf:"varint,1,opt,name=process_instance_key,json=processInstanceKey,proto3" json:"process_instance_key,omitempty"` // the journal's owner, or a running instance that it has called
+	Name               string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`                                                          // 1 to 256 bytes
+	Variables          string                 `protobuf:"bytes,3,opt,name=variables,proto3" json:"variables,omitempty"`                                                // at most 64 KiB
+	Sequence           int32                  `protobuf:"varint,4,opt,name=sequence,proto3" json:"sequence,omitempty"`                                                 // the number that the entry must get; 0 = any
+	Unique             bool                   `protobuf:"varint,5,opt,name=unique,proto3" json:"unique,omitempty"`                                                     // append nothing if a CLIENT entry has this name, and return that one
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *AppendJournalRequest) Reset() {
+	*x = AppendJournalRequest{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AppendJournalRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AppendJournalRequest) ProtoMessage() {}
+
+func (x *AppendJournalRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AppendJournalRequest.ProtoReflect.Descriptor instead.
+func (*AppendJournalRequest) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *AppendJournalRequest) GetProcessInstanceKey() int64 {
+	if x != nil {
+		return x.ProcessInstanceKey
+	}
+	return 0
+}
+
+func (x *AppendJournalRequest) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *AppendJournalRequest) GetVariables() string {
+	if x != nil {
+		return x.Variables
+	}
+	return ""
+}
+
+func (x *AppendJournalRequest) GetSequence() int32 {
+	if x != nil {
+		return x.Sequence
+	}
+	return 0
+}
+
+func (x *AppendJournalRequest) GetUnique() bool {
+	if x != nil {
+		return x.Unique
+	}
+	return false
+}
+
+type AppendJournalResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Appended      bool                   `protobuf:"varint,1,opt,name=appended,proto3" json:"appended,omitempty"`
+	Sequence      int32                  `protobuf:"varint,2,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	Variables     string                 `protobuf:"bytes,3,opt,name=variables,proto3" json:"variables,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AppendJournalResponse) Reset() {
+	*x = AppendJournalResponse{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AppendJournalResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AppendJournalResponse) ProtoMessage() {}
+
+func (x *AppendJournalResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AppendJournalResponse.ProtoReflect.Descriptor instead.
+func (*AppendJournalResponse) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *AppendJournalResponse) GetAppended() bool {
+	if x != nil {
+		return x.Appended
+	}
+	return false
+}
+
+func (x *AppendJournalResponse) GetSequence() int32 {
+	if x != nil {
+		return x.Sequence
+	}
+	return 0
+}
+
+func (x *AppendJournalResponse) GetVariables() string {
+	if x != nil {
+		return x.Variables
+	}
+	return ""
+}
+
 type CreateOnceResponse struct {
 	state                protoimpl.MessageState `protogen:"open.v1"`
 	ProcessInstanceKey   int64                  `protobuf:"varint,1,opt,name=process_instance_key,json=processInstanceKey,proto3" json:"process_instance_key,omitempty"`
 	ProcessDefinitionKey int64                  `protobuf:"varint,2,opt,name=process_definition_key,json=processDefinitionKey,proto3" json:"process_definition_key,omitempty"`
 	BpmnProcessId        string                 `protobuf:"bytes,3,opt,name=bpmn_process_id,json=bpmnProcessId,proto3" json:"bpmn_process_id,omitempty"`
 	Version              int32                  `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"`
-	Created              bool                   `protobuf:"varint,5,opt,name=created,proto3" json:"created,omitempty"` // false: this was a repeat
+	Created              bool                   `protobuf:"varint,5,opt,name=created,proto3" json:"created,omitempty"`                                  // false: this was a repeat
+	ExtrasApplied        bool                   `protobuf:"varint,6,opt,name=extras_applied,json=extrasApplied,proto3" json:"extras_applied,omitempty"` // this call opened the journal and created the companions
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
 
 func (x *CreateOnceResponse) Reset() {
 	*x = CreateOnceResponse{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[1]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -287,7 +749,7 @@ func (x *CreateOnceResponse) String() string {
 func (*CreateOnceResponse) ProtoMessage() {}
 
 func (x *CreateOnceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[1]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -300,7 +762,7 @@ func (x *CreateOnceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateOnceResponse.ProtoReflect.Descriptor instead.
 func (*CreateOnceResponse) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{1}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *CreateOnceResponse) GetProcessInstanceKey() int64 {
@@ -338,6 +800,13 @@ func (x *CreateOnceResponse) GetCreated() bool {
 	return false
 }
 
+func (x *CreateOnceResponse) GetExtrasApplied() bool {
+	if x != nil {
+		return x.ExtrasApplied
+	}
+	return false
+}
+
 // IdempotencyConflict is the status detail of a key reused for another body.
 type IdempotencyConflict struct {
 	state              protoimpl.MessageState `protogen:"open.v1"`
@@ -351,7 +820,7 @@ type IdempotencyConflict struct {
 
 func (x *IdempotencyConflict) Reset() {
 	*x = IdempotencyConflict{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[2]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -363,7 +832,7 @@ func (x *IdempotencyConflict) String() string {
 func (*IdempotencyConflict) ProtoMessage() {}
 
 func (x *IdempotencyConflict) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[2]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -376,7 +845,7 @@ func (x *IdempotencyConflict) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyConflict.ProtoReflect.Descriptor instead.
 func (*IdempotencyConflict) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{2}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *IdempotencyConflict) GetTenantId() string {
@@ -419,7 +888,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[3]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -431,7 +900,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[3]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -444,7 +913,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{3}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *IdempotencyKey) GetTenantId() string {
@@ -484,7 +953,7 @@ type LookupRequest struct {
 
 func (x *LookupRequest) Reset() {
 	*x = LookupRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[4]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -496,7 +965,7 @@ func (x *LookupRequest) String() string {
 func (*LookupRequest) ProtoMessage() {}
 
 func (x *LookupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[4]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -509,7 +978,7 @@ func (x *LookupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LookupRequest.ProtoReflect.Descriptor instead.
 func (*LookupRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{4}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *LookupRequest) GetBy() isLookupRequest_By {
@@ -571,13 +1040,14 @@ type LookupResponse struct {
 	CreatedAt            int64                  `protobuf:"varint,7,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
 	EndedAt              int64                  `protobuf:"varint,8,opt,name=ended_at,json=endedAt,proto3" json:"ended_at,omitempty"`
 	Incidents            []*Incident            `protobuf:"bytes,9,rep,name=incidents,proto3" json:"incidents,omitempty"` // open ones
+	Journal              []*JournalEntry        `protobuf:"bytes,10,rep,name=journal,proto3" json:"journal,omitempty"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
 
 func (x *LookupResponse) Reset() {
 	*x = LookupResponse{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[5]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -589,7 +1059,7 @@ func (x *LookupResponse) String() string {
 func (*LookupResponse) ProtoMessage() {}
 
 func (x *LookupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[5]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -602,7 +1072,7 @@ func (x *LookupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LookupResponse.ProtoReflect.Descriptor instead.
 func (*LookupResponse) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{5}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *LookupResponse) GetProcessInstanceKey() int64 {
@@ -668,6 +1138,13 @@ func (x *LookupResponse) GetIncidents() []*Incident {
 	return nil
 }
 
+func (x *LookupResponse) GetJournal() []*JournalEntry {
+	if x != nil {
+		return x.Journal
+	}
+	return nil
+}
+
 // Incident is a place where an instance waits for a person.
 type Incident struct {
 	state              protoimpl.MessageState `protogen:"open.v1"`
@@ -684,7 +1161,7 @@ type Incident struct {
 
 func (x *Incident) Reset() {
 	*x = Incident{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[6]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -696,7 +1173,7 @@ func (x *Incident) String() string {
 func (*Incident) ProtoMessage() {}
 
 func (x *Incident) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[6]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -709,7 +1186,7 @@ func (x *Incident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Incident.ProtoReflect.Descriptor instead.
 func (*Incident) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{6}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Incident) GetKey() int64 {
@@ -774,7 +1251,7 @@ type BindRequest struct {
 
 func (x *BindRequest) Reset() {
 	*x = BindRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[7]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -786,7 +1263,7 @@ func (x *BindRequest) String() string {
 func (*BindRequest) ProtoMessage() {}
 
 func (x *BindRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[7]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -799,7 +1276,7 @@ func (x *BindRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BindRequest.ProtoReflect.Descriptor instead.
 func (*BindRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{7}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *BindRequest) GetKey() *IdempotencyKey {
@@ -833,7 +1310,7 @@ type BindResponse struct {
 
 func (x *BindResponse) Reset() {
 	*x = BindResponse{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[8]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -845,7 +1322,7 @@ func (x *BindResponse) String() string {
 func (*BindResponse) ProtoMessage() {}
 
 func (x *BindResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[8]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -858,7 +1335,7 @@ func (x *BindResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BindResponse.ProtoReflect.Descriptor instead.
 func (*BindResponse) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{8}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *BindResponse) GetBound() bool {
@@ -887,7 +1364,7 @@ type WithdrawRequest struct {
 
 func (x *WithdrawRequest) Reset() {
 	*x = WithdrawRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[9]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -899,7 +1376,7 @@ func (x *WithdrawRequest) String() string {
 func (*WithdrawRequest) ProtoMessage() {}
 
 func (x *WithdrawRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[9]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -912,7 +1389,7 @@ func (x *WithdrawRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawRequest.ProtoReflect.Descriptor instead.
 func (*WithdrawRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{9}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *WithdrawRequest) GetName() string {
@@ -963,7 +1440,7 @@ type PublishWithOutcomeRequest struct {
 
 func (x *PublishWithOutcomeRequest) Reset() {
 	*x = PublishWithOutcomeRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[10]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -975,7 +1452,7 @@ func (x *PublishWithOutcomeRequest) String() string {
 func (*PublishWithOutcomeRequest) ProtoMessage() {}
 
 func (x *PublishWithOutcomeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[10]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -988,7 +1465,7 @@ func (x *PublishWithOutcomeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishWithOutcomeRequest.ProtoReflect.Descriptor instead.
 func (*PublishWithOutcomeRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{10}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *PublishWithOutcomeRequest) GetName() string {
@@ -1054,7 +1531,7 @@ type PublishWithOutcomeResponse struct {
 
 func (x *PublishWithOutcomeResponse) Reset() {
 	*x = PublishWithOutcomeResponse{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[11]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1066,7 +1543,7 @@ func (x *PublishWithOutcomeResponse) String() string {
 func (*PublishWithOutcomeResponse) ProtoMessage() {}
 
 func (x *PublishWithOutcomeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[11]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1079,7 +1556,7 @@ func (x *PublishWithOutcomeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishWithOutcomeResponse.ProtoReflect.Descriptor instead.
 func (*PublishWithOutcomeResponse) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{11}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *PublishWithOutcomeResponse) GetMessageKey() int64 {
@@ -1107,7 +1584,7 @@ var File_engine_enginepb_engine_proto protoreflect.FileDescriptor
 
 const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\n" +
-	"\x1cengine/enginepb/engine.proto\x12\tpayhub.v1\"\xd6\x02\n" +
+	"\x1cengine/enginepb/engine.proto\x12\tpayhub.v1\"\xbe\x03\n" +
 	"\x11CreateOnceRequest\x12\x1b\n" +
 	"\ttenant_id\x18\x01 \x01(\tR\btenantId\x12\x10\n" +
 	"\x03api\x18\x02 \x01(\tR\x03api\x12'\n" +
@@ -1120,13 +1597,52 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\fmax_job_wait\x18\t \x01(\x03R\n" +
 	"maxJobWait\x12\x14\n" +
 	"\x05calls\x18\n" +
-	" \x03(\tR\x05calls\"\xd8\x01\n" +
+	" \x03(\tR\x05calls\x120\n" +
+	"\ajournal\x18\v \x01(\v2\x16.payhub.v1.OpenJournalR\ajournal\x124\n" +
+	"\n" +
+	"companions\x18\f \x03(\v2\x14.payhub.v1.CompanionR\n" +
+	"companions\"\x9b\x01\n" +
+	"\tCompanion\x12+\n" +
+	"\x03key\x18\x01 \x01(\v2\x19.payhub.v1.IdempotencyKeyR\x03key\x12\x1b\n" +
+	"\tbody_hash\x18\x02 \x01(\fR\bbodyHash\x12&\n" +
+	"\x0fbpmn_process_id\x18\x03 \x01(\tR\rbpmnProcessId\x12\x1c\n" +
+	"\tvariables\x18\x04 \x01(\tR\tvariables\"n\n" +
+	"\vOpenJournal\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1c\n" +
+	"\tvariables\x18\x02 \x01(\tR\tvariables\x12-\n" +
+	"\x05rules\x18\x03 \x01(\v2\x17.payhub.v1.JournalRulesR\x05rules\"\xf3\x01\n" +
+	"\fJournalRules\x12\x1b\n" +
+	"\tjob_types\x18\x01 \x03(\tR\bjobTypes\x12,\n" +
+	"\x12detailed_job_types\x18\x02 \x03(\tR\x10detailedJobTypes\x12#\n" +
+	"\rjob_variables\x18\x03 \x03(\tR\fjobVariables\x12\x1f\n" +
+	"\vjob_targets\x18\x04 \x03(\tR\n" +
+	"jobTargets\x12\x18\n" +
+	"\awatched\x18\x05 \x03(\tR\awatched\x12\x1c\n" +
+	"\tprotected\x18\x06 \x03(\tR\tprotected\x12\x1a\n" +
+	"\bconstant\x18\a \x03(\tR\bconstant\"v\n" +
+	"\fJournalEntry\x12\x0e\n" +
+	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x12\n" +
+	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
+	"\x04name\x18\x03 \x01(\tR\x04name\x12\x10\n" +
+	"\x03ref\x18\x04 \x01(\x05R\x03ref\x12\x1c\n" +
+	"\tvariables\x18\x05 \x01(\tR\tvariables\"\xae\x01\n" +
+	"\x14AppendJournalRequest\x120\n" +
+	"\x14process_instance_key\x18\x01 \x01(\x03R\x12processInstanceKey\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1c\n" +
+	"\tvariables\x18\x03 \x01(\tR\tvariables\x12\x1a\n" +
+	"\bsequence\x18\x04 \x01(\x05R\bsequence\x12\x16\n" +
+	"\x06unique\x18\x05 \x01(\bR\x06unique\"m\n" +
+	"\x15AppendJournalResponse\x12\x1a\n" +
+	"\bappended\x18\x01 \x01(\bR\bappended\x12\x1a\n" +
+	"\bsequence\x18\x02 \x01(\x05R\bsequence\x12\x1c\n" +
+	"\tvariables\x18\x03 \x01(\tR\tvariables\"\xff\x01\n" +
 	"\x12CreateOnceResponse\x120\n" +
 	"\x14process_instance_key\x18\x01 \x01(\x03R\x12processInstanceKey\x124\n" +
 	"\x16process_definition_key\x18\x02 \x01(\x03R\x14processDefinitionKey\x12&\n" +
 	"\x0fbpmn_process_id\x18\x03 \x01(\tR\rbpmnProcessId\x12\x18\n" +
 	"\aversion\x18\x04 \x01(\x05R\aversion\x12\x18\n" +
-	"\acreated\x18\x05 \x01(\bR\acreated\"\x9f\x01\n" +
+	"\acreated\x18\x05 \x01(\bR\acreated\x12%\n" +
+	"\x0eextras_applied\x18\x06 \x01(\bR\rextrasApplied\"\x9f\x01\n" +
 	"\x13IdempotencyConflict\x12\x1b\n" +
 	"\ttenant_id\x18\x01 \x01(\tR\btenantId\x12\x10\n" +
 	"\x03api\x18\x02 \x01(\tR\x03api\x12'\n" +
@@ -1140,7 +1656,7 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\x14process_instance_key\x18\x01 \x01(\x03H\x00R\x12processInstanceKey\x12D\n" +
 	"\x0fidempotency_key\x18\x02 \x01(\v2\x19.payhub.v1.IdempotencyKeyH\x00R\x0eidempotencyKey\x12\x12\n" +
 	"\x04wait\x18\x03 \x01(\x03R\x04waitB\x04\n" +
-	"\x02by\"\xf5\x02\n" +
+	"\x02by\"\xa8\x03\n" +
 	"\x0eLookupResponse\x120\n" +
 	"\x14process_instance_key\x18\x01 \x01(\x03R\x12processInstanceKey\x124\n" +
 	"\x16process_definition_key\x18\x02 \x01(\x03R\x14processDefinitionKey\x12&\n" +
@@ -1151,7 +1667,9 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\n" +
 	"created_at\x18\a \x01(\x03R\tcreatedAt\x12\x19\n" +
 	"\bended_at\x18\b \x01(\x03R\aendedAt\x121\n" +
-	"\tincidents\x18\t \x03(\v2\x13.payhub.v1.IncidentR\tincidents\"\xe9\x01\n" +
+	"\tincidents\x18\t \x03(\v2\x13.payhub.v1.IncidentR\tincidents\x121\n" +
+	"\ajournal\x18\n" +
+	" \x03(\v2\x17.payhub.v1.JournalEntryR\ajournal\"\xe9\x01\n" +
 	"\bIncident\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\x03R\x03key\x12\x1d\n" +
 	"\n" +
@@ -1203,14 +1721,15 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\x0fOUTCOME_STARTED\x10\x02\x12\x14\n" +
 	"\x10OUTCOME_BUFFERED\x10\x03\x12\x15\n" +
 	"\x11OUTCOME_DUPLICATE\x10\x04\x12\x1a\n" +
-	"\x16OUTCOME_NOT_CORRELATED\x10\x052\xfd\x02\n" +
+	"\x16OUTCOME_NOT_CORRELATED\x10\x052\xd1\x03\n" +
 	"\x06Engine\x12I\n" +
 	"\n" +
 	"CreateOnce\x12\x1c.payhub.v1.CreateOnceRequest\x1a\x1d.payhub.v1.CreateOnceResponse\x12=\n" +
 	"\x06Lookup\x12\x18.payhub.v1.LookupRequest\x1a\x19.payhub.v1.LookupResponse\x12a\n" +
 	"\x12PublishWithOutcome\x12$.payhub.v1.PublishWithOutcomeRequest\x1a%.payhub.v1.PublishWithOutcomeResponse\x12M\n" +
 	"\bWithdraw\x12\x1a.payhub.v1.WithdrawRequest\x1a%.payhub.v1.PublishWithOutcomeResponse\x127\n" +
-	"\x04Bind\x12\x16.payhub.v1.BindRequest\x1a\x17.payhub.v1.BindResponseB*Z(github.com/payhub/payhub/engine/enginepbb\x06proto3"
+	"\x04Bind\x12\x16.payhub.v1.BindRequest\x1a\x17.payhub.v1.BindResponse\x12R\n" +
+	"\rAppendJournal\x12\x1f.payhub.v1.AppendJournalRequest\x1a .payhub.v1.AppendJournalResponseB*Z(github.com/payhub/payhub/engine/enginepbb\x06proto3"
 
 var (
 	file_engine_enginepb_engine_proto_rawDescOnce sync.Once
@@ -1225,44 +1744,57 @@ func file_engine_enginepb_engine_proto_rawDescGZIP() []byte {
 }
 
 var file_engine_enginepb_engine_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_engine_enginepb_engine_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_engine_enginepb_engine_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
 var file_engine_enginepb_engine_proto_goTypes = []any{
 	(InstanceState)(0),                 // 0: payhub.v1.InstanceState
 	(Outcome)(0),                       // 1: payhub.v1.Outcome
 	(*CreateOnceRequest)(nil),          // 2: payhub.v1.CreateOnceRequest
-	(*CreateOnceResponse)(nil),         // 3: payhub.v1.CreateOnceResponse
-	(*IdempotencyConflict)(nil),        // 4: payhub.v1.IdempotencyConflict
-	(*IdempotencyKey)(nil),             // 5: payhub.v1.IdempotencyKey
-	(*LookupRequest)(nil),              // 6: payhub.v1.LookupRequest
-	(*LookupResponse)(nil),             // 7: payhub.v1.LookupResponse
-	(*Incident)(nil),                   // 8: payhub.v1.Incident
-	(*BindRequest)(nil),                // 9: payhub.v1.BindRequest
-	(*BindResponse)(nil),               // 10: payhub.v1.BindResponse
-	(*WithdrawRequest)(nil),            // 11: payhub.v1.WithdrawRequest
-	(*PublishWithOutcomeRequest)(nil),  // 12: payhub.v1.PublishWithOutcomeRequest
-	(*PublishWithOutcomeResponse)(nil), // 13: payhub.v1.PublishWithOutcomeResponse
+	(*Companion)(nil),                  // 3: payhub.v1.Companion
+	(*OpenJournal)(nil),                // 4: payhub.v1.OpenJournal
+	(*JournalRules)(nil),               // 5: payhub.v1.JournalRules
+	(*JournalEntry)(nil),               // 6: payhub.v1.JournalEntry
+	(*AppendJournalRequest)(nil),       // 7: payhub.v1.AppendJournalRequest
+	(*AppendJournalResponse)(nil),      // 8: payhub.v1.AppendJournalResponse
+	(*CreateOnceResponse)(nil),         // 9: payhub.v1.CreateOnceResponse
+	(*IdempotencyConflict)(nil),        // 10: payhub.v1.IdempotencyConflict
+	(*IdempotencyKey)(nil),             // 11: payhub.v1.IdempotencyKey
+	(*LookupRequest)(nil),              // 12: payhub.v1.LookupRequest
+	(*LookupResponse)(nil),             // 13: payhub.v1.LookupResponse
+	(*Incident)(nil),                   // 14: payhub.v1.Incident
+	(*BindRequest)(nil),                // 15: payhub.v1.BindRequest
+	(*BindResponse)(nil),               // 16: payhub.v1.BindResponse
+	(*WithdrawRequest)(nil),            // 17: payhub.v1.WithdrawRequest
+	(*PublishWithOutcomeRequest)(nil),  // 18: payhub.v1.PublishWithOutcomeRequest
+	(*PublishWithOutcomeResponse)(nil), // 19: payhub.v1.PublishWithOutcomeResponse
 }
 var file_engine_enginepb_engine_proto_depIdxs = []int32{
-	5,  // 0: payhub.v1.LookupRequest.idempotency_key:type_name -> payhub.v1.IdempotencyKey
-	0,  // 1: payhub.v1.LookupResponse.state:type_name -> payhub.v1.InstanceState
-	8,  // 2: payhub.v1.LookupResponse.incidents:type_name -> payhub.v1.Incident
-	5,  // 3: payhub.v1.BindRequest.key:type_name -> payhub.v1.IdempotencyKey
-	1,  // 4: payhub.v1.PublishWithOutcomeResponse.outcome:type_name -> payhub.v1.Outcome
-	2,  // 5: payhub.v1.Engine.CreateOnce:input_type -> payhub.v1.CreateOnceRequest
-	6,  // 6: payhub.v1.Engine.Lookup:input_type -> payhub.v1.LookupRequest
-	12, // 7: payhub.v1.Engine.PublishWithOutcome:input_type -> payhub.v1.PublishWithOutcomeRequest
-	11, // 8: payhub.v1.Engine.Withdraw:input_type -> payhub.v1.WithdrawRequest
-	9,  // 9: payhub.v1.Engine.Bind:input_type -> payhub.v1.BindRequest
-	3,  // 10: payhub.v1.Engine.CreateOnce:output_type -> payhub.v1.CreateOnceResponse
-	7,  // 11: payhub.v1.Engine.Lookup:output_type -> payhub.v1.LookupResponse
-	13, // 12: payhub.v1.Engine.PublishWithOutcome:output_type -> payhub.v1.PublishWithOutcomeResponse
-	13, // 13: payhub.v1.Engine.Withdraw:output_type -> payhub.v1.PublishWithOutcomeResponse
-	10, // 14: payhub.v1.Engine.Bind:output_type -> payhub.v1.BindResponse
-	10, // [10:15] is the sub-list for method output_type
-	5,  // [5:10] is the sub-list for method input_type
-	5,  // [5:5] is the sub-list for extension type_name
-	5,  // [5:5] is the sub-list for extension extendee
-	0,  // [0:5] is the sub-list for field type_name
+	4,  // 0: payhub.v1.CreateOnceRequest.journal:type_name -> payhub.v1.OpenJournal
+	3,  // 1: payhub.v1.CreateOnceRequest.companions:type_name -> payhub.v1.Companion
+	11, // 2: payhub.v1.Companion.key:type_name -> payhub.v1.IdempotencyKey
+	5,  // 3: payhub.v1.OpenJournal.rules:type_name -> payhub.v1.JournalRules
+	11, // 4: payhub.v1.LookupRequest.idempotency_key:type_name -> payhub.v1.IdempotencyKey
+	0,  // 5: payhub.v1.LookupResponse.state:type_name -> payhub.v1.InstanceState
+	14, // 6: payhub.v1.LookupResponse.incidents:type_name -> payhub.v1.Incident
+	6,  // 7: payhub.v1.LookupResponse.journal:type_name -> payhub.v1.JournalEntry
+	11, // 8: payhub.v1.BindRequest.key:type_name -> payhub.v1.IdempotencyKey
+	1,  // 9: payhub.v1.PublishWithOutcomeResponse.outcome:type_name -> payhub.v1.Outcome
+	2,  // 10: payhub.v1.Engine.CreateOnce:input_type -> payhub.v1.CreateOnceRequest
+	12, // 11: payhub.v1.Engine.Lookup:input_type -> payhub.v1.LookupRequest
+	18, // 12: payhub.v1.Engine.PublishWithOutcome:input_type -> payhub.v1.PublishWithOutcomeRequest
+	17, // 13: payhub.v1.Engine.Withdraw:input_type -> payhub.v1.WithdrawRequest
+	15, // 14: payhub.v1.Engine.Bind:input_type -> payhub.v1.BindRequest
+	7,  // 15: payhub.v1.Engine.AppendJournal:input_type -> payhub.v1.AppendJournalRequest
+	9,  // 16: payhub.v1.Engine.CreateOnce:output_type -> payhub.v1.CreateOnceResponse
+	13, // 17: payhub.v1.Engine.Lookup:output_type -> payhub.v1.LookupResponse
+	19, // 18: payhub.v1.Engine.PublishWithOutcome:output_type -> payhub.v1.PublishWithOutcomeResponse
+	19, // 19: payhub.v1.Engine.Withdraw:output_type -> payhub.v1.PublishWithOutcomeResponse
+	16, // 20: payhub.v1.Engine.Bind:output_type -> payhub.v1.BindResponse
+	8,  // 21: payhub.v1.Engine.AppendJournal:output_type -> payhub.v1.AppendJournalResponse
+	16, // [16:22] is the sub-list for method output_type
+	10, // [10:16] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_engine_enginepb_engine_proto_init() }
@@ -1270,7 +1802,7 @@ func file_engine_enginepb_engine_proto_init() {
 	if File_engine_enginepb_engine_proto != nil {
 		return
 	}
-	file_engine_enginepb_engine_proto_msgTypes[4].OneofWrappers = []any{
+	file_engine_enginepb_engine_proto_msgTypes[10].OneofWrappers = []any{
 		(*LookupRequest_ProcessInstanceKey)(nil),
 		(*LookupRequest_IdempotencyKey)(nil),
 	}
@@ -1280,7 +1812,7 @@ func file_engine_enginepb_engine_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_engine_enginepb_engine_proto_rawDesc), len(file_engine_enginepb_engine_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   12,
+			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

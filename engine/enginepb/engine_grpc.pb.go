@@ -31,6 +31,7 @@ const (
 	Engine_PublishWithOutcome_FullMethodName = "/payhub.v1.Engine/PublishWithOutcome"
 	Engine_Withdraw_FullMethodName           = "/payhub.v1.Engine/Withdraw"
 	Engine_Bind_FullMethodName               = "/payhub.v1.Engine/Bind"
+	Engine_AppendJournal_FullMethodName      = "/payhub.v1.Engine/AppendJournal"
 )
 
 // EngineClient is the client API for Engine service.
@@ -57,6 +58,9 @@ type EngineClient interface {
 	// already is ALREADY_EXISTS with an IdempotencyConflict among the status details.
 	// An instance that the engine does not know is NOT_FOUND.
 	Bind(ctx context.Context, in *BindRequest, opts ...grpc.CallOption) (*BindResponse, error)
+	// Appends an entry to the journal of a root instance, running or ended. An instance
+	// without a journal is NOT_FOUND. A wrong sequence number is FAILED_PRECONDITION.
+	AppendJournal(ctx context.Context, in *AppendJournalRequest, opts ...grpc.CallOption) (*AppendJournalResponse, error)
 }
 
 type engineClient struct {
@@ -117,6 +121,16 @@ func (c *engineClient) Bind(ctx context.Context, in *BindRequest, opts ...grpc.C
 	return out, nil
 }
 
+func (c *engineClient) AppendJournal(ctx context.Context, in *AppendJournalRequest, opts ...grpc.CallOption) (*AppendJournalResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(AppendJournalResponse)
+	err := c.cc.Invoke(ctx, Engine_AppendJournal_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // EngineServer is the server API for Engine service.
 // All implementations must embed UnimplementedEngineServer
 // for forward compatibility.
@@ -141,6 +155,9 @@ type EngineServer interface {
 	// already is ALREADY_EXISTS with an IdempotencyConflict among the status details.
 	// An instance that the engine does not know is NOT_FOUND.
 	Bind(context.Context, *BindRequest) (*BindResponse, error)
+	// Appends an entry to the journal of a root instance, running or ended. An instance
+	// without a journal is NOT_FOUND. A wrong sequence number is FAILED_PRECONDITION.
+	AppendJournal(context.Context, *AppendJournalRequest) (*AppendJournalResponse, error)
 	mustEmbedUnimplementedEngineServer()
 }
 
@@ -165,6 +182,9 @@ func (UnimplementedEngineServer) Withdraw(context.Context, *WithdrawRequest) (*P
 }
 func (UnimplementedEngineServer) Bind(context.Context, *BindRequest) (*BindResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Bind not implemented")
+}
+func (UnimplementedEngineServer) AppendJournal(context.Context, *AppendJournalRequest) (*AppendJournalResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method AppendJournal not implemented")
 }
 func (UnimplementedEngineServer) mustEmbedUnimplementedEngineServer() {}
 func (UnimplementedEngineServer) testEmbeddedByValue()                {}
@@ -277,6 +297,24 @@ func _Engine_Bind_Handler(srv interface{}, ctx context.Context, dec func(interfa
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Engine_AppendJournal_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(AppendJournalRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(EngineServer).AppendJournal(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Engine_AppendJournal_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(EngineServer).AppendJournal(ctx, req.(*AppendJournalRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Engine_ServiceDesc is the grpc.ServiceDesc for Engine service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -303,6 +341,10 @@ var Engine_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Bind",
 			Handler:    _Engine_Bind_Handler,
+		},
+		{
+			MethodName: "AppendJournal",
+			Handler:    _Engine_AppendJournal_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -19,11 +19,12 @@ const (
 // CreateOnce implements enginepb.EngineServer. The key's partition decides, in its log, whether
 // the key is new; no other partition may stand in for it.
 func (s *Server) CreateOnce(ctx context.Context, request *enginepb.CreateOnceRequest) (*enginepb.CreateOnceResponse, error) {
-	if err := checkIdempotencyKey(request.GetIdempotencyKey()); err != nil {
+	if err := checkOnce(request.GetIdempotencyKey(), request.GetBodyHash()); err != nil {
 		return nil, err
 	}
-	if n := len(request.GetBodyHash()); n == 0 || n > maxBodyHash {
-		return nil, status.Errorf(codes.InvalidArgument, "body_hash has %d bytes, expected 1 to %d: a repeat is told from a reuse of its key by it", n, maxBodyHash)
+	extras, err := s.createExtras(request)
+	if err != nil {
+		return nil, err
 	}
 	variables, err := parseVariables(request.GetVariables())
 	if err != nil {
@@ -50,6 +51,7 @@ func (s *Server) CreateOnce(ctx context.Context, request *enginepb.CreateOnceReq
 		ProcessInstanceKey:   -1,
 		EndedAt:              -1,
 		Variables:            variables,
+		Extras:               extras,
 	}), s.config.RequestTimeout)
 	if err != nil {
 		return nil, technical(err)
@@ -66,8 +68,19 @@ func (s *Server) CreateOnce(ctx context.Context, request *enginepb.CreateOnceReq
 		ProcessDefinitionKey: created.ProcessDefinitionKey,
 		BpmnProcessId:        created.BpmnProcessID,
 		Version:              created.Version,
-		Created:              answer.Intent == record.CreatedOnceCreated,
+		Created:              answer.Intent != record.CreatedOnceRepeated,
+		ExtrasApplied:        answer.Intent == record.CreatedOnceExtended,
 	}, nil
+}
+
+func checkOnce(key string, bodyHash []byte) error {
+	if err := checkIdempotencyKey(key); err != nil {
+		return err
+	}
+	if n := len(bodyHash); n == 0 || n > maxBodyHash {
+		return status.Errorf(codes.InvalidArgument, "body_hash has %d bytes, expected 1 to %d: a repeat is told from a reuse of its key by it", n, maxBodyHash)
+	}
+	return nil
 }
 
 // checkIdempotencyKey refuses a key that could not tell one call from another.

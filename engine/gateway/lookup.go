@@ -42,6 +42,11 @@ func (s *Server) Lookup(ctx context.Context, request *enginepb.LookupRequest) (*
 	for i := range instance.Incidents {
 		response.Incidents = append(response.Incidents, incident(&instance.Incidents[i]))
 	}
+	for _, e := range instance.Journal {
+		response.Journal = append(response.Journal, &enginepb.JournalEntry{
+			At: e.At, Kind: e.Kind, Name: e.Name, Ref: e.Ref, Variables: documentText(e.Variables, nil),
+		})
+	}
 	return response, nil
 }
 

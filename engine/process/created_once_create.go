@@ -2,8 +2,11 @@ package process
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/step"
 )
 
@@ -24,12 +27,66 @@ func createdOnceCreate(s *step.Step, command *record.Record) {
 	if definition == nil {
 		return
 	}
-	started := start(s, definition, &record.ProcessInstanceCreation{Variables: v.Variables, TenantID: record.DefaultTenant}, record.StartedOnce)
+	for _, c := range v.Extras.Companions {
+		if startable(s, command, record.DefaultTenant, -1, c.BpmnProcessID, -1) == nil {
+			return
+		}
+	}
+	created := startOnce(s, definition, v)
+	if v.Extras.IsZero() {
+		s.Respond(created.ProcessInstanceKey, record.CreatedOnceCreated, created)
+		return
+	}
+	for _, c := range v.Extras.Companions {
+		createCompanion(s, &c)
+	}
+	s.Respond(created.ProcessInstanceKey, record.CreatedOnceExtended, created)
+}
+
+// startOnce starts an instance and records its idempotency key.
+func startOnce(s *step.Step, definition *state.Definition, v *record.CreatedOnce) *record.CreatedOnce {
+	origin := record.StartedOnce
+	if v.Extras.JournalName != "" {
+		origin |= record.Journaled
+	}
+	started := start(s, definition, &record.ProcessInstanceCreation{Variables: v.Variables, TenantID: record.DefaultTenant}, origin)
 	created := *v
 	created.BpmnProcessID, created.Version, created.ProcessDefinitionKey = started.BpmnProcessID, started.Version, started.ProcessDefinitionKey
 	created.ProcessInstanceKey, created.State = started.ProcessInstanceKey, record.InstanceActive
 	created.CreatedAt, created.EndedAt, created.Expiry = s.Now(), -1, 0
 	created.Variables = record.Document{} // they are the instance's now; a callback's are most of what it costs the log
+	created.Extras = record.CreateExtras{}
 	s.Emit(created.ProcessInstanceKey, record.CreatedOnceCreated, &created)
-	s.Respond(created.ProcessInstanceKey, record.CreatedOnceCreated, &created)
+	if v.Extras.JournalName != "" {
+		openJournal(s, created.ProcessInstanceKey, &v.Extras)
+	}
+	return &created
+}
+
+// createCompanion starts a companion at the partition of its idempotency key. The outbox makes that certain on another partition.
+func createCompanion(s *step.Step, c *record.Companion) {
+	v := &record.CreatedOnce{
+		TenantID: c.TenantID, API: c.API, IdempotencyKey: c.IdempotencyKey, BodyHash: c.BodyHash, BpmnProcessID: c.BpmnProcessID,
+		Version: -1, ProcessDefinitionKey: -1, ProcessInstanceKey: -1, EndedAt: -1, Variables: c.Variables,
+	}
+	if partition := s.PartitionFor(c.TenantID + "\x00" + c.API + "\x00" + c.IdempotencyKey); partition != s.Partition() {
+		s.Send(partition, -1, record.CreatedOnceCreate, v)
+	} else if s.View.CreatedOnce(c.TenantID, c.API, c.IdempotencyKey) == nil {
+		startOnce(s, s.View.LatestDefinition(record.DefaultTenant, c.BpmnProcessID), v)
+	}
+}
+
+// openJournal appends the first entry. The rules are stored once per partition, under their hash.
+func openJournal(s *step.Step, owner int64, x *record.CreateExtras) {
+	c := record.NewEncoder(nil)
+	x.Rules.Fields(&c)
+	hash := sha256.Sum256(c.Bytes())
+	first := &record.Journal{
+		ProcessInstanceKey: owner, Sequence: 1, Kind: record.JournalClient, Name: x.JournalName, Variables: x.JournalVariables,
+		RulesID: hex.EncodeToString(hash[:8]),
+	}
+	if s.View.JournalRules(first.RulesID) == nil {
+		first.Rules = x.Rules
+	}
+	s.Emit(owner, record.JournalAppended, first)
 }

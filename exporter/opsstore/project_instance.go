@@ -49,8 +49,8 @@ func (p projection) finish(r *record.Record, state ops.InstanceState) {
 	c.State, c.EndedAt = state, r.Timestamp
 	// An instance that is a payment learns its end here; one that is none has no row to change.
 	if p.Payments[r.Key] != nil || c.New == nil {
-		payment := p.payment(r.Key)
-		payment.EndedAt, payment.ChangedAt = r.Timestamp, r.Timestamp
+		paid := p.payment(r.Key)
+		paid.EndedAt, paid.ChangedAt = r.Timestamp, r.Timestamp
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // projection gathers what records change in the store.
@@ -38,6 +39,8 @@ func (p projection) add(r *record.Record) {
 		})
 	case *record.Variable:
 		p.variable(r, v.ProcessInstanceKey, v.BpmnProcessID, ops.Event{Key: r.Key, ScopeKey: v.ScopeKey, Name: v.Name, Value: v.Value})
+	case *record.Journal:
+		p.journal(r, v)
 	case *record.Job:
 		p.job(r, v)
 	case *record.JobBatch:
@@ -73,6 +76,14 @@ func (p projection) payment(key int64) *ops.PaymentChange {
 		p.Payments[key] = c
 	}
 	return c
+}
+
+// journal notes an entry of a payment's journal.
+func (p projection) journal(r *record.Record, v *record.Journal) {
+	if e, ok := payment.EntryOf(r); ok {
+		c := p.payment(v.ProcessInstanceKey)
+		c.Journal, c.ChangedAt = append(c.Journal, e), r.Timestamp
+	}
 }
 
 // variable notes the value of a variable, and whether it tells something about a payment or a message from outside.

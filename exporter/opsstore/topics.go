@@ -317,7 +317,7 @@ func (f *filling) write(ctx context.Context) error {
 		records := make([]*record.Record, 0, len(ready))
 		for _, a := range ready {
 			delete(f.unsaved[a.from], a.offset)
-			if Accept(a.record) {
+			if Uses(a.record) {
 				records = append(records, a.record)
 			}
 		}

@@ -46,14 +46,6 @@ func attemptOf(ctx context.Context, engine Engine, tenant string, view sdk.Insta
 		} `json:"body"`
 	}
 	_ = json.Unmarshal(view.Variables, &v) // what cannot be read is IN_DOUBT, and pays nothing
-	a := Attempt{contract.IncomingState(view.Variables), contract.Due{Payee: v.Payee, Amount: v.Body.Amount}, view.Key}
-	if a.State != contract.Committed {
-		return a, nil
-	}
-	now, err := Read(ctx, engine, tenant, v.Body.ID, a.Status) // the scheme may have taken it back
-	if errors.Is(err, sdk.ErrNotFound) {
-		return a, nil
-	}
-	a.Status = now.Status
-	return a, err
+	now, err := Current(ctx, engine, tenant, v.Body.ID, view)
+	return Attempt{now.Status, contract.Due{Payee: v.Payee, Amount: v.Body.Amount}, view.Key}, err
 }

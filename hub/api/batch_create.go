@@ -145,5 +145,5 @@ func (a *API) BatchPayment(tenantID string, order contract.BatchOrder, row contr
 	s.PartyIDType, s.PartyID = row.Payee.Type, row.Payee.ID
 	// The rows never change, so their name is hash enough; the variables may look different in the next version.
 	hash, err := hex.DecodeString(order.File)
-	return sdk.Once{OnceKey: key, BodyHash: hash, ProcessID: caller.Flow, Variables: s}, err
+	return sdk.Once{OnceKey: key, BodyHash: hash, ProcessID: caller.Flow, Variables: s, Journal: s.terms().Journal()}, err
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // The namespaces of idempotency keys, one per API. They never change.
@@ -96,12 +97,17 @@ func (in intake) hash(institution string, more ...string) []byte {
 	return hashOf(in.body, headers...)
 }
 
-// begin has the engine start the work, and with it the call back to the caller. Both are started once: a repeat finishes
-// what the first request could not.
+// begin starts the work and its callback, atomically and once.
 func (a *API) begin(ctx context.Context, in intake, w work) reply {
 	answer := ok(w.answer)
 	answer.transactionID = w.id
 	once := sdk.Once{OnceKey: sdk.OnceKey{Tenant: in.caller.ID, API: w.api, Key: w.id}, BodyHash: w.hash, ProcessID: w.flow, Variables: w.variables}
+	once.Journal = w.journal()
+	if in.callback != "" {
+		once.Companions = []sdk.Once{callback.Once(flows.CallbackDelivery, in.caller.ID, contract.CallbackOrder{
+			API: w.api, TransactionID: w.id, URL: in.callback, CorrelationID: in.callerID,
+		})}
+	}
 	if p := a.expired(ctx, w, once.OnceKey); p != nil {
 		return refuse(p)
 	}
@@ -130,16 +136,18 @@ func (a *API) begin(ctx context.Context, in intake, w work) reply {
 	case !created:
 		answer.header = http.Header{headerReplayed: {"true"}}
 	}
-	if in.callback == "" {
-		return answer
-	}
-	_, err = a.createOnce(ctx, callback.Once(flows.CallbackDelivery, in.caller.ID, contract.CallbackOrder{
-		API: w.api, TransactionID: w.id, URL: in.callback, CorrelationID: in.callerID,
-	}))
-	if err != nil {
-		return refuse(engineProblem(ctx, err, flows.CallbackDelivery))
-	}
 	return answer
+}
+
+// journal is the journal that the work starts with; nil if it leads to no payment.
+func (w work) journal() *sdk.Journal {
+	if w.api == apiRequest || w.api == apiRefund {
+		return payment.RequestJournal()
+	}
+	if s, ok := w.variables.(interface{ terms() payment.Terms }); ok && slices.Contains(transferAPIs, w.api) {
+		return s.terms().Journal()
+	}
+	return nil
 }
 
 // expired refuses work whose time is over. The repeat of a request that came in time still gets its first answer.

@@ -1,6 +1,9 @@
 package api
 
-import "github.com/payhub/payhub/flows/contract"
+import (
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
 
 // starting is what an instance begins with: our own variables, those of Payment Hub EE that every request sets, and those
 // that only some of its flows read.
@@ -45,4 +48,10 @@ func (s *starting) describe(r TransferRequest) {
 	s.Payer, s.Payee, s.Amount = r.Payer.PartyIDInfo, r.Payee.PartyIDInfo, r.Amount
 	s.Currency, s.Note, s.ClientRefID, s.CustomData = r.Amount.Currency, r.Note, r.ClientRefID, r.CustomData
 	s.Initiator, s.InitiatorType, s.Scenario = r.TransactionType.Initiator, r.TransactionType.InitiatorType, r.TransactionType.Scenario
+}
+
+func (s starting) terms() payment.Terms {
+	t := payment.TermsOf(s.Start)
+	t.PayerCurrency = s.PayerCurrency
+	return t
 }

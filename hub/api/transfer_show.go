@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Transfer is the answer of GET /channel/transfer/{transactionId}.
@@ -88,19 +89,18 @@ func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) 
 	if err != nil {
 		return seen{}, err
 	}
-	status, ended, since := contract.PaymentState(view.Variables), view.Ended, view.CreatedAt
+	paid := payment.Of(view)
+	status, ended, since := paid.Status(), view.Ended, view.CreatedAt
 	if api == apiRequest || api == apiRefund {
-		if status, err = a.requestState(ctx, view, status, &since); err != nil {
+		if status, err = a.requestState(ctx, view, payment.FromVariables(view.Variables, false).Status(), &since); err != nil {
 			return seen{}, err
 		}
 		// A request that ended well goes on as the transfer that it started.
-		ended = ended && (status.State.Final() || contract.RequestStateOf(view.Variables).State != contract.RequestAccepted)
-	}
-	switch {
-	case ended:
-		status = status.Ended()
-	case view.Stuck:
-		status = status.Stuck()
+		if ended = ended && (status.State.Final() || contract.RequestStateOf(view.Variables).State != contract.RequestAccepted); ended {
+			status = status.Ended()
+		} else if view.Stuck {
+			status = status.Stuck()
+		}
 	}
 	endedAt := view.EndedAt
 	if view.Ended && (status.State == contract.Aborted || status.State == contract.InDoubt) {
@@ -167,6 +167,9 @@ func channelState(s contract.Status) (string, *Reason) {
 
 // errorCode is the channel's word for why a payment was aborted.
 func errorCode(s contract.Status) string {
+	if s.Step == payment.StepFlow && !slices.Contains(contract.Codes(), s.Code) {
+		return string(s.Code)
+	}
 	payer := s.Step == contract.VarPayerLookup || s.Step == contract.VarHold
 	side := func(atPayer, atPayee string) string {
 		if payer {

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	record "github.com/payhub/payhub/internal/payment"
 )
 
 // How much of the engine batches take, so that single payments do not wait behind them.
@@ -164,10 +165,7 @@ func look(ctx context.Context, engine Engine, key sdk.OnceKey) (payment, error) 
 	if err := json.Unmarshal(view.Variables, &v); err != nil {
 		return payment{}, fmt.Errorf("payment %s: its amount cannot be read: %w", key.Key, err)
 	}
-	now := contract.PaymentState(view.Variables)
-	if view.Ended {
-		now = now.Ended()
-	}
+	now := record.Of(view).Status()
 	return payment{ended: view.Ended || now.State.Final(), stuck: view.Stuck, state: now.State, amount: v.Amount}, nil
 }
 

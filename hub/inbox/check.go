@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // check serves contract.JobInboxCheck: the message's time is over. Either somebody got it in the meantime, or nobody will from
@@ -79,7 +80,7 @@ func (w *work) doubted(ctx context.Context, owner *owner) error {
 		return nil
 	}
 	v, err := w.engine.LookupInstance(ctx, owner.key)
-	if errors.Is(err, sdk.ErrNotFound) || err == nil && (contract.StateOf(v.Variables).State == contract.Committed || !v.Ended && !heldHere(v.Variables)) {
+	if errors.Is(err, sdk.ErrNotFound) || err == nil && !mayHaveFailed(payment.Of(v)) {
 		return nil
 	}
 	var payment contract.EndedPayment
@@ -92,11 +93,10 @@ func (w *work) doubted(ctx context.Context, owner *owner) error {
 	return err
 }
 
-// heldHere says whether a payment has had its payer's money held at an account system of this hub.
-func heldHere(payment []byte) bool {
-	var steps contract.Steps
-	_ = json.Unmarshal(payment, &steps) // what a flow keeps in another shape counts as not reached
-	return steps.Hold.Outcome == contract.Done && steps.Hold.Source != contract.SourceScheme
+// mayHaveFailed reports whether a payment has ended without being committed, or runs and holds money at an account system of this hub.
+func mayHaveFailed(p *payment.Payment) bool {
+	hold := p.Steps().Hold
+	return p.Status().State != contract.Committed && (p.Ended || hold.Outcome == contract.Done && hold.Source != contract.SourceScheme)
 }
 
 // lead has the status of a payment, from its end on, follow this message, and its caller hear of it, unless it follows an earlier message.

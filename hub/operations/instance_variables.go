@@ -6,6 +6,9 @@ import (
 	"errors"
 	"net/http"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
 )
@@ -61,6 +64,8 @@ func (a *API) setVariables(ctx context.Context, action contract.OperatorAction, 
 	switch err := a.engine.SetVariables(ctx, scope, action.Variables); {
 	case gone(err):
 		return absent(failed("instance or element instance %d is not there any more", scope)), nil
+	case status.Code(err) == codes.InvalidArgument: // e.g. the terms of a payment
+		return failed("%s", status.Convert(err).Message()), nil
 	case err != nil:
 		return contract.ActionItem{}, err
 	}

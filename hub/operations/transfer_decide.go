@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // decision is the body of POST /api/v1/transfers/{id}/decide.
@@ -79,14 +80,7 @@ func (a *API) payment(ctx context.Context, instance int64) (contract.Status, sdk
 	if err != nil {
 		return contract.Status{}, view, err
 	}
-	state := contract.StateOf(view.Variables)
-	switch {
-	case view.Ended:
-		state = state.Ended()
-	case view.Stuck:
-		state = state.Stuck()
-	}
-	return state, view, nil
+	return payment.Of(view).Status(), view, nil
 }
 
 // decisionTime is how long a decision is offered to a flow that asks its account system just then, and memory how long it is

@@ -1,6 +1,10 @@
 package ops
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	"github.com/payhub/payhub/connectors/sdk"
+)
 
 // Changes is what a run of records of one partition changes in the store. What came and went
 // within the run is left out before it gets here.
@@ -85,6 +89,8 @@ func (c *InstanceChange) Add(instance int64, e Event) {
 type PaymentChange struct {
 	// Facts are root variables that matter for a payment, JSON by name.
 	Facts map[string]json.RawMessage
+	// Journal has the new entries of its journal.
+	Journal []sdk.JournalEntry
 	// Failures counts failed attempts of workers.
 	Failures int64
 	// ChangedAt is the time of the last change.

@@ -138,7 +138,7 @@ func (t *transaction) after(key int64) {
 	t.each("SELECT kind, state, facts, ended_at, changed_at FROM payments WHERE instance_key = ?", []any{key}, func(r row) error {
 		return r.Scan(&kind, &state, &facts, &endedAt, &changedAt)
 	})
-	given, f := contract.StateOf([]byte(facts)).Ended(), readFacts([]byte(facts))
+	given, f := ownStatus([]byte(facts), true), readFacts([]byte(facts))
 	if kind != kindTransfer || endedAt == 0 || !f.mayChange(given.State) {
 		return
 	}

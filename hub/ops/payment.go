@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // factNames are the root variables that matter for a payment or a request for one.
@@ -134,16 +136,57 @@ func amountless(text json.RawMessage) bool {
 	return string(text) != "null" && json.Unmarshal(text, &amount) == nil && amount == contract.Amount{}
 }
 
-// status gives the state of a payment or request, why, and the code of a rejection.
+// The members of a row's facts that come from the payment's journal.
+const (
+	factJournal = "$journal" // the folded journal, while the flow runs
+	factStatus  = "$status"  // the status by the journal
+)
+
+// foldJournal applies new entries to the facts. After a gap in the entries, the payment is read from its variables.
+func foldJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
+	if len(entries) == 0 || known[factJournal] == nil && !payment.Opens(entries[0]) {
+		return
+	}
+	var p payment.Payment
+	readLenient(known[factJournal], &p)
+	delete(known, factJournal)
+	delete(known, factStatus)
+	for _, e := range entries {
+		if p.Ended {
+			break
+		}
+		if e.Sequence != p.Length+1 {
+			return
+		}
+		p.Apply(e)
+	}
+	known[factStatus], _ = json.Marshal(p.Status()) // strings only
+	if !p.Ended {
+		known[factJournal], _ = json.Marshal(&p) // strings and numbers only
+	}
+}
+
+// ownStatus is the status of a payment by its own flow, from its facts.
+func ownStatus(known []byte, ended bool) contract.Status {
+	var f struct {
+		Status contract.Status `json:"$status"`
+	}
+	if readLenient(known, &f); f.Status.State == "" {
+		return payment.FromVariables(known, ended).Status()
+	}
+	if ended { // the END entry may have been lost on its way through Kafka
+		return f.Status.Ended()
+	}
+	return f.Status
+}
+
+// statusOf gives the state of a payment or request, why, and the code of a rejection.
 func statusOf(kind string, known []byte, ended bool) (state, reason, code string) {
 	if kind == kindRequest {
 		s := contract.RequestStateOf(known)
 		return string(s.State), s.Reason, string(s.Code)
 	}
-	s := contract.StateOf(known)
-	if ended {
-		s = s.Ended()
-	}
+	s := ownStatus(known, ended)
 	return string(s.State), s.Reason, string(s.Code)
 }
 

@@ -62,20 +62,11 @@ func (s starter) original(ctx context.Context, asked contract.RefundCheckRequest
 			return received{}, err
 		}
 		if start.PayeeTenant == asked.Tenant {
-			status := contract.PaymentState(view.Variables)
-			if status.State != contract.Committed && view.Ended {
-				now, err := late.Read(ctx, s.engine, t.ID, asked.Original, status.Ended())
-				switch {
-				case err == nil:
-					status = now.Status
-				case !errors.Is(err, sdk.ErrNotFound):
-					return received{}, err
-				}
-			}
+			now, err := late.Current(ctx, s.engine, t.ID, asked.Original, view)
 			return received{
-				status: status, running: !view.Ended, transaction: asked.Original, payerTenant: start.Tenant,
+				status: now.Status, running: !view.Ended, transaction: asked.Original, payerTenant: start.Tenant,
 				payer: start.Payer, payee: start.Payee, amount: start.Amount,
-			}, nil
+			}, err
 		}
 	}
 	return s.fromScheme(ctx, asked)

@@ -3,7 +3,6 @@ package request
 import (
 	"context"
 	"encoding/json"
-	"errors"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -41,18 +40,10 @@ func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckReque
 	if transfer.Body.Amount.Value == "" { // one of Payment Hub EE's flows took it
 		return received{}, sdk.ErrNotFound
 	}
-	r := received{status: contract.IncomingState(view.Variables), running: !view.Ended, amount: transfer.Body.Amount}
-	if r.status.State == contract.Committed {
-		now, err := late.Read(ctx, s.engine, asked.Tenant, asked.Original, r.status) // the scheme may have taken it back
-		switch {
-		case err == nil:
-			r.status = now.Status
-		case !errors.Is(err, sdk.ErrNotFound):
-			return r, err
-		}
-	}
-	if r.status.State != contract.Committed {
-		return r, nil
+	now, err := late.Current(ctx, s.engine, asked.Tenant, asked.Original, view)
+	r := received{status: now.Status, running: !view.Ended, amount: transfer.Body.Amount}
+	if err != nil || r.status.State != contract.Committed {
+		return r, err
 	}
 	view, err = s.engine.Lookup(ctx, sdk.OnceKey{Tenant: asked.Tenant, API: contract.APISchemeQuotes, Key: transfer.QuoteID})
 	if err != nil {

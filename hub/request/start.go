@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // API names these transfers' idempotency keys. It is the one of the payment API, so that a transfer that follows from a request is
@@ -89,16 +90,17 @@ func (s starter) once(payer tenant.Tenant, request contract.TransferStartRequest
 	}
 	hash := sha256.Sum256(body)
 	id := TransferID(payer.ID, request.Origin)
+	start := contract.Start{
+		TransactionID: id, Tenant: payer.ID, PayeeTenant: request.PayeeTenant,
+		Payer: request.Payer, Payee: request.Payee, Amount: request.Amount, RefundOf: request.RefundOf,
+		Compat: contract.Compat{
+			ClientCorrelationID: request.Origin, IsRtpRequest: request.Scenario != scenarioRefund, InitiatorFSP: request.PayeeTenant, DestinationFSP: request.PayeeTenant,
+			PartyIDType: request.Payee.Type, PartyID: request.Payee.ID, Currency: request.Amount.Currency,
+			Initiator: "PAYEE", Scenario: request.Scenario,
+		},
+	}
 	return sdk.Once{
 		OnceKey: sdk.OnceKey{Tenant: payer.ID, API: API, Key: id}, BodyHash: hash[:], ProcessID: payer.Flow,
-		Variables: starting{payer.Times, contract.Start{
-			TransactionID: id, Tenant: payer.ID, PayeeTenant: request.PayeeTenant,
-			Payer: request.Payer, Payee: request.Payee, Amount: request.Amount, RefundOf: request.RefundOf,
-			Compat: contract.Compat{
-				ClientCorrelationID: request.Origin, IsRtpRequest: request.Scenario != scenarioRefund, InitiatorFSP: request.PayeeTenant, DestinationFSP: request.PayeeTenant,
-				PartyIDType: request.Payee.Type, PartyID: request.Payee.ID, Currency: request.Amount.Currency,
-				Initiator: "PAYEE", Scenario: request.Scenario,
-			},
-		}, payer.LatePolicy},
+		Variables: starting{payer.Times, start, payer.LatePolicy}, Journal: payment.TermsOf(start).Journal(),
 	}, nil
 }

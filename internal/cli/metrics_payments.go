@@ -4,15 +4,19 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -23,6 +27,9 @@ type paymentMetrics struct {
 	tenants map[string]bool
 	record  trace.Recorder // nil: nobody takes spans
 	ends    chan<- paymentEnd
+
+	mu      sync.Mutex
+	running payment.Tracker
 }
 
 // paymentEnd is the end of a payment that is not committed, for the log.
@@ -32,13 +39,8 @@ type paymentEnd struct {
 	status              contract.Status
 }
 
-// paymentSteps are the variables that a payment's state is decided from, incomingSteps those of a transfer that a scheme brought.
-var (
-	paymentSteps = []string{
-		contract.VarPayerLookup, contract.VarPayeeLookup, contract.VarQuote, contract.VarHold, contract.VarCredit, contract.VarBook, contract.VarRelease,
-	}
-	incomingSteps = []string{contract.VarCheck, contract.VarQuote, contract.VarCredit, contract.VarState}
-)
+// maxTracked bounds the running payments that the metrics follow. Those that end under another leader are never removed otherwise.
+const maxTracked = 100_000
 
 func newPaymentMetrics(r prometheus.Registerer, tenants []config.Tenant) (*paymentMetrics, error) {
 	m := &paymentMetrics{
@@ -49,7 +51,7 @@ func newPaymentMetrics(r prometheus.Registerer, tenants []config.Tenant) (*payme
 			Name: "payhub_payment_duration_seconds", Help: "From the acceptance of a payment to the end of its flow, by its state then.",
 			Buckets: []float64{0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600},
 		}, []string{"tenant", "state"}),
-		tenants: map[string]bool{},
+		tenants: map[string]bool{}, running: payment.Tracker{},
 	}
 	for _, t := range tenants {
 		m.tenants[t.ID] = true
@@ -60,8 +62,12 @@ func newPaymentMetrics(r prometheus.Registerer, tenants []config.Tenant) (*payme
 
 // committed sees the records of each committed batch. A payment has one idempotency key: its begin and its end are records.
 func (m *paymentMetrics) committed(records []record.Record) {
+	var last *payment.Payment // the END entry of a journal comes right before the end of its idempotency key
 	for i := range records {
 		r := &records[i]
+		if r.ValueType == record.JournalValue {
+			last = m.track(r)
+		}
 		if r.ValueType != record.CreatedOnceValue || r.Type != record.Event {
 			continue
 		}
@@ -73,7 +79,10 @@ func (m *paymentMetrics) committed(records []record.Record) {
 		case record.CreatedOnceCreated:
 			m.begun.WithLabelValues(m.tenant(v.TenantID)).Inc()
 		case record.CreatedOnceEnded:
-			status := endedAs(v)
+			if last == nil || last.Terms.TransactionID != v.IdempotencyKey { // it has no journal, or began under another leader
+				last = payment.FromVariables(v.Variables.AppendJSON(nil), true)
+			}
+			status := last.Status()
 			m.took.WithLabelValues(m.tenant(v.TenantID), string(status.State)).Observe(float64(v.EndedAt-v.CreatedAt) / 1000)
 			if status.State != contract.Committed {
 				select {
@@ -91,18 +100,19 @@ func (m *paymentMetrics) committed(records []record.Record) {
 	}
 }
 
-// endedAs is the status of a payment whose flow has ended.
-func endedAs(v *record.CreatedOnce) contract.Status {
-	if v.API == contract.APISchemeTransfers {
-		return contract.IncomingState(v.Variables.Only(incomingSteps).AppendJSON(nil)).Ended()
+func (m *paymentMetrics) track(r *record.Record) *payment.Payment {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(m.running) >= maxTracked {
+		clear(m.running)
 	}
-	return contract.PaymentState(v.Variables.Only(paymentSteps).AppendJSON(nil)).Ended()
+	return m.running.Add(r)
 }
 
 // isPayment tells whether an instance moves money: a request to pay does not, the transfer that follows from it does. So does one that a
 // scheme brings.
 func isPayment(v *record.CreatedOnce) bool {
-	if v.API == contract.APISchemeTransfers {
+	if v.API == contract.APISchemeTransfers || slices.Contains(api.TransferAPIs(), v.API) {
 		return true
 	}
 	if _, named := v.Variables.Get(contract.VarTransactionID); !named {

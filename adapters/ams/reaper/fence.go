@@ -2,7 +2,6 @@ package reaper
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // TransferQuery says what became of a payment's transfer at a scheme: Done, Rejected, Unknown, or None if it sent none there.
@@ -66,27 +66,22 @@ func (f fencing) fenceCredit(ctx context.Context, transactionID string) error {
 	if err != nil {
 		return err
 	}
-	var payment struct {
-		PayeeTenant string                `json:"payeeTenantId"`
-		Payee       contract.LookupResult `json:"payeeLookup"`
-		Hold        contract.Result       `json:"hold"`
-		Credit      contract.Result       `json:"credit"`
-	}
-	readable := json.Unmarshal(view.Variables, &payment) == nil // a custom flow may use these names for something else
-	if !readable || payment.Hold.Outcome != contract.Done {
+	p := payment.Of(view)
+	steps, account := p.Steps(), p.Reported.PayeeLookup.Account
+	if steps.Hold.Outcome != contract.Done {
 		return nil
 	}
-	credit := payment.Credit
+	credit := steps.Credit
 	paid := credit.Outcome == contract.Done
-	if paid && payment.Payee.Account == "" && credit.Source != contract.SourceOperator {
+	if paid && account == "" && credit.Source != contract.SourceOperator {
 		return errPaid
 	}
-	if payment.Payee.Account == "" || credit.Outcome == contract.Rejected && credit.Source != contract.SourceOperator {
+	if account == "" || credit.Outcome == contract.Rejected && credit.Source != contract.SourceOperator {
 		return nil
 	}
-	payee, known := f.systems(payment.PayeeTenant)
+	payee, known := f.systems(p.Terms.PayeeTenant)
 	if !known {
-		return fmt.Errorf("tenant %q has no account system", payment.PayeeTenant)
+		return fmt.Errorf("tenant %q has no account system", p.Terms.PayeeTenant)
 	}
 	status, _ := payee.Status(ctx, ams.Reference(contract.Key(transactionID, contract.OpCredit))).Value()
 	if status.State == ams.StateRejected || status.State == ams.StateReversed {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 type paymentAnswer = contract.Answer[contract.HoldPaymentResult]
@@ -39,7 +40,9 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 	if err := json.Unmarshal(view.Variables, &root); err != nil {
 		return unknown("the payment's variables cannot be read")
 	}
-	status := root.Status()
+	p := payment.Of(view)
+	status := p.Status()
+	root.Steps = p.Steps()
 	// An operator may know more than the scheme, and a scheme that once said COMMITTED is believed in nothing else: a person decides.
 	paid := root.Credit.Outcome == contract.Done || root.Credit.Outcome == contract.Unknown && root.Credit.Source == contract.SourceScheme
 	overdue := root.AtProvider != "" && root.Credit.Outcome == contract.Unknown && root.Book.Outcome == ""
@@ -50,7 +53,7 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 		return unknown("the payment is still running: " + string(status.State))
 	case sent.Destination != "" && !paid, overdue: // what the payment does not know, its scheme is asked
 		return contract.HoldPaymentResult{
-			Result:      contract.Result{Outcome: contract.Rejected, Reason: "the payment has ended as " + string(status.Ended().State) + ", and its scheme knows what became of the transfer"},
+			Result:      contract.Result{Outcome: contract.Rejected, Reason: "the payment has ended as " + string(status.State) + ", and its scheme knows what became of the transfer"},
 			PayeeTenant: root.PayeeTenant, AtProvider: overdue, SentTransfer: sent,
 		}
 	case root.Credit.Outcome == contract.Done, root.Credit.Outcome == contract.Unknown, root.Book.Outcome == contract.Done, root.Book.Outcome == contract.Unknown:

@@ -9,7 +9,6 @@ package reaper
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"strings"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Engine is what the reaper needs of the engine; *sdk.Client is one.
@@ -162,12 +162,8 @@ func Recorded(engine Engine, apis ...string) Scheme {
 			if err != nil {
 				return contract.Result{}, err
 			}
-			var root contract.Steps
-			if err := json.Unmarshal(view.Variables, &root); err != nil {
-				return contract.Result{}, err
-			}
-			if root.Credit.Outcome == contract.Done || root.Credit.Outcome == contract.Rejected && root.Credit.Source != contract.SourceOperator {
-				return root.Credit, nil
+			if credit := payment.Of(view).Steps().Credit; credit.Outcome == contract.Done || credit.Outcome == contract.Rejected && credit.Source != contract.SourceOperator {
+				return credit, nil
 			}
 		}
 		return contract.Result{Outcome: contract.Unknown, Reason: "the payment did not hear what became of its transfer"}, nil

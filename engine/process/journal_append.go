@@ -1,0 +1,37 @@
+package process
+
+import (
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/step"
+)
+
+// journalAppend appends a client's entry to the journal of a root instance, running or ended. A running called instance stands
+// for its root.
+func journalAppend(s *step.Step, command *record.Record) {
+	v := command.Value.(*record.Journal)
+	owner := command.Key
+	if root := s.View.Root(owner); root != nil {
+		owner = root.Key
+	}
+	head := s.View.JournalHead(owner)
+	if head == nil {
+		s.Reject(command, record.NotFound, noJournal, command.Key)
+		return
+	}
+	for n := head.Length; v.Unique && n > 0; n-- {
+		if e := s.View.JournalEntry(owner, n); e.Kind == record.JournalClient && e.Name == v.Name {
+			s.Respond(owner, record.JournalExists, &record.Journal{ProcessInstanceKey: owner, Sequence: n, Kind: e.Kind, Name: e.Name, Variables: e.Variables})
+			return
+		}
+	}
+	if v.Sequence != 0 && v.Sequence != head.Length+1 {
+		s.Reject(command, record.InvalidState, "Expected to append entry %d to the journal of process instance %d, but it has %d entries",
+			v.Sequence, owner, head.Length)
+		return
+	}
+	entry := &record.Journal{ProcessInstanceKey: owner, Sequence: head.Length + 1, Kind: record.JournalClient, Name: v.Name, Variables: v.Variables}
+	s.Emit(owner, record.JournalAppended, entry)
+	s.Respond(owner, record.JournalAppended, entry)
+}
+
+const noJournal = "Expected to append to the journal of process instance %d, but no such journal was found"

@@ -1,0 +1,76 @@
+package state
+
+import "github.com/payhub/payhub/engine/record"
+
+// JournalHead is the length of a journal and the id of its rules.
+type JournalHead struct {
+	Length  int32
+	RulesID string
+}
+
+// Fields implements the row codec.
+func (h *JournalHead) Fields(c *record.Codec) {
+	c.Int32(&h.Length)
+	c.String(&h.RulesID)
+}
+
+// JournalHead finds the journal of a root instance; nil if it has none.
+func (v *View) JournalHead(owner int64) *JournalHead {
+	h, _ := loadOf[JournalHead](v, tableJournal, owner)
+	return h
+}
+
+// JournalRules finds rules by their id; nil if the partition does not know them. Journals with equal rules share one row.
+func (v *View) JournalRules(id string) *record.JournalRules {
+	r, _ := load[record.JournalRules](v, v.key(tableJournalRules).text(id))
+	return r
+}
+
+// JournalEntry reads an entry that exists.
+func (v *View) JournalEntry(owner int64, sequence int32) *record.JournalEntry {
+	e, _ := load[record.JournalEntry](v, v.journalEntry(owner, sequence))
+	return e
+}
+
+func (v *View) journalEntry(owner int64, sequence int32) rowKey {
+	return v.key(tableJournal).num(owner).num(int64(sequence))
+}
+
+// Journal reads all entries of a root instance; nil if it has no journal.
+func (v *View) Journal(owner int64) []record.JournalEntry {
+	head := v.JournalHead(owner)
+	if head == nil {
+		return nil
+	}
+	entries := make([]record.JournalEntry, head.Length)
+	for i := range entries {
+		entries[i] = *v.JournalEntry(owner, int32(i+1))
+	}
+	return entries
+}
+
+// AppendJournal stores an entry. The first one opens the journal.
+func (t *Tables) AppendJournal(j *record.Journal, at int64) {
+	head := &JournalHead{RulesID: j.RulesID}
+	if j.Sequence > 1 {
+		head = t.JournalHead(j.ProcessInstanceKey)
+	} else if !t.has(t.key(tableJournalRules).text(j.RulesID)) {
+		t.overlay.put(t.key(tableJournalRules).text(j.RulesID), t.overlay.encode(&j.Rules))
+	}
+	head.Length = j.Sequence
+	t.overlay.put(t.key(tableJournal).num(j.ProcessInstanceKey), t.overlay.encode(head))
+	entry := record.JournalEntry{At: at, Kind: j.Kind, Name: j.Name, Ref: j.Ref, Variables: j.Variables}
+	t.overlay.insert(t.journalEntry(j.ProcessInstanceKey, j.Sequence), t.overlay.encode(&entry))
+}
+
+// DeleteJournal removes the journal of an instance, if it has one.
+func (t *Tables) DeleteJournal(owner int64) {
+	head := t.JournalHead(owner)
+	if head == nil {
+		return
+	}
+	for sequence := range head.Length {
+		t.overlay.remove(t.journalEntry(owner, sequence+1))
+	}
+	t.overlay.remove(t.key(tableJournal).num(owner))
+}

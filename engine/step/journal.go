@@ -1,0 +1,150 @@
+package step
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
+)
+
+// Journal is the journal of a root instance within one decision.
+type Journal struct {
+	*record.JournalRules
+	step  *Step
+	owner int64
+}
+
+// JournalOf finds the journal that a running process instance writes to: that of its root. It returns nil if there is none.
+func JournalOf(s *Step, processInstance int64) *Journal {
+	root := s.View.Root(processInstance)
+	if root == nil || root.Origin&record.Journaled == 0 {
+		return nil
+	}
+	return journalOfOwner(s, root.Key)
+}
+
+func journalOfOwner(s *Step, owner int64) *Journal {
+	return &Journal{JournalRules: s.View.JournalRules(s.View.JournalHead(owner).RulesID), step: s, owner: owner}
+}
+
+// Append appends an entry and returns its sequence number.
+func (j *Journal) Append(kind, name string, ref int32, variables record.Document) int32 {
+	sequence := j.length() + 1
+	j.step.Emit(j.owner, record.JournalAppended, &record.Journal{
+		ProcessInstanceKey: j.owner, Sequence: sequence, Kind: kind, Name: name, Ref: ref, Variables: variables,
+	})
+	return sequence
+}
+
+func (j *Journal) length() int32 { return j.step.View.JournalHead(j.owner).Length }
+
+// journal appends what an event means for the journal of its instance. Every event passes here, so that no element can forget it.
+func (s *Step) journal(key int64, intent record.Intent, value record.Value) {
+	switch v := value.(type) {
+	case *record.Job:
+		if intent == record.JobCreated || intent == record.JobCompleted {
+			if j := JournalOf(s, v.ProcessInstanceKey); j != nil {
+				j.job(v, intent == record.JobCompleted)
+			}
+		}
+	case *record.Variables:
+		if v.ScopeKey != v.ProcessInstanceKey {
+			return
+		}
+		if j := JournalOf(s, v.ScopeKey); j != nil && j.owner == v.ScopeKey {
+			if set := selected(v.Document, j.Watched); set.Len() > 0 {
+				j.Append(record.JournalSet, "", 0, set)
+			}
+		}
+	case *record.Incident:
+		if j := JournalOf(s, v.ProcessInstanceKey); j != nil && intent == record.IncidentCreated {
+			j.Append(record.JournalIncident, v.ErrorType, 0, nil)
+		} else if j != nil {
+			j.Append(record.JournalResolved, v.ErrorType, 0, nil)
+		}
+	case *record.ProcessInstance:
+		if v.Origin&record.Journaled != 0 && key == v.ProcessInstanceKey && (intent == record.ElementCompleted || intent == record.ElementTerminated) {
+			journalOfOwner(s, key).end(s.View.Definition(v.ProcessDefinitionKey), intent)
+		}
+	}
+}
+
+// job journals a job and its result. A retry loop must not grow the journal, so jobs of the same type and input share one entry,
+// and a result that repeats the previous one is skipped.
+func (j *Journal) job(v *record.Job, completed bool) {
+	view := j.step.View
+	if !hasPrefix(v.Type, j.DetailedJobTypes) {
+		if _, element := view.Element(view.ElementInstance(v.ElementInstanceKey)); !completed && j.selects(v.Type, element) {
+			j.intent(v.Type, nil)
+		}
+		return
+	}
+	ref := j.intent(v.Type, selected(view.Variables(v.ElementInstanceKey), j.JobVariables))
+	if !completed {
+		return
+	}
+	output := selected(v.Variables, j.JobVariables)
+	for n := j.length(); n > ref; n-- {
+		if e := view.JournalEntry(j.owner, n); e.Kind == record.JournalResult && e.Ref == ref {
+			if bytes.Equal(e.Variables, output) {
+				return
+			}
+			break
+		}
+	}
+	j.Append(record.JournalResult, v.Type, ref, output)
+}
+
+// intent finds or appends the entry of a job.
+func (j *Journal) intent(jobType string, input record.Document) int32 {
+	for n := j.length(); n > 1; n-- {
+		if e := j.step.View.JournalEntry(j.owner, n); e.Kind == record.JournalJob && e.Name == jobType && bytes.Equal(e.Variables, input) {
+			return n
+		}
+	}
+	return j.Append(record.JournalJob, jobType, 0, input)
+}
+
+// selects reports whether the jobs of an element are journaled.
+func (j *Journal) selects(jobType string, element *bpmn.Element) bool {
+	return hasPrefix(jobType, j.JobTypes) || hasPrefix(jobType, j.DetailedJobTypes) ||
+		slices.ContainsFunc(element.Outputs, func(m bpmn.Mapping) bool { return slices.Contains(j.JobTargets, m.Target[0]) })
+}
+
+// end journals the owner's end. It flags a model without any journaled task: the journal says nothing about what that one did.
+func (j *Journal) end(definition *state.Definition, intent record.Intent) {
+	var flags record.Builder
+	if !slices.ContainsFunc(definition.Graph.Elements, func(e *bpmn.Element) bool {
+		if e.Task == nil || e.Task.Type == nil {
+			return false
+		}
+		jobType, _ := e.Task.Type.Static().AsString()
+		return j.selects(jobType, e)
+	}) {
+		flags.Add("noJournaledTasks", 0, []byte("true"))
+	}
+	how := record.InstanceCompleted
+	if intent == record.ElementTerminated {
+		how = record.InstanceTerminated
+	}
+	j.Append(record.JournalEnd, how, 0, flags.Document())
+}
+
+func hasPrefix(text string, prefixes []string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(text, prefix) })
+}
+
+// selected returns the named variables without their keys, so that equal values give equal documents.
+func selected(doc record.Document, names []string) record.Document {
+	var b record.Builder
+	doc.Each(func(e record.Entry) bool {
+		if slices.Contains(names, e.Name) {
+			b.Add(e.Name, 0, e.Value)
+		}
+		return true
+	})
+	return b.Document()
+}

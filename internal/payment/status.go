@@ -1,0 +1,138 @@
+package payment
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// StepFlow is the step of a status whose code is the flow's own: it ended before any money job.
+const StepFlow = "flow"
+
+// The codes of such a status if the flow states none.
+const (
+	CodeCancelled      contract.Code = "CANCELLED"
+	CodeRejectedByFlow contract.Code = "REJECTED_BY_FLOW"
+)
+
+// Status is the status of the payment by its own flow. What happened after that flow's end is added by package late.
+func (p *Payment) Status() contract.Status {
+	if p.unreadable != nil {
+		return doubt("", "the payment's variables cannot be read: "+p.unreadable.Error())
+	}
+	steps := p.Steps()
+	s := steps.Status()
+	switch {
+	case p.Terms.Incoming:
+		r := p.Reported
+		r.Credit = steps.Credit
+		text, _ := json.Marshal(r) // strings only
+		s = contract.IncomingState(text)
+	case !p.Ended && steps.Credit.Outcome == contract.Done && steps.Book.Outcome == "" && steps.Release.Outcome == "":
+		s = contract.Status{State: contract.Reserved, Step: contract.VarBook} // every payment passes here
+	}
+	switch {
+	case s.State.Final():
+		return p.confirmed(s)
+	case p.Ended && s.State == contract.Received && p.untouched():
+		return p.endedEarly()
+	case p.Ended:
+		return s.Ended()
+	case p.Incidents > 0:
+		return s.Stuck()
+	}
+	return s
+}
+
+// Steps are the results that count: those that the flow reported, corrected by those of the account systems.
+func (p *Payment) Steps() contract.Steps {
+	r := p.Reported
+	// A job without a result is normal while the flow waits for it, and unknown once the flow has ended or released the hold.
+	release := p.effective(contract.OpRelease, r.Release, p.Ended)
+	abandoned := p.Ended || release.Outcome == contract.Done
+	return contract.Steps{
+		PayerLookup: r.PayerLookup.Result, PayeeLookup: r.PayeeLookup.Result, Quote: r.Quote.Result,
+		Hold:    p.effective(contract.OpHold, r.Hold, p.Ended),
+		Credit:  p.effective(contract.OpCredit, r.Credit, abandoned),
+		Book:    p.effective(contract.OpBook, r.Book, abandoned),
+		Release: release,
+	}
+}
+
+// effective weighs a reported result against the journaled one. A flow can raise a doubt, but only the account system or an
+// operator can end one.
+func (p *Payment) effective(op contract.Operation, reported contract.Result, abandoned bool) contract.Result {
+	intent := p.Intent(op)
+	if intent == nil || reported.Outcome == contract.Unknown {
+		return reported
+	}
+	certain := reported.Outcome == contract.Done || reported.Outcome == contract.Rejected
+	switch known := intent.Result; {
+	case certain && reported.Outcome == known.Outcome, certain && reported.Source == contract.SourceOperator && known.Outcome != contract.Done:
+		return reported
+	case known.Outcome != "":
+		return known
+	case certain || abandoned:
+		return contract.Result{Outcome: contract.Unknown, Reason: "the account system has not confirmed it"}
+	}
+	return reported
+}
+
+// Intent is the payment's own operation of a kind: the one with the standard key, or else the first. It is nil if none was ordered.
+func (p *Payment) Intent(op contract.Operation) (found *Intent) {
+	for i := range p.Intents {
+		intent := &p.Intents[i]
+		if intent.Operation == op && (found == nil || intent.Key == contract.Key(p.Terms.TransactionID, op)) {
+			found = intent
+		}
+	}
+	return found
+}
+
+// confirmed returns a final status unless an intent contradicts it: one for another amount than the terms, or a further one, such as
+// a custom flow's fee, that has moved money in an aborted payment.
+func (p *Payment) confirmed(s contract.Status) contract.Status {
+	for i := range p.Intents {
+		intent := &p.Intents[i]
+		if intent.Operation != contract.OpCredit && intent.Operation != contract.OpBook {
+			continue
+		}
+		own, op := intent == p.Intent(intent.Operation), string(intent.Operation)
+		switch {
+		case own && s.State == contract.Committed && p.Terms.PayerCurrency == "" && differ(intent.Amount, p.Terms.Amount):
+			return doubt(op, fmt.Sprintf("the flow ordered a %s of %s %s, which is not the payment's amount", op, intent.Amount.Value, intent.Amount.Currency))
+		case !own && p.Ended && s.State == contract.Aborted && intent.Result.Outcome != contract.Rejected:
+			return doubt(op, "the payment failed, but its further operation "+intent.Key+" has moved money, or may have")
+		}
+	}
+	return s
+}
+
+func differ(a, b contract.Amount) bool {
+	one, err := money.Parse(a.Value, a.Currency)
+	other, otherErr := money.Parse(b.Value, b.Currency)
+	return err == nil && otherErr == nil && one != other
+}
+
+func (p *Payment) attempted() bool { return p.External || len(p.Intents) > 0 }
+
+// untouched reports whether the journal proves that no money was held or moved. A flow whose tasks are all unknown proves it only by
+// stating an error, or by being cancelled.
+func (p *Payment) untouched() bool {
+	return p.Length > 0 && !p.attempted() && p.Reported.Hold.Outcome == "" && (!p.Opaque || p.Cancelled || p.ErrorCode != "")
+}
+
+func (p *Payment) endedEarly() contract.Status {
+	code, reason := CodeRejectedByFlow, "the flow ended before any money was held or moved"
+	if p.Cancelled {
+		code, reason = CodeCancelled, "the payment was cancelled before any money was held or moved"
+	}
+	return contract.Status{State: contract.Aborted, Step: StepFlow, Code: cmp.Or(contract.Code(p.ErrorCode), code), Reason: cmp.Or(p.ErrorMessage, reason)}
+}
+
+func doubt(step, reason string) contract.Status {
+	return contract.Status{State: contract.InDoubt, Step: step, Reason: reason}
+}

@@ -1,0 +1,102 @@
+// Package payment is the payment record: immutable terms, a journal, and the one function that derives a status from them.
+//
+// The hub starts a payment with the journal of [Terms.Journal]. The engine then appends an entry for every money job, result,
+// incident and end. A reader gets the [Payment] from a lookup with [Of], or from exported records with a [Tracker], and calls
+// [Payment.Status]. The package is pure: it has no clock and makes no calls.
+package payment
+
+import (
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/enginepb"
+	"github.com/payhub/payhub/flows/contract"
+)
+
+// Terms are who pays whom how much. They are the first entry of the journal. The JSON names are those of the start variables.
+type Terms struct {
+	TransactionID string          `json:"transactionId"`
+	Tenant        string          `json:"tenantId,omitempty"` // the payer's; empty if Incoming
+	PayeeTenant   string          `json:"payeeTenantId,omitempty"`
+	Payer         contract.Party  `json:"payer,omitzero"`
+	Payee         contract.Party  `json:"payee,omitzero"`
+	Amount        contract.Amount `json:"amount"`
+	CorrelationID string          `json:"clientCorrelationId,omitempty"`
+	RefundOf      string          `json:"refundOf,omitempty"`
+	// PayerCurrency is set if the payer's account has another currency. The amount that is held is then that of the accepted quote.
+	PayerCurrency string `json:"payerCurrency,omitempty"`
+	// Incoming marks a transfer from a scheme: only the payee's side is at this hub.
+	Incoming bool `json:"incoming,omitempty"`
+}
+
+// TermsOf returns the terms of a transfer that starts with these variables.
+func TermsOf(s contract.Start) Terms {
+	return Terms{
+		TransactionID: s.TransactionID, Tenant: s.Tenant, PayeeTenant: s.PayeeTenant, Payer: s.Payer, Payee: s.Payee, Amount: s.Amount,
+		CorrelationID: s.ClientCorrelationID, RefundOf: s.RefundOf,
+	}
+}
+
+// The names of the first entry of a journal.
+const (
+	entryTerms   = "payment"
+	entryRequest = "request"
+)
+
+// The variables in which a flow states why it rejected a payment.
+const (
+	varErrorCode    = "errorCode"
+	varErrorMessage = "errorMessage"
+)
+
+// Journal returns the journal that a payment with these terms starts with.
+func (t Terms) Journal() *sdk.Journal {
+	steps := []string{
+		contract.VarPayerLookup, contract.VarPayeeLookup, contract.VarQuote, contract.VarHold, contract.VarCredit, contract.VarBook, contract.VarRelease,
+	}
+	rules := &enginepb.JournalRules{
+		JobTypes:         externalMoneyJobs,
+		DetailedJobTypes: []string{contract.JobHold, contract.JobCredit, contract.JobBook, contract.JobRelease, contract.JobReverse, contract.JobStatus},
+		JobVariables:     []string{contract.VarRequest, contract.VarResult},
+		JobTargets:       steps[3:],
+		Constant:         constants(),
+	}
+	switch {
+	case t.Incoming:
+		steps = append(steps, contract.VarCheck, contract.VarState, contract.VarAccount)
+		rules.Constant = []string{contract.VarTenant, contract.VarBody, "source"}
+	case t.PayerCurrency != "":
+		steps = append(steps, contract.VarAmount)
+		rules.Constant = append(rules.Constant[1:], "payerCurrency")
+	}
+	rules.Watched = append([]string{varErrorCode, varErrorMessage}, steps...)
+	// The second group carries requests and results through money jobs and resolve-outcome.
+	rules.Protected = append(append([]string(nil), steps...), contract.VarRequest, contract.VarResult, contract.VarTenantArg, contract.VarOperation,
+		contract.VarKey, contract.VarOperator, "exchange", "terms", "externalAccountId")
+	return &sdk.Journal{Name: entryTerms, Variables: t, Rules: rules}
+}
+
+// RequestJournal returns the journal of a request to pay or a refund. It only protects the terms of the transfer that follows.
+func RequestJournal() *sdk.Journal {
+	return &sdk.Journal{Name: entryRequest, Rules: &enginepb.JournalRules{
+		Constant: append(constants(), contract.VarOriginal),
+		Protected: []string{
+			contract.VarRequest, contract.VarConsent, contract.VarRefundCheck, contract.VarTransfer, contract.VarHold, contract.VarCredit, contract.VarBook,
+			contract.VarRelease,
+		},
+	}}
+}
+
+// constants are the variables that hold the terms. The amount comes first.
+func constants() []string {
+	return []string{
+		contract.VarAmount, contract.VarTransactionID, contract.VarTenant, contract.VarPayeeTenant, contract.VarPayer, contract.VarPayee,
+		contract.VarRefundOf, "channelRequest", "gsmaChannelRequest",
+	}
+}
+
+// externalMoneyJobs are prefixes of the job types that move money and whose result only the flow can interpret: those of Mojaloop,
+// then those of Payment Hub EE.
+var externalMoneyJobs = []string{
+	contract.JobTransferPrepare, contract.JobTransferAnswer,
+	"block-funds", "book-funds", "send-transfer-request", "payee-commit", "payee-deposit", "payee-loan", "transfer-settlement", "transfer-clearing",
+	"initiate", "init-transfer", "mockPayerBlock", "mockBook", "mockInitiate",
+}
