@@ -27,7 +27,7 @@ func partyRequest(all Participants, engine Lookup) sdk.Handler {
 // awaitStaleResponses waits until the inbox has withdrawn the responses about a party that came before this lookup. The flow would
 // take one of them for its own. It gives up if the engine cannot tell, because a lookup must not fail for that.
 func awaitStaleResponses(ctx context.Context, engine Lookup, p *Participant, party contract.Party) {
-	const atMost = contract.PartyPatience + 2*time.Second
+	const atMost = contract.UnclaimedPartyTTL + 2*time.Second
 	about := contract.SchemeKey(p.Tenant, party.Type+"/"+party.ID)
 	if party.SubID != "" {
 		about += "/" + party.SubID

@@ -50,7 +50,7 @@ func (s *Server) receive(r *request, c callback) *fspiop.Error {
 		Raw: contract.RawMessage{Method: r.Method, Path: r.URL.EscapedPath(), Headers: map[string]string{}, Body: string(r.body), ReceivedAt: s.Now().UTC()},
 	}
 	if r.Resource == fspiop.Parties {
-		in.PatienceSeconds = int(contract.PartyPatience / time.Second)
+		in.PatienceSeconds = int(contract.UnclaimedPartyTTL / time.Second)
 	}
 	if c.secret {
 		in.Raw.Body = ""

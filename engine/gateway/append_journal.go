@@ -3,6 +3,7 @@ package gateway
 import (
 	"context"
 
+	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc/codes"
@@ -53,11 +54,10 @@ func parseEntry(name, variables string) (record.Document, error) {
 	return parseVariables(variables)
 }
 
-// writesFormat2 reports whether every node can decode the commands of data format 2. The Router interface is released, so the
-// method is optional.
+// writesFormat2 reports whether every node can decode the commands of data format 2.
 func (s *Server) writesFormat2() bool {
-	r, ok := s.router.(interface{ Format() int })
-	return ok && r.Format() >= 2
+	r, ok := s.router.(*cluster.Router)
+	return ok && cluster.DataFormat(r) >= 2
 }
 
 // createExtras reads the parts of a request that need data format 2. On format 1 they are validated and dropped.

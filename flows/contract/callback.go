@@ -73,4 +73,5 @@ const (
 	ChangeLateSuccess Change = 1 // the scheme says that it succeeded after all
 	ChangeSettlement  Change = 2 // another message than the one that said so led to what is done about it
 	ChangeRelease     Change = 3 // the hold that it left was released
+	ChangeDecision    Change = 4 // an operator decided about it
 )

@@ -41,8 +41,8 @@ func (m Inbound) UnclaimedKey() (string, bool) {
 	return "", false
 }
 
-// PartyPatience is how long a response to a party lookup is kept for a flow that has sent the request and does not wait yet.
-const PartyPatience = 3 * time.Second
+// UnclaimedPartyTTL is how long a response to a party lookup is kept for a flow that has sent the request and does not wait yet.
+const UnclaimedPartyTTL = 3 * time.Second
 
 // UnclaimedPartyKey is the key in APIUnclaimed of the last response about a party that no flow was waiting for. It changes every
 // minute, so that the list of a key's instances stays short.

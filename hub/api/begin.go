@@ -23,9 +23,9 @@ import (
 
 // The namespaces of idempotency keys, one per API. They never change.
 const (
-	apiTransfer         = "transfer"
+	apiTransfer         = payment.APITransfer
 	apiRequest          = "transactionRequest"
-	apiRefund           = "refund"
+	apiRefund           = payment.APIRefund
 	apiCollection       = "collection"
 	apiGSMATransfer     = "gsma.transfer"
 	apiGSMADeposit      = "gsma.deposit"

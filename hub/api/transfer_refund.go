@@ -28,11 +28,12 @@ type refunding struct {
 	Amount        *contract.Amount `json:"amount"`
 	Reason        string           `json:"reason,omitempty"`
 	CallerID      string           `json:"clientCorrelationId"`
+	Further       bool             `json:"furtherRefund,omitempty"` // another refund of the payment has not failed
 }
 
 // refundTransfer serves POST /channel/transfer/{transactionId}/refund: the institution that was paid gives a payment back, by a
 // transfer of its own in the other direction. A payment is given back once: its id is the key, and another id of the caller's is
-// refused, unless all refunds before it were ABORTED.
+// refused, unless all refunds before it were ABORTED or the tenant allows partial refunds.
 func (a *API) refundTransfer(r *http.Request) reply {
 	in, p := a.take(r, apiRefund)
 	if p != nil {
@@ -67,8 +68,9 @@ func (a *API) startRefund(ctx context.Context, in intake, original string, reque
 		return refuse(engineProblem(ctx, err, flow))
 	}
 	try := slices.IndexFunc(given, func(s seen) bool { return s.callerID == in.callerID })
+	other, further := standing(given)
 	if try < 0 {
-		if other, ok := standing(given); ok {
+		if further && !in.caller.PartialRefunds {
 			p := problem(in.caller.ConflictStatus, codeExists, fmt.Sprintf(
 				"a payment is given back once, and its refund %s is %s", other.answer.TransactionID, other.status.State)).at("transactionId")
 			p.cause = sdk.ErrKeyReused
@@ -77,12 +79,23 @@ func (a *API) startRefund(ctx context.Context, in intake, original string, reque
 		try = len(given)
 	}
 	id := refundID(in.caller.ID, original, try)
-	return a.begin(ctx, in, work{
+	answer := a.begin(ctx, in, work{
 		api: apiRefund, flow: flow, id: id, hash: in.hash(original, in.callerID), answer: Created{id},
 		variables: refunding{
 			TransactionID: id, Tenant: in.caller.ID, Original: original, Amount: request.Amount, Reason: request.Reason, CallerID: in.callerID,
+			Further: further,
 		},
 	})
+	if p := answer.problem; p != nil && errors.Is(p.cause, sdk.ErrKeyReused) && try == len(given) && in.caller.PartialRefunds {
+		return a.startRefund(ctx, in, original, request) // a concurrent refund has taken this number
+	}
+	return answer
+}
+
+// AllowsPartialRefunds reports whether a tenant may give a payment back in several parts.
+func (a *API) AllowsPartialRefunds(tenantID string) bool {
+	t, _ := a.tenants.Get(tenantID)
+	return t.PartialRefunds
 }
 
 // refundID names a tenant's first refund of a payment (0), or one that followed when those before were ABORTED.

@@ -28,6 +28,7 @@ type Transfer struct {
 	Exchange *Exchange `json:"exchange,omitempty"`
 	// Authorization is there while the payer of a request to pay is to enter a one-time password.
 	Authorization *Authorization `json:"authorization,omitempty"`
+	*TransferDetails
 }
 
 // Reason says why a payment was aborted, or what is in doubt.
@@ -119,6 +120,9 @@ func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) 
 	t := Transfer{TransactionID: id, TransferID: id, ClientRefID: theirs.Reference}
 	t.State, t.Error = channelState(status)
 	t.Exchange = exchangeOf(view.Variables)
+	if t.TransferDetails, err = a.details(ctx, paid); err != nil {
+		return seen{}, err
+	}
 	if api == apiRequest {
 		if t.Authorization, err = a.passwordWanted(ctx, tenantID, id, view); err != nil {
 			return seen{}, err

@@ -133,6 +133,11 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 			return "", err
 		}
 	}
+	if d.Action == contract.InboxCompensate {
+		if err := w.reserveLateRefund(ctx, payment); err != nil {
+			return "", err
+		}
+	}
 	input := map[string]any{contract.VarLate: payment, contract.VarMessage: w.m, contract.VarDecision: d}
 	started, created, err := w.engine.CreateOnce(ctx, sdk.Once{
 		OnceKey:  sdk.OnceKey{Tenant: w.m.Tenant, API: contract.APILateSettled, Key: transaction},

@@ -17,7 +17,7 @@ type sharedBinder interface {
 // lookup of that party would take it if it stayed buffered.
 func (w *work) aboutParty() bool { return w.m.Name == contract.MessageParties }
 
-// offerBriefly gives a buffered party response contract.PartyPatience to be taken, and withdraws it then. New lookups of the party
+// offerBriefly gives a buffered party response contract.UnclaimedPartyTTL to be taken, and withdraws it then. New lookups of the party
 // wait for the end of this job before they send their request.
 func (w *work) offerBriefly(ctx context.Context) (settled bool, err error) {
 	if binder, able := w.engine.(sharedBinder); able {
@@ -28,7 +28,7 @@ func (w *work) offerBriefly(ctx context.Context) (settled bool, err error) {
 	}
 	repeat := w.published() // a duplicate, which tells who got the first
 	repeat.Variables = w.m.Variables
-	for pause, left := 10*time.Millisecond, min(w.left(), contract.PartyPatience); left > 0; pause, left = pause*2, left-pause {
+	for pause, left := 10*time.Millisecond, min(w.left(), contract.UnclaimedPartyTTL); left > 0; pause, left = pause*2, left-pause {
 		select {
 		case <-ctx.Done():
 			return false, ctx.Err()

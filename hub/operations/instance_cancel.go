@@ -74,7 +74,7 @@ func (a *API) cancelInstances(r *request) (any, error) {
 
 // cancelAll cancels instances that run, as the engine says. What is started by another instance ends with it alone.
 func (a *API) cancelAll(r *request, reason string, keys []int64) (any, error) {
-	p := plan{kind: contract.ActionCancel, reason: reason, effect: "the instances end where they stand; money that is held stays held, and a payment on its way stays in doubt"}
+	p := plan{kind: contract.ActionCancel, reason: reason, effect: "the instances end where they stand; a payment that has held no money is aborted, and any other is in doubt until the check of its hold has booked or released it"}
 	for _, key := range keys {
 		instance, err := a.store.Instance(r.Context(), key)
 		switch {

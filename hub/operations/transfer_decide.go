@@ -55,10 +55,17 @@ func (a *API) decideTransfer(r *request) (any, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case t.Late != nil && t.State == string(contract.InDoubt):
+	case t.Late != nil && t.State != string(contract.InDoubt):
+		return nil, refuse(http.StatusConflict, "only a payment that is IN_DOUBT needs a decision", "the payment is %s", t.State)
+	case t.Late != nil:
 		return nil, refuse(http.StatusConflict, "decide about the message: POST /api/v1/inbox/"+t.Late.InboundKey+"/compensate, refund or dismiss", "%s", t.Reason)
 	case now.State != contract.InDoubt:
 		return nil, refuse(http.StatusConflict, "only a payment that is IN_DOUBT needs a decision", "the payment is %s", now.State)
+	case view.Ended && len(view.Journal) > 0:
+		return a.perform(r, plan{
+			kind: contract.ActionDecide, reason: d.Reason, targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Instance: t.InstanceKey}},
+			effect: endedEffect[d.Decision], details: contract.ActionDetails{Decision: d.Decision, Reference: d.Reference},
+		})
 	case view.Ended:
 		return nil, refuse(http.StatusConflict, "settle it at the ledgers, by the keys under its movements", "the payment is in doubt for good: its flow has ended, and nothing waits for a decision")
 	case view.Stuck:
@@ -100,6 +107,15 @@ var recoveries = map[contract.Decision]map[string]any{
 // decide tells a payment what became of an operation: one of our own flows, or one of Payment Hub EE. With variables it is one of those, that
 // wants them.
 func (a *API) decide(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (item contract.ActionItem, err error) {
+	if action.Operation == "" && action.Variables == nil && t.Instance != 0 { // only a decision about an ended payment names no operation
+		view, err := a.engine.LookupInstance(ctx, t.Instance)
+		if err != nil {
+			return item, err
+		}
+		if view.Ended {
+			return a.decideEnded(ctx, action, view)
+		}
+	}
 	messages := []sdk.Message{
 		{
 			Name: contract.MessageOperatorDecision, CorrelationKey: contract.Key(t.TransactionID, action.Operation), ID: action.ID,

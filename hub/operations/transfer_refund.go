@@ -99,6 +99,9 @@ func (a *API) refundable(ctx context.Context, t ops.Transfer, amount *contract.A
 			return refuse(http.StatusUnprocessableEntity, "give back at most what was paid", "%s %s were paid, and %s %s are to be given back", t.Amount, t.Currency, amount.Value, amount.Currency)
 		}
 	}
+	if several, ok := a.refunds.(interface{ AllowsPartialRefunds(tenant string) bool }); ok && several.AllowsPartialRefunds(t.PayeeTenant) {
+		return nil
+	}
 	refund, state, err := a.refunds.RefundOf(ctx, t.PayeeTenant, t.TransactionID)
 	switch {
 	case errors.Is(err, sdk.ErrNotFound):

@@ -138,7 +138,7 @@ func amountless(text json.RawMessage) bool {
 
 // The members of a row's facts that come from the payment's journal.
 const (
-	factJournal = "$journal" // the folded journal, while the flow runs
+	factJournal = "$journal" // the folded journal, while entries can change the status
 	factStatus  = "$status"  // the status by the journal
 )
 
@@ -152,16 +152,14 @@ func foldJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
 	delete(known, factJournal)
 	delete(known, factStatus)
 	for _, e := range entries {
-		if p.Ended {
-			break
-		}
 		if e.Sequence != p.Length+1 {
 			return
 		}
 		p.Apply(e)
 	}
-	known[factStatus], _ = json.Marshal(p.Status()) // strings only
-	if !p.Ended {
+	status := p.Status()
+	known[factStatus], _ = json.Marshal(status) // strings only
+	if !p.Ended || !status.State.Final() || p.Decision.Decision != "" {
 		known[factJournal], _ = json.Marshal(&p) // strings and numbers only
 	}
 }

@@ -10,12 +10,20 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/flows/late"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 type refundAnswer = contract.Answer[contract.RefundCheckResult]
 
+type refundInput struct {
+	Request       contract.RefundCheckRequest `json:"request"`
+	TransactionID string                      `json:"transactionId"`
+	// Further is true if the payment had another refund that had not failed when this one was accepted.
+	Further bool `json:"furtherRefund"`
+}
+
 // checkRefund finds the payment that is to be given back, whichever tenant made it, and turns its parties around.
-func (s starter) checkRefund(ctx context.Context, job sdk.Job[contract.Request[contract.RefundCheckRequest]]) sdk.Outcome[refundAnswer] {
+func (s starter) checkRefund(ctx context.Context, job sdk.Job[refundInput]) sdk.Outcome[refundAnswer] {
 	asked := job.Variables.Request
 	refused := func(code contract.Code, format string, args ...any) sdk.Outcome[refundAnswer] {
 		return sdk.Done(refundAnswer{Result: contract.RefundCheckResult{
@@ -41,6 +49,16 @@ func (s starter) checkRefund(ctx context.Context, job sdk.Job[contract.Request[c
 	if code, reason := within(amount, original.amount); code != "" {
 		return refused(code, "%s", reason)
 	}
+	id := job.Variables.TransactionID
+	err = late.ReserveRefund(ctx, s.engine, original.key, payment.Refund{TransactionID: id, TransferID: TransferID(asked.Tenant, id), Tenant: asked.Tenant, Amount: amount})
+	switch unjournaled := errors.Is(err, sdk.ErrNotFound); {
+	case errors.Is(err, late.ErrOverRefund):
+		return refused(contract.CodeLimitExceeded, "%s", err)
+	case unjournaled && job.Variables.Further:
+		return refused(contract.CodeLimitExceeded, "a payment that was started on data format 1 is given back once")
+	case err != nil && !unjournaled:
+		return sdk.NotSent[refundAnswer](err)
+	}
 	return sdk.Done(refundAnswer{Result: contract.RefundCheckResult{
 		Result: contract.Result{Outcome: contract.Done}, Tenant: asked.Tenant, PayeeTenant: original.payerTenant,
 		Payer: original.payee, Payee: original.payer, Amount: amount, Original: original.transaction,
@@ -50,7 +68,8 @@ func (s starter) checkRefund(ctx context.Context, job sdk.Job[contract.Request[c
 // original is the payment by which a tenant was paid, from another tenant or over a scheme; sdk.ErrNotFound when there is none.
 func (s starter) original(ctx context.Context, asked contract.RefundCheckRequest) (received, error) {
 	for _, t := range s.tenants.All() {
-		view, err := s.engine.Lookup(ctx, sdk.OnceKey{Tenant: t.ID, API: API, Key: asked.Original})
+		key := sdk.OnceKey{Tenant: t.ID, API: API, Key: asked.Original}
+		view, err := s.engine.Lookup(ctx, key)
 		if errors.Is(err, sdk.ErrNotFound) {
 			continue
 		}
@@ -64,7 +83,7 @@ func (s starter) original(ctx context.Context, asked contract.RefundCheckRequest
 		if start.PayeeTenant == asked.Tenant {
 			now, err := late.Current(ctx, s.engine, t.ID, asked.Original, view)
 			return received{
-				status: now.Status, running: !view.Ended, transaction: asked.Original, payerTenant: start.Tenant,
+				key: key, status: now.Status, running: !view.Ended, transaction: asked.Original, payerTenant: start.Tenant,
 				payer: start.Payer, payee: start.Payee, amount: start.Amount,
 			}, err
 		}

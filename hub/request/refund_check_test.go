@@ -12,8 +12,8 @@ import (
 	"github.com/payhub/payhub/hub/tenant"
 )
 
-// payment is a transfer of greenbank's customer 1 to bluebank's customer 2, with what ledgers said.
-func payment(ledgers map[string]any) sdk.Once {
+// transfer is a transfer of greenbank's customer 1 to bluebank's customer 2, with what ledgers said.
+func transfer(ledgers map[string]any) sdk.Once {
 	variables := map[string]any{
 		"tenantId": "greenbank", "payeeTenantId": "bluebank", "payer": contract.Party{Type: "MSISDN", ID: "1"}, "payee": contract.Party{Type: "MSISDN", ID: "2"},
 		"amount": contract.Amount{Value: "10.50", Currency: "USD"},
@@ -27,12 +27,12 @@ func payment(ledgers map[string]any) sdk.Once {
 func TestWhatMayBeGivenBack(t *testing.T) {
 	done := map[string]string{"outcome": "done"}
 	l := &log{started: map[sdk.OnceKey]sdk.Once{
-		{Tenant: "greenbank", API: "transfer", Key: "paid"}: payment(map[string]any{"hold": done, "credit": done, "book": done}),
-		{Tenant: "greenbank", API: "transfer", Key: "held"}: payment(map[string]any{"hold": done}),
-		{Tenant: "greenbank", API: "transfer", Key: "half"}: payment(map[string]any{"hold": done, "credit": done}),
+		{Tenant: "greenbank", API: "transfer", Key: "paid"}: transfer(map[string]any{"hold": done, "credit": done, "book": done}),
+		{Tenant: "greenbank", API: "transfer", Key: "held"}: transfer(map[string]any{"hold": done}),
+		{Tenant: "greenbank", API: "transfer", Key: "half"}: transfer(map[string]any{"hold": done, "credit": done}),
 	}}
 	// One that was given up, and booked when its success came.
-	l.started[sdk.OnceKey{Tenant: "greenbank", API: "transfer", Key: "late"}] = payment(map[string]any{"hold": done, "release": done})
+	l.started[sdk.OnceKey{Tenant: "greenbank", API: "transfer", Key: "late"}] = transfer(map[string]any{"hold": done, "release": done})
 	l.started[sdk.OnceKey{Tenant: "greenbank", API: contract.APILate, Key: "late"}] = sdk.Once{Variables: map[string]any{"inbound": map[string]any{}}}
 	l.started[sdk.OnceKey{Tenant: "greenbank", API: contract.APILateSettled, Key: "late"}] = sdk.Once{Variables: map[string]any{"book": done}}
 	l.started[sdk.OnceKey{Tenant: "bluebank", API: contract.APISchemeTransfers, Key: "came"}] = sdk.Once{Variables: map[string]any{
@@ -97,7 +97,7 @@ func TestWhatMayBeGivenBack(t *testing.T) {
 func TestARefundWaitsForTheEndOfItsPayment(t *testing.T) {
 	done := map[string]string{"outcome": "done"}
 	key := sdk.OnceKey{Tenant: "greenbank", API: "transfer", Key: "half"}
-	l := &log{started: map[sdk.OnceKey]sdk.Once{key: payment(map[string]any{"hold": done, "credit": done})}, running: true}
+	l := &log{started: map[sdk.OnceKey]sdk.Once{key: transfer(map[string]any{"hold": done, "credit": done})}, running: true}
 	tenants, err := tenant.Local("local-transfer", "ledger", "greenbank", "bluebank")
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 
 // received is a payment as the institution that was paid knows it.
 type received struct {
+	key         sdk.OnceKey
 	status      contract.Status
 	running     bool   // it has not ended
 	transaction string // its id, as the payer's institution knows it
@@ -23,7 +24,8 @@ type received struct {
 // fromScheme is a transfer that a scheme brought for a tenant, by the scheme's id; sdk.ErrNotFound when there is none. Who paid stands in
 // the quote that it followed.
 func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckRequest) (received, error) {
-	view, err := s.engine.Lookup(ctx, sdk.OnceKey{Tenant: asked.Tenant, API: contract.APISchemeTransfers, Key: asked.Original})
+	key := sdk.OnceKey{Tenant: asked.Tenant, API: contract.APISchemeTransfers, Key: asked.Original}
+	view, err := s.engine.Lookup(ctx, key)
 	if err != nil {
 		return received{}, err
 	}
@@ -41,7 +43,7 @@ func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckReque
 		return received{}, sdk.ErrNotFound
 	}
 	now, err := late.Current(ctx, s.engine, asked.Tenant, asked.Original, view)
-	r := received{status: now.Status, running: !view.Ended, amount: transfer.Body.Amount}
+	r := received{key: key, status: now.Status, running: !view.Ended, amount: transfer.Body.Amount}
 	if err != nil || r.status.State != contract.Committed {
 		return r, err
 	}

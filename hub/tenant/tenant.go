@@ -72,6 +72,9 @@ type Tenant struct {
 	// HoldDuplicateBatches holds a batch with the same payments as a recent one until an operator approves it.
 	HoldDuplicateBatches bool
 
+	// PartialRefunds lets it give a payment back in several refunds, up to the amount.
+	PartialRefunds bool
+
 	// Times are limits that its payments begin with.
 	Times contract.Times
 

@@ -17,6 +17,8 @@ type Payment struct {
 	Intents  []Intent `json:"intents,omitempty"`
 	Reported Reported `json:"reported"`
 	Refunds  []Refund `json:"refunds,omitempty"`
+	// Decision is the last one that an operator made after the flow had ended.
+	Decision contract.OperatorDecision `json:"decision,omitzero"`
 	// External is true once a money job was created whose result is not in the journal.
 	External  bool `json:"external,omitempty"`
 	Incidents int  `json:"incidents,omitempty"` // open ones
@@ -104,11 +106,7 @@ func (p *Payment) Apply(e sdk.JournalEntry) {
 	p.Length = e.Sequence
 	switch e.Kind {
 	case record.JournalClient:
-		if Opens(e) {
-			decode(e.Variables, &p.Terms)
-		} else {
-			p.applyRefund(e)
-		}
+		p.applyClient(e)
 	case record.JournalJob:
 		p.applyJob(e)
 	case record.JournalResult:

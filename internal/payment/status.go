@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -20,6 +21,34 @@ const (
 
 // Status is the status of the payment by its own flow. What happened after that flow's end is added by package late.
 func (p *Payment) Status() contract.Status {
+	s := p.byResults()
+	// A decision about a payment with an open hold counts only once the check of that hold has booked or released it.
+	if !p.Ended || s.State != contract.InDoubt || p.Decision.Decision == "" || p.HoldOpen() {
+		return s
+	}
+	if p.Decision.Decision == contract.DecideDone {
+		return contract.Status{State: contract.Committed, Step: s.Step}
+	}
+	return contract.Status{State: contract.Aborted, Step: s.Step, Code: contract.CodeOther, Reason: p.Decision.Reason}
+}
+
+// HoldOpen reports whether the payer's money is held at an account system of this hub, or may be, as far as the flow got.
+func (p *Payment) HoldOpen() bool {
+	s := p.Steps()
+	held := s.Hold.Outcome == contract.Done || s.Hold.Outcome == contract.Unknown || s.Hold.Source == contract.SourceOperator
+	return held && s.Hold.Source != contract.SourceScheme && s.Book.Outcome != contract.Done && s.Release.Outcome != contract.Done
+}
+
+// CreditedLocally reports whether the flow ordered the agreed credit, and no other, under the standard key. The payee's account system
+// can then be queried for it.
+func (p *Payment) CreditedLocally() bool {
+	credit := p.Intent(contract.OpCredit)
+	return credit != nil && credit.Key == contract.Key(p.Terms.TransactionID, contract.OpCredit) && credit.Tenant == p.Terms.PayeeTenant &&
+		!differ(credit.Amount, p.Terms.Amount) &&
+		!slices.ContainsFunc(p.Intents, func(i Intent) bool { return i.Operation == contract.OpCredit && i.Key != credit.Key })
+}
+
+func (p *Payment) byResults() contract.Status {
 	if p.unreadable != nil {
 		return doubt("", "the payment's variables cannot be read: "+p.unreadable.Error())
 	}
@@ -31,8 +60,8 @@ func (p *Payment) Status() contract.Status {
 		r.Credit = steps.Credit
 		text, _ := json.Marshal(r) // strings only
 		s = contract.IncomingState(text)
-	case !p.Ended && steps.Credit.Outcome == contract.Done && steps.Book.Outcome == "" && steps.Release.Outcome == "":
-		s = contract.Status{State: contract.Reserved, Step: contract.VarBook} // every payment passes here
+	case p.booking(steps):
+		s = contract.Status{State: contract.Reserved, Step: contract.VarBook}
 	}
 	switch {
 	case s.State.Final():
@@ -45,6 +74,13 @@ func (p *Payment) Status() contract.Status {
 		return s.Stuck()
 	}
 	return s
+}
+
+// booking reports whether the payment is between its credit and its booking, which every healthy payment is for a moment. The flows of
+// Payment Hub EE report a scheme's credit before the booking only when they wait for an operator.
+func (p *Payment) booking(s contract.Steps) bool {
+	return !p.Ended && s.Credit.Outcome == contract.Done && s.Book.Outcome == "" && s.Release.Outcome == "" &&
+		(s.Credit.Source == "" || p.Intent(contract.OpHold) != nil)
 }
 
 // Steps are the results that count: those that the flow reported, corrected by those of the account systems.

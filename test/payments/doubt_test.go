@@ -113,7 +113,7 @@ func TestAnAnswerThatComesTooLate(t *testing.T) {
 }
 
 // inDoubtSince says whether a transfer is in doubt because of faults that hit the operation and the question for its
-// status; between credit and booking every payment is in doubt for a moment.
+// status.
 func inDoubtSince(t *testing.T, p *dev.Process) func(dev.Transfer) bool {
 	return func(shown dev.Transfer) bool { return shown.Code() == "IN_DOUBT" && hit(t, p) >= 2 }
 }

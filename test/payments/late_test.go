@@ -13,8 +13,13 @@ import (
 // lateSuccess tells payhub in a scheme's name that a payment of greenbank was paid, and gives the message's id at the desk.
 func lateSuccess(t *testing.T, p *dev.Process, id string) string {
 	t.Helper()
-	a := p.Ask(http.MethodPost, "/inbox/v1/messages?wait=10s", fmt.Sprintf(`{"tenant":"greenbank","channel":"mojaloop","source":"hub","name":"mojaloop.transfers",`+
-		`"key":"greenbank/%s","id":"PUT transfers %s COMMITTED","variables":{},"facts":{"state":"COMMITTED"},"aliases":[{"api":"transfer","key":%q}],"patienceSeconds":0}`, id, id, id),
+	return lateSuccessAt(t, p, dev.PayerBank, id)
+}
+
+func lateSuccessAt(t *testing.T, p *dev.Process, tenant, id string) string {
+	t.Helper()
+	a := p.Ask(http.MethodPost, "/inbox/v1/messages?wait=10s", fmt.Sprintf(`{"tenant":%q,"channel":"mojaloop","source":"hub","name":"mojaloop.transfers",`+
+		`"key":"%s/%s","id":"PUT transfers %s COMMITTED","variables":{},"facts":{"state":"COMMITTED"},"aliases":[{"api":"transfer","key":%q}],"patienceSeconds":0}`, tenant, tenant, id, id, id),
 		"Content-Type: application/json")
 	var receipt struct{ Key string }
 	if a.JSON(t, &receipt); a.Status != http.StatusAccepted {

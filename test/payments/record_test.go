@@ -31,6 +31,12 @@ func startCustom(t *testing.T, before string, args ...string) customHub {
 	t.Helper()
 	p := dev.Start(t, "", args...)
 	h := customHub{p, t, gatewaypb.NewGatewayClient(p.Dial())}
+	h.insert(before)
+	return h
+}
+
+func (h customHub) insert(before string) {
+	h.t.Helper()
 	flow, _ := flows.Find(flows.LocalTransfer)
 	model := strings.ReplaceAll(string(flow.BPMN()), `targetRef="`+before+`"`, `targetRef="custom"`)
 	model = strings.Replace(model, "</bpmn:process>", `
@@ -42,9 +48,8 @@ func startCustom(t *testing.T, before string, args ...string) customHub {
 <bpmn:sequenceFlow id="c3" sourceRef="custom_ok" targetRef="`+before+`"/>
 <bpmn:sequenceFlow id="c4" sourceRef="custom_ok" targetRef="custom_end"><bpmn:conditionExpression>=stop = true</bpmn:conditionExpression></bpmn:sequenceFlow>
 </bpmn:process>`, 1)
-	_, err := h.gateway.DeployResource(t.Context(), &gatewaypb.DeployResourceRequest{Resources: []*gatewaypb.Resource{{Name: "custom.bpmn", Content: []byte(model)}}})
+	_, err := h.gateway.DeployResource(h.t.Context(), &gatewaypb.DeployResourceRequest{Resources: []*gatewaypb.Resource{{Name: "custom.bpmn", Content: []byte(model)}}})
 	h.must(err)
-	return h
 }
 
 func (h customHub) must(err error) {
@@ -58,11 +63,16 @@ func (h customHub) must(err error) {
 func (h customHub) pay(callerID string) (string, *gatewaypb.ActivatedJob) {
 	h.t.Helper()
 	id := h.Begin(callerID, dev.TransferBody("10.00", "USD"))
+	return id, h.take()
+}
+
+func (h customHub) take() *gatewaypb.ActivatedJob {
+	h.t.Helper()
 	stream, err := h.gateway.ActivateJobs(h.t.Context(), &gatewaypb.ActivateJobsRequest{Type: customJob, Timeout: 3_600_000, MaxJobsToActivate: 1, RequestTimeout: 25_000})
 	h.must(err)
 	got, err := stream.Recv()
 	h.must(err)
-	return id, got.Jobs[0]
+	return got.Jobs[0]
 }
 
 func (h customHub) complete(job *gatewaypb.ActivatedJob, variables string) {
@@ -84,7 +94,7 @@ func expectListed(t *testing.T, p *dev.Process, id, state string) {
 		var list struct {
 			Items []struct{ TransactionID, State string }
 		}
-		p.Ask(http.MethodGet, "/api/v1/transfers?limit=100", "").JSON(t, &list)
+		p.Ask(http.MethodGet, "/api/v1/transfers?limit=1000", "").JSON(t, &list)
 		for _, row := range list.Items {
 			if row.TransactionID == id && row.State == state {
 				return nil

@@ -8,6 +8,8 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Engine is what notes need of the engine; *sdk.Client is one.
@@ -71,8 +73,15 @@ func (n engineNotes) Read(ctx context.Context, name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(view.Journal) > 0 { // an index entry of JournalNotes
+		return []byte(contract.Key(payment.Of(view).Terms.TransactionID, contract.OpHold)), nil
+	}
+	return parseNote(name, view.Variables)
+}
+
+func parseNote(name string, variables []byte) ([]byte, error) {
 	var kept note
-	if err := json.Unmarshal(view.Variables, &kept); err != nil {
+	if err := json.Unmarshal(variables, &kept); err != nil {
 		return nil, fmt.Errorf("the note %s cannot be read: %w", name, err)
 	}
 	if kept.Note == "" {

@@ -72,19 +72,20 @@ func (o Options) check(ctx context.Context, tenant string, hold ams.HeldAmount) 
 	if !ours {
 		return false, nil // somebody else's
 	}
-	hash := sha256.Sum256([]byte(hold.Reference))
-	_, created, err = o.Engine.CreateOnce(ctx, sdk.Once{
-		OnceKey: sdk.OnceKey{Tenant: tenant, API: apiCheck, Key: string(hold.Reference)}, BodyHash: hash[:], ProcessID: processCheck,
-		Variables: contract.HoldCheckStart{
-			Tenant: tenant, TransactionID: id, RetryDelay: firstDelay,
-			Forgotten: contract.ForgottenHold{
-				HoldKey: string(hold.Reference), ReleaseKey: contract.Key(id, contract.OpRelease), Account: string(hold.Account),
-				Amount: contract.Amount{Value: hold.Amount.Decimal(), Currency: string(hold.Amount.Currency)}, PlacedAt: hold.Placed.UTC(),
-			},
-		},
+	return startCheck(ctx, o.Engine, tenant, id, contract.ForgottenHold{
+		HoldKey: string(hold.Reference), ReleaseKey: contract.Key(id, contract.OpRelease), Account: string(hold.Account),
+		Amount: contract.Amount{Value: hold.Amount.Decimal(), Currency: string(hold.Amount.Currency)}, PlacedAt: hold.Placed.UTC(),
+	})
+}
+
+func startCheck(ctx context.Context, engine Engine, tenant, transactionID string, hold contract.ForgottenHold) (created bool, err error) {
+	hash := sha256.Sum256([]byte(hold.HoldKey))
+	_, created, err = engine.CreateOnce(ctx, sdk.Once{
+		OnceKey: sdk.OnceKey{Tenant: tenant, API: apiCheck, Key: hold.HoldKey}, BodyHash: hash[:], ProcessID: processCheck,
+		Variables: contract.HoldCheckStart{Tenant: tenant, TransactionID: transactionID, RetryDelay: firstDelay, Forgotten: hold},
 	})
 	if err != nil {
-		return false, fmt.Errorf("start the check of hold %s: %w", hold.Reference, err)
+		return false, fmt.Errorf("start the check of hold %s: %w", hold.HoldKey, err)
 	}
 	return created, nil
 }

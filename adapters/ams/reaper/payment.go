@@ -51,7 +51,7 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 		return contract.HoldPaymentResult{Result: contract.Result{Outcome: contract.Done}, PayeeTenant: root.PayeeTenant}
 	case !view.Ended:
 		return unknown("the payment is still running: " + string(status.State))
-	case sent.Destination != "" && !paid, overdue: // what the payment does not know, its scheme is asked
+	case sent.Destination != "" && !paid, overdue, p.HoldOpen() && (p.CreditedLocally() || p.Decision.Decision != ""): // what the payment does not know, its scheme is asked
 		return contract.HoldPaymentResult{
 			Result:      contract.Result{Outcome: contract.Rejected, Reason: "the payment has ended as " + string(status.State) + ", and its scheme knows what became of the transfer"},
 			PayeeTenant: root.PayeeTenant, AtProvider: overdue, SentTransfer: sent,

@@ -124,7 +124,7 @@ func LocalScheme(systems jobs.Systems) Scheme {
 		case ams.StateReversed:
 			return contract.Result{Outcome: contract.Rejected, Code: contract.CodeAlreadyReversed}, nil
 		default:
-			return contract.Result{Outcome: contract.Done, Reference: string(status.Reference)}, nil
+			return contract.Result{Outcome: contract.Done, Reference: string(status.Reference), Source: contract.SourceScheme}, nil
 		}
 	}
 }

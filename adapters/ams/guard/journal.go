@@ -1,0 +1,175 @@
+package guard
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"regexp"
+	"slices"
+	"sync"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// JournalEngine is what JournalNotes needs of the engine; *sdk.Client is one.
+type JournalEngine interface {
+	Engine
+	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
+	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
+	Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
+}
+
+// JournalNotes keeps the notes of a tenant's account system in the journal of the payment that they are about, so that they live as
+// long as it does. Payments are looked up under the tenants and APIs given. Notes about anything else, and about payments without a
+// journal, go to [EngineNotes].
+func JournalNotes(engine JournalEngine, tenant string, tenants, apis []string) Notes {
+	return &journalNotes{engineNotes: engineNotes{engine, tenant}, journals: engine, tenants: tenants, apis: apis, owners: map[owned]int64{}}
+}
+
+type journalNotes struct {
+	engineNotes
+	journals      JournalEngine
+	tenants, apis []string
+
+	mu     sync.Mutex
+	owners map[owned]int64 // a cache of instance keys
+}
+
+// owned names one side of a payment. Over a scheme the payee's side is an instance of its own, even at the same hub.
+type owned struct {
+	transactionID string
+	payee         bool
+}
+
+const maxCachedOwners = 10_000
+
+// reference matches a text that ends with the key of a payment's operation.
+var reference = regexp.MustCompile(`(?:^|:)([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}):(.+)$`)
+
+// Once writes a register unless it has been written.
+func (n *journalNotes) Once(ctx context.Context, name string, value []byte) (there []byte, written bool, err error) {
+	owner, err := n.owner(ctx, name)
+	switch {
+	case err != nil:
+		return nil, false, err
+	case len(owner.Journal) == 0:
+		return n.onceOutside(ctx, name, value)
+	}
+	text, written, err := n.journals.AppendJournal(ctx, sdk.Append{Instance: owner.Key, Name: n.entryName(name), Variables: note{string(value)}, Unique: true})
+	if err != nil {
+		return nil, false, err
+	}
+	there, err = parseNote(name, text)
+	return there, written, err
+}
+
+// onceOutside writes a register whose name leads to no journal. An index entry, whose value is the key of a payment's hold, needs no
+// instance: its name is bound to the payment.
+func (n *journalNotes) onceOutside(ctx context.Context, name string, value []byte) (there []byte, written bool, err error) {
+	var owner sdk.InstanceView
+	if m := reference.FindSubmatch(value); m != nil && string(value) == contract.Key(string(m[1]), contract.OpHold) {
+		if owner, err = n.owner(ctx, string(value)); err != nil {
+			return nil, false, err
+		}
+	}
+	if len(owner.Journal) == 0 {
+		return n.engineNotes.Once(ctx, name, value)
+	}
+	if err = n.journals.Bind(ctx, n.key(name), owner.Key); errors.Is(err, sdk.ErrKeyReused) {
+		there, err = n.engineNotes.Read(ctx, name)
+		return there, false, err
+	}
+	return value, err == nil, err
+}
+
+// Read reads a register.
+func (n *journalNotes) Read(ctx context.Context, name string) ([]byte, error) {
+	owner, err := n.owner(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	if i := slices.IndexFunc(owner.Journal, func(e sdk.JournalEntry) bool { return e.Name == n.entryName(name) }); i >= 0 {
+		return parseNote(name, owner.Journal[i].Variables)
+	}
+	if len(owner.Journal) == 0 {
+		if there, err := n.engineNotes.Read(ctx, name); there != nil || err != nil || owner.Key == 0 {
+			return there, err
+		}
+	}
+	return n.recovered(name, owner)
+}
+
+// recovered rebuilds the intent of a hold that the payment knows to be done, if its note is gone. The guard then queries the account
+// system instead of assuming that nothing is held.
+func (n *journalNotes) recovered(name string, view sdk.InstanceView) ([]byte, error) {
+	p := payment.Of(view)
+	hold := ams.Reference(contract.Key(p.Terms.TransactionID, contract.OpHold))
+	account, sum := p.Reported.PayerLookup.Account, p.Terms.Amount
+	if intent := p.Intent(contract.OpHold); intent != nil {
+		account, sum = intent.Account, intent.Amount
+	}
+	amount, err := money.Parse(sum.Value, sum.Currency)
+	if err != nil || name != intentionName(hold) || p.Terms.Tenant != n.tenant || p.Steps().Hold.Outcome != contract.Done || account == "" {
+		return nil, nil
+	}
+	return json.Marshal(Move{Operation: ams.OperationHold, Reference: hold, Account: ams.Account(account), Amount: amount, At: view.CreatedAt.UTC()})
+}
+
+func (n *journalNotes) entryName(name string) string { return "note " + n.tenant + " " + name }
+
+// owner reads the payment that a name is about; the zero view if there is none.
+func (n *journalNotes) owner(ctx context.Context, name string) (sdk.InstanceView, error) {
+	m := reference.FindStringSubmatch(name)
+	if m == nil {
+		return sdk.InstanceView{}, nil
+	}
+	side := owned{m[1], m[2] == string(contract.OpCredit) || m[2] == string(contract.OpReverse)}
+	n.mu.Lock()
+	instance := n.owners[side]
+	n.mu.Unlock()
+	if instance != 0 {
+		if view, err := n.journals.LookupInstance(ctx, instance); !errors.Is(err, sdk.ErrNotFound) {
+			return view, err
+		}
+	}
+	for _, key := range n.candidates(side, sdk.InstitutionOf(ctx)) {
+		view, err := n.engine.Lookup(ctx, key)
+		if err == nil {
+			n.remember(side, view.Key)
+		}
+		if !errors.Is(err, sdk.ErrNotFound) {
+			return view, err
+		}
+	}
+	return sdk.InstanceView{}, nil
+}
+
+// candidates are the keys that a payment may have. likely, the tenant of the current job, only saves lookups.
+func (n *journalNotes) candidates(side owned, likely string) (keys []sdk.OnceKey) {
+	if side.payee {
+		keys = append(keys, sdk.OnceKey{Tenant: n.tenant, API: contract.APISchemeTransfers, Key: side.transactionID})
+	}
+	tenants := slices.Clone(n.tenants)
+	if i := slices.Index(tenants, likely); i > 0 {
+		tenants[0], tenants[i] = tenants[i], tenants[0]
+	}
+	for _, tenant := range tenants {
+		for _, api := range n.apis {
+			keys = append(keys, sdk.OnceKey{Tenant: tenant, API: api, Key: side.transactionID})
+		}
+	}
+	return keys
+}
+
+func (n *journalNotes) remember(side owned, instance int64) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if len(n.owners) >= maxCachedOwners {
+		clear(n.owners)
+	}
+	n.owners[side] = instance
+}

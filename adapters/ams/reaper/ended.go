@@ -1,0 +1,53 @@
+package reaper
+
+import (
+	"context"
+	"errors"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// CheckEnded starts the check of the hold that a payment's flow has left open, or may have, unless it was started before. The periodic
+// listing of holds would find that one only after the grace time, and never if the hold was not placed after all.
+func CheckEnded(ctx context.Context, engine Engine, view sdk.InstanceView) error {
+	p := payment.Of(view)
+	if !p.Ended || !p.HoldOpen() {
+		return nil
+	}
+	id := p.Terms.TransactionID
+	hold := contract.ForgottenHold{
+		HoldKey: contract.Key(id, contract.OpHold), ReleaseKey: contract.Key(id, contract.OpRelease),
+		Account: p.Reported.PayerLookup.Account, Amount: p.Terms.Amount, PlacedAt: view.CreatedAt.UTC(),
+	}
+	if intent := p.Intent(contract.OpHold); intent != nil && intent.Key != hold.HoldKey {
+		return nil // a custom key: the check would fence a hold that does not exist, and report this one as released
+	}
+	_, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Terms.Tenant, API: apiCheck, Key: hold.HoldKey})
+	if errors.Is(err, sdk.ErrNotFound) { // a read is cheaper than a repeated create
+		_, err = startCheck(ctx, engine, p.Terms.Tenant, id, hold)
+	}
+	return err
+}
+
+// Decided returns a scheme that falls back on an operator's decision about an ended payment when the outcome is unknown.
+func Decided(scheme Scheme, engine Engine, apis ...string) Scheme {
+	return func(ctx context.Context, request contract.SchemeStateRequest) (contract.Result, error) {
+		result, err := scheme(ctx, request)
+		if err == nil && result.Outcome != contract.Unknown {
+			return result, nil
+		}
+		view, lookupErr := findPayment(ctx, engine, request.Tenant, request.TransactionID, apis)
+		if lookupErr != nil {
+			return result, err
+		}
+		switch d := payment.Of(view).Decision; d.Decision {
+		case contract.DecideDone:
+			return contract.Result{Outcome: contract.Done, Reason: d.Reason, Source: contract.SourceScheme}, nil
+		case contract.DecideRejected:
+			return contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Reason: d.Reason, Source: contract.SourceOperator}, nil
+		}
+		return result, err
+	}
+}

@@ -1,0 +1,53 @@
+package api
+
+import (
+	"context"
+	"errors"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/late"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// TransferDetails are the terms of a payment, its fees and its refunds.
+type TransferDetails struct {
+	Amount contract.Amount `json:"amount,omitzero"`
+	Payer  PartyRef        `json:"payer,omitzero"`
+	Payee  PartyRef        `json:"payee,omitzero"`
+	Fees   []Fee           `json:"fees,omitempty"`
+	// Refunds are those that passed their check, oldest first.
+	Refunds []RefundState `json:"refunds,omitempty"`
+}
+
+// Fee is what an institution has quoted to its customer.
+type Fee struct {
+	Bearer string          `json:"bearer"` // PAYEE
+	Amount contract.Amount `json:"amount"`
+}
+
+// RefundState is one refund of a payment.
+type RefundState struct {
+	TransactionID string          `json:"transactionId"`
+	Amount        contract.Amount `json:"amount"`
+	State         string          `json:"transferState"`
+}
+
+func (a *API) details(ctx context.Context, p *payment.Payment) (*TransferDetails, error) {
+	d := &TransferDetails{Amount: p.Terms.Amount, Payer: PartyRef{p.Terms.Payer}, Payee: PartyRef{p.Terms.Payee}}
+	if fee := p.Reported.Quote.Fee; fee.Value != "" {
+		d.Fees = []Fee{{"PAYEE", fee}}
+	}
+	for _, r := range p.Refunds {
+		status, err := late.RefundStatus(ctx, a.engine, r)
+		if errors.Is(err, sdk.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		state, _ := channelState(status)
+		d.Refunds = append(d.Refunds, RefundState{r.TransactionID, r.Amount, state})
+	}
+	return d, nil
+}

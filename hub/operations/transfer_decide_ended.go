@@ -1,0 +1,44 @@
+package operations
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// endedEffect says what a decision about a payment whose flow has ended does.
+var endedEffect = map[contract.Decision]string{
+	contract.DecideDone:     "the payee counts as paid, unless its account system or the scheme says otherwise; an open hold is booked",
+	contract.DecideRejected: "the payee counts as not paid, unless its account system or the scheme says otherwise; an open hold is released",
+	contract.DecideRetry:    "the check of the payment's hold queries the account systems again, now",
+}
+
+// decideEnded writes a decision into the journal of a payment whose flow has ended, and wakes the check of its hold if one waits.
+func (a *API) decideEnded(ctx context.Context, action contract.OperatorAction, view sdk.InstanceView) (contract.ActionItem, error) {
+	journals, ok := a.engine.(payment.Appender)
+	if !ok {
+		return failed("this engine keeps no journals"), nil
+	}
+	terms := payment.Of(view).Terms
+	decision := contract.OperatorDecision{Decision: action.Decision, Reference: action.Reference, Reason: action.Reason, By: action.By}
+	if decision.Decision != contract.DecideRetry {
+		_, _, err := journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: payment.EntryDecision + action.ID, Variables: decision, Unique: true})
+		if err == nil {
+			err = callback.Again(ctx, a.engine, contract.EndedPayment{
+				TransactionID: terms.TransactionID, Tenant: terms.Tenant, PayeeTenant: terms.PayeeTenant, CorrelationID: terms.CorrelationID,
+			}, contract.ChangeDecision)
+		}
+		if err != nil {
+			return contract.ActionItem{}, err
+		}
+	}
+	decision.Decision = contract.DecideRetry // the check reads the decision from the journal
+	_, err := a.engine.PublishRemembered(ctx, sdk.Message{
+		Name: contract.MessageOperatorDecision, CorrelationKey: contract.Key(terms.TransactionID, contract.OpRelease), ID: action.ID,
+		Variables: contract.OperatorMessage{Operator: decision},
+	}, decisionMemory)
+	return succeeded("%s", endedEffect[action.Decision]), err
+}

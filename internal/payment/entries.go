@@ -1,0 +1,52 @@
+package payment
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+)
+
+// The namespaces of the idempotency keys of transfers and refunds.
+const (
+	APITransfer = "transfer"
+	APIRefund   = "refund"
+)
+
+// The names of the entries that the hub appends.
+const (
+	// EntryRefund reserves a part of the payment for a [Refund].
+	EntryRefund = "refund"
+	// EntryDecision, followed by the id of the action, is a [contract.OperatorDecision] about a payment whose flow has ended.
+	EntryDecision = "decision "
+)
+
+// Appender appends to journals; *sdk.Client is one.
+type Appender interface {
+	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
+}
+
+// Refund is a refund that was admitted for a payment. The status of its transfer says whether it was paid.
+type Refund struct {
+	TransactionID string          `json:"transactionId"`
+	TransferID    string          `json:"transferId"`
+	Tenant        string          `json:"tenantId"`
+	Amount        contract.Amount `json:"amount"`
+}
+
+func (p *Payment) applyClient(e sdk.JournalEntry) {
+	switch {
+	case Opens(e):
+		decode(e.Variables, &p.Terms)
+	case strings.HasPrefix(e.Name, EntryDecision):
+		replace(e.Variables, &p.Decision)
+	case e.Name == EntryRefund:
+		var r Refund
+		decode(e.Variables, &r)
+		if !slices.ContainsFunc(p.Refunds, func(other Refund) bool { return other.TransactionID == r.TransactionID }) {
+			p.Refunds = append(p.Refunds, r)
+		}
+	}
+}
