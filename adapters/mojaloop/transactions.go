@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/late"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // getTransaction serves GET /transactions/{ID} (API §6.8.3.1) for transactions whose transfer has the same id, as most payers give it: those
@@ -53,7 +53,7 @@ func (s *Server) sent(r *request, id string) (t received, found bool, problem *f
 		return t, false, s.failed(string(r.Resource), err)
 	}
 	// The payee may have been paid after all, and whoever is told REJECTED asks the payer again.
-	status, err := late.Current(r.Context(), s.engine, s.Tenant, id, view)
+	status, err := current.Status(r.Context(), s.engine, s.Tenant, id, view)
 	if err != nil {
 		return t, false, s.failed(string(r.Resource), err)
 	}

@@ -46,11 +46,3 @@ type JobInfo struct {
 
 	announce func(context.Context) error
 }
-
-type institutionKey struct{}
-
-// InstitutionOf is [JobInfo.Institution] of the job whose handler got the context; empty outside of a handler.
-func InstitutionOf(ctx context.Context) string {
-	institution, _ := ctx.Value(institutionKey{}).(string)
-	return institution
-}

@@ -40,6 +40,8 @@ type Append struct {
 	Variables any   // a JSON object
 	Sequence  int32 // the number that the entry must get; 0 is any
 	Unique    bool  // append nothing if a client's entry has this name
+	// Incident, unless empty, is the message of an incident that the running owner gets until the engine appends its next entry.
+	Incident string
 }
 
 // AppendJournal appends an entry and returns the variables that the journal now has under its name: those of the earlier entry if
@@ -50,7 +52,7 @@ func (c *Client) AppendJournal(ctx context.Context, entry Append) (variables []b
 		return nil, false, err
 	}
 	a, err := c.engine.AppendJournal(ctx, &enginepb.AppendJournalRequest{
-		ProcessInstanceKey: entry.Instance, Name: entry.Name, Variables: text, Sequence: entry.Sequence, Unique: entry.Unique,
+		ProcessInstanceKey: entry.Instance, Name: entry.Name, Variables: text, Sequence: entry.Sequence, Unique: entry.Unique, Incident: entry.Incident,
 	})
 	switch status.Code(err) {
 	case codes.OK:

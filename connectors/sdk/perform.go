@@ -61,7 +61,7 @@ func (p performer[In, Out]) perform(ctx context.Context) verdict {
 		}
 		defer end()
 	}
-	ctx = delivery.Begin(trace.With(context.WithValue(ctx, institutionKey{}, job.Institution), job.Trace))
+	ctx = delivery.Begin(trace.With(ctx, job.Trace))
 	began := time.Now()
 	v := mapping.apply(p.outcome(ctx, job, mark), p.job.Retries)
 	trace.Record(ctx, trace.Span{

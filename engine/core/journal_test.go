@@ -140,3 +140,16 @@ func TestCompanionsAreCreatedWithTheInstanceOrNotAtAll(t *testing.T) {
 		t.Errorf("%s; found: %v %v %v", got.IntentName(), found("a"), found("b"), found("c"))
 	}
 }
+
+func TestAModelThatChangesAConstantGetsAnIncident(t *testing.T) {
+	for source, incidents := range map[string]int{"=price": 0, "=price + 1": 1} {
+		j := journalTest{cluster: newCluster(t, 1)}
+		j.deploy("loop.bpmn", strings.Replace(loopModel, "</zeebe:ioMapping>", `<zeebe:output source="`+source+`" target="price"/></zeebe:ioMapping>`, 1))
+		j.owner = j.create("k").Key
+		j.complete(`{}`)
+		found := j.member(1).core.Lookup(core.LookupRequest{ProcessInstanceKey: j.owner})
+		if len(found.Incidents) != incidents || found.Variables.String() != `{"price":7}` {
+			t.Errorf("%s: %+v, %s", source, found.Incidents, found.Variables)
+		}
+	}
+}

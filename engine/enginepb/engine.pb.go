@@ -419,7 +419,7 @@ type JournalRules struct {
 	JobTargets       []string               `protobuf:"bytes,4,rep,name=job_targets,json=jobTargets,proto3" json:"job_targets,omitempty"`                     // a job with an output mapping to one of these variables gets a JOB entry
 	Watched          []string               `protobuf:"bytes,5,rep,name=watched,proto3" json:"watched,omitempty"`                                             // root variables: each change gets a SET entry
 	Protected        []string               `protobuf:"bytes,6,rep,name=protected,proto3" json:"protected,omitempty"`                                         // SetVariables and ModifyProcessInstance reject these names in every scope
-	Constant         []string               `protobuf:"bytes,7,rep,name=constant,proto3" json:"constant,omitempty"`                                           // protected too; at the root the process's own writes are dropped
+	Constant         []string               `protobuf:"bytes,7,rep,name=constant,proto3" json:"constant,omitempty"`                                           // protected too. Once set at the root, a model's change is an incident and a worker's is dropped
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -594,8 +594,11 @@ type AppendJournalRequest struct {
 	Variables          string                 `protobuf:"bytes,3,opt,name=variables,proto3" json:"variables,omitempty"`                                                // at most 64 KiB
 	Sequence           int32                  `protobuf:"varint,4,opt,name=sequence,proto3" json:"sequence,omitempty"`                                                 // the number that the entry must get; 0 = any
 	Unique             bool                   `protobuf:"varint,5,opt,name=unique,proto3" json:"unique,omitempty"`                                                     // append nothing if a CLIENT entry has this name, and return that one
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// If set and the owner runs, it also gets an incident of type UNKNOWN with this message. The
+	// incident stops nothing, and is resolved when the engine appends its next entry.
+	Incident      string `protobuf:"bytes,6,opt,name=incident,proto3" json:"incident,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *AppendJournalRequest) Reset() {
@@ -661,6 +664,13 @@ func (x *AppendJournalRequest) GetUnique() bool {
 		return x.Unique
 	}
 	return false
+}
+
+func (x *AppendJournalRequest) GetIncident() string {
+	if x != nil {
+		return x.Incident
+	}
+	return ""
 }
 
 type AppendJournalResponse struct {
@@ -1625,13 +1635,14 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\x12\x10\n" +
 	"\x03ref\x18\x04 \x01(\x05R\x03ref\x12\x1c\n" +
-	"\tvariables\x18\x05 \x01(\tR\tvariables\"\xae\x01\n" +
+	"\tvariables\x18\x05 \x01(\tR\tvariables\"\xca\x01\n" +
 	"\x14AppendJournalRequest\x120\n" +
 	"\x14process_instance_key\x18\x01 \x01(\x03R\x12processInstanceKey\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1c\n" +
 	"\tvariables\x18\x03 \x01(\tR\tvariables\x12\x1a\n" +
 	"\bsequence\x18\x04 \x01(\x05R\bsequence\x12\x16\n" +
-	"\x06unique\x18\x05 \x01(\bR\x06unique\"m\n" +
+	"\x06unique\x18\x05 \x01(\bR\x06unique\x12\x1a\n" +
+	"\bincident\x18\x06 \x01(\tR\bincident\"m\n" +
 	"\x15AppendJournalResponse\x12\x1a\n" +
 	"\bappended\x18\x01 \x01(\bR\bappended\x12\x1a\n" +
 	"\bsequence\x18\x02 \x01(\x05R\bsequence\x12\x1c\n" +

@@ -30,7 +30,7 @@ func (s *Server) AppendJournal(ctx context.Context, request *enginepb.AppendJour
 	}
 	answer, err := s.submitKeyed(ctx, record.NewCommand(key, record.JournalAppend, &record.Journal{
 		ProcessInstanceKey: key, Sequence: request.GetSequence(), Kind: record.JournalClient, Name: request.GetName(),
-		Variables: variables, Unique: request.GetUnique(),
+		Variables: variables, Unique: request.GetUnique(), Incident: request.GetIncident(),
 	}), noJournal)
 	if err != nil {
 		return nil, err

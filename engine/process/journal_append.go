@@ -31,6 +31,13 @@ func journalAppend(s *step.Step, command *record.Record) {
 	}
 	entry := &record.Journal{ProcessInstanceKey: owner, Sequence: head.Length + 1, Kind: record.JournalClient, Name: v.Name, Variables: v.Variables}
 	s.Emit(owner, record.JournalAppended, entry)
+	if root := s.View.ElementInstance(owner); v.Incident != "" && root != nil && root.Active() {
+		definition, _ := s.View.Element(root)
+		s.Emit(s.NextKey(), record.IncidentCreated, &record.Incident{
+			ErrorType: record.ErrorTypeUnknown, ErrorMessage: v.Incident, BpmnProcessID: definition.BpmnProcessID, ProcessDefinitionKey: definition.Key,
+			ProcessInstanceKey: owner, ElementID: definition.BpmnProcessID, ElementInstanceKey: owner, JobKey: -1, VariableScopeKey: owner, TenantID: root.TenantID,
+		})
+	}
 	s.Respond(owner, record.JournalAppended, entry)
 }
 

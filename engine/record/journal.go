@@ -32,6 +32,8 @@ type Journal struct {
 	Variables Document `json:"variables"`
 	// Unique makes a command append nothing if a client's entry has the same name.
 	Unique bool `json:"-"`
+	// Incident makes a command raise an incident with this message at the owner.
+	Incident string `json:"-"`
 	// Rules are set in the entry that opens a journal, if they are new to the partition. RulesID is set in every such entry.
 	Rules   JournalRules `json:"-"`
 	RulesID string       `json:"-"`
@@ -49,6 +51,7 @@ func (v *Journal) Fields(c *Codec) {
 	c.Int32(&v.Ref)
 	v.Variables.fields(c)
 	c.Bool(&v.Unique)
+	c.String(&v.Incident)
 	if c.String(&v.RulesID); v.RulesID != "" {
 		v.Rules.Fields(c)
 	}

@@ -6,12 +6,14 @@ import "github.com/payhub/payhub/engine/record"
 type JournalHead struct {
 	Length  int32
 	RulesID string
+	Alarmed bool // a client has ever raised an incident
 }
 
 // Fields implements the row codec.
 func (h *JournalHead) Fields(c *record.Codec) {
 	c.Int32(&h.Length)
 	c.String(&h.RulesID)
+	c.Bool(&h.Alarmed)
 }
 
 // JournalHead finds the journal of a root instance; nil if it has none.
@@ -57,7 +59,7 @@ func (t *Tables) AppendJournal(j *record.Journal, at int64) {
 	} else if !t.has(t.key(tableJournalRules).text(j.RulesID)) {
 		t.overlay.put(t.key(tableJournalRules).text(j.RulesID), t.overlay.encode(&j.Rules))
 	}
-	head.Length = j.Sequence
+	head.Length, head.Alarmed = j.Sequence, head.Alarmed || j.Kind == record.JournalIncident && j.Name == record.ErrorTypeUnknown
 	t.overlay.put(t.key(tableJournal).num(j.ProcessInstanceKey), t.overlay.encode(head))
 	entry := record.JournalEntry{At: at, Kind: j.Kind, Name: j.Name, Ref: j.Ref, Variables: j.Variables}
 	t.overlay.insert(t.journalEntry(j.ProcessInstanceKey, j.Sequence), t.overlay.encode(&entry))

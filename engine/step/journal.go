@@ -32,11 +32,36 @@ func journalOfOwner(s *Step, owner int64) *Journal {
 
 // Append appends an entry and returns its sequence number.
 func (j *Journal) Append(kind, name string, ref int32, variables record.Document) int32 {
+	if kind != record.JournalIncident && kind != record.JournalResolved {
+		j.clearAlarms()
+	}
 	sequence := j.length() + 1
 	j.step.Emit(j.owner, record.JournalAppended, &record.Journal{
 		ProcessInstanceKey: j.owner, Sequence: sequence, Kind: kind, Name: name, Ref: ref, Variables: variables,
 	})
 	return sequence
+}
+
+// IsAlarm reports whether a client has raised an incident with a journal entry. Nothing waits for such an incident.
+func IsAlarm(i *record.Incident) bool {
+	return i.ErrorType == record.ErrorTypeUnknown && i.ElementInstanceKey == i.ProcessInstanceKey
+}
+
+func (j *Journal) clearAlarms() {
+	view := j.step.View
+	if !view.JournalHead(j.owner).Alarmed {
+		return // spares the scan
+	}
+	var alarms []*state.Incident
+	view.IncidentsOf(j.owner, func(i *state.Incident) bool {
+		if IsAlarm(&i.Incident) {
+			alarms = append(alarms, i)
+		}
+		return true
+	})
+	for _, i := range alarms {
+		j.step.Emit(i.Key, record.IncidentResolved, &i.Incident)
+	}
 }
 
 func (j *Journal) length() int32 { return j.step.View.JournalHead(j.owner).Length }
@@ -66,7 +91,13 @@ func (s *Step) journal(key int64, intent record.Intent, value record.Value) {
 			j.Append(record.JournalResolved, v.ErrorType, 0, nil)
 		}
 	case *record.ProcessInstance:
-		if v.Origin&record.Journaled != 0 && key == v.ProcessInstanceKey && (intent == record.ElementCompleted || intent == record.ElementTerminated) {
+		if v.Origin&record.Journaled == 0 || key != v.ProcessInstanceKey {
+			return
+		}
+		switch intent {
+		case record.ElementCompleting, record.ElementTerminating:
+			journalOfOwner(s, key).clearAlarms()
+		case record.ElementCompleted, record.ElementTerminated:
 			journalOfOwner(s, key).end(s.View.Definition(v.ProcessDefinitionKey), intent)
 		}
 	}

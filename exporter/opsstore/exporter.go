@@ -50,13 +50,7 @@ func (e *Exporter) Open(ctx context.Context) (err error) {
 // Close keeps the store open: it is the caller's.
 func (e *Exporter) Close() error { return nil }
 
-// Uses reports whether a record changes the store: those of Accept, and journal entries. A stream without these still fills the
-// store, which then reads payments from their variables.
-func Uses(r *record.Record) bool {
-	return Accept(r) || r.Type == record.Event && r.ValueType == record.JournalValue
-}
-
-// Accept tells which records the store cannot do without: events of the kinds that lists show.
+// Accept tells which records change the store: events of the kinds that lists show.
 func Accept(r *record.Record) bool {
 	if r.Type != record.Event {
 		return false

@@ -17,6 +17,7 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // HeaderSequence is the header of a message that holds the record's number in its chain.
@@ -317,7 +318,7 @@ func (f *filling) write(ctx context.Context) error {
 		records := make([]*record.Record, 0, len(ready))
 		for _, a := range ready {
 			delete(f.unsaved[a.from], a.offset)
-			if Uses(a.record) {
+			if Accept(a.record) || payment.IsEntry(a.record) {
 				records = append(records, a.record)
 			}
 		}

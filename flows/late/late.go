@@ -9,7 +9,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/payment"
 )
 
 // Engine finds instances by their idempotency keys; *sdk.Client is one.
@@ -36,25 +35,6 @@ func Read(ctx context.Context, engine Engine, tenant, transactionID string, give
 	now, err := afterSuccess(ctx, engine, tenant, transactionID, given)
 	if errors.Is(err, sdk.ErrNotFound) {
 		return released, none
-	}
-	return now, err
-}
-
-// Current is the status of a payment now: that of its own flow, changed by what came after its end. Since is zero if nothing did.
-// tenant is the payer's, or the payee's of an incoming transfer.
-func Current(ctx context.Context, engine Engine, tenant, transactionID string, view sdk.InstanceView) (Outcome, error) {
-	p := payment.Of(view)
-	own := Outcome{Status: p.Status()}
-	mayChange := view.Ended && own.State != contract.Committed
-	if p.Terms.Incoming {
-		mayChange = own.State == contract.Committed // the scheme may have taken it back
-	}
-	if !mayChange {
-		return own, nil
-	}
-	now, err := Read(ctx, engine, tenant, transactionID, own.Status)
-	if errors.Is(err, sdk.ErrNotFound) {
-		return own, nil
 	}
 	return now, err
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Attempt is a transfer that a scheme brought to pay a request of ours.
@@ -46,6 +47,14 @@ func attemptOf(ctx context.Context, engine Engine, tenant string, view sdk.Insta
 		} `json:"body"`
 	}
 	_ = json.Unmarshal(view.Variables, &v) // what cannot be read is IN_DOUBT, and pays nothing
-	now, err := Current(ctx, engine, tenant, v.Body.ID, view)
-	return Attempt{now.Status, contract.Due{Payee: v.Payee, Amount: v.Body.Amount}, view.Key}, err
+	a := Attempt{payment.Of(view).Status(), contract.Due{Payee: v.Payee, Amount: v.Body.Amount}, view.Key}
+	if a.State != contract.Committed {
+		return a, nil
+	}
+	now, err := Read(ctx, engine, tenant, v.Body.ID, a.Status) // the scheme may have taken it back
+	if errors.Is(err, sdk.ErrNotFound) {
+		return a, nil
+	}
+	a.Status = now.Status
+	return a, err
 }

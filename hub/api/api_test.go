@@ -162,6 +162,8 @@ func TestATransferFromCreateToCommitted(t *testing.T) {
 	show := func(want string) answer {
 		t.Helper()
 		got := h.call("GET", "/channel/transfer/"+id, "")
+		want = strings.TrimSuffix(want, "}") + `,"amount":{"amount":"10.50","currency":"USD"},` +
+			`"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27710101999"}},"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27713803912"}}}`
 		if got.status != 200 || strings.TrimSpace(got.text) != want {
 			t.Errorf("got  %d %swant %s", got.status, got.text, want)
 		}
@@ -171,7 +173,7 @@ func TestATransferFromCreateToCommitted(t *testing.T) {
 	h.set(t, "hold", `{"outcome":"done"}`)
 	show(`{"clientRefId":"ref-7","completedTimestamp":null,"transactionId":"` + id + `","transferId":"` + id + `","transferState":"RESERVED"}`)
 	h.set(t, "credit", `{"outcome":"done"}`)
-	show(`{"clientRefId":"ref-7","completedTimestamp":null,"transactionId":"` + id + `","transferId":"` + id + `","transferState":"RESERVED","errorInformation":{"errorCode":"IN_DOUBT","errorDescription":"the payee is credited and the payer's hold is not booked: no answer yet"}}`)
+	show(`{"clientRefId":"ref-7","completedTimestamp":null,"transactionId":"` + id + `","transferId":"` + id + `","transferState":"RESERVED"}`)
 	h.set(t, "book", `{"outcome":"done"}`)
 	h.end(t, enginepb.InstanceState_INSTANCE_STATE_COMPLETED)
 	show(`{"clientRefId":"ref-7","completedTimestamp":"2026-01-02T03:04:05.006Z","transactionId":"` + id + `","transferId":"` + id + `","transferState":"COMMITTED"}`)

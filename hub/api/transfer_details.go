@@ -6,8 +6,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // TransferDetails are the terms of a payment, its fees and its refunds.
@@ -39,7 +39,7 @@ func (a *API) details(ctx context.Context, p *payment.Payment) (*TransferDetails
 		d.Fees = []Fee{{"PAYEE", fee}}
 	}
 	for _, r := range p.Refunds {
-		status, err := late.RefundStatus(ctx, a.engine, r)
+		status, err := current.RefundStatus(ctx, a.engine, r)
 		if errors.Is(err, sdk.ErrNotFound) {
 			continue
 		}

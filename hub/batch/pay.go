@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	record "github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // How much of the engine batches take, so that single payments do not wait behind them.
@@ -134,7 +134,7 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 }
 
 // await looks at a payment until it has ended, for some five seconds: the next steps look at it then.
-func (p payer) await(ctx context.Context, key sdk.OnceKey) (seen payment, err error) {
+func (p payer) await(ctx context.Context, key sdk.OnceKey) (seen rowPayment, err error) {
 	for pause := 20 * time.Millisecond; pause < 3*time.Second; pause *= 2 {
 		if !wait(ctx, pause) {
 			return seen, ctx.Err()
@@ -147,26 +147,26 @@ func (p payer) await(ctx context.Context, key sdk.OnceKey) (seen payment, err er
 }
 
 // payment is the payment of a row as it is now.
-type payment struct {
+type rowPayment struct {
 	ended, stuck bool
 	state        contract.State
 	amount       money.Amount
 }
 
 // look reads a payment at the engine.
-func look(ctx context.Context, engine Engine, key sdk.OnceKey) (payment, error) {
+func look(ctx context.Context, engine Engine, key sdk.OnceKey) (rowPayment, error) {
 	view, err := engine.Lookup(ctx, key)
 	if err != nil {
-		return payment{}, err
+		return rowPayment{}, err
 	}
 	var v struct {
 		Amount money.Amount `json:"amount"`
 	}
 	if err := json.Unmarshal(view.Variables, &v); err != nil {
-		return payment{}, fmt.Errorf("payment %s: its amount cannot be read: %w", key.Key, err)
+		return rowPayment{}, fmt.Errorf("payment %s: its amount cannot be read: %w", key.Key, err)
 	}
-	now := record.Of(view).Status()
-	return payment{ended: view.Ended || now.State.Final(), stuck: view.Stuck, state: now.State, amount: v.Amount}, nil
+	now := payment.Of(view).Status()
+	return rowPayment{ended: view.Ended || now.State.Final(), stuck: view.Stuck, state: now.State, amount: v.Amount}, nil
 }
 
 // findings are what became of rows.
@@ -176,7 +176,7 @@ type findings struct {
 	sums  []contract.BatchSum
 }
 
-func (f *findings) add(row int, seen payment, err error) error {
+func (f *findings) add(row int, seen rowPayment, err error) error {
 	if err != nil {
 		return err
 	}

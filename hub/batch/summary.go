@@ -219,7 +219,7 @@ func recount(ctx context.Context, engine Engine, tenant string, b contract.Batch
 	for row := b.Progress.Started + 1; row <= min(b.Progress.Started+contract.BatchPart, b.Batch.Payments); row++ {
 		rows = append(rows, row)
 	}
-	found := make([]*payment, len(rows))
+	found := make([]*rowPayment, len(rows))
 	err := each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
 		seen, err := look(ctx, engine, PaymentKey(tenant, b.Batch.ID, rows[i]))
 		if errors.Is(err, sdk.ErrNotFound) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // reserveLateRefund keeps a refund that succeeded late from being booked if others have given the payment back meanwhile. It does
@@ -32,12 +32,12 @@ func (w *work) reserveLateRefund(ctx context.Context, variables map[string]json.
 		if terms.PayeeTenant == "" {
 			original.Tenant, original.API = terms.Tenant, contract.APISchemeTransfers
 		}
-		err = late.ReserveRefund(ctx, w.engine, original, payment.Refund{
+		err = current.ReserveRefund(ctx, w.engine, original, payment.Refund{
 			TransactionID: terms.CorrelationID, TransferID: terms.TransactionID, Tenant: terms.Tenant, Amount: terms.Amount,
 		})
 	}
 	switch {
-	case errors.Is(err, late.ErrOverRefund):
+	case errors.Is(err, current.ErrOverRefund):
 		return fmt.Errorf("%w: this is a refund, and %w; have its credit reversed, or recover it outside and dismiss the message", errNotDone, err)
 	case errors.Is(err, sdk.ErrNotFound):
 		return nil

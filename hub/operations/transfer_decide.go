@@ -57,7 +57,7 @@ func (a *API) decideTransfer(r *request) (any, error) {
 		return nil, err
 	case t.Late != nil && t.State != string(contract.InDoubt):
 		return nil, refuse(http.StatusConflict, "only a payment that is IN_DOUBT needs a decision", "the payment is %s", t.State)
-	case t.Late != nil:
+	case t.Late != nil && t.Reason != now.Reason: // equal if the message was dismissed
 		return nil, refuse(http.StatusConflict, "decide about the message: POST /api/v1/inbox/"+t.Late.InboundKey+"/compensate, refund or dismiss", "%s", t.Reason)
 	case now.State != contract.InDoubt:
 		return nil, refuse(http.StatusConflict, "only a payment that is IN_DOUBT needs a decision", "the payment is %s", now.State)

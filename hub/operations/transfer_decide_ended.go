@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // endedEffect says what a decision about a payment whose flow has ended does.
@@ -18,7 +19,7 @@ var endedEffect = map[contract.Decision]string{
 
 // decideEnded writes a decision into the journal of a payment whose flow has ended, and wakes the check of its hold if one waits.
 func (a *API) decideEnded(ctx context.Context, action contract.OperatorAction, view sdk.InstanceView) (contract.ActionItem, error) {
-	journals, ok := a.engine.(payment.Appender)
+	journals, ok := a.engine.(current.Journals)
 	if !ok {
 		return failed("this engine keeps no journals"), nil
 	}
@@ -26,6 +27,9 @@ func (a *API) decideEnded(ctx context.Context, action contract.OperatorAction, v
 	decision := contract.OperatorDecision{Decision: action.Decision, Reference: action.Reference, Reason: action.Reason, By: action.By}
 	if decision.Decision != contract.DecideRetry {
 		_, _, err := journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: payment.EntryDecision + action.ID, Variables: decision, Unique: true})
+		if err == nil {
+			err = current.Record(ctx, journals, view.Key)
+		}
 		if err == nil {
 			err = callback.Again(ctx, a.engine, contract.EndedPayment{
 				TransactionID: terms.TransactionID, Tenant: terms.Tenant, PayeeTenant: terms.PayeeTenant, CorrelationID: terms.CorrelationID,

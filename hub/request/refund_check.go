@@ -9,8 +9,8 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 type refundAnswer = contract.Answer[contract.RefundCheckResult]
@@ -50,9 +50,9 @@ func (s starter) checkRefund(ctx context.Context, job sdk.Job[refundInput]) sdk.
 		return refused(code, "%s", reason)
 	}
 	id := job.Variables.TransactionID
-	err = late.ReserveRefund(ctx, s.engine, original.key, payment.Refund{TransactionID: id, TransferID: TransferID(asked.Tenant, id), Tenant: asked.Tenant, Amount: amount})
+	err = current.ReserveRefund(ctx, s.engine, original.key, payment.Refund{TransactionID: id, TransferID: TransferID(asked.Tenant, id), Tenant: asked.Tenant, Amount: amount})
 	switch unjournaled := errors.Is(err, sdk.ErrNotFound); {
-	case errors.Is(err, late.ErrOverRefund):
+	case errors.Is(err, current.ErrOverRefund):
 		return refused(contract.CodeLimitExceeded, "%s", err)
 	case unjournaled && job.Variables.Further:
 		return refused(contract.CodeLimitExceeded, "a payment that was started on data format 1 is given back once")
@@ -81,7 +81,7 @@ func (s starter) original(ctx context.Context, asked contract.RefundCheckRequest
 			return received{}, err
 		}
 		if start.PayeeTenant == asked.Tenant {
-			now, err := late.Current(ctx, s.engine, t.ID, asked.Original, view)
+			now, err := current.Status(ctx, s.engine, t.ID, asked.Original, view)
 			return received{
 				key: key, status: now.Status, running: !view.Ended, transaction: asked.Original, payerTenant: start.Tenant,
 				payer: start.Payer, payee: start.Payee, amount: start.Amount,

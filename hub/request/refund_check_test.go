@@ -36,7 +36,7 @@ func TestWhatMayBeGivenBack(t *testing.T) {
 	l.started[sdk.OnceKey{Tenant: "greenbank", API: contract.APILate, Key: "late"}] = sdk.Once{Variables: map[string]any{"inbound": map[string]any{}}}
 	l.started[sdk.OnceKey{Tenant: "greenbank", API: contract.APILateSettled, Key: "late"}] = sdk.Once{Variables: map[string]any{"book": done}}
 	l.started[sdk.OnceKey{Tenant: "bluebank", API: contract.APISchemeTransfers, Key: "came"}] = sdk.Once{Variables: map[string]any{
-		"source": "pinkbank", "quoteId": "q", "credit": done, "body": map[string]any{"amount": contract.Amount{Value: "10.5", Currency: "USD"}},
+		"source": "pinkbank", "quoteId": "q", "credit": done, "body": map[string]any{"transferId": "came", "amount": contract.Amount{Value: "10.5", Currency: "USD"}},
 	}}
 	l.started[sdk.OnceKey{Tenant: "bluebank", API: contract.APISchemeTransfers, Key: "taken back"}] = l.started[sdk.OnceKey{Tenant: "bluebank", API: contract.APISchemeTransfers, Key: "came"}]
 	l.started[sdk.OnceKey{Tenant: "bluebank", API: contract.APILateSettled, Key: "taken back"}] = sdk.Once{Variables: map[string]any{"reversal": done}}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/late"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // received is a payment as the institution that was paid knows it.
@@ -42,7 +42,7 @@ func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckReque
 	if transfer.Body.Amount.Value == "" { // one of Payment Hub EE's flows took it
 		return received{}, sdk.ErrNotFound
 	}
-	now, err := late.Current(ctx, s.engine, asked.Tenant, asked.Original, view)
+	now, err := current.Status(ctx, s.engine, asked.Tenant, asked.Original, view)
 	r := received{key: key, status: now.Status, running: !view.Ended, amount: transfer.Body.Amount}
 	if err != nil || r.status.State != contract.Committed {
 		return r, err

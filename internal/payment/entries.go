@@ -21,6 +21,10 @@ const (
 	EntryRefund = "refund"
 	// EntryDecision, followed by the id of the action, is a [contract.OperatorDecision] about a payment whose flow has ended.
 	EntryDecision = "decision "
+	// EntryStalled comes with the incident of a payment that makes no progress.
+	EntryStalled = "stalled"
+	// EntryStatus is a [LateStatus].
+	EntryStatus = "status"
 )
 
 // Appender appends to journals; *sdk.Client is one.
@@ -36,12 +40,25 @@ type Refund struct {
 	Amount        contract.Amount `json:"amount"`
 }
 
+// LateStatus is a change of a payment's state after its flow has ended. It repeats the terms, so that an exporter needs no memory of
+// ended payments.
+type LateStatus struct {
+	Terms  Terms          `json:"terms"`
+	State  contract.State `json:"state"`
+	Code   contract.Code  `json:"code,omitempty"`
+	Reason string         `json:"reason,omitempty"`
+}
+
 func (p *Payment) applyClient(e sdk.JournalEntry) {
 	switch {
 	case Opens(e):
 		decode(e.Variables, &p.Terms)
 	case strings.HasPrefix(e.Name, EntryDecision):
 		replace(e.Variables, &p.Decision)
+	case e.Name == EntryStatus:
+		var status LateStatus
+		decode(e.Variables, &status)
+		p.Recorded = status.State
 	case e.Name == EntryRefund:
 		var r Refund
 		decode(e.Variables, &r)

@@ -19,6 +19,8 @@ type Payment struct {
 	Refunds  []Refund `json:"refunds,omitempty"`
 	// Decision is the last one that an operator made after the flow had ended.
 	Decision contract.OperatorDecision `json:"decision,omitzero"`
+	// Recorded is the last state that exporters could read: that of the end, or of a later [LateStatus].
+	Recorded contract.State `json:"recorded,omitempty"`
 	// External is true once a money job was created whose result is not in the journal.
 	External  bool `json:"external,omitempty"`
 	Incidents int  `json:"incidents,omitempty"` // open ones
@@ -124,6 +126,7 @@ func (p *Payment) Apply(e sdk.JournalEntry) {
 		var flags struct{ NoJournaledTasks bool }
 		decode(e.Variables, &flags)
 		p.Ended, p.Cancelled, p.Opaque = true, e.Name == record.InstanceTerminated, flags.NoJournaledTasks
+		p.Recorded = p.Status().State
 	}
 }
 

@@ -117,11 +117,12 @@ func (p *Payment) effective(op contract.Operation, reported contract.Result, aba
 	return reported
 }
 
-// Intent is the payment's own operation of a kind: the one with the standard key, or else the first. It is nil if none was ordered.
+// Intent is the payment's own operation of a kind: the one with the standard key, or else the first. A flow with external money jobs
+// has its own operation there, and another key is a further one. Intent is nil if none was ordered.
 func (p *Payment) Intent(op contract.Operation) (found *Intent) {
 	for i := range p.Intents {
 		intent := &p.Intents[i]
-		if intent.Operation == op && (found == nil || intent.Key == contract.Key(p.Terms.TransactionID, op)) {
+		if intent.Operation == op && (found == nil && !p.External || intent.Key == contract.Key(p.Terms.TransactionID, op)) {
 			found = intent
 		}
 	}
@@ -138,13 +139,40 @@ func (p *Payment) confirmed(s contract.Status) contract.Status {
 		}
 		own, op := intent == p.Intent(intent.Operation), string(intent.Operation)
 		switch {
-		case own && s.State == contract.Committed && p.Terms.PayerCurrency == "" && differ(intent.Amount, p.Terms.Amount):
+		case own && s.State == contract.Committed && p.Terms.PayerCurrency == "" && differ(intent.Amount, p.Terms.Amount) && !p.splitWithFees():
 			return doubt(op, fmt.Sprintf("the flow ordered a %s of %s %s, which is not the payment's amount", op, intent.Amount.Value, intent.Amount.Currency))
 		case !own && p.Ended && s.State == contract.Aborted && intent.Result.Outcome != contract.Rejected:
 			return doubt(op, "the payment failed, but its further operation "+intent.Key+" has moved money, or may have")
 		}
 	}
 	return s
+}
+
+// splitWithFees reports whether the amounts differ from the terms only by further credits, such as a fee that is taken from the amount
+// or added to it: the payee got at most the amount, the payer paid at least the amount, and nothing was lost in between.
+func (p *Payment) splitWithFees() bool {
+	minor := func(i *Intent) int64 {
+		a := p.Terms.Amount // an operation without an intent went through a scheme
+		if i != nil {
+			a = i.Amount
+		}
+		sum, _ := money.Parse(a.Value, p.Terms.Amount.Currency)
+		if a.Currency != p.Terms.Amount.Currency {
+			return -1
+		}
+		return sum.Minor
+	}
+	own := p.Intent(contract.OpCredit)
+	agreed, booked, credited := minor(nil), minor(p.Intent(contract.OpBook)), minor(own)
+	if credited <= 0 || credited > agreed || booked < agreed {
+		return false
+	}
+	for i := range p.Intents {
+		if intent := &p.Intents[i]; intent != own && intent.Operation == contract.OpCredit && intent.Result.Outcome == contract.Done {
+			credited += minor(intent)
+		}
+	}
+	return credited == booked
 }
 
 func differ(a, b contract.Amount) bool {

@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -10,7 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 )
 
-// journal builds the journal of a payment of 10.00 from a script. "hold" is a job, "hold=done" a job and its result, "set:hold=done"
+// journal builds the journal of a payment of 10.00 from a script. "hold" is a job, "hold=done" a job and its result, "hold9" one for 9.00, "set:hold=done"
 // a reported result with an optional "/source", and a word in capitals an entry of that kind.
 func journal(script string) (entries []sdk.JournalEntry) {
 	add := func(kind, name string, ref int, format string, args ...any) {
@@ -33,13 +34,8 @@ func journal(script string) (entries []sdk.JournalEntry) {
 		case name == strings.ToUpper(name):
 			add(name, "", 0, `{}`)
 		default:
-			op, key, amount := name, name, "10"
-			switch name {
-			case "fee":
-				op = "credit"
-			case "credit500":
-				op, key, amount = "credit", "credit", "500"
-			}
+			key := strings.TrimRight(name, "0123456789")
+			op, amount := strings.Replace(key, "fee", "credit", 1), cmp.Or(name[len(key):], "10")
 			add(record.JournalJob, "ams."+op, 0, `{"request":{"key":"t:%s","originalKey":"t:credit","amount":{"amount":%q,"currency":"USD"}}}`, key, amount)
 			if outcome != "" {
 				add(record.JournalResult, "ams."+op, len(entries), `{"result":{"outcome":%q}}`, outcome)
@@ -72,6 +68,12 @@ func TestStatus(t *testing.T) {
 		"hold=done END decide=done":            "IN_DOUBT",
 		"set:credit=done set:book=done OPAQUE": "COMMITTED",
 
+		"hold=done credit9=done fee1=done book=done END":                        "COMMITTED",
+		"hold11=done credit=done fee1=done book11=done END":                     "COMMITTED",
+		"hold11=done external set:credit=done/scheme fee1=done book11=done END": "COMMITTED",
+		"hold=done external fee1=done book=done END":                            "IN_DOUBT",
+		"hold=done credit9=done fee1=rejected book=done END":                    "IN_DOUBT",
+		"hold500=done credit500=done book500=done END":                          "IN_DOUBT",
 		"hold=done credit=rejected release=done END":                            "ABORTED",
 		"hold=done credit=rejected fee=done release=done END":                   "IN_DOUBT",
 		"hold=done credit=done reverse=done release=done END":                   "ABORTED",

@@ -6,6 +6,8 @@
 package payment
 
 import (
+	"cmp"
+
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows/contract"
@@ -34,6 +36,9 @@ func TermsOf(s contract.Start) Terms {
 		CorrelationID: s.ClientCorrelationID, RefundOf: s.RefundOf,
 	}
 }
+
+// Owner is the tenant under which the payment is kept: the payer's, or the payee's of an incoming transfer.
+func (t Terms) Owner() string { return cmp.Or(t.Tenant, t.PayeeTenant) }
 
 // The names of the first entry of a journal.
 const (

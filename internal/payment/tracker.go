@@ -7,6 +7,11 @@ import (
 	"github.com/payhub/payhub/engine/record"
 )
 
+// IsEntry reports whether a record is a journal entry.
+func IsEntry(r *record.Record) bool {
+	return r.ValueType == record.JournalValue && r.Type == record.Event && r.Intent == record.JournalAppended
+}
+
 // EntryOf converts an exported JOURNAL APPENDED record. It returns false for every other record.
 func EntryOf(r *record.Record) (sdk.JournalEntry, bool) {
 	v, ok := r.Value.(*record.Journal)
@@ -18,11 +23,21 @@ func EntryOf(r *record.Record) (sdk.JournalEntry, bool) {
 	}, true
 }
 
+// LateStatusOf reads an exported record that has a [LateStatus]. It returns false for every other record.
+func LateStatusOf(r *record.Record) (status LateStatus, ok bool) {
+	if v, is := r.Value.(*record.Journal); !is || v.Kind != record.JournalClient || v.Name != EntryStatus {
+		return status, false
+	}
+	e, ok := EntryOf(r)
+	decode(e.Variables, &status)
+	return status, ok
+}
+
 // Tracker follows running payments in a stream of records, by the keys of their instances. It is not safe for concurrent use.
 type Tracker map[int64]*Payment
 
 // Add applies a record and returns the payment that it changed. It returns nil if the record is no journal entry, or if the tracker
-// has not seen all earlier entries of its payment. A payment is forgotten when its flow ends.
+// has not seen all earlier entries of its payment. A payment is forgotten when its flow ends: [LateStatusOf] reads later changes.
 func (t Tracker) Add(r *record.Record) *Payment {
 	e, ok := EntryOf(r)
 	if !ok {

@@ -10,7 +10,7 @@ import (
 )
 
 // untilSwept is longer than it takes the hub to start the check of a hold that an ended flow has left open.
-const untilSwept = 4*time.Minute + 10*time.Second
+const untilSwept = 2*time.Minute + 10*time.Second
 
 func TestAFlowThatEndsWithAHoldOpenIsSettled(t *testing.T) {
 	for _, c := range []struct {

@@ -73,15 +73,11 @@ func (n engineNotes) Read(ctx context.Context, name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(view.Journal) > 0 { // an index entry of JournalNotes
+	if len(view.Journal) > 0 { // the name is bound to a payment, and the note is the key of its hold
 		return []byte(contract.Key(payment.Of(view).Terms.TransactionID, contract.OpHold)), nil
 	}
-	return parseNote(name, view.Variables)
-}
-
-func parseNote(name string, variables []byte) ([]byte, error) {
 	var kept note
-	if err := json.Unmarshal(variables, &kept); err != nil {
+	if err := json.Unmarshal(view.Variables, &kept); err != nil {
 		return nil, fmt.Errorf("the note %s cannot be read: %w", name, err)
 	}
 	if kept.Note == "" {

@@ -2,21 +2,17 @@ package reaper
 
 import (
 	"context"
-	"crypto/sha256"
-	"fmt"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // mostHolds bounds how many holds one look sees.
 const mostHolds = 1000
-
-// firstDelay is the first pause of a hold-check, in seconds; it doubles up to an hour.
-const firstDelay = 60
 
 type expiredAnswer = contract.Answer[contract.HoldsExpiredResult]
 
@@ -72,20 +68,8 @@ func (o Options) check(ctx context.Context, tenant string, hold ams.HeldAmount) 
 	if !ours {
 		return false, nil // somebody else's
 	}
-	return startCheck(ctx, o.Engine, tenant, id, contract.ForgottenHold{
+	return current.StartHoldCheck(ctx, o.Engine, tenant, id, contract.ForgottenHold{
 		HoldKey: string(hold.Reference), ReleaseKey: contract.Key(id, contract.OpRelease), Account: string(hold.Account),
 		Amount: contract.Amount{Value: hold.Amount.Decimal(), Currency: string(hold.Amount.Currency)}, PlacedAt: hold.Placed.UTC(),
 	})
-}
-
-func startCheck(ctx context.Context, engine Engine, tenant, transactionID string, hold contract.ForgottenHold) (created bool, err error) {
-	hash := sha256.Sum256([]byte(hold.HoldKey))
-	_, created, err = engine.CreateOnce(ctx, sdk.Once{
-		OnceKey: sdk.OnceKey{Tenant: tenant, API: apiCheck, Key: hold.HoldKey}, BodyHash: hash[:], ProcessID: processCheck,
-		Variables: contract.HoldCheckStart{Tenant: tenant, TransactionID: transactionID, RetryDelay: firstDelay, Forgotten: hold},
-	})
-	if err != nil {
-		return false, fmt.Errorf("start the check of hold %s: %w", hold.HoldKey, err)
-	}
-	return created, nil
 }

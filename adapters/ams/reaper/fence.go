@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // TransferQuery says what became of a payment's transfer at a scheme: Done, Rejected, Unknown, or None if it sent none there.
@@ -59,7 +60,7 @@ func (f fencing) fenceCredit(ctx context.Context, transactionID string) error {
 	case contract.Unknown:
 		return errors.New(transfer.Reason)
 	}
-	view, err := findPayment(ctx, f.engine, f.tenant, transactionID, f.apis)
+	view, err := current.Find(ctx, f.engine, f.tenant, transactionID, f.apis)
 	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
 		return nil
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // Engine is what the reaper needs of the engine; *sdk.Client is one.
@@ -47,7 +48,6 @@ type Options struct {
 // The namespaces of idempotency keys, and the processes that are started under them.
 const (
 	apiReaper = "reaper"
-	apiCheck  = contract.APIHoldCheck
 
 	processReaper = "hold-reaper"
 	processCheck  = contract.HoldCheck
@@ -80,7 +80,7 @@ func Start(ctx context.Context, engine Engine, tenant string, grace, every time.
 // transaction id.
 func Lookups(engine Engine, apis ...string) Payments {
 	return func(ctx context.Context, tenant, transactionID string) (contract.HoldPaymentResult, error) {
-		view, err := findPayment(ctx, engine, tenant, transactionID, apis)
+		view, err := current.Find(ctx, engine, tenant, transactionID, apis)
 		if errors.Is(err, sdk.ErrNotFound) {
 			return contract.HoldPaymentResult{Result: contract.Result{Outcome: contract.None, Reason: "the engine has no such payment"}}, nil
 		}
@@ -91,16 +91,6 @@ func Lookups(engine Engine, apis ...string) Payments {
 		result.Instance = view.Key
 		return result, nil
 	}
-}
-
-// findPayment reads a payment under the first of the namespaces that has it; sdk.ErrNotFound when none does.
-func findPayment(ctx context.Context, engine Engine, tenant, transactionID string, apis []string) (sdk.InstanceView, error) {
-	for _, api := range apis {
-		if view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: api, Key: transactionID}); !errors.Is(err, sdk.ErrNotFound) {
-			return view, err
-		}
-	}
-	return sdk.InstanceView{}, sdk.ErrNotFound
 }
 
 // LocalScheme is the scheme between tenants of one hub: the payee's account system says whether it was credited. A credit of

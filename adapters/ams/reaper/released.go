@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // Released is told that the hold of a payment was released; it may be told again.
@@ -36,7 +37,7 @@ func holdReleased(released Released) sdk.Handler {
 // Tells passes releases on, for payments under these namespaces. Of a payment that the engine does not have nobody is told.
 func Tells(engine Engine, changed Changed, apis ...string) Released {
 	return func(ctx context.Context, tenant, transactionID string) error {
-		view, err := findPayment(ctx, engine, tenant, transactionID, apis)
+		view, err := current.Find(ctx, engine, tenant, transactionID, apis)
 		if errors.Is(err, sdk.ErrNotFound) {
 			return nil
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // Settle has the payer's books follow a transfer that was committed after its payment had ended: an answer of contract.JobHoldSettle.
@@ -31,7 +32,7 @@ func holdSettle(settle Settle) sdk.Handler {
 // success starts the same, so that it happens once.
 func LateBookings(engine Engine, changed Changed, apis ...string) Settle {
 	return func(ctx context.Context, tenant, transactionID string) (contract.Result, error) {
-		view, err := findPayment(ctx, engine, tenant, transactionID, apis)
+		view, err := current.Find(ctx, engine, tenant, transactionID, apis)
 		if errors.Is(err, sdk.ErrNotFound) {
 			return contract.Result{Outcome: contract.None, Reason: "the engine has no such payment"}, nil
 		}

@@ -1,4 +1,4 @@
-package late
+package current
 
 import (
 	"context"
@@ -18,7 +18,7 @@ var ErrOverRefund = errors.New("with the payment's other refunds, more would be 
 func RefundStatus(ctx context.Context, engine Engine, r payment.Refund) (contract.Status, error) {
 	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: r.Tenant, API: payment.APITransfer, Key: r.TransferID})
 	if err == nil {
-		now, err := Current(ctx, engine, r.Tenant, r.TransferID, view)
+		now, err := Status(ctx, engine, r.Tenant, r.TransferID, view)
 		return now.Status, err
 	}
 	if !errors.Is(err, sdk.ErrNotFound) {

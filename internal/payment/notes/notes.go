@@ -1,4 +1,5 @@
-package guard
+// Package notes keeps the registers of an account system's guard in the journals of payments.
+package notes
 
 import (
 	"context"
@@ -9,37 +10,55 @@ import (
 	"sync"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// JournalEngine is what JournalNotes needs of the engine; *sdk.Client is one.
-type JournalEngine interface {
-	Engine
-	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
-	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
-	Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
+// Tenant is a tenant whose payments may have notes.
+type Tenant struct {
+	ID string
+	// OverScheme is true if its transfers go through a scheme. Their payee's side is then an instance of its own, even at this hub.
+	OverScheme bool
 }
 
-// JournalNotes keeps the notes of a tenant's account system in the journal of the payment that they are about, so that they live as
+// InJournals keeps the notes of a tenant's account system in the journal of the payment that they are about, so that they live as
 // long as it does. Payments are looked up under the tenants and APIs given. Notes about anything else, and about payments without a
-// journal, go to [EngineNotes].
-func JournalNotes(engine JournalEngine, tenant string, tenants, apis []string) Notes {
-	return &journalNotes{engineNotes: engineNotes{engine, tenant}, journals: engine, tenants: tenants, apis: apis, owners: map[owned]int64{}}
+// journal, go to [guard.EngineNotes].
+func InJournals(engine *sdk.Client, tenant string, tenants []Tenant, apis []string) guard.Notes {
+	return &journalNotes{engine: engine, outside: guard.EngineNotes(engine, tenant), tenant: tenant, tenants: tenants, apis: apis, owners: map[owned]int64{}}
+}
+
+// These three are the stored forms of package guard, which never change.
+const (
+	apiNote      = "ams.note"
+	intentPrefix = "do:"
+)
+
+type note struct {
+	Note string `json:"note"`
+}
+
+func parseNote(variables []byte) ([]byte, error) {
+	var kept note
+	err := json.Unmarshal(variables, &kept)
+	return []byte(kept.Note), err
 }
 
 type journalNotes struct {
-	engineNotes
-	journals      JournalEngine
-	tenants, apis []string
+	engine  *sdk.Client
+	outside guard.Notes
+	tenant  string
+	tenants []Tenant
+	apis    []string
 
 	mu     sync.Mutex
 	owners map[owned]int64 // a cache of instance keys
 }
 
-// owned names one side of a payment. Over a scheme the payee's side is an instance of its own, even at the same hub.
+// owned names one side of a payment.
 type owned struct {
 	transactionID string
 	payee         bool
@@ -59,11 +78,11 @@ func (n *journalNotes) Once(ctx context.Context, name string, value []byte) (the
 	case len(owner.Journal) == 0:
 		return n.onceOutside(ctx, name, value)
 	}
-	text, written, err := n.journals.AppendJournal(ctx, sdk.Append{Instance: owner.Key, Name: n.entryName(name), Variables: note{string(value)}, Unique: true})
+	text, written, err := n.engine.AppendJournal(ctx, sdk.Append{Instance: owner.Key, Name: n.entryName(name), Variables: note{string(value)}, Unique: true})
 	if err != nil {
 		return nil, false, err
 	}
-	there, err = parseNote(name, text)
+	there, err = parseNote(text)
 	return there, written, err
 }
 
@@ -77,10 +96,10 @@ func (n *journalNotes) onceOutside(ctx context.Context, name string, value []byt
 		}
 	}
 	if len(owner.Journal) == 0 {
-		return n.engineNotes.Once(ctx, name, value)
+		return n.outside.Once(ctx, name, value)
 	}
-	if err = n.journals.Bind(ctx, n.key(name), owner.Key); errors.Is(err, sdk.ErrKeyReused) {
-		there, err = n.engineNotes.Read(ctx, name)
+	if err = n.engine.Bind(ctx, sdk.OnceKey{Tenant: n.tenant, API: apiNote, Key: name}, owner.Key); errors.Is(err, sdk.ErrKeyReused) {
+		there, err = n.outside.Read(ctx, name)
 		return there, false, err
 	}
 	return value, err == nil, err
@@ -93,10 +112,10 @@ func (n *journalNotes) Read(ctx context.Context, name string) ([]byte, error) {
 		return nil, err
 	}
 	if i := slices.IndexFunc(owner.Journal, func(e sdk.JournalEntry) bool { return e.Name == n.entryName(name) }); i >= 0 {
-		return parseNote(name, owner.Journal[i].Variables)
+		return parseNote(owner.Journal[i].Variables)
 	}
 	if len(owner.Journal) == 0 {
-		if there, err := n.engineNotes.Read(ctx, name); there != nil || err != nil || owner.Key == 0 {
+		if there, err := n.outside.Read(ctx, name); there != nil || err != nil || owner.Key == 0 {
 			return there, err
 		}
 	}
@@ -113,10 +132,10 @@ func (n *journalNotes) recovered(name string, view sdk.InstanceView) ([]byte, er
 		account, sum = intent.Account, intent.Amount
 	}
 	amount, err := money.Parse(sum.Value, sum.Currency)
-	if err != nil || name != intentionName(hold) || p.Terms.Tenant != n.tenant || p.Steps().Hold.Outcome != contract.Done || account == "" {
+	if err != nil || name != intentPrefix+string(hold) || p.Terms.Tenant != n.tenant || p.Steps().Hold.Outcome != contract.Done || account == "" {
 		return nil, nil
 	}
-	return json.Marshal(Move{Operation: ams.OperationHold, Reference: hold, Account: ams.Account(account), Amount: amount, At: view.CreatedAt.UTC()})
+	return json.Marshal(guard.Move{Operation: ams.OperationHold, Reference: hold, Account: ams.Account(account), Amount: amount, At: view.CreatedAt.UTC()})
 }
 
 func (n *journalNotes) entryName(name string) string { return "note " + n.tenant + " " + name }
@@ -132,11 +151,11 @@ func (n *journalNotes) owner(ctx context.Context, name string) (sdk.InstanceView
 	instance := n.owners[side]
 	n.mu.Unlock()
 	if instance != 0 {
-		if view, err := n.journals.LookupInstance(ctx, instance); !errors.Is(err, sdk.ErrNotFound) {
+		if view, err := n.engine.LookupInstance(ctx, instance); !errors.Is(err, sdk.ErrNotFound) {
 			return view, err
 		}
 	}
-	for _, key := range n.candidates(side, sdk.InstitutionOf(ctx)) {
+	for _, key := range n.candidates(side, payment.TenantHint(ctx)) {
 		view, err := n.engine.Lookup(ctx, key)
 		if err == nil {
 			n.remember(side, view.Key)
@@ -148,18 +167,21 @@ func (n *journalNotes) owner(ctx context.Context, name string) (sdk.InstanceView
 	return sdk.InstanceView{}, nil
 }
 
-// candidates are the keys that a payment may have. likely, the tenant of the current job, only saves lookups.
+// candidates are the keys that a payment may have. At most one of them ever exists, so that a register has one home: a transfer over a
+// scheme is no candidate for its payee's side. likely, the tenant of the current job, only saves lookups.
 func (n *journalNotes) candidates(side owned, likely string) (keys []sdk.OnceKey) {
 	if side.payee {
 		keys = append(keys, sdk.OnceKey{Tenant: n.tenant, API: contract.APISchemeTransfers, Key: side.transactionID})
 	}
 	tenants := slices.Clone(n.tenants)
-	if i := slices.Index(tenants, likely); i > 0 {
+	if i := slices.IndexFunc(tenants, func(t Tenant) bool { return t.ID == likely }); i > 0 {
 		tenants[0], tenants[i] = tenants[i], tenants[0]
 	}
 	for _, tenant := range tenants {
 		for _, api := range n.apis {
-			keys = append(keys, sdk.OnceKey{Tenant: tenant, API: api, Key: side.transactionID})
+			if !side.payee || !tenant.OverScheme || api != payment.APITransfer {
+				keys = append(keys, sdk.OnceKey{Tenant: tenant.ID, API: api, Key: side.transactionID})
+			}
 		}
 	}
 	return keys

@@ -1,4 +1,4 @@
-package reaper
+package watch
 
 import (
 	"context"
@@ -9,12 +9,13 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // RejectReusedKeys returns systems that reject the hold or credit of a payment whose keys an earlier payment has used. That happens
 // when a caller's id comes again after the engine's retention: the account system would replay its old receipts, and the payment would
 // be COMMITTED without moving money. Payments are looked up under apis, and only when a receipt is old.
-func RejectReusedKeys(systems jobs.Systems, engine Engine, retention time.Duration, now func() time.Time, apis ...string) jobs.Systems {
+func RejectReusedKeys(systems jobs.Systems, engine current.Engine, retention time.Duration, now func() time.Time, apis ...string) jobs.Systems {
 	return func(tenant string) (ams.System, bool) {
 		system, known := systems(tenant)
 		if !known {
@@ -26,7 +27,7 @@ func RejectReusedKeys(systems jobs.Systems, engine Engine, retention time.Durati
 
 type fresh struct {
 	ams.System
-	engine Engine
+	engine current.Engine
 	// margin is how much older than its payment a receipt may be. A payment that a restore has lost, and that its caller sends again,
 	// must get its first receipts.
 	margin time.Duration
@@ -79,7 +80,7 @@ func (f fresh) reused(ctx context.Context, r ams.Receipt) (bool, error) {
 	if !ours || r.Operation != ams.OperationHold && r.Operation != ams.OperationCredit || r.At.IsZero() || f.now().Sub(r.At) <= f.margin {
 		return false, nil
 	}
-	view, err := findPayment(ctx, f.engine, f.tenant, id, f.apis)
+	view, err := current.Find(ctx, f.engine, f.tenant, id, f.apis)
 	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
 		return false, nil
 	}

@@ -1,17 +1,19 @@
-package reaper
+package watch
 
 import (
 	"context"
 	"errors"
 
+	"github.com/payhub/payhub/adapters/ams/reaper"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
-// CheckEnded starts the check of the hold that a payment's flow has left open, or may have, unless it was started before. The periodic
+// checkEnded starts the check of the hold that a payment's flow has left open, or may have, unless it was started before. The periodic
 // listing of holds would find that one only after the grace time, and never if the hold was not placed after all.
-func CheckEnded(ctx context.Context, engine Engine, view sdk.InstanceView) error {
+func checkEnded(ctx context.Context, engine *sdk.Client, view sdk.InstanceView) error {
 	p := payment.Of(view)
 	if !p.Ended || !p.HoldOpen() {
 		return nil
@@ -24,21 +26,21 @@ func CheckEnded(ctx context.Context, engine Engine, view sdk.InstanceView) error
 	if intent := p.Intent(contract.OpHold); intent != nil && intent.Key != hold.HoldKey {
 		return nil // a custom key: the check would fence a hold that does not exist, and report this one as released
 	}
-	_, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Terms.Tenant, API: apiCheck, Key: hold.HoldKey})
+	_, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Terms.Tenant, API: contract.APIHoldCheck, Key: hold.HoldKey})
 	if errors.Is(err, sdk.ErrNotFound) { // a read is cheaper than a repeated create
-		_, err = startCheck(ctx, engine, p.Terms.Tenant, id, hold)
+		_, err = current.StartHoldCheck(ctx, engine, p.Terms.Tenant, id, hold)
 	}
 	return err
 }
 
 // Decided returns a scheme that falls back on an operator's decision about an ended payment when the outcome is unknown.
-func Decided(scheme Scheme, engine Engine, apis ...string) Scheme {
+func Decided(scheme reaper.Scheme, engine current.Engine, apis ...string) reaper.Scheme {
 	return func(ctx context.Context, request contract.SchemeStateRequest) (contract.Result, error) {
 		result, err := scheme(ctx, request)
 		if err == nil && result.Outcome != contract.Unknown {
 			return result, nil
 		}
-		view, lookupErr := findPayment(ctx, engine, request.Tenant, request.TransactionID, apis)
+		view, lookupErr := current.Find(ctx, engine, request.Tenant, request.TransactionID, apis)
 		if lookupErr != nil {
 			return result, err
 		}

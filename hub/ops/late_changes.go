@@ -1,0 +1,17 @@
+package ops
+
+import "context"
+
+// ReadLateChanges returns when the payments that changed after their end did so last, by instance key. It leaves out changes before
+// since. Times are ms since the epoch.
+func ReadLateChanges(ctx context.Context, s *Store, since int64) (map[int64]int64, error) {
+	changes := map[int64]int64{}
+	err := s.each(ctx, `SELECT instance_key, changed_at FROM payments WHERE late <> '' AND changed_at >= ? AND instance_key IN
+		(SELECT payment_key FROM inbound WHERE payment_key > 0 UNION SELECT payment_key FROM settlements)`, []any{since}, func(r row) error {
+		var key, at int64
+		err := r.Scan(&key, &at)
+		changes[key] = at
+		return err
+	})
+	return changes, err
+}

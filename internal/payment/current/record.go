@@ -1,0 +1,42 @@
+package current
+
+import (
+	"context"
+	"errors"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Journals reads instances and appends to their journals; *sdk.Client is one.
+type Journals interface {
+	Engine
+	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
+	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
+}
+
+// Record appends the current status of an ended payment to its journal, if that has changed. The change happened in other instances,
+// and exporters learn of it from this entry. Nothing is decided from it.
+func Record(ctx context.Context, engine Journals, instance int64) error {
+	for {
+		view, err := engine.LookupInstance(ctx, instance)
+		if err != nil {
+			return err
+		}
+		p := payment.Of(view)
+		if p.Length == 0 || !p.Ended {
+			return nil
+		}
+		now, err := Status(ctx, engine, p.Terms.Owner(), p.Terms.TransactionID, view)
+		if err != nil || now.State == p.Recorded {
+			return err
+		}
+		_, _, err = engine.AppendJournal(ctx, sdk.Append{
+			Instance: instance, Name: payment.EntryStatus, Sequence: p.Length + 1,
+			Variables: payment.LateStatus{Terms: p.Terms, State: now.State, Code: now.Code, Reason: now.Reason},
+		})
+		if !errors.Is(err, sdk.ErrJournalMoved) {
+			return err
+		}
+	}
+}

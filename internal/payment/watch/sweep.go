@@ -1,0 +1,122 @@
+// Package watch looks after payments that their own flows do not bring to a true end: those that stall, leave a hold open, change
+// late, or reuse the keys of an earlier payment.
+package watch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/current"
+)
+
+const (
+	// sweepEvery is how often late changes are recorded. Open payments are visited less often.
+	sweepEvery = 5 * time.Second
+	// holdCheckDelay is how long after a flow's end its open hold is checked. A response that is on its way settles most of them.
+	holdCheckDelay = time.Minute
+	// lateWindow is how far back a hub that starts looks for late changes that are not in their journals yet.
+	lateWindow = 7 * 24 * time.Hour
+)
+
+// paymentSweep visits the payments in the operations store that need attention. The store only names candidates: each step reads the
+// engine and is idempotent, so several nodes may sweep at once.
+type paymentSweep struct {
+	client   *sdk.Client
+	store    *ops.Store
+	stall    time.Duration   // 0 raises no incidents
+	recorded map[int64]int64 // the late changes that this node has recorded
+	visited  time.Time       // when the open payments were visited last
+}
+
+// Sweep runs until the context ends. stall is how long a payment may make no progress; 0 is any time.
+func Sweep(ctx context.Context, client *sdk.Client, store *ops.Store, stall time.Duration, log *slog.Logger) {
+	s := &paymentSweep{client: client, store: store, stall: stall, visited: time.Now()}
+	for failing := false; ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(sweepEvery):
+		}
+		err := errors.Join(s.recordLateChanges(ctx), s.visitOpen(ctx))
+		if err != nil && ctx.Err() == nil && !failing {
+			log.Warn("open and late payments could not be checked; this is repeated", "error", err)
+		}
+		failing = err != nil
+	}
+}
+
+func (s *paymentSweep) recordLateChanges(ctx context.Context) error {
+	changes, err := ops.ReadLateChanges(ctx, s.store, time.Now().Add(-lateWindow).UnixMilli())
+	if err != nil {
+		return err
+	}
+	for instance, at := range changes {
+		if s.recorded[instance] == at {
+			continue
+		}
+		if failure := current.Record(ctx, s.client, instance); failure != nil && !errors.Is(failure, sdk.ErrNotFound) {
+			delete(changes, instance)
+			err = failure
+		}
+	}
+	s.recorded = changes
+	return err
+}
+
+func (s *paymentSweep) visitOpen(ctx context.Context) (err error) {
+	every, now := holdCheckDelay, time.Now()
+	if s.stall > 0 {
+		every = min(every, s.stall)
+	}
+	if now.Sub(s.visited) < every {
+		return nil
+	}
+	s.visited = now
+	filter := ops.TransferFilter{
+		States:  []string{string(contract.Received), string(contract.Reserved), string(contract.InDoubt)},
+		Started: ops.Period{To: now.Add(-every).UnixMilli()},
+	}
+	for page := (ops.Page{Limit: 1000}); ; {
+		list, listErr := s.store.Transfers(ctx, filter, page)
+		for i := range list.Items {
+			if failure := s.visit(ctx, &list.Items[i], now); failure != nil && !errors.Is(failure, sdk.ErrNotFound) && !errors.Is(failure, sdk.ErrJournalMoved) {
+				err = failure
+			}
+		}
+		if page.After = list.Next; listErr != nil || list.Next == "" {
+			return errors.Join(err, listErr)
+		}
+	}
+}
+
+// visit starts the check of the hold that an ended flow has left open, or raises an incident at a flow that makes no progress. One that
+// is in doubt waits for an operator already.
+func (s *paymentSweep) visit(ctx context.Context, t *ops.Transfer, now time.Time) error {
+	abandoned := t.EndedAt > 0 && t.Late == nil && now.Sub(time.UnixMilli(t.EndedAt)) >= holdCheckDelay
+	quiet := t.EndedAt == 0 && s.stall > 0 && !t.HasIncident && t.State != string(contract.InDoubt) && now.Sub(time.UnixMilli(t.StartedAt)) >= s.stall
+	if !abandoned && !quiet {
+		return nil
+	}
+	view, err := s.client.LookupInstance(ctx, t.InstanceKey)
+	if err != nil {
+		return err
+	}
+	if view.Ended {
+		return checkEnded(ctx, s.client, view)
+	}
+	if n := len(view.Journal); n > 0 && quiet && !view.Stuck && now.Sub(view.Journal[n-1].At) >= s.stall {
+		_, _, err = s.client.AppendJournal(ctx, sdk.Append{
+			Instance: view.Key, Name: payment.EntryStalled, Sequence: int32(n + 1),
+			Incident: fmt.Sprintf("The payment has made no progress for %s (hub.stallTimeout). Check that its job has a worker. "+
+				"This incident is resolved when the payment goes on.", s.stall),
+		})
+	}
+	return err
+}
