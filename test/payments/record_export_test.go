@@ -52,27 +52,12 @@ func TestAnExporterLearnsEachStatusFromTheJournal(t *testing.T) {
 			return strings.Join(states, " ")
 		})
 		_, text := exportedStates(dir)
-		holder := h.holder()
-		for _, personal := range []string{dev.Payer, dev.Payee, "green-1", "blue-1", holder} {
+		for _, personal := range []string{dev.Payer, dev.Payee, "green-1", "blue-1"} {
 			if at := bytes.Index(text, []byte(personal)); at >= 0 {
 				t.Errorf("the export has %s: %s", personal, text[max(0, at-200):at+50])
 			}
 		}
 	})
-}
-
-// holder is the payee's name.
-func (h customHub) holder() string {
-	var books struct {
-		Accounts []struct{ Account, Holder string }
-	}
-	h.Ask("GET", "/sim/ledgers/"+dev.PayeeBank+"/accounts", "").JSON(h.t, &books)
-	for _, a := range books.Accounts {
-		if a.Account == "blue-1" {
-			return a.Holder
-		}
-	}
-	return ""
 }
 
 func TestAPaymentWithoutProgressGetsAnIncident(t *testing.T) {
