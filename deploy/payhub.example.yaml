@@ -119,6 +119,8 @@ hub:
   key: ""
   # time that payments in progress may wait for a worker before new ones are refused (429); 0s refuses none for that
   jobWait: 1s
+  # time without progress after which a running payment gets an incident; 0s raises none
+  stallTimeout: 1h0m0s
   # proxy that callers are called back through, http(s)://[user:password@]host:port; empty is none
   callbackProxy: ""
   # other hubs that callbacks may be handed to: name, url, publicKey, and ca where another authority signs its certificate

@@ -15,7 +15,7 @@ type applier func(t *state.Tables, r *record.Record)
 const own = 96
 
 // appliers is the index of all state changes. An event without an applier changes nothing.
-var appliers = [own + 11][24]applier{
+var appliers = [own + 12][24]applier{
 	record.ProcessInstanceValue: {
 		record.SequenceFlowTaken:  sequenceFlowTaken,
 		record.ElementActivating:  elementActivating,
@@ -126,6 +126,7 @@ var appliers = [own + 11][24]applier{
 		record.DeliveryAcknowledged: deliveryAcknowledged,
 	},
 	record.ClusterConfigurationValue - 1000 + own: {record.ClusterConfigurationUpdated: clusterConfigurationUpdated},
+	record.JournalValue - 1000 + own:              {record.JournalAppended: journalAppended},
 	record.CheckpointValue - 1000 + own:           {record.CheckpointCreated: checkpointCreated},
 	record.RoutingValue - 1000 + own:              {record.RoutingUpdated: routingUpdated},
 	record.BoundKeyValue - 1000 + own: {

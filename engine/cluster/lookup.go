@@ -23,6 +23,7 @@ type Instance struct {
 	CreatedAt            int64           // ms since the epoch
 	EndedAt              int64           // ms since the epoch, 0 or less while running
 	Incidents            []OpenIncident
+	Journal              []record.JournalEntry
 }
 
 // OpenIncident is an incident that nobody has resolved yet.
@@ -99,7 +100,7 @@ func lookUpHere(ctx context.Context, local Local, request LookupRequest, wait ti
 	instance := Instance{
 		ProcessInstanceKey: found.ProcessInstanceKey, ProcessDefinitionKey: found.ProcessDefinitionKey,
 		BpmnProcessID: found.BpmnProcessID, Version: found.Version, State: found.State, Variables: found.Variables,
-		CreatedAt: found.CreatedAt, EndedAt: found.EndedAt,
+		CreatedAt: found.CreatedAt, EndedAt: found.EndedAt, Journal: found.Journal,
 	}
 	for _, i := range found.Incidents {
 		instance.Incidents = append(instance.Incidents, OpenIncident{Key: i.Key, Incident: i.Incident})
@@ -132,4 +133,7 @@ func (l *lookup) code(c *record.Codec) {
 		c.Int(&i.CreatedAt)
 		i.Incident.Fields(c)
 	})
+	if c.Tail(len(l.Journal) > 0) {
+		record.List(c, &l.Journal, (*record.JournalEntry).Fields)
+	}
 }

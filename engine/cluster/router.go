@@ -30,6 +30,7 @@ type Router struct {
 	handed   *handed
 	streams  atomic.Uint64 // numbers the job streams at other nodes
 
+	format  atomic.Int32
 	posting atomic.Int64 // posted commands that wait for a leader
 
 	ctx   context.Context // ends with Close
@@ -56,6 +57,9 @@ func NewRouter(config Config) *Router {
 	r.set(func(v *view) { v.locals = map[int32]Local{} })
 	return r
 }
+
+// DataFormat is the data format that a router's cluster writes, as far as its node knows.
+func DataFormat(r *Router) int { return int(max(1, r.format.Load())) }
 
 // set replaces the view by one that change has been applied to.
 func (r *Router) set(change func(*view)) {
@@ -99,10 +103,13 @@ type Shape struct {
 	// Partitions it has, numbered from 1, and over how many of them keyed commands are spread. One that is being
 	// added is not among them yet: mail reaches it once it has a leader, and nothing else is sent there.
 	Partitions, MessagePartitions int32
+	// Format is the data format that the cluster writes; 0 is 1.
+	Format int
 }
 
 // SetShape says how large the cluster is now.
 func (r *Router) SetShape(s Shape) {
+	r.format.Store(int32(s.Format))
 	r.mu.Lock()
 	r.config.ClusterSize, r.config.ReplicationFactor = s.Nodes, s.ReplicationFactor
 	r.config.Partitions, r.config.MessagePartitions = s.Partitions, s.MessagePartitions

@@ -27,6 +27,7 @@ type Lookup struct {
 	EndedAt   int64 // ms since the epoch, -1 while active
 	Variables record.Document
 	Incidents []state.Incident
+	Journal   []record.JournalEntry
 }
 
 // Lookup reads an instance and the variables of its root scope.
@@ -45,7 +46,7 @@ func (c *Core) Lookup(request LookupRequest) Lookup {
 	if once != nil {
 		found.Found, found.State, found.CreatedAt, found.EndedAt = true, once.State, once.CreatedAt, once.EndedAt
 		found.ProcessDefinitionKey, found.BpmnProcessID, found.Version = once.ProcessDefinitionKey, once.BpmnProcessID, once.Version
-		found.Variables = once.Variables
+		found.Variables, found.Journal = once.Variables, c.view.Journal(key)
 	}
 	e := c.view.ElementInstance(key)
 	if e == nil || e.FlowScopeKey >= 0 {

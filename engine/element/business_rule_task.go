@@ -28,7 +28,11 @@ func (t businessRuleTask) activate(x *Execution) *Failure {
 	}
 	var result record.Builder
 	result.Add(x.Element.Decision.ResultVariable, 0, []byte(evaluation.DecisionOutput))
-	x.triggering(x.Element.ID, result.Document())
+	document := result.Document()
+	if failure := x.resultKeepsConstants(document); failure != nil {
+		return failure
+	}
+	x.triggering(x.Element.ID, document)
 	x.activated()
 	x.requestCompletion()
 	return nil

@@ -14,6 +14,7 @@ import (
 
 // throwError throws an error from an element instance outwards. The failure says that no event catches it.
 func throwError(x *Execution, code, message string, variables record.Document) *Failure {
+	x.journalError(code, message)
 	var others []string
 	if x.throwOutwards(bpmn.EventError, code, variables, &others) != nil {
 		return nil

@@ -191,6 +191,9 @@ func (x *Execution) mapOutputs() *Failure {
 		x.setLocal(x.Key, brought)
 		doc, failure := x.mapAll(x.Element.Outputs, true)
 		if failure == nil {
+			failure = x.keepsConstants(x.outputScope(), doc)
+		}
+		if failure == nil {
 			x.propagate(x.outputScope(), doc)
 		}
 		return failure

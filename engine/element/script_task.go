@@ -19,6 +19,9 @@ func (t scriptTask) activate(x *Execution) *Failure {
 	if failure := checkSize(result); failure != nil {
 		return failure
 	}
+	if failure := x.resultKeepsConstants(result); failure != nil {
+		return failure
+	}
 	x.triggering(x.Element.ID, result)
 	x.activated()
 	x.requestCompletion()

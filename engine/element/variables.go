@@ -58,7 +58,7 @@ func (w *write) finish() {
 }
 
 func (w *write) local(scope int64, doc record.Document) {
-	if len(doc) == 0 {
+	if doc = withoutConstants(w.Step, w.instance, scope, doc); len(doc) == 0 {
 		return
 	}
 	present := w.View.Variables(scope)

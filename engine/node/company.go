@@ -205,7 +205,7 @@ func (c *company) membersChanged() {
 func (c *company) configured(now *placement.Configuration) {
 	c.router.SetShape(cluster.Shape{
 		Nodes: int32(len(now.Members)), ReplicationFactor: int32(now.ReplicationFactor),
-		Partitions: now.RoutedPartitions, MessagePartitions: now.MessagePartitions,
+		Partitions: now.RoutedPartitions, MessagePartitions: now.MessagePartitions, Format: now.Format,
 	})
 }
 

@@ -26,6 +26,12 @@ func RejectInFormat1(s *step.Step, requestID uint64, command *record.Record) boo
 		reason = "Conditional events need "
 	case *record.AdHocSubProcessInstruction:
 		reason = "Ad-hoc sub-processes need "
+	case *record.Journal:
+		kind, reason = record.NotFound, "Journals need "
+	case *record.CreatedOnce: // the gateway has learned of format 2 before this partition
+		plain := *v
+		plain.Extras, command.Value = record.CreateExtras{}, &plain
+		return false
 	default:
 		return false
 	}

@@ -26,7 +26,7 @@ func incidentResolve(s *step.Step, command *record.Record) {
 		return
 	}
 	e := s.View.ElementInstance(incident.ElementInstanceKey)
-	if e == nil {
+	if e == nil || step.IsAlarm(&incident.Incident) {
 		return
 	}
 	definition, at := s.View.Element(e)

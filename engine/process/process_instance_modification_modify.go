@@ -24,6 +24,13 @@ func processInstanceModificationModify(s *step.Step, command *record.Record) {
 		s.Reject(command, record.InvalidArgument, "%s", reason)
 		return
 	}
+	for _, activate := range v.ActivateInstructions {
+		for _, set := range activate.VariableInstructions {
+			if rejectProtected(s, command, root.Key, set.Variables) {
+				return
+			}
+		}
+	}
 	modified := *v
 	modified.ActivateInstructions, modified.AncestorScopeKeys = nil, nil
 	var made []int64

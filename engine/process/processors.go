@@ -14,7 +14,7 @@ type processor func(s *step.Step, command *record.Record)
 const own = 96
 
 // processors is the index of everything that can be asked of a partition.
-var processors = [own + 11][24]processor{
+var processors = [own + 12][24]processor{
 	record.DeploymentValue: {
 		record.DeploymentCreate:     deploymentCreate,
 		record.DeploymentDistribute: deploymentDistribute,
@@ -76,6 +76,7 @@ var processors = [own + 11][24]processor{
 		record.DeliveryAcknowledge: deliveryAcknowledge,
 	},
 	record.ClusterConfigurationValue - 1000 + own: {record.ClusterConfigurationUpdate: clusterConfigurationUpdate},
+	record.JournalValue - 1000 + own:              {record.JournalAppend: journalAppend},
 	record.CheckpointValue - 1000 + own:           {record.CheckpointCreate: checkpointCreate},
 	record.RoutingValue - 1000 + own: {
 		record.RoutingUpdate:     routingUpdate,

@@ -15,6 +15,9 @@ func variableDocumentUpdate(s *step.Step, command *record.Record) {
 		s.Reject(command, record.NotFound, "Expected to update variables for element with key '%d', but no such element was found", v.ScopeKey)
 		return
 	}
+	if rejectProtected(s, command, e.ProcessInstanceKey, v.Variables) {
+		return
+	}
 	definition, at := s.View.Element(e)
 	value := element.Value(definition, at, e)
 	if v.Local {

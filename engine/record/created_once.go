@@ -8,9 +8,10 @@ const (
 	CreatedOnceEnded                  // the instance of the key has ended
 	CreatedOnceExpire                 // command: forget the key, its retention is over
 	CreatedOnceExpired                // the key is forgotten
+	CreatedOnceExtended               // response only: CREATED, and the command's extras were applied
 )
 
-var createdOnceIntents = []string{"CREATE", "CREATED", "REPEATED", "ENDED", "EXPIRE", "EXPIRED"}
+var createdOnceIntents = []string{"CREATE", "CREATED", "REPEATED", "ENDED", "EXPIRE", "EXPIRED", "EXTENDED"}
 
 // The states of an instance that was created once.
 const (
@@ -36,6 +37,8 @@ type CreatedOnce struct {
 	EndedAt              int64    `json:"endedAt"`   // ms since the epoch, -1 while active
 	Expiry               int64    `json:"expiry"`    // ms since the epoch
 	Variables            Document `json:"variables"` // of the root scope: of the command, then at the end; while the instance runs they are its own
+
+	Extras CreateExtras `json:"-"` // of the command; never stored
 }
 
 // ValueType implements Value.
@@ -43,6 +46,9 @@ func (*CreatedOnce) ValueType() ValueType { return CreatedOnceValue }
 
 // Fields implements Value.
 func (v *CreatedOnce) Fields(c *Codec) {
+	if c.head(!v.Extras.IsZero()) {
+		v.Extras.fields(c)
+	}
 	tenant(c, &v.TenantID)
 	c.String(&v.API)
 	c.String(&v.IdempotencyKey)

@@ -52,6 +52,7 @@ const (
 	StartedOnce                         // its idempotency key keeps how it ended
 	ResultAwaited                       // a call waits for it
 	Placed                              // an element instance that a modification has made
+	Journaled                           // a root instance that has a journal
 )
 
 // ValueType implements Value.

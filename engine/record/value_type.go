@@ -59,6 +59,8 @@ const (
 	MessageMemoryValue ValueType = 1009
 	// ExporterStatusValue is what operators want of exporters.
 	ExporterStatusValue ValueType = 1010
+	// JournalValue is an entry in the journal of a root instance.
+	JournalValue ValueType = 1011
 )
 
 // valueKind is everything the package knows of a value type.
@@ -111,6 +113,7 @@ var valueKinds = [...]valueKind{
 	{BoundKeyValue, "BOUND_KEY", boundKeyIntents, func() Value { return &BoundKey{} }},
 	{MessageMemoryValue, "MESSAGE_MEMORY", messageMemoryIntents, func() Value { return &MessageMemory{} }},
 	{ExporterStatusValue, "EXPORTER_STATUS", exporterStatusIntents, func() Value { return &ExporterStatus{} }},
+	{JournalValue, "JOURNAL", journalIntents, func() Value { return &Journal{} }},
 }
 
 // kindOf finds what is known of a value type. The few types from 1000 on share the table's end.

@@ -85,6 +85,8 @@ const (
 	tableCompensationInstance
 	tableConditional
 	tableConditionalStart
+	tableJournal
+	tableJournalRules
 	tableCount
 )
 
@@ -114,6 +116,7 @@ var lasting = [tableCount]bool{
 	tableMessageMemory: true, tableMessageMemoryID: true, tableMessageMemoryExpiry: true, tableExporterStatus: true,
 	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableVersion: true,
 	tableSignalSubscription: true, tableSignalName: true, tableConditional: true, tableConditionalStart: true, // of start events
+	tableJournal: true, tableJournalRules: true,
 }
 
 // Lasting tells whether rows of a table outlive process instances, messages and mail: those of all

@@ -142,6 +142,7 @@ func (s *Step) Emit(key int64, intent record.Intent, value record.Value) {
 		Type: record.Event, ValueType: value.ValueType(), Intent: intent, Value: value, OperationReference: s.reference,
 	})
 	apply.Event(s.tables, &s.records[len(s.records)-1])
+	s.journal(key, intent, value)
 }
 
 func (s *Step) append(r record.Record) {

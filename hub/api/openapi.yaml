@@ -1454,6 +1454,27 @@ components:
         errorInformation: {$ref: "#/components/schemas/Reason"}
         exchange: {$ref: "#/components/schemas/Exchange"}
         authorization: {$ref: "#/components/schemas/Authorization"}
+        amount: {$ref: "#/components/schemas/Amount"}
+        payer: {$ref: "#/components/schemas/Party"}
+        payee: {$ref: "#/components/schemas/Party"}
+        fees: {type: array, items: {$ref: "#/components/schemas/Fee"}}
+        refunds: {type: array, description: "The refunds that passed their check, oldest first.", items: {$ref: "#/components/schemas/RefundState"}}
+    Fee:
+      type: object
+      description: What an institution has quoted to its customer.
+      required: [bearer, amount]
+      additionalProperties: false
+      properties:
+        bearer: {type: string, enum: [PAYEE]}
+        amount: {$ref: "#/components/schemas/Amount"}
+    RefundState:
+      type: object
+      required: [transactionId, amount, transferState]
+      additionalProperties: false
+      properties:
+        transactionId: {type: string, format: uuid}
+        amount: {$ref: "#/components/schemas/Amount"}
+        transferState: {$ref: "#/components/schemas/State"}
     Authorization:
       type: object
       description: Of a request to pay whose payer is to enter a one-time password now.

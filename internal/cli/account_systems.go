@@ -17,8 +17,11 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/payment/notes"
 )
 
 // ledgers are the books that this node keeps itself, by tenant.
@@ -62,9 +65,13 @@ func (n *node) openLedgers(ctx context.Context) (*ledgers, error) {
 
 // accountSystems are the account systems of all tenants, in dev with the simulator's faults in front of each.
 func (n *node) accountSystems(client *sdk.Client, l *ledgers) (jobs.Systems, error) {
+	var tenants []notes.Tenant
+	for _, t := range n.Hub.Tenants {
+		tenants = append(tenants, notes.Tenant{ID: t.ID, OverScheme: t.Scheme == tenant.SchemeMojaloop})
+	}
 	systems := map[string]ams.System{}
 	for _, t := range n.Hub.Tenants {
-		system, err := accountSystem(t, client, l)
+		system, err := accountSystem(t, notes.InJournals(client, t.ID, tenants, api.TransferAPIs()), l)
 		if err != nil {
 			return nil, failed("start", "hub.tenants: "+t.ID+": accountSystem: "+err.Error(), "")
 		}
@@ -80,8 +87,8 @@ func (n *node) accountSystems(client *sdk.Client, l *ledgers) (jobs.Systems, err
 }
 
 // accountSystem is the one of a tenant.
-func accountSystem(t config.Tenant, client *sdk.Client, l *ledgers) (ams.System, error) {
-	a, notes := t.AccountSystem, guard.EngineNotes(client, t.ID)
+func accountSystem(t config.Tenant, notes guard.Notes, l *ledgers) (ams.System, error) {
+	a := t.AccountSystem
 	switch a.Kind {
 	case "fineract":
 		zone, err := time.LoadLocation(a.TimeZone)

@@ -136,7 +136,7 @@ func (f *refill) write(at place) error {
 	if err != nil {
 		return fmt.Errorf("partition %d, sequence %d: %w", at.partition, at.link.Sequence, err)
 	}
-	if !opsstore.Accept(&r) {
+	if !changesStore(&r) {
 		return nil
 	}
 	e := f.exporters[at.partition]

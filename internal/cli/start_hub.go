@@ -71,6 +71,7 @@ func (n *node) startHub(ctx context.Context, client *sdk.Client, store *ops.Stor
 		if err := n.startPhee(ctx, client, box, l, wallets, mux); err != nil {
 			return err
 		}
+		n.startPaymentSweep(ctx, client, store)
 		if err := n.serveJobs(ctx, client, "requests", request.Handlers(client, tenants)); err != nil {
 			return err
 		}

@@ -6,8 +6,10 @@ import (
 
 	"github.com/payhub/payhub/engine/export"
 	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // openOperations opens the operations store, nil if there is none, and says what fills it. The
@@ -29,12 +31,17 @@ func (n *node) openOperations(ctx context.Context) (*ops.Store, []enginenode.Exp
 	}
 	n.onStop("operations store", func(context.Context) error { return store.Close() })
 	filling := enginenode.Exporter{
-		ID: opsstore.ID, Accept: opsstore.Accept, New: func() export.Exporter { return opsstore.New(store) },
+		ID: opsstore.ID, Accept: changesStore, New: func() export.Exporter { return opsstore.New(store) },
 		BusyFlushInterval: opsstore.BusyFlushInterval,
 	}
 	if n.Operations.Source == "kafka" && n.HasRole("engine") {
-		filling.BusyFlushInterval = 0 // the way through Kafka takes that time
+		filling.BusyFlushInterval = 0    // the way through Kafka takes that time
+		filling.Accept = opsstore.Accept // the topics need not have journal entries
 		filling.New, err = n.fillFromKafka(ctx, store)
 	}
 	return store, []enginenode.Exporter{filling}, err
 }
+
+// changesStore selects the records that fill the operations store. It can do without journal entries, and then reads payments from
+// their variables.
+func changesStore(r *record.Record) bool { return opsstore.Accept(r) || payment.IsEntry(r) }

@@ -13,8 +13,10 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/payment/watch"
 )
 
 // How long a hold may be there without an end before somebody asks about it, and how often holds are looked at.
@@ -35,9 +37,10 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 			return callback.Again(ctx, client, payment, change)
 		}
 	}
+	scheme := carriers(n.Hub.Tenants, gsma.Connector{Providers: wallets, Engine: client}, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems))
 	handlers := reaper.Handlers(reaper.Options{
 		Systems: systems, Engine: client, Payments: reaper.Lookups(client, api.TransferAPIs()...),
-		Scheme:   carriers(n.Hub.Tenants, gsma.Connector{Providers: wallets, Engine: client}, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems)),
+		Scheme:   watch.Decided(scheme, client, api.TransferAPIs()...),
 		Settle:   reaper.LateBookings(client, callBack(contract.ChangeLateSuccess), api.TransferAPIs()...),
 		Released: reaper.Tells(client, callBack(contract.ChangeRelease), api.TransferAPIs()...),
 	})
@@ -60,7 +63,7 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 	return nil
 }
 
-// fenced makes the release of a payment's hold wait until its payee cannot be paid.
+// fenced makes the release of a payment's hold wait until its payee cannot be paid, and rejects the keys of an earlier payment.
 func (n *node) fenced(systems jobs.Systems, client *sdk.Client) jobs.Systems {
 	participants := mojaloop.Participants{}
 	for _, t := range n.Hub.Tenants {
@@ -80,6 +83,7 @@ func (n *node) fenced(systems jobs.Systems, client *sdk.Client) jobs.Systems {
 		participants[t.ID] = p
 	}
 	outcomes := mojaloop.NewOutcomes(participants, client, api.TransferAPIs()...)
+	systems = watch.RejectReusedKeys(systems, client, n.Engine.Idempotency.Retention, time.Now, api.TransferAPIs()...)
 	return reaper.FenceBeforeRelease(systems, client, outcomes.Query, api.TransferAPIs()...)
 }
 
@@ -119,4 +123,22 @@ func (n *node) startTenantReaper(ctx context.Context, client *sdk.Client, id str
 		case <-time.After(time.Second):
 		}
 	}
+}
+
+// startPaymentSweep needs an operations store, which names the payments to look at.
+func (n *node) startPaymentSweep(ctx context.Context, client *sdk.Client, store *ops.Store) {
+	if store == nil {
+		return
+	}
+	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		watch.Sweep(ctx, client, store, n.Hub.StallTimeout, n.log)
+	}()
+	n.onStop("sweep of payments", func(context.Context) error {
+		stop()
+		<-ended
+		return nil
+	})
 }

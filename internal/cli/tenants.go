@@ -30,6 +30,7 @@ func (n *node) tenants() (*tenant.Directory, error) {
 			SignatureMode: t.Signature.Mode, SignatureKey: t.Signature.Key, SignKey: t.Signature.SignKey,
 			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || n.dev,
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
+			PartialRefunds: t.PartialRefunds,
 		}
 		list[i].Flows = withStandard(own, tenant.PurposeAccountValidation, flows.AccountValidation)
 		list[i].Flows = withStandard(list[i].Flows, tenant.PurposeRefund, flows.Refund)

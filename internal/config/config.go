@@ -159,6 +159,8 @@ type Hub struct {
 	Key string `koanf:"key"`
 	// JobWait is how long payments that were taken may wait for workers before new ones are refused; 0 is any time.
 	JobWait time.Duration `koanf:"jobWait"`
+	// StallTimeout is how long a running payment may make no progress before it gets an incident; 0 is any time.
+	StallTimeout time.Duration `koanf:"stallTimeout"`
 	// CallbackProxy is the HTTP proxy that callers are called back through; empty is none.
 	CallbackProxy string `koanf:"callbackProxy"`
 }

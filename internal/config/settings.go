@@ -78,6 +78,7 @@ var settings = []Setting{
 	{"hub.security.ca", "file of the certificates that sign that of the gateway of hub.gateway; any of the three switches TLS on", text, ""},
 	{"hub.key", "file of the Ed25519 key that this hub signs with; empty is hub.key in engine.data, made at the first start", text, ""},
 	{"hub.jobWait", "time that payments in progress may wait for a worker before new ones are refused (429); 0s refuses none for that", duration, "1s"},
+	{"hub.stallTimeout", "time without progress after which a running payment gets an incident; 0s raises none", duration, "1h"},
 	{"hub.callbackProxy", "proxy that callers are called back through, http(s)://[user:password@]host:port; empty is none", text, ""},
 	{"hub.peers", "other hubs that callbacks may be handed to: name, url, publicKey, and ca where another authority signs its certificate", objects, []any{}},
 	{"connectors.clients", "who may hand in messages of payment rails (/inbox/v1/messages) with gateway.security.mode mtls: common names of client certificates", texts, []string{}},

@@ -32,6 +32,8 @@ type Tenant struct {
 	// DuplicateBatches says what happens to a batch with the same payments as one of the same or the previous day: report (the default: it is
 	// paid, and the response names the other batch) or hold (it waits for an operator's approval).
 	DuplicateBatches string `koanf:"duplicateBatches"`
+	// PartialRefunds lets it give a payment back in several refunds, up to the amount. By default a payment has one refund.
+	PartialRefunds bool `koanf:"partialRefunds"`
 	// Times are limits for all its payments, in place of those of the flows.
 	Times Times `koanf:"times"`
 	// AccountSystem is where its customers' accounts are.
