@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Attempt is a transfer that a scheme brought to pay a request of ours.
@@ -46,7 +47,7 @@ func attemptOf(ctx context.Context, engine Engine, tenant string, view sdk.Insta
 		} `json:"body"`
 	}
 	_ = json.Unmarshal(view.Variables, &v) // what cannot be read is IN_DOUBT, and pays nothing
-	a := Attempt{contract.IncomingState(view.Variables), contract.Due{Payee: v.Payee, Amount: v.Body.Amount}, view.Key}
+	a := Attempt{payment.Of(view).Status(), contract.Due{Payee: v.Payee, Amount: v.Body.Amount}, view.Key}
 	if a.State != contract.Committed {
 		return a, nil
 	}
