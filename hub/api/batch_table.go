@@ -7,7 +7,7 @@ import (
 	"unicode"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/api/internal/sheet"
+	"github.com/payhub/payhub/hub/internal/sheet"
 )
 
 // csvNames are the columns that count, with the names of Payment Hub EE.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/api/internal/sheet"
+	"github.com/payhub/payhub/hub/internal/sheet"
 )
 
 var totalLabel = regexp.MustCompile(`(?i)^(grand |sub[- ]?|sous-|gesamt)?(totals?|totale?s?|totaal|sum|summe|suma|somme|gesamt|jumla)\b`)
