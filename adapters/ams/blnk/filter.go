@@ -57,20 +57,28 @@ func (t transaction) key() (collection, field, id string) {
 
 func (b balance) key() (collection, field, id string) { return "balances", "balance_id", b.ID }
 
-// all reads every row that meets the conditions. A page begins after the last id of the one before: offsets would shift under rows
+// all reads every row that meets the conditions.
+func all[T row](ctx context.Context, c *core, conditions ...condition) (rows []T, err error) {
+	err = pages(ctx, c, conditions, func(page []T) error {
+		rows = append(rows, page...)
+		return nil
+	})
+	return rows, err
+}
+
+// pages visits the rows that meet the conditions. A page begins after the last id of the one before: offsets would shift under rows
 // that come and go meanwhile.
-func all[T row](ctx context.Context, c *core, conditions ...condition) ([]T, error) {
+func pages[T row](ctx context.Context, c *core, conditions []condition, visit func([]T) error) error {
 	var none T
 	collection, field, _ := none.key()
 	q := query{Filters: conditions, Limit: pageSize, SortBy: field, Order: "asc"}
-	var rows []T
 	for {
 		page, err := filter[T](ctx, c, collection, q)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if rows = append(rows, page...); len(page) < pageSize {
-			return rows, nil
+		if err := visit(page); err != nil || len(page) < pageSize {
+			return err
 		}
 		_, _, last := page[len(page)-1].key()
 		q.Filters = append(slices.Clone(conditions), condition{Field: field, Operator: "gt", Value: last})

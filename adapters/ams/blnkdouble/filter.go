@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"time"
 )
 
 // A page has at most mostRows rows. Who asks for more is not told so, and gets usualRows.
@@ -35,6 +36,8 @@ func (t *Transaction) column(name string) string {
 		return t.Destination
 	case "status":
 		return t.Status
+	case "created_at":
+		return t.CreatedAt.UTC().Format(time.RFC3339)
 	default:
 		return ""
 	}
@@ -62,6 +65,10 @@ func (c condition) excludes(r row) bool {
 		return value == c.Value
 	case "gt":
 		return value <= c.Value
+	case "gte":
+		return value < c.Value
+	case "lt":
+		return value >= c.Value
 	case "in":
 		return !slices.Contains(c.Values, value)
 	default:
