@@ -22,7 +22,8 @@ type Posting struct {
 	ID string
 	// Reference is the operation's. A system that does not store the reference of a booking gives that of its hold.
 	Reference Reference
-	// Operation is OperationBook, OperationCredit or OperationReverse.
+	// Operation is OperationBook, OperationCredit or OperationReverse. A system that holds by debiting also lists OperationHold and
+	// OperationRelease, and then no OperationBook.
 	Operation Operation
 	Account   Account
 	// Amount is negative for a debit.

@@ -1,0 +1,63 @@
+package reconcile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+)
+
+// catchUpTime is how long a run waits for the operations store.
+const catchUpTime = 2 * time.Minute
+
+// markerMessage is the name of messages that no flow waits for.
+const markerMessage = "reconciliation-marker"
+
+// catchUp returns when the store has a record from after the call on every partition, and so everything before it. An idle partition
+// writes no records, so marker messages are published under varying correlation keys, which select the partition.
+func (s *Service) catchUp(ctx context.Context) error {
+	since, markers := s.Now(), 0
+	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(pause):
+		}
+		partitions, err := s.Partitions(ctx)
+		if err == nil {
+			if err = s.behind(ctx, partitions, since); err == nil {
+				return nil
+			}
+		}
+		for range 2 * partitions {
+			markers++
+			if failed := s.Engine.Publish(ctx, sdk.Message{Name: markerMessage, CorrelationKey: strconv.Itoa(markers)}); failed != nil {
+				err = errors.Join(err, failed)
+				break
+			}
+		}
+		if s.Now().Sub(since) > catchUpTime {
+			return fmt.Errorf("the operations store did not catch up with the log in %s: %w", catchUpTime, err)
+		}
+	}
+}
+
+// behind returns an error unless the store has passed a time on every partition.
+func (s *Service) behind(ctx context.Context, partitions int, since time.Time) error {
+	if partitions == 0 {
+		return errors.New("the engine reports no partitions")
+	}
+	for partition := 1; partition <= partitions; partition++ {
+		progress, err := s.store.Progress(ctx, int32(partition))
+		if err != nil {
+			return err
+		}
+		if progress.Timestamp <= since.UnixMilli() {
+			return fmt.Errorf("partition %d is at %s", partition, time.UnixMilli(progress.Timestamp).UTC().Format(time.RFC3339))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,155 @@
+package reconcile
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// Payments is what a run reads of the operations store.
+type Payments interface {
+	Transfers(ctx context.Context, f ops.TransferFilter, p ops.Page) (ops.List[ops.Transfer], error)
+	History(ctx context.Context, instance int64) ([]ops.Event, error)
+}
+
+// payment is the hub's view of a payment. The two sides of a scheme transfer between tenants of one hub are two payments with one key.
+type payment struct {
+	// Key is the id that the references at account systems begin with.
+	Key, ID  string
+	Instance int64
+	// Owner is the tenant whose flow runs the payment.
+	Owner string
+	State contract.State
+	// Amount has no currency if the flow does not record one.
+	Amount amount
+	// Converted is what the scheme transferred after a currency exchange.
+	Converted     amount `json:",omitzero"`
+	Debit, Credit leg
+	External      bool // a scheme or provider carried it
+	// OwnKeys reports that a committed payment was not credited under the standard reference alone.
+	OwnKeys          bool `json:",omitempty"`
+	Started, Changed int64
+	Today            bool
+}
+
+// amount is a money.Amount that can be stored without a known currency.
+type amount struct {
+	Minor    int64
+	Currency money.Currency
+}
+
+func (a amount) money() money.Amount { return money.Amount(a) }
+
+// leg is one side of a payment at an account system of this hub.
+type leg struct {
+	// Tenant is empty if the account is elsewhere.
+	Tenant  string `json:",omitempty"`
+	Account string `json:",omitempty"`
+	// Required reports that a committed payment must have a posting on this side.
+	Required bool `json:",omitempty"`
+}
+
+// remote reports whether a result came from elsewhere than an account system of this hub.
+func remote(r contract.Result) bool {
+	return r.Source == contract.SourceScheme || r.Source == contract.ChannelPeer || r.Source == "mock"
+}
+
+// paymentOf derives the postings that a payment should have from the results that it records.
+func paymentOf(t *ops.Transfer, day period) payment {
+	p := payment{
+		Key: t.TransactionID, ID: t.TransactionID, Instance: t.InstanceKey, Owner: cmp.Or(t.Tenant, t.PayeeTenant), State: contract.State(t.State),
+		Amount: parseAmount(t.Amount, t.Currency), Started: t.StartedAt, Changed: max(t.ChangedAt, t.EndedAt), Today: day.has(time.UnixMilli(t.StartedAt)),
+	}
+	results := map[contract.Operation]contract.Result{}
+	for _, m := range t.Details.Movements {
+		p.Key, _ = splitReference(m.Key)
+		results[m.Operation] = m.Result
+	}
+	hold, book, credit := results[contract.OpHold], results[contract.OpBook], results[contract.OpCredit]
+	payer, payee := t.Details.Payer.Account, t.Details.Payee.Account
+	payerHere := t.Tenant != "" && !remote(hold) && !remote(book)
+	if payerHere {
+		p.Debit = leg{t.Tenant, payer, payer != "" || hold.Outcome == contract.Done || book.Outcome == contract.Done}
+	}
+	switch {
+	case !payerHere:
+		p.Credit = leg{cmp.Or(t.PayeeTenant, t.Tenant), payee, !remote(credit) || t.Tenant == ""}
+	case !remote(credit):
+		p.Credit = leg{t.PayeeTenant, payee, payee != "" || credit.Outcome == contract.Done && credit.Source == ""}
+	}
+	p.OwnKeys = p.State == contract.Committed && credit.Reference != contract.Key(p.Key, contract.OpCredit)
+	p.External = !payerHere || !p.Credit.Required
+	return p
+}
+
+// concerns reports whether the payer or the payee is the tenant's customer.
+func (p *payment) concerns(tenant string) bool {
+	return p.Debit.Tenant == tenant || p.Credit.Tenant == tenant
+}
+
+// aliases are the other ids by which a statement may name a payment.
+func aliases(t *ops.Transfer, key string) (names []string) {
+	if t.TransactionID != key {
+		names = append(names, t.TransactionID)
+	}
+	for _, m := range t.Details.Movements {
+		if remote(m.Result) && m.Reference != "" && m.Reference != key {
+			names = append(names, m.Reference)
+		}
+	}
+	return names
+}
+
+// parseAmount returns the zero amount for text that is not one.
+func parseAmount(decimal, currency string) amount {
+	if strings.Contains(decimal, ".") {
+		decimal = strings.TrimSuffix(strings.TrimRight(decimal, "0"), ".")
+	}
+	a, _ := money.Parse(decimal, currency)
+	return amount(a)
+}
+
+// splitReference splits a reference such as 1b4e…:late-hold:2 into the payment's key and the rest.
+func splitReference(reference string) (key, rest string) {
+	key, rest, _ = strings.Cut(reference, ":")
+	return key, rest
+}
+
+// convertedAmount returns what a payment sent to the scheme after a currency exchange, or the zero amount.
+func convertedAmount(ctx context.Context, payments Payments, instance int64) (converted amount, err error) {
+	events, err := payments.History(ctx, instance)
+	for _, e := range events {
+		var exchange struct {
+			Target contract.Amount `json:"target"`
+		}
+		if e.Kind == ops.Set && e.Name == "exchange" && e.ScopeKey == instance && json.Unmarshal(e.Value, &exchange) == nil {
+			converted = parseAmount(exchange.Target.Value, exchange.Target.Currency)
+		}
+	}
+	return converted, err
+}
+
+// period is a span of time that includes from and excludes to.
+type period struct{ from, to time.Time }
+
+func (p period) has(t time.Time) bool { return !t.Before(p.from) && t.Before(p.to) }
+
+// dayOf returns a date's period in a time zone, which has 23 or 25 hours when the clocks change.
+func dayOf(date string, zone *time.Location) (period, error) {
+	day, err := time.Parse(time.DateOnly, date)
+	return period{startOf(day, zone), startOf(day.AddDate(0, 0, 1), zone)}, err
+}
+
+func startOf(day time.Time, zone *time.Location) time.Time {
+	start := time.Date(day.Year(), day.Month(), day.Day(), 0, 0, 0, 0, zone)
+	if start.Day() != day.Day() { // the clocks skip midnight
+		_, start = start.ZoneBounds()
+	}
+	return start
+}

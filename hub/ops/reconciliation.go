@@ -1,0 +1,140 @@
+package ops
+
+// Reconciliation is the report of one comparison of a tenant's day with its books and, optionally, with a statement.
+type Reconciliation struct {
+	ID     string `json:"id"`
+	Tenant string `json:"tenantId"`
+	// Date is the day, such as 2026-05-31, in TimeZone.
+	Date     string `json:"date"`
+	TimeZone string `json:"timeZone"`
+	// By is the operator who started the run, or "schedule".
+	By string `json:"by"`
+	// DryRun reports that breaks are not put into the exception queue.
+	DryRun    bool                `json:"dryRun"`
+	Statement *StatementOptions   `json:"statement,omitempty"`
+	State     ReconciliationState `json:"state"`
+	// Error is why the run failed.
+	Error     string `json:"error,omitempty"`
+	CreatedAt int64  `json:"createdAt"`
+	EndedAt   int64  `json:"endedAt,omitempty"`
+	// Phase is what a running reconciliation does now, and Processed how many items that phase has handled.
+	Phase     string `json:"phase,omitempty"`
+	Processed int64  `json:"processed,omitempty"`
+	// Result is set when the state is CLEAN or BREAKS.
+	Result *ReconciliationResult `json:"result,omitempty"`
+}
+
+// ReconciliationState is the state of a run.
+type ReconciliationState string
+
+// The states of a run. All but the first are final.
+const (
+	ReconciliationRunning ReconciliationState = "RUNNING"
+	ReconciliationClean   ReconciliationState = "CLEAN"
+	ReconciliationBreaks  ReconciliationState = "BREAKS"
+	ReconciliationFailed  ReconciliationState = "FAILED"
+)
+
+// StatementOptions describe a scheme's or provider's statement file.
+type StatementOptions struct {
+	// Name is the file's name.
+	Name string `json:"name,omitempty"`
+	// Columns maps id, amount, debit, credit, currency, status and fee to the file's headings. Common headings need no entry.
+	Columns map[string]string `json:"columns,omitempty"`
+	// Currency is that of rows which name none.
+	Currency string `json:"currency,omitempty"`
+	// Covers narrows the payments that must be on the statement: incoming, outgoing, external.
+	Covers []string `json:"covers,omitempty"`
+}
+
+// ReconciliationResult sums up a finished run.
+type ReconciliationResult struct {
+	// Payments counts the tenant's payments that started on the day.
+	Payments int64 `json:"payments"`
+	// InFlight counts those that were not compared because they are not final.
+	InFlight int64 `json:"inFlight"`
+	// AtCutoff counts those that are not on the statement, and may be on that of an adjacent day.
+	AtCutoff int64               `json:"atCutoff"`
+	Breaks   int64               `json:"breaks"`
+	ByKind   map[BreakKind]int64 `json:"breaksByKind"`
+	// Raised counts the breaks that this run put into the exception queue.
+	Raised int64            `json:"raised"`
+	Totals []CurrencyTotals `json:"totals"`
+	// Warnings name what could not be checked.
+	Warnings []string `json:"warnings"`
+}
+
+// CurrencyTotals are the totals of a day in one currency. Debits and credits are those of the tenant's customers, net of reversals.
+type CurrencyTotals struct {
+	Currency     string `json:"currency"`
+	HubDebits    Sum    `json:"hubDebits"`
+	HubCredits   Sum    `json:"hubCredits"`
+	BooksDebits  Sum    `json:"booksDebits"`
+	BooksCredits Sum    `json:"booksCredits"`
+	// BooksFees is the net of the fees that flows posted; negative when customers paid them.
+	BooksFees     Sum `json:"booksFees"`
+	Statement     Sum `json:"statement"`
+	StatementFees Sum `json:"statementFees"`
+}
+
+// Sum is a number of movements and their amount as decimal text.
+type Sum struct {
+	Count  int64  `json:"count"`
+	Amount string `json:"amount"`
+}
+
+// BreakKind classifies a break.
+type BreakKind string
+
+// The kinds of breaks.
+const (
+	BreakMissingInBooks     BreakKind = "missing-in-books"
+	BreakMissingInStatement BreakKind = "missing-in-statement"
+	BreakMissingInHub       BreakKind = "missing-in-hub"
+	BreakDuplicate          BreakKind = "duplicate"
+	BreakDifferentAmount    BreakKind = "different-amount"
+	BreakDifferentAccount   BreakKind = "different-account"
+	BreakDifferentState     BreakKind = "different-state"
+	BreakStaleHold          BreakKind = "stale-hold"
+)
+
+// BreakKinds lists every kind.
+func BreakKinds() []BreakKind {
+	return []BreakKind{
+		BreakMissingInBooks, BreakMissingInStatement, BreakMissingInHub, BreakDuplicate, BreakDifferentAmount, BreakDifferentAccount,
+		BreakDifferentState, BreakStaleHold,
+	}
+}
+
+// Break is a disagreement between the hub and the books or a statement.
+type Break struct {
+	// Number is its position in the report, from 1.
+	Number int64     `json:"number"`
+	Kind   BreakKind `json:"kind"`
+	// Source is what the hub was compared with: books or statement.
+	Source string `json:"source"`
+	// Side is debit, credit, fee or hold for the books, and empty for a statement.
+	Side string `json:"side,omitempty"`
+	// TransactionID is the payment's, or the id that the source gives to a payment that the hub does not have.
+	TransactionID string `json:"transactionId"`
+	InstanceKey   int64  `json:"processInstanceKey,string,omitempty"`
+	// State, Amount and Currency are the hub's; FoundAmount and FoundCurrency are the source's.
+	State         string `json:"state,omitempty"`
+	Amount        string `json:"amount,omitempty"`
+	Currency      string `json:"currency,omitempty"`
+	FoundAmount   string `json:"foundAmount,omitempty"`
+	FoundCurrency string `json:"foundCurrency,omitempty"`
+	// Account is the one in the books.
+	Account string `json:"account,omitempty"`
+	// Evidence locates the postings, the hold or the lines of the statement.
+	Evidence string `json:"evidence,omitempty"`
+	Detail   string `json:"detail"`
+	// Fingerprint is the same in every run that finds this break.
+	Fingerprint string `json:"fingerprint"`
+	// InboxKey is its entry in the exception queue, and Open reports whether that waits for an operator.
+	InboxKey string `json:"inboxKey,omitempty"`
+	Open     bool   `json:"open"`
+}
+
+// BreakSource is the Source of the messages by which breaks enter the exception queue.
+const BreakSource = "reconciliation"

@@ -1,0 +1,206 @@
+package ops
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+// ErrLeaseLost means that another node has taken over a reconciliation run.
+var ErrLeaseLost = errors.New("operations store: another node has taken over the reconciliation")
+
+// Reconciliations stores reconciliation runs and their breaks. Unlike the other tables they do not derive from the log. The nodes that
+// share a store use it as a work queue: a run belongs to the node that holds its lease.
+type Reconciliations struct{ store *Store }
+
+// NewReconciliations returns the reconciliations of a store.
+func NewReconciliations(s *Store) Reconciliations { return Reconciliations{s} }
+
+// Lease is a node's claim on a run.
+type Lease struct {
+	ID string
+	// Attempt counts the claims of the run, from 1.
+	Attempt int64
+}
+
+// update runs write in a transaction.
+func (s *Store) update(ctx context.Context, write func(*transaction)) error {
+	ctx, cancel := context.WithTimeout(ctx, writeTime)
+	defer cancel()
+	if err := s.ready(ctx); err != nil {
+		return fmt.Errorf("%w: %w", ErrUnavailable, err)
+	}
+	s.lock.Lock()
+	defer s.lock.Unlock()
+	t, err := s.begin(ctx)
+	if err == nil {
+		write(t)
+		err = t.commit()
+	}
+	if err != nil && !errors.Is(err, ErrLeaseLost) {
+		return fmt.Errorf("%w: %w", ErrUnavailable, err)
+	}
+	return err
+}
+
+// Add queues a run, unless one with its ID exists.
+func (r Reconciliations) Add(ctx context.Context, run Reconciliation, statement []byte) error {
+	report, err := json.Marshal(run)
+	if err != nil {
+		return err
+	}
+	return r.store.update(ctx, func(t *transaction) {
+		t.exec(`INSERT INTO reconciliations (id, seq, tenant, day, state, created_at, attempt, lease_until, report, statement)
+			VALUES (?, ?, ?, ?, ?, ?, 0, 0, ?, ?) ON CONFLICT DO NOTHING`,
+			run.ID, rand.Int64(), run.Tenant, run.Date, string(run.State), run.CreatedAt, string(report), statement)
+	})
+}
+
+// Claim leases the oldest unowned run of the tenants until a time, and discards the breaks of earlier attempts. It returns ErrNotFound if
+// there is none.
+func (r Reconciliations) Claim(ctx context.Context, tenants []string, now, until time.Time) (lease Lease, statement []byte, err error) {
+	var c condition
+	c.where("state = 'RUNNING' AND lease_until <= ?", now.UnixMilli())
+	c.among("tenant", tenants)
+	err = r.store.one(ctx, "SELECT id, attempt + 1, statement FROM reconciliations"+c.sql()+" ORDER BY created_at, seq LIMIT 1", c.args, func(r row) error {
+		return r.Scan(&lease.ID, &lease.Attempt, &statement)
+	})
+	if err != nil {
+		return lease, nil, err
+	}
+	return lease, statement, r.store.update(ctx, func(t *transaction) {
+		t.expectRow("UPDATE reconciliations SET attempt = attempt + 1, lease_until = ? WHERE id = ? AND attempt = ? AND state = 'RUNNING' AND lease_until <= ? RETURNING id",
+			until.UnixMilli(), lease.ID, lease.Attempt-1, now.UnixMilli())
+		t.exec("DELETE FROM breaks WHERE run = ?", lease.ID)
+	})
+}
+
+// expectRow runs a statement at once, and fails with ErrLeaseLost unless it returns a row.
+func (t *transaction) expectRow(text string, args ...any) {
+	found := false
+	t.each(text, args, func(row) error {
+		found = true
+		return nil
+	})
+	if !found {
+		t.fail(ErrLeaseLost)
+	}
+}
+
+// Save writes the state of a leased run, appends breaks and moves the end of the lease.
+func (r Reconciliations) Save(ctx context.Context, lease Lease, until time.Time, run Reconciliation, breaks []Break) error {
+	report, err := json.Marshal(run)
+	if err != nil {
+		return err
+	}
+	return r.store.update(ctx, func(t *transaction) {
+		t.expectRow("UPDATE reconciliations SET state = ?, lease_until = ?, report = ? WHERE id = ? AND attempt = ? RETURNING id",
+			string(run.State), until.UnixMilli(), string(report), lease.ID, lease.Attempt)
+		if run.State != ReconciliationRunning {
+			t.exec("UPDATE reconciliations SET statement = NULL WHERE id = ?", lease.ID)
+		}
+		for _, b := range breaks {
+			record, err := json.Marshal(b)
+			t.fail(err)
+			t.exec("INSERT INTO breaks (run, number, kind, fingerprint, inbox_key, record) VALUES (?, ?, ?, ?, ?, ?)",
+				lease.ID, b.Number, string(b.Kind), b.Fingerprint, b.InboxKey, string(record))
+		}
+	})
+}
+
+// Forget deletes the finished runs that were created before a time.
+func (r Reconciliations) Forget(ctx context.Context, before time.Time) error {
+	const old = " FROM reconciliations WHERE created_at < ? AND state <> 'RUNNING'"
+	args := []any{before.UnixMilli()}
+	if n, _, err := r.store.count(ctx, "reconciliations", condition{[]string{"created_at < ?"}, args}); n == 0 {
+		return err
+	}
+	return r.store.update(ctx, func(t *transaction) {
+		t.exec("DELETE FROM breaks WHERE run IN (SELECT id"+old+")", args...)
+		t.exec("DELETE"+old, args...)
+	})
+}
+
+// scanJSON reads a column that holds JSON, and further columns.
+func scanJSON(r row, into any, more ...any) error {
+	var text string
+	if err := r.Scan(append([]any{&text}, more...)...); err != nil {
+		return err
+	}
+	return json.Unmarshal([]byte(text), into)
+}
+
+var reconciliationList = listing[Reconciliation]{
+	columns: "report", table: "reconciliations", key: "seq",
+	sorts: map[string]order{"createdAt": {column: "created_at"}, "date": {"day", true}}, first: "createdAt",
+	scan: func(r row, run *Reconciliation) error { return scanJSON(r, run) },
+}
+
+// Get returns a run, or ErrNotFound.
+func (r Reconciliations) Get(ctx context.Context, id string) (run Reconciliation, err error) {
+	err = r.store.one(ctx, "SELECT report FROM reconciliations WHERE id = ?", []any{id}, func(r row) error { return scanJSON(r, &run) })
+	return run, err
+}
+
+// ReconciliationFilter selects runs. Empty fields match all.
+type ReconciliationFilter struct{ Tenant, Date, State string }
+
+// List lists runs, sorted by createdAt or date.
+func (r Reconciliations) List(ctx context.Context, f ReconciliationFilter, p Page) (List[Reconciliation], error) {
+	states := []ReconciliationState{ReconciliationRunning, ReconciliationClean, ReconciliationBreaks, ReconciliationFailed}
+	if f.State != "" && !slices.Contains(states, ReconciliationState(f.State)) {
+		return List[Reconciliation]{}, fmt.Errorf("%w: the state of a reconciliation is one of %v, not %q", ErrFilter, states, f.State)
+	}
+	var c condition
+	c.equal("tenant", f.Tenant)
+	c.equal("day", f.Date)
+	c.equal("state", f.State)
+	return list(ctx, r.store, reconciliationList, c, p)
+}
+
+var breakList = listing[Break]{
+	columns: "record, inbox_key <> '' AND EXISTS (SELECT 1 FROM inbound WHERE inbound.key = inbox_key AND open = 1)", table: "breaks", key: "number",
+	sorts: map[string]order{"number": {column: "number"}}, first: "number",
+	scan: func(r row, b *Break) error {
+		var open bool
+		err := scanJSON(r, b, &open)
+		b.Open = open
+		return err
+	},
+}
+
+// Breaks lists the breaks of a run, all or those of one kind.
+func (r Reconciliations) Breaks(ctx context.Context, id string, kind BreakKind, p Page) (List[Break], error) {
+	if kind != "" && !slices.Contains(BreakKinds(), kind) {
+		return List[Break]{}, fmt.Errorf("%w: the kind of a break is one of %v, not %q", ErrFilter, BreakKinds(), kind)
+	}
+	var c condition
+	c.where("run = ?", id)
+	c.equal("kind", string(kind))
+	return list(ctx, r.store, breakList, c, p)
+}
+
+// InboxKey returns the key under which a run has put a break into the exception queue, or "".
+func (r Reconciliations) InboxKey(ctx context.Context, fingerprint string) (key string, err error) {
+	err = r.store.each(ctx, "SELECT inbox_key FROM breaks WHERE fingerprint = ? AND inbox_key <> '' LIMIT 1", []any{fingerprint}, func(r row) error {
+		return r.Scan(&key)
+	})
+	return key, err
+}
+
+// OpenBreaks counts the breaks that wait for an operator in the exception queue.
+func (r Reconciliations) OpenBreaks(ctx context.Context) (byTenant map[string]int64, err error) {
+	byTenant = map[string]int64{}
+	err = r.store.each(ctx, "SELECT tenant, count(*) FROM inbound WHERE open = 1 AND source = ? GROUP BY tenant", []any{BreakSource}, func(r row) error {
+		var tenant string
+		var n int64
+		err := r.Scan(&tenant, &n)
+		byTenant[tenant] = n
+		return err
+	})
+	return byTenant, err
+}
