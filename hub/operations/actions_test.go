@@ -199,6 +199,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/instances/{key}/cancel":    operations.Repair,
 		"POST /api/v1/instances/{key}/variables": operations.Repair,
 		"POST /api/v1/instances/{key}/move":      operations.Repair,
+		"POST /api/v1/reconciliations":           operations.Repair,
 		"POST /api/v1/transfers/{id}/decide":     operations.Money,
 		"POST /api/v1/transfers/{id}/refund":     operations.Money,
 		"POST /api/v1/transfer/{id}/refund":      operations.Money,

@@ -88,6 +88,7 @@ func testPaymentsInAnotherCurrency(t *testing.T) {
 		}
 	}
 	s.CheckBooks()
+	s.ExpectReconciled(dev.PayerBank, "Transfer ID,Amount,Currency\n"+strings.Join(ids[:4], ",100,KES\n")+",100,KES\n")
 }
 
 type shownExchange struct {

@@ -54,4 +54,5 @@ func testARefundOverTheScheme(t *testing.T) {
 	}
 	awaitMoney(t, s, "green 1000.00 (held 0.00), blue 17.00")
 	s.CheckBooks()
+	s.ExpectReconciled(dev.PayeeBank, fmt.Sprintf("id,amount,currency\n%s,10.5,USD\n%s,10.5,USD\n%s,10.5,USD\n", first, second, third), "--covers", "incoming,external")
 }

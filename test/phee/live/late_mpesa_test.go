@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
@@ -12,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // collection is an overdue payment of 10 shillings from a customer's phone to a shop's account.
@@ -33,6 +35,9 @@ func collectLate(t *testing.T, policy contract.LatePolicy) *collection {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.books.Server.Close)
+	if err := c.books.Advance(time.Since(c.books.Now())); err != nil { // postings are dated by the hub's clock
+		t.Fatal(err)
+	}
 	for account, alias := range map[ams.Account]ams.PartyID{"shop": {Type: "ACCOUNT_ID", Identifier: "4711"}, "customer": {Type: "MSISDN", Identifier: customer}} {
 		if err := c.books.OpenAccount(account, "holder", money.Amount{Minor: 100_00, Currency: "KES"}, alias); err != nil {
 			t.Fatal(err)
@@ -64,6 +69,9 @@ func (c *collection) is(state contract.State, shop string) {
 		if got, ok := c.books.System().Balance(c.t.Context(), account).Value(); !ok || got.Ledger.Decimal() != want || got.Held.Minor != 0 {
 			c.t.Errorf("%s, and the %s has %+v, want %s", state, account, got, want)
 		}
+	}
+	if state.Final() {
+		c.ExpectReconciled(dev.PayerBank, "")
 	}
 }
 

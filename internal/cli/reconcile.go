@@ -1,0 +1,223 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// exitBreaks is the exit code of a reconciliation that finished and found breaks.
+const exitBreaks = 4
+
+// printedBreaks is how many breaks the text output lists.
+const printedBreaks = 50
+
+const reconciliationsPath = "/api/v1/reconciliations"
+
+// reconcileFlags are the flags of payhub reconcile.
+type reconcileFlags struct {
+	request   operations.ReconciliationRequest
+	statement ops.StatementOptions
+	file      string
+	columns   []string
+	csv       string
+	dryRun    bool
+}
+
+// reconcileOutput is the JSON output of payhub reconcile.
+type reconcileOutput struct {
+	ops.Reconciliation
+	Breaks []ops.Break `json:"breaks"`
+}
+
+func (a *app) reconcileCommand() *cobra.Command {
+	var f reconcileFlags
+	c := &cobra.Command{
+		Use: "reconcile --tenant TENANT --date DATE", Short: "compare a tenant's payments of a day with its books and with a statement", Args: noArguments,
+		Long: "Compares a tenant's payments of a day with the books of its account system and, optionally, with the statement of a scheme or provider. " +
+			"New breaks enter the exception queue (payhub inbox list). The exit code is 0 without breaks, 4 with breaks, and 1 if the comparison failed.",
+		Example: `  payhub reconcile --tenant greenbank --date 2026-05-31
+  payhub reconcile --tenant greenbank --date 2026-05-31 --statement scheme.xlsx --column id="Our ref" --csv report.csv`,
+		RunE: func(c *cobra.Command, _ []string) error { return a.reconcile(c.Context(), f) },
+	}
+	flags := c.Flags()
+	flags.StringVar(&f.request.Tenant, "tenant", "", "the tenant")
+	flags.StringVar(&f.request.Date, "date", "", "the day, such as 2026-05-31, in the tenant's time zone")
+	flags.StringVar(&f.file, "statement", "", "CSV or xlsx file with the statement of a scheme or provider")
+	flags.StringArrayVar(&f.columns, "column", nil, "NAME=HEADING: the statement's heading for id, amount, debit, credit, currency, status or fee; may be repeated")
+	flags.StringVar(&f.statement.Currency, "currency", "", "currency of statement rows that name none")
+	flags.StringSliceVar(&f.statement.Covers, "covers", nil, "the payments that must be on the statement: incoming or outgoing, external; all by default")
+	flags.StringVar(&f.csv, "csv", "", "write the full report to this CSV file")
+	flags.BoolVar(&f.dryRun, "dry-run", false, "report breaks without putting them into the exception queue")
+	_ = c.MarkFlagRequired("tenant") // the flags are defined above
+	_ = c.MarkFlagRequired("date")
+	return c
+}
+
+// readStatement adds the statement file to the request.
+func (f *reconcileFlags) readStatement() error {
+	if f.file == "" {
+		if len(f.columns)+len(f.statement.Covers) > 0 || f.statement.Currency != "" {
+			return usage("reconcile", "--column, --currency and --covers describe a statement", "name its file with --statement")
+		}
+		return nil
+	}
+	f.statement.Name, f.statement.Columns = filepath.Base(f.file), map[string]string{}
+	for _, column := range f.columns {
+		name, heading, ok := strings.Cut(column, "=")
+		if !ok {
+			return usage("--column", fmt.Sprintf("%q is not NAME=HEADING", column), `write for example --column id="Receipt No."`)
+		}
+		f.statement.Columns[name] = heading
+	}
+	file, err := os.Open(f.file)
+	if err != nil {
+		return failed("--statement", err.Error(), "")
+	}
+	defer file.Close()
+	content, err := io.ReadAll(io.LimitReader(file, operations.MaxStatement+1))
+	switch {
+	case err != nil:
+		return failed("--statement", err.Error(), "")
+	case len(content) == 0:
+		return failed("--statement", f.file+" is empty", "")
+	case len(content) > operations.MaxStatement:
+		return failed("--statement", fmt.Sprintf("%s is larger than %d MiB", f.file, operations.MaxStatement>>20), "remove the columns that are not needed")
+	}
+	f.request.Statement = &operations.StatementFile{StatementOptions: f.statement, Content: content}
+	return nil
+}
+
+func (a *app) reconcile(ctx context.Context, f reconcileFlags) error {
+	if err := f.readStatement(); err != nil {
+		return err
+	}
+	var out reconcileOutput
+	start := httpCall{method: http.MethodPost, path: reconciliationsPath + "?dryRun=" + strconv.FormatBool(f.dryRun), body: f.request}
+	if err := a.callHTTP(ctx, "reconcile", start, &out.Reconciliation); err != nil {
+		return err
+	}
+	path := reconciliationsPath + "/" + url.PathEscape(out.ID)
+	if err := a.awaitReconciliation(ctx, path, &out.Reconciliation); err != nil {
+		return err
+	}
+	if out.Result == nil {
+		return failed("reconcile", out.Error, "")
+	}
+	out.Breaks = []ops.Break{}
+	for after, more := "", true; more; more = after != "" && a.output == "json" {
+		var page ops.List[ops.Break]
+		if err := a.callHTTP(ctx, "reconcile", httpCall{method: http.MethodGet, path: path + "/breaks?limit=1000&after=" + url.QueryEscape(after)}, &page); err != nil {
+			return err
+		}
+		out.Breaks, after = append(out.Breaks, page.Items...), page.Next
+	}
+	if err := a.print(out, out.text); err != nil {
+		return err
+	}
+	if f.csv != "" {
+		if err := a.download(ctx, path+"/report.csv", f.csv); err != nil {
+			return failed("--csv", err.Error(), "the report is also at GET "+path+"/report.csv")
+		}
+	}
+	if out.Result.Breaks > 0 {
+		return &failure{"reconcile", fmt.Sprintf("breaks found: %d", out.Result.Breaks), "", exitBreaks}
+	}
+	return nil
+}
+
+// awaitReconciliation polls a run until it ends. It writes the progress to standard error every two seconds.
+func (a *app) awaitReconciliation(ctx context.Context, path string, run *ops.Reconciliation) error {
+	const pause, pollsPerLine = 250 * time.Millisecond, 8
+	for polls := 1; run.State == ops.ReconciliationRunning; polls++ {
+		select {
+		case <-ctx.Done():
+			return failed("reconcile", "interrupted; the run continues", "its result will be at GET "+path)
+		case <-time.After(pause):
+		}
+		*run = ops.Reconciliation{}
+		if err := a.callHTTP(ctx, "reconcile", httpCall{method: http.MethodGet, path: path}, run); err != nil {
+			return err
+		}
+		if polls%pollsPerLine == 0 && run.Phase != "" {
+			fmt.Fprintf(a.Err, "%s: %d\n", run.Phase, run.Processed)
+		}
+	}
+	return nil
+}
+
+// download streams a response into a file, and leaves no partial file.
+func (a *app) download(ctx context.Context, path, name string) error {
+	client, base, err := a.httpClient()
+	if err != nil {
+		return err
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, base+path, nil)
+	if err != nil {
+		return err
+	}
+	response, err := client.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("the server responded with %s", response.Status)
+	}
+	file, err := os.CreateTemp(filepath.Dir(name), ".report")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(file.Name())
+	_, err = io.Copy(file, response.Body)
+	if err := errors.Join(err, file.Close()); err != nil {
+		return err
+	}
+	return os.Rename(file.Name(), name)
+}
+
+func (o *reconcileOutput) text(w io.Writer) {
+	r := o.Result
+	fmt.Fprintf(w, "%s %s (%s): %s\npayments: %d, in flight: %d, at the cutoff: %d, breaks: %d, new in the exception queue: %d\n",
+		o.Tenant, o.Date, o.TimeZone, o.State, r.Payments, r.InFlight, r.AtCutoff, r.Breaks, r.Raised)
+	sum := func(s ops.Sum) string { return fmt.Sprintf("%s (%d)", s.Amount, s.Count) }
+	var rows [][]string
+	for _, t := range r.Totals {
+		statement := "-"
+		if o.Statement != nil {
+			statement = sum(t.Statement)
+		}
+		rows = append(rows, []string{t.Currency, sum(t.HubDebits), sum(t.BooksDebits), sum(t.HubCredits), sum(t.BooksCredits), statement})
+	}
+	if len(rows) > 0 {
+		fmt.Fprintln(w)
+		table(w, []string{"CURRENCY", "HUB DEBITS", "BOOKS DEBITS", "HUB CREDITS", "BOOKS CREDITS", "STATEMENT"}, rows)
+	}
+	rows = nil
+	for _, b := range o.Breaks[:min(len(o.Breaks), printedBreaks)] {
+		rows = append(rows, []string{string(b.Kind), b.Source, b.TransactionID, b.Amount + " " + b.Currency, b.FoundAmount + " " + b.FoundCurrency, b.Detail})
+	}
+	if len(rows) > 0 {
+		fmt.Fprintln(w)
+		table(w, []string{"BREAK", "SOURCE", "PAYMENT", "HUB", "FOUND", "DETAIL"}, rows)
+	}
+	if r.Breaks > printedBreaks {
+		fmt.Fprintf(w, "and %d more: use --csv or -o json\n", r.Breaks-printedBreaks)
+	}
+	for _, warning := range r.Warnings {
+		fmt.Fprintln(w, "warning: "+warning)
+	}
+}
