@@ -1,9 +1,24 @@
 package operations
 
-// overview serves GET /api/v1/overview: how things are, at a glance.
+import (
+	"cmp"
+
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// overview serves GET /api/v1/overview: how things are at a glance, and the volumes of a period.
 func (a *API) overview(r *request) (any, error) {
-	if err := r.plain(); err != nil {
+	q, err := r.query("period")
+	if err != nil {
 		return nil, err
 	}
-	return a.store.Overview(r.Context())
+	var body struct {
+		ops.Overview
+		Volumes ops.Volumes `json:"volumes"`
+	}
+	if body.Volumes, err = a.store.Volumes(r.Context(), cmp.Or(q.Get("period"), "24h"), a.now()); err != nil {
+		return nil, err
+	}
+	body.Overview, err = a.store.Overview(r.Context())
+	return body, err
 }

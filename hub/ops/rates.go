@@ -23,24 +23,31 @@ func minuteOf(ms int64) int64 { return ms / 60_000 }
 type counted struct {
 	minute  int64
 	measure string
+	// currency and part are set for a volume, whose measure is a state.
+	currency string
+	part     int
 }
 
 // counts gathers what one Apply counts.
 type counts map[counted]int64
 
-func (c counts) add(at int64, measure string) { c[counted{minuteOf(at), measure}]++ }
+func (c counts) add(at int64, measure string) { c[counted{minute: minuteOf(at), measure: measure}]++ }
 
 // move counts one thing as something else.
 func (c counts) move(at int64, from, to string) {
-	c[counted{minuteOf(at), from}]--
+	c[counted{minute: minuteOf(at), measure: from}]--
 	c.add(at, to)
 }
 
 // count adds to the numbers of a partition.
 func (t *transaction) count(partition int32, all counts) {
 	for _, k := range slices.SortedFunc(maps.Keys(all), func(a, b counted) int {
-		return cmp.Or(cmp.Compare(a.minute, b.minute), cmp.Compare(a.measure, b.measure))
+		return cmp.Or(cmp.Compare(a.minute, b.minute), cmp.Compare(a.measure, b.measure), cmp.Compare(a.currency, b.currency), cmp.Compare(a.part, b.part))
 	}) {
+		if k.part != 0 {
+			t.addVolume(partition, k, all[k])
+			continue
+		}
 		t.exec(`INSERT INTO rates (minute, partition, measure, count) VALUES (?, ?, ?, ?)
 			ON CONFLICT (minute, partition, measure) DO UPDATE SET count = rates.count + excluded.count`, k.minute, partition, k.measure, all[k])
 		if all[k] < 0 { // what was counted as something else leaves no row
