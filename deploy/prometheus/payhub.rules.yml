@@ -57,6 +57,24 @@ groups:
           summary: '{{ $value }} messages from outside wait for a person'
           description: 'A scheme or provider said something about a payment that nobody waits for any more, for instance that a payment went through which had been given up.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#messagesorphaned
+      - alert: ReconciliationBreaks
+        expr: 'max by (tenant) (payhub_reconciliation_open_breaks) > 0'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} reconciliation breaks of {{ $labels.tenant }} are open'
+          description: 'The hub disagrees with the books of an account system, or with a statement.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#reconciliationbreaks
+      - alert: ReconciliationOverdue
+        expr: 'max by (tenant) (payhub_reconciliation_overdue) > 0'
+        for: 2h
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The daily reconciliation of {{ $labels.tenant }} has no result'
+          description: 'The scheduled run fails or has not finished, so breaks go unnoticed.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#reconciliationoverdue
   - name: payhub-engine
     rules:
       - alert: IncidentsOpen

@@ -25,14 +25,17 @@ type why struct {
 
 // body reads a JSON object into a type and keeps it, to tell a repeat from another request. A field that the type has not is
 // refused: a misspelt one would be left out in silence.
-func (r *request) read(into any) error {
+func (r *request) read(into any) error { return r.readUpTo(maxBody, into) }
+
+// readUpTo is read with another size limit.
+func (r *request) readUpTo(limit int64, into any) error {
 	if t, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || t != "application/json" {
 		return refuse(http.StatusUnsupportedMediaType, "send Content-Type: application/json", "the body must be JSON")
 	}
-	text, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, maxBody))
+	text, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, limit))
 	var large *http.MaxBytesError
 	if errors.As(err, &large) {
-		return refuse(http.StatusRequestEntityTooLarge, "ask for less at once", "the body is larger than %d bytes", maxBody)
+		return refuse(http.StatusRequestEntityTooLarge, "ask for less at once", "the body is larger than %d bytes", limit)
 	}
 	if err != nil {
 		return wrong("the body could not be read to its end")

@@ -20,6 +20,8 @@ paths:
       operationId: overview
       tags: [lists]
       summary: "How things are, at a glance"
+      parameters:
+        - {name: period, in: query, schema: {type: string, enum: [1h, 24h, 7d, 30d], default: 24h}, description: "the period of volumes, in steps of 5 minutes, 1 hour, 6 hours or 1 day (UTC)"}
       responses:
         "200":
           description: Done, or found
@@ -407,6 +409,98 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Inbound"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/reconciliations:
+    get:
+      operationId: listReconciliations
+      tags: [lists]
+      summary: "Reconciliation runs"
+      parameters:
+        - {name: tenant, in: query, schema: {type: string}}
+        - {name: date, in: query, schema: {type: string, format: date}}
+        - {name: state, in: query, schema: {type: string}, description: "RUNNING, CLEAN, BREAKS or FAILED"}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/After"}
+        - {$ref: "#/components/parameters/Sort"}
+        - {$ref: "#/components/parameters/Order"}
+        - {$ref: "#/components/parameters/Total"}
+      responses:
+        "200":
+          description: Done, or found
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Reconciliations"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: startReconciliation
+      tags: [actions]
+      summary: "Compare a tenant's day with its books and, optionally, with a statement"
+      description: "Needs the permission repair, and no reason. Poll the run until its state is not RUNNING. A statement that cannot be read makes the run FAILED."
+      parameters:
+        - {name: dryRun, in: query, schema: {type: boolean}, description: "true: report breaks without putting them into the exception queue"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ReconciliationRequest"}
+            example: {tenantId: greenbank, date: "2026-05-31"}
+      responses:
+        "202":
+          description: The run is stored and queued
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Reconciliation"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/reconciliations/{id}:
+    get:
+      operationId: showReconciliation
+      tags: [lists]
+      summary: "The progress of a reconciliation run, or its result"
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: Done, or found
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Reconciliation"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/reconciliations/{id}/breaks:
+    get:
+      operationId: listBreaks
+      tags: [lists]
+      summary: "The breaks of a run, in the order of its report"
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {name: kind, in: query, schema: {$ref: "#/components/schemas/BreakKind"}}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/After"}
+        - {$ref: "#/components/parameters/Sort"}
+        - {$ref: "#/components/parameters/Order"}
+        - {$ref: "#/components/parameters/Total"}
+      responses:
+        "200":
+          description: Done, or found
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Breaks"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/reconciliations/{id}/report.csv:
+    get:
+      operationId: exportReconciliation
+      tags: [lists]
+      summary: "The totals, warnings and breaks of a finished run"
+      description: "The column record is total, warning or break. A cell that a spreadsheet would read as a formula begins with an apostrophe."
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: Done, or found
+          content:
+            text/csv:
+              schema: {type: string}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/actions:
     get:
@@ -1684,7 +1778,137 @@ components:
         incidents: {type: integer}
         elements: {type: array, items: {type: object, required: [elementId, active, incidents, completed, terminated]}}
     Inbound: {type: object, required: [processInstanceKey, key, outcome, open, since, status], description: "See docs/concepts/inbound-messages.md"}
-    Overview: {type: object, required: [payments, minutes, latency, openIncidents, openOrphans, partitions], description: "Payments by state, those settled of the last 24 hours; the last 60 minutes; how far the store is"}
+    Overview: {type: object, required: [payments, minutes, latency, openIncidents, openOrphans, partitions, volumes], properties: {volumes: {$ref: "#/components/schemas/Volumes"}}, description: "Payments by state, those settled of the last 24 hours; the last 60 minutes; how far the store is"}
+    Volumes:
+      type: object
+      description: "The payments of all tenants that ended in a period. A scheme transfer between two tenants of this hub counts on each side."
+      required: [period, step, total, points]
+      additionalProperties: false
+      properties:
+        period: {type: string}
+        step: {type: integer, description: "the length of a point in milliseconds"}
+        total: {$ref: "#/components/schemas/Volume"}
+        points: {type: array, items: {$ref: "#/components/schemas/Volume"}, description: "oldest first; the last has not ended"}
+    Volume:
+      type: object
+      required: [at, committed, aborted, currencies]
+      additionalProperties: false
+      properties:
+        at: {$ref: "#/components/schemas/Time"}
+        committed: {type: integer}
+        aborted: {type: integer}
+        successRate: {type: number, description: "committed / (committed + aborted), rounded down to four decimals; absent without payments"}
+        currencies:
+          type: array
+          items:
+            type: object
+            required: [currency, committed, aborted]
+            additionalProperties: false
+            properties: {currency: {type: string}, committed: {$ref: "#/components/schemas/Sum"}, aborted: {$ref: "#/components/schemas/Sum"}}
+    ReconciliationRequest:
+      type: object
+      required: [tenantId, date]
+      additionalProperties: false
+      properties:
+        tenantId: {type: string}
+        date: {type: string, format: date, description: "the day in the tenant's time zone"}
+        statement: {$ref: "#/components/schemas/Statement"}
+    Statement:
+      type: object
+      additionalProperties: false
+      properties:
+        content: {type: string, writeOnly: true, description: "the CSV or xlsx file in base64, at most 32 MiB before encoding; required in a request"}
+        name: {type: string}
+        columns: {type: object, additionalProperties: {type: string}, description: "the file's headings for id, amount, debit, credit, currency, status and fee"}
+        currency: {type: string, description: "the currency of rows that name none"}
+        covers: {type: array, items: {type: string, enum: [incoming, outgoing, external]}, description: "narrows the payments that must be on the statement"}
+    Reconciliation:
+      type: object
+      required: [id, tenantId, date, timeZone, by, dryRun, state, createdAt]
+      additionalProperties: false
+      properties:
+        id: {type: string}
+        tenantId: {type: string}
+        date: {type: string, format: date}
+        timeZone: {type: string}
+        by: {type: string, description: "the operator, or schedule"}
+        dryRun: {type: boolean}
+        statement: {$ref: "#/components/schemas/Statement"}
+        state: {type: string, enum: [RUNNING, CLEAN, BREAKS, FAILED]}
+        error: {type: string, description: "why it FAILED"}
+        createdAt: {$ref: "#/components/schemas/Time"}
+        endedAt: {$ref: "#/components/schemas/Time"}
+        phase: {type: string, enum: [waiting, payments, statement, books, comparing]}
+        processed: {type: integer, description: "items that the phase has handled"}
+        result:
+          type: object
+          description: "set when the state is CLEAN or BREAKS"
+          required: [payments, inFlight, atCutoff, breaks, breaksByKind, raised, totals, warnings]
+          additionalProperties: false
+          properties:
+            payments: {type: integer, description: "the tenant's payments that started on the day"}
+            inFlight: {type: integer, description: "those that are not final, and were not compared"}
+            atCutoff: {type: integer, description: "those that are not on the statement, and may be on that of an adjacent day"}
+            breaks: {type: integer}
+            breaksByKind: {type: object, additionalProperties: {type: integer}}
+            raised: {type: integer, description: "breaks that this run put into the exception queue"}
+            totals: {type: array, items: {$ref: "#/components/schemas/CurrencyTotals"}}
+            warnings: {type: array, items: {type: string}, description: "what could not be checked"}
+    CurrencyTotals:
+      type: object
+      required: [currency, hubDebits, hubCredits, booksDebits, booksCredits, booksFees, statement, statementFees]
+      additionalProperties: false
+      properties:
+        currency: {type: string}
+        hubDebits: {$ref: "#/components/schemas/Sum"}
+        hubCredits: {$ref: "#/components/schemas/Sum"}
+        booksDebits: {$ref: "#/components/schemas/Sum"}
+        booksCredits: {$ref: "#/components/schemas/Sum"}
+        booksFees: {$ref: "#/components/schemas/Sum"}
+        statement: {$ref: "#/components/schemas/Sum"}
+        statementFees: {$ref: "#/components/schemas/Sum"}
+    Sum: {type: object, required: [count, amount], additionalProperties: false, properties: {count: {type: integer}, amount: {type: string}}}
+    BreakKind: {type: string, enum: [missing-in-books, missing-in-statement, missing-in-hub, duplicate, different-amount, different-account, different-state, stale-hold]}
+    Break:
+      type: object
+      required: [number, kind, source, transactionId, detail, fingerprint, open]
+      additionalProperties: false
+      properties:
+        number: {type: integer}
+        kind: {$ref: "#/components/schemas/BreakKind"}
+        source: {type: string, enum: [books, statement]}
+        side: {type: string, enum: [debit, credit, fee, hold]}
+        transactionId: {type: string}
+        processInstanceKey: {$ref: "#/components/schemas/Key"}
+        state: {type: string, description: "the payment's"}
+        amount: {type: string, description: "the payment's"}
+        currency: {type: string}
+        foundAmount: {type: string, description: "what the source has"}
+        foundCurrency: {type: string}
+        account: {type: string}
+        evidence: {type: string, description: "the postings, the hold or the lines of the statement"}
+        detail: {type: string}
+        fingerprint: {type: string, description: "the same in every run that finds this break"}
+        inboxKey: {type: string, description: "its entry in the exception queue, /api/v1/inbox/{key}"}
+        open: {type: boolean, description: "that entry waits for an operator"}
+    Reconciliations:
+      type: object
+      required: [items]
+      additionalProperties: false
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Reconciliation"}}
+        next: {type: string}
+        total: {type: integer}
+        moreThanTotal: {type: boolean}
+    Breaks:
+      type: object
+      required: [items]
+      additionalProperties: false
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Break"}}
+        next: {type: string}
+        total: {type: integer}
+        moreThanTotal: {type: boolean}
     Found: {type: object, required: [transfers, transactionRequests, instances, incidents, inbound, messages], description: A few of each kind}
     ErrorCode:
       type: object

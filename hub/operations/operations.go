@@ -30,6 +30,8 @@ type API struct {
 	now      func() time.Time
 	patience time.Duration
 
+	reconciler *Reconciler
+
 	fourEyes     []contract.ActionKind
 	approvalTime time.Duration
 
@@ -114,6 +116,10 @@ func (a *API) lists() []route {
 		{"GET", "/api/v1/inbox", Read, a.listInbox},
 		{"GET", "/api/v1/inbox/{key}", Read, a.showInbox},
 		{"GET", "/api/v1/actions", Read, a.listActions},
+		{"GET", "/api/v1/reconciliations", Read, a.listReconciliations},
+		{"GET", "/api/v1/reconciliations/{id}", Read, a.showReconciliation},
+		{"GET", "/api/v1/reconciliations/{id}/breaks", Read, a.listBreaks},
+		{"GET", "/api/v1/reconciliations/{id}/report.csv", Read, a.exportReconciliation},
 		{"GET", "/api/v1/errorcode", Read, a.listErrorCodes},
 		{"GET", "/api/v1/errorcode/filter", Read, a.listErrorCodes},
 		{"GET", "/api/v1/errorcode/{id}", Read, a.showErrorCode},
@@ -133,6 +139,7 @@ func (a *API) actions() []route {
 		{"POST", "/api/v1/instances/{key}/cancel", Repair, a.cancelInstance},
 		{"POST", "/api/v1/instances/{key}/variables", Repair, a.changeVariables},
 		{"POST", "/api/v1/instances/{key}/move", Repair, a.moveToken},
+		{"POST", "/api/v1/reconciliations", Repair, a.startReconciliation},
 	}
 	return a.engineFor(routes)
 }

@@ -127,9 +127,12 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 		}
 		if before.endedAt > 0 && before.state != state {
 			counted.move(endedAt, measureEnded+before.state, measureEnded+state)
+			counted.volume(endedAt, f.Amount, before.state, -1)
+			counted.volume(endedAt, f.Amount, state, 1)
 		}
 		if before.endedAt == 0 && endedAt > 0 {
 			counted.add(endedAt, measureEnded+state)
+			counted.volume(endedAt, f.Amount, state, 1)
 			counted.add(endedAt, latencyMeasure(endedAt-before.startedAt))
 		}
 	}

@@ -158,6 +158,8 @@ func (t *transaction) after(key int64) {
 	}
 	partition, counted, sums := int32(key>>partitionBits), counts{}, batchTallies{}
 	counted.move(endedAt, measureEnded+state, measureEnded+string(now.State))
+	counted.volume(endedAt, f.Amount, state, -1)
+	counted.volume(endedAt, f.Amount, string(now.State), 1)
 	sums.add(&f, state, -1)
 	sums.add(&f, string(now.State), 1)
 	t.count(partition, counted)

@@ -77,5 +77,6 @@ func (s *Store) forget(ctx context.Context, before int64) (int, error) {
 		t.exec("DELETE FROM instances WHERE key = ?", key)
 	}
 	t.exec("DELETE FROM rates WHERE minute < ?", min(minuteOf(before), minuteOf(time.Now().Add(-24*time.Hour).UnixMilli())))
+	t.exec("DELETE FROM volumes WHERE minute < ?", min(minuteOf(before), minuteOf(time.Now().Add(-longestVolumePeriod).UnixMilli())))
 	return len(keys), t.commit()
 }

@@ -96,7 +96,7 @@ func (a *app) root() *cobra.Command {
 		a.feelCommand(), a.dmnCommand(), a.lintCommand(), a.convertCommand(), a.deployCommand(), a.decisionCommand(),
 		a.transferCommand(), a.topologyCommand(), a.instanceCommand(), a.jobCommand(), a.incidentCommand(), a.messageCommand(), a.inboxCommand(), a.actionCommand(), a.timerCommand(),
 		a.connectorCommand(), a.chaosCommand(), a.simCommand(), a.backupCommand(), a.auditCommand(), a.clusterCommand(), a.rebalanceCommand(), a.exporterCommand(),
-		a.operationsCommand(),
+		a.operationsCommand(), a.reconcileCommand(),
 	)
 	root.AddCommand(a.healthCommand(), a.manCommand())
 	root.AddCommand(a.signalCommand())

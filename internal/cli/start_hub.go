@@ -78,7 +78,7 @@ func (n *node) startHub(ctx context.Context, client *sdk.Client, store *ops.Stor
 	if err := n.registerInboxAges(store); err != nil {
 		return failed("start", err.Error(), "")
 	}
-	endEvents, err := n.startOperationsAPI(ctx, client, store, payments, box, mux)
+	endEvents, err := n.startOperationsAPI(ctx, client, store, payments, box, l, mux)
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ import (
 
 // startOperationsAPI serves the operations API over the store, if there is one, and the job by which operators act. payments and box are nil
 // when the hub has no tenants. What it returns ends streams of events; the listener waits for them.
-func (n *node) startOperationsAPI(ctx context.Context, client *sdk.Client, store *ops.Store, payments *api.API, box *inbox.Inbox, mux *http.ServeMux) (end func(), err error) {
+func (n *node) startOperationsAPI(ctx context.Context, client *sdk.Client, store *ops.Store, payments *api.API, box *inbox.Inbox, l *ledgers, mux *http.ServeMux) (end func(), err error) {
 	kinds, err := n.fourEyes()
 	if err != nil {
 		return nil, err
@@ -30,7 +30,11 @@ func (n *node) startOperationsAPI(ctx context.Context, client *sdk.Client, store
 		options = append(options, operations.Engines(n.clusterFacts))
 	}
 	if payments != nil {
-		options = append(options, operations.Actions(operator{client}, payments), operations.Inbox(box))
+		reconciler, err := n.startReconciliation(ctx, client, store, box, l)
+		if err != nil {
+			return nil, err
+		}
+		options = append(options, operations.Actions(operator{client}, payments), operations.Inbox(box), operations.Reconciles(reconciler))
 	}
 	a := operations.New(store, options...)
 	a.Register(mux)

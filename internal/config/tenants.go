@@ -46,6 +46,26 @@ type Tenant struct {
 	Signature Signature `koanf:"signature"`
 	// Callbacks says where its callers may be called back.
 	Callbacks Callbacks `koanf:"callbacks"`
+	// Reconciliation sets the time zone of its days and its daily run.
+	Reconciliation Reconciliation `koanf:"reconciliation"`
+}
+
+// Reconciliation configures the comparison of a tenant's payments with its books.
+type Reconciliation struct {
+	// TimeZone is that of its business days, such as Africa/Nairobi; the default is accountSystem.timeZone, or UTC.
+	TimeZone string `koanf:"timeZone"`
+	// Daily is the time of day, such as 02:00, at which the previous day is reconciled; empty turns the schedule off.
+	Daily string `koanf:"daily"`
+}
+
+// validate checks the settings of a tenant.
+func (r Reconciliation) validate(tenant string, refuse func(key, format string, args ...any)) {
+	if _, err := time.LoadLocation(r.TimeZone); err != nil {
+		refuse("hub.tenants", "has a tenant %q whose reconciliation.timeZone is %q: must be a time zone such as Africa/Nairobi", tenant, r.TimeZone)
+	}
+	if at, err := time.Parse("15:04", r.Daily); r.Daily != "" && (err != nil || at.Format("15:04") != r.Daily) {
+		refuse("hub.tenants", `has a tenant %q whose reconciliation.daily is %q: must be a time of day such as "02:00"`, tenant, r.Daily)
+	}
 }
 
 // Times are how long a tenant's payments wait. Each becomes the variable of its name; 0 leaves the flow's own limit.
@@ -220,6 +240,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("mojaloop.ilp", t.Mojaloop.ILP, "v1", "v4")
 		choice("callbacks.method", t.Callbacks.Method, "POST", "PUT")
 		choice("signature.mode", t.Signature.Mode, "off", "phee-v1", "jws")
+		t.Reconciliation.validate(t.ID, refuse)
 		if t.Scheme == "mojaloop" {
 			simulated := l.simulators && t.Mojaloop.Hub == ""
 			if u, err := url.Parse(t.Mojaloop.Hub); !simulated && (err != nil || u.Host == "") {
