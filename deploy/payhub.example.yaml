@@ -102,6 +102,12 @@ gateway:
     ca: ""
     # who may call the engine (gRPC and /v2) with mode mtls: common names of client certificates; empty is everybody who has one, except clients of tenants
     engine: []
+    # host names under which http.listen and management.listen may be called, beside IP addresses and local names; if empty, only browsers without TLS are checked
+    hosts: []
+    # requests a second for each caller of http.listen, above which it gets 429; 0 is no limit
+    rateLimit: 0
+    # open connections of each HTTP listener, above which new ones wait; 0 is no limit
+    maxConnections: 0
 
 hub:
   # the tenants: their names, or objects with id, scheme, flows, accountSystem …

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/certificate"
+	"github.com/payhub/payhub/internal/httpguard"
 )
 
 // engineGate says who may ask the engine for what, over gRPC and /v2, by the certificates that callers show.
@@ -127,7 +128,7 @@ func (g engineGate) web(next http.Handler) http.Handler {
 		}
 		ctx := peer.NewContext(r.Context(), caller)
 		if err := g.refuses(shownBy(ctx), nil); err != nil {
-			refuse(w, http.StatusForbidden, status.Convert(err).Message())
+			httpguard.Reject(w, http.StatusForbidden, status.Convert(err).Message())
 			return
 		}
 		next.ServeHTTP(w, r.WithContext(ctx))

@@ -12,6 +12,7 @@ import (
 
 // Main runs the command line of the process and exits.
 func Main() {
+	ownsProcess = true
 	tuneCollector()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once

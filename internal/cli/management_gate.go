@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/payhub/payhub/internal/httpguard"
 )
 
 // managementGate authorizes and records requests to the management listener. Health and metrics are open to every
@@ -68,7 +70,7 @@ func (g managementGate) protect(next http.Handler) http.Handler {
 		}
 		if why := g.denial(name); why != "" {
 			g.record(r, name, slog.LevelWarn, "management request denied", "status", http.StatusForbidden)
-			refuse(w, http.StatusForbidden, why)
+			httpguard.Reject(w, http.StatusForbidden, why)
 			return
 		}
 		if !isRead(r) { // before it runs: the process may not live to record the result

@@ -18,8 +18,10 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/internal/certificate"
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/httpguard"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
+	"golang.org/x/net/netutil"
 )
 
 // drainTime is how long a node may take to end after it was asked to; a second signal ends it at
@@ -164,9 +166,19 @@ func (n *node) serveHTTP(name string, handler http.Handler) {
 
 // serveSecured does what serveHTTP does, with a security of the listener's own; nil is none.
 func (n *node) serveSecured(name string, handler http.Handler, security *tls.Config) {
+	s := n.Gateway.Security
+	if name == listenHTTP {
+		handler = httpguard.RateLimit(s.RateLimit, time.Now, handler)
+	}
+	// Schemes and providers call under names of their choosing, and a rejected callback would leave a payment in doubt.
+	strict := name != listenScheme && name != listenCallbacks && (len(s.Hosts) > 0 || n.dev && security == nil)
+	handler = httpguard.Browsers(httpguard.Hosts{Names: s.Hosts, Strict: strict}, handler)
 	server := &http.Server{Handler: handler, TLSConfig: security, ReadTimeout: requestTime, ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug)}
 	server.RegisterOnShutdown(n.endWaiting)
 	listener := n.listeners[name]
+	if s.MaxConnections > 0 {
+		listener = netutil.LimitListener(listener, s.MaxConnections)
+	}
 	go func() {
 		if err := serveOn(server, listener); !errors.Is(err, http.ErrServerClosed) {
 			n.fail(fmt.Errorf("the %s listener ended: %w", name, err))
@@ -189,6 +201,7 @@ func (n *node) run(ctx context.Context, addressesFile string, start func(context
 	if err := n.bind(); err != nil {
 		return err
 	}
+	n.keepFilesPrivate()
 	if err := n.openCertificates(); err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/request"
 	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/httpguard"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 )
@@ -163,5 +164,5 @@ func temporary(err error) bool {
 
 // notServed answers paths that this version does not have.
 func notServed(w http.ResponseWriter, r *http.Request) {
-	refuse(w, http.StatusNotFound, r.Method+" "+r.URL.Path+" is not available in this version; /openapi.yaml lists what is")
+	httpguard.Reject(w, http.StatusNotFound, r.Method+" "+r.URL.Path+" is not available in this version; /openapi.yaml lists what is")
 }

@@ -146,6 +146,11 @@ type Security struct {
 	CA   string `koanf:"ca"`
 	// Engine are common names of client certificates: who may call the engine; empty is everybody who has one.
 	Engine []string `koanf:"engine"`
+	// Hosts are the names under which http.listen and management.listen may be called.
+	Hosts []string `koanf:"hosts"`
+	// RateLimit is in requests a second for each caller of http.listen, and MaxConnections for each HTTP listener. 0 is no limit.
+	RateLimit      int `koanf:"rateLimit"`
+	MaxConnections int `koanf:"maxConnections"`
 }
 
 // Hub is the part of the configuration about the payment API.

@@ -76,6 +76,8 @@ func (l *Loaded) validate() error {
 		refuse("engine.heartbeat", "is %s: must be at least %s", e.Heartbeat, minHeartbeat)
 	}
 	atLeast("engine.disk.minFreeMiB", e.Disk.MinFreeMiB, 1)
+	atLeast("gateway.security.rateLimit", l.Gateway.Security.RateLimit, 0)
+	atLeast("gateway.security.maxConnections", l.Gateway.Security.MaxConnections, 0)
 	l.validateBackup(refuse)
 	l.validateChoices(refuse)
 	l.validateListeners(refuse)

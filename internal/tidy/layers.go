@@ -85,6 +85,7 @@ var layers = []layer{
 	{"internal/cli", []string{everything}},
 	{"internal/config", []string{"internal/mask"}},
 	{"internal/freeport", nil},
+	{"internal/httpguard", nil},
 	{"internal/libcrypto", nil},
 	{"internal/mask", nil},
 	{"internal/network", nil},

@@ -60,6 +60,7 @@ func (p *Process) Try(method, path, body string, header ...string) (Answer, erro
 		name, value, _ := strings.Cut(line, ":")
 		request.Header.Add(name, strings.TrimSpace(value))
 	}
+	request.Host = request.Header.Get("Host")
 	response, err := client().Do(request)
 	if err != nil {
 		return Answer{}, err
