@@ -60,6 +60,8 @@ type Item struct {
 	Intent    record.Intent
 	// InstanceKey is the process instance that the record is about, 0 if none.
 	InstanceKey int64
+	// PaymentID is the transaction id of a PaymentEvent, else empty.
+	PaymentID string
 	// Timestamp is when the record was decided, ms since the epoch.
 	Timestamp int64
 	// JSON is the record as Zeebe's exporters write it, without anything of the chain. It must not be changed.

@@ -1,11 +1,14 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
+	"log/slog"
 	"time"
 
 	"github.com/payhub/payhub/engine/export"
@@ -25,13 +28,18 @@ type Options struct {
 	Now func() time.Time
 	// BatchItems and BatchBytes bound what is handed to the sink at once: 5,000 items, 8 MiB.
 	BatchItems, BatchBytes int
+	// Payments adds an event for each change of a payment's state. The exporter must then be given all JOURNAL events.
+	Payments bool
+	// Keep selects which of the records that the exporter is given go into the stream; nil is all.
+	Keep func(*record.Record) bool
 }
 
 // Exporter is an export.Exporter that feeds a sink with the audit stream.
 type Exporter struct {
-	sink    Sink
-	packer  Packer // the sink, if it is one
-	options Options
+	sink     Sink
+	packer   Packer // the sink, if it is one
+	options  Options
+	payments *payments // nil without Options.Payments
 
 	stream    Stream
 	head      Head      // of what was made
@@ -68,6 +76,12 @@ var _ export.Exporter = (*Exporter)(nil)
 func (e *Exporter) Configure(c export.Context) (err error) {
 	signer := sha256.Sum256(e.options.Key.Public().(ed25519.PublicKey))
 	e.stream = Stream{Exporter: c.ID, Partition: c.Partition, Signer: hex.EncodeToString(signer[:8]), Log: c.Log}
+	if e.options.Payments {
+		if c.Journal == nil {
+			return errors.New("audit: payment events need an engine whose journals can be read")
+		}
+		e.payments = &payments{journal: c.Journal, log: cmp.Or(c.Log, slog.Default()), running: map[int64]*followed{}}
+	}
 	e.head, err = ReadHead(c.Acknowledged.Metadata)
 	e.delivered = e.head
 	if r := c.Restored; r != nil && c.Acknowledged.Record <= r.Position {
@@ -116,13 +130,28 @@ func (e *Exporter) Export(ctx context.Context, r *record.Record) error {
 			return err
 		}
 	}
+	if e.payments != nil {
+		event, err := e.payments.event(ctx, r)
+		if err != nil {
+			return err
+		}
+		if event != nil {
+			defer e.addPayment(r, event) // behind the record, if that is kept
+		}
+	}
+	if e.options.Keep != nil && !e.options.Keep(r) {
+		return nil
+	}
 	// Nothing may fail half-way through a packed record, or its items would be in the chain twice.
 	return record.Expand(r, func(one *record.Record) error {
 		text := e.keep(record.AppendEnvelope(e.room(), one, e.stream.Partition, e.options.Version))
 		if e.options.Mask != nil {
 			text = e.options.Mask(text)
 		}
-		e.add(one, text)
+		e.link(Item{
+			Position: one.Position, ValueType: one.ValueType, Type: one.Type, Intent: one.Intent,
+			InstanceKey: instanceKey(one.Value), Timestamp: one.Timestamp, JSON: text,
+		})
 		return nil
 	})
 }
@@ -142,23 +171,20 @@ func (e *Exporter) keep(text []byte) []byte {
 	return text[:len(text):len(text)]
 }
 
-// add links an item. Where the sink's own stream ends, the hash tells whether it holds all that waits as it is:
+// link adds an item to the chain. Where the sink's own stream ends, the hash tells whether it holds all that waits as it is:
 // then that is not delivered. Else it was written in other words, or payhub was restored from a backup and has
 // another history since; both are delivered, and the seal of the run's first item says that payhub went on there.
-func (e *Exporter) add(r *record.Record, text []byte) {
-	item := Item{
-		Stream: e.stream, Position: r.Position, ValueType: r.ValueType, Type: r.Type, Intent: r.Intent,
-		InstanceKey: instanceKey(r.Value), Timestamp: r.Timestamp, JSON: text,
-		key: e.options.Key, packer: e.packer,
-	}
-	if e.packer != nil {
-		if packed := e.keep(e.packer.Pack(e.room(), r.ValueType, text)); len(packed) > 0 {
+func (e *Exporter) link(item Item) {
+	item.Stream, item.key, item.packer = e.stream, e.options.Key, e.packer
+	text := item.JSON
+	if e.packer != nil && item.ValueType != PaymentEvent {
+		if packed := e.keep(e.packer.Pack(e.room(), item.ValueType, text)); len(packed) > 0 {
 			item.Packed = packed
 		}
 	}
 	e.head = Next(e.head, item.Text())
 	item.Link = e.head
-	mark := e.parts(r.Position)
+	mark := e.parts(item.Position)
 	if e.first == 0 || mark != nil {
 		if e.first == 0 {
 			e.first = item.Link.Sequence

@@ -40,6 +40,8 @@ func instanceKey(value record.Value) int64 {
 		key = v.ProcessInstanceKey
 	case *record.CreatedOnce:
 		key = v.ProcessInstanceKey
+	case *record.Journal:
+		key = v.ProcessInstanceKey
 	case *record.BoundKey:
 		key = v.ProcessInstanceKey
 	}

@@ -154,7 +154,7 @@ func (s *sink) bulk(ctx context.Context, items []audit.Item, reasons []*cause) (
 		body = strconv.AppendInt(append(body, '-'), item.Position, 10)
 		body = append(append(append(body, `","routing":"`...), partition...), "\"}}\n"...)
 		if reasons == nil {
-			body = append(item.AppendDocument(body), '\n')
+			body = append(appendDocument(body, item), '\n')
 			continue
 		}
 		text, err := json.Marshal(refusedDocument{
@@ -176,4 +176,18 @@ func (s *sink) bulk(ctx context.Context, items []audit.Item, reasons []*cause) (
 		return nil, fmt.Errorf("the server answers for %d documents, and %d were sent", len(answer.Items), len(items))
 	}
 	return answer.Items, nil
+}
+
+// partitionField comes first in the document of a payment event. Streams are searched by it, and CloudEvents has lower-case names only.
+const partitionField = `{"partitionId":`
+
+func appendDocument(dst []byte, item *audit.Item) []byte {
+	if item.ValueType != audit.PaymentEvent {
+		return item.AppendDocument(dst)
+	}
+	dst = strconv.AppendInt(append(dst, partitionField...), int64(item.Stream.Partition), 10)
+	at := len(dst)
+	dst = item.AppendDocument(dst)
+	dst[at] = ','
+	return dst
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/exporter/audit"
 )
 
 // refused stands in the place of the value type for documents that the server does not take as they are.
@@ -15,6 +16,9 @@ type names struct{ prefix, version, layout string }
 
 // kind is a value type as it stands in names.
 func kind(t record.ValueType) string {
+	if t == audit.PaymentEvent {
+		return "payment"
+	}
 	return strings.ReplaceAll(strings.ToLower(t.String()), "_", "-")
 }
 

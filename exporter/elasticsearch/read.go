@@ -1,6 +1,7 @@
 package elasticsearch
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -115,6 +116,10 @@ type hit struct {
 
 // document is what the exporter wrote, also where the server did not take it as it is.
 func (h *hit) document(prefix string) ([]byte, error) {
+	if strings.HasPrefix(h.Index, prefix+"_"+kind(audit.PaymentEvent)+"_") && bytes.HasPrefix(h.Source, []byte(partitionField)) {
+		_, event, _ := bytes.Cut(h.Source, []byte{','})
+		return append([]byte{'{'}, event...), nil
+	}
 	if !strings.HasPrefix(h.Index, prefix+"_"+refused+"_") {
 		return h.Source, nil
 	}

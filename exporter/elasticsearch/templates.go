@@ -11,6 +11,7 @@ import (
 	"reflect"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/exporter/audit"
 )
 
 // busy are the kinds of which there are many: their indexes have three shards, as Zeebe's.
@@ -46,6 +47,10 @@ func (s *sink) templates() []template {
 		value := object{"dynamic": false, "properties": properties(reflect.TypeOf(record.NewValue(t)).Elem())}
 		list = append(list, s.indexTemplate(kind(t), shards, object{"value": value}))
 	}
+	list = append(list, s.indexTemplate(kind(audit.PaymentEvent), 1, object{
+		"id": keyword, "type": keyword, "subject": keyword, "time": object{"type": "date"},
+		"data": object{"dynamic": false, "properties": paymentProperties()},
+	}))
 	return append(list, s.indexTemplate(refused, 1, object{"document": stored, "reason": object{"type": "text"}}))
 }
 
@@ -111,4 +116,13 @@ func (s *sink) putTemplates(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// paymentProperties maps the fields of a payment event's data that are searched.
+func paymentProperties() object {
+	fields := object{"sequence": object{"type": "integer"}, "amount": object{"properties": object{"amount": keyword, "currency": keyword}}}
+	for _, name := range []string{"transactionId", "processInstanceKey", "clientCorrelationId", "tenantId", "payeeTenantId", "refundOf", "state", "code"} {
+		fields[name] = keyword
+	}
+	return fields
 }

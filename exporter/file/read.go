@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/exporter/audit"
 )
@@ -99,9 +100,13 @@ func (s *sink) scan(ctx context.Context) error {
 // timestamp is when a record was decided.
 func timestamp(text []byte) int64 {
 	var r struct {
-		Timestamp int64 `json:"timestamp"`
+		Timestamp int64     `json:"timestamp"`
+		Time      time.Time `json:"time"` // of a payment event
 	}
 	_ = json.Unmarshal(text, &r) // 0 where it is none
+	if !r.Time.IsZero() {
+		return r.Time.UnixMilli()
+	}
 	return r.Timestamp
 }
 

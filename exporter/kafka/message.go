@@ -66,6 +66,8 @@ func (m *message) header(i int, name, value []byte) {
 // in order too.
 func appendKey(dst []byte, key string, item *audit.Item) []byte {
 	switch {
+	case item.PaymentID != "":
+		return append(dst, item.PaymentID...)
 	case key == byCommunity:
 		return fmt.Appendf(dst, `{"partitionId":%d,"position":%d}`, item.Stream.Partition, item.Position)
 	case key == byPosition:

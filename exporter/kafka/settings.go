@@ -25,6 +25,9 @@ type Settings struct {
 	Topic string `koanf:"topic"`
 	// Topics are topics of their own, by value type: {JOB: jobs}.
 	Topics map[string]string `koanf:"topics"`
+	// Payments says that the stream has payment events. They go to PaymentsTopic (payhub-payments), keyed by the payment's id.
+	Payments      bool   `koanf:"payments"`
+	PaymentsTopic string `koanf:"paymentsTopic"`
 	// Key is what records are keyed by: process-instance, so that those of one payment stay in order;
 	// partition-position, so that each has its own; community, the same as the community's exporter writes it.
 	Key string `koanf:"key"`
@@ -136,6 +139,10 @@ func (s *Settings) complete() error {
 	}
 	s.Topics = topics
 	s.Topic = cmp.Or(s.Topic, profile.Topic)
+	s.PaymentsTopic = cmp.Or(s.PaymentsTopic, "payhub-payments")
+	if s.Payments && slices.Contains(s.recordTopics(), s.PaymentsTopic) {
+		return fmt.Errorf("paymentsTopic is %q, which gets records too: name a topic of its own", s.PaymentsTopic)
+	}
 	s.Key = cmp.Or(s.Key, profile.Key)
 	s.Partitioner = cmp.Or(s.Partitioner, profile.Partitioner)
 	s.Format = cmp.Or(s.Format, formatJSON)
@@ -160,6 +167,9 @@ func (s *Settings) complete() error {
 
 // topicOf gives the topic of a value type.
 func (s *Settings) topicOf(valueType record.ValueType) string {
+	if valueType == audit.PaymentEvent {
+		return s.PaymentsTopic
+	}
 	if name, own := s.Topics[valueType.String()]; own {
 		return name
 	}
@@ -168,6 +178,13 @@ func (s *Settings) topicOf(valueType record.ValueType) string {
 
 // allTopics lists every topic once.
 func (s *Settings) allTopics() []string {
+	if s.Payments {
+		return append(s.recordTopics(), s.PaymentsTopic)
+	}
+	return s.recordTopics()
+}
+
+func (s *Settings) recordTopics() []string {
 	topics := append(slices.Collect(maps.Values(s.Topics)), s.Topic)
 	slices.Sort(topics)
 	return slices.Compact(topics)

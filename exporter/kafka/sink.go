@@ -51,7 +51,7 @@ func (s *sink) open(ctx context.Context, acknowledged audit.Head) (audit.Head, e
 	if err != nil {
 		return acknowledged, err
 	}
-	if s.fronts, err = s.form.fronts(ctx, s.settings.allTopics()); err != nil {
+	if s.fronts, err = s.form.fronts(ctx, s.settings.recordTopics()); err != nil {
 		return acknowledged, err
 	}
 	life, hangUp := context.WithCancel(context.Background())
@@ -67,6 +67,11 @@ func (s *sink) open(ctx context.Context, acknowledged audit.Head) (audit.Head, e
 	s.producer = &producer{client: client, settings: &s.settings, log: s.log, id: -1}
 	if _, err := s.topic(s.settings.Topic); err != nil {
 		return acknowledged, err
+	}
+	if s.settings.Payments { // consumers subscribe before the first payment
+		if _, err := s.topic(s.settings.PaymentsTopic); err != nil {
+			return acknowledged, err
+		}
 	}
 	if s.settings.Delivery != exactlyOnce {
 		return acknowledged, nil

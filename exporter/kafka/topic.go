@@ -45,7 +45,7 @@ func (s *sink) topic(name string) (*topic, error) {
 	}
 	t := &topic{partitions: int32(len(partitions))}
 	t.asked.Key = &t.key
-	if s.settings.Partitioner == byKey {
+	if s.settings.Partitioner == byKey || s.settings.Payments && name == s.settings.PaymentsTopic {
 		t.byKey = sarama.NewMurmur2Partitioner(name)
 	}
 	s.topics[name] = t

@@ -23,6 +23,19 @@ func EntryOf(r *record.Record) (sdk.JournalEntry, bool) {
 	}, true
 }
 
+// FromEntries folds the first entries of a journal as the engine stores them. It returns nil if they are not a payment's.
+func FromEntries(entries []record.JournalEntry) *Payment {
+	p := &Payment{}
+	for i, e := range entries {
+		entry := sdk.JournalEntry{Sequence: int32(i + 1), Kind: e.Kind, Name: e.Name, Ref: e.Ref, Variables: e.Variables.AppendJSON(nil)}
+		if i == 0 && !Opens(entry) {
+			return nil
+		}
+		p.Apply(entry)
+	}
+	return p
+}
+
 // LateStatusOf reads an exported record that has a [LateStatus]. It returns false for every other record.
 func LateStatusOf(r *record.Record) (status LateStatus, ok bool) {
 	if v, is := r.Value.(*record.Journal); !is || v.Kind != record.JournalClient || v.Name != EntryStatus {

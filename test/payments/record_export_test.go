@@ -2,60 +2,69 @@ package payments_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// exportedStates follows one payment in the journal records of a file exporter.
+// exportedStates reads the payment events of a file exporter.
 func exportedStates(dir string) (states []string, text []byte) {
 	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
 		content, _ := os.ReadFile(path) // a folder has none
 		text = append(text, content...)
 		return nil
 	})
-	tracker := payment.Tracker{}
 	for line := range bytes.Lines(text) {
-		r, _, err := record.ReadEnvelope(line)
-		if err != nil {
-			continue // not a record, or not yet whole
-		}
-		if p := tracker.Add(&r); p != nil {
-			states = append(states, string(p.Status().State))
-		} else if status, ok := payment.LateStatusOf(&r); ok {
-			states = append(states, string(status.State))
+		var event struct{ Data struct{ State string } }
+		if json.Unmarshal(line, &event) == nil && event.Data.State != "" {
+			states = append(states, event.Data.State)
 		}
 	}
-	return slices.Compact(states), text
+	return states, text
 }
 
-func TestAnExporterLearnsEachStatusFromTheJournal(t *testing.T) {
+func TestPaymentEventsAcrossARestartAndALateBooking(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		dir := t.TempDir()
-		h := startCustom(t, "book_hold", "--exporters", fmt.Sprintf("[{kind: file, dir: %q, filter: {include: [journal]}}]", dir))
+		dir, plain := t.TempDir(), t.TempDir()
+		args := []string{"--exporters", fmt.Sprintf("[{kind: file, dir: %q, payments: true, filter: {include: [journal]}}, {kind: file, id: plain, dir: %q}]", dir, plain)}
+		states := func() string {
+			all, _ := exportedStates(dir)
+			return strings.Join(all, " ")
+		}
+		h := startCustom(t, "book_hold", args...)
 		_, job := h.pay("exported")
+		time.Sleep(10 * time.Second) // until the exporter has acknowledged
+		h.Process = h.Again(syscall.SIGTERM, args...)
+		h.gateway = gatewaypb.NewGatewayClient(h.Dial())
 		h.cancel(job)
 		time.Sleep(untilSwept)
-		testkit.Contains(t, "RECEIVED RESERVED IN_DOUBT COMMITTED", func() string {
-			states, _ := exportedStates(dir)
-			return strings.Join(states, " ")
-		})
+		testkit.Contains(t, "COMMITTED", states)
+		if got := states(); got != "RECEIVED RESERVED IN_DOUBT COMMITTED" {
+			t.Errorf("the events are %s", got)
+		}
 		_, text := exportedStates(dir)
 		for _, personal := range []string{dev.Payer, dev.Payee, "green-1", "blue-1"} {
 			if at := bytes.Index(text, []byte(personal)); at >= 0 {
-				t.Errorf("the export has %s: %s", personal, text[max(0, at-200):at+50])
+				t.Errorf("the export has %s: %s", personal, text[max(0, at-200):at])
 			}
+		}
+		if events, text := exportedStates(plain); len(events) > 0 || len(text) == 0 || bytes.Contains(text, []byte(`"JOURNAL"`)) {
+			t.Errorf("a stream without the setting has events %v or journal entries", events)
+		}
+		key := strings.TrimSpace(dev.Run(t, nil, "audit", "key", "--data", h.Data).Out)
+		if r := dev.Run(t, nil, "audit", "verify", dir, "--exporter", "file", "--public-key", key, "--management-address", h.Addresses.Management); r.Code != 0 {
+			t.Errorf("audit verify: %+v", r)
 		}
 	})
 }

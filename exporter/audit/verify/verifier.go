@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/payhub/payhub/exporter/audit"
 )
@@ -42,8 +43,9 @@ type Item struct {
 // Describe reads from a record's JSON what the verifier must know of it.
 func (i *Item) Describe() error {
 	var envelope struct {
-		PartitionID int32 `json:"partitionId"`
-		Timestamp   int64 `json:"timestamp"`
+		PartitionID int32     `json:"partitionId"`
+		Timestamp   int64     `json:"timestamp"`
+		Time        time.Time `json:"time"` // of a payment event
 	}
 	// payhub writes the partition first and the time after the value; reading all of it takes ten times as long.
 	if text, ok := bytes.CutPrefix(i.JSON, []byte(`{"partitionId":`)); ok {
@@ -59,6 +61,9 @@ func (i *Item) Describe() error {
 	}
 	if envelope.PartitionID <= 0 {
 		return errors.New("verify: no record: it names no partition")
+	}
+	if envelope.Timestamp == 0 && !envelope.Time.IsZero() {
+		envelope.Timestamp = envelope.Time.UnixMilli()
 	}
 	i.Partition, i.Time = envelope.PartitionID, envelope.Timestamp
 	return nil

@@ -1,0 +1,129 @@
+package audit
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// PaymentEvent is the ValueType of an item that is a payment event. No record has it.
+const PaymentEvent record.ValueType = 2000
+
+// payments derives payment events from journal entries. Its memory is only a cache: the entries that it has not seen, after a restart
+// or a change of leader, are read from the engine. A journal only grows, so the same record always gives the same event.
+type payments struct {
+	journal func(ctx context.Context, owner int64) ([]record.JournalEntry, error)
+	log     *slog.Logger
+	running map[int64]*followed
+}
+
+// followed is the owner of a journal.
+type followed struct {
+	*payment.Payment // nil if it is no payment
+	state            contract.State
+}
+
+// maxFollowed bounds the cache.
+const maxFollowed = 100_000
+
+// event returns the event that a record causes, if any. After an error nothing has changed.
+func (p *payments) event(ctx context.Context, r *record.Record) (*payment.Event, error) {
+	entry, ok := payment.EntryOf(r)
+	if !ok {
+		return nil, nil
+	}
+	late, isLate := payment.LateStatusOf(r)
+	f := p.running[r.Key]
+	if f == nil && entry.Kind == record.JournalClient && entry.Sequence > 1 && !isLate {
+		return nil, nil // a refund, a note or a decision changes no state by itself
+	}
+	if f == nil {
+		var err error
+		if f, err = p.load(ctx, r.Key, entry.Sequence-1); err != nil {
+			return nil, err
+		}
+	}
+	if payment.Opens(entry) {
+		f.Payment = &payment.Payment{}
+	} else if isLate && f.Payment == nil { // the journal has expired
+		f.Payment = &payment.Payment{Terms: late.Terms}
+	}
+	if len(p.running) >= maxFollowed {
+		clear(p.running)
+	}
+	if p.running[r.Key] = f; entry.Kind == record.JournalEnd || isLate {
+		delete(p.running, r.Key)
+	}
+	if f.Payment == nil {
+		return nil, nil
+	}
+	f.Apply(entry)
+	status := f.Status()
+	if isLate {
+		status = contract.Status{State: late.State, Code: late.Code, Reason: late.Reason}
+	} else if status.State == f.state {
+		return nil, nil
+	}
+	f.state = status.State
+	event := f.Event(r.Key, status)
+	return &event, nil
+}
+
+// load folds the first n entries of a journal.
+func (p *payments) load(ctx context.Context, owner int64, n int32) (*followed, error) {
+	f := &followed{}
+	if n == 0 {
+		return f, nil
+	}
+	entries, err := p.journal(ctx, owner)
+	if err != nil {
+		return nil, fmt.Errorf("read the journal of instance %d: %w", owner, err)
+	}
+	if len(entries) < int(n) {
+		p.log.Warn("a journal expired before it was exported, so payment events may be missing", "processInstanceKey", owner)
+		return f, nil
+	}
+	if f.Payment = payment.FromEntries(entries[:n]); f.Payment != nil {
+		f.state = f.Status().State
+	}
+	return f, nil
+}
+
+// cloudEvent is a CloudEvents 1.0 event in the JSON format. The last two attributes are extensions.
+type cloudEvent struct {
+	SpecVersion     string          `json:"specversion"`
+	ID              string          `json:"id"`
+	Source          string          `json:"source"`
+	Type            string          `json:"type"`
+	Subject         string          `json:"subject"`
+	Time            time.Time       `json:"time"`
+	DataContentType string          `json:"datacontenttype"`
+	Data            json.RawMessage `json:"data"`
+	PartitionID     int32           `json:"partitionid"`
+	LogPosition     int64           `json:"logposition,string"` // an integer of CloudEvents has 32 bits
+}
+
+// addPayment adds an event to the chain, at the position of the record that caused it.
+func (e *Exporter) addPayment(r *record.Record, event *payment.Event) {
+	data, _ := json.Marshal(event) // strings and numbers only
+	if e.options.Mask != nil {
+		data = e.options.Mask(data)
+	}
+	text, _ := json.Marshal(cloudEvent{
+		SpecVersion: "1.0", ID: uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "%s %d %d %d", event.TransactionID, r.Key, event.Sequence, r.Timestamp)).String(),
+		Source: "/payhub/partitions/" + strconv.Itoa(int(e.stream.Partition)), Type: "payhub.payment." + strings.ToLower(string(event.State)),
+		Subject: event.TransactionID, Time: time.UnixMilli(r.Timestamp).UTC(), DataContentType: "application/json", Data: data,
+		PartitionID: e.stream.Partition, LogPosition: r.Position,
+	})
+	e.link(Item{Position: r.Position, ValueType: PaymentEvent, InstanceKey: r.Key, Timestamp: r.Timestamp, JSON: text, PaymentID: event.TransactionID})
+}

@@ -1,0 +1,62 @@
+package payment
+
+import "github.com/payhub/payhub/flows/contract"
+
+// Event is the data of a payment event: a payment right after a change of its state. docs/reference/payment-event.schema.json
+// publishes it, so fields may only be added.
+type Event struct {
+	TransactionID string `json:"transactionId"`
+	// Sequence is the number of the journal entry that changed the state. It grows, with gaps.
+	Sequence      int32           `json:"sequence"`
+	InstanceKey   int64           `json:"processInstanceKey,string"`
+	CorrelationID string          `json:"clientCorrelationId,omitempty"`
+	Tenant        string          `json:"tenantId"`
+	PayeeTenant   string          `json:"payeeTenantId,omitempty"`
+	Incoming      bool            `json:"incoming,omitempty"`
+	Payer         contract.Party  `json:"payer,omitzero"`
+	Payee         contract.Party  `json:"payee,omitzero"`
+	Amount        contract.Amount `json:"amount"`
+	Fees          []Fee           `json:"fees,omitempty"`
+	RefundOf      string          `json:"refundOf,omitempty"`
+	State         contract.State  `json:"state"`
+	Code          contract.Code   `json:"code,omitempty"`
+	Reason        string          `json:"reason,omitempty"`
+	References    []Reference     `json:"references,omitempty"`
+}
+
+// Fee is what an institution has quoted to its customer.
+type Fee struct {
+	Bearer string          `json:"bearer"`
+	Amount contract.Amount `json:"amount"`
+}
+
+// Reference is what an account system or a scheme calls an operation.
+type Reference struct {
+	Operation contract.Operation `json:"operation"`
+	Reference string             `json:"reference"`
+}
+
+// Event describes the payment with a status.
+func (p *Payment) Event(instance int64, s contract.Status) Event {
+	t, steps := p.Terms, p.Steps()
+	e := Event{
+		TransactionID: t.TransactionID, Sequence: p.Length, InstanceKey: instance, CorrelationID: t.CorrelationID, Tenant: t.Owner(),
+		PayeeTenant: t.PayeeTenant, Incoming: t.Incoming, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount, RefundOf: t.RefundOf,
+		State: s.State, Code: s.Code, Reason: s.Reason,
+	}
+	if fee := p.Reported.Quote.Fee; fee.Value != "" {
+		e.Fees = []Fee{{"PAYEE", fee}}
+	}
+	for _, r := range []Reference{
+		{contract.OpQuote, steps.Quote.Reference},
+		{contract.OpHold, steps.Hold.Reference},
+		{contract.OpCredit, steps.Credit.Reference},
+		{contract.OpBook, steps.Book.Reference},
+		{contract.OpRelease, steps.Release.Reference},
+	} {
+		if r.Reference != "" {
+			e.References = append(e.References, r)
+		}
+	}
+	return e
+}
