@@ -15,7 +15,7 @@ type applier func(t *state.Tables, r *record.Record)
 const own = 96
 
 // appliers is the index of all state changes. An event without an applier changes nothing.
-var appliers = [own + 11][24]applier{
+var appliers = [own + 12][24]applier{
 	record.ProcessInstanceValue: {
 		record.SequenceFlowTaken:  sequenceFlowTaken,
 		record.ElementActivating:  elementActivating,
@@ -36,6 +36,23 @@ var appliers = [own + 11][24]applier{
 		record.JobRecurredAfterBackoff: jobRecurredAfterBackoff,
 		record.JobYielded:              jobYielded,
 		record.JobTimeoutUpdated:       jobTimeoutUpdated,
+	},
+	record.UserTaskValue: {
+		record.UserTaskCreating:         userTaskCreating,
+		record.UserTaskAssigning:        userTaskChanging,
+		record.UserTaskClaiming:         userTaskChanging,
+		record.UserTaskUpdating:         userTaskChanging,
+		record.UserTaskCompleting:       userTaskChanging,
+		record.UserTaskCanceling:        userTaskChanging,
+		record.UserTaskCorrected:        userTaskCorrected,
+		record.UserTaskCreated:          userTaskChanged,
+		record.UserTaskAssigned:         userTaskChanged,
+		record.UserTaskUpdated:          userTaskChanged,
+		record.UserTaskAssignmentDenied: userTaskChanged,
+		record.UserTaskUpdateDenied:     userTaskChanged,
+		record.UserTaskCompletionDenied: userTaskChanged,
+		record.UserTaskCompleted:        userTaskEnded,
+		record.UserTaskCanceled:         userTaskEnded,
 	},
 	record.JobBatchValue: {record.JobBatchActivated: jobBatchActivated},
 	record.IncidentValue: {
@@ -126,6 +143,7 @@ var appliers = [own + 11][24]applier{
 		record.DeliveryAcknowledged: deliveryAcknowledged,
 	},
 	record.ClusterConfigurationValue - 1000 + own: {record.ClusterConfigurationUpdated: clusterConfigurationUpdated},
+	record.JournalValue - 1000 + own:              {record.JournalAppended: journalAppended},
 	record.CheckpointValue - 1000 + own:           {record.CheckpointCreated: checkpointCreated},
 	record.RoutingValue - 1000 + own:              {record.RoutingUpdated: routingUpdated},
 	record.BoundKeyValue - 1000 + own: {

@@ -169,7 +169,7 @@ func mappingFailure(f *Failure, mappings []bpmn.Mapping, failed *feel.Expression
 
 // mapInputs makes the element's local variables.
 func (x *Execution) mapInputs() *Failure {
-	if len(x.Element.Inputs) == 0 {
+	if len(x.Element.Inputs) == 0 || x.listenersDone() > 0 { // inputs are mapped before the start listeners
 		return nil
 	}
 	doc, failure := x.mapAll(x.Element.Inputs, false)
@@ -190,6 +190,9 @@ func (x *Execution) mapOutputs() *Failure {
 	if len(x.Element.Outputs) > 0 {
 		x.setLocal(x.Key, brought)
 		doc, failure := x.mapAll(x.Element.Outputs, true)
+		if failure == nil {
+			failure = x.keepsConstants(x.outputScope(), doc)
+		}
 		if failure == nil {
 			x.propagate(x.outputScope(), doc)
 		}

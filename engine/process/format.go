@@ -2,6 +2,7 @@ package process
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/step"
@@ -26,6 +27,20 @@ func RejectInFormat1(s *step.Step, requestID uint64, command *record.Record) boo
 		reason = "Conditional events need "
 	case *record.AdHocSubProcessInstruction:
 		reason = "Ad-hoc sub-processes need "
+	case *record.UserTask:
+		kind, reason = record.NotFound, fmt.Sprintf(noUserTask, strings.ToLower(command.IntentName()), command.Key)+". User tasks need "
+	case *record.Job:
+		if v.Result != nil { // there are no listeners, and the job of an element ignores a result
+			plain := *v
+			plain.Result, command.Value = nil, &plain
+		}
+		return false
+	case *record.Journal:
+		kind, reason = record.NotFound, "Journals need "
+	case *record.CreatedOnce: // the gateway has learned of format 2 before this partition
+		plain := *v
+		plain.Extras, command.Value = record.CreateExtras{}, &plain
+		return false
 	default:
 		return false
 	}

@@ -26,7 +26,11 @@ func incidentResolve(s *step.Step, command *record.Record) {
 		return
 	}
 	e := s.View.ElementInstance(incident.ElementInstanceKey)
-	if e == nil {
+	if e == nil || step.IsAlarm(&incident.Incident) {
+		return
+	}
+	if e.UserTaskKey != 0 {
+		element.ResumeTransition(s, e)
 		return
 	}
 	definition, at := s.View.Element(e)

@@ -2,12 +2,14 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
 	"strings"
+	"time"
 )
 
 // maxAnswer bounds what is read of an HTTP answer.
@@ -17,14 +19,18 @@ const maxAnswer = 64 << 20
 type httpCall struct {
 	method, path string
 	header       map[string]string
-	body         any
+	body         any           // sent as JSON; []byte as it is
+	timeout      time.Duration // zero is callTimeout
+	replayed     *bool         // if not nil, set to whether the response is that of an earlier request
 }
 
 // callHTTP sends the call and reads the JSON answer into it. An answer other than 2xx is a
 // failure with the text of its error document.
 func (a *app) callHTTP(ctx context.Context, what string, call httpCall, answer any) error {
 	var body io.Reader
-	if call.body != nil {
+	if raw, ok := call.body.([]byte); ok {
+		body = bytes.NewReader(raw)
+	} else if call.body != nil {
 		encoded, err := json.Marshal(call.body)
 		if err != nil {
 			return failed(what, err.Error(), "")
@@ -35,7 +41,7 @@ func (a *app) callHTTP(ctx context.Context, what string, call httpCall, answer a
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(call.timeout, callTimeout))
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, call.method, base+call.path, body)
 	if err != nil {
@@ -52,12 +58,18 @@ func (a *app) callHTTP(ctx context.Context, what string, call httpCall, answer a
 		return a.ofHTTP(what, err)
 	}
 	defer response.Body.Close()
+	if call.replayed != nil {
+		*call.replayed = response.Header.Get("X-Idempotency-Replayed") == "true"
+	}
 	content, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
 	if err != nil {
 		return a.ofHTTP(what, err)
 	}
 	if response.StatusCode/100 != 2 {
 		return refused(what, response.StatusCode, content)
+	}
+	if response.StatusCode == http.StatusNoContent {
+		return nil
 	}
 	if err := json.Unmarshal(content, answer); err != nil {
 		return failed(what, "the answer is not the JSON that was expected: "+err.Error(), "is --http-address that of a payhub of this version?")
@@ -73,6 +85,7 @@ func refused(what string, code int, content []byte) error {
 		DeveloperMessage   string `json:"developerMessage"`
 		DefaultUserMessage string `json:"defaultUserMessage"`
 		Error              string `json:"error"`
+		Detail             string `json:"detail"`
 		Cure               string `json:"cure"`
 		Errors             []struct {
 			ErrorDescription string `json:"errorDescription"`
@@ -80,7 +93,7 @@ func refused(what string, code int, content []byte) error {
 	}
 	text := ""
 	if json.Unmarshal(content, &document) == nil {
-		for _, candidate := range []string{document.ErrorDescription, document.Error, document.DefaultUserMessage, document.DeveloperMessage} {
+		for _, candidate := range []string{document.ErrorDescription, document.Error, document.DefaultUserMessage, document.DeveloperMessage, document.Detail} {
 			if text == "" {
 				text = candidate
 			}
