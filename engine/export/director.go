@@ -19,6 +19,8 @@ type Config struct {
 	Exporters   []Entry
 	// Restored is handed to the exporters; nil: the partition did not begin with a backup.
 	Restored *Restored
+	// Journal is handed to the exporters.
+	Journal func(ctx context.Context, owner int64) ([]record.JournalEntry, error)
 	// Log names the partition already.
 	Log *slog.Logger
 	// FlushInterval is the longest time a delivered record waits for Flush: 200 ms.
@@ -71,7 +73,7 @@ func Start(config Config) (*Director, error) {
 		}
 		seen[entry.ID] = true
 		log := config.Log.With("exporter", entry.ID)
-		err := entry.Exporter.Configure(Context{entry.ID, config.Partition, entry.Settings, entry.Acknowledged, config.Restored, entry.Gap, log})
+		err := entry.Exporter.Configure(Context{entry.ID, config.Partition, entry.Settings, entry.Acknowledged, config.Restored, entry.Gap, log, config.Journal})
 		if err != nil {
 			cancel()
 			return nil, fmt.Errorf("exporter %s: %w", entry.ID, err)

@@ -52,6 +52,8 @@ type Context struct {
 	Gap *Gap
 	// Log is where the exporter may write.
 	Log *slog.Logger
+	// Journal reads the journal of an instance of the partition as it is now; nil where there is no engine.
+	Journal func(ctx context.Context, owner int64) ([]record.JournalEntry, error)
 }
 
 // Restored is where a partition began anew with a backup. Records behind that place are others than those that the

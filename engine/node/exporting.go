@@ -33,6 +33,7 @@ type exporting struct {
 	exporters []Exporter
 	replica   *raftlog.Replica
 	restored  *export.Restored // what the partition began with here; nil: no backup
+	journal   func(ctx context.Context, owner int64) ([]record.JournalEntry, error)
 	submit    func(context.Context, record.Record) (record.Record, error)
 	log       *slog.Logger
 
@@ -136,7 +137,7 @@ func (x *exporting) settle() {
 		x.acked.Unlock()
 		director, err := export.Start(export.Config{
 			Partition: x.partition, Source: exportedLog{x.replica, x.log.With("exporter", e.ID)}, Log: x.log,
-			Acknowledge: x.acknowledge, Restored: x.restored,
+			Acknowledge: x.acknowledge, Restored: x.restored, Journal: x.journal,
 			Exporters: []export.Entry{{
 				ID: e.ID, Exporter: e.New(), Settings: e.Settings, Accept: e.Accept, BusyFlushInterval: e.BusyFlushInterval, Acknowledged: known,
 				Gap: x.gap(e.ID),

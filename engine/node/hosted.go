@@ -65,6 +65,10 @@ func (n *Node) openPartition(id int32, voters []raft.Server) (*Hosted, error) {
 	count := n.configuration().MessagePartitions
 	h.exporting = &exporting{
 		partition: id, exporters: n.exporters, replica: h.Replica, restored: n.restoredAs(id), log: log,
+		journal: func(ctx context.Context, owner int64) ([]record.JournalEntry, error) {
+			found, err := h.Partition.Lookup(ctx, partition.LookupRequest{ProcessInstanceKey: owner}, 0)
+			return found.Journal, err
+		},
 		submit: func(ctx context.Context, c record.Record) (record.Record, error) { return h.Partition.Submit(ctx, c) },
 	}
 	h.Partition = partition.Open(partition.Config{

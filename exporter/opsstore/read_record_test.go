@@ -19,3 +19,10 @@ func TestRecordsOfANewerVersionAreSkipped(t *testing.T) {
 		t.Error("a damaged record of a known type was skipped")
 	}
 }
+
+func TestAPaymentEventKeepsItsPlaceAndChangesNothing(t *testing.T) {
+	r, partition, err := opsstore.ReadRecord([]byte(`{"specversion":"1.0","type":"payhub.payment.committed","data":{},"partitionid":2,"logposition":"41"}`))
+	if err != nil || partition != 2 || r.Position != 41 || opsstore.Accept(&r) {
+		t.Errorf("%+v of partition %d, %v", r, partition, err)
+	}
+}

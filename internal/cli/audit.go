@@ -173,7 +173,7 @@ func (s *auditSource) configured(c *cobra.Command) (auditReader, error) {
 	case !ok:
 		return nil, usage(s.what, "there is no exporter "+s.exporter, "there is "+strings.Join(ids, ", "))
 	}
-	return s.make(entry.Kind, entry.Rest)
+	return s.make(entry.Kind, entry.settings())
 }
 
 // publicKeys are what seals are verified with.

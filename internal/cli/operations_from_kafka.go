@@ -57,7 +57,7 @@ func (n *node) kafkaExporter(ctx context.Context) (s kafka.Settings, err error) 
 		if err := needed(accept); err != nil {
 			return s, err
 		}
-		return s, config.Object(entry.Rest, &s)
+		return s, config.Object(entry.settings(), &s)
 	}
 	return s, fmt.Errorf("exporters has no entry of that kind, which writes what is to be read")
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ed25519"
 	"fmt"
+	"maps"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk/secret"
@@ -16,6 +17,7 @@ import (
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // sinkKind reads the settings of one entry of exporters. It gives what makes the sink of a partition each time this
@@ -40,9 +42,21 @@ type exporterEntry struct {
 	ID     string       `koanf:"id"`
 	Filter audit.Filter `koanf:"filter"`
 	Mask   *bool        `koanf:"mask"`
+	// Payments adds an event for each change of a payment's state.
+	Payments bool `koanf:"payments"`
 	// Required says that payments are refused rather than that this exporter is given up.
 	Required bool           `koanf:"required"`
 	Rest     map[string]any `koanf:",remain"`
+}
+
+// settings are those of the entry's kind. Kafka has a topic for payment events, so it must know of them.
+func (e *exporterEntry) settings() map[string]any {
+	if e.Kind != "kafka" || !e.Payments {
+		return e.Rest
+	}
+	all := map[string]any{"payments": true}
+	maps.Copy(all, e.Rest)
+	return all
 }
 
 // pheeValueTypes are what Payment Hub EE's own exporter sends by default. Its importer drops batches with a TIMER record.
@@ -53,6 +67,7 @@ type outsideExporter struct {
 	id       string
 	accept   func(*record.Record) bool
 	masks    bool // personal data is hidden
+	payments bool
 	required bool // it is never given up
 	sink     func() audit.Sink
 }
@@ -99,8 +114,8 @@ func (n *node) readExporter(ctx context.Context, settings map[string]any) (one o
 	if one.masks = n.Mask.Mode == "on"; entry.Mask != nil {
 		one.masks = *entry.Mask
 	}
-	one.required = entry.Required
-	one.sink, err = kind(entry.Rest)
+	one.required, one.payments = entry.Required, entry.Payments
+	one.sink, err = kind(entry.settings())
 	return one, err
 }
 
@@ -143,7 +158,7 @@ func (n *node) makeExporters(list []outsideExporter) ([]enginenode.Exporter, err
 	var exporters []enginenode.Exporter
 	for _, one := range list {
 		build := func(key ed25519.PrivateKey) (*audit.Exporter, error) {
-			options := audit.Options{Key: key, Version: gatewayVersion}
+			options := audit.Options{Key: key, Version: gatewayVersion, Payments: one.payments, Keep: one.accept}
 			if one.masks {
 				masker, err := n.auditMasker(key.Seed())
 				if err != nil {
@@ -154,7 +169,7 @@ func (n *node) makeExporters(list []outsideExporter) ([]enginenode.Exporter, err
 			return audit.New(one.sink(), options), nil
 		}
 		exporters = append(exporters, enginenode.Exporter{
-			ID: one.id, Accept: one.accept, Required: one.required,
+			ID: one.id, Accept: func(r *record.Record) bool { return one.accept(r) || one.payments && payment.IsEntry(r) }, Required: one.required,
 			New: func() export.Exporter { return &keyedExporter{ring: n.backups.auditKey, build: build} },
 		})
 	}

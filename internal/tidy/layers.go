@@ -57,6 +57,7 @@ var layers = []layer{
 	{"engine/gateway/actuator", []string{"engine/backup", "engine/node", "engine/cluster/placement"}},
 	{"engine/gateway", []string{"engine/cluster", "engine/record", "engine/gatewaypb", "engine/enginepb", "internal/certificate"}},
 	{"exporter", []string{"engine/export", "engine/record"}},
+	{"exporter/audit", []string{"exporter", "engine/export", "engine/record", "flows/contract", "internal/payment"}},
 	{"exporter/file", []string{"exporter", "engine/export", "engine/record", "internal/atomicfile"}},
 	{"exporter/opsstore", []string{"engine/export", "engine/record", "hub/ops", "internal/payment"}},
 	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel", "internal/mask"}},
