@@ -94,7 +94,7 @@ func expectListed(t *testing.T, p *dev.Process, id, state string) {
 		var list struct {
 			Items []struct{ TransactionID, State string }
 		}
-		p.Ask(http.MethodGet, "/api/v1/transfers?limit=1000", "").JSON(t, &list)
+		p.Ask(http.MethodGet, "/api/v1/transfers?reference="+id, "").JSON(t, &list)
 		for _, row := range list.Items {
 			if row.TransactionID == id && row.State == state {
 				return nil
