@@ -79,6 +79,8 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 		return a.refund(ctx, action, t)
 	case contract.ActionOpenAccount, contract.ActionFund, contract.ActionBlockAccount, contract.ActionUnblockAccount:
 		return a.changeAccount(ctx, action, t)
+	case contract.ActionApproveBatch:
+		return a.approveBatch(ctx, action, t)
 	case contract.ActionSettle:
 		return a.settle(ctx, action, t)
 	}

@@ -98,7 +98,7 @@ func (a *API) alone(ctx context.Context, action contract.OperatorAction) error {
 		return nil
 	}
 	for _, t := range action.Targets[:min(len(action.Targets), 10)] {
-		target := cmp.Or(t.TransactionID, t.Message)
+		target := cmp.Or(t.TransactionID, t.Message, t.Batch)
 		if target == "" {
 			target = strconv.FormatInt(cmp.Or(t.Incident, t.Instance), 10)
 		}

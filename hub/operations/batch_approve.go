@@ -1,0 +1,27 @@
+package operations
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/batch"
+)
+
+// NeedsApproval reports whether an action of a kind waits for a second operator.
+func (a *API) NeedsApproval(kind contract.ActionKind) bool { return slices.Contains(a.fourEyes, kind) }
+
+// approveBatch starts a batch that is held as a possible duplicate.
+func (a *API) approveBatch(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+	switch err := batch.Decide(ctx, a.engine, t.Tenant, t.Batch, batch.Decision{Approved: true, By: action.By}); {
+	case errors.Is(err, sdk.ErrNotFound):
+		return absent(failed("this tenant has no such batch that was held")), nil
+	case errors.Is(err, sdk.ErrKeyReused):
+		return failed("the batch was rejected in the meantime"), nil
+	case err != nil:
+		return contract.ActionItem{}, err
+	}
+	return succeeded("the batch is being paid"), nil
+}

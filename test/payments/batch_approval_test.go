@@ -1,0 +1,50 @@
+package payments_test
+
+import (
+	"net/http"
+	"path"
+	"testing"
+
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+func TestAHeldBatchNeedsASecondOperatorIfConfigured(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "", "--operations.fourEyes", "[approve-batch]", "--hub.tenants", "[{id: greenbank, duplicateBatches: hold}, bluebank]")
+		file, _ := wages(1)
+		is := func(batch, status string) {
+			t.Helper()
+			awaitBatch(t, p, batch, func(s batchSummary) bool { return s.Status == status })
+		}
+		decide := func(batch, verb string, want int) (actionID string) {
+			t.Helper()
+			var acted struct{ ActionID string }
+			a := p.Ask(http.MethodPost, "/batchtransactions/"+path.Base(batch)+"/"+verb, "", "Platform-TenantId: "+dev.PayerBank, "X-Operator: maker")
+			if a.JSON(t, &acted); a.Status != want {
+				t.Fatalf("%s: %d %s, want %d", verb, a.Status, a.Body, want)
+			}
+			return acted.ActionID
+		}
+		is(sendBatch(t, p, "first", file), "COMPLETED")
+
+		again := sendBatch(t, p, "again", file)
+		approval := "actions/" + decide(again, "approve", http.StatusAccepted) + "/approve"
+		if a := p.Ask(http.MethodPost, "/api/v1/"+approval, `{"reason":"mine"}`, "Content-Type: application/json", "X-Operator: maker"); a.Status != http.StatusConflict {
+			t.Errorf("the maker approved: %d %s", a.Status, a.Body)
+		}
+		is(again, "HELD")
+		act(t, p, approval, `{"reason":"a second wage run"}`, "checker")
+		is(again, "COMPLETED")
+		decide(again, "approve", http.StatusOK) // a repeat
+
+		mistake := sendBatch(t, p, "mistake", file)
+		approval = "actions/" + decide(mistake, "approve", http.StatusAccepted) + "/approve"
+		decide(mistake, "reject", http.StatusOK) // one operator may stop a payment
+		if a := act(t, p, approval, `{"reason":"too late"}`, "checker"); a.State != "FAILED" {
+			t.Errorf("the approval of a rejected batch is %+v", a)
+		}
+		is(mistake, "CANCELLED")
+		expectMoney(t, p, money(2))
+	})
+}
