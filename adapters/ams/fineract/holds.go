@@ -59,9 +59,11 @@ func (c *core) candidates(ctx context.Context, open ams.HeldAmount, seen map[str
 const pageSize = 200
 
 // HeldBefore lists the holds that may be open, account by account; the guard drops those that have ended and applies the limit. It
-// reads every account of the tenant, so it is for once in a while.
+// reads every account of the tenant, so it is for once in a while. An account whose history cannot be read is skipped, so that it does
+// not hide the holds of the others; its error is returned when there are no others.
 func (c *core) HeldBefore(ctx context.Context, before time.Time, _ int) ams.Outcome[[]ams.HeldAmount] {
 	var found []ams.HeldAmount
+	var unread error
 	seen, latest := map[string]bool{}, before.AddDate(0, 0, 1) // the tenant's day may be ahead
 	for offset := 0; ; offset += pageSize {
 		listed := ask[savingsPage](ctx, c, fmt.Sprintf("/savingsaccounts?offset=%d&limit=%d", offset, pageSize))
@@ -76,7 +78,9 @@ func (c *core) HeldBefore(ctx context.Context, before time.Time, _ int) ams.Outc
 			read := c.transactions(ctx, item, func(t transaction) bool { return t.Type.ID == typeHold && t.ReleaseID == 0 && t.Date.Before(latest) })
 			open, ok := read.Value()
 			if !ok {
-				return ams.NotSent[[]ams.HeldAmount](read.Err())
+				if unread = read.Err(); ctx.Err() != nil {
+					return ams.NotSent[[]ams.HeldAmount](unread)
+				}
 			}
 			for _, t := range open {
 				amount, err := wire.Amount(t.Amount, item.Currency.Code)
@@ -91,6 +95,9 @@ func (c *core) HeldBefore(ctx context.Context, before time.Time, _ int) ams.Outc
 			}
 		}
 		if len(p.Items) < pageSize {
+			if len(found) == 0 && unread != nil {
+				return ams.NotSent[[]ams.HeldAmount](unread)
+			}
 			return ams.Done(found)
 		}
 	}
