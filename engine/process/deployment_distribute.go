@@ -1,7 +1,10 @@
 package process
 
 import (
+	"bytes"
+	"crypto/sha256"
 	"fmt"
+	"slices"
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
@@ -66,7 +69,7 @@ func distributeToAll(s *step.Step, mail *record.Deployment, processes []record.P
 		}
 		mail.ProcessesMetadata = append(mail.ProcessesMetadata, *metadata)
 		for _, r := range resources {
-			if r.ResourceName == metadata.ResourceName && !has(mail.Resources, r.ResourceName) {
+			if holds(r, metadata) && !has(mail.Resources, metadata) {
 				mail.Resources = append(mail.Resources, r)
 			}
 		}
@@ -93,11 +96,15 @@ func distribution(partition int32) *record.CommandDistribution {
 	return &record.CommandDistribution{PartitionID: partition, QueueID: "DEPLOYMENT", Of: record.DeploymentValue, To: record.DeploymentCreate}
 }
 
-func has(resources []record.DeploymentResource, name string) bool {
-	for i := range resources {
-		if resources[i].ResourceName == name {
-			return true
-		}
+// holds reports whether a resource is the one that defines a process. The resources of one deployment may share a name.
+func holds(r record.DeploymentResource, process *record.ProcessMetadata) bool {
+	if r.ResourceName != process.ResourceName {
+		return false
 	}
-	return false
+	checksum := sha256.Sum256(r.Resource)
+	return bytes.Equal(checksum[:], process.Checksum)
+}
+
+func has(resources []record.DeploymentResource, process *record.ProcessMetadata) bool {
+	return slices.ContainsFunc(resources, func(r record.DeploymentResource) bool { return holds(r, process) })
 }

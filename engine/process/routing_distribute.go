@@ -37,7 +37,7 @@ func oldestDeployment(view *state.View, from int64) (mail *record.Deployment) {
 			BpmnProcessID: p.BpmnProcessID, Version: p.Version, ProcessDefinitionKey: p.ProcessDefinitionKey,
 			ResourceName: p.ResourceName, Checksum: p.Checksum, TenantID: p.TenantID,
 		})
-		if !has(mail.Resources, p.ResourceName) {
+		if !has(mail.Resources, &mail.ProcessesMetadata[len(mail.ProcessesMetadata)-1]) {
 			mail.Resources = append(mail.Resources, record.DeploymentResource{ResourceName: p.ResourceName, Resource: p.Resource})
 		}
 		return true

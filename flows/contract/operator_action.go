@@ -37,11 +37,12 @@ const (
 	ActionDecide       ActionKind = "decide"        // a payment in doubt is told what became of an operation
 	ActionRefund       ActionKind = "refund"        // a payment is given back
 	ActionSettle       ActionKind = "settle"        // a message from outside that nobody waited for is decided about
+	ActionApproveBatch ActionKind = "approve-batch" // a batch that is held as a possible duplicate is paid
 )
 
 // ActionKinds lists every kind.
 func ActionKinds() []ActionKind {
-	return append([]ActionKind{ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionDecide, ActionRefund, ActionSettle}, accountActions...)
+	return append([]ActionKind{ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionDecide, ActionRefund, ActionSettle, ActionApproveBatch}, accountActions...)
 }
 
 // OperatorAction is what an operator does, to what, and why.
@@ -69,6 +70,7 @@ type ActionTarget struct {
 	Job           int64  `json:"jobKey,string,omitempty"`
 	Message       string `json:"inboxKey,omitempty"`
 	Account       string `json:"account,omitempty"` // in the built-in ledger of Tenant
+	Batch         string `json:"batchId,omitempty"` // of Tenant
 }
 
 // ActionDetails is what some kinds of actions need beside their targets.

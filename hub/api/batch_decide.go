@@ -6,8 +6,14 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 )
+
+// approvals is an Operator that can require a second operator.
+type approvals interface {
+	NeedsApproval(contract.ActionKind) bool
+}
 
 // decideBatch serves POST /batchtransactions/{batchId}/approve and /reject, for a batch that is held as a possible duplicate.
 func (a *API) decideBatch(approve bool) func(*http.Request) reply {
@@ -24,6 +30,18 @@ func (a *API) decideBatch(approve bool) func(*http.Request) reply {
 		id := r.PathValue("batchId")
 		if len(id) != 36 || !printable(id, 36) {
 			return refuse(noBatch())
+		}
+		if checker, ok := a.operator.(approvals); ok && approve && checker.NeedsApproval(contract.ActionApproveBatch) {
+			// Only the first decision needs an approval. Any other request is a repeat or an error, and changes nothing below.
+			switch found, err := batch.Find(r.Context(), a.engine, nil, owner.ID, id); {
+			case errors.Is(err, sdk.ErrNotFound):
+				return refuse(noBatch())
+			case err != nil:
+				return refuse(engineProblem(r.Context(), err, flows.Batch))
+			case found.Status == batch.Held:
+				action := contract.OperatorAction{Kind: contract.ActionApproveBatch, Targets: []contract.ActionTarget{{Tenant: owner.ID, Batch: id}}}
+				return a.order(r, action, "approved", "batchId")
+			}
 		}
 		decision := batch.Decision{Approved: approve, By: a.decides(r, "")}
 		switch err := batch.Decide(r.Context(), a.engine, owner.ID, id, decision); {

@@ -537,6 +537,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Acted"}
               example: {outcome: approved}
+        "202": {$ref: "#/components/responses/Ordered"}
         "400": {$ref: "#/components/responses/Problem"}
         "403": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}

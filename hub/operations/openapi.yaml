@@ -1509,7 +1509,7 @@ components:
       properties:
         target: {type: string, description: "the correlation key that somebody waits with, or the key of an instance"}
         name: {type: string, description: "the message that is waited for, if it is another one"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, decide, refund, settle, open-account, fund, block-account, unblock-account]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, decide, refund, settle, approve-batch, open-account, fund, block-account, unblock-account]}
     Target:
       type: object
       additionalProperties: false
@@ -1521,6 +1521,7 @@ components:
         incidentKey: {$ref: "#/components/schemas/Key"}
         jobKey: {$ref: "#/components/schemas/Key"}
         inboxKey: {type: string, description: a message from outside}
+        batchId: {type: string}
     ActionItem:
       type: object
       required: [done, detail]
@@ -1533,6 +1534,7 @@ components:
         incidentKey: {$ref: "#/components/schemas/Key"}
         jobKey: {$ref: "#/components/schemas/Key"}
         inboxKey: {type: string}
+        batchId: {type: string}
         done: {type: boolean}
         detail: {type: string}
         gone: {type: boolean, description: "there was nothing, or nothing any more, that it could be done to"}

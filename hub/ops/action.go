@@ -83,6 +83,9 @@ func targetNames(t contract.ActionTarget) (names []string) {
 	if t.TransactionID != "" {
 		names = append(names, t.TransactionID)
 	}
+	if t.Batch != "" {
+		names = append(names, t.Batch)
+	}
 	if t.Message != "" {
 		names = append(names, t.Message)
 	}

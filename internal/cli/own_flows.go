@@ -39,7 +39,9 @@ func readModels(files fs.FS) (models []sdk.Resource, err error) {
 func (n *node) startupFlows() (all []sdk.Resource, err error) {
 	if len(n.Hub.Tenants) > 0 {
 		for _, f := range flows.Catalogue() {
-			all = append(all, sdk.Resource{Name: path.Base(f.File), Content: f.BPMN()})
+			// Some flows share a base name. Under those names the first release left most flows on partition 1 alone. A new name
+			// makes a new version, which is distributed.
+			all = append(all, sdk.Resource{Name: f.File, Content: f.BPMN()})
 		}
 	}
 	sources := slices.Clone(registeredFlows)

@@ -99,7 +99,7 @@ func (s *paymentSweep) visitOpen(ctx context.Context) (err error) {
 // visit starts the check of the hold that an ended flow has left open, or raises an incident at a flow that makes no progress. One that
 // is in doubt waits for an operator already.
 func (s *paymentSweep) visit(ctx context.Context, t *ops.Transfer, now time.Time) error {
-	abandoned := t.EndedAt > 0 && t.Late == nil && now.Sub(time.UnixMilli(t.EndedAt)) >= holdCheckDelay
+	abandoned := t.EndedAt > 0 && now.Sub(time.UnixMilli(t.EndedAt)) >= holdCheckDelay
 	quiet := t.EndedAt == 0 && s.stall > 0 && !t.HasIncident && t.State != string(contract.InDoubt) && now.Sub(time.UnixMilli(t.StartedAt)) >= s.stall
 	if !abandoned && !quiet {
 		return nil
@@ -109,6 +109,9 @@ func (s *paymentSweep) visit(ctx context.Context, t *ops.Transfer, now time.Time
 		return err
 	}
 	if view.Ended {
+		if t.Late != nil && payment.Of(view).Decision.Decision == "" {
+			return nil // the late message settles the hold, unless an operator has dismissed it and decided
+		}
 		return checkEnded(ctx, s.client, view)
 	}
 	if n := len(view.Journal); n > 0 && quiet && !view.Stuck && now.Sub(view.Journal[n-1].At) >= s.stall {
