@@ -119,7 +119,7 @@ func (p *pass) object(outer treatment) bool {
 	if p.next('}') {
 		return true
 	}
-	named, variable := patterns, false
+	named, variable, party := patterns, false, false
 	for {
 		p.space()
 		name, ok := p.text()
@@ -132,7 +132,12 @@ func (p *pass) object(outer treatment) bool {
 		}
 		p.space()
 		switch string(name) {
+		case "account", "fspId":
+			party = true
 		case "name", "key":
+			if party && string(name) == "name" && t == patterns { // of a lookup's result, where it is the holder's
+				t = p.masker.of([]byte("holder"))
+			}
 			if at := p.at; at < len(p.in) && p.in[at] == '"' {
 				text, _ := p.text()
 				named, p.at = p.masker.of(text), at
