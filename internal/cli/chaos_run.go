@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/test/chaos/history"
-	"github.com/payhub/payhub/test/chaos/judge"
-	"github.com/payhub/payhub/test/chaos/work"
+	"github.com/payhub/payhub/internal/chaos/history"
+	"github.com/payhub/payhub/internal/chaos/judge"
+	"github.com/payhub/payhub/internal/chaos/work"
 	"github.com/spf13/cobra"
 )
 

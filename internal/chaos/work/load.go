@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/payhub/payhub/test/chaos/history"
+	"github.com/payhub/payhub/internal/chaos/history"
 )
 
 // Rates say how much is asked for per second, of each kind.

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/test/chaos/history"
+	"github.com/payhub/payhub/internal/chaos/history"
 )
 
 //go:embed flows/*.bpmn

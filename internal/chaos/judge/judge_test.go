@@ -16,8 +16,8 @@ import (
 	"github.com/payhub/payhub/adapters/ams/amssim"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/test/books"
-	"github.com/payhub/payhub/test/chaos/history"
+	"github.com/payhub/payhub/internal/chaos/books"
+	"github.com/payhub/payhub/internal/chaos/history"
 )
 
 // The tenants whose ledgers payhub dev begins with.

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/payhub/payhub/test/books"
-	"github.com/payhub/payhub/test/chaos/history"
+	"github.com/payhub/payhub/internal/chaos/books"
+	"github.com/payhub/payhub/internal/chaos/history"
 )
 
 // Evidence is what a run is judged by.

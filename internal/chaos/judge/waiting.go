@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/test/chaos/history"
+	"github.com/payhub/payhub/internal/chaos/history"
 )
 
 // hearWaiting adds a note about an instance that waits, or about what it waits for.

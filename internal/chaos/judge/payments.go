@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/payhub/payhub/test/books"
-	"github.com/payhub/payhub/test/chaos/history"
+	"github.com/payhub/payhub/internal/chaos/books"
+	"github.com/payhub/payhub/internal/chaos/history"
 )
 
 // hearPayment adds a note about a payment, and checks an answer against what was sent before.

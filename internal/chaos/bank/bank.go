@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/test/books"
+	"github.com/payhub/payhub/internal/chaos/books"
 )
 
 // The institutions and their customers.

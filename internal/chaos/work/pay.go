@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/test/chaos/bank"
-	"github.com/payhub/payhub/test/chaos/history"
+	"github.com/payhub/payhub/internal/chaos/bank"
+	"github.com/payhub/payhub/internal/chaos/history"
 )
 
 // overdraft is an amount that the payer never has.
