@@ -93,7 +93,10 @@ func (n *node) accountSystems(client *sdk.Client, l *ledgers) (jobs.Systems, err
 
 // accountSystem opens the account system of a tenant.
 func (n *node) accountSystem(t config.Tenant, client *sdk.Client, l *ledgers) (ams.System, error) {
-	settings, err := n.resolved(n.AccountSystemSettings(t.ID))
+	settings, err := n.AccountSystemSettings(t)
+	if err == nil {
+		settings, err = n.resolved(settings)
+	}
 	if err != nil {
 		return nil, err
 	}

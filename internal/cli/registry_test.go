@@ -60,3 +60,10 @@ func TestRegisteredPartsGetTypedSettings(t *testing.T) {
 		}
 	}
 }
+
+func TestKeysOfBuiltInAccountSystemsIgnoreLetterCase(t *testing.T) {
+	tenants := "[{id: a, accountsystem: {Kind: fineract, URL: 'http://127.0.0.1:1', tenant: default, user: u, password: 1234, timezone: UTC}}]"
+	if r := payhub(nil, "config", "show", "--hub.tenants", tenants); r.code != 0 {
+		t.Error(r.err)
+	}
+}

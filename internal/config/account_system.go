@@ -1,9 +1,11 @@
 package config
 
 import (
-	"maps"
 	"reflect"
 	"slices"
+	"strings"
+
+	"github.com/go-viper/mapstructure/v2"
 )
 
 // builtInAccountSystems are the kinds whose keys are the fields of AccountSystem.
@@ -19,18 +21,25 @@ func (l *Loaded) customAccountSystem(_, to reflect.Type, data any) (any, error) 
 	return map[string]any{"kind": kind}, nil
 }
 
-// AccountSystemSettings returns the keys of a tenant's accountSystem other than kind, as they were written.
-func (l *Loaded) AccountSystemSettings(tenant string) map[string]any {
-	entries, _ := l.values["hub.tenants"].([]any)
-	i := slices.IndexFunc(l.Hub.Tenants, func(t Tenant) bool { return t.ID == tenant })
-	if i < 0 || i >= len(entries) {
-		return nil
+// AccountSystemSettings returns the keys of a tenant's accountSystem other than kind. Those of a built-in kind come from the decoded
+// struct, because the configuration accepts them in any letter case.
+func (l *Loaded) AccountSystemSettings(t Tenant) (settings map[string]any, err error) {
+	var source any = t.AccountSystem
+	if kind := t.AccountSystem.Kind; kind != "" && !slices.Contains(builtInAccountSystems, kind) {
+		entries, _ := l.values["hub.tenants"].([]any)
+		entry, _ := entries[slices.IndexFunc(l.Hub.Tenants, func(other Tenant) bool { return other.ID == t.ID })].(map[string]any)
+		for key, value := range entry {
+			if strings.EqualFold(key, "accountSystem") {
+				source = value
+			}
+		}
 	}
-	entry, _ := entries[i].(map[string]any)
-	settings, _ := entry["accountSystem"].(map[string]any)
-	settings = maps.Clone(settings)
+	decoder, err := mapstructure.NewDecoder(&mapstructure.DecoderConfig{Result: &settings, TagName: "koanf"})
+	if err == nil {
+		err = decoder.Decode(source)
+	}
 	delete(settings, "kind")
-	return settings
+	return settings, err
 }
 
 // accountSystemKinds returns the built-in kinds, then those of a custom binary.
