@@ -31,6 +31,7 @@ func Loose(line string) string {
 	line = looseEnds.ReplaceAllString(line, "$1: …")
 	line = notXML.ReplaceAllString(line, "$1: not well-formed XML")
 	line = supportedTypes.ReplaceAllString(line, "$1: …")
+	line = strings.Replace(line, " Support will be enabled with the resolution of issue #23702.", "", 1) // Zeebe's plan
 	line = timeOfDay.ReplaceAllString(line, `"now"`)
 	if strings.Contains(line, "adHocSubProcessElements") {
 		line = adHocElements.ReplaceAllStringFunc(line, func(list string) string {

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
@@ -23,12 +24,15 @@ type API struct {
 	engine   Engine
 	refunds  Refunds
 	desk     Desk
+	ledgers  map[string]*ledger.Ledger
 	cluster  func(context.Context) Cluster
 	gate     Gate
 	log      *slog.Logger
 	secrets  *mask.Masker
 	now      func() time.Time
 	patience time.Duration
+
+	reconciler *Reconciler
 
 	fourEyes     []contract.ActionKind
 	approvalTime time.Duration
@@ -114,6 +118,10 @@ func (a *API) lists() []route {
 		{"GET", "/api/v1/inbox", Read, a.listInbox},
 		{"GET", "/api/v1/inbox/{key}", Read, a.showInbox},
 		{"GET", "/api/v1/actions", Read, a.listActions},
+		{"GET", "/api/v1/reconciliations", Read, a.listReconciliations},
+		{"GET", "/api/v1/reconciliations/{id}", Read, a.showReconciliation},
+		{"GET", "/api/v1/reconciliations/{id}/breaks", Read, a.listBreaks},
+		{"GET", "/api/v1/reconciliations/{id}/report.csv", Read, a.exportReconciliation},
 		{"GET", "/api/v1/errorcode", Read, a.listErrorCodes},
 		{"GET", "/api/v1/errorcode/filter", Read, a.listErrorCodes},
 		{"GET", "/api/v1/errorcode/{id}", Read, a.showErrorCode},
@@ -133,6 +141,7 @@ func (a *API) actions() []route {
 		{"POST", "/api/v1/instances/{key}/cancel", Repair, a.cancelInstance},
 		{"POST", "/api/v1/instances/{key}/variables", Repair, a.changeVariables},
 		{"POST", "/api/v1/instances/{key}/move", Repair, a.moveToken},
+		{"POST", "/api/v1/reconciliations", Repair, a.startReconciliation},
 	}
 	return a.engineFor(routes)
 }
@@ -144,6 +153,11 @@ func (a *API) recorded() []route {
 		{"POST", "/api/v1/actions/{id}/approve", Approve, a.approveAction},
 		{"POST", "/api/v1/actions/{id}/refuse", Approve, a.refuseAction},
 		{"POST", "/api/v1/inbox/{key}/{action}", Money, a.settleMessage},
+		{"GET", "/api/v1/ledgers/{tenant}/accounts", Repair, a.listAccounts}, // Read is open to all where no operators are named
+		{"POST", "/api/v1/ledgers/{tenant}/accounts", Repair, a.openAccount},
+		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/fund", Money, a.fundAccount},
+		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/block", Repair, a.blockAccount},
+		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/unblock", Repair, a.unblockAccount},
 	})
 }
 

@@ -58,25 +58,28 @@ var layers = []layer{
 	{"engine/gateway", []string{"engine/cluster", "engine/record", "engine/gatewaypb", "engine/enginepb", "internal/certificate"}},
 	{"exporter", []string{"engine/export", "engine/record"}},
 	{"exporter/file", []string{"exporter", "engine/export", "engine/record", "internal/atomicfile"}},
-	{"exporter/opsstore", []string{"engine/export", "engine/record", "hub/ops"}},
+	{"exporter/opsstore", []string{"engine/export", "engine/record", "hub/ops", "internal/payment"}},
 	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel", "internal/mask"}},
 	{"connectors/sdktest", []string{"connectors/sdk", "engine/gatewaypb", "engine/enginepb"}},
 	{"connectors", []string{"connectors/sdk", "flows"}},
 	{"connectors/phee", []string{"connectors/sdk", "connectors/gsma", "connectors/mpesa", "flows/contract", "adapters/ams", "adapters/mojaloop"}},
 	{"flows/contract", nil},
-	{"flows/late", []string{"connectors/sdk", "flows/contract"}},
+	{"flows/late", []string{"connectors/sdk", "flows/contract", "internal/payment"}},
 	{"flows", []string{"flows/contract"}},
-	{"adapters", []string{"connectors/sdk", "flows/contract", "flows/late", "internal/freeport", "internal/libcrypto", "internal/network"}},
-	{"hub/api", []string{"hub", "flows", "connectors/sdk"}},
-	{"hub/batch", []string{"connectors/sdk", "flows"}},
+	{"adapters", []string{"connectors/sdk", "flows/contract", "flows/late", "internal/freeport", "internal/libcrypto", "internal/network", "internal/payment"}},
+	{"hub/api", []string{"hub", "flows", "connectors/sdk", "internal/payment"}},
+	{"hub/batch", []string{"connectors/sdk", "flows", "internal/payment"}},
 	{"hub/callback", []string{"hub/signature", "connectors/sdk", "flows/contract", "internal/network"}},
-	{"hub/inbox", []string{"connectors/sdk", "flows/contract"}},
-	{"hub/operations", []string{"hub/ops", "hub/batch", "connectors/sdk", "flows", "internal/mask"}},
+	{"hub/inbox", []string{"connectors/sdk", "flows/contract", "internal/payment"}},
+	{"hub/internal/reconcile", []string{"hub/ops", "hub/internal/sheet", "adapters/ams", "connectors/sdk", "flows/contract"}},
+	{"hub/operations", []string{"adapters/ams", "hub/ops", "hub/batch", "hub/internal/reconcile", "hub/callback", "connectors/sdk", "flows", "internal/mask", "internal/payment"}},
+	{"hub/ops", []string{"connectors/sdk", "flows/contract", "internal/payment"}},
 	{"hub/ops/enginequery", []string{"hub/ops", "engine/gateway/rest"}},
-	{"hub/request", []string{"hub/tenant", "connectors/sdk", "flows/contract", "flows/late"}},
+	{"hub/request", []string{"hub/tenant", "connectors/sdk", "flows/contract", "flows/late", "internal/payment"}},
 	{"hub/signature", []string{"internal/libcrypto"}},
 	{"hub/sim", []string{"flows/contract", "adapters"}},
 	{"hub", []string{"flows/contract"}},
+	{"hub/.", []string{"internal/cli", "adapters/ams", "connectors/sdk", "exporter/audit"}}, // the package hub alone
 	{"internal/atomicfile", nil},
 	{"internal/certificate", nil},
 	{"internal/cli", []string{everything}},
@@ -85,18 +88,23 @@ var layers = []layer{
 	{"internal/libcrypto", nil},
 	{"internal/mask", nil},
 	{"internal/network", nil},
+	{"internal/payment", []string{"connectors/sdk", "engine/enginepb", "engine/record", "flows/contract"}},
+	{"internal/payment/current", []string{"internal/payment", "connectors/sdk", "flows/contract", "flows/late"}},
+	{"internal/payment/notes", []string{"internal/payment", "connectors/sdk", "flows/contract", "adapters/ams"}},
+	{"internal/payment/watch", []string{"internal/payment", "connectors/sdk", "flows/contract", "adapters/ams", "hub/ops"}},
 	{"internal/testkit", nil},
 	{"internal/testkit/hubtest", []string{"connectors/sdk", "internal/testkit", "internal/cli", "internal/network", "internal/freeport"}},
 	{"internal/tidy", nil},
 	{"internal/tracing", []string{"connectors/sdk"}},
 	{"cmd", []string{everything}},
+	{"examples", []string{"hub", "adapters", "connectors", "exporter", "flows"}},
 	{"test", []string{everything}},
 }
 
 // layerOf finds the row of a package.
 func layerOf(path string) (row layer, ok bool) {
 	for _, l := range layers {
-		if within(path, l.path) && len(l.path) >= len(row.path) {
+		if within(path+"/.", l.path) && len(l.path) >= len(row.path) {
 			row, ok = l, true
 		}
 	}
