@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/config"
@@ -105,7 +106,7 @@ func (n *node) checkTenants(ctx context.Context, note func(key string, err error
 	for _, t := range n.Hub.Tenants {
 		key := "hub.tenants: " + t.ID + ": "
 		if n.HasRole("connectors") {
-			_, err = n.accountSystem(t, nil, &ledgers{})
+			_, err = n.accountSystem(t, guard.NewMemory(), &ledgers{})
 			note(key+"accountSystem: ", err)
 		}
 		if n.HasRole("hub") && t.Signature.SignKey != "" {
