@@ -45,7 +45,7 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 		Node: Peer{Listen: "127.0.0.1:26501"}, Gossip: Gossip{Listen: "127.0.0.1:26502", Keys: []string{}},
 		Scheme:  Scheme{Security: SchemeSecurity{Names: []string{}}},
 		Gateway: Gateway{Security{Mode: "none", Engine: []string{}}}, Connectors: Connectors{Clients: []string{}, Custom: []map[string]any{}, HTTP: REST{Hosts: []string{}, Certificates: []HostCertificates{}}},
-		Hub:        Hub{Tenants: []Tenant{}, Peers: []map[string]any{}, JobWait: time.Second},
+		Hub:        Hub{Tenants: []Tenant{}, Peers: []map[string]any{}, JobWait: time.Second, StallTimeout: time.Hour},
 		Operations: Operations{Store: "sqlite", Source: "engine", Operators: []string{}, FourEyes: []string{}, ApprovalTime: 24 * time.Hour}, Log: Log{"info", "text"},
 		Roles: []string{"engine", "gateway", "hub", "connectors"}, Exporters: []map[string]any{},
 		Tracing: Tracing{Percent: 10},
