@@ -14,7 +14,9 @@ export CGO_ENABLED := 1
 ifdef ROCKSDB_PREFIX
 export ROCKSDB_PREFIX
 export CGO_CFLAGS := -I$(CURDIR)/engine/storage/compat -I$(ROCKSDB_PREFIX)/include $(shell $(GO) env CGO_CFLAGS)
-export CGO_LDFLAGS := -L$(ROCKSDB_PREFIX)/lib -Wl,-rpath,$(ROCKSDB_PREFIX)/lib $(shell $(GO) env CGO_LDFLAGS)
+# A RocksDB that is built with jemalloc crashes unless the program links jemalloc too.
+JEMALLOC := $(if $(wildcard $(ROCKSDB_PREFIX)/lib/libjemalloc.so),-ljemalloc)
+export CGO_LDFLAGS := -L$(ROCKSDB_PREFIX)/lib -Wl,-rpath,$(ROCKSDB_PREFIX)/lib $(JEMALLOC) $(shell $(GO) env CGO_LDFLAGS)
 else ifeq ($(shell $(CC) $(CGO_CFLAGS) -E -include rocksdb/c.h -xc /dev/null 2>/dev/null | grep set_block_cache_compressed),)
 export CGO_CFLAGS := -I$(CURDIR)/engine/storage/compat $(or $(shell $(GO) env CGO_CFLAGS),-O2 -g)
 endif

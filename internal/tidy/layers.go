@@ -82,6 +82,7 @@ var layers = []layer{
 	{"hub/.", []string{"internal/cli", "adapters/ams", "connectors/sdk", "exporter/audit"}}, // the package hub alone
 	{"internal/atomicfile", nil},
 	{"internal/certificate", nil},
+	{"internal/chaos", []string{"adapters/ams", "connectors/sdk", "engine/gatewaypb", "flows"}},
 	{"internal/cli", []string{everything}},
 	{"internal/config", []string{"internal/mask"}},
 	{"internal/freeport", nil},

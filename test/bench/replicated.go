@@ -8,7 +8,7 @@ import (
 	"os"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/test/chaos/bank"
+	"github.com/payhub/payhub/internal/chaos/bank"
 )
 
 // measureReplicatedPayments makes payments on three nodes that keep three copies of one partition, and on one node. Both have the

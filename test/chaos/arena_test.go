@@ -10,13 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/chaos/bank"
+	"github.com/payhub/payhub/internal/chaos/history"
+	"github.com/payhub/payhub/internal/chaos/judge"
+	"github.com/payhub/payhub/internal/chaos/work"
 	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/test/chaos/bank"
 	"github.com/payhub/payhub/test/chaos/fleet"
-	"github.com/payhub/payhub/test/chaos/history"
-	"github.com/payhub/payhub/test/chaos/judge"
 	"github.com/payhub/payhub/test/chaos/network"
-	"github.com/payhub/payhub/test/chaos/work"
 )
 
 // probeEvery is how often each partition is written to.

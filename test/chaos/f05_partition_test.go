@@ -11,9 +11,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/chaos/work"
 	"github.com/payhub/payhub/test/chaos/fleet"
 	"github.com/payhub/payhub/test/chaos/network"
-	"github.com/payhub/payhub/test/chaos/work"
 )
 
 // TestF05Partition cuts the network between nodes in the kernel: the leader is alone; it can send and hears nothing, or the

@@ -9,8 +9,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/chaos/work"
 	"github.com/payhub/payhub/test/chaos/network"
-	"github.com/payhub/payhub/test/chaos/work"
 )
 
 // TestF07AnswerLost loses answers: of nodes to each other, and of gateways to clients and workers. What was asked for has then

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/chaos/history"
+	"github.com/payhub/payhub/internal/chaos/judge"
+	"github.com/payhub/payhub/internal/chaos/work"
 	"github.com/payhub/payhub/test/chaos/fleet"
-	"github.com/payhub/payhub/test/chaos/history"
-	"github.com/payhub/payhub/test/chaos/judge"
-	"github.com/payhub/payhub/test/chaos/work"
 )
 
 // TestF32Backup takes backups of all partitions while leaders are killed: they must be completed, or end as failed, and harm nothing. Then

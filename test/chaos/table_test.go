@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/payhub/payhub/test/chaos/judge"
+	"github.com/payhub/payhub/internal/chaos/judge"
 )
 
 // row is what became of one kind of fault.

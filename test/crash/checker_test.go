@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/test/books"
+	"github.com/payhub/payhub/internal/chaos/books"
 )
 
 // evidence is what a run is judged by.

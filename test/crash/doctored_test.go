@@ -14,8 +14,8 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract/money"
 
+	"github.com/payhub/payhub/internal/chaos/books"
 	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/test/books"
 )
 
 func TestMain(m *testing.M) { testkit.Main(m) }

@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/chaos/books"
 	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/test/books"
 )
 
 // run is one crash test: lives of one program on one folder, under load.

@@ -19,7 +19,7 @@ var (
 	// withoutRace has no goroutines, or is a whole hub, which the race detector slows tenfold. `make torture` runs the hubs with it.
 	withoutRace = regexp.MustCompile(`^(engine/(record|feel|bpmn|dmn|state|core|delivery|steady|sim|sim/workload)|test/(payments|inbox|mojaloop|phee|phee/live))$`)
 	// processes starts real programs and servers.
-	processes = regexp.MustCompile(`^test/(badinput|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)$`)
+	processes = regexp.MustCompile(`^internal/chaos/.*$|^test/(badinput|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)$`)
 	// clusters runs Raft over real sockets and timers, and so gets the machine for itself.
 	clusters = regexp.MustCompile(`^(engine/node|test/cluster)$`)
 )

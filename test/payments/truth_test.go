@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/chaos/books"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
-	"github.com/payhub/payhub/test/books"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/chaos/books"
 	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/test/books"
 	"github.com/payhub/payhub/test/oracle"
 	"github.com/payhub/payhub/test/payments/dev"
 )

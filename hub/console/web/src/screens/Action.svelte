@@ -39,7 +39,7 @@
       </section>
       <section class="card"><header><h2>{t('action.targets')}</h2></header>
         <ul>{#each a.actionResult?.items ?? a.action.targets as x, i (i)}
-          <li><a class="mono wrap" href={address(x)}>{x.inboxKey || x.transactionId || x.processInstanceKey}</a>{#if 'detail' in x}{@const done = x as { done: boolean; detail: string }}<span class="wrap" class:bad={!done.done}>{done.detail}</span>{/if}</li>
+          <li>{#if x.account}<span class="mono wrap">{x.tenantId} / {x.account}</span>{:else}<a class="mono wrap" href={address(x)}>{x.inboxKey || x.transactionId || x.processInstanceKey}</a>{/if}{#if 'detail' in x}{@const done = x as { done: boolean; detail: string }}<span class="wrap" class:bad={!done.done}>{done.detail}</span>{/if}</li>
         {/each}</ul>
       </section>
     </div>

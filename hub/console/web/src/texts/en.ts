@@ -375,6 +375,10 @@ export const en = {
   'action.kind.move': 'Move of a token',
   'action.kind.decide': 'Decision about a payment',
   'action.kind.refund': 'Refund',
+  'action.kind.open-account': 'Account opening',
+  'action.kind.fund': 'Account funding',
+  'action.kind.block-account': 'Account block',
+  'action.kind.unblock-account': 'Account unblock',
   'action.kind.settle': 'Decision about a message',
 
   'act': 'Action',

@@ -377,6 +377,10 @@ export const fr: Texts = {
   'action.kind.move': 'Déplacement d’un jeton',
   'action.kind.decide': 'Décision sur un paiement',
   'action.kind.refund': 'Remboursement',
+  'action.kind.open-account': 'Ouverture de compte',
+  'action.kind.fund': 'Approvisionnement de compte',
+  'action.kind.block-account': 'Blocage de compte',
+  'action.kind.unblock-account': 'Déblocage de compte',
   'action.kind.settle': 'Décision sur un message',
 
   'act': 'Action',
