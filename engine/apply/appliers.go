@@ -37,6 +37,7 @@ var appliers = [own + 11][24]applier{
 		record.JobYielded:              jobYielded,
 		record.JobTimeoutUpdated:       jobTimeoutUpdated,
 	},
+	record.ResourceValue: {record.ResourceCreated: resourceCreated},
 	record.UserTaskValue: {
 		record.UserTaskCreating:         userTaskCreating,
 		record.UserTaskAssigning:        userTaskChanging,

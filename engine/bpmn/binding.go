@@ -50,8 +50,11 @@ func (e *Element) reference() reference {
 	return reference{}
 }
 
-// BoundToDeployment reports whether the element uses a process, decision or form of its own deployment.
-func (e *Element) BoundToDeployment() bool { return e.reference().binding == BindingDeployment }
+// BoundToDeployment reports whether the element uses a process, decision, form or linked resource of its own deployment.
+func (e *Element) BoundToDeployment() bool {
+	return e.reference().binding == BindingDeployment ||
+		e.Task != nil && slices.ContainsFunc(e.Task.Links, func(l LinkedResource) bool { return l.Binding == BindingDeployment })
+}
 
 // DeployedIDs are the ids in a deployment.
 type DeployedIDs struct {

@@ -29,10 +29,7 @@ func (m *model) checkExtension(n *node) {
 	case "priorityDefinition":
 		checkPriority(m, n)
 	case "linkedResources":
-		if len(n.children) > 0 {
-			m.fail(n, notYet, "Elements of type 'zeebe:"+n.name+"'")
-		}
-		m.needsFormat2(n, "zeebe:"+n.name)
+		checkLinkedResources(m, n)
 	}
 }
 

@@ -191,6 +191,8 @@ type TaskDefinition struct {
 	Headers []Header
 	// Attributes are those of a user task.
 	Attributes []TaskAttribute
+	// Links are those of a service task.
+	Links []LinkedResource
 }
 
 // Header is one zeebe:header.

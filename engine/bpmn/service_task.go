@@ -12,7 +12,7 @@ const defaultRetries = "3"
 func buildServiceTask(b *builder, n *node, e *Element) {
 	definition := n.extension("taskDefinition")
 	retries := cmp.Or(definition.value("retries"), defaultRetries)
-	e.Task = &TaskDefinition{Type: b.compile(definition.value("type")), Retries: b.compile(retries), Headers: taskHeaders(n)}
+	e.Task = &TaskDefinition{Type: b.compile(definition.value("type")), Retries: b.compile(retries), Headers: taskHeaders(n), Links: linkedResources(n)}
 }
 
 func taskHeaders(n *node) (all []Header) {

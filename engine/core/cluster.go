@@ -51,6 +51,10 @@ func (c *Core) Definitions() (keys []int64) {
 		keys = append(keys, f.FormKey)
 		return true
 	})
+	c.view.EachResource(0, func(r *record.Resource) bool {
+		keys = append(keys, r.ResourceKey)
+		return true
+	})
 	slices.Sort(keys)
 	return keys
 }

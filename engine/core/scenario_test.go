@@ -86,6 +86,7 @@ var knownDifferences = map[string]string{
 	"TestScenarios/event_sub_process/nested-rethrown":          "a boundary event catches an error from the event sub-process of its activity; Zeebe raises an incident",
 	"TestScenarios/escalation/rethrown":                        "an escalation from an interrupting event sub-process goes outwards; in Zeebe its throw event waits for ever",
 	"TestScenarios/ad_hoc_sub_process/described":               "only the order differs: parallel iterations begin one after the other, Zeebe's all at once",
+	"TestScenarios/listener_scopes/modification":               "a modification runs the canceling listeners of a user task; Zeebe skips them",
 	"TestScenarios/deploy/flow-target":                         "a flow to nowhere is told by element; Zeebe stops at its XML schema",
 }
 

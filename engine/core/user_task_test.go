@@ -89,6 +89,15 @@ func TestAVariableResolvesTheIncidentOfACancelingListener(t *testing.T) {
 	}
 }
 
+func TestAModificationEndsAnInstanceAfterItsCancelingListener(t *testing.T) {
+	r, _ := checkedRunner(t)
+	runSteps(t, r, `deploy listeners_scopes.bpmn; create listeners_scopes {"key":"k"};
+		modify listeners_scopes terminate task terminate other; complete task`)
+	if got := r.Section("elements")[0]; !strings.HasSuffix(got, "terminated") {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestFormat1LogsNoUserTaskOrJobResult(t *testing.T) {
 	b, _ := deployed(t, 1, `<process id="p" isExecutable="true"><startEvent id="s"/></process>`)
 	complete := record.NewCommand(record.Key(1, 99), record.UserTaskComplete, &record.UserTask{})

@@ -10,9 +10,12 @@ import (
 	"github.com/payhub/payhub/engine/record"
 )
 
-// jobHeaders are the headers of the element's job: those of the model and, for a user task, its evaluated attributes and form.
+// jobHeaders are the headers of the element's job: those of the model, and a user task's attributes or a service task's links.
 func (x *Execution) jobHeaders() (record.Document, *Failure) {
 	static := x.Definition.Headers(x.Element)
+	if len(x.Element.Task.Links) > 0 {
+		return x.withLinkedResources(static)
+	}
 	if len(x.Element.Task.Attributes) == 0 && x.Element.Form == nil {
 		return static, nil
 	}

@@ -82,6 +82,9 @@ func (s *Server) deploy(ctx context.Context, resources []record.DeploymentResour
 	for _, form := range deployment.FormMetadata {
 		keys = append(keys, form.FormKey)
 	}
+	for _, r := range deployment.ResourceMetadata {
+		keys = append(keys, r.ResourceKey)
+	}
 	if len(keys) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, definitionsKnown)
 		defer cancel()

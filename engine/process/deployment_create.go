@@ -63,7 +63,9 @@ func deploymentCreate(s *step.Step, command *record.Record) {
 }
 
 // resourceReaders read the resources that hold no process, by the suffix of their name.
-var resourceReaders = map[string]func(*step.Step, *record.Deployment, record.DeploymentResource) error{".dmn": readDecisions, ".form": readForm}
+var resourceReaders = map[string]func(*step.Step, *record.Deployment, record.DeploymentResource) error{
+	".dmn": readDecisions, ".form": readForm, ".rpa": readLinkable,
+}
 
 // read reads the resources of a deployment and collects everything that is wrong with them. It adds decisions and forms to created.
 func read(s *step.Step, v, created *record.Deployment) (processes []incoming, problems []error) {
@@ -131,6 +133,9 @@ func bind(processes []incoming, models []*bpmn.Resource, d *record.Deployment) (
 	}
 	for i := range d.FormMetadata {
 		ids.Forms, duplicates = append(ids.Forms, d.FormMetadata[i].FormID), append(duplicates, &d.FormMetadata[i].IsDuplicate)
+	}
+	for i := range d.ResourceMetadata {
+		duplicates = append(duplicates, &d.ResourceMetadata[i].IsDuplicate)
 	}
 	changed = changed || slices.ContainsFunc(duplicates, func(duplicate *bool) bool { return !*duplicate })
 	ids.AnyProcess = !changed // the first release accepted a bound call without its process, and such a model may be deployed again

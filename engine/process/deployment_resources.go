@@ -125,6 +125,11 @@ func numberResources(s *step.Step, d *record.Deployment) {
 			renew(&form.Version, &form.FormKey, &form.DeploymentKey)
 		}
 	}
+	for i := range d.ResourceMetadata {
+		if r := &d.ResourceMetadata[i]; !r.IsDuplicate {
+			renew(&r.Version, &r.ResourceKey, &r.DeploymentKey)
+		}
+	}
 	d.DeploymentKey = s.NextKey()
 	for _, key := range deploymentKeys {
 		*key = d.DeploymentKey
@@ -153,6 +158,12 @@ func bringResources(s *step.Step, d *record.Deployment) *record.Deployment {
 			added.FormMetadata = append(added.FormMetadata, form)
 		}
 	}
+	for _, r := range d.ResourceMetadata {
+		if !s.View.KnowsDefinition(r.ResourceKey) {
+			s.Emit(r.ResourceKey, record.ResourceCreated, &r)
+			added.ResourceMetadata = append(added.ResourceMetadata, r)
+		}
+	}
 	return added
 }
 
@@ -163,5 +174,8 @@ func dropContents(d *record.Deployment) {
 	}
 	for i := range d.FormMetadata {
 		d.FormMetadata[i].Resource = nil
+	}
+	for i := range d.ResourceMetadata {
+		d.ResourceMetadata[i].Content = ""
 	}
 }

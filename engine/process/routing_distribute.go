@@ -63,5 +63,12 @@ func oldestDeployment(view *state.View, from int64) (mail *record.Deployment) {
 		mail.FormMetadata = append(mail.FormMetadata, *r)
 		return true
 	})
+	view.EachResource(from, func(r *record.Resource) bool {
+		if !belongs(r.DeploymentKey, r.TenantID) {
+			return false
+		}
+		mail.ResourceMetadata = append(mail.ResourceMetadata, *r)
+		return true
+	})
 	return mail
 }

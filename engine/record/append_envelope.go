@@ -46,7 +46,6 @@ func AppendEnvelope(dst []byte, r *Record, partition int32, version string) []by
 // constant are members that Zeebe's values have and payhub's do not need: what they say is always so here. Zeebe's
 // elementInstancePath, processDefinitionPath, callingElementPath and a job's result are left out.
 var constant = map[ValueType]string{
-	DeploymentValue:              `,"resourceMetadata":[]`,
 	ProcessValue:                 `,"duplicate":false`,
 	ProcessInstanceCreationValue: `,"startInstructions":[],"runtimeInstructions":[]`,
 	JobValue:                     `,"jobKind":"BPMN_ELEMENT","jobListenerEventType":"UNSPECIFIED"` + jobConstant,

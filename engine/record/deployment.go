@@ -22,11 +22,12 @@ type Deployment struct {
 	DecisionsMetadata            []Decision             `json:"decisionsMetadata"`
 	DecisionRequirementsMetadata []DecisionRequirements `json:"decisionRequirementsMetadata"`
 	FormMetadata                 []Form                 `json:"formMetadata"`
+	ResourceMetadata             []Resource             `json:"resourceMetadata"`
 }
 
 // HasDecisionsOrForms reports whether the deployment's metadata lists more than processes.
 func (v *Deployment) HasDecisionsOrForms() bool {
-	return len(v.DecisionsMetadata)+len(v.DecisionRequirementsMetadata)+len(v.FormMetadata) > 0
+	return len(v.DecisionsMetadata)+len(v.DecisionRequirementsMetadata)+len(v.FormMetadata)+len(v.ResourceMetadata) > 0
 }
 
 // DeploymentResource is one file of a deployment.
@@ -55,8 +56,10 @@ func (v *Deployment) Fields(c *Codec) {
 		List(c, &v.DecisionsMetadata, (*Decision).Fields)
 		List(c, &v.DecisionRequirementsMetadata, (*DecisionRequirements).Fields)
 		List(c, &v.FormMetadata, (*Form).Fields)
+		List(c, &v.ResourceMetadata, (*Resource).Fields)
 	} else if c.decoding { // exported as [], like every decoded list
 		v.DecisionsMetadata, v.DecisionRequirementsMetadata, v.FormMetadata = []Decision{}, []DecisionRequirements{}, []Form{}
+		v.ResourceMetadata = []Resource{}
 	}
 	List(c, &v.Resources, func(r *DeploymentResource, c *Codec) {
 		c.Blob(&r.Resource)

@@ -22,6 +22,7 @@ const (
 	ErrorTypeCalledDecision      = "CALLED_DECISION_ERROR"
 	ErrorTypeDecisionEvaluation  = "DECISION_EVALUATION_ERROR"
 	ErrorTypeFormNotFound        = "FORM_NOT_FOUND"
+	ErrorTypeResourceNotFound    = "RESOURCE_NOT_FOUND"
 
 	ErrorTypeExecutionListenerNoRetries = "EXECUTION_LISTENER_NO_RETRIES"
 	ErrorTypeTaskListenerNoRetries      = "TASK_LISTENER_NO_RETRIES"

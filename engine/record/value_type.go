@@ -34,6 +34,7 @@ const (
 	FormValue                          ValueType = 36
 	UserTaskValue                      ValueType = 37
 	CompensationSubscriptionValue      ValueType = 39
+	ResourceValue                      ValueType = 49
 	AdHocSubProcessInstructionValue    ValueType = 53
 	ConditionalSubscriptionValue       ValueType = 63
 	ConditionalEvaluationValue         ValueType = 64
@@ -99,6 +100,7 @@ var valueKinds = [...]valueKind{
 	{FormValue, "FORM", formIntents, func() Value { return &Form{} }},
 	{UserTaskValue, "USER_TASK", userTaskIntents, func() Value { return &UserTask{} }},
 	{CompensationSubscriptionValue, "COMPENSATION_SUBSCRIPTION", compensationSubscriptionIntents, func() Value { return &CompensationSubscription{} }},
+	{ResourceValue, "RESOURCE", resourceIntents, func() Value { return &Resource{} }},
 	{AdHocSubProcessInstructionValue, "AD_HOC_SUB_PROCESS_INSTRUCTION", adHocSubProcessInstructionIntents, func() Value { return &AdHocSubProcessInstruction{} }},
 	{ConditionalSubscriptionValue, "CONDITIONAL_SUBSCRIPTION", conditionalSubscriptionIntents, func() Value { return &ConditionalSubscription{} }},
 	{ConditionalEvaluationValue, "CONDITIONAL_EVALUATION", conditionalEvaluationIntents, func() Value { return &ConditionalEvaluation{} }},

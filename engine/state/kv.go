@@ -86,6 +86,7 @@ const (
 	tableConditional
 	tableConditionalStart
 	tableUserTask
+	tableResource
 	tableCount
 )
 
@@ -98,7 +99,7 @@ var ordered = [tableCount]bool{
 	tableCreatedOnceExpiry: true, tableExporter: true, tableFollowUp: true, tableIncidentElement: true,
 	tableProcess: true, tableOutbox: true, tablePosted: true, tableDistribution: true,
 	tableBoundKeyExpiry: true, tableMessageMemoryExpiry: true, tableExporterStatus: true,
-	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableVersion: true,
+	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableResource: true, tableVersion: true,
 	tableSignalSubscription: true, tableSignalName: true, tableCompensation: true, tableCompensationInstance: true,
 	tableConditional: true, tableConditionalStart: true,
 }
@@ -113,7 +114,7 @@ var lasting = [tableCount]bool{
 	tableExporter: true, tablePosted: true, tableReceived: true, tableConfiguration: true, tableRouting: true,
 	tableCheckpoint: true, tableBoundKey: true, tableBoundKeyName: true, tableBoundKeyExpiry: true,
 	tableMessageMemory: true, tableMessageMemoryID: true, tableMessageMemoryExpiry: true, tableExporterStatus: true,
-	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableVersion: true,
+	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableResource: true, tableVersion: true,
 	tableSignalSubscription: true, tableSignalName: true, tableConditional: true, tableConditionalStart: true, // of start events
 }
 

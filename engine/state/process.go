@@ -117,7 +117,7 @@ func newDefinition(key int64, p *record.Process, graph *bpmn.Process) *Definitio
 
 // KnowsDefinition reports whether there is a process, DMN resource, decision or form of this key, without reading it.
 func (v *View) KnowsDefinition(key int64) bool {
-	return slices.ContainsFunc([]Table{tableProcess, tableDecisionRequirements, tableDecision, tableForm}, func(t Table) bool {
+	return slices.ContainsFunc([]Table{tableProcess, tableDecisionRequirements, tableDecision, tableForm, tableResource}, func(t Table) bool {
 		return v.has(v.key(t).num(key))
 	})
 }

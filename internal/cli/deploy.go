@@ -108,7 +108,7 @@ func (a *app) deploy(ctx context.Context, g gatewayClient, resources []resource)
 	})
 }
 
-// readResources reads files, and of folders every .bpmn, .dmn, .form, .yaml and .yml file below them.
+// readResources reads files, and of folders every .bpmn, .dmn, .form, .rpa, .yaml and .yml file below them.
 func readResources(what string, paths []string, dfsp string) (list []resource, err error) {
 	for _, path := range paths {
 		before := len(list)
@@ -138,7 +138,7 @@ func readResources(what string, paths []string, dfsp string) (list []resource, e
 
 func isModel(file string) bool {
 	switch strings.ToLower(filepath.Ext(file)) {
-	case ".bpmn", ".dmn", ".form", ".yaml", ".yml":
+	case ".bpmn", ".dmn", ".form", ".rpa", ".yaml", ".yml":
 		return true
 	}
 	return false

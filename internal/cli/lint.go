@@ -82,6 +82,9 @@ func (file *linted) read(r resource) error {
 		for _, d := range model.Decisions {
 			file.Decisions = append(file.Decisions, d.ID)
 		}
+	case ".rpa":
+		_, _, err := bpmn.ReadLinkable(r.name, r.content)
+		return err
 	case ".form":
 		form, err := bpmn.ReadForm(r.name, r.content)
 		if err != nil {

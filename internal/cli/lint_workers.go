@@ -39,6 +39,11 @@ func warnings(p *bpmn.Process) []string {
 				note(e, "job type", jobType, "is a mock that payhub dev alone serves: elsewhere run a worker, or the process waits here for ever")
 			}
 		}
+		for _, l := range e.Listeners {
+			if l.Type.IsStatic() && !builtinWorker(l.Type.Text()) {
+				note(e, "listener type", l.Type.Text(), "has no built-in worker: run one, or the process waits here")
+			}
+		}
 		if e.Message != nil && e.Message.Name != nil && e.Message.Name.IsStatic() {
 			if name, ok := e.Message.Name.Static().AsString(); ok && !builtinPublisher(name) {
 				note(e, "message", name, "is published by nothing of payhub's own: publish it yourself, or the process waits here until a timer ends it")

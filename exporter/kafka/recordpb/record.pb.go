@@ -75,6 +75,7 @@ type Record struct {
 	//	*Record_DecisionEvaluation
 	//	*Record_Form
 	//	*Record_UserTask
+	//	*Record_Resource
 	//	*Record_Escalation
 	//	*Record_SignalSubscription
 	//	*Record_Signal
@@ -452,6 +453,15 @@ func (x *Record) GetUserTask() *UserTask {
 	return nil
 }
 
+func (x *Record) GetResource() *Resource {
+	if x != nil {
+		if x, ok := x.Value.(*Record_Resource); ok {
+			return x.Resource
+		}
+	}
+	return nil
+}
+
 func (x *Record) GetEscalation() *Escalation {
 	if x != nil {
 		if x, ok := x.Value.(*Record_Escalation); ok {
@@ -615,6 +625,10 @@ type Record_UserTask struct {
 	UserTask *UserTask `protobuf:"bytes,43,opt,name=user_task,json=userTask,proto3,oneof"`
 }
 
+type Record_Resource struct {
+	Resource *Resource `protobuf:"bytes,48,opt,name=resource,proto3,oneof"`
+}
+
 type Record_Escalation struct {
 	Escalation *Escalation `protobuf:"bytes,50,opt,name=escalation,proto3,oneof"`
 }
@@ -690,6 +704,8 @@ func (*Record_DecisionEvaluation) isRecord_Value() {}
 func (*Record_Form) isRecord_Value() {}
 
 func (*Record_UserTask) isRecord_Value() {}
+
+func (*Record_Resource) isRecord_Value() {}
 
 func (*Record_Escalation) isRecord_Value() {}
 
@@ -979,6 +995,7 @@ type Deployment struct {
 	DecisionsMetadata            []*Decision             `protobuf:"bytes,5,rep,name=decisions_metadata,json=decisionsMetadata,proto3" json:"decisions_metadata,omitempty"`
 	DecisionRequirementsMetadata []*DecisionRequirements `protobuf:"bytes,6,rep,name=decision_requirements_metadata,json=decisionRequirementsMetadata,proto3" json:"decision_requirements_metadata,omitempty"`
 	FormMetadata                 []*Form                 `protobuf:"bytes,7,rep,name=form_metadata,json=formMetadata,proto3" json:"form_metadata,omitempty"`
+	ResourceMetadata             []*Resource             `protobuf:"bytes,8,rep,name=resource_metadata,json=resourceMetadata,proto3" json:"resource_metadata,omitempty"`
 	unknownFields                protoimpl.UnknownFields
 	sizeCache                    protoimpl.SizeCache
 }
@@ -1058,6 +1075,13 @@ func (x *Deployment) GetDecisionRequirementsMetadata() []*DecisionRequirements {
 func (x *Deployment) GetFormMetadata() []*Form {
 	if x != nil {
 		return x.FormMetadata
+	}
+	return nil
+}
+
+func (x *Deployment) GetResourceMetadata() []*Resource {
+	if x != nil {
+		return x.ResourceMetadata
 	}
 	return nil
 }
@@ -4112,6 +4136,122 @@ func (x *Form) GetTenantId() string {
 	return ""
 }
 
+type Resource struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	ResourceId    string                 `protobuf:"bytes,1,opt,name=resource_id,json=resourceId,proto3" json:"resource_id,omitempty"`
+	Version       int32                  `protobuf:"zigzag32,2,opt,name=version,proto3" json:"version,omitempty"`
+	VersionTag    string                 `protobuf:"bytes,3,opt,name=version_tag,json=versionTag,proto3" json:"version_tag,omitempty"`
+	ResourceKey   int64                  `protobuf:"zigzag64,4,opt,name=resource_key,json=resourceKey,proto3" json:"resource_key,omitempty"`
+	ResourceName  string                 `protobuf:"bytes,5,opt,name=resource_name,json=resourceName,proto3" json:"resource_name,omitempty"`
+	Checksum      []byte                 `protobuf:"bytes,6,opt,name=checksum,proto3" json:"checksum,omitempty"`
+	ResourceProp  string                 `protobuf:"bytes,7,opt,name=resource_prop,json=resourceProp,proto3" json:"resource_prop,omitempty"`
+	DeploymentKey int64                  `protobuf:"zigzag64,8,opt,name=deployment_key,json=deploymentKey,proto3" json:"deployment_key,omitempty"`
+	Duplicate     bool                   `protobuf:"varint,9,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
+	TenantId      string                 `protobuf:"bytes,10,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Resource) Reset() {
+	*x = Resource{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Resource) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Resource) ProtoMessage() {}
+
+func (x *Resource) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Resource.ProtoReflect.Descriptor instead.
+func (*Resource) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *Resource) GetResourceId() string {
+	if x != nil {
+		return x.ResourceId
+	}
+	return ""
+}
+
+func (x *Resource) GetVersion() int32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Resource) GetVersionTag() string {
+	if x != nil {
+		return x.VersionTag
+	}
+	return ""
+}
+
+func (x *Resource) GetResourceKey() int64 {
+	if x != nil {
+		return x.ResourceKey
+	}
+	return 0
+}
+
+func (x *Resource) GetResourceName() string {
+	if x != nil {
+		return x.ResourceName
+	}
+	return ""
+}
+
+func (x *Resource) GetChecksum() []byte {
+	if x != nil {
+		return x.Checksum
+	}
+	return nil
+}
+
+func (x *Resource) GetResourceProp() string {
+	if x != nil {
+		return x.ResourceProp
+	}
+	return ""
+}
+
+func (x *Resource) GetDeploymentKey() int64 {
+	if x != nil {
+		return x.DeploymentKey
+	}
+	return 0
+}
+
+func (x *Resource) GetDuplicate() bool {
+	if x != nil {
+		return x.Duplicate
+	}
+	return false
+}
+
+func (x *Resource) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
 type UserTask struct {
 	state                    protoimpl.MessageState `protogen:"open.v1"`
 	UserTaskKey              int64                  `protobuf:"zigzag64,1,opt,name=user_task_key,json=userTaskKey,proto3" json:"user_task_key,omitempty"`
@@ -4142,7 +4282,7 @@ type UserTask struct {
 
 func (x *UserTask) Reset() {
 	*x = UserTask{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[38]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4154,7 +4294,7 @@ func (x *UserTask) String() string {
 func (*UserTask) ProtoMessage() {}
 
 func (x *UserTask) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[38]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4167,7 +4307,7 @@ func (x *UserTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserTask.ProtoReflect.Descriptor instead.
 func (*UserTask) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{38}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *UserTask) GetUserTaskKey() int64 {
@@ -4349,7 +4489,7 @@ type DecisionEvaluation struct {
 
 func (x *DecisionEvaluation) Reset() {
 	*x = DecisionEvaluation{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[39]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4361,7 +4501,7 @@ func (x *DecisionEvaluation) String() string {
 func (*DecisionEvaluation) ProtoMessage() {}
 
 func (x *DecisionEvaluation) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[39]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4374,7 +4514,7 @@ func (x *DecisionEvaluation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionEvaluation.ProtoReflect.Descriptor instead.
 func (*DecisionEvaluation) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{39}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *DecisionEvaluation) GetDecisionKey() int64 {
@@ -4514,7 +4654,7 @@ type EvaluatedDecision struct {
 
 func (x *EvaluatedDecision) Reset() {
 	*x = EvaluatedDecision{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[40]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4526,7 +4666,7 @@ func (x *EvaluatedDecision) String() string {
 func (*EvaluatedDecision) ProtoMessage() {}
 
 func (x *EvaluatedDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[40]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4539,7 +4679,7 @@ func (x *EvaluatedDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedDecision.ProtoReflect.Descriptor instead.
 func (*EvaluatedDecision) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{40}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *EvaluatedDecision) GetDecisionEvaluationInstanceKey() string {
@@ -4623,7 +4763,7 @@ type EvaluatedInput struct {
 
 func (x *EvaluatedInput) Reset() {
 	*x = EvaluatedInput{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[41]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4635,7 +4775,7 @@ func (x *EvaluatedInput) String() string {
 func (*EvaluatedInput) ProtoMessage() {}
 
 func (x *EvaluatedInput) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[41]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4648,7 +4788,7 @@ func (x *EvaluatedInput) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedInput.ProtoReflect.Descriptor instead.
 func (*EvaluatedInput) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{41}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *EvaluatedInput) GetInputId() string {
@@ -4683,7 +4823,7 @@ type MatchedRule struct {
 
 func (x *MatchedRule) Reset() {
 	*x = MatchedRule{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[42]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4695,7 +4835,7 @@ func (x *MatchedRule) String() string {
 func (*MatchedRule) ProtoMessage() {}
 
 func (x *MatchedRule) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[42]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4708,7 +4848,7 @@ func (x *MatchedRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchedRule.ProtoReflect.Descriptor instead.
 func (*MatchedRule) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{42}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *MatchedRule) GetRuleId() string {
@@ -4743,7 +4883,7 @@ type EvaluatedOutput struct {
 
 func (x *EvaluatedOutput) Reset() {
 	*x = EvaluatedOutput{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[43]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4755,7 +4895,7 @@ func (x *EvaluatedOutput) String() string {
 func (*EvaluatedOutput) ProtoMessage() {}
 
 func (x *EvaluatedOutput) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[43]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4768,7 +4908,7 @@ func (x *EvaluatedOutput) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedOutput.ProtoReflect.Descriptor instead.
 func (*EvaluatedOutput) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{43}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *EvaluatedOutput) GetOutputId() string {
@@ -4796,7 +4936,7 @@ var File_exporter_kafka_recordpb_record_proto protoreflect.FileDescriptor
 
 const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\n" +
-	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\x92\x18\n" +
+	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\xcc\x18\n" +
 	"\x06Record\x12!\n" +
 	"\fpartition_id\x18\x01 \x01(\x11R\vpartitionId\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\x12R\bposition\x12\x10\n" +
@@ -4843,7 +4983,8 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\x15decision_requirements\x18( \x01(\v2&.payhub.record.v1.DecisionRequirementsH\x00R\x14decisionRequirements\x12W\n" +
 	"\x13decision_evaluation\x18) \x01(\v2$.payhub.record.v1.DecisionEvaluationH\x00R\x12decisionEvaluation\x12,\n" +
 	"\x04form\x18* \x01(\v2\x16.payhub.record.v1.FormH\x00R\x04form\x129\n" +
-	"\tuser_task\x18+ \x01(\v2\x1a.payhub.record.v1.UserTaskH\x00R\buserTask\x12>\n" +
+	"\tuser_task\x18+ \x01(\v2\x1a.payhub.record.v1.UserTaskH\x00R\buserTask\x128\n" +
+	"\bresource\x180 \x01(\v2\x1a.payhub.record.v1.ResourceH\x00R\bresource\x12>\n" +
 	"\n" +
 	"escalation\x182 \x01(\v2\x1c.payhub.record.v1.EscalationH\x00R\n" +
 	"escalation\x12W\n" +
@@ -4882,7 +5023,7 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\bjob_kind\x18\x14 \x01(\tR\ajobKind\x125\n" +
 	"\x17job_listener_event_type\x18\x15 \x01(\tR\x14jobListenerEventType\x12-\n" +
 	"\x12changed_attributes\x18\x16 \x03(\tR\x11changedAttributes\x12:\n" +
-	"\x1ajob_to_user_task_migration\x18\x17 \x01(\bR\x16jobToUserTaskMigration\"\xdc\x03\n" +
+	"\x1ajob_to_user_task_migration\x18\x17 \x01(\bR\x16jobToUserTaskMigration\"\xa5\x04\n" +
 	"\n" +
 	"Deployment\x12B\n" +
 	"\tresources\x18\x01 \x03(\v2$.payhub.record.v1.DeploymentResourceR\tresources\x12P\n" +
@@ -4891,7 +5032,8 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\ttenant_id\x18\x04 \x01(\tR\btenantId\x12I\n" +
 	"\x12decisions_metadata\x18\x05 \x03(\v2\x1a.payhub.record.v1.DecisionR\x11decisionsMetadata\x12l\n" +
 	"\x1edecision_requirements_metadata\x18\x06 \x03(\v2&.payhub.record.v1.DecisionRequirementsR\x1cdecisionRequirementsMetadata\x12;\n" +
-	"\rform_metadata\x18\a \x03(\v2\x16.payhub.record.v1.FormR\fformMetadata\"U\n" +
+	"\rform_metadata\x18\a \x03(\v2\x16.payhub.record.v1.FormR\fformMetadata\x12G\n" +
+	"\x11resource_metadata\x18\b \x03(\v2\x1a.payhub.record.v1.ResourceR\x10resourceMetadata\"U\n" +
 	"\x12DeploymentResource\x12\x1a\n" +
 	"\bresource\x18\x01 \x01(\fR\bresource\x12#\n" +
 	"\rresource_name\x18\x02 \x01(\tR\fresourceName\"\x85\x02\n" +
@@ -5188,6 +5330,20 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\x0edeployment_key\x18\b \x01(\x12R\rdeploymentKey\x12\x1c\n" +
 	"\tduplicate\x18\t \x01(\bR\tduplicate\x12\x1b\n" +
 	"\ttenant_id\x18\n" +
+	" \x01(\tR\btenantId\"\xd1\x02\n" +
+	"\bResource\x12\x1f\n" +
+	"\vresource_id\x18\x01 \x01(\tR\n" +
+	"resourceId\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x11R\aversion\x12\x1f\n" +
+	"\vversion_tag\x18\x03 \x01(\tR\n" +
+	"versionTag\x12!\n" +
+	"\fresource_key\x18\x04 \x01(\x12R\vresourceKey\x12#\n" +
+	"\rresource_name\x18\x05 \x01(\tR\fresourceName\x12\x1a\n" +
+	"\bchecksum\x18\x06 \x01(\fR\bchecksum\x12#\n" +
+	"\rresource_prop\x18\a \x01(\tR\fresourceProp\x12%\n" +
+	"\x0edeployment_key\x18\b \x01(\x12R\rdeploymentKey\x12\x1c\n" +
+	"\tduplicate\x18\t \x01(\bR\tduplicate\x12\x1b\n" +
+	"\ttenant_id\x18\n" +
 	" \x01(\tR\btenantId\"\x8e\a\n" +
 	"\bUserTask\x12\"\n" +
 	"\ruser_task_key\x18\x01 \x01(\x12R\vuserTaskKey\x12\x1a\n" +
@@ -5277,7 +5433,7 @@ func file_exporter_kafka_recordpb_record_proto_rawDescGZIP() []byte {
 	return file_exporter_kafka_recordpb_record_proto_rawDescData
 }
 
-var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
+var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
 var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*Record)(nil),                        // 0: payhub.record.v1.Record
 	(*Authorizations)(nil),                // 1: payhub.record.v1.Authorizations
@@ -5317,12 +5473,13 @@ var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*Decision)(nil),                      // 35: payhub.record.v1.Decision
 	(*DecisionRequirements)(nil),          // 36: payhub.record.v1.DecisionRequirements
 	(*Form)(nil),                          // 37: payhub.record.v1.Form
-	(*UserTask)(nil),                      // 38: payhub.record.v1.UserTask
-	(*DecisionEvaluation)(nil),            // 39: payhub.record.v1.DecisionEvaluation
-	(*EvaluatedDecision)(nil),             // 40: payhub.record.v1.EvaluatedDecision
-	(*EvaluatedInput)(nil),                // 41: payhub.record.v1.EvaluatedInput
-	(*MatchedRule)(nil),                   // 42: payhub.record.v1.MatchedRule
-	(*EvaluatedOutput)(nil),               // 43: payhub.record.v1.EvaluatedOutput
+	(*Resource)(nil),                      // 38: payhub.record.v1.Resource
+	(*UserTask)(nil),                      // 39: payhub.record.v1.UserTask
+	(*DecisionEvaluation)(nil),            // 40: payhub.record.v1.DecisionEvaluation
+	(*EvaluatedDecision)(nil),             // 41: payhub.record.v1.EvaluatedDecision
+	(*EvaluatedInput)(nil),                // 42: payhub.record.v1.EvaluatedInput
+	(*MatchedRule)(nil),                   // 43: payhub.record.v1.MatchedRule
+	(*EvaluatedOutput)(nil),               // 44: payhub.record.v1.EvaluatedOutput
 }
 var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	1,  // 0: payhub.record.v1.Record.authorizations:type_name -> payhub.record.v1.Authorizations
@@ -5347,36 +5504,38 @@ var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	34, // 19: payhub.record.v1.Record.command_distribution:type_name -> payhub.record.v1.CommandDistribution
 	35, // 20: payhub.record.v1.Record.decision:type_name -> payhub.record.v1.Decision
 	36, // 21: payhub.record.v1.Record.decision_requirements:type_name -> payhub.record.v1.DecisionRequirements
-	39, // 22: payhub.record.v1.Record.decision_evaluation:type_name -> payhub.record.v1.DecisionEvaluation
+	40, // 22: payhub.record.v1.Record.decision_evaluation:type_name -> payhub.record.v1.DecisionEvaluation
 	37, // 23: payhub.record.v1.Record.form:type_name -> payhub.record.v1.Form
-	38, // 24: payhub.record.v1.Record.user_task:type_name -> payhub.record.v1.UserTask
-	12, // 25: payhub.record.v1.Record.escalation:type_name -> payhub.record.v1.Escalation
-	13, // 26: payhub.record.v1.Record.signal_subscription:type_name -> payhub.record.v1.SignalSubscription
-	14, // 27: payhub.record.v1.Record.signal:type_name -> payhub.record.v1.Signal
-	15, // 28: payhub.record.v1.Record.compensation_subscription:type_name -> payhub.record.v1.CompensationSubscription
-	16, // 29: payhub.record.v1.Record.ad_hoc_sub_process_instruction:type_name -> payhub.record.v1.AdHocSubProcessInstruction
-	18, // 30: payhub.record.v1.Record.conditional_subscription:type_name -> payhub.record.v1.ConditionalSubscription
-	19, // 31: payhub.record.v1.Record.conditional_evaluation:type_name -> payhub.record.v1.ConditionalEvaluation
-	4,  // 32: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
-	5,  // 33: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
-	35, // 34: payhub.record.v1.Deployment.decisions_metadata:type_name -> payhub.record.v1.Decision
-	36, // 35: payhub.record.v1.Deployment.decision_requirements_metadata:type_name -> payhub.record.v1.DecisionRequirements
-	37, // 36: payhub.record.v1.Deployment.form_metadata:type_name -> payhub.record.v1.Form
-	2,  // 37: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
-	17, // 38: payhub.record.v1.AdHocSubProcessInstruction.activate_elements:type_name -> payhub.record.v1.AdHocElement
-	20, // 39: payhub.record.v1.ConditionalEvaluation.started_process_instances:type_name -> payhub.record.v1.StartedProcessInstance
-	31, // 40: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
-	32, // 41: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
-	33, // 42: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
-	40, // 43: payhub.record.v1.DecisionEvaluation.evaluated_decisions:type_name -> payhub.record.v1.EvaluatedDecision
-	41, // 44: payhub.record.v1.EvaluatedDecision.evaluated_inputs:type_name -> payhub.record.v1.EvaluatedInput
-	42, // 45: payhub.record.v1.EvaluatedDecision.matched_rules:type_name -> payhub.record.v1.MatchedRule
-	43, // 46: payhub.record.v1.MatchedRule.evaluated_outputs:type_name -> payhub.record.v1.EvaluatedOutput
-	47, // [47:47] is the sub-list for method output_type
-	47, // [47:47] is the sub-list for method input_type
-	47, // [47:47] is the sub-list for extension type_name
-	47, // [47:47] is the sub-list for extension extendee
-	0,  // [0:47] is the sub-list for field type_name
+	39, // 24: payhub.record.v1.Record.user_task:type_name -> payhub.record.v1.UserTask
+	38, // 25: payhub.record.v1.Record.resource:type_name -> payhub.record.v1.Resource
+	12, // 26: payhub.record.v1.Record.escalation:type_name -> payhub.record.v1.Escalation
+	13, // 27: payhub.record.v1.Record.signal_subscription:type_name -> payhub.record.v1.SignalSubscription
+	14, // 28: payhub.record.v1.Record.signal:type_name -> payhub.record.v1.Signal
+	15, // 29: payhub.record.v1.Record.compensation_subscription:type_name -> payhub.record.v1.CompensationSubscription
+	16, // 30: payhub.record.v1.Record.ad_hoc_sub_process_instruction:type_name -> payhub.record.v1.AdHocSubProcessInstruction
+	18, // 31: payhub.record.v1.Record.conditional_subscription:type_name -> payhub.record.v1.ConditionalSubscription
+	19, // 32: payhub.record.v1.Record.conditional_evaluation:type_name -> payhub.record.v1.ConditionalEvaluation
+	4,  // 33: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
+	5,  // 34: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
+	35, // 35: payhub.record.v1.Deployment.decisions_metadata:type_name -> payhub.record.v1.Decision
+	36, // 36: payhub.record.v1.Deployment.decision_requirements_metadata:type_name -> payhub.record.v1.DecisionRequirements
+	37, // 37: payhub.record.v1.Deployment.form_metadata:type_name -> payhub.record.v1.Form
+	38, // 38: payhub.record.v1.Deployment.resource_metadata:type_name -> payhub.record.v1.Resource
+	2,  // 39: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
+	17, // 40: payhub.record.v1.AdHocSubProcessInstruction.activate_elements:type_name -> payhub.record.v1.AdHocElement
+	20, // 41: payhub.record.v1.ConditionalEvaluation.started_process_instances:type_name -> payhub.record.v1.StartedProcessInstance
+	31, // 42: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
+	32, // 43: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
+	33, // 44: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
+	41, // 45: payhub.record.v1.DecisionEvaluation.evaluated_decisions:type_name -> payhub.record.v1.EvaluatedDecision
+	42, // 46: payhub.record.v1.EvaluatedDecision.evaluated_inputs:type_name -> payhub.record.v1.EvaluatedInput
+	43, // 47: payhub.record.v1.EvaluatedDecision.matched_rules:type_name -> payhub.record.v1.MatchedRule
+	44, // 48: payhub.record.v1.MatchedRule.evaluated_outputs:type_name -> payhub.record.v1.EvaluatedOutput
+	49, // [49:49] is the sub-list for method output_type
+	49, // [49:49] is the sub-list for method input_type
+	49, // [49:49] is the sub-list for extension type_name
+	49, // [49:49] is the sub-list for extension extendee
+	0,  // [0:49] is the sub-list for field type_name
 }
 
 func init() { file_exporter_kafka_recordpb_record_proto_init() }
@@ -5409,6 +5568,7 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 		(*Record_DecisionEvaluation)(nil),
 		(*Record_Form)(nil),
 		(*Record_UserTask)(nil),
+		(*Record_Resource)(nil),
 		(*Record_Escalation)(nil),
 		(*Record_SignalSubscription)(nil),
 		(*Record_Signal)(nil),
@@ -5423,7 +5583,7 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_exporter_kafka_recordpb_record_proto_rawDesc), len(file_exporter_kafka_recordpb_record_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   44,
+			NumMessages:   45,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

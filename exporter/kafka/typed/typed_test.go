@@ -111,7 +111,7 @@ func comesBack(t rapid.TB, valueType record.ValueType, text []byte, inFields boo
 // unwritten are members that the JSON does not always have, or that are always empty lists in payhub. Empty ones say nothing.
 var unwritten = map[string]bool{
 	"businessId": true, "fetchVariables": true, "decisionsMetadata": true, "decisionRequirementsMetadata": true, "formMetadata": true,
-	"resourceMetadata": true, "resource": true, "startInstructions": true, "runtimeInstructions": true,
+	"resourceMetadata": true, "resource": true, "resourceProp": true, "startInstructions": true, "runtimeInstructions": true,
 	"jobKind": true, "jobListenerEventType": true, "changedAttributes": true, "jobToUserTaskMigration": true, // of the jobs of a JOB_BATCH
 }
 
