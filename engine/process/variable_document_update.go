@@ -16,6 +16,9 @@ func variableDocumentUpdate(s *step.Step, command *record.Record) {
 		s.Reject(command, record.NotFound, "Expected to update variables for element with key '%d', but no such element was found", v.ScopeKey)
 		return
 	}
+	if rejectProtected(s, command, e.ProcessInstanceKey, v.Variables) {
+		return
+	}
 	if e.UserTaskKey != 0 && !e.Terminating() {
 		updateTaskVariables(s, command, e)
 		return

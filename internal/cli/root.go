@@ -44,7 +44,8 @@ type app struct {
 func execute(ctx context.Context, args []string, t terminal) int {
 	a := &app{terminal: t}
 	root := a.root()
-	root.SetArgs(args)
+	root.SetArgs(joinBooleans(root, args))
+	showOwnFlags(root)
 	root.SetIn(t.In)
 	root.SetOut(t.Out)
 	root.SetErr(t.Err)
@@ -65,6 +66,7 @@ func (a *app) root() *cobra.Command {
 		Example: `  payhub dev                              # everything in one process, on loopback
   payhub transfer create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD
   payhub transfer list -o json`,
+		Version:       version,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          noArguments,
@@ -99,6 +101,7 @@ func (a *app) root() *cobra.Command {
 		a.operationsCommand(),
 	)
 	root.AddCommand(a.healthCommand(), a.manCommand())
+	root.AddCommand(a.amsCommand(), a.accountCommand(), a.batchCommand(), a.flowCommand())
 	root.AddCommand(a.signalCommand())
 	return root
 }
