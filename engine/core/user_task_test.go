@@ -110,3 +110,14 @@ func TestFormat1LogsNoUserTaskOrJobResult(t *testing.T) {
 		t.Errorf("got %+v", records)
 	}
 }
+
+func TestTheListenerOfAJournaledTaskIsNoIntent(t *testing.T) {
+	j := journalTest{cluster: newCluster(t, 1, "listeners_task.bpmn")}
+	j.owner = j.try(-1, record.CreatedOnceCreate, &record.CreatedOnce{
+		API: "test", IdempotencyKey: "k", BpmnProcessID: "listeners_task", Version: -1,
+		Extras: record.CreateExtras{JournalName: "order", Rules: record.JournalRules{JobTargets: []string{"out"}}},
+	}).Key
+	if got := j.entries(); len(got) != 1 {
+		t.Errorf("got %q", got)
+	}
+}

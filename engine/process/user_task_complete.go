@@ -10,8 +10,8 @@ import (
 
 // userTaskComplete completes a user task; its element instance continues with the command's variables.
 func userTaskComplete(s *step.Step, command *record.Record) {
-	if task := openUserTask(s, command, command.Key, "complete"); task != nil {
-		v := command.Value.(*record.UserTask)
+	v := command.Value.(*record.UserTask)
+	if task := openUserTask(s, command, command.Key, "complete"); task != nil && !rejectProtected(s, command, task.ProcessInstanceKey, v.Variables) {
 		task.Action, task.Variables = cmp.Or(v.Action, "complete"), v.Variables
 		element.BeginTransition(s, record.UserTaskCompleting, task)
 	}

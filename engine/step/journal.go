@@ -108,6 +108,9 @@ func (s *Step) journal(key int64, intent record.Intent, value record.Value) {
 func (j *Journal) job(v *record.Job, completed bool) {
 	view := j.step.View
 	if !hasPrefix(v.Type, j.DetailedJobTypes) {
+		if v.ListenerEvent != "" && !hasPrefix(v.Type, j.JobTypes) {
+			return // the outputs of its element come from the element's own job
+		}
 		if _, element := view.Element(view.ElementInstance(v.ElementInstanceKey)); !completed && j.selects(v.Type, element) {
 			j.intent(v.Type, nil)
 		}
