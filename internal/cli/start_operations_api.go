@@ -30,7 +30,11 @@ func (n *node) startOperationsAPI(ctx context.Context, client *sdk.Client, store
 		options = append(options, operations.Engines(n.clusterFacts))
 	}
 	if payments != nil {
-		options = append(options, operations.Actions(operator{client}, payments), operations.Inbox(box))
+		reconciler, err := n.startReconciliation(ctx, client, store, box, l)
+		if err != nil {
+			return nil, err
+		}
+		options = append(options, operations.Actions(operator{client}, payments), operations.Inbox(box), operations.Reconciles(reconciler))
 	}
 	a := operations.New(store, options...)
 	a.Register(mux)
