@@ -24,8 +24,9 @@ func deploymentDistribute(s *step.Step, command *record.Record) {
 			s.Reject(command, record.InvalidArgument, "Expected to take deployment %d of partition %d, but %v", v.DeploymentKey, coordinator, err)
 			return
 		}
+		p.metadata.IsDuplicate = false
 		bring(s, &p, v.DeploymentKey)
-		created.ProcessesMetadata = append(created.ProcessesMetadata, *metadata)
+		created.ProcessesMetadata = append(created.ProcessesMetadata, p.metadata)
 	}
 	if len(created.ProcessesMetadata) > 0 || created.HasDecisionsOrForms() {
 		s.Emit(v.DeploymentKey, record.DeploymentCreated, created)
@@ -46,7 +47,7 @@ func distributed(s *step.Step, v *record.Deployment, metadata *record.ProcessMet
 		for _, graph := range resource.Processes {
 			if graph.ID == metadata.BpmnProcessID {
 				before := s.View.LatestDefinition(metadata.TenantID, graph.ID)
-				return incoming{metadata: *metadata, graph: graph, resource: r.Resource, before: before}, nil
+				return incoming{metadata: *metadata, graph: graph, resource: r.Resource, before: before, legacy: metadata.IsDuplicate}, nil
 			}
 		}
 	}

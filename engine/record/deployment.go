@@ -42,8 +42,10 @@ type ProcessMetadata struct {
 	ProcessDefinitionKey int64  `json:"processDefinitionKey"`
 	ResourceName         string `json:"resourceName"`
 	Checksum             []byte `json:"checksum"` // of the resource
-	IsDuplicate          bool   `json:"duplicate"`
-	TenantID             string `json:"tenantId"`
+	// IsDuplicate marks an unchanged process. A distribution has none; there it marks a definition that the first release
+	// stored, which data format 1 has no other field for.
+	IsDuplicate bool   `json:"duplicate"`
+	TenantID    string `json:"tenantId"`
 }
 
 // ValueType implements Value.
