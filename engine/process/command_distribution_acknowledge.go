@@ -5,7 +5,7 @@ import (
 	"github.com/payhub/payhub/engine/step"
 )
 
-// commandDistributionAcknowledge notes that a partition knows a deployment.
+// commandDistributionAcknowledge notes that a partition has processed a distributed command.
 func commandDistributionAcknowledge(s *step.Step, command *record.Record) {
 	v := command.Value.(*record.CommandDistribution)
 	if !s.View.Distributing(command.Key, v.PartitionID) {
@@ -13,6 +13,8 @@ func commandDistributionAcknowledge(s *step.Step, command *record.Record) {
 	}
 	s.Emit(command.Key, record.CommandDistributionAcknowledged, v)
 	if s.View.Distributed(command.Key) {
-		s.Emit(command.Key, record.CommandDistributionFinished, distribution(s.Partition()))
+		finished := *v
+		finished.PartitionID = s.Partition()
+		s.Emit(command.Key, record.CommandDistributionFinished, &finished)
 	}
 }

@@ -21,6 +21,7 @@ type incoming struct {
 	resource []byte
 	before   *state.Definition // latest version so far, nil if the process is new
 	starts   map[string]bpmn.Schedule
+	legacy   bool // see state.Definition
 }
 
 // deploymentCreate brings resources in, all or none. A process whose resource is the same as its
@@ -42,8 +43,8 @@ func deploymentCreate(s *step.Step, command *record.Record) {
 		return
 	}
 	for i := range processes {
-		if !processes[i].metadata.IsDuplicate {
-			processes[i].metadata.ProcessDefinitionKey = s.NextKey()
+		if m := &processes[i].metadata; !m.IsDuplicate {
+			m.ProcessDefinitionKey, m.Version = s.NextKey(), s.View.UnusedVersion(m.TenantID, m.BpmnProcessID, m.Version)
 		}
 	}
 	numberResources(s, created)
@@ -192,7 +193,7 @@ func bring(s *step.Step, p *incoming, deployment int64) {
 	s.Emit(key, record.ProcessCreated, &record.Process{
 		BpmnProcessID: p.metadata.BpmnProcessID, Version: p.metadata.Version, VersionTag: p.graph.VersionTag,
 		ProcessDefinitionKey: key, ResourceName: p.metadata.ResourceName, Checksum: p.metadata.Checksum,
-		Resource: p.resource, DeploymentKey: deployment, TenantID: p.metadata.TenantID,
+		Resource: p.resource, DeploymentKey: deployment, TenantID: p.metadata.TenantID, Legacy: p.legacy,
 	})
 	if p.before != nil && p.before.Version > p.metadata.Version {
 		return // an older version that comes late, to a partition that is new
@@ -200,9 +201,15 @@ func bring(s *step.Step, p *incoming, deployment int64) {
 	if p.before != nil {
 		closeStarts(s, p.before)
 	}
+	openStarts(s, p)
+}
+
+// openStarts opens the timers and subscriptions of the start events of a version that has become the latest.
+func openStarts(s *step.Step, p *incoming) {
+	key := p.metadata.ProcessDefinitionKey
 	for _, e := range p.graph.Root().Starts {
 		switch {
-		case e.Timer != nil && s.Partition() != coordinator: // fires once per cluster
+		case e.Timer != nil && (s.Partition() != coordinator || p.starts == nil): // fires once per cluster
 		case e.Timer != nil:
 			schedule := p.starts[e.ID]
 			s.Emit(s.NextKey(), record.TimerCreated, &record.Timer{

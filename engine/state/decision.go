@@ -10,6 +10,17 @@ func (t *Tables) InsertDecisionRequirements(r *record.DecisionRequirements) {
 	t.insertVersion(tableDecisionRequirements, r.TenantID, r.DecisionRequirementsID, r.DecisionRequirementsVersion, r.DecisionRequirementsKey, t.overlay.encode(r))
 }
 
+// DeleteDecisionRequirements removes a DMN resource.
+func (t *Tables) DeleteDecisionRequirements(r *record.DecisionRequirements) {
+	t.deleteVersion(tableDecisionRequirements, r.TenantID, r.DecisionRequirementsID, r.DecisionRequirementsVersion, r.DecisionRequirementsKey)
+}
+
+// DecisionRequirements finds a DMN resource by its key; nil if there is none.
+func (v *View) DecisionRequirements(key int64) *record.DecisionRequirements {
+	r, _ := load[record.DecisionRequirements](v, v.key(tableDecisionRequirements).num(key))
+	return r
+}
+
 // FindDecisionRequirements finds the newest version of a DMN resource that matches, or any if matches is nil; nil if there is none.
 func (v *View) FindDecisionRequirements(tenant, id string, matches func(*record.DecisionRequirements) bool) *record.DecisionRequirements {
 	return newest(v, tableDecisionRequirements, tenant, id, matches)
@@ -23,6 +34,11 @@ func (v *View) EachDecisionRequirements(from int64, visit func(*record.DecisionR
 // InsertDecision adds a decision.
 func (t *Tables) InsertDecision(r *record.Decision) {
 	t.insertVersion(tableDecision, r.TenantID, r.DecisionID, r.Version, r.DecisionKey, t.overlay.encode(r))
+}
+
+// DeleteDecision removes a decision.
+func (t *Tables) DeleteDecision(r *record.Decision) {
+	t.deleteVersion(tableDecision, r.TenantID, r.DecisionID, r.Version, r.DecisionKey)
 }
 
 // FindDecision finds the newest version of a decision that matches, or any if matches is nil; nil if there is none.
@@ -43,7 +59,7 @@ func (v *View) Decision(key int64) *record.Decision {
 
 // DecisionModel returns the parsed resource of a deployed decision.
 func (v *View) DecisionModel(d *record.Decision) (*dmn.Model, error) {
-	r, _ := load[record.DecisionRequirements](v, v.key(tableDecisionRequirements).num(d.DecisionRequirementsKey))
+	r := v.DecisionRequirements(d.DecisionRequirementsKey)
 	if model := v.definitions.models[string(r.Checksum)]; model != nil {
 		return model, nil
 	}

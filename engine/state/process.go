@@ -72,7 +72,7 @@ func NewDefinitions() *Definitions {
 	return &Definitions{byKey: map[int64]*Definition{}, latest: map[processName]int64{}, models: map[string]*dmn.Model{}}
 }
 
-// Definition finds a process definition by its key; nil if there is none.
+// Definition finds a process definition by its key, even a deleted one, which instances may still run on; nil if there is none.
 func (v *View) Definition(key int64) *Definition {
 	if d := v.definitions.byKey[key]; d != nil {
 		return d
@@ -122,10 +122,13 @@ func (v *View) KnowsDefinition(key int64) bool {
 	})
 }
 
-// Definitions calls visit with the process definitions whose keys are not below from, in the order
+// Definitions calls visit with the deployed process definitions whose keys are not below from, in the order
 // of their keys.
 func (v *View) Definitions(from int64, visit func(*record.Process) bool) {
-	eachFrom(v, tableProcess, from, visit)
+	eachFrom(v, tableProcess, from, func(p *processRow) bool {
+		p.Legacy = !p.current
+		return v.deleted(p.ProcessDefinitionKey) || visit(&p.Process)
+	})
 }
 
 // LatestDefinition finds the newest version of a process; nil if there is none.
@@ -153,7 +156,7 @@ func (v *View) DefinitionVersion(tenant, id string, version int32) *Definition {
 	if !ok {
 		return nil
 	}
-	return v.Definition(key)
+	return v.DeployedDefinition(key)
 }
 
 // FindDefinition finds the newest version of a process that matches; nil if there is none.
@@ -174,7 +177,7 @@ func (v *View) FindDefinition(tenant, id string, matches func(*record.Process) b
 // is there already: partitions that are new may get to know them in another order.
 func (t *Tables) InsertProcess(key int64, p *record.Process) {
 	latest := t.LatestDefinition(p.TenantID, p.BpmnProcessID)
-	t.overlay.insert(t.key(tableProcess).num(key), t.overlay.encode(&processRow{*p, true}))
+	t.overlay.insert(t.key(tableProcess).num(key), t.overlay.encode(&processRow{*p, !p.Legacy}))
 	delete(t.definitions.latest, processName{p.TenantID, p.BpmnProcessID})
 	value := rowKey(nil).num(key)
 	tenant := tenantKey(p.TenantID)

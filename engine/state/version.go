@@ -6,6 +6,12 @@ func (t *Tables) insertVersion(table Table, tenant, id string, version int32, ke
 	t.overlay.put(t.versions(table, tenant, id).num(-int64(version)), rowKey(nil).num(key))
 }
 
+// deleteVersion removes what insertVersion added.
+func (t *Tables) deleteVersion(table Table, tenant, id string, version int32, key int64) {
+	t.overlay.remove(t.key(table).num(key))
+	t.overlay.remove(t.versions(table, tenant, id).num(-int64(version)))
+}
+
 func (v *View) versions(table Table, tenant, id string) rowKey {
 	return append(v.key(tableVersion), byte(table)).text(tenantKey(tenant)).text(id)
 }
