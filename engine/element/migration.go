@@ -1,0 +1,147 @@
+package element
+
+import (
+	"fmt"
+
+	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
+	"github.com/payhub/payhub/engine/step"
+)
+
+// Rejection says why a command cannot be carried out.
+type Rejection struct {
+	Type   record.RejectionType
+	Reason string
+}
+
+func invalidArgument(format string, args ...any) *Rejection {
+	return &Rejection{record.InvalidArgument, fmt.Sprintf(format, args...)}
+}
+
+func invalidState(format string, args ...any) *Rejection {
+	return &Rejection{record.InvalidState, fmt.Sprintf(format, args...)}
+}
+
+// migration is the plan for one process instance. It is complete and valid before the first event is recorded, because a
+// decision cannot be rolled back.
+type migration struct {
+	*step.Step
+	source, target *state.Definition
+	mapped         map[string]string // target id by source id
+	moves          []*move           // scopes precede their content
+	called         []*Execution      // the element instances of called processes, which stay on their definitions
+}
+
+// move is the migration of one element instance.
+type move struct {
+	from, to *Execution
+	tokens   []*bpmn.SequenceFlow // one entry per token that waits at a join in this scope
+	openings []opening            // catch events of the target that no existing subscription is mapped to
+}
+
+// Migrate moves a process instance to the target definition. After a rejection nothing has changed.
+func Migrate(s *step.Step, root *state.ElementInstance, target *state.Definition, instructions []record.MappingInstruction) *Rejection {
+	m := &migration{Step: s, source: s.View.Definition(root.ProcessDefinitionKey), target: target, mapped: map[string]string{}}
+	if rejection := m.plan(root, instructions); rejection != nil {
+		return rejection
+	}
+	for _, mv := range m.moves {
+		m.migrateElement(mv)
+		m.migrateTokens(mv)
+		m.migrateSubscriptions(mv)
+	}
+	for _, x := range m.called {
+		x.Emit(x.Key, record.AncestorMigrated, x.Value)
+	}
+	return nil
+}
+
+// migrateElement migrates an element instance with its job, incidents and variables. A job keeps its type and headers.
+func (m *migration) migrateElement(mv *move) {
+	x, v := mv.to, mv.to.Value
+	var incidents []*state.Incident
+	m.View.IncidentsOf(x.Key, func(i *state.Incident) bool {
+		incidents = append(incidents, i)
+		return true
+	})
+	var job *record.Job
+	jobKey := x.instance().JobKey
+	if jobKey != 0 {
+		job = JobValue(m.View, m.View.Job(jobKey))
+	}
+	x.Emit(x.Key, record.ElementMigrated, v)
+	if job != nil {
+		job.BpmnProcessID, job.ProcessDefinitionKey, job.ProcessDefinitionVersion, job.ElementID = v.BpmnProcessID, v.ProcessDefinitionKey, v.Version, v.ElementID
+		x.Emit(jobKey, record.JobMigrated, job)
+		if key := m.View.JobIncident(jobKey); key != 0 {
+			incidents = append(incidents, m.View.Incident(key))
+		}
+	}
+	for _, i := range incidents {
+		i.BpmnProcessID, i.ProcessDefinitionKey, i.ElementID = v.BpmnProcessID, v.ProcessDefinitionKey, v.ElementID
+		x.Emit(i.Key, record.IncidentMigrated, &i.Incident)
+	}
+	var names record.Builder
+	m.View.Variables(x.Key).Each(func(e record.Entry) bool {
+		names.Add(e.Name, e.KeyOffset, []byte("null"))
+		return true
+	})
+	if names.Len() > 0 {
+		emit(m.Step, v, x.Key, record.VariableMigrated, names.Document())
+	}
+}
+
+// migrateTokens moves the tokens that wait at joins.
+func (m *migration) migrateTokens(mv *move) {
+	for _, flow := range mv.tokens {
+		m.Emit(m.NextKey(), record.SequenceFlowDeleted, mv.from.flowValue(flow))
+		flow = m.target.Graph.Flow(m.mapped[flow.ID])
+		m.Emit(m.NextKey(), record.SequenceFlowTaken, mv.to.flowValue(flow))
+		if flow.Target.Type == bpmn.InclusiveGateway { // in the target, no other token may be able to reach it
+			m.FollowUp(0, record.ActivateElement, mv.to.inScope(flow.Target, mv.to.Key))
+		}
+	}
+}
+
+// flowValue is the record of a sequence flow in the scope.
+func (x *Execution) flowValue(flow *bpmn.SequenceFlow) *record.ProcessInstance {
+	v := x.inScope(flow.Target, x.Key)
+	v.ElementID, v.BpmnElementType, v.BpmnEventType = flow.ID, bpmn.SequenceFlowElement.String(), bpmn.EventUnspecified.String()
+	return v
+}
+
+// migrateSubscriptions closes the subscriptions of unmapped catch events, migrates those of mapped ones and opens the new ones.
+// A migrated timer keeps its due date, and a migrated subscription its message name and correlation key.
+func (m *migration) migrateSubscriptions(mv *move) {
+	x := mv.to
+	x.unsubscribeFrom(func(id string) bool { return m.mapped[id] == "" })
+	var timers []*state.Timer
+	m.View.TimersOf(x.Key, func(t *state.Timer) bool {
+		timers = append(timers, t)
+		return true
+	})
+	var subscriptions []*state.ProcessMessageSubscription
+	m.View.ProcessMessageSubscriptionsOf(x.Key, func(s *state.ProcessMessageSubscription) bool {
+		if !s.Closing {
+			subscriptions = append(subscriptions, s)
+		}
+		return true
+	})
+	x.open(mv.openings)
+	for _, s := range subscriptions {
+		event := m.target.Graph.ElementOf(m.mapped[s.ElementID], "")
+		s.BpmnProcessID, s.ElementID = m.target.BpmnProcessID, event.ID
+		s.IsInterrupting = event.Type != bpmn.BoundaryEvent && event.Type != bpmn.StartEvent || event.Interrupting
+		x.Emit(s.Key, record.ProcessMessageSubscriptionMigrated, &s.ProcessMessageSubscription)
+		x.Send(x.PartitionFor(s.CorrelationKey), -1, record.MessageSubscriptionMigrate, &record.MessageSubscription{
+			ProcessInstanceKey: s.ProcessInstanceKey, ElementInstanceKey: s.ElementInstanceKey, BpmnProcessID: s.BpmnProcessID,
+			MessageName: s.MessageName, MessageKey: -1, CorrelationKey: s.CorrelationKey, IsInterrupting: s.IsInterrupting,
+			TenantID: s.TenantID,
+		})
+	}
+	for _, t := range timers {
+		t.ProcessDefinitionKey, t.TargetElementID = m.target.Key, m.mapped[t.TargetElementID]
+		x.Emit(t.Key, record.TimerMigrated, &t.Timer)
+	}
+}
