@@ -44,9 +44,6 @@ func processInstanceCreation(rpc string, request *gatewaypb.CreateProcessInstanc
 	if err := checkTenant(rpc, request.GetTenantId()); err != nil {
 		return nil, err
 	}
-	if len(request.GetStartInstructions()) > 0 || len(request.GetRuntimeInstructions()) > 0 {
-		return nil, status.Errorf(codes.Unimplemented, "%s: start and runtime instructions come later; leave them out to start at the none start event", rpc)
-	}
 	if n := len([]rune(request.GetBusinessId())); n > maxBusinessID {
 		return nil, status.Errorf(codes.InvalidArgument, "%s: businessId has %d characters, the limit is %d", rpc, n, maxBusinessID)
 	}
@@ -54,7 +51,7 @@ func processInstanceCreation(rpc string, request *gatewaypb.CreateProcessInstanc
 	if err != nil {
 		return nil, err
 	}
-	return &record.ProcessInstanceCreation{
+	creation := &record.ProcessInstanceCreation{
 		BpmnProcessID:        request.GetBpmnProcessId(),
 		Version:              request.GetVersion(),
 		ProcessDefinitionKey: keyOrNone(request.GetProcessDefinitionKey()),
@@ -63,7 +60,18 @@ func processInstanceCreation(rpc string, request *gatewaypb.CreateProcessInstanc
 		TenantID:             record.DefaultTenant,
 		Tags:                 request.GetTags(),
 		BusinessID:           request.GetBusinessId(),
-	}, nil
+	}
+	for _, i := range request.GetStartInstructions() {
+		creation.StartInstructions = append(creation.StartInstructions, record.StartInstruction{ElementID: i.GetElementId()})
+	}
+	for _, i := range request.GetRuntimeInstructions() {
+		if i.GetTerminate() == nil {
+			return nil, status.Errorf(codes.InvalidArgument, "%s: a runtime instruction has no known type; the only one is terminate", rpc)
+		}
+		creation.RuntimeInstructions = append(creation.RuntimeInstructions,
+			record.CreationInstruction{Type: record.TerminateProcessInstance, AfterElementID: i.GetTerminate().GetAfterElementId()})
+	}
+	return creation, nil
 }
 
 // keyOrNone reads a key that a client may have left out: records say -1 for none.

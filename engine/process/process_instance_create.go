@@ -7,24 +7,51 @@ import (
 	"github.com/payhub/payhub/engine/step"
 )
 
-// processInstanceCreate starts an instance at its none start event.
+// processInstanceCreate starts an instance.
 func processInstanceCreate(s *step.Step, command *record.Record) {
-	v := command.Value.(*record.ProcessInstanceCreation)
-	definition := startable(s, command, v.TenantID, v.ProcessDefinitionKey, v.BpmnProcessID, v.Version)
-	if definition == nil {
-		return
+	if created := create(s, command, command.Value.(*record.ProcessInstanceCreation), 0); created != nil {
+		s.Respond(created.ProcessInstanceKey, record.ProcessInstanceCreationCreated, created)
 	}
-	created := start(s, definition, v, 0)
-	s.Respond(created.ProcessInstanceKey, record.ProcessInstanceCreationCreated, created)
 }
 
-// startable finds the definition that a create names, by key or by id and version; it must have
-// a none start event. If it cannot be started the command is refused and nil returned.
-func startable(s *step.Step, command *record.Record, tenant string, key int64, id string, version int32) *state.Definition {
+// create starts an instance, or rejects the command and returns nil.
+func create(s *step.Step, command *record.Record, v *record.ProcessInstanceCreation, origin record.Origin) *record.ProcessInstanceCreation {
+	definition := findDefinition(s, command, v)
+	if definition == nil {
+		return nil
+	}
+	plan, rejection := checkInstructions(s, definition, v)
+	if rejection != nil {
+		s.Reject(command, rejection.Type, "%s", rejection.Reason)
+		return nil
+	}
+	if len(v.RuntimeInstructions) > 0 {
+		origin |= record.Instructed
+	}
+	created := *v
+	created.BpmnProcessID, created.Version = definition.BpmnProcessID, definition.Version
+	created.ProcessDefinitionKey, created.TenantID = definition.Key, definition.TenantID
+	created.ProcessInstanceKey = s.NextKey()
+	root := element.RootValue(definition, created.ProcessInstanceKey, origin)
+	root.Tags, root.BusinessID = v.Tags, v.BusinessID
+	element.SetLocal(s, root, root.ProcessInstanceKey, v.Variables)
+	s.Emit(created.ProcessInstanceKey, record.ProcessInstanceCreationCreated, &created)
+	if plan != nil {
+		plan.Start(s, definition, root)
+	} else {
+		s.FollowUp(root.ProcessInstanceKey, record.ActivateElement, root)
+	}
+	return &created
+}
+
+// findDefinition finds the definition that a creation names, by key or by id and version. If there is none, it rejects the
+// command and returns nil.
+func findDefinition(s *step.Step, command *record.Record, v *record.ProcessInstanceCreation) *state.Definition {
+	tenant, key, id, version := v.TenantID, v.ProcessDefinitionKey, v.BpmnProcessID, v.Version
 	var definition *state.Definition
 	switch {
 	case key > 0:
-		if definition = s.View.Definition(key); definition == nil {
+		if definition = s.View.DeployedDefinition(key); definition == nil {
 			s.Reject(command, record.NotFound, "Expected to find process definition with key '%d', but none found", key)
 			return nil
 		}
@@ -42,23 +69,5 @@ func startable(s *step.Step, command *record.Record, tenant string, key int64, i
 			return nil
 		}
 	}
-	if definition.Graph.Root().NoneStart == nil {
-		s.Reject(command, record.InvalidState, "Expected to create instance of process with none start event, but there is no such event")
-		return nil
-	}
 	return definition
-}
-
-// start records a new instance and has it activated.
-func start(s *step.Step, definition *state.Definition, v *record.ProcessInstanceCreation, origin record.Origin) *record.ProcessInstanceCreation {
-	created := *v
-	created.BpmnProcessID, created.Version = definition.BpmnProcessID, definition.Version
-	created.ProcessDefinitionKey, created.TenantID = definition.Key, definition.TenantID
-	created.ProcessInstanceKey = s.NextKey()
-	root := element.RootValue(definition, created.ProcessInstanceKey, origin)
-	root.Tags, root.BusinessID = v.Tags, v.BusinessID
-	element.SetLocal(s, root, root.ProcessInstanceKey, v.Variables)
-	s.FollowUp(root.ProcessInstanceKey, record.ActivateElement, root)
-	s.Emit(created.ProcessInstanceKey, record.ProcessInstanceCreationCreated, &created)
-	return &created
 }

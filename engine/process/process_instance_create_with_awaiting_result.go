@@ -9,10 +9,6 @@ import (
 // has completed.
 func processInstanceCreateWithAwaitingResult(s *step.Step, command *record.Record) {
 	v := *command.Value.(*record.ProcessInstanceCreation)
-	definition := startable(s, command, v.TenantID, v.ProcessDefinitionKey, v.BpmnProcessID, v.Version)
-	if definition == nil {
-		return
-	}
 	v.RequestID = s.RequestID()
-	start(s, definition, &v, record.ResultAwaited)
+	create(s, command, &v, record.ResultAwaited)
 }

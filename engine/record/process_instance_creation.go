@@ -9,7 +9,7 @@ const (
 
 var processInstanceCreationIntents = []string{"CREATE", "CREATED", "CREATE_WITH_AWAITING_RESULT"}
 
-// ProcessInstanceCreation starts an instance at its none start event. Either the definition's
+// ProcessInstanceCreation starts an instance at its none start event, or by start instructions. Either the definition's
 // key is given, or its id and a version (-1 is the latest).
 type ProcessInstanceCreation struct {
 	BpmnProcessID        string   `json:"bpmnProcessId"`
@@ -25,6 +25,29 @@ type ProcessInstanceCreation struct {
 	BusinessID string `json:"businessId,omitempty"`
 	// RequestID is the call that waits for the instance to complete, 0 if none does.
 	RequestID uint64 `json:"-"`
+
+	// These need data format 2.
+	StartInstructions   []StartInstruction    `json:"startInstructions,omitempty"`
+	RuntimeInstructions []CreationInstruction `json:"runtimeInstructions,omitempty"`
+}
+
+// StartInstruction activates an element of a new instance in place of its none start event.
+type StartInstruction struct {
+	ElementID string `json:"elementId"`
+}
+
+// TerminateProcessInstance is the only type of a CreationInstruction.
+const TerminateProcessInstance = "TERMINATE_PROCESS_INSTANCE"
+
+// CreationInstruction is a runtime instruction: it takes effect when an element has completed or was terminated.
+type CreationInstruction struct {
+	Type           string `json:"type"`
+	AfterElementID string `json:"afterElementId"`
+}
+
+// HasInstructions reports whether the creation has start or runtime instructions.
+func (v *ProcessInstanceCreation) HasInstructions() bool {
+	return len(v.StartInstructions)+len(v.RuntimeInstructions) > 0
 }
 
 // ValueType implements Value.
@@ -32,6 +55,13 @@ func (*ProcessInstanceCreation) ValueType() ValueType { return ProcessInstanceCr
 
 // Fields implements Value.
 func (v *ProcessInstanceCreation) Fields(c *Codec) {
+	if c.head(v.HasInstructions()) {
+		List(c, &v.StartInstructions, func(i *StartInstruction, c *Codec) { c.String(&i.ElementID) })
+		List(c, &v.RuntimeInstructions, func(i *CreationInstruction, c *Codec) {
+			c.String(&i.Type)
+			c.String(&i.AfterElementID)
+		})
+	}
 	c.String(&v.BpmnProcessID)
 	c.Int32(&v.Version)
 	c.Int(&v.ProcessDefinitionKey)

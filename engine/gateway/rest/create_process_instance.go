@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/engine/record"
 )
 
 // creation is the body of POST /v2/process-instances.
@@ -44,6 +45,11 @@ func (a *api) createProcessInstance(c *call) (any, error) {
 	var body creation
 	if err := c.read(&body); err != nil {
 		return nil, err
+	}
+	for _, r := range body.Runtime {
+		if r.Type != "" && r.Type != record.TerminateProcessInstance {
+			return nil, invalid("runtimeInstructions: type is %q, expected %s", r.Type, record.TerminateProcessInstance)
+		}
 	}
 	request := body.request()
 	if body.AwaitCompletion {

@@ -1,0 +1,66 @@
+package process
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/element"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
+	"github.com/payhub/payhub/engine/step"
+)
+
+// checkInstructions validates the start and runtime instructions of a creation. The plan is nil for an instance that begins at
+// its none start event. The texts are Zeebe's.
+func checkInstructions(s *step.Step, d *state.Definition, v *record.ProcessInstanceCreation) (*element.StartPlan, *element.Rejection) {
+	invalid := func(kind, reason string) (*element.StartPlan, *element.Rejection) {
+		return nil, &element.Rejection{Type: record.InvalidArgument, Reason: "Expected to create instance of process with " + kind + " instructions but " + reason}
+	}
+	for _, i := range v.RuntimeInstructions {
+		if d.Graph.Element(i.AfterElementID) == nil {
+			return invalid("runtime", fmt.Sprintf("no element found with id '%s' in process definition '%s'.", i.AfterElementID, d.BpmnProcessID))
+		}
+	}
+	var elements []*bpmn.Element
+	for _, i := range v.StartInstructions {
+		if reason := whyNotStartable(d.Graph, i.ElementID); reason != "" {
+			return invalid("start", reason)
+		}
+		elements = append(elements, d.Graph.Element(i.ElementID))
+	}
+	switch {
+	case len(elements) > 0:
+		return element.PlanStart(s, d, elements, v.Variables)
+	case d.Graph.Root().NoneStart == nil:
+		return nil, &element.Rejection{Type: record.InvalidState, Reason: "Expected to create instance of process with none start event, but there is no such event"}
+	}
+	return nil, nil
+}
+
+func whyNotStartable(graph *bpmn.Process, id string) string {
+	e, kind := graph.Element(id), element.TypeOf(graph, id)
+	switch {
+	case kind == bpmn.Unspecified:
+		return fmt.Sprintf("no element found with id '%s'.", id)
+	case !slices.Contains(activatable, kind):
+		var supported list
+		for _, t := range activatable {
+			supported.add("%s", t)
+		}
+		return fmt.Sprintf("the element with id '%s' targets unsupported element type '%s'. Supported element types are: [%s]", id, kind, &supported)
+	case len(e.Incoming) > 0 && e.Incoming[0].Source.Type == bpmn.EventBasedGateway:
+		return fmt.Sprintf("the element with id '%s' belongs to an event-based gateway. "+
+			"The creation of elements belonging to an event-based gateway is not supported.", id)
+	}
+	for scope := e.Parent; scope.Parent != nil; scope = scope.Parent {
+		switch {
+		case scope.Loop != nil:
+			return fmt.Sprintf("the element with id '%s' is inside a multi-instance subprocess. "+
+				"The creation of elements inside a multi-instance subprocess is not supported.", id)
+		case scope.Type != bpmn.SubProcess && scope.Type != bpmn.EventSubProcess:
+			return fmt.Sprintf("the element with id '%s' is inside a %s, which is not supported.", id, scope.Type)
+		}
+	}
+	return ""
+}
