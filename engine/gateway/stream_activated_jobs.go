@@ -85,6 +85,7 @@ func checkStream(request *gatewaypb.StreamActivatedJobsRequest) error {
 
 // push sends jobs until the client, the engine or the gateway ends it. With a lease a job's credit comes back with the worker's report.
 func (s *Server) push(ctx context.Context, jobs JobStream, wanted []string, stream grpc.ServerStreamingServer[gatewaypb.ActivatedJob], lease time.Duration) error {
+	sender := s.newJobSender(jobs, stream)
 	for {
 		job, err := jobs.Recv(ctx)
 		switch {
@@ -102,7 +103,7 @@ func (s *Server) push(ctx context.Context, jobs JobStream, wanted []string, stre
 			if reported = lease > 0; reported {
 				s.underWay.sent(job.Key, jobs, lease)
 			}
-			err = stream.Send(message)
+			err = sender.send(message)
 		}
 		if err != nil {
 			s.handBack(job.Key, job.Job)
