@@ -16,11 +16,13 @@ type DefinitionFilter struct {
 	Latest bool
 }
 
+const isLatestDefinition = "version = (SELECT max(newer.version) FROM definitions AS newer WHERE newer.process_id = definitions.process_id AND newer.deleted_at = 0)"
+
 var definitionList = listing[Definition]{
 	columns: `key, process_id, name, version, version_tag, resource_name, deployed_at,
 	(SELECT count(*) FROM instances WHERE state = 0 AND definition_key = definitions.key),
 	(SELECT count(DISTINCT instance_key) FROM incidents WHERE resolved_at = 0 AND definition_key = definitions.key)`,
-	table: "definitions", key: "key",
+	table: "(SELECT * FROM definitions WHERE deleted_at = 0) AS definitions", key: "key",
 	sorts: map[string]order{
 		"processDefinitionId": {"process_id", true}, "processDefinitionKey": {column: "key"}, "version": {column: "version"}, "name": {"name", true}, "deployedAt": {column: "deployed_at"},
 	},
@@ -30,7 +32,7 @@ var definitionList = listing[Definition]{
 	},
 }
 
-// Definitions lists process definitions without their models. They are sorted by processDefinitionKey, processDefinitionId,
+// Definitions lists the deployed process definitions without their models. They are sorted by processDefinitionKey, processDefinitionId,
 // version, name or deployedAt.
 func (s *Store) Definitions(ctx context.Context, f DefinitionFilter, p Page) (List[Definition], error) {
 	var c condition
@@ -38,12 +40,12 @@ func (s *Store) Definitions(ctx context.Context, f DefinitionFilter, p Page) (Li
 	c.equal("process_id", f.ProcessID)
 	c.key("version", int64(f.Version))
 	if f.Latest {
-		c.where("version = (SELECT max(newer.version) FROM definitions AS newer WHERE newer.process_id = definitions.process_id)")
+		c.where(isLatestDefinition)
 	}
 	return list(ctx, s, definitionList, c, p)
 }
 
-// Definition gives one process definition with its model, or ErrNotFound.
+// Definition gives one process definition with its model, even a deleted one, or ErrNotFound.
 func (s *Store) Definition(ctx context.Context, key int64) (d Definition, err error) {
 	err = s.one(ctx, "SELECT "+definitionList.columns+" FROM definitions WHERE key = ?", []any{key}, func(r row) error { return definitionList.scan(r, &d) })
 	if err != nil {

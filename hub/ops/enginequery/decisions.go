@@ -1,0 +1,66 @@
+package enginequery
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/engine/gateway/rest"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+var _ rest.DecisionQueries = (*Queries)(nil)
+
+// DecisionDefinitions implements rest.DecisionQueries.
+func (q *Queries) DecisionDefinitions(ctx context.Context, s rest.Search) (rest.Found[rest.DecisionDefinition], error) {
+	return search(ctx, s, "decisionDefinitionKey", q.find.Decisions, func(d *ops.Decision) rest.DecisionDefinition {
+		return rest.DecisionDefinition{
+			Key: d.Key, ID: d.ID, Name: d.Name, Version: d.Version, RequirementsKey: d.RequirementsKey, RequirementsID: d.RequirementsID, Tenant: tenant,
+		}
+	})
+}
+
+// DecisionRequirements implements rest.DecisionQueries.
+func (q *Queries) DecisionRequirements(ctx context.Context, s rest.Search) (rest.Found[rest.DecisionRequirements], error) {
+	return search(ctx, s, "decisionRequirementsKey", q.find.DecisionRequirements, func(d *ops.DecisionRequirements) rest.DecisionRequirements {
+		return rest.DecisionRequirements{Key: d.Key, ID: d.ID, Name: d.Name, Version: d.Version, ResourceName: d.ResourceName, Tenant: tenant}
+	})
+}
+
+// DecisionXML implements rest.DecisionQueries.
+func (q *Queries) DecisionXML(ctx context.Context, key int64) (string, error) {
+	xml, err := q.store.DecisionXML(ctx, key)
+	return xml, statusOf(err)
+}
+
+// DecisionInstances implements rest.DecisionQueries.
+func (q *Queries) DecisionInstances(ctx context.Context, s rest.Search) (rest.Found[rest.DecisionInstance], error) {
+	return search(ctx, s, "decisionEvaluationKey", q.find.DecisionInstances, decisionInstance)
+}
+
+// DecisionInstance implements rest.DecisionQueries.
+func (q *Queries) DecisionInstance(ctx context.Context, id string) (rest.DecisionInstanceDetails, error) {
+	d, err := q.store.DecisionInstance(ctx, id)
+	details := rest.DecisionInstanceDetails{DecisionInstance: decisionInstance(&d)}
+	for _, in := range d.Trace.Inputs {
+		details.Inputs = append(details.Inputs, rest.DecisionInput(in))
+	}
+	for _, r := range d.Trace.Rules {
+		rule := rest.DecisionRule{ID: r.ID, Index: r.Index, Outputs: []rest.DecisionOutput{}}
+		for _, out := range r.Outputs {
+			rule.Outputs = append(rule.Outputs, rest.DecisionOutput(out))
+		}
+		details.Rules = append(details.Rules, rule)
+	}
+	return details, statusOf(err)
+}
+
+func decisionInstance(d *ops.DecisionInstance) rest.DecisionInstance {
+	state := "EVALUATED"
+	if d.Failure != "" {
+		state = "FAILED"
+	}
+	return rest.DecisionInstance{
+		ID: d.ID, EvaluationKey: d.EvaluationKey, State: state, EvaluationDate: rest.Time(d.EvaluatedAt), Failure: d.Failure,
+		DecisionKey: d.DecisionKey, DecisionID: d.DecisionID, DecisionName: d.DecisionName, DecisionVersion: d.DecisionVersion, DecisionType: d.DecisionType,
+		Result: d.Result, DefinitionKey: d.DefinitionKey, InstanceKey: d.InstanceKey, ElementKey: d.ElementKey, Tenant: tenant,
+	}
+}
