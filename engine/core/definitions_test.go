@@ -173,11 +173,14 @@ func TestAddedPartitionKeepsTheFirstReleasesSemantics(t *testing.T) {
 
 func TestFormat1RecordsNoDeletionMigrationOrInstruction(t *testing.T) {
 	b := &backend{format: 1}
-	r, _ := play(t, b, "migration_boundary.bpmn", "create old")
-	for _, step := range []string{"delete new", "migrate old to new a=b", "start old at a", "start old until a"} {
-		before := len(b.records)
-		if got := more(t, r, step); !strings.Contains(got, "raise-format") || len(b.records) != before {
-			t.Errorf("%s: %s, with %d records", step, got, len(b.records)-before)
+	play(t, b, "migration_boundary.bpmn", "create old")
+	at, _ := startCommand(&coretest.Start{Process: "old", At: []string{"a"}})
+	until, _ := startCommand(&coretest.Start{Process: "old", Until: []string{"a"}})
+	remove := record.NewCommand(-1, record.ResourceDeletionDelete, deletion(record.Key(1, 1)))
+	for _, command := range []record.Record{at, until, remove, migrateCommand(coretest.Request{}, &coretest.Migrate{})} {
+		out := b.core.Decide(core.Input{Now: b.now, Format: 1, Commands: []core.Command{{RequestID: 1, Record: command}}})
+		if out.Batch != nil || !strings.Contains(out.Responses[0].Record.RejectionReason, "raise-format") {
+			t.Errorf("%s: %+v", command.ValueType, out)
 		}
 	}
 }

@@ -26,6 +26,7 @@ func (w slowWorker) Send(*gatewaypb.ActivatedJob) error {
 func TestStalledStreamYieldsItsQueuedJobs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		router := &gatewaytest.Router{Available: []int64{key2}}
+		router.OnJobsAvailable(func(string) {})
 		router.Lease(2, record.Record{}, &record.JobBatch{MaxJobsToActivate: 1})
 		jobs := &gatewaytest.Stream{Jobs: make(chan StreamedJob, 1)}
 		jobs.Jobs <- StreamedJob{Key: key2, Job: &record.Job{}}

@@ -51,7 +51,7 @@ func (p projection) evaluation(r *record.Record, v *record.DecisionEvaluation) {
 	if len(decisions) == 0 { // it failed before its first decision, or its trace was too large
 		decisions = []record.EvaluatedDecision{{
 			DecisionID: v.DecisionID, DecisionName: v.DecisionName, DecisionKey: v.DecisionKey, DecisionVersion: v.DecisionVersion,
-			DecisionType: "UNKNOWN", DecisionOutput: v.DecisionOutput,
+			DecisionOutput: v.DecisionOutput,
 		}}
 	}
 	for i := range decisions {
@@ -60,6 +60,9 @@ func (p projection) evaluation(r *record.Record, v *record.DecisionEvaluation) {
 			ID: fmt.Sprintf("%d-%d", r.Key, i+1), EvaluationKey: r.Key, DecisionKey: max(0, d.DecisionKey), DecisionID: d.DecisionID,
 			DecisionName: d.DecisionName, DecisionVersion: d.DecisionVersion, DecisionType: d.DecisionType, DefinitionKey: max(0, v.ProcessDefinitionKey),
 			InstanceKey: max(0, v.ProcessInstanceKey), ElementKey: max(0, v.ElementInstanceKey), EvaluatedAt: r.Timestamp, Result: d.DecisionOutput,
+		}
+		if row.DecisionType != "DECISION_TABLE" && row.DecisionType != "LITERAL_EXPRESSION" {
+			row.DecisionType = "UNKNOWN" // the clients' schema has no other types
 		}
 		if i == len(decisions)-1 {
 			row.Failure = v.EvaluationFailureMessage

@@ -111,7 +111,7 @@ func runClient(client *client, target *target, home, cache string) (*report, err
 // writeResources copies the resources with the client's name in all ids, so that clients do not
 // meet in one engine.
 func writeResources(home, to, client string) error {
-	sources, err := filepath.Glob(filepath.Join(home, "resources", "*.bpmn"))
+	sources, err := filepath.Glob(filepath.Join(home, "resources", "*"))
 	if err != nil {
 		return err
 	}

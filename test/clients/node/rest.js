@@ -120,6 +120,32 @@ async function queries(processInstanceKey, processDefinitionKey) {
   assert.notEqual(first.items[0].processInstanceKey, second.items[0].processInstanceKey)
 }
 
+// migration starts an instance at its task, migrates it to a second version, and deletes that version.
+async function migration(processDefinitionKey) {
+  const changed = new File([fs.readFileSync(path.join(models, 'task.bpmn')), '\n'], 'task.bpmn')
+  const target = (await camunda.createDeployment({ resources: [changed] })).deployments[0].processDefinition.processDefinitionKey
+  const { processInstanceKey } = await camunda.createProcessInstance({
+    processDefinitionKey, startInstructions: [{ elementId: 'work' }], runtimeInstructions: [{ type: 'TERMINATE_PROCESS_INSTANCE', afterElementId: 'work' }],
+  })
+  await camunda.migrateProcessInstance({ processInstanceKey, targetProcessDefinitionKey: target, mappingInstructions: [{ sourceElementId: 'work', targetElementId: 'work' }] })
+  await refused(() => camunda.deleteResource({ resourceKey: target }), 409, 'INVALID_STATE')
+  await camunda.completeJob({ jobKey: (await activate('node-work')).jobKey })
+  const ended = await camunda.getProcessInstance({ processInstanceKey }, until((instance) => instance.state === 'TERMINATED'))
+  assert.equal(ended.processDefinitionKey, target)
+  assert.equal((await camunda.getResource({ resourceKey: target }, soon)).version, 2)
+  await camunda.deleteResource({ resourceKey: target })
+}
+
+// decisions reads a deployed decision. This client's schema rejects the keys of decision instances, so the Java walk has those.
+async function decisions() {
+  await camunda.createDeployment({ resources: [model('rate.dmn')] })
+  const { items } = await camunda.searchDecisionDefinitions({ filter: { decisionDefinitionId: 'node-rate' } }, soon)
+  const { decisionDefinitionKey, decisionRequirementsKey } = items[0]
+  assert.equal((await camunda.getDecisionDefinition({ decisionDefinitionKey }, soon)).name, 'Rate')
+  assert.equal((await camunda.getDecisionRequirements({ decisionRequirementsKey }, soon)).resourceName, 'rate.dmn')
+  assert.match(await camunda.getDecisionRequirementsXml({ decisionRequirementsKey }, soon), /decisionTable/)
+}
+
 async function main() {
   await cluster()
   const { deployments } = await camunda.createDeployment({ resources: ['task.bpmn', 'wait.bpmn', 'straight.bpmn'].map(model) })
@@ -132,6 +158,8 @@ async function main() {
   await move(processDefinitionId)
   await message()
   await queries(instance, processDefinitionKey)
+  await migration(processDefinitionKey)
+  await decisions()
   await refused(() => camunda.broadcastSignal({ signalName: 's' }), 501, 'UNIMPLEMENTED')
 }
 

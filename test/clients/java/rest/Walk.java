@@ -30,10 +30,33 @@ public class Walk {
       check(done.getVariablesAsMap().equals(Map.of("b", 2)), "result " + done.getVariables());
       long instance = incident(deployed.getProcesses().get(0).getProcessDefinitionKey());
       move(); // before there is a worker that would take its job
+      migration(models, deployed.getProcesses().get(0).getProcessDefinitionKey());
+      decisions(models);
       worker();
       message();
       queries(instance);
     }
+  }
+
+  /** Starts an instance at its task, migrates it to a second version, and deletes that version. */
+  private static void migration(Path models, long definition) throws Exception {
+    String changed = java.nio.file.Files.readString(models.resolve("task.bpmn")) + "\n";
+    long target = client.newDeployResourceCommand().addResourceStringUtf8(changed, "task.bpmn").send().join().getProcesses().get(0).getProcessDefinitionKey();
+    long instance = client.newCreateInstanceCommand().processDefinitionKey(definition).startBeforeElement("work").send().join().getProcessInstanceKey();
+    client.newMigrateProcessInstanceCommand(instance).migrationPlan(target).addMappingInstruction("work", "work").send().join();
+    refused(409, () -> client.newDeleteResourceCommand(target).send().join());
+    client.newCancelInstanceCommand(instance).send().join();
+    client.newDeleteResourceCommand(target).send().join();
+  }
+
+  private static void decisions(Path models) throws Exception {
+    long decision = client.newDeployResourceCommand().addResourceFile(models.resolve("rate.dmn").toString()).send().join().getDecisions().get(0).getDecisionKey();
+    client.newEvaluateDecisionCommand().decisionKey(decision).variable("amount", 5).send().join();
+    var found = soon("the evaluation", () -> client.newDecisionInstanceSearchRequest().filter(f -> f.decisionDefinitionKey(decision)).send().join().items());
+    var details = client.newDecisionInstanceGetRequest(found.getDecisionInstanceId()).send().join();
+    check(details.getMatchedRules().get(0).getRuleId().equals("small") && details.getEvaluatedInputs().get(0).getInputValue().equals("5"), "decision " + details);
+    check(client.newDecisionDefinitionGetRequest(decision).send().join().getDmnDecisionId().equals("java-rate"), "decision definition");
+    check(client.newDecisionDefinitionGetXmlRequest(decision).send().join().contains("decisionTable"), "decision model");
   }
 
   private static void check(boolean holds, String what) {
