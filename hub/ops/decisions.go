@@ -81,8 +81,8 @@ func (f Finder) DecisionRequirements(ctx context.Context, t Terms, p Page) (List
 }
 
 // DecisionXML returns the model of a DMN resource or of a decision, even a deleted one; or ErrNotFound.
-func (s *Store) DecisionXML(ctx context.Context, key int64) (xml string, err error) {
-	err = s.one(ctx, "SELECT xml FROM decision_requirements WHERE key = ? OR key = (SELECT requirements_key FROM decisions WHERE key = ?)",
+func (f Finder) DecisionXML(ctx context.Context, key int64) (xml string, err error) {
+	err = f.store.one(ctx, "SELECT xml FROM decision_requirements WHERE key = ? OR key = (SELECT requirements_key FROM decisions WHERE key = ?)",
 		[]any{key, key}, func(r row) error { return r.Scan(&xml) })
 	return xml, err
 }
@@ -133,14 +133,14 @@ func (f Finder) DecisionInstances(ctx context.Context, t Terms, p Page) (List[De
 }
 
 // DecisionInstance returns an evaluated decision with its trace, or ErrNotFound.
-func (s *Store) DecisionInstance(ctx context.Context, id string) (d DecisionInstance, err error) {
+func (f Finder) DecisionInstance(ctx context.Context, id string) (d DecisionInstance, err error) {
 	where := []any{storable(id)}
-	err = s.one(ctx, "SELECT "+decisionInstanceList.columns+" FROM decision_instances WHERE id = ?", where, func(r row) error { return decisionInstanceList.scan(r, &d) })
+	err = f.store.one(ctx, "SELECT "+decisionInstanceList.columns+" FROM decision_instances WHERE id = ?", where, func(r row) error { return decisionInstanceList.scan(r, &d) })
 	if err != nil {
 		return d, err
 	}
 	var trace string
-	if err := s.one(ctx, "SELECT trace FROM decision_instances WHERE id = ?", where, func(r row) error { return r.Scan(&trace) }); err != nil {
+	if err := f.store.one(ctx, "SELECT trace FROM decision_instances WHERE id = ?", where, func(r row) error { return r.Scan(&trace) }); err != nil {
 		return d, err
 	}
 	err = json.Unmarshal([]byte(trace), &d.Trace)

@@ -9,8 +9,8 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 )
 
-// deleteResource reads the outcome from the records, because the test kit's gateway never responds to this call.
-func (b *Backend) deleteResource(ctx context.Context, key int64) error {
+// deletionOutcome deletes a resource and reads the outcome from the records, because the test kit's gateway never responds to this call.
+func (b *Backend) deletionOutcome(ctx context.Context, key int64) error {
 	before, err := b.Records(0)
 	if err != nil {
 		return err

@@ -27,7 +27,7 @@ func (q *Queries) DecisionRequirements(ctx context.Context, s rest.Search) (rest
 
 // DecisionXML implements rest.DecisionQueries.
 func (q *Queries) DecisionXML(ctx context.Context, key int64) (string, error) {
-	xml, err := q.store.DecisionXML(ctx, key)
+	xml, err := q.find.DecisionXML(ctx, key)
 	return xml, statusOf(err)
 }
 
@@ -38,7 +38,7 @@ func (q *Queries) DecisionInstances(ctx context.Context, s rest.Search) (rest.Fo
 
 // DecisionInstance implements rest.DecisionQueries.
 func (q *Queries) DecisionInstance(ctx context.Context, id string) (rest.DecisionInstanceDetails, error) {
-	d, err := q.store.DecisionInstance(ctx, id)
+	d, err := q.find.DecisionInstance(ctx, id)
 	details := rest.DecisionInstanceDetails{DecisionInstance: decisionInstance(&d)}
 	for _, in := range d.Trace.Inputs {
 		details.Inputs = append(details.Inputs, rest.DecisionInput(in))
