@@ -79,6 +79,8 @@ func (a *API) targetsIn(ctx context.Context, b BatchOperation, key int64) (targe
 	switch {
 	case err != nil || instance.ProcessID == ops.ActionProcess:
 		return nil, err
+	case b.Kind == contract.ActionMigrate && instance.DefinitionKey == b.Target:
+		return nil, nil
 	case b.Kind == contract.ActionMove:
 		return a.tokensToMove(ctx, instance, b.Elements)
 	case b.Kind != contract.ActionRetry:

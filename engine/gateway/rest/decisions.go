@@ -36,22 +36,22 @@ type DecisionRequirements struct {
 	Tenant       string `json:"tenantId"`
 }
 
-// DecisionInstance is one decision of an evaluation.
+// DecisionInstance is one decision of an evaluation. A key that does not apply is -1, because the Java client needs all of them.
 type DecisionInstance struct {
 	ID              string `json:"decisionEvaluationInstanceKey"`
 	EvaluationKey   int64  `json:"decisionEvaluationKey,string"`
 	State           string `json:"state"` // EVALUATED or FAILED
 	EvaluationDate  Time   `json:"evaluationDate"`
 	Failure         string `json:"evaluationFailure,omitempty"`
-	DecisionKey     int64  `json:"decisionDefinitionKey,string,omitempty"` // a knowledge model has none
+	DecisionKey     int64  `json:"decisionDefinitionKey,string"`
 	DecisionID      string `json:"decisionDefinitionId"`
 	DecisionName    string `json:"decisionDefinitionName"`
 	DecisionVersion int32  `json:"decisionDefinitionVersion"`
 	DecisionType    string `json:"decisionDefinitionType"`
 	Result          string `json:"result"` // JSON
-	DefinitionKey   int64  `json:"processDefinitionKey,string,omitempty"`
-	InstanceKey     int64  `json:"processInstanceKey,string,omitempty"`
-	ElementKey      int64  `json:"elementInstanceKey,string,omitempty"`
+	DefinitionKey   int64  `json:"processDefinitionKey,string"`
+	InstanceKey     int64  `json:"processInstanceKey,string"`
+	ElementKey      int64  `json:"elementInstanceKey,string"`
 	Tenant          string `json:"tenantId"`
 }
 

@@ -2,6 +2,9 @@ package rest
 
 import "github.com/payhub/payhub/engine/gatewaypb"
 
+// emptyOK is a 200 without a body. Clients expect it here instead of 204, and the Java client rejects any body.
+type emptyOK struct{}
+
 func (a *api) deleteResource(c *call) (any, error) {
 	var body struct {
 		OperationReference *long `json:"operationReference"`
@@ -11,5 +14,5 @@ func (a *api) deleteResource(c *call) (any, error) {
 		return nil, err
 	}
 	_, err = a.Engine.DeleteResource(c.Context(), &gatewaypb.DeleteResourceRequest{ResourceKey: resource, OperationReference: body.OperationReference.reference()})
-	return struct{}{}, err // Camunda responds with 200 here, not 204
+	return emptyOK{}, err
 }

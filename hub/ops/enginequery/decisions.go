@@ -1,6 +1,7 @@
 package enginequery
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/payhub/payhub/engine/gateway/rest"
@@ -60,7 +61,7 @@ func decisionInstance(d *ops.DecisionInstance) rest.DecisionInstance {
 	}
 	return rest.DecisionInstance{
 		ID: d.ID, EvaluationKey: d.EvaluationKey, State: state, EvaluationDate: rest.Time(d.EvaluatedAt), Failure: d.Failure,
-		DecisionKey: d.DecisionKey, DecisionID: d.DecisionID, DecisionName: d.DecisionName, DecisionVersion: d.DecisionVersion, DecisionType: d.DecisionType,
-		Result: d.Result, DefinitionKey: d.DefinitionKey, InstanceKey: d.InstanceKey, ElementKey: d.ElementKey, Tenant: tenant,
+		DecisionKey: cmp.Or(d.DecisionKey, -1), DecisionID: d.DecisionID, DecisionName: d.DecisionName, DecisionVersion: d.DecisionVersion, DecisionType: d.DecisionType,
+		Result: d.Result, DefinitionKey: cmp.Or(d.DefinitionKey, -1), InstanceKey: cmp.Or(d.InstanceKey, -1), ElementKey: cmp.Or(d.ElementKey, -1), Tenant: tenant,
 	}
 }
