@@ -184,3 +184,13 @@ func TestFormat1RecordsNoDeletionMigrationOrInstruction(t *testing.T) {
 		}
 	}
 }
+
+// Zeebe deletes the subscription instead.
+func TestMigrationDoesNotDropACompensation(t *testing.T) {
+	r, _ := play(t, &backend{checked: true}, "migration_events.bpmn", "create saga; complete hold1")
+	for _, plan := range []string{"saga2 book1=book2", "saga2 book1=book2 held1=undo2", "plain book1=c"} {
+		if got := more(t, r, "migrate saga to "+plan); !strings.Contains(got, "can still be compensated") {
+			t.Errorf("%s: %s", plan, got)
+		}
+	}
+}

@@ -28,9 +28,10 @@ func invalidState(format string, args ...any) *Rejection {
 type migration struct {
 	*step.Step
 	source, target *state.Definition
-	mapped         map[string]string // target id by source id
-	moves          []*move           // scopes precede their content
-	called         []*Execution      // the element instances of called processes, which stay on their definitions
+	mapped         map[string]string     // target id by source id
+	moves          []*move               // scopes precede their content
+	called         []*Execution          // the element instances of called processes, which stay on their definitions
+	compensations  []*state.Compensation // as they will be
 }
 
 // move is the migration of one element instance.
@@ -50,6 +51,9 @@ func Migrate(s *step.Step, root *state.ElementInstance, target *state.Definition
 		m.migrateElement(mv)
 		m.migrateTokens(mv)
 		m.migrateSubscriptions(mv)
+	}
+	for _, c := range m.compensations {
+		m.Emit(c.Key, record.CompensationSubscriptionMigrated, &c.CompensationSubscription)
 	}
 	for _, x := range m.called {
 		x.Emit(x.Key, record.AncestorMigrated, x.Value)
@@ -88,7 +92,10 @@ func (m *migration) migrateElement(mv *move) {
 		return true
 	})
 	if names.Len() > 0 {
-		emit(m.Step, v, x.Key, record.VariableMigrated, names.Document())
+		x.Emit(x.Key, record.VariableMigrated, &record.Variables{
+			ScopeKey: x.Key, ProcessInstanceKey: v.ProcessInstanceKey, ProcessDefinitionKey: v.ProcessDefinitionKey,
+			BpmnProcessID: v.BpmnProcessID, Document: names.Document(), TenantID: v.TenantID,
+		})
 	}
 }
 
@@ -112,10 +119,10 @@ func (x *Execution) flowValue(flow *bpmn.SequenceFlow) *record.ProcessInstance {
 }
 
 // migrateSubscriptions closes the subscriptions of unmapped catch events, migrates those of mapped ones and opens the new ones.
-// A migrated timer keeps its due date, and a migrated subscription its message name and correlation key.
+// A migrated timer keeps its due date, and a migrated subscription its name and correlation key.
 func (m *migration) migrateSubscriptions(mv *move) {
 	x := mv.to
-	x.unsubscribeFrom(func(id string) bool { return m.mapped[id] == "" })
+	mv.from.unsubscribeFrom(func(id string) bool { return m.mapped[id] == "" })
 	var timers []*state.Timer
 	m.View.TimersOf(x.Key, func(t *state.Timer) bool {
 		timers = append(timers, t)
@@ -128,11 +135,11 @@ func (m *migration) migrateSubscriptions(mv *move) {
 		}
 		return true
 	})
+	signals := m.View.SignalSubscriptionsOf(x.Key)
 	x.open(mv.openings)
 	for _, s := range subscriptions {
-		event := m.target.Graph.ElementOf(m.mapped[s.ElementID], "")
-		s.BpmnProcessID, s.ElementID = m.target.BpmnProcessID, event.ID
-		s.IsInterrupting = event.Type != bpmn.BoundaryEvent && event.Type != bpmn.StartEvent || event.Interrupting
+		event := m.target.Graph.Element(m.mapped[s.ElementID])
+		s.BpmnProcessID, s.ElementID, s.IsInterrupting = m.target.BpmnProcessID, event.ID, triggersOnce(event)
 		x.Emit(s.Key, record.ProcessMessageSubscriptionMigrated, &s.ProcessMessageSubscription)
 		x.Send(x.PartitionFor(s.CorrelationKey), -1, record.MessageSubscriptionMigrate, &record.MessageSubscription{
 			ProcessInstanceKey: s.ProcessInstanceKey, ElementInstanceKey: s.ElementInstanceKey, BpmnProcessID: s.BpmnProcessID,
@@ -143,5 +150,9 @@ func (m *migration) migrateSubscriptions(mv *move) {
 	for _, t := range timers {
 		t.ProcessDefinitionKey, t.TargetElementID = m.target.Key, m.mapped[t.TargetElementID]
 		x.Emit(t.Key, record.TimerMigrated, &t.Timer)
+	}
+	for _, s := range signals {
+		s.ProcessDefinitionKey, s.BpmnProcessID, s.CatchEventID = m.target.Key, m.target.BpmnProcessID, m.mapped[s.CatchEventID]
+		x.Emit(s.Key, record.SignalSubscriptionMigrated, &s.SignalSubscription)
 	}
 }

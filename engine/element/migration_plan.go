@@ -19,7 +19,7 @@ var (
 		bpmn.ServiceTask, bpmn.SendTask, bpmn.ScriptTask, bpmn.BusinessRuleTask, bpmn.UserTask, bpmn.ReceiveTask,
 		bpmn.IntermediateCatchEvent, bpmn.ExclusiveGateway, bpmn.InclusiveGateway, bpmn.ParallelGateway, bpmn.EventBasedGateway,
 	}
-	migratableEvents = []bpmn.EventType{bpmn.EventMessage, bpmn.EventTimer, bpmn.EventError}
+	migratableEvents = []bpmn.EventType{bpmn.EventMessage, bpmn.EventTimer, bpmn.EventSignal, bpmn.EventError, bpmn.EventEscalation, bpmn.EventCompensation}
 )
 
 const typeChanged = "active element with id '%s' and type '%s' is mapped to an element with id '%s' and different type '%s'. " +
@@ -61,7 +61,7 @@ func (m *migration) plan(root *state.ElementInstance, instructions []record.Mapp
 			queue = append(queue, m.View.ElementInstance(e.CalledKey))
 		}
 	}
-	return nil
+	return m.planCompensations(root.Key)
 }
 
 func (m *migration) readInstructions(instructions []record.MappingInstruction) *Rejection {
@@ -237,11 +237,11 @@ func (m *migration) planSubscriptions(mv *move) *Rejection {
 		case failure != nil:
 			return invalidState("active element with id '%s' is mapped to element with id '%s' that must be subscribed to a catch event. %s",
 				mv.from.Element.ID, mv.to.Element.ID, failure.Message)
-		case event.Message != nil && m.View.ProcessMessageSubscription(e.Key, o.message) != nil:
+		case event.Message != nil && m.View.ProcessMessageSubscription(e.Key, o.name) != nil:
 			return invalidState("active element with id '%s' is already subscribed to the same message name '%s'. "+
 				"Currently, migrating message subscriptions to the same message name isn't supported without a mapping. "+
 				"Please provide a mapping instruction between message catch event with id '%s' and the target message catch event. ",
-				mv.from.Element.ID, o.message, event.ID)
+				mv.from.Element.ID, o.name, event.ID)
 		}
 		mv.openings = append(mv.openings, o)
 	}
