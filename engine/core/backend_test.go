@@ -150,7 +150,7 @@ func (b *backend) Send(r coretest.Request) (coretest.Answer, error) {
 		}
 		answer, ok = b.answers[b.request]
 	}
-	if !ok {
+	if _, waits := r.Command.(*coretest.Task); !ok && !waits {
 		return coretest.Answer{}, fmt.Errorf("no answer to %s", coretest.FormatCommand(r.Command))
 	}
 	if answer.IsRejection() {
@@ -182,6 +182,8 @@ func commandOf(r coretest.Request) (record.Record, error) {
 		return record.NewCommand(-1, record.DecisionEvaluationEvaluate, &record.DecisionEvaluation{
 			DecisionID: c.Decision, Variables: variables, TenantID: record.DefaultTenant,
 		}), err
+	case *coretest.Task:
+		return taskCommand(r.Key, c)
 	case *coretest.Broadcast:
 		variables, err := document(c.Variables)
 		return record.NewCommand(-1, record.SignalBroadcast, &record.Signal{SignalName: c.Name, Variables: variables, TenantID: record.DefaultTenant}), err

@@ -2,6 +2,7 @@ package process
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/step"
@@ -26,6 +27,14 @@ func RejectInFormat1(s *step.Step, requestID uint64, command *record.Record) boo
 		reason = "Conditional events need "
 	case *record.AdHocSubProcessInstruction:
 		reason = "Ad-hoc sub-processes need "
+	case *record.UserTask:
+		kind, reason = record.NotFound, fmt.Sprintf(noUserTask, strings.ToLower(command.IntentName()), command.Key)+". User tasks need "
+	case *record.Job:
+		if v.Result != nil { // there are no listeners, and the job of an element ignores a result
+			plain := *v
+			plain.Result, command.Value = nil, &plain
+		}
+		return false
 	default:
 		return false
 	}
