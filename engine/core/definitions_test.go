@@ -194,3 +194,16 @@ func TestMigrationDoesNotDropACompensation(t *testing.T) {
 		}
 	}
 }
+
+func TestMigrationAmidListeners(t *testing.T) {
+	b := &backend{checked: true}
+	r, deployed := play(t, b, "migration_user_tasks.bpmn", "create heard; complete e; complete e")
+	if got := more(t, r, "migrate heard to unheard e=g"); !strings.Contains(got, "is running its listeners") {
+		t.Error(got)
+	}
+	if got := more(t, r, "migrate heard to timed e=h"); got != "ok" {
+		t.Error(got)
+	}
+	more(t, r, "complete e")
+	(&engine{t, b}).ended(deployed) // without a timer for the target's boundary event
+}

@@ -61,7 +61,7 @@ func Migrate(s *step.Step, root *state.ElementInstance, target *state.Definition
 	return nil
 }
 
-// migrateElement migrates an element instance with its job, incidents and variables. A job keeps its type and headers.
+// migrateElement migrates an element instance with its job, user task, incidents and variables. A job keeps its type and headers.
 func (m *migration) migrateElement(mv *move) {
 	x, v := mv.to, mv.to.Value
 	var incidents []*state.Incident
@@ -85,6 +85,9 @@ func (m *migration) migrateElement(mv *move) {
 	for _, i := range incidents {
 		i.BpmnProcessID, i.ProcessDefinitionKey, i.ElementID = v.BpmnProcessID, v.ProcessDefinitionKey, v.ElementID
 		x.Emit(i.Key, record.IncidentMigrated, &i.Incident)
+	}
+	if key := x.instance().UserTaskKey; key != 0 {
+		x.Emit(key, record.UserTaskMigrated, &x.userTask().Task)
 	}
 	var names record.Builder
 	m.View.Variables(x.Key).Each(func(e record.Entry) bool {

@@ -156,12 +156,37 @@ func (m *migration) checkElement(mv *move) *Rejection {
 	case source.Loop != nil && source.Loop.Sequential != target.Loop.Sequential:
 		return invalidState("active element with id '%s' has a different loop characteristics than the target element with id '%s'. "+
 			"Both elements must have either sequential or parallel loop characteristics.", source.ID, target.ID)
-	case source.Type == bpmn.UserTask && (source.Task == nil || target.Task == nil):
-		return invalidState("active user task with id '%s' or its target '%s' is not implemented by a job worker. Such a task cannot be migrated.", source.ID, target.ID)
+	case implementation(source) != implementation(target):
+		return invalidState("active user task with id '%s' and implementation '%s' is mapped to an user task with id '%s' and different implementation '%s'. "+
+			"Elements must be mapped to elements of the same implementation.", source.ID, implementation(source), target.ID, implementation(target))
 	case e.Terminating() || m.View.ProcessEvent(e.Key) != nil:
 		return concurrentCommand()
+	case mv.from.amidListeners() && !slices.EqualFunc(source.Listeners, target.Listeners, sameListener):
+		return invalidState("active element with id '%s' is running its listeners, and the target element with id '%s' has different ones. "+
+			"Please retry the migration when they have finished.", source.ID, target.ID)
+	case source.Parent == nil && e.State == record.ElementActivating && target.NoneStart == nil:
+		return invalidState("it has not reached its start event yet, and the target process has no none start event.")
 	}
 	return nil
+}
+
+// implementation is Zeebe's name for how a user task runs. It is the same for all other elements.
+func implementation(e *bpmn.Element) string {
+	if e.UserTask != nil {
+		return "zeebe user task"
+	}
+	return "job worker"
+}
+
+// amidListeners reports whether a transition of the instance is part-way through its listeners. Its progress is a position in
+// their list.
+func (x *Execution) amidListeners() bool {
+	e := x.instance()
+	return e.ListenersDone > 0 || e.JobKey != 0 && x.View.Job(e.JobKey).Kind != "" || e.UserTaskKey != 0 && x.userTask().State != record.UserTaskCreated
+}
+
+func sameListener(a, b bpmn.Listener) bool {
+	return a.Event == b.Event && a.Type.Source() == b.Type.Source()
 }
 
 // subscribable lists the catch events that an active instance of an element subscribes to.
@@ -222,10 +247,10 @@ func (m *migration) sourcesOf(targetID string, events []*bpmn.Element) (ids []st
 }
 
 // planSubscriptions evaluates the target's unmapped catch events. An element that is still activating subscribes when its
-// incident is resolved.
+// activation continues, and one that runs its end listeners has unsubscribed for good.
 func (m *migration) planSubscriptions(mv *move) *Rejection {
 	e, sources := mv.from.instance(), subscribable(mv.from.Element)
-	if e.State == record.ElementActivating {
+	if e.State == record.ElementActivating || e.State == record.ElementCompleting && mv.from.amidListeners() {
 		return nil
 	}
 	for _, event := range subscribable(mv.to.Element) {
