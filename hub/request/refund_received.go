@@ -3,15 +3,15 @@ package request
 import (
 	"context"
 	"encoding/json"
-	"errors"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/late"
+	"github.com/payhub/payhub/internal/payment/current"
 )
 
 // received is a payment as the institution that was paid knows it.
 type received struct {
+	key         sdk.OnceKey
 	status      contract.Status
 	running     bool   // it has not ended
 	transaction string // its id, as the payer's institution knows it
@@ -24,7 +24,8 @@ type received struct {
 // fromScheme is a transfer that a scheme brought for a tenant, by the scheme's id; sdk.ErrNotFound when there is none. Who paid stands in
 // the quote that it followed.
 func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckRequest) (received, error) {
-	view, err := s.engine.Lookup(ctx, sdk.OnceKey{Tenant: asked.Tenant, API: contract.APISchemeTransfers, Key: asked.Original})
+	key := sdk.OnceKey{Tenant: asked.Tenant, API: contract.APISchemeTransfers, Key: asked.Original}
+	view, err := s.engine.Lookup(ctx, key)
 	if err != nil {
 		return received{}, err
 	}
@@ -41,18 +42,10 @@ func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckReque
 	if transfer.Body.Amount.Value == "" { // one of Payment Hub EE's flows took it
 		return received{}, sdk.ErrNotFound
 	}
-	r := received{status: contract.IncomingState(view.Variables), running: !view.Ended, amount: transfer.Body.Amount}
-	if r.status.State == contract.Committed {
-		now, err := late.Read(ctx, s.engine, asked.Tenant, asked.Original, r.status) // the scheme may have taken it back
-		switch {
-		case err == nil:
-			r.status = now.Status
-		case !errors.Is(err, sdk.ErrNotFound):
-			return r, err
-		}
-	}
-	if r.status.State != contract.Committed {
-		return r, nil
+	now, err := current.Status(ctx, s.engine, asked.Tenant, asked.Original, view)
+	r := received{key: key, status: now.Status, running: !view.Ended, amount: transfer.Body.Amount}
+	if err != nil || r.status.State != contract.Committed {
+		return r, err
 	}
 	view, err = s.engine.Lookup(ctx, sdk.OnceKey{Tenant: asked.Tenant, API: contract.APISchemeQuotes, Key: transfer.QuoteID})
 	if err != nil {

@@ -8,6 +8,8 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Engine is what notes need of the engine; *sdk.Client is one.
@@ -70,6 +72,9 @@ func (n engineNotes) Read(ctx context.Context, name string) ([]byte, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	if len(view.Journal) > 0 { // the name is bound to a payment, and the note is the key of its hold
+		return []byte(contract.Key(payment.Of(view).Terms.TransactionID, contract.OpHold)), nil
 	}
 	var kept note
 	if err := json.Unmarshal(view.Variables, &kept); err != nil {
