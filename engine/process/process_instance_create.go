@@ -16,7 +16,7 @@ func processInstanceCreate(s *step.Step, command *record.Record) {
 
 // create starts an instance, or rejects the command and returns nil.
 func create(s *step.Step, command *record.Record, v *record.ProcessInstanceCreation, origin record.Origin) *record.ProcessInstanceCreation {
-	definition := findDefinition(s, command, v)
+	definition := findDefinition(s, command, v.TenantID, v.ProcessDefinitionKey, v.BpmnProcessID, v.Version)
 	if definition == nil {
 		return nil
 	}
@@ -25,6 +25,18 @@ func create(s *step.Step, command *record.Record, v *record.ProcessInstanceCreat
 		s.Reject(command, rejection.Type, "%s", rejection.Reason)
 		return nil
 	}
+	return startAt(s, definition, v, origin, plan)
+}
+
+// start starts an instance of a definition that [startable] returned, at its none start event.
+func start(s *step.Step, definition *state.Definition, v *record.ProcessInstanceCreation, origin record.Origin) *record.ProcessInstanceCreation {
+	return startAt(s, definition, v, origin, nil)
+}
+
+// startAt starts an instance at the elements of the plan, or at the none start event if the plan is nil.
+func startAt(s *step.Step, definition *state.Definition, v *record.ProcessInstanceCreation, origin record.Origin,
+	plan *element.StartPlan,
+) *record.ProcessInstanceCreation {
 	if len(v.RuntimeInstructions) > 0 {
 		origin |= record.Instructed
 	}
@@ -44,10 +56,22 @@ func create(s *step.Step, command *record.Record, v *record.ProcessInstanceCreat
 	return &created
 }
 
+// noStartEvent is Zeebe's reason for rejecting a creation that has nowhere to start.
+const noStartEvent = "Expected to create instance of process with none start event, but there is no such event"
+
+// startable is [findDefinition] for a creation without start instructions: the definition must have a none start event.
+func startable(s *step.Step, command *record.Record, tenant string, key int64, id string, version int32) *state.Definition {
+	definition := findDefinition(s, command, tenant, key, id, version)
+	if definition != nil && definition.Graph.Root().NoneStart == nil {
+		s.Reject(command, record.InvalidState, noStartEvent)
+		return nil
+	}
+	return definition
+}
+
 // findDefinition finds the definition that a creation names, by key or by id and version. If there is none, it rejects the
 // command and returns nil.
-func findDefinition(s *step.Step, command *record.Record, v *record.ProcessInstanceCreation) *state.Definition {
-	tenant, key, id, version := v.TenantID, v.ProcessDefinitionKey, v.BpmnProcessID, v.Version
+func findDefinition(s *step.Step, command *record.Record, tenant string, key int64, id string, version int32) *state.Definition {
 	var definition *state.Definition
 	switch {
 	case key > 0:

@@ -33,7 +33,7 @@ func checkInstructions(s *step.Step, d *state.Definition, v *record.ProcessInsta
 	case len(elements) > 0:
 		return element.PlanStart(s, d, elements, v.Variables)
 	case d.Graph.Root().NoneStart == nil:
-		return nil, &element.Rejection{Type: record.InvalidState, Reason: "Expected to create instance of process with none start event, but there is no such event"}
+		return nil, &element.Rejection{Type: record.InvalidState, Reason: noStartEvent}
 	}
 	return nil, nil
 }
