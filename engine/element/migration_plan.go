@@ -156,7 +156,10 @@ func (m *migration) checkElement(mv *move) *Rejection {
 	case source.Loop != nil && source.Loop.Sequential != target.Loop.Sequential:
 		return invalidState("active element with id '%s' has a different loop characteristics than the target element with id '%s'. "+
 			"Both elements must have either sequential or parallel loop characteristics.", source.ID, target.ID)
-	case implementation(source) != implementation(target):
+	case implementation(source) == "zeebe user task" && implementation(target) == "job worker":
+		return invalidState("active user task with id '%s' and implementation '%s' is mapped to a user task with id '%s' and deprecated implementation '%s'.",
+			source.ID, implementation(source), target.ID, implementation(target))
+	case implementation(source) != implementation(target): // Zeebe 8.9 converts the job into a native task; payhub does not
 		return invalidState("active user task with id '%s' and implementation '%s' is mapped to an user task with id '%s' and different implementation '%s'. "+
 			"Elements must be mapped to elements of the same implementation.", source.ID, implementation(source), target.ID, implementation(target))
 	case e.Terminating() || m.View.ProcessEvent(e.Key) != nil:
