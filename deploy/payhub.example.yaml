@@ -173,7 +173,7 @@ operations:
   retention: 0s
   # who may see and mend payments over HTTP with gateway.security.mode mtls: common names of client certificates
   operators: []
-  # actions of operators that a second person has to agree to: refund, decide, move, settle, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account; fund is included whenever the list is not empty
+  # actions of operators that a second person has to agree to: refund, decide, move, migrate, settle, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account; fund is included whenever the list is not empty
   fourEyes: []
   # time that the second person has; after it nothing is done
   approvalTime: 24h0m0s

@@ -24,6 +24,9 @@ var appliers = [own + 12][24]applier{
 		record.ElementCompleted:   elementEnded,
 		record.ElementTerminating: elementTerminating,
 		record.ElementTerminated:  elementEnded,
+
+		record.ElementMigrated:     elementMigrated,
+		record.SequenceFlowDeleted: sequenceFlowDeleted,
 	},
 	record.JobValue: {
 		record.JobCreated:              jobCreated,
@@ -36,6 +39,7 @@ var appliers = [own + 12][24]applier{
 		record.JobRecurredAfterBackoff: jobRecurredAfterBackoff,
 		record.JobYielded:              jobYielded,
 		record.JobTimeoutUpdated:       jobTimeoutUpdated,
+		record.JobMigrated:             jobMigrated,
 	},
 	record.UserTaskValue: {
 		record.UserTaskCreating:         userTaskCreating,
@@ -58,6 +62,7 @@ var appliers = [own + 12][24]applier{
 	record.IncidentValue: {
 		record.IncidentCreated:  incidentCreated,
 		record.IncidentResolved: incidentResolved,
+		record.IncidentMigrated: incidentMigrated,
 	},
 	record.MessageValue: {
 		record.MessagePublished: messagePublished,
@@ -69,6 +74,7 @@ var appliers = [own + 12][24]applier{
 		record.MessageSubscriptionCorrelated:  messageSubscriptionCorrelated,
 		record.MessageSubscriptionRejected:    messageSubscriptionRejected,
 		record.MessageSubscriptionDeleted:     messageSubscriptionDeleted,
+		record.MessageSubscriptionMigrated:    messageSubscriptionMigrated,
 	},
 	record.ProcessMessageSubscriptionValue: {
 		record.ProcessMessageSubscriptionCreating:   processMessageSubscriptionCreating,
@@ -76,6 +82,7 @@ var appliers = [own + 12][24]applier{
 		record.ProcessMessageSubscriptionCorrelated: processMessageSubscriptionCorrelated,
 		record.ProcessMessageSubscriptionDeleting:   processMessageSubscriptionDeleting,
 		record.ProcessMessageSubscriptionDeleted:    processMessageSubscriptionDeleted,
+		record.ProcessMessageSubscriptionMigrated:   processMessageSubscriptionMigrated,
 	},
 	record.MessageStartEventSubscriptionValue: {
 		record.MessageStartEventSubscriptionCreated:    messageStartEventSubscriptionCreated,
@@ -86,13 +93,14 @@ var appliers = [own + 12][24]applier{
 		record.TimerCreated:   timerCreated,
 		record.TimerTriggered: timerEnded,
 		record.TimerCanceled:  timerEnded,
+		record.TimerMigrated:  timerMigrated,
 	},
 	record.ProcessInstanceCreationValue: {record.ProcessInstanceCreationCreated: processInstanceCreated},
 	record.ProcessInstanceResultValue:   {record.ProcessInstanceResultCompleted: processInstanceResultCompleted},
-	record.ProcessValue:                 {record.ProcessCreated: processCreated},
-	record.DecisionValue:                {record.DecisionCreated: decisionCreated},
-	record.DecisionRequirementsValue:    {record.DecisionRequirementsCreated: decisionRequirementsCreated},
-	record.FormValue:                    {record.FormCreated: formCreated},
+	record.ProcessValue:                 {record.ProcessCreated: processCreated, record.ProcessDeleted: processDeleted},
+	record.DecisionValue:                {record.DecisionCreated: decisionCreated, record.DecisionDeleted: decisionDeleted},
+	record.DecisionRequirementsValue:    {record.DecisionRequirementsCreated: decisionRequirementsCreated, record.DecisionRequirementsDeleted: decisionRequirementsDeleted},
+	record.FormValue:                    {record.FormCreated: formCreated, record.FormDeleted: formDeleted},
 	record.ProcessEventValue: {
 		record.ProcessEventTriggering: processEventTriggering,
 		record.ProcessEventTriggered:  processEventTriggered,

@@ -29,6 +29,9 @@ func elementEnded(t *state.Tables, r *record.Record) {
 	if e.RootKey != 0 {
 		use(t, e.RootKey, func(u *state.Usage) { u.Descendants = max(0, u.Descendants-1) })
 	}
+	if e.Origin&record.Instructed != 0 {
+		t.DeleteRuntimeInstructions(e.Key)
+	}
 	if e.Origin&record.StartedByMessage != 0 {
 		if started := t.StartedByMessage(e.Key); started != nil {
 			t.UnlockMessageStart(e.Key, started)

@@ -173,6 +173,12 @@ func commandOf(r coretest.Request) (record.Record, error) {
 		return record.NewCommand(-1, record.DeploymentCreate, d), nil
 	case *coretest.Create:
 		return createCommand(c)
+	case *coretest.Start:
+		return startCommand(c)
+	case *coretest.Migrate:
+		return migrateCommand(r, c), nil
+	case *coretest.Delete:
+		return record.NewCommand(-1, record.ResourceDeletionDelete, deletion(r.Key)), nil
 	case *coretest.Cancel:
 		return record.NewCommand(r.Key, record.ProcessInstanceCancel, &record.ProcessInstance{TenantID: record.DefaultTenant}), nil
 	case *coretest.Modify:

@@ -20,4 +20,8 @@ func TestMigrationLeavesTheJournalUnchanged(t *testing.T) {
 	if after := j.entries(); !slices.Equal(after, before) {
 		t.Errorf("after the migration the journal is\n%s", strings.Join(after, "\n"))
 	}
+	j.complete(`{"out":"done"}`)
+	if after := j.entries(); after[len(after)-1] != "END COMPLETED 0 {}" {
+		t.Errorf("the journal stopped at the migration:\n%s", strings.Join(after, "\n"))
+	}
 }

@@ -87,6 +87,8 @@ var knownDifferences = map[string]string{
 	"TestScenarios/escalation/rethrown":                        "an escalation from an interrupting event sub-process goes outwards; in Zeebe its throw event waits for ever",
 	"TestScenarios/ad_hoc_sub_process/described":               "only the order differs: parallel iterations begin one after the other, Zeebe's all at once",
 	"TestScenarios/deploy/flow-target":                         "a flow to nowhere is told by element; Zeebe stops at its XML schema",
+
+	"TestScenarios/process_instance_migration/event-sub-process-active": "an interrupted scope completes after its renamed event sub-process; Zeebe waits for ever",
 }
 
 const subProcessSubscribes = "a sub-process opens its boundary events before it is activated; Zeebe opens them when its " +

@@ -52,7 +52,7 @@ func (w *world) Send(r coretest.Request) (coretest.Answer, error) {
 // route is the partition of a command.
 func (w *world) route(command *record.Record) int32 {
 	switch v := command.Value.(type) {
-	case *record.Deployment, *record.Signal:
+	case *record.Deployment, *record.Signal, *record.ResourceDeletion:
 		return 1
 	case *record.Message:
 		return record.PartitionForCorrelationKey(v.CorrelationKey, w.count)

@@ -11,6 +11,9 @@
 //	scenario NAME
 //	  deploy FILE [FILE…]
 //	  create PROCESS [version N] [result [fetch A,B]] [{variables}]
+//	  start PROCESS [at ELEMENT]… [until ELEMENT]… [{variables}]
+//	  migrate INSTANCE to PROCESS [SOURCE=TARGET]…
+//	  delete PROCESS|FILE [version N]
 //	  cancel INSTANCE
 //	  modify INSTANCE [activate ELEMENT [in INSTANCE]]… [terminate INSTANCE]… [scope ELEMENT] [{variables of the last element}]
 //	  activate TYPE [max N] [timeout D] [worker W] [fetch A,B]

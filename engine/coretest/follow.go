@@ -74,7 +74,7 @@ func intent(r *Record) string {
 func (m *Model) element(r *Record) {
 	id, scope := r.Text("elementId"), m.name(r.Int("flowScopeKey"))
 	if r.Text("bpmnElementType") == "SEQUENCE_FLOW" {
-		m.entry("flows", r.Position, id+" in "+scope).add("taken")
+		m.entry("flows", r.Position, id+" in "+scope).add("%s", strings.TrimPrefix(intent(r), "sequence_flow_"))
 		return
 	}
 	e := m.byKey[r.Key]
@@ -87,7 +87,7 @@ func (m *Model) element(r *Record) {
 	default:
 		head += fmt.Sprintf(" v%d", m.version(e.Process, r.Int("version")))
 	}
-	m.entry("elements", r.Key, head).add("%s", intent(r))
+	m.entry("elements", r.Key, head).add("%s%s", intent(r), when(r.Intent == "ELEMENT_MIGRATED", "(%s)", id))
 	if r.Intent == "ELEMENT_COMPLETED" || r.Intent == "ELEMENT_TERMINATED" {
 		e.Active = false
 	}
@@ -193,7 +193,7 @@ func (m *Model) incident(r *Record) {
 		m.incidents = append(m.incidents, x)
 		m.names[r.Key] = "incident at " + x.Instance.Name
 	}
-	x.Open = r.Intent == "CREATED"
+	x.Open = r.Intent != "RESOLVED"
 	if j := find(m.jobs, func(j *Job) bool { return j.Key == x.Job }); j != nil && !x.Open && !j.Ended {
 		j.Open, j.Activated = true, false // also after an error that nobody caught
 	}
@@ -252,7 +252,7 @@ func (m *Model) messageSubscription(r *Record) {
 func (m *Model) processMessageSubscription(r *Record) {
 	w := m.wait(r)
 	w.Message, w.Value, w.Target = r.Text("messageName"), r.Text("correlationKey"), r.Text("elementId")
-	w.Open = r.Intent == "CREATING" || r.Intent == "CREATED"
+	w.Open = r.Intent == "CREATING" || r.Intent == "CREATED" || r.Intent == "MIGRATED"
 	interrupting, _ := r.Value["interrupting"].(bool)
 	if !interrupting && r.Intent == "CORRELATED" {
 		w.Open = true

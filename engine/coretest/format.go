@@ -42,6 +42,8 @@ func FormatCommand(c Command) string {
 	case *Create:
 		return line("create", c.Variables, word(c.Process), when(c.Version != 0, "version %d", c.Version),
 			when(c.Result, "result"), when(c.Fetch != "", "fetch %s", word(c.Fetch)))
+	case fmt.Stringer:
+		return c.String()
 	case *Cancel:
 		return line("cancel", "", word(c.Instance))
 	case *Modify:

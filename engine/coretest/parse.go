@@ -218,6 +218,9 @@ var readers = map[string]func(a *arguments, variables string) Command{
 	"modify":    readModify,
 	"broadcast": readBroadcast,
 	"task":      readTask,
+	"start":     readStart,
+	"migrate":   readMigrate,
+	"delete":    readDelete,
 	"activate": func(a *arguments, _ string) Command {
 		return &Activate{
 			Type: a.next("a job type"), Max: a.number(a.option("max", "1")), Timeout: a.duration(a.option("timeout", "24h")),

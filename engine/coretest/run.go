@@ -161,6 +161,10 @@ func (r *Runner) request(c Command) (Request, error) {
 			copied.Version = r.Model.EngineVersion(c.Process, c.Version)
 			request.Command = &copied
 		}
+	case *Migrate:
+		return r.migration(c)
+	case *Delete:
+		request.Key, err = r.resourceKey(c.Resource, c.Version)
 	case *Cancel:
 		request.Key, err = r.Model.InstanceKey(c.Instance)
 	case *Modify:

@@ -22,7 +22,9 @@ func (eventBasedGateway) complete(x *Execution) *Failure {
 	x.unsubscribe()
 	x.Emit(event.Key, record.ProcessEventTriggered, &event.ProcessEvent)
 	x.Emit(x.Key, record.ElementCompleted, x.Value)
-	x.activateEvent(x.Definition.Graph.Element(event.TargetElementID), event.Variables)
+	if !x.terminateIfInstructed() {
+		x.activateEvent(x.Definition.Graph.Element(event.TargetElementID), event.Variables)
+	}
 	return nil
 }
 

@@ -150,6 +150,9 @@ func (x *Execution) completed(flows []*bpmn.SequenceFlow) {
 		return
 	}
 	x.emitCompleted()
+	if x.terminateIfInstructed() {
+		return
+	}
 	defer x.retryJoins()
 	for _, flow := range flows {
 		x.take(flow)
@@ -175,7 +178,7 @@ func (x *Execution) terminated() {
 	event := x.View.ProcessEvent(x.Key)
 	scope := x.scope()
 	x.Emit(x.Key, record.ElementTerminated, x.Value)
-	if scope == nil {
+	if scope == nil || x.terminateIfInstructed() && !scope.instance().Terminating() {
 		return
 	}
 	defer x.retryJoins()

@@ -260,25 +260,6 @@ func TestTopology(t *testing.T) {
 	}
 }
 
-// What is not built yet says so by name.
-func TestCallsThatComeLater(t *testing.T) {
-	g := serve(t, Config{Router: &gatewaytest.Router{}})
-	ctx := t.Context()
-	calls := map[string]func() error{
-		"MigrateProcessInstance": func() error {
-			_, err := g.client.MigrateProcessInstance(ctx, &gatewaypb.MigrateProcessInstanceRequest{})
-			return err
-		},
-		"DeleteResource": func() error {
-			_, err := g.client.DeleteResource(ctx, &gatewaypb.DeleteResourceRequest{})
-			return err
-		},
-	}
-	for name, call := range calls {
-		expectStatus(t, call(), codes.Unimplemented, name+" is not available in this version of payhub; it comes in a later one")
-	}
-}
-
 func expectStatus(t *testing.T, err error, code codes.Code, text string) {
 	t.Helper()
 	got := status.Convert(err)

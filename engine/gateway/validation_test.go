@@ -39,7 +39,7 @@ func TestRefusedAtTheGateway(t *testing.T) {
 		"variables that are no object": {create(&gatewaypb.CreateProcessInstanceRequest{Variables: `[1]`}), codes.InvalidArgument, "Property 'variables' is invalid: Expected document to be a root level object, but was 'ARRAY'"},
 		"another tenant":               {create(&gatewaypb.CreateProcessInstanceRequest{TenantId: "x"}), codes.InvalidArgument, "Expected to handle gRPC request CreateProcessInstance with tenant identifier 'x', but multi-tenancy is disabled"},
 		"a long business id":           {create(&gatewaypb.CreateProcessInstanceRequest{BusinessId: proto.String(strings.Repeat("ä", 257))}), codes.InvalidArgument, "businessId has 257 characters, the limit is 256"},
-		"start instructions":           {create(&gatewaypb.CreateProcessInstanceRequest{StartInstructions: []*gatewaypb.ProcessInstanceCreationStartInstruction{{ElementId: "e"}}}), codes.Unimplemented, "start and runtime instructions come later"},
+		"empty runtime instruction":    {create(&gatewaypb.CreateProcessInstanceRequest{RuntimeInstructions: []*gatewaypb.ProcessInstanceCreationRuntimeInstruction{{}}}), codes.InvalidArgument, "has no known type"},
 		"a request over the limit":     {create(&gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: strings.Repeat("x", 1000)}), codes.InvalidArgument, "the request has 1003 bytes, the limit is 1000"},
 		"no idempotency key":           {once(func(r *enginepb.CreateOnceRequest) { r.IdempotencyKey = "" }), codes.InvalidArgument, "idempotency_key has 0 bytes"},
 		"a long idempotency key":       {once(func(r *enginepb.CreateOnceRequest) { r.IdempotencyKey = strings.Repeat("k", 257) }), codes.InvalidArgument, "idempotency_key has 257 bytes"},

@@ -41,6 +41,15 @@ func RejectInFormat1(s *step.Step, requestID uint64, command *record.Record) boo
 		plain := *v
 		plain.Extras, command.Value = record.CreateExtras{}, &plain
 		return false
+	case *record.ResourceDeletion:
+		reason = "Deleting a resource needs "
+	case *record.ProcessInstanceMigration:
+		reason = "Migrating a process instance needs "
+	case *record.ProcessInstanceCreation:
+		if !v.HasInstructions() {
+			return false
+		}
+		reason = "Start and runtime instructions need "
 	default:
 		return false
 	}

@@ -31,6 +31,8 @@ var processors = [own + 12][24]processor{
 		record.TerminateElement:      elementTerminate,
 	},
 	record.ProcessInstanceModificationValue: {record.ProcessInstanceModificationModify: processInstanceModificationModify},
+	record.ProcessInstanceMigrationValue:    {record.ProcessInstanceMigrationMigrate: processInstanceMigrationMigrate},
+	record.ResourceDeletionValue:            {record.ResourceDeletionDelete: resourceDeletionDelete},
 	record.JobValue: {
 		record.JobComplete:          jobComplete,
 		record.JobFail:              jobFail,
@@ -58,6 +60,7 @@ var processors = [own + 12][24]processor{
 		record.MessageSubscriptionCorrelate: messageSubscriptionCorrelate,
 		record.MessageSubscriptionReject:    messageSubscriptionReject,
 		record.MessageSubscriptionDelete:    messageSubscriptionDelete,
+		record.MessageSubscriptionMigrate:   messageSubscriptionMigrate,
 	},
 	record.ProcessMessageSubscriptionValue: {
 		record.ProcessMessageSubscriptionCreate:    processMessageSubscriptionCreate,

@@ -35,7 +35,7 @@ func oldestDeployment(view *state.View, from int64) (mail *record.Deployment) {
 		}
 		mail.ProcessesMetadata = append(mail.ProcessesMetadata, record.ProcessMetadata{
 			BpmnProcessID: p.BpmnProcessID, Version: p.Version, ProcessDefinitionKey: p.ProcessDefinitionKey,
-			ResourceName: p.ResourceName, Checksum: p.Checksum, TenantID: p.TenantID,
+			ResourceName: p.ResourceName, Checksum: p.Checksum, TenantID: p.TenantID, IsDuplicate: p.Legacy,
 		})
 		if !has(mail.Resources, p.ResourceName) {
 			mail.Resources = append(mail.Resources, record.DeploymentResource{ResourceName: p.ResourceName, Resource: p.Resource})

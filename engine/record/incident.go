@@ -7,7 +7,7 @@ const (
 	IncidentResolved
 )
 
-var incidentIntents = []string{"CREATED", "RESOLVE", "RESOLVED"}
+var incidentIntents = []string{"CREATED", "RESOLVE", "RESOLVED", "MIGRATED"}
 
 // The error types of incidents, Zeebe's names.
 const (

@@ -26,7 +26,7 @@ const (
 var jobIntents = []string{
 	"CREATED", "COMPLETE", "COMPLETED", "TIME_OUT", "TIMED_OUT", "FAIL", "FAILED", "UPDATE_RETRIES",
 	"RETRIES_UPDATED", "CANCEL", "CANCELED", "THROW_ERROR", "ERROR_THROWN", "RECUR_AFTER_BACKOFF",
-	"RECURRED_AFTER_BACKOFF", "YIELD", "YIELDED", "UPDATE_TIMEOUT", "TIMEOUT_UPDATED",
+	"RECURRED_AFTER_BACKOFF", "YIELD", "YIELDED", "UPDATE_TIMEOUT", "TIMEOUT_UPDATED", "MIGRATED",
 }
 
 // Job is work for a worker. The record's key is the job. In commands the fields that the

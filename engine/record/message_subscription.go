@@ -14,7 +14,7 @@ const (
 )
 
 var messageSubscriptionIntents = []string{
-	"CREATE", "CREATED", "CORRELATE", "CORRELATED", "REJECT", "REJECTED", "DELETE", "DELETED", "CORRELATING",
+	"CREATE", "CREATED", "CORRELATE", "CORRELATED", "REJECT", "REJECTED", "DELETE", "DELETED", "CORRELATING", "MIGRATE", "MIGRATED",
 }
 
 // MessageSubscription is a waiting element instance as the partition of its correlation key

@@ -13,7 +13,7 @@ const (
 )
 
 var processMessageSubscriptionIntents = []string{
-	"CREATING", "CREATE", "CREATED", "CORRELATE", "CORRELATED", "DELETING", "DELETE", "DELETED",
+	"CREATING", "CREATE", "CREATED", "CORRELATE", "CORRELATED", "DELETING", "DELETE", "DELETED", "MIGRATED",
 }
 
 // ProcessMessageSubscription is a waiting element instance as its own partition knows it. The

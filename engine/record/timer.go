@@ -9,7 +9,7 @@ const (
 	TimerCanceled
 )
 
-var timerIntents = []string{"CREATED", "TRIGGER", "TRIGGERED", "CANCEL", "CANCELED"}
+var timerIntents = []string{"CREATED", "TRIGGER", "TRIGGERED", "CANCEL", "CANCELED", "MIGRATED"}
 
 // Timer waits for its due date. The record's key is the timer. ElementInstanceKey and
 // ProcessInstanceKey are -1 for a timer start event.

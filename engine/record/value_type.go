@@ -30,11 +30,14 @@ const (
 	EscalationValue                    ValueType = 29
 	SignalSubscriptionValue            ValueType = 30
 	SignalValue                        ValueType = 31
+	ResourceDeletionValue              ValueType = 32
 	CommandDistributionValue           ValueType = 33
 	FormValue                          ValueType = 36
 	UserTaskValue                      ValueType = 37
+	ProcessInstanceMigrationValue      ValueType = 38
 	CompensationSubscriptionValue      ValueType = 39
 	AdHocSubProcessInstructionValue    ValueType = 53
+	RuntimeInstructionValue            ValueType = 59
 	ConditionalSubscriptionValue       ValueType = 63
 	ConditionalEvaluationValue         ValueType = 64
 
@@ -97,11 +100,14 @@ var valueKinds = [...]valueKind{
 	{EscalationValue, "ESCALATION", escalationIntents, func() Value { return &Escalation{} }},
 	{SignalSubscriptionValue, "SIGNAL_SUBSCRIPTION", signalSubscriptionIntents, func() Value { return &SignalSubscription{} }},
 	{SignalValue, "SIGNAL", signalIntents, func() Value { return &Signal{} }},
+	{ResourceDeletionValue, "RESOURCE_DELETION", resourceDeletionIntents, func() Value { return &ResourceDeletion{} }},
 	{CommandDistributionValue, "COMMAND_DISTRIBUTION", commandDistributionIntents, func() Value { return &CommandDistribution{} }},
 	{FormValue, "FORM", formIntents, func() Value { return &Form{} }},
 	{UserTaskValue, "USER_TASK", userTaskIntents, func() Value { return &UserTask{} }},
+	{ProcessInstanceMigrationValue, "PROCESS_INSTANCE_MIGRATION", processInstanceMigrationIntents, func() Value { return &ProcessInstanceMigration{} }},
 	{CompensationSubscriptionValue, "COMPENSATION_SUBSCRIPTION", compensationSubscriptionIntents, func() Value { return &CompensationSubscription{} }},
 	{AdHocSubProcessInstructionValue, "AD_HOC_SUB_PROCESS_INSTRUCTION", adHocSubProcessInstructionIntents, func() Value { return &AdHocSubProcessInstruction{} }},
+	{RuntimeInstructionValue, "RUNTIME_INSTRUCTION", runtimeInstructionIntents, func() Value { return &RuntimeInstruction{} }},
 	{ConditionalSubscriptionValue, "CONDITIONAL_SUBSCRIPTION", conditionalSubscriptionIntents, func() Value { return &ConditionalSubscription{} }},
 	{ConditionalEvaluationValue, "CONDITIONAL_EVALUATION", conditionalEvaluationIntents, func() Value { return &ConditionalEvaluation{} }},
 	{CreatedOnceValue, "CREATED_ONCE", createdOnceIntents, func() Value { return &CreatedOnce{} }},

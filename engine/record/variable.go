@@ -11,7 +11,7 @@ const (
 	VariableUpdated
 )
 
-var variableIntents = []string{"CREATED", "UPDATED"}
+var variableIntents = []string{"CREATED", "UPDATED", "MIGRATED"}
 
 // Variable is one variable of a scope. The record's key is the variable.
 type Variable struct {

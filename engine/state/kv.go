@@ -88,6 +88,8 @@ const (
 	tableUserTask
 	tableJournal
 	tableJournalRules
+	tableProcessDeleted
+	tableRuntimeInstruction
 	tableCount
 )
 
@@ -118,6 +120,7 @@ var lasting = [tableCount]bool{
 	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableVersion: true,
 	tableSignalSubscription: true, tableSignalName: true, tableConditional: true, tableConditionalStart: true, // of start events
 	tableJournal: true, tableJournalRules: true,
+	tableProcessDeleted: true,
 }
 
 // Lasting tells whether rows of a table outlive process instances, messages and mail: those of all

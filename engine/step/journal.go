@@ -76,7 +76,7 @@ func (s *Step) journal(key int64, intent record.Intent, value record.Value) {
 			}
 		}
 	case *record.Variables:
-		if v.ScopeKey != v.ProcessInstanceKey {
+		if v.ScopeKey != v.ProcessInstanceKey || intent == record.VariableMigrated { // a migration sets no value
 			return
 		}
 		if j := JournalOf(s, v.ScopeKey); j != nil && j.owner == v.ScopeKey {
@@ -87,7 +87,7 @@ func (s *Step) journal(key int64, intent record.Intent, value record.Value) {
 	case *record.Incident:
 		if j := JournalOf(s, v.ProcessInstanceKey); j != nil && intent == record.IncidentCreated {
 			j.Append(record.JournalIncident, v.ErrorType, 0, nil)
-		} else if j != nil {
+		} else if j != nil && intent != record.IncidentMigrated {
 			j.Append(record.JournalResolved, v.ErrorType, 0, nil)
 		}
 	case *record.ProcessInstance:

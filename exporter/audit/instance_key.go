@@ -30,6 +30,10 @@ func instanceKey(value record.Value) int64 {
 		key = v.ProcessInstanceKey
 	case *record.ProcessInstanceModification:
 		key = v.ProcessInstanceKey
+	case *record.ProcessInstanceMigration:
+		key = v.ProcessInstanceKey
+	case *record.RuntimeInstruction:
+		key = v.ProcessInstanceKey
 	case *record.ProcessInstanceResult:
 		key = v.ProcessInstanceKey
 	case *record.Escalation:

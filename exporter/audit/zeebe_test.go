@@ -18,15 +18,15 @@ var notThere = map[string]string{
 	"value.elementInstancePath": "", "value.processDefinitionPath": "", "value.callingElementPath": "", "value.result": "",
 	"value.jobs[].result": "", "value.jobs[].jobKind": "", "value.jobs[].jobListenerEventType": "", "value.jobs[].changedAttributes": "", "value.jobs[].jobToUserTaskMigration": "",
 	"value.processesMetadata[].deploymentKey": "", "value.processesMetadata[].versionTag": "",
-	"value.fetchVariables": "ours", "value.businessId": "ours",
+	"value.fetchVariables": "ours", "value.businessId": "ours", "value.evaluatedDecisions[].decisionEvaluationInstanceKey": "ours",
 	"recordVersion": "=", "authorizations": "=",
 }
 
 // unsampled are the value types of which there is no sample. docs/reference/audit-stream.md names them.
 var unsampled = map[string]bool{
 	"ERROR": true, "PROCESS_INSTANCE_RESULT": true, "COMMAND_DISTRIBUTION": true,
-	"DECISION": true, "DECISION_REQUIREMENTS": true, "DECISION_EVALUATION": true, "FORM": true,
 	"AD_HOC_SUB_PROCESS_INSTRUCTION": true, "CONDITIONAL_SUBSCRIPTION": true, "CONDITIONAL_EVALUATION": true,
+	"RUNTIME_INSTRUCTION": true,
 }
 
 // The samples are records of a real Zeebe 8.8.21. Each is read into payhub's value and written again, and every member
@@ -47,6 +47,9 @@ func TestRecordsAreWrittenAsZeebeWritesThem(t *testing.T) {
 			t.Fatalf("%s\n%v", text, err)
 		}
 		seen[got["valueType"].(string)] = true
+		if got["valueType"] == "DECISION_REQUIREMENTS" { // the other types have it in Zeebe 8.8 too
+			delete(got["value"].(map[string]any), "deploymentKey")
+		}
 		without("", want)
 		without("", got)
 		if diff := cmp.Diff(want, got); diff != "" {

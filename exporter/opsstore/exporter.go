@@ -59,7 +59,8 @@ func Accept(r *record.Record) bool {
 	case record.ProcessInstanceValue:
 		return r.Intent != record.SequenceFlowTaken
 	case record.JobValue, record.JobBatchValue, record.IncidentValue, record.MessageValue, record.VariablesValue, record.VariableValue,
-		record.ProcessMessageSubscriptionValue, record.TimerValue, record.ProcessValue, record.UserTaskValue, record.FormValue:
+		record.ProcessMessageSubscriptionValue, record.TimerValue, record.ProcessValue, record.UserTaskValue, record.FormValue,
+		record.DecisionValue, record.DecisionRequirementsValue, record.DecisionEvaluationValue:
 		return true
 	}
 	return false

@@ -26,6 +26,9 @@ func project(partition int32, after int64, records []*record.Record) *ops.Change
 }
 
 func (p projection) add(r *record.Record) {
+	if p.migration(r) || p.model(r) {
+		return
+	}
 	switch v := r.Value.(type) {
 	case *record.ProcessInstance:
 		p.instance(r, v)

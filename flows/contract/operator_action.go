@@ -34,6 +34,7 @@ const (
 	ActionCancel       ActionKind = "cancel"        // instances are ended where they stand
 	ActionSetVariables ActionKind = "set-variables" // an instance gets variables
 	ActionMove         ActionKind = "move"          // a token of an instance goes to another element
+	ActionMigrate      ActionKind = "migrate"       // instances go to another process definition
 	ActionDecide       ActionKind = "decide"        // a payment in doubt is told what became of an operation
 	ActionRefund       ActionKind = "refund"        // a payment is given back
 	ActionSettle       ActionKind = "settle"        // a message from outside that nobody waited for is decided about
@@ -41,7 +42,7 @@ const (
 
 // ActionKinds lists every kind.
 func ActionKinds() []ActionKind {
-	return append([]ActionKind{ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionDecide, ActionRefund, ActionSettle}, accountActions...)
+	return append([]ActionKind{ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionMigrate, ActionDecide, ActionRefund, ActionSettle}, accountActions...)
 }
 
 // OperatorAction is what an operator does, to what, and why.
@@ -68,7 +69,9 @@ type ActionTarget struct {
 	Incident      int64  `json:"incidentKey,string,omitempty"`
 	Job           int64  `json:"jobKey,string,omitempty"`
 	Message       string `json:"inboxKey,omitempty"`
-	Account       string `json:"account,omitempty"` // in the built-in ledger of Tenant
+	Account       string `json:"account,omitempty"`                   // in the built-in ledger of Tenant
+	Token         int64  `json:"elementInstanceKey,string,omitempty"` // move of a batch: the token
+	Element       string `json:"elementId,omitempty"`                 // move of a batch: where the token stands
 }
 
 // ActionDetails is what some kinds of actions need beside their targets.
@@ -87,6 +90,9 @@ type ActionDetails struct {
 	Attach    *Attachment     `json:"attach,omitempty"`    // settle by attaching: to whom
 
 	NewAccount *AccountDetails `json:"newAccount,omitempty"` // open-account
+
+	Elements map[string]string `json:"elements,omitempty"`                          // migrate, move of a batch: target by source element id
+	Target   int64             `json:"targetProcessDefinitionKey,string,omitempty"` // migrate
 }
 
 // ApprovalMessage is the content of MessageOperatorApproval.

@@ -72,7 +72,12 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 	case contract.ActionSetVariables:
 		return a.setVariables(ctx, action, t)
 	case contract.ActionMove:
+		if t.Token != 0 {
+			return a.moveInBatch(ctx, action, t)
+		}
 		return a.move(ctx, action, t)
+	case contract.ActionMigrate:
+		return a.migrate(ctx, action, t)
 	case contract.ActionDecide:
 		return a.decide(ctx, action, t)
 	case contract.ActionRefund:

@@ -12,7 +12,7 @@ import (
 // permissionFor is what an action of a kind needs.
 func permissionFor(kind contract.ActionKind) Permission {
 	switch kind {
-	case contract.ActionRefund, contract.ActionDecide, contract.ActionSettle, contract.ActionFund:
+	case contract.ActionRefund, contract.ActionDecide, contract.ActionSettle, contract.ActionFund, contract.ActionMigrate:
 		return Money
 	}
 	return Repair

@@ -509,7 +509,7 @@ paths:
       summary: "What operators did, and what waits for a second person"
       parameters:
         - {name: state, in: query, schema: {type: string}, description: "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED or EXPIRED"}
-        - {name: kind, in: query, schema: {type: string}, description: "retry, resolve, cancel, set-variables, move, decide, refund or settle"}
+        - {name: kind, in: query, schema: {type: string}, description: "retry, resolve, cancel, set-variables, move, migrate, decide, refund or settle"}
         - {name: by, in: query, schema: {type: string}, description: "who did it"}
         - {name: target, in: query, schema: {type: string}, description: "a transaction id, or the key of an instance, incident or message"}
         - {$ref: "#/components/parameters/Limit"}
@@ -1484,6 +1484,8 @@ components:
         from: {type: string, description: "move: the element that the token left"}
         to: {type: string, description: "move: the element that it went to"}
         settled: {type: boolean, description: "move: what became of the money had been looked up"}
+        elements: {type: object, description: "migrate, move of a batch: target by source element id"}
+        targetProcessDefinitionKey: {$ref: "#/components/schemas/Key"}
         operation: {type: string}
         decision: {type: string}
         reference: {type: string}
@@ -1509,7 +1511,7 @@ components:
       properties:
         target: {type: string, description: "the correlation key that somebody waits with, or the key of an instance"}
         name: {type: string, description: "the message that is waited for, if it is another one"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, decide, refund, settle, open-account, fund, block-account, unblock-account]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, open-account, fund, block-account, unblock-account]}
     Target:
       type: object
       additionalProperties: false
@@ -1520,6 +1522,8 @@ components:
         processInstanceKey: {$ref: "#/components/schemas/Key"}
         incidentKey: {$ref: "#/components/schemas/Key"}
         jobKey: {$ref: "#/components/schemas/Key"}
+        elementInstanceKey: {$ref: "#/components/schemas/Key"}
+        elementId: {type: string}
         inboxKey: {type: string, description: a message from outside}
     ActionItem:
       type: object
@@ -1532,6 +1536,8 @@ components:
         processInstanceKey: {$ref: "#/components/schemas/Key"}
         incidentKey: {$ref: "#/components/schemas/Key"}
         jobKey: {$ref: "#/components/schemas/Key"}
+        elementInstanceKey: {$ref: "#/components/schemas/Key"}
+        elementId: {type: string}
         inboxKey: {type: string}
         done: {type: boolean}
         detail: {type: string}

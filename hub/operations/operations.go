@@ -56,6 +56,9 @@ func Patience(d time.Duration) Option { return func(a *API) { a.patience = d } }
 
 // FourEyes names the kinds of actions that a second person has to agree to, and how long that person has.
 func FourEyes(within time.Duration, kinds ...contract.ActionKind) Option {
+	if slices.Contains(kinds, contract.ActionMove) { // a migration can skip steps just as a move can
+		kinds = append(slices.Clip(kinds), contract.ActionMigrate)
+	}
 	return func(a *API) { a.fourEyes, a.approvalTime = kinds, within }
 }
 

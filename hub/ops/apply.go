@@ -36,6 +36,7 @@ func (s *Store) Apply(ctx context.Context, c *Changes) error {
 	t.work(c)
 	t.waiting(c)
 	t.userTasks(&c.Tasks)
+	t.models(&c.Models)
 	told := t.settlements(c)
 	for _, key := range slices.Sorted(maps.Keys(c.Inbound)) {
 		if payment := t.inbound(key, c.Inbound[key]); payment != 0 {

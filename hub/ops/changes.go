@@ -41,8 +41,7 @@ type Changes struct {
 	Timers map[int64]*Timer
 	// Tasks are user tasks and forms.
 	Tasks TaskChanges
-	// Definitions are those that were deployed.
-	Definitions []Definition
+	Deployed
 	// Inbound are messages from outside, by instance key.
 	Inbound map[int64]*InboundChange
 	// Settlements are flows that make the books agree after a late success, by instance key.
@@ -51,6 +50,14 @@ type Changes struct {
 	Actions map[int64]*ActionChange
 	// Batches are batches of payments, by instance key.
 	Batches map[int64]*BatchChange
+}
+
+// Deployed is the part of [Changes] that concerns deployed resources.
+type Deployed struct {
+	// Definitions are those that were deployed.
+	Definitions []Definition
+	// Models are decisions, their evaluations, deletions and migrations.
+	Models ModelChanges
 }
 
 // DefinitionElement names an element of a process definition.

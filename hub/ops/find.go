@@ -74,7 +74,7 @@ func (f Finder) Subscriptions(ctx context.Context, t Terms, p Page) (List[Subscr
 var definitionFields = fields{
 	"processDefinitionKey": {column: "key"}, "processDefinitionId": {column: "process_id", is: texts}, "name": {column: "name", is: texts},
 	"version": {column: "version"}, "versionTag": {column: "version_tag", is: texts}, "resourceName": {column: "resource_name", is: texts}, "tenantId": tenant,
-	"isLatestVersion": {column: "version = (SELECT max(newer.version) FROM definitions AS newer WHERE newer.process_id = definitions.process_id)", is: flags},
+	"isLatestVersion": {column: isLatestDefinition, is: flags},
 }
 
 // Definitions lists the process definitions that terms want, without their models.

@@ -21,11 +21,12 @@ const (
 	Resolved   EventKind = "INCIDENT_RESOLVED"  // it goes on
 	Correlated EventKind = "MESSAGE_CORRELATED" // a message reached it
 	Shortened  EventKind = "SHORTENED"          // a long history: what was over by then is no longer all there
+	Renamed    EventKind = "RENAMED"            // a migration gave an element instance another element id; reading folds it into Entered
 )
 
 // marks are the first letters of lines, by kind.
 var marks = map[EventKind]byte{
-	Entered: 'a', Left: 'c', Destroyed: 't', Set: 'v', Failed: 'f', Raised: 'i', Resolved: 'r', Correlated: 'm', Shortened: 'x',
+	Entered: 'a', Left: 'c', Destroyed: 't', Set: 'v', Failed: 'f', Raised: 'i', Resolved: 'r', Correlated: 'm', Shortened: 'x', Renamed: 'g',
 }
 
 var kinds = func() (k [256]EventKind) {
@@ -132,6 +133,12 @@ func readHistory(text string, instance int64) []Event {
 	for line := range strings.Lines(text) {
 		e, ok := lineEvent(strings.TrimSuffix(line, "\n"), instance)
 		if !ok {
+			continue
+		}
+		if e.Kind == Renamed {
+			if i, known := elements[e.Key]; known {
+				events[i].ElementID = e.ElementID
+			}
 			continue
 		}
 		about := e.Key

@@ -58,7 +58,7 @@ func finished(events []Event) []bool {
 	ended, newer := map[int64]bool{}, map[variable]bool{}
 	for i := len(events) - 1; i >= 0; i-- {
 		switch e := &events[i]; e.Kind {
-		case Entered, Raised:
+		case Entered, Raised, Renamed:
 			over[i] = ended[e.Key]
 		case Left, Destroyed, Resolved:
 			ended[e.Key], over[i] = true, true

@@ -16,7 +16,11 @@ const (
 // retain deletes what ended longer ago than is to be kept, until the context ends.
 func (s *Store) retain(ctx context.Context) {
 	for failed := false; ; {
-		n, err := s.forget(ctx, time.Now().Add(-s.options.retention).UnixMilli())
+		before := time.Now().Add(-s.options.retention).UnixMilli()
+		n, err := s.forget(ctx, before)
+		if err == nil && n < retentionStep {
+			n, err = s.forgetEvaluations(ctx, before)
+		}
 		pause := retentionPause
 		switch {
 		case ctx.Err() != nil:
@@ -71,7 +75,7 @@ func (s *Store) forget(ctx context.Context, before int64) (int, error) {
 			t.exec("DELETE FROM payment_names WHERE name = ? AND instance_key = ?", name, key)
 		}
 		t.exec("DELETE FROM batch_sums WHERE batch_id IN (SELECT id FROM batches WHERE instance_key = ?)", key)
-		for _, table := range []string{"payments", "inbound", "settlements", "incidents", "histories", "actions", "action_targets", "batches", "user_tasks", "user_task_candidates"} {
+		for _, table := range []string{"payments", "inbound", "settlements", "incidents", "histories", "actions", "action_targets", "batches", "decision_instances", "user_tasks", "user_task_candidates"} {
 			t.exec("DELETE FROM "+table+" WHERE instance_key = ?", key)
 		}
 		t.exec("DELETE FROM instances WHERE key = ?", key)

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/cluster/gossip"
 	"github.com/payhub/payhub/engine/gateway"
 	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/internal/certificate"
 	"github.com/payhub/payhub/internal/config"
 	"github.com/payhub/payhub/internal/httpguard"
@@ -74,7 +75,8 @@ type node struct {
 // simulating is what only `payhub dev` has.
 type simulating struct {
 	// dev is set for `payhub dev`: simulators and two tenants with ledgers.
-	dev bool
+	dev   bool
+	clock devClock
 	// devScheme is what dev is told about the Mojaloop scheme that it simulates.
 	devScheme *simMojaloop
 	// simulatedScheme serves that scheme; nil when no tenant takes part in it.
@@ -86,7 +88,8 @@ type simulating struct {
 // served is the gateway of a node; nil without one.
 type served struct {
 	gateway *gateway.Server
-	rest    http.Handler // the engine's REST API
+	rest    http.Handler    // the engine's REST API
+	actions *operations.API // runs its batch operations; set by the hub before it serves
 }
 
 // upkeep is what runs in a node, and how it is ended and checked.

@@ -95,7 +95,7 @@ func (a *app) root() *cobra.Command {
 	flags.StringVar(&a.files.ca, "ca", a.or("", "PAYHUB_CA", "ZEEBE_CA_CERTIFICATE_PATH"), "file of the certificates that sign payhub's; calls use TLS with any of the three (PAYHUB_CA, ZEEBE_CA_CERTIFICATE_PATH)")
 	root.AddCommand(
 		a.versionCommand(), a.configCommand(), a.devCommand(), a.serverCommand(),
-		a.feelCommand(), a.dmnCommand(), a.lintCommand(), a.convertCommand(), a.deployCommand(), a.decisionCommand(),
+		a.feelCommand(), a.dmnCommand(), a.lintCommand(), a.convertCommand(), a.deployCommand(), a.decisionCommand(), a.resourceCommand(),
 		a.transferCommand(), a.topologyCommand(), a.instanceCommand(), a.jobCommand(), a.taskCommand(), a.incidentCommand(), a.messageCommand(), a.inboxCommand(), a.actionCommand(), a.timerCommand(),
 		a.connectorCommand(), a.chaosCommand(), a.simCommand(), a.backupCommand(), a.auditCommand(), a.clusterCommand(), a.rebalanceCommand(), a.exporterCommand(),
 		a.operationsCommand(), a.reconcileCommand(),

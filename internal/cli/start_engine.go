@@ -36,7 +36,7 @@ func (n *node) startEngine(ctx context.Context, exporters func() ([]enginenode.E
 		},
 		GRPCAddress: n.grpcAddress(), FlushInterval: n.Engine.Flush.Interval, SnapshotInterval: n.Engine.Snapshot.Interval,
 		MinFree: uint64(n.Engine.Disk.MinFreeMiB) << 20, IdempotencyRetention: n.Engine.Idempotency.Retention,
-		Exporters: exporters, Now: wallClock, Fatal: n.fail, Logger: n.log, RaftLogger: raftLogger(n.log),
+		Exporters: exporters, Now: n.engineClock(), Fatal: n.fail, Logger: n.log, RaftLogger: raftLogger(n.log),
 	}
 	var err error
 	if c.Watch.Opened, c.Watch.Closed, err = n.watchPartitions(); err != nil {

@@ -38,6 +38,7 @@ func (n *node) startOperationsAPI(ctx context.Context, client *sdk.Client, store
 	}
 	a := operations.New(store, options...)
 	a.Register(mux)
+	n.actions = a
 	if payments != nil {
 		api.Operators(a)(payments) // each needs the other
 	}

@@ -17,6 +17,10 @@ func (n *node) startREST(engine rest.Engine, store *ops.Store) {
 		_, err := n.gate()(r, operations.Read)
 		return err
 	}}
+	config.StartBatch = n.startBatch
+	if n.dev {
+		config.Clock = clockControl{n}
+	}
 	if store != nil {
 		config.Queries = enginequery.New(store)
 	} else {

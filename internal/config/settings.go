@@ -101,7 +101,7 @@ var settings = []Setting{
 	{"operations.source", "what fills the operations store: engine, or kafka, the topics of the exporter of that kind", text, "engine"},
 	{"operations.retention", "time an instance is kept in the operations store after its end; 0s is for ever", duration, "0s"},
 	{"operations.operators", "who may see and mend payments over HTTP with gateway.security.mode mtls: common names of client certificates", texts, []string{}},
-	{"operations.fourEyes", "actions of operators that a second person has to agree to: refund, decide, move, settle, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account; fund is included whenever the list is not empty", texts, []string{}},
+	{"operations.fourEyes", "actions of operators that a second person has to agree to: refund, decide, move, migrate, settle, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account; fund is included whenever the list is not empty", texts, []string{}},
 	{"operations.approvalTime", "time that the second person has; after it nothing is done", duration, "24h"},
 	{"backup.store", "where backups go: a folder that all nodes share, or s3://bucket/prefix?endpoint=…&region=…; empty is off", text, ""},
 	{"backup.interval", "time between two periodic backups; 0s makes none", duration, "0s"},

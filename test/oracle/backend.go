@@ -164,6 +164,12 @@ func (b *Backend) call(ctx context.Context, r coretest.Request) (variables strin
 		_, err = b.gateway.DeployResource(ctx, request)
 	case *coretest.Create:
 		return b.create(ctx, c)
+	case *coretest.Start:
+		err = b.start(ctx, c)
+	case *coretest.Migrate:
+		err = b.migrate(ctx, r, c)
+	case *coretest.Delete:
+		err = b.deletionOutcome(ctx, r.Key)
 	case *coretest.Cancel:
 		_, err = b.gateway.CancelProcessInstance(ctx, &gatewaypb.CancelProcessInstanceRequest{ProcessInstanceKey: r.Key})
 	case *coretest.Modify:

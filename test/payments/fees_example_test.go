@@ -13,14 +13,17 @@ import (
 
 func TestFeesAndLimitsExample(t *testing.T) { hubtest.Test(t, testFeesAndLimitsExample) }
 
-func testFeesAndLimitsExample(t *testing.T) {
-	file := func(name string) *gatewaypb.Resource {
-		content, err := os.ReadFile(filepath.Join("..", "..", "examples", "fees-and-limits", name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return &gatewaypb.Resource{Name: name, Content: content}
+func feesExampleFile(t *testing.T, name string) *gatewaypb.Resource {
+	t.Helper()
+	content, err := os.ReadFile(filepath.Join("..", "..", "examples", "fees-and-limits", name))
+	if err != nil {
+		t.Fatal(err)
 	}
+	return &gatewaypb.Resource{Name: name, Content: content}
+}
+
+func testFeesAndLimitsExample(t *testing.T) {
+	file := func(name string) *gatewaypb.Resource { return feesExampleFile(t, name) }
 	p := dev.Start(t, "")
 	g := gatewaypb.NewGatewayClient(p.Dial())
 	resources := []*gatewaypb.Resource{file("fees-and-limits.dmn"), file("payment-with-fee.bpmn")}
@@ -45,4 +48,20 @@ func testFeesAndLimitsExample(t *testing.T) {
 		moved += c.cents
 		expectMoney(t, p, money(moved))
 	}
+}
+
+func TestFeesAndLimitsBehindThePaymentAPI(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank, flows: {payment-transfer: limited-transfer}}, bluebank]")
+		resources := []*gatewaypb.Resource{feesExampleFile(t, "fees-and-limits.dmn"), feesExampleFile(t, "limited-transfer.bpmn")}
+		if _, err := gatewaypb.NewGatewayClient(p.Dial()).DeployResource(t.Context(), &gatewaypb.DeployResourceRequest{Resources: resources}); err != nil {
+			t.Fatal(err)
+		}
+		for amount, want := range map[string]string{"100.00": "COMMITTED ", "100.01": "ABORTED REJECTED_BY_FLOW"} {
+			if end, _ := p.AwaitEnd(p.Begin("order-"+amount, dev.TransferBody(amount, "USD"))); end.TransferState+" "+end.Code() != want {
+				t.Errorf("%s: %s %+v, want %s", amount, end.TransferState, end.ErrorInformation, want)
+			}
+		}
+		expectMoney(t, p, money(10000))
+	})
 }

@@ -11,24 +11,13 @@ type refusal struct {
 
 // refused lists them; docs/reference/rest-v2.md shows the same list.
 var refused = []refusal{
-	{"", "/decision-definitions", noDecisions},
-	{"", "/decision-instances", noDecisions},
-	{"", "/decision-requirements", noDecisions},
-	{"POST", "/process-instances/{processInstanceKey}/migration", "the engine cannot migrate instances yet: let them end on their version"},
-	{"POST", "/process-instances/cancellation", noBatches},
-	{"POST", "/process-instances/incident-resolution", noBatches},
-	{"POST", "/process-instances/migration", noBatches},
-	{"POST", "/process-instances/modification", noBatches},
-	{"", "/batch-operations", noBatches},
-	{"", "/batch-operation-items", noBatches},
+	{"POST", "/batch-operations/{batchOperationKey}/cancellation", noPause},
+	{"POST", "/batch-operations/{batchOperationKey}/suspension", noPause},
+	{"POST", "/batch-operations/{batchOperationKey}/resumption", noPause},
 	{"POST", "/element-instances/ad-hoc-activities/{adHocSubProcessInstanceKey}/activation", "name the elements in activeElementsCollection"},
 	{"GET", "/process-instances/{processInstanceKey}/sequence-flows", "the way of an instance is told by its element instances"},
 	{"POST", "/correlated-message-subscriptions/search", "only elements that wait now are kept: /v2/message-subscriptions/search"},
-	{"POST", "/resources/{resourceKey}/deletion", "the engine keeps every definition that was deployed"},
-	{"GET", "/resources/{resourceKey}", "models are at /v2/process-definitions/{processDefinitionKey}/xml"},
-	{"GET", "/resources/{resourceKey}/content", "models are at /v2/process-definitions/{processDefinitionKey}/xml"},
 	{"", "/documents", "the engine keeps no documents: put a reference to them into a variable"},
-	{"", "/clock", "the engine's time is that of its node"},
 	{"GET", "/system/usage-metrics", "usage is not metered; /metrics of the management listener counts instances"},
 	{"GET", "/authentication/me", noUsers},
 	{"", "/authorizations", noUsers},
@@ -42,9 +31,8 @@ var refused = []refusal{
 
 // Reasons that several operations have.
 const (
-	noDecisions = "decisions cannot be queried yet"
-	noBatches   = "commands are for one instance at a time: search, and call the command for each"
-	noUsers     = "the engine has no users of its own: gateway.security says who may call it"
+	noPause = "a batch operation runs to its end; refuse one that waits for approval at /api/v1/actions"
+	noUsers = "the engine has no users of its own: gateway.security says who may call it"
 )
 
 // patterns are those of the requests that are refused.

@@ -36,6 +36,10 @@ type Config struct {
 	MayRead func(*http.Request) error
 	// Hide takes out of a query's answer, which is JSON, what nobody may read; nil: nothing. Commands, which workers need, answer in full.
 	Hide func(answer []byte) []byte
+	// StartBatch authorizes and starts a batch operation, and returns its key; nil if this node cannot. Its errors are statuses.
+	StartBatch func(*http.Request, BatchRequest) (key string, err error)
+	// Clock controls the time of the engine; nil everywhere but in development.
+	Clock Clock
 	// Ending ends when the listener does: calls that wait for jobs then answer that there are none.
 	Ending context.Context
 }
@@ -101,6 +105,7 @@ func (a *api) serve(do operation) http.HandlerFunc {
 		switch answer := answer.(type) {
 		case nil:
 			w.WriteHeader(http.StatusNoContent)
+		case emptyOK:
 		case xmlText:
 			w.Header().Set("Content-Type", "text/xml; charset=utf-8")
 			_, _ = io.WriteString(w, string(answer)) // the caller is gone when this fails

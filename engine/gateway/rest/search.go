@@ -138,13 +138,7 @@ func readSearch(c *call, fields fields) (s Search, err error) {
 	if err := c.read(&body); err != nil {
 		return s, err
 	}
-	if alternatives, ok := body.Filter["$or"]; ok {
-		delete(body.Filter, "$or")
-		if s.Any, err = fields.alternatives(alternatives); err != nil {
-			return s, err
-		}
-	}
-	if s.All, err = fields.terms(body.Filter); err != nil {
+	if err := s.readFilter(fields, body.Filter); err != nil {
 		return s, err
 	}
 	if s.Page, err = pageOf(body.Page); err != nil {
@@ -162,6 +156,17 @@ func readSearch(c *call, fields fields) (s Search, err error) {
 		}
 	}
 	return s, nil
+}
+
+func (s *Search) readFilter(fields fields, filter map[string]json.RawMessage) (err error) {
+	if alternatives, ok := filter["$or"]; ok {
+		delete(filter, "$or")
+		if s.Any, err = fields.alternatives(alternatives); err != nil {
+			return err
+		}
+	}
+	s.All, err = fields.terms(filter)
+	return err
 }
 
 func pageOf(wanted *Page) (Page, error) {

@@ -1,5 +1,7 @@
 package rest
 
+import "slices"
+
 // served is an operation that is there. The path is that under /v2, with names in braces.
 type served struct {
 	method, path string
@@ -8,7 +10,7 @@ type served struct {
 
 // served lists all of them; docs/reference/rest-v2.md shows the same list.
 func (a *api) served() []served {
-	return append([]served{
+	return slices.Concat([]served{
 		{"GET", "/topology", a.getTopology},
 		{"GET", "/status", a.getStatus},
 		{"GET", "/license", a.getLicense},
@@ -16,6 +18,10 @@ func (a *api) served() []served {
 		{"POST", "/process-instances", a.createProcessInstance},
 		{"POST", "/process-instances/{processInstanceKey}/cancellation", a.cancelProcessInstance},
 		{"POST", "/process-instances/{processInstanceKey}/modification", a.modifyProcessInstance},
+		{"POST", "/process-instances/{processInstanceKey}/migration", a.migrateProcessInstance},
+		{"POST", "/resources/{resourceKey}/deletion", a.deleteResource},
+		{"PUT", "/clock", a.pinClock},
+		{"POST", "/clock/reset", a.resetClock},
 		{"POST", "/jobs/activation", a.activateJobs},
 		{"POST", "/jobs/{jobKey}/completion", a.completeJob},
 		{"POST", "/jobs/{jobKey}/failure", a.failJob},
@@ -32,5 +38,5 @@ func (a *api) served() []served {
 		{"DELETE", "/user-tasks/{userTaskKey}/assignee", a.unassignUserTask},
 		{"PATCH", "/user-tasks/{userTaskKey}", a.updateUserTask},
 		{"POST", "/user-tasks/{userTaskKey}/completion", a.completeUserTask},
-	}, a.queries()...)
+	}, a.queries(), a.decisionQueries(), a.batchOperations())
 }

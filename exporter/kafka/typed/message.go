@@ -38,7 +38,7 @@ const (
 )
 
 // mostFields is the largest number of fields that a message may have.
-const mostFields = 48
+const mostFields = 56
 
 // noField stands for the place of a field that there is not.
 const noField = -1

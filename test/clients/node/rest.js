@@ -160,7 +160,7 @@ async function main() {
   await queries(instance, processDefinitionKey)
   await migration(processDefinitionKey)
   await decisions()
-  await refused(() => camunda.broadcastSignal({ signalName: 's' }), 501, 'UNIMPLEMENTED')
+  assert.ok((await camunda.broadcastSignal({ signalName: 's' })).signalKey)
 }
 
 main().then(
