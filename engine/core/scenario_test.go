@@ -88,6 +88,8 @@ var knownDifferences = map[string]string{
 	"TestScenarios/ad_hoc_sub_process/described":               "only the order differs: parallel iterations begin one after the other, Zeebe's all at once",
 	"TestScenarios/listener_scopes/modification":               "a modification runs the canceling listeners of a user task; Zeebe skips them",
 	"TestScenarios/deploy/flow-target":                         "a flow to nowhere is told by element; Zeebe stops at its XML schema",
+
+	"TestScenarios/process_instance_migration/event-sub-process-active": "an interrupted scope completes after its renamed event sub-process; Zeebe waits for ever",
 }
 
 const subProcessSubscribes = "a sub-process opens its boundary events before it is activated; Zeebe opens them when its " +

@@ -89,6 +89,8 @@ const (
 	tableJournal
 	tableJournalRules
 	tableResource
+	tableProcessDeleted
+	tableRuntimeInstruction
 	tableCount
 )
 
@@ -119,6 +121,7 @@ var lasting = [tableCount]bool{
 	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableResource: true, tableVersion: true,
 	tableSignalSubscription: true, tableSignalName: true, tableConditional: true, tableConditionalStart: true, // of start events
 	tableJournal: true, tableJournalRules: true,
+	tableProcessDeleted: true,
 }
 
 // Lasting tells whether rows of a table outlive process instances, messages and mail: those of all
