@@ -9,6 +9,9 @@ import (
 // condition is fulfilled.
 func processEventTriggered(t *state.Tables, r *record.Record) {
 	v := r.Value.(*record.ProcessEvent)
+	if v.Cascade != 0 {
+		use(t, v.ProcessInstanceKey, func(u *state.Usage) { u.Cascade = v.Cascade })
+	}
 	switch target := eventTarget(t, v); {
 	case target.StartsEventSubProcess() && t.ProcessEvent(r.Key) != nil:
 		t.DeleteProcessEvent(r.Key)

@@ -18,7 +18,7 @@ func use(t *state.Tables, processInstance int64, change func(*state.Usage)) int6
 
 // waited restarts the counts of an instance that continues after a wait state.
 func waited(t *state.Tables, processInstance int64) {
-	use(t, processInstance, func(u *state.Usage) { u.Steps, u.Written = 0, 0 })
+	use(t, processInstance, func(u *state.Usage) { u.Steps, u.Written, u.Cascade = 0, 0, 0 })
 }
 
 // putVariables replaces the variables of a scope and counts the bytes.

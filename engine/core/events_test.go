@@ -3,6 +3,7 @@ package core_test
 import (
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -185,5 +186,93 @@ func TestAClientActivatesAdHocElements(t *testing.T) {
 	}
 	if len(c.seen("a", "ELEMENT_TERMINATED")) != 1 || len(c.seen("b", "ELEMENT_ACTIVATED")) != 1 || len(c.seen("tools", "ELEMENT_COMPLETING")) != 0 {
 		t.Error("b has not replaced a")
+	}
+}
+
+// The gateway of Zeebe's test kit drops job results, so there are no traces of them.
+func TestAWorkerDirectsAnAdHocSubProcess(t *testing.T) {
+	for _, cancel := range []bool{false, true} {
+		c := newCluster(t, 1, "ad_hoc_worker.bpmn")
+		c.create(1, "ad_hoc_worker", `{}`)
+		complete := func(element string, v record.AdHocSubProcessInstruction) string {
+			var job int64
+			for _, r := range c.records {
+				if r.Event("JOB") && r.Intent == "CREATED" && r.Text("elementId") == element {
+					job = r.Key
+				}
+			}
+			answer, err := c.ask(1, record.NewCommand(job, record.JobComplete, &record.Job{Result: &record.JobResult{AdHoc: v}}))
+			if err != nil {
+				t.Fatal(err)
+			}
+			return answer.RejectionReason
+		}
+		both := []record.AdHocElement{{ElementID: "a"}, {ElementID: "b"}}
+		for i, step := range []struct {
+			element  string
+			result   record.AdHocSubProcessInstruction
+			rejected string
+		}{
+			{"tools", record.AdHocSubProcessInstruction{ActivateElements: []record.AdHocElement{{ElementID: "c"}}}, "[c] do not exist"},
+			{"tools", record.AdHocSubProcessInstruction{ActivateElements: both, CompletionConditionFulfilled: true}, "condition is fulfilled"},
+			{"tools", record.AdHocSubProcessInstruction{ActivateElements: both}, ""},
+			{"b", record.AdHocSubProcessInstruction{}, ""},
+			{"c", record.AdHocSubProcessInstruction{}, ""},
+			{"tools", record.AdHocSubProcessInstruction{CompletionConditionFulfilled: true, CancelRemainingInstances: cancel}, ""},
+		} {
+			if got := complete(step.element, step.result); !strings.Contains(got, step.rejected) || (got == "") != (step.rejected == "") {
+				t.Fatalf("step %d: %q", i, got)
+			}
+		}
+		if ended := len(c.seen("tools", "ELEMENT_COMPLETED")) == 1; ended != cancel {
+			t.Errorf("cancel %v: completed %v while a task was active", cancel, ended)
+		}
+		if rejected := complete("a", record.AdHocSubProcessInstruction{}) != ""; rejected != cancel || len(c.seen("ad_hoc_worker", "ELEMENT_COMPLETED")) != 1 {
+			t.Errorf("cancel %v: the last task was rejected: %v, or the process has not completed", cancel, rejected)
+		}
+	}
+}
+
+func TestProcessesThatStartEachOtherBySignalsEndInIncidents(t *testing.T) {
+	const signal = `<signalEventDefinition signalRef="again"/>`
+	const start, end = `<startEvent id="s">` + signal + `</startEvent>`, `<endEvent id="e">` + signal + `</endEvent>`
+	const once = start + end + `<sequenceFlow id="f" sourceRef="s" targetRef="e"/>`
+	for name, processes := range map[string][]string{
+		"itself":        {once},
+		"two processes": {once, strings.NewReplacer(`"s"`, `"s2"`, `"e"`, `"e2"`, `"f"`, `"f2"`).Replace(once)},
+		"twice": {start + end + `<intermediateThrowEvent id="t">` + signal + `</intermediateThrowEvent>
+			<sequenceFlow id="f" sourceRef="s" targetRef="t"/><sequenceFlow id="g" sourceRef="t" targetRef="e"/>`},
+	} {
+		model := `<signal id="again" name="again"/>`
+		for i, elements := range processes {
+			model += `<process id="p` + strconv.Itoa(i) + `" isExecutable="true">` + elements + `</process>`
+		}
+		b, answer := deployed(t, 2, model)
+		incidents, decisions := 0, 0
+		records := submit(t, b, record.NewCommand(-1, record.SignalBroadcast, &record.Signal{SignalName: "again", TenantID: record.DefaultTenant}))
+		for ; len(records) > 0 && decisions < 1000; records = submit(t, b) {
+			decisions++
+			for _, r := range records {
+				if v, ok := r.Value.(*record.Incident); ok && strings.Contains(v.ErrorMessage, "started each other by signals") {
+					incidents++
+				}
+			}
+		}
+		if len(records) > 0 || incidents == 0 {
+			t.Errorf("%s: %d incidents after %d decisions; deployment: %+v", name, incidents, decisions, answer)
+		}
+	}
+}
+
+func TestASubProcessOpensItsBoundaryEventsOnceInEitherFormat(t *testing.T) {
+	for format := 1; format <= 2; format++ {
+		b, _ := deployed(t, format, `<process id="p" isExecutable="true"><startEvent id="s"/><subProcess id="sub"><startEvent id="inner"/></subProcess>
+			<boundaryEvent id="b" attachedToRef="sub"><timerEventDefinition><timeDuration>PT1H</timeDuration></timerEventDefinition></boundaryEvent>
+			<sequenceFlow id="f" sourceRef="s" targetRef="sub"/></process>`)
+		create, _ := createCommand(&coretest.Create{Process: "p"})
+		timers := slices.DeleteFunc(submit(t, b, create), func(r record.Record) bool { return r.ValueType != record.TimerValue || r.Intent != record.TimerCreated })
+		if len(timers) != 1 {
+			t.Errorf("format %d: %d timers", format, len(timers))
+		}
 	}
 }

@@ -59,7 +59,7 @@ func (x *Execution) adHocJob() (create func(), _ *Failure) {
 	}
 	job, failure := x.newJob(x.Element.Task.Type, x.Element.Task.Retries)
 	return func() {
-		job.CustomHeaders = x.Definition.Headers(x.Element)
+		job.Kind, job.CustomHeaders = record.JobKindAdHocSubProcess, x.Definition.Headers(x.Element)
 		x.createJob(job)
 	}, failure
 }
@@ -201,6 +201,16 @@ func (a adHocSubProcess) complete(x *Execution) *Failure {
 // CheckAdHocInstruction returns why an ad-hoc sub-process cannot follow an instruction; an empty reason if it can.
 func CheckAdHocInstruction(s *step.Step, e *state.ElementInstance, v *record.AdHocSubProcessInstruction) (_ record.RejectionType, reason string) {
 	return execution(s, e).checkAdHoc(v.ActivateElements)
+}
+
+// CompleteAdHocJob continues an ad-hoc sub-process with the variables and the checked result of its job.
+func CompleteAdHocJob(s *step.Step, e *state.ElementInstance, variables record.Document, result *record.JobResult) {
+	execution(s, e).propagate(e.Key, variables)
+	if result != nil {
+		v := result.AdHoc
+		v.AdHocSubProcessInstanceKey, v.TenantID = e.Key, e.TenantID
+		InstructAdHoc(s, e, &v)
+	}
 }
 
 // InstructAdHoc carries out a checked instruction.

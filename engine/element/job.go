@@ -113,10 +113,6 @@ func AddToBatch(s *step.Step, batch *record.JobBatch, key int64, job *record.Job
 // CompleteJob has the element instance of a completed job go on with the job's variables.
 func CompleteJob(s *step.Step, e *state.ElementInstance, variables record.Document) {
 	x := execution(s, e)
-	if x.Element.AdHoc != nil { // the job's result says how it continues
-		x.propagate(x.Key, variables)
-		return
-	}
 	x.triggering(x.Element.ID, variables)
 	x.requestCompletion()
 }

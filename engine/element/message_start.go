@@ -37,22 +37,20 @@ func startBy(s *step.Step, start *state.MessageStart, m *state.Message) int64 {
 	if m.CorrelationKey != "" {
 		origin = record.StartedByMessage
 	}
-	startByEvent(s, s.View.Definition(start.ProcessDefinitionKey), key, start.StartEventID, m.Variables, origin)
+	startByEvent(s, s.View.Definition(start.ProcessDefinitionKey), key, record.ProcessEvent{TargetElementID: start.StartEventID, Variables: m.Variables}, origin)
 	return key
 }
 
 // startByEvent starts an instance at the start event whose event has happened.
-func startByEvent(s *step.Step, d *state.Definition, key int64, startEvent string, variables record.Document, origin record.Origin) {
-	s.Emit(s.NextKey(), record.ProcessEventTriggering, &record.ProcessEvent{
-		ScopeKey: key, ProcessDefinitionKey: d.Key, ProcessInstanceKey: key, TargetElementID: startEvent,
-		Variables: variables, TenantID: d.TenantID,
-	})
+func startByEvent(s *step.Step, d *state.Definition, key int64, event record.ProcessEvent, origin record.Origin) {
+	event.ScopeKey, event.ProcessInstanceKey, event.ProcessDefinitionKey, event.TenantID = key, key, d.Key, d.TenantID
+	s.Emit(s.NextKey(), record.ProcessEventTriggering, &event)
 	s.FollowUp(key, record.ActivateElement, RootValue(d, key, origin))
 }
 
 // StartByTimer starts an instance at a timer start event.
 func StartByTimer(s *step.Step, d *state.Definition, startEvent string) {
-	startByEvent(s, d, s.NextKey(), startEvent, nil, 0)
+	startByEvent(s, d, s.NextKey(), record.ProcessEvent{TargetElementID: startEvent}, 0)
 }
 
 // RootValue is what the records of a new process instance say.

@@ -37,8 +37,12 @@ func (t startEvent) complete(x *Execution) *Failure {
 
 func (startEvent) finish(x *Execution) *Failure {
 	// The scope subscribes only now, because a correlation key may be among the start event's variables.
-	if starts := eventStarts(x.Element.Parent); len(starts) > 0 {
-		if failure := x.scope().subscribeTo(starts); failure != nil {
+	events := eventStarts(x.Element.Parent)
+	if boundary := x.Element.Parent.Boundary; len(boundary) > 0 && !subscribed(x.View, x.Value.FlowScopeKey) {
+		events = append(events, boundary...)
+	}
+	if len(events) > 0 {
+		if failure := x.scope().subscribeTo(events); failure != nil {
 			return failure
 		}
 	}
@@ -68,6 +72,6 @@ func CloseStarts(s *step.Step, d *state.Definition) {
 // StartAt starts an instance at a start event that has happened, and returns its key.
 func StartAt(s *step.Step, definition int64, startEvent string, variables record.Document) int64 {
 	key := s.NextKey()
-	startByEvent(s, s.View.Definition(definition), key, startEvent, variables, 0)
+	startByEvent(s, s.View.Definition(definition), key, record.ProcessEvent{TargetElementID: startEvent, Variables: variables}, 0)
 	return key
 }

@@ -25,12 +25,16 @@ func (s *Server) CompleteJob(ctx context.Context, request *gatewaypb.CompleteJob
 	return &gatewaypb.CompleteJobResponse{}, nil
 }
 
-// jobResult reads the result of a task listener. It is nil unless it denies or corrects, so that the command keeps data format 1.
+// jobResult reads the result of a task listener or an ad-hoc sub-process. It is nil if it decides nothing, so that the command keeps data format 1.
 func jobResult(r *gatewaypb.JobResult) (*record.JobResult, error) {
 	if r == nil {
 		return nil, nil
 	}
-	result := &record.JobResult{Denied: r.GetDenied(), DeniedReason: r.GetDeniedReason()}
+	adHoc, err := adHocInstruction(r)
+	if err != nil {
+		return nil, err
+	}
+	result := &record.JobResult{Denied: r.GetDenied(), DeniedReason: r.GetDeniedReason(), AdHoc: adHoc}
 	if c := r.GetCorrections(); c != nil {
 		result.Corrections = record.UserTask{
 			Assignee: c.GetAssignee(), DueDate: c.GetDueDate(), FollowUpDate: c.GetFollowUpDate(), Priority: c.GetPriority(),
@@ -49,7 +53,8 @@ func jobResult(r *gatewaypb.JobResult) (*record.JobResult, error) {
 			}
 		}
 	}
-	if !result.Denied && result.Corrections.ChangedAttributes == nil {
+	if !result.Denied && result.Corrections.ChangedAttributes == nil &&
+		adHoc.ActivateElements == nil && !adHoc.CompletionConditionFulfilled && !adHoc.CancelRemainingInstances {
 		return nil, nil
 	}
 	return result, checkTaskAttributes(&result.Corrections)

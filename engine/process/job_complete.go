@@ -22,6 +22,12 @@ func jobComplete(s *step.Step, command *record.Record) {
 		}
 	}
 	e := s.View.ElementInstance(job.ElementInstanceKey)
+	if job.Kind == record.JobKindAdHocSubProcess && v.Result != nil {
+		if kind, reason := checkAdHocResult(s, job, &v.Result.AdHoc); reason != "" {
+			s.Reject(command, kind, "%s", reason)
+			return
+		}
+	}
 	completed := element.JobValue(s.View, job)
 	completed.Variables = v.Variables
 	s.Emit(job.Key, record.JobCompleted, completed)
@@ -30,6 +36,8 @@ func jobComplete(s *step.Step, command *record.Record) {
 		element.CompleteExecutionListener(s, e, v.Variables)
 	case record.JobKindTaskListener:
 		element.CompleteTaskListener(s, e, v.Result)
+	case record.JobKindAdHocSubProcess:
+		element.CompleteAdHocJob(s, e, v.Variables, v.Result)
 	default:
 		element.CompleteJob(s, e, v.Variables)
 	}

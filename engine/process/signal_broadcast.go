@@ -18,7 +18,7 @@ func signalBroadcast(s *step.Step, command *record.Record) {
 		}
 		signal := &record.Signal{SignalName: v.SignalName, Variables: v.Variables, TenantID: v.TenantID}
 		s.Emit(key, record.SignalBroadcasted, signal)
-		if command.Key <= 0 && command.SourcePosition < 0 { // a client sent it, not a throw event
+		if command.Key <= 0 && v.Cascade == 0 { // a client sent it, not a throw event
 			s.Respond(key, record.SignalBroadcasted, signal)
 		}
 		forwardSignal(s, key, signal)
@@ -29,7 +29,7 @@ func signalBroadcast(s *step.Step, command *record.Record) {
 		case sub.CatchEventInstanceKey >= 0:
 			element.Trigger(s, sub.CatchEventInstanceKey, sub.CatchEventID, v.Variables)
 		case record.PartitionOf(key) == s.Partition():
-			element.StartAt(s, sub.ProcessDefinitionKey, sub.CatchEventID, v.Variables)
+			element.StartBySignal(s, sub, &v)
 		}
 	}
 	if v.From = next; next != 0 {

@@ -60,10 +60,11 @@ type Job struct {
 	Uncaught bool `json:"-"`
 }
 
-// The kinds of a listener's job.
+// The kinds of a job that is not simply that of an element.
 const (
 	JobKindExecutionListener = "EXECUTION_LISTENER"
 	JobKindTaskListener      = "TASK_LISTENER"
+	JobKindAdHocSubProcess   = "AD_HOC_SUB_PROCESS"
 )
 
 // JobResult denies the transition of a user task, or corrects the attributes that Corrections.ChangedAttributes names.
@@ -71,6 +72,8 @@ type JobResult struct {
 	Denied       bool
 	DeniedReason string
 	Corrections  UserTask
+	// AdHoc is what the worker of an ad-hoc sub-process decided.
+	AdHoc AdHocSubProcessInstruction
 }
 
 // ValueType implements Value.
@@ -116,4 +119,5 @@ func (v *Job) listenerFields(c *Codec) {
 	c.Bool(&v.Result.Denied)
 	c.String(&v.Result.DeniedReason)
 	v.Result.Corrections.Fields(c)
+	v.Result.AdHoc.Fields(c)
 }

@@ -8,7 +8,7 @@ import (
 func TestAJobResultSurvivesTheCodec(t *testing.T) {
 	result := &JobResult{Denied: true, DeniedReason: "no", Corrections: UserTask{
 		CandidateGroups: []string{"a"}, CandidateUsers: []string{}, ChangedAttributes: []string{TaskCandidateGroups}, TenantID: DefaultTenant,
-	}}
+	}, AdHoc: AdHocSubProcessInstruction{ActivateElements: []AdHocElement{{ElementID: "a"}}, CancelRemainingInstances: true, TenantID: DefaultTenant}}
 	command := NewCommand(1, JobComplete, &Job{Result: result})
 	got, err := DecodeRecord(command.Append(nil))
 	if err != nil || !reflect.DeepEqual(got.Value.(*Job).Result, result) {

@@ -17,6 +17,8 @@ type ProcessEvent struct {
 	TargetElementID      string   `json:"targetElementId"`
 	Variables            Document `json:"variables"`
 	TenantID             string   `json:"tenantId"`
+	// Cascade is passed to the instance that a thrown signal starts. It needs data format 2.
+	Cascade int32 `json:"-"`
 }
 
 // ValueType implements Value.
@@ -24,6 +26,9 @@ func (*ProcessEvent) ValueType() ValueType { return ProcessEventValue }
 
 // Fields implements Value.
 func (v *ProcessEvent) Fields(c *Codec) {
+	if c.head(v.Cascade != 0) {
+		c.Int32(&v.Cascade)
+	}
 	c.Int(&v.ScopeKey)
 	c.Int(&v.ProcessDefinitionKey)
 	c.Int(&v.ProcessInstanceKey)

@@ -15,6 +15,8 @@ type Signal struct {
 	TenantID   string   `json:"tenantId"`
 	From       int64    `json:"-"` // of a command that continues a long broadcast: the next subscriber
 	Before     int64    `json:"-"` // of such a command: subscriptions from this key on are younger than the signal
+	Cascade    int64    `json:"-"` // of a thrown signal: the cascade of the first instance that it starts
+	Started    int64    `json:"-"` // the instances that it has started so far
 }
 
 // ValueType implements Value.
@@ -27,4 +29,6 @@ func (v *Signal) Fields(c *Codec) {
 	tenant(c, &v.TenantID)
 	c.Int(&v.From)
 	c.Int(&v.Before)
+	c.Int(&v.Cascade)
+	c.Int(&v.Started)
 }

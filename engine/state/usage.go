@@ -13,6 +13,7 @@ type Usage struct {
 	Descendants int32 // called process instances that have not ended
 	Steps       int32 // elements activated since the instance last waited
 	Written     int64 // bytes of variables written since then
+	Cascade     int32 // of an instance that a thrown signal started and that has not waited since: see element.throwSignal
 }
 
 func (u *Usage) fields(c *record.Codec) {
@@ -20,6 +21,7 @@ func (u *Usage) fields(c *record.Codec) {
 	c.Int32(&u.Descendants)
 	c.Int32(&u.Steps)
 	c.Int(&u.Written)
+	c.Int32(&u.Cascade)
 }
 
 // Root finds the process instance at the top of the call hierarchy of a process instance; nil if it has ended.

@@ -13,7 +13,7 @@ import (
 // startREST makes the engine's REST API, /v2, over the node's gateway. The hub serves it beside its own paths; without a hub
 // it has the HTTP listener for itself.
 func (n *node) startREST(engine rest.Engine, store *ops.Store) {
-	config := rest.Config{Engine: engine, UserTasks: n.gateway, Ending: n.ending, Hide: mask.Secrets(false).JSON, MayRead: func(r *http.Request) error {
+	config := rest.Config{Engine: engine, UserTasks: n.gateway, AdHoc: n.gateway, Ending: n.ending, Hide: mask.Secrets(false).JSON, MayRead: func(r *http.Request) error {
 		_, err := n.gate()(r, operations.Read)
 		return err
 	}}

@@ -12,7 +12,7 @@ type completion struct {
 	Result    *jobResult      `json:"result"`
 }
 
-// jobResult denies or corrects the transition of a user task. It means nothing for the job of an element.
+// jobResult denies or corrects the transition of a user task, or directs an ad-hoc sub-process. It means nothing for the job of an element.
 type jobResult struct {
 	Type         string  `json:"type"`
 	Denied       *bool   `json:"denied"`
@@ -22,9 +22,9 @@ type jobResult struct {
 		changeset
 	} `json:"corrections"`
 
-	ActivateElements json.RawMessage `json:"activateElements"`
-	Fulfilled        *bool           `json:"isCompletionConditionFulfilled"`
-	CancelRemaining  *bool           `json:"isCancelRemainingInstances"`
+	ActivateElements adHocElements `json:"activateElements"`
+	Fulfilled        *bool         `json:"isCompletionConditionFulfilled"`
+	CancelRemaining  *bool         `json:"isCancelRemainingInstances"`
 }
 
 func (r *jobResult) message() *gatewaypb.JobResult {
@@ -32,10 +32,13 @@ func (r *jobResult) message() *gatewaypb.JobResult {
 		return nil
 	}
 	c := &r.Corrections
-	return &gatewaypb.JobResult{Denied: r.Denied, DeniedReason: r.DeniedReason, Corrections: &gatewaypb.JobResultCorrections{
-		Assignee: c.Assignee, DueDate: c.DueDate, FollowUpDate: c.FollowUpDate, Priority: c.Priority,
-		CandidateUsers: stringList(c.CandidateUsers), CandidateGroups: stringList(c.CandidateGroups),
-	}}
+	return &gatewaypb.JobResult{
+		ActivateElements: r.ActivateElements.messages(), IsCompletionConditionFulfilled: r.Fulfilled, IsCancelRemainingInstances: r.CancelRemaining,
+		Denied: r.Denied, DeniedReason: r.DeniedReason, Corrections: &gatewaypb.JobResultCorrections{
+			Assignee: c.Assignee, DueDate: c.DueDate, FollowUpDate: c.FollowUpDate, Priority: c.Priority,
+			CandidateUsers: stringList(c.CandidateUsers), CandidateGroups: stringList(c.CandidateGroups),
+		},
+	}
 }
 
 func stringList(values *[]string) *gatewaypb.StringList {

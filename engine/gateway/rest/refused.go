@@ -21,7 +21,6 @@ var refused = []refusal{
 	{"POST", "/process-instances/modification", noBatches},
 	{"", "/batch-operations", noBatches},
 	{"", "/batch-operation-items", noBatches},
-	{"POST", "/element-instances/ad-hoc-activities/{adHocSubProcessInstanceKey}/activation", "name the elements in activeElementsCollection"},
 	{"GET", "/process-instances/{processInstanceKey}/sequence-flows", "the way of an instance is told by its element instances"},
 	{"POST", "/correlated-message-subscriptions/search", "only elements that wait now are kept: /v2/message-subscriptions/search"},
 	{"POST", "/resources/{resourceKey}/deletion", "the engine keeps every definition that was deployed"},

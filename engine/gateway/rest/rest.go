@@ -28,6 +28,8 @@ type Config struct {
 	Engine Engine // required
 	// UserTasks takes the commands for user tasks; nil makes them unavailable.
 	UserTasks UserTaskCommands
+	// AdHoc takes the commands for ad-hoc sub-processes; nil makes them unavailable.
+	AdHoc AdHocCommands
 	// Queries answer what is read; nil where there is no operations store.
 	Queries Queries
 	// NoQueries says why there are none and what to do about it.

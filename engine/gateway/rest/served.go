@@ -23,6 +23,7 @@ func (a *api) served() []served {
 		{"PATCH", "/jobs/{jobKey}", a.updateJob},
 		{"POST", "/messages/publication", a.publishMessage},
 		{"POST", "/messages/correlation", a.correlateMessage},
+		{"POST", "/element-instances/ad-hoc-activities/{adHocSubProcessInstanceKey}/activation", a.activateAdHocActivities},
 		{"POST", "/signals/broadcast", a.broadcastSignal},
 		{"POST", "/conditionals/evaluation", a.evaluateConditional},
 		{"POST", "/decision-definitions/evaluation", a.evaluateDecision},
