@@ -57,8 +57,6 @@ var races = map[string]string{
 	"scenarios/event_based_gateway/both-buffered": "the message that comes second meets a subscription that its instance has closed: " +
 		"the closing arrives before the message is given back",
 	"scenarios/message/every-process-that-waits": "two instances take the message, each at its own partition, in any order",
-	"scenarios/sub_process/boundary-key-missing": subProcessSubscribes,
-	"random/seed-1023/seed-1023":                 subProcessSubscribes,
 	"scenarios/signal/throw":                     "a signal reaches the instances of different partitions in any order",
 	"random/seed-1019/seed-1019":                 "of two buffered messages the one that ends the instance is first: the other one goes back",
 	"random/seed-12/seed-12":                     "the instance closes its subscription before it is confirmed",

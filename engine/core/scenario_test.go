@@ -69,9 +69,6 @@ func read(t *testing.T, path string) string {
 var knownDifferences = map[string]string{
 	"TestScenarios/variables/values": "numbers keep the text they came with (10.50, 1e3): Zeebe makes doubles of them, " +
 		"which loses digits of amounts",
-	"TestScenarios/sub_process/boundary-key-missing":                                         subProcessSubscribes,
-	"TestScenarios/sub_process/boundary-key-missing-and-cancelled":                           subProcessSubscribes,
-	"TestRandom/seed-1023/seed-1023":                                                         subProcessSubscribes,
 	"TestScenarios/process_instance_modification/ambiguous-scope":                            refusesWhatBreaks,
 	"TestScenarios/process_instance_modification/called-instance-ended-by-itself":            refusesWhatBreaks,
 	"TestScenarios/process_instance_modification/an-element-instance-is-no-process-instance": refusesWhatBreaks,
@@ -88,9 +85,6 @@ var knownDifferences = map[string]string{
 	"TestScenarios/ad_hoc_sub_process/described":               "only the order differs: parallel iterations begin one after the other, Zeebe's all at once",
 	"TestScenarios/deploy/flow-target":                         "a flow to nowhere is told by element; Zeebe stops at its XML schema",
 }
-
-const subProcessSubscribes = "a sub-process opens its boundary events before it is activated; Zeebe opens them when its " +
-	"start event completes, and an incident of doing so is the start event's"
 
 const refusesWhatBreaks = "a modification that Zeebe takes and that leaves an instance broken, or ends another one, is refused; " +
 	"see TestModificationsThatZeebeTakes"

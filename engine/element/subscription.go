@@ -117,6 +117,20 @@ func (x *Execution) openTimer(o opening) {
 	})
 }
 
+// subscribed reports whether an instance has a timer or a message subscription. In data format 1 a sub-process opens them
+// before its start event.
+func subscribed(view *state.View, instance int64) (found bool) {
+	view.TimersOf(instance, func(*state.Timer) bool {
+		found = true
+		return false
+	})
+	view.ProcessMessageSubscriptionsOf(instance, func(*state.ProcessMessageSubscription) bool {
+		found = true
+		return false
+	})
+	return found
+}
+
 // unsubscribe closes what the instance still waits for.
 func (x *Execution) unsubscribe() {
 	if len(catchEvents(x.Element))+len(x.Element.EventSubProcesses) > 0 {
