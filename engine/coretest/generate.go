@@ -116,7 +116,10 @@ func (g *generator) block(s *scope, depth int) (first, last *element) {
 		e := simple[g.pick(len(simple))](s)
 		return e, e
 	}
-	switch g.pick(15) {
+	switch g.pick(17) {
+	case 15, 16:
+		e := g.escalating(s, depth)
+		return e, e
 	case 10:
 		return g.split(s, depth, "inclusiveGateway")
 	case 11:

@@ -95,6 +95,24 @@ func (g *generator) saga(s *scope, depth int) (first, last *element) {
 	return first, last
 }
 
+// escalating adds a sub-process that throws an escalation, which a boundary event or an event sub-process may catch.
+func (g *generator) escalating(s *scope, depth int) *element {
+	inner, code := &scope{}, g.pick(len(escalationCodes))
+	start, throw := g.add(inner, "startEvent", "", ""), g.add(inner, "intermediateThrowEvent", "", escalationEvent(code))
+	first, last := g.block(inner, depth-1)
+	g.flow(inner, start, first, "")
+	g.flow(inner, last, throw, "")
+	if g.pick(2) == 0 {
+		g.flow(inner, throw, g.service(inner), "")
+	}
+	g.eventSubProcesses(inner, depth)
+	e := g.add(s, "subProcess", "", inner.String())
+	catch := []string{escalationEvent(code), `<bpmn:escalationEventDefinition/>`}[g.pick(2)]
+	boundary := g.add(s, "boundaryEvent", fmt.Sprintf(` attachedToRef="%s" cancelActivity="%v"`, e.id, g.pick(2) == 0), catch)
+	g.flow(s, boundary, g.service(s), "")
+	return e
+}
+
 func (g *generator) activity(s *scope, depth int) *element {
 	if g.pick(2) == 0 {
 		return g.service(s)

@@ -295,7 +295,7 @@ func (t *owner) decide() (out core.Output, ok bool) {
 	}()
 	t.at = t.time()
 	t.w().counts.commands += len(t.commands)
-	return t.machine.Decide(core.Input{Now: t.at, Seed: t.w().random.Uint64(), Commands: t.commands, Streams: &t.streams}), true
+	return t.machine.Decide(core.Input{Now: t.at, Format: 2, Seed: t.w().random.Uint64(), Commands: t.commands, Streams: &t.streams}), true
 }
 
 // time is the partition's own.

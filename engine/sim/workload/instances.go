@@ -13,6 +13,9 @@ func (u *Users) gateways(t *task) {
 	u.createAndEnd(t, gatewaysProcess, map[string]any{"amount": t.rng.IntN(100)})
 }
 
+// saga is an instance that announces its bookings by a signal, which every partition gets, or compensates its hold.
+func (u *Users) saga(t *task) { u.createAndEnd(t, sagaProcess, map[string]any{"key": t.Name()}) }
+
 // incidents is an instance that needs the operator twice.
 func (u *Users) incidents(t *task) { u.createAndEnd(t, incidentsProcess, nil) }
 

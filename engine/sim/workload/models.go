@@ -22,6 +22,7 @@ const (
 	gatewaysProcess  = "sim-gateways"
 	incidentsProcess = "sim-incidents"
 	waitsProcess     = "sim-waits"
+	sagaProcess      = "sim-saga"
 	resultProcess    = "sim-result"
 )
 

@@ -28,6 +28,7 @@ const (
 	Expire       Kind = "expire"        // a message that expires before anybody wants it
 	Shared       Kind = "shared key"    // several instances wait with one correlation key, and each takes a message
 	Contested    Kind = "contested"     // a message comes just as the instance that should have it stops waiting
+	Saga         Kind = "saga"          // multi-instance and ad-hoc work, a signal and a condition, or an escalation and compensation
 )
 
 // weights says how often each kind is drawn.
@@ -51,6 +52,7 @@ var weights = []struct {
 	{Expire, 2},
 	{Shared, 4},
 	{Contested, 5},
+	{Saga, 4},
 }
 
 // Task is one thing that a user does. Everything it chooses follows from its Seed, so that leaving other tasks out does not
