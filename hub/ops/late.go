@@ -138,7 +138,7 @@ func (t *transaction) after(key int64) {
 	t.each("SELECT kind, state, facts, ended_at, changed_at FROM payments WHERE instance_key = ?", []any{key}, func(r row) error {
 		return r.Scan(&kind, &state, &facts, &endedAt, &changedAt)
 	})
-	given, f := contract.StateOf([]byte(facts)).Ended(), readFacts([]byte(facts))
+	given, f := ownStatus([]byte(facts), true), readFacts([]byte(facts))
 	if kind != kindTransfer || endedAt == 0 || !f.mayChange(given.State) {
 		return
 	}
@@ -158,6 +158,8 @@ func (t *transaction) after(key int64) {
 	}
 	partition, counted, sums := int32(key>>partitionBits), counts{}, batchTallies{}
 	counted.move(endedAt, measureEnded+state, measureEnded+string(now.State))
+	counted.volume(endedAt, f.Amount, state, -1)
+	counted.volume(endedAt, f.Amount, string(now.State), 1)
 	sums.add(&f, state, -1)
 	sums.add(&f, string(now.State), 1)
 	t.count(partition, counted)

@@ -23,8 +23,11 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/payment/notes"
 )
 
 // ledgers are the books that this node keeps itself, by tenant.
@@ -73,9 +76,13 @@ func (n *node) accountSystems(client *sdk.Client, l *ledgers) (jobs.Systems, err
 	if l.systems != nil {
 		return l.systems, nil
 	}
+	var tenants []notes.Tenant
+	for _, t := range n.Hub.Tenants {
+		tenants = append(tenants, notes.Tenant{ID: t.ID, OverScheme: t.Scheme == tenant.SchemeMojaloop})
+	}
 	systems := map[string]ams.System{}
 	for _, t := range n.Hub.Tenants {
-		system, err := n.accountSystem(t, client, l)
+		system, err := n.accountSystem(t, notes.InJournals(client, t.ID, tenants, api.TransferAPIs()), l)
 		if err != nil {
 			return nil, failed("start", "hub.tenants: "+t.ID+": accountSystem: "+err.Error(), "")
 		}
@@ -92,13 +99,13 @@ func (n *node) accountSystems(client *sdk.Client, l *ledgers) (jobs.Systems, err
 }
 
 // accountSystem opens the account system of a tenant.
-func (n *node) accountSystem(t config.Tenant, client *sdk.Client, l *ledgers) (ams.System, error) {
+func (n *node) accountSystem(t config.Tenant, notes guard.Notes, l *ledgers) (ams.System, error) {
 	settings, err := n.resolved(n.AccountSystemSettings(t.ID))
 	if err != nil {
 		return nil, err
 	}
 	open := accountSystemKinds[cmp.Or(t.AccountSystem.Kind, "ledger")] // checked with the configuration
-	return open(tenantSetup{node: n, id: t.ID, notes: guard.EngineNotes(client, t.ID), books: l.books[t.ID]}, settings)
+	return open(tenantSetup{node: n, id: t.ID, notes: notes, books: l.books[t.ID]}, settings)
 }
 
 // tenantSetup is what a kind of account system is given beside its settings.
