@@ -44,8 +44,11 @@ func jobResult(r *gatewaypb.JobResult) (*record.JobResult, error) {
 			name  string
 			given bool
 		}{
-			{record.TaskAssignee, c.Assignee != nil}, {record.TaskDueDate, c.DueDate != nil}, {record.TaskFollowUpDate, c.FollowUpDate != nil},
-			{record.TaskCandidateUsers, c.CandidateUsers != nil}, {record.TaskCandidateGroups, c.CandidateGroups != nil},
+			{record.TaskAssignee, c.Assignee != nil},
+			{record.TaskDueDate, c.DueDate != nil},
+			{record.TaskFollowUpDate, c.FollowUpDate != nil},
+			{record.TaskCandidateUsers, c.CandidateUsers != nil},
+			{record.TaskCandidateGroups, c.CandidateGroups != nil},
 			{record.TaskPriority, c.Priority != nil},
 		} {
 			if attribute.given {

@@ -16,7 +16,7 @@ var (
 		// Scenarios whose traces were recorded on an oracle that can write commands to its log.
 		`this oracle has no POST /command`,
 		// Tools in the form of a test: replay, recording, a child process.
-		`replayed with -seed|no -judged-seed|only with -(explore|random)|only as the process that the crash test kills`,
+		`replayed with -seed|no -judged-seed|only with -(explore|random|update)|only as the process that the crash test kills`,
 	)
 	// sharedSkips need test data or the Zeebe oracle from ../shared, and are allowed only where that folder is missing.
 	sharedSkips = anyOf(`shared/|published flows|flows of Payment Hub EE|no Zeebe to compare with`)
