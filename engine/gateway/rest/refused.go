@@ -14,7 +14,6 @@ var refused = []refusal{
 	{"POST", "/batch-operations/{batchOperationKey}/cancellation", noPause},
 	{"POST", "/batch-operations/{batchOperationKey}/suspension", noPause},
 	{"POST", "/batch-operations/{batchOperationKey}/resumption", noPause},
-	{"POST", "/element-instances/ad-hoc-activities/{adHocSubProcessInstanceKey}/activation", "name the elements in activeElementsCollection"},
 	{"GET", "/process-instances/{processInstanceKey}/sequence-flows", "the way of an instance is told by its element instances"},
 	{"POST", "/correlated-message-subscriptions/search", "only elements that wait now are kept: /v2/message-subscriptions/search"},
 	{"", "/documents", "the engine keeps no documents: put a reference to them into a variable"},
