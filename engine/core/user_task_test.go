@@ -89,6 +89,15 @@ func TestAVariableResolvesTheIncidentOfACancelingListener(t *testing.T) {
 	}
 }
 
+func TestAModificationEndsAnInstanceAfterItsCancelingListener(t *testing.T) {
+	r, _ := checkedRunner(t)
+	runSteps(t, r, `deploy listeners_scopes.bpmn; create listeners_scopes {"key":"k"};
+		modify listeners_scopes terminate task terminate other; complete task`)
+	if got := r.Section("elements")[0]; !strings.HasSuffix(got, "terminated") {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestFormat1LogsNoUserTaskOrJobResult(t *testing.T) {
 	b, _ := deployed(t, 1, `<process id="p" isExecutable="true"><startEvent id="s"/></process>`)
 	complete := record.NewCommand(record.Key(1, 99), record.UserTaskComplete, &record.UserTask{})
@@ -99,5 +108,16 @@ func TestFormat1LogsNoUserTaskOrJobResult(t *testing.T) {
 	records := submit(t, b, record.NewCommand(record.Key(1, 99), record.JobComplete, &record.Job{Result: &record.JobResult{Denied: true}}))
 	if len(records) != 2 || records[0].Value.(*record.Job).Result != nil || records[1].Value.(*record.Job).Result != nil {
 		t.Errorf("got %+v", records)
+	}
+}
+
+func TestTheListenerOfAJournaledTaskIsNoIntent(t *testing.T) {
+	j := journalTest{cluster: newCluster(t, 1, "listeners_task.bpmn")}
+	j.owner = j.try(-1, record.CreatedOnceCreate, &record.CreatedOnce{
+		API: "test", IdempotencyKey: "k", BpmnProcessID: "listeners_task", Version: -1,
+		Extras: record.CreateExtras{JournalName: "order", Rules: record.JournalRules{JobTargets: []string{"out"}}},
+	}).Key
+	if got := j.entries(); len(got) != 1 {
+		t.Errorf("got %q", got)
 	}
 }

@@ -37,7 +37,7 @@ func oldestDeployment(view *state.View, from int64) (mail *record.Deployment) {
 			BpmnProcessID: p.BpmnProcessID, Version: p.Version, ProcessDefinitionKey: p.ProcessDefinitionKey,
 			ResourceName: p.ResourceName, Checksum: p.Checksum, TenantID: p.TenantID, IsDuplicate: p.Legacy,
 		})
-		if !has(mail.Resources, p.ResourceName) {
+		if !has(mail.Resources, &mail.ProcessesMetadata[len(mail.ProcessesMetadata)-1]) {
 			mail.Resources = append(mail.Resources, record.DeploymentResource{ResourceName: p.ResourceName, Resource: p.Resource})
 		}
 		return true
@@ -61,6 +61,13 @@ func oldestDeployment(view *state.View, from int64) (mail *record.Deployment) {
 			return false
 		}
 		mail.FormMetadata = append(mail.FormMetadata, *r)
+		return true
+	})
+	view.EachResource(from, func(r *record.Resource) bool {
+		if !belongs(r.DeploymentKey, r.TenantID) {
+			return false
+		}
+		mail.ResourceMetadata = append(mail.ResourceMetadata, *r)
 		return true
 	})
 	return mail

@@ -36,6 +36,7 @@ const (
 	UserTaskValue                      ValueType = 37
 	ProcessInstanceMigrationValue      ValueType = 38
 	CompensationSubscriptionValue      ValueType = 39
+	ResourceValue                      ValueType = 49
 	AdHocSubProcessInstructionValue    ValueType = 53
 	RuntimeInstructionValue            ValueType = 59
 	ConditionalSubscriptionValue       ValueType = 63
@@ -106,6 +107,7 @@ var valueKinds = [...]valueKind{
 	{UserTaskValue, "USER_TASK", userTaskIntents, func() Value { return &UserTask{} }},
 	{ProcessInstanceMigrationValue, "PROCESS_INSTANCE_MIGRATION", processInstanceMigrationIntents, func() Value { return &ProcessInstanceMigration{} }},
 	{CompensationSubscriptionValue, "COMPENSATION_SUBSCRIPTION", compensationSubscriptionIntents, func() Value { return &CompensationSubscription{} }},
+	{ResourceValue, "RESOURCE", resourceIntents, func() Value { return &Resource{} }},
 	{AdHocSubProcessInstructionValue, "AD_HOC_SUB_PROCESS_INSTRUCTION", adHocSubProcessInstructionIntents, func() Value { return &AdHocSubProcessInstruction{} }},
 	{RuntimeInstructionValue, "RUNTIME_INSTRUCTION", runtimeInstructionIntents, func() Value { return &RuntimeInstruction{} }},
 	{ConditionalSubscriptionValue, "CONDITIONAL_SUBSCRIPTION", conditionalSubscriptionIntents, func() Value { return &ConditionalSubscription{} }},

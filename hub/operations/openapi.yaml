@@ -1511,7 +1511,7 @@ components:
       properties:
         target: {type: string, description: "the correlation key that somebody waits with, or the key of an instance"}
         name: {type: string, description: "the message that is waited for, if it is another one"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, open-account, fund, block-account, unblock-account]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, open-account, fund, block-account, unblock-account]}
     Target:
       type: object
       additionalProperties: false
@@ -1525,6 +1525,7 @@ components:
         elementInstanceKey: {$ref: "#/components/schemas/Key"}
         elementId: {type: string}
         inboxKey: {type: string, description: a message from outside}
+        batchId: {type: string}
     ActionItem:
       type: object
       required: [done, detail]
@@ -1539,6 +1540,7 @@ components:
         elementInstanceKey: {$ref: "#/components/schemas/Key"}
         elementId: {type: string}
         inboxKey: {type: string}
+        batchId: {type: string}
         done: {type: boolean}
         detail: {type: string}
         gone: {type: boolean, description: "there was nothing, or nothing any more, that it could be done to"}

@@ -57,7 +57,7 @@ func TestFeesAndLimitsBehindThePaymentAPI(t *testing.T) {
 		if _, err := gatewaypb.NewGatewayClient(p.Dial()).DeployResource(t.Context(), &gatewaypb.DeployResourceRequest{Resources: resources}); err != nil {
 			t.Fatal(err)
 		}
-		for amount, want := range map[string]string{"100.00": "COMMITTED ", "100.01": "ABORTED REJECTED_BY_FLOW"} {
+		for amount, want := range map[string]string{"100.00": "COMMITTED ", "100.01": "ABORTED OVER_LIMIT"} {
 			if end, _ := p.AwaitEnd(p.Begin("order-"+amount, dev.TransferBody(amount, "USD"))); end.TransferState+" "+end.Code() != want {
 				t.Errorf("%s: %s %+v, want %s", amount, end.TransferState, end.ErrorInformation, want)
 			}

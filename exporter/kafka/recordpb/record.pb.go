@@ -75,6 +75,7 @@ type Record struct {
 	//	*Record_DecisionEvaluation
 	//	*Record_Form
 	//	*Record_UserTask
+	//	*Record_Resource
 	//	*Record_Escalation
 	//	*Record_SignalSubscription
 	//	*Record_Signal
@@ -455,6 +456,15 @@ func (x *Record) GetUserTask() *UserTask {
 	return nil
 }
 
+func (x *Record) GetResource() *Resource {
+	if x != nil {
+		if x, ok := x.Value.(*Record_Resource); ok {
+			return x.Resource
+		}
+	}
+	return nil
+}
+
 func (x *Record) GetEscalation() *Escalation {
 	if x != nil {
 		if x, ok := x.Value.(*Record_Escalation); ok {
@@ -645,6 +655,10 @@ type Record_UserTask struct {
 	UserTask *UserTask `protobuf:"bytes,43,opt,name=user_task,json=userTask,proto3,oneof"`
 }
 
+type Record_Resource struct {
+	Resource *Resource `protobuf:"bytes,48,opt,name=resource,proto3,oneof"`
+}
+
 type Record_Escalation struct {
 	Escalation *Escalation `protobuf:"bytes,50,opt,name=escalation,proto3,oneof"`
 }
@@ -732,6 +746,8 @@ func (*Record_DecisionEvaluation) isRecord_Value() {}
 func (*Record_Form) isRecord_Value() {}
 
 func (*Record_UserTask) isRecord_Value() {}
+
+func (*Record_Resource) isRecord_Value() {}
 
 func (*Record_Escalation) isRecord_Value() {}
 
@@ -1027,6 +1043,7 @@ type Deployment struct {
 	DecisionsMetadata            []*Decision             `protobuf:"bytes,5,rep,name=decisions_metadata,json=decisionsMetadata,proto3" json:"decisions_metadata,omitempty"`
 	DecisionRequirementsMetadata []*DecisionRequirements `protobuf:"bytes,6,rep,name=decision_requirements_metadata,json=decisionRequirementsMetadata,proto3" json:"decision_requirements_metadata,omitempty"`
 	FormMetadata                 []*Form                 `protobuf:"bytes,7,rep,name=form_metadata,json=formMetadata,proto3" json:"form_metadata,omitempty"`
+	ResourceMetadata             []*Resource             `protobuf:"bytes,8,rep,name=resource_metadata,json=resourceMetadata,proto3" json:"resource_metadata,omitempty"`
 	unknownFields                protoimpl.UnknownFields
 	sizeCache                    protoimpl.SizeCache
 }
@@ -1106,6 +1123,13 @@ func (x *Deployment) GetDecisionRequirementsMetadata() []*DecisionRequirements {
 func (x *Deployment) GetFormMetadata() []*Form {
 	if x != nil {
 		return x.FormMetadata
+	}
+	return nil
+}
+
+func (x *Deployment) GetResourceMetadata() []*Resource {
+	if x != nil {
+		return x.ResourceMetadata
 	}
 	return nil
 }
@@ -4496,6 +4520,122 @@ func (x *Form) GetTenantId() string {
 	return ""
 }
 
+type Resource struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	ResourceId    string                 `protobuf:"bytes,1,opt,name=resource_id,json=resourceId,proto3" json:"resource_id,omitempty"`
+	Version       int32                  `protobuf:"zigzag32,2,opt,name=version,proto3" json:"version,omitempty"`
+	VersionTag    string                 `protobuf:"bytes,3,opt,name=version_tag,json=versionTag,proto3" json:"version_tag,omitempty"`
+	ResourceKey   int64                  `protobuf:"zigzag64,4,opt,name=resource_key,json=resourceKey,proto3" json:"resource_key,omitempty"`
+	ResourceName  string                 `protobuf:"bytes,5,opt,name=resource_name,json=resourceName,proto3" json:"resource_name,omitempty"`
+	Checksum      []byte                 `protobuf:"bytes,6,opt,name=checksum,proto3" json:"checksum,omitempty"`
+	ResourceProp  string                 `protobuf:"bytes,7,opt,name=resource_prop,json=resourceProp,proto3" json:"resource_prop,omitempty"`
+	DeploymentKey int64                  `protobuf:"zigzag64,8,opt,name=deployment_key,json=deploymentKey,proto3" json:"deployment_key,omitempty"`
+	Duplicate     bool                   `protobuf:"varint,9,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
+	TenantId      string                 `protobuf:"bytes,10,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Resource) Reset() {
+	*x = Resource{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Resource) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Resource) ProtoMessage() {}
+
+func (x *Resource) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Resource.ProtoReflect.Descriptor instead.
+func (*Resource) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *Resource) GetResourceId() string {
+	if x != nil {
+		return x.ResourceId
+	}
+	return ""
+}
+
+func (x *Resource) GetVersion() int32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Resource) GetVersionTag() string {
+	if x != nil {
+		return x.VersionTag
+	}
+	return ""
+}
+
+func (x *Resource) GetResourceKey() int64 {
+	if x != nil {
+		return x.ResourceKey
+	}
+	return 0
+}
+
+func (x *Resource) GetResourceName() string {
+	if x != nil {
+		return x.ResourceName
+	}
+	return ""
+}
+
+func (x *Resource) GetChecksum() []byte {
+	if x != nil {
+		return x.Checksum
+	}
+	return nil
+}
+
+func (x *Resource) GetResourceProp() string {
+	if x != nil {
+		return x.ResourceProp
+	}
+	return ""
+}
+
+func (x *Resource) GetDeploymentKey() int64 {
+	if x != nil {
+		return x.DeploymentKey
+	}
+	return 0
+}
+
+func (x *Resource) GetDuplicate() bool {
+	if x != nil {
+		return x.Duplicate
+	}
+	return false
+}
+
+func (x *Resource) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
 type UserTask struct {
 	state                    protoimpl.MessageState `protogen:"open.v1"`
 	UserTaskKey              int64                  `protobuf:"zigzag64,1,opt,name=user_task_key,json=userTaskKey,proto3" json:"user_task_key,omitempty"`
@@ -4526,7 +4666,7 @@ type UserTask struct {
 
 func (x *UserTask) Reset() {
 	*x = UserTask{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[44]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4538,7 +4678,7 @@ func (x *UserTask) String() string {
 func (*UserTask) ProtoMessage() {}
 
 func (x *UserTask) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[44]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4551,7 +4691,7 @@ func (x *UserTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserTask.ProtoReflect.Descriptor instead.
 func (*UserTask) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{44}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *UserTask) GetUserTaskKey() int64 {
@@ -4733,7 +4873,7 @@ type DecisionEvaluation struct {
 
 func (x *DecisionEvaluation) Reset() {
 	*x = DecisionEvaluation{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[45]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4745,7 +4885,7 @@ func (x *DecisionEvaluation) String() string {
 func (*DecisionEvaluation) ProtoMessage() {}
 
 func (x *DecisionEvaluation) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[45]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4758,7 +4898,7 @@ func (x *DecisionEvaluation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionEvaluation.ProtoReflect.Descriptor instead.
 func (*DecisionEvaluation) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{45}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *DecisionEvaluation) GetDecisionKey() int64 {
@@ -4898,7 +5038,7 @@ type EvaluatedDecision struct {
 
 func (x *EvaluatedDecision) Reset() {
 	*x = EvaluatedDecision{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[46]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4910,7 +5050,7 @@ func (x *EvaluatedDecision) String() string {
 func (*EvaluatedDecision) ProtoMessage() {}
 
 func (x *EvaluatedDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[46]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4923,7 +5063,7 @@ func (x *EvaluatedDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedDecision.ProtoReflect.Descriptor instead.
 func (*EvaluatedDecision) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{46}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *EvaluatedDecision) GetDecisionEvaluationInstanceKey() string {
@@ -5007,7 +5147,7 @@ type EvaluatedInput struct {
 
 func (x *EvaluatedInput) Reset() {
 	*x = EvaluatedInput{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[47]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5019,7 +5159,7 @@ func (x *EvaluatedInput) String() string {
 func (*EvaluatedInput) ProtoMessage() {}
 
 func (x *EvaluatedInput) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[47]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5032,7 +5172,7 @@ func (x *EvaluatedInput) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedInput.ProtoReflect.Descriptor instead.
 func (*EvaluatedInput) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{47}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *EvaluatedInput) GetInputId() string {
@@ -5067,7 +5207,7 @@ type MatchedRule struct {
 
 func (x *MatchedRule) Reset() {
 	*x = MatchedRule{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[48]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5079,7 +5219,7 @@ func (x *MatchedRule) String() string {
 func (*MatchedRule) ProtoMessage() {}
 
 func (x *MatchedRule) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[48]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5092,7 +5232,7 @@ func (x *MatchedRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchedRule.ProtoReflect.Descriptor instead.
 func (*MatchedRule) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{48}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *MatchedRule) GetRuleId() string {
@@ -5127,7 +5267,7 @@ type EvaluatedOutput struct {
 
 func (x *EvaluatedOutput) Reset() {
 	*x = EvaluatedOutput{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[49]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5139,7 +5279,7 @@ func (x *EvaluatedOutput) String() string {
 func (*EvaluatedOutput) ProtoMessage() {}
 
 func (x *EvaluatedOutput) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[49]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5152,7 +5292,7 @@ func (x *EvaluatedOutput) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedOutput.ProtoReflect.Descriptor instead.
 func (*EvaluatedOutput) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{49}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *EvaluatedOutput) GetOutputId() string {
@@ -5180,7 +5320,7 @@ var File_exporter_kafka_recordpb_record_proto protoreflect.FileDescriptor
 
 const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\n" +
-	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\xaa\x1a\n" +
+	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\xe4\x1a\n" +
 	"\x06Record\x12!\n" +
 	"\fpartition_id\x18\x01 \x01(\x11R\vpartitionId\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\x12R\bposition\x12\x10\n" +
@@ -5227,7 +5367,8 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\x15decision_requirements\x18( \x01(\v2&.payhub.record.v1.DecisionRequirementsH\x00R\x14decisionRequirements\x12W\n" +
 	"\x13decision_evaluation\x18) \x01(\v2$.payhub.record.v1.DecisionEvaluationH\x00R\x12decisionEvaluation\x12,\n" +
 	"\x04form\x18* \x01(\v2\x16.payhub.record.v1.FormH\x00R\x04form\x129\n" +
-	"\tuser_task\x18+ \x01(\v2\x1a.payhub.record.v1.UserTaskH\x00R\buserTask\x12>\n" +
+	"\tuser_task\x18+ \x01(\v2\x1a.payhub.record.v1.UserTaskH\x00R\buserTask\x128\n" +
+	"\bresource\x180 \x01(\v2\x1a.payhub.record.v1.ResourceH\x00R\bresource\x12>\n" +
 	"\n" +
 	"escalation\x182 \x01(\v2\x1c.payhub.record.v1.EscalationH\x00R\n" +
 	"escalation\x12W\n" +
@@ -5269,7 +5410,7 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\bjob_kind\x18\x14 \x01(\tR\ajobKind\x125\n" +
 	"\x17job_listener_event_type\x18\x15 \x01(\tR\x14jobListenerEventType\x12-\n" +
 	"\x12changed_attributes\x18\x16 \x03(\tR\x11changedAttributes\x12:\n" +
-	"\x1ajob_to_user_task_migration\x18\x17 \x01(\bR\x16jobToUserTaskMigration\"\xdc\x03\n" +
+	"\x1ajob_to_user_task_migration\x18\x17 \x01(\bR\x16jobToUserTaskMigration\"\xa5\x04\n" +
 	"\n" +
 	"Deployment\x12B\n" +
 	"\tresources\x18\x01 \x03(\v2$.payhub.record.v1.DeploymentResourceR\tresources\x12P\n" +
@@ -5278,7 +5419,8 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\ttenant_id\x18\x04 \x01(\tR\btenantId\x12I\n" +
 	"\x12decisions_metadata\x18\x05 \x03(\v2\x1a.payhub.record.v1.DecisionR\x11decisionsMetadata\x12l\n" +
 	"\x1edecision_requirements_metadata\x18\x06 \x03(\v2&.payhub.record.v1.DecisionRequirementsR\x1cdecisionRequirementsMetadata\x12;\n" +
-	"\rform_metadata\x18\a \x03(\v2\x16.payhub.record.v1.FormR\fformMetadata\"U\n" +
+	"\rform_metadata\x18\a \x03(\v2\x16.payhub.record.v1.FormR\fformMetadata\x12G\n" +
+	"\x11resource_metadata\x18\b \x03(\v2\x1a.payhub.record.v1.ResourceR\x10resourceMetadata\"U\n" +
 	"\x12DeploymentResource\x12\x1a\n" +
 	"\bresource\x18\x01 \x01(\fR\bresource\x12#\n" +
 	"\rresource_name\x18\x02 \x01(\tR\fresourceName\"\x85\x02\n" +
@@ -5599,6 +5741,20 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\x0edeployment_key\x18\b \x01(\x12R\rdeploymentKey\x12\x1c\n" +
 	"\tduplicate\x18\t \x01(\bR\tduplicate\x12\x1b\n" +
 	"\ttenant_id\x18\n" +
+	" \x01(\tR\btenantId\"\xd1\x02\n" +
+	"\bResource\x12\x1f\n" +
+	"\vresource_id\x18\x01 \x01(\tR\n" +
+	"resourceId\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x11R\aversion\x12\x1f\n" +
+	"\vversion_tag\x18\x03 \x01(\tR\n" +
+	"versionTag\x12!\n" +
+	"\fresource_key\x18\x04 \x01(\x12R\vresourceKey\x12#\n" +
+	"\rresource_name\x18\x05 \x01(\tR\fresourceName\x12\x1a\n" +
+	"\bchecksum\x18\x06 \x01(\fR\bchecksum\x12#\n" +
+	"\rresource_prop\x18\a \x01(\tR\fresourceProp\x12%\n" +
+	"\x0edeployment_key\x18\b \x01(\x12R\rdeploymentKey\x12\x1c\n" +
+	"\tduplicate\x18\t \x01(\bR\tduplicate\x12\x1b\n" +
+	"\ttenant_id\x18\n" +
 	" \x01(\tR\btenantId\"\x8e\a\n" +
 	"\bUserTask\x12\"\n" +
 	"\ruser_task_key\x18\x01 \x01(\x12R\vuserTaskKey\x12\x1a\n" +
@@ -5688,7 +5844,7 @@ func file_exporter_kafka_recordpb_record_proto_rawDescGZIP() []byte {
 	return file_exporter_kafka_recordpb_record_proto_rawDescData
 }
 
-var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
+var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
 var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*Record)(nil),                        // 0: payhub.record.v1.Record
 	(*Authorizations)(nil),                // 1: payhub.record.v1.Authorizations
@@ -5734,12 +5890,13 @@ var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*Decision)(nil),                      // 41: payhub.record.v1.Decision
 	(*DecisionRequirements)(nil),          // 42: payhub.record.v1.DecisionRequirements
 	(*Form)(nil),                          // 43: payhub.record.v1.Form
-	(*UserTask)(nil),                      // 44: payhub.record.v1.UserTask
-	(*DecisionEvaluation)(nil),            // 45: payhub.record.v1.DecisionEvaluation
-	(*EvaluatedDecision)(nil),             // 46: payhub.record.v1.EvaluatedDecision
-	(*EvaluatedInput)(nil),                // 47: payhub.record.v1.EvaluatedInput
-	(*MatchedRule)(nil),                   // 48: payhub.record.v1.MatchedRule
-	(*EvaluatedOutput)(nil),               // 49: payhub.record.v1.EvaluatedOutput
+	(*Resource)(nil),                      // 44: payhub.record.v1.Resource
+	(*UserTask)(nil),                      // 45: payhub.record.v1.UserTask
+	(*DecisionEvaluation)(nil),            // 46: payhub.record.v1.DecisionEvaluation
+	(*EvaluatedDecision)(nil),             // 47: payhub.record.v1.EvaluatedDecision
+	(*EvaluatedInput)(nil),                // 48: payhub.record.v1.EvaluatedInput
+	(*MatchedRule)(nil),                   // 49: payhub.record.v1.MatchedRule
+	(*EvaluatedOutput)(nil),               // 50: payhub.record.v1.EvaluatedOutput
 }
 var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	1,  // 0: payhub.record.v1.Record.authorizations:type_name -> payhub.record.v1.Authorizations
@@ -5764,42 +5921,44 @@ var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	40, // 19: payhub.record.v1.Record.command_distribution:type_name -> payhub.record.v1.CommandDistribution
 	41, // 20: payhub.record.v1.Record.decision:type_name -> payhub.record.v1.Decision
 	42, // 21: payhub.record.v1.Record.decision_requirements:type_name -> payhub.record.v1.DecisionRequirements
-	45, // 22: payhub.record.v1.Record.decision_evaluation:type_name -> payhub.record.v1.DecisionEvaluation
+	46, // 22: payhub.record.v1.Record.decision_evaluation:type_name -> payhub.record.v1.DecisionEvaluation
 	43, // 23: payhub.record.v1.Record.form:type_name -> payhub.record.v1.Form
-	44, // 24: payhub.record.v1.Record.user_task:type_name -> payhub.record.v1.UserTask
-	12, // 25: payhub.record.v1.Record.escalation:type_name -> payhub.record.v1.Escalation
-	13, // 26: payhub.record.v1.Record.signal_subscription:type_name -> payhub.record.v1.SignalSubscription
-	14, // 27: payhub.record.v1.Record.signal:type_name -> payhub.record.v1.Signal
-	15, // 28: payhub.record.v1.Record.compensation_subscription:type_name -> payhub.record.v1.CompensationSubscription
-	16, // 29: payhub.record.v1.Record.ad_hoc_sub_process_instruction:type_name -> payhub.record.v1.AdHocSubProcessInstruction
-	18, // 30: payhub.record.v1.Record.conditional_subscription:type_name -> payhub.record.v1.ConditionalSubscription
-	19, // 31: payhub.record.v1.Record.conditional_evaluation:type_name -> payhub.record.v1.ConditionalEvaluation
-	29, // 32: payhub.record.v1.Record.resource_deletion:type_name -> payhub.record.v1.ResourceDeletion
-	30, // 33: payhub.record.v1.Record.process_instance_migration:type_name -> payhub.record.v1.ProcessInstanceMigration
-	28, // 34: payhub.record.v1.Record.runtime_instruction:type_name -> payhub.record.v1.RuntimeInstruction
-	4,  // 35: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
-	5,  // 36: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
-	41, // 37: payhub.record.v1.Deployment.decisions_metadata:type_name -> payhub.record.v1.Decision
-	42, // 38: payhub.record.v1.Deployment.decision_requirements_metadata:type_name -> payhub.record.v1.DecisionRequirements
-	43, // 39: payhub.record.v1.Deployment.form_metadata:type_name -> payhub.record.v1.Form
-	2,  // 40: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
-	17, // 41: payhub.record.v1.AdHocSubProcessInstruction.activate_elements:type_name -> payhub.record.v1.AdHocElement
-	20, // 42: payhub.record.v1.ConditionalEvaluation.started_process_instances:type_name -> payhub.record.v1.StartedProcessInstance
-	26, // 43: payhub.record.v1.ProcessInstanceCreation.start_instructions:type_name -> payhub.record.v1.StartInstruction
-	27, // 44: payhub.record.v1.ProcessInstanceCreation.runtime_instructions:type_name -> payhub.record.v1.CreationInstruction
-	31, // 45: payhub.record.v1.ProcessInstanceMigration.mapping_instructions:type_name -> payhub.record.v1.MappingInstruction
-	37, // 46: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
-	38, // 47: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
-	39, // 48: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
-	46, // 49: payhub.record.v1.DecisionEvaluation.evaluated_decisions:type_name -> payhub.record.v1.EvaluatedDecision
-	47, // 50: payhub.record.v1.EvaluatedDecision.evaluated_inputs:type_name -> payhub.record.v1.EvaluatedInput
-	48, // 51: payhub.record.v1.EvaluatedDecision.matched_rules:type_name -> payhub.record.v1.MatchedRule
-	49, // 52: payhub.record.v1.MatchedRule.evaluated_outputs:type_name -> payhub.record.v1.EvaluatedOutput
-	53, // [53:53] is the sub-list for method output_type
-	53, // [53:53] is the sub-list for method input_type
-	53, // [53:53] is the sub-list for extension type_name
-	53, // [53:53] is the sub-list for extension extendee
-	0,  // [0:53] is the sub-list for field type_name
+	45, // 24: payhub.record.v1.Record.user_task:type_name -> payhub.record.v1.UserTask
+	44, // 25: payhub.record.v1.Record.resource:type_name -> payhub.record.v1.Resource
+	12, // 26: payhub.record.v1.Record.escalation:type_name -> payhub.record.v1.Escalation
+	13, // 27: payhub.record.v1.Record.signal_subscription:type_name -> payhub.record.v1.SignalSubscription
+	14, // 28: payhub.record.v1.Record.signal:type_name -> payhub.record.v1.Signal
+	15, // 29: payhub.record.v1.Record.compensation_subscription:type_name -> payhub.record.v1.CompensationSubscription
+	16, // 30: payhub.record.v1.Record.ad_hoc_sub_process_instruction:type_name -> payhub.record.v1.AdHocSubProcessInstruction
+	18, // 31: payhub.record.v1.Record.conditional_subscription:type_name -> payhub.record.v1.ConditionalSubscription
+	19, // 32: payhub.record.v1.Record.conditional_evaluation:type_name -> payhub.record.v1.ConditionalEvaluation
+	29, // 33: payhub.record.v1.Record.resource_deletion:type_name -> payhub.record.v1.ResourceDeletion
+	30, // 34: payhub.record.v1.Record.process_instance_migration:type_name -> payhub.record.v1.ProcessInstanceMigration
+	28, // 35: payhub.record.v1.Record.runtime_instruction:type_name -> payhub.record.v1.RuntimeInstruction
+	4,  // 36: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
+	5,  // 37: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
+	41, // 38: payhub.record.v1.Deployment.decisions_metadata:type_name -> payhub.record.v1.Decision
+	42, // 39: payhub.record.v1.Deployment.decision_requirements_metadata:type_name -> payhub.record.v1.DecisionRequirements
+	43, // 40: payhub.record.v1.Deployment.form_metadata:type_name -> payhub.record.v1.Form
+	44, // 41: payhub.record.v1.Deployment.resource_metadata:type_name -> payhub.record.v1.Resource
+	2,  // 42: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
+	17, // 43: payhub.record.v1.AdHocSubProcessInstruction.activate_elements:type_name -> payhub.record.v1.AdHocElement
+	20, // 44: payhub.record.v1.ConditionalEvaluation.started_process_instances:type_name -> payhub.record.v1.StartedProcessInstance
+	26, // 45: payhub.record.v1.ProcessInstanceCreation.start_instructions:type_name -> payhub.record.v1.StartInstruction
+	27, // 46: payhub.record.v1.ProcessInstanceCreation.runtime_instructions:type_name -> payhub.record.v1.CreationInstruction
+	31, // 47: payhub.record.v1.ProcessInstanceMigration.mapping_instructions:type_name -> payhub.record.v1.MappingInstruction
+	37, // 48: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
+	38, // 49: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
+	39, // 50: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
+	47, // 51: payhub.record.v1.DecisionEvaluation.evaluated_decisions:type_name -> payhub.record.v1.EvaluatedDecision
+	48, // 52: payhub.record.v1.EvaluatedDecision.evaluated_inputs:type_name -> payhub.record.v1.EvaluatedInput
+	49, // 53: payhub.record.v1.EvaluatedDecision.matched_rules:type_name -> payhub.record.v1.MatchedRule
+	50, // 54: payhub.record.v1.MatchedRule.evaluated_outputs:type_name -> payhub.record.v1.EvaluatedOutput
+	55, // [55:55] is the sub-list for method output_type
+	55, // [55:55] is the sub-list for method input_type
+	55, // [55:55] is the sub-list for extension type_name
+	55, // [55:55] is the sub-list for extension extendee
+	0,  // [0:55] is the sub-list for field type_name
 }
 
 func init() { file_exporter_kafka_recordpb_record_proto_init() }
@@ -5832,6 +5991,7 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 		(*Record_DecisionEvaluation)(nil),
 		(*Record_Form)(nil),
 		(*Record_UserTask)(nil),
+		(*Record_Resource)(nil),
 		(*Record_Escalation)(nil),
 		(*Record_SignalSubscription)(nil),
 		(*Record_Signal)(nil),
@@ -5849,7 +6009,7 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_exporter_kafka_recordpb_record_proto_rawDesc), len(file_exporter_kafka_recordpb_record_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   50,
+			NumMessages:   51,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

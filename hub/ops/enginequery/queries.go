@@ -16,12 +16,16 @@ const tenant = "<default>"
 
 // Queries implements rest.Queries.
 type Queries struct {
+	decisions
 	store *ops.Store
 	find  ops.Finder
 }
 
 // New answers queries from a store.
-func New(store *ops.Store) *Queries { return &Queries{store, ops.NewFinder(store)} }
+func New(store *ops.Store) *Queries {
+	find := ops.NewFinder(store)
+	return &Queries{decisions{find}, store, find}
+}
 
 // statusOf is an error of the store as callers of the API get it.
 func statusOf(err error) error {
