@@ -10,8 +10,11 @@ import (
 
 var _ rest.DecisionQueries = (*Queries)(nil)
 
+// decisions is the part of [Queries] that reads decisions and their evaluations.
+type decisions struct{ find ops.Finder }
+
 // DecisionDefinitions implements rest.DecisionQueries.
-func (q *Queries) DecisionDefinitions(ctx context.Context, s rest.Search) (rest.Found[rest.DecisionDefinition], error) {
+func (q decisions) DecisionDefinitions(ctx context.Context, s rest.Search) (rest.Found[rest.DecisionDefinition], error) {
 	return search(ctx, s, "decisionDefinitionKey", q.find.Decisions, func(d *ops.Decision) rest.DecisionDefinition {
 		return rest.DecisionDefinition{
 			Key: d.Key, ID: d.ID, Name: d.Name, Version: d.Version, RequirementsKey: d.RequirementsKey, RequirementsID: d.RequirementsID, Tenant: tenant,
@@ -20,25 +23,25 @@ func (q *Queries) DecisionDefinitions(ctx context.Context, s rest.Search) (rest.
 }
 
 // DecisionRequirements implements rest.DecisionQueries.
-func (q *Queries) DecisionRequirements(ctx context.Context, s rest.Search) (rest.Found[rest.DecisionRequirements], error) {
+func (q decisions) DecisionRequirements(ctx context.Context, s rest.Search) (rest.Found[rest.DecisionRequirements], error) {
 	return search(ctx, s, "decisionRequirementsKey", q.find.DecisionRequirements, func(d *ops.DecisionRequirements) rest.DecisionRequirements {
 		return rest.DecisionRequirements{Key: d.Key, ID: d.ID, Name: d.Name, Version: d.Version, ResourceName: d.ResourceName, Tenant: tenant}
 	})
 }
 
 // DecisionXML implements rest.DecisionQueries.
-func (q *Queries) DecisionXML(ctx context.Context, key int64) (string, error) {
+func (q decisions) DecisionXML(ctx context.Context, key int64) (string, error) {
 	xml, err := q.find.DecisionXML(ctx, key)
 	return xml, statusOf(err)
 }
 
 // DecisionInstances implements rest.DecisionQueries.
-func (q *Queries) DecisionInstances(ctx context.Context, s rest.Search) (rest.Found[rest.DecisionInstance], error) {
+func (q decisions) DecisionInstances(ctx context.Context, s rest.Search) (rest.Found[rest.DecisionInstance], error) {
 	return search(ctx, s, "decisionEvaluationKey", q.find.DecisionInstances, decisionInstance)
 }
 
 // DecisionInstance implements rest.DecisionQueries.
-func (q *Queries) DecisionInstance(ctx context.Context, id string) (rest.DecisionInstanceDetails, error) {
+func (q decisions) DecisionInstance(ctx context.Context, id string) (rest.DecisionInstanceDetails, error) {
 	d, err := q.find.DecisionInstance(ctx, id)
 	details := rest.DecisionInstanceDetails{DecisionInstance: decisionInstance(&d)}
 	for _, in := range d.Trace.Inputs {
