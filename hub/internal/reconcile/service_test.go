@@ -35,7 +35,11 @@ type cluster struct {
 }
 
 func newCluster(t testing.TB) *cluster {
-	store, err := ops.Open(t.Context(), filepath.Join(t.TempDir(), "operations.db"))
+	return clusterAt(t, filepath.Join(t.TempDir(), "operations.db"))
+}
+
+func clusterAt(t testing.TB, address string) *cluster {
+	store, err := ops.Open(t.Context(), address)
 	if err != nil {
 		t.Fatal(err)
 	}
