@@ -91,6 +91,9 @@ func Rules() []Rule {
 		{"money", checkMoney},
 		{"determinism", checkDeterminism},
 		{"links", checkLinks},
+		{"index", checkIndex},
+		{"page-paths", checkPagePaths},
+		{"architecture", checkArchitecture},
 		{"dependencies", checkDependencies},
 	}
 }

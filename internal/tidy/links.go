@@ -29,7 +29,7 @@ func checkLinks(h *House) (found []Offence) {
 			found = append(found, Offence{Where: document, Name: document, What: err.Error()})
 			continue
 		}
-		if n := bytes.Count(src, []byte("\n")); document == "docs/architecture.md" && n > maxArchitectureLines {
+		if n := bytes.Count(src, []byte("\n")); document == architecturePage && n > maxArchitectureLines {
 			found = append(found, Offence{Where: document, Name: document, What: fmt.Sprintf("has %d lines, %d are allowed: move detail to the package it is about", n, maxArchitectureLines)})
 		}
 		for number, line := range prose(string(src)) {
