@@ -55,7 +55,7 @@ func accountSystemsOfPaymentHub() (all []connector) {
 			JobType:   jobType,
 			Variables: `{"transactionId":"t{work}","tenantId":"green","externalAccountId":"a","accountNumber":"a","amount":"10.50","currency":"USD"` + job.more + `}`,
 			Start:     start(jobType, func(s sdktest.Setup) []sdk.Handler { return []sdk.Handler{job.handler(bankOf(s))} }),
-			Except:    map[string]string{"malformed variables": "Payment Hub EE's flows have no way for a BPMN error: refused in their own variables"},
+			Except:    map[string]string{"malformed variables": "Payment Hub EE's flows catch no BPMN errors, so failures are reported in variables"},
 		}, job.also})
 	}
 	return all

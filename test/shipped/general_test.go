@@ -21,7 +21,7 @@ func general() []connector {
 			return rest.Handlers(rest.Options{Transport: toTarget(s.Target)})
 		}),
 		Target: target(sdktest.API{Done: receipt}),
-		Except: map[string]string{"wrong answer": "the connector knows no service's words; `errorExpression` of the model judges them"},
+		Except: map[string]string{"wrong answer": "the model's `errorExpression` validates responses"},
 	}
 	hook := sdktest.Subject{
 		JobType: notify.JobWebhook, Variables: `{"url":"https://shop.test/events","event":"payment.committed"}`, Repeats: true,
@@ -34,7 +34,7 @@ func general() []connector {
 			},
 		}),
 		Except: map[string]string{
-			"wrong answer":    "a receiver has nothing to say but that it has the event",
+			"wrong answer":    "the response is only an acknowledgement",
 			"rejected repeat": "an event moves no money, and a receiver has no status to query",
 		},
 	}

@@ -47,7 +47,7 @@ func mojaloopTransfer() connector {
 			Done:    func(w http.ResponseWriter, _ string) { w.WriteHeader(http.StatusAccepted) },
 			Unknown: giveToken,
 		}),
-		Except: map[string]string{"wrong answer": "the hub says only that it took the message; what became of it comes as a callback, which `adapters/mojaloop` checks"},
+		Except: map[string]string{"wrong answer": "the result comes as a callback, which `adapters/mojaloop` validates"},
 	}, "all `mojaloop.…` jobs that send a message"}
 }
 
@@ -114,7 +114,7 @@ func gsmaTransfer() connector {
 			},
 			Done: made,
 		}),
-		Except: map[string]string{"malformed variables": "as for `block-funds`: refused in the flow's own variables"},
+		Except: map[string]string{"malformed variables": "as for `block-funds`"},
 	}, "`initiatePayeeDeposit`, `initiateIntTransfer`"}
 }
 
@@ -156,11 +156,11 @@ func mpesaPush() connector {
 			Unknown: giveToken,
 		}),
 		Except: map[string]string{
-			"duplicate delivery":    "M-PESA knows no keys: a second delivery sends nothing, and says that the outcome is open until the customer's answer comes",
-			"crash before the call": "for the same reason nothing is sent again after a crash: the flow's time runs out and nobody has paid",
+			"duplicate delivery":    "M-PESA has no idempotency keys, so a second delivery sends nothing and waits for the result",
+			"crash before the call": "nothing is resent after a crash, and the flow times out",
 			"rejected repeat":       "a push with an unknown outcome is never repeated",
-			"wrong answer":          "M-PESA's answer names nothing of ours; the callback does, and is checked",
-			"malformed variables":   "as for `block-funds`: refused in the flow's own variables",
+			"wrong answer":          "only the callback identifies the payment, and it is validated",
+			"malformed variables":   "as for `block-funds`",
 		},
 	}, ""}
 }
