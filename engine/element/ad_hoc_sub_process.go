@@ -18,12 +18,20 @@ type adHocSubProcess struct{ subProcess }
 // maxAdHocElements bounds the elements that are activated at once.
 const maxAdHocElements = 10_000
 
-func (adHocSubProcess) activate(x *Execution) *Failure {
+// declareAdHoc creates the variables that input mappings and start listeners may read.
+func (x *Execution) declareAdHoc() {
 	adHoc := x.Element.AdHoc
+	if adHoc == nil || x.listenersDone() > 0 {
+		return
+	}
 	x.setLocal(x.Key, variable("adHocSubProcessElements", adHoc.Description))
 	if adHoc.OutputCollection != "" {
 		x.setLocal(x.Key, variable(adHoc.OutputCollection, feel.List()))
 	}
+}
+
+func (adHocSubProcess) activate(x *Execution) *Failure {
+	x.declareAdHoc()
 	if failure := x.mapInputs(); failure != nil {
 		return failure
 	}
@@ -49,12 +57,11 @@ func (x *Execution) adHocJob() (create func(), _ *Failure) {
 	if x.Element.Task == nil {
 		return func() {}, nil
 	}
-	jobType, failure := x.evalString(x.Element.Task.Type, x.Key)
-	if failure != nil {
-		return nil, failure
-	}
-	retries, failure := x.evalInt(x.Element.Task.Retries, x.Key)
-	return func() { x.createJob(jobType, int32(retries), x.Definition.Headers(x.Element)) }, failure
+	job, failure := x.newJob(x.Element.Task.Type, x.Element.Task.Retries)
+	return func() {
+		job.CustomHeaders = x.Definition.Headers(x.Element)
+		x.createJob(job)
+	}, failure
 }
 
 // activeElements evaluates the collection of the elements to start with.
@@ -189,11 +196,6 @@ func (a adHocSubProcess) complete(x *Execution) *Failure {
 		x.propagate(x.Value.FlowScopeKey, x.View.Variables(x.Key).Only([]string{name}))
 	}
 	return a.subProcess.complete(x)
-}
-
-func (a adHocSubProcess) terminate(x *Execution) {
-	x.cancelJob()
-	a.subProcess.terminate(x)
 }
 
 // CheckAdHocInstruction returns why an ad-hoc sub-process cannot follow an instruction; an empty reason if it can.

@@ -32,6 +32,7 @@ const (
 	SignalValue                        ValueType = 31
 	CommandDistributionValue           ValueType = 33
 	FormValue                          ValueType = 36
+	UserTaskValue                      ValueType = 37
 	CompensationSubscriptionValue      ValueType = 39
 	AdHocSubProcessInstructionValue    ValueType = 53
 	ConditionalSubscriptionValue       ValueType = 63
@@ -59,6 +60,8 @@ const (
 	MessageMemoryValue ValueType = 1009
 	// ExporterStatusValue is what operators want of exporters.
 	ExporterStatusValue ValueType = 1010
+	// JournalValue is an entry in the journal of a root instance.
+	JournalValue ValueType = 1011
 )
 
 // valueKind is everything the package knows of a value type.
@@ -96,6 +99,7 @@ var valueKinds = [...]valueKind{
 	{SignalValue, "SIGNAL", signalIntents, func() Value { return &Signal{} }},
 	{CommandDistributionValue, "COMMAND_DISTRIBUTION", commandDistributionIntents, func() Value { return &CommandDistribution{} }},
 	{FormValue, "FORM", formIntents, func() Value { return &Form{} }},
+	{UserTaskValue, "USER_TASK", userTaskIntents, func() Value { return &UserTask{} }},
 	{CompensationSubscriptionValue, "COMPENSATION_SUBSCRIPTION", compensationSubscriptionIntents, func() Value { return &CompensationSubscription{} }},
 	{AdHocSubProcessInstructionValue, "AD_HOC_SUB_PROCESS_INSTRUCTION", adHocSubProcessInstructionIntents, func() Value { return &AdHocSubProcessInstruction{} }},
 	{ConditionalSubscriptionValue, "CONDITIONAL_SUBSCRIPTION", conditionalSubscriptionIntents, func() Value { return &ConditionalSubscription{} }},
@@ -111,6 +115,7 @@ var valueKinds = [...]valueKind{
 	{BoundKeyValue, "BOUND_KEY", boundKeyIntents, func() Value { return &BoundKey{} }},
 	{MessageMemoryValue, "MESSAGE_MEMORY", messageMemoryIntents, func() Value { return &MessageMemory{} }},
 	{ExporterStatusValue, "EXPORTER_STATUS", exporterStatusIntents, func() Value { return &ExporterStatus{} }},
+	{JournalValue, "JOURNAL", journalIntents, func() Value { return &Journal{} }},
 }
 
 // kindOf finds what is known of a value type. The few types from 1000 on share the table's end.

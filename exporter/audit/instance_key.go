@@ -10,6 +10,8 @@ func instanceKey(value record.Value) int64 {
 		key = v.ProcessInstanceKey
 	case *record.Job:
 		key = v.ProcessInstanceKey
+	case *record.UserTask:
+		key = v.ProcessInstanceKey
 	case *record.Variable:
 		key = v.ProcessInstanceKey
 	case *record.Incident:
@@ -39,6 +41,8 @@ func instanceKey(value record.Value) int64 {
 	case *record.Error:
 		key = v.ProcessInstanceKey
 	case *record.CreatedOnce:
+		key = v.ProcessInstanceKey
+	case *record.Journal:
 		key = v.ProcessInstanceKey
 	case *record.BoundKey:
 		key = v.ProcessInstanceKey

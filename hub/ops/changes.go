@@ -1,6 +1,10 @@
 package ops
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	"github.com/payhub/payhub/connectors/sdk"
+)
 
 // Changes is what a run of records of one partition changes in the store. What came and went
 // within the run is left out before it gets here.
@@ -35,6 +39,8 @@ type Changes struct {
 	Subscriptions map[int64]*Subscription
 	// Timers are those that were started, by key; nil is one that has ended.
 	Timers map[int64]*Timer
+	// Tasks are user tasks and forms.
+	Tasks TaskChanges
 	// Definitions are those that were deployed.
 	Definitions []Definition
 	// Inbound are messages from outside, by instance key.
@@ -85,6 +91,8 @@ func (c *InstanceChange) Add(instance int64, e Event) {
 type PaymentChange struct {
 	// Facts are root variables that matter for a payment, JSON by name.
 	Facts map[string]json.RawMessage
+	// Journal has the new entries of its journal.
+	Journal []sdk.JournalEntry
 	// Failures counts failed attempts of workers.
 	Failures int64
 	// ChangedAt is the time of the last change.
@@ -96,7 +104,7 @@ type PaymentChange struct {
 // NewChanges makes an empty set of changes of a partition, to follow a position.
 func NewChanges(partition int32, after int64) *Changes {
 	return &Changes{
-		Partition: partition, After: after,
+		Partition: partition, After: after, Tasks: TaskChanges{Attributes: map[int64]*UserTask{}, States: map[int64]string{}},
 		Instances: map[int64]*InstanceChange{}, Payments: map[int64]*PaymentChange{}, Elements: map[int64]*Element{}, Ended: map[DefinitionElement]Ends{},
 		Jobs: map[int64]*Job{}, Workers: map[JobWorker]int64{}, Incidents: map[int64]*Incident{}, Messages: map[int64]*Message{},
 		Subscriptions: map[int64]*Subscription{}, Timers: map[int64]*Timer{}, Inbound: map[int64]*InboundChange{}, Settlements: map[int64]*SettlementChange{}, Actions: map[int64]*ActionChange{}, Batches: map[int64]*BatchChange{},

@@ -44,7 +44,8 @@ type app struct {
 func execute(ctx context.Context, args []string, t terminal) int {
 	a := &app{terminal: t}
 	root := a.root()
-	root.SetArgs(args)
+	root.SetArgs(joinBooleans(root, args))
+	showOwnFlags(root)
 	root.SetIn(t.In)
 	root.SetOut(t.Out)
 	root.SetErr(t.Err)
@@ -65,6 +66,7 @@ func (a *app) root() *cobra.Command {
 		Example: `  payhub dev                              # everything in one process, on loopback
   payhub transfer create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD
   payhub transfer list -o json`,
+		Version:       version,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          noArguments,
@@ -94,11 +96,12 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(
 		a.versionCommand(), a.configCommand(), a.devCommand(), a.serverCommand(),
 		a.feelCommand(), a.dmnCommand(), a.lintCommand(), a.convertCommand(), a.deployCommand(), a.decisionCommand(),
-		a.transferCommand(), a.topologyCommand(), a.instanceCommand(), a.jobCommand(), a.incidentCommand(), a.messageCommand(), a.inboxCommand(), a.actionCommand(), a.timerCommand(),
+		a.transferCommand(), a.topologyCommand(), a.instanceCommand(), a.jobCommand(), a.taskCommand(), a.incidentCommand(), a.messageCommand(), a.inboxCommand(), a.actionCommand(), a.timerCommand(),
 		a.connectorCommand(), a.chaosCommand(), a.simCommand(), a.backupCommand(), a.auditCommand(), a.clusterCommand(), a.rebalanceCommand(), a.exporterCommand(),
-		a.operationsCommand(),
+		a.operationsCommand(), a.reconcileCommand(),
 	)
 	root.AddCommand(a.healthCommand(), a.manCommand())
+	root.AddCommand(a.amsCommand(), a.accountCommand(), a.batchCommand(), a.flowCommand())
 	root.AddCommand(a.signalCommand())
 	return root
 }

@@ -32,6 +32,8 @@ type Tenant struct {
 	// DuplicateBatches says what happens to a batch with the same payments as one of the same or the previous day: report (the default: it is
 	// paid, and the response names the other batch) or hold (it waits for an operator's approval).
 	DuplicateBatches string `koanf:"duplicateBatches"`
+	// PartialRefunds lets it give a payment back in several refunds, up to the amount. By default a payment has one refund.
+	PartialRefunds bool `koanf:"partialRefunds"`
 	// Times are limits for all its payments, in place of those of the flows.
 	Times Times `koanf:"times"`
 	// AccountSystem is where its customers' accounts are.
@@ -46,6 +48,26 @@ type Tenant struct {
 	Signature Signature `koanf:"signature"`
 	// Callbacks says where its callers may be called back.
 	Callbacks Callbacks `koanf:"callbacks"`
+	// Reconciliation sets the time zone of its days and its daily run.
+	Reconciliation Reconciliation `koanf:"reconciliation"`
+}
+
+// Reconciliation configures the comparison of a tenant's payments with its books.
+type Reconciliation struct {
+	// TimeZone is that of its business days, such as Africa/Nairobi; the default is accountSystem.timeZone, or UTC.
+	TimeZone string `koanf:"timeZone"`
+	// Daily is the time of day, such as 02:00, at which the previous day is reconciled; empty turns the schedule off.
+	Daily string `koanf:"daily"`
+}
+
+// validate checks the settings of a tenant.
+func (r Reconciliation) validate(tenant string, refuse func(key, format string, args ...any)) {
+	if _, err := time.LoadLocation(r.TimeZone); err != nil {
+		refuse("hub.tenants", "has a tenant %q whose reconciliation.timeZone is %q: must be a time zone such as Africa/Nairobi", tenant, r.TimeZone)
+	}
+	if at, err := time.Parse("15:04", r.Daily); r.Daily != "" && (err != nil || at.Format("15:04") != r.Daily) {
+		refuse("hub.tenants", `has a tenant %q whose reconciliation.daily is %q: must be a time of day such as "02:00"`, tenant, r.Daily)
+	}
 }
 
 // Times are how long a tenant's payments wait. Each becomes the variable of its name; 0 leaves the flow's own limit.
@@ -80,7 +102,8 @@ type Times struct {
 
 // AccountSystem says which account system a tenant has, and how to reach it.
 type AccountSystem struct {
-	// Kind is ledger (the default: payhub's own books), fineract or blnk.
+	// Kind is ledger (the default: payhub's own books), fineract, blnk, http (an adapter of the REST contract), or a kind that a custom
+	// binary registers, which defines its own keys.
 	Kind string `koanf:"kind"`
 	// URL is where it is: http://…, https://…, for a ledger postgres://… or empty for a file in engine.data.
 	URL string `koanf:"url"`
@@ -93,7 +116,13 @@ type AccountSystem struct {
 	Password string `koanf:"password"`
 	// OAuth is used in place of them.
 	OAuth OAuth `koanf:"oauth"`
-	// Limits are those of each node's requests to a Fineract or Blnk: so many a second, so many at the same time, and none for 10 s after so many
+	// Scopes are requested with the OAuth token, for the kind http.
+	Scopes []string `koanf:"scopes"`
+	// TLS is the client certificate for the kind http, and the CA of the adapter and its token endpoint.
+	TLS Certificates `koanf:"tls"`
+	// Holds is for the kind http: native (the default), or debit for a core without holds, where a hold is a debit and a release credits it back.
+	Holds string `koanf:"holds"`
+	// Limits are those of each node's requests to the account system: so many a second, so many at the same time, and none for 10 s after so many
 	// failures in a row. 0 is no limit.
 	Limits Limits `koanf:"limits"`
 }
@@ -214,12 +243,14 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("scheme", t.Scheme, "local", "mojaloop")
 		choice("latePolicy", t.LatePolicy, "book", "reverse", "operator")
 		choice("duplicateBatches", t.DuplicateBatches, "report", "hold")
-		choice("accountSystem.kind", t.AccountSystem.Kind, "ledger", "fineract", "blnk")
+		choice("accountSystem.kind", t.AccountSystem.Kind, l.accountSystemKinds()...)
+		choice("accountSystem.holds", t.AccountSystem.Holds, "native", "debit")
 		choice("mojaloop.version", t.Mojaloop.Version, "1.0", "1.1", "2.0")
 		choice("mojaloop.flows", t.Mojaloop.Flows, "payhub", "phee")
 		choice("mojaloop.ilp", t.Mojaloop.ILP, "v1", "v4")
 		choice("callbacks.method", t.Callbacks.Method, "POST", "PUT")
 		choice("signature.mode", t.Signature.Mode, "off", "phee-v1", "jws")
+		t.Reconciliation.validate(t.ID, refuse)
 		if t.Scheme == "mojaloop" {
 			simulated := l.simulators && t.Mojaloop.Hub == ""
 			if u, err := url.Parse(t.Mojaloop.Hub); !simulated && (err != nil || u.Host == "") {
@@ -243,7 +274,10 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 				refuse("hub.tenants", "has a tenant %q with a negative number in %s.limits: 0 is no limit", t.ID, []string{"accountSystem", "gsma", "mpesa"}[i])
 			}
 		}
-		if kind := t.AccountSystem.Kind; (kind == "fineract" || kind == "blnk") && t.AccountSystem.URL == "" {
+		if a := t.AccountSystem; a.Kind != "http" && (a.TLS.On() || a.Holds != "" || len(a.Scopes) > 0) {
+			refuse("hub.tenants", "has a tenant %q with accountSystem.tls, holds or scopes, which only the kind http reads", t.ID)
+		}
+		if kind := t.AccountSystem.Kind; kind != "ledger" && slices.Contains(builtInAccountSystems, kind) && t.AccountSystem.URL == "" {
 			refuse("hub.tenants", "has a tenant %q whose accountSystem is %s without a url: name its address", t.ID, kind)
 		}
 	}
