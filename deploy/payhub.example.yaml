@@ -4,26 +4,26 @@
 engine:
   # folder of the log, the state and the operations store
   data: ./payhub-data
-  # number of this node, from 0, unlike any other's
+  # unique id of this node, from 0
   nodeId: 0
   # number of nodes
   clusterSize: 1
-  # number of partitions, frozen at the first start
+  # number of partitions at the first start; payhub cluster scale adds more
   partitions: 1
-  # number of nodes that hold each partition
+  # number of replicas of each partition
   replicationFactor: 1
   # gossip addresses of nodes to join, host:port
   initialContactPoints: []
-  # name of the cluster; nodes of another one are refused
+  # name of the cluster; nodes of other clusters are rejected
   clusterId: payhub
-  # region or zone this node stands in; copies of a partition are spread over zones
+  # region or zone of this node; replicas are spread over zones
   zone: ""
-  # time without a sign of the leader after which followers elect another one
+  # heartbeat timeout, after which followers start an election
   heartbeat: 300ms
-  # secret that all nodes of the cluster share, to know each other without certificates
+  # shared secret that authenticates nodes without certificates
   secret: ""
   disk:
-    # free space in MiB below which new work is refused until there is more
+    # free disk space in MiB below which new work is rejected
     minFreeMiB: 256
   flush:
     # time between two flushes of the state to disk
@@ -50,57 +50,57 @@ management:
 node:
   # address for other nodes: Raft and forwarded commands
   listen: "127.0.0.1:26501"
-  # the node address other nodes are told, if not the bound one
+  # node address to advertise, if different from the bound one
   advertise: ""
   security:
-    # file of this node's certificate for other nodes (PEM); with key and ca it switches mTLS on
+    # certificate file (PEM) for traffic between nodes; with key and ca it enables mTLS
     cert: ""
-    # file of its private key
+    # private key file of that certificate
     key: ""
-    # file of the certificates that sign those of nodes
+    # file of the CAs that sign node certificates
     ca: ""
 
 gossip:
   # address of gossip, TCP and UDP
   listen: "127.0.0.1:26502"
-  # the gossip address other nodes are told, if not the bound one
+  # gossip address to advertise, if different from the bound one
   advertise: ""
-  # keys that gossip is encrypted with, base64 of 16, 24 or 32 bytes each; the first is used to send
+  # gossip encryption keys, base64 of 16, 24 or 32 bytes each; the first encrypts
   keys: []
 
 scheme:
   # address for callbacks of payment schemes; empty is off
   listen: ""
   security:
-    # file of the certificate that a scheme's hub is shown there (PEM); with key and ca it switches mTLS on
+    # certificate file (PEM) of the scheme listener; with key and ca it enables mTLS
     cert: ""
-    # file of its private key
+    # private key file of that certificate
     key: ""
-    # file of the certificates that sign that of the scheme's hub
+    # file of the CAs that sign the switch's certificate
     ca: ""
-    # common names of the certificates that may call there; empty is every one that scheme.security.ca has signed
+    # common names allowed on the scheme listener; empty allows any that scheme.security.ca signed
     names: []
 
 callbacks:
-  # address for payment providers and other hubs, which call back without a certificate; empty is off
+  # address for callbacks from providers and peer hubs, without client certificates; empty is off
   listen: ""
   security:
-    # file of the certificate that they are shown (PEM)
+    # certificate file (PEM) of the callback listener
     cert: ""
-    # file of its private key
+    # private key file of that certificate
     key: ""
 
 gateway:
   security:
-    # who may call: none (loopback only), oidc or mtls
+    # client authentication: none (loopback only) or mtls; oidc is not available yet
     mode: none
-    # file of the certificate of the gRPC, HTTP and management listeners (PEM), for mode mtls
+    # certificate file (PEM) of the gRPC, HTTP and management listeners, for mode mtls
     cert: ""
-    # file of its private key
+    # private key file of that certificate
     key: ""
-    # file of the certificates that sign those of clients
+    # file of the CAs that sign client certificates
     ca: ""
-    # who may call the engine (gRPC and /v2) with mode mtls: common names of client certificates; empty is everybody who has one, except clients of tenants
+    # common names allowed to call gRPC and /v2 under mtls; empty allows all except tenants' clients
     engine: []
 
 hub:
@@ -109,50 +109,50 @@ hub:
   # address of the gateway the hub uses; empty is the one in this process
   gateway: ""
   security:
-    # file of the certificate that is shown to the gateway of hub.gateway (PEM)
+    # client certificate file (PEM) for hub.gateway
     cert: ""
-    # file of its private key
+    # private key file of that certificate
     key: ""
-    # file of the certificates that sign that of the gateway of hub.gateway; any of the three switches TLS on
+    # file of the CAs that sign the certificate of hub.gateway; any of the three settings enables TLS
     ca: ""
   # file of the Ed25519 key that this hub signs with; empty is hub.key in engine.data, made at the first start
   key: ""
-  # time that payments in progress may wait for a worker before new ones are refused (429); 0s refuses none for that
+  # backpressure: new payments get 429 while jobs wait longer than this for a worker; 0s is off
   jobWait: 1s
   # time without progress after which a running payment gets an incident; 0s raises none
   stallTimeout: 1h0m0s
-  # proxy that callers are called back through, http(s)://[user:password@]host:port; empty is none
+  # proxy for client callbacks, http(s)://[user:password@]host:port; empty is none
   callbackProxy: ""
-  # other hubs that callbacks may be handed to: name, url, publicKey, and ca where another authority signs its certificate
+  # hubs that unmatched messages are forwarded to: a list of {name, url, publicKey, ca}
   peers: []
 
 connectors:
-  # who may hand in messages of payment rails (/inbox/v1/messages) with gateway.security.mode mtls: common names of client certificates
+  # common names allowed to call /inbox/v1/messages under mtls
   clients: []
-  # folder of secrets that models refer to as {{secrets.NAME}}, a file each; without it the environment's PAYHUB_SECRET_NAME
+  # folder with one file per {{secrets.NAME}}; empty uses the variables PAYHUB_SECRET_NAME
   secrets: ""
   http:
-    # hosts that models may call, *.example.com for all below; empty is every host
+    # hosts that models may call, with *.example.com for subdomains; empty allows all
     hosts: []
-    # files for hosts that want a certificate, or whose own is of no public authority: a list of {host, cert, key, ca}
+    # client certificates and private CAs per host: a list of {host, cert, key, ca}
     certificates: []
     limits:
-      # calls and webhooks a second of one institution to one host; 0 is no limit
+      # rate limit per tenant and host, in requests per second; 0 is off
       perSecond: 0
-      # calls and webhooks of one institution to one host at the same time; 0 is no limit
+      # bulkhead: concurrent requests per tenant and host; 0 is off
       concurrent: 0
-      # failures in a row after which nothing is sent to a host for an institution for 10 s; 0 is never
+      # circuit breaker: consecutive failures that pause a tenant's requests to a host for 10 s; 0 is off
       failures: 0
   # settings of the connectors that a custom binary registers: a list of {kind: …}
   custom: []
   mail:
     # mail server of the notify connector, host:port; empty sends no e-mail
     server: ""
-    # sender of its e-mails
+    # sender address of e-mails
     from: ""
-    # its user at the mail server
+    # user name at the mail server
     user: ""
-    # its password there
+    # password at the mail server
     password: ""
   webhook:
     # key that webhooks are signed with, at least 32 characters; empty sends none
@@ -161,15 +161,15 @@ connectors:
 operations:
   # operations store: sqlite, postgres://… or none
   store: sqlite
-  # what fills the operations store: engine, or kafka, the topics of the exporter of that kind
+  # source of the operations store: engine, or kafka for the Kafka exporter's topics
   source: engine
-  # time an instance is kept in the operations store after its end; 0s is for ever
+  # how long finished instances stay in the operations store; 0s is forever
   retention: 0s
-  # who may see and mend payments over HTTP with gateway.security.mode mtls: common names of client certificates
+  # common names of operators under mtls
   operators: []
-  # actions of operators that a second person has to agree to: refund, decide, move, settle, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account; fund is included whenever the list is not empty
+  # actions that need a second operator's approval: refund, decide, move, settle, cancel, set-variables, resolve, retry
   fourEyes: []
-  # time that the second person has; after it nothing is done
+  # how long an action waits for approval before it expires
   approvalTime: 24h0m0s
 
 backup:
@@ -177,7 +177,7 @@ backup:
   store: ""
   # time between two periodic backups; 0s makes none
   interval: 0s
-  # time a periodic backup is kept; the newest complete one stays; 0s is for ever
+  # how long periodic backups are kept, except the newest complete one; 0s is forever
   retention: 0s
 
 # what this process does: engine, gateway, hub, connectors
@@ -193,19 +193,19 @@ audit:
 tracing:
   # address of an OpenTelemetry collector that gets traces (OTLP/HTTP), such as http://localhost:4318; empty is none
   endpoint: ""
-  # share of requests that begin a trace, in percent; those that are in one already always go on with it
+  # percentage of requests without a traceparent that start a trace
   percent: 10
 
 mask:
-  # whether exporters hide personal data, if they do not say so themselves: on or off; logs always do
+  # whether exporters mask personal data by default: on or off; logs are always masked
   mode: "on"
-  # names of fields that are hidden; *name is every name with that end
+  # names of fields to mask; *name matches a suffix
   fields: [partyIdentifier, partyIdIdentifier, partySubIdOrType, payerPartyId, payeePartyId, payeePartyIds, primaryIdentifier, secondaryIdentifier, idValue, identityId, "*msisdn", "*phoneNumber", "*email", "*emailAddress", "*iban", "*accountNumber", account, accountId, externalAccountId, holder, "*firstName", "*middleName", "*lastName", "*fullName", displayName, complexName, dateOfBirth, personalInfo, kycInformation, nationalId, passport, address, latitude, longitude, ilpPacket, cardNumber, pan, cvv, cvc, pin, otp, authenticationValue, "*password", passwd, "*secret", apiKey, "*token", authorization, credentials]
-  # patterns that are hidden in exported texts: pan, iban, msisdn, email, token
+  # patterns to mask in exported strings: pan, iban, msisdn, email, token
   patterns: [pan, iban, msisdn, email, token]
 
 log:
-  # least level of a log line: debug, info, warn or error
+  # minimum log level: debug, info, warn or error
   level: info
-  # form of a log line: text or json
+  # log format: text or json
   format: text

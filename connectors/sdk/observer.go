@@ -40,7 +40,7 @@ func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
 			Buckets: prometheus.ExponentialBuckets(0.001, 2.5, 12),
 		}, []string{"type", "outcome"}),
 		lost: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "payhub_connector_reports_lost_total", Help: "Outcomes that the engine did not take; those jobs run again or are gone.",
+			Name: "payhub_connector_reports_lost_total", Help: "Job results that the engine did not accept; those jobs run again or no longer exist.",
 		}, []string{"type"}),
 	}
 	return m, errors.Join(shared(r, &m.running), shared(r, &m.duration), shared(r, &m.lost))

@@ -33,7 +33,7 @@ tests:
           - exp_labels: {tenant: greenbank, severity: critical}
             exp_annotations:
               summary: 1 payments of greenbank are in doubt
-              description: Half of the money has moved, or a ledger has not said whether it has. payhub asks again by itself; what is still there after ten minutes waits for a person.
+              description: Automatic queries have not resolved these payments for ten minutes. An operator must decide.
               runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentsindoubt
 
   - name: a partition is without a leader only when no node leads it

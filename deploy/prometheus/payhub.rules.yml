@@ -10,7 +10,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $value }} payments of {{ $labels.tenant }} are in doubt'
-          description: 'Half of the money has moved, or a ledger has not said whether it has. payhub asks again by itself; what is still there after ten minutes waits for a person.'
+          description: 'Automatic queries have not resolved these payments for ten minutes. An operator must decide.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentsindoubt
       - alert: PaymentsStuck
         expr: 'max by (tenant, state) (payhub_payments_open_oldest_seconds{state=~"RECEIVED|RESERVED"}) > 1800'
@@ -19,7 +19,7 @@ groups:
           severity: warning
         annotations:
           summary: 'A payment of {{ $labels.tenant }} has been {{ $labels.state }} for {{ $value | humanizeDuration }}'
-          description: 'A payment neither ends nor is in doubt. Most often a job has no worker, an incident waits, or an account system does not answer. In RESERVED the payer cannot use the money.'
+          description: 'Look for a job without a worker, an incident or an unresponsive account system. In RESERVED the funds are on hold.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentsstuck
       - alert: PaymentsAborted
         expr: 'sum by (tenant) (rate(payhub_payment_duration_seconds_count{state="ABORTED"}[10m])) / sum by (tenant) (rate(payhub_payment_duration_seconds_count[10m])) > 0.2 and sum by (tenant) (rate(payhub_payment_duration_seconds_count[10m])) > 0.05'
@@ -28,7 +28,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $value | humanizePercentage }} of the payments of {{ $labels.tenant }} are aborted'
-          description: 'No money is lost: an aborted payment moved none. But customers are turned away.'
+          description: 'Many payments fail. No money has moved for them.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentsaborted
       - alert: PaymentsSlow
         expr: 'histogram_quantile(0.95, sum by (tenant, le) (rate(payhub_payment_duration_seconds_bucket[10m]))) > 30'
@@ -37,7 +37,7 @@ groups:
           severity: warning
         annotations:
           summary: '5% of the payments of {{ $labels.tenant }} take longer than {{ $value | humanizeDuration }}'
-          description: 'Account systems or the scheme answer slowly, or workers are too few.'
+          description: 'Account systems or the scheme respond slowly, or there are too few workers.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentsslow
       - alert: PaymentAPIFails
         expr: 'sum by (endpoint) (rate(payhub_http_request_duration_seconds_count{code=~"5.."}[5m])) / sum by (endpoint) (rate(payhub_http_request_duration_seconds_count[5m])) > 0.02'
@@ -46,7 +46,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $value | humanizePercentage }} of the calls of {{ $labels.endpoint }} fail'
-          description: 'Callers get 5xx. A caller that repeats with its own id pays once, whatever the answer was.'
+          description: 'Clients get 5xx. Retrying with the same idempotency key is safe.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentapifails
       - alert: MessagesOrphaned
         expr: 'max(payhub_inbox_orphans) > 0'
@@ -54,8 +54,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} messages from outside wait for a person'
-          description: 'A scheme or provider said something about a payment that nobody waits for any more, for instance that a payment went through which had been given up.'
+          summary: '{{ $value }} inbound messages are in the exception queue'
+          description: 'A message matches no waiting payment, for example a success after a timeout.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#messagesorphaned
       - alert: ReconciliationBreaks
         expr: 'max by (tenant) (payhub_reconciliation_open_breaks) > 0'
@@ -84,7 +84,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $value }} incidents wait on partition {{ $labels.partition }}'
-          description: 'Process instances stand still until somebody has mended the cause.'
+          description: 'Process instances are stopped until an operator resolves their incidents.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#incidentsopen
       - alert: WorkRefused
         expr: 'sum by (partition) (rate(payhub_partition_refused_total[5m])) > 0'
@@ -92,8 +92,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'Partition {{ $labels.partition }} refuses {{ $value | humanize }} commands per second'
-          description: 'The engine gets more than it can do, or the disk is too full. Callers are told to try again; nothing that was accepted is lost.'
+          summary: 'Partition {{ $labels.partition }} rejects {{ $value | humanize }} commands per second'
+          description: 'The engine is overloaded or the disk is nearly full. Accepted work is safe.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#workrefused
       - alert: CommandsQuarantined
         expr: 'sum by (partition) (increase(payhub_partition_quarantined_total[1h])) > 0'
@@ -101,8 +101,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'The engine failed on a command of partition {{ $labels.partition }} and set it aside'
-          description: 'A defect of payhub. The command had no effect, its caller got an error, all others go on.'
+          summary: 'A command on partition {{ $labels.partition }} was quarantined'
+          description: 'A command hit a bug in payhub and had no effect. Other commands continue.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#commandsquarantined
       - alert: JobsWithoutWorker
         expr: 'sum by (type) (increase(zeebe_job_events_total{action="created"}[15m])) > 0 unless sum by (type) (increase(zeebe_job_events_total{action="activated"}[15m])) > 0'
@@ -110,8 +110,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Nobody takes jobs of the type {{ $labels.type }}'
-          description: 'Instances wait at this task: its connector is not running, or the type in the model has a typing error.'
+          summary: 'No worker activates jobs of type {{ $labels.type }}'
+          description: 'The connector is not running, or the job type in the model is misspelled.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#jobswithoutworker
       - alert: ConnectorOutcomesUnknown
         expr: 'sum by (type) (rate(payhub_connector_job_duration_seconds_count{outcome="unknown"}[10m])) > 0.05'
@@ -119,8 +119,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Calls of {{ $labels.type }} end without an answer'
-          description: 'An account system, a scheme or a provider takes requests and does not answer. payhub asks what became of them instead of repeating them.'
+          summary: 'Calls of {{ $labels.type }} get no response'
+          description: 'An external system accepts requests but does not respond. payhub is polling for their outcomes.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#connectoroutcomesunknown
   - name: payhub-cluster
     rules:
@@ -130,8 +130,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.instance }} does not answer'
-          description: 'A node is down, or its management listener cannot be reached. With a majority of each partition''s nodes up, payments go on.'
+          summary: '{{ $labels.instance }} is unreachable'
+          description: 'The node or its management listener is down. Payments continue while each partition has a quorum.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#nodedown
       - alert: PartitionWithoutLeader
         expr: 'max by (partition) (payhub_partition_leads) == 0'
@@ -140,7 +140,7 @@ groups:
           severity: critical
         annotations:
           summary: 'Partition {{ $labels.partition }} has no leader'
-          description: 'Nothing that belongs to this partition goes on: payments wait, and nothing is lost.'
+          description: 'Payments on this partition are waiting. Nothing is lost.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#partitionwithoutleader
       - alert: PartitionFailed
         expr: 'zeebe_health == -1'
@@ -149,7 +149,7 @@ groups:
           severity: critical
         annotations:
           summary: 'Partition {{ $labels.partition }} has failed on {{ $labels.instance }}'
-          description: 'The disk gave an error. The node acknowledges nothing after that and ends.'
+          description: 'The node stopped acknowledging writes and exits after a disk error.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#partitionfailed
       - alert: LeadersChange
         expr: 'max by (partition) (changes(payhub_partition_term[15m])) > 3'
@@ -158,7 +158,7 @@ groups:
           severity: warning
         annotations:
           summary: 'Partition {{ $labels.partition }} had {{ $value }} elections in 15 minutes'
-          description: 'Each costs some hundred milliseconds in which commands of the partition wait.'
+          description: 'Each election stalls the partition for a few hundred milliseconds.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#leaderschange
       - alert: DiskFillsUp
         expr: 'payhub_disk_free_bytes < 2e9 or predict_linear(payhub_disk_free_bytes[1h], 4 * 3600) < 2.7e8'
@@ -167,7 +167,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} has {{ $value | humanize1024 }}B left on its disk, now or in four hours'
-          description: 'Below `engine.disk.minFreeMiB` the node refuses new work, until there is room again.'
+          description: 'Below `engine.disk.minFreeMiB` the node rejects new work.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#diskfillsup
       - alert: LogSlow
         expr: 'payhub_log_sync_seconds > 0.1'
@@ -176,7 +176,7 @@ groups:
           severity: warning
         annotations:
           summary: 'A write to the log of {{ $labels.instance }} takes {{ $value | humanizeDuration }}'
-          description: 'Every step of a payment waits for the disk. In a cluster, partitions move to nodes with faster disks by themselves.'
+          description: 'Every step of a payment waits for the disk. In a cluster, leadership moves to faster nodes automatically.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#logslow
       - alert: CertificateExpires
         expr: 'payhub_certificate_expiry_timestamp_seconds - time() < 14 * 86400'
@@ -185,7 +185,7 @@ groups:
           severity: warning
         annotations:
           summary: 'The certificate for {{ $labels.use }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
-          description: 'After that nobody connects any more.'
+          description: 'New connections will fail once it expires.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#certificateexpires
       - alert: BackupOld
         expr: 'time() - max(payhub_backup_newest_timestamp_seconds) > 26 * 3600'
@@ -204,16 +204,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'The exporter {{ $labels.exporter }} does not get on at partition {{ $labels.partition }}'
-          description: 'Its target refuses records or cannot be reached. Payments go on. It tries again by itself and goes on where it stopped: nothing is left out.'
+          summary: 'The exporter {{ $labels.exporter }} is failing on partition {{ $labels.partition }}'
+          description: 'The destination is unreachable or rejects records. Payments continue, and the exporter retries without loss.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#exporterfails
       - alert: ExporterGivenUp
         expr: 'max by (exporter) (payhub_exporter_given_up) > 0'
         labels:
           severity: critical
         annotations:
-          summary: 'The exporter {{ $labels.exporter }} was given up, and gets nothing'
-          description: 'The log kept for it had nearly filled a disk, and payments go on. Its target lacks records, and more with each payment until somebody enables it again.'
+          summary: 'The exporter {{ $labels.exporter }} was dropped to save the disk'
+          description: 'Its retained log nearly filled a disk. The destination misses records until the exporter is enabled again.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#exportergivenup
       - alert: ExporterBehind
         expr: 'max by (exporter, partition) (payhub_exporter_lag_seconds) > 60'
@@ -222,7 +222,7 @@ groups:
           severity: warning
         annotations:
           summary: 'The exporter {{ $labels.exporter }} is {{ $value | humanizeDuration }} behind at partition {{ $labels.partition }}'
-          description: 'Lists, consumers and dashboards that read it show the past. Its target is too slow, or down.'
+          description: 'The destination is slow or down, so its consumers see stale data.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#exporterbehind
       - alert: OperationsStoreDown
         expr: 'payhub_operations_store_up == 0'
@@ -230,8 +230,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'The operations store of {{ $labels.instance }} does not answer'
-          description: 'Lists and the console have no answers. Payments go on, and `GET /channel/transfer/{id}` tells their state.'
+          summary: 'The operations store of {{ $labels.instance }} is unreachable'
+          description: 'Lists and the console are unavailable. Payments and status reads continue.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#operationsstoredown
       - alert: OperationsStoreIncomplete
         expr: 'max by (partition) (payhub_operations_missing_records) > 0'
@@ -239,5 +239,5 @@ groups:
           severity: warning
         annotations:
           summary: 'Lists miss {{ $value }} records of partition {{ $labels.partition }}'
-          description: 'Kafka had lost or deleted them before the operations store had read them. Payments are right; lists and the console miss some, or show an older state.'
+          description: 'Kafka lost or deleted records before the operations store read them. Lists may be incomplete or stale; payments are not affected.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#operationsstoreincomplete

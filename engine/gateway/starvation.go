@@ -6,7 +6,7 @@ import (
 )
 
 // A process is starved when more than one in starvedShare of the goroutines that are ready to run waits starvedWait or longer for a
-// processor. docs/adr/0034-a-window-in-a-flood.md has the measurements.
+// processor. docs/adr/0034-admission-window.md has the measurements.
 const (
 	starvedWait  = time.Millisecond
 	starvedShare = 20

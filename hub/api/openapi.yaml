@@ -63,7 +63,7 @@ paths:
     post:
       operationId: refundTransfer
       tags: [payments]
-      summary: Give a payment back
+      summary: Refund a payment
       description: "The caller is the institution that was paid. The refund is a transfer of its own in the other direction; a payment is given back once, wholly or in part. Another X-CorrelationID is refused (409), unless all refunds before it ended ABORTED. A payment that came over a scheme is named by the scheme's id of the transfer. Its state is that of the transfer back."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -108,7 +108,7 @@ paths:
     post:
       operationId: consentTransfer
       tags: [payments]
-      summary: Agree to the rate of a payment in another currency
+      summary: Accept a payment's exchange rate
       description: "For a payment with payerCurrency, once its state shows an exchange. Before that no money moves, and without it none does. The first answer counts: the same again is answered alike, another one is 409."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -147,7 +147,7 @@ paths:
     post:
       operationId: requestTransaction
       tags: [payments]
-      summary: Ask somebody for money
+      summary: Send a request to pay
       description: "The caller is the payee's institution. Nothing moves before the payer agrees; the state is that of the transfer which follows."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -190,7 +190,7 @@ paths:
     post:
       operationId: consent
       tags: [payments]
-      summary: Answer a request to pay, for the payer
+      summary: Accept or decline a request to pay
       description: "The caller is the payer's institution. The first answer counts: the same again is answered alike, another one is 409."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -229,7 +229,7 @@ paths:
     post:
       operationId: consentByPassword
       tags: [payments]
-      summary: What the payer did at the payee's device, who was asked for a one-time password
+      summary: Submit a payer's one-time password
       description: "While GET /channel/transfer/{transactionId} of a request to pay with authenticationType OTP shows authorization, the payer's institution waits for this."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -309,7 +309,7 @@ paths:
     post:
       operationId: gsmaTransfer
       tags: [payments]
-      summary: Start a transfer, in the GSMA's form
+      summary: Start a transfer (GSMA format)
       description: "Mistakes are reported in the order missing, malformed, not above zero, same parties."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -355,7 +355,7 @@ paths:
     post:
       operationId: gsmaDeposit
       tags: [payments]
-      summary: Take in money for a customer, in the GSMA's form
+      summary: Deposit to a customer (GSMA format)
       description: "GET /channel/transfer with the serverCorrelationId says what became of it."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -400,7 +400,7 @@ paths:
     post:
       operationId: gsmaTransaction
       tags: [payments]
-      summary: Start a transaction by its type, in Payment Hub EE's form of the GSMA's
+      summary: Start a transaction by type (Payment Hub EE's GSMA format)
       description: "The flow's name may have {subType}, {type} and {amsName} in it."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -575,7 +575,7 @@ paths:
     get:
       operationId: showBatch
       tags: [payments]
-      summary: Ask how far a batch is
+      summary: Get a batch's progress
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - name: batchId
@@ -685,7 +685,7 @@ paths:
     post:
       operationId: removeParty
       tags: [accounts]
-      summary: Take the registration of an identifier back
+      summary: Deregister an identifier
       description: "Over a Mojaloop scheme: it no longer leads to this institution by the identifier. X-CallbackURL is not taken here."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -724,7 +724,7 @@ paths:
     post:
       operationId: findHolder
       tags: [accounts]
-      summary: Ask which institution an identifier is registered for
+      summary: Look up the institution that holds an identifier
       description: "Over a Mojaloop scheme. The answer is in GET /channel/partyRegistration/{transactionId}. The scheme's answers about one identifier look alike: ask when its registration or removal has ended. X-CallbackURL is not taken here."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -763,7 +763,7 @@ paths:
     get:
       operationId: showRegistration
       tags: [accounts]
-      summary: What became of a registration, of its removal, or of the question for a holder
+      summary: Get the status of a registration, removal or holder lookup
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Prefer"
@@ -794,7 +794,7 @@ paths:
     post:
       operationId: validateAccount
       tags: [accounts]
-      summary: Is this account there?
+      summary: Validate an account
       description: "The tenant's account system is asked by the tenant's flow for account-validation. The header amsUrl is refused, and X-CallbackURL not taken."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -835,7 +835,7 @@ paths:
     get:
       operationId: showTransfer
       tags: [payments]
-      summary: The state of a payment, by the id that its POST answered with
+      summary: Get a payment's status by transaction id
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Prefer"
@@ -864,7 +864,7 @@ paths:
     get:
       operationId: txnState
       tags: [payments]
-      summary: The state of a payment, by the caller's own id
+      summary: Get a payment's status by correlation id
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Prefer"
@@ -900,7 +900,7 @@ paths:
     post:
       operationId: resolveTransaction
       tags: [operators]
-      summary: Decide about a payment that waits for a person
+      summary: Decide a payment in doubt
       description: "With operator it ends an unknown outcome of one of payhub's flows (message operator-decision); else the whole body becomes variables of the flow of Payment Hub EE that waits (message operator-manual-recovery, correlated with the id)."
       parameters:
         - name: id
@@ -937,7 +937,7 @@ paths:
     post:
       operationId: resolveJob
       tags: [operators]
-      summary: Have a job tried again
+      summary: Retry a job
       description: "Sets the variables, gives the job new retries and resolves its incident. It may be repeated."
       requestBody:
         required: true
@@ -968,7 +968,7 @@ paths:
     post:
       operationId: resolveWorkflow
       tags: [operators]
-      summary: Resolve an incident that is no job's
+      summary: Resolve an incident without a job
       description: "Sets the variables and resolves the incident. It may be repeated."
       requestBody:
         required: true

@@ -16,10 +16,10 @@ type Metrics struct {
 func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
 	m := &Metrics{
 		outcomes: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "payhub_inbox_outcomes_total", Help: "Messages from outside by what became of them.",
+			Name: "payhub_inbox_outcomes_total", Help: "Inbound messages by outcome.",
 		}, []string{"outcome", "channel"}),
 		contradictions: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "payhub_inbox_contradictions_total", Help: "Messages from outside that say something else than one before about the same.",
+			Name: "payhub_inbox_contradictions_total", Help: "Inbound messages that contradict an earlier one.",
 		}, []string{"channel"}),
 	}
 	for _, c := range []prometheus.Collector{m.outcomes, m.contradictions} {

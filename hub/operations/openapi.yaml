@@ -19,7 +19,7 @@ paths:
     get:
       operationId: overview
       tags: [lists]
-      summary: "How things are, at a glance"
+      summary: "Get an overview"
       parameters:
         - {name: period, in: query, schema: {type: string, enum: [1h, 24h, 7d, 30d], default: 24h}, description: "the period of volumes, in steps of 5 minutes, 1 hour, 6 hours or 1 day (UTC)"}
       responses:
@@ -33,7 +33,7 @@ paths:
     get:
       operationId: search
       tags: [lists]
-      summary: "Find anything that is in hand"
+      summary: "Search by id, reference, party, amount or error"
       parameters:
         - {name: q, in: query, schema: {type: string}, description: "a transaction id, reference, party, amount, key, or a part of an error or its code"}
       responses:
@@ -47,7 +47,7 @@ paths:
     get:
       operationId: events
       tags: [lists]
-      summary: "What has changed, as it happens"
+      summary: "Stream change notifications"
       description: "Server-sent events, at most one a second: changed has the changed payments, incidents and actions; reset says to read everything again. Lists are the truth."
       parameters:
         - {$ref: "#/components/parameters/LastEvent"}
@@ -150,7 +150,7 @@ paths:
     get:
       operationId: showTransfer
       tags: [lists]
-      summary: "A payment with all that is known about it"
+      summary: "A payment's details"
       description: "By its transaction id, or by the key of its instance. A payment over a scheme between two institutions of this payhub is two instances with one id: the key tells them apart, here and in what is done about payments."
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
@@ -204,7 +204,7 @@ paths:
     get:
       operationId: showHistory
       tags: [lists]
-      summary: "All that happened in an instance, oldest first"
+      summary: "An instance's history, oldest first"
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
       responses:
@@ -289,7 +289,7 @@ paths:
     get:
       operationId: showCluster
       tags: [lists]
-      summary: "How the engine stands, in words: nodes, leaders, exporters"
+      summary: "Cluster health: nodes, leaders and exporters"
       responses:
         "200":
           description: Done, or found
@@ -301,7 +301,7 @@ paths:
     get:
       operationId: listJobTypes
       tags: [lists]
-      summary: "What work there is, and who does it"
+      summary: "Job types and their workers"
       responses:
         "200":
           description: Done, or found
@@ -313,7 +313,7 @@ paths:
     get:
       operationId: listIncidents
       tags: [lists]
-      summary: "Places where an instance waits for a person"
+      summary: "Incidents"
       parameters:
         - {name: state, in: query, schema: {type: string}, description: "OPEN or RESOLVED"}
         - {name: processDefinitionId, in: query, schema: {type: string}, description: "process id"}
@@ -339,7 +339,7 @@ paths:
     get:
       operationId: listTimers
       tags: [lists]
-      summary: "Timers that have not gone off, the next one first"
+      summary: "Pending timers, earliest first"
       parameters:
         - {name: processInstanceKey, in: query, schema: {type: string}, description: "instance"}
         - {$ref: "#/components/parameters/Limit"}
@@ -358,7 +358,7 @@ paths:
     get:
       operationId: listMessages
       tags: [lists]
-      summary: "Messages that are kept for somebody to come"
+      summary: "Buffered messages"
       parameters:
         - {name: name, in: query, schema: {type: string}, description: "message name"}
         - {name: correlationKey, in: query, schema: {type: string}, description: "correlation key"}
@@ -378,7 +378,7 @@ paths:
     get:
       operationId: listInbox
       tags: [lists]
-      summary: "Messages from outside"
+      summary: "Inbound messages"
       parameters:
         - {name: outcome, in: query, schema: {type: string}, description: "what became of them"}
         - {name: tenant, in: query, schema: {type: string}, description: "whose"}
@@ -400,7 +400,7 @@ paths:
     get:
       operationId: showInbox
       tags: [lists]
-      summary: "A message from outside, and the payments that it may be about"
+      summary: "An inbound message with candidate payments"
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
       responses:
@@ -506,7 +506,7 @@ paths:
     get:
       operationId: listActions
       tags: [lists]
-      summary: "What operators did, and what waits for a second person"
+      summary: "Operator actions and pending approvals"
       parameters:
         - {name: state, in: query, schema: {type: string}, description: "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED or EXPIRED"}
         - {name: kind, in: query, schema: {type: string}, description: "retry, resolve, cancel, set-variables, move, decide, refund or settle"}
@@ -528,7 +528,7 @@ paths:
     get:
       operationId: showAction
       tags: [lists]
-      summary: "An action, as the engine knows it now"
+      summary: "An action's current state"
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
@@ -542,7 +542,7 @@ paths:
     get:
       operationId: listErrorCodes
       tags: [lists]
-      summary: "The codes that say why a payment was refused"
+      summary: "Payment error codes"
       parameters:
         - {name: by, in: query, schema: {type: string}, description: "errorCode, recoverable or transactionType"}
         - {name: value, in: query, schema: {type: string}, description: "its value"}
@@ -557,7 +557,7 @@ paths:
     get:
       operationId: filterErrorCodes
       tags: [payment-hub-ee]
-      summary: "Some of the codes"
+      summary: "Filter error codes"
       parameters:
         - {name: by, in: query, schema: {type: string}, description: "errorCode, recoverable or transactionType"}
         - {name: value, in: query, schema: {type: string}, description: "its value"}
@@ -572,7 +572,7 @@ paths:
     get:
       operationId: showErrorCode
       tags: [lists]
-      summary: "One code, by its number or itself"
+      summary: "An error code by number or name"
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
@@ -586,7 +586,7 @@ paths:
     post:
       operationId: retryTransfer
       tags: [actions]
-      summary: "Try again what a payment is stuck at"
+      summary: "Retry a payment's stuck step"
       description: "Every open incident of the payment and of the flows that it called is resolved, and its job gets new attempts."
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
@@ -615,7 +615,7 @@ paths:
     post:
       operationId: decideTransfer
       tags: [actions]
-      summary: "Say what became of the operation that a payment is in doubt about"
+      summary: "Decide the outcome of a payment in doubt"
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -643,7 +643,7 @@ paths:
     post:
       operationId: refundTransfer
       tags: [actions]
-      summary: "Have a payment given back"
+      summary: "Refund a payment"
       description: "By a transfer of its own from the institution that was paid: at most what was paid, and once."
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
@@ -672,7 +672,7 @@ paths:
     post:
       operationId: refundPayment
       tags: [actions]
-      summary: "The same, as Payment Hub EE asks for it"
+      summary: "Refund a payment (Payment Hub EE format)"
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -974,7 +974,7 @@ paths:
     post:
       operationId: settleMessage
       tags: [actions]
-      summary: "Decide about a message from outside that nobody waited for"
+      summary: "Resolve a message in the exception queue"
       description: "attach gives it to who waits with the target; compensate has the payer debited after all, or the payee of a collection credited; refund has the payee's credit taken back; dismiss does nothing. See docs/concepts/inbound-messages.md"
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
@@ -1004,7 +1004,7 @@ paths:
     post:
       operationId: approveAction
       tags: [actions]
-      summary: "Agree to what somebody else wants to do"
+      summary: "Approve another operator's action"
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/Operator"}
@@ -1030,7 +1030,7 @@ paths:
     post:
       operationId: refuseAction
       tags: [actions]
-      summary: "Refuse it, or take your own back"
+      summary: "Reject an action, or withdraw your own"
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/Operator"}
@@ -1216,7 +1216,7 @@ paths:
     get:
       operationId: showBatches
       tags: [payment-hub-ee]
-      summary: "How far a batch is"
+      summary: "A batch's progress"
       parameters:
         - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "whose batches alone are meant; all without"}
         - {name: batchId, in: path, required: true, schema: {type: string}}
@@ -1261,7 +1261,7 @@ paths:
     get:
       operationId: findBatch
       tags: [payment-hub-ee]
-      summary: "How far a batch is"
+      summary: "A batch's progress"
       parameters:
         - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "whose batches alone are meant; all without"}
         - {name: batchId, in: query, schema: {type: string}, description: "its id"}
@@ -1276,7 +1276,7 @@ paths:
     get:
       operationId: showBatch
       tags: [payment-hub-ee]
-      summary: "How far a batch is"
+      summary: "A batch's progress"
       parameters:
         - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "whose batches alone are meant; all without"}
         - {name: batchId, in: path, required: true, schema: {type: string}}

@@ -16,9 +16,9 @@ import (
 )
 
 func (a *app) actionCommand() *cobra.Command {
-	return group("action", "what operators did, and what waits for a second person's yes", "  payhub action list --state WAITING\n  payhub action approve 0c0b1c8e-… --by grace --reason 'seen in the ledger'",
+	return group("action", "list and approve operator actions", "  payhub action list --state WAITING\n  payhub action approve 0c0b1c8e-… --by grace --reason 'seen in the ledger'",
 		a.actionListCommand(), a.actionShowCommand(),
-		a.actionAnswerCommand("approve", "agree to what somebody else wants to do"), a.actionAnswerCommand("refuse", "refuse it, or take your own back"))
+		a.actionAnswerCommand("approve", "approve another operator's action"), a.actionAnswerCommand("refuse", "reject an action, or withdraw your own"))
 }
 
 // act is how every command that repairs something is asked for: who does it and why is written down.
@@ -30,11 +30,11 @@ type act struct {
 // flags adds the flags that all of them have.
 func (o *act) flags(c *cobra.Command) {
 	f := c.Flags()
-	f.StringVar(&o.reason, "reason", "", "why; it is kept with the action")
-	f.StringVar(&o.by, "by", "", "who does it, in payhub dev")
-	f.StringVar(&o.id, "id", "", "your own id of the action (X-CorrelationID): repeating it acts once; made up when empty")
-	f.BoolVar(&o.dryRun, "dry-run", false, "only say what would happen")
-	f.BoolVar(&o.watch, "watch", false, "wait until it is over, also for a second person")
+	f.StringVar(&o.reason, "reason", "", "reason, recorded with the action")
+	f.StringVar(&o.by, "by", "", "operator name, in payhub dev")
+	f.StringVar(&o.id, "id", "", "idempotency key of the action (X-CorrelationID); generated if empty")
+	f.BoolVar(&o.dryRun, "dry-run", false, "preview the action")
+	f.BoolVar(&o.watch, "watch", false, "wait until the action has finished, including any approval")
 }
 
 // perform sends an action to the operations API and prints what came of it. One that could not be done is a failure.

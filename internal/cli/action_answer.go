@@ -17,7 +17,7 @@ func (a *app) actionAnswerCommand(answer, short string) *cobra.Command {
 			return a.perform(c.Context(), what, "/api/v1/actions/"+url.PathEscape(args[0])+"/"+answer, o, nil)
 		},
 	}
-	c.Flags().StringVar(&o.reason, "reason", "", "why (needed)")
-	c.Flags().StringVar(&o.by, "by", "", "who answers, in payhub dev")
+	c.Flags().StringVar(&o.reason, "reason", "", "reason (required)")
+	c.Flags().StringVar(&o.by, "by", "", "operator name, in payhub dev")
 	return c
 }

@@ -7,12 +7,12 @@ import (
 
 func (a *app) actionListCommand() *cobra.Command {
 	return listCommand(a, listOf[ops.Action]{
-		what: "action list", short: "list what operators did, newest first", example: "  payhub action list --state WAITING -o json",
+		what: "action list", short: "list operator actions, newest first", example: "  payhub action list --state WAITING -o json",
 		path: "/api/v1/actions",
 		filters: map[string]filter{
 			"state": {"state", "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED or EXPIRED"},
 			"kind":  {"kind", "retry, resolve, cancel, set-variables, move, decide or refund"},
-			"by":    {"by", "who did it"},
+			"by":    {"by", "only this operator's actions"},
 		},
 		heading: []string{"ACTION", "KIND", "STATE", "BY", "AT", "TOUCHES", "REASON"},
 		row: func(r *ops.Action) []string {

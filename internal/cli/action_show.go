@@ -11,7 +11,7 @@ import (
 
 func (a *app) actionShowCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "show ID", Short: "print an action with its result for everything it was done to", Args: arguments(1, 1, "one action id"),
+		Use: "show ID", Short: "print an action with its result per target", Args: arguments(1, 1, "one action id"),
 		Example: "  payhub action show 0c0b1c8e-…",
 		RunE: func(c *cobra.Command, args []string) error {
 			var r ops.Action

@@ -24,7 +24,7 @@ import (
 )
 
 func (a *app) auditCommand() *cobra.Command {
-	return group("audit", "the audit stream: follow it, verify it, go through a payment again",
+	return group("audit", "tail, verify and replay the audit stream",
 		"  payhub audit verify /var/lib/payhub/audit\n  payhub audit replay --payment 6f2d0c1e-… --config payhub.yaml --exporter kafka",
 		a.auditTailCommand(), a.auditVerifyCommand(), a.auditReplayCommand(), a.auditKeyCommand())
 }

@@ -35,7 +35,7 @@ type auditReplay struct {
 func (a *app) auditReplayCommand() *cobra.Command {
 	r := auditReplay{auditSource: auditSource{a: a, what: "audit replay"}}
 	c := &cobra.Command{
-		Use: "replay --payment ID [PLACE…]", Short: "go through a payment again, from its records alone: each step, and the variables as they were then",
+		Use: "replay --payment ID [PLACE…]", Short: "reconstruct a payment's steps and variables from the audit stream",
 		Example: "  payhub audit replay --payment 6f2d0c1e-… /var/lib/payhub/audit\n  payhub audit replay --payment 6f2d0c1e-… --step 12 --config payhub.yaml",
 		RunE:    r.run,
 	}

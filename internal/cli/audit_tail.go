@@ -31,12 +31,12 @@ type auditTail struct {
 func (a *app) auditTailCommand() *cobra.Command {
 	t := auditTail{auditSource: auditSource{a: a, what: "audit tail"}}
 	c := &cobra.Command{
-		Use: "tail [PLACE…]", Short: "print records as they come",
+		Use: "tail [PLACE…]", Short: "print records as they arrive",
 		Example: "  payhub audit tail kafka://broker:9092/zeebe --type JOB,INCIDENT\n  payhub audit tail ./audit --last 0 --follow=false -o json",
 		RunE:    t.run,
 	}
 	t.addFlags(c)
-	c.Flags().Int64Var(&t.reading.Last, "last", 10, "begin with about so many of the newest records of each partition; 0: with the first")
+	c.Flags().Int64Var(&t.reading.Last, "last", 10, "start about this many records from the end of each partition; 0 starts at the first")
 	c.Flags().BoolVar(&t.reading.Follow, "follow", true, "wait for new ones until Ctrl-C")
 	c.Flags().StringVar(&t.payment, "payment", "", "only this payment: its transaction id, or the key of a process instance")
 	c.Flags().StringSliceVar(&t.types, "type", nil, "only these value types, such as JOB")

@@ -28,7 +28,7 @@ type auditVerify struct {
 func (a *app) auditVerifyCommand() *cobra.Command {
 	v := auditVerify{auditSource: auditSource{a: a, what: "audit verify"}}
 	c := &cobra.Command{
-		Use: "verify [PLACE…]", Short: "tell whether a topic, files or indexes hold all that payhub sent, as it was sent",
+		Use: "verify [PLACE…]", Short: "verify that an audit stream is complete and unaltered",
 		Example: "  payhub audit verify /var/lib/payhub/audit\n  payhub audit verify kafka://broker:9092/zeebe --public-key audit.pub -o json\n" +
 			"  payhub audit verify --config payhub.yaml --exporter elasticsearch",
 		RunE: v.run,
@@ -36,8 +36,8 @@ func (a *app) auditVerifyCommand() *cobra.Command {
 	v.addFlags(c)
 	c.Flags().StringSliceVar(&v.management, "management-address", nil,
 		"management listeners of the nodes, which know what was delivered (default 127.0.0.1:9600, if it answers; PAYHUB_MANAGEMENT_ADDRESS)")
-	c.Flags().StringVar(&v.heads, "heads", "", "file with what GET /actuator/exporters/acknowledged answered, in place of asking")
-	c.Flags().Int64Var(&v.from, "from", 0, "sequence from which on nothing may be missing; default: the beginning, or what retention has left")
+	c.Flags().StringVar(&v.heads, "heads", "", "file with a saved response of GET /actuator/exporters/acknowledged")
+	c.Flags().Int64Var(&v.from, "from", 0, "first sequence to require; default: the oldest retained record")
 	return c
 }
 

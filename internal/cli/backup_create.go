@@ -13,7 +13,7 @@ func (b *backupClient) createCommand() *cobra.Command {
 	var id int64
 	var wait bool
 	c := &cobra.Command{
-		Use: "create", Short: "take a backup of all partitions while they work, and wait until it is complete", Args: noArguments,
+		Use: "create", Short: "take an online backup of all partitions and wait for it", Args: noArguments,
 		Example: "  payhub backup create\n  payhub backup create --backup 7 --wait=false",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if !c.Flags().Changed("backup") {
@@ -22,7 +22,7 @@ func (b *backupClient) createCommand() *cobra.Command {
 			return b.create(c.Context(), id, wait)
 		},
 	}
-	c.Flags().Int64Var(&id, "backup", 0, "its number, higher than all before; the time in ms since 1970 if it is not given")
+	c.Flags().Int64Var(&id, "backup", 0, "backup id, higher than all earlier ones; default: the Unix time in ms")
 	c.Flags().BoolVar(&wait, "wait", true, "wait until it has ended")
 	return c
 }

@@ -23,7 +23,7 @@ type restoring struct {
 func (b *backupClient) restoreCommand() *cobra.Command {
 	var r restoring
 	c := &cobra.Command{
-		Use: "restore", Short: "fill the empty data folder of a node that is not running from a backup", Args: noArguments,
+		Use: "restore", Short: "restore a backup into a stopped node's empty data folder", Args: noArguments,
 		Long: "restore fills the empty data folder of one node of a new cluster with the partitions that the node will have. Run it for\n" +
 			"each node with the same --cluster-size, --replication-factor and --zones, then start the nodes with these settings.",
 		Example: "  payhub backup restore --from /backups --backup 7 --data ./payhub-data\n" +
@@ -42,9 +42,9 @@ func (b *backupClient) restoreCommand() *cobra.Command {
 	flags.Int32Var(&r.target.Node, "node-id", 0, "number of the node (engine.nodeId)")
 	flags.IntVar(&r.target.Size, "cluster-size", 1, "number of nodes of the new cluster (engine.clusterSize)")
 	flags.IntVar(&r.target.Factor, "replication-factor", 1, "number of nodes that have each partition (engine.replicationFactor)")
-	flags.Int32Var(&r.target.Partitions, "partitions", 0, "number of partitions the new cluster shall have, which must be the backup's; 0 is that")
+	flags.Int32Var(&r.target.Partitions, "partitions", 0, "expected number of partitions; 0 accepts the backup's")
 	flags.StringSliceVar(&r.target.Zones, "zones", nil, "zones of all nodes in the order of their numbers (engine.zone), if they have any")
-	flags.StringVar(&r.target.By, "by", "", "who restores, as readers of the audit stream are told (default: this user at this machine)")
+	flags.StringVar(&r.target.By, "by", "", "operator name for the audit stream (default: user@host)")
 	return c
 }
 

@@ -47,12 +47,10 @@ type chaosReport struct {
 func (a *app) chaosRunCommand() *cobra.Command {
 	var p chaosPlan
 	c := &cobra.Command{
-		Use: "run", Short: "work with a cluster while a command of yours harms it, and judge what became of the work", Args: noArguments,
-		Long: "Starts instances that wait for times and messages, and messages that start instances, at all given gateways; serves their jobs; " +
-			"writes to every partition every 5 ms; runs the command that makes a fault at every interval, and waits for its end. Then everything " +
-			"must end, and is judged by the command's own record: nothing that was acknowledged may be lost, happen twice or not end within 60 s. " +
-			"It deploys the processes chaos-timer, chaos-message and chaos-start, and moves no money. For a staging cluster, not for production. " +
-			"Exit code 1 when something was found.",
+		Use: "run", Short: "generate load, run your fault command repeatedly, and check the results", Args: noArguments,
+		Long: "Starts instances with timers and messages at all given gateways, serves their jobs, and writes to every partition every 5 ms.\n" +
+			"Runs the fault command at each interval. Exits with 1 if acknowledged work was lost, duplicated or unfinished after 60 s.\n" +
+			"Deploys the processes chaos-timer, chaos-message and chaos-start, and moves no money. Do not run it in production.",
 		Example: "  payhub chaos run --nodes 127.0.0.1:26500,127.0.0.1:26600,127.0.0.1:26700 --for 5m --every 20s --fault './kill-a-node'",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if len(p.nodes) == 0 {
@@ -72,10 +70,10 @@ func (a *app) chaosRunCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringSliceVar(&p.nodes, "nodes", nil, "gRPC addresses of the gateways (default: --address)")
-	c.Flags().StringVar(&p.fault, "fault", "", "command for sh that makes a fault; none: only the work and the judgement")
+	c.Flags().StringVar(&p.fault, "fault", "", "shell command that injects a fault; empty injects none")
 	c.Flags().DurationVar(&p.every, "every", 30*time.Second, "time between the end of a fault and the next one")
-	c.Flags().DurationVar(&p.duration, "for", 2*time.Minute, "how long new work is begun")
-	c.Flags().Float64Var(&p.rate, "rate", 10, "instances begun per second")
+	c.Flags().DurationVar(&p.duration, "for", 2*time.Minute, "how long to generate load")
+	c.Flags().Float64Var(&p.rate, "rate", 10, "instances started per second")
 	c.Flags().StringVar(&p.record, "record", "", "file for the record (default: one in the system's folder for temporary files)")
 	return c
 }

@@ -20,7 +20,7 @@ type managementClient struct {
 // clusterCommand groups what operates the cluster.
 func (a *app) clusterCommand() *cobra.Command {
 	m := &managementClient{a: a}
-	c := group("cluster", "operate the cluster: its nodes, its partitions, its recovery",
+	c := group("cluster", "scale, repair and recover the cluster",
 		"  payhub cluster status\n  payhub cluster scale --add 3 --dry-run\n  payhub cluster recover --lost-zone north",
 		a.watchable(m.statusCommand()), m.scaleCommand("plan"), m.scaleCommand("scale"), m.replaceCommand(), m.moveCommand(), m.repairCommand(), m.raiseFormatCommand(), m.cancelCommand(), m.recoverCommand(), m.gossipKeysCommand())
 	m.addFlag(c)

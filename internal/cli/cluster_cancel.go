@@ -10,7 +10,7 @@ import (
 
 func (m *managementClient) cancelCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "cancel", Short: "end the change under way where it is", Args: noArguments,
+		Use: "cancel", Short: "cancel the running membership change", Args: noArguments,
 		Example: "  payhub cluster cancel",
 		RunE: func(c *cobra.Command, _ []string) error {
 			var t actuator.Topology

@@ -12,10 +12,9 @@ import (
 func (m *managementClient) gossipKeysCommand() *cobra.Command {
 	var reload, force bool
 	c := &cobra.Command{
-		Use: "gossip-keys", Short: "show the names of the gossip keys, or have all nodes read theirs again", Args: noArguments,
-		Long: "Shows by their names (8 digits of a hash) the keys that each node and each gateway alone has in force, the one that\n" +
-			"encrypts first, and those that its configuration says. With --reload all take up what their configuration says; it is\n" +
-			"refused while that would keep two of them from understanding each other.",
+		Use: "gossip-keys", Short: "show or reload the gossip keys", Args: noArguments,
+		Long: "Shows the fingerprints of the active and the configured gossip keys of each node and gateway, primary key first.\n" +
+			"--reload activates the configured keys, unless that would leave two members without a common key.",
 		Example: "  payhub cluster gossip-keys\n  payhub cluster gossip-keys --reload   # after gossip.keys was changed in each node's file",
 		RunE: func(c *cobra.Command, _ []string) error {
 			method, path := http.MethodGet, "/cluster/gossip-keys"
@@ -42,7 +41,7 @@ func (m *managementClient) gossipKeysCommand() *cobra.Command {
 			})
 		},
 	}
-	c.Flags().BoolVar(&reload, "reload", false, "have all take up what their configuration says")
-	c.Flags().BoolVar(&force, "force", false, "although nodes of the cluster are down")
+	c.Flags().BoolVar(&reload, "reload", false, "reload the keys from each node's configuration")
+	c.Flags().BoolVar(&force, "force", false, "reload even if nodes are down")
 	return c
 }

@@ -24,8 +24,8 @@ func (m *managementClient) moveCommand() *cobra.Command {
 		},
 	}
 	c.Flags().Int32Var(&request.Partition, "partition", 0, "partition")
-	c.Flags().Int32Var(&request.From, "from", 0, "node that has it")
-	c.Flags().Int32Var(&request.To, "to", 0, "node that gets it")
+	c.Flags().Int32Var(&request.From, "from", 0, "source node")
+	c.Flags().Int32Var(&request.To, "to", 0, "target node")
 	f.add(c)
 	return c
 }

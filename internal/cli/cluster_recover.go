@@ -18,12 +18,10 @@ func (m *managementClient) recoverCommand() *cobra.Command {
 	var request actuator.RecoverRequest
 	var dryRun, sure bool
 	c := &cobra.Command{
-		Use: "recover", Short: "go on without a zone or nodes that are lost for good", Args: noArguments,
-		Long: `Goes on without nodes that are lost for good, when partitions have lost their majority with them.
-
-What only the lost nodes had is lost. It is refused while one of them is seen or answers, while one of the others does
-not answer, and while every partition still has a majority. Nodes that come back find that they were given up: their
-data is set aside, and they begin anew. Read docs/guides/operate/recover-a-region.md first.`,
+		Use: "recover", Short: "restore quorum after losing a zone or nodes permanently", Args: noArguments,
+		Long: "Removes permanently lost nodes from partitions that have lost their quorum. Data that only they held is lost.\n" +
+			"Fails if a lost node is reachable, a survivor is down, or every partition still has a quorum. A lost node that returns\n" +
+			"sets its data aside and starts empty. Read docs/guides/operate/recover-a-region.md first.",
 		Example: "  payhub cluster recover --lost-zone north --dry-run\n  payhub cluster recover --lost-nodes 2,3",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if (request.LostZone == "") == (len(request.LostBrokers) == 0) {
@@ -35,7 +33,7 @@ data is set aside, and they begin anew. Read docs/guides/operate/recover-a-regio
 	c.Flags().StringVar(&request.LostZone, "lost-zone", "", "zone whose nodes are all lost")
 	c.Flags().Int32SliceVar(&request.LostBrokers, "lost-nodes", nil, "nodes that are lost")
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "print what would be done and change nothing")
-	c.Flags().BoolVar(&sure, "yes-i-am-sure-they-are-down", false, "do not ask")
+	c.Flags().BoolVar(&sure, "yes-i-am-sure-they-are-down", false, "skip the confirmation")
 	return c
 }
 

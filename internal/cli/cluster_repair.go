@@ -14,9 +14,9 @@ func (m *managementClient) repairCommand() *cobra.Command {
 	var node, partition int32
 	var f changeFlags
 	c := &cobra.Command{
-		Use: "repair", Short: "replace one node's damaged copy of one partition by what the others have", Args: noArguments,
-		Long: "repair takes the node out of the partition and in again: its copy is removed, and it gets a new one. The other partitions go on.\n" +
-			"A node that does not start because of the damage can be started as soon as it is out. A repair that was broken off is asked for again.",
+		Use: "repair", Short: "replace a corrupt replica", Args: noArguments,
+		Long: "Removes the node from the partition and adds it again with a fresh replica. Other partitions are not affected.\n" +
+			"A node that cannot start because of the corruption can be started once it is removed. The command is safe to repeat.",
 		Example: "  payhub cluster repair --partition 2 --node 1",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if !c.Flags().Changed("partition") || !c.Flags().Changed("node") {

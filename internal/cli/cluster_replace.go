@@ -13,7 +13,7 @@ func (m *managementClient) replaceCommand() *cobra.Command {
 		By   int32 `json:"by"`
 	}
 	c := &cobra.Command{
-		Use: "replace", Short: "put a new node in the place of an old one", Args: noArguments,
+		Use: "replace", Short: "replace a node with a new one", Args: noArguments,
 		Example: "  payhub cluster replace --node 1 --by 3",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if !c.Flags().Changed("node") || !c.Flags().Changed("by") {
@@ -22,8 +22,8 @@ func (m *managementClient) replaceCommand() *cobra.Command {
 			return m.change(c.Context(), "cluster replace", http.MethodPost, "/cluster/replace", request, f)
 		},
 	}
-	c.Flags().Int32Var(&request.Node, "node", 0, "node that goes")
-	c.Flags().Int32Var(&request.By, "by", 0, "node that takes its place; it must be up")
+	c.Flags().Int32Var(&request.Node, "node", 0, "the node to replace")
+	c.Flags().Int32Var(&request.By, "by", 0, "the new node; it must be up")
 	f.add(c)
 	return c
 }

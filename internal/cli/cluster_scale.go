@@ -29,8 +29,8 @@ func (m *managementClient) scaleCommand(name string) *cobra.Command {
 	}
 	c.Flags().Int32SliceVar(&add, "add", nil, "nodes to add; they must be up")
 	c.Flags().Int32SliceVar(&remove, "remove", nil, "nodes to remove")
-	c.Flags().IntVar(&partitions, "partitions", 0, "number of partitions there shall be; it can only grow")
-	c.Flags().IntVar(&factor, "factor", 0, "number of nodes that shall have each partition")
+	c.Flags().IntVar(&partitions, "partitions", 0, "number of partitions; it can only grow")
+	c.Flags().IntVar(&factor, "factor", 0, "replication factor")
 	if name == "scale" {
 		f.add(c)
 	}

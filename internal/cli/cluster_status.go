@@ -13,7 +13,7 @@ import (
 
 func (m *managementClient) statusCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "status", Short: "print nodes, their partitions, and the change under way", Args: noArguments,
+		Use: "status", Short: "print nodes, their partitions and any running change", Args: noArguments,
 		Example: "  payhub cluster status\n  payhub cluster status -o json   # the answer of GET /actuator/cluster",
 		RunE: func(c *cobra.Command, _ []string) error {
 			var t actuator.Topology

@@ -9,7 +9,7 @@ import (
 )
 
 func (a *app) configCommand() *cobra.Command {
-	return group("config", "look at the configuration", "  payhub config show --config payhub.yaml", a.configShowCommand())
+	return group("config", "inspect the configuration", "  payhub config show --config payhub.yaml", a.configShowCommand())
 }
 
 // loadConfig reads the configuration of a command that has config.AddFlags.
@@ -36,7 +36,7 @@ func (a *app) warn(text string) { fmt.Fprintln(a.Err, "payhub: warning: "+text) 
 func (a *app) configShowCommand() *cobra.Command {
 	var file string
 	c := &cobra.Command{
-		Use: "show", Short: "check the configuration, and print what is in force and where each value came from, secrets masked", Args: noArguments,
+		Use: "show", Short: "validate the configuration and print each value with its source, secrets masked", Args: noArguments,
 		Example: "  payhub config show --config payhub.yaml\n  PAYHUB_ENGINE_PARTITIONS=3 payhub config show -o json",
 		RunE: func(c *cobra.Command, _ []string) error {
 			loaded, err := a.loadConfig(c, file, nil)

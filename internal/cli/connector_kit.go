@@ -24,9 +24,9 @@ type rowResult struct {
 func (a *app) connectorTestCommand() *cobra.Command {
 	var names []string
 	c := &cobra.Command{
-		Use: "test [DIR]", Short: "play the contract tests against a connector's program", Args: arguments(0, 1, "at most one folder"),
-		Long: "Builds and starts the connector that connector.json in the folder describes, in any language, and plays a gateway and\n" +
-			"a target to it that fail in fourteen ways. Nothing else needs to run.",
+		Use: "test [DIR]", Short: "run the contract tests against a connector", Args: arguments(0, 1, "at most one folder"),
+		Long: "Builds and starts the connector described in connector.json, in any language, and runs it against a simulated\n" +
+			"gateway and target in fourteen failure cases.",
 		Example: "  payhub connector test acme-bank\n  payhub connector test --row 'lost answer' -o json",
 		RunE: func(c *cobra.Command, args []string) error {
 			rows, err := chosenRows(names)
@@ -63,7 +63,7 @@ func (a *app) connectorTestCommand() *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().StringSliceVar(&names, "row", nil, "play only this row; may be repeated")
+	c.Flags().StringSliceVar(&names, "row", nil, "run only this case; may be repeated")
 	return c
 }
 

@@ -37,7 +37,7 @@ var connectorName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 func (a *app) connectorNewCommand() *cobra.Command {
 	var s scaffold
 	c := &cobra.Command{
-		Use: "new NAME", Short: "make a connector that builds, passes the contract tests and serves jobs", Args: arguments(1, 1, "one name"),
+		Use: "new NAME", Short: "generate a connector project", Args: arguments(1, 1, "one name"),
 		Long: "Writes a Go module: one file to edit (connector.go), its contract test, a job to try it with and a process to run it in.\n" +
 			"--replace names a working tree of payhub to build against, for as long as the version is not published.",
 		Example: "  payhub connector new acme-bank\n  payhub connector new acme-bank --dir /tmp/acme --module example.org/acme --type acme.pay",

@@ -45,10 +45,9 @@ type trial struct {
 func (a *app) connectorTryCommand() *cobra.Command {
 	var t trial
 	c := &cobra.Command{
-		Use: "try --job FILE", Short: "have one job done, from JSON, without an engine", Args: noArguments,
-		Long: "Starts the connector of a folder (or handlers of a built-in one), hands it the job of the file, and prints what became\n" +
-			"of it. The connector's own variables (TARGET_URL, SECRET_…) are those of the environment. --record keeps what it says\n" +
-			"over HTTP in a cassette; --replay answers from one, and nothing goes out.",
+		Use: "try --job FILE", Short: "run one job from JSON, without an engine", Args: noArguments,
+		Long: "Runs one job in a connector and prints the outcome. TARGET_URL and SECRET_… come from the environment.\n" +
+			"--record saves its HTTP calls to a cassette; --replay responds from one and sends nothing.",
 		Example: "  TARGET_URL=http://127.0.0.1:9000 SECRET_TOKEN=x payhub connector try --job job.json --record tape.json\n  payhub connector try --job job.json --replay tape.json",
 		RunE: func(c *cobra.Command, _ []string) error {
 			job, err := t.read()
@@ -74,7 +73,7 @@ func (a *app) connectorTryCommand() *cobra.Command {
 	c.Flags().StringVar(&t.dir, "dir", ".", "folder of the connector")
 	c.Flags().StringVar(&t.handler, "handler", "", "a built-in connector instead: "+builtinNames())
 	c.Flags().StringVar(&t.record, "record", "", "cassette to write")
-	c.Flags().StringVar(&t.replay, "replay", "", "cassette to answer from")
+	c.Flags().StringVar(&t.replay, "replay", "", "cassette to replay")
 	c.Flags().DurationVar(&t.wait, "wait", 30*time.Second, "time to wait for the job's end")
 	addBuiltinFlags(c)
 	return c

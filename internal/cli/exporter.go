@@ -14,21 +14,21 @@ import (
 // exporterCommand groups what is done to exporters while payhub runs.
 func (a *app) exporterCommand() *cobra.Command {
 	m := &managementClient{a: a}
-	c := group("exporter", "see how far exporters are, and stop and start them in all partitions",
+	c := group("exporter", "monitor, pause and disable exporters",
 		"  payhub exporter list\n  payhub exporter pause kafka",
 		m.exporterListCommand(),
 		m.exporterActionCommand("pause", "stop an exporter; the log is kept for it"),
-		m.exporterActionCommand("resume", "go on with a paused exporter where it was"),
-		m.exporterActionCommand("disable", "stop an exporter and give up what it lacks: the log is no longer kept for it"),
+		m.exporterActionCommand("resume", "resume a paused exporter"),
+		m.exporterActionCommand("disable", "stop an exporter and release the log retained for it"),
 		m.exporterActionCommand("enable", "continue a disabled exporter with new records, or a stopped one after its gap"),
-		m.exporterActionCommand("delete", "disable an exporter and forget how far it is"))
+		m.exporterActionCommand("delete", "disable an exporter and delete its position"))
 	m.addFlag(c)
 	return c
 }
 
 func (m *managementClient) exporterListCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "list exporters, and how far each is in all partitions of the cluster", Args: noArguments,
+		Use: "list", Short: "list exporters with their lag per partition", Args: noArguments,
 		Example: "  payhub exporter list\n  payhub exporter list --management-address 10.0.0.2:9600",
 		RunE: func(c *cobra.Command, _ []string) error {
 			var all []actuator.Exporter
@@ -83,7 +83,7 @@ func (m *managementClient) exporterActionCommand(action, short string) *cobra.Co
 		},
 	}
 	if action == "enable" {
-		c.Flags().StringVar(&from, "initialize-from", "", "exporter whose position it begins with, in place of now")
+		c.Flags().StringVar(&from, "initialize-from", "", "start from this exporter's position")
 	}
 	return c
 }

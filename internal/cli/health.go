@@ -15,8 +15,8 @@ func (a *app) healthCommand() *cobra.Command {
 	m := &managementClient{a: a}
 	var live, started bool
 	c := &cobra.Command{
-		Use: "health", Short: "ask a node whether it takes work, and if not, why", Args: noArguments,
-		Long: "Ends with 0 when the node takes work, with 1 and the reasons when it does not, and with 3 when it does not answer.",
+		Use: "health", Short: "check a node's health", Args: noArguments,
+		Long: "Exits with 0 if the node is healthy, 1 with the reasons if it is not, and 3 if it is unreachable.",
 		Example: "  payhub health\n  payhub health --live --management-address 10.0.0.5:9600\n" +
 			"  payhub health --cert tls.crt --key tls.key --ca ca.crt   # where payhub asks for certificates",
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -43,9 +43,9 @@ func (a *app) healthCommand() *cobra.Command {
 		},
 	}
 	m.addFlag(c)
-	c.Flags().Bool("ready", true, "ask whether it takes work")
-	c.Flags().BoolVar(&live, "live", false, "ask whether the process works, which a restart would mend if not")
-	c.Flags().BoolVar(&started, "started", false, "ask whether it has ever taken work since its start")
+	c.Flags().Bool("ready", true, "check readiness")
+	c.Flags().BoolVar(&live, "live", false, "check liveness")
+	c.Flags().BoolVar(&started, "started", false, "check that startup has finished")
 	c.MarkFlagsMutuallyExclusive("ready", "live", "started")
 	return c
 }

@@ -13,12 +13,12 @@ import (
 )
 
 func (a *app) inboxCommand() *cobra.Command {
-	return group("inbox", "messages from outside, and those that nobody wants", "  payhub inbox list --open",
+	return group("inbox", "inspect and resolve inbound messages", "  payhub inbox list --open",
 		a.inboxListCommand(), a.inboxShowCommand(), a.inboxKeyCommand(),
-		a.inboxActionCommand(contract.InboxAttach, "give a message to somebody who waits", "  payhub inbox attach 3f9a… --target 6f2d0c1e-… --by grace --reason 'the switch confirms it'"),
-		a.inboxActionCommand(contract.InboxCompensate, "make the books say what a late success says", "  payhub inbox compensate 3f9a… --by grace --reason 'the payee has the money'"),
-		a.inboxActionCommand(contract.InboxRefund, "have the money of a late success given back", "  payhub inbox refund 3f9a… --by grace --reason 'the payer has paid otherwise'"),
-		a.inboxActionCommand(contract.InboxDismiss, "settle a message without doing anything", "  payhub inbox dismiss 3f9a… --by grace --reason 'a test of the switch'"),
+		a.inboxActionCommand(contract.InboxAttach, "deliver a message to a waiting instance", "  payhub inbox attach 3f9a… --target 6f2d0c1e-… --by grace --reason 'the switch confirms it'"),
+		a.inboxActionCommand(contract.InboxCompensate, "post a late success to the ledger", "  payhub inbox compensate 3f9a… --by grace --reason 'the payee has the money'"),
+		a.inboxActionCommand(contract.InboxRefund, "reverse the credit of a late success", "  payhub inbox refund 3f9a… --by grace --reason 'the payer has paid otherwise'"),
+		a.inboxActionCommand(contract.InboxDismiss, "close a message without further action", "  payhub inbox dismiss 3f9a… --by grace --reason 'a test of the switch'"),
 	)
 }
 
@@ -38,8 +38,8 @@ func (a *app) inboxActionCommand(action contract.InboxAction, short, example str
 	}
 	o.flags(c)
 	if action == contract.InboxAttach {
-		c.Flags().StringVar(&to.Target, "target", "", "correlation key that somebody waits with, or the key of an instance (needed)")
-		c.Flags().StringVar(&to.Name, "name", "", "name of the message that is waited for, if it is another one")
+		c.Flags().StringVar(&to.Target, "target", "", "correlation key or instance key to deliver to (required)")
+		c.Flags().StringVar(&to.Name, "name", "", "message name that the instance waits for, if different")
 	}
 	return c
 }

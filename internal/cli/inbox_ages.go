@@ -23,10 +23,10 @@ func (n *node) registerInboxAges(store *ops.Store) error {
 		name, help string
 		of         func(ops.InboxAges) float64
 	}{
-		{"payhub_inbox_buffered", "Messages from outside that nobody waits for yet.", func(a ops.InboxAges) float64 { return float64(a.Buffered) }},
-		{"payhub_inbox_buffered_oldest_seconds", "Age of the oldest message from outside that nobody waits for yet.", func(a ops.InboxAges) float64 { return age(a.OldestBuffered) }},
-		{"payhub_inbox_orphans", "Messages from outside that are late or orphaned and wait for a person.", func(a ops.InboxAges) float64 { return float64(a.Open) }},
-		{"payhub_inbox_orphan_oldest_seconds", "Age of the oldest message from outside that waits for a person.", func(a ops.InboxAges) float64 { return age(a.OldestOpen) }},
+		{"payhub_inbox_buffered", "Buffered inbound messages.", func(a ops.InboxAges) float64 { return float64(a.Buffered) }},
+		{"payhub_inbox_buffered_oldest_seconds", "Age of the oldest buffered inbound message.", func(a ops.InboxAges) float64 { return age(a.OldestBuffered) }},
+		{"payhub_inbox_orphans", "Late and orphaned messages in the exception queue.", func(a ops.InboxAges) float64 { return float64(a.Open) }},
+		{"payhub_inbox_orphan_oldest_seconds", "Age of the oldest message in the exception queue.", func(a ops.InboxAges) float64 { return age(a.OldestOpen) }},
 	} {
 		err := n.metrics.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: f.name, Help: f.help}, func() float64 {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Second)

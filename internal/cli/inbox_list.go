@@ -9,13 +9,13 @@ import (
 
 func (a *app) inboxListCommand() *cobra.Command {
 	return listCommand(a, listOf[ops.Inbound]{
-		what: "inbox list", short: "list messages from outside, newest first", example: "  payhub inbox list --open --age 10m",
+		what: "inbox list", short: "list inbound messages, newest first", example: "  payhub inbox list --open --age 10m",
 		path: "/api/v1/inbox",
 		filters: map[string]filter{
 			"outcome": {"outcome", "correlated, started, buffered, forwarded, duplicate, late or orphaned"},
-			"tenant":  {"tenant", "whose they are"},
+			"tenant":  {"tenant", "only this tenant's messages"},
 			"open":    {"open", "true: those that wait for an operator; --open=false lists the others"},
-			"age":     {"age", "received at least so long ago, such as 10m"},
+			"age":     {"age", "minimum age, such as 10m"},
 		},
 		heading: []string{"KEY", "OUTCOME", "OPEN", "TENANT", "CHANNEL", "FROM", "MESSAGE", "AMOUNT", "RECEIVED", "REASON"},
 		row: func(i *ops.Inbound) []string {

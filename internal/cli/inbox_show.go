@@ -13,7 +13,7 @@ import (
 
 func (a *app) inboxShowCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "show KEY", Short: "print a message from outside: what became of it, and the payments it may be about", Args: arguments(1, 1, "one message key"),
+		Use: "show KEY", Short: "print an inbound message with its outcome and candidate payments", Args: arguments(1, 1, "one message key"),
 		Example: "  payhub inbox show 3f9a… -o json",
 		RunE: func(c *cobra.Command, args []string) error {
 			var i ops.Inbound

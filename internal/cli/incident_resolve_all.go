@@ -7,7 +7,7 @@ func (a *app) incidentResolveAllCommand() *cobra.Command {
 	var o act
 	var process, element, errorType string
 	c := &cobra.Command{
-		Use: "resolve-all", Short: "resolve all open incidents of one cause once it is cured", Args: noArguments,
+		Use: "resolve-all", Short: "resolve all open incidents with one cause", Args: noArguments,
 		Example: "  payhub incident resolve-all --process local-transfer --element hold --dry-run\n" +
 			"  payhub incident resolve-all --process local-transfer --element hold --reason 'the ledger is back'",
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -38,7 +38,7 @@ func (a *app) instanceMoveCommand() *cobra.Command {
 	}
 	c.Flags().StringVar(&to, "to", "", "the element that it goes to, by its id in the model")
 	c.Flags().Int64Var(&token, "token", 0, "the token, by the key of the element instance that it is in; needed where there are several")
-	c.Flags().BoolVar(&settled, "settled", false, "you have looked up at the ledgers what became of the steps that it leaves behind")
+	c.Flags().BoolVar(&settled, "settled", false, "confirm that you checked the skipped steps in the ledgers")
 	o.flags(c)
 	return c
 }

@@ -29,7 +29,7 @@ func (a *app) jobActivateCommand() *cobra.Command {
 	var most int32
 	var lease, wait time.Duration
 	c := &cobra.Command{
-		Use: "activate TYPE", Short: "take jobs of a type for a while and print them", Args: arguments(1, 1, "one job type"),
+		Use: "activate TYPE", Short: "activate jobs of a type and print them", Args: arguments(1, 1, "one job type"),
 		Example: "  payhub job activate payment --max 5 --lease 1m --wait 5s -o json",
 		RunE: func(c *cobra.Command, args []string) error {
 			request := &gatewaypb.ActivateJobsRequest{Type: args[0], Worker: "payhub-cli", Timeout: lease.Milliseconds(), MaxJobsToActivate: most, RequestTimeout: wait.Milliseconds()}
@@ -51,8 +51,8 @@ func (a *app) jobActivateCommand() *cobra.Command {
 			})
 		},
 	}
-	c.Flags().Int32Var(&most, "max", 1, "most jobs to take")
-	c.Flags().DurationVar(&lease, "lease", 5*time.Minute, "time for which nobody else gets them")
+	c.Flags().Int32Var(&most, "max", 1, "maximum number of jobs")
+	c.Flags().DurationVar(&lease, "lease", 5*time.Minute, "lease duration")
 	c.Flags().DurationVar(&wait, "wait", 0, "time to wait for a first job")
 	return c
 }

@@ -59,8 +59,8 @@ func listCommand[T any](a *app, l listOf[T]) *cobra.Command {
 			})
 		},
 	}
-	c.Flags().IntVar(&limit, "limit", 50, "most rows, up to 1000")
-	c.Flags().StringVar(&after, "after", "", "go on after a page: what it said under more (next in JSON)")
+	c.Flags().IntVar(&limit, "limit", 50, "maximum number of rows, up to 1000")
+	c.Flags().StringVar(&after, "after", "", "cursor of the next page (next in JSON)")
 	for flag, f := range l.filters {
 		text, boolean := strings.CutPrefix(f.usage, "true: ")
 		c.Flags().String(flag, "", text)

@@ -9,7 +9,7 @@ import (
 
 func (a *app) messageListCommand() *cobra.Command {
 	return listCommand(a, listOf[ops.Message]{
-		what: "message list", short: "list messages that wait for somebody to come, newest first", example: "  payhub message list --name payment-confirmed",
+		what: "message list", short: "list buffered messages, newest first", example: "  payhub message list --name payment-confirmed",
 		path:    "/api/v1/messages",
 		filters: map[string]filter{"name": {"name", "name of the message"}},
 		heading: []string{"MESSAGE", "NAME", "CORRELATION KEY", "ID", "PUBLISHED", "KEPT UNTIL"},

@@ -22,7 +22,7 @@ func (a *app) messagePublishCommand() *cobra.Command {
 	request := &enginepb.PublishWithOutcomeRequest{}
 	var ttl time.Duration
 	c := &cobra.Command{
-		Use: "publish NAME", Short: "publish a message and say what became of it", Args: arguments(1, 1, "one message name"),
+		Use: "publish NAME", Short: "publish a message and print its outcome", Args: arguments(1, 1, "one message name"),
 		Example: `  payhub message publish payment-confirmed --correlation-key 42 --ttl 1h --vars '{"ok": true}'`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := checkVariables("message publish", request.Variables); err != nil {
@@ -47,6 +47,6 @@ func (a *app) messagePublishCommand() *cobra.Command {
 	c.Flags().StringVar(&request.CorrelationKey, "correlation-key", "", "correlation key")
 	c.Flags().StringVar(&request.MessageId, "id", "", "message id: at most once while it is kept")
 	c.Flags().StringVar(&request.Variables, "vars", "{}", "variables, a JSON object")
-	c.Flags().DurationVar(&ttl, "ttl", 0, "time for which the message waits for somebody to come")
+	c.Flags().DurationVar(&ttl, "ttl", 0, "how long the message is buffered")
 	return c
 }

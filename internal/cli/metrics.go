@@ -71,18 +71,18 @@ func ofPartition(id int32) prometheus.Labels {
 func partitionMetrics(h *enginenode.Hosted) prometheus.Collector {
 	const count, gauge = prometheus.CounterValue, prometheus.GaugeValue
 	return newFigures("", ofPartition(h.ID), []figure{
-		{"payhub_partition_leads", "1 while this node decides for the partition.", gauge},
-		{"payhub_partition_term", "Number of the partition's last election, as this node knows.", gauge},
+		{"payhub_partition_leads", "1 while this node leads the partition.", gauge},
+		{"payhub_partition_term", "Raft term of the partition on this node.", gauge},
 		{"payhub_partition_queue_commands", "Commands that wait to be decided.", gauge},
-		{"payhub_partition_queue_capacity", "Commands that may wait.", gauge},
+		{"payhub_partition_queue_capacity", "Capacity of the command queue.", gauge},
 		{"payhub_partition_commands_total", "Commands decided.", count},
 		{"payhub_partition_batches_total", "Log entries written.", count},
 		{"payhub_partition_batch_bytes_total", "Bytes of log entries written.", count},
 		{"payhub_partition_jobs_pushed_total", "Jobs handed to job streams.", count},
 		{"payhub_partition_jobs_yielded_total", "Pushed jobs that did not reach their worker.", count},
-		{"payhub_partition_refused_total", "Commands refused because the queue or the disk was full.", count},
-		{"payhub_partition_job_wait_seconds", "Time that urgent jobs, those of payments, wait for a worker to have room: what the oldest has waited, or a new one will.", gauge},
-		{"payhub_partition_quarantined_total", "Commands set aside because the engine failed on them.", count},
+		{"payhub_partition_refused_total", "Commands rejected because the queue or the disk was full.", count},
+		{"payhub_partition_job_wait_seconds", "Queueing delay of payment jobs: the oldest job's wait, or the estimate for a new one.", gauge},
+		{"payhub_partition_quarantined_total", "Commands quarantined after an engine panic.", count},
 		{"payhub_state_flush_waiting_bytes", "Bytes of rows that wait in memory for the next flush.", gauge},
 		{"payhub_state_disk_bytes", "Size of the state on disk.", gauge},
 	}, func() []reading {
@@ -106,13 +106,13 @@ func truth(b bool) float64 {
 func exporterMetrics(h *enginenode.Hosted, lag func(export.Status) float64) prometheus.Collector {
 	const count, gauge = prometheus.CounterValue, prometheus.GaugeValue
 	return newFigures("exporter", ofPartition(h.ID), []figure{
-		{"payhub_exporter_position", "Position of the last record that is surely delivered.", gauge},
+		{"payhub_exporter_position", "Position of the last acknowledged record.", gauge},
 		{"payhub_exporter_records_total", "Records handed to the exporter.", count},
 		{"payhub_exporter_failures_total", "Failed calls of the exporter.", count},
-		{"payhub_exporter_failing", "1 while the exporter does not get on; the log says why.", gauge},
-		{"payhub_exporter_given_up", "1 while the exporter is given up: the log kept for it had nearly filled a disk.", gauge},
-		{"payhub_exporter_lag_seconds", "Age of the oldest record that is not surely delivered.", gauge},
-		{"payhub_exporter_lag_records", "Records that are not surely delivered.", gauge},
+		{"payhub_exporter_failing", "1 while the exporter is failing; the log has the error.", gauge},
+		{"payhub_exporter_given_up", "1 while the exporter is dropped because its retained log nearly filled a disk.", gauge},
+		{"payhub_exporter_lag_seconds", "Age of the oldest unacknowledged record.", gauge},
+		{"payhub_exporter_lag_records", "Unacknowledged records.", gauge},
 		{"payhub_exporter_log_bytes", "Bytes of the log that are kept for the exporter.", gauge},
 		{"zeebe_exporter_last_exported_position", "The same as payhub_exporter_position.", gauge},
 		{"zeebe_exporter_last_updated_exported_position", "The same as payhub_exporter_position.", gauge},

@@ -28,7 +28,7 @@ func logMetrics(engine *enginenode.Node, data string) prometheus.Collector {
 		{"payhub_log_syncs_total", "Writes to the log, each with its fsync.", count},
 		{"payhub_log_bytes_total", "Bytes written to the log.", count},
 		{"payhub_log_disk_bytes", "Size of the log's files.", gauge},
-		{"payhub_log_sync_seconds", "How long a write to the log with its fsync took lately; 0 while nothing is written.", gauge},
+		{"payhub_log_sync_seconds", "Recent duration of a log write with its fsync; 0 while idle.", gauge},
 		{"payhub_disk_free_bytes", "Free space on the disk of engine.data; 0 if it cannot be read.", gauge},
 	}, func() []reading {
 		s := engine.Log().Stats()
@@ -108,9 +108,9 @@ func (n *node) watchPartitions() (opened, closed func(*enginenode.Hosted), err e
 func spaceMetrics(engine *enginenode.Node) prometheus.Collector {
 	const gauge = prometheus.GaugeValue
 	return newFigures("", nil, []figure{
-		{"payhub_disk_watermark_bytes", "Free bytes below which new work is refused.", gauge},
-		{"payhub_disk_growth_bytes_per_second", "By how much the free space shrinks, over the last minutes.", gauge},
-		{"payhub_disk_seconds_to_full", "Time until the watermark at this rate; +Inf while it does not come nearer.", gauge},
+		{"payhub_disk_watermark_bytes", "Free bytes below which new work is rejected.", gauge},
+		{"payhub_disk_growth_bytes_per_second", "Recent rate at which free disk space shrinks.", gauge},
+		{"payhub_disk_seconds_to_full", "Time until the watermark at this rate; +Inf while free space is not shrinking.", gauge},
 	}, func() []reading {
 		s, left := engine.Space(), math.Inf(1)
 		if s.Left > 0 {

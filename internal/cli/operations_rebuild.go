@@ -29,7 +29,7 @@ type operationsRebuild struct {
 func (a *app) operationsRebuildCommand() *cobra.Command {
 	r := operationsRebuild{auditSource: auditSource{a: a, what: "operations rebuild"}}
 	c := &cobra.Command{
-		Use: "rebuild [PLACE…] --store ADDRESS", Short: "fill a new operations store from the audit stream, when the old one is lost or belongs to another log",
+		Use: "rebuild [PLACE…] --store ADDRESS", Short: "rebuild the operations store from the audit stream",
 		Example: "  payhub operations rebuild /var/lib/payhub/audit --store operations.db\n" +
 			"  payhub operations rebuild --config payhub.yaml --exporter kafka --store 'postgres://payhub@db/payhub?search_path=lists'",
 		RunE: r.run,

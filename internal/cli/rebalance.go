@@ -10,7 +10,7 @@ import (
 func (a *app) rebalanceCommand() *cobra.Command {
 	m := &managementClient{a: a}
 	c := &cobra.Command{
-		Use: "rebalance", Short: "hand partitions to the nodes that should lead them", Args: noArguments,
+		Use: "rebalance", Short: "move leadership to the preferred nodes", Args: noArguments,
 		Example: "  payhub rebalance   # best effort; payhub topology shows who leads",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := m.call(c.Context(), "rebalance", http.MethodPost, "/rebalance", nil, nil); err != nil {

@@ -50,9 +50,9 @@ func (s *simMojaloop) addFlags(flags *pflag.FlagSet, listen string) {
 	flags.StringVar(&s.file, s.prefix+"file", "", "YAML file with participants, peers, parties and faults")
 	flags.StringVar(&s.lists[0], s.prefix+"participants", "", "DFSPs outside, YAML: [{fspId, url, publicKey}]")
 	flags.StringVar(&s.lists[1], s.prefix+"peers", "", "simulated DFSPs, YAML: [{fspId, accounts, reserve, fee, think, rejects}]; [] is none")
-	flags.StringVar(&s.lists[2], s.prefix+"parties", "", "who holds whom, YAML: [{partyIdType, partyIdentifier, fspId}]")
-	flags.StringVar(&s.lists[3], s.prefix+"faults", "", "what goes wrong, YAML: [{kind, method, resource, share or count, delay}]")
-	flags.Uint64Var(&s.seed, s.prefix+"seed", 0, "the same seed lets the same go wrong")
+	flags.StringVar(&s.lists[2], s.prefix+"parties", "", "registered parties, YAML: [{partyIdType, partyIdentifier, fspId}]")
+	flags.StringVar(&s.lists[3], s.prefix+"faults", "", "faults to inject, YAML: [{kind, method, resource, share or count, delay}]")
+	flags.Uint64Var(&s.seed, s.prefix+"seed", 0, "seed that selects the faults")
 	flags.BoolVar(&s.unsigned, s.prefix+"unsigned", false, "sign nothing and check no signatures")
 	flags.StringVar(&s.key, s.prefix+"key", "", "PEM file of the private key to sign with (default: a new one)")
 }

@@ -91,9 +91,9 @@ func (s simSystem) command(a *app, long string) *cobra.Command {
 	}
 	flags := c.Flags()
 	flags.StringVar(&server.listen, "listen", s.listen, "address to serve at; port 0 takes a free one")
-	flags.StringVar(&accountsText, "accounts", "", "who has money there, YAML: [{phone, name, balance, currency}]")
-	flags.StringVar(&faultsText, "faults", "", "what goes wrong, YAML: [{kind, target, share or count, delay}]")
-	flags.Uint64Var(&seed, "seed", 0, "the same seed lets the same go wrong")
+	flags.StringVar(&accountsText, "accounts", "", "customer accounts, YAML: [{phone, name, balance, currency}]")
+	flags.StringVar(&faultsText, "faults", "", "faults to inject, YAML: [{kind, target, share or count, delay}]")
+	flags.Uint64Var(&seed, "seed", 0, "seed that selects the faults")
 	flags.StringVar(&server.addressesFile, "addresses-file", "", "file to write the bound address to, once it serves")
 	return c
 }

@@ -90,7 +90,7 @@ func (a *app) taskListCommand() *cobra.Command {
 			})
 		},
 	}
-	c.Flags().IntVar(&limit, "limit", 50, "most rows, up to 1000")
+	c.Flags().IntVar(&limit, "limit", 50, "maximum number of rows, up to 1000")
 	c.Flags().StringVar(&after, "after", "", "cursor of the next page (next in JSON)")
 	for _, f := range filters {
 		c.Flags().String(f.flag, "", f.usage)

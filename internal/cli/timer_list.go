@@ -8,12 +8,12 @@ import (
 )
 
 func (a *app) timerCommand() *cobra.Command {
-	return group("timer", "timers that have not gone off", "  payhub timer list", a.timerListCommand())
+	return group("timer", "pending timers", "  payhub timer list", a.timerListCommand())
 }
 
 func (a *app) timerListCommand() *cobra.Command {
 	return listCommand(a, listOf[ops.Timer]{
-		what: "timer list", short: "list timers that have not gone off, the next one first", example: "  payhub timer list --instance 2251799813685251 -o json",
+		what: "timer list", short: "list pending timers, earliest first", example: "  payhub timer list --instance 2251799813685251 -o json",
 		path:    "/api/v1/timers",
 		filters: map[string]filter{"instance": {"processInstanceKey", "key of an instance"}},
 		heading: []string{"TIMER", "DUE", "ELEMENT", "INSTANCE"},

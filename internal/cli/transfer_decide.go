@@ -10,7 +10,7 @@ func (a *app) transferDecideCommand() *cobra.Command {
 	var o act
 	var operation, reference string
 	c := &cobra.Command{
-		Use: "decide TRANSACTION-ID done|rejected|retry", Short: "say what became of the operation that a payment is in doubt about", Args: arguments(2, 2, "a transaction id and a decision"),
+		Use: "decide TRANSACTION-ID done|rejected|retry", Short: "decide the outcome of a payment in doubt", Args: arguments(2, 2, "a transaction id and a decision"),
 		Example: "  payhub transfer decide 6f2d0c1e-… done --reference 4711 --reason 'seen in the ledger'",
 		RunE: func(c *cobra.Command, args []string) error {
 			body := map[string]any{"decision": args[1], "operation": operation, "reference": reference}
@@ -19,6 +19,6 @@ func (a *app) transferDecideCommand() *cobra.Command {
 	}
 	o.flags(c)
 	c.Flags().StringVar(&operation, "operation", "", "hold, credit, book or release; the one in doubt when empty")
-	c.Flags().StringVar(&reference, "reference", "", "what the ledger calls it")
+	c.Flags().StringVar(&reference, "reference", "", "the ledger's reference")
 	return c
 }

@@ -10,7 +10,7 @@ func (a *app) transferRefundCommand() *cobra.Command {
 	var o act
 	var amount, currency, tenant string
 	c := &cobra.Command{
-		Use: "refund TRANSACTION-ID", Short: "have a payment given back, wholly or in part, once", Args: arguments(1, 1, "one transaction id"),
+		Use: "refund TRANSACTION-ID", Short: "refund all or part of a payment", Args: arguments(1, 1, "one transaction id"),
 		Example: "  payhub transfer refund 6f2d0c1e-… --reason 'paid twice'\n  payhub transfer refund 6f2d0c1e-… --amount 4.00 --currency USD --reason 'one of two was broken'\n" +
 			"  payhub transfer refund 0d7e55c2-… --tenant bluebank --reason 'sent to the wrong person'   # it came over a scheme",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -28,7 +28,7 @@ func (a *app) transferRefundCommand() *cobra.Command {
 		},
 	}
 	o.flags(c)
-	c.Flags().StringVar(&amount, "amount", "", "what to give back, such as 4.00; all of it when empty")
+	c.Flags().StringVar(&amount, "amount", "", "amount to refund, such as 4.00; default: all")
 	c.Flags().StringVar(&currency, "currency", "", "currency of the amount")
 	c.Flags().StringVar(&tenant, "tenant", "", "the tenant that was paid, when the payment came over a scheme; the id is then the scheme's of the transfer")
 	return c

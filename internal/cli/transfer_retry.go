@@ -9,7 +9,7 @@ import (
 func (a *app) transferRetryCommand() *cobra.Command {
 	var o act
 	c := &cobra.Command{
-		Use: "retry TRANSACTION-ID", Short: "try again what a payment is stuck at", Args: arguments(1, 1, "one transaction id"),
+		Use: "retry TRANSACTION-ID", Short: "retry a payment's stuck step", Args: arguments(1, 1, "one transaction id"),
 		Example: "  payhub transfer retry 6f2d0c1e-… --reason 'the ledger is back'",
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.perform(c.Context(), "transfer retry", "/api/v1/transfers/"+url.PathEscape(args[0])+"/retry", o, nil)

@@ -14,7 +14,7 @@ const watchInterval = 2 * time.Second
 // watchable gives a command that shows something the flag --watch: it shows it again and again, until the user ends it.
 func (a *app) watchable(c *cobra.Command) *cobra.Command {
 	show := c.RunE
-	watch := c.Flags().BoolP("watch", "w", false, "show it again every 2 seconds, until Ctrl-C")
+	watch := c.Flags().BoolP("watch", "w", false, "refresh every 2 seconds, until Ctrl-C")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		for {
 			if *watch && a.output == "text" && isTerminal(a.Out) {

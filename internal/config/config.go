@@ -167,7 +167,7 @@ type Hub struct {
 
 // Connectors is the part of the configuration about connectors that are not of one tenant.
 type Connectors struct {
-	// Clients are common names of client certificates: of connectors elsewhere that hand in what their rails send.
+	// Clients are the common names allowed to call the payment API for this tenant under mtls. Empty allows any certificate.
 	Clients []string `koanf:"clients"`
 	// Secrets is the folder that {{secrets.NAME}} is read from; empty is the environment.
 	Secrets string  `koanf:"secrets"`

@@ -14,27 +14,24 @@ import (
 type Tenant struct {
 	// ID is what callers send as Platform-TenantId.
 	ID string `koanf:"id"`
-	// Clients are common names of client certificates: who may speak for it at the payment API, with gateway.security.mode mtls. Empty
-	// is everybody who has a certificate.
+	// Clients are the common names allowed to call the payment API for this tenant under mtls. Empty allows any certificate.
 	Clients []string `koanf:"clients"`
 	// Scheme is how it reaches other institutions: local (the default) or mojaloop.
 	Scheme string `koanf:"scheme"`
-	// Flows names the process that each purpose starts, e.g. payment-transfer: PayerFundTransfer-{dfspid}. What is not named
-	// is the scheme's own flow.
+	// Flows maps purposes to process ids, e.g. payment-transfer: PayerFundTransfer-{dfspid}. Other purposes use the scheme's built-in flows.
 	Flows map[string]string `koanf:"flows"`
 	// DefaultPayee is the tenant that is paid when a caller names no institution.
 	DefaultPayee string `koanf:"defaultPayee"`
-	// ConflictStatus is the HTTP status of a key that is used again for another request: 409 (the default) or 400.
+	// ConflictStatus is the HTTP status for an idempotency key reused with a different request: 409 (the default) or 400.
 	ConflictStatus int `koanf:"conflictStatus"`
-	// LatePolicy says what happens by itself when a payment's success comes after its end: book, reverse, or operator (the default: a
-	// person decides).
+	// LatePolicy handles a success that arrives after its payment ended: book, reverse or operator (the default).
 	LatePolicy string `koanf:"latePolicy"`
 	// DuplicateBatches says what happens to a batch with the same payments as one of the same or the previous day: report (the default: it is
 	// paid, and the response names the other batch) or hold (it waits for an operator's approval).
 	DuplicateBatches string `koanf:"duplicateBatches"`
 	// PartialRefunds lets it give a payment back in several refunds, up to the amount. By default a payment has one refund.
 	PartialRefunds bool `koanf:"partialRefunds"`
-	// Times are limits for all its payments, in place of those of the flows.
+	// Times overrides the flows' timeouts for all payments of the tenant.
 	Times Times `koanf:"times"`
 	// AccountSystem is where its customers' accounts are.
 	AccountSystem AccountSystem `koanf:"accountSystem"`
@@ -72,31 +69,31 @@ func (r Reconciliation) validate(tenant string, refuse func(key, format string, 
 
 // Times are how long a tenant's payments wait. Each becomes the variable of its name; 0 leaves the flow's own limit.
 type Times struct {
-	// AnswerTime is for one step, such as a question to an account system; mostly 30 s.
+	// AnswerTime is the timeout of one step, such as a request to an account system; usually 30 s.
 	AnswerTime time.Duration `koanf:"answerTime"`
-	// ConsentTime is for a payer to agree to a request to pay; 1 h.
+	// ConsentTime is how long a payer has to accept a request to pay; 1 h.
 	ConsentTime time.Duration `koanf:"consentTime"`
-	// RepeatTime is the pause until a late booking or reversal that was refused is tried again; 1 h.
+	// RepeatTime is the delay before a rejected late posting or reversal is retried; 1 h.
 	RepeatTime time.Duration `koanf:"repeatTime"`
-	// AgreeTime is for a payer to agree to a rate of exchange, and how long the rate has to hold; 5 min.
+	// AgreeTime is how long a payer has to accept an exchange rate; 5 min.
 	AgreeTime time.Duration `koanf:"agreeTime"`
-	// PartyTimeout is for one answer of a Mojaloop scheme about a party; 10 s.
+	// PartyTimeout is the timeout of one Mojaloop party lookup; 10 s.
 	PartyTimeout time.Duration `koanf:"partyTimeout"`
-	// QuoteTimeout is for one answer about a quote; 10 s.
+	// QuoteTimeout is the timeout of one quote request; 10 s.
 	QuoteTimeout time.Duration `koanf:"quoteTimeout"`
-	// ExchangeTimeout is for one answer about an exchange of currencies; 5 s.
+	// ExchangeTimeout is the timeout of one currency conversion request; 5 s.
 	ExchangeTimeout time.Duration `koanf:"exchangeTimeout"`
-	// RequestTimeout is how long after a request to pay the scheme is first asked what became of it; 10 s.
+	// RequestTimeout is the delay before a request to pay is first polled; 10 s.
 	RequestTimeout time.Duration `koanf:"requestTimeout"`
-	// TransferTimeout is how long after a transfer was sent the scheme is first asked what became of it; 15 s.
+	// TransferTimeout is the delay before a sent transfer is first polled; 15 s.
 	TransferTimeout time.Duration `koanf:"transferTimeout"`
-	// PatchTimeout is how long after RESERVED was answered the scheme's decision is asked for; 15 s.
+	// PatchTimeout is how long to wait for the PATCH after responding RESERVED; 15 s.
 	PatchTimeout time.Duration `koanf:"patchTimeout"`
-	// Grace is how long after a transfer's expiry the scheme is believed that it does not know it; 30 s.
+	// Grace is how long after a transfer's expiry "not found" is trusted; 30 s.
 	Grace time.Duration `koanf:"graceSeconds"`
-	// AuthorizationTimeout is for the payee's institution to bring a payer's one-time password; 2 min.
+	// AuthorizationTimeout is how long the payee's DFSP has to return a one-time password; 2 min.
 	AuthorizationTimeout time.Duration `koanf:"authorizationTimeout"`
-	// EntryTimeout is for a payer to enter one at a customer's device; 90 s.
+	// EntryTimeout is how long a payer has to enter a one-time password; 90 s.
 	EntryTimeout time.Duration `koanf:"entryTimeout"`
 }
 
@@ -114,7 +111,7 @@ type AccountSystem struct {
 	// User and Password are for basic authentication.
 	User     string `koanf:"user"`
 	Password string `koanf:"password"`
-	// OAuth is used in place of them.
+	// OAuth replaces basic authentication with the client credentials grant.
 	OAuth OAuth `koanf:"oauth"`
 	// Scopes are requested with the OAuth token, for the kind http.
 	Scopes []string `koanf:"scopes"`
@@ -122,8 +119,7 @@ type AccountSystem struct {
 	TLS Certificates `koanf:"tls"`
 	// Holds is for the kind http: native (the default), or debit for a core without holds, where a hold is a debit and a release credits it back.
 	Holds string `koanf:"holds"`
-	// Limits are those of each node's requests to the account system: so many a second, so many at the same time, and none for 10 s after so many
-	// failures in a row. 0 is no limit.
+	// Limits are each node's rate limit, bulkhead and circuit breaker (10 s pause) for the account system. 0 is off.
 	Limits Limits `koanf:"limits"`
 }
 
@@ -140,17 +136,16 @@ type Mojaloop struct {
 	FSPID string `koanf:"fspId"`
 	// Hub is the scheme's address; in payhub dev, empty is a simulated scheme.
 	Hub string `koanf:"hub"`
-	// HubIDs are the names that the hub itself sends under (FSPIOP-Source), and the proxies between it and other schemes; empty is switch and Hub, those of
-	// Mojaloop's own hub. They may say what became of any payment.
+	// HubIDs are the FSPIOP-Source names of the switch and its proxies, which may report on any payment; default switch and Hub.
 	HubIDs []string `koanf:"hubIds"`
 	// Version is the FSPIOP version that is spoken: 1.0, 1.1 (the default) or 2.0.
 	Version string `koanf:"version"`
-	// Flows says whose flows get what the scheme sends: payhub (the ready flows, and copies of them) or phee (Payment Hub EE's). Empty is phee when the name
-	// of the flow for payment-transfer begins with PayerFundTransfer or payer-fund-transfer, else payhub.
+	// Flows selects the flows that receive the scheme's messages: payhub or phee (Payment Hub EE's). The default is phee if the payment-transfer flow's id
+	// starts with PayerFundTransfer or payer-fund-transfer.
 	Flows string `koanf:"flows"`
-	// ILP is the version of the packets in the quotes that it gives: v1 (the default) or v4. It pays under either, and quotes given before a change hold.
+	// ILP is the packet version in the tenant's quotes: v1 (the default) or v4. Both are accepted, and earlier quotes stay valid after a change.
 	ILP string `koanf:"ilp"`
-	// Secret is what fulfilments are made with, at least 32 bytes; empty makes one at the first start, beside the data.
+	// Secret derives fulfilments and needs at least 32 bytes; if empty, one is generated in the data folder.
 	Secret string `koanf:"secret"`
 	// SignKey is the file of the private key that requests are signed with; empty signs none.
 	SignKey string `koanf:"signKey"`
@@ -158,16 +153,15 @@ type Mojaloop struct {
 	VerifyKeys string `koanf:"verifyKeys"`
 	// UnsignedParties accepts PUT /parties without a signature, as Mojaloop's reference SDK sends it by default.
 	UnsignedParties bool `koanf:"unsignedParties"`
-	// TLS shows a certificate to the hub and says what signs the hub's.
+	// TLS is the client certificate for the switch, and the switch's CA.
 	TLS Certificates `koanf:"tls"`
 	// OAuth gets the token for the hub's gateway; empty sends none.
 	OAuth OAuth `koanf:"oauth"`
-	// Reserve answers RESERVED and credits the payee when the scheme has said COMMITTED (PATCH).
+	// Reserve responds RESERVED and credits the payee on the switch's PATCH.
 	Reserve bool `koanf:"reserve"`
 	// Expiry is how long a transfer that is sent may take (expirySeconds); 0 is 30 s.
 	Expiry time.Duration `koanf:"expiry"`
-	// Passwords is where one-time passwords for its customers are posted to, who agree with them to requests to pay at payees' devices. It is
-	// a webhook, signed with connectors.webhook.key. Empty: customers agree by themselves.
+	// Passwords is the webhook that delivers one-time passwords to payers, signed with connectors.webhook.key; empty disables them.
 	Passwords string `koanf:"passwords"`
 }
 
@@ -182,7 +176,7 @@ type GSMA struct {
 	ClientID string `koanf:"clientId"`
 	// OAuth gets the bearer token for the provider; empty sends none.
 	OAuth OAuth `koanf:"oauth"`
-	// Limits are those of requests to the provider, as accountSystem.limits.
+	// Limits apply to the provider, like accountSystem.limits.
 	Limits Limits `koanf:"limits"`
 }
 
@@ -200,7 +194,7 @@ type MPESA struct {
 	// ConsumerKey and ConsumerSecret are exchanged for bearer tokens.
 	ConsumerKey    string `koanf:"consumerKey"`
 	ConsumerSecret string `koanf:"consumerSecret"`
-	// Limits are those of requests to M-PESA, as accountSystem.limits.
+	// Limits apply to M-PESA, like accountSystem.limits.
 	Limits Limits `koanf:"limits"`
 }
 
