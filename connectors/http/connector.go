@@ -41,12 +41,13 @@ func Handlers(o Options) []sdk.Handler {
 		Title: "Call a REST service", Version: 1,
 		Text: "Sends one HTTP request. A 2xx response becomes status, headers and body. Any other status below 500, except 408, 425 and 429, is a BPMN " +
 			"error with the status as its code. If the outcome of a POST or PATCH is unknown, the status request or an operator resolves it. " +
+			"Unless it is idempotent, only an operator can have it sent again. " +
 			"Idempotent requests are retried; a 4xx to a retry is final only if the status request finds nothing.",
 		Errors: []sdk.ErrorCode{{Code: "400 to 499", Meaning: "the service rejected the request"}, {Code: CodeForbidden, Meaning: "the host is not allowed"}},
 	})
 	var handlers []sdk.Handler
 	for _, jobType := range []string{JobType, JobTypeCamunda} {
-		handlers = append(handlers, sdk.HandleResolving(jobType, c.resolve, sdk.Resolving[Request, Response]{Do: c.do, AskFirst: Request.asksFirst}, about))
+		handlers = append(handlers, sdk.HandleResolving(jobType, c.resolve, sdk.Resolving[Request, Response]{Do: c.do}, about))
 	}
 	return handlers
 }

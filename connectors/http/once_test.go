@@ -1,19 +1,25 @@
 package http_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io"
 	nethttp "net/http"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
+	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
 )
 
@@ -174,6 +180,106 @@ func TestWhatWasNotTakenIsSentAgain(t *testing.T) {
 	g, client := sdktest.NewGateway(t, sdktest.DroppingFailVariables())
 	defer sdktest.Run(t, client, hasty())()
 	if end := ended(t, g, s.add(g, `{"method":"POST","url":"$/pay"}`, "")); end.State != "completed" || s.posts() != 2 {
+		t.Errorf("%+v; the service got %v", end, s.requests())
+	}
+}
+
+// withClaims connects to a test gateway and adds what a payhub engine has beyond Zeebe: keys that can be claimed once.
+func withClaims(t *testing.T) (*sdktest.Gateway, *sdk.Client) {
+	t.Helper()
+	g, err := sdktest.Serve("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var claimed sync.Map
+	client, err := sdk.Dial(g.Address(), sdk.WithLongPoll(300*time.Millisecond), sdk.WithGRPC(grpc.WithChainUnaryInterceptor(
+		func(ctx context.Context, method string, request, reply any, c *grpc.ClientConn, next grpc.UnaryInvoker, o ...grpc.CallOption) error {
+			bind, ok := request.(*enginepb.BindRequest)
+			if !ok {
+				return next(ctx, method, request, reply, c, o...)
+			}
+			_, taken := claimed.LoadOrStore(bind.Key.Key, true)
+			reply.(*enginepb.BindResponse).Bound = !taken
+			return nil
+		})))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := errors.Join(client.Close(), g.Close()); err != nil {
+			t.Error(err)
+		}
+	})
+	return g, client
+}
+
+// A proxy times out while the service still works on the request, which the status request does not show yet.
+func TestNotFoundDoesNotAllowASecondPost(t *testing.T) {
+	s := newService(t)
+	s.answer = func(w nethttp.ResponseWriter, r *nethttp.Request) bool {
+		if r.Method == nethttp.MethodPost {
+			w.WriteHeader(nethttp.StatusGatewayTimeout)
+		}
+		return r.Method == nethttp.MethodPost
+	}
+	g, client := withClaims(t)
+	defer sdktest.Run(t, client, hasty())()
+	job := s.add(g, `{"method":"POST","url":"$/pay","statusRequest":{"url":"$/status/{{key}}"}}`, "")
+	for i, reset := range []string{`null`, `{"cleared":2}`, `{"cleared":3}`} {
+		if end := ended(t, g, job); end.State != "incident" || s.posts() != i+1 || !strings.Contains(end.Message, "payhubAttempt to "+reset) {
+			t.Fatalf("%+v; the service got %v", end, s.requests())
+		}
+		// The operator follows the incident's message.
+		if _, err := g.SetVariables(t.Context(), &gatewaypb.SetVariablesRequest{
+			ElementInstanceKey: 2, Local: true, Variables: `{"payhubAttempt":` + reset + `}`,
+		}); err != nil {
+			t.Fatal(err)
+		}
+		g.Retry(job, 2)
+	}
+	ended(t, g, job)
+}
+
+// roundTrip is a function as a transport.
+type roundTrip func(*nethttp.Request) (*nethttp.Response, error)
+
+func (f roundTrip) RoundTrip(r *nethttp.Request) (*nethttp.Response, error) { return f(r) }
+
+// The first worker stalls after its status request, and resumes when a second one has sent the request.
+func TestAWorkerThatLostItsLeaseDoesNotSend(t *testing.T) {
+	s, stalled, resume := newService(t), make(chan struct{}), make(chan struct{})
+	var calls atomic.Int32
+	transport := roundTrip(func(r *nethttp.Request) (*nethttp.Response, error) {
+		response, err := s.Client().Transport.RoundTrip(r)
+		if calls.Add(1) == 1 {
+			close(stalled)
+			<-resume
+		}
+		return response, err
+	})
+	g, client := withClaims(t)
+	stop := sdktest.Run(t, client, http.Handlers(http.Options{Transport: transport})[0])
+	job := s.add(g, `{"method":"POST","url":"$/pay","statusRequest":{"url":"$/status/{{key}}"}}`, "")
+	<-stalled
+	g.Expire(job)
+	end := ended(t, g, job)
+	close(resume)
+	stop() // waits for the first worker
+	if end.State != "completed" || s.posts() != 1 {
+		t.Errorf("%+v; the service got %v", end, s.requests())
+	}
+}
+
+func TestAPostWithAKnownOutcomeCanBeRetried(t *testing.T) {
+	const retry = `{"errorExpression":"=if error != null then jobError(\"again\", {}, 2, duration(\"PT0.001S\")) else null"}`
+	s := newService(t)
+	s.answer = func(w nethttp.ResponseWriter, _ *nethttp.Request) bool {
+		w.WriteHeader([]int{429, 423, 200}[min(len(s.seen), 3)-1])
+		return true
+	}
+	g, client := withClaims(t)
+	defer sdktest.Run(t, client, hasty())()
+	if end := ended(t, g, s.add(g, `{"method":"POST","url":"$/pay"}`, retry)); end.State != "completed" || s.posts() != 3 {
 		t.Errorf("%+v; the service got %v", end, s.requests())
 	}
 }

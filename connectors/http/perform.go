@@ -29,16 +29,22 @@ const maxBody = 1 << 20
 // do sends a request of which none is in doubt, once.
 func (c *caller) do(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
 	in := job.Variables
+	if in.asksFirst() {
+		if known := c.askFirst(ctx, job); known != nil {
+			return known
+		}
+	}
 	ctx, cancel := callContext(ctx, job)
 	defer cancel()
 	r, unsent := c.prepare(ctx, in, job.IdempotencyKey)
 	if unsent != nil {
 		return unsent
 	}
-	if in.changes() && !in.asksFirst() {
-		if err := job.Announce(ctx); err != nil {
-			return sdk.NotSent[Response](err)
-		}
+	switch err := announce(ctx, job); {
+	case errors.Is(err, sdk.ErrAnnounced):
+		return sdk.Unknown[Response](err)
+	case err != nil:
+		return sdk.NotSent[Response](err)
 	}
 	response, err := c.client.Do(r)
 	if err != nil {
@@ -51,6 +57,17 @@ func (c *caller) do(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[
 		return c.confirm(ctx, job, outcome)
 	}
 	return outcome
+}
+
+// announce records in the engine that a request with an effect is about to be sent.
+func announce(ctx context.Context, job sdk.Job[Request]) error {
+	switch in := job.Variables; {
+	case !in.repeatable():
+		return job.AnnounceOnce(ctx)
+	case in.changes():
+		return job.Announce(ctx)
+	}
+	return nil
 }
 
 // callContext is that of one call for a job.

@@ -21,7 +21,7 @@ type Request struct {
 	Idempotent        bool   `json:"idempotent" label:"The service honours the key" doc:"If set, a POST whose response was lost is retried with the same key."`
 
 	// StatusRequest asks what became of a request whose answer was lost.
-	StatusRequest *StatusRequest `json:"statusRequest" label:"Status request" doc:"Must return 2xx if the request was executed, and 404 if it was not and is not in flight. Called after a lost response, and before a non-idempotent POST or PATCH."`
+	StatusRequest *StatusRequest `json:"statusRequest" label:"Status request" doc:"Must return 2xx if the request was executed, and 404 if the service has no record of it. Called after a lost response, and before a non-idempotent POST or PATCH. A 404 after a lost response leaves that request's outcome unknown."`
 }
 
 // StatusRequest is a GET that tells whether a request was carried out. {{key}} in its URL stands for the idempotency key.

@@ -13,21 +13,34 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/limit"
 )
 
-// errNobodyToAsk is for the person who gets the incident.
-var errNobodyToAsk = errors.New("the request may have been carried out, and the task has no statusRequest: find out at the service; " +
-	"if it was, complete the job; if not, set the task's variable payhubAttempt to null and resolve the incident")
-
 var errNoTrace = errors.New("the service knows nothing of the request")
 
 // resolve finds out what became of a request that may have been sent.
 func (c *caller) resolve(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
-	switch in := job.Variables; {
-	case in.repeatable():
+	in, why := job.Variables, "the task has no statusRequest"
+	if in.repeatable() {
 		return c.repeat(ctx, job)
-	case in.StatusRequest != nil:
-		return c.ask(ctx, job)
 	}
-	return sdk.Unknown[Response](errNobodyToAsk)
+	if in.StatusRequest != nil {
+		if status := c.ask(ctx, job); !errors.Is(status.Err(), errNoTrace) {
+			return status
+		}
+		why = "the status request's 404 does not rule out that it is still in flight"
+	}
+	return sdk.Unknown[Response](fmt.Errorf("the request may have been carried out, and %s: find out at the service; "+
+		"if it was, complete the job; if not, %s", why, job.ResendHint()))
+}
+
+// askFirst sends the status request before the request itself. It returns nil if the service has no record of the request.
+func (c *caller) askFirst(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
+	status := c.ask(ctx, job)
+	switch {
+	case errors.Is(status.Err(), errNoTrace):
+		return nil
+	case status.String() == "unknown": // nothing has been sent, so a retry is safe
+		return sdk.NotSent[Response](status.Err())
+	}
+	return status
 }
 
 // repeat finds out by sending the request again. That a repeat does not get through says nothing about the request before it.
