@@ -146,6 +146,26 @@ func TestARequestIsPaidByWhatItAskedFor(t *testing.T) {
 			p.shows(request, state)
 		}
 	})
+	hubtest.Run(t, "one payment settles one request", func(t *testing.T) {
+		p := newPlayed(t, "")
+		accept := func(request, transaction string) {
+			p.say(http.MethodPut, "pinkbank", fspiop.TransactionRequests, "/"+request, `{"transactionRequestState":"ACCEPTED","transactionId":"`+transaction+`"}`)
+		}
+		first, second := p.request(dev.Payee), p.request(dev.Payee)
+		paid := p.pay("", "100", reserved)
+		p.settle(paid, "COMMITTED")
+		accept(first, paid)
+		p.shows(first, "COMMITTED")
+		accept(second, paid)
+		p.shows(second, "IN_DOUBT")
+		p.shows(first, "COMMITTED")
+
+		named, other := p.request(dev.Payee), p.request(dev.Payee)
+		p.settle(p.pay(named, "100", reserved), "COMMITTED")
+		accept(other, named)
+		p.shows(other, "IN_DOUBT")
+		p.shows(named, "COMMITTED")
+	})
 }
 
 // A tenant that pays by its own copy of a ready flow is paid by the ready flows.
