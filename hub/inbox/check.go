@@ -16,6 +16,9 @@ import (
 // now on, and it is late or an orphan.
 func (b *Inbox) check(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[answer] {
 	w := b.work(job)
+	if watching := w.watch(ctx); watching != nil {
+		return watching
+	}
 	settled, onItsWay, err := w.withdraw(ctx)
 	switch {
 	case err != nil:

@@ -32,6 +32,9 @@ func (b *Inbox) deliver(ctx context.Context, job sdk.Job[variables]) sdk.Outcome
 	if same {
 		return w.repeats(ctx)
 	}
+	if watching := w.watch(ctx); watching != nil {
+		return watching
+	}
 	owner, err := w.whose(ctx)
 	if err != nil {
 		return again(err)

@@ -63,6 +63,9 @@ func (w *work) keep(ctx context.Context, pause time.Duration, reason string) sdk
 	if settled {
 		return w.settle(w.s.Outcome, "")
 	}
+	if watching := w.watch(ctx); watching != nil {
+		return watching
+	}
 	if w.s.Asks > 0 && len(w.peers) > 0 {
 		return w.wait(pause, reason)
 	}

@@ -139,3 +139,24 @@ func testN3_LateSuccessBeforeTheEndIsSeen(t *testing.T) {
 	}
 	s.money("green 979.00 (held 0.00), blue 21.00")
 }
+
+// The success is still buffered, with an hour to live, when its payment is aborted.
+func TestN3_BufferedSuccessCountsFromTheEnd(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := one(t)
+		p := s.pay("PT0.1S", "operator", map[string]any{"credit": contract.Result{Outcome: contract.Rejected}}).credited().listened()
+		p.has(`"hold"`)
+		success := p.callback("COMMITTED")
+		success.Name, success.PatienceSeconds = "not-waited-for", 3600
+		message := s.deliver(success).Instance
+		s.becomes(message, contract.InboxBuffered)
+		s.publish(contract.Inbound{Name: "operator-recovery", Key: p.id, Variables: json.RawMessage(`{"state":"ABORTED"}`)}, time.Minute)
+		p.ends()
+		if a := s.Ask(http.MethodGet, "/channel/transfer/"+p.id, "", "Platform-TenantId: "+dev.PayerBank); !strings.Contains(a.Body, "IN_DOUBT") {
+			t.Fatalf("the payee is paid, and the payment is %s", a.Body)
+		}
+		s.decide(s.becomes(message, contract.InboxLate).Key, "compensate", `{"reason":"the switch confirms it"}`)
+		p.seen("COMMITTED", true)
+		s.money(paid)
+	})
+}
