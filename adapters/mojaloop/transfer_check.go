@@ -60,7 +60,7 @@ func transferCheck(all Participants, engine Keys) sdk.Handler {
 			if code := t.compare(t.request, packet, quote, t.Now()); code != "" {
 				return refuse(code)
 			}
-			switch fits, err := t.paysRequest(ctx, engine, quote.Body); {
+			switch fits, err := t.PaysRequest(ctx, engine, quote.Body, t.job.ProcessInstanceKey); {
 			case err != nil:
 				return sdk.NotSent[answer](err)
 			case !fits:
@@ -72,14 +72,14 @@ func transferCheck(all Participants, engine Keys) sdk.Handler {
 		})
 }
 
-// paysRequest has the request to pay that a quote follows lead to the transfer. fits is false when the request asks for something else, or
+// PaysRequest links the request to pay that a quote follows to the transfer's instance. fits is false when the request asks for something else, or
 // when another transfer has paid it or still may. A quote that follows no request fits.
-func (t task[In]) paysRequest(ctx context.Context, engine Keys, quote fspiop.QuotesPost) (fits bool, err error) {
+func (p *Participant) PaysRequest(ctx context.Context, engine Keys, quote fspiop.QuotesPost, instance int64) (fits bool, err error) {
 	if quote.TransactionRequestID == "" && quote.TransactionType.Initiator != "PAYEE" {
 		return true, nil
 	}
 	id := cmp.Or(quote.TransactionRequestID, quote.TransactionID)
-	switch request, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: t.Tenant, API: apiTransactionRequest, Key: id}); {
+	switch request, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiTransactionRequest, Key: id}); {
 	case errors.Is(err, sdk.ErrNotFound): // the payer may name the transaction in its answer: it is compared when the request is read
 	case err != nil:
 		return false, err
@@ -94,15 +94,15 @@ func (t task[In]) paysRequest(ctx context.Context, engine Keys, quote fspiop.Quo
 			return false, nil
 		}
 	}
-	last, next, err := late.LastAttempt(ctx, engine, t.Tenant, id)
+	last, next, err := late.LastAttempt(ctx, engine, p.Tenant, id)
 	switch {
 	case errors.Is(err, sdk.ErrNotFound):
 	case err != nil:
 		return false, err
 	case last.State != contract.Aborted:
-		return last.Instance == t.job.ProcessInstanceKey, nil // this job may be done a second time
+		return last.Instance == instance, nil // the same transfer may be checked twice
 	}
-	err = engine.Bind(ctx, next, t.job.ProcessInstanceKey)
+	err = engine.Bind(ctx, next, instance)
 	if errors.Is(err, sdk.ErrKeyReused) {
 		return false, nil
 	}

@@ -72,9 +72,15 @@ func attemptOf(ctx context.Context, engine Engine, tenant string, view sdk.Insta
 			ID     string          `json:"transferId"`
 			Amount contract.Amount `json:"amount"`
 		} `json:"body"`
+		// Payment Hub EE's flow begins with the quote, and keeps it as a string.
+		Quote      string `json:"quoteSwitchRequest"`
+		TransferID string `json:"incomingTransferId"`
 	}
 	_ = json.Unmarshal(view.Variables, &v) // what cannot be read is IN_DOUBT, and pays nothing
 	a := Attempt{payment.Of(view).Status(), contract.Due{Payee: v.Payee, Amount: v.Body.Amount}, view.Key}
+	if v.Quote != "" {
+		a.Due, v.Body.ID = dueByQuote(v.Quote), v.TransferID
+	}
 	if a.State != contract.Committed {
 		return a, nil
 	}
@@ -84,4 +90,20 @@ func attemptOf(ctx context.Context, engine Engine, tenant string, view sdk.Insta
 	}
 	a.Status = now.Status
 	return a, err
+}
+
+// dueByQuote reads payee and amount from the body of POST /quotes.
+func dueByQuote(body string) contract.Due {
+	var quote struct {
+		Payee struct {
+			PartyIDInfo struct{ PartyIDType, PartyIdentifier, PartySubIDOrType string }
+		}
+		Amount struct{ Amount, Currency string }
+	}
+	_ = json.Unmarshal([]byte(body), &quote) // an unreadable quote pays nothing
+	payee := quote.Payee.PartyIDInfo
+	return contract.Due{
+		Payee:  contract.Party{Type: payee.PartyIDType, ID: payee.PartyIdentifier, SubID: payee.PartySubIDOrType},
+		Amount: contract.Amount{Value: quote.Amount.Amount, Currency: quote.Amount.Currency},
+	}
 }

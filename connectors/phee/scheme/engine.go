@@ -104,6 +104,12 @@ func (e *Engine) transfer(ctx context.Context, b begin, once sdk.Once) error {
 	if life <= 0 {
 		return e.refuse(ctx, b, body, fspiop.CodeTransferExpired)
 	}
+	switch code, err := e.matchRequest(ctx, b.Tenant, quoteID); {
+	case err != nil:
+		return err
+	case code != "":
+		return e.refuse(ctx, b, body, code)
+	}
 	if err := e.remember(ctx, once, quoteID); err != nil {
 		return err
 	}
