@@ -79,6 +79,9 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 // doubted has the payment lead to a success that came when it had been given up: whoever asks for its status must hear of it. One that still
 // runs with the payer's money held may be about to give it back, and nobody looks at the message again when it has.
 func (w *work) doubted(ctx context.Context, owner *owner) error {
+	if w.aborts() {
+		return w.markTakenBack(ctx, owner)
+	}
 	if !success(w.m.Facts.State) {
 		return nil
 	}

@@ -181,9 +181,10 @@ func TestThePayeeGetsWhatTheSchemeSettles(t *testing.T) {
 			p.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").JSON(t, &desk)
 			return fmt.Sprint(desk)
 		})
+		shown := func() string { return p.Ask(http.MethodGet, "/api/v1/transfers/"+p.id, "").Body }
+		testkit.Contains(p.t, `"state":"IN_DOUBT"`, shown)
 		p.order("/inbox/" + desk.Items[0].Key + "/refund")
 		p.owns("Ann 0.00, Bob 0.00")
-		shown := func() string { return p.Ask(http.MethodGet, "/api/v1/transfers/"+p.id, "").Body }
 		testkit.Contains(p.t, `"state":"ABORTED"`, shown)
 		testkit.Contains(p.t, `"key":"`+id+`:credit"`, shown)
 	})

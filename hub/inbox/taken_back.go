@@ -1,0 +1,40 @@
+package inbox
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// markTakenBack puts an incoming transfer in doubt that the scheme aborted after its payee was credited. It is for flows that begin
+// with the quote, such as Payment Hub EE's, which credit before they fulfil and do not wait for the scheme's verdict.
+func (w *work) markTakenBack(ctx context.Context, owner *owner) error {
+	view, err := w.engine.LookupInstance(ctx, owner.key)
+	if errors.Is(err, sdk.ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	var v struct {
+		contract.EndedPayment
+		TransferID string `json:"incomingTransferId"`
+	}
+	_ = json.Unmarshal(view.Variables, &v) // a flow with other variables is not one of these
+	if v.TransferID != w.m.Aliases[0].Key || payment.Of(view).Steps().Credit.Outcome != contract.Done {
+		return nil
+	}
+	if _, err := w.lead(ctx, v.EndedPayment); err != nil {
+		return err
+	}
+	// A request to pay knows the transfer by its own id, which may differ from the transaction's.
+	err = w.engine.Bind(ctx, sdk.OnceKey{Tenant: w.m.Tenant, API: contract.APILate, Key: v.TransferID}, w.self)
+	if errors.Is(err, sdk.ErrKeyReused) {
+		return nil
+	}
+	return err
+}
