@@ -14,24 +14,25 @@ import (
 // or has lost its lease, asks the resolver before anything is sent. It is for the Do of [HandleResolving], right before it sends, and
 // is taken back when Do answers NotSent or Rejected. After an error nothing must be sent: report it as NotSent.
 //
-// It does not stop a worker that was handed the job before and has not begun it.
+// It does not stop a worker that was handed the job before and has not begun it; [JobInfo.AnnounceOnce] does.
 func (j JobInfo) Announce(ctx context.Context) error {
-	if j.announce == nil { // a job that a test has made up
+	if j.announcement == nil { // a job that a test has made up
 		return nil
 	}
-	return j.announce(ctx)
+	return j.announcement.make(ctx)
 }
 
 // announcement is what one run of Do has told the engine.
 type announcement struct {
 	attempt
-	failures int
-	made     bool
+	before  marker // as the job was delivered
+	made    bool
+	claimed bool // this run has the right to send
 }
 
 func (a *announcement) make(ctx context.Context) error {
 	a.made = true // a call that fails may have had its effect too
-	err := a.mark(ctx, true)
+	err := a.mark(ctx, marker{Failures: a.before.Failures, Unresolved: true, Cleared: a.before.Cleared})
 	if err == nil {
 		return nil
 	}
@@ -47,13 +48,13 @@ func (a *announcement) withdraw(ctx context.Context) {
 	if !a.made {
 		return
 	}
-	if err := a.mark(ctx, false); err != nil {
+	if err := a.mark(ctx, marker{Failures: a.before.Failures, Cleared: a.cleared()}); err != nil {
 		a.log.Warn("the engine cannot be told that the request did nothing", "error", err)
 	}
 }
 
-func (a *announcement) mark(ctx context.Context, unresolved bool) error {
-	local, err := json.Marshal(map[string]marker{markerVariable: {Failures: a.failures, Unresolved: unresolved}})
+func (a *announcement) mark(ctx context.Context, m marker) error {
+	local, err := json.Marshal(map[string]marker{markerVariable: m})
 	if err != nil {
 		return err
 	}

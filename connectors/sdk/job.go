@@ -1,7 +1,6 @@
 package sdk
 
 import (
-	"context"
 	"log/slog"
 	"time"
 
@@ -44,5 +43,5 @@ type JobInfo struct {
 
 	Log *slog.Logger // carries the fields above
 
-	announce func(context.Context) error
+	announcement *announcement
 }

@@ -63,7 +63,10 @@ func (p performer[In, Out]) perform(ctx context.Context) verdict {
 	}
 	ctx = delivery.Begin(trace.With(ctx, job.Trace))
 	began := time.Now()
-	v := mapping.apply(p.outcome(ctx, job, mark), p.job.Retries)
+	job.announcement = &announcement{attempt: p.attempt, before: mark}
+	v, cleared := p.outcome(ctx, job, mark)
+	v = mapping.apply(v, p.job.Retries)
+	v.marker.Cleared = cleared // also if the model turns a result into a retry
 	trace.Record(ctx, trace.Span{
 		Context: job.Trace, Name: job.Type, Kind: trace.Consumer, Start: began, End: time.Now(), Failed: v.kind == kindNotSent || v.kind == kindFatal,
 		Attributes: map[string]string{
@@ -75,23 +78,24 @@ func (p performer[In, Out]) perform(ctx context.Context) verdict {
 }
 
 // outcome does the job, or finds out first what became of it.
-func (p performer[In, Out]) outcome(ctx context.Context, job Job[In], mark marker) verdict {
+func (p performer[In, Out]) outcome(ctx context.Context, job Job[In], mark marker) (v verdict, cleared int) {
 	if p.resolve != nil && (mark.Unresolved || p.askFirst != nil && p.askFirst(job.Variables)) {
 		if o := p.clearUp(ctx, job); o.kind != kindNotSent {
-			return p.judge(o, mark)
+			return p.judge(o, mark), mark.Cleared
 		}
 		// Surely nothing happened: it may be sent, with the same key.
 	}
-	told := &announcement{attempt: p.attempt, failures: mark.Failures}
-	job.announce = told.make
 	o := p.call(ctx, p.do, job)
 	if o.kind == kindNotSent || o.kind == kindRejected {
-		told.withdraw(ctx)
+		job.announcement.withdraw(ctx)
 	}
-	if o.kind == kindUnknown && p.resolve != nil {
+	if o.kind != kindUnknown {
+		return p.judge(o, mark), job.announcement.cleared()
+	}
+	if p.resolve != nil {
 		o = p.clearUp(ctx, job)
 	}
-	return p.judge(o, mark)
+	return p.judge(o, mark), mark.Cleared
 }
 
 // unreadable is what becomes of a job that cannot be read: the fault of its variables is the flow's business, a secret
@@ -175,7 +179,7 @@ func (p performer[In, Out]) again(o result[Out], before marker, unresolved bool)
 		o.after = busy.After
 	}
 	v := verdict{kind: kindNotSent, message: o.err.Error(), after: o.after, asked: o.after > 0, free: IsBusy(o.err)}
-	v.marker = marker{Failures: before.Failures, Unresolved: unresolved}
+	v.marker = marker{Failures: before.Failures, Unresolved: unresolved, Cleared: before.Cleared}
 	if !v.free {
 		v.marker.Failures++
 	}

@@ -35,6 +35,8 @@ const institutionVariable = "tenantId"
 type marker struct {
 	Failures   int  `json:"failures"`
 	Unresolved bool `json:"unresolved,omitempty"`
+	// Cleared counts the requests under AnnounceOnce that no longer stand in the way of another.
+	Cleared int `json:"cleared,omitempty"`
 }
 
 // attempt is one delivery of a job.
@@ -177,6 +179,9 @@ func (a attempt) readOwn(text []byte) (o own) {
 		if err := json.Unmarshal(field.text, field.into); err != nil {
 			a.log.Debug("a variable that the SDK reads has another form", "error", err)
 		}
+	}
+	if string(raw.Marker) == "null" { // an operator has cleared the first request
+		o.Marker.Cleared = 1
 	}
 	return o
 }
