@@ -32,6 +32,10 @@ func Read(ctx context.Context, engine Engine, tenant, transactionID string, give
 	} else if !errors.Is(none, sdk.ErrNotFound) {
 		return Outcome{}, none
 	}
+	// Read first: the message gets its key as a late success before it stops being pending.
+	if now, err := whilePending(ctx, engine, tenant, transactionID, given); !errors.Is(err, sdk.ErrNotFound) {
+		return now, err
+	}
 	now, err := afterSuccess(ctx, engine, tenant, transactionID, given)
 	if errors.Is(err, sdk.ErrNotFound) {
 		return released, none

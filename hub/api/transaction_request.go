@@ -83,7 +83,7 @@ func (a *API) requestState(ctx context.Context, view sdk.InstanceView, status co
 	overScheme := asker.Scheme != tenant.SchemeLocal && v.Original == ""
 	if overScheme {
 		// The payer may have paid without a word, or after it was given up: what came counts, not what was said.
-		paid, err := a.requestPaid(ctx, v.Tenant, v.Due, v.TransactionID, request.TransactionID)
+		paid, err := a.requestPaid(ctx, v.Tenant, view.Key, v.Due, v.TransactionID, request.TransactionID)
 		if !errors.Is(err, sdk.ErrNotFound) {
 			return paid, err
 		}
@@ -113,8 +113,8 @@ func (a *API) requestState(ctx context.Context, view sdk.InstanceView, status co
 const schemePatience = 10 * time.Minute
 
 // requestPaid is the state of the scheme's transfer that paid a request, by any of the ids it may be known by; sdk.ErrNotFound while there
-// is none. One that failed counts only when there is no other.
-func (a *API) requestPaid(ctx context.Context, tenantID string, due contract.Due, ids ...string) (contract.Status, error) {
+// is none. One that failed counts only when there is no other. The first id is the request's own.
+func (a *API) requestPaid(ctx context.Context, tenantID string, request int64, due contract.Due, ids ...string) (contract.Status, error) {
 	failed, none := contract.Status{}, sdk.ErrNotFound
 	for _, id := range ids {
 		if id == "" {
@@ -128,8 +128,14 @@ func (a *API) requestPaid(ctx context.Context, tenantID string, due contract.Due
 			failed, none = last.Status, nil
 		case !due.Same(last.Due): // its quote named no request, so it was taken as any other payment is
 			return contract.Status{State: contract.InDoubt, Step: contract.VarTransfer, Reason: "the payment that the payer names is of another amount, or to another payee"}, nil
-		default:
+		case id == ids[0]:
 			return last.Status, nil
+		default:
+			ours, err := late.Claim(ctx, a.engine, sdk.OnceKey{Tenant: tenantID, API: apiRequest, Key: id}, last.Instance, request)
+			if err != nil || ours {
+				return last.Status, err
+			}
+			return contract.Status{State: contract.InDoubt, Step: contract.VarTransfer, Reason: "the payment that the payer names belongs to another request"}, nil
 		}
 	}
 	return failed, none
