@@ -56,8 +56,11 @@ func searchV2[T any](ctx context.Context, a *app, what, path string, filter map[
 
 func (a *app) taskListCommand() *cobra.Command {
 	filters := []struct{ flag, field, usage string }{
-		{"assignee", "assignee", "assigned user"}, {"group", "candidateGroup", "candidate group"}, {"user", "candidateUser", "candidate user"},
-		{"process", "processDefinitionId", "process id"}, {"instance", "processInstanceKey", "process instance key"},
+		{"assignee", "assignee", "assigned user"},
+		{"group", "candidateGroup", "candidate group"},
+		{"user", "candidateUser", "candidate user"},
+		{"process", "processDefinitionId", "process id"},
+		{"instance", "processInstanceKey", "process instance key"},
 		{"state", "state", "CREATED, COMPLETED, CANCELED or a transition such as COMPLETING (default: not ended)"},
 	}
 	var limit int
@@ -116,10 +119,17 @@ func (a *app) taskShowCommand() *cobra.Command {
 				return err
 			}
 			rows := [][]string{
-				{"name", cmp.Or(t.Name, t.ElementID)}, {"state", t.State}, {"assignee", t.Assignee},
-				{"candidate groups", strings.Join(t.CandidateGroups, ", ")}, {"candidate users", strings.Join(t.CandidateUsers, ", ")},
-				{"priority", fmt.Sprint(t.Priority)}, {"created", t.CreationDate}, {"due", t.DueDate}, {"form", cmp.Or(t.FormKey, t.ExternalForm)},
-				{"process", t.ProcessID}, {"instance", t.InstanceKey},
+				{"name", cmp.Or(t.Name, t.ElementID)},
+				{"state", t.State},
+				{"assignee", t.Assignee},
+				{"candidate groups", strings.Join(t.CandidateGroups, ", ")},
+				{"candidate users", strings.Join(t.CandidateUsers, ", ")},
+				{"priority", fmt.Sprint(t.Priority)},
+				{"created", t.CreationDate},
+				{"due", t.DueDate},
+				{"form", cmp.Or(t.FormKey, t.ExternalForm)},
+				{"process", t.ProcessID},
+				{"instance", t.InstanceKey},
 			}
 			for _, v := range variables {
 				if t.Variables[v.Name] = json.RawMessage(v.Value); !json.Valid([]byte(v.Value)) { // masked

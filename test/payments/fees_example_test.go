@@ -35,8 +35,14 @@ func testFeesAndLimitsExample(t *testing.T) {
 		tier, amount string
 		cents        int // the amount and the fee
 	}{
-		{"basic", "5.00", 500}, {"basic", "6.00", 625}, {"basic", "50.00", 5075}, {"basic", "33.00", 3350}, {"basic", "100.01", 0},
-		{"premium", "100.01", 10026}, {"premium", "5000.01", 0}, {"unknown", "1.00", 0},
+		{"basic", "5.00", 500},
+		{"basic", "6.00", 625},
+		{"basic", "50.00", 5075},
+		{"basic", "33.00", 3350},
+		{"basic", "100.01", 0},
+		{"premium", "100.01", 10026},
+		{"premium", "5000.01", 0},
+		{"unknown", "1.00", 0},
 	} {
 		order := strings.NewReplacer("order-1", c.tier+c.amount, "basic", c.tier, "50.00", c.amount).Replace(string(file("order.json").Content))
 		_, err := g.CreateProcessInstanceWithResult(t.Context(), &gatewaypb.CreateProcessInstanceWithResultRequest{
