@@ -185,6 +185,9 @@ func (m *modification) checkScopes() string {
 // checkMissing rejects an activation that would have to create a scope that only a collection or an event can start.
 func (m *modification) checkMissing() string {
 	for _, p := range m.placements {
+		if m.View.ElementInstance(p.Scope).Interrupted {
+			return fmt.Sprintf("it would activate element '%s' in the element instance '%d', which an event has interrupted.", p.Element.ID, p.Scope)
+		}
 		for _, e := range p.Missing {
 			switch {
 			case e.Loop != nil || e.Parent.Loop != nil:

@@ -15,7 +15,7 @@ import (
 func processInstanceModificationModify(s *step.Step, command *record.Record) {
 	v := command.Value.(*record.ProcessInstanceModification)
 	root := s.View.ElementInstance(v.ProcessInstanceKey)
-	if root == nil || root.FlowScopeKey >= 0 || !root.Open() {
+	if root == nil || root.FlowScopeKey >= 0 || !root.Active() {
 		s.Reject(command, record.NotFound, "Expected to modify process instance but no process instance found with key '%d'", v.ProcessInstanceKey)
 		return
 	}
