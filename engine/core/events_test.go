@@ -276,3 +276,18 @@ func TestASubProcessOpensItsBoundaryEventsOnceInEitherFormat(t *testing.T) {
 		}
 	}
 }
+
+func TestAnInterruptedInstanceIsModifiedOnlyInsideItsEventSubProcess(t *testing.T) {
+	c := newCluster(t, 1, "signal_boundary.bpmn")
+	instance := c.create(1, "signal_boundary", `{}`)
+	c.must(1, -1, record.SignalBroadcast, &record.Signal{SignalName: "halt", TenantID: record.DefaultTenant})
+	for element, want := range map[string]string{"undo": "MODIFIED", "task": "INVALID_ARGUMENT"} {
+		v := &record.ProcessInstanceModification{ProcessInstanceKey: instance, ActivateInstructions: []record.ActivateInstruction{{ElementID: element}}}
+		if got := c.answered(1, record.ProcessInstanceModificationModify, v); got != want {
+			t.Errorf("%s: %s, want %s", element, got, want)
+		}
+	}
+	if got := c.seen("undo", "ELEMENT_ACTIVATED"); len(got) != 2 {
+		t.Errorf("instances of undo: %v", got)
+	}
+}
