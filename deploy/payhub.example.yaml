@@ -173,7 +173,7 @@ operations:
   retention: 0s
   # common names of operators under mtls
   operators: []
-  # actions that need a second operator's approval: refund, decide, move, settle, cancel, set-variables, resolve, retry
+  # actions that need a second operator's approval: refund, decide, move, settle, approve-batch, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account; fund is included whenever the list is not empty
   fourEyes: []
   # how long an action waits for approval before it expires
   approvalTime: 24h0m0s
