@@ -95,10 +95,10 @@ func TestCompressedFilesAreTheSame(t *testing.T) {
 	}
 }
 
-// The budget of the console, compressed, in bytes: what the first page needs, and all with the diagrams (docs/guides/operate/console.md).
+// The budget of the console, compressed, in bytes: what the first page needs, and all with diagrams and forms (docs/guides/operate/console.md).
 const (
 	firstBudget = 110 << 10
-	wholeBudget = 250 << 10
+	wholeBudget = 380 << 10
 )
 
 func TestTheConsoleStaysSmall(t *testing.T) {

@@ -58,6 +58,7 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
   const list = items => ({ items });
   return {
     overview: {
+      volumes: { step: 300_000, total: { at: 0, committed: 0, aborted: 0, currencies: [] }, points: [{ at: 0, committed: 0, aborted: 0, currencies: [] }] },
       payments: { RECEIVED: 2, RESERVED: 5, COMMITTED: 18240, ABORTED: 312, IN_DOUBT: 1 }, openIncidents: 1, openOrphans: 1, latency: { count: 900, p50: 74, p90: 160, p99: 430 }, oldestWaiting: stuck,
       minutes: Array.from({ length: 60 }, (_, i) => ({ at: now - (59 - i) * minute, started: Math.round(12 + 9 * Math.sin(i / 7) + (i % 5)), ended: 12 })), partitions: [{ partition: 1, position: 918223, timestamp: now, writtenAt: now, lag: 140 }],
     },

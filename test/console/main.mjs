@@ -6,6 +6,8 @@ import { close } from './browser.mjs';
 import { hostile } from './hostile.mjs';
 import { stop } from './hub.mjs';
 import { screens } from './screens.mjs';
+import { tasks } from './tasks.mjs';
+import { totals } from './totals.mjs';
 import { trouble } from './trouble.mjs';
 
 after(async () => { await close(); await stop(); });
@@ -14,3 +16,5 @@ acts();
 batches();
 trouble();
 hostile();
+tasks();
+totals();

@@ -20,7 +20,7 @@ const pages = {
   '/': 'Needs you', '/payments': '10.50', [`/payments/${halted.id}`]: 'account 7 is locked', [`/payments/${paid}`]: 'arrived', '/payments?requests=true': 'Waits for the payer', [`/payments/${asked}`]: 'The payer has to answer', '/batches': 'wages-may.csv', [`/batches/${wages}`]: 'Not paid, or in doubt', '/incidents': 'account 7 is locked',
   [`/instances/${halted.instance}`]: 'Post to the ledger', '/inbox': 'transfer-fulfilled', [`/inbox/${lost}`]: 'Payments it may be about', '/processes': 'A transfer whose worker is the test',
   [`/processes/${processes[0].processDefinitionKey}`]: 'Running now', '/workers': 'ams.credit', '/actions': 'Who did what', '/cluster': 'All is well',
-  '/search?q=27710101999': '42.00', '/nowhere': 'There is no such page',
+  '/tasks': 'No tasks.', '/reconciliations': 'Dry run', '/search?q=27710101999': '42.00', '/nowhere': 'There is no such page',
 };
 
 /** What axe finds that is serious, in words. */

@@ -3,12 +3,12 @@ import type { Key } from './texts/index.svelte';
 import { step } from './rows';
 
 /** g and then one of these goes to a page. */
-export const places: Record<string, string> = { o: '/', p: '/payments', b: '/batches', i: '/incidents', m: '/inbox', f: '/processes', w: '/workers', a: '/actions', c: '/cluster' };
+export const places: Record<string, string> = { o: '/', p: '/payments', b: '/batches', t: '/tasks', i: '/incidents', m: '/inbox', f: '/processes', w: '/workers', a: '/actions', c: '/cluster' };
 
 /** What ? shows. */
 export const known: [string, Key][] = [
   ['/', 'keys.search'], ['↑ ↓', 'keys.rows'], ['Enter', 'keys.enter'], ['r', 'keys.retry'], ['d', 'keys.decide'], ['Esc', 'keys.escape'],
-  ['g o', 'overview'], ['g p', 'payments'], ['g b', 'batches'], ['g i', 'incidents'], ['g m', 'inbox'], ['g f', 'processes'], ['g w', 'workers'], ['g a', 'actions'], ['g c', 'cluster'], ['?', 'keys'],
+  ['g o', 'overview'], ['g p', 'payments'], ['g b', 'batches'], ['g t', 'tasks'], ['g i', 'incidents'], ['g m', 'inbox'], ['g f', 'processes'], ['g w', 'workers'], ['g a', 'actions'], ['g c', 'cluster'], ['?', 'keys'],
 ];
 
 let waits = 0; // until when a letter after g counts

@@ -17,7 +17,11 @@ import Payment from './screens/Payment.svelte';
 import Payments from './screens/Payments.svelte';
 import Process from './screens/Process.svelte';
 import Processes from './screens/Processes.svelte';
+import Reconciliation from './screens/Reconciliation.svelte';
+import Reconciliations from './screens/Reconciliations.svelte';
 import Search from './screens/Search.svelte';
+import Task from './screens/Task.svelte';
+import Tasks from './screens/Tasks.svelte';
 import Workers from './screens/Workers.svelte';
 
 /** What every page is given, beside the parts of its path. */
@@ -34,14 +38,18 @@ export const pages: Page[] = [
   { path: '/', title: 'overview', menu: true, shows: Overview },
   { path: '/payments', title: 'payments', menu: true, shows: Payments },
   { path: '/batches', title: 'batches', menu: true, shows: Batches },
+  { path: '/tasks', title: 'tasks', menu: true, shows: Tasks },
   { path: '/incidents', title: 'incidents', menu: true, shows: Incidents },
   { path: '/inbox', title: 'inbox', menu: true, shows: Inbox },
+  { path: '/reconciliations', title: 'reconciliations', menu: true, shows: Reconciliations },
   { path: '/processes', title: 'processes', menu: true, shows: Processes },
   { path: '/workers', title: 'workers', menu: true, shows: Workers },
   { path: '/actions', title: 'actions', menu: true, shows: Actions },
   { path: '/cluster', title: 'cluster', menu: true, shows: Cluster },
   { path: '/payments/:id', title: 'payment', shows: Payment },
   { path: '/batches/:id', title: 'payment.batch', shows: Batch },
+  { path: '/tasks/:id', title: 'task', shows: Task },
+  { path: '/reconciliations/:id', title: 'reconciliations', shows: Reconciliation },
   { path: '/instances/:id', title: 'instance', shows: Instance },
   { path: '/inbox/:id', title: 'message', shows: Message },
   { path: '/processes/:id', title: 'process', shows: Process },

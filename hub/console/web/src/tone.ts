@@ -8,6 +8,8 @@ const tones: Record<string, Record<string, Tone>> = {
   action: { WAITING: 'wait', RUNNING: 'busy', DONE: 'good', PARTLY: 'wait', FAILED: 'bad', REFUSED: 'calm', EXPIRED: 'calm' },
   inbox: { orphaned: 'wait', late: 'wait', buffered: 'busy', correlated: 'good', started: 'good', forwarded: 'good', duplicate: 'calm' },
   batch: { IN_PROGRESS: 'busy', COMPLETED: 'good', CANCELLED: 'calm' },
+  task: { CREATED: 'wait', CREATING: 'busy', ASSIGNING: 'busy', UPDATING: 'busy', COMPLETING: 'busy', CANCELING: 'busy', COMPLETED: 'good' },
+  run: { RUNNING: 'busy', CLEAN: 'good', BREAKS: 'wait', FAILED: 'bad' },
   outcome: { done: 'good', rejected: 'calm', unknown: 'wait', none: 'calm', open: 'busy' },
   incident: { OPEN: 'bad', RESOLVED: 'good' },
 };

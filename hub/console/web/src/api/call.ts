@@ -58,6 +58,12 @@ export async function text(path: string, signal?: AbortSignal): Promise<string> 
   return (await call('GET', path, undefined, undefined, signal)).text();
 }
 
+/** Sends a request to the engine's REST API. The result is undefined for a 204. */
+export async function engine<T>(method: string, path: string, body?: unknown, signal?: AbortSignal): Promise<T> {
+  const response = await call(method, '/v2' + path, undefined, body, signal);
+  return (response.status === 204 ? undefined : usable(await response.text())) as T;
+}
+
 /** Has something done. */
 export async function post<T>(path: string, body: unknown, query?: Query, headers?: Record<string, string>): Promise<T> {
   return usable(await (await call('POST', path, query, body, undefined, headers)).text()) as T;

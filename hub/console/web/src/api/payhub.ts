@@ -7,6 +7,7 @@ const v1 = '/api/v1/';
 const id = encodeURIComponent;
 
 export const overview = (s: AbortSignal) => get<T.Overview>(v1 + 'overview', {}, s);
+export const volumes = async (period: string, s: AbortSignal) => (await get<{ volumes: T.Volumes }>(v1 + 'overview', { period }, s)).volumes;
 export const search = (q: string, s?: AbortSignal) => get<T.Found>(v1 + 'search', { q }, s);
 
 export const transfers = (q: Query, s: AbortSignal) => get<T.List<T.Transfer>>(v1 + 'transfers', q, s);

@@ -215,3 +215,16 @@ export interface Cluster {
   nodes: { nodeId: number; address: string; version: string; partitions: { partitionId: number; role: 'leader' | 'follower' | 'inactive'; healthy: boolean }[] }[];
   exporters: { exporterId: string; partitions: { partitionId: number; position: number; lag: number; failure?: string }[] }[];
 }
+
+export interface Sum { count: number; amount: string }
+
+/** The payments that ended in a span of time. */
+export interface Volume {
+  at: number | string;
+  committed: number;
+  aborted: number;
+  successRate?: number;
+  currencies: { currency: string; committed: Sum; aborted: Sum }[];
+}
+
+export interface Volumes { step: number; total: Volume; points: Volume[] }

@@ -8,6 +8,7 @@
   import Badge from '../parts/Badge.svelte';
   import Spark from '../parts/Spark.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
+  import Volumes from '../parts/Volumes.svelte';
   import { to } from '../route.svelte';
   import type { Given } from '../screens';
   import { t, type Key } from '../texts/index.svelte';
@@ -46,6 +47,8 @@
       {#if doubt.data?.items.length}
         <section class="card"><header><h2>{t('overview.doubt')}</h2><a href={to('/payments', { state: 'IN_DOUBT' })}>{t('all')}</a></header><TransferRows transfers={doubt.data.items} label={t('overview.doubt')} /></section>
       {/if}
+
+      <Volumes />
 
       <div class="two">
         <section class="card"><header><h2>{t('overview.rate')}</h2><span class="soft small">{t('overview.hour')}</span></header>

@@ -1,0 +1,61 @@
+// Reconciliation runs and their breaks.
+import { get, post } from './call';
+import type { List, Sum } from './types';
+
+export const sums = ['hubDebits', 'booksDebits', 'hubCredits', 'booksCredits', 'booksFees', 'statement', 'statementFees'] as const;
+
+export interface Run {
+  id: string;
+  tenantId: string;
+  date: string;
+  timeZone: string;
+  by: string;
+  dryRun: boolean;
+  statement?: { name?: string };
+  state: 'RUNNING' | 'CLEAN' | 'BREAKS' | 'FAILED';
+  error?: string;
+  createdAt: number | string;
+  result?: {
+    payments: number;
+    inFlight: number;
+    breaks: number;
+    totals: ({ currency: string } & Record<(typeof sums)[number], Sum>)[];
+    warnings: string[];
+  };
+}
+
+export interface Break {
+  number: number;
+  kind: string;
+  transactionId: string;
+  processInstanceKey?: string;
+  amount?: string;
+  currency?: string;
+  foundAmount?: string;
+  foundCurrency?: string;
+  detail: string;
+  inboxKey?: string;
+  open: boolean;
+}
+
+const all = '/api/v1/reconciliations';
+const at = (id: string) => all + '/' + encodeURIComponent(id);
+
+export const runs = (after: string, s: AbortSignal) => get<List<Run>>(all, { after, limit: 50 }, s);
+export const run = (id: string, s: AbortSignal) => get<Run>(at(id), {}, s);
+export const breaks = (id: string, after: string, s: AbortSignal) => get<List<Break>>(at(id) + '/breaks', { after, limit: 100 }, s);
+export const report = (id: string) => at(id) + '/report.csv';
+
+function base64(file: File): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve(String(reader.result).replace(/^data:[^,]*,?/, ''));
+    reader.onerror = () => reject(reader.error);
+    reader.readAsDataURL(file);
+  });
+}
+
+export async function start(tenantId: string, date: string, dryRun: boolean, file: File | undefined, key: string) {
+  const statement = file && { name: file.name, content: await base64(file) };
+  return post<Run>(all, { tenantId, date, statement }, { dryRun }, { 'X-CorrelationID': key });
+}

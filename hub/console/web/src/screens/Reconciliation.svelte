@@ -1,0 +1,74 @@
+<script lang="ts">
+  import * as api from '../api/reconciliations';
+  import type { List } from '../api/types';
+  import { amount, count } from '../format';
+  import { load } from '../load.svelte';
+  import Answer from '../parts/Answer.svelte';
+  import Badge from '../parts/Badge.svelte';
+  import More from '../parts/More.svelte';
+  import Time from '../parts/Time.svelte';
+  import { part, route, to } from '../route.svelte';
+  import { named, t } from '../texts/index.svelte';
+
+  let { id }: { id: string } = $props();
+  const run = load(s => api.run(id, s), () => false, 2000);
+  const found = $derived(run.data?.result?.breaks ?? 0);
+  const breaks = load(s => (found ? api.breaks(id, route.query.get('after') ?? '', s) : Promise.resolve<List<api.Break>>({ items: [] })), c => !!c.actions, 10_000);
+  const money = (text?: string, currency?: string) => (text ? `${amount(text)} ${currency ?? ''}` : '');
+</script>
+
+<Answer of={run}>
+  {#snippet children(r)}
+    <div class="stack">
+      <header class="head">
+        <div>
+          <p class="small"><a href={to('/reconciliations')}>{t('reconciliations')}</a></p>
+          <h1 tabindex="-1">{r.tenantId}, {r.date}</h1>
+          <p class="row soft"><Badge kind="run" value={r.state} /><span>{r.timeZone}</span><span>{r.by}</span><Time at={r.createdAt} />{#if r.statement?.name}<span>{r.statement.name}</span>{/if}{#if r.dryRun}<span>{t('run.dry')}</span>{/if}</p>
+        </div>
+        {#if r.result}<a class="button" href={api.report(id)} download="reconciliation.csv">{t('run.report')}</a>{/if}
+      </header>
+      {#if r.error}<p class="card pad bad wrap" role="alert">{r.error}</p>{/if}
+      {#if r.result}
+        {#each r.result.warnings as warning, i (i)}<p class="card pad wait wrap">{warning}</p>{/each}
+        <section class="card">
+          <header><h2>{t('run.totals')}</h2><span class="soft small">{t('run.payments', { payments: count(r.result.payments), open: count(r.result.inFlight) })}</span></header>
+          <div class="scroll"><table aria-label={t('run.totals')}>
+            <thead><tr><th>{t('volumes.currency')}</th>{#each api.sums as sum (sum)}<th class="end">{t(`sum.${sum}`)}</th>{/each}</tr></thead>
+            <tbody>{#each r.result.totals as c (c.currency)}<tr><td>{c.currency}</td>{#each api.sums as sum (sum)}<td class="end">{amount(c[sum].amount)} <span class="soft small">({count(c[sum].count)})</span></td>{/each}</tr>{/each}</tbody>
+          </table></div>
+        </section>
+      {/if}
+      {#if found}
+        <section class="card">
+          <header><h2>{t('run.breaks')}</h2><span class="soft small">{count(found)}</span></header>
+          <Answer of={breaks}>
+            {#snippet children(page)}
+              <div class="scroll"><table aria-label={t('run.breaks')}>
+                <thead><tr><th>{t('break')}</th><th>{t('payment')}</th><th class="end">{t('break.hub')}</th><th class="end">{t('break.found')}</th><th>{t('break.queue')}</th></tr></thead>
+                <tbody>
+                  {#each page.items as b (b.number)}
+                    <tr>
+                      <td><strong>{named('break', b.kind)}</strong><br /><span class="soft small wrap">{b.detail}</span></td>
+                      <td class="mono small wrap">{#if b.processInstanceKey}<a href={to('/payments/' + part(b.transactionId))}>{b.transactionId}</a>{:else}{b.transactionId}{/if}</td>
+                      <td class="end">{money(b.amount, b.currency)}</td>
+                      <td class="end">{money(b.foundAmount, b.foundCurrency)}</td>
+                      <td>{#if b.inboxKey}<a href={to('/inbox/' + part(b.inboxKey))}>{t(b.open ? 'break.open' : 'break.closed')}</a>{/if}</td>
+                    </tr>
+                  {/each}
+                </tbody>
+              </table></div>
+              <More next={page.next} />
+            {/snippet}
+          </Answer>
+        </section>
+      {/if}
+    </div>
+  {/snippet}
+</Answer>
+
+<style>
+  .head { display: flex; justify-content: space-between; align-items: end; gap: 1rem; flex-wrap: wrap; }
+  .head .row { margin-top: .3rem; }
+  .pad { padding: .7rem 1rem; }
+</style>

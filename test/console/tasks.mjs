@@ -1,0 +1,27 @@
+// A manual review: the task list, claiming, and the form.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { open } from './browser.mjs';
+import { call, eventually, payhub } from './hub.mjs';
+
+export function tasks() {
+  test('a task is claimed and completed with its form', async () => {
+    await payhub('deploy', new URL('../../examples/manual-review', import.meta.url).pathname);
+    const { processInstanceKey } = await call('POST', '/v2/process-instances', {
+      processDefinitionId: 'reviewed-transfer',
+      variables: { transactionId: '<img src=x onerror=alert(1)>', tenantId: 'greenbank', payeeTenantId: 'bluebank', amount: { amount: '250.00', currency: 'USD' } },
+    });
+    const s = await open('/tasks');
+    await s.page.getByRole('link', { name: 'Review large payment' }).click();
+    await s.page.getByText('Payment <img src=x onerror=alert(1)>: 250.00 USD').waitFor();
+    assert.ok(await s.page.getByRole('button', { name: 'Complete' }).isDisabled());
+    await s.page.getByLabel('Your name').fill('amina');
+    await s.page.getByRole('button', { name: 'Claim' }).click();
+    await s.page.getByLabel('Comment').fill('unknown payee');
+    await s.page.getByRole('button', { name: 'Complete' }).click();
+    await s.page.getByText('Completed', { exact: true }).waitFor();
+    const review = await eventually('the review is stored', async () => (await call('POST', '/v2/variables/search', { filter: { processInstanceKey, name: 'review' } })).items[0]);
+    assert.deepEqual(JSON.parse(review.value), { approved: false, comment: 'unknown payee' });
+    await s.done();
+  });
+}
