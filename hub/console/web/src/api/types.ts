@@ -187,10 +187,10 @@ export interface Inbound {
   matches?: { transfer: Transfer; because: string[] }[];
 }
 
-export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account';
+export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'migrate';
 export type ActionState = 'WAITING' | 'RUNNING' | 'DONE' | 'PARTLY' | 'FAILED' | 'REFUSED' | 'EXPIRED';
 
-export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string }
+export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; batchId?: string }
 
 export interface Action {
   processInstanceKey: string;
@@ -215,3 +215,16 @@ export interface Cluster {
   nodes: { nodeId: number; address: string; version: string; partitions: { partitionId: number; role: 'leader' | 'follower' | 'inactive'; healthy: boolean }[] }[];
   exporters: { exporterId: string; partitions: { partitionId: number; position: number; lag: number; failure?: string }[] }[];
 }
+
+export interface Sum { count: number; amount: string }
+
+/** The payments that ended in a span of time. */
+export interface Volume {
+  at: number | string;
+  committed: number;
+  aborted: number;
+  successRate?: number;
+  currencies: { currency: string; committed: Sum; aborted: Sum }[];
+}
+
+export interface Volumes { step: number; total: Volume; points: Volume[] }

@@ -14,7 +14,7 @@
 
   let { id }: { id: string } = $props();
   const record = load(s => payhub.action(id, s), c => !!c.actions, 5000);
-  const address = (x: Target) => (x.inboxKey ? to('/inbox/' + part(x.inboxKey)) : x.transactionId ? to('/payments/' + part(x.transactionId)) : to('/instances/' + part(x.processInstanceKey ?? '')));
+  const address = (x: Target) => (x.batchId ? to('/batches/' + part(x.batchId)) : x.inboxKey ? to('/inbox/' + part(x.inboxKey)) : x.transactionId ? to('/payments/' + part(x.transactionId)) : to('/instances/' + part(x.processInstanceKey ?? '')));
 </script>
 
 <Answer of={record}>
@@ -39,7 +39,7 @@
       </section>
       <section class="card"><header><h2>{t('action.targets')}</h2></header>
         <ul>{#each a.actionResult?.items ?? a.action.targets as x, i (i)}
-          <li>{#if x.account}<span class="mono wrap">{x.tenantId} / {x.account}</span>{:else}<a class="mono wrap" href={address(x)}>{x.inboxKey || x.transactionId || x.processInstanceKey}</a>{/if}{#if 'detail' in x}{@const done = x as { done: boolean; detail: string }}<span class="wrap" class:bad={!done.done}>{done.detail}</span>{/if}</li>
+          <li>{#if x.account}<span class="mono wrap">{x.tenantId} / {x.account}</span>{:else}<a class="mono wrap" href={address(x)}>{x.batchId || x.inboxKey || x.transactionId || x.processInstanceKey}</a>{/if}{#if 'detail' in x}{@const done = x as { done: boolean; detail: string }}<span class="wrap" class:bad={!done.done}>{done.detail}</span>{/if}</li>
         {/each}</ul>
       </section>
     </div>
