@@ -83,6 +83,9 @@ type Record struct {
 	//	*Record_AdHocSubProcessInstruction
 	//	*Record_ConditionalSubscription
 	//	*Record_ConditionalEvaluation
+	//	*Record_ResourceDeletion
+	//	*Record_ProcessInstanceMigration
+	//	*Record_RuntimeInstruction
 	Value         isRecord_Value `protobuf_oneof:"value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -525,6 +528,33 @@ func (x *Record) GetConditionalEvaluation() *ConditionalEvaluation {
 	return nil
 }
 
+func (x *Record) GetResourceDeletion() *ResourceDeletion {
+	if x != nil {
+		if x, ok := x.Value.(*Record_ResourceDeletion); ok {
+			return x.ResourceDeletion
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetProcessInstanceMigration() *ProcessInstanceMigration {
+	if x != nil {
+		if x, ok := x.Value.(*Record_ProcessInstanceMigration); ok {
+			return x.ProcessInstanceMigration
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetRuntimeInstruction() *RuntimeInstruction {
+	if x != nil {
+		if x, ok := x.Value.(*Record_RuntimeInstruction); ok {
+			return x.RuntimeInstruction
+		}
+	}
+	return nil
+}
+
 type isRecord_Value interface {
 	isRecord_Value()
 }
@@ -657,6 +687,18 @@ type Record_ConditionalEvaluation struct {
 	ConditionalEvaluation *ConditionalEvaluation `protobuf:"bytes,56,opt,name=conditional_evaluation,json=conditionalEvaluation,proto3,oneof"`
 }
 
+type Record_ResourceDeletion struct {
+	ResourceDeletion *ResourceDeletion `protobuf:"bytes,57,opt,name=resource_deletion,json=resourceDeletion,proto3,oneof"`
+}
+
+type Record_ProcessInstanceMigration struct {
+	ProcessInstanceMigration *ProcessInstanceMigration `protobuf:"bytes,58,opt,name=process_instance_migration,json=processInstanceMigration,proto3,oneof"`
+}
+
+type Record_RuntimeInstruction struct {
+	RuntimeInstruction *RuntimeInstruction `protobuf:"bytes,59,opt,name=runtime_instruction,json=runtimeInstruction,proto3,oneof"`
+}
+
 func (*Record_Job) isRecord_Value() {}
 
 func (*Record_Deployment) isRecord_Value() {}
@@ -720,6 +762,12 @@ func (*Record_AdHocSubProcessInstruction) isRecord_Value() {}
 func (*Record_ConditionalSubscription) isRecord_Value() {}
 
 func (*Record_ConditionalEvaluation) isRecord_Value() {}
+
+func (*Record_ResourceDeletion) isRecord_Value() {}
+
+func (*Record_ProcessInstanceMigration) isRecord_Value() {}
+
+func (*Record_RuntimeInstruction) isRecord_Value() {}
 
 type Authorizations struct {
 	state             protoimpl.MessageState `protogen:"open.v1"`
@@ -2999,6 +3047,8 @@ type ProcessInstanceCreation struct {
 	TenantId             string                 `protobuf:"bytes,7,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
 	Tags                 []string               `protobuf:"bytes,8,rep,name=tags,proto3" json:"tags,omitempty"`
 	BusinessId           string                 `protobuf:"bytes,9,opt,name=business_id,json=businessId,proto3" json:"business_id,omitempty"`
+	StartInstructions    []*StartInstruction    `protobuf:"bytes,10,rep,name=start_instructions,json=startInstructions,proto3" json:"start_instructions,omitempty"`
+	RuntimeInstructions  []*CreationInstruction `protobuf:"bytes,11,rep,name=runtime_instructions,json=runtimeInstructions,proto3" json:"runtime_instructions,omitempty"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -3096,6 +3146,340 @@ func (x *ProcessInstanceCreation) GetBusinessId() string {
 	return ""
 }
 
+func (x *ProcessInstanceCreation) GetStartInstructions() []*StartInstruction {
+	if x != nil {
+		return x.StartInstructions
+	}
+	return nil
+}
+
+func (x *ProcessInstanceCreation) GetRuntimeInstructions() []*CreationInstruction {
+	if x != nil {
+		return x.RuntimeInstructions
+	}
+	return nil
+}
+
+type StartInstruction struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	ElementId     string                 `protobuf:"bytes,1,opt,name=element_id,json=elementId,proto3" json:"element_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StartInstruction) Reset() {
+	*x = StartInstruction{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StartInstruction) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StartInstruction) ProtoMessage() {}
+
+func (x *StartInstruction) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StartInstruction.ProtoReflect.Descriptor instead.
+func (*StartInstruction) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *StartInstruction) GetElementId() string {
+	if x != nil {
+		return x.ElementId
+	}
+	return ""
+}
+
+type CreationInstruction struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Type           string                 `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`
+	AfterElementId string                 `protobuf:"bytes,2,opt,name=after_element_id,json=afterElementId,proto3" json:"after_element_id,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *CreationInstruction) Reset() {
+	*x = CreationInstruction{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CreationInstruction) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CreationInstruction) ProtoMessage() {}
+
+func (x *CreationInstruction) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CreationInstruction.ProtoReflect.Descriptor instead.
+func (*CreationInstruction) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *CreationInstruction) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *CreationInstruction) GetAfterElementId() string {
+	if x != nil {
+		return x.AfterElementId
+	}
+	return ""
+}
+
+type RuntimeInstruction struct {
+	state              protoimpl.MessageState `protogen:"open.v1"`
+	ProcessInstanceKey int64                  `protobuf:"zigzag64,1,opt,name=process_instance_key,json=processInstanceKey,proto3" json:"process_instance_key,omitempty"`
+	ElementId          string                 `protobuf:"bytes,2,opt,name=element_id,json=elementId,proto3" json:"element_id,omitempty"`
+	TenantId           string                 `protobuf:"bytes,3,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *RuntimeInstruction) Reset() {
+	*x = RuntimeInstruction{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RuntimeInstruction) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RuntimeInstruction) ProtoMessage() {}
+
+func (x *RuntimeInstruction) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RuntimeInstruction.ProtoReflect.Descriptor instead.
+func (*RuntimeInstruction) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *RuntimeInstruction) GetProcessInstanceKey() int64 {
+	if x != nil {
+		return x.ProcessInstanceKey
+	}
+	return 0
+}
+
+func (x *RuntimeInstruction) GetElementId() string {
+	if x != nil {
+		return x.ElementId
+	}
+	return ""
+}
+
+func (x *RuntimeInstruction) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type ResourceDeletion struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	ResourceKey   int64                  `protobuf:"zigzag64,1,opt,name=resource_key,json=resourceKey,proto3" json:"resource_key,omitempty"`
+	TenantId      string                 `protobuf:"bytes,2,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ResourceDeletion) Reset() {
+	*x = ResourceDeletion{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ResourceDeletion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ResourceDeletion) ProtoMessage() {}
+
+func (x *ResourceDeletion) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ResourceDeletion.ProtoReflect.Descriptor instead.
+func (*ResourceDeletion) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{29}
+}
+
+func (x *ResourceDeletion) GetResourceKey() int64 {
+	if x != nil {
+		return x.ResourceKey
+	}
+	return 0
+}
+
+func (x *ResourceDeletion) GetTenantId() string {
+	if x != nil {
+		return x.TenantId
+	}
+	return ""
+}
+
+type ProcessInstanceMigration struct {
+	state                      protoimpl.MessageState `protogen:"open.v1"`
+	ProcessInstanceKey         int64                  `protobuf:"zigzag64,1,opt,name=process_instance_key,json=processInstanceKey,proto3" json:"process_instance_key,omitempty"`
+	TargetProcessDefinitionKey int64                  `protobuf:"zigzag64,2,opt,name=target_process_definition_key,json=targetProcessDefinitionKey,proto3" json:"target_process_definition_key,omitempty"`
+	MappingInstructions        []*MappingInstruction  `protobuf:"bytes,3,rep,name=mapping_instructions,json=mappingInstructions,proto3" json:"mapping_instructions,omitempty"`
+	unknownFields              protoimpl.UnknownFields
+	sizeCache                  protoimpl.SizeCache
+}
+
+func (x *ProcessInstanceMigration) Reset() {
+	*x = ProcessInstanceMigration{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ProcessInstanceMigration) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ProcessInstanceMigration) ProtoMessage() {}
+
+func (x *ProcessInstanceMigration) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ProcessInstanceMigration.ProtoReflect.Descriptor instead.
+func (*ProcessInstanceMigration) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{30}
+}
+
+func (x *ProcessInstanceMigration) GetProcessInstanceKey() int64 {
+	if x != nil {
+		return x.ProcessInstanceKey
+	}
+	return 0
+}
+
+func (x *ProcessInstanceMigration) GetTargetProcessDefinitionKey() int64 {
+	if x != nil {
+		return x.TargetProcessDefinitionKey
+	}
+	return 0
+}
+
+func (x *ProcessInstanceMigration) GetMappingInstructions() []*MappingInstruction {
+	if x != nil {
+		return x.MappingInstructions
+	}
+	return nil
+}
+
+type MappingInstruction struct {
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	SourceElementId string                 `protobuf:"bytes,1,opt,name=source_element_id,json=sourceElementId,proto3" json:"source_element_id,omitempty"`
+	TargetElementId string                 `protobuf:"bytes,2,opt,name=target_element_id,json=targetElementId,proto3" json:"target_element_id,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *MappingInstruction) Reset() {
+	*x = MappingInstruction{}
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MappingInstruction) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MappingInstruction) ProtoMessage() {}
+
+func (x *MappingInstruction) ProtoReflect() protoreflect.Message {
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MappingInstruction.ProtoReflect.Descriptor instead.
+func (*MappingInstruction) Descriptor() ([]byte, []int) {
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{31}
+}
+
+func (x *MappingInstruction) GetSourceElementId() string {
+	if x != nil {
+		return x.SourceElementId
+	}
+	return ""
+}
+
+func (x *MappingInstruction) GetTargetElementId() string {
+	if x != nil {
+		return x.TargetElementId
+	}
+	return ""
+}
+
 type Error struct {
 	state              protoimpl.MessageState `protogen:"open.v1"`
 	ExceptionMessage   string                 `protobuf:"bytes,1,opt,name=exception_message,json=exceptionMessage,proto3" json:"exception_message,omitempty"`
@@ -3108,7 +3492,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[26]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3120,7 +3504,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[26]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3133,7 +3517,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{26}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Error) GetExceptionMessage() string {
@@ -3180,7 +3564,7 @@ type ProcessInstanceResult struct {
 
 func (x *ProcessInstanceResult) Reset() {
 	*x = ProcessInstanceResult{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[27]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3192,7 +3576,7 @@ func (x *ProcessInstanceResult) String() string {
 func (*ProcessInstanceResult) ProtoMessage() {}
 
 func (x *ProcessInstanceResult) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[27]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3205,7 +3589,7 @@ func (x *ProcessInstanceResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProcessInstanceResult.ProtoReflect.Descriptor instead.
 func (*ProcessInstanceResult) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{27}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ProcessInstanceResult) GetBpmnProcessId() string {
@@ -3282,7 +3666,7 @@ type Process struct {
 
 func (x *Process) Reset() {
 	*x = Process{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[28]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3294,7 +3678,7 @@ func (x *Process) String() string {
 func (*Process) ProtoMessage() {}
 
 func (x *Process) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[28]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3307,7 +3691,7 @@ func (x *Process) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Process.ProtoReflect.Descriptor instead.
 func (*Process) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{28}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Process) GetBpmnProcessId() string {
@@ -3394,7 +3778,7 @@ type ProcessEvent struct {
 
 func (x *ProcessEvent) Reset() {
 	*x = ProcessEvent{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3406,7 +3790,7 @@ func (x *ProcessEvent) String() string {
 func (*ProcessEvent) ProtoMessage() {}
 
 func (x *ProcessEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[29]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3419,7 +3803,7 @@ func (x *ProcessEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProcessEvent.ProtoReflect.Descriptor instead.
 func (*ProcessEvent) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{29}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ProcessEvent) GetScopeKey() int64 {
@@ -3477,7 +3861,7 @@ type ProcessInstanceModification struct {
 
 func (x *ProcessInstanceModification) Reset() {
 	*x = ProcessInstanceModification{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3489,7 +3873,7 @@ func (x *ProcessInstanceModification) String() string {
 func (*ProcessInstanceModification) ProtoMessage() {}
 
 func (x *ProcessInstanceModification) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[30]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3502,7 +3886,7 @@ func (x *ProcessInstanceModification) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProcessInstanceModification.ProtoReflect.Descriptor instead.
 func (*ProcessInstanceModification) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{30}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ProcessInstanceModification) GetProcessInstanceKey() int64 {
@@ -3549,7 +3933,7 @@ type TerminateInstruction struct {
 
 func (x *TerminateInstruction) Reset() {
 	*x = TerminateInstruction{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3561,7 +3945,7 @@ func (x *TerminateInstruction) String() string {
 func (*TerminateInstruction) ProtoMessage() {}
 
 func (x *TerminateInstruction) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[31]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3574,7 +3958,7 @@ func (x *TerminateInstruction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TerminateInstruction.ProtoReflect.Descriptor instead.
 func (*TerminateInstruction) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{31}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *TerminateInstruction) GetElementInstanceKey() int64 {
@@ -3596,7 +3980,7 @@ type ActivateInstruction struct {
 
 func (x *ActivateInstruction) Reset() {
 	*x = ActivateInstruction{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3608,7 +3992,7 @@ func (x *ActivateInstruction) String() string {
 func (*ActivateInstruction) ProtoMessage() {}
 
 func (x *ActivateInstruction) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[32]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3621,7 +4005,7 @@ func (x *ActivateInstruction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivateInstruction.ProtoReflect.Descriptor instead.
 func (*ActivateInstruction) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{32}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ActivateInstruction) GetElementId() string {
@@ -3662,7 +4046,7 @@ type VariableInstruction struct {
 
 func (x *VariableInstruction) Reset() {
 	*x = VariableInstruction{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3674,7 +4058,7 @@ func (x *VariableInstruction) String() string {
 func (*VariableInstruction) ProtoMessage() {}
 
 func (x *VariableInstruction) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[33]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3687,7 +4071,7 @@ func (x *VariableInstruction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VariableInstruction.ProtoReflect.Descriptor instead.
 func (*VariableInstruction) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{33}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *VariableInstruction) GetElementId() string {
@@ -3717,7 +4101,7 @@ type CommandDistribution struct {
 
 func (x *CommandDistribution) Reset() {
 	*x = CommandDistribution{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[34]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3729,7 +4113,7 @@ func (x *CommandDistribution) String() string {
 func (*CommandDistribution) ProtoMessage() {}
 
 func (x *CommandDistribution) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[34]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3742,7 +4126,7 @@ func (x *CommandDistribution) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommandDistribution.ProtoReflect.Descriptor instead.
 func (*CommandDistribution) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{34}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *CommandDistribution) GetPartitionId() int32 {
@@ -3798,7 +4182,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[35]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3810,7 +4194,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[35]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3823,7 +4207,7 @@ func (x *Decision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Decision.ProtoReflect.Descriptor instead.
 func (*Decision) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{35}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Decision) GetDecisionId() string {
@@ -3915,7 +4299,7 @@ type DecisionRequirements struct {
 
 func (x *DecisionRequirements) Reset() {
 	*x = DecisionRequirements{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[36]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3927,7 +4311,7 @@ func (x *DecisionRequirements) String() string {
 func (*DecisionRequirements) ProtoMessage() {}
 
 func (x *DecisionRequirements) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[36]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3940,7 +4324,7 @@ func (x *DecisionRequirements) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionRequirements.ProtoReflect.Descriptor instead.
 func (*DecisionRequirements) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{36}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *DecisionRequirements) GetDecisionRequirementsId() string {
@@ -4038,7 +4422,7 @@ type Form struct {
 
 func (x *Form) Reset() {
 	*x = Form{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[37]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4050,7 +4434,7 @@ func (x *Form) String() string {
 func (*Form) ProtoMessage() {}
 
 func (x *Form) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[37]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4063,7 +4447,7 @@ func (x *Form) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Form.ProtoReflect.Descriptor instead.
 func (*Form) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{37}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Form) GetFormId() string {
@@ -4154,7 +4538,7 @@ type Resource struct {
 
 func (x *Resource) Reset() {
 	*x = Resource{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[38]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4166,7 +4550,7 @@ func (x *Resource) String() string {
 func (*Resource) ProtoMessage() {}
 
 func (x *Resource) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[38]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4179,7 +4563,7 @@ func (x *Resource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resource.ProtoReflect.Descriptor instead.
 func (*Resource) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{38}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Resource) GetResourceId() string {
@@ -4282,7 +4666,7 @@ type UserTask struct {
 
 func (x *UserTask) Reset() {
 	*x = UserTask{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[39]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4294,7 +4678,7 @@ func (x *UserTask) String() string {
 func (*UserTask) ProtoMessage() {}
 
 func (x *UserTask) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[39]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4307,7 +4691,7 @@ func (x *UserTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserTask.ProtoReflect.Descriptor instead.
 func (*UserTask) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{39}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *UserTask) GetUserTaskKey() int64 {
@@ -4489,7 +4873,7 @@ type DecisionEvaluation struct {
 
 func (x *DecisionEvaluation) Reset() {
 	*x = DecisionEvaluation{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[40]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4501,7 +4885,7 @@ func (x *DecisionEvaluation) String() string {
 func (*DecisionEvaluation) ProtoMessage() {}
 
 func (x *DecisionEvaluation) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[40]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4514,7 +4898,7 @@ func (x *DecisionEvaluation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecisionEvaluation.ProtoReflect.Descriptor instead.
 func (*DecisionEvaluation) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{40}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *DecisionEvaluation) GetDecisionKey() int64 {
@@ -4654,7 +5038,7 @@ type EvaluatedDecision struct {
 
 func (x *EvaluatedDecision) Reset() {
 	*x = EvaluatedDecision{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[41]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4666,7 +5050,7 @@ func (x *EvaluatedDecision) String() string {
 func (*EvaluatedDecision) ProtoMessage() {}
 
 func (x *EvaluatedDecision) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[41]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4679,7 +5063,7 @@ func (x *EvaluatedDecision) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedDecision.ProtoReflect.Descriptor instead.
 func (*EvaluatedDecision) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{41}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *EvaluatedDecision) GetDecisionEvaluationInstanceKey() string {
@@ -4763,7 +5147,7 @@ type EvaluatedInput struct {
 
 func (x *EvaluatedInput) Reset() {
 	*x = EvaluatedInput{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[42]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4775,7 +5159,7 @@ func (x *EvaluatedInput) String() string {
 func (*EvaluatedInput) ProtoMessage() {}
 
 func (x *EvaluatedInput) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[42]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4788,7 +5172,7 @@ func (x *EvaluatedInput) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedInput.ProtoReflect.Descriptor instead.
 func (*EvaluatedInput) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{42}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *EvaluatedInput) GetInputId() string {
@@ -4823,7 +5207,7 @@ type MatchedRule struct {
 
 func (x *MatchedRule) Reset() {
 	*x = MatchedRule{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[43]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4835,7 +5219,7 @@ func (x *MatchedRule) String() string {
 func (*MatchedRule) ProtoMessage() {}
 
 func (x *MatchedRule) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[43]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4848,7 +5232,7 @@ func (x *MatchedRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchedRule.ProtoReflect.Descriptor instead.
 func (*MatchedRule) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{43}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *MatchedRule) GetRuleId() string {
@@ -4883,7 +5267,7 @@ type EvaluatedOutput struct {
 
 func (x *EvaluatedOutput) Reset() {
 	*x = EvaluatedOutput{}
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[44]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4895,7 +5279,7 @@ func (x *EvaluatedOutput) String() string {
 func (*EvaluatedOutput) ProtoMessage() {}
 
 func (x *EvaluatedOutput) ProtoReflect() protoreflect.Message {
-	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[44]
+	mi := &file_exporter_kafka_recordpb_record_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4908,7 +5292,7 @@ func (x *EvaluatedOutput) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvaluatedOutput.ProtoReflect.Descriptor instead.
 func (*EvaluatedOutput) Descriptor() ([]byte, []int) {
-	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{44}
+	return file_exporter_kafka_recordpb_record_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *EvaluatedOutput) GetOutputId() string {
@@ -4936,7 +5320,7 @@ var File_exporter_kafka_recordpb_record_proto protoreflect.FileDescriptor
 
 const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\n" +
-	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\xcc\x18\n" +
+	"$exporter/kafka/recordpb/record.proto\x12\x10payhub.record.v1\"\xe4\x1a\n" +
 	"\x06Record\x12!\n" +
 	"\fpartition_id\x18\x01 \x01(\x11R\vpartitionId\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\x12R\bposition\x12\x10\n" +
@@ -4993,7 +5377,10 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\x19compensation_subscription\x185 \x01(\v2*.payhub.record.v1.CompensationSubscriptionH\x00R\x18compensationSubscription\x12r\n" +
 	"\x1ead_hoc_sub_process_instruction\x186 \x01(\v2,.payhub.record.v1.AdHocSubProcessInstructionH\x00R\x1aadHocSubProcessInstruction\x12f\n" +
 	"\x18conditional_subscription\x187 \x01(\v2).payhub.record.v1.ConditionalSubscriptionH\x00R\x17conditionalSubscription\x12`\n" +
-	"\x16conditional_evaluation\x188 \x01(\v2'.payhub.record.v1.ConditionalEvaluationH\x00R\x15conditionalEvaluationB\a\n" +
+	"\x16conditional_evaluation\x188 \x01(\v2'.payhub.record.v1.ConditionalEvaluationH\x00R\x15conditionalEvaluation\x12Q\n" +
+	"\x11resource_deletion\x189 \x01(\v2\".payhub.record.v1.ResourceDeletionH\x00R\x10resourceDeletion\x12j\n" +
+	"\x1aprocess_instance_migration\x18: \x01(\v2*.payhub.record.v1.ProcessInstanceMigrationH\x00R\x18processInstanceMigration\x12W\n" +
+	"\x13runtime_instruction\x18; \x01(\v2$.payhub.record.v1.RuntimeInstructionH\x00R\x12runtimeInstructionB\a\n" +
 	"\x05value\"@\n" +
 	"\x0eAuthorizations\x12.\n" +
 	"\x12authorized_tenants\x18\x01 \x03(\tR\x12authorized_tenants\"\xf5\x06\n" +
@@ -5217,7 +5604,7 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\tscope_key\x18\x01 \x01(\x12R\bscopeKey\x12%\n" +
 	"\x0evariables_json\x18\x02 \x01(\tR\rvariablesJson\x12\x1b\n" +
 	"\ttenant_id\x18\x03 \x01(\tR\btenantId\x12)\n" +
-	"\x10update_semantics\x18\x04 \x01(\tR\x0fupdateSemantics\"\xe5\x02\n" +
+	"\x10update_semantics\x18\x04 \x01(\tR\x0fupdateSemantics\"\x92\x04\n" +
 	"\x17ProcessInstanceCreation\x12&\n" +
 	"\x0fbpmn_process_id\x18\x01 \x01(\tR\rbpmnProcessId\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x11R\aversion\x124\n" +
@@ -5228,7 +5615,31 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\ttenant_id\x18\a \x01(\tR\btenantId\x12\x12\n" +
 	"\x04tags\x18\b \x03(\tR\x04tags\x12\x1f\n" +
 	"\vbusiness_id\x18\t \x01(\tR\n" +
-	"businessId\"\xb8\x01\n" +
+	"businessId\x12Q\n" +
+	"\x12start_instructions\x18\n" +
+	" \x03(\v2\".payhub.record.v1.StartInstructionR\x11startInstructions\x12X\n" +
+	"\x14runtime_instructions\x18\v \x03(\v2%.payhub.record.v1.CreationInstructionR\x13runtimeInstructions\"1\n" +
+	"\x10StartInstruction\x12\x1d\n" +
+	"\n" +
+	"element_id\x18\x01 \x01(\tR\telementId\"S\n" +
+	"\x13CreationInstruction\x12\x12\n" +
+	"\x04type\x18\x01 \x01(\tR\x04type\x12(\n" +
+	"\x10after_element_id\x18\x02 \x01(\tR\x0eafterElementId\"\x82\x01\n" +
+	"\x12RuntimeInstruction\x120\n" +
+	"\x14process_instance_key\x18\x01 \x01(\x12R\x12processInstanceKey\x12\x1d\n" +
+	"\n" +
+	"element_id\x18\x02 \x01(\tR\telementId\x12\x1b\n" +
+	"\ttenant_id\x18\x03 \x01(\tR\btenantId\"R\n" +
+	"\x10ResourceDeletion\x12!\n" +
+	"\fresource_key\x18\x01 \x01(\x12R\vresourceKey\x12\x1b\n" +
+	"\ttenant_id\x18\x02 \x01(\tR\btenantId\"\xe8\x01\n" +
+	"\x18ProcessInstanceMigration\x120\n" +
+	"\x14process_instance_key\x18\x01 \x01(\x12R\x12processInstanceKey\x12A\n" +
+	"\x1dtarget_process_definition_key\x18\x02 \x01(\x12R\x1atargetProcessDefinitionKey\x12W\n" +
+	"\x14mapping_instructions\x18\x03 \x03(\v2$.payhub.record.v1.MappingInstructionR\x13mappingInstructions\"l\n" +
+	"\x12MappingInstruction\x12*\n" +
+	"\x11source_element_id\x18\x01 \x01(\tR\x0fsourceElementId\x12*\n" +
+	"\x11target_element_id\x18\x02 \x01(\tR\x0ftargetElementId\"\xb8\x01\n" +
 	"\x05Error\x12+\n" +
 	"\x11exception_message\x18\x01 \x01(\tR\x10exceptionMessage\x12\x1e\n" +
 	"\n" +
@@ -5433,7 +5844,7 @@ func file_exporter_kafka_recordpb_record_proto_rawDescGZIP() []byte {
 	return file_exporter_kafka_recordpb_record_proto_rawDescData
 }
 
-var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
+var file_exporter_kafka_recordpb_record_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
 var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*Record)(nil),                        // 0: payhub.record.v1.Record
 	(*Authorizations)(nil),                // 1: payhub.record.v1.Authorizations
@@ -5461,25 +5872,31 @@ var file_exporter_kafka_recordpb_record_proto_goTypes = []any{
 	(*Variable)(nil),                      // 23: payhub.record.v1.Variable
 	(*VariableDocument)(nil),              // 24: payhub.record.v1.VariableDocument
 	(*ProcessInstanceCreation)(nil),       // 25: payhub.record.v1.ProcessInstanceCreation
-	(*Error)(nil),                         // 26: payhub.record.v1.Error
-	(*ProcessInstanceResult)(nil),         // 27: payhub.record.v1.ProcessInstanceResult
-	(*Process)(nil),                       // 28: payhub.record.v1.Process
-	(*ProcessEvent)(nil),                  // 29: payhub.record.v1.ProcessEvent
-	(*ProcessInstanceModification)(nil),   // 30: payhub.record.v1.ProcessInstanceModification
-	(*TerminateInstruction)(nil),          // 31: payhub.record.v1.TerminateInstruction
-	(*ActivateInstruction)(nil),           // 32: payhub.record.v1.ActivateInstruction
-	(*VariableInstruction)(nil),           // 33: payhub.record.v1.VariableInstruction
-	(*CommandDistribution)(nil),           // 34: payhub.record.v1.CommandDistribution
-	(*Decision)(nil),                      // 35: payhub.record.v1.Decision
-	(*DecisionRequirements)(nil),          // 36: payhub.record.v1.DecisionRequirements
-	(*Form)(nil),                          // 37: payhub.record.v1.Form
-	(*Resource)(nil),                      // 38: payhub.record.v1.Resource
-	(*UserTask)(nil),                      // 39: payhub.record.v1.UserTask
-	(*DecisionEvaluation)(nil),            // 40: payhub.record.v1.DecisionEvaluation
-	(*EvaluatedDecision)(nil),             // 41: payhub.record.v1.EvaluatedDecision
-	(*EvaluatedInput)(nil),                // 42: payhub.record.v1.EvaluatedInput
-	(*MatchedRule)(nil),                   // 43: payhub.record.v1.MatchedRule
-	(*EvaluatedOutput)(nil),               // 44: payhub.record.v1.EvaluatedOutput
+	(*StartInstruction)(nil),              // 26: payhub.record.v1.StartInstruction
+	(*CreationInstruction)(nil),           // 27: payhub.record.v1.CreationInstruction
+	(*RuntimeInstruction)(nil),            // 28: payhub.record.v1.RuntimeInstruction
+	(*ResourceDeletion)(nil),              // 29: payhub.record.v1.ResourceDeletion
+	(*ProcessInstanceMigration)(nil),      // 30: payhub.record.v1.ProcessInstanceMigration
+	(*MappingInstruction)(nil),            // 31: payhub.record.v1.MappingInstruction
+	(*Error)(nil),                         // 32: payhub.record.v1.Error
+	(*ProcessInstanceResult)(nil),         // 33: payhub.record.v1.ProcessInstanceResult
+	(*Process)(nil),                       // 34: payhub.record.v1.Process
+	(*ProcessEvent)(nil),                  // 35: payhub.record.v1.ProcessEvent
+	(*ProcessInstanceModification)(nil),   // 36: payhub.record.v1.ProcessInstanceModification
+	(*TerminateInstruction)(nil),          // 37: payhub.record.v1.TerminateInstruction
+	(*ActivateInstruction)(nil),           // 38: payhub.record.v1.ActivateInstruction
+	(*VariableInstruction)(nil),           // 39: payhub.record.v1.VariableInstruction
+	(*CommandDistribution)(nil),           // 40: payhub.record.v1.CommandDistribution
+	(*Decision)(nil),                      // 41: payhub.record.v1.Decision
+	(*DecisionRequirements)(nil),          // 42: payhub.record.v1.DecisionRequirements
+	(*Form)(nil),                          // 43: payhub.record.v1.Form
+	(*Resource)(nil),                      // 44: payhub.record.v1.Resource
+	(*UserTask)(nil),                      // 45: payhub.record.v1.UserTask
+	(*DecisionEvaluation)(nil),            // 46: payhub.record.v1.DecisionEvaluation
+	(*EvaluatedDecision)(nil),             // 47: payhub.record.v1.EvaluatedDecision
+	(*EvaluatedInput)(nil),                // 48: payhub.record.v1.EvaluatedInput
+	(*MatchedRule)(nil),                   // 49: payhub.record.v1.MatchedRule
+	(*EvaluatedOutput)(nil),               // 50: payhub.record.v1.EvaluatedOutput
 }
 var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	1,  // 0: payhub.record.v1.Record.authorizations:type_name -> payhub.record.v1.Authorizations
@@ -5496,18 +5913,18 @@ var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	23, // 11: payhub.record.v1.Record.variable:type_name -> payhub.record.v1.Variable
 	24, // 12: payhub.record.v1.Record.variable_document:type_name -> payhub.record.v1.VariableDocument
 	25, // 13: payhub.record.v1.Record.process_instance_creation:type_name -> payhub.record.v1.ProcessInstanceCreation
-	26, // 14: payhub.record.v1.Record.error:type_name -> payhub.record.v1.Error
-	27, // 15: payhub.record.v1.Record.process_instance_result:type_name -> payhub.record.v1.ProcessInstanceResult
-	28, // 16: payhub.record.v1.Record.process:type_name -> payhub.record.v1.Process
-	29, // 17: payhub.record.v1.Record.process_event:type_name -> payhub.record.v1.ProcessEvent
-	30, // 18: payhub.record.v1.Record.process_instance_modification:type_name -> payhub.record.v1.ProcessInstanceModification
-	34, // 19: payhub.record.v1.Record.command_distribution:type_name -> payhub.record.v1.CommandDistribution
-	35, // 20: payhub.record.v1.Record.decision:type_name -> payhub.record.v1.Decision
-	36, // 21: payhub.record.v1.Record.decision_requirements:type_name -> payhub.record.v1.DecisionRequirements
-	40, // 22: payhub.record.v1.Record.decision_evaluation:type_name -> payhub.record.v1.DecisionEvaluation
-	37, // 23: payhub.record.v1.Record.form:type_name -> payhub.record.v1.Form
-	39, // 24: payhub.record.v1.Record.user_task:type_name -> payhub.record.v1.UserTask
-	38, // 25: payhub.record.v1.Record.resource:type_name -> payhub.record.v1.Resource
+	32, // 14: payhub.record.v1.Record.error:type_name -> payhub.record.v1.Error
+	33, // 15: payhub.record.v1.Record.process_instance_result:type_name -> payhub.record.v1.ProcessInstanceResult
+	34, // 16: payhub.record.v1.Record.process:type_name -> payhub.record.v1.Process
+	35, // 17: payhub.record.v1.Record.process_event:type_name -> payhub.record.v1.ProcessEvent
+	36, // 18: payhub.record.v1.Record.process_instance_modification:type_name -> payhub.record.v1.ProcessInstanceModification
+	40, // 19: payhub.record.v1.Record.command_distribution:type_name -> payhub.record.v1.CommandDistribution
+	41, // 20: payhub.record.v1.Record.decision:type_name -> payhub.record.v1.Decision
+	42, // 21: payhub.record.v1.Record.decision_requirements:type_name -> payhub.record.v1.DecisionRequirements
+	46, // 22: payhub.record.v1.Record.decision_evaluation:type_name -> payhub.record.v1.DecisionEvaluation
+	43, // 23: payhub.record.v1.Record.form:type_name -> payhub.record.v1.Form
+	45, // 24: payhub.record.v1.Record.user_task:type_name -> payhub.record.v1.UserTask
+	44, // 25: payhub.record.v1.Record.resource:type_name -> payhub.record.v1.Resource
 	12, // 26: payhub.record.v1.Record.escalation:type_name -> payhub.record.v1.Escalation
 	13, // 27: payhub.record.v1.Record.signal_subscription:type_name -> payhub.record.v1.SignalSubscription
 	14, // 28: payhub.record.v1.Record.signal:type_name -> payhub.record.v1.Signal
@@ -5515,27 +5932,33 @@ var file_exporter_kafka_recordpb_record_proto_depIdxs = []int32{
 	16, // 30: payhub.record.v1.Record.ad_hoc_sub_process_instruction:type_name -> payhub.record.v1.AdHocSubProcessInstruction
 	18, // 31: payhub.record.v1.Record.conditional_subscription:type_name -> payhub.record.v1.ConditionalSubscription
 	19, // 32: payhub.record.v1.Record.conditional_evaluation:type_name -> payhub.record.v1.ConditionalEvaluation
-	4,  // 33: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
-	5,  // 34: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
-	35, // 35: payhub.record.v1.Deployment.decisions_metadata:type_name -> payhub.record.v1.Decision
-	36, // 36: payhub.record.v1.Deployment.decision_requirements_metadata:type_name -> payhub.record.v1.DecisionRequirements
-	37, // 37: payhub.record.v1.Deployment.form_metadata:type_name -> payhub.record.v1.Form
-	38, // 38: payhub.record.v1.Deployment.resource_metadata:type_name -> payhub.record.v1.Resource
-	2,  // 39: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
-	17, // 40: payhub.record.v1.AdHocSubProcessInstruction.activate_elements:type_name -> payhub.record.v1.AdHocElement
-	20, // 41: payhub.record.v1.ConditionalEvaluation.started_process_instances:type_name -> payhub.record.v1.StartedProcessInstance
-	31, // 42: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
-	32, // 43: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
-	33, // 44: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
-	41, // 45: payhub.record.v1.DecisionEvaluation.evaluated_decisions:type_name -> payhub.record.v1.EvaluatedDecision
-	42, // 46: payhub.record.v1.EvaluatedDecision.evaluated_inputs:type_name -> payhub.record.v1.EvaluatedInput
-	43, // 47: payhub.record.v1.EvaluatedDecision.matched_rules:type_name -> payhub.record.v1.MatchedRule
-	44, // 48: payhub.record.v1.MatchedRule.evaluated_outputs:type_name -> payhub.record.v1.EvaluatedOutput
-	49, // [49:49] is the sub-list for method output_type
-	49, // [49:49] is the sub-list for method input_type
-	49, // [49:49] is the sub-list for extension type_name
-	49, // [49:49] is the sub-list for extension extendee
-	0,  // [0:49] is the sub-list for field type_name
+	29, // 33: payhub.record.v1.Record.resource_deletion:type_name -> payhub.record.v1.ResourceDeletion
+	30, // 34: payhub.record.v1.Record.process_instance_migration:type_name -> payhub.record.v1.ProcessInstanceMigration
+	28, // 35: payhub.record.v1.Record.runtime_instruction:type_name -> payhub.record.v1.RuntimeInstruction
+	4,  // 36: payhub.record.v1.Deployment.resources:type_name -> payhub.record.v1.DeploymentResource
+	5,  // 37: payhub.record.v1.Deployment.processes_metadata:type_name -> payhub.record.v1.ProcessMetadata
+	41, // 38: payhub.record.v1.Deployment.decisions_metadata:type_name -> payhub.record.v1.Decision
+	42, // 39: payhub.record.v1.Deployment.decision_requirements_metadata:type_name -> payhub.record.v1.DecisionRequirements
+	43, // 40: payhub.record.v1.Deployment.form_metadata:type_name -> payhub.record.v1.Form
+	44, // 41: payhub.record.v1.Deployment.resource_metadata:type_name -> payhub.record.v1.Resource
+	2,  // 42: payhub.record.v1.JobBatch.jobs:type_name -> payhub.record.v1.Job
+	17, // 43: payhub.record.v1.AdHocSubProcessInstruction.activate_elements:type_name -> payhub.record.v1.AdHocElement
+	20, // 44: payhub.record.v1.ConditionalEvaluation.started_process_instances:type_name -> payhub.record.v1.StartedProcessInstance
+	26, // 45: payhub.record.v1.ProcessInstanceCreation.start_instructions:type_name -> payhub.record.v1.StartInstruction
+	27, // 46: payhub.record.v1.ProcessInstanceCreation.runtime_instructions:type_name -> payhub.record.v1.CreationInstruction
+	31, // 47: payhub.record.v1.ProcessInstanceMigration.mapping_instructions:type_name -> payhub.record.v1.MappingInstruction
+	37, // 48: payhub.record.v1.ProcessInstanceModification.terminate_instructions:type_name -> payhub.record.v1.TerminateInstruction
+	38, // 49: payhub.record.v1.ProcessInstanceModification.activate_instructions:type_name -> payhub.record.v1.ActivateInstruction
+	39, // 50: payhub.record.v1.ActivateInstruction.variable_instructions:type_name -> payhub.record.v1.VariableInstruction
+	47, // 51: payhub.record.v1.DecisionEvaluation.evaluated_decisions:type_name -> payhub.record.v1.EvaluatedDecision
+	48, // 52: payhub.record.v1.EvaluatedDecision.evaluated_inputs:type_name -> payhub.record.v1.EvaluatedInput
+	49, // 53: payhub.record.v1.EvaluatedDecision.matched_rules:type_name -> payhub.record.v1.MatchedRule
+	50, // 54: payhub.record.v1.MatchedRule.evaluated_outputs:type_name -> payhub.record.v1.EvaluatedOutput
+	55, // [55:55] is the sub-list for method output_type
+	55, // [55:55] is the sub-list for method input_type
+	55, // [55:55] is the sub-list for extension type_name
+	55, // [55:55] is the sub-list for extension extendee
+	0,  // [0:55] is the sub-list for field type_name
 }
 
 func init() { file_exporter_kafka_recordpb_record_proto_init() }
@@ -5576,6 +5999,9 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 		(*Record_AdHocSubProcessInstruction)(nil),
 		(*Record_ConditionalSubscription)(nil),
 		(*Record_ConditionalEvaluation)(nil),
+		(*Record_ResourceDeletion)(nil),
+		(*Record_ProcessInstanceMigration)(nil),
+		(*Record_RuntimeInstruction)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -5583,7 +6009,7 @@ func file_exporter_kafka_recordpb_record_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_exporter_kafka_recordpb_record_proto_rawDesc), len(file_exporter_kafka_recordpb_record_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   45,
+			NumMessages:   51,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
