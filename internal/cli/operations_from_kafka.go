@@ -67,7 +67,7 @@ func needed(accept func(*record.Record) bool) error {
 	for _, valueType := range record.ValueTypes() {
 		event := &record.Record{Type: record.Event, ValueType: valueType, Value: record.NewValue(valueType)}
 		if opsstore.Accept(event) && !accept(event) {
-			return fmt.Errorf("the filter of the exporter leaves out events of %s, which the operations store needs (filter: {include: [usual, job_batch]} has all)", valueType)
+			return fmt.Errorf("the filter of the exporter leaves out events of %s, which the operations store needs (filter: {include: [usual, job_batch, journal]} has all)", valueType)
 		}
 	}
 	return nil

@@ -62,7 +62,7 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 	recorded := &recording{}
 	sinkKinds["recording"] = sinksOf(func(struct{}) (func() audit.Sink, error) { return func() audit.Sink { return recorded }, nil })
 	defer delete(sinkKinds, "recording")
-	all, brokers := map[string]any{"include": []any{"usual", "job_batch"}}, []any{cluster.ListenAddrs()[0]}
+	all, brokers := map[string]any{"include": []any{"usual", "job_batch", "journal"}}, []any{cluster.ListenAddrs()[0]}
 	dir := t.TempDir()
 	n := startDev(t, map[string]any{"exporters": []any{
 		map[string]any{"kind": "recording", "mask": false, "filter": all},
