@@ -112,6 +112,9 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 	}
 	if before.kind != "" && before.kind != kind { // the index on the kind is not changed otherwise
 		t.exec("DELETE FROM payments WHERE instance_key = ?", key)
+		if before.kind == kindTransfer { // the variables that make it a request came in a later batch of records
+			counted[countedAt(before.startedAt, measureStarted)]--
+		}
 	}
 	f, endedAt := readFacts(text), max(before.endedAt, change.EndedAt)
 	state, reason, code := statusOf(kind, text, endedAt > 0)
@@ -123,7 +126,7 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 		sums.note(before, kind, &f, state)
 	}
 	if kind == kindTransfer {
-		if before.kind == "" {
+		if before.kind != kindTransfer {
 			counted.add(before.startedAt, measureStarted)
 		}
 		if before.endedAt > 0 && before.state != state {

@@ -31,11 +31,15 @@ type counted struct {
 // counts gathers what one Apply counts.
 type counts map[counted]int64
 
-func (c counts) add(at int64, measure string) { c[counted{minute: minuteOf(at), measure: measure}]++ }
+func countedAt(at int64, measure string) counted {
+	return counted{minute: minuteOf(at), measure: measure}
+}
+
+func (c counts) add(at int64, measure string) { c[countedAt(at, measure)]++ }
 
 // move counts one thing as something else.
 func (c counts) move(at int64, from, to string) {
-	c[counted{minute: minuteOf(at), measure: from}]--
+	c[countedAt(at, from)]--
 	c.add(at, to)
 }
 
@@ -50,7 +54,7 @@ func (t *transaction) count(partition int32, all counts) {
 		}
 		t.exec(`INSERT INTO rates (minute, partition, measure, count) VALUES (?, ?, ?, ?)
 			ON CONFLICT (minute, partition, measure) DO UPDATE SET count = rates.count + excluded.count`, k.minute, partition, k.measure, all[k])
-		if all[k] < 0 { // what was counted as something else leaves no row
+		if all[k] <= 0 { // what was counted as something else leaves no row
 			t.exec("DELETE FROM rates WHERE minute = ? AND partition = ? AND measure = ? AND count = 0", k.minute, partition, k.measure)
 		}
 	}

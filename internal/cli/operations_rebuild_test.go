@@ -104,7 +104,7 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 	recorded.lock.Lock()
 	defer recorded.lock.Unlock()
 	t.Logf("%d records, %d rows", len(recorded.records), len(live))
-	for _, every := range []int{7, 100_000} {
+	for _, every := range []int{1, 7, 100_000} {
 		file := filepath.Join(dir, fmt.Sprint(every, ".db"))
 		rebuild(t, file, recorded.records, every)
 		if diff := cmp.Diff(live, rows(t, "sqlite", file)); diff != "" {
@@ -179,7 +179,7 @@ func rebuild(t *testing.T, address string, records []record.Record, atOnce int) 
 	e := opsstore.New(openStore(t, address))
 	err := errors.Join(e.Configure(export.Context{ID: opsstore.ID, Partition: 1}), e.Open(t.Context()))
 	for i := range records {
-		if opsstore.Accept(&records[i]) {
+		if changesStore(&records[i]) {
 			err = errors.Join(err, e.Export(t.Context(), &records[i]))
 		}
 		if i%atOnce == atOnce-1 || i == len(records)-1 {
