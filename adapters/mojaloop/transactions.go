@@ -52,7 +52,7 @@ func (s *Server) sent(r *request, id string) (t received, found bool, problem *f
 	case err != nil:
 		return t, false, s.failed(string(r.Resource), err)
 	}
-	// The payee may have been paid after all, and whoever is told REJECTED asks the payer again.
+	// The payee may still have been paid, and a requester that receives REJECTED asks the payer again.
 	status, err := current.Status(r.Context(), s.engine, s.Tenant, id, view)
 	if err != nil {
 		return t, false, s.failed(string(r.Resource), err)

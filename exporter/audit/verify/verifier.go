@@ -1,5 +1,5 @@
 // Package verify tells whether what a sink holds of the audit stream is all that payhub sent, as it was sent
-// (docs/guides/integrate/audit.md). The Verifier is fed with items by whoever reads a topic, files or an
+// (docs/guides/integrate/audit.md). The Verifier is fed with items by the reader of a topic, files or an
 // index; it reads nothing itself, and it needs the public key only.
 package verify
 

@@ -32,7 +32,7 @@ func RefundStatus(ctx context.Context, engine Engine, r payment.Refund) (contrac
 }
 
 // ReserveRefund appends a refund to the journal of a payment, or returns ErrOverRefund. Every other refund counts unless it is
-// ABORTED. Call it again before an ABORTED refund is booked after all: the compare-and-append orders that with new refunds.
+// ABORTED. Call it again before an ABORTED refund is posted late: the compare-and-append orders that with new refunds.
 // It returns sdk.ErrNotFound if the payment has no journal.
 func ReserveRefund(ctx context.Context, engine Engine, original sdk.OnceKey, refund payment.Refund) error {
 	journals, ok := engine.(payment.Appender)

@@ -12,7 +12,7 @@ import (
 )
 
 // checkEnded starts the check of the hold that a payment's flow has left open, or may have, unless it was started before. The periodic
-// listing of holds would find that one only after the grace time, and never if the hold was not placed after all.
+// listing of holds would find that one only after the grace time, and never if the hold was not placed.
 func checkEnded(ctx context.Context, engine *sdk.Client, view sdk.InstanceView) error {
 	p := payment.Of(view)
 	if !p.Ended || !p.HoldOpen() {
