@@ -8,18 +8,18 @@ import (
 	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/rsa"
-	_ "crypto/sha256" // RS256, ES256
-	_ "crypto/sha512" // RS384, RS512
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math/big"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
+
+	"github.com/go-jose/go-jose/v4"
+	"github.com/go-jose/go-jose/v4/cryptosigner"
 
 	"github.com/payhub/payhub/adapters/mojaloop/canonical"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
@@ -80,7 +80,7 @@ type wire struct {
 	ProtectedHeader string `json:"protectedHeader"`
 }
 
-// protected is the protected header, in the order in which the reference library writes it.
+// protected is the protected header.
 type protected struct {
 	Alg         string `json:"alg"`
 	URI         string `json:"FSPIOP-URI"`
@@ -102,59 +102,61 @@ func Sign(key crypto.Signer, method, uri string, h http.Header, body []byte) err
 	if !strings.HasPrefix(uri, "/") || h.Get(fspiop.HeaderSource) == "" {
 		return fmt.Errorf("JWS: to sign, a path from the resource on and the header FSPIOP-Source are needed")
 	}
-	p := protected{
-		URI: uri, Method: method, Source: h.Get(fspiop.HeaderSource), Destination: h.Get(fspiop.HeaderDestination), Date: h.Get("Date"),
+	algorithm, err := signingAlgorithm(key.Public())
+	if err != nil {
+		return err
 	}
-	switch k := key.Public().(type) {
-	case *rsa.PublicKey:
-		if k.N.BitLen() < minRSABits {
-			return fmt.Errorf("JWS: the RSA key has %d bits, %d are needed", k.N.BitLen(), minRSABits)
+	headers := map[jose.HeaderKey]any{"FSPIOP-URI": uri, "FSPIOP-HTTP-Method": method}
+	for _, name := range []string{"FSPIOP-Source", "FSPIOP-Destination", "Date"} {
+		if value := h.Get(name); value != "" {
+			headers[jose.HeaderKey(name)] = value
 		}
-		p.Alg = "RS256"
-	case *ecdsa.PublicKey:
-		if k.Curve != elliptic.P256() {
-			return fmt.Errorf("JWS: keys on curves other than P-256 have no algorithm here")
-		}
-		p.Alg = "ES256"
-	default:
-		return fmt.Errorf("JWS: keys of type %T have no algorithm here", k)
 	}
-	var head bytes.Buffer
-	encoder := json.NewEncoder(&head)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(p); err != nil {
-		return fmt.Errorf("JWS: %w", err)
-	}
-	protectedHeader := base64.RawURLEncoding.EncodeToString(bytes.TrimSuffix(head.Bytes(), []byte("\n")))
-	hash := crypto.SHA256.New()
-	hash.Write(signingInput(protectedHeader, body))
-	signature, err := key.Sign(rand.Reader, hash.Sum(nil), crypto.SHA256)
+	compact, err := signDetached(jose.SigningKey{Algorithm: algorithm, Key: cryptosigner.Opaque(key)}, headers, body)
 	if err != nil {
 		return fmt.Errorf("JWS: %w", err)
 	}
-	if p.Alg == "ES256" {
-		if signature, err = fixedWidth(signature); err != nil {
-			return err
-		}
-	}
+	protectedHeader, signature, _ := strings.Cut(compact, "..")
 	h.Set(fspiop.HeaderURI, uri)
 	h.Set(fspiop.HeaderMethod, method)
-	h.Set(fspiop.HeaderSignature, `{"signature":"`+base64.RawURLEncoding.EncodeToString(signature)+`","protectedHeader":"`+protectedHeader+`"}`)
+	h.Set(fspiop.HeaderSignature, `{"signature":"`+signature+`","protectedHeader":"`+protectedHeader+`"}`)
 	return nil
 }
 
-// signingInput is what the signature is over (RFC 7515 §5.1).
-func signingInput(protectedHeader string, body []byte) []byte {
-	input := make([]byte, 0, len(protectedHeader)+1+base64.RawURLEncoding.EncodedLen(len(body)))
-	input = append(append(input, protectedHeader...), '.')
-	return base64.RawURLEncoding.AppendEncode(input, body)
+func signingAlgorithm(key crypto.PublicKey) (jose.SignatureAlgorithm, error) {
+	switch k := key.(type) {
+	case *rsa.PublicKey:
+		if k.N.BitLen() < minRSABits {
+			return "", fmt.Errorf("JWS: the RSA key has %d bits, %d are needed", k.N.BitLen(), minRSABits)
+		}
+		return jose.RS256, nil
+	case *ecdsa.PublicKey:
+		if k.Curve != elliptic.P256() {
+			return "", errors.New("JWS: keys on curves other than P-256 have no algorithm here")
+		}
+		return jose.ES256, nil
+	}
+	return "", fmt.Errorf("JWS: keys of type %T have no algorithm here", key)
+}
+
+// signDetached returns the compact serialization without the payload: HEADER..SIGNATURE.
+func signDetached(key jose.SigningKey, headers map[jose.HeaderKey]any, payload []byte) (string, error) {
+	signer, err := jose.NewSigner(key, &jose.SignerOptions{ExtraHeaders: headers})
+	if err != nil {
+		return "", err
+	}
+	signed, err := signer.Sign(payload)
+	if err != nil {
+		return "", err
+	}
+	return signed.DetachedCompactSerialize()
 }
 
 // Verify checks a message's signature: method and requestURI are those of the request line, requestURI without any prefix of ours
 // (fspiop.ResourceURI), body the bytes as they came. A body that a switch wrote again is also taken when its canonical form is what
 // was signed. The error is an *Error; AsProblem answers it.
 func Verify(keys Keys, method, requestURI string, h http.Header, body []byte) error {
-	signature, protectedHeader, p, err := read(h)
+	compact, p, err := read(h)
 	if err != nil {
 		return err
 	}
@@ -165,40 +167,31 @@ func Verify(keys Keys, method, requestURI string, h http.Header, body []byte) er
 	if len(candidates) == 0 {
 		return refuse(UnknownSource, "there is no public key of %q", fspiop.Shorten(p.Source, 32))
 	}
-	hash, allowed := algorithms[p.Alg]
-	if !allowed {
+	if !slices.Contains(algorithms, jose.SignatureAlgorithm(p.Alg)) {
 		return refuse(InvalidAlgorithm, "the algorithm %q is none of RS256, RS384, RS512, ES256", fspiop.Shorten(p.Alg, 16))
 	}
-	suits := false
-	check := func(payload []byte) bool {
-		digest := hash.New()
-		digest.Write(signingInput(protectedHeader, payload))
-		sum := digest.Sum(nil)
-		for _, key := range candidates {
-			if !fits(p.Alg, key) {
-				continue
-			}
-			suits = true
-			if valid(key, hash, sum, signature) {
-				return true
-			}
-		}
-		return false
-	}
-	if check(body) {
-		return nil
-	}
-	if !suits {
+	candidates = slices.DeleteFunc(slices.Clone(candidates), func(key crypto.PublicKey) bool { return !fits(p.Alg, key) })
+	if len(candidates) == 0 {
 		return refuse(InvalidAlgorithm, "the algorithm %s is not that of the key of %q", p.Alg, fspiop.Shorten(p.Source, 32))
 	}
-	if text, err := canonical.JSON(body); err == nil && !bytes.Equal(text, body) && check(text) {
+	signed, err := jose.ParseSignedCompact(compact, algorithms)
+	if err != nil {
+		return refuse(Malformed, "the protected header is not that of a JWS")
+	}
+	verifies := func(payload []byte) bool {
+		return slices.ContainsFunc(candidates, func(key crypto.PublicKey) bool { return signed.DetachedVerify(payload, key) == nil })
+	}
+	if verifies(body) {
+		return nil
+	}
+	if text, err := canonical.JSON(body); err == nil && !bytes.Equal(text, body) && verifies(text) {
 		return nil
 	}
 	return refuse(InvalidSignature, "the signature is not that of this message")
 }
 
 // algorithms are those that the API allows and ES256, which the reference library takes too.
-var algorithms = map[string]crypto.Hash{"RS256": crypto.SHA256, "RS384": crypto.SHA384, "RS512": crypto.SHA512, "ES256": crypto.SHA256}
+var algorithms = []jose.SignatureAlgorithm{jose.RS256, jose.RS384, jose.RS512, jose.ES256}
 
 // fits tells whether a key can have made a signature of this algorithm.
 func fits(alg string, key crypto.PublicKey) bool {
@@ -211,41 +204,28 @@ func fits(alg string, key crypto.PublicKey) bool {
 	return false
 }
 
-func valid(key crypto.PublicKey, hash crypto.Hash, digest, signature []byte) bool {
-	switch k := key.(type) {
-	case *rsa.PublicKey:
-		return rsa.VerifyPKCS1v15(k, hash, digest, signature) == nil
-	case *ecdsa.PublicKey:
-		if len(signature) != 64 {
-			return false
-		}
-		return ecdsa.Verify(k, digest, new(big.Int).SetBytes(signature[:32]), new(big.Int).SetBytes(signature[32:]))
-	}
-	return false
-}
-
-// read takes the three headers apart.
-func read(h http.Header) (signature []byte, protectedHeader string, p protected, err error) {
+// read returns the signature in the compact serialization, without its payload, and its protected header.
+func read(h http.Header) (compact string, p protected, err error) {
 	value := h.Get(fspiop.HeaderSignature)
 	if value == "" || h.Get(fspiop.HeaderURI) == "" || h.Get(fspiop.HeaderMethod) == "" {
-		return nil, "", p, refuse(Incomplete, "fspiop-signature, fspiop-uri and fspiop-http-method are needed, all three")
+		return "", p, refuse(Incomplete, "fspiop-signature, fspiop-uri and fspiop-http-method are needed, all three")
 	}
 	var w wire
 	if err := json.Unmarshal([]byte(value), &w); err != nil {
-		return nil, "", p, refuse(Malformed, "fspiop-signature is not {\"signature\":…,\"protectedHeader\":…}")
+		return "", p, refuse(Malformed, "fspiop-signature is not {\"signature\":…,\"protectedHeader\":…}")
 	}
 	head, err := base64.RawURLEncoding.DecodeString(w.ProtectedHeader)
 	if err != nil {
-		return nil, "", p, refuse(Malformed, "the protected header is not base64url")
+		return "", p, refuse(Malformed, "the protected header is not base64url")
 	}
 	if err := json.Unmarshal(head, &p); err != nil {
-		return nil, "", p, refuse(Malformed, "the protected header is no JSON object of texts")
+		return "", p, refuse(Malformed, "the protected header is no JSON object of texts")
 	}
-	signature, err = base64.RawURLEncoding.DecodeString(w.Signature)
+	signature, err := base64.RawURLEncoding.DecodeString(w.Signature)
 	if err != nil || len(signature) == 0 {
-		return nil, "", p, refuse(Malformed, "the signature is not base64url")
+		return "", p, refuse(Malformed, "the signature is not base64url")
 	}
-	return signature, w.ProtectedHeader, p, nil
+	return w.ProtectedHeader + ".." + w.Signature, p, nil
 }
 
 // compare holds what was signed against what was sent, headers and request line alike.

@@ -5,10 +5,8 @@ import (
 	"crypto/ecdsa"
 	"crypto/rsa"
 	"crypto/x509"
-	"encoding/asn1"
 	"encoding/pem"
 	"fmt"
-	"math/big"
 
 	"github.com/payhub/payhub/internal/libcrypto"
 )
@@ -84,16 +82,4 @@ func MarshalPublicKey(key crypto.PublicKey) ([]byte, error) {
 		return nil, fmt.Errorf("JWS: %w", err)
 	}
 	return pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der}), nil
-}
-
-// fixedWidth turns an ASN.1 signature of P-256 into the 64 bytes of ES256 (RFC 7518 §3.4).
-func fixedWidth(der []byte) ([]byte, error) {
-	var pair struct{ R, S *big.Int }
-	if _, err := asn1.Unmarshal(der, &pair); err != nil {
-		return nil, fmt.Errorf("JWS: the signature cannot be read: %w", err)
-	}
-	out := make([]byte, 64)
-	pair.R.FillBytes(out[:32])
-	pair.S.FillBytes(out[32:])
-	return out, nil
 }

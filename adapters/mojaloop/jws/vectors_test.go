@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto"
 	"crypto/rsa"
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -109,7 +110,7 @@ func sampleKey(t testing.TB, v vectors) *rsa.PrivateKey {
 	return key
 }
 
-// RS256 is deterministic: what the reference signed over the same bytes we sign alike.
+// We sign the same protected header as the reference, with its members in another order. crypto/rsa checks our signature.
 func TestMessagesOfTheReferenceLibrary(t *testing.T) {
 	eachVectors(t, func(t *testing.T, v vectors, key *rsa.PrivateKey, keys Static) {
 		for order, g := range map[string]generation{"insertion order": v.JWS.InsertionOrder, "sorted": v.JWS.SortedKeys} {
@@ -133,8 +134,14 @@ func TestMessagesOfTheReferenceLibrary(t *testing.T) {
 							t.Fatal(err)
 						}
 						head, _ := base64.RawURLEncoding.DecodeString(w.ProtectedHeader)
-						if string(head) != c.Protected || w.Signature != c.Signature {
-							t.Errorf("%T signed %s %s\nwant %s %s", signer, head, w.Signature, c.Protected, c.Signature)
+						got, _ := canonical.JSON(head)
+						if want, err := canonical.JSON([]byte(c.Protected)); err != nil || string(got) != string(want) {
+							t.Errorf("%T signed %s\nwant %s (%v)", signer, got, want, err)
+						}
+						digest := sha256.Sum256(signingInput(w.ProtectedHeader, body))
+						signature, _ := base64.RawURLEncoding.DecodeString(w.Signature)
+						if err := rsa.VerifyPKCS1v15(&key.PublicKey, crypto.SHA256, digest[:], signature); err != nil {
+							t.Errorf("the signature of %T: %v", signer, err)
 						}
 					}
 					if order == "sorted" {
@@ -246,6 +253,11 @@ func change(t *testing.T, what string, m message, key *rsa.PrivateKey) (h http.H
 		t.Fatalf("no such row: %s", what)
 	}
 	return h, body, reason
+}
+
+// signingInput is what a signature covers (RFC 7515 §5.1).
+func signingInput(protectedHeader string, body []byte) []byte {
+	return []byte(protectedHeader + "." + base64.RawURLEncoding.EncodeToString(body))
 }
 
 // signWith signs with any protected header, as another implementation might.
