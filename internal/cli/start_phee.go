@@ -52,7 +52,7 @@ func (n *node) startPhee(ctx context.Context, client *sdk.Client, inbox shape.In
 	case err != nil:
 		return err
 	case len(participants) > 0:
-		parts.Scheme = scheme.New(participants, client, time.Now)
+		parts.Scheme = scheme.Confirming{Scheme: scheme.New(participants, client, time.Now), Log: client}
 		parts.Outcome = adapter.NewOutcomes(participants, client, api.TransferAPIs()...).Query
 	case n.dev:
 		parts.Scheme = switchsim.New(parts.Inbound, directory(parts.Tenants, systems))

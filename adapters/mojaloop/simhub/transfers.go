@@ -163,6 +163,9 @@ func (h *Hub) conclude(now time.Time, in incoming) *fspiop.Error {
 		return nil
 	}
 	h.send(now, t.Payer, in.Message)
+	if _, simulated := h.peers[t.Payee]; !simulated { // as Mojaloop's switch does by default
+		h.send(now, t.Payee, h.own(now, http.MethodPut, in.uri(), in.headers.Version, t.Payee, t.body()))
+	}
 	return nil
 }
 

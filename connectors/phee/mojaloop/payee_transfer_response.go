@@ -9,6 +9,13 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
+// Confirmer is a Scheme that can abort a transfer after the payee has fulfilled it.
+type Confirmer interface {
+	// Confirm sends the fulfilment once, and returns the payment's steps when the scheme has committed or aborted the transfer.
+	// Until then the error is *sdk.Busy.
+	Confirm(ctx context.Context, a TransferAnswer, lastAttempt bool) (shape.Variables, error)
+}
+
 // PayeeTransferResponse serves payee-transfer-response-{dfsp}: tell the scheme that the payee is credited, or that it is not. When it
 // is not known whether the payee is, nothing is said: the job fails, and a person finds out. An error would tell the payer's
 // DFSP to give the money back.
@@ -28,6 +35,13 @@ func PayeeTransferResponse(dfsp string, scheme Scheme) sdk.Handler {
 			return sdk.Fatal[shape.Variables](errUnknownCredit)
 		}
 		answer := TransferAnswer{Tenant: in.Tenant, Version: in.Version, Request: in.Request.Value, Quote: in.Quote.Value, InstanceKey: j.ProcessInstanceKey}
+		if confirmer, confirms := scheme.(Confirmer); confirms && !in.Failed {
+			steps, err := confirmer.Confirm(ctx, answer, j.Retries <= 1)
+			if err != nil {
+				return sdk.NotSent[shape.Variables](err)
+			}
+			return sdk.Done(steps)
+		}
 		end := shape.Variables{contract.VarBook: contract.Result{Outcome: contract.Done, Source: shape.SourceScheme}}
 		if in.Failed {
 			answer.Error = reason(in.Error, "5000", "the payee's institution does not take the transfer")

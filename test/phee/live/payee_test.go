@@ -34,6 +34,7 @@ type payee struct {
 	callbacks sync.Map // path → body
 	media     sync.Map // path → content type
 	version   string   // that answers are asked for in
+	queries   sync.Map // path of a GET → true
 }
 
 const ann, bob = "27710000001", "27710000002"
@@ -54,6 +55,10 @@ func newPayee(t *testing.T) *payee {
 		}
 	}
 	scheme := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet {
+			p.queries.Store(r.URL.Path, true)
+			return
+		}
 		body, _ := io.ReadAll(r.Body)
 		p.media.Store(strings.TrimSuffix(r.URL.Path, "/error"), r.Header.Get("Content-Type"))
 		p.callbacks.Store(strings.TrimSuffix(r.URL.Path, "/error"), string(body))
@@ -128,13 +133,21 @@ func (p *payee) transfer(terms fspiop.QuotesPut, life time.Duration, answer stri
 	return p.transferAs(uuid.NewString(), terms, time.Now().Add(life), answer)
 }
 
-// transferAs is transfer with an id and a time of expiry.
+// transferAs is transfer with an id and a time of expiry. The switch confirms a fulfilment, as Mojaloop's does by default.
 func (p *payee) transferAs(id string, terms fspiop.QuotesPut, expires time.Time, answer string) string {
+	p.t.Helper()
+	if body := p.prepare(id, terms, expires, answer); answer == "COMMITTED" {
+		p.say(http.MethodPut, "switch", "transfers", "/"+id, body)
+	}
+	return id
+}
+
+// prepare sends a transfer and returns the payee's callback, which must contain answer.
+func (p *payee) prepare(id string, terms fspiop.QuotesPut, expires time.Time, answer string) string {
 	p.t.Helper()
 	p.say(http.MethodPost, "pinkbank", "transfers", "", fmt.Sprintf(`{"transferId":%q,"payerFsp":"pinkbank","payeeFsp":"greenbank","amount":{"amount":"10","currency":"USD"},
 		"ilpPacket":%q,"condition":%q,"expiration":%q}`, id, terms.ILPPacket, terms.Condition, fspiop.FormatDateTime(expires)))
-	p.hears("/transfers/"+id, answer)
-	return id
+	return p.hears("/transfers/"+id, answer)
 }
 
 // owns waits until Ann and Bob have so much.
@@ -169,7 +182,7 @@ func TestThePayeeGetsWhatTheSchemeSettles(t *testing.T) {
 		p.transfer(forAnn, time.Minute, "errorInformation")
 		p.owns("Ann 10.00, Bob 0.00")
 	})
-	hubtest.Run(t, "a fulfilment that came too late: a person has the credit reversed", func(t *testing.T) {
+	hubtest.Run(t, "the scheme aborts what it has confirmed: an operator has the credit reversed", func(t *testing.T) {
 		p := newPayee(t)
 		id := p.transfer(p.quote(ann), time.Minute, "COMMITTED")
 		p.over()
