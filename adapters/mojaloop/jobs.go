@@ -66,9 +66,16 @@ type task[In any] struct {
 // of ids (§9.4), so a message whose delivery is not known is simply sent again; the last attempt answers what is known then, and the
 // flow goes on asking.
 func serve[In any](all Participants, jobType string, tenant func(In) string, do func(context.Context, task[In]) sdk.Outcome[answer]) sdk.Handler {
-	how := sdk.Handling[contract.Request[In], answer]{Calls: func(in contract.Request[In]) string { return tenant(in.Request) }}
-	how.Do = func(ctx context.Context, job sdk.Job[contract.Request[In]]) sdk.Outcome[answer] {
-		request := job.Variables.Request
+	return serveReading(all, jobType, func(v contract.Request[In]) In { return v.Request }, tenant, do)
+}
+
+// serveReading is serve for a job that reads more variables than request.
+func serveReading[Variables, In any](all Participants, jobType string, read func(Variables) In, tenant func(In) string,
+	do func(context.Context, task[In]) sdk.Outcome[answer],
+) sdk.Handler {
+	how := sdk.Handling[Variables, answer]{Calls: func(v Variables) string { return tenant(read(v)) }}
+	how.Do = func(ctx context.Context, job sdk.Job[Variables]) sdk.Outcome[answer] {
+		request := read(job.Variables)
 		p, known := all[tenant(request)]
 		if !known {
 			return sdk.Fatal[answer](fmt.Errorf("tenant %q takes part in no Mojaloop scheme here: mend hub.tenants", tenant(request)))

@@ -48,6 +48,9 @@ type Options struct {
 	QuoteExpiry time.Duration // of a quote that we give; 0 is 5 min
 	Timeout     time.Duration // of one HTTP call; 0 is 10 s
 
+	// MaxFeePercent limits the fee that a payee may add to a RECEIVE amount; 0 is 10.
+	MaxFeePercent int
+
 	// SendPassword has a customer get a one-time password; nil when there is no way to. Then customers agree to requests to pay by themselves,
 	// also to those that want a password. An error says that it may not have been sent.
 	SendPassword func(context.Context, Password) error

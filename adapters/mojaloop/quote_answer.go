@@ -42,12 +42,15 @@ func quoteAnswer(all Participants) sdk.Handler {
 		})
 }
 
-// terms makes the terms of a quote. The whole amount arrives: a fee is between the institution and its customer, and is only told.
-// The error is an amount that no ILP packet holds.
+// terms makes the terms of a quote. The error is an amount that no ILP packet holds, or that the payer's fees use up.
 func (p *Participant) terms(request fspiop.QuotesPost, fee contract.Amount, at time.Time) (contract.Terms, error) {
+	terms, err := payeeAmounts(request, fee)
+	if err != nil {
+		return contract.Terms{}, err
+	}
 	request.Payee.PartyIDInfo.FSPID = p.FSPID
-	expiration := fspiop.FormatDateTime(at.Add(p.QuoteExpiry))
-	tx, err := ilp.OfQuote(request, request.Amount, expiration)
+	terms.Expiration = fspiop.FormatDateTime(at.Add(p.QuoteExpiry))
+	tx, err := ilp.OfQuote(request, amountOf(terms.TransferAmount), terms.Expiration)
 	if err != nil {
 		return contract.Terms{}, err
 	}
@@ -55,13 +58,7 @@ func (p *Participant) terms(request fspiop.QuotesPost, fee contract.Amount, at t
 	if err != nil {
 		return contract.Terms{}, err
 	}
-	terms := contract.Terms{
-		TransferAmount: contract.Amount{Value: request.Amount.Amount, Currency: request.Amount.Currency},
-		Expiration:     expiration, ILPPacket: sealed.Packet, Condition: sealed.Condition,
-	}
-	if m := amountOf(fee); fspiop.IsAmount(m.Amount) && m.Amount != "0" {
-		terms.PayeeFee = contract.Amount{Value: m.Amount, Currency: m.Currency}
-	}
+	terms.ILPPacket, terms.Condition = sealed.Packet, sealed.Condition
 	return terms, nil
 }
 
@@ -82,6 +79,10 @@ func termsBody(terms contract.Terms) fspiop.QuotesPut {
 		body.PayeeFSPFee = &fee
 	} else {
 		body.PayeeReceiveAmount = &amount
+	}
+	if terms.PayeeReceives != (contract.Amount{}) {
+		received := amountOf(terms.PayeeReceives)
+		body.PayeeReceiveAmount = &received
 	}
 	return body
 }

@@ -2,6 +2,7 @@ package mojaloop
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"net/http"
 
@@ -12,13 +13,34 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
+// quoting is what the job reads. The caller's details come from the payment's own variable, so that every flow passes them on.
+type quoting struct {
+	Request        contract.QuoteAsk `json:"request" required:"handler"`
+	ChannelRequest json.RawMessage   `json:"channelRequest"`
+}
+
+// channelRequest is the body of POST /channel/transfer, as far as a quote depends on it.
+type channelRequest struct {
+	fspiop.QuoteDetails
+	Amount contract.Amount `json:"amount"`
+}
+
+// readChannelRequest reads the variable channelRequest, which is JSON in a string. Members of another shape stay empty.
+func readChannelRequest(variable json.RawMessage) (r channelRequest) {
+	var text string
+	if json.Unmarshal(variable, &text) == nil {
+		_ = json.Unmarshal([]byte(text), &r)
+	}
+	return r
+}
+
 // quoteRequest serves contract.JobQuoteRequest: ask the payee's institution for a quote (API §6.5.3.2). The quote's id derives from the
 // transaction and the body holds no time, so that a repeat sends the same bytes: for the other side it is a resend. Before it is sent,
 // the quote's id leads to the payment in the engine's log: an answer is known to be that payment's also when nobody waits for it.
 func quoteRequest(all Participants, engine Keys) sdk.Handler {
-	return serve(all, contract.JobQuoteRequest, func(r contract.QuoteAsk) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.QuoteAsk]) sdk.Outcome[answer] {
-			r := t.request
+	return serveReading(all, contract.JobQuoteRequest, func(v quoting) quoting { return v }, func(v quoting) string { return v.Request.Tenant },
+		func(ctx context.Context, t task[quoting]) sdk.Outcome[answer] {
+			r := t.request.Request
 			id, ok := quoteID(r.TransactionID)
 			if !ok {
 				return refuse(fspiop.CodeValidation)
@@ -26,23 +48,21 @@ func quoteRequest(all Participants, engine Keys) sdk.Handler {
 			if err := t.leadsHere(ctx, engine, id); err != nil {
 				return sdk.NotSent[answer](err)
 			}
-			kind := fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "CONSUMER"}
+			body := fspiop.QuotesPost{
+				QuoteID: id, TransactionID: r.TransactionID, TransactionRequestID: r.TransactionRequestID, AmountType: "SEND", Amount: amountOf(r.Amount),
+				Payer:           fspiop.Party{PartyIDInfo: partyID(r.Payer, t.FSPID)},
+				Payee:           fspiop.Party{PartyIDInfo: partyID(r.Payee, r.PayeeFSP)},
+				TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "CONSUMER"},
+			}
+			body.Describe(readChannelRequest(t.request.ChannelRequest).QuoteDetails)
 			if r.TransactionRequestID != "" {
-				kind.Initiator = "PAYEE"
+				body.TransactionType.Initiator = "PAYEE"
 			}
 			if r.RefundOf != "" { // §7.4.14
-				kind.Scenario, kind.RefundInfo = "REFUND", &fspiop.RefundInfo{OriginalTransactionID: r.RefundOf}
+				body.TransactionType.Scenario, body.TransactionType.RefundInfo = "REFUND", &fspiop.RefundInfo{OriginalTransactionID: r.RefundOf}
 			}
-			return t.deliver(ctx, message{
-				method: http.MethodPost, resource: fspiop.Quotes, version: t.Version, destination: r.PayeeFSP,
-				body: fspiop.QuotesPost{
-					QuoteID: id, TransactionID: r.TransactionID, TransactionRequestID: r.TransactionRequestID,
-					AmountType: "SEND", Amount: amountOf(r.Amount),
-					Payer:           fspiop.Party{PartyIDInfo: partyID(r.Payer, t.FSPID)},
-					Payee:           fspiop.Party{PartyIDInfo: partyID(r.Payee, r.PayeeFSP)},
-					TransactionType: kind,
-				},
-			}, contract.SchemeResult{QuoteID: id})
+			m := message{method: http.MethodPost, resource: fspiop.Quotes, version: t.Version, destination: r.PayeeFSP, body: body}
+			return t.deliver(ctx, m, contract.SchemeResult{QuoteID: id})
 		})
 }
 

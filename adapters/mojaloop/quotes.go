@@ -62,10 +62,11 @@ func (s *Server) putQuote(r *request) *fspiop.Error {
 		return problem
 	}
 	amount := contract.Amount{Value: body.TransferAmount.Amount, Currency: body.TransferAmount.Currency}
-	return s.receive(r, callback{
-		key: id, unique: true, facts: contract.Facts{Amount: amount},
-		answer: contract.SchemeAnswer{TransferAmount: amount, Expiration: body.Expiration, ILPPacket: body.ILPPacket, Condition: body.Condition},
-	})
+	answer := contract.SchemeAnswer{TransferAmount: amount, Expiration: body.Expiration, ILPPacket: body.ILPPacket, Condition: body.Condition}
+	if err := s.payerAmounts(r.Context(), id, body, &answer); err != nil {
+		return s.failed(string(r.Resource), err)
+	}
+	return s.receive(r, callback{key: id, unique: true, facts: contract.Facts{Amount: amount}, answer: answer})
 }
 
 // id is the one in the path, in the form of any version.

@@ -75,7 +75,7 @@ func transferCheck(all Participants, engine Keys) sdk.Handler {
 // PaysRequest links the request to pay that a quote follows to the transfer's instance. fits is false when the request asks for something else, or
 // when another transfer has paid it or still may. A quote that follows no request fits.
 func (p *Participant) PaysRequest(ctx context.Context, engine Keys, quote fspiop.QuotesPost, instance int64) (fits bool, err error) {
-	if quote.TransactionRequestID == "" && quote.TransactionType.Initiator != "PAYEE" {
+	if !followsRequest(quote) {
 		return true, nil
 	}
 	id := cmp.Or(quote.TransactionRequestID, quote.TransactionID)
@@ -87,9 +87,10 @@ func (p *Participant) PaysRequest(ctx context.Context, engine Keys, quote fspiop
 		var due contract.Due
 		_ = json.Unmarshal(request.Variables, &due) // what cannot be read is the same as nothing else
 		payee := quote.Payee.PartyIDInfo
-		if !due.Same(contract.Due{
+		paid, err := payeeAmounts(quote, contract.Amount{})
+		if err != nil || !due.Same(contract.Due{
 			Payee:  contract.Party{Type: payee.PartyIDType, ID: payee.PartyIdentifier, SubID: payee.PartySubIDOrType},
-			Amount: contract.Amount{Value: quote.Amount.Amount, Currency: quote.Amount.Currency},
+			Amount: paid.TransferAmount,
 		}) {
 			return false, nil
 		}

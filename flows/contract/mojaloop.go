@@ -107,6 +107,7 @@ type Terms struct {
 	ILPPacket      string `json:"ilpPacket"`
 	Condition      string `json:"condition"`
 	PayeeFee       Amount `json:"payeeFspFee,omitzero"`
+	PayeeReceives  Amount `json:"payeeReceiveAmount,omitzero"` // if it is not the transfer amount
 }
 
 // SchemeAnswer is a callback of a scheme, as flows see it.
@@ -125,6 +126,9 @@ type SchemeAnswer struct {
 	Rate           string `json:"rate,omitempty"`          // of fxQuotes: how many of the one are given for one of the other
 	Expiration     string `json:"expiration,omitempty"`    // of quotes
 	ILPPacket      string `json:"ilpPacket,omitempty"`     // of quotes
+	// Debit of a quote is what the payer pays if the payee's Fee and commission make TransferAmount differ from the payment's amount.
+	Debit Amount `json:"debit,omitzero"`
+	Fee   Amount `json:"fee,omitzero"`
 	// Condition of a quote; of a transfer the one that its fulfilment proves, empty without a fulfilment.
 	Condition string `json:"condition,omitempty"`
 

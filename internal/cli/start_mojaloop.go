@@ -103,7 +103,7 @@ func (n *node) participant(t config.Tenant) (*mojaloop.Participant, error) {
 	m := t.Mojaloop
 	o := mojaloop.Options{
 		Tenant: t.ID, FSPID: m.FSPID, Hub: m.Hub, HubIDs: m.HubIDs, Version: fspiop.ParseVersion(cmp.Or(m.Version, "1.1")),
-		Reserve: m.Reserve, UnsignedParties: m.UnsignedParties, Times: timesOf(t), Log: n.log,
+		Reserve: m.Reserve, MaxFeePercent: m.MaxFeePercent, UnsignedParties: m.UnsignedParties, Times: timesOf(t), Log: n.log,
 		OAuth: mojaloop.OAuth{TokenURL: m.OAuth.TokenURL, ClientID: m.OAuth.ClientID, ClientSecret: m.OAuth.ClientSecret},
 		Flows: mojaloop.Flows{
 			Party: flows.MojaloopParty, Quote: flows.MojaloopQuote, Transfer: flows.MojaloopIncomingTransfer, TransactionRequest: flows.MojaloopRequest,

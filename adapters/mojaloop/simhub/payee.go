@@ -1,6 +1,8 @@
 package simhub
 
 import (
+	"cmp"
+	"errors"
 	"net/http"
 	"time"
 
@@ -90,7 +92,8 @@ func (p *Peer) quoteAsked(now time.Time, in incoming) *fspiop.Error {
 	return nil
 }
 
-// terms works out what a payment costs: with SEND the fee is taken from the amount, with RECEIVE it is put on top.
+// terms works out what a payment costs: with SEND the fee is taken from the amount, with RECEIVE it is put on top. The commission
+// lowers the transfer amount, and not what the payee gets (API §5.1.1).
 func (p *Peer) terms(now time.Time, body fspiop.QuotesPost) (*offer, *fspiop.Error) {
 	who := body.Payee.PartyIDInfo
 	if problem := p.rejection(fspiop.Quotes, body.Amount.Amount, who.PartyIdentifier); problem != nil {
@@ -107,11 +110,10 @@ func (p *Peer) terms(now time.Time, body fspiop.QuotesPost) (*offer, *fspiop.Err
 	if amount.Currency != a.Balance.Currency {
 		return nil, fspiop.NewError(fspiop.CodePayeeCurrencyUnsupported, "")
 	}
-	fee := money.Amount{Currency: amount.Currency}
-	if p.options.Fee != "" {
-		if fee, err = money.Parse(p.options.Fee, string(amount.Currency)); err != nil {
-			return nil, fspiop.NewError(fspiop.CodePayeeFSPRejectedQuote, err.Error())
-		}
+	fee, feeErr := money.ParseSigned(cmp.Or(p.options.Fee, "0"), body.Amount.Currency)
+	commission, err := money.ParseSigned(cmp.Or(p.options.Commission, "0"), body.Amount.Currency)
+	if err = errors.Join(feeErr, err); err != nil || fee.Minor < 0 || commission.Minor < 0 {
+		return nil, fspiop.NewError(fspiop.CodePayeeFSPRejectedQuote, "the fee or the commission is not an amount in this currency")
 	}
 	transfer, receive := amount, amount
 	if body.AmountType == "RECEIVE" {
@@ -119,8 +121,8 @@ func (p *Peer) terms(now time.Time, body fspiop.QuotesPost) (*offer, *fspiop.Err
 	} else {
 		receive, err = amount.Sub(fee)
 	}
-	if err != nil || !receive.IsPositive() {
-		return nil, fspiop.NewError(fspiop.CodePayeeFSPRejectedQuote, "the fee is more than the amount")
+	if transfer.Minor -= commission.Minor; err != nil || !receive.IsPositive() || !transfer.IsPositive() {
+		return nil, fspiop.NewError(fspiop.CodePayeeFSPRejectedQuote, "the fee or the commission is more than the amount")
 	}
 	expiration := now.Add(quoteLife)
 	if asked, ok := fspiop.ParseDateTime(body.Expiration); ok && asked.Before(expiration) {
@@ -139,11 +141,16 @@ func (p *Peer) terms(now time.Time, body fspiop.QuotesPost) (*offer, *fspiop.Err
 		TransferAmount: transferAmount, PayeeReceiveAmount: &receiveAmount, Expiration: fspiop.FormatDateTime(expiration),
 		ILPPacket: sealed.Packet, Condition: sealed.Condition,
 	}}
-	if fee.Minor > 0 {
-		feeAmount := wire(fee)
-		o.answer.PayeeFSPFee = &feeAmount
-	}
+	o.answer.PayeeFSPFee, o.answer.PayeeFSPCommission = optional(fee), optional(commission)
 	return o, nil
+}
+
+func optional(a money.Amount) *fspiop.Money {
+	if a.Minor == 0 {
+		return nil
+	}
+	m := wire(a)
+	return &m
 }
 
 // wire is an amount as messages carry it.

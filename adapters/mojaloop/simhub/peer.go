@@ -25,6 +25,8 @@ type PeerOptions struct {
 	Reserve bool `json:"reserve,omitempty"`
 	// Fee is what it takes of each payment to it, as a decimal in the payment's currency; "" is nothing.
 	Fee string `json:"fee,omitempty"`
+	// Commission is what it pays to the payer's DFSP for each payment to it, in the same form.
+	Commission string `json:"commission,omitempty"`
 	// Think is how long it takes for everything, such as 50ms; "" is nothing.
 	Think string `json:"think,omitempty"`
 	// Patience is how long it waits for an answer; default 10s.

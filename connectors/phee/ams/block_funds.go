@@ -17,7 +17,7 @@ func BlockFunds(systems jobs.Systems) sdk.Handler {
 		jobType: "block-funds", operation: contract.OpHold,
 		of: func(p shape.Payment) (tenant, key string) { return p.Tenant, p.Key(contract.OpHold) },
 		do: func(ctx context.Context, system ams.System, p shape.Payment) ams.Outcome[ams.Receipt] {
-			sum, err := shape.Money(p.Sum())
+			sum, err := shape.Money(p.Debit())
 			if err != nil {
 				return ams.Rejected[ams.Receipt](ams.CodeInvalidRequest, "%s", err)
 			}

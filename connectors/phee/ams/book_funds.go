@@ -39,7 +39,7 @@ func BookFunds(systems jobs.Systems) sdk.Handler {
 		jobType: "book-funds", operation: contract.OpBook,
 		of: func(s settlement) (tenant, key string) { return s.Tenant, s.Key(contract.OpBook) },
 		do: func(ctx context.Context, system ams.System, s settlement) ams.Outcome[ams.Receipt] {
-			sum, err := shape.Money(s.Sum())
+			sum, err := shape.Money(s.Debit())
 			if err != nil {
 				return ams.Rejected[ams.Receipt](ams.CodeInvalidRequest, "%s", err)
 			}

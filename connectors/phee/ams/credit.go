@@ -36,10 +36,11 @@ func (p fspiopParty) party() contract.Party {
 // credit is what the jobs read that put money on a payee's account.
 type credit struct {
 	shape.Payment
-	QuoteRequest    shape.Text[terms] `json:"quoteSwitchRequest"`
-	TransferRequest shape.Text[terms] `json:"switchTransferRequest"`
-	AccountNumber   string            `json:"accountNumber"`
-	TransferID      string            `json:"incomingTransferId"`
+	QuoteRequest    shape.Text[terms]          `json:"quoteSwitchRequest"`
+	TransferRequest shape.Text[terms]          `json:"switchTransferRequest"`
+	AccountNumber   string                     `json:"accountNumber"`
+	TransferID      string                     `json:"incomingTransferId"`
+	Terms           shape.Text[contract.Terms] `json:"terms"` // of our quote
 }
 
 // key is that of the credit. A scheme settles transfers, of which a payer may send several for one transaction.
@@ -56,7 +57,7 @@ func (c credit) misled() bool {
 
 // asked is the amount that was quoted and the one that is now to be credited; they must agree.
 func (c credit) asked() (quoted, sum contract.Amount) {
-	quoted = c.QuoteRequest.Value.Amount.Amount
+	quoted = cmp.Or(c.Terms.Value.TransferAmount, c.QuoteRequest.Value.Amount.Amount)
 	if sum = c.TransferRequest.Value.Amount.Amount; sum.Value == "" {
 		sum = quoted
 	}

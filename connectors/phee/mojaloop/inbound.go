@@ -79,6 +79,7 @@ type QuoteAnswered struct {
 	From            string
 	Quote           json.RawMessage
 	Error           *shape.ErrorInformation
+	Debit           contract.Amount // see contract.SchemeAnswer
 }
 
 // QuoteAnswered passes a quote's answer on as quote-callback or quote-error, key quoteId.
@@ -88,10 +89,14 @@ func (in *Inbound) QuoteAnswered(ctx context.Context, a QuoteAnswered) error {
 			shape.VarQuoteFailed: true, shape.VarError: shape.TextOf(*a.Error), contract.VarQuote: contract.QuoteResult{Result: rejected(a.Error)},
 		}, a.From, a.Error.ErrorInformation.Code)
 	}
-	return in.send(ctx, a.Tenant, a.From, MessageQuoteCallback, a.QuoteID, shape.Variables{
+	v := shape.Variables{
 		shape.VarPayeeQuote: shape.TextOf(a.Quote), shape.VarQuoteFailed: false,
 		contract.VarQuote: contract.QuoteResult{Result: contract.Result{Outcome: contract.Done, Source: shape.SourceScheme}},
-	}, a.From, string(a.Quote))
+	}
+	if a.Debit.Value != "" {
+		v[contract.VarAmount], v["quoteHasCharges"] = a.Debit, true
+	}
+	return in.send(ctx, a.Tenant, a.From, MessageQuoteCallback, a.QuoteID, v, a.From, string(a.Quote))
 }
 
 // TransferAnswered is the answer to a transfer: a state, or Error. COMMITTED is said only when the fulfilment is right; what is

@@ -16,11 +16,12 @@ type Confirm func(ctx context.Context, tenant, transactionID string, terms shape
 func PayerRequestConfirm(dfsp string, in *Inbound, confirm Confirm) sdk.Handler {
 	type input struct {
 		shape.Payment
-		Terms shape.Text[shape.Raw] `json:"payeeQuoteResponse"`
+		Terms   shape.Text[shape.Raw] `json:"payeeQuoteResponse"`
+		Charges bool                  `json:"quoteHasCharges"` // the payee's fee and commission explain another transfer amount
 	}
 	return sdk.Handle("payer-request-confirm-"+dfsp, func(ctx context.Context, j sdk.Job[input]) sdk.Outcome[shape.Variables] {
 		v := j.Variables
-		accepted := asked(v.Payment, v.Terms)
+		accepted := v.Charges || asked(v.Payment, v.Terms)
 		if accepted && confirm != nil {
 			var err error
 			if accepted, err = confirm(ctx, v.Tenant, v.TransactionID, v.Terms.Value); err != nil {

@@ -32,7 +32,7 @@ func Quote(dfsp string, scheme Scheme, in *Inbound) sdk.Handler {
 			request := q.ChannelRequest.Value
 			return scheme.RequestQuote(ctx, QuoteRequest{
 				Tenant: q.Tenant, QuoteID: q.id(), TransactionID: q.TransactionID, InstanceKey: j.ProcessInstanceKey, To: q.PayeeFSP,
-				Payer: q.From(), Payee: q.To(), Amount: q.Sum(), Type: request.TransactionType, Note: request.Note,
+				Payer: q.From(), Payee: q.To(), Amount: q.Sum(), Type: request.TransactionType, Note: request.Note, ChannelRequest: request.Body,
 			})
 		},
 		refused: func(ctx context.Context, q quoting, e shape.ErrorInformation) error {

@@ -63,7 +63,7 @@ type PartyAnswer struct {
 	CallbackURL string // where the flow was told to answer; mostly empty
 }
 
-// QuoteRequest asks the payee's DFSP for its terms. The amount is what the payee is to get (amountType RECEIVE).
+// QuoteRequest asks the payee's DFSP for its terms.
 type QuoteRequest struct {
 	Tenant, QuoteID, TransactionID string
 	InstanceKey                    int64  // of the instance that waits for the answer
@@ -72,6 +72,7 @@ type QuoteRequest struct {
 	Amount                         contract.Amount
 	Type                           shape.TransactionType
 	Note                           string
+	ChannelRequest                 string // the caller's JSON, with amountType, geoCode and extensionList
 }
 
 // QuoteAnswer is the answer to another DFSP's quote: the charges, or Error.
@@ -86,8 +87,8 @@ type QuoteAnswer struct {
 // TransferRequest is a transfer under the terms of a quote.
 type TransferRequest struct {
 	Tenant, TransferID string
-	To                 string // the payee's FSP
-	Amount             contract.Amount
+	To                 string          // the payee's FSP
+	Amount             contract.Amount // what is held of the payer's money
 	Quote              json.RawMessage // the body of PUT /quotes
 }
 

@@ -32,7 +32,7 @@ func SendTransferRequest(dfsp string, scheme Scheme, in *Inbound) sdk.Handler {
 				}
 			}
 			return scheme.PrepareTransfer(ctx, TransferRequest{
-				Tenant: t.Tenant, TransferID: t.TransactionID, To: t.PayeeFSP, Amount: t.Sum(), Quote: t.Quote.Value,
+				Tenant: t.Tenant, TransferID: t.TransactionID, To: t.PayeeFSP, Amount: t.Debit(), Quote: t.Quote.Value,
 			})
 		},
 		refused: func(ctx context.Context, t transferring, e shape.ErrorInformation) error {

@@ -131,7 +131,7 @@ func (b *Inbox) party(ctx context.Context, in *mojaloop.Inbound, m contract.Inbo
 
 // quote passes terms on as they came.
 func (b *Inbox) quote(ctx context.Context, in *mojaloop.Inbound, m contract.Inbound, id string, a contract.SchemeAnswer) error {
-	answer := mojaloop.QuoteAnswered{Tenant: m.Tenant, QuoteID: id, From: m.Source, Error: failure(a)}
+	answer := mojaloop.QuoteAnswered{Tenant: m.Tenant, QuoteID: id, From: m.Source, Error: failure(a), Debit: a.Debit}
 	if answer.Error == nil {
 		var err error
 		if answer.Quote, err = json.Marshal(fspiop.QuotesPut{

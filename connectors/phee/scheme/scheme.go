@@ -112,8 +112,8 @@ func settled(err error) error {
 	return err
 }
 
-// RequestQuote sends POST /quotes, of the amount that is to be sent: fees are between institutions and their customers. The quote's id
-// leads to the instance first: by it the answer's sender is known as the one that was asked.
+// RequestQuote sends POST /quotes. The quote's id leads to the instance first: by it the answer's
+// sender is known as the one that was asked.
 func (s *Scheme) RequestQuote(ctx context.Context, r mojaloop.QuoteRequest) error {
 	p, err := s.participant(r.Tenant)
 	if err != nil {
@@ -122,14 +122,17 @@ func (s *Scheme) RequestQuote(ctx context.Context, r mojaloop.QuoteRequest) erro
 	if _, err := s.engine.BindShared(ctx, sdk.OnceKey{Tenant: r.Tenant, API: contract.APISchemeQuotesSent, Key: r.QuoteID}, r.InstanceKey); err != nil {
 		return err
 	}
-	kind := fspiop.TransactionType{Scenario: r.Type.Scenario, Initiator: r.Type.Initiator, InitiatorType: r.Type.InitiatorType}
-	if kind.Scenario == "" {
-		kind = fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "CONSUMER"}
+	details := fspiop.QuoteDetails{
+		Note: r.Note, TransactionType: fspiop.TransactionType{Scenario: r.Type.Scenario, Initiator: r.Type.Initiator, InitiatorType: r.Type.InitiatorType},
 	}
-	return refusal(p.SayQuoteRequest(ctx, fspiop.QuotesPost{
+	_ = json.Unmarshal([]byte(r.ChannelRequest), &details) // members of another shape stay as they are
+	quote := fspiop.QuotesPost{
 		QuoteID: r.QuoteID, TransactionID: r.TransactionID, AmountType: "SEND", Amount: adapter.Amount(r.Amount),
-		Payer: party(r.Payer, p.FSPID), Payee: party(r.Payee, r.To), TransactionType: kind, Note: r.Note,
-	}, r.To))
+		Payer: party(r.Payer, p.FSPID), Payee: party(r.Payee, r.To),
+		TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "CONSUMER"},
+	}
+	quote.Describe(details)
+	return refusal(p.SayQuoteRequest(ctx, quote, r.To))
 }
 
 func party(p contract.Party, fsp string) fspiop.Party {
@@ -165,6 +168,11 @@ func (s *Scheme) PrepareTransfer(ctx context.Context, r mojaloop.TransferRequest
 	var quote fspiop.QuotesPut
 	if err := json.Unmarshal(r.Quote, &quote); err != nil || quote.ILPPacket == "" {
 		return &mojaloop.Refusal{Information: shape.ErrorOf("3100", "the quote has no packet")}
+	}
+	held, heldErr := shape.Money(r.Amount)
+	sent, err := shape.Money(contract.Amount{Value: quote.TransferAmount.Amount, Currency: quote.TransferAmount.Currency})
+	if err != nil || heldErr != nil || sent.Currency != held.Currency || sent.Minor > held.Minor {
+		return &mojaloop.Refusal{Information: shape.ErrorOf("3100", "the quote is for more than the payer pays")}
 	}
 	if ends, ok := fspiop.ParseDateTime(quote.Expiration); !ok || s.now().After(ends) {
 		return &mojaloop.Refusal{Information: shape.ErrorOf("3302", "the quote has expired")}

@@ -79,6 +79,14 @@ func (p Payment) Sum() contract.Amount {
 	return sum
 }
 
+// Debit is what the payer pays: Sum, or more if the accepted quote has put a fee on top of it.
+func (p Payment) Debit() contract.Amount {
+	if p.ChannelRequest.Value.FeesOnTop && p.Amount.Currency != "" {
+		return p.Amount.Amount
+	}
+	return p.Sum()
+}
+
 // Key is the idempotency key of an operation of this payment.
 func (p Payment) Key(op contract.Operation) string { return contract.Key(p.TransactionID, op) }
 

@@ -44,6 +44,10 @@ type ChannelRequest struct {
 	Amount          contract.Amount
 	TransactionType TransactionType
 	Note            string
+	// Body is the request as it was received, with the members that are not named here.
+	Body string
+	// FeesOnTop is true if Amount is what the payee is to receive.
+	FeesOnTop bool
 }
 
 // TransactionType says what kind of payment it is, in Mojaloop's words.
@@ -76,6 +80,7 @@ func (r *ChannelRequest) UnmarshalJSON(data []byte) error {
 		CreditParty     []accountID     `json:"creditParty"`
 		TransactionType json.RawMessage `json:"transactionType"`
 		Note            string          `json:"note"`
+		AmountType      json.RawMessage `json:"amountType"`
 		Description     string          `json:"descriptionText"`
 	}
 	if err := json.Unmarshal(data, &body); err != nil {
@@ -83,7 +88,7 @@ func (r *ChannelRequest) UnmarshalJSON(data []byte) error {
 	}
 	*r = ChannelRequest{
 		Payer: party(body.Payer, body.DebitParty), Payee: party(body.Payee, body.CreditParty),
-		Amount: body.Amount.Amount, Note: body.Note,
+		Amount: body.Amount.Amount, Note: body.Note, Body: string(data), FeesOnTop: string(body.AmountType) == `"RECEIVE"`,
 	}
 	if r.Amount.Currency == "" {
 		r.Amount.Currency = body.Currency

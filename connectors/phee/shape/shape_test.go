@@ -43,6 +43,7 @@ func TestChannelRequestsInAnyForm(t *testing.T) {
 		if err := json.Unmarshal([]byte(text), &got); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
+		want.Body = text
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}

@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -126,4 +128,19 @@ func testMojaloopFlowsThroughAScheme(t *testing.T) {
 		t.Errorf("the scheme has %+v", transfers)
 	}
 	p.CheckBooks()
+
+	const elsewhere = "27810000002"
+	if _, err := hub.AddPeer(simhub.PeerOptions{FSPID: "pinkbank", Fee: "2", Commission: "1", Accounts: []simhub.PeerAccount{
+		{PartyIDType: "MSISDN", PartyIdentifier: elsewhere, Balance: money.Amount{Currency: "USD"}},
+	}}); err != nil {
+		t.Fatal(err)
+	}
+	body := func(amountType, amount string) string {
+		return strings.NewReplacer(dev.Payee, elsewhere, `"payer"`, `"amountType":"`+amountType+`","payer"`).Replace(dev.TransferBody(amount, "USD"))
+	}
+	check{"commission", body("SEND", "100.00"), "COMMITTED", "", "green 889.50 (held 0.00), blue 10.50"}.run(t, p)
+	check{"fee", body("RECEIVE", "100.00"), "COMMITTED", "", "green 788.50 (held 0.00), blue 10.50"}.run(t, p)
+	if got, _ := p.AwaitEnd(p.Begin("high fee", body("RECEIVE", "5.00"))); got.TransferState != "ABORTED" {
+		t.Errorf("with a fee above the limit the payment is %s", got.TransferState)
+	}
 }

@@ -1,0 +1,136 @@
+package mojaloop
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/big"
+
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// This file has the equations of API Definition §5.1 for both sides.
+
+const (
+	receive              = "RECEIVE"
+	defaultMaxFeePercent = 10
+)
+
+// decimal reads an amount that a decoder has validated; an absent or malformed one is 0.
+func decimal(m *fspiop.Money) *big.Rat {
+	if m != nil && fspiop.IsAmount(m.Amount) {
+		value, _ := new(big.Rat).SetString(m.Amount)
+		return value
+	}
+	return new(big.Rat)
+}
+
+func inCurrency(value *big.Rat, currency string) contract.Amount {
+	const decimals = 4 // the most that FSPIOP has
+	return contract.Amount{Value: amountOf(contract.Amount{Value: value.FloatString(decimals)}).Amount, Currency: currency}
+}
+
+func followsRequest(quote fspiop.QuotesPost) bool {
+	return quote.TransactionRequestID != "" || quote.TransactionType.Initiator == "PAYEE"
+}
+
+// payeeAmounts returns the amounts of our terms. fee is what the account system charges the payee; we pay no commission.
+func payeeAmounts(quote fspiop.QuotesPost, fee contract.Amount) (terms contract.Terms, err error) {
+	currency, charged := quote.Amount.Currency, amountOf(fee)
+	if quote.Fees != nil && quote.Fees.Currency != currency {
+		return terms, errors.New("the payer's fees are in another currency than the amount")
+	}
+	transfer, charge := decimal(&quote.Amount), new(big.Rat)
+	if charged.Currency == currency {
+		charge = decimal(&charged)
+	}
+	// The payer of a request to pay has agreed to its amount, so the fee stays between the payee and us: an internal fee.
+	declared := charge.Sign() > 0 && (quote.AmountType != receive || !followsRequest(quote))
+	switch {
+	case quote.AmountType != receive:
+		transfer.Sub(transfer, decimal(quote.Fees))
+	case declared:
+		transfer.Add(transfer, charge)
+	}
+	if transfer.Sign() < 0 || transfer.Sign() == 0 && quote.Fees != nil {
+		return terms, errors.New("the payer's fees leave nothing to transfer")
+	}
+	terms.TransferAmount = inCurrency(transfer, currency)
+	if declared {
+		terms.PayeeFee = inCurrency(charge, currency)
+	}
+	if charge.Sign() > 0 && charge.Cmp(transfer) <= 0 {
+		terms.PayeeReceives = inCurrency(transfer.Sub(transfer, charge), currency)
+	}
+	return terms, nil
+}
+
+// payerAmounts completes a response whose transfer amount differs from the payment's by the payee's fee and commission, or rejects it.
+// It leaves every other response as it is: the flow accepts the payment's own amount, whatever is said about fees, and no other.
+func (s *Server) payerAmounts(ctx context.Context, quoteID string, terms fspiop.QuotesPut, answer *contract.SchemeAnswer) error {
+	if terms.PayeeFSPFee == nil && terms.PayeeFSPCommission == nil {
+		return nil
+	}
+	view, err := s.engine.Lookup(ctx, sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeQuotesSent, Key: quoteID})
+	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	var v struct {
+		ChannelRequest json.RawMessage `json:"channelRequest"`
+		Exchange       any             `json:"exchange"`
+		HookFee        any             `json:"hookFee"` // its total, which is held, was computed before the quote
+	}
+	_ = json.Unmarshal(view.Variables, &v) // a custom flow may have none of them
+	p, request := payment.Of(view), readChannelRequest(v.ChannelRequest)
+	asked, feesOnTop := p.Terms.Amount, request.AmountType == receive
+	if feesOnTop { // without a journal, the terms are variables, and the first response has changed the amount
+		asked = cmp.Or(request.Amount, asked)
+	}
+	if v.Exchange != nil || feesOnTop && (v.HookFee != nil || p.Length > 0 && !p.Terms.FeesOnTop) { // the amounts are fixed
+		return nil
+	}
+	debit, err := payerDebit(asked, feesOnTop, terms, cmp.Or(s.MaxFeePercent, defaultMaxFeePercent))
+	if err != nil {
+		answer.Outcome, answer.Code, answer.SchemeCode, answer.Reason = contract.Rejected, contract.CodeLimitExceeded, fspiop.CodePayerLimit, err.Error()
+	}
+	if answer.Debit = debit; debit.Value != "" && terms.PayeeFSPFee != nil {
+		answer.Fee = contract.Amount{Value: terms.PayeeFSPFee.Amount, Currency: terms.PayeeFSPFee.Currency}
+	}
+	return nil
+}
+
+// payerDebit is what the payer pays under the terms: the amount, or the transfer amount if that is more. A commission stays with the
+// payer's institution. The debit is empty if the transfer amount equals the amount or does not follow from it. The error is a fee
+// above the limit.
+func payerDebit(asked contract.Amount, feesOnTop bool, terms fspiop.QuotesPut, maxFeePercent int) (contract.Amount, error) {
+	for _, m := range []*fspiop.Money{&terms.TransferAmount, terms.PayeeFSPFee, terms.PayeeFSPCommission} {
+		if m != nil && m.Currency != asked.Currency {
+			return contract.Amount{}, nil
+		}
+	}
+	sent := amountOf(asked)
+	amount, transfer := decimal(&sent), decimal(&terms.TransferAmount)
+	want := new(big.Rat).Sub(amount, decimal(terms.PayeeFSPCommission))
+	if feesOnTop {
+		want.Add(want, decimal(terms.PayeeFSPFee))
+	}
+	payable, err := money.Parse(terms.TransferAmount.Amount, asked.Currency)
+	switch {
+	case err != nil || transfer.Cmp(want) != 0 || transfer.Cmp(amount) == 0:
+		return contract.Amount{}, nil
+	case transfer.Cmp(amount) < 0:
+		return asked, nil
+	case transfer.Cmp(amount.Mul(amount, big.NewRat(int64(100+maxFeePercent), 100))) > 0:
+		return contract.Amount{}, fmt.Errorf("the payee's fee is more than %d %% of the amount (mojaloop.maxFeePercent)", maxFeePercent)
+	}
+	return contract.Amount{Value: payable.Decimal(), Currency: asked.Currency}, nil
+}
