@@ -83,6 +83,6 @@ func (n *Node) exporterHere(ctx context.Context, _ string, body []byte) ([]byte,
 	if answer.IsRejection() {
 		return nil, errors.New(answer.RejectionReason)
 	}
-	h.exporting.want(c.ID, c.Status, begin)
+	h.changeExporter(c.ID, c.Status, begin)
 	return nil, nil
 }

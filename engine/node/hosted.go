@@ -27,6 +27,7 @@ type Hosted struct {
 	exporting *exporting
 	disks     atomic.Pointer[diskReports] // of the members, as last heard; nil: never
 	roles     chan role                   // the newest one only
+	changes   chan func()                 // of exporters, by operators
 	ended     sync.WaitGroup
 	stop      chan struct{}
 	log       *slog.Logger
@@ -46,7 +47,7 @@ func (h *Hosted) Exporters() []export.Status { return h.exporting.status() }
 // begins with; nil: the partition's leader adds this node.
 func (n *Node) openPartition(id int32, voters []raft.Server) (*Hosted, error) {
 	log := n.config.Logger.With("partition", id)
-	h := &Hosted{ID: id, roles: make(chan role, 1), stop: make(chan struct{}), log: log}
+	h := &Hosted{ID: id, roles: make(chan role, 1), changes: make(chan func()), stop: make(chan struct{}), log: log}
 	var transport raft.Transport
 	if !n.config.single() {
 		transport = raftlog.NewTransport(n.link.Raft(uint16(id)), n.config.RaftLogger)
@@ -116,18 +117,38 @@ func (h *Hosted) becomes(leads bool, m partition.Machine) {
 func (h *Hosted) follow() {
 	defer h.ended.Done()
 	led := false
+	take := func(r role) {
+		if r.leads != led {
+			led = r.leads
+			h.log.Info(map[bool]string{true: "this node leads the partition", false: "this node no longer leads the partition"}[led], "term", h.Replica.Term())
+		}
+		h.exporting.lead(r)
+	}
 	for {
 		select {
 		case r := <-h.roles:
-			if r.leads != led {
-				led = r.leads
-				h.log.Info(map[bool]string{true: "this node leads the partition", false: "this node no longer leads the partition"}[led], "term", h.Replica.Term())
+			take(r)
+		case change := <-h.changes:
+			select {
+			case r := <-h.roles: // it may predate the change, and would undo it if it were applied afterwards
+				take(r)
+			default:
 			}
-			h.exporting.lead(r)
+			change()
 		case <-h.stop:
 			h.exporting.lead(role{})
 			return
 		}
+	}
+}
+
+// changeExporter applies an exporter's committed status, after any pending change of leadership.
+func (h *Hosted) changeExporter(id, status string, at *export.Position) {
+	done := make(chan struct{})
+	select {
+	case h.changes <- func() { h.exporting.want(id, status, at); close(done) }:
+		<-done
+	case <-h.stop:
 	}
 }
 
