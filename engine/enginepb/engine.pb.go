@@ -509,6 +509,7 @@ type JournalEntry struct {
 	At    int64                  `protobuf:"varint,1,opt,name=at,proto3" json:"at,omitempty"`
 	// CLIENT: written by a client.
 	// JOB: a job of type name was created. Jobs with the same type and input share one entry.
+	// In a model without a task that the rules select, all jobs share one entry that has no name and sets noJournaledTasks.
 	// RESULT: the job of entry ref was completed, with another result than the time before.
 	// SET: the process set watched variables.
 	// ERROR: a BPMN error with the code name was thrown; the variable errorMessage has its message.

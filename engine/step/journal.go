@@ -98,7 +98,7 @@ func (s *Step) journal(key int64, intent record.Intent, value record.Value) {
 		case record.ElementCompleting, record.ElementTerminating:
 			journalOfOwner(s, key).clearAlarms()
 		case record.ElementCompleted, record.ElementTerminated:
-			journalOfOwner(s, key).end(s.View.Definition(v.ProcessDefinitionKey), intent)
+			journalOfOwner(s, key).end(v.ProcessDefinitionKey, intent)
 		}
 	}
 }
@@ -111,8 +111,13 @@ func (j *Journal) job(v *record.Job, completed bool) {
 		if v.ListenerEvent != "" && !hasPrefix(v.Type, j.JobTypes) {
 			return // the outputs of its element come from the element's own job
 		}
-		if _, element := view.Element(view.ElementInstance(v.ElementInstanceKey)); !completed && j.selects(v.Type, element) {
+		if completed {
+			return
+		}
+		if _, element := view.Element(view.ElementInstance(v.ElementInstanceKey)); j.selects(v.Type, element) {
 			j.intent(v.Type, nil)
+		} else if flags := j.flags(view.ElementInstance(j.owner).ProcessDefinitionKey); flags.Len() > 0 {
+			j.intent("", flags) // now, because the instance may be migrated to another model before it ends
 		}
 		return
 	}
@@ -148,23 +153,37 @@ func (j *Journal) selects(jobType string, element *bpmn.Element) bool {
 		slices.ContainsFunc(element.Outputs, func(m bpmn.Mapping) bool { return slices.Contains(j.JobTargets, m.Target[0]) })
 }
 
-// end journals the owner's end. It flags a model without any journaled task: the journal says nothing about what that one did.
-func (j *Journal) end(definition *state.Definition, intent record.Intent) {
+// end journals the owner's end.
+func (j *Journal) end(definitionKey int64, intent record.Intent) {
+	how := record.InstanceCompleted
+	if intent == record.ElementTerminated {
+		how = record.InstanceTerminated
+	}
+	j.Append(record.JournalEnd, how, 0, j.flags(definitionKey))
+}
+
+// flags marks a model without any journaled task: the journal says nothing about what its jobs did.
+func (j *Journal) flags(definitionKey int64) record.Document {
 	var flags record.Builder
-	if !slices.ContainsFunc(definition.Graph.Elements, func(e *bpmn.Element) bool {
+	if !j.hasJournaledTask(j.step.View.Definition(definitionKey), true) {
+		flags.Add("noJournaledTasks", 0, []byte("true"))
+	}
+	return flags.Document()
+}
+
+// hasJournaledTask looks at a model and, with calls, at the latest versions of the processes that it calls by a static id.
+func (j *Journal) hasJournaledTask(definition *state.Definition, calls bool) bool {
+	return definition != nil && slices.ContainsFunc(definition.Graph.Elements, func(e *bpmn.Element) bool {
+		if e.Called != nil && e.Called.ProcessID != nil && calls {
+			id, _ := e.Called.ProcessID.Static().AsString()
+			return j.hasJournaledTask(j.step.View.LatestDefinition(record.DefaultTenant, id), false)
+		}
 		if e.Task == nil || e.Task.Type == nil {
 			return false
 		}
 		jobType, _ := e.Task.Type.Static().AsString()
 		return j.selects(jobType, e)
-	}) {
-		flags.Add("noJournaledTasks", 0, []byte("true"))
-	}
-	how := record.InstanceCompleted
-	if intent == record.ElementTerminated {
-		how = record.InstanceTerminated
-	}
-	j.Append(record.JournalEnd, how, 0, flags.Document())
+	})
 }
 
 func hasPrefix(text string, prefixes []string) bool {

@@ -26,7 +26,7 @@ type Payment struct {
 	Incidents int  `json:"incidents,omitempty"` // open ones
 	Ended     bool `json:"ended,omitempty"`
 	Cancelled bool `json:"cancelled,omitempty"`
-	// Opaque is true if the flow ended and has no task that is known to move money, so that any of its tasks may have.
+	// Opaque is true if a job was created, or the flow completed, in a model that has no known money task: any task may have moved money.
 	Opaque bool `json:"opaque,omitempty"`
 	// ErrorCode and ErrorMessage are the last error that the flow threw or set.
 	ErrorCode    string `json:"errorCode,omitempty"`
@@ -123,11 +123,17 @@ func (p *Payment) Apply(e sdk.JournalEntry) {
 	case record.JournalResolved:
 		p.Incidents--
 	case record.JournalEnd:
-		var flags struct{ NoJournaledTasks bool }
-		decode(e.Variables, &flags)
-		p.Ended, p.Cancelled, p.Opaque = true, e.Name == record.InstanceTerminated, flags.NoJournaledTasks
+		p.Ended, p.Cancelled = true, e.Name == record.InstanceTerminated
+		p.Opaque = p.Opaque || !p.Cancelled && undeclared(e)
 		p.Recorded = p.Status().State
 	}
+}
+
+// undeclared reports whether an entry comes from a model that has no known money task.
+func undeclared(e sdk.JournalEntry) bool {
+	var flags struct{ NoJournaledTasks bool }
+	decode(e.Variables, &flags)
+	return flags.NoJournaledTasks
 }
 
 // decode reads what has the expected shape and leaves the other fields empty.
@@ -139,6 +145,10 @@ var operations = map[string]contract.Operation{
 }
 
 func (p *Payment) applyJob(e sdk.JournalEntry) {
+	if e.Name == "" && undeclared(e) {
+		p.Opaque = true
+		return
+	}
 	var input contract.Request[Intent]
 	decode(e.Variables, &input)
 	intent := input.Request

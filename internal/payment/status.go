@@ -184,9 +184,9 @@ func differ(a, b contract.Amount) bool {
 func (p *Payment) attempted() bool { return p.External || len(p.Intents) > 0 }
 
 // untouched reports whether the journal proves that no money was held or moved. A flow whose tasks are all unknown proves it only by
-// stating an error, or by being cancelled.
+// ending with an error of its own.
 func (p *Payment) untouched() bool {
-	return p.Length > 0 && !p.attempted() && p.Reported.Hold.Outcome == "" && (!p.Opaque || p.Cancelled || p.ErrorCode != "")
+	return p.Length > 0 && !p.attempted() && p.Reported.Hold.Outcome == "" && (!p.Opaque || !p.Cancelled && p.ErrorCode != "")
 }
 
 func (p *Payment) endedEarly() contract.Status {

@@ -1,0 +1,58 @@
+package payments_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+// deployOneTask replaces local-transfer by a custom task, followed by the given elements.
+func (h customHub) deployOneTask(then string) (definitionKey int64) {
+	h.t.Helper()
+	model := fmt.Sprintf(`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" targetNamespace="test">
+<process id=%q isExecutable="true"><startEvent id="start"/><sequenceFlow id="a" sourceRef="start" targetRef="custom"/>
+<serviceTask id="custom"><extensionElements><zeebe:taskDefinition type=%q/></extensionElements></serviceTask>
+<sequenceFlow id="b" sourceRef="custom" targetRef="next"/>%s</process></definitions>`, flows.LocalTransfer, customJob, then)
+	deployed, err := h.gateway.DeployResource(h.t.Context(), &gatewaypb.DeployResourceRequest{Resources: []*gatewaypb.Resource{{Name: "own.bpmn", Content: []byte(model)}}})
+	h.must(err)
+	return deployed.Deployments[0].GetProcess().ProcessDefinitionKey
+}
+
+func TestCancellingAtAnUndeclaredTask(t *testing.T) {
+	const (
+		end      = `<endEvent id="next"/>`
+		hold     = `<serviceTask id="next"><extensionElements><zeebe:taskDefinition type="ams.hold"/></extensionElements></serviceTask>`
+		transfer = `<callActivity id="next"><extensionElements><zeebe:calledElement processId="` + flows.MojaloopTransfer + `"/></extensionElements></callActivity>`
+	)
+	hubtest.Test(t, func(t *testing.T) {
+		h := startCustom(t, "hold_money")
+		for _, c := range []struct{ name, then, migrateTo, state string }{
+			{"the only task", end, "", "IN_DOUBT"},
+			{"the only task, migrated", end, hold, "IN_DOUBT"},
+			{"screening before a hold", hold, "", "ABORTED"},
+			{"screening before a called payment flow", transfer, "", "ABORTED"},
+		} {
+			h.deployOneTask(c.then)
+			id, job := h.pay(c.name)
+			if c.migrateTo != "" {
+				_, err := h.gateway.MigrateProcessInstance(t.Context(), &gatewaypb.MigrateProcessInstanceRequest{
+					ProcessInstanceKey: job.ProcessInstanceKey,
+					MigrationPlan: &gatewaypb.MigrateProcessInstanceRequest_MigrationPlan{
+						TargetProcessDefinitionKey: h.deployOneTask(c.migrateTo),
+						MappingInstructions:        []*gatewaypb.MigrateProcessInstanceRequest_MappingInstruction{{SourceElementId: "custom", TargetElementId: "custom"}},
+					},
+				})
+				h.must(err)
+			}
+			h.cancel(job)
+			expectListed(t, h.Process, id, c.state)
+			if c.state == "IN_DOUBT" {
+				act(t, h.Process, "transfers/"+id+"/decide", `{"decision":"done","reason":"seen in the books"}`, "grace")
+				expectListed(t, h.Process, id, "COMMITTED")
+			}
+		}
+	})
+}
