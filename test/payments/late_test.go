@@ -18,8 +18,13 @@ func lateSuccess(t *testing.T, p *dev.Process, id string) string {
 
 func lateSuccessAt(t *testing.T, p *dev.Process, tenant, id string) string {
 	t.Helper()
-	a := p.Ask(http.MethodPost, "/inbox/v1/messages?wait=10s", fmt.Sprintf(`{"tenant":%q,"channel":"mojaloop","source":"hub","name":"mojaloop.transfers",`+
-		`"key":"%s/%s","id":"PUT transfers %s COMMITTED","variables":{},"facts":{"state":"COMMITTED"},"aliases":[{"api":"transfer","key":%q}],"patienceSeconds":0}`, tenant, tenant, id, id, id),
+	return lateSuccessOver(t, p, "mojaloop", tenant, id)
+}
+
+func lateSuccessOver(t *testing.T, p *dev.Process, channel, tenant, id string) string {
+	t.Helper()
+	a := p.Ask(http.MethodPost, "/inbox/v1/messages?wait=10s", fmt.Sprintf(`{"tenant":%q,"channel":%q,"source":"hub","name":"mojaloop.transfers",`+
+		`"key":"%s/%s","id":"PUT transfers %s COMMITTED","variables":{},"facts":{"state":"COMMITTED"},"aliases":[{"api":"transfer","key":%q}],"patienceSeconds":0}`, tenant, channel, tenant, id, id, id),
 		"Content-Type: application/json")
 	var receipt struct{ Key string }
 	if a.JSON(t, &receipt); a.Status != http.StatusAccepted {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/current"
 )
 
@@ -39,8 +40,9 @@ func LateBookings(engine Engine, changed Changed, apis ...string) Settle {
 		if err != nil {
 			return contract.Result{}, err
 		}
-		if no, err := dismissed(ctx, engine, tenant, transactionID); no || err != nil {
-			return contract.Result{Outcome: contract.Unknown, Reason: "a person has dismissed the success, and has to decide about the hold too"}, err
+		dismissed, err := current.Dismissed(ctx, engine, tenant, transactionID)
+		if err != nil || dismissed && payment.Of(view).Decision.Decision != contract.DecideDone {
+			return contract.Result{Outcome: contract.Unknown, Reason: "the late success was dismissed: an operator must decide the payment"}, err
 		}
 		result, err := bookLate(ctx, engine, tenant, transactionID, view)
 		if err != nil || result.Outcome != contract.Done {
@@ -50,40 +52,17 @@ func LateBookings(engine Engine, changed Changed, apis ...string) Settle {
 	}
 }
 
-// dismissed says whether a person has closed a payment's late success without anything being done: it was settled outside. Not so
-// one of Mojaloop: a committed transfer is never undone there, and what was dismissed may have had a false fulfilment.
-func dismissed(ctx context.Context, engine Engine, tenant, transactionID string) (bool, error) {
-	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: contract.APILate, Key: transactionID})
-	if errors.Is(err, sdk.ErrNotFound) {
-		return false, nil
-	}
-	var message struct {
-		Message contract.Inbound       `json:"message"`
-		Inbound contract.InboundStatus `json:"inbound"`
-	}
-	if err == nil {
-		err = json.Unmarshal(view.Variables, &message)
-	}
-	if err != nil || message.Inbound.Resolved.IsZero() || message.Message.Channel == contract.ChannelMojaloop {
-		return false, err
-	}
-	if _, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: contract.APILateSettled, Key: transactionID}); errors.Is(err, sdk.ErrNotFound) {
-		return true, nil
-	}
-	return false, err
-}
-
 // bookLate starts the flow for one payment, unless it was started before. One that somebody has cancelled books nothing any more.
 func bookLate(ctx context.Context, engine Engine, tenant, transactionID string, view sdk.InstanceView) (contract.Result, error) {
-	var payment map[string]json.RawMessage
-	if err := json.Unmarshal(view.Variables, &payment); err != nil {
+	var variables map[string]json.RawMessage
+	if err := json.Unmarshal(view.Variables, &variables); err != nil {
 		return contract.Result{}, err
 	}
-	payment[contract.VarInstance] = strconv.AppendInt(nil, view.Key, 10)
+	variables[contract.VarInstance] = strconv.AppendInt(nil, view.Key, 10)
 	key := sdk.OnceKey{Tenant: tenant, API: contract.APILateSettled, Key: transactionID}
 	_, created, err := engine.CreateOnce(ctx, sdk.Once{
 		OnceKey: key, BodyHash: contract.SettlementHash(contract.InboxCompensate), ProcessID: contract.LateBooking,
-		Variables: map[string]any{contract.VarLate: payment, contract.VarDecision: contract.InboxDecision{
+		Variables: map[string]any{contract.VarLate: variables, contract.VarDecision: contract.InboxDecision{
 			Action: contract.InboxCompensate, By: processCheck, Note: "the scheme says that it committed the transfer",
 		}},
 	})

@@ -33,18 +33,27 @@ func checkEnded(ctx context.Context, engine *sdk.Client, view sdk.InstanceView) 
 	return err
 }
 
-// Decided returns a scheme that falls back on an operator's decision about an ended payment when the outcome is unknown.
+// Decided returns a scheme that falls back on an operator's decision about an ended payment when the outcome is unknown, or when a
+// provider's late success was dismissed: the provider then keeps reporting a payout that was settled outside payhub.
 func Decided(scheme reaper.Scheme, engine current.Engine, apis ...string) reaper.Scheme {
 	return func(ctx context.Context, request contract.SchemeStateRequest) (contract.Result, error) {
 		result, err := scheme(ctx, request)
-		if err == nil && result.Outcome != contract.Unknown {
+		certain := err == nil && result.Outcome != contract.Unknown
+		if certain && (result.Outcome != contract.Done || request.PayeeTenant != "") {
 			return result, nil
 		}
 		view, lookupErr := current.Find(ctx, engine, request.Tenant, request.TransactionID, apis)
 		if lookupErr != nil {
 			return result, err
 		}
-		switch d := payment.Of(view).Decision; d.Decision {
+		p := payment.Of(view)
+		if certain {
+			dismissed, err := current.Dismissed(ctx, engine, request.Tenant, request.TransactionID)
+			if !dismissed || p.Steps().Credit.Outcome == contract.Done { // a recorded credit blocks the release
+				return result, err
+			}
+		}
+		switch d := p.Decision; d.Decision {
 		case contract.DecideDone:
 			return contract.Result{Outcome: contract.Done, Reason: d.Reason, Source: contract.SourceScheme}, nil
 		case contract.DecideRejected:
