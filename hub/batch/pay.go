@@ -151,6 +151,7 @@ type rowPayment struct {
 	ended, stuck bool
 	state        contract.State
 	amount       money.Amount
+	view         sdk.InstanceView
 }
 
 // look reads a payment at the engine.
@@ -165,8 +166,10 @@ func look(ctx context.Context, engine Engine, key sdk.OnceKey) (rowPayment, erro
 	if err := json.Unmarshal(view.Variables, &v); err != nil {
 		return rowPayment{}, fmt.Errorf("payment %s: its amount cannot be read: %w", key.Key, err)
 	}
-	now := payment.Of(view).Status()
-	return rowPayment{ended: view.Ended || now.State.Final(), stuck: view.Stuck, state: now.State, amount: v.Amount}, nil
+	p := payment.Of(view)
+	p.Decision = contract.OperatorDecision{} // a row is counted as it ended; withChanges adds what came later
+	now := p.Status()
+	return rowPayment{ended: view.Ended || now.State.Final(), stuck: view.Stuck, state: now.State, amount: v.Amount, view: view}, nil
 }
 
 // findings are what became of rows.

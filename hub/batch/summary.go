@@ -190,8 +190,11 @@ func Find(ctx context.Context, engine Engine, now Now, tenant, id string) (Summa
 	}
 	if now != nil {
 		if current := now(ctx, id); ended(current) >= ended(sums) && started(current) >= started(sums) {
-			sums = current
+			return v.summarize(current, status)
 		}
+	}
+	if sums, err = withChanges(ctx, engine, v.BatchStart, view, sums); err != nil {
+		return Summary{}, err
 	}
 	return v.summarize(sums, status)
 }

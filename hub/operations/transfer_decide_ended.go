@@ -5,6 +5,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/current"
@@ -30,10 +31,12 @@ func (a *API) decideEnded(ctx context.Context, action contract.OperatorAction, v
 		if err == nil {
 			err = current.Record(ctx, journals, view.Key)
 		}
+		ended := contract.EndedPayment{TransactionID: terms.TransactionID, Tenant: terms.Tenant, PayeeTenant: terms.PayeeTenant, CorrelationID: terms.CorrelationID}
 		if err == nil {
-			err = callback.Again(ctx, a.engine, contract.EndedPayment{
-				TransactionID: terms.TransactionID, Tenant: terms.Tenant, PayeeTenant: terms.PayeeTenant, CorrelationID: terms.CorrelationID,
-			}, contract.ChangeDecision)
+			err = batch.RecordChange(ctx, a.engine, ended)
+		}
+		if err == nil {
+			err = callback.Again(ctx, a.engine, ended, contract.ChangeDecision)
 		}
 		if err != nil {
 			return contract.ActionItem{}, err

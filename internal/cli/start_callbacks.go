@@ -54,7 +54,15 @@ func (n *node) startAPI(ctx context.Context, client *sdk.Client, tenants *tenant
 	return payments, n.serveJobs(ctx, client, "batches", []sdk.Handler{batch.Handler(client, payments)})
 }
 
-// batchNow is what the operations store knows of batches. Payments count as they ended while it cannot be asked.
+// paymentChanged passes a change of an ended payment on to its batch and its caller.
+func paymentChanged(ctx context.Context, client *sdk.Client, p contract.EndedPayment, change contract.Change) error {
+	if err := batch.RecordChange(ctx, client, p); err != nil {
+		return err
+	}
+	return callback.Again(ctx, client, p, change)
+}
+
+// batchNow is what the operations store knows of batches. While the store is unavailable, the totals come from the engine.
 func (n *node) batchNow(store *ops.Store) batch.Now {
 	return func(ctx context.Context, id string) (sums []contract.BatchSum) {
 		found, err := ops.NewBatches(store).List(ctx, ops.BatchFilter{ID: id}, ops.Page{Limit: 1})

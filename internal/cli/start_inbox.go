@@ -10,7 +10,6 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/inbox"
 )
 
@@ -44,7 +43,7 @@ func (n *node) startInbox(ctx context.Context, client *sdk.Client, payments *api
 		inbox.Action(contract.InboxCompensate, flows.LateBooking), inbox.Action(contract.InboxRefund, flows.LateReversal),
 		inbox.Collections(flows.LateCollection),
 		inbox.Changed(func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error {
-			return callback.Again(ctx, client, payment, change)
+			return paymentChanged(ctx, client, payment, change)
 		}))
 	box.Register(mux)
 	messages := box.Messages()

@@ -12,7 +12,6 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/config"
@@ -34,7 +33,7 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 	}
 	callBack := func(change contract.Change) reaper.Changed {
 		return func(ctx context.Context, payment contract.EndedPayment) error {
-			return callback.Again(ctx, client, payment, change)
+			return paymentChanged(ctx, client, payment, change)
 		}
 	}
 	scheme := carriers(n.Hub.Tenants, gsma.Connector{Providers: wallets, Engine: client}, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems))

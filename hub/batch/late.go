@@ -1,0 +1,83 @@
+package batch
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/current"
+)
+
+// entryChanged, followed by a row number, names the entry of a batch's journal that marks a payment as changed after its end.
+const entryChanged = "changed "
+
+// RecordChange marks a payment in the journal of its batch, so that [Find] reads its status again. It does nothing for a payment that
+// is in no batch, or if the engine keeps no journals. It is idempotent.
+func RecordChange(ctx context.Context, engine current.Engine, p contract.EndedPayment) error {
+	if p.Tenant == "" {
+		return nil // an incoming transfer
+	}
+	var row struct {
+		Batch  string `json:"batchId"`
+		Number int    `json:"batchRow"`
+	}
+	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiPayment, Key: p.TransactionID})
+	if err == nil && json.Unmarshal(view.Variables, &row) == nil && row.Number > 0 {
+		view, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiBatch, Key: row.Batch})
+		if journals, ok := engine.(payment.Appender); ok && err == nil && len(view.Journal) > 0 {
+			_, _, err = journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: entryChanged + strconv.Itoa(row.Number), Unique: true})
+		}
+	}
+	if errors.Is(err, sdk.ErrNotFound) {
+		return nil
+	}
+	return err
+}
+
+// withChanges moves the payments that a batch's journal marks from the state in which they ended to the one that they have now.
+func withChanges(ctx context.Context, engine Engine, b contract.BatchStart, batch sdk.InstanceView, sums []contract.BatchSum) ([]contract.BatchSum, error) {
+	var rows []int
+	for _, e := range batch.Journal {
+		number, marked := strings.CutPrefix(e.Name, entryChanged)
+		row, err := strconv.Atoi(number)
+		counted := batch.Ended || row <= b.Progress.Started && !slices.Contains(b.Progress.Open, row)
+		if marked && err == nil && counted {
+			rows = append(rows, row)
+		}
+	}
+	found := findings{sums: slices.Clone(sums)}
+	err := each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
+		key := PaymentKey(b.Tenant, b.Batch.ID, rows[i])
+		before, err := look(ctx, engine, key)
+		if errors.Is(err, sdk.ErrNotFound) {
+			return nil // past its retention, which ends before that of the batch
+		}
+		if err != nil {
+			return err
+		}
+		now, err := current.Status(ctx, engine, b.Tenant, key.Key, before.view)
+		if err != nil {
+			return err
+		}
+		return found.move(before, now.State)
+	})
+	return found.sums, err
+}
+
+// move counts a payment under another state.
+func (f *findings) move(p rowPayment, state contract.State) (err error) {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	removed := p.amount
+	removed.Minor = -removed.Minor
+	if f.sums, err = plus(f.sums, contract.BatchSum{State: p.state, Payments: -1, Amount: removed}); err == nil {
+		f.sums, err = plus(f.sums, contract.BatchSum{State: state, Payments: 1, Amount: p.amount})
+	}
+	return err
+}
