@@ -276,12 +276,21 @@ func (o *owner) time(wall int64) int64 {
 	return o.steady.Now(wall, clock()/int64(time.Millisecond), o.now)
 }
 
+// encode returns the log entry of a batch. It is built in a reused buffer and copied once, because the log keeps the entry.
+func (o *owner) encode(b *record.Batch) []byte {
+	o.coded = b.Append(o.coded[:0])
+	if o.p.config.Format() < 2 {
+		return bytes.Clone(o.coded)
+	}
+	plain := len(o.coded)
+	o.coded = record.AppendCompressed(o.coded, o.coded[:plain])
+	return bytes.Clone(o.coded[plain:])
+}
+
 // commit replicates a decision and lets its effects out.
 func (o *owner) commit(out core.Output) {
 	if out.Batch != nil {
-		// Coded in a buffer that is used again and copied once: the log keeps the entry.
-		o.coded = out.Batch.Append(o.coded[:0])
-		entry := bytes.Clone(o.coded)
+		entry := o.encode(out.Batch)
 		if err := o.p.config.Log.Propose(o.term, entry, out.Batch.AppliedRows()); err != nil {
 			if mayBeCommitted(err) {
 				o.undelivered.output(&out)

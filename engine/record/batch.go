@@ -6,6 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"slices"
+
+	"github.com/klauspost/compress/s2"
 )
 
 // RowOp tells what happens to a row of the state.
@@ -54,6 +57,10 @@ const HashRowKey = "\x00hash"
 // (docs/contributing/checklists.md).
 const batchVersion = 2
 
+// compressedVersion is version 2 with its content as an S2 block. It needs data format 2. The hash stays that of the uncompressed
+// content, so the chain does not depend on the compressor.
+const compressedVersion = 3
+
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // Errors of DecodeBatch.
@@ -74,6 +81,18 @@ func (b *Batch) Append(dst []byte) []byte {
 	dst = c.Bytes()
 	b.Hash = sha256.Sum256(dst[start+5:])
 	dst = append(dst, b.Hash[:]...)
+	binary.LittleEndian.PutUint32(dst[start+1:], crc32.Checksum(dst[start+5:], castagnoli))
+	return dst
+}
+
+// AppendCompressed appends the compressed form of a coded batch to dst. Variables occur in commands, events
+// and rows alike, so a payment's entries shrink to about a third.
+func AppendCompressed(dst, coded []byte) []byte {
+	content, hash := coded[5:len(coded)-HashSize], coded[len(coded)-HashSize:]
+	start := len(dst)
+	dst = slices.Grow(append(dst, compressedVersion, 0, 0, 0, 0), s2.MaxEncodedLen(len(content))+HashSize)
+	block := s2.Encode(dst[len(dst):cap(dst)], content)
+	dst = append(dst[:len(dst)+len(block)], hash...)
 	binary.LittleEndian.PutUint32(dst[start+1:], crc32.Checksum(dst[start+5:], castagnoli))
 	return dst
 }
@@ -114,13 +133,21 @@ func open(src []byte) (Codec, error) {
 	if len(src) < 5+HashSize {
 		return Codec{}, ErrBatchDamaged
 	}
-	if src[0] < 1 || src[0] > batchVersion {
+	if src[0] < 1 || src[0] > compressedVersion {
 		return Codec{}, fmt.Errorf("%w: %d", ErrBatchVersion, src[0])
 	}
 	if crc32.Checksum(src[5:], castagnoli) != binary.LittleEndian.Uint32(src[1:]) {
 		return Codec{}, ErrBatchDamaged
 	}
-	return NewDecoder(src[5 : len(src)-HashSize]), nil
+	content := src[5 : len(src)-HashSize]
+	if src[0] != compressedVersion {
+		return NewDecoder(content), nil
+	}
+	content, err := s2.Decode(nil, content)
+	if err != nil {
+		return Codec{}, fmt.Errorf("%w: %w", ErrBatchDamaged, err)
+	}
+	return NewDecoder(content), nil
 }
 
 // head is what stands before the rows.

@@ -26,7 +26,7 @@ var impureImports = []string{
 
 // pureModules are the modules outside the standard library that pure packages may use.
 var pureModules = []string{
-	"github.com/cockroachdb/apd/v3", "github.com/google/btree", "github.com/goccy/go-yaml",
+	"github.com/cockroachdb/apd/v3", "github.com/google/btree", "github.com/goccy/go-yaml", "github.com/klauspost/compress/s2",
 }
 
 // impureCalls are names of otherwise pure packages that read a clock, a machine's files or
