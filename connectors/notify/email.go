@@ -33,7 +33,7 @@ type Sent struct {
 // email makes the handler of JobEmail.
 func email(m Mail) sdk.Handler {
 	resolve := func(context.Context, sdk.Job[Email]) sdk.MaybeUnknown[Sent] {
-		return sdk.Unknown[Sent](errors.New("a mail server cannot be asked what became of a message"))
+		return sdk.Unknown[Sent](errors.New("a mail server cannot be queried for the outcome of a message"))
 	}
 	return sdk.HandleResolving(JobEmail, resolve, sdk.Resolving[Email, Sent]{
 		Do:        func(ctx context.Context, job sdk.Job[Email]) sdk.MaybeUnknown[Sent] { return m.send(ctx, job) },
@@ -63,11 +63,11 @@ func (m Mail) send(ctx context.Context, job sdk.Job[Email]) sdk.MaybeUnknown[Sen
 	case err == nil:
 		return sdk.Done(Sent{Sent: "yes"})
 	case !errors.As(err, &failed) || failed.Reason == mail.ErrSMTPDataClose || failed.Reason == mail.ErrWriteContent:
-		return sdk.Unknown[Sent](errors.New("the mail server's answer was lost")) // all of it was sent, or may have been
+		return sdk.Unknown[Sent](errors.New("the mail server's response was lost")) // all of it was sent, or may have been
 	case failed.Reason == mail.ErrSMTPRcptTo && !failed.IsTemp():
-		return sdk.Rejected[Sent](CodeAddressRefused, "the mail server refuses a recipient")
+		return sdk.Rejected[Sent](CodeAddressRefused, "the mail server rejected a recipient")
 	}
-	return sdk.NotSent[Sent](fmt.Errorf("the mail server does not take the message: %d %s", failed.ErrorCode(), failed.Reason))
+	return sdk.NotSent[Sent](fmt.Errorf("the mail server rejected the message: %d %s", failed.ErrorCode(), failed.Reason))
 }
 
 // health connects to the mail server, signs in and leaves.

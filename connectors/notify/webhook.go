@@ -78,7 +78,7 @@ func NewTeller(o Options) Teller {
 		defer response.Body.Close()
 		io.Copy(io.Discard, io.LimitReader(response.Body, 64<<10)) // so that the connection can be used again
 		if response.StatusCode/100 != 2 {
-			return fmt.Errorf("the receiver answered %d", response.StatusCode)
+			return fmt.Errorf("the receiver responded with %d", response.StatusCode)
 		}
 		return nil
 	}
@@ -139,8 +139,8 @@ func deliver(client *nethttp.Client, r *nethttp.Request, now func() time.Time) s
 	case status/100 == 2:
 		return sdk.Done(Sent{Sent: "yes"})
 	case status/100 == 4 && status != nethttp.StatusRequestTimeout:
-		return sdk.Rejected[Sent](strconv.Itoa(status), fmt.Sprintf("the receiver answered %d", status))
+		return sdk.Rejected[Sent](strconv.Itoa(status), fmt.Sprintf("the receiver responded with %d", status))
 	default:
-		return sdk.NotSent[Sent](fmt.Errorf("the receiver answered %d", status))
+		return sdk.NotSent[Sent](fmt.Errorf("the receiver responded with %d", status))
 	}
 }

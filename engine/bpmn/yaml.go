@@ -248,7 +248,7 @@ func yamlScalar(n any, what string) (string, error) {
 		return s.(ast.Node).GetToken().Value, nil
 	}
 	node, _ := n.(ast.Node)
-	return "", yamlErrorAt(tokenOf(node), "%s must be a text, a number or a boolean", what)
+	return "", yamlErrorAt(tokenOf(node), "%s must be a string, a number or a boolean", what)
 }
 
 // yamlName is a scalar that becomes an id.

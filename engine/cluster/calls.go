@@ -107,7 +107,7 @@ func (s *service) Configuration(ctx context.Context, request *nodepb.Configurati
 	handler := c.configuration
 	c.mu.Unlock()
 	if handler == nil {
-		return nil, status.Errorf(codes.Unimplemented, "node %s takes no configuration", s.r.config.ServerID)
+		return nil, status.Errorf(codes.Unimplemented, "node %s does not accept a configuration", s.r.config.ServerID)
 	}
 	version, document, err := handler(ctx, request.GetVersion(), request.GetDocument())
 	if err != nil {

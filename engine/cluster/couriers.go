@@ -169,7 +169,7 @@ func (k *courier) fly(ctx context.Context, parcel delivery.Parcel) {
 	received, _ := answer.Value.(*record.Delivery)
 	if answer.IsRejection() {
 		received = nil
-		k.r.config.Logger.Error("a partition refuses mail of another", "from", k.id, "to", parcel.To,
+		k.r.config.Logger.Error("a partition rejected an inter-partition command", "from", k.id, "to", parcel.To,
 			"first", parcel.Delivery.First, "reason", answer.RejectionReason)
 	}
 	k.leave(func(k *courier) { k.reports = append(k.reports, report{parcel.To, received, err}) })

@@ -273,7 +273,7 @@ func (l *lane) watch(ctx context.Context) error {
 }
 
 // errSilent is why a connection is given up whose other end says nothing.
-var errSilent = errors.New("the node says nothing")
+var errSilent = errors.New("the node is not responding")
 
 // listen gives up a peer that says nothing although calls are under way, and pings it before. So it does
 // where jobs may come: a connection over a network that was cut comes to life again by TCP's clock only,
@@ -354,7 +354,7 @@ func (l *lane) take(it *item) error {
 // The connection goes on.
 func (l *lane) unreadable(c *call, err error) error {
 	if c != nil {
-		c.err = fmt.Errorf("%w: the answer of node %s cannot be read: %w", ErrOutcomeUnknown, l.server, err)
+		c.err = fmt.Errorf("%w: the response of node %s cannot be read: %w", ErrOutcomeUnknown, l.server, err)
 		c.done <- struct{}{}
 	}
 	return nil
@@ -439,7 +439,7 @@ func (l *lane) abandon(partition int32, through uint64) {
 			continue
 		}
 		delete(l.under, id)
-		c.err = fmt.Errorf("%w: node %s no longer leads partition %d and did not answer", ErrOutcomeUnknown, l.server, partition)
+		c.err = fmt.Errorf("%w: node %s no longer leads partition %d and did not respond", ErrOutcomeUnknown, l.server, partition)
 		c.done <- struct{}{}
 	}
 }

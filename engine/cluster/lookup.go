@@ -51,7 +51,7 @@ func (r *Router) Lookup(ctx context.Context, id int32, request LookupRequest, wa
 	c = record.NewDecoder(answer)
 	found.code(&c)
 	if err := c.Err(); err != nil {
-		return Instance{}, fmt.Errorf("cluster: the answer about an instance cannot be read: %w", err)
+		return Instance{}, fmt.Errorf("cluster: the response to an instance lookup cannot be read: %w", err)
 	}
 	return found.instance()
 }

@@ -86,7 +86,7 @@ func askMachine(m partition.Machine, name string, body []byte) ([]byte, error) {
 	if m, ok := m.(interface{ Checkpoint() int64 }); ok && name == QueryCheckpoint {
 		return binary.AppendVarint(nil, m.Checkpoint()), nil
 	}
-	return nil, fmt.Errorf("cluster: a partition has no answer to the question %q: the node that asks may have a newer version", name)
+	return nil, fmt.Errorf("cluster: a partition does not know the query %q: the calling node may have a newer version", name)
 }
 
 func knows(knows func(int64) bool, body []byte) ([]byte, error) {

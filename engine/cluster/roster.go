@@ -283,7 +283,7 @@ func (o *roster) introduced(ctx context.Context) context.Context {
 func introducedAs(ctx context.Context) (string, error) {
 	values := metadata.ValueFromIncomingContext(ctx, identityKey)
 	if len(values) != 1 || values[0] == "" {
-		return "", status.Errorf(codes.InvalidArgument, "the caller does not say who it is (metadata %s)", identityKey)
+		return "", status.Errorf(codes.InvalidArgument, "the caller does not identify itself (metadata %s)", identityKey)
 	}
 	return values[0], nil
 }

@@ -67,7 +67,7 @@ type matcher struct {
 	steps int
 }
 
-var errRegexSteps = errors.New("more steps than a regular expression may take")
+var errRegexSteps = errors.New("the regular expression exceeds the step limit")
 
 func newMatcher(re *regex, text string) *matcher {
 	return &matcher{re: re, text: text, steps: maxRegexSteps, slots: make([]int, 2*re.groups+re.counters)}

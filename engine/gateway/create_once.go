@@ -78,7 +78,7 @@ func checkOnce(key string, bodyHash []byte) error {
 		return err
 	}
 	if n := len(bodyHash); n == 0 || n > maxBodyHash {
-		return status.Errorf(codes.InvalidArgument, "body_hash has %d bytes, expected 1 to %d: a repeat is told from a reuse of its key by it", n, maxBodyHash)
+		return status.Errorf(codes.InvalidArgument, "body_hash has %d bytes, expected 1 to %d: it distinguishes a retry from a reuse of the key", n, maxBodyHash)
 	}
 	return nil
 }

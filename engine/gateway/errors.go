@@ -47,11 +47,11 @@ func technical(err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, context.DeadlineExceeded):
-		return status.Error(codes.DeadlineExceeded, "Time out between gateway and engine: no answer in time, and whether the command is carried out is not known")
+		return status.Error(codes.DeadlineExceeded, "Time out between gateway and engine: no response in time, so the command may or may not have been applied")
 	case errors.Is(err, context.Canceled):
 		return status.Error(codes.Canceled, "the caller cancelled the call; whether the command is carried out is not known")
 	case errors.Is(err, ErrOverloaded):
-		return status.Errorf(codes.ResourceExhausted, "the engine refuses work for now, try again later: %v", err)
+		return status.Errorf(codes.ResourceExhausted, "the engine is applying backpressure, try again later: %v", err)
 	case errors.Is(err, ErrUnavailable):
 		return status.Errorf(codes.Unavailable, "the command was not executed, try again: %v", err)
 	case errors.Is(err, ErrOutcomeUnknown):
@@ -59,5 +59,5 @@ func technical(err error) error {
 	case errors.Is(err, ErrUnknownPartition), errors.Is(err, ErrNotFound):
 		return status.Error(codes.NotFound, err.Error())
 	}
-	return status.Errorf(codes.Internal, "the engine could not answer: %v", err)
+	return status.Errorf(codes.Internal, "the engine could not respond: %v", err)
 }

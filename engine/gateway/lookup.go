@@ -21,7 +21,7 @@ func (s *Server) Lookup(ctx context.Context, request *enginepb.LookupRequest) (*
 	}
 	wait := time.Duration(request.GetWait()) * time.Millisecond
 	if wait < 0 || wait > longestWait {
-		return nil, status.Errorf(codes.InvalidArgument, "wait is %d; it must be from 0 to %d ms: ask again to wait longer", request.GetWait(), longestWait.Milliseconds())
+		return nil, status.Errorf(codes.InvalidArgument, "wait is %d; it must be from 0 to %d ms: poll again to wait longer", request.GetWait(), longestWait.Milliseconds())
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.config.RequestTimeout+wait)
 	defer cancel()

@@ -99,7 +99,7 @@ func (s *Server) submitElsewhere(ctx context.Context, first int32, command recor
 func valueOf[V record.Value](answer *record.Record) (V, error) {
 	value, ok := answer.Value.(V)
 	if !ok {
-		return value, status.Errorf(codes.Internal, "the engine answered with %s %s, which does not answer this call", answer.ValueType, answer.IntentName())
+		return value, status.Errorf(codes.Internal, "the engine responded with %s %s, which does not match this request", answer.ValueType, answer.IntentName())
 	}
 	return value, nil
 }

@@ -46,7 +46,7 @@ func (b *Backups) begin(ctx context.Context, r requested) error {
 	b.setBegun(r.ID, true)
 	if err := b.checkpoint(ctx, coordinatorPartition, r.ID); err != nil {
 		b.setBegun(r.ID, false)
-		return backup.Refuse(backup.Unavailable, "partition %d did not take the checkpoint: %v", coordinatorPartition, err)
+		return backup.Refuse(backup.Unavailable, "partition %d did not create the checkpoint: %v", coordinatorPartition, err)
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -112,7 +112,7 @@ func (b *Backups) tell(c backup.Cluster) {
 	defer cancel()
 	missing := map[int32]string{}
 	for p := int32(1); p <= c.Partitions; p++ {
-		missing[p] = "its leader changed when it was to take the checkpoint"
+		missing[p] = "its leader changed before the checkpoint"
 	}
 	told := make(chan struct{})
 	b.tasks.Go(func() {
@@ -150,7 +150,7 @@ func (b *Backups) tellAll(ctx context.Context, c backup.Cluster) {
 	}
 	for p := int32(2); p <= c.Partitions; p++ {
 		if err := <-errs; err != nil && b.end.Err() == nil {
-			b.n.config.Logger.Warn("a partition does not take its checkpoint", "backup", c.ID, "error", err)
+			b.n.config.Logger.Warn("a partition has not created its checkpoint", "backup", c.ID, "error", err)
 		}
 	}
 }

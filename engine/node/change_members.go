@@ -101,7 +101,7 @@ func (n *Node) dropMember(h *Hosted, id raft.ServerID, heirs map[raft.ServerID]b
 			return h.Replica.TransferTo(heir)
 		}
 	}
-	return errors.New("nobody who belongs to the partition can lead it yet")
+	return errors.New("no member of the partition can lead it yet")
 }
 
 func (n *Node) report(h *Hosted, what string, id raft.ServerID, err error) error {

@@ -221,7 +221,7 @@ func (c *company) leaveGossip() error {
 	ctx, cancel := context.WithTimeout(context.Background(), goodbye)
 	defer cancel()
 	if err := g.Leave(ctx); err != nil {
-		c.log.Info("other nodes could not be told of this node's end", "error", err)
+		c.log.Info("other nodes could not be notified of this node's shutdown", "error", err)
 	}
 	return g.Close()
 }

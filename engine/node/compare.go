@@ -106,7 +106,7 @@ func (n *Node) compareMembers(h *Hosted) {
 		body, _ := json.Marshal(hashRequest{h.ID, index}) //nolint:errcheck // two numbers
 		ctx, cancel := context.WithTimeout(n.ctx, operationCall)
 		if _, err := n.ask(ctx, server, manageDiffers, body); err != nil {
-			h.log.Warn("a replica that differs could not be told", "member", server, "error", err)
+			h.log.Warn("a diverged replica could not be notified", "member", server, "error", err)
 		}
 		cancel()
 	}
@@ -168,7 +168,7 @@ func (n *Node) differs(_ context.Context, from string, body []byte) ([]byte, err
 	}
 	n.log.Fail(&raftlog.DamagedError{
 		File: h.Replica.Store().Dir(), StateOf: uint16(h.ID),
-		Reason: fmt.Sprintf("at entry %d it is not what the majority of its nodes has, as %s found", r.Index, from),
+		Reason: fmt.Sprintf("at entry %d it differs from the quorum, as %s found", r.Index, from),
 	})
 	return nil, nil
 }

@@ -101,7 +101,7 @@ func (n *Node) heard(version uint64, document []byte) {
 		err = n.adopt(c)
 	}
 	if err != nil {
-		n.config.Logger.Error("a configuration of the cluster that another node spread is not taken over", "version", version, "error", err)
+		n.config.Logger.Error("rejected a cluster configuration from another node", "version", version, "error", err)
 	}
 }
 

@@ -214,7 +214,7 @@ func TestWhatTheOthersCanReplace(t *testing.T) {
 		want    string // "": it can be replaced
 	}{
 		"two others have it": {&Network{}, formed(3), 0, ""},
-		"one other has it":   {&Network{}, formed(2), 0, "no majority without"},
+		"one other has it":   {&Network{}, formed(2), 0, "no quorum without"},
 		"nobody else has it": {&Network{}, formed(1), 0, "restore it from a backup"},
 		"a single node":      {nil, formed(1), 0, "a single node needs its backup"},
 		"nobody knows":       {&Network{}, nil, 0, copyName},

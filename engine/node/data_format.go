@@ -14,7 +14,7 @@ import (
 // are down refuse it: nobody knows what they run when they come back.
 func (n *Node) readByAll(now *placement.Configuration) (int, error) {
 	if absent := n.absent(); len(absent) > 0 {
-		return 0, refuse(FaultConflict, "%s cannot be asked which data format it reads: start it, or remove it from the cluster", strings.Join(absent, ", "))
+		return 0, refuse(FaultConflict, "%s cannot be queried for its data formats: start it, or remove it from the cluster", strings.Join(absent, ", "))
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, operationCall)
 	defer cancel()
@@ -26,7 +26,7 @@ func (n *Node) readByAll(now *placement.Configuration) (int, error) {
 		}
 		peer, err := n.link.Probe(ctx, m.NodeAddress)
 		if err != nil {
-			return 0, refuse(FaultUnavailable, "%s does not say which data format it reads: %v (try again)", m.ServerID(), err)
+			return 0, refuse(FaultUnavailable, "%s did not report its data formats: %v (try again)", m.ServerID(), err)
 		}
 		newest = max(newest, peer.Format)
 		if peer.Format < oldest.Format {

@@ -67,7 +67,7 @@ func TestAnUpgradeToANewDataFormat(t *testing.T) {
 	w.refused("the older program on its data", func() error { return <-w.begin(2)[0] }, needed)
 	stranger := link.Identity{Node: 2, Generation: "empty", Version: "1.0.0", Format: format}
 	w.refused("the older program on another disk", func() error { return w.node(0).accept(stranger) }, "start it with payhub 1.1.0")
-	w.refused("raising while node 2 is down", func() error { return raise(0) }, "cannot be asked which data format it reads")
+	w.refused("raising while node 2 is down", func() error { return raise(0) }, "cannot be queried for its data formats")
 	program = newer
 	w.start(2)
 	w.waitFor("the cluster is whole", w.ready)

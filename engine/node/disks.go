@@ -129,7 +129,7 @@ func (n *Node) evade(disks diskReports) {
 		}
 		log := n.config.Logger.With("partition", h.ID, "latency", disks[own].Latency, "full", disks[own].Full)
 		if heir == "" {
-			log.Warn("this node's disk is slow or full, and nobody with a better one can lead")
+			log.Warn("this node's disk is slow or full, and no node with a healthier disk can lead")
 			continue
 		}
 		if err := h.Replica.TransferTo(heir); err != nil {

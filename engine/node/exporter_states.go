@@ -92,9 +92,9 @@ func (ask asking) exporters(ctx context.Context, server string) (led map[int32][
 	case err == nil:
 		return led, fmt.Sprintf("node %s no longer leads it", number)
 	case ctx.Err() != nil:
-		return nil, fmt.Sprintf("node %s, which leads it, did not answer within %v", number, exportersPatience)
+		return nil, fmt.Sprintf("node %s, its leader, did not respond within %v", number, exportersPatience)
 	}
-	return nil, fmt.Sprintf("node %s, which leads it, did not answer: %v", number, err)
+	return nil, fmt.Sprintf("node %s, its leader, did not respond: %v", number, err)
 }
 
 // exportersHere tells of the partitions that this node leads.

@@ -249,7 +249,7 @@ func TestExportersOfTheWholeClusterAreKnownEverywhere(t *testing.T) {
 			if leader == nil {
 				return fmt.Errorf("nobody leads partition %d", id)
 			}
-			if want := fmt.Sprintf("node %d, which leads it, did not answer within 1s", leader.config.ID); s.Silent[id] != want {
+			if want := fmt.Sprintf("node %d, its leader, did not respond within 1s", leader.config.ID); s.Silent[id] != want {
 				return fmt.Errorf("of partition %d it says %q, not %q", id, s.Silent[id], want)
 			}
 		}

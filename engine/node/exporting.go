@@ -145,7 +145,7 @@ func (x *exporting) settle() {
 		})
 		if err != nil {
 			x.broken[e.ID] = err
-			x.log.Error("an exporter does not start; the log is kept for it while the disk has room; mend this, or disable it", "exporter", e.ID, "error", err)
+			x.log.Error("an exporter does not start; the log is kept for it while the disk has room; fix the cause, or disable it", "exporter", e.ID, "error", err)
 			continue
 		}
 		if x.directors == nil {

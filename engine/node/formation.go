@@ -212,7 +212,7 @@ func (n *Node) askForAdmission(ctx context.Context, c *placement.Configuration) 
 		_, err = n.askCoordinator(ctx, manageRenew, body)
 	}
 	if err != nil {
-		return fmt.Sprintf("the cluster to take in the new disk of node %d: %v", n.config.ID, err)
+		return fmt.Sprintf("the cluster to admit the new disk of node %d: %v", n.config.ID, err)
 	}
-	return fmt.Sprintf("the cluster to take in the new disk of node %d", n.config.ID)
+	return fmt.Sprintf("the cluster to admit the new disk of node %d", n.config.ID)
 }

@@ -77,7 +77,7 @@ func (g *Gateway) heard(version uint64, document []byte) {
 	}
 	c, err := placement.Decode(document, g.reads)
 	if err != nil {
-		g.log.Error("a configuration of the cluster that a node spread is not taken over", "version", version, "error", err)
+		g.log.Error("rejected a cluster configuration from a node", "version", version, "error", err)
 		return
 	}
 	g.configured(c)
@@ -155,7 +155,7 @@ func (g *Gateway) Ask(ctx context.Context, id int32, name string, body []byte) (
 	}
 	answer, err := g.router.Calls().Call(ctx, members[at].ServerID(), name, body)
 	if err != nil {
-		return nil, refuse(FaultUnavailable, "this gateway passed the request on to node %d, which did not answer: %v (see whether it was carried out, and try again)",
+		return nil, refuse(FaultUnavailable, "this gateway forwarded the request to node %d, which did not respond: %v (check whether it was applied, and try again)",
 			members[at].Node, err)
 	}
 	return answer, nil
@@ -168,7 +168,7 @@ func (g *Gateway) Ready() error {
 			return nil // it has said itself what partitions it has
 		}
 	}
-	return fmt.Errorf("of %d nodes in sight none that leads a partition has answered this gateway (its log has refusals)", len(g.nodes()))
+	return fmt.Errorf("of %d known nodes, no partition leader has responded to this gateway (see its log for rejections)", len(g.nodes()))
 }
 
 // Close ends the gateway: commands under way end without an answer, jobs that no worker has received go back to

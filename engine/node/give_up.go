@@ -26,11 +26,11 @@ func (n *Node) keepRoom(now, last Space) {
 	}
 	log := n.config.Logger.With("exporter", id, "keptMiB", kept[id]>>20, "freeMiB", now.Free>>20)
 	if err := n.SetExporter(n.ctx, id, record.ExporterGivenUp, ""); err != nil {
-		log.Error("the log kept for an exporter is about to fill the disk, and the exporter could not be given up; it is tried again", "error", err)
+		log.Error("the log kept for an exporter is about to fill the disk, and the exporter could not be disabled; retrying", "error", err)
 		return
 	}
-	log.Error("an exporter is given up, so that new work goes on: the log kept for it was about to fill the disk. Its target lacks what it had not " +
-		"delivered, and gets nothing until somebody enables the exporter (docs/reference/exporters.md says how to go on)")
+	log.Error("an exporter was disabled to keep accepting work: the log kept for it was about to fill the disk. Its target lacks what it had not " +
+		"delivered, and gets nothing until an operator enables the exporter (see docs/reference/exporters.md)")
 }
 
 // burden is the exporter that the most of the log is kept for; "" if giving it up gives back less than worth, because the log

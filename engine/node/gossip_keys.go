@@ -58,7 +58,7 @@ func (c *company) answerKeys(_ context.Context, _ string, body []byte) ([]byte, 
 		if err := g.Rotate(keys); err != nil {
 			return nil, err
 		}
-		c.log.Info("gossip keys were taken up", "keys", m.Configured)
+		c.log.Info("gossip keys were reloaded", "keys", m.Configured)
 	}
 	m.InForce = g.KeyNames()
 	return json.Marshal(m)
@@ -86,7 +86,7 @@ func (n *Node) ReloadGossipKeys(ctx context.Context, force bool) ([]MemberKeys, 
 		return nil, err
 	}
 	if absent := n.absent(); len(absent) > 0 && !force {
-		return nil, refuse(FaultConflict, "%s cannot be asked for their keys: start them, or remove them from the cluster, or force it",
+		return nil, refuse(FaultConflict, "%s cannot be queried for their keys: start them, or remove them from the cluster, or force it",
 			strings.Join(absent, ", "))
 	}
 	if err := understood(all); err != nil {

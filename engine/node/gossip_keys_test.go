@@ -118,7 +118,7 @@ func TestGossipKeysThatWouldKeepNodesApartAreRefused(t *testing.T) {
 	}
 	w.stop(2)
 	w.waitFor("the node is missed", func() error {
-		if _, err := w.node(0).ReloadGossipKeys(t.Context(), false); err == nil || !strings.Contains(err.Error(), "cannot be asked") {
+		if _, err := w.node(0).ReloadGossipKeys(t.Context(), false); err == nil || !strings.Contains(err.Error(), "cannot be queried") {
 			return fmt.Errorf("it is not refused: %v", err)
 		}
 		return nil

@@ -184,7 +184,7 @@ func (n *Node) atCoordinator(ctx context.Context, name string, request any) (a a
 	}
 	if err != nil {
 		return a, refuse(FaultUnavailable, "the cluster's coordinator was not reached: %v (try again; if partition 1 has lost its "+
-			"majority for good: payhub cluster recover)", err)
+			"quorum for good: payhub cluster recover)", err)
 	}
 	if a.Refused != nil {
 		return a, a.Refused
@@ -237,7 +237,7 @@ func (k *coordinator) cancel(ctx context.Context, _ string, body []byte) ([]byte
 }
 
 // errDryRun keeps a plan from being written.
-var errDryRun = errors.New("only the plan was asked for")
+var errDryRun = errors.New("dry run: only the plan was requested")
 
 // alter writes a new configuration, unless it is a dry run, and answers with what was and what is.
 func (k *coordinator) alter(ctx context.Context, dryRun bool, make func(*placement.Configuration) (*placement.Configuration, error)) ([]byte, error) {

@@ -84,7 +84,7 @@ func readPauses(data string) (p pauses, err error) {
 		err = json.Unmarshal(text, &p)
 	}
 	if err != nil {
-		return p, fmt.Errorf("%s, which says what is paused on this node: %w (remove it to pause nothing)", filepath.Join(data, pausesName), err)
+		return p, fmt.Errorf("%s, which records what is paused on this node: %w (remove it to pause nothing)", filepath.Join(data, pausesName), err)
 	}
 	return p, nil
 }

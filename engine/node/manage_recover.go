@@ -65,7 +65,7 @@ func (n *Node) Recover(ctx context.Context, loss Loss, dryRun bool) (Recovery, e
 		return r, err
 	}
 	if len(r.Alone) == 0 && r.Next.Version != r.Now.Version {
-		return r, refuse(FaultInvalid, "every partition has a majority without these nodes: nothing has to be given up (remove them with "+
+		return r, refuse(FaultInvalid, "every partition has a quorum without these nodes: no recovery is needed (remove them with "+
 			"payhub cluster scale --remove)")
 	}
 	if dryRun {
@@ -133,7 +133,7 @@ func (n *Node) lookAround(ctx context.Context, next *placement.Configuration, lo
 		server := m.ServerID()
 		got, err := n.askWithin(ctx, manageCall, server, recoverLook, body)
 		if err != nil {
-			return nil, refuse(FaultUnavailable, "node %d does not answer, and nobody knows what it has: %v (start it, or name it among the lost, "+
+			return nil, refuse(FaultUnavailable, "node %d does not respond, so its data is unknown: %v (start it, or name it among the lost, "+
 				"too)", m.Node, err)
 		}
 		var l look
@@ -141,7 +141,7 @@ func (n *Node) lookAround(ctx context.Context, next *placement.Configuration, lo
 			return nil, err
 		}
 		if len(l.Alive) > 0 {
-			return nil, refuse(FaultConflict, "node %d still reaches %s: a node that may be up must not be given up, or two halves of the cluster "+
+			return nil, refuse(FaultConflict, "node %d still reaches %s: a node that may be up must not be declared lost, or two halves of the cluster "+
 				"would pay twice (shut it down; a node that has just ended is seen for some seconds)", m.Node, strings.Join(l.Alive, ", "))
 		}
 		looks[server] = l
@@ -175,8 +175,8 @@ func chooseSurvivors(next *placement.Configuration, looks map[string]look) (map[
 			continue
 		}
 		if !slices.ContainsFunc(p.Replicas, func(r placement.Replica) bool { return r.ServerID() == best }) {
-			return nil, refuse(FaultConflict, "partition %d: %s knows most, but does not belong to the partition any more (ask for help before "+
-				"anything is given up)", p.ID, best)
+			return nil, refuse(FaultConflict, "partition %d: %s has the newest log, but is no longer a member of the partition (get help before "+
+				"discarding any data)", p.ID, best)
 		}
 		alone[p.ID] = best
 	}
@@ -188,7 +188,7 @@ func chooseSurvivors(next *placement.Configuration, looks map[string]look) (map[
 // goes on alone, and the others begin anew. The partition's leader takes them in again.
 func (n *Node) carryOutRecovery(ctx context.Context, r Recovery) error {
 	failed := func(server string, err error) error {
-		return refuse(FaultUnavailable, "the recovery is not complete: node %s: %v (ask for it again)", server, err)
+		return refuse(FaultUnavailable, "the recovery is not complete: node %s: %v (repeat the request)", server, err)
 	}
 	for _, m := range r.Next.Members {
 		if _, err := n.askWithin(ctx, manageCall, m.ServerID(), recoverAdopt, r.Next.Encode()); err != nil {
@@ -217,7 +217,7 @@ func (n *Node) carryOutRecovery(ctx context.Context, r Recovery) error {
 				return failed(s.server, err)
 			}
 		}
-		n.config.Logger.Warn("a partition that had lost its majority goes on with one copy", "partition", id, "of", r.Alone[id])
+		n.config.Logger.Warn("a partition that had lost its quorum continues with one replica", "partition", id, "of", r.Alone[id])
 	}
 	return nil
 }

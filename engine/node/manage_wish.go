@@ -69,7 +69,7 @@ func (n *Node) wish(now *placement.Configuration, w Wish) (placement.Wish, error
 	case w.Leave != nil:
 		if _, known := now.Partition(w.Leave.Partition); known {
 			if err := n.askLeader(n.ctx, w.Leave.Partition, manageMembers, memberRequest{Partition: w.Leave.Partition}, nil); err != nil {
-				return nil, refuse(FaultConflict, "partition %d has no leader who answers: %v (try again; if most of its copies are lost or damaged, "+
+				return nil, refuse(FaultConflict, "partition %d has no responding leader: %v (try again; if most of its copies are lost or damaged, "+
 					"the others cannot replace them: docs/guides/operate/repair-a-partition.md)", w.Leave.Partition, err)
 			}
 		}
@@ -78,7 +78,7 @@ func (n *Node) wish(now *placement.Configuration, w Wish) (placement.Wish, error
 		format, err := n.readByAll(now)
 		return placement.Raise{Format: format, Program: n.config.Program.Version}, err
 	}
-	return nil, refuse(FaultInvalid, "the request does not say what is to be changed")
+	return nil, refuse(FaultInvalid, "the request specifies no change")
 }
 
 // newcomer is a node that is to become a member: it must be up, so that its disk is known.

@@ -254,7 +254,7 @@ func (n *Node) leave(_ context.Context, _ string, body []byte) ([]byte, error) {
 			return nil, fmt.Errorf("leadership of partition %d goes to %s first", r.Partition, heir)
 		}
 	}
-	return nil, fmt.Errorf("partition %d has nobody else yet who could lead it", r.Partition)
+	return nil, fmt.Errorf("partition %d has no other replica yet that could lead it", r.Partition)
 }
 
 // members tells that the partition is led here, and whether a node is one of its members.

@@ -88,7 +88,7 @@ type joinsLaterError struct {
 }
 
 func (e *joinsLaterError) Error() string {
-	return fmt.Sprintf("partition %d is joined as soon as its leader answers: %v", e.partition, e.cause)
+	return fmt.Sprintf("partition %d is joined as soon as its leader responds: %v", e.partition, e.cause)
 }
 
 // clearForJoin removes what is left of an earlier copy of a partition that this node joins anew: it may be damaged, and
@@ -203,10 +203,10 @@ func (n *Node) Ready() error {
 	for _, wanted := range expected.Hosted(n.config.ID, n.generation()) {
 		h := n.partition(wanted.Partition)
 		if h == nil {
-			return fmt.Errorf("partition %d is not on this node yet: it joins, or its copy is damaged (the log says which)", wanted.Partition)
+			return fmt.Errorf("partition %d is not on this node yet: it joins, or its copy is damaged (see the log)", wanted.Partition)
 		}
 		if h.Replica.Leader() == "" {
-			return fmt.Errorf("partition %d has no leader: a majority of its nodes must be up", wanted.Partition)
+			return fmt.Errorf("partition %d has no leader: a quorum of its nodes must be up", wanted.Partition)
 		}
 	}
 	return nil

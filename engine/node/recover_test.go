@@ -111,7 +111,7 @@ func TestWhatHasAMajorityIsNotRecovered(t *testing.T) {
 	w.stop(2)
 	w.waitFor("it is refused for the right reason", func() error {
 		_, err := w.node(0).Recover(t.Context(), Loss{Nodes: []int32{2}}, false)
-		if refusedAs(err, FaultInvalid) && strings.Contains(err.Error(), "every partition has a majority") {
+		if refusedAs(err, FaultInvalid) && strings.Contains(err.Error(), "every partition has a quorum") {
 			return nil
 		}
 		return fmt.Errorf("got %v", err)

@@ -29,10 +29,10 @@ func (s Space) Warning() string {
 	case s.Free == 0 || s.Left == 0 && s.Free > nearlyFull*s.Watermark || s.Left > spaceSoon:
 		return ""
 	case s.Left > 0 && s.Free > s.Watermark:
-		return fmt.Sprintf("the disk is full in about %s at this rate: %d MiB are free, and new work is refused below %d MiB%s",
+		return fmt.Sprintf("the disk is full in about %s at this rate: %d MiB are free, and new work is rejected below %d MiB%s",
 			s.Left.Round(time.Minute), s.Free>>20, s.Watermark>>20, s.held())
 	}
-	return fmt.Sprintf("the disk is nearly full: %d MiB are free, and new work is refused below %d MiB%s", s.Free>>20, s.Watermark>>20, s.held())
+	return fmt.Sprintf("the disk is nearly full: %d MiB are free, and new work is rejected below %d MiB%s", s.Free>>20, s.Watermark>>20, s.held())
 }
 
 // held names the exporter that holds the log back, if that is much.
@@ -44,7 +44,7 @@ func (s Space) held() string {
 	if s.Required {
 		otherwise = "it is required: payhub does not do it"
 	}
-	return fmt.Sprintf("; %d MiB of the log are kept for the exporter %s: mend its target, or give up what it lacks with payhub exporter disable %s (%s)",
+	return fmt.Sprintf("; %d MiB of the log are kept for the exporter %s: repair its target, or discard its backlog with payhub exporter disable %s (%s)",
 		s.Held>>20, s.Exporter, s.Exporter, otherwise)
 }
 

@@ -95,7 +95,7 @@ func (p *Partition) admit(command *record.Record, now int64) error {
 			return fmt.Errorf("%w: processing of partition %d is paused (an operator has to resume it)", ErrOverloaded, p.config.ID)
 		}
 		if err := p.config.Log.Full(); err != nil {
-			return fmt.Errorf("%w: partition %d refuses new work: %w", ErrDiskFull, p.config.ID, err)
+			return fmt.Errorf("%w: partition %d rejects new work: %w", ErrDiskFull, p.config.ID, err)
 		}
 	}
 	queued, limit, room := len(p.queue), p.overload.target, cap(p.queue)

@@ -333,7 +333,7 @@ func (o *owner) commit(out core.Output) {
 // checkpoint has the state kept as it is after the batch that was just committed.
 func (o *owner) checkpoint(number int64) {
 	if err := o.p.config.Checkpoint(number); err != nil {
-		o.p.config.Logger.Error("the checkpoint could not be taken; the backup lacks this partition", "partition", o.p.config.ID,
+		o.p.config.Logger.Error("the checkpoint could not be created; the backup lacks this partition", "partition", o.p.config.ID,
 			"checkpoint", number, "error", err)
 	}
 }

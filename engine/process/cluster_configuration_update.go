@@ -20,7 +20,7 @@ func clusterConfigurationUpdate(s *step.Step, command *record.Record) {
 		version = now.Version
 	}
 	if v.Version != version+1 {
-		s.Reject(command, record.InvalidState, "Expected to update the cluster's configuration to version %d, but got version %d: somebody else has changed it", version+1, v.Version)
+		s.Reject(command, record.InvalidState, "Expected to update the cluster's configuration to version %d, but got version %d: it was changed concurrently", version+1, v.Version)
 		return
 	}
 	s.Emit(-1, record.ClusterConfigurationUpdated, v)

@@ -11,7 +11,7 @@ import (
 func deliveryReceive(s *step.Step, command *record.Record) {
 	v := command.Value.(*record.Delivery)
 	if v.To != s.Partition() || v.From == s.Partition() || v.From < 1 || v.First < 1 {
-		s.Reject(command, record.InvalidArgument, "Expected mail from another partition to partition %d, but got number %d from partition %d to partition %d",
+		s.Reject(command, record.InvalidArgument, "Expected a command from another partition to partition %d, but got number %d from partition %d to partition %d",
 			s.Partition(), v.First, v.From, v.To)
 		return
 	}

@@ -158,7 +158,7 @@ func readEntry(in io.Reader, partition uint16, index uint64) (*raft.Log, error) 
 	}
 	size := recHeader + int(binary.LittleEndian.Uint32(head[4:])) + int(binary.LittleEndian.Uint32(head[8:]))
 	if size > maxEntry {
-		return nil, fmt.Errorf("it is said to have %d bytes", size)
+		return nil, fmt.Errorf("its header claims %d bytes", size)
 	}
 	b := append(head, make([]byte, pad(size)-recHeader)...)
 	if _, err := io.ReadFull(in, b[recHeader:]); err != nil {

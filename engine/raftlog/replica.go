@@ -172,7 +172,7 @@ func (r *Replica) start() error {
 	}
 	t, ok := under.(transport)
 	if !ok {
-		return fmt.Errorf("a transport of type %T cannot ask for votes ahead of an election", under)
+		return fmt.Errorf("a transport of type %T does not support pre-vote", under)
 	}
 	r.transport = watch(t, r.replicates)
 	if err := r.align(voters); err != nil {

@@ -28,18 +28,18 @@ var lateStories = []struct {
 }{
 	{
 		"booked", contract.LateBooking, `{"action":"compensate"}`, `{"book":{"outcome":"done"}}`,
-		"COMMITTED", "the payee was paid after the payment had been given up, and the payer was debited after all",
+		"COMMITTED", "the payee was paid late, and the payer was debited by a late posting",
 	},
 	{
 		"reversed", contract.LateReversal, `{"action":"refund"}`, `{"reversal":{"outcome":"done"}}`,
-		"ABORTED", "the payee was paid after the payment had been given up, and the credit was reversed",
+		"ABORTED", "the payee was paid late, and the credit was reversed",
 	},
 	{
 		takenBack, contract.LateReversal, `{"action":"refund"}`, `{"reversal":{"outcome":"done"}}`,
-		"ABORTED", "the scheme took the payment back, and the credit was reversed",
+		"ABORTED", "the scheme reversed the payment, and the credit was reversed",
 	},
 	{
-		"dismissed", "", "", "", "ABORTED", "a success came after the payment had been given up, and a person decided that it changes nothing",
+		"dismissed", "", "", "", "ABORTED", "a late success arrived, and an operator dismissed it",
 	},
 }
 

@@ -55,7 +55,7 @@ func IncomingState(variables []byte) Status {
 	case v.Credit.Outcome == Unknown:
 		return doubt(VarCredit, "it is not known whether the payee is credited")
 	case v.Credit.Outcome == Rejected && v.State == "COMMITTED": // the payer has paid, and the flow tries until the credit is done
-		return doubt(VarCredit, "the scheme has settled the transfer, and the payee's ledger refuses the credit: "+v.Credit.why())
+		return doubt(VarCredit, "the scheme has settled the transfer, and the payee's account system rejects the credit: "+v.Credit.why())
 	case v.Credit.Outcome == Rejected:
 		return aborted(VarCredit, v.Credit)
 	case v.Check.Outcome == Rejected:

@@ -44,25 +44,25 @@ func AfterLate(given Status, message, settling []byte) (now Status, why string) 
 	}
 	if given.State == Committed {
 		if len(settling) == 0 && json.Unmarshal(message, &m) == nil && !m.Inbound.Resolved.IsZero() {
-			return given, "the scheme said that it took the payment back, and a person decided that it changes nothing"
+			return given, "the scheme reported a reversal, and an operator dismissed it"
 		}
 		var s struct {
 			Reversal Result `json:"reversal"`
 		}
 		if json.Unmarshal(settling, &s) == nil && s.Reversal.Outcome == Done {
-			const reason = "the scheme took the payment back, and the credit was reversed"
+			const reason = "the scheme reversed the payment, and the credit was reversed"
 			return aborted(VarCredit, Result{Reason: reason}), reason
 		}
-		return inDoubt(VarCredit, "the scheme took the payment back, and the credit is being reversed")
+		return inDoubt(VarCredit, "the scheme reversed the payment, and the credit is being reversed")
 	}
 	if err := json.Unmarshal(message, &m); len(message) > 0 && err != nil {
-		return inDoubt(VarCredit, "the payment was given up, and what came about it afterwards cannot be read: "+err.Error())
+		return inDoubt(VarCredit, "the payment has ended, and a late message about it cannot be read: "+err.Error())
 	}
 	if len(settling) == 0 {
 		if !m.Inbound.Resolved.IsZero() { // somebody has seen it, and nothing was to be done
-			return given, "a success came after the payment had been given up, and a person decided that it changes nothing"
+			return given, "a late success arrived, and an operator dismissed it"
 		}
-		return inDoubt(VarCredit, "the payment succeeded after it had been given up: it has to be decided what is done about it")
+		return inDoubt(VarCredit, "a late success arrived and waits for an operator's decision")
 	}
 	var s struct {
 		Decision InboxDecision `json:"decision"`
@@ -71,17 +71,17 @@ func AfterLate(given Status, message, settling []byte) (now Status, why string) 
 		Reversal Result        `json:"reversal"`
 	}
 	if err := json.Unmarshal(settling, &s); err != nil {
-		return inDoubt(VarCredit, "the payment was given up, and what is done about its late success cannot be read: "+err.Error())
+		return inDoubt(VarCredit, "the settlement of the payment's late success cannot be read: "+err.Error())
 	}
 	switch {
 	case s.Decision.Action == InboxRefund && s.Reversal.Outcome == Done:
-		return given, "the payee was paid after the payment had been given up, and the credit was reversed"
+		return given, "the payee was paid late, and the credit was reversed"
 	case s.Decision.Action == InboxRefund:
-		return inDoubt(VarCredit, "the payee was paid after the payment had been given up, and the credit is being reversed")
+		return inDoubt(VarCredit, "the payee was paid late, and the credit is being reversed")
 	case s.Book.Outcome == Done:
-		return Status{State: Committed, Step: VarBook}, "the payee was paid after the payment had been given up, and the payer was debited after all"
+		return Status{State: Committed, Step: VarBook}, "the payee was paid late, and the payer was debited by a late posting"
 	case s.Credit.Outcome == Done:
-		return Status{State: Committed, Step: VarCredit}, "the payer paid after the payment had been given up, and the payee was credited after all"
+		return Status{State: Committed, Step: VarCredit}, "the payer paid late, and the payee was credited by a late posting"
 	}
-	return inDoubt(VarBook, "the payment succeeded after it had been given up, and is being booked after all")
+	return inDoubt(VarBook, "the payment succeeded late, and its late posting is in progress")
 }

@@ -112,7 +112,7 @@ func (s Steps) unknown() (Status, bool) {
 	case s.Hold.Outcome == Unknown && s.Release.Outcome != Done:
 		return doubt(VarHold, "it is not known whether the payer's money is held"), true
 	case s.Hold.Outcome == Rejected && !s.refusedByLedger() && s.Release.Outcome != Done:
-		return doubt(VarHold, "a person ruled the hold out, and the ledger has not released it yet"), true
+		return doubt(VarHold, "an operator rejected the hold, and the account system has not released it yet"), true
 	}
 	return Status{}, false
 }
@@ -132,7 +132,7 @@ func (s Steps) released() Status {
 	case s.Hold.Outcome == Rejected:
 		return aborted(VarHold, s.Hold)
 	}
-	return aborted(VarHold, Result{Code: CodeTimeout, Reason: "the payer's account system gave no answer in time"})
+	return aborted(VarHold, Result{Code: CodeTimeout, Reason: "the payer's account system did not respond in time"})
 }
 
 func (s Steps) beforeHold() Status {
@@ -162,7 +162,7 @@ func (s Status) Stuck() Status {
 	if s.State != Reserved {
 		return s
 	}
-	return doubt(s.Step, "the payer's money is held, and the flow waits for a person: it has an incident")
+	return doubt(s.Step, "the payer's money is held, and the flow waits for an operator: it has an incident")
 }
 
 func doubt(step, reason string) Status { return Status{State: InDoubt, Step: step, Reason: reason} }
@@ -183,7 +183,7 @@ func (r Result) why() string {
 	case r.Code != "":
 		return string(r.Code)
 	case r.Outcome == "":
-		return "no answer yet"
+		return "no response yet"
 	}
 	return string(r.Outcome)
 }

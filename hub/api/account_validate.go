@@ -52,10 +52,10 @@ func (a *API) validateAccount(r *http.Request) reply {
 	}
 	v := &in.mistakes
 	if len(r.Header.Values(headerAMSURL)) > 0 {
-		v.add(codeFormat, headerAMSURL, "is not taken: the account system is the one that the tenant has")
+		v.add(codeFormat, headerAMSURL, "is not accepted: the tenant's own account system is used")
 	}
 	if in.callback != "" {
-		v.add(codeFormat, headerCallback, "is not taken here: the answer says all")
+		v.add(codeFormat, headerCallback, "is not accepted here: the response has the whole result")
 	}
 	primary := Identifier{r.PathValue("idName"), r.PathValue("idVal")}
 	var request ValidationRequest
@@ -157,11 +157,11 @@ func (a *API) awaitLookup(ctx context.Context, caller tenant.Tenant, id string) 
 			return answer.Lookup, nil
 		}
 		if err == nil && view.Ended {
-			return contract.Result{}, internal("the flow ended without an answer about the account")
+			return contract.Result{}, internal("the flow ended without a result about the account")
 		}
 		if !wait(ctx, pause) {
 			return contract.Result{}, problem(http.StatusGatewayTimeout, codeTimeOut,
-				"the account system has not answered yet; repeat the same request with the same "+headerCorrelation+" for the answer")
+				"the account system has not responded yet; repeat the same request with the same "+headerCorrelation+" for the result")
 		}
 	}
 }

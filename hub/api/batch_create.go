@@ -40,7 +40,7 @@ func acquire(r *http.Request, slots chan struct{}) *Problem {
 	case slots <- struct{}{}:
 		return nil
 	case <-r.Context().Done():
-		p := problem(http.StatusTooManyRequests, codeDenied, "other files are being taken; repeat the same request with the same "+headerCorrelation)
+		p := problem(http.StatusTooManyRequests, codeDenied, "other files are being processed; repeat the same request with the same "+headerCorrelation)
 		p.retryAfter = 10 * time.Second
 		return p
 	}
@@ -117,7 +117,7 @@ func (a *API) beginBatch(r *http.Request, in intake, order contract.BatchOrder, 
 	case !receipt.Created:
 		answer.header = http.Header{headerReplayed: {"true"}}
 	}
-	a.log.Info("a batch was taken", "batchId", order.ID, "payments", rows.rows.Count(), "new", receipt.Created)
+	a.log.Info("a batch was accepted", "batchId", order.ID, "payments", rows.rows.Count(), "new", receipt.Created)
 	if receipt.Created && receipt.DuplicateOf != "" {
 		a.log.Warn("a batch has the same payments as a recent one", "batchId", order.ID, "duplicateOf", receipt.DuplicateOf, "held", receipt.Held)
 	}

@@ -31,7 +31,7 @@ func readFile(r *http.Request) (f batchFile, p *Problem) {
 		return f, problem(http.StatusUnsupportedMediaType, codeFormat, "Content-Type must be multipart/form-data with a CSV file in the field data (or an xlsx file), or application/json with an array")
 	}
 	if e := r.Header.Get("Content-Encoding"); e != "" && e != "identity" {
-		return f, problem(http.StatusUnsupportedMediaType, codeFormat, "a compressed body is not taken")
+		return f, problem(http.StatusUnsupportedMediaType, codeFormat, "a compressed body is not accepted")
 	}
 	if f.body, err = io.ReadAll(http.MaxBytesReader(nil, r.Body, maxFile)); err != nil {
 		var tooLarge *http.MaxBytesError

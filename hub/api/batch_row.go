@@ -173,7 +173,7 @@ func (b *batchRows) problem() *Problem {
 	}
 	p := b.mistakes.problem()
 	if p != nil && b.count > maxMistakes {
-		p.Errors = append(p.Errors, Violation{categories[codeFormat], codeFormat, fmt.Sprintf("the file has %d more mistakes", b.count-maxMistakes)})
+		p.Errors = append(p.Errors, Violation{categories[codeFormat], codeFormat, fmt.Sprintf("the file has %d more errors", b.count-maxMistakes)})
 	}
 	return p
 }

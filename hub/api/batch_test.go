@@ -175,7 +175,7 @@ func TestWhatIsWrongWithAFile(t *testing.T) {
 	}
 	h := newHub(t)
 	got := h.batch(columns + strings.Repeat("0,,,,,,,,,\n", 1000))
-	if errors, _ := got.json["errors"].([]any); len(errors) != 101 || !strings.Contains(got.text, "more mistakes") {
+	if errors, _ := got.json["errors"].([]any); len(errors) != 101 || !strings.Contains(got.text, "more errors") {
 		t.Errorf("a thousand bad rows: %d errors listed", len(errors))
 	}
 }

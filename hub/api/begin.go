@@ -124,7 +124,7 @@ func (a *API) begin(ctx context.Context, in intake, w work) reply {
 	switch {
 	case errors.Is(err, sdk.ErrNotSupported) && in.callback != "":
 		return refuse(problem(http.StatusNotImplemented, codeNotThere,
-			"the engine behind this hub is a plain Zeebe, which cannot be asked for a payment, so nobody could be called back; nothing was started").at(headerCallback))
+			"the engine behind this hub is a plain Zeebe, which cannot look up payments, so callbacks are not available; nothing was started").at(headerCallback))
 	case errors.Is(err, sdk.ErrNotSupported):
 		return a.beginPlain(ctx, w)
 	case errors.Is(err, sdk.ErrKeyReused):
@@ -180,7 +180,7 @@ func (a *API) beginPlain(ctx context.Context, w work) reply {
 	if _, err := a.engine.Create(ctx, w.flow, w.variables); err != nil {
 		return refuse(engineProblem(ctx, err, w.flow))
 	}
-	a.log.Warn("the engine is a plain Zeebe: a repeated request starts its flow again, and payments cannot be asked for")
+	a.log.Warn("the engine is a plain Zeebe: a repeated request starts its flow again, and payments cannot be looked up")
 	answer := ok(w.answer)
 	answer.transactionID = w.id
 	answer.header = http.Header{headerWarning: {`299 payhub "plain Zeebe: a repeat starts the flow again; GET of this payment is not available"`}}

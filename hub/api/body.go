@@ -27,7 +27,7 @@ func readBody(r *http.Request) ([]byte, *Problem) {
 		return nil, problem(http.StatusUnsupportedMediaType, codeFormat, "Content-Type must be application/json")
 	}
 	if e := r.Header.Get("Content-Encoding"); e != "" && e != "identity" {
-		return nil, problem(http.StatusUnsupportedMediaType, codeFormat, "a compressed body is not taken")
+		return nil, problem(http.StatusUnsupportedMediaType, codeFormat, "a compressed body is not accepted")
 	}
 	text, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, maxBody))
 	var tooLarge *http.MaxBytesError

@@ -52,7 +52,7 @@ func (a *API) gsmaTransaction(r *http.Request) reply {
 	if decode(in.body, &g, v) {
 		payer, payee := namedParty(v, "payer", g.Payer), namedParty(v, "payee", g.Payee)
 		if g.SubType == "" {
-			v.add(codeMissing, "subType", "is missing: with type it says which flow is meant")
+			v.add(codeMissing, "subType", "is missing: together with type, it selects the flow")
 		}
 		request = gsmaRequest(v, gsmaFacts{g.Amount, g.Currency, g.Type, g.SubType, g.Reference, g.Description, g.RequestDate, g.CustomData}, payer, payee)
 	}

@@ -35,7 +35,7 @@ type Acted struct {
 func (a *API) order(r *http.Request, action contract.OperatorAction, outcome, field string) reply {
 	action.By = a.decides(r, action.By)
 	if action.Reason == "" {
-		action.Reason = r.Pattern + " was called, which takes no reason"
+		action.Reason = r.Pattern + " was called, which accepts no reason"
 	}
 	record, err := a.operator.Act(r.Context(), action)
 	if err != nil {

@@ -51,11 +51,11 @@ func TestWhatOperatorsDo(t *testing.T) {
 	done := contract.ActionItem{Done: true}
 	for _, c := range []struct{ path, body, did, outcome string }{
 		{"/channel/transaction/t-1/resolve", decision, "decide t-10 by maria: seen; creditdone", "correlated"},
-		{"/channel/transaction/t-1/resolve", `{"refund":true}`, `decide t-10 by : POST /channel/transaction/{id}/resolve was called, which takes no reason;  {"refund":true}`, "correlated"},
-		{"/channel/job/resolve", mended, `resolve 2251799813685301 by : POST /channel/job/resolve was called, which takes no reason;  {"a":12345678901234567890}`, "resolved"},
-		{"/channel/workflow/resolve", mended, `resolve 2251799813685301 by : POST /channel/workflow/resolve was called, which takes no reason;  {"a":12345678901234567890}`, "resolved"},
-		{"/channel/workflow/resolve", `{"incident":{"key":5}}`, "retry 5 by : POST /channel/workflow/resolve was called, which takes no reason;", "resolved"},
-		{"/channel/workflow/77/cancel", "", "cancel 77 by : POST /channel/workflow/{key}/cancel was called, which takes no reason;", "cancelled"},
+		{"/channel/transaction/t-1/resolve", `{"refund":true}`, `decide t-10 by : POST /channel/transaction/{id}/resolve was called, which accepts no reason;  {"refund":true}`, "correlated"},
+		{"/channel/job/resolve", mended, `resolve 2251799813685301 by : POST /channel/job/resolve was called, which accepts no reason;  {"a":12345678901234567890}`, "resolved"},
+		{"/channel/workflow/resolve", mended, `resolve 2251799813685301 by : POST /channel/workflow/resolve was called, which accepts no reason;  {"a":12345678901234567890}`, "resolved"},
+		{"/channel/workflow/resolve", `{"incident":{"key":5}}`, "retry 5 by : POST /channel/workflow/resolve was called, which accepts no reason;", "resolved"},
+		{"/channel/workflow/77/cancel", "", "cancel 77 by : POST /channel/workflow/{key}/cancel was called, which accepts no reason;", "cancelled"},
 	} {
 		d := &desk{item: done}
 		h := newHub(t, api.Operators(d), api.Authorize(anybody))

@@ -103,7 +103,7 @@ func registrationState(r contract.Result, over bool) (string, *Reason) {
 	case r.Outcome == contract.Rejected:
 		return registrationRejected, &Reason{Code: errorCode(contract.Status{State: contract.Aborted, Code: r.Code}), Description: r.Reason}
 	case r.Reason == "":
-		r.Reason = "the flow ended without an answer"
+		r.Reason = "the flow ended without a result"
 	}
 	return registrationUnknown, &Reason{Code: string(contract.InDoubt), Description: r.Reason}
 }

@@ -65,7 +65,7 @@ func (p *Problem) at(field string) *Problem {
 func userText(status int) string {
 	switch {
 	case status == http.StatusTooManyRequests || status >= 500 && status != http.StatusNotImplemented:
-		return "The service cannot answer now. Please try again."
+		return "The service is unavailable. Please try again."
 	case status == http.StatusForbidden:
 		return "This is not allowed."
 	}
@@ -111,19 +111,19 @@ func engineProblem(ctx context.Context, err error, flow string) *Problem {
 	var p *Problem
 	switch code := status.Code(err); {
 	case errors.Is(err, sdk.ErrNotSupported):
-		p = problem(http.StatusNotImplemented, codeNotThere, "the engine behind this hub is a plain Zeebe, which cannot be asked for a payment")
+		p = problem(http.StatusNotImplemented, codeNotThere, "the engine behind this hub is a plain Zeebe, which cannot look up payments")
 	case code == codes.ResourceExhausted:
-		p = problem(http.StatusTooManyRequests, codeDenied, "no new work is taken for now: the engine is overloaded, or its disk is full, or an institution's systems do not keep up; payhub's log says which"+again)
+		p = problem(http.StatusTooManyRequests, codeDenied, "backpressure: the engine is overloaded, or its disk is full, or a tenant's systems do not keep up; see payhub's log for the cause"+again)
 		p.retryAfter = time.Second
 	case code == codes.Unavailable || code == codes.Aborted:
 		p = problem(http.StatusServiceUnavailable, codeUnreachable, "the engine cannot be reached"+again)
 		p.retryAfter = time.Second
 	case code == codes.DeadlineExceeded || ctx.Err() != nil:
-		p = problem(http.StatusGatewayTimeout, codeTimeOut, "the engine did not answer in time; the payment may have been accepted"+again)
+		p = problem(http.StatusGatewayTimeout, codeTimeOut, "the engine did not respond in time; the payment may have been accepted"+again)
 	case code == codes.NotFound:
 		p = internal(fmt.Sprintf("the flow %q is not deployed; nothing was started (deploy it, then repeat the request)", flow))
 	default:
-		p = internal("the engine refused what the hub sent; nothing is known to have started" + again)
+		p = internal("the engine rejected the hub's command; nothing is known to have started" + again)
 	}
 	p.cause = err
 	return p

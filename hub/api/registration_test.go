@@ -23,7 +23,7 @@ func TestWhatBecameOfARegistration(t *testing.T) {
 		"done":                  {"/removal", one, map[string]string{"registration": `{"outcome":"done","fspId":"bluebank"}`}, true, `"registrationState":"DONE"`},
 		"refused":               {"/removal", one, map[string]string{"registration": `{"outcome":"rejected","code":"PARTY_NOT_FOUND","reason":"no"}`}, true, `"errorInformation":{"errorCode":"PayeeNotFound","errorDescription":"no"},"registrationState":"REJECTED"`},
 		"nobody said":           {"/removal", one, map[string]string{"registration": `{"outcome":"unknown","reason":"silence"}`}, true, `"errorInformation":{"errorCode":"IN_DOUBT","errorDescription":"silence"},"registrationState":"UNKNOWN"`},
-		"a flow that says less": {"", `{"accountId":"a-1",` + one[1:], nil, true, `"errorInformation":{"errorCode":"IN_DOUBT","errorDescription":"the flow ended without an answer"},"registrationState":"UNKNOWN"`},
+		"a flow that says less": {"", `{"accountId":"a-1",` + one[1:], nil, true, `"errorInformation":{"errorCode":"IN_DOUBT","errorDescription":"the flow ended without a result"},"registrationState":"UNKNOWN"`},
 		"held by":               {"/holder", one, map[string]string{"registration": `{"outcome":"done","fspId":"pinkbank"}`}, true, `"fspId":"pinkbank","registrationState":"DONE"`},
 		"one of two": {"/bulk", many, map[string]string{
 			"registration":  `{"outcome":"done"}`,

@@ -76,7 +76,7 @@ func (a *API) authorizeRequest(r *http.Request) reply {
 		return refuse(engineProblem(r.Context(), err, ""))
 	case outcome.Outcome != sdk.Correlated:
 		return refuse(problem(http.StatusConflict, codeNoTransfer,
-			"the payer's institution does not ask for a one-time password now: the state of the request shows when it does").at("transactionId"))
+			"the payer's institution is not requesting a one-time password now: the state of the request shows when it is").at("transactionId"))
 	}
 	return ok(Acted{Outcome: outcome.Outcome.String()})
 }

@@ -55,7 +55,7 @@ func (a *API) takeConsent(r *http.Request, asked func(context.Context, tenant.Te
 	if before, p = asked(r.Context(), caller, id); p == nil && before != "" {
 		return consented(*request.Accept, before)
 	}
-	return refuse(problem(http.StatusConflict, codeNoTransfer, "nothing waits for the payer's answer now; ask for the state").at("transactionId"))
+	return refuse(problem(http.StatusConflict, codeNoTransfer, "nothing waits for the payer's consent now; query the state").at("transactionId"))
 }
 
 // takeAnswer reads a POST that starts nothing but answers something: who sends it, and what it says. Its signature is checked.
@@ -107,7 +107,7 @@ func (a *API) asked(ctx context.Context, payer tenant.Tenant, id string) (contra
 // consented compares an answer with the one that counted.
 func consented(accept bool, before contract.Outcome) reply {
 	if accept != (before == contract.Done) {
-		return refuse(problem(http.StatusConflict, codeExists, "it was answered otherwise before").at("accept"))
+		return refuse(problem(http.StatusConflict, codeExists, "a different response was given before").at("accept"))
 	}
 	answer := ok(Acted{Outcome: sdk.Correlated.String()})
 	answer.header = http.Header{headerReplayed: {"true"}}

@@ -31,7 +31,7 @@ func (a *API) requestTransaction(r *http.Request) reply {
 	case request.AuthenticationType != authenticationOTP:
 		in.mistakes.add(codeFormat, "authenticationType", "must be %s, or empty", authenticationOTP)
 	case in.caller.Scheme != tenant.SchemeMojaloop:
-		in.mistakes.add(codeFormat, "authenticationType", "must be empty: one-time passwords are asked for over a Mojaloop scheme only")
+		in.mistakes.add(codeFormat, "authenticationType", "must be empty: one-time passwords are requested over a Mojaloop scheme only")
 	}
 	if p := in.mistakes.problem(); p != nil {
 		return refuse(p)

@@ -94,7 +94,7 @@ type Refused struct {
 
 // Error says the status alone: what else a receiver answers is not ours to repeat.
 func (r *Refused) Error() string {
-	return fmt.Sprintf("the receiver answered %d (only 2xx ends the delivery, and no redirect is followed)", r.Status)
+	return fmt.Sprintf("the receiver responded with %d (only 2xx ends the delivery, and no redirect is followed)", r.Status)
 }
 
 // Deliver sends one event. Nil means that the receiver answered 2xx. Errors name neither the address nor the content: both

@@ -89,7 +89,7 @@ func (p Policy) checkHost(host string) error {
 	case strings.ContainsAny(host, "%:[]@"):
 		return forbidden("its host is neither a name nor an address")
 	case !p.Private && (strings.EqualFold(last, "localhost") || strings.EqualFold(last, "internal") || strings.EqualFold(last, "local")):
-		return forbidden("its host is a name of the inner network")
+		return forbidden("its host is a name in a private network")
 	}
 	return nil
 }

@@ -82,7 +82,7 @@ func (t tunnels) connect(conn net.Conn, to string) error {
 		return err
 	}
 	if answer.StatusCode/100 != 2 {
-		return fmt.Errorf("it answered %d (it has to take CONNECT to public addresses, by number)", answer.StatusCode)
+		return fmt.Errorf("it responded with %d (it must accept CONNECT to public IP addresses)", answer.StatusCode)
 	}
 	return nil
 }

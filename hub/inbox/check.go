@@ -33,14 +33,14 @@ func (b *Inbox) check(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[a
 		return again(err)
 	}
 	if same {
-		return w.settle(contract.InboxDuplicate, "another message has said the same before")
+		return w.settle(contract.InboxDuplicate, "it duplicates an earlier message")
 	}
 	if len(w.s.Silent) > 0 || w.s.Asks > 0 && len(w.peers) > 0 && w.s.From == "" && w.left() > 0 {
 		w.s.Next = contract.InboxHandOver
 		return w.done()
 	}
 	if w.s.Unpublished && w.left() > 0 {
-		return w.keep(ctx, w.left(), "nobody here knows whose it is")
+		return w.keep(ctx, w.left(), "no payment at this hub matches it")
 	}
 	return w.unwanted(ctx)
 }
@@ -53,9 +53,9 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 	}
 	w.s.Next, w.s.Desk = contract.InboxDesk, w.now().UTC()
 	if owner == nil {
-		w.s.Outcome, w.s.Reason = contract.InboxOrphaned, "nobody knows whose it is"
+		w.s.Outcome, w.s.Reason = contract.InboxOrphaned, "no hub has a payment that matches it"
 		if len(w.s.Silent) > 0 {
-			w.s.Reason += "; no answer came from " + strings.Join(w.s.Silent, ", ")
+			w.s.Reason += "; no response came from " + strings.Join(w.s.Silent, ", ")
 		}
 		w.note("given up", string(w.s.Outcome))
 		w.metrics.settled(w.s.Outcome, w.m.Channel)

@@ -25,7 +25,7 @@ func (b *Inbox) decide(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[
 		case onItsWay:
 			return again(errors.New("the message is on its way to an instance"))
 		case settled:
-			w.decided(d, "nothing was done: an instance had taken it")
+			w.decided(d, "nothing was done: an instance had already received it")
 			return w.settle(w.s.Outcome, "")
 		}
 		w.s.Desk = w.now().UTC()
@@ -89,7 +89,7 @@ func (w *work) attach(ctx context.Context, d contract.InboxDecision) (string, er
 		return "", err
 	}
 	if len(o.Instances) == 0 {
-		return "", fmt.Errorf("%w: nobody waits for %q with correlation key %q", errNotDone, name, key)
+		return "", fmt.Errorf("%w: no subscription matches %q with correlation key %q", errNotDone, name, key)
 	}
 	w.s.Outcome, w.s.Instance = contract.InboxCorrelated, o.Instances[0]
 	w.metrics.settled(w.s.Outcome, w.m.Channel)

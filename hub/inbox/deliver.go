@@ -41,10 +41,10 @@ func (b *Inbox) deliver(ctx context.Context, job sdk.Job[variables]) sdk.Outcome
 	}
 	switch {
 	case owner == nil && len(w.peers) > 0 && w.s.From == "":
-		w.s.Outcome, w.s.Next, w.s.Reason = contract.InboxBuffered, contract.InboxHandOver, "nobody here knows whose it is"
+		w.s.Outcome, w.s.Next, w.s.Reason = contract.InboxBuffered, contract.InboxHandOver, "no payment at this hub matches it"
 		return w.done()
 	case owner == nil:
-		return w.later("nobody here knows whose it is")
+		return w.later("no payment at this hub matches it")
 	case owner.running:
 		w.s.Instance = owner.key
 		return w.later("its instance does not wait for it yet")
@@ -93,5 +93,5 @@ func (w *work) repeats(ctx context.Context) sdk.Outcome[answer] {
 	case settled:
 		return w.settle(w.s.Outcome, "")
 	}
-	return w.settle(contract.InboxDuplicate, "another message has said the same before")
+	return w.settle(contract.InboxDuplicate, "it duplicates an earlier message")
 }

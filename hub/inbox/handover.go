@@ -43,7 +43,7 @@ func (b *Inbox) handOver(ctx context.Context, job sdk.Job[variables]) sdk.Outcom
 	w.s.Asks++
 	switch {
 	case len(silent) > 0 && w.now().Sub(w.s.Since) < peerPatience:
-		return w.keep(ctx, growing(w.s.Asks), "a hub that may know whose it is does not answer")
+		return w.keep(ctx, growing(w.s.Asks), "a hub that may own it is not responding")
 	case w.left() <= 0:
 		return w.unwanted(ctx)
 	}
@@ -81,8 +81,8 @@ func (w *work) offer(ctx context.Context) (taken string, silent []string) {
 		}
 		said, err := w.give(ctx, p, w.m)
 		if err != nil {
-			w.log.Warn("a peer does not take an inbound message", "peer", p.Name, "error", err)
-			w.note("offered to "+p.Name, "no answer: "+err.Error())
+			w.log.Warn("a peer did not accept an inbound message", "peer", p.Name, "error", err)
+			w.note("offered to "+p.Name, "no response: "+err.Error())
 			silent = append(silent, p.Name)
 			continue
 		}

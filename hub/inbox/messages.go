@@ -57,7 +57,7 @@ func (b *Inbox) serveMessage(w http.ResponseWriter, r *http.Request) {
 		problem(w, http.StatusBadRequest, err.Error(), "see docs/concepts/inbound-messages.md")
 		return
 	case err != nil:
-		b.log.Warn("an inbound message could not be taken", "error", err)
+		b.log.Warn("an inbound message could not be stored", "error", err)
 		problem(w, http.StatusServiceUnavailable, "not in the log", "send it again")
 		return
 	}

@@ -39,7 +39,7 @@ func (s standing) againstBooking(m contract.Inbound) string {
 	case s.Tenant == "":
 		return "the payer is at another institution, and cannot be debited here"
 	case m.Facts.State != "" && !success(m.Facts.State):
-		return "the message does not say that the payment succeeded; dismiss it"
+		return "the message does not report a success; dismiss it"
 	case !m.Facts.Collected && s.Hold.Outcome != contract.Done && s.PayerLookup.Outcome != contract.Done:
 		return "the payment knows no account of the payer here; settle it outside and dismiss the message"
 	}
@@ -79,7 +79,7 @@ func (s standing) unproven(m contract.Inbound) string {
 	case s.Terms.Condition == "" || said.Answer.Condition != s.Terms.Condition:
 		return "it has no fulfilment that fits the payment's condition"
 	case s.Credit.Outcome == contract.Rejected && s.Credit.Source == contract.SourceScheme:
-		return "the scheme had said that the transfer did not take place"
+		return "the scheme had reported that the transfer did not take place"
 	}
 	return ""
 }

@@ -36,7 +36,7 @@ func (w *work) give(ctx context.Context, p Peer, m contract.Inbound) (peerAnswer
 	}
 	var said answeredOffer
 	if err := json.Unmarshal(text, &said); err != nil {
-		return "", fmt.Errorf("status %d without an answer", response.StatusCode)
+		return "", fmt.Errorf("status %d without a result", response.StatusCode)
 	}
 	if response.StatusCode != http.StatusOK || said.Answer != answerTaken && said.Answer != answerNotMine {
 		return "", fmt.Errorf("status %d, %s: %s", response.StatusCode, said.Answer, said.Reason)

@@ -24,7 +24,7 @@ func (b *Inbox) takeFromPeer(w http.ResponseWriter, r *http.Request) {
 	}
 	peer, err := b.verify(r, body)
 	if err != nil {
-		b.log.Warn("a request of a peer is refused", "from", r.RemoteAddr, "reason", err)
+		b.log.Warn("rejected a peer's request", "from", r.RemoteAddr, "reason", err)
 		answerPeer(w, http.StatusUnauthorized, answerRefused, err.Error())
 		return
 	}
@@ -38,7 +38,7 @@ func (b *Inbox) takeFromPeer(w http.ResponseWriter, r *http.Request) {
 	case errors.Is(err, ErrInvalid):
 		answerPeer(w, http.StatusBadRequest, answerRefused, err.Error())
 	case err != nil:
-		b.log.Error("a message of a peer could not be taken", "peer", peer.Name, "error", err)
+		b.log.Error("a peer's message could not be stored", "peer", peer.Name, "error", err)
 		answerPeer(w, http.StatusServiceUnavailable, answerRefused, "not possible now; offer it again")
 	default:
 		answerPeer(w, http.StatusOK, said, "")
@@ -54,7 +54,7 @@ func (b *Inbox) takeIfMine(ctx context.Context, o offered, peer Peer) (peerAnswe
 		return "", err
 	}
 	if !heeded {
-		b.log.Warn("a message of a peer is not taken: its sender has no part in what it is about",
+		b.log.Warn("rejected a peer's message: its sender is no party to the payment",
 			"peer", peer.Name, "name", o.Message.Name, "source", o.Message.Source)
 		return answerNotMine, nil
 	}

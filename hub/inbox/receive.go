@@ -84,7 +84,7 @@ func (b *Inbox) complete(m *contract.Inbound) error {
 	case m.Key == "" && len(m.Aliases) == 0:
 		return fmt.Errorf("%w: message %q has no correlation key, and no alias that leads to one", ErrInvalid, m.Name)
 	case m.PatienceSeconds < 0:
-		return fmt.Errorf("%w: patience is %d s", ErrInvalid, m.PatienceSeconds)
+		return fmt.Errorf("%w: patienceSeconds is %d", ErrInvalid, m.PatienceSeconds)
 	}
 	if len(bytes.TrimSpace(m.Variables)) == 0 {
 		m.Variables = json.RawMessage("{}")

@@ -217,7 +217,7 @@ func (w *work) answered(ctx context.Context) (same bool, err error) {
 	}
 	if w.s.Contradicts == 0 {
 		w.s.Contradicts = first.Key
-		w.note("compared with an earlier answer", "it says something else")
+		w.note("compared with an earlier response", "it contradicts that response")
 		w.metrics.contradicted(w.m.Channel)
 		w.log.Warn("two messages from outside contradict each other", "name", w.m.Name, "tenant", w.m.Tenant, "first", first.Key, "second", w.self)
 	}

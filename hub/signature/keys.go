@@ -86,5 +86,5 @@ func fits(scheme Scheme, public any) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("signature: scheme %s takes no %T (phee-v1: RSA; jws: RSA, P-256 or Ed25519)", scheme, public)
+	return fmt.Errorf("signature: scheme %s does not support %T (phee-v1: RSA; jws: RSA, P-256 or Ed25519)", scheme, public)
 }

@@ -44,7 +44,7 @@ func (a *app) perform(ctx context.Context, what, path string, o act, body map[st
 	case o.dryRun:
 		o.reason = "dry run" // nothing is kept
 	default:
-		return usage(what, "--reason is missing", "say why: it is kept with the action")
+		return usage(what, "--reason is missing", "give a reason: it is kept with the action")
 	}
 	if o.id == "" {
 		o.id = uuid.Must(uuid.NewV7()).String()

@@ -128,7 +128,7 @@ func (r *auditReplay) replay(ctx context.Context, reader auditReader, options ve
 
 // whole is an error unless the part of the stream with the payment's records is complete.
 func (r *auditReplay) whole(report *verify.Report, answer *replayed) error {
-	const cure = "payhub audit verify says more"
+	const cure = "run payhub audit verify for details"
 	for i := range report.Streams {
 		s := &report.Streams[i]
 		if s.Partition != answer.Partition {

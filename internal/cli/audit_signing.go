@@ -99,7 +99,7 @@ func (e *keyedExporter) Open(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-time.After(auditKeyTimeout):
-			return errors.New("this node has no audit key yet: it needs a node that has the key, or a majority of nodes to create one")
+			return errors.New("this node has no audit key yet: it needs a node that has the key, or a quorum of nodes to create one")
 		}
 		built, err := e.build(e.ring.Key())
 		if err == nil {

@@ -35,7 +35,7 @@ func (a *app) auditVerifyCommand() *cobra.Command {
 	}
 	v.addFlags(c)
 	c.Flags().StringSliceVar(&v.management, "management-address", nil,
-		"management listeners of the nodes, which know what was delivered (default 127.0.0.1:9600, if it answers; PAYHUB_MANAGEMENT_ADDRESS)")
+		"management listeners of the nodes, which know what was delivered (default 127.0.0.1:9600, if it responds; PAYHUB_MANAGEMENT_ADDRESS)")
 	c.Flags().StringVar(&v.heads, "heads", "", "file with a saved response of GET /actuator/exporters/acknowledged")
 	c.Flags().Int64Var(&v.from, "from", 0, "first sequence to require; default: the oldest retained record")
 	return c
@@ -59,7 +59,7 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 		return err
 	}
 	if !report.Complete {
-		return failed(v.what, "this is not all that payhub sent, as it was sent", "docs/guides/integrate/audit.md says what each answer means")
+		return failed(v.what, "this is not all that payhub sent, as it was sent", "docs/guides/integrate/audit.md explains each result")
 	}
 	if len(report.Streams) == 0 {
 		return failed(v.what, "there is no record of an audit stream", "look at the place")
@@ -128,7 +128,7 @@ func (v *auditVerify) knownHeads(ctx context.Context) (map[int32]audit.Head, err
 			if len(v.management) > 0 {
 				return nil, err
 			}
-			fmt.Fprintln(v.a.Err, "payhub: warning: nobody says what was delivered last, so that a missing end is not noticed: name the nodes with --management-address")
+			fmt.Fprintln(v.a.Err, "payhub: warning: no node reports its last delivered position, so a truncated stream is not detected: name the nodes with --management-address")
 			return nil, nil
 		}
 		all = append(all, some...)

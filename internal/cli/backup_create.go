@@ -48,7 +48,7 @@ func (b *backupClient) create(ctx context.Context, id int64, wait bool) error {
 		return err
 	}
 	if s.State != backup.Completed && s.State != backup.InProgress {
-		return failed(what, "the backup is "+string(s.State)+": "+s.FailureReason, "take another one")
+		return failed(what, "the backup is "+string(s.State)+": "+s.FailureReason, "choose another one")
 	}
 	return nil
 }

@@ -64,7 +64,7 @@ func (a *app) chaosRunCommand() *cobra.Command {
 				return err
 			}
 			if len(report.Findings) > 0 {
-				return failed("chaos", fmt.Sprintf("%d things are wrong", len(report.Findings)), "the record tells each step: "+report.Record)
+				return failed("chaos", fmt.Sprintf("%d things are wrong", len(report.Findings)), "the record has each step: "+report.Record)
 			}
 			return nil
 		},

@@ -76,7 +76,7 @@ func (m *managementClient) call(ctx context.Context, what, method, path string, 
 		return nil
 	}
 	if err := json.Unmarshal(text, answer); err != nil {
-		return failed(what, "the answer is not the JSON that was expected: "+err.Error(), "is --management-address that of a payhub of this version?")
+		return failed(what, "the response is not the expected JSON: "+err.Error(), "is --management-address that of a payhub of this version?")
 	}
 	return nil
 }

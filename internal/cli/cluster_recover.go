@@ -71,15 +71,15 @@ func (m *managementClient) confirm(what string, request actuator.RecoverRequest)
 	fmt.Fprintf(m.a.Err, "\nWhat only these nodes had is lost, for ever. If they still run somewhere, payments are made twice.\nType %s to go on: ", name)
 	typed, _ := bufio.NewReader(m.a.In).ReadString('\n') // nothing typed is no confirmation
 	if strings.TrimSpace(typed) != name {
-		return failed(what, "it was not confirmed", "type "+name+" when you are asked, or give --yes-i-am-sure-they-are-down; nothing was changed")
+		return failed(what, "it was not confirmed", "type "+name+" at the prompt, or pass --yes-i-am-sure-they-are-down; nothing was changed")
 	}
 	return nil
 }
 
 func recoveryText(w io.Writer, r actuator.Recovered) {
-	fmt.Fprintln(w, "given up for ever: "+strings.Join(r.Abandoned, ", "))
+	fmt.Fprintln(w, "permanently removed: "+strings.Join(r.Abandoned, ", "))
 	for _, id := range slices.Sorted(maps.Keys(r.Alone)) {
-		fmt.Fprintf(w, "partition %s has lost its majority; it goes on with the copy of %s\n", id, r.Alone[id])
+		fmt.Fprintf(w, "partition %s has lost its quorum; it continues with the replica of %s\n", id, r.Alone[id])
 	}
 	fmt.Fprintln(w, "afterwards:")
 	brokersText(w, r.Expected)

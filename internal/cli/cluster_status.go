@@ -14,7 +14,7 @@ import (
 func (m *managementClient) statusCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "status", Short: "print nodes, their partitions and any running change", Args: noArguments,
-		Example: "  payhub cluster status\n  payhub cluster status -o json   # the answer of GET /actuator/cluster",
+		Example: "  payhub cluster status\n  payhub cluster status -o json   # the response of GET /actuator/cluster",
 		RunE: func(c *cobra.Command, _ []string) error {
 			var t actuator.Topology
 			if err := m.call(c.Context(), "cluster status", http.MethodGet, "/cluster", nil, &t); err != nil {
@@ -29,12 +29,12 @@ func (m *managementClient) statusCommand() *cobra.Command {
 func clusterText(w io.Writer, t actuator.Topology) {
 	fmt.Fprintf(w, "version %d; new instances go to %d partition(s), messages to %d", t.Version, t.Routing.Partitions, t.Routing.MessagePartitions)
 	if t.Coordinator == "" {
-		fmt.Fprint(w, "; the coordinator was not reached: this is what the node that was asked knows")
+		fmt.Fprint(w, "; the coordinator was not reached: this is the view of the queried node")
 	}
 	fmt.Fprintln(w)
 	fmt.Fprintf(w, "data format %d", t.DataFormat)
 	if t.ReadableFormat > t.DataFormat {
-		fmt.Fprintf(w, "; the node that was asked reads %d (payhub cluster raise-format, once nobody wants to go back)", t.ReadableFormat)
+		fmt.Fprintf(w, "; the queried node reads %d (run payhub cluster raise-format once no rollback is planned)", t.ReadableFormat)
 	}
 	fmt.Fprintln(w)
 	brokersText(w, t.Brokers)

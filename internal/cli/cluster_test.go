@@ -124,7 +124,7 @@ func TestTheClusterIsOperatedFromTheCommandLine(t *testing.T) {
 		code int
 		want []string
 	}{
-		{"cluster status", 0, []string{"version 1; new instances go to 2 partition(s)", "0     a     active  up        1(4) 2(1)", "3     b     active  not seen", "data format 1; the node that was asked reads 2 (payhub cluster raise-format"}},
+		{"cluster status", 0, []string{"version 1; new instances go to 2 partition(s)", "0     a     active  up        1(4) 2(1)", "3     b     active  not seen", "data format 1; the queried node reads 2 (run payhub cluster raise-format"}},
 		{"cluster status -o json", 0, []string{`"coordinator": "0-g"`}},
 		{"cluster plan --partitions 3", 0, []string{"which was not begun", "PARTITION_BOOTSTRAP node", "UPDATE_ROUTING to 3 partitions", "afterwards:"}},
 		{"cluster scale --partitions 3 --dry-run", 0, []string{"which was not begun"}},
@@ -144,7 +144,7 @@ func TestTheClusterIsOperatedFromTheCommandLine(t *testing.T) {
 		{"cluster recover", 2, []string{"either --lost-zone or --lost-nodes is needed"}},
 		{"cluster recover --lost-zone b --lost-nodes 2", 2, []string{"either --lost-zone or --lost-nodes is needed"}},
 		{"cluster recover --lost-zone c", 1, []string{`no node is in zone "c"`}},
-		{"cluster recover --lost-zone b --dry-run", 0, []string{"given up for ever: 2-g, 3-g", "partition 1 has lost its majority; it goes on with the copy of 0-g"}},
+		{"cluster recover --lost-zone b --dry-run", 0, []string{"permanently removed: 2-g, 3-g", "partition 1 has lost its quorum; it continues with the replica of 0-g"}},
 		{"rebalance", 0, []string{"rebalance: done"}},
 	} {
 		f := newFakeCluster(t)

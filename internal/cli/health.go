@@ -69,7 +69,7 @@ func (m *managementClient) health(c *cobra.Command, path string) (h health, err 
 	}
 	defer answer.Body.Close()
 	if err := json.NewDecoder(io.LimitReader(answer.Body, maxAnswer)).Decode(&h); err != nil {
-		return h, failed("health", "the answer is not the JSON that was expected: "+err.Error(), "is --management-address that of a payhub of this version?")
+		return h, failed("health", "the response is not the expected JSON: "+err.Error(), "is --management-address that of a payhub of this version?")
 	}
 	return h, nil
 }

@@ -76,7 +76,7 @@ func (n *node) warnings() (list []string) {
 	}
 	for i, h := range engine.Hosted() {
 		if err := h.Replica.Full(); err != nil && i == 0 { // it is one disk
-			list = append(list, "new work is refused: "+err.Error())
+			list = append(list, "new work is rejected: "+err.Error())
 		}
 		for _, e := range h.Exporters() {
 			if e.Failure != "" {

@@ -72,7 +72,7 @@ func (a *app) callHTTP(ctx context.Context, what string, call httpCall, answer a
 		return nil
 	}
 	if err := json.Unmarshal(content, answer); err != nil {
-		return failed(what, "the answer is not the JSON that was expected: "+err.Error(), "is --http-address that of a payhub of this version?")
+		return failed(what, "the response is not the expected JSON: "+err.Error(), "is --http-address that of a payhub of this version?")
 	}
 	return nil
 }

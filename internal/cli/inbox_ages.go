@@ -42,7 +42,7 @@ func (n *node) registerInboxAges(store *ops.Store) error {
 		}
 	}
 	n.metrics.MustRegister(newStoreMetrics(store, func(err error) {
-		n.log.Warn("metrics miss what waits: the operations store does not answer", "error", err)
+		n.log.Warn("the metrics of waiting messages are missing: the operations store is not responding", "error", err)
 	}))
 	return nil
 }

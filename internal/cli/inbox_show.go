@@ -28,7 +28,7 @@ func (a *app) inboxShowCommand() *cobra.Command {
 func printInbound(w io.Writer, i ops.Inbound) {
 	fmt.Fprintf(w, "%s  %s", i.Key, i.Outcome)
 	if i.Open {
-		fmt.Fprint(w, "  (a person must decide)")
+		fmt.Fprint(w, "  (an operator must decide)")
 	}
 	fmt.Fprintf(w, "\n%s\n\n", i.Status.Reason)
 	table(w, []string{"TENANT", "CHANNEL", "FROM", "MESSAGE", "INSTANCE", "RECEIVED"}, [][]string{

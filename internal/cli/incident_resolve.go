@@ -17,7 +17,7 @@ func (a *app) incidentResolveCommand() *cobra.Command {
 			"  payhub job update-retries 2251799813685260 --retries 1 && payhub incident resolve 2251799813685270",
 		func(ctx context.Context, g gatewayClient, key int64) error {
 			if vars != "" || retries != 0 {
-				return usage(what, "--vars and --retries need a --reason", "say why: it is kept with the action")
+				return usage(what, "--vars and --retries need a --reason", "give a reason: it is kept with the action")
 			}
 			_, err := g.ResolveIncident(ctx, &gatewaypb.ResolveIncidentRequest{IncidentKey: key})
 			return err

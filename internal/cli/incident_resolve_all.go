@@ -12,7 +12,7 @@ func (a *app) incidentResolveAllCommand() *cobra.Command {
 			"  payhub incident resolve-all --process local-transfer --element hold --reason 'the ledger is back'",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if process == "" && element == "" && errorType == "" {
-				return usage(what, "nothing says which incidents are meant", "give --process, --element or --error-type; payhub incident list shows them")
+				return usage(what, "no filter selects the incidents", "give --process, --element or --error-type; payhub incident list shows them")
 			}
 			return a.perform(c.Context(), what, "/api/v1/incidents/resolve", o, map[string]any{
 				"filter": map[string]string{"processDefinitionId": process, "elementId": element, "errorType": errorType},

@@ -11,7 +11,7 @@ import (
 
 func (a *app) instanceCancelCommand() *cobra.Command {
 	c := a.keyCommand("instance cancel", "cancel KEY", "cancel a process instance",
-		"  payhub instance cancel 2251799813685251\n  payhub instance cancel 2251799813685251 --reason 'started by mistake'   # written down, with who did it",
+		"  payhub instance cancel 2251799813685251\n  payhub instance cancel 2251799813685251 --reason 'started by mistake'   # recorded with the operator's name",
 		func(ctx context.Context, g gatewayClient, key int64) error {
 			_, err := g.CancelProcessInstance(ctx, &gatewaypb.CancelProcessInstanceRequest{ProcessInstanceKey: key})
 			return err

@@ -54,7 +54,7 @@ func (a *app) lintCommand() *cobra.Command {
 				}
 			})
 			if err == nil && wrong > 0 {
-				return failed("lint", fmt.Sprintf("%d of %d files would be refused", wrong, len(files)), "")
+				return failed("lint", fmt.Sprintf("%d of %d files would be rejected", wrong, len(files)), "")
 			}
 			return err
 		},

@@ -35,7 +35,7 @@ func (l listeners) bind(name, address string) error {
 			if owner := portOwner(address); owner != "" {
 				why += " by " + owner
 			}
-			return failed("start", why, "stop that, or "+cure+"; port 0 takes a free one")
+			return failed("start", why, "stop that, or "+cure+"; port 0 picks a free one")
 		}
 		return failed("start", fmt.Sprintf("%s cannot listen on %s: %v", key, address, innermost(err)), cure)
 	}

@@ -302,7 +302,7 @@ func TestAUsedPortNamesItsOwner(t *testing.T) {
 	defer listener.Close()
 	err = listeners{}.bind(listenHTTP, listener.Addr().String())
 	want := fmt.Sprintf("the port is in use by process %d (", os.Getpid())
-	if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "--http-listen; port 0 takes a free one") {
+	if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "--http-listen; port 0 picks a free one") {
 		t.Errorf("the error is %v, want in it: %s", err, want)
 	}
 }

@@ -228,7 +228,7 @@ func (n *node) run(ctx context.Context, addressesFile string, start func(context
 		close(starting)
 		err = n.serve(ctx, addressesFile)
 	case ctx.Err() != nil:
-		n.log.Info("payhub is asked to end while it starts", "start", err)
+		n.log.Info("shutdown requested during startup", "start", err)
 		err = nil
 	}
 	return errors.Join(err, n.drain())
@@ -262,7 +262,7 @@ func (n *node) bind() error {
 func (n *node) bindGossip() error {
 	sockets, err := gossip.Bind(n.Gossip.Listen)
 	if err != nil {
-		return failed("start", "gossip.listen: "+err.Error(), "choose another address with --gossip-listen; port 0 takes a free one")
+		return failed("start", "gossip.listen: "+err.Error(), "choose another address with --gossip-listen; port 0 picks a free one")
 	}
 	n.gossip, n.listeners[listenGossip] = sockets, sockets.TCP
 	return nil
@@ -307,10 +307,10 @@ func (n *node) serve(ctx context.Context, addressesFile string) error {
 	n.log.Info("payhub is ready", "version", version, "grpc", addresses[listenGRPC], "http", addresses[listenHTTP], "management", addresses[listenManagement])
 	select {
 	case <-ctx.Done():
-		n.log.Info("payhub is asked to end")
+		n.log.Info("shutting down")
 		return nil
 	case err := <-n.fatal:
-		return failed("payhub", err.Error(), "nothing is acknowledged after this; mend the cause and start again")
+		return failed("payhub", err.Error(), "nothing is acknowledged after this; fix the cause and restart")
 	}
 }
 

@@ -42,7 +42,7 @@ func (a *app) operationsRebuildCommand() *cobra.Command {
 
 func (r *operationsRebuild) run(c *cobra.Command, places []string) error {
 	if r.store == "" {
-		return usage(r.what, "--store is missing", "name a new file or database; docs/guides/operate/backup.md says how it comes into use")
+		return usage(r.what, "--store is missing", "name a new file or database; docs/guides/operate/backup.md explains how to switch to it")
 	}
 	reader, keys, err := r.open(c, places)
 	if err != nil {
@@ -64,7 +64,7 @@ func (r *operationsRebuild) run(c *cobra.Command, places []string) error {
 		return failed(r.what, "there is no record of an audit stream", "look at the place")
 	case !report.Complete:
 		return failed(r.what, "the store has all that is there, but that is not all that payhub sent: lists miss the rest",
-			"docs/guides/integrate/audit.md says what each answer means")
+			"docs/guides/integrate/audit.md explains each result")
 	}
 	return nil
 }

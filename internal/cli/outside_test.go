@@ -100,7 +100,7 @@ func TestNoCanaryLeaves(t *testing.T) {
 	inside := ""
 	testkit.Succeeds(t, "the hub", func() error {
 		rows := rows(t, "sqlite", filepath.Join(n.Engine.Data, "operations.db"))
-		if inside = strings.Join(rows, "\n"); !strings.Contains(inside, canaries["a worker's error"]) || !strings.Contains(inside, "the receiver answered 502") {
+		if inside = strings.Join(rows, "\n"); !strings.Contains(inside, canaries["a worker's error"]) || !strings.Contains(inside, "the receiver responded with 502") {
 			return fmt.Errorf("the operations store has not got everything yet")
 		}
 		return nil

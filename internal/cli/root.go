@@ -137,7 +137,7 @@ func noArguments(c *cobra.Command, args []string) error {
 	if c.HasSubCommands() {
 		return usage("", fmt.Sprintf("there is no command %q", args[0]), cure)
 	}
-	return usage(c.CommandPath(), fmt.Sprintf("takes no argument, and got %q", args[0]), cure)
+	return usage(c.CommandPath(), fmt.Sprintf("accepts no argument, and got %q", args[0]), cure)
 }
 
 // arguments demands a number of arguments, named in the error; the last may repeat when most is

@@ -10,7 +10,7 @@ import (
 )
 
 func (a *app) simGSMACommand() *cobra.Command {
-	return gsmaSystem().command(a, "Serves the GSMA Mobile Money API 1.2 as a provider does: it takes transfers, and calls back when they are done.")
+	return gsmaSystem().command(a, "Serves the GSMA Mobile Money API 1.2 as a provider does: it accepts transfers, and calls back when they are done.")
 }
 
 // gsmaSystem is a simulated provider of mobile money.

@@ -29,10 +29,10 @@ func (a *app) simMojaloopCommand() *cobra.Command {
 	var addressesFile string
 	c := &cobra.Command{
 		Use: "mojaloop", Short: "a Mojaloop scheme: its switch, its oracle, its books, and DFSPs of its own", Args: noArguments,
-		Long: "Serves FSPIOP 1.0, 1.1 and 2.0 as a switch does, to the participants that it is told, and DFSPs that it simulates itself " +
+		Long: "Serves FSPIOP 1.0, 1.1 and 2.0 as a switch does, to the configured participants, and DFSPs that it simulates itself " +
 			"(without --peers: payerpeer and payeepeer). It signs with a key of its own and checks the signatures of those whose public key " +
 			"it has. Under /sim/mojaloop it shows participants and their public keys, parties, transfers, positions, faults and a trace, " +
-			"takes faults, and lets its DFSPs pay and ask to be paid. Nothing is kept after its end. For staging and tests, on loopback.",
+			"injects faults, and lets its DFSPs pay and request to pay. Nothing is kept after its end. For staging and tests, on loopback.",
 		Example: "  payhub sim mojaloop --listen 127.0.0.1:4100 \\\n" +
 			"    --participants '[{fspId: greenbank, url: \"http://127.0.0.1:4000\"}]' \\\n" +
 			"    --parties '[{partyIdType: MSISDN, partyIdentifier: \"27710101999\", fspId: greenbank}]' \\\n" +
@@ -46,7 +46,7 @@ func (a *app) simMojaloopCommand() *cobra.Command {
 
 // addFlags adds what the scheme is told to a command's flags.
 func (s *simMojaloop) addFlags(flags *pflag.FlagSet, listen string) {
-	flags.StringVar(&s.listen, s.prefix+"listen", listen, "address to serve the simulated scheme at; port 0 takes a free one")
+	flags.StringVar(&s.listen, s.prefix+"listen", listen, "address to serve the simulated scheme at; port 0 picks a free one")
 	flags.StringVar(&s.file, s.prefix+"file", "", "YAML file with participants, peers, parties and faults")
 	flags.StringVar(&s.lists[0], s.prefix+"participants", "", "DFSPs outside, YAML: [{fspId, url, publicKey}]")
 	flags.StringVar(&s.lists[1], s.prefix+"peers", "", "simulated DFSPs, YAML: [{fspId, accounts, reserve, fee, think, rejects}]; [] is none")

@@ -61,7 +61,7 @@ func (s simSystem) command(a *app, long string) *cobra.Command {
 	var seed uint64
 	c := &cobra.Command{
 		Use: s.Name, Short: s.short, Args: noArguments,
-		Long: long + " At the start it says what to put into payhub's configuration. Under /sim/faults it takes faults, and /sim/trace shows what came, " +
+		Long: long + " At startup it prints the settings for payhub's configuration. /sim/faults injects faults, and /sim/trace shows the requests, " +
 			"what it sent, and what went wrong. Nothing is kept after its end. For staging and tests, on loopback.",
 		Example: fmt.Sprintf("  payhub sim %s --faults '[{kind: slow, target: %s/*, share: 0.1, delay: 3s}]' --seed 7", s.Name, s.Name),
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -90,7 +90,7 @@ func (s simSystem) command(a *app, long string) *cobra.Command {
 		},
 	}
 	flags := c.Flags()
-	flags.StringVar(&server.listen, "listen", s.listen, "address to serve at; port 0 takes a free one")
+	flags.StringVar(&server.listen, "listen", s.listen, "address to serve at; port 0 picks a free one")
 	flags.StringVar(&accountsText, "accounts", "", "customer accounts, YAML: [{phone, name, balance, currency}]")
 	flags.StringVar(&faultsText, "faults", "", "faults to inject, YAML: [{kind, target, share or count, delay}]")
 	flags.Uint64Var(&seed, "seed", 0, "seed that selects the faults")

@@ -70,7 +70,7 @@ func (n *node) batchNow(store *ops.Store) batch.Now {
 			sums, err = batch.Add(b.Sums, func(s ops.BatchSum) contract.BatchSum { return s.BatchSum })
 		}
 		if err != nil {
-			n.log.Warn("the operations store does not say what became of a batch's payments after their end", "batch", id, "error", err)
+			n.log.Warn("the operations store could not be read for a batch's totals", "batch", id, "error", err)
 		}
 		return sums
 	}

@@ -24,7 +24,7 @@ func (n *node) startREST(engine rest.Engine, store *ops.Store) {
 	if store != nil {
 		config.Queries = enginequery.New(store)
 	} else {
-		config.NoQueries = "this node has no operations store; set operations.store, or ask a node that has one"
+		config.NoQueries = "this node has no operations store; set operations.store, or call a node that has one"
 	}
 	n.rest = n.engineGate().web(rest.New(config))
 	if n.HasRole("hub") {

@@ -13,7 +13,7 @@ import (
 func (a *app) topologyCommand() *cobra.Command {
 	return a.watchable(&cobra.Command{
 		Use: "topology", Short: "print nodes, partitions and leaders", Args: noArguments,
-		Example: "  payhub topology -o json   # the answer of GET /v2/topology",
+		Example: "  payhub topology -o json   # the response of GET /v2/topology",
 		RunE: func(c *cobra.Command, _ []string) error {
 			return a.withGateway(c.Context(), "topology", func(ctx context.Context, g gatewayClient) error {
 				response, err := g.Topology(ctx, &gatewaypb.TopologyRequest{})

@@ -232,7 +232,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		}
 		seen[t.ID] = true
 		if len(t.Clients) > 0 && l.Gateway.Security.Mode == "none" {
-			refuse("hub.tenants", "has a tenant %q with clients, and gateway.security.mode none asks nobody for a certificate: set it to mtls, or remove them", t.ID)
+			refuse("hub.tenants", "has a tenant %q with clients, and gateway.security.mode none requires no certificate: set it to mtls, or remove them", t.ID)
 		}
 		choice("scheme", t.Scheme, "local", "mojaloop")
 		choice("latePolicy", t.LatePolicy, "book", "reverse", "operator")

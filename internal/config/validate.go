@@ -97,7 +97,7 @@ func (l *Loaded) validateBackup(refuse func(key, format string, args ...any)) {
 	case b.Interval != 0 && b.Interval < minBackupInterval:
 		refuse("backup.interval", "is %s: must be 0s, or at least %s", b.Interval, minBackupInterval)
 	case b.Interval > 0 && b.Store == "":
-		refuse("backup.interval", "is %s, but backup.store is empty: say where backups go", b.Interval)
+		refuse("backup.interval", "is %s, but backup.store is empty: set the destination of backups", b.Interval)
 	}
 	if b.Retention < 0 {
 		refuse("backup.retention", "is %s: must not be negative", b.Retention)
@@ -173,7 +173,7 @@ func (l *Loaded) validateListeners(refuse func(key, format string, args ...any))
 		switch { // the first two have a security of their own
 		case listener.key == "scheme.listen":
 			if l.Scheme.Security.CA == "" {
-				refuse(listener.key, "is %q, which others can reach, and whoever calls there speaks for the scheme: name scheme.security.cert, key and ca", listener.address)
+				refuse(listener.key, "is %q, which others can reach, and any caller there is trusted as the scheme: name scheme.security.cert, key and ca", listener.address)
 			}
 		case listener.key == "callbacks.listen":
 			if l.Callbacks.Security.Cert == "" {
@@ -203,7 +203,7 @@ func (l *Loaded) validateSecurity(refuse func(key, format string, args ...any)) 
 	case (s.Cert == "") != (s.Key == "") || (s.Cert == "") != (s.CA == ""):
 		refuse("scheme.security.cert", "is %q, scheme.security.key %q, scheme.security.ca %q: name all three files or none", s.Cert, s.Key, s.CA)
 	case len(s.Names) > 0 && s.CA == "":
-		refuse("scheme.security.names", "is %q, and no certificate is asked for: name scheme.security.cert, key and ca", s.Names)
+		refuse("scheme.security.names", "is %q, and no certificate is required: name scheme.security.cert, key and ca", s.Names)
 	}
 	if c := l.Callbacks.Security; (c.Cert == "") != (c.Key == "") {
 		refuse("callbacks.security.cert", "is %q and callbacks.security.key is %q: a certificate and its key belong together", c.Cert, c.Key)

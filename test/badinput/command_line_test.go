@@ -48,7 +48,7 @@ func TestCommandLinesThatAreRefused(t *testing.T) {
 		{"", "dev --data FOLDER/file PORTS", 1, []string{"data folder", "FOLDER/file", "can be made and written to"}},
 		{"", "dev --data FOLDER/d --addresses-file FOLDER/no/such/file PORTS", 1, []string{"--addresses-file"}},
 		{"", "dev --temporary --data FOLDER/d", 2, []string{"--temporary", "leave one out"}},
-		{"", "dev extra", 2, []string{"takes no argument", `"extra"`}},
+		{"", "dev extra", 2, []string{"accepts no argument", `"extra"`}},
 		{"", "lint FOLDER/bad.bpmn", 1, []string{"bad.bpmn", "line 1", "<html>"}},
 		{"", "lint FOLDER/none.bpmn", 2, []string{"none.bpmn", "no such file"}},
 		{"", "deploy FOLDER/bad.bpmn --address 127.0.0.1:1", 3, []string{"127.0.0.1:1 is not reachable", "--address"}},

@@ -27,7 +27,7 @@ func TestRegionLost(t *testing.T) {
 		a.doors.All[lost[i].ID].Shut(true)
 		eventually(t, 30*time.Second, "who is left says why it is not ready", func() bool {
 			_, err := a.manage(n, http.MethodGet, "/health/ready", nil, nil)
-			return err != nil && strings.Contains(err.Error(), "a majority of its nodes must be up")
+			return err != nil && strings.Contains(err.Error(), "a quorum of its nodes must be up")
 		})
 	}
 	a.calm(time.Second) // a leader may answer until its lease is over

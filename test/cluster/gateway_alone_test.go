@@ -93,7 +93,7 @@ func (g *group) refusals(authority *certificatetest.Authority) {
 	}
 	stranger.Settings["engine.secret"] = "another"
 	g.must(stranger.Launch())
-	g.waitLog(stranger, "payhub is not ready yet", "has answered this gateway")
+	g.waitLog(stranger, "payhub is not ready yet", "has responded to this gateway")
 	for _, n := range g.members[:3] {
 		testkit.Succeeds(g.t, "the nodes still serve", func() error { return g.knows(n.ID) })
 	}

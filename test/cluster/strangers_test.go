@@ -120,7 +120,7 @@ func TestStrangersOfAnOpenClusterAreKeptOut(t *testing.T) {
 	}
 	second := map[string]string{"engine.nodeId": "1"}
 	refusals := []refusal{
-		{"the number of a node that is up", second, []string{"node id 1 is taken"}, []string{"node id 1 is taken"}},
+		{"the number of a node that is up", second, []string{"node id 1 is in use"}, []string{"node id 1 is in use"}},
 		{"another cluster", with(second, "engine.clusterId", "elsewhere"), []string{`it is of cluster \"payhub\", this one is \"elsewhere\"`}, []string{`it is of cluster \"elsewhere\", this one is \"payhub\"`}},
 		{"gossip with a key", with(second, "gossip.keys", "["+gossipKey()+"]"), []string{"gossip"}, []string{"gossip"}},
 		{"one that nobody asked for", map[string]string{}, []string{"an operator to add node 6"}, nil},

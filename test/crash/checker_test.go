@@ -31,8 +31,8 @@ type finding struct{ rule, what string }
 // The rules, by the invariant that each is part of.
 const (
 	ruleLost        = "I12: what was acknowledged is there, once"
-	ruleInvented    = "I12: there is nothing that nobody asked for"
-	ruleKey         = "I7: the same key gets the same answer, another body is refused"
+	ruleInvented    = "I12: nothing exists that was not requested"
+	ruleKey         = "I7: the same key gets the same response, another body is rejected"
 	ruleEnds        = "I1: every payment ends"
 	ruleOutcome     = "I1: a payment ends as it can"
 	ruleFinal       = "I4: a final state never changes"
@@ -41,7 +41,7 @@ const (
 	ruleHeld        = "I2: no hold is left"
 	ruleListed      = "the operations store tells what the engine tells"
 	ruleIncident    = "no payment waits for a person"
-	ruleOtherAnswer = "I7: a repeat is answered 200, or not now (429, 503, 504)"
+	ruleOtherAnswer = "I7: a retry gets 200 or a retryable status (429, 503, 504)"
 )
 
 // history is what the record says about one key.
@@ -98,7 +98,7 @@ func (h *history) answered(n note, say func(string, string, ...any)) {
 	switch {
 	case n.Body != h.body:
 		if h.acknowledged && n.Status != 409 && !notNow {
-			say(ruleKey, "%s with another body was answered %d %s (life %d)", h.key, n.Status, n.Transaction, n.Life)
+			say(ruleKey, "%s with another body got status %d %s (life %d)", h.key, n.Status, n.Transaction, n.Life)
 		}
 	case n.Status == 200 && n.Transaction != "":
 		h.acknowledged = true
@@ -199,7 +199,7 @@ func checkListed(e evidence, histories []*history, seen sightings, say func(stri
 	}
 	for _, rest := range e.listed {
 		if _, left := listed[rest.Transaction]; left {
-			say(ruleInvented, "the operations store lists %s, which was given to nobody", rest.Transaction)
+			say(ruleInvented, "the operations store lists %s, which no client received", rest.Transaction)
 		}
 	}
 	if e.incidents > 0 {

@@ -41,7 +41,7 @@ func checkMovements(e evidence, histories []*history, seen sightings, say func(s
 	for _, prints := range []map[string]books.Footprint{payer, payee} {
 		for t, p := range prints {
 			if len(p.Done) > 0 {
-				say(ruleInvented, "the books move %+d for %s, which was given to nobody", p.Net, t)
+				say(ruleInvented, "the books move %+d for %s, which no client received", p.Net, t)
 			}
 		}
 	}

@@ -28,10 +28,10 @@ func testCommands(t *testing.T) {
 	run(0, orphan.Key, "inbox", "list", "--open", "true")
 	run(0, `"outcome": "orphaned"`, "inbox", "list", "--outcome", "orphaned", "-o", "json")
 	run(1, "one of", "inbox", "list", "--outcome", "lost")
-	run(0, "nobody knows whose it is", "inbox", "show", orphan.Key)
+	run(0, "no hub has a payment that matches it", "inbox", "show", orphan.Key)
 	run(1, "there is no", "inbox", "show", "unknown")
 	run(2, "--reason is missing", "inbox", "dismiss", orphan.Key)
-	run(1, "nobody waits for", "inbox", "attach", orphan.Key, "--target", "elsewhere", "--by", "grace", "--reason", "perhaps")
+	run(1, "no subscription matches", "inbox", "attach", orphan.Key, "--target", "elsewhere", "--by", "grace", "--reason", "perhaps")
 	run(0, "dismissed", "inbox", "dismiss", orphan.Key, "--by", "grace", "--reason", "a test of the switch")
 	run(1, "waits for a decision", "inbox", "dismiss", orphan.Key, "--by", "grace", "--reason", "again")
 	s.eventually("what was done is shown", func() (string, bool) {

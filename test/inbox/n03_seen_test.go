@@ -130,7 +130,7 @@ func testN3_LateSuccessBeforeTheEndIsSeen(t *testing.T) {
 		s.publish(contract.Inbound{Name: "operator-recovery", Key: p.id, Variables: json.RawMessage(`{"state":"` + flow + `"}`)}, time.Minute)
 		p.ends()
 		if flow == "ABORTED" {
-			if a := s.Ask(http.MethodGet, "/channel/transfer/"+p.id, "", "Platform-TenantId: "+dev.PayerBank); !strings.Contains(a.Body, "succeeded after it had been given up") {
+			if a := s.Ask(http.MethodGet, "/channel/transfer/"+p.id, "", "Platform-TenantId: "+dev.PayerBank); !strings.Contains(a.Body, "a late success arrived and waits") {
 				t.Fatalf("the payee is paid, and the payment is %s", a.Body)
 			}
 			s.decide(late.Key, "compensate", `{"reason":"the switch confirms it"}`)

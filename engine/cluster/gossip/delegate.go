@@ -80,7 +80,7 @@ func (d delegate) MergeRemoteState(b []byte, _ bool) {
 func (g *Gossip) learn(name string, f fact, passOn bool) {
 	news, err := g.facts.merge(name, f)
 	if err != nil {
-		g.log.Warn("gossip: a fact was not taken", "error", err)
+		g.log.Warn("gossip: a broadcast was rejected", "error", err)
 		return
 	}
 	if !news {
@@ -143,7 +143,7 @@ func (d delegate) NotifyAlive(n *memberlist.Node) error {
 	g := d.g
 	m, err := decodeMember(n.Meta)
 	if err != nil {
-		g.log.Warn("gossip: node refused", "node", n.Name, "address", addressOf(n), "reason", err)
+		g.log.Warn("gossip: node rejected", "node", n.Name, "address", addressOf(n), "reason", err)
 		return err
 	}
 	if n.Name == g.serverID() {
@@ -189,7 +189,7 @@ func (g *Gossip) acceptable(name string, m Member) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("node id %d is taken: %s is alive; give this node another id, or stop the other one", m.Node, holder)
+	return fmt.Errorf("node id %d is in use: %s is alive; give this node another id, or stop the other one", m.Node, holder)
 }
 
 // related refuses nodes of other clusters and those with other settings.
@@ -236,8 +236,8 @@ func (d delegate) NotifyMerge(nodes []*memberlist.Node) error {
 			err = d.g.related(m)
 		}
 		if err != nil {
-			d.g.log.Warn("gossip: node refused", "node", n.Name, "address", addressOf(n), "reason", err)
-			return fmt.Errorf("%s at %s is refused: %w", n.Name, addressOf(n), err)
+			d.g.log.Warn("gossip: node rejected", "node", n.Name, "address", addressOf(n), "reason", err)
+			return fmt.Errorf("%s at %s is rejected: %w", n.Name, addressOf(n), err)
 		}
 	}
 	return nil
@@ -250,7 +250,7 @@ func (d delegate) NotifyConflict(existing, other *memberlist.Node) {
 		d.g.noteRefusal(addressOf(other).String(), "another process of this node was alive there; if it still is, stop one of them")
 		return
 	}
-	d.g.refuseLater(other.Name, addressOf(other), fmt.Errorf("the same node is alive at %s; it is taken up when that process is gone", addressOf(existing)))
+	d.g.refuseLater(other.Name, addressOf(other), fmt.Errorf("the same node is alive at %s; it is admitted when that process has ended", addressOf(existing)))
 }
 
 func addressOf(n *memberlist.Node) netip.AddrPort {

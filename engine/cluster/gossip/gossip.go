@@ -174,7 +174,7 @@ func (g *Gossip) advertised(ctx context.Context, sockets *Sockets) (netip.AddrPo
 	}
 	own := all[0]
 	if own.Addr().IsUnspecified() {
-		return netip.AddrPort{}, fmt.Errorf("gossip listens on every address (%s): say at which one others reach it (--gossip-advertise)", address)
+		return netip.AddrPort{}, fmt.Errorf("gossip listens on every address (%s): set the address that other nodes use (--gossip-advertise)", address)
 	}
 	g.self.GossipAddress = address
 	return own, nil
@@ -234,7 +234,7 @@ func (g *Gossip) count() int {
 func (g *Gossip) Tell(name string, version uint64, body []byte) {
 	news, err := g.facts.merge(name, fact{version, body})
 	if err != nil {
-		g.log.Error("gossip: a fact was not told", "error", err)
+		g.log.Error("gossip: a broadcast was not sent", "error", err)
 		return
 	}
 	if news {

@@ -69,7 +69,7 @@ func TestKeysRotateUnderTraffic(t *testing.T) {
 	}
 	c := settings(3, "a")
 	c.Keys, c.ContactPoints = [][]byte{first}, []string{nodes[0].Addr()}
-	start(t, c).logged("this node is refused", "does not know the key")
+	start(t, c).logged("this node is rejected", "does not know the key")
 	c = settings(4, "a")
 	c.Keys, c.ContactPoints = [][]byte{second}, []string{nodes[0].Addr()}
 	start(t, c).sees(5*time.Second, "0-a 1-a 2-a 4-a")

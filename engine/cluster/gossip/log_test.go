@@ -18,7 +18,7 @@ func provokeLog(t *testing.T) {
 	standard := l.standard()
 	for i := range 10_000 {
 		standard.Printf("[ERR] memberlist: Decrypt packet failed: no key from=10.0.0.%d:%d", i%256, i)
-		l.Warn("gossip: node refused", "node", fmt.Sprintf("%d-x", i), "reason", "no reason")
+		l.Warn("gossip: node rejected", "node", fmt.Sprintf("%d-x", i), "reason", "no reason")
 	}
 	standard.Printf("[DEBUG] memberlist: Initiating push/pull sync")
 	standard.Printf("[WARN] memberlist: line\nbreaks \x1b[31m and colours")

@@ -61,7 +61,7 @@ func (m Member) encode() ([]byte, error) {
 		b = appendString(b, s)
 	}
 	if len(b) > memberlist.MetaMaxSize {
-		return nil, fmt.Errorf("what node %d says of itself takes %d bytes, gossip carries %d: shorten its cluster id, zone or host names", m.Node, len(b), memberlist.MetaMaxSize)
+		return nil, fmt.Errorf("the metadata of node %d has %d bytes, and gossip carries at most %d: shorten its cluster id, zone or host names", m.Node, len(b), memberlist.MetaMaxSize)
 	}
 	return b, nil
 }

@@ -34,7 +34,7 @@ type refusedBy struct {
 
 // refuseLater logs a refusal and has it sent, each once in a while.
 func (g *Gossip) refuseLater(name string, address netip.AddrPort, reason error) {
-	if !g.log.Warn("gossip: node refused", "node", name, "address", address, "reason", reason) {
+	if !g.log.Warn("gossip: node rejected", "node", name, "address", address, "reason", reason) {
 		return
 	}
 	g.mu.Lock()
@@ -52,7 +52,7 @@ func (g *Gossip) refuse(r refusal) {
 	message = appendString(message, r.reason[:min(len(r.reason), maxReason)])
 	to := memberlist.Address{Addr: r.address.String(), Name: r.name}
 	if err := g.list.SendToAddress(to, message); err != nil {
-		g.log.Debug("gossip: a refusal was not sent", "node", r.name, "error", err)
+		g.log.Debug("gossip: a rejection was not sent", "node", r.name, "error", err)
 	}
 }
 
@@ -60,9 +60,9 @@ func (g *Gossip) refuse(r refusal) {
 func (g *Gossip) noteRefusal(by, reason string) {
 	by, reason = printable(by), printable(reason)
 	g.mu.Lock()
-	g.refused = refusedBy{"refused by " + by + ": " + reason, time.Now()}
+	g.refused = refusedBy{"rejected by " + by + ": " + reason, time.Now()}
 	g.mu.Unlock()
-	g.log.Warn("gossip: this node is refused", "by", by, "reason", reason)
+	g.log.Warn("gossip: this node is rejected", "by", by, "reason", reason)
 	wake(g.work.wakeTend)
 }
 

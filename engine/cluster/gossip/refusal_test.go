@@ -63,26 +63,26 @@ func TestStrangersAreRefusedAndBothSidesSayWhy(t *testing.T) {
 		},
 		{
 			"with a node id that is taken", func(c *Config) { c.Self.Node = 1 },
-			[]string{"node refused", "node id 1 is taken: 1-a at 127.0.0.1:"},
-			[]string{"this node is refused", "node id 1 is taken: 1-a at 127.0.0.1:"},
-			"node id 1 is taken",
+			[]string{"node rejected", "node id 1 is in use: 1-a at 127.0.0.1:"},
+			[]string{"this node is rejected", "node id 1 is in use: 1-a at 127.0.0.1:"},
+			"node id 1 is in use",
 		},
 		{
 			"that is not accepted", func(c *Config) { c.Self.Node = 66 },
-			[]string{"node refused", "node 66 was removed"},
-			[]string{"this node is refused", "node 66 was removed"},
+			[]string{"node rejected", "node 66 was removed"},
+			[]string{"this node is rejected", "node 66 was removed"},
 			"node 66 was removed",
 		},
 		{
 			"without a key", func(c *Config) { c.Keys = nil },
 			[]string{"encryption is configured but remote state is not encrypted"},
-			[]string{"this node is refused", "it encrypts its gossip, and this node has no gossip.keys"},
+			[]string{"this node is rejected", "it encrypts its gossip, and this node has no gossip.keys"},
 			"this node has no gossip.keys",
 		},
 		{
 			"with another key", func(c *Config) { c.Keys = [][]byte{other} },
 			[]string{"no installed keys could decrypt the message"},
-			[]string{"this node is refused", "does not know the key"},
+			[]string{"this node is rejected", "does not know the key"},
 			"does not know the key",
 		},
 	} {
@@ -121,7 +121,7 @@ func TestTwoClustersStayApart(t *testing.T) {
 			c.ContactPoints = append(c.ContactPoints, payments[0].Addr())
 		}
 	})
-	payments[0].logged("node refused", `it is of cluster \"loans\", this one is \"payments\"`)
+	payments[0].logged("node rejected", `it is of cluster \"loans\", this one is \"payments\"`)
 	loans[2].logged(`it is of cluster \"payments\", this one is \"loans\"`)
 	unharmed(t, payments)
 	unharmed(t, loans)
@@ -163,7 +163,7 @@ func TestARefusedNodeIsTakenUpWhenTheReasonHasGone(t *testing.T) {
 	c := settings(1, "b")
 	c.ContactPoints = []string{nodes[0].Addr()}
 	waiting := start(t, c)
-	waiting.logged("this node is refused", "node id 1 is taken")
+	waiting.logged("this node is rejected", "node id 1 is in use")
 	if err := nodes[1].Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -180,7 +180,7 @@ func TestStartsThatAreRefused(t *testing.T) {
 		{func(c *Config) { c.Self.Generation = "" }, `gossip: node 0 of generation "": a node has an id from 0 and a generation`},
 		{func(c *Config) { c.Keys = [][]byte{[]byte("short")} }, "gossip key 1 has 5 bytes: a key has 16, 24 or 32"},
 		{func(c *Config) { c.Listen = "127.0.0.1" }, `gossip address "127.0.0.1": address 127.0.0.1: missing port in address`},
-		{func(c *Config) { c.Listen = "0.0.0.0:0" }, "say at which one others reach it (--gossip-advertise)"},
+		{func(c *Config) { c.Listen = "0.0.0.0:0" }, "set the address that other nodes use (--gossip-advertise)"},
 		{func(c *Config) { c.Self.Zone, c.Self.ClusterID = long, long }, "shorten its cluster id, zone or host names"},
 	} {
 		s := settings(0, "a")

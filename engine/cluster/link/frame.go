@@ -301,12 +301,12 @@ func (d *decoder) number() int32 {
 func (d *decoder) text(limit int) string {
 	n := int(d.uint16())
 	if n > limit {
-		d.fail("a text of %d bytes, at most %d are allowed", n, limit)
+		d.fail("a string of %d bytes, at most %d are allowed", n, limit)
 		return ""
 	}
 	text := string(d.take(n))
 	if !utf8.ValidString(text) {
-		d.fail("a text is not UTF-8")
+		d.fail("a string is not UTF-8")
 	}
 	return text
 }

@@ -58,7 +58,7 @@ func (s *session) expect(k kind) (frame, error) {
 	if f.kind == kindRefused {
 		r, err := decodeRefusal(f.body)
 		if err != nil {
-			return f, fmt.Errorf("a refusal that cannot be read: %w", err)
+			return f, fmt.Errorf("a rejection that cannot be read: %w", err)
 		}
 		return f, &peerRefusal{refusal: r}
 	}
@@ -142,7 +142,7 @@ func (s *session) welcomed(h hello, said, asked []byte) (Identity, error) {
 	if h.route.purpose != purposeProbe {
 		reason := s.judge(w.from)
 		if reason == "" && s.peer != h.target {
-			reason = fmt.Sprintf("%s was called and %s answers", h.target, w.from)
+			reason = fmt.Sprintf("dialled %s but reached %s", h.target, w.from)
 		}
 		if reason == "" {
 			reason = s.link.admit(w.from.Identity)
@@ -208,7 +208,7 @@ func (s *session) answer() (to *stream, err error) {
 func (s *session) receive(h hello) (*stream, error) {
 	reason := s.judge(h.from)
 	if reason == "" && h.target != "" && h.target != s.link.self.ServerID() {
-		reason = fmt.Sprintf("%s was called and %s answers", h.target, s.link.self)
+		reason = fmt.Sprintf("dialled %s but reached %s", h.target, s.link.self)
 	}
 	if reason == "" && h.from.Gateway() && h.route.purpose == purposeRaft {
 		reason = fmt.Sprintf("%s is a gateway alone: it has no part in Raft", h.from.ServerID())

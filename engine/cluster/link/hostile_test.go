@@ -160,5 +160,5 @@ func TestConnectionsThatNobodyTakesUpAreBounded(t *testing.T) {
 		}
 	}
 	testkit.Eventually(t, "a full queue", func() bool { return b.Stats().Accepted == 180 && b.Stats().Open == 128 })
-	testkit.Eventually(t, "a line about it", func() bool { return len(b.log.lines("nobody accepts connections of rpc")) > 0 })
+	testkit.Eventually(t, "a line about it", func() bool { return len(b.log.lines("no listener accepts connections of rpc")) > 0 })
 }

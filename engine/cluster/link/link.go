@@ -101,7 +101,7 @@ func Open(config Config) (*Link, error) {
 			return nil, fmt.Errorf("link: %w", err)
 		}
 		if reason := bound(config.TLS.DNSNames(), config.Self); reason != "" {
-			return nil, fmt.Errorf("link: peers would refuse this node: %s", reason)
+			return nil, fmt.Errorf("link: peers would reject this node: %s", reason)
 		}
 	}
 	if config.HandshakeTimeout == 0 {

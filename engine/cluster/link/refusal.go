@@ -21,9 +21,9 @@ type RefusedError struct {
 // Error says who refused whom and why.
 func (e *RefusedError) Error() string {
 	if e.Here {
-		return fmt.Sprintf("link: %s is refused here: %s", e.Peer, e.Reason)
+		return fmt.Sprintf("link: %s is rejected here: %s", e.Peer, e.Reason)
 	}
-	return fmt.Sprintf("link: refused by %s: %s", e.Peer, e.Reason)
+	return fmt.Sprintf("link: rejected by %s: %s", e.Peer, e.Reason)
 }
 
 // How often the same is said about one peer, how much is said about one peer at all, and about how

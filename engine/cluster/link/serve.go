@@ -31,7 +31,7 @@ func (l *Link) listen() {
 		case l.context.Err() != nil || errors.Is(err, net.ErrClosed):
 			return
 		default:
-			l.notice(slog.LevelError, l.config.Listener.Addr().String(), "connections of nodes cannot be taken", err.Error())
+			l.notice(slog.LevelError, l.config.Listener.Addr().String(), "connections from nodes cannot be accepted", err.Error())
 			select {
 			case <-time.After(wait):
 				wait = min(2*wait, longest)
@@ -103,9 +103,9 @@ func (l *Link) notReceived(s *session, raw net.Conn, err error) {
 	switch {
 	case errors.As(err, &refused):
 		l.refused.Add(1)
-		what := "a node that called is refused here"
+		what := "rejected an inbound connection from a node"
 		if !refused.Here {
-			what = "a node that called refused this one"
+			what = "a node that connected rejected this one"
 		}
 		l.notice(levelRefusal, s.peer, what, refused.Reason, attributes...)
 	case l.context.Err() != nil: // the link is being closed

@@ -176,7 +176,7 @@ func (l *Link) deliver(c *Conn) {
 			c.stream.end()
 		}
 	default:
-		l.notice(slog.LevelWarn, c.peer.ServerID(), "connections between nodes are not taken up", "nobody accepts connections of "+c.stream.route.String())
+		l.notice(slog.LevelWarn, c.peer.ServerID(), "connections between nodes are not accepted", "no listener accepts connections of "+c.stream.route.String())
 		_ = c.Close()
 	}
 }

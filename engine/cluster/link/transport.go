@@ -122,9 +122,9 @@ func (l *Link) notConnected(s *session, address string, err error) error {
 	if !errors.As(err, &refused) {
 		return fmt.Errorf("link: %s at %s: the handshake failed: %w", s.peer, address, err)
 	}
-	what := "a node that was called refused"
+	what := "a node rejected the connection"
 	if refused.Here {
-		what = "a node that was called is refused here"
+		what = "rejected a node after connecting to it"
 	}
 	l.notice(levelRefusal, refused.Peer, what, refused.Reason, "address", address, "for", s.route.String())
 	return err

@@ -40,7 +40,7 @@ func sizes(nodes, partitions, factor int) error {
 	case factor < 1:
 		return fmt.Errorf("replication factor %d: it is at least 1", factor)
 	case factor > nodes:
-		return fmt.Errorf("replication factor %d is larger than the cluster of %d nodes: add nodes or take a smaller factor", factor, nodes)
+		return fmt.Errorf("replication factor %d is larger than the cluster of %d nodes: add nodes or lower the factor", factor, nodes)
 	}
 	return nil
 }

@@ -214,8 +214,8 @@ func TestRefusedWishes(t *testing.T) {
 		wish  Wish
 		want  string
 	}{
-		{three, Scale{ReplicationFactor: 4}, "replication factor 4 is larger than the cluster of 3 nodes: add nodes or take a smaller factor"},
-		{three, Scale{Remove: []int32{2}}, "replication factor 3 is larger than the cluster of 2 nodes: add nodes or take a smaller factor"},
+		{three, Scale{ReplicationFactor: 4}, "replication factor 4 is larger than the cluster of 3 nodes: add nodes or lower the factor"},
+		{three, Scale{Remove: []int32{2}}, "replication factor 3 is larger than the cluster of 2 nodes: add nodes or lower the factor"},
 		{three, Scale{ReplicationFactor: -1}, "replication factor -1: it is at least 1"},
 		{three, Scale{Partitions: 2}, "2 partitions are fewer than the 3 there are: partitions can only be added, since keys stay where they are"},
 		{three, Scale{Partitions: 9999}, "9999 partitions: there are 1 to 8191"},
@@ -233,10 +233,10 @@ func TestRefusedWishes(t *testing.T) {
 		{form(t, nodes(3), 1, 1), Leave{Partition: 1, Node: 0}, "node 0 cannot leave partition 1: it has the only replica"},
 		{form(t, nodes(3), 1, 1), Leave{Partition: 1, Node: 1}, "node 1 does not have partition 1"},
 		{form(t, nodes(3), 2, 1), Renew{Node: 1, Generation: "n"}, "partition 2 had its only replica on the lost disk of node 1: restore it from a backup"},
-		{form(t, nodes(3), 1, 2), Renew{Node: 1, Generation: "n"}, "partition 1 has no majority without the lost disk of node 1: recover the cluster without that node, then add it again"},
+		{form(t, nodes(3), 1, 2), Renew{Node: 1, Generation: "n"}, "partition 1 has no quorum without the lost disk of node 1: recover the cluster without that node, then add it again"},
 		{three, Renew{Node: 1}, "node 1 has no generation"},
 		{three, Abandon{Zone: "north"}, `no node is in zone "north"`},
-		{three, Abandon{}, "which nodes are lost is not said: name a zone or nodes"},
+		{three, Abandon{}, "the lost nodes are not specified: name a zone or nodes"},
 		{three, Abandon{Nodes: []int32{0, 1, 2}}, "the last node of the cluster cannot be removed"},
 		{form(t, nodes(3), 2, 1), Abandon{Nodes: []int32{1}}, "partition 2 has replicas on lost nodes only: restore the cluster from a backup"},
 	} {

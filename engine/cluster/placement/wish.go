@@ -214,7 +214,7 @@ func (c *Configuration) Replaceable(node int32, renewed string) error {
 		case n == 1:
 			return fmt.Errorf("partition %d had its only replica on the lost disk of node %d: restore it from a backup", p.ID, node)
 		case n-1 < n/2+1:
-			return fmt.Errorf("partition %d has no majority without the lost disk of node %d: recover the cluster without that node, then add it again", p.ID, node)
+			return fmt.Errorf("partition %d has no quorum without the lost disk of node %d: recover the cluster without that node, then add it again", p.ID, node)
 		}
 	}
 	return nil
@@ -257,7 +257,7 @@ func (w Abandon) wanted(now *Configuration, g *goal) error {
 		}
 	}
 	if len(lost) == 0 {
-		return fmt.Errorf("which nodes are lost is not said: name a zone or nodes")
+		return fmt.Errorf("the lost nodes are not specified: name a zone or nodes")
 	}
 	if err := g.remove(lost...); err != nil {
 		return err

@@ -49,7 +49,7 @@ func AtGateway(own http.Handler, nodes func() Nodes) http.Handler {
 		}
 		n := nodes()
 		if n == nil {
-			problem(w, r, http.StatusServiceUnavailable, "this gateway has not joined its cluster yet (its log says what it waits for)")
+			problem(w, r, http.StatusServiceUnavailable, "this gateway has not joined its cluster yet (see its log for the cause)")
 			return
 		}
 		a, err := passOn(n, r)
@@ -75,7 +75,7 @@ func passOn(n Nodes, r *http.Request) (a answered, err error) {
 		}
 		id = int32(number)
 	} else if ofOneNode(r.URL.Path) {
-		return a, badRequest("%s is about the partitions of one node, and this is a gateway without any (add ?node=N, which is one of %v, or ask the node itself)",
+		return a, badRequest("%s is about the partitions of one node, and this is a gateway without any (add ?node=N, which is one of %v, or call the node itself)",
 			r.URL.Path, n.NodeIDs())
 	}
 	body, err := io.ReadAll(io.LimitReader(r.Body, maxBody+1)) // one more, so that the node refuses what is too long

@@ -90,7 +90,7 @@ func createBackup(path string, b Backups, r *http.Request) (int, any, error) {
 	if err == nil {
 		err = b.Create(r.Context(), id)
 	}
-	return http.StatusAccepted, map[string]any{"message": fmt.Sprintf("backup %d is begun; GET %s/%d tells how it gets on", id, path, id)}, err
+	return http.StatusAccepted, map[string]any{"message": fmt.Sprintf("backup %d has started; GET %s/%d reports its progress", id, path, id)}, err
 }
 
 func listBackups(b Backups, r *http.Request) (int, any, error) {

@@ -54,9 +54,9 @@ func TestBackupsAreServedAsZeebeServesThem(t *testing.T) {
 		code         int
 		want         string
 	}{
-		{shelf{}, "POST", "", `{"backupId": 8}`, 202, `{"message":"backup 8 is begun; GET /actuator/`},
-		{shelf{}, "POST", "", `{"backupId": "8"}`, 202, `backup 8 is begun`},
-		{shelf{}, "POST", "/8", "", 202, `backup 8 is begun`},
+		{shelf{}, "POST", "", `{"backupId": 8}`, 202, `{"message":"backup 8 has started; GET /actuator/`},
+		{shelf{}, "POST", "", `{"backupId": "8"}`, 202, `backup 8 has started`},
+		{shelf{}, "POST", "/8", "", 202, `backup 8 has started`},
 		{shelf{}, "POST", "", `{"backupId": 7}`, 409, `{"message":"backup 7 exists"}`},
 		{shelf{}, "POST", "", `{"backupId": -1}`, 400, `is no id of a backup`},
 		{shelf{}, "POST", "", `{"backupId": 1.5}`, 400, `is no id of a backup`},

@@ -41,7 +41,7 @@ func (a *api) activateAdHocActivities(c *call) (any, error) {
 	case len(body.Elements) == 0 && !body.CancelRemaining:
 		return nil, invalid("elements is missing")
 	case a.AdHoc == nil:
-		return nil, status.Error(codes.Unimplemented, "this server takes no commands for ad-hoc sub-processes")
+		return nil, status.Error(codes.Unimplemented, "this server accepts no commands for ad-hoc sub-processes")
 	}
 	return nil, a.AdHoc.ActivateAdHocElements(c.Context(), key, body.Elements.messages(), body.CancelRemaining)
 }

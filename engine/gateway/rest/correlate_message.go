@@ -32,7 +32,7 @@ func (a *api) correlateMessage(c *call) (any, error) {
 		return nil, err
 	}
 	if body.Name == "" {
-		return nil, invalid("name is missing: it says which message this is")
+		return nil, invalid("name is missing: it identifies the message")
 	}
 	response, err := a.Engine.PublishWithOutcome(c.Context(), &enginepb.PublishWithOutcomeRequest{
 		Name: body.Name, CorrelationKey: body.CorrelationKey, Variables: string(body.Variables),
@@ -42,7 +42,7 @@ func (a *api) correlateMessage(c *call) (any, error) {
 	}
 	instances := response.GetProcessInstanceKeys()
 	if len(instances) == 0 {
-		return nil, status.Errorf(codes.NotFound, "nobody waits for message %q with correlation key %q, and it is not kept", body.Name, body.CorrelationKey)
+		return nil, status.Errorf(codes.NotFound, "no subscription matches message %q with correlation key %q, and it is not buffered", body.Name, body.CorrelationKey)
 	}
 	return correlated{response.GetMessageKey(), instances[0], record.DefaultTenant}, nil
 }

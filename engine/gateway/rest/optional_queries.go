@@ -24,7 +24,7 @@ func byKey[K, T any](field string, find func(Queries, context.Context, Search) (
 		case err != nil:
 			return item, err
 		case len(found.Items) == 0:
-			return item, &problem{Status: http.StatusNotFound, Title: "NOT_FOUND", Detail: "there is none with this key; a new one may take a moment to appear"}
+			return item, &problem{Status: http.StatusNotFound, Title: "NOT_FOUND", Detail: "not found; a new entity may take a moment to appear"}
 		}
 		return found.Items[0], nil
 	}

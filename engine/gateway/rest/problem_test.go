@@ -53,7 +53,7 @@ func TestRefusalsOfTheEngine(t *testing.T) {
 		{fail(cluster.ErrOverloaded), 503, "RESOURCE_EXHAUSTED", "try again later"},
 		{fail(cluster.ErrUnavailable), 503, "UNAVAILABLE", "was not executed"},
 		{fail(cluster.ErrOutcomeUnknown), 502, "ABORTED", "is not known"},
-		{fail(context.DeadlineExceeded), 504, "DEADLINE_EXCEEDED", "no answer in time"},
+		{fail(context.DeadlineExceeded), 504, "DEADLINE_EXCEEDED", "no response in time"},
 	} {
 		w := send(serve(t, &gatewaytest.Router{Answer: c.answer}, nil), "POST /v2/jobs/4503599627370503/completion", "{}")
 		expectProblem(t, c.title, w, c.status, c.title, c.says)

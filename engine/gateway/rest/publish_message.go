@@ -28,7 +28,7 @@ func (a *api) publishMessage(c *call) (any, error) {
 		return nil, err
 	}
 	if body.Name == "" {
-		return nil, invalid("name is missing: it says which message this is")
+		return nil, invalid("name is missing: it identifies the message")
 	}
 	response, err := a.Engine.PublishMessage(c.Context(), &gatewaypb.PublishMessageRequest{
 		Name: body.Name, CorrelationKey: body.CorrelationKey, TimeToLive: int64(body.TimeToLive), MessageId: body.MessageID, Variables: string(body.Variables),

@@ -14,7 +14,7 @@ var refused = []refusal{
 	{"POST", "/batch-operations/{batchOperationKey}/cancellation", noPause},
 	{"POST", "/batch-operations/{batchOperationKey}/suspension", noPause},
 	{"POST", "/batch-operations/{batchOperationKey}/resumption", noPause},
-	{"GET", "/process-instances/{processInstanceKey}/sequence-flows", "the way of an instance is told by its element instances"},
+	{"GET", "/process-instances/{processInstanceKey}/sequence-flows", "the element instances show the path of an instance"},
 	{"POST", "/correlated-message-subscriptions/search", "only elements that wait now are kept: /v2/message-subscriptions/search"},
 	{"", "/documents", "the engine keeps no documents: put a reference to them into a variable"},
 	{"GET", "/system/usage-metrics", "usage is not metered; /metrics of the management listener counts instances"},
@@ -30,7 +30,7 @@ var refused = []refusal{
 
 // Reasons that several operations have.
 const (
-	noPause = "a batch operation runs to its end; refuse one that waits for approval at /api/v1/actions"
+	noPause = "a batch operation runs to its end; reject one that waits for approval at /api/v1/actions"
 	noUsers = "the engine has no users of its own: gateway.security says who may call it"
 )
 

@@ -18,7 +18,7 @@ type UserTaskCommands interface {
 
 func (a *api) submitUserTask(c *call, key int64, intent record.Intent, task record.UserTask) (any, error) {
 	if a.UserTasks == nil {
-		return nil, status.Error(codes.Unimplemented, "this server takes no commands for user tasks")
+		return nil, status.Error(codes.Unimplemented, "this server accepts no commands for user tasks")
 	}
 	return nil, a.UserTasks.SubmitUserTask(c.Context(), key, intent, task)
 }

@@ -129,7 +129,7 @@ func (a Amount) Add(b Amount) (Amount, error) {
 // Sub is a - b. The error is an *Error: other currency, or a difference that does not fit.
 func (a Amount) Sub(b Amount) (Amount, error) {
 	if a.Currency != b.Currency {
-		return Amount{}, &Error{Kind: CurrencyMismatch, Text: fmt.Sprintf("cannot take %s from %s: two currencies", b, a)}
+		return Amount{}, &Error{Kind: CurrencyMismatch, Text: fmt.Sprintf("cannot subtract %s from %s: two currencies", b, a)}
 	}
 	difference := a.Minor - b.Minor
 	if (difference < a.Minor) != (b.Minor > 0) {

@@ -35,9 +35,9 @@ const (
 // The rules.
 const (
 	RuleLost      = "I12: what was acknowledged is there, once"
-	RuleInvented  = "I12: there is nothing that nobody asked for"
-	RuleKey       = "I7: the same key gets the same answer, another body is refused"
-	RuleNotNow    = "I7: a repeat is answered 200, or not now (429, 503, 504)"
+	RuleInvented  = "I12: nothing exists that was not requested"
+	RuleKey       = "I7: the same key gets the same response, another body is rejected"
+	RuleNotNow    = "I7: a retry gets 200 or a retryable status (429, 503, 504)"
 	RuleEnds      = "I1: what was acknowledged ends within 60 s of the last fault"
 	RuleOutcome   = "I1: a payment ends as it can"
 	RuleFinal     = "I4: a final state never changes"

@@ -42,7 +42,7 @@ func (c *court) answered(d *dossier, n history.Note) {
 	switch {
 	case n.Body != d.first.Body:
 		if !d.acknowledged.IsZero() && n.Status != 409 && !notNow {
-			c.say(Wrong, RuleKey, "%s with another body was answered %d %s", d.key, n.Status, n.Transaction)
+			c.say(Wrong, RuleKey, "%s with another body got status %d %s", d.key, n.Status, n.Transaction)
 		}
 	case n.Status == 200 && n.Transaction != "":
 		if d.acknowledged.IsZero() {
@@ -52,7 +52,7 @@ func (c *court) answered(d *dossier, n history.Note) {
 			d.transactions = append(d.transactions, n.Transaction)
 		}
 	case !notNow:
-		c.say(Wrong, RuleNotNow, "%s was answered %d by node %d: %s", d.key, n.Status, n.Node, n.Detail)
+		c.say(Wrong, RuleNotNow, "%s got status %d from node %d: %s", d.key, n.Status, n.Node, n.Detail)
 	}
 }
 
@@ -123,7 +123,7 @@ func (c *court) followed(d *dossier, t string) {
 	for _, n := range c.states[t] {
 		switch {
 		case n.Status == 404:
-			c.say(Lost, RuleLost, "%s (%s) was acknowledged, and node %d says 404", d.key, t, n.Node)
+			c.say(Lost, RuleLost, "%s (%s) was acknowledged, and node %d responds with 404", d.key, t, n.Node)
 		case n.Status != 200:
 			continue
 		case final(before) && n.State != before && !n.Asked.IsZero() && n.Asked.Before(ended):
@@ -163,7 +163,7 @@ func (c *court) money(e Evidence) {
 	for _, prints := range []map[string]books.Footprint{payer, payee} {
 		for t, p := range prints {
 			if len(p.Done) > 0 {
-				c.say(Wrong, RuleInvented, "the books move %+d for %s, which was given to nobody", p.Net, t)
+				c.say(Wrong, RuleInvented, "the books move %+d for %s, which no client received", p.Net, t)
 			}
 		}
 	}

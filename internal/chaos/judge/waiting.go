@@ -46,11 +46,11 @@ func (c *court) waiting(w history.Work) {
 			continue
 		}
 		if d.first.At.IsZero() {
-			c.say(Wrong, RuleInvented, "a job came for the %s %s, which nobody asked for", w, d.key)
+			c.say(Wrong, RuleInvented, "a job came for the %s %s, which was not requested", w, d.key)
 			continue
 		}
 		if d.acknowledged.IsZero() || w == history.Message && d.published.IsZero() {
-			c.say(Stuck, RuleEnds, "the %s %s was asked for and never acknowledged, though it was repeated to the end", w, d.key)
+			c.say(Stuck, RuleEnds, "the %s %s was requested and never acknowledged, though it was repeated to the end", w, d.key)
 		}
 		c.fired(d)
 		if w == history.Timer && len(d.jobs) > 0 {
@@ -93,7 +93,7 @@ func (c *court) fired(d *dossier) {
 func (c *court) punctual(d *dossier) {
 	fired := d.jobs[0].At
 	if due := d.first.At.Add(d.first.Delay); fired.Before(due) && !c.clocksWrong {
-		c.say(Wrong, RuleEarly, "the timer %s was due %s after it was asked for, and came %s before that", d.key, d.first.Delay, due.Sub(fired))
+		c.say(Wrong, RuleEarly, "the timer %s was due %s after it was requested, and came %s before that", d.key, d.first.Delay, due.Sub(fired))
 	}
 	if !d.acknowledged.IsZero() {
 		c.Late = max(c.Late, fired.Sub(d.acknowledged.Add(d.first.Delay)))
