@@ -69,7 +69,7 @@ func TestBothSidesSayWhyAPeerIsRefused(t *testing.T) {
 	unbound := withTLS(sourceOf(t, ca.Issue(t, certificatetest.Options{Name: "any", DNS: []string{"localhost"}}), ca))
 	for _, c := range []refusalCase{
 		{"another cluster", as(func(i *link.Identity) { i.ClusterID = "d" }), nothing, "", `0-g0 is of cluster "d", 1-g1 of cluster "c"`, nil},
-		{"another generation than was called", nothing, nothing, "1-old", `1-old was called and 1-g1 of cluster "c" (version 1.0.0, reads data format 1) answers`, nil},
+		{"another generation than was called", nothing, nothing, "1-old", `dialled 1-old but reached 1-g1 of cluster "c" (version 1.0.0, reads data format 1)`, nil},
 		{"the same number", as(func(i *link.Identity) { i.Node = 1 }), nothing, "", "two nodes have the number 1, 1-g1 and 1-g0", nil},
 		{"a clock an hour ahead", ahead(time.Hour), nothing, "", "the clocks of 0-g0 and 1-g1 are 1h0m0s apart", nil},
 		{"a clock an hour behind", ahead(-time.Hour), nothing, "", "the clocks of 0-g0 and 1-g1 are 1h0m0s apart", nil},
