@@ -60,10 +60,10 @@ func (n *Node) handBack(h *Hosted) {
 		return
 	}
 	if err := h.Replica.TransferTo(to); err != nil {
-		n.config.Logger.Warn("leadership could not be handed over", "partition", h.ID, "to", to, "error", err)
+		n.config.Logger.Warn("leadership could not be transferred", "partition", h.ID, "to", to, "error", err)
 		return
 	}
-	n.config.Logger.Info("leadership handed to the node that should lead", "partition", h.ID, "to", to)
+	n.config.Logger.Info("leadership transferred to the preferred node", "partition", h.ID, "to", to)
 }
 
 // better is who should lead a partition that this node leads, if that one is there, has caught up and has
@@ -99,7 +99,7 @@ func (n *Node) handOver() {
 			continue
 		}
 		if err := h.Replica.TransferLeadership(); err != nil {
-			n.config.Logger.Info("leadership could not be handed over before the end", "partition", h.ID, "error", err)
+			n.config.Logger.Info("leadership could not be transferred before shutdown", "partition", h.ID, "error", err)
 		}
 	}
 }

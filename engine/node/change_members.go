@@ -43,7 +43,7 @@ func (n *Node) align() {
 				continue
 			}
 			if err := step(); err != nil && n.ctx.Err() == nil {
-				n.config.Logger.Warn("the partition's members are not those of the configuration yet; this is tried again", "partition", h.ID, "error", err)
+				n.config.Logger.Warn("the partition's membership does not match the configuration yet; retrying", "partition", h.ID, "error", err)
 			}
 		}
 	}

@@ -131,7 +131,7 @@ func (n *Node) forgetCopy(_ context.Context, _ string, body []byte) ([]byte, err
 	n.rescue.arranging.Lock()
 	defer n.rescue.arranging.Unlock()
 	if n.partition(id) != nil {
-		return nil, fmt.Errorf("the copy of partition %d was not stopped", id)
+		return nil, fmt.Errorf("the replica of partition %d was not stopped", id)
 	}
 	if err := n.log.Forget(uint16(id)); err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ type AbandonedError struct{ Server string }
 // Error says so, and what to do.
 func (e *AbandonedError) Error() string {
 	return fmt.Sprintf("the cluster was recovered without node %s, whose data it no longer knows (start the node again: its data is set aside, "+
-		"it begins anew and waits for payhub cluster scale --add)", e.Server)
+		"it starts empty and waits for payhub cluster scale --add)", e.Server)
 }
 
 // abandoned tells whether a configuration gave this node's disk up.
@@ -202,7 +202,7 @@ func (n *Node) openLog() (err error) {
 	if err := setAside(n.config.Data, aside); err != nil {
 		return fmt.Errorf("set the data aside that the cluster was recovered without: %w", err)
 	}
-	n.config.Logger.Warn("the cluster was recovered without this node's data: it is set aside, and the node begins anew", "folder", aside)
+	n.config.Logger.Warn("the cluster was recovered without this node's data: it is set aside, and the node starts empty", "folder", aside)
 	n.log, err = n.openSound()
 	return err
 }

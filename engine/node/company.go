@@ -104,7 +104,7 @@ func (c *company) join(ctx context.Context, e entry) error {
 	go func() {
 		defer c.serving.Done()
 		if err := c.router.Serve(c.link.RPC()); err != nil {
-			e.fatal(fmt.Errorf("calls of other nodes are not served any more: %w", err))
+			e.fatal(fmt.Errorf("requests from other nodes are no longer served: %w", err))
 		}
 	}()
 	if c.self.NodeAddress = e.network.Advertise; c.self.NodeAddress == "" {

@@ -43,7 +43,7 @@ func (n *Node) readCopy() error {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w (bring it back from another node's data folder)", name, err)
+		return fmt.Errorf("%s: %w (restore it from another node's data folder)", name, err)
 	}
 	if c.ClusterID != n.config.Cluster.ID {
 		return fmt.Errorf("the data folder %s belongs to the cluster %q, but engine.clusterId is %q (correct one of them)",

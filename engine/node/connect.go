@@ -71,7 +71,7 @@ func (n *Node) accept(peer link.Identity) error {
 		return nil
 	}
 	if slices.Contains(c.Abandoned, peer.ServerID()) {
-		return fmt.Errorf("the cluster was recovered without %s: its data must not come back (start it again: it sets its data aside and begins anew)",
+		return fmt.Errorf("the cluster was recovered without %s: its data must not come back (start it again: it sets its data aside and starts empty)",
 			peer.ServerID())
 	}
 	if m, ok := c.Member(peer.Node); ok && m.Generation != peer.Generation && n.seen(peer.Node, m.Generation) {

@@ -70,7 +70,7 @@ func (k *coordinator) run() {
 			if catching := (*catchingUpError)(nil); errors.As(err, &catching) {
 				k.n.config.Logger.Info("the cluster changes", "state", err)
 			} else if err != nil {
-				k.n.config.Logger.Warn("the cluster's coordinator does not get on; this is tried again", "error", err)
+				k.n.config.Logger.Warn("the cluster's coordinator makes no progress; retrying", "error", err)
 			}
 			if !again {
 				break
@@ -229,7 +229,7 @@ func (k *coordinator) renew(ctx context.Context, _ string, body []byte) ([]byte,
 		return placement.Plan(now, placement.Renew{Node: r.Node, Generation: r.Generation}, time.Now().UnixMilli())
 	})
 	if err == nil {
-		k.n.config.Logger.Warn("a node has come back with an empty disk; it gets a vote when it has caught up", "node", r.Node, "generation", r.Generation)
+		k.n.config.Logger.Warn("a node has come back with an empty disk; it becomes a voter when it has caught up", "node", r.Node, "generation", r.Generation)
 	}
 	return nil, err
 }

@@ -70,13 +70,13 @@ func (n *Node) openSound() (*raftlog.Node, error) {
 		return nil, fmt.Errorf("read what was found wrong with this node's data: %w", err)
 	}
 	if err := n.replaceable(); err != nil {
-		return nil, fmt.Errorf("this node's data is damaged, and it stays out: %w (%s). What was found: %s", err, cure, found)
+		return nil, fmt.Errorf("this node's data is corrupt, so it does not join: %w (%s). What was found: %s", err, cure, found)
 	}
 	aside, err := setNotedAside(note, found, func() (string, error) { return raftlog.MoveAside(n.config.Data) })
 	if err != nil {
 		return nil, fmt.Errorf("set this node's damaged data aside: %w", err)
 	}
-	n.config.Logger.Error("this node's data was damaged: it is set aside, and the node begins anew and gets everything from the others",
+	n.config.Logger.Error("this node's data was damaged: it is set aside, and the node starts empty and replicates from the others",
 		"folder", aside, "found", found)
 	return open()
 }
@@ -88,7 +88,7 @@ func (n *Node) replaceable() error {
 	}
 	c := n.configuration()
 	if c == nil {
-		return fmt.Errorf("without %s it does not know who else has its partitions", filepath.Join(n.config.Data, copyName))
+		return fmt.Errorf("without %s it does not know the other replicas of its partitions", filepath.Join(n.config.Data, copyName))
 	}
 	if err := c.Replaceable(n.config.ID, ""); err != nil {
 		return err

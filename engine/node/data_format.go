@@ -46,7 +46,7 @@ func (n *Node) announceFormat(ctx context.Context, c *placement.Configuration) e
 	defer cancel()
 	for _, m := range c.Members {
 		if _, err := n.ask(ctx, m.ServerID(), recoverAdopt, c.Encode()); err != nil {
-			return fmt.Errorf("%s does not know yet that a newer data format comes: %w", m.ServerID(), err)
+			return fmt.Errorf("%s does not know yet that the data format is being raised: %w", m.ServerID(), err)
 		}
 	}
 	return nil

@@ -133,9 +133,9 @@ func (n *Node) evade(disks diskReports) {
 			continue
 		}
 		if err := h.Replica.TransferTo(heir); err != nil {
-			log.Warn("leadership could not be handed over", "to", heir, "error", err)
+			log.Warn("leadership could not be transferred", "to", heir, "error", err)
 			continue
 		}
-		log.Warn("leadership handed over, because this node's disk is slow or full", "to", heir)
+		log.Warn("leadership transferred because this node's disk is slow or full", "to", heir)
 	}
 }

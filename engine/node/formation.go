@@ -93,7 +93,7 @@ func (n *Node) form(ctx context.Context) error {
 			return n.ctx.Err()
 		case <-say.C:
 			if waits != "" {
-				n.config.Logger.Warn("this node waits to belong to the cluster", "for", waits)
+				n.config.Logger.Warn("this node is waiting to join the cluster", "for", waits)
 			}
 			say.Reset(formationSay)
 		case <-poll.C:

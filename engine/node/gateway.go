@@ -47,7 +47,7 @@ type Gateway struct {
 // the first node that belongs to one, or with the context's error.
 func OpenGateway(ctx context.Context, c GatewayConfig) (*Gateway, error) {
 	if len(c.Network.ContactPoints) == 0 {
-		return nil, errors.Join(errors.New("a gateway alone needs nodes to begin with (set engine.initialContactPoints to their gossip addresses)"),
+		return nil, errors.Join(errors.New("a standalone gateway needs contact points (set engine.initialContactPoints to their gossip addresses)"),
 			c.Network.Listener.Close(), c.Network.GossipSockets.Close())
 	}
 	c.Program.setDefaults()
@@ -95,7 +95,7 @@ func (g *Gateway) awaitConfiguration(ctx context.Context) error {
 			return ctx.Err()
 		case <-g.changed:
 		case <-say.C:
-			g.log.Warn("this gateway waits to belong to the cluster", "for", g.missing())
+			g.log.Warn("this gateway is waiting to join the cluster", "for", g.missing())
 			say.Reset(formationSay)
 		}
 	}

@@ -230,7 +230,7 @@ func (k *coordinator) cancel(ctx context.Context, _ string, body []byte) ([]byte
 	}
 	return k.alter(ctx, false, func(now *placement.Configuration) (*placement.Configuration, error) {
 		if now.Change == nil || id != 0 && now.Change.ID != id {
-			return nil, refuse(FaultUnknown, "change %d is not under way", id)
+			return nil, refuse(FaultUnknown, "change %d is not in progress", id)
 		}
 		return now.Cancel(time.Now().UnixMilli())
 	})

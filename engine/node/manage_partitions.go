@@ -103,7 +103,7 @@ func (n *Node) pause(change func(*pauses)) error {
 	}
 	n.mu.Unlock()
 	if err != nil {
-		return fmt.Errorf("what is paused could not be written down: %w", err)
+		return fmt.Errorf("the paused state could not be saved: %w", err)
 	}
 	for _, h := range n.Hosted() {
 		h.pause(p)

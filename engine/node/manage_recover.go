@@ -37,10 +37,10 @@ type Recovery struct {
 // Every step may be repeated: a recovery that was broken off is asked for again. Errors: *RefusedError.
 func (n *Node) Recover(ctx context.Context, loss Loss, dryRun bool) (Recovery, error) {
 	if n.config.single() {
-		return Recovery{}, refuse(FaultInvalid, "this node is alone: there is nothing that could be lost but itself")
+		return Recovery{}, refuse(FaultInvalid, "a single-node cluster has no other node to lose")
 	}
 	if !n.rescue.asked.TryLock() {
-		return Recovery{}, refuse(FaultConflict, "a recovery is under way already")
+		return Recovery{}, refuse(FaultConflict, "a recovery is already in progress")
 	}
 	defer n.rescue.asked.Unlock()
 	r := Recovery{Now: n.configuration()}

@@ -69,7 +69,7 @@ func (n *Node) wish(now *placement.Configuration, w Wish) (placement.Wish, error
 	case w.Leave != nil:
 		if _, known := now.Partition(w.Leave.Partition); known {
 			if err := n.askLeader(n.ctx, w.Leave.Partition, manageMembers, memberRequest{Partition: w.Leave.Partition}, nil); err != nil {
-				return nil, refuse(FaultConflict, "partition %d has no responding leader: %v (try again; if most of its copies are lost or damaged, "+
+				return nil, refuse(FaultConflict, "partition %d has no responding leader: %v (try again; if most of its replicas are lost or corrupt, "+
 					"the others cannot replace them: docs/guides/operate/repair-a-partition.md)", w.Leave.Partition, err)
 			}
 		}

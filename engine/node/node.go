@@ -226,7 +226,7 @@ func (n *Node) checkSettings(c *placement.Configuration) error {
 		{"engine.replicationFactor", n.config.Cluster.Factor, c.ReplicationFactor, fmt.Sprint("payhub cluster scale --factor ", n.config.Cluster.Factor)},
 	} {
 		if s.set != s.has {
-			n.config.Logger.Warn("a setting is not what the cluster has, and does not change it: it only counts when a cluster is formed",
+			n.config.Logger.Warn("a setting differs from the cluster's and is ignored: it applies only when a cluster is formed",
 				"setting", s.setting, "value", s.set, "cluster", s.has, "change", s.changedByThis)
 		}
 	}

@@ -114,9 +114,9 @@ func (n *Node) giveUp(gone []*Hosted) error {
 			continue
 		}
 		if err := n.mayForget(h); err != nil {
-			return fmt.Errorf("the copy of partition %d is kept until this node is no longer a member of it: %w", h.ID, err)
+			return fmt.Errorf("the replica of partition %d is kept until this node is no longer a member of it: %w", h.ID, err)
 		}
-		n.config.Logger.Info("this node no longer has the partition: its copy is removed", "partition", h.ID)
+		n.config.Logger.Info("this node no longer has the partition: its replica is removed", "partition", h.ID)
 		if err := n.closePartition(h); err != nil {
 			return err
 		}
@@ -176,7 +176,7 @@ func (n *Node) follow() {
 		case <-n.reconfigured:
 		}
 		if err := n.reconcile(); err != nil && n.ctx.Err() == nil {
-			n.config.Logger.Error("the node's partitions do not follow the configuration; this is tried again", "error", err)
+			n.config.Logger.Error("the node's partitions do not match the configuration; retrying", "error", err)
 			select {
 			case <-time.After(reconcileRetry):
 				wake(n.reconfigured)
@@ -203,7 +203,7 @@ func (n *Node) Ready() error {
 	for _, wanted := range expected.Hosted(n.config.ID, n.generation()) {
 		h := n.partition(wanted.Partition)
 		if h == nil {
-			return fmt.Errorf("partition %d is not on this node yet: it joins, or its copy is damaged (see the log)", wanted.Partition)
+			return fmt.Errorf("partition %d is not on this node yet: it is joining, or its replica is corrupt (see the log)", wanted.Partition)
 		}
 		if h.Replica.Leader() == "" {
 			return fmt.Errorf("partition %d has no leader: a quorum of its nodes must be up", wanted.Partition)

@@ -97,7 +97,7 @@ func (v ValidationRequest) validate(wrong *violations, primary Identifier) (sum 
 	v.Primary.validate(wrong, "primaryIdentifier")
 	v.Secondary.validate(wrong, "secondaryIdentifier")
 	if v.Primary != nil && (!strings.EqualFold(v.Primary.Key, primary.Key) || v.Primary.Value != primary.Value) {
-		wrong.add(codeFormat, "primaryIdentifier", "is not the one of the path")
+		wrong.add(codeFormat, "primaryIdentifier", "differs from the one in the path")
 	}
 	validateCustomData(v.CustomData, wrong)
 	for _, d := range v.CustomData {

@@ -21,7 +21,7 @@ func Decides(who func(r *http.Request, named string) string) Option {
 
 // nobody is who has a role until security says otherwise.
 func nobody(*http.Request, string) error {
-	return errors.New("who has this role is not configured here")
+	return errors.New("this role is not configured here")
 }
 
 // operators makes an endpoint of one that needs the role of an operator, and the calls to the engine for it.

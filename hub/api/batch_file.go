@@ -65,11 +65,11 @@ func (f *batchFile) take(boundary string) error {
 		case errors.Is(err, io.EOF):
 			return errors.New("is missing: the CSV file is a part of the form with this name")
 		case err != nil:
-			return errors.New("cannot be found: the body is no multipart form with the boundary that Content-Type names")
+			return errors.New("cannot be found: the body is not a multipart form with the boundary that Content-Type names")
 		case part.FileName() == "" && part.FormName() != "data":
 			continue
 		case found:
-			return errors.New("is there more than once: send one file")
+			return errors.New("occurs more than once: send one file")
 		}
 		if f.content, err = io.ReadAll(part); err != nil {
 			return errors.New("is cut off")

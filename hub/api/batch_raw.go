@@ -43,7 +43,7 @@ func readRaw(content []byte, rows *batchRows) {
 		where := fmt.Sprintf("row %d", n)
 		var text json.RawMessage
 		if err := d.Decode(&text); err != nil {
-			rows.add(codeSyntax, where, "is not JSON (near byte %d); what follows was not looked at", d.InputOffset())
+			rows.add(codeSyntax, where, "is not JSON (near byte %d); the rest was not validated", d.InputOffset())
 			return
 		}
 		body, err := canonicalObject(text)
@@ -75,7 +75,7 @@ func readRaw(content []byte, rows *batchRows) {
 		return
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		rows.add(codeSyntax, "the body", "goes on after the array")
+		rows.add(codeSyntax, "the body", "has data after the array")
 	}
 }
 

@@ -148,7 +148,7 @@ func (b *batchRows) sum(v *violations, name string, a contract.Amount) {
 		amount, err = so.Add(amount)
 	}
 	if err != nil {
-		v.add(codeFormat, name, "is too large: the amounts of a batch must add up to a number that can be held")
+		v.add(codeFormat, name, "is too large: the amounts of a batch must not overflow their total")
 		return
 	}
 	b.sums[a.Currency] = amount

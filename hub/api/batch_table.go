@@ -108,7 +108,7 @@ func (t *batchTable) Header(format sheet.Format, header sheet.Row, above []sheet
 		case name != "" && slices.Contains(t.columns, name):
 			t.rows.add(codeFormat, where, "has the name of a column before it")
 		case name == "" && cell != "":
-			t.rows.add(codeFormat, where, "has a name that is no column of a batch: there are %s", strings.Join(csvKnown, ", "))
+			t.rows.add(codeFormat, where, "has a name that is not a column of a batch: there are %s", strings.Join(csvKnown, ", "))
 		}
 		t.columns = append(t.columns, name)
 	}

@@ -70,7 +70,7 @@ func canonicalObject(text []byte) ([]byte, error) {
 		return nil, err
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return nil, errors.New("goes on after the JSON object")
+		return nil, errors.New("has data after the JSON object")
 	}
 	if _, ok := value.(map[string]any); !ok {
 		return nil, errors.New("is not a JSON object")

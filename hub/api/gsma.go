@@ -52,7 +52,7 @@ func gsmaParty(v *violations, field string, all []Identifier) (party contract.Pa
 		case !printable(i.Value, 128):
 			v.add(codeFormat, field+".value", "must be printable text of at most 128 bytes")
 		case !known && !slices.Contains(gsmaNotes, strings.ToLower(i.Key)):
-			v.add(codeFormat, field+".key", "is no kind of identifier of the GSMA Mobile Money API that is known here")
+			v.add(codeFormat, field+".key", "is not a supported identifier type of the GSMA Mobile Money API")
 		case kind == "MSISDN" && !msisdn.MatchString(i.Value):
 			v.add(codeFormat, field+".value", "of msisdn must be a phone number: 5 to 15 digits, with or without a leading +")
 		case known && party.ID == "":

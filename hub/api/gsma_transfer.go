@@ -46,7 +46,7 @@ func (a *API) beginGSMA(r *http.Request, in intake, w gsmaWork) reply {
 	id := transactionID(in.caller.ID, w.api, in.callerID)
 	s, err := a.gsmaStarting(in, id, w.request, payee.ID)
 	if err != nil {
-		return refuse(internal("the request cannot be handed to its flow; nothing was started"))
+		return refuse(internal("the request cannot be passed to its flow; nothing was started"))
 	}
 	return a.begin(r.Context(), in, work{
 		api: w.api, flow: flow, id: id, hash: in.hash(payee.ID, w.more...), variables: s, answer: w.answer(id), with: payee.ID,

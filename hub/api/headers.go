@@ -59,7 +59,7 @@ func oneUpTo(limit int, r *http.Request, v *violations, names ...string) string 
 	}
 	for _, other := range found[1:] {
 		if other != found[0] {
-			v.add(codeFormat, names[0], "is there more than once, with different values")
+			v.add(codeFormat, names[0], "occurs more than once, with different values")
 			return ""
 		}
 	}
@@ -75,7 +75,7 @@ func (a *API) caller(r *http.Request, names ...string) (tenant.Tenant, *Problem)
 	var v violations
 	id := one(r, &v, append(slices.Clone(headersTenant), names...)...)
 	if id == "" && len(v) == 0 {
-		v.add(codeMissing, headerTenant, "is missing: it names the institution whose request this is")
+		v.add(codeMissing, headerTenant, "is missing: it names the tenant")
 	}
 	if p := v.problem(); p != nil {
 		return tenant.Tenant{}, p
@@ -85,7 +85,7 @@ func (a *API) caller(r *http.Request, names ...string) (tenant.Tenant, *Problem)
 		return tenant.Tenant{}, problem(http.StatusBadRequest, codePayerFSP, headerTenant+" names no tenant of this hub").at(headerTenant)
 	}
 	if !t.SpokenForBy(nameShown(r)) {
-		return tenant.Tenant{}, problem(http.StatusForbidden, codeForbidden, "the certificate that was shown is not one of the tenant's clients").at(headerTenant)
+		return tenant.Tenant{}, problem(http.StatusForbidden, codeForbidden, "the client certificate is not one of the tenant's clients").at(headerTenant)
 	}
 	return t, nil
 }
@@ -103,7 +103,7 @@ func correlation(r *http.Request, v *violations) string {
 	before := len(*v)
 	id := one(r, v, headersCorrelation...)
 	if id == "" && len(*v) == before {
-		v.add(codeMissing, headerCorrelation, "is missing: it is the caller's own id of the request, and what makes a repeat safe")
+		v.add(codeMissing, headerCorrelation, "is missing: it is the idempotency key of the request")
 	}
 	return id
 }

@@ -84,7 +84,7 @@ func (a *API) verify(r *http.Request, caller tenant.Tenant, body []byte) *Proble
 	verifier := a.verifiers[caller.ID]
 	if verifier == nil {
 		if mode := signature.Scheme(caller.SignatureMode); mode != "" && mode != signature.Off {
-			return internal("the keys that this tenant's requests are signed with are not loaded; nothing was started")
+			return internal("this tenant's signature keys are not loaded; nothing was started")
 		}
 		return nil
 	}

@@ -142,7 +142,7 @@ func operatorProblem(ctx context.Context, err error, field string) *Problem {
 	case code == codes.NotFound || errors.Is(err, sdk.ErrNotFound):
 		return problem(http.StatusNotFound, codeIDNotFound, field+" names nothing that the engine knows now: it may be resolved, ended or cancelled").at(field)
 	case code == codes.InvalidArgument || code == codes.FailedPrecondition:
-		p := problem(http.StatusConflict, codeFormat, "the engine refuses this for what "+field+" names").at(field)
+		p := problem(http.StatusConflict, codeFormat, "the engine rejects this for what "+field+" names").at(field)
 		p.cause = err
 		return p
 	}

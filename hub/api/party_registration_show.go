@@ -54,7 +54,7 @@ func (a *API) showRegistration(r *http.Request) (shown reply) {
 		}
 		answer, err := registrationOf(id, api, view)
 		if err != nil {
-			return refuse(internal("what the flow knows of the registration cannot be read"))
+			return refuse(internal("the state of the registration cannot be read"))
 		}
 		shown.status, shown.body, shown.transactionID = http.StatusOK, answer, id
 		return shown

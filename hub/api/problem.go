@@ -69,7 +69,7 @@ func userText(status int) string {
 	case status == http.StatusForbidden:
 		return "This is not allowed."
 	}
-	return "The request cannot be carried out as it is."
+	return "The request is invalid."
 }
 
 func internal(description string) *Problem {

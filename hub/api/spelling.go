@@ -41,7 +41,7 @@ func spelling(body []byte, t reflect.Type, path string, v *violations) {
 func misspelt(object map[string]json.RawMessage, name, path string, v *violations) {
 	for key := range object {
 		if name != "" && strings.EqualFold(key, name) {
-			v.add(codeFormat, path+name, "is written with other capital letters")
+			v.add(codeFormat, path+name, "has the wrong letter case")
 			return // one body has no two keys that differ in case alone
 		}
 	}

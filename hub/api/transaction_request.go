@@ -103,7 +103,7 @@ func (a *API) requestState(ctx context.Context, view sdk.InstanceView, status co
 		}
 		return transfer.status, err
 	case view.Ended && a.now().Sub(view.EndedAt) > schemePatience:
-		return contract.Status{State: contract.InDoubt, Step: contract.VarTransfer, Reason: "the payer agreed, and no payment has come"}, nil
+		return contract.Status{State: contract.InDoubt, Step: contract.VarTransfer, Reason: "the payer agreed, and no payment has arrived"}, nil
 	}
 	return contract.Status{State: contract.Received, Step: contract.VarTransfer}, nil
 }

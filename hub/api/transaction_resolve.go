@@ -49,7 +49,7 @@ func (a *API) resolveTransaction(r *http.Request) reply {
 	answer := a.order(r, action, "correlated", "id")
 	if p := answer.problem; p != nil && p.status == http.StatusNotFound {
 		return refuse(problem(http.StatusNotFound, codeNoTransfer,
-			"no flow waits for a decision about this transaction now; look at its state, and repeat this when it is in doubt").at("id"))
+			"no flow waits for a decision about this transaction now; check its state, and repeat this when it is in doubt").at("id"))
 	}
 	if answer.status != http.StatusAccepted { // until the action ends, id is only the caller's text and stays out of the log
 		answer.transactionID = id
@@ -72,7 +72,7 @@ func validateDecision(v *violations, d contract.OperatorDecision, operation cont
 		v.add(codeFormat, "operator.decision", "must be one of %v", decisions)
 	}
 	if d.Reason == "" {
-		v.add(codeMissing, "operator.reason", "is missing: why it is decided so")
+		v.add(codeMissing, "operator.reason", "is missing: the reason for the decision")
 	}
 	if d.By == "" {
 		v.add(codeMissing, "operator.by", "is missing: who decides")

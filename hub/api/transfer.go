@@ -98,7 +98,7 @@ func (r TransferRequest) validate(v *violations) {
 	r.GeoCode.validate(v)
 	r.ExtensionList.validate(v)
 	if _, err := money.ParseCurrency(r.PayerCurrency); r.PayerCurrency != "" && err != nil {
-		v.add(codeFormat, "payerCurrency", "is no currency of ISO 4217 (three capital letters)")
+		v.add(codeFormat, "payerCurrency", "is not a currency of ISO 4217 (three capital letters)")
 	}
 	validateCustomData(r.CustomData, v)
 	if a, b := r.Payer.PartyIDInfo, r.Payee.PartyIDInfo; len(*v) == 0 && a == b {
@@ -214,7 +214,7 @@ func validateMoney(v *violations, amount, currency string, a contract.Amount) {
 	case money.TooLarge:
 		v.add(codeFormat, amount, "is too large")
 	case money.UnknownCurrency:
-		v.add(codeFormat, currency, "is no currency of ISO 4217 (three capital letters)")
+		v.add(codeFormat, currency, "is not a currency of ISO 4217 (three capital letters)")
 	default:
 		v.add(codeFormat, amount, "must be a decimal number such as 10.50, without sign, exponent or leading zeros")
 	}

@@ -72,7 +72,7 @@ func (a *API) startRefund(ctx context.Context, in intake, original string, reque
 	if try < 0 {
 		if further && !in.caller.PartialRefunds {
 			p := problem(in.caller.ConflictStatus, codeExists, fmt.Sprintf(
-				"a payment is given back once, and its refund %s is %s", other.answer.TransactionID, other.status.State)).at("transactionId")
+				"a payment is refunded once, and its refund %s is %s", other.answer.TransactionID, other.status.State)).at("transactionId")
 			p.cause = sdk.ErrKeyReused
 			return refuse(p)
 		}
@@ -135,7 +135,7 @@ func standing(given []seen) (seen, bool) {
 func (a *API) Refund(ctx context.Context, tenantID, original, callerID string, amount *contract.Amount, reason string) (string, error) {
 	caller, known := a.tenants.Get(tenantID)
 	if !known {
-		return "", problem(http.StatusNotImplemented, codeNotThere, "the institution that was paid is no tenant of this hub: only it can give the payment back")
+		return "", problem(http.StatusNotImplemented, codeNotThere, "the institution that was paid is no tenant of this hub: only it can refund the payment")
 	}
 	request := RefundRequest{Amount: amount, Reason: reason}
 	body, err := json.Marshal(request)

@@ -23,7 +23,7 @@ func (a *API) txnState(r *http.Request) (shown reply) {
 	kind := one(r, &v, headerRequestType)
 	if asked := r.URL.Query().Get(headerRequestType); asked != "" {
 		if kind != "" && kind != asked {
-			v.add(codeFormat, headerRequestType, "is there as a header and as a parameter, with different values")
+			v.add(codeFormat, headerRequestType, "is given as a header and as a parameter, with different values")
 		}
 		kind = asked
 	}

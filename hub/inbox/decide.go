@@ -144,7 +144,7 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 		BodyHash: contract.SettlementHash(d.Action), ProcessID: process, Variables: input,
 	})
 	if errors.Is(err, sdk.ErrKeyReused) {
-		return "", fmt.Errorf("%w: something else is done about this payment already, because of another message", errNotDone)
+		return "", fmt.Errorf("%w: this payment is already being settled because of another message", errNotDone)
 	}
 	if err == nil {
 		err = w.followed(ctx)
@@ -184,7 +184,7 @@ func (w *work) reversible(ctx context.Context, payment map[string]json.RawMessag
 	case err != nil:
 		return err
 	case now.State != contract.Aborted:
-		return fmt.Errorf("%w: the payee's institution gives the payment back already: refund %s is %s; try again if that fails", errNotDone, refund, now.State)
+		return fmt.Errorf("%w: the payee's institution is already refunding the payment: refund %s is %s; try again if that fails", errNotDone, refund, now.State)
 	}
 	return nil
 }

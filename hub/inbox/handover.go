@@ -47,7 +47,7 @@ func (b *Inbox) handOver(ctx context.Context, job sdk.Job[variables]) sdk.Outcom
 	case w.left() <= 0:
 		return w.unwanted(ctx)
 	}
-	return w.keep(ctx, min(w.left(), growing(w.s.Asks)), "no hub knows whose it is yet")
+	return w.keep(ctx, min(w.left(), growing(w.s.Asks)), "no hub has a matching payment yet")
 }
 
 // keep gives a message that was taken back to the engine once more, and has the flow wait.

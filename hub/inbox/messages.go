@@ -37,7 +37,7 @@ func (b *Inbox) serveMessage(w http.ResponseWriter, r *http.Request) {
 	}
 	var m contract.Inbound
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&m); err != nil {
-		problem(w, http.StatusBadRequest, "the body is no inbound message: "+err.Error(), "see docs/concepts/inbound-messages.md")
+		problem(w, http.StatusBadRequest, "the body is not an inbound message: "+err.Error(), "see docs/concepts/inbound-messages.md")
 		return
 	}
 	var wait time.Duration

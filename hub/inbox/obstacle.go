@@ -55,7 +55,7 @@ func (s standing) againstReversal(m contract.Inbound) string {
 	booking := s.Book.Outcome == contract.Done || s.Book.Outcome == contract.Unknown || s.Credit.Outcome == contract.Done && s.Release.Outcome != contract.Done
 	switch {
 	case m.Facts.Collected:
-		return "the money was collected by a provider, if at all, and can only be given back there; then dismiss the message"
+		return "the money was collected by a provider, if at all, and can only be refunded there; then dismiss the message"
 	case !slices.Contains(creditHere, m.Channel):
 		return "the payee's account is at a provider, and its credit can only be reversed there; then dismiss the message, and have the hold released"
 	case s.Tenant != "" && booking:

@@ -106,7 +106,7 @@ func (b *Inbox) verify(r *http.Request, body []byte) (Peer, error) {
 	from, to, timestamp := r.Header.Get(headerKey), r.Header.Get(headerTo), r.Header.Get(headerTimestamp)
 	ms, err := strconv.ParseInt(timestamp, 10, 64)
 	if err != nil {
-		return Peer{}, fmt.Errorf("%s is no time in ms", headerTimestamp)
+		return Peer{}, fmt.Errorf("%s is not a time in ms", headerTimestamp)
 	}
 	if d := b.now().Sub(time.UnixMilli(ms)).Abs(); d > replayWindow {
 		return Peer{}, fmt.Errorf("%s is %s away from this hub's clock; it may be %s", headerTimestamp, d.Round(time.Second), replayWindow)

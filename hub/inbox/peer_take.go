@@ -30,7 +30,7 @@ func (b *Inbox) takeFromPeer(w http.ResponseWriter, r *http.Request) {
 	}
 	var o offered
 	if err := json.Unmarshal(body, &o); err != nil || o.Key == "" {
-		answerPeer(w, http.StatusBadRequest, answerRefused, "the body is no message with its key")
+		answerPeer(w, http.StatusBadRequest, answerRefused, "the body is not a message with its key")
 		return
 	}
 	said, err := b.takeIfMine(r.Context(), o, peer)
@@ -39,7 +39,7 @@ func (b *Inbox) takeFromPeer(w http.ResponseWriter, r *http.Request) {
 		answerPeer(w, http.StatusBadRequest, answerRefused, err.Error())
 	case err != nil:
 		b.log.Error("a peer's message could not be stored", "peer", peer.Name, "error", err)
-		answerPeer(w, http.StatusServiceUnavailable, answerRefused, "not possible now; offer it again")
+		answerPeer(w, http.StatusServiceUnavailable, answerRefused, "unavailable; retry later")
 	default:
 		answerPeer(w, http.StatusOK, said, "")
 	}

@@ -134,7 +134,7 @@ func TestARequestThatIsNotAPeersIsRefused(t *testing.T) {
 		{"not base64", func(r *http.Request, _ *string) { r.Header.Set(headerSignature, "%") }, 0, "base64"},
 		{"another body", func(_ *http.Request, body *string) { *body = strings.Replace(*body, `"a":1`, `"a":2`, 1) }, 0, "no peer"},
 		{"another time", func(r *http.Request, _ *string) { r.Header.Set(headerTimestamp, "1767323046000") }, 0, "no peer"},
-		{"no time", func(r *http.Request, _ *string) { r.Header.Del(headerTimestamp) }, 0, "no time"},
+		{"no time", func(r *http.Request, _ *string) { r.Header.Del(headerTimestamp) }, 0, "not a time"},
 		{"another sender", func(r *http.Request, _ *string) { r.Header.Set(headerKey, fingerprint(publicOf(keyFor(3)))) }, 0, "no peer"},
 		{"for another hub", func(r *http.Request, _ *string) { r.Header.Set(headerTo, fingerprint(publicOf(keyFor(3)))) }, 0, "not this hub's"},
 		{"replayed later", func(*http.Request, *string) {}, 6 * time.Minute, "away from this hub's clock"},

@@ -91,7 +91,7 @@ func (b *Inbox) complete(m *contract.Inbound) error {
 	}
 	var tidy bytes.Buffer
 	if err := json.Compact(&tidy, m.Variables); err != nil || tidy.Bytes()[0] != '{' {
-		return fmt.Errorf("%w: the variables of message %q are no JSON object", ErrInvalid, m.Name)
+		return fmt.Errorf("%w: the variables of message %q are not a JSON object", ErrInvalid, m.Name)
 	}
 	m.Variables = tidy.Bytes()
 	if m.Raw.ReceivedAt.IsZero() {

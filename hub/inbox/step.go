@@ -219,7 +219,7 @@ func (w *work) answered(ctx context.Context) (same bool, err error) {
 		w.s.Contradicts = first.Key
 		w.note("compared with an earlier response", "it contradicts that response")
 		w.metrics.contradicted(w.m.Channel)
-		w.log.Warn("two messages from outside contradict each other", "name", w.m.Name, "tenant", w.m.Tenant, "first", first.Key, "second", w.self)
+		w.log.Warn("two inbound messages contradict each other", "name", w.m.Name, "tenant", w.m.Tenant, "first", first.Key, "second", w.self)
 	}
 	return false, nil
 }

@@ -30,7 +30,7 @@ func coveredValues(h http.Header) (map[string]string, error) {
 		case 1:
 			out[strings.ToLower(name)] = values[0]
 		default:
-			return nil, invalid("the header %s is there more than once", name)
+			return nil, invalid("the header %s occurs more than once", name)
 		}
 	}
 	return out, nil

@@ -62,7 +62,7 @@ func unambiguous(h http.Header) error {
 	for _, name := range pheeHeaders {
 		switch {
 		case len(h.Values(name)) > 1:
-			return invalid("the header %s is there more than once", name)
+			return invalid("the header %s occurs more than once", name)
 		case strings.Contains(h.Get(name), ":"):
 			return invalid("the header %s has a colon, which phee-v1 cannot distinguish from those between its values", name)
 		}

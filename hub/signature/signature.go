@@ -94,7 +94,7 @@ func (v *Verifier) Verify(m Message, now time.Time) error {
 	case len(values) == 0 || values[0] == "":
 		return invalid("the header %s is missing (scheme %s)", Header, v.scheme)
 	case len(values) > 1:
-		return invalid("the header %s is there more than once", Header)
+		return invalid("the header %s occurs more than once", Header)
 	case v.scheme == PHEE:
 		return v.verifyPHEE(m, values[0])
 	default:

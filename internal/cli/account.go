@@ -81,7 +81,7 @@ func (a *app) accountOpenCommand() *cobra.Command {
 			}
 			return map[string]any{"account": account, "displayName": flagText(c, "holder"), "currency": flagText(c, "currency"), "aliases": aliases}, nil
 		})
-	c.Flags().StringArrayVar(&written, "alias", nil, "what payments find the account by, as TYPE:IDENTIFIER; at least one")
+	c.Flags().StringArrayVar(&written, "alias", nil, "alias by which payments find the account, as TYPE:IDENTIFIER; at least one")
 	required(c, "holder", "the holder's name")
 	return required(c, "currency", "currency, such as USD")
 }

@@ -52,9 +52,9 @@ func (n *node) openLedgers(ctx context.Context) (*ledgers, error) {
 		if kind := t.AccountSystem.Kind; kind != "" && kind != "ledger" {
 			continue
 		}
-		path, remedy := t.AccountSystem.URL, "see that the database of accountSystem.url is there, and its schema"
+		path, remedy := t.AccountSystem.URL, "check that the database of accountSystem.url exists, and its schema"
 		if path == "" {
-			path, remedy = filepath.Join(n.Engine.Data, "ledger-"+t.ID+".db"), "restore ledger-"+t.ID+".db from its backup: nothing else knows these books"
+			path, remedy = filepath.Join(n.Engine.Data, "ledger-"+t.ID+".db"), "restore ledger-"+t.ID+".db from its backup: it is the only copy of these books"
 		}
 		books, err := ledger.Open(ctx, ledger.Options{Path: path})
 		if err != nil {

@@ -66,7 +66,7 @@ func (a *app) perform(ctx context.Context, what, path string, o act, body map[st
 		return a.print(p, func(w io.Writer) {
 			fmt.Fprintf(w, "this touches %d: %s\n", p.Touches, p.Effect)
 			if p.Approval {
-				fmt.Fprintln(w, "a second person would have to agree")
+				fmt.Fprintln(w, "the action needs an approval")
 			}
 		})
 	}
@@ -109,7 +109,7 @@ func printAction(w io.Writer, r ops.Action) {
 		fmt.Fprintf(w, "  %s by %s at %s: %s\n", answer, r.Approval.By, r.Approval.At.Format(time.RFC3339), r.Approval.Reason)
 	}
 	if r.State == contract.ActionStateWaiting {
-		fmt.Fprintf(w, "  a second person has until %s: payhub action approve %s\n", r.Action.Until.Format(time.RFC3339), r.Action.ID)
+		fmt.Fprintf(w, "  an approver has until %s: payhub action approve %s\n", r.Action.Until.Format(time.RFC3339), r.Action.ID)
 	}
 	if r.Result == nil {
 		return

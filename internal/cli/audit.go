@@ -136,7 +136,7 @@ func placeSettings(places []string) (kind string, settings map[string]any, err e
 	case "kafka":
 		return "kafka", map[string]any{"brokers": strings.Split(u.Host, ","), "topic": path}, nil
 	}
-	return "", nil, fmt.Errorf("%s:// is no kind of place", u.Scheme)
+	return "", nil, fmt.Errorf("%s:// is not a supported location", u.Scheme)
 }
 
 // configured gives the place of an exporter of the configuration.

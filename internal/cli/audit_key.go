@@ -52,6 +52,6 @@ func (a *app) auditKeyCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")
-	c.Flags().StringVar(&data, "data", "", "data folder of the node, in place of a configuration; a key is made when it has none")
+	c.Flags().StringVar(&data, "data", "", "data folder of the node, in place of a configuration; a key is generated if it has none")
 	return c
 }

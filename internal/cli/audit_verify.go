@@ -59,7 +59,7 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 		return err
 	}
 	if !report.Complete {
-		return failed(v.what, "this is not all that payhub sent, as it was sent", "docs/guides/integrate/audit.md explains each result")
+		return failed(v.what, "the stream is incomplete or altered", "docs/guides/integrate/audit.md explains each result")
 	}
 	if len(report.Streams) == 0 {
 		return failed(v.what, "there is no record of an audit stream", "look at the place")

@@ -22,7 +22,7 @@ func onlyNamed(setting string, names []string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c := shown(r.TLS)
 		if c == nil || !slices.Contains(names, c.Subject.CommonName) {
-			httpguard.Reject(w, http.StatusForbidden, "the common name of the certificate that was shown is none of "+setting)
+			httpguard.Reject(w, http.StatusForbidden, "the common name of the client certificate is none of "+setting)
 			return
 		}
 		next.ServeHTTP(w, r)

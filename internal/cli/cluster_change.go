@@ -51,7 +51,7 @@ func planText(w io.Writer, p actuator.Plan, dryRun bool) {
 		return
 	}
 	if dryRun {
-		fmt.Fprintf(w, "plan of %d operation(s), which was not begun:\n", len(p.PlannedChanges))
+		fmt.Fprintf(w, "plan of %d operation(s), not started:\n", len(p.PlannedChanges))
 	} else {
 		fmt.Fprintf(w, "change %d with %d operation(s):\n", p.ChangeID, len(p.PlannedChanges))
 	}

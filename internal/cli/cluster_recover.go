@@ -58,7 +58,7 @@ func (m *managementClient) recover(ctx context.Context, request actuator.Recover
 	}
 	return m.a.print(done, func(w io.Writer) {
 		recoveryText(w, done)
-		fmt.Fprintln(w, "the cluster goes on without them; look at it with payhub cluster status")
+		fmt.Fprintln(w, "the cluster continues without them; check it with payhub cluster status")
 	})
 }
 
@@ -68,7 +68,7 @@ func (m *managementClient) confirm(what string, request actuator.RecoverRequest)
 	if name == "" {
 		name = strings.Trim(strings.ReplaceAll(fmt.Sprint(request.LostBrokers), " ", ","), "[]")
 	}
-	fmt.Fprintf(m.a.Err, "\nWhat only these nodes had is lost, for ever. If they still run somewhere, payments are made twice.\nType %s to go on: ", name)
+	fmt.Fprintf(m.a.Err, "\nData that only these nodes hold is lost permanently. If they still run somewhere, payments are made twice.\nType %s to continue: ", name)
 	typed, _ := bufio.NewReader(m.a.In).ReadString('\n') // nothing typed is no confirmation
 	if strings.TrimSpace(typed) != name {
 		return failed(what, "it was not confirmed", "type "+name+" at the prompt, or pass --yes-i-am-sure-they-are-down; nothing was changed")

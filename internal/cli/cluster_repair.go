@@ -26,7 +26,7 @@ func (m *managementClient) repairCommand() *cobra.Command {
 		},
 	}
 	c.Flags().Int32Var(&partition, "partition", 0, "partition that is damaged")
-	c.Flags().Int32Var(&node, "node", 0, "node whose copy is damaged")
+	c.Flags().Int32Var(&node, "node", 0, "node whose replica is corrupt")
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the first half of the plan and change nothing")
 	return c
 }

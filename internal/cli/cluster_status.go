@@ -80,7 +80,7 @@ func progressText(p *actuator.PendingChange) string {
 		text += fmt.Sprintf(", %d entries behind", p.EntriesBehind)
 	}
 	if p.Failure != "" {
-		text += "; it is tried again: " + p.Failure
+		text += "; retrying: " + p.Failure
 	}
 	return text
 }

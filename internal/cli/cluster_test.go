@@ -126,8 +126,8 @@ func TestTheClusterIsOperatedFromTheCommandLine(t *testing.T) {
 	}{
 		{"cluster status", 0, []string{"version 1; new instances go to 2 partition(s)", "0     a     active  up        1(4) 2(1)", "3     b     active  not seen", "data format 1; the queried node reads 2 (run payhub cluster raise-format"}},
 		{"cluster status -o json", 0, []string{`"coordinator": "0-g"`}},
-		{"cluster plan --partitions 3", 0, []string{"which was not begun", "PARTITION_BOOTSTRAP node", "UPDATE_ROUTING to 3 partitions", "afterwards:"}},
-		{"cluster scale --partitions 3 --dry-run", 0, []string{"which was not begun"}},
+		{"cluster plan --partitions 3", 0, []string{"not started", "PARTITION_BOOTSTRAP node", "UPDATE_ROUTING to 3 partitions", "afterwards:"}},
+		{"cluster scale --partitions 3 --dry-run", 0, []string{"not started"}},
 		{"cluster scale --add 5 --remove 1 --factor 3", 0, []string{"BROKER_ADD node 5", "BROKER_REMOVE node 1", "operation 2 of", "7 entries behind", "is done"}},
 		{"cluster scale --add 5 --no-wait -o json", 0, []string{`"changeId": 2`}},
 		{"cluster scale", 0, []string{"there is nothing to do"}},

@@ -79,7 +79,7 @@ func (a *app) ofGateway(what string, err error) error {
 		return unreachable(what, fmt.Sprintf("the gateway at %s is not reachable: %s", a.address, s.Message()),
 			a.files.cure(s.Message(), "start payhub, or name its gateway with --address"))
 	case codes.DeadlineExceeded:
-		return unreachable(what, fmt.Sprintf("the gateway at %s did not respond in time", a.address), "look at payhub's log and /health/ready, then try again")
+		return unreachable(what, fmt.Sprintf("the gateway at %s did not respond in time", a.address), "check payhub's log and /health/ready, then try again")
 	case codes.Unimplemented:
 		return notAvailable(what, s.Message())
 	case codes.ResourceExhausted:

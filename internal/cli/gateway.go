@@ -57,7 +57,7 @@ func checkVariables(what, text string) error {
 		return nil
 	}
 	if err := json.Unmarshal([]byte(text), &object); err != nil || object == nil {
-		return usage(what, "the variables are no JSON object", `write --vars '{"amount": "10.50"}'`)
+		return usage(what, "the variables are not a JSON object", `write --vars '{"amount": "10.50"}'`)
 	}
 	return nil
 }

@@ -59,6 +59,6 @@ func (a *app) inboxKeyCommand() *cobra.Command {
 			return a.print(map[string]string{"publicKey": public}, func(w io.Writer) { fmt.Fprintln(w, public) })
 		},
 	}
-	c.Flags().StringVar(&data, "data", "./payhub-data", "data folder of the hub; a key is made when it has none")
+	c.Flags().StringVar(&data, "data", "./payhub-data", "data folder of the hub; a key is generated if it has none")
 	return c
 }

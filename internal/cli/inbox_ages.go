@@ -33,7 +33,7 @@ func (n *node) registerInboxAges(store *ops.Store) error {
 			defer cancel()
 			a, err := store.InboxAges(ctx)
 			if err != nil {
-				n.log.Warn("the ages of messages from outside cannot be read", "error", err)
+				n.log.Warn("the ages of inbound messages cannot be read", "error", err)
 			}
 			return f.of(a)
 		}))

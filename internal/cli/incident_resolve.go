@@ -22,8 +22,8 @@ func (a *app) incidentResolveCommand() *cobra.Command {
 			_, err := g.ResolveIncident(ctx, &gatewaypb.ResolveIncidentRequest{IncidentKey: key})
 			return err
 		})
-	c.Flags().StringVar(&vars, "vars", "", "variables to set before, a JSON object")
-	c.Flags().Int32Var(&retries, "retries", 0, "attempts that its job gets; 3 when 0")
+	c.Flags().StringVar(&vars, "vars", "", "variables to set first, as a JSON object")
+	c.Flags().Int32Var(&retries, "retries", 0, "retries for its job; 0 means 3")
 	a.orPerform(c, what, "/api/v1/incidents/%d/resolve", func() (map[string]any, error) {
 		body := map[string]any{}
 		if vars != "" {

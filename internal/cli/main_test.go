@@ -103,9 +103,9 @@ func TestCommandsAgainstAGateway(t *testing.T) {
 		{"job complete 5", 0, "job complete 5: done"},
 		{"job complete 6", 1, "payhub: job complete: no such job was found"},
 		{"job complete x", 2, `payhub: job complete: "x" is no key (a key is a number such as`},
-		{"job complete 5 --vars []", 2, "the variables are no JSON object"},
+		{"job complete 5 --vars []", 2, "the variables are not a JSON object"},
 		{"job fail 5", 1, "payhub: job fail: not available in this version"},
-		{"signal broadcast go --vars []", 2, "the variables are no JSON object"},
+		{"signal broadcast go --vars []", 2, "the variables are not a JSON object"},
 		{"deploy " + model + " --dfsp greenbank", 0, "flow-greenbank  1        2    flow-DFSPID.bpmn"},
 		{"deploy " + filepath.Dir(model) + "/none", 2, "payhub: deploy: "},
 	} {

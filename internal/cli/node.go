@@ -283,7 +283,7 @@ func (n *node) serve(ctx context.Context, addressesFile string) error {
 			break
 		}
 		if time.Since(started) > time.Minute && !n.clustered() {
-			return failed("start", fmt.Sprintf("not ready after a minute: %v", reasons), "look at the log above")
+			return failed("start", fmt.Sprintf("not ready after a minute: %v", reasons), "see the log above")
 		}
 		if time.Since(said) > waitingSaid {
 			said = time.Now()
@@ -341,7 +341,7 @@ func (n *node) end(within time.Duration) error {
 	var errs []error
 	for i := len(stops) - 1; i >= 0; i-- {
 		if err := stops[i].do(ctx); err != nil {
-			errs = append(errs, fmt.Errorf("%s did not end well: %w", stops[i].what, err))
+			errs = append(errs, fmt.Errorf("%s did not stop cleanly: %w", stops[i].what, err))
 		}
 	}
 	return errors.Join(errs...)

@@ -63,7 +63,7 @@ func (r *operationsRebuild) run(c *cobra.Command, places []string) error {
 	case len(report.Streams) == 0:
 		return failed(r.what, "there is no record of an audit stream", "look at the place")
 	case !report.Complete:
-		return failed(r.what, "the store has all that is there, but that is not all that payhub sent: lists miss the rest",
+		return failed(r.what, "the store was rebuilt, but the stream is incomplete: lists lack the missing records",
 			"docs/guides/integrate/audit.md explains each result")
 	}
 	return nil
@@ -101,7 +101,7 @@ func (r *operationsRebuild) fill(ctx context.Context, reader auditReader, option
 		stop(err)
 	}
 	if err := context.Cause(ctx); err != nil {
-		return nil, failed(r.what, err.Error(), "begin again with an empty store")
+		return nil, failed(r.what, err.Error(), "start again with an empty store")
 	}
 	return &report, nil
 }

@@ -73,7 +73,7 @@ func (a *app) root() *cobra.Command {
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 		PersistentPreRunE: func(c *cobra.Command, _ []string) error {
 			if !slices.Contains([]string{"text", "json"}, a.output) {
-				return usage("--output", fmt.Sprintf("%q is no form of output", a.output), "use text or json")
+				return usage("--output", fmt.Sprintf("%q is not an output format", a.output), "use text or json")
 			}
 			return nil
 		},

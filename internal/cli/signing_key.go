@@ -24,7 +24,7 @@ func signingKey(file string) (ed25519.PrivateKey, error) {
 	}
 	block, _ := pem.Decode(text)
 	if block == nil {
-		return nil, fmt.Errorf("%s is no PEM file: openssl genpkey -algorithm ed25519 makes one", file)
+		return nil, fmt.Errorf("%s is not a PEM file: openssl genpkey -algorithm ed25519 makes one", file)
 	}
 	key, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {

@@ -133,7 +133,7 @@ func (n *node) deployFlows(ctx context.Context, client *sdk.Client) error {
 	case !temporary(err):
 		return failed("start", "the flows cannot be deployed: "+err.Error(), "")
 	}
-	n.log.Warn("the ready flows are not deployed; this is tried again every second", "cause", err)
+	n.log.Warn("the ready flows are not deployed; retrying every second", "cause", err)
 	trying, stop := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan struct{})
 	go func() {

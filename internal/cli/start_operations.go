@@ -23,7 +23,7 @@ func (n *node) openOperations(ctx context.Context) (*ops.Store, []enginenode.Exp
 		return nil, nil, nil
 	case address == "sqlite":
 		address = filepath.Join(n.Engine.Data, "operations.db")
-		cure = "restore operations.db, or move it away: payments go on without it, and lists miss what was before"
+		cure = "restore operations.db, or move it away: payments continue without it, and lists lack earlier ones"
 	}
 	store, err := ops.Open(ctx, address, ops.Retention(n.Operations.Retention), ops.Log(n.log))
 	if err != nil {

@@ -28,7 +28,7 @@ const (
 // The process is in the log: it is started once, whichever node does it.
 func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs.Systems, wallets gsma.Providers) error {
 	if _, err := client.Lookup(ctx, sdk.OnceKey{Tenant: "probe", API: "reaper", Key: "probe"}); errors.Is(err, sdk.ErrNotSupported) {
-		n.log.Warn("holds without an end are not looked after: this needs payhub's own engine")
+		n.log.Warn("stale holds are not checked: this needs payhub's own engine")
 		return nil
 	}
 	callBack := func(change contract.Change) reaper.Changed {

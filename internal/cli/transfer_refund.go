@@ -16,7 +16,7 @@ func (a *app) transferRefundCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			body := map[string]any{}
 			if (amount == "") != (currency == "") {
-				return usage("transfer refund", "--amount and --currency belong together", "leave both out to give all of it back")
+				return usage("transfer refund", "--amount and --currency belong together", "omit both for a full refund")
 			}
 			if amount != "" {
 				body["amount"] = map[string]string{"amount": amount, "currency": currency}

@@ -251,7 +251,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 				refuse("hub.tenants", "has a tenant %q of the scheme mojaloop whose mojaloop.hub is %q: must be the scheme's address, such as https://hub.example", t.ID, t.Mojaloop.Hub)
 			}
 			if u, err := url.Parse(t.Mojaloop.Passwords); t.Mojaloop.Passwords != "" && (err != nil || u.Host == "") {
-				refuse("hub.tenants", "has a tenant %q whose mojaloop.passwords is no address such as https://bank.example/passwords", t.ID)
+				refuse("hub.tenants", "has a tenant %q whose mojaloop.passwords is not an address such as https://bank.example/passwords", t.ID)
 			}
 			if t.Mojaloop.Passwords != "" && l.Connectors.Webhook.Key == "" {
 				refuse("connectors.webhook.key", "is empty, and one-time passwords of tenant %q are posted to a webhook: set it (openssl rand -hex 32 makes one)", t.ID)
@@ -285,7 +285,7 @@ func (l *Loaded) validateConnectors(refuse func(key, format string, args ...any)
 		case h.Host == "" || strings.ContainsAny(h.Host, ":/*"):
 			refuse("connectors.http.certificates", "has %q as the host of entry %d: must be a name such as api.example, without scheme and port", h.Host, i+1)
 		case (h.Cert == "") != (h.Key == ""):
-			refuse("connectors.http.certificates", "has only one of cert and key for %s: a certificate is shown with its key", h.Host)
+			refuse("connectors.http.certificates", "has only one of cert and key for %s: a certificate needs its key", h.Host)
 		case h.Cert == "" && h.CA == "":
 			refuse("connectors.http.certificates", "names no file for %s: give cert and key, ca, or all three", h.Host)
 		}

@@ -40,7 +40,7 @@ func (l *Loaded) validate() error {
 	atLeast("engine.partitions", e.Partitions, 1)
 	atLeast("engine.replicationFactor", e.ReplicationFactor, 1)
 	if e.Partitions > maxPartitions {
-		refuse("engine.partitions", "is %d: a key has room for %d", e.Partitions, maxPartitions)
+		refuse("engine.partitions", "is %d: must be at most %d", e.Partitions, maxPartitions)
 	}
 	if p := l.Tracing.Percent; p < 0 || p > 100 {
 		refuse("tracing.percent", "is %d: must be 0 to 100", p)
@@ -49,7 +49,7 @@ func (l *Loaded) validate() error {
 		refuse("engine.nodeId", "is %d: nodes of a cluster of %d are numbered 0 to %d", e.NodeID, e.ClusterSize, e.ClusterSize-1)
 	}
 	if e.ReplicationFactor > e.ClusterSize {
-		refuse("engine.replicationFactor", "is %d: a cluster of %d nodes has no more copies than nodes", e.ReplicationFactor, e.ClusterSize)
+		refuse("engine.replicationFactor", "is %d: a cluster of %d nodes cannot have more replicas than nodes", e.ReplicationFactor, e.ClusterSize)
 	}
 	if e.Data == "" {
 		refuse("engine.data", "is empty: name a folder")
@@ -61,7 +61,7 @@ func (l *Loaded) validate() error {
 		refuse("hub.jobWait", "is %s: must not be negative", l.Hub.JobWait)
 	}
 	if u, err := url.Parse(l.Hub.CallbackProxy); l.Hub.CallbackProxy != "" && (err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https") {
-		refuse("hub.callbackProxy", "is no address such as http://proxy.example:3128") // not quoted: it may hold a password
+		refuse("hub.callbackProxy", "is not an address such as http://proxy.example:3128") // not quoted: it may hold a password
 	}
 	if e.Idempotency.Retention <= 0 {
 		refuse("engine.idempotency.retention", "is %s: must be more than 0", e.Idempotency.Retention)
@@ -183,7 +183,7 @@ func (l *Loaded) validateListeners(refuse func(key, format string, args ...any))
 			refuse(listener.key, "is %q, which others can reach, while gateway.security.mode is none: listen on 127.0.0.1, or set gateway.security.mode to oidc or mtls", listener.address)
 		}
 		if listener.key == "node.listen" && several && !l.Node.Security.On() && l.Engine.Secret == "" {
-			refuse(listener.key, "is %q, which others can reach, and nodes do not prove who they are: name node.security.cert, key and ca, or set engine.secret", listener.address)
+			refuse(listener.key, "is %q, which others can reach, and nodes are not authenticated: name node.security.cert, key and ca, or set engine.secret", listener.address)
 		}
 		if listener.key == "gossip.listen" && several && len(l.Gossip.Keys) == 0 {
 			refuse(listener.key, "is %q, which others can reach, and gossip is not encrypted: set gossip.keys", listener.address)

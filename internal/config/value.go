@@ -113,7 +113,7 @@ func (v value) toTexts() (any, error) {
 		for _, item := range raw {
 			switch item.(type) {
 			case map[string]any, []any, nil:
-				return nil, v.wrong("must be a list of texts, and one entry is %s", describe(item))
+				return nil, v.wrong("must be a list of strings, and one entry is %s", describe(item))
 			}
 			list = append(list, fmt.Sprint(item))
 		}

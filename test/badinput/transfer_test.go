@@ -59,7 +59,7 @@ var badTransfers = []struct {
 	{name: "no JSON", body: "<transfer/>", status: 400, want: []string{"SyntaxError", "not JSON"}},
 	{name: "half of it", body: good[:len(good)/2], status: 400, want: []string{"SyntaxError", "not complete"}},
 	{name: "an array", body: "[" + good + "]", status: 400, want: []string{"SyntaxError", "not a JSON object"}},
-	{name: "two bodies", body: good + good, status: 400, want: []string{"SyntaxError", "goes on after"}},
+	{name: "two bodies", body: good + good, status: 400, want: []string{"SyntaxError", "has data after"}},
 	{name: "a key twice", body: with(`"amount":{`, `"amount":{"amount":"1.00","currency":"USD"},"amount":{`), status: 400, want: []string{"SyntaxError", "twice"}},
 	{name: "a key twice in another case", body: with(`"amount":"10.50"`, `"amount":"10.50","Amount":"99.00"`), status: 400, want: []string{"SyntaxError", "twice"}},
 	{name: "no UTF-8", body: with("MSISDN", "MSI\xffSDN"), status: 400, want: []string{"SyntaxError", "UTF-8"}},

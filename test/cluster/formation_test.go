@@ -165,7 +165,7 @@ func TestSettingsThatCannotBeAreRefused(t *testing.T) {
 		settings map[string]string
 		says     []string
 	}{
-		{"factor above size", map[string]string{"engine.replicationFactor": "4"}, []string{"engine.replicationFactor", "a cluster of 3 nodes has no more copies than nodes"}},
+		{"factor above size", map[string]string{"engine.replicationFactor": "4"}, []string{"engine.replicationFactor", "a cluster of 3 nodes cannot have more replicas than nodes"}},
 		{"number beyond size", map[string]string{"engine.nodeId": "3"}, []string{"engine.nodeId", "numbered 0 to 2"}},
 		{"other partitions than the cluster has", map[string]string{"engine.partitions": "4"}, []string{"engine.partitions is 4, but the cluster has 3", "payhub cluster scale"}},
 		{"other cluster than the disk's", map[string]string{"engine.clusterId": "elsewhere"}, []string{`belongs to the cluster "payhub"`, `engine.clusterId is "elsewhere"`}},
