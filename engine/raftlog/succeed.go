@@ -40,10 +40,7 @@ func (r *Replica) succeed(dead raft.ServerID) {
 	if r.Leader() != dead || rf.State() != raft.Follower {
 		return
 	}
-	self := raft.ServerAddress(r.node.ServerID())
-	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
-	// Entries of the term that come from nobody: raft takes nobody for the leader then.
-	if err := r.transport.AppendEntries(r.node.ServerID(), self, &raft.AppendEntriesRequest{RPCHeader: header, Term: term}, &raft.AppendEntriesResponse{}); err != nil {
+	if err := r.forgetLeader(term); err != nil {
 		r.node.opts.Logger.Warn("the dead leader is not forgotten before its time", "partition", r.config.Partition, "leader", dead, "error", err)
 		return
 	}
@@ -71,7 +68,7 @@ func (r *Replica) succeed(dead raft.ServerID) {
 				return // their answers took so long that another one has stood: it must not be deposed
 			}
 			r.node.opts.Logger.Info("the leader's process has ended: this node stands for election", "partition", r.config.Partition, "leader", dead)
-			if err := r.transport.TimeoutNow(r.node.ServerID(), self, &raft.TimeoutNowRequest{RPCHeader: header}, &raft.TimeoutNowResponse{}); err != nil {
+			if err := r.campaign(); err != nil {
 				r.node.opts.Logger.Warn("the election waits for its usual time", "partition", r.config.Partition, "error", err)
 			}
 			return

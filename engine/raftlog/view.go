@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"runtime"
 	"slices"
 	"sync/atomic"
 
@@ -152,8 +151,6 @@ func (v *PartitionLog) LastIndex() (uint64, error) {
 }
 
 // GetLog reads an entry that raft sees; raft.ErrLogNotFound otherwise.
-//
-// Raft panics when it cannot read a committed entry; its goroutine ends instead, as in Set.
 func (v *PartitionLog) GetLog(index uint64, out *raft.Log) error {
 	v.log.mu.Lock()
 	seen := index > v.hidden
@@ -162,8 +159,8 @@ func (v *PartitionLog) GetLog(index uint64, out *raft.Log) error {
 		return raft.ErrLogNotFound
 	}
 	err := v.Read(index, out)
-	if err != nil && !errors.Is(err, raft.ErrLogNotFound) && v.runs.Load() {
-		runtime.Goexit()
+	if err != nil && !errors.Is(err, raft.ErrLogNotFound) {
+		v.haltRaft()
 	}
 	return err
 }
@@ -334,10 +331,6 @@ func (v *PartitionLog) newest() uint64 {
 var errNotFound = errors.New("not found")
 
 // Set stores one of raft's own values and returns when it is on disk.
-//
-// Raft panics when it cannot save its term. Once it runs, its goroutine ends instead: the log has
-// latched the error and told the owner, who ends the process with that as the reason; until then
-// nothing is voted for or acknowledged.
 func (v *PartitionLog) Set(key, value []byte) error {
 	kept := append([]byte{}, value...)
 	err := v.log.commit(func(g *group) error {
@@ -345,8 +338,8 @@ func (v *PartitionLog) Set(key, value []byte) error {
 		v.stable[string(key)] = kept
 		return nil
 	})
-	if err != nil && v.runs.Load() {
-		runtime.Goexit()
+	if err != nil {
+		v.haltRaft()
 	}
 	return err
 }

@@ -1,0 +1,18 @@
+package raftlog
+
+import (
+	"slices"
+
+	"github.com/hashicorp/raft"
+)
+
+// leadsIn tells whether this replica takes itself for the leader of a term.
+func (r *Replica) leadsIn(term uint64) bool {
+	rf := r.current()
+	return rf != nil && rf.State() == raft.Leader && rf.CurrentTerm() == term
+}
+
+// replicates tells whether this replica sends its log to a member, as the leader of a term.
+func (r *Replica) replicates(id raft.ServerID, term uint64) bool {
+	return r.leadsIn(term) && slices.ContainsFunc(r.Members().Servers, func(s raft.Server) bool { return s.ID == id })
+}
