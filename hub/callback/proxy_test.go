@@ -78,7 +78,7 @@ func TestAProxyIsNoWayInside(t *testing.T) {
 func TestAProxyThatRefusesIsNamed(t *testing.T) {
 	c, _ := behindProxy(t, callback.Policy{}, public, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusProxyAuthRequired) })
 	err := c.Deliver(t.Context(), event("https://shop.example.org/paid"))
-	if err == nil || !strings.Contains(err.Error(), "hub.callbackProxy: it answered 407") || strings.Contains(err.Error(), "canary") {
+	if err == nil || !strings.Contains(err.Error(), "hub.callbackProxy: it responded with 407") || strings.Contains(err.Error(), "canary") {
 		t.Error(err)
 	}
 }

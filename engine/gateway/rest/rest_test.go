@@ -172,7 +172,7 @@ func TestCommands(t *testing.T) {
 		{
 			"POST /v2/messages/correlation", `{"name":"m","correlationKey":"k","variables":{"a":1.10}}`,
 			record.NewCommand(-1, record.MessagePublish, &asked), gatewaytest.Event(55, record.MessageOutcomeNotCorrelated, &record.MessageOutcome{}),
-			404, `{"type":"about:blank","title":"NOT_FOUND","status":404,"instance":"/v2/messages/correlation","detail":"nobody waits for message \"m\" with correlation key \"k\", and it is not kept"}`,
+			404, `{"type":"about:blank","title":"NOT_FOUND","status":404,"instance":"/v2/messages/correlation","detail":"no subscription matches message \"m\" with correlation key \"k\", and it is not buffered"}`,
 		},
 	} {
 		t.Run(c.request, func(t *testing.T) {

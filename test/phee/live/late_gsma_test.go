@@ -172,7 +172,7 @@ func TestTheHoldOfAnOverdueTransfer(t *testing.T) {
 		w.ends(contract.InDoubt)
 		w.provider.Settle()
 		w.order("/inbox/" + w.atDesk("its instance has ended") + "/dismiss")
-		w.has(w.checkHold(), "a person has dismissed the success")
+		w.has(w.checkHold(), "the late success was dismissed")
 		w.is(contract.InDoubt, heldAndPaid)
 	})
 	hubtest.Run(t, "a request without an answer and without a trace is for a person", func(t *testing.T) {
