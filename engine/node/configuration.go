@@ -43,7 +43,7 @@ func (n *Node) readCopy() error {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w (bring it back from another node's data folder)", name, err)
+		return fmt.Errorf("%s: %w (restore it from another node's data folder)", name, err)
 	}
 	if c.ClusterID != n.config.Cluster.ID {
 		return fmt.Errorf("the data folder %s belongs to the cluster %q, but engine.clusterId is %q (correct one of them)",
@@ -101,7 +101,7 @@ func (n *Node) heard(version uint64, document []byte) {
 		err = n.adopt(c)
 	}
 	if err != nil {
-		n.config.Logger.Error("a configuration of the cluster that another node spread is not taken over", "version", version, "error", err)
+		n.config.Logger.Error("rejected a cluster configuration from another node", "version", version, "error", err)
 	}
 }
 

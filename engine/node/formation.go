@@ -93,7 +93,7 @@ func (n *Node) form(ctx context.Context) error {
 			return n.ctx.Err()
 		case <-say.C:
 			if waits != "" {
-				n.config.Logger.Warn("this node waits to belong to the cluster", "for", waits)
+				n.config.Logger.Warn("this node is waiting to join the cluster", "for", waits)
 			}
 			say.Reset(formationSay)
 		case <-poll.C:
@@ -212,7 +212,7 @@ func (n *Node) askForAdmission(ctx context.Context, c *placement.Configuration) 
 		_, err = n.askCoordinator(ctx, manageRenew, body)
 	}
 	if err != nil {
-		return fmt.Sprintf("the cluster to take in the new disk of node %d: %v", n.config.ID, err)
+		return fmt.Sprintf("the cluster to admit the new disk of node %d: %v", n.config.ID, err)
 	}
-	return fmt.Sprintf("the cluster to take in the new disk of node %d", n.config.ID)
+	return fmt.Sprintf("the cluster to admit the new disk of node %d", n.config.ID)
 }

@@ -47,7 +47,7 @@ type Gateway struct {
 // the first node that belongs to one, or with the context's error.
 func OpenGateway(ctx context.Context, c GatewayConfig) (*Gateway, error) {
 	if len(c.Network.ContactPoints) == 0 {
-		return nil, errors.Join(errors.New("a gateway alone needs nodes to begin with (set engine.initialContactPoints to their gossip addresses)"),
+		return nil, errors.Join(errors.New("a standalone gateway needs contact points (set engine.initialContactPoints to their gossip addresses)"),
 			c.Network.Listener.Close(), c.Network.GossipSockets.Close())
 	}
 	c.Program.setDefaults()
@@ -77,7 +77,7 @@ func (g *Gateway) heard(version uint64, document []byte) {
 	}
 	c, err := placement.Decode(document, g.reads)
 	if err != nil {
-		g.log.Error("a configuration of the cluster that a node spread is not taken over", "version", version, "error", err)
+		g.log.Error("rejected a cluster configuration from a node", "version", version, "error", err)
 		return
 	}
 	g.configured(c)
@@ -95,7 +95,7 @@ func (g *Gateway) awaitConfiguration(ctx context.Context) error {
 			return ctx.Err()
 		case <-g.changed:
 		case <-say.C:
-			g.log.Warn("this gateway waits to belong to the cluster", "for", g.missing())
+			g.log.Warn("this gateway is waiting to join the cluster", "for", g.missing())
 			say.Reset(formationSay)
 		}
 	}
@@ -155,7 +155,7 @@ func (g *Gateway) Ask(ctx context.Context, id int32, name string, body []byte) (
 	}
 	answer, err := g.router.Calls().Call(ctx, members[at].ServerID(), name, body)
 	if err != nil {
-		return nil, refuse(FaultUnavailable, "this gateway passed the request on to node %d, which did not answer: %v (see whether it was carried out, and try again)",
+		return nil, refuse(FaultUnavailable, "this gateway forwarded the request to node %d, which did not respond: %v (check whether it was applied, and try again)",
 			members[at].Node, err)
 	}
 	return answer, nil
@@ -168,7 +168,7 @@ func (g *Gateway) Ready() error {
 			return nil // it has said itself what partitions it has
 		}
 	}
-	return fmt.Errorf("of %d nodes in sight none that leads a partition has answered this gateway (its log has refusals)", len(g.nodes()))
+	return fmt.Errorf("of %d known nodes, no partition leader has responded to this gateway (see its log for rejections)", len(g.nodes()))
 }
 
 // Close ends the gateway: commands under way end without an answer, jobs that no worker has received go back to

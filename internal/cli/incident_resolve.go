@@ -17,13 +17,13 @@ func (a *app) incidentResolveCommand() *cobra.Command {
 			"  payhub job update-retries 2251799813685260 --retries 1 && payhub incident resolve 2251799813685270",
 		func(ctx context.Context, g gatewayClient, key int64) error {
 			if vars != "" || retries != 0 {
-				return usage(what, "--vars and --retries need a --reason", "say why: it is kept with the action")
+				return usage(what, "--vars and --retries need a --reason", "give a reason: it is kept with the action")
 			}
 			_, err := g.ResolveIncident(ctx, &gatewaypb.ResolveIncidentRequest{IncidentKey: key})
 			return err
 		})
-	c.Flags().StringVar(&vars, "vars", "", "variables to set before, a JSON object")
-	c.Flags().Int32Var(&retries, "retries", 0, "attempts that its job gets; 3 when 0")
+	c.Flags().StringVar(&vars, "vars", "", "variables to set first, as a JSON object")
+	c.Flags().Int32Var(&retries, "retries", 0, "retries for its job; 0 means 3")
 	a.orPerform(c, what, "/api/v1/incidents/%d/resolve", func() (map[string]any, error) {
 		body := map[string]any{}
 		if vars != "" {

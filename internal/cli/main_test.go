@@ -103,9 +103,9 @@ func TestCommandsAgainstAGateway(t *testing.T) {
 		{"job complete 5", 0, "job complete 5: done"},
 		{"job complete 6", 1, "payhub: job complete: no such job was found"},
 		{"job complete x", 2, `payhub: job complete: "x" is no key (a key is a number such as`},
-		{"job complete 5 --vars []", 2, "the variables are no JSON object"},
+		{"job complete 5 --vars []", 2, "the variables are not a JSON object"},
 		{"job fail 5", 1, "payhub: job fail: not available in this version"},
-		{"signal broadcast go --vars []", 2, "the variables are no JSON object"},
+		{"signal broadcast go --vars []", 2, "the variables are not a JSON object"},
 		{"deploy " + model + " --dfsp greenbank", 0, "flow-greenbank  1        2    flow-DFSPID.bpmn"},
 		{"deploy " + filepath.Dir(model) + "/none", 2, "payhub: deploy: "},
 	} {
@@ -125,7 +125,7 @@ func TestCommandLinesThatAreWrongOrReachNobody(t *testing.T) {
 	}{
 		{nil, "transferr", 2, `payhub: there is no command "transferr" (did you mean payhub transfer?)`},
 		{nil, "topology --addres x", 2, "payhub: topology: unknown flag: --addres (the nearest is --address; see payhub topology --help)"},
-		{nil, "topology -o yaml", 2, `"yaml" is no form of output (use text or json)`},
+		{nil, "topology -o yaml", 2, `"yaml" is not an output format (use text or json)`},
 		{nil, "topology", 3, "is not reachable"},
 		{[]string{"ZEEBE_ADDRESS=127.0.0.1:9"}, "topology", 3, "127.0.0.1:9 is not reachable"},
 		{[]string{"ZEEBE_ADDRESS=127.0.0.1:9", "PAYHUB_ADDRESS=127.0.0.1:19"}, "topology", 3, "127.0.0.1:19 is not reachable"},
@@ -302,7 +302,7 @@ func TestAUsedPortNamesItsOwner(t *testing.T) {
 	defer listener.Close()
 	err = listeners{}.bind(listenHTTP, listener.Addr().String())
 	want := fmt.Sprintf("the port is in use by process %d (", os.Getpid())
-	if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "--http-listen; port 0 takes a free one") {
+	if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "--http-listen; port 0 picks a free one") {
 		t.Errorf("the error is %v, want in it: %s", err, want)
 	}
 }
