@@ -15,7 +15,7 @@ const (
 
 // JobTypes lists every job type of the vocabulary.
 func JobTypes() []string {
-	return slices.Concat([]string{JobLookup, JobQuote, JobHold, JobCredit, JobBook, JobRelease, JobStatus, JobCallbackCheck, JobCallbackDeliver, JobTransferStart, JobRefundCheck, JobOperatorAct, JobBatchPay}, mojaloopJobTypes(), inboxJobTypes(), reaperJobTypes())
+	return slices.Concat([]string{JobLookup, JobQuote, JobHold, JobCredit, JobBook, JobRelease, JobStatus, JobCallbackCheck, JobCallbackDeliver, JobTransferStart, JobRefundCheck, JobOperatorAct, JobBatchPay}, mojaloopJobTypes(), mobileJobTypes(), inboxJobTypes(), reaperJobTypes())
 }
 
 // Operation names a money-moving job in keys and status questions.
@@ -40,7 +40,7 @@ func Key(transactionID string, op Operation) string { return transactionID + ":"
 // MovesMoney tells whether a job of this type moves or reserves money, or promises to. Its outcome must be known before the payment
 // goes another way.
 func MovesMoney(jobType string) bool {
-	return slices.Contains([]string{JobHold, JobCredit, JobBook, JobRelease, JobReverse, JobTransferPrepare, JobTransferAnswer, JobBulkAnswer}, jobType)
+	return slices.Contains([]string{JobHold, JobCredit, JobBook, JobRelease, JobReverse, JobTransferPrepare, JobTransferAnswer, JobBulkAnswer, JobWalletTransfer, JobCollect}, jobType)
 }
 
 // JobOf is the job type of an operation, empty for one that has none.

@@ -10,7 +10,6 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	adapter "github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/gsma"
-	"github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/connectors/phee"
 	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
 	"github.com/payhub/payhub/connectors/phee/mojaloop"
@@ -58,11 +57,12 @@ func (n *node) startPhee(ctx context.Context, client *sdk.Client, inbox shape.In
 		parts.Scheme = switchsim.New(parts.Inbound, directory(parts.Tenants, systems))
 	}
 	parts.Mocks = n.dev
-	mux.Handle(gsmaCallbacks+"/", gsma.Callbacks(gsmaCallbacks, parts.GSMA().Take))
 	if parts.MPESA, err = n.mpesaBusinesses(l.faults); err != nil {
 		return err
 	}
-	mux.Handle(mpesaCallbacks+"/", mpesa.Callbacks(mpesaCallbacks, parts.Collector().Take))
+	if err := n.startMobile(ctx, client, parts, mux); err != nil {
+		return err
+	}
 	return n.serveJobs(ctx, client, "phee", phee.Handlers(parts))
 }
 

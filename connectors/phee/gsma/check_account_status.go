@@ -2,12 +2,11 @@ package gsma
 
 import (
 	"context"
-	"errors"
 
-	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/mobile"
 )
 
 // CheckAccountStatus serves checkAccountStatus: does the payee's account take transactions? The answer goes to the flow as message
@@ -28,7 +27,7 @@ func CheckAccountStatus(c Connector) sdk.Handler {
 		case err != nil && j.Retries > 1:
 			return sdk.NotSent[shape.Variables](err)
 		case err != nil:
-			j.Log.Warn("the account's status is not known; the flow's timer decides when it is asked again", "error", err)
+			j.Log.Warn("the account's status is not known; the flow's timer retries the query", "error", err)
 		}
 		return sdk.Done(answer)
 	}
@@ -41,19 +40,12 @@ func (c Connector) status(ctx context.Context, p shape.Payment) (shape.Variables
 	if err != nil {
 		return nil, err
 	}
-	account, err := provider.AccountStatus(ctx, p.To())
-	result := contract.Result{Outcome: contract.Done, Source: shape.SourceScheme}
-	said := (*gsma.Error)(nil)
-	switch {
-	case errors.As(err, &said) && said.Category == "identification":
-		result = contract.Result{Outcome: contract.Rejected, Code: contract.CodePartyNotFound, Source: shape.SourceScheme, Reason: "the provider has no such account"}
-	case err != nil:
+	result, status, err := mobile.CheckWallet(ctx, provider, p.To())
+	if err != nil {
 		return nil, err
-	case account.Status != gsma.Available:
-		result = contract.Result{Outcome: contract.Rejected, Code: contract.CodeAccountFrozen, Source: shape.SourceScheme, Reason: "the payee's account takes no transactions"}
 	}
 	v := shape.Variables{
-		"accountStatus": account.Status, "statusAvailable": result.Outcome == contract.Done,
+		"accountStatus": status, "statusAvailable": result.Outcome == contract.Done,
 		shape.VarPartyLookupFailed: false, shape.VarError: nil, contract.VarPayeeLookup: contract.LookupResult{Result: result},
 	}
 	if result.Outcome != contract.Done {

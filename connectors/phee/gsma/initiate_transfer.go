@@ -30,7 +30,7 @@ func (c Connector) sending(jobType, kind string) sdk.Handler {
 		if err != nil {
 			return sdk.NotSent[shape.Variables](err)
 		}
-		return c.conclude(ctx, j, c.ask(ctx, p, j.Variables.Tenant, j.Variables.TransactionID, ""))
+		return c.conclude(ctx, j, c.transfer(p, j.Variables.Tenant, j.Variables.TransactionID).Query(ctx, ""))
 	}
 	return sdk.HandleResolving(jobType, became, sdk.Resolving[transferring, shape.Variables]{
 		Key:   transferring.correlationID,
@@ -41,14 +41,14 @@ func (c Connector) sending(jobType, kind string) sdk.Handler {
 			if err != nil {
 				return sdk.NotSent[shape.Variables](err)
 			}
+			transfer := c.transfer(p, t.Tenant, t.TransactionID)
 			if t.Retries > 0 {
-				if answer := c.ask(ctx, p, t.Tenant, t.TransactionID, ""); answer.Outcome != contract.None {
+				if answer := transfer.Query(ctx, ""); answer.Outcome != contract.None {
 					return c.conclude(ctx, j, answer)
 				}
 			}
-			answer, err := c.send(ctx, p, j, gsma.TransferRequest{
-				Type: kind, TransactionID: t.TransactionID, CorrelationID: t.correlationID(),
-				Payer: t.From(), Payee: t.To(), Amount: t.Sum(), Note: t.ChannelRequest.Value.Note,
+			answer, err := transfer.Send(ctx, j.ProcessInstanceKey, gsma.TransferRequest{
+				Type: kind, Payer: t.From(), Payee: t.To(), Amount: t.Sum(), Note: t.ChannelRequest.Value.Note,
 			})
 			busy := (*sdk.Busy)(nil)
 			switch {

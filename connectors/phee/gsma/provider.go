@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/mobile"
 )
 
 // Provider is a mobile money provider; *gsma.Client is one.
@@ -30,7 +31,7 @@ const (
 )
 
 // CorrelationID is the client's correlation id of a payment's transfer: the same for every attempt.
-func CorrelationID(transactionID string) string { return shape.ID(transactionID, "gsma-transfer") }
+func CorrelationID(transactionID string) string { return mobile.CorrelationID(transactionID) }
 
 // Connector is what the jobs of this package work with.
 type Connector struct {
@@ -55,11 +56,11 @@ func (c Connector) Became(ctx context.Context, tenant, transactionID string) con
 	if err != nil {
 		return contract.Result{Outcome: contract.Unknown, Reason: err.Error()}
 	}
-	answer := c.ask(ctx, p, tenant, transactionID, "")
-	if answer.Outcome == contract.None {
-		answer = ifAllVoid(ctx, c.sendings(tenant, transactionID), answer)
-	}
-	return answer.Result
+	return c.transfer(p, tenant, transactionID).Outcome(ctx)
+}
+
+func (c Connector) transfer(p Provider, tenant, transactionID string) mobile.Transfer {
+	return mobile.Transfer{Provider: p, Engine: c.Engine, Tenant: tenant, TransactionID: transactionID}
 }
 
 // tell publishes transferResponse when an answer is final; done says that it was.
@@ -80,7 +81,7 @@ func (c Connector) tell(ctx context.Context, tenant, transactionID string, answe
 	if err != nil {
 		return false, err
 	}
-	sender := c.sendings(tenant, transactionID).Sender() // finds the payment whichever endpoint has started it
+	sender := c.transfer(nil, tenant, transactionID).Log().Sender() // finds the payment whichever endpoint has started it
 	in.Aliases = append(in.Aliases, contract.Alias{API: sender.API, Key: sender.Key})
 	in.Facts.State = string(answer.Outcome)
 	_, err = c.Inbox.Receive(ctx, in)

@@ -16,7 +16,7 @@ func TransactionState(c Connector) sdk.Handler {
 		if err != nil {
 			return sdk.NotSent[shape.Variables](err)
 		}
-		if _, err := c.tell(ctx, t.Tenant, t.TransactionID, c.ask(ctx, p, t.Tenant, t.TransactionID, t.ServerID)); err != nil {
+		if _, err := c.tell(ctx, t.Tenant, t.TransactionID, c.transfer(p, t.Tenant, t.TransactionID).Query(ctx, t.ServerID)); err != nil {
 			return sdk.NotSent[shape.Variables](err)
 		}
 		return sdk.Done(shape.Variables{"paymentTransferRetry": t.Retries + 1})

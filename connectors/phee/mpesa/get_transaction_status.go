@@ -18,7 +18,7 @@ func GetTransactionStatus(c Connector) sdk.Handler {
 		if err != nil {
 			return sdk.NotSent[shape.Variables](err)
 		}
-		answer, err := c.became(ctx, p, t)
+		answer, err := c.collection(p, t.Tenant, t.TransactionID).Query(ctx, t.CheckoutID)
 		if err == nil {
 			_, err = c.tell(ctx, t.Tenant, t.TransactionID, answer)
 		}

@@ -2,10 +2,8 @@ package mpesa
 
 import (
 	"context"
-	"errors"
 
 	"github.com/payhub/payhub/connectors/mpesa"
-	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -58,33 +56,9 @@ func InitTransfer(c Connector) sdk.Handler {
 		if err != nil {
 			return sdk.NotSent[shape.Variables](err)
 		}
-		pushes := c.pushes(t.Tenant, t.TransactionID)
-		number, err := pushes.Announce(ctx, j.ProcessInstanceKey)
-		switch {
-		case errors.Is(err, sendings.ErrOpen): // its callback may still come, and names the payment
-			return sdk.Done(t.sent(mpesa.Answer{
-				Result:            contract.Result{Outcome: contract.Unknown, Source: shape.SourceScheme, Reason: err.Error()},
-				CheckoutRequestID: t.CheckoutID,
-			}))
-		case errors.Is(err, sendings.ErrClosed):
-			return sdk.Done(t.sent(refusedBefore))
-		case err != nil:
-			return sdk.NotSent[shape.Variables](err)
-		}
-		answer, err := p.Push(ctx, t.push())
+		answer, err := c.collection(p, t.Tenant, t.TransactionID).Push(ctx, j.ProcessInstanceKey, t.push(), j.Log)
 		if err != nil {
-			return sdk.NotSent[shape.Variables](errors.Join(err, pushes.Void(ctx, number, j.ProcessInstanceKey)))
-		}
-		if answer.Outcome == contract.Rejected {
-			if err := pushes.Refused(ctx, number, j.ProcessInstanceKey); err != nil {
-				j.Log.Warn("the engine could not be told that the push was refused; it is not sent again either way", "error", err)
-			}
-		}
-		if answer.CheckoutRequestID != "" {
-			// Bound before the job ends: a callback may come at once, to any replica. The variable keeps it as well.
-			if err := c.remember(ctx, t.Tenant, answer.CheckoutRequestID, j.ProcessInstanceKey); err != nil {
-				j.Log.Warn("the engine could not be told M-PESA's id of the push; its callback brings it again", "error", err)
-			}
+			return sdk.NotSent[shape.Variables](err)
 		}
 		return sdk.Done(t.sent(answer))
 	}

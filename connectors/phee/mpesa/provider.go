@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/mobile"
 )
 
 // Provider is M-PESA for one business; *mpesa.Client is one.
@@ -37,7 +38,7 @@ const (
 )
 
 // APICheckout is the namespace of M-PESA's ids of pushes in the engine's keys.
-const APICheckout = "mpesa.checkout"
+const APICheckout = mobile.APICheckout
 
 // Connector is what the jobs of this package work with.
 type Connector struct {
@@ -54,6 +55,10 @@ func (c Connector) provider(tenant string) (Provider, error) {
 		return nil, fmt.Errorf("%w: %s", errNoProvider, tenant)
 	}
 	return p, nil
+}
+
+func (c Connector) collection(p Provider, tenant, transactionID string) mobile.Collection {
+	return mobile.Collection{Provider: p, Engine: c.Engine, Tenant: tenant, TransactionID: transactionID}
 }
 
 // collected is what an answer says of the payment. The customer's money comes to the business at once, so paid is held and

@@ -15,14 +15,13 @@ var ErrNotOver = errors.New("M-PESA does not confirm yet what it called back abo
 // process' memory, so any replica may take it, also after a restart.
 func (c Connector) Take(ctx context.Context, n mpesa.Notification) error {
 	p, ok := c.Providers(n.Tenant)
-	if !ok || !p.Told(n.TransactionID, n.Code) {
+	if !ok {
 		return mpesa.ErrForeign
 	}
-	if err := c.own(ctx, n.Tenant, n.TransactionID, n.CheckoutRequestID); err != nil {
+	answer, known, err := c.collection(p, n.Tenant, n.TransactionID).Confirm(ctx, n)
+	if err != nil || known {
 		return err
 	}
-	answer := p.Query(ctx, n.CheckoutRequestID)
-	answer.Receipt = n.Receipt
 	done, err := c.tell(ctx, n.Tenant, n.TransactionID, answer)
 	if err == nil && !done {
 		err = ErrNotOver

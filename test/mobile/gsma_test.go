@@ -1,0 +1,103 @@
+package mobile
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/connectors/gsma/gsmasim"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+type wallets struct {
+	*hub
+	provider *gsmasim.Provider
+}
+
+func startWallets(t *testing.T) wallets {
+	provider := gsmasim.New()
+	t.Cleanup(provider.Close)
+	provider.Open(dev.Payee, money.Amount{Currency: "USD"})
+	return wallets{start(t, provider, `gsma: {url: %q, callbackUrl: %q}`), provider}
+}
+
+func (w wallets) pay(phone string, faults ...gsmasim.Fault) string {
+	w.t.Helper()
+	w.provider.Script(faults...)
+	return w.post("/channel/gsma/transfer", fmt.Sprintf(`{"amount":"10.00","currency":"USD","type":"transfer",
+		"debitParty":[{"key":"msisdn","value":%q}],"creditParty":[{"key":"msisdn","value":%q}]}`, dev.Payer, phone))
+}
+
+// expect checks the books after so many transfers were paid, and so many more are held.
+func (w wallets) expect(paid, held int) {
+	w.t.Helper()
+	want := fmt.Sprintf("green %d.00 (held %d.00), blue 0.00, wallet %d.00", 1000-10*paid, 10*held, 10*paid)
+	if got := w.Money() + ", wallet " + w.provider.Balance(dev.Payee).Decimal(); got != want {
+		w.t.Errorf("%s, want %s", got, want)
+	}
+}
+
+func TestAWalletIsPaidOnceWhateverTheProviderDoes(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		w, paid := startWallets(t), 0
+		w.await(w.pay("27000000000"), "ABORTED")
+		for _, fault := range gsmasim.Faults() {
+			id := w.pay(dev.Payee, fault)
+			time.Sleep(20 * time.Second)
+			w.provider.Settle()
+			state := "COMMITTED"
+			switch fault {
+			case gsmasim.Declined, gsmasim.FailsLater, gsmasim.Contradicts, gsmasim.Expired:
+				state = "ABORTED"
+			default:
+				paid++
+			}
+			t.Logf("fault %q", fault)
+			w.await(id, state)
+			w.expect(paid, 0)
+		}
+		w.expectNoException()
+		w.ExpectReconciled(dev.PayerBank, "")
+	})
+}
+
+func TestAPendingTransferKeepsItsHold(t *testing.T) {
+	hubtest.Run(t, "an operator rejects it", func(t *testing.T) {
+		w := startWallets(t)
+		id := w.pay(dev.Payee, gsmasim.Pending)
+		w.await(id, "RESERVED")
+		time.Sleep(2 * time.Minute)
+		w.decide(id, "rejected")
+		time.Sleep(time.Minute)
+		w.expect(0, 1)
+		w.provider.Settle()
+		w.await(id, "COMMITTED")
+		w.expect(1, 0)
+	})
+	hubtest.Run(t, "an operator cancels it", func(t *testing.T) {
+		w := startWallets(t)
+		id := w.pay(dev.Payee, gsmasim.Pending)
+		time.Sleep(time.Second)
+		w.operate("/instances/"+w.await(id, "RESERVED").ProcessInstanceKey+"/cancel", "")
+		time.Sleep(3 * time.Minute)
+		w.await(id, "IN_DOUBT")
+		w.expect(0, 1)
+		w.provider.Settle()
+		time.Sleep(5 * time.Minute)
+		w.await(id, "COMMITTED")
+		w.expect(1, 0)
+	})
+}
+
+func TestAnOperatorEndsATransferThatTheProviderNeverGot(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		w := startWallets(t)
+		id := w.pay(dev.Payee, gsmasim.Broken, gsmasim.Declined)
+		time.Sleep(time.Minute)
+		w.decide(id, "rejected")
+		w.await(id, "ABORTED")
+		w.expect(0, 0)
+	})
+}
