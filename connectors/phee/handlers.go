@@ -70,7 +70,7 @@ func Handlers(p Parts) []sdk.Handler {
 			handlers = append(handlers,
 				mojaloop.PartyLookupRequest(t, p.Scheme, p.Inbound), mojaloop.PartyLookupLocalResponse(t, p.Scheme),
 				mojaloop.Quote(t, p.Scheme, p.Inbound), mojaloop.PayeeQuoteResponse(t, p.Scheme),
-				mojaloop.SendTransferRequest(t, p.Scheme, p.Inbound), mojaloop.PayeeTransferResponse(t, p.Scheme),
+				mojaloop.SendTransferRequest(t, p.Scheme, p.Inbound), mojaloop.PayeeTransferResponseWith(t, p.Scheme, p.status),
 				mojaloop.PayerRequestConfirm(t, p.Inbound, p.Confirm), mojaloop.TransactionRequestWorker(t, p.Scheme, p.Inbound),
 				mojaloop.SendTransactionStateResponse(t, p.Scheme), mojaloop.PartyRegistrationOracle(t, p.Scheme))
 		}
@@ -139,8 +139,13 @@ func (p Parts) became() ams.Became {
 		if p.Scheme != nil {
 			return p.Scheme.AskTransfer(ctx, tenant, transactionID)
 		}
-		return contract.Result{Outcome: contract.Unknown, Reason: "there is nobody to ask what became of the transfer"}
+		return contract.Result{Outcome: contract.Unknown, Reason: "there is no scheme or provider to query for the transfer's outcome"}
 	}
+}
+
+func (p Parts) status(ctx context.Context, r contract.StatusRequest) contract.Result {
+	result, _ := jobs.Became(ctx, p.Systems, r)
+	return result
 }
 
 // refuseQuote tells the scheme that there is no quote.

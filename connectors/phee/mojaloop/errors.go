@@ -2,4 +2,4 @@ package mojaloop
 
 import "errors"
 
-var errUnknownCredit = errors.New("it is not known whether the payee is credited, so the scheme cannot be told either way: find the operation in the account system, set the variables credit and transferCreateFailed to what it says, and resolve the incident")
+var errUnknownCredit = errors.New("it is not known whether the payee is credited, so no response is sent to the scheme: resolve the incident to query the account system again, or cancel the instance and decide the payment")

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Engine starts instances once; *sdk.Client is one.
@@ -46,7 +47,7 @@ func (in *Inbound) send(ctx context.Context, tenant, from, name, key string, v s
 // rejected is a scheme's error as a step's result.
 func rejected(e *shape.ErrorInformation) contract.Result {
 	i := e.ErrorInformation
-	return contract.Result{Outcome: contract.Rejected, Code: shape.CodeOf(i.Code), Source: shape.SourceScheme, Reason: "the scheme answered " + i.Code}
+	return contract.Result{Outcome: contract.Rejected, Code: shape.CodeOf(i.Code), Source: shape.SourceScheme, Reason: "the scheme responded with " + i.Code}
 }
 
 // PartyFound is the answer to a look-up: the FSP whose customer the party is, or Error.
@@ -183,11 +184,28 @@ func (in *Inbound) QuoteAsked(ctx context.Context, a QuoteAsked) error {
 func (in *Inbound) QuoteAskedOnce(ctx context.Context, a QuoteAsked, hash []byte) (sdk.Instance, bool, error) {
 	return in.Engine.CreateOnce(ctx, sdk.Once{
 		OnceKey: sdk.OnceKey{Tenant: a.Tenant, API: APIQuotes, Key: a.QuoteID}, BodyHash: hash, ProcessID: "PayeeQuoteTransfer-" + a.Tenant,
+		Journal: a.terms().Journal(),
 		Variables: shape.Variables{
 			contract.VarTenant: a.Tenant, contract.VarTransactionID: a.TransactionID, shape.VarQuoteID: a.QuoteID,
 			"initiatorFspId": a.From, "source": a.From, "quoteSwitchRequest": shape.TextOf(a.Body), contract.VarVersion: a.Version,
 		},
 	})
+}
+
+// terms are those of the payment that the quote is for.
+func (a QuoteAsked) terms() payment.Terms {
+	type party struct {
+		PartyIDInfo contract.Party `json:"partyIdInfo"`
+	}
+	var quote struct {
+		Payer, Payee party
+		Amount       contract.Amount
+	}
+	_ = json.Unmarshal(a.Body, &quote) // the flow rejects a quote that cannot be read
+	return payment.Terms{
+		TransactionID: a.TransactionID, PayeeTenant: a.Tenant, FromQuote: true,
+		Payer: quote.Payer.PartyIDInfo, Payee: quote.Payee.PartyIDInfo, Amount: quote.Amount,
+	}
 }
 
 // TransferAsked is another DFSP's transfer. TransactionID is the one in its packet, Body that of POST /transfers.

@@ -42,7 +42,7 @@ type Refusal struct{ Information shape.ErrorInformation }
 // Error gives FSPIOP's code and words.
 func (r *Refusal) Error() string {
 	e := r.Information.ErrorInformation
-	return "the scheme refused: " + e.Code + " " + e.Description
+	return "the scheme rejected the request: " + e.Code + " " + e.Description
 }
 
 // PartyRequest is a look-up of the payee.

@@ -25,7 +25,7 @@ func SendTransactionStateResponse(dfsp string, scheme Scheme) sdk.Handler {
 				answer.State = "RECEIVED"
 			}
 			if in.Failed {
-				answer.Error = reason(in.Error, "4000", "the payer's institution refuses the request")
+				answer.Error = reason(in.Error, "4000", "the payer's DFSP rejected the request")
 			}
 			return scheme.AnswerTransaction(ctx, answer)
 		},
