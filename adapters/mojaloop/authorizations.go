@@ -95,7 +95,7 @@ func (s *Server) putAuthorization(r *request) *fspiop.Error {
 		right, err := s.otp(r.Context(), s.engine, id)
 		switch {
 		case errors.Is(err, sdk.ErrNotFound):
-			return fspiop.NewError(fspiop.CodeTransactionRequestNotFound, "no one-time password is asked for here under this id")
+			return fspiop.NewError(fspiop.CodeTransactionRequestNotFound, "no one-time password is pending under this id")
 		case err != nil:
 			return s.failed(string(r.Resource), err)
 		}

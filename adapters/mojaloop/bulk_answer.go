@@ -36,7 +36,7 @@ func bulkAnswer(all Participants, engine JobEngine) sdk.Handler {
 				return sdk.NotSent[answer](err)
 			}
 			if open > 0 && !b.over(t.Now(), bulkMargin) {
-				return sdk.Done(answer{Result: contract.SchemeResult{Result: contract.Result{Outcome: contract.None, Reason: fmt.Sprintf("%d of %d have no answer yet", open, len(parts))}}})
+				return sdk.Done(answer{Result: contract.SchemeResult{Result: contract.Result{Outcome: contract.None, Reason: fmt.Sprintf("%d of %d have no response yet", open, len(parts))}}})
 			}
 			now := t.Now()
 			m, err := t.bulkMessage(b, parts, now)

@@ -88,7 +88,7 @@ func (s *Server) sayBulk(r *request, b bulk) {
 	}
 	m, err := s.bulkAgain(r.Context(), r.answerVersion(), b)
 	if err != nil {
-		s.Log.Warn("the answer to a bulk is not said again; the scheme may ask again", "bulkId", b.ID, "error", err)
+		s.Log.Warn("the response to a bulk was not resent; the scheme may query it again", "bulkId", b.ID, "error", err)
 		return
 	}
 	s.sayAgain(m)

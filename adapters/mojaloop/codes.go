@@ -52,7 +52,7 @@ func contractCode(code string) contract.Code {
 
 // reasonOf puts a scheme's error into words of ours: the other side's description may hold personal data.
 func reasonOf(code string) string {
-	return "the scheme answered with error " + code + ": " + fspiop.Lookup(code).Text
+	return "the scheme responded with error " + code + ": " + fspiop.Lookup(code).Text
 }
 
 // rejection is a scheme's error as a result.

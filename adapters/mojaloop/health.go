@@ -35,7 +35,7 @@ func (p *Participant) Health(ctx context.Context) error {
 		p.tokens.forget(token)
 		return fmt.Errorf("the scheme's hub does not accept our credentials (%d): check mojaloop.oauth and mojaloop.tls of the tenant", status)
 	case status >= 500:
-		return fmt.Errorf("the scheme's hub answers %d", status)
+		return fmt.Errorf("the switch responds with %d", status)
 	}
 	return nil
 }

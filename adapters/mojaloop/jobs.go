@@ -78,7 +78,7 @@ func serveReading[Variables, In any](all Participants, jobType string, read func
 		request := read(job.Variables)
 		p, known := all[tenant(request)]
 		if !known {
-			return sdk.Fatal[answer](fmt.Errorf("tenant %q takes part in no Mojaloop scheme here: mend hub.tenants", tenant(request)))
+			return sdk.Fatal[answer](fmt.Errorf("tenant %q is not a Mojaloop participant: check hub.tenants", tenant(request)))
 		}
 		return do(ctx, task[In]{p, job.JobInfo, request})
 	}
@@ -108,7 +108,7 @@ func (t task[In]) said(what delivery, err error, result contract.SchemeResult) s
 		return sdk.NotSent[answer](err)
 	}
 	// An earlier attempt may have arrived, whatever became of this one.
-	result.Result = contract.Result{Outcome: contract.Unknown, Reason: "the scheme's hub gave no answer"}
+	result.Result = contract.Result{Outcome: contract.Unknown, Reason: "the switch did not respond"}
 	return sdk.Done(answer{Result: result})
 }
 

@@ -92,10 +92,10 @@ func (o *Outcomes) query(ctx context.Context, tenant, id string) (contract.Resul
 		}
 		timedOut := p.Now().After(until)
 		if timedOut && expired {
-			return aborted("the transfer has expired, and the scheme does not say that it committed it"), nil
+			return aborted("the transfer has expired, and the scheme has not reported a commit"), nil
 		}
 		if deadline, has := ctx.Deadline(); timedOut || has && time.Until(deadline) < callerReserve {
-			return contract.Result{}, errors.New("the scheme has not said yet what became of the transfer")
+			return contract.Result{}, errors.New("the scheme has not yet reported the transfer's outcome")
 		}
 	}
 }

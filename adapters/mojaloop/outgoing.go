@@ -16,7 +16,7 @@ import (
 type Refusal struct{ Code string }
 
 // Error names the code.
-func (r *Refusal) Error() string { return "the scheme's hub refused: " + r.Code }
+func (r *Refusal) Error() string { return "the switch rejected the request: " + r.Code }
 
 // say sends a message of another vocabulary's flow. The error is a *Refusal; any other says that the hub may or may not have it: it
 // may be sent again.

@@ -18,7 +18,7 @@ func TestWhatBecameOfEachParty(t *testing.T) {
 	}
 	const want = `{"answer":{"outcome":"done","source":"switch","parties":[{"party":{"partyIdType":"MSISDN","partyIdentifier":"2"},"outcome":"done","source":"scheme"},` +
 		`{"party":{"partyIdType":"BUSINESS","partyIdentifier":"shoes","partySubIdOrType":"till-1"},"outcome":"rejected","code":"OTHER",` +
-		`"reason":"the scheme answered with error 3003: Add Party information error","source":"scheme"}]}}`
+		`"reason":"the scheme responded with error 3003: Add Party information error","source":"scheme"}]}}`
 	if got := b.log.received[0]; got.Key != "bluebank/"+anID || string(got.Variables) != want {
 		t.Errorf("received %s %s\nwant %s", got.Key, got.Variables, want)
 	}

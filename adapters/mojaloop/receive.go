@@ -91,9 +91,9 @@ func (s *Server) receive(r *request, c callback) *fspiop.Error {
 		return s.failed(string(r.Resource), err)
 	}
 	if !may {
-		s.Log.Warn("a callback is refused: its sender has no part in what it is about",
+		s.Log.Warn("callback rejected: its sender is not a party to the request",
 			"source", r.Source, "method", r.Method, "resource", r.Resource, "key", c.key)
-		return fspiop.NewError(fspiop.CodeValidation, "the header fspiop-source names neither the hub nor the institution whose answer this is")
+		return fspiop.NewError(fspiop.CodeValidation, "the header fspiop-source names neither the switch nor the DFSP that was asked")
 	}
 	if _, err := s.inbox.Receive(r.Context(), in); err != nil {
 		return s.failed(string(r.Resource), err)

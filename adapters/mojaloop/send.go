@@ -103,7 +103,7 @@ func (p *Participant) sendOnce(ctx context.Context, m message, body []byte) (del
 // judge says what the hub's status means (API Table 4).
 func judge(m message, answer *http.Response, text []byte) (delivery, error) {
 	status := answer.StatusCode
-	what := fmt.Sprintf("%s %s: the hub answered %s", m.method, m.resource, answer.Status)
+	what := fmt.Sprintf("%s %s: the switch responded with %s", m.method, m.resource, answer.Status)
 	switch {
 	case status >= 200 && status < 300:
 		return accepted, nil

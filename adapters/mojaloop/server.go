@@ -119,7 +119,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // refuse answers a request that has had no effect.
 func (s *Server) refuse(w http.ResponseWriter, r *http.Request, problem *fspiop.Error) {
-	s.Log.Info("a request of the scheme is refused", "method", r.Method, "code", problem.Code, "status", problem.Status())
+	s.Log.Info("scheme request rejected", "method", r.Method, "code", problem.Code, "status", problem.Status())
 	resource, _, _ := strings.Cut(strings.TrimPrefix(fspiop.ResourceURI(r.URL.EscapedPath()), "/"), "/")
 	contentType := "application/json"
 	if resource != "" {
@@ -156,7 +156,7 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 			return nil, nil, fspiop.NewError(fspiop.CodeDestinationFSP, "the header fspiop-destination names another FSP")
 		}
 		// News about a payment is not lost over a header: its id says whose it is.
-		s.Log.Warn("a callback names another FSP as its destination; it is taken", "resource", path.Resource, "destination", d)
+		s.Log.Warn("accepted a callback whose destination is another FSP", "resource", path.Resource, "destination", d)
 	}
 	body, err := io.ReadAll(io.LimitReader(r.Body, fspiop.MaxBodyBytes+1))
 	switch {
@@ -200,7 +200,7 @@ func find(method string, path fspiop.Path) (handle, *fspiop.Error) {
 
 // failed is the answer when the log did not take something: it has had no effect, and is to be sent again.
 func (s *Server) failed(what string, err error) *fspiop.Error {
-	s.Log.Warn("the engine did not take what the scheme sent; it is told to send it again", "what", what, "error", err)
+	s.Log.Warn("the engine did not accept a scheme message; the sender must retry", "what", what, "error", err)
 	if code := status.Code(err); code == codes.ResourceExhausted || code == codes.Unavailable || code == codes.DeadlineExceeded || errors.Is(err, context.Canceled) {
 		return fspiop.NewError(fspiop.CodeServiceUnavailable, "")
 	}
@@ -213,7 +213,7 @@ func (s *Server) sayAgain(m message) {
 	select {
 	case s.room <- struct{}{}:
 	default:
-		s.Log.Warn("a callback is not said again: too many are under way", "resource", m.resource)
+		s.Log.Warn("callback not resent: too many are in flight", "resource", m.resource)
 		return
 	}
 	s.background.Go(func() {
@@ -223,7 +223,7 @@ func (s *Server) sayAgain(m message) {
 			if what == accepted || what == refused {
 				return
 			}
-			s.Log.Warn("a callback could not be said again", "resource", m.resource, "error", err)
+			s.Log.Warn("resending a callback failed", "resource", m.resource, "error", err)
 			select {
 			case <-s.life.Done():
 				return

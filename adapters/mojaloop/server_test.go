@@ -252,7 +252,7 @@ func TestCallbacksAreReceived(t *testing.T) {
 		},
 		{
 			"nobody", "PUT", "/parties/MSISDN/2/error", `{"errorInformation":{"errorCode":"3204","errorDescription":"Ann Pink is unknown"}}`,
-			"mojaloop.parties", "bluebank/MSISDN/2", `{"outcome":"rejected","code":"PARTY_NOT_FOUND","schemeCode":"3204","reason":"the scheme answered with error 3204: Party not found","source":"switch"}`, "", false,
+			"mojaloop.parties", "bluebank/MSISDN/2", `{"outcome":"rejected","code":"PARTY_NOT_FOUND","schemeCode":"3204","reason":"the scheme responded with error 3204: Party not found","source":"switch"}`, "", false,
 		},
 		{
 			"a transfer without proof", "PUT", "/transfers/" + anID, `{"transferState":"COMMITTED"}`,
@@ -268,11 +268,11 @@ func TestCallbacksAreReceived(t *testing.T) {
 		},
 		{
 			"a refusal", "PUT", "/transfers/" + anID + "/error", `{"errorInformation":{"errorCode":"5200","errorDescription":"too much"}}`,
-			"mojaloop.transfers", "bluebank/" + anID, `{"outcome":"rejected","code":"LIMIT_EXCEEDED","schemeCode":"5200","reason":"the scheme answered with error 5200: Payee limit error","source":"switch","final":true}`, "", true,
+			"mojaloop.transfers", "bluebank/" + anID, `{"outcome":"rejected","code":"LIMIT_EXCEEDED","schemeCode":"5200","reason":"the scheme responded with error 5200: Payee limit error","source":"switch","final":true}`, "", true,
 		},
 		{
 			"not found, which may be said any number of times", "PUT", "/transfers/" + anID + "/error", `{"errorInformation":{"errorCode":"3208","errorDescription":"what?"}}`,
-			"mojaloop.transfers", "bluebank/" + anID, `{"outcome":"rejected","code":"OTHER","schemeCode":"3208","reason":"the scheme answered with error 3208: Transfer ID not found","source":"switch","notFound":true}`, "", false,
+			"mojaloop.transfers", "bluebank/" + anID, `{"outcome":"rejected","code":"OTHER","schemeCode":"3208","reason":"the scheme responded with error 3208: Transfer ID not found","source":"switch","notFound":true}`, "", false,
 		},
 		{
 			"who exchanges currencies", "PUT", "/services/FXP/USD/KES", `{"providers":["fxbank","other"]}`,
@@ -298,7 +298,7 @@ func TestCallbacksAreReceived(t *testing.T) {
 		},
 		{
 			"the payer declined a request to pay", "PUT", "/transactionRequests/" + anID + "/error", `{"errorInformation":{"errorCode":"4101","errorDescription":"no"}}`,
-			"mojaloop.transactionRequests", "bluebank/" + anID, `{"outcome":"rejected","code":"PAYER_REJECTED","schemeCode":"4101","reason":"the scheme answered with error 4101: Payer rejected transaction request","source":"switch","final":true}`, "", true,
+			"mojaloop.transactionRequests", "bluebank/" + anID, `{"outcome":"rejected","code":"PAYER_REJECTED","schemeCode":"4101","reason":"the scheme responded with error 4101: Payer rejected transaction request","source":"switch","final":true}`, "", true,
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

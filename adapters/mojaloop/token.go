@@ -80,7 +80,7 @@ func (t *tokens) fetch(ctx context.Context) (token string, lifetime time.Duratio
 		ExpiresIn   float64 `json:"expires_in"` // seconds
 	}
 	if answer.StatusCode != http.StatusOK || json.Unmarshal(text, &body) != nil || body.AccessToken == "" {
-		return "", 0, fmt.Errorf("the authorization server answered %s without an access_token", answer.Status)
+		return "", 0, fmt.Errorf("the authorization server responded with %s without an access_token", answer.Status)
 	}
 	if body.ExpiresIn <= 0 {
 		body.ExpiresIn = 300

@@ -28,7 +28,7 @@ func transferPrepare(all Participants) sdk.Handler {
 				},
 			})
 			if what == refused {
-				reason := "the scheme's hub refused the transfer, which may have been a repeat, and is asked: " + err.Error()
+				reason := "the switch rejected the transfer, which may have been a retry, and is queried: " + err.Error()
 				return sdk.Done(answer{Result: contract.SchemeResult{Result: contract.Result{Outcome: contract.Unknown, Reason: reason}}})
 			}
 			if what == accepted && t.job.Attempt > 1 { // an error callback may be about this repeat alone

@@ -62,7 +62,7 @@ func (s *Server) sayTransfer(r *request, id string, t received) {
 			TransferID: id, ILPPacket: t.Body.ILPPacket, State: t.State, Version: r.answerVersion(), Destination: r.Source,
 		}, t.CompletedAt)
 		if err != nil {
-			s.Log.Error("a transfer that was answered has no fulfilment any more", "transferId", id, "error", err)
+			s.Log.Error("cannot rebuild the fulfilment of a completed transfer", "transferId", id, "error", err)
 			return
 		}
 		s.sayAgain(m)

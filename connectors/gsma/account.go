@@ -26,7 +26,7 @@ func (c *Client) Health(ctx context.Context) error {
 		return err
 	}
 	if beat.ServiceStatus != Available {
-		return &Error{Category: "serviceUnavailable", Code: beat.ServiceStatus, Description: "the provider's heartbeat says so"}
+		return &Error{Category: "serviceUnavailable", Code: beat.ServiceStatus, Description: "reported by the provider's heartbeat"}
 	}
 	return nil
 }

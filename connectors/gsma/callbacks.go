@@ -25,7 +25,7 @@ func Callbacks(prefix string, take func(context.Context, Notification) error) ht
 			return
 		}
 		if err := take(r.Context(), Notification{Tenant: r.PathValue("tenant"), TransactionID: r.PathValue("transactionId"), Body: body}); err != nil {
-			refuse(w, http.StatusServiceUnavailable, "serviceUnavailable", "genericError", "the callback could not be taken; call again")
+			refuse(w, http.StatusServiceUnavailable, "serviceUnavailable", "genericError", "the callback was not processed; retry")
 			return
 		}
 		w.WriteHeader(http.StatusNoContent)

@@ -95,7 +95,7 @@ func (c *Client) call(ctx context.Context, method, path string, header http.Head
 	}
 	if response.StatusCode/100 == 2 {
 		if err := json.Unmarshal(text, into); err != nil {
-			return response.StatusCode, fmt.Errorf("gsma: %s %s was answered with %d and no JSON object", method, path, response.StatusCode)
+			return response.StatusCode, fmt.Errorf("gsma: %s %s returned %d and no JSON object", method, path, response.StatusCode)
 		}
 		return response.StatusCode, nil
 	}
@@ -106,7 +106,7 @@ func (c *Client) call(ctx context.Context, method, path string, header http.Head
 func (c *Client) failure(method, path string, response *http.Response, text []byte) error {
 	said := &Error{}
 	known := json.Unmarshal(text, said) == nil && said.Code != ""
-	what := fmt.Errorf("gsma: %s %s was answered with %d", method, path, response.StatusCode)
+	what := fmt.Errorf("gsma: %s %s returned %d", method, path, response.StatusCode)
 	switch status := response.StatusCode; {
 	case status == http.StatusTooManyRequests || said.is("rateLimitError"):
 		after, _ := limit.RetryAfter(response.Header, c.config.Now())

@@ -47,5 +47,5 @@ func refusal(e *Error) contract.Result {
 	if !listed {
 		code = contract.CodeOther
 	}
-	return contract.Result{Outcome: contract.Rejected, Code: code, Source: "scheme", Reason: "the provider refused: " + e.Code}
+	return contract.Result{Outcome: contract.Rejected, Code: code, Source: "scheme", Reason: "the provider rejected the request: " + e.Code}
 }

@@ -64,7 +64,7 @@ func (c *Client) Transfer(ctx context.Context, r TransferRequest) (Answer, error
 	}
 	var made Transaction
 	if err := json.Unmarshal(raw, &made); err != nil || made.Requesting != "" && made.Requesting != r.TransactionID {
-		return doubt(errors.New("the provider answered about another transaction")), nil
+		return doubt(errors.New("the provider's response is about another transaction")), nil
 	}
 	return judge(made), nil
 }
@@ -81,7 +81,7 @@ func accountID(p contract.Party) AccountID {
 }
 
 func doubt(cause error) Answer {
-	return Answer{Result: contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "the provider gave no trustworthy answer: " + cause.Error()}}
+	return Answer{Result: contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "the provider gave no reliable response: " + cause.Error()}}
 }
 
 // Became asks what became of a request: by the provider's correlation id when it is known (requeststates), else by the client's

@@ -11,10 +11,10 @@ type Answer struct {
 	Receipt           string // the MpesaReceiptNumber of a paid push, if its callback has brought it
 }
 
-var pending = contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "the customer has not answered yet"}
+var pending = contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "the customer has not responded yet"}
 
 func doubt(cause string) Answer {
-	return Answer{Result: contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "M-PESA gave no trustworthy answer: " + cause}}
+	return Answer{Result: contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "M-PESA gave no reliable response: " + cause}}
 }
 
 func refused(code contract.Code, reason string) Answer {

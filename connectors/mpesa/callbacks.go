@@ -68,7 +68,7 @@ func Callbacks(prefix string, take func(context.Context, Notification) error) ht
 		case errors.Is(err, ErrForeign):
 			answer(w, http.StatusForbidden, 1, "the callback belongs to no push")
 		case err != nil:
-			answer(w, http.StatusServiceUnavailable, 1, "the callback could not be taken; call again")
+			answer(w, http.StatusServiceUnavailable, 1, "the callback was not processed; retry")
 		default:
 			answer(w, http.StatusOK, 0, "Accepted")
 		}

@@ -95,7 +95,7 @@ type Fault struct {
 
 // Error gives the status and the code; the message may name the customer.
 func (f *Fault) Error() string {
-	return "mpesa: answered with " + strconv.Itoa(f.Status) + ", error code " + f.Code
+	return "mpesa: status " + strconv.Itoa(f.Status) + ", error code " + f.Code
 }
 
 // post sends one request with a token. Its error is ErrNotSent, *sdk.Busy, the *Fault that was answered, or one that says nothing about
@@ -157,7 +157,7 @@ func (c *Client) do(r *http.Request, into any) error {
 	switch status := response.StatusCode; {
 	case status/100 == 2:
 		if err := json.Unmarshal(text, into); err != nil {
-			return fmt.Errorf("mpesa: %s was answered with %d and no JSON object", r.URL.Path, status)
+			return fmt.Errorf("mpesa: %s returned %d and no JSON object", r.URL.Path, status)
 		}
 		return nil
 	case status == http.StatusTooManyRequests || said.throttled():
@@ -195,7 +195,7 @@ func (c *Client) bearer(ctx context.Context) (string, error) {
 	}
 	err = json.NewDecoder(io.LimitReader(response.Body, maxAnswer)).Decode(&made)
 	if response.StatusCode != http.StatusOK || err != nil || made.Token == "" {
-		return "", fmt.Errorf("mpesa: no token was given, the answer was %d (check the consumer key and secret)", response.StatusCode)
+		return "", fmt.Errorf("mpesa: the token request returned %d (check the consumer key and secret)", response.StatusCode)
 	}
 	seconds, _ := strconv.Atoi(string(made.Expires))
 	c.token, c.until = made.Token, c.config.Now().Add(time.Duration(seconds)*time.Second-time.Minute)

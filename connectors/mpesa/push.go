@@ -75,13 +75,13 @@ func (c *Client) Push(ctx context.Context, r PushRequest) (Answer, error) {
 		return Answer{}, err
 	case errors.As(err, &fault):
 		if d, _ := fault.declined(); d.code != "" {
-			return refused(d.code, "M-PESA refused with error code "+fault.Code+": "+d.reason), nil
+			return refused(d.code, "M-PESA rejected the push with error code "+fault.Code+": "+d.reason), nil
 		}
 		return doubt(err.Error()), nil
 	case err != nil:
 		return doubt(err.Error()), nil
 	case said.ResponseCode != "0" || said.CheckoutRequestID == "":
-		return doubt("the push was answered with response code " + strconv.Quote(string(said.ResponseCode))), nil
+		return doubt("the push returned response code " + strconv.Quote(string(said.ResponseCode))), nil
 	}
 	return Answer{Result: pending, Accepted: true, CheckoutRequestID: said.CheckoutRequestID}, nil
 }
@@ -89,10 +89,10 @@ func (c *Client) Push(ctx context.Context, r PushRequest) (Answer, error) {
 // shillings is an amount as Daraja takes it: whole Kenyan shillings. Cents are refused, never rounded.
 func shillings(a contract.Amount) (whole string, refusal *Answer) {
 	amount, err := money.Parse(a.Value, a.Currency)
-	answer := refused(contract.CodeInvalidRequest, "M-PESA takes whole shillings only, one at least")
+	answer := refused(contract.CodeInvalidRequest, "M-PESA accepts only whole shillings, at least one")
 	switch {
 	case a.Currency != "KES":
-		answer = refused(contract.CodeCurrencyMismatch, "M-PESA takes Kenyan shillings (KES) only")
+		answer = refused(contract.CodeCurrencyMismatch, "M-PESA accepts Kenyan shillings (KES) only")
 		return "", &answer
 	case err != nil || amount.Minor <= 0 || amount.Minor%100 != 0:
 		return "", &answer

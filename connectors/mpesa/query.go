@@ -27,7 +27,7 @@ func (c *Client) Query(ctx context.Context, checkoutRequestID string) Answer {
 	case err != nil:
 		return doubt(err.Error())
 	case said.CheckoutRequestID != checkoutRequestID:
-		return doubt("it answered about another push")
+		return doubt("it is about another push")
 	}
 	return judge(string(said.ResultCode), checkoutRequestID)
 }

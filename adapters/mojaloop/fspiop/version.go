@@ -128,7 +128,7 @@ func Negotiate(accept string, resource Resource, supported []Version) (Version, 
 
 // unacceptable is 406 with the supported versions, as key and value of an extension each (§3.3.4.3).
 func unacceptable(header string, supported []Version) *Error {
-	problem := NewError(CodeUnacceptableVersion, "the header "+header+" asks for a version that is not supported")
+	problem := NewError(CodeUnacceptableVersion, "the header "+header+" requests an unsupported version")
 	for _, v := range supported {
 		problem.Extensions = append(problem.Extensions, Extension{Key: strconv.Itoa(v.Major), Value: strconv.Itoa(v.Minor)})
 	}

@@ -111,7 +111,7 @@ func MinorUnits(currency, amount string) (uint64, error) {
 	}
 	places, known := fspiop.CurrencyExponent(currency)
 	if !known {
-		return 0, fmt.Errorf("ILP: nobody knows the decimal places of the currency %q", fspiop.Shorten(currency, 8))
+		return 0, fmt.Errorf("ILP: the decimal places of the currency %q are unknown", fspiop.Shorten(currency, 8))
 	}
 	whole, fraction, _ := strings.Cut(amount, ".")
 	if len(fraction) > places {

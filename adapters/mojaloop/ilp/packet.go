@@ -112,7 +112,7 @@ func Parse(text string) (Packet, error) {
 	outer := cursor{rest: raw[1:]}
 	body := cursor{rest: outer.octets()}
 	if outer.broken || len(outer.rest) > 0 {
-		return Packet{}, fmt.Errorf("ILP: the packet has another length than it says")
+		return Packet{}, fmt.Errorf("ILP: the packet's length differs from its length field")
 	}
 	switch raw[0] {
 	case typeV1:

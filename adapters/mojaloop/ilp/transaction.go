@@ -117,7 +117,7 @@ func (p Packet) Check(terms Terms) error {
 		return err
 	}
 	if units != p.Amount {
-		return fmt.Errorf("ILP: the packet says %d minor units, the transfer amount.amount %d", p.Amount, units)
+		return fmt.Errorf("ILP: the packet has %d minor units, the transfer amount.amount %d", p.Amount, units)
 	}
 	var d document
 	if err := json.Unmarshal(p.Document, &d); err != nil {
@@ -125,7 +125,7 @@ func (p Packet) Check(terms Terms) error {
 	}
 	switch {
 	case d.Amount != terms.Amount:
-		return fmt.Errorf("ILP: the packet's transaction says %s %s, the transfer's amount %s %s", d.Amount.Amount, d.Amount.Currency, terms.Amount.Amount, terms.Amount.Currency)
+		return fmt.Errorf("ILP: the packet's transaction has %s %s, the transfer's amount %s %s", d.Amount.Amount, d.Amount.Currency, terms.Amount.Amount, terms.Amount.Currency)
 	case terms.PayeeFSP != "" && d.Payee.PartyIDInfo.FSPID != "" && d.Payee.PartyIDInfo.FSPID != terms.PayeeFSP:
 		return fmt.Errorf("ILP: the packet's payee is at %s, the transfer's payeeFsp is %s", d.Payee.PartyIDInfo.FSPID, terms.PayeeFSP)
 	case terms.PayerFSP != "" && d.Payer.PartyIDInfo.FSPID != "" && d.Payer.PartyIDInfo.FSPID != terms.PayerFSP:

@@ -113,7 +113,7 @@ func (h *Hub) AddPeer(o PeerOptions) (*Peer, error) {
 		return nil, fmt.Errorf("think of %s: %w", o.FSPID, err)
 	}
 	if err := duration(o.Patience, &p.patience); err != nil {
-		return nil, fmt.Errorf("patience of %s: %w", o.FSPID, err)
+		return nil, fmt.Errorf("timeout of %s: %w", o.FSPID, err)
 	}
 	if p.key == nil {
 		p.key = h.options.Key

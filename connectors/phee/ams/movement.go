@@ -16,7 +16,7 @@ import (
 const lease = 8 * time.Second
 
 // unanswered is why an outcome is unknown.
-const unanswered = "the account system gave no trustworthy answer, nor to the question for the status"
+const unanswered = "the account system gave no reliable response to the request or the status query"
 
 // movement is a job that reserves or moves money. In holds the job's variables.
 type movement[In any] struct {
@@ -113,7 +113,7 @@ func read[In interface{ Institution() string }](jobType string, ask func(context
 		again := func(cause error) sdk.Outcome[shape.Variables] {
 			if jobs.Last(j.JobInfo) && !sdk.IsBusy(cause) {
 				return sdk.Done(refused(j.Variables, contract.Result{
-					Outcome: contract.Rejected, Code: contract.CodeTimeout, Source: contract.SourceTimer, Reason: "the account system gave no answer in time",
+					Outcome: contract.Rejected, Code: contract.CodeTimeout, Source: contract.SourceTimer, Reason: "the account system did not respond in time",
 				}))
 			}
 			return sdk.NotSent[shape.Variables](cause)

@@ -55,7 +55,7 @@ func PayeeQuote(dfsp string, systems jobs.Systems, refuse RefuseQuote) sdk.Handl
 		}
 		again := func(cause error) sdk.Outcome[shape.Variables] {
 			if jobs.Last(j.JobInfo) && !sdk.IsBusy(cause) {
-				return refused(contract.Result{Outcome: contract.Rejected, Code: contract.CodeTimeout, Source: contract.SourceTimer, Reason: "the account system gave no answer in time"})
+				return refused(contract.Result{Outcome: contract.Rejected, Code: contract.CodeTimeout, Source: contract.SourceTimer, Reason: "the account system did not respond in time"})
 			}
 			return sdk.NotSent[shape.Variables](cause)
 		}

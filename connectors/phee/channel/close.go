@@ -27,7 +27,7 @@ func tell(jobType string, level slog.Level, set func(known) shape.Variables) sdk
 	return sdk.Handle(jobType, func(ctx context.Context, j sdk.Job[known]) sdk.Outcome[shape.Variables] {
 		answer := set(j.Variables)
 		// No variables in the log: they are personal data, and the payment's id finds them.
-		j.Log.Log(ctx, level, "told the channel", "transaction", j.Variables.TransactionID, "state", after(j.Variables, answer))
+		j.Log.Log(ctx, level, "notified the channel", "transaction", j.Variables.TransactionID, "state", after(j.Variables, answer))
 		return sdk.Done(answer)
 	})
 }
@@ -79,7 +79,7 @@ func (k known) open() (string, contract.Result) {
 	late := contract.Result{Outcome: contract.Rejected, Code: contract.CodeTimeout, Source: contract.SourceTimer}
 	switch {
 	case k.PayeeLookup.Outcome == "":
-		late.Reason = "nobody answered whose account the payee's is"
+		late.Reason = "the payee lookup got no response"
 		return contract.VarPayeeLookup, late
 	case k.PayerConfirmed != nil && !*k.PayerConfirmed:
 		return contract.VarQuote, contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Reason: "the payer declined"}

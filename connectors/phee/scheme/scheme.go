@@ -40,7 +40,7 @@ func New(all adapter.Participants, engine Binder, now func() time.Time) *Scheme 
 func (s *Scheme) participant(tenant string) (*adapter.Participant, error) {
 	p, known := s.all[tenant]
 	if !known {
-		return nil, fmt.Errorf("tenant %q takes part in no Mojaloop scheme here (give it scheme: mojaloop in hub.tenants)", tenant)
+		return nil, fmt.Errorf("tenant %q is not a Mojaloop participant (set scheme: mojaloop in hub.tenants)", tenant)
 	}
 	return p, nil
 }
@@ -49,7 +49,7 @@ func (s *Scheme) participant(tenant string) (*adapter.Participant, error) {
 func refusal(err error) error {
 	var no *adapter.Refusal
 	if errors.As(err, &no) {
-		return &mojaloop.Refusal{Information: shape.ErrorOf(no.Code, "the scheme's hub refused the request")}
+		return &mojaloop.Refusal{Information: shape.ErrorOf(no.Code, "the switch rejected the request")}
 	}
 	return err
 }
@@ -206,7 +206,7 @@ func (s *Scheme) AnswerTransfer(ctx context.Context, a mojaloop.TransferAnswer) 
 // AskTransfer sends GET /transfers. The answer comes as a callback, which the flow gets as its transfer-response: here it is not
 // known yet.
 func (s *Scheme) AskTransfer(ctx context.Context, tenant, transferID string) contract.Result {
-	unknown := contract.Result{Outcome: contract.Unknown, Source: shape.SourceScheme, Reason: "the scheme is asked; its answer comes as a callback"}
+	unknown := contract.Result{Outcome: contract.Unknown, Source: shape.SourceScheme, Reason: "the scheme was queried; its response comes as a callback"}
 	p, err := s.participant(tenant)
 	if err == nil {
 		err = p.SayTransferQuery(ctx, transferID, "")

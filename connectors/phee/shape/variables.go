@@ -62,9 +62,9 @@ func Committed(credit contract.Result, failed, transactionFailed *bool, state st
 	case credit.Outcome == contract.Done || credit.Outcome == contract.Rejected:
 		return credit
 	case yes(failed), yes(transactionFailed), state == StateAborted:
-		return contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Source: SourceScheme, Reason: "the transfer was refused or given up"}
+		return contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Source: SourceScheme, Reason: "the transfer was rejected or abandoned"}
 	case state == StateCommitted, no(transactionFailed):
 		return contract.Result{Outcome: contract.Done, Source: SourceScheme}
 	}
-	return contract.Result{Outcome: contract.Unknown, Source: SourceScheme, Reason: "nobody has said yet what became of the transfer"}
+	return contract.Result{Outcome: contract.Unknown, Source: SourceScheme, Reason: "the transfer's outcome is not known yet"}
 }

@@ -152,7 +152,7 @@ func (s *Switch) through(call Call, failed func(*shape.ErrorInformation) error, 
 	case Lost:
 		return nil
 	case Refused:
-		return &mojaloop.Refusal{Information: *refusal("2001", "simulated refusal")}
+		return &mojaloop.Refusal{Information: *refusal("2001", "simulated rejection")}
 	case Error, Aborted:
 		return failed(refusal("2001", "simulated error"))
 	case Twice:
@@ -163,7 +163,7 @@ func (s *Switch) through(call Call, failed func(*shape.ErrorInformation) error, 
 		if err := do(); err != nil {
 			return err
 		}
-		return fmt.Errorf("simulated: %s: the connection was cut before the answer", call)
+		return fmt.Errorf("simulated: %s: the connection was cut before the response", call)
 	}
 	return do()
 }

@@ -95,7 +95,7 @@ func (s *Switch) AnswerTransfer(ctx context.Context, a mojaloop.TransferAnswer) 
 
 // AskTransfer answers GET /transfers.
 func (s *Switch) AskTransfer(_ context.Context, _, transferID string) contract.Result {
-	result := contract.Result{Outcome: contract.Unknown, Source: shape.SourceScheme, Reason: "the scheme gave no answer"}
+	result := contract.Result{Outcome: contract.Unknown, Source: shape.SourceScheme, Reason: "the scheme did not respond"}
 	err := s.through(GetTransfers, func(*shape.ErrorInformation) error { return nil }, func() error {
 		switch s.State(transferID) {
 		case shape.StateCommitted:
