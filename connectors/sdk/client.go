@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/oauth2"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
@@ -38,6 +39,7 @@ type dialing struct {
 	grpc     []grpc.DialOption
 	tenant   string
 	longPoll time.Duration
+	tokens   oauth2.TokenSource
 }
 
 // WithTLS secures the connection; the default is plaintext, as for a gateway on the same machine.
@@ -72,6 +74,9 @@ func Dial(address string, options ...ClientOption) (*Client, error) {
 	d := dialing{creds: insecure.NewCredentials(), tenant: DefaultTenant, longPoll: 10 * time.Second}
 	for _, o := range options {
 		o(&d)
+	}
+	if d.tokens != nil {
+		d.grpc = append(d.grpc, grpc.WithPerRPCCredentials(bearer{d.tokens, !isLoopback(address)}))
 	}
 	target := address
 	if !strings.Contains(target, ":///") {

@@ -54,6 +54,7 @@ func (s *Server) submitKeyed(ctx context.Context, command record.Record, missing
 	if err != nil {
 		return record.Record{}, rejected(command.IntentName(), record.NotFound, fmt.Sprintf(missing, command.Key))
 	}
+	limitJobTypes(ctx, command)
 	return s.submit(ctx, partition, command)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // approvals is an Operator that can require a second operator.
@@ -26,6 +27,9 @@ func (a *API) decideBatch(approve bool) func(*http.Request) reply {
 		}
 		if p := v.problem(); p != nil {
 			return refuse(p)
+		}
+		if err := auth.CheckTenant(r.Context(), owner.ID); err != nil {
+			return refuse(problem(http.StatusForbidden, codeForbidden, err.Error()).at(headerTenant))
 		}
 		id := r.PathValue("batchId")
 		if len(id) != 36 || !printable(id, 36) {

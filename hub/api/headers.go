@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // Headers of the channel API. Where Payment Hub EE has several spellings, all are taken; problems name the first one.
@@ -84,7 +85,10 @@ func (a *API) caller(r *http.Request, names ...string) (tenant.Tenant, *Problem)
 	if !known {
 		return tenant.Tenant{}, problem(http.StatusBadRequest, codePayerFSP, headerTenant+" names no tenant of this hub").at(headerTenant)
 	}
-	if !t.SpokenForBy(nameShown(r)) {
+	if err := auth.CheckTenant(r.Context(), t.ID); err != nil {
+		return tenant.Tenant{}, problem(http.StatusForbidden, codeForbidden, err.Error()).at(headerTenant)
+	}
+	if _, admitted := auth.FromContext(r.Context()); !admitted && !t.SpokenForBy(nameShown(r)) { // an API on a listener of its own
 		return tenant.Tenant{}, problem(http.StatusForbidden, codeForbidden, "the certificate that was shown is not one of the tenant's clients").at(headerTenant)
 	}
 	return t, nil

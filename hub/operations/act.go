@@ -86,6 +86,8 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 		return a.changeAccount(ctx, action, t)
 	case contract.ActionApproveBatch:
 		return a.approveBatch(ctx, action, t)
+	case contract.ActionEngine:
+		return succeeded("%s may send this command once", action.By), nil
 	case contract.ActionSettle:
 		return a.settle(ctx, action, t)
 	}

@@ -2,11 +2,13 @@ package operations
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // permissionFor is what an action of a kind needs.
@@ -41,10 +43,8 @@ func (a *API) answerAction(r *request, approve bool) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if approve {
-		if _, err := a.gate(r.Request, permissionFor(found.Action.Kind)); err != nil { // nobody has done more than they may do themselves
-			return nil, refuse(http.StatusForbidden, "ask somebody who may do it", "you may not %s yourself: %v", found.Action.Kind, err)
-		}
+	if err := a.mayAnswer(r, found.Action, approve); err != nil {
+		return nil, err
 	}
 	switch {
 	case found.State != contract.ActionStateWaiting:
@@ -61,6 +61,22 @@ func (a *API) answerAction(r *request, approve bool) (any, error) {
 		return s != contract.ActionStateRunning && s != contract.ActionStateWaiting
 	})
 	return standing(now), err
+}
+
+// mayAnswer checks what the route's permission leaves open. Under a Gate alone, an approver needs the permission for the action itself.
+func (a *API) mayAnswer(r *request, action contract.OperatorAction, approve bool) (err error) {
+	switch access, ok := auth.FromContext(r.Context()); {
+	case ok && (approve || action.By != r.actor):
+		err = access.Check(auth.Approve, auth.Resource{Tenant: action.Tenant})
+	case !ok && approve:
+		if _, err = a.gate(r.Request, permissionFor(action.Kind)); err != nil {
+			err = fmt.Errorf("you may not %s yourself: %w", action.Kind, err)
+		}
+	}
+	if err != nil {
+		return refuse(http.StatusForbidden, "ask somebody who may do it", "%v", err)
+	}
+	return nil
 }
 
 // tell gives the answer to the flow. One that was started just now may not wait yet.

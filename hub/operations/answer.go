@@ -105,7 +105,7 @@ func (a *API) answer(w http.ResponseWriter, r *http.Request, body any, err error
 	h.Set("Cache-Control", "no-store")
 	h.Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(code)
-	_, _ = w.Write(append(a.secrets.JSON(text), '\n')) // the caller is gone when this fails
+	_, _ = w.Write(append(a.masker(r.Context()).JSON(text), '\n')) // the caller is gone when this fails
 }
 
 // problem says what an error means to the caller.

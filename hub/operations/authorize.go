@@ -19,8 +19,8 @@ const (
 	Approve Permission = "approve" // agree to, or refuse, what somebody else wants to do
 )
 
-// Gate says who sends a request, or why the sender may not do what the permission is for. It is the one place where that is
-// decided.
+// Gate says who sends a request, or why the sender may not do what the permission is for. In a node with authentication, the
+// listener has checked the request before.
 type Gate func(r *http.Request, needs Permission) (actor string, err error)
 
 // Authorize sets the gate; default ReadOnly.
@@ -81,5 +81,10 @@ func (a *API) enter(r *http.Request, needs Permission) (*request, error) {
 	if err != nil {
 		return nil, refuse(http.StatusForbidden, "ask who runs this payhub", "this needs the permission %q: %v", needs, err)
 	}
-	return &request{Request: r, actor: actor}, nil
+	if tenant := r.PathValue("tenant"); tenant != "" {
+		if err := checkTenant(r.Context(), tenant); err != nil {
+			return nil, err
+		}
+	}
+	return &request{Request: r.WithContext(Isolate(r.Context())), actor: actor}, nil
 }

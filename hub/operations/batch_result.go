@@ -55,7 +55,7 @@ func (a *API) writeResult(ctx context.Context, w io.Writer, b *ops.Batch, rows [
 			return err
 		}
 		for i, row := range rows {
-			if err := out.Write(a.harmless(resultColumns, resultRow(row, payments[ids[i]]))); err != nil {
+			if err := out.Write(a.harmless(ctx, resultColumns, resultRow(row, payments[ids[i]]))); err != nil {
 				return err
 			}
 		}

@@ -18,7 +18,7 @@ type Cluster struct {
 	PartitionsCount   int32  `json:"partitionsCount"`
 	ReplicationFactor int32  `json:"replicationFactor"`
 	Version           string `json:"version"`
-	// Findings say in words how it stands, the worst first.
+	// Findings say in words how it stands, the worst first. Those that Engines reports come last.
 	Findings []Finding `json:"findings"`
 	// Nodes are those that are here, by number.
 	Nodes []ClusterNode `json:"nodes"`
@@ -158,7 +158,7 @@ func (c Cluster) judge() []Finding {
 		find(Wait, "Set operations.store to postgres://… at every node, and restart them one after the other.",
 			"Lists miss payments: operations.store is sqlite, which holds what one node leads, and there are %d.", len(c.Nodes))
 	}
-	if len(all) == 0 {
+	if all = append(all, c.Findings...); len(all) == 0 {
 		find(Good, "", "All is well: every node is here, and every partition has a leader.")
 	}
 	return all

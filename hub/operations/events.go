@@ -23,7 +23,8 @@ const (
 // once a second. An event's id is a time; a listener that comes back with it as Last-Event-ID misses nothing. Lists are the
 // truth: an event says what to read again.
 func (a *API) events(w http.ResponseWriter, r *http.Request) {
-	if _, err := a.enter(r, Read); err != nil {
+	entered, err := a.enter(r, Read)
+	if err != nil {
 		a.answer(w, r, nil, err)
 		return
 	}
@@ -53,7 +54,7 @@ func (a *API) events(w http.ResponseWriter, r *http.Request) {
 	} else {
 		l.send(": welcome\n\n")
 	}
-	l.listen(r, since)
+	l.listen(entered.Request, since)
 }
 
 // change tells one change from another.

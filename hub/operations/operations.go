@@ -29,6 +29,7 @@ type API struct {
 	gate     Gate
 	log      *slog.Logger
 	secrets  *mask.Masker
+	personal *mask.Masker
 	now      func() time.Time
 	patience time.Duration
 
@@ -69,6 +70,7 @@ func New(store *ops.Store, options ...Option) *API {
 		store: store, gate: ReadOnly, secrets: mask.Secrets(true), log: slog.Default(), now: time.Now, patience: 12 * time.Second, approvalTime: 24 * time.Hour,
 		listeners: make(chan struct{}, maxListeners), ending: make(chan struct{}),
 	}
+	MaskFields(nil)(a)
 	for _, o := range options {
 		o(a)
 	}

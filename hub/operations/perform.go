@@ -130,6 +130,9 @@ func (r *request) actionID() (string, error) {
 // start writes an action into the log, as an instance, and waits for what comes of it, or until a second person is needed. This is the one
 // place by which operators act. request is what asked for it: another one with the same id is refused.
 func (a *API) start(ctx context.Context, action contract.OperatorAction, request []byte) (ops.Action, error) {
+	if err := a.assignTenant(ctx, &action); err != nil {
+		return ops.Action{}, err
+	}
 	action.At = a.now().UTC().Truncate(time.Millisecond)
 	if action.Approval = slices.Contains(a.fourEyes, action.Kind); action.Approval {
 		if err := a.alone(ctx, action); err != nil {
@@ -193,6 +196,9 @@ func (a *API) action(ctx context.Context, id string) (ops.Action, error) {
 	}
 	if err := json.Unmarshal(view.Variables, &found.ActionRecord); err != nil {
 		return found, err
+	}
+	if checkTenant(ctx, found.Action.Tenant) != nil {
+		return ops.Action{}, ops.ErrNotFound
 	}
 	found.State = found.ActionRecord.State(view.Ended)
 	return found, nil

@@ -1,6 +1,7 @@
 package operations
 
 import (
+	"context"
 	"encoding/csv"
 	"encoding/json"
 	"io"
@@ -98,7 +99,7 @@ func (a *API) exportRequests(r *request) (any, error) {
 	if len(all) == 0 {
 		return nil, refuse(http.StatusNotFound, "look at GET /api/v1/transactionRequests", "no request to pay fits")
 	}
-	return document{"text/csv; charset=utf-8; header=present", func(w io.Writer) error { return a.writeRequests(w, all, tenant) }}, nil
+	return document{"text/csv; charset=utf-8; header=present", func(w io.Writer) error { return a.writeRequests(r.Context(), w, all, tenant) }}, nil
 }
 
 // requestsBy finds requests by the ids of a body.
@@ -154,7 +155,7 @@ func (a *API) requestsBy(r *request, base ops.TransferFilter, body map[string][]
 	return all, err
 }
 
-func (a *API) writeRequests(w io.Writer, all []ops.Transfer, tenant string) error {
+func (a *API) writeRequests(ctx context.Context, w io.Writer, all []ops.Transfer, tenant string) error {
 	out := csv.NewWriter(w)
 	rows := [][]string{{
 		"workflowInstanceKey", "transactionId", "startedAt", "completedAt", "state", "payeeDfspId", "payeePartyId", "payeePartyIdType", "payerDfspId", "payerPartyId",
@@ -162,7 +163,7 @@ func (a *API) writeRequests(w io.Writer, all []ops.Transfer, tenant string) erro
 	}}
 	for i := range all {
 		t := pheeRequestOf(&all[i], tenant)
-		rows = append(rows, a.harmless(rows[0], []string{
+		rows = append(rows, a.harmless(ctx, rows[0], []string{
 			strconv.FormatInt(t.WorkflowInstanceKey, 10), t.TransactionID, timeOf(all[i].StartedAt), timeOf(all[i].EndedAt), t.State,
 			t.pheePayee.DFSP, t.pheePayee.ID, t.pheePayee.Type, t.pheePayer.DFSP, t.pheePayer.ID, t.pheePayer.Type, t.Amount, t.Currency, t.Direction,
 			t.ExternalID, t.ClientCorrelationID, t.ErrorInformation,

@@ -66,6 +66,9 @@ func (a *API) startReconciliation(r *request) (any, error) {
 	if err := r.readUpTo(MaxStatement/3*4+maxBody, &body); err != nil {
 		return nil, err
 	}
+	if err := checkTenant(r.Context(), body.Tenant); err != nil {
+		return nil, err
+	}
 	run.Tenant, run.Date = body.Tenant, body.Date
 	var content []byte
 	if s := body.Statement; s != nil {
@@ -150,7 +153,7 @@ func (a *API) writeReport(ctx context.Context, w io.Writer, run ops.Reconciliati
 	out := csv.NewWriter(w)
 	_ = out.Write(reportColumns) // out.Error reports failed writes
 	write := func(cells ...string) {
-		_ = out.Write(a.harmless(reportColumns, append([]string{run.Tenant, run.Date}, cells...)))
+		_ = out.Write(a.harmless(ctx, reportColumns, append([]string{run.Tenant, run.Date}, cells...)))
 	}
 	for _, t := range run.Result.Totals {
 		total := func(source, side string, hub *ops.Sum, found ops.Sum) {

@@ -57,7 +57,7 @@ func (a *API) writeTransfers(ctx context.Context, w io.Writer, f ops.TransferFil
 	}
 	for n := len(page.Items); ; n += len(page.Items) {
 		for i := range page.Items {
-			if err := out.Write(a.harmless(transferColumns, transferRow(&page.Items[i]))); err != nil {
+			if err := out.Write(a.harmless(ctx, transferColumns, transferRow(&page.Items[i]))); err != nil {
 				return err
 			}
 		}
@@ -75,9 +75,10 @@ func (a *API) writeTransfers(ctx context.Context, w io.Writer, f ops.TransferFil
 }
 
 // harmless hides secrets, and makes sure that no spreadsheet takes a cell for a formula: one that begins like a formula gets an apostrophe.
-func (a *API) harmless(columns, row []string) []string {
+func (a *API) harmless(ctx context.Context, columns, row []string) []string {
+	masker := a.masker(ctx)
 	for i := range row {
-		row[i] = asText(a.secrets.Value(columns[i], row[i]))
+		row[i] = asText(masker.Value(columns[i], row[i]))
 	}
 	return row
 }

@@ -71,6 +71,9 @@ func (t *transaction) action(key int64, change *ActionChange) {
 	if text != "" {
 		return
 	}
+	if tenant := record.Action.Tenant; tenant != "" {
+		t.exec("INSERT INTO action_targets (name, instance_key) VALUES (?, ?) ON CONFLICT DO NOTHING", indexable(tenantTarget+tenant, 1), key)
+	}
 	for _, target := range record.Action.Targets {
 		for _, name := range targetNames(target) {
 			t.exec("INSERT INTO action_targets (name, instance_key) VALUES (?, ?) ON CONFLICT DO NOTHING", indexable(name, 1), key)

@@ -152,6 +152,7 @@ func (s *Store) each(ctx context.Context, text string, args []any, visit func(ro
 	if err := s.ready(asking); err != nil {
 		return s.reason(ctx, asking, err)
 	}
+	text, args = s.limit(ctx, text, args)
 	rows, err := s.read.QueryContext(asking, s.sql(text), storableArgs(args)...)
 	if err != nil {
 		return s.reason(ctx, asking, err)

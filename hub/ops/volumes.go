@@ -93,23 +93,46 @@ func (s *Store) Volumes(ctx context.Context, period string, now time.Time) (Volu
 	for i := range points {
 		points[i] = volumeSums{}
 	}
-	err := s.each(ctx, `SELECT (minute - ?) / ?, currency, state, part, CAST(sum(value) AS BIGINT) FROM volumes WHERE minute >= ? AND minute < ? GROUP BY 1, 2, 3, 4`,
-		[]any{first, p.step, first, first + p.step*p.points}, func(r row) error {
+	err := s.eachVolume(ctx, first, p.step, first+p.step*p.points, func(point int64, currency string, k volumePart, value int64) {
+		total.add(currency, k, value)
+		points[point].add(currency, k, value)
+	})
+	v := Volumes{Period: period, Step: p.step * 60_000, Total: total.volume(first * 60_000)}
+	for i, sums := range points {
+		v.Points = append(v.Points, sums.volume(v.Total.At+int64(i)*v.Step))
+	}
+	return v, err
+}
+
+// eachVolume visits the parts of the volumes from one minute to before another, with the number of their step.
+func (s *Store) eachVolume(ctx context.Context, from, step, to int64, visit func(point int64, currency string, k volumePart, value int64)) error {
+	if _, limited := tenantsOf(ctx); limited { // the stored volumes are of all tenants
+		own := counts{}
+		err := s.each(ctx, "SELECT ended_at, amount, currency, state FROM payments WHERE kind = ? AND ended_at >= ? AND ended_at < ?",
+			[]any{kindTransfer, from * 60_000, to * 60_000}, func(r row) error {
+				var endedAt int64
+				var amount contract.Amount
+				var state string
+				err := r.Scan(&endedAt, &amount.Value, &amount.Currency, &state)
+				own.volume(endedAt, amount, state, 1)
+				return err
+			})
+		for k, value := range own {
+			visit((k.minute-from)/step, k.currency, volumePart{contract.State(k.measure), k.part}, value)
+		}
+		return err
+	}
+	return s.each(ctx, `SELECT (minute - ?) / ?, currency, state, part, CAST(sum(value) AS BIGINT) FROM volumes WHERE minute >= ? AND minute < ? GROUP BY 1, 2, 3, 4`,
+		[]any{from, step, from, to}, func(r row) error {
 			var point, value int64
 			var currency string
 			var k volumePart
 			if err := r.Scan(&point, &currency, &k.state, &k.part, &value); err != nil {
 				return err
 			}
-			total.add(currency, k, value)
-			points[point].add(currency, k, value)
+			visit(point, currency, k, value)
 			return nil
 		})
-	v := Volumes{Period: period, Step: p.step * 60_000, Total: total.volume(first * 60_000)}
-	for i, sums := range points {
-		v.Points = append(v.Points, sums.volume(v.Total.At+int64(i)*v.Step))
-	}
-	return v, err
 }
 
 type volumePart struct {

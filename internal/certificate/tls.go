@@ -99,3 +99,18 @@ func (s *Source) client(host func(tls.ConnectionState, *material) (string, error
 		},
 	}
 }
+
+// Self makes the configuration of a caller of the source's own listener, which must show the very certificate in force. It needs no
+// authority, and presents no certificate.
+func (s *Source) Self() *tls.Config {
+	return &tls.Config{
+		MinVersion:         tls.VersionTLS13,
+		InsecureSkipVerify: true, // VerifyConnection pins the certificate
+		VerifyConnection: func(state tls.ConnectionState) error {
+			if len(state.PeerCertificates) == 0 || !state.PeerCertificates[0].Equal(s.current.Load().leaf) {
+				return errors.New("certificate: the listener does not show this node's certificate")
+			}
+			return nil
+		},
+	}
+}

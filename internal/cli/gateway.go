@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"strconv"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/network"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
 )
 
 // callTimeout is how long a command waits for the gateway's answer.
@@ -28,7 +30,15 @@ func (a *app) withGateway(ctx context.Context, what string, call func(ctx contex
 	if err != nil {
 		return err
 	}
-	connection, err := grpc.NewClient("passthrough:///"+address, grpc.WithTransportCredentials(security), network.GRPC())
+	header, err := a.authorization(ctx, address, true)
+	if err != nil {
+		return err
+	}
+	if header != "" && !a.files.on() && !isLoopbackHost(hostOf(address)) { // a token leaves the machine only over TLS
+		security = credentials.NewTLS(&tls.Config{MinVersion: tls.VersionTLS12})
+	}
+	connection, err := grpc.NewClient("passthrough:///"+address, grpc.WithTransportCredentials(security), network.GRPC(),
+		grpc.WithPerRPCCredentials(callCredential{a}))
 	if err != nil {
 		return usage(what, "the address "+a.address+" is wrong: "+err.Error(), "write host:port")
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// managementHandler serves health, metrics and profiles of a node. All but health and metrics needs an operator:
+// managementHandler serves health, metrics and profiles of a node. auth.ManagementRules says who may call what:
 //
 //	GET /health/live    200 while the process works
 //	GET /health/started 200 from the moment on when it took work
@@ -35,7 +35,7 @@ func (n *node) managementHandler() http.Handler {
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
-	return n.managementGate().protect(mux)
+	return n.guardManagement(mux)
 }
 
 // operations serves everything under /actuator.

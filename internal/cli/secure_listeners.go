@@ -17,10 +17,10 @@ import (
 )
 
 // openCertificates reads the files that the gRPC, HTTP and management listeners show and verify clients by. Without
-// mTLS there are none. Whoever replaces them later needs no restart: see internal/certificate.
+// TLS there are none. Whoever replaces them later needs no restart: see internal/certificate.
 func (n *node) openCertificates() error {
 	s := n.Gateway.Security
-	if s.Mode != "mtls" {
+	if s.Mode == "none" || s.Cert == "" {
 		return nil
 	}
 	source, err := n.certificates("gateway", config.Certificates{Cert: s.Cert, Key: s.Key, CA: s.CA})
@@ -54,12 +54,23 @@ func forOutsiders(source *certificate.Source, client tls.ClientAuthType) *tls.Co
 	return security
 }
 
-// grpcSecurity are the options of the gRPC server: every client shows a certificate where mTLS is on.
+// clientAuth says what a handshake demands of a client. Where a token or an API key will do, a certificate is optional.
+func (n *node) clientAuth() tls.ClientAuthType {
+	switch s := n.Gateway.Security; {
+	case s.CA == "":
+		return tls.NoClientCert
+	case s.Mode == "oidc" || s.APIKeys != "":
+		return tls.VerifyClientCertIfGiven
+	}
+	return tls.RequireAndVerifyClientCert
+}
+
+// grpcSecurity are the TLS options of the gRPC server.
 func (n *node) grpcSecurity() []grpc.ServerOption {
 	if n.clients == nil {
 		return nil
 	}
-	return []grpc.ServerOption{grpc.Creds(credentials.NewTLS(n.clients.Server(tls.RequireAndVerifyClientCert)))}
+	return []grpc.ServerOption{grpc.Creds(credentials.NewTLS(n.clients.Server(n.clientAuth())))}
 }
 
 // serveOn serves HTTP on a listener until the server ends, with TLS if the server has a configuration of it.
@@ -71,8 +82,16 @@ func serveOn(server *http.Server, listener net.Listener) error {
 }
 
 // ownGatewaySecurity is how hub and connectors call the gateway of their own process: with the files of its
-// listeners, which its peers' authorities must then have signed for both uses.
+// listeners, which its peers' authorities must then have signed for both uses. Under oidc they send a token that only this process
+// knows, so payments go on while the identity provider is down.
 func (n *node) ownGatewaySecurity() ([]sdk.ClientOption, error) {
+	if n.Gateway.Security.Mode == "oidc" {
+		options := []sdk.ClientOption{sdk.WithToken(n.guard.ProcessToken())}
+		if n.clients != nil {
+			options = append(options, sdk.WithTLS(credentials.NewTLS(n.clients.Self())))
+		}
+		return options, nil
+	}
 	if n.clients == nil {
 		return nil, nil
 	}
@@ -149,16 +168,17 @@ func (f clientFiles) credentials(address string) (credentials.TransportCredentia
 func (a *app) httpClient() (client *http.Client, base string, err error) {
 	host := bareAddress(a.httpAddress)
 	if !a.files.on() {
+		client = &http.Client{Transport: authorizing{a, http.DefaultTransport}}
 		if strings.Contains(a.httpAddress, "://") {
-			return http.DefaultClient, a.httpAddress, nil
+			return client, a.httpAddress, nil
 		}
-		return http.DefaultClient, "http://" + host, nil
+		return client, "http://" + host, nil
 	}
 	c, err := a.files.open(hostOf(host))
 	if err != nil {
 		return nil, "", err
 	}
-	return &http.Client{Transport: &http.Transport{TLSClientConfig: c, ForceAttemptHTTP2: true, DisableKeepAlives: true}}, "https://" + host, nil
+	return &http.Client{Transport: authorizing{a, &http.Transport{TLSClientConfig: c, ForceAttemptHTTP2: true, DisableKeepAlives: true}}}, "https://" + host, nil
 }
 
 // bareAddress is an address without http:// or https:// before it.

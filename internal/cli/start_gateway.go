@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/gateway"
+	"github.com/payhub/payhub/engine/gatewaypb"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/ops"
@@ -48,12 +49,10 @@ func (n *node) joinAsGateway(ctx context.Context) (*cluster.Router, error) {
 
 // startGateway serves gRPC, and REST with queries from the operations store, if there is one.
 func (n *node) startGateway(router gateway.Router, store *ops.Store) error {
-	gate := n.engineGate()
-	if gate.own != nil && len(gate.callers) == 0 && len(n.Hub.Tenants) > 0 {
-		n.log.Warn("whoever has a certificate of gateway.security.ca, and is none of a tenant's clients, may call the engine, and so move money past the payment API; " +
-			"name who may in gateway.security.engine")
+	options := slices.Concat(n.grpcSecurity(), []grpc.ServerOption{grpc.NumStreamWorkers(streamWorkers)}, n.calls.options())
+	if n.guard != nil {
+		options = append(options, n.guard.ServerOptions()...)
 	}
-	options := slices.Concat(n.grpcSecurity(), []grpc.ServerOption{grpc.NumStreamWorkers(streamWorkers)}, n.calls.options(), gate.options())
 	server, err := gateway.New(gateway.Config{Router: router, Version: gatewayVersion, Options: options})
 	if err != nil {
 		return failed("start", err.Error(), "")
@@ -66,7 +65,8 @@ func (n *node) startGateway(router gateway.Router, store *ops.Store) error {
 		}
 	}()
 	n.onStop("gateway", func(ctx context.Context) error { server.Stop(ctx); return nil })
-	n.startREST(gatedEngine{server, gate}, store)
+	n.publishAccessRecords(server.PublishMessage)
+	n.startREST(store)
 	return nil
 }
 
@@ -103,5 +103,10 @@ func (n *node) dialGateway() (*sdk.Client, error) {
 		return nil, failed("start", "gateway "+address+": "+err.Error(), "")
 	}
 	n.onStop("gateway client", func(context.Context) error { return client.Close() })
+	if !n.HasRole("engine") && !n.HasRole("gateway") {
+		n.publishAccessRecords(func(ctx context.Context, r *gatewaypb.PublishMessageRequest) (*gatewaypb.PublishMessageResponse, error) {
+			return client.Gateway().PublishMessage(ctx, r)
+		})
+	}
 	return client, nil
 }

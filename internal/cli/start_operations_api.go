@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // startOperationsAPI serves the operations API over the store, if there is one, and the job by which operators act. payments and box are nil
@@ -24,7 +25,7 @@ func (n *node) startOperationsAPI(ctx context.Context, client *sdk.Client, store
 	}
 	options := []operations.Option{
 		operations.Logger(n.log), operations.FourEyes(n.Operations.ApprovalTime, kinds...), operations.Actions(operator{client}, nil),
-		operations.Authorize(n.gate()), operations.Ledgers(l.books),
+		operations.Authorize(n.gate()), operations.Ledgers(l.books), operations.MaskFields(n.Mask.Fields),
 	}
 	if n.HasRole("engine") || n.HasRole("gateway") {
 		options = append(options, operations.Engines(n.clusterFacts))
@@ -39,23 +40,43 @@ func (n *node) startOperationsAPI(ctx context.Context, client *sdk.Client, store
 	a := operations.New(store, options...)
 	a.Register(mux)
 	n.actions = a
+	if n.guard != nil {
+		n.guard.SetApprovals(a.UseApproval)
+	}
 	if payments != nil {
 		api.Operators(a)(payments) // each needs the other
 	}
 	return a.Close, n.serveJobs(ctx, client, "operators", a.Handlers())
 }
 
-// gate says who may see and mend payments over HTTP: the one place where that is decided, for all endpoints of operators.
+// anonymousOperators reports whether operators need no identity, as in payhub dev, which only this machine reaches.
+func (n *node) anonymousOperators() bool {
+	return n.dev && (n.guard == nil || !n.guard.Policy().Strict)
+}
+
+// gate names the operator behind a request. With a guard, the route's rule has been checked before.
 func (n *node) gate() operations.Gate {
-	if n.dev {
-		return operations.Loopback // only this machine reaches it
+	switch {
+	case n.anonymousOperators():
+		return operations.Loopback
+	case n.guard == nil:
+		return operations.Certificates(n.Operations.Operators...)
 	}
-	return operations.Certificates(n.Operations.Operators...)
+	return func(r *http.Request, needs operations.Permission) (string, error) {
+		access, ok := auth.FromContext(r.Context())
+		switch {
+		case !ok:
+			return "", errors.New("the request was not authenticated")
+		case needs == operations.Repair || needs == operations.Money: // a handler may need more than its route
+			return access.Name, access.Check(auth.Action(needs), auth.Resource{AnyTenant: true})
+		}
+		return access.Name, nil
+	}
 }
 
 // decides says who sends an operator's request: whom the certificate names; in dev nothing proves it, and who is named is believed.
 func (n *node) decides(r *http.Request, named string) string {
-	if n.dev && named != "" {
+	if n.anonymousOperators() && named != "" {
 		return named
 	}
 	actor, _ := n.gate()(r, operations.Money) // who may not is refused before
@@ -81,6 +102,9 @@ func (n *node) fourEyes() ([]contract.ActionKind, error) {
 	}
 	if len(kinds) > 0 { // funding creates money, and a list written before it existed cannot name it
 		kinds = append(kinds, contract.ActionFund)
+	}
+	if n.guard != nil && n.guard.Policy().EngineFourEyes {
+		kinds = append(kinds, contract.ActionEngine)
 	}
 	return kinds, nil
 }

@@ -1,9 +1,6 @@
 package httpguard
 
 import (
-	"crypto/tls"
-	"crypto/x509"
-	"crypto/x509/pkix"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -67,7 +64,7 @@ func TestEachCallerHasItsOwnRate(t *testing.T) {
 			port++
 			r.RemoteAddr = fmt.Sprint(address, ":", port)
 			if name != "" {
-				r.TLS = &tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{Subject: pkix.Name{CommonName: name}}}}}
+				r = r.WithContext(WithCaller(r.Context(), name))
 			}
 			if w := send(h, r); w.Code != status || (w.Header().Get("Retry-After") == "1") != (status == 429) {
 				t.Errorf("request %d of %s %s: got %d %v, want %d", i+1, address, name, w.Code, w.Header(), status)

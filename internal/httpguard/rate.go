@@ -1,6 +1,7 @@
 package httpguard
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"net/http"
@@ -11,7 +12,7 @@ import (
 )
 
 // RateLimit allows each caller perSecond requests a second, in bursts of as many, and responds to the others with 429. A caller is
-// the common name of its certificate, or else its IP address. With perSecond 0 there is no limit.
+// the name given by WithCaller, or else its IP address. With perSecond 0 there is no limit.
 func RateLimit(perSecond int, now func() time.Time, next http.Handler) http.Handler {
 	if perSecond <= 0 {
 		return next
@@ -27,9 +28,16 @@ func RateLimit(perSecond int, now func() time.Time, next http.Handler) http.Hand
 	})
 }
 
+type callerKey struct{}
+
+// WithCaller names the authenticated caller of a request.
+func WithCaller(ctx context.Context, name string) context.Context {
+	return context.WithValue(ctx, callerKey{}, name)
+}
+
 func caller(r *http.Request) string {
-	if r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
-		return "CN=" + r.TLS.VerifiedChains[0][0].Subject.CommonName
+	if name, ok := r.Context().Value(callerKey{}).(string); ok {
+		return "name " + name
 	}
 	return hostOf(r.RemoteAddr)
 }

@@ -87,7 +87,7 @@ func search[T any](a *api, fields fields, find func(Queries, context.Context, Se
 		}
 		found.Items = list(found.Items)
 		found.Page.StartCursor, found.Page.EndCursor = cursor(found.Page.StartCursor), cursor(found.Page.EndCursor)
-		return a.shown(found)
+		return a.shown(c, found)
 	}
 }
 
@@ -106,12 +106,12 @@ func get[T any](a *api, name string, find func(Queries, context.Context, int64) 
 		if err != nil {
 			return nil, err
 		}
-		return a.shown(found)
+		return a.shown(c, found)
 	}
 }
 
 // shown is what a query has found, without what nobody may read. Models stand as they were deployed.
-func (a *api) shown(found any) (any, error) {
+func (a *api) shown(c *call, found any) (any, error) {
 	if form, ok := found.(*Form); ok && form == nil {
 		return nil, nil
 	}
@@ -119,12 +119,18 @@ func (a *api) shown(found any) (any, error) {
 	case xmlText, *Form:
 		return found, nil
 	}
-	if a.Hide == nil {
+	if a.Hide == nil && a.HideFrom == nil {
 		return found, nil
 	}
 	text, err := json.Marshal(found)
 	if err != nil {
 		return nil, err
 	}
-	return json.RawMessage(a.Hide(text)), nil
+	if a.HideFrom != nil {
+		text = a.HideFrom(c.Request, text)
+	}
+	if a.Hide != nil {
+		text = a.Hide(text)
+	}
+	return json.RawMessage(text), nil
 }

@@ -18,7 +18,6 @@ var refused = []refusal{
 	{"POST", "/correlated-message-subscriptions/search", "only elements that wait now are kept: /v2/message-subscriptions/search"},
 	{"", "/documents", "the engine keeps no documents: put a reference to them into a variable"},
 	{"GET", "/system/usage-metrics", "usage is not metered; /metrics of the management listener counts instances"},
-	{"GET", "/authentication/me", noUsers},
 	{"", "/authorizations", noUsers},
 	{"", "/groups", noUsers},
 	{"", "/mapping-rules", noUsers},

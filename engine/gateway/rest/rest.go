@@ -38,6 +38,10 @@ type Config struct {
 	MayRead func(*http.Request) error
 	// Hide takes out of a query's answer, which is JSON, what nobody may read; nil: nothing. Commands, which workers need, answer in full.
 	Hide func(answer []byte) []byte
+	// HideFrom is applied before Hide, and takes out what the sender of a request may not read; nil: nothing.
+	HideFrom func(r *http.Request, answer []byte) []byte
+	// CurrentUser serves GET /v2/authentication/me; nil makes it unavailable.
+	CurrentUser http.Handler
 	// StartBatch authorizes and starts a batch operation, and returns its key; nil if this node cannot. Its errors are statuses.
 	StartBatch func(*http.Request, BatchRequest) (key string, err error)
 	// Clock controls the time of the engine; nil everywhere but in development.
@@ -72,13 +76,23 @@ func New(config Config) http.Handler {
 			mux.HandleFunc(pattern, a.serve(r.refuse))
 		}
 	}
+	if config.CurrentUser == nil {
+		config.CurrentUser = a.serve(refusal{why: noUsers}.refuse)
+	}
+	mux.Handle("GET /v2/authentication/me", config.CurrentUser)
 	mux.HandleFunc("/v2/", a.serve(unknown))
 	// A page of another site must not command the engine through the browser of somebody who may.
 	guard := http.NewCrossOriginProtection()
 	guard.SetDenyHandler(a.serve(func(c *call) (any, error) {
 		return nil, &problem{Status: http.StatusForbidden, Title: "FORBIDDEN", Detail: "the request comes from a page of another site (" + c.Header.Get("Origin") + ")"}
 	}))
-	return guard.Handler(mux)
+	return handler{guard.Handler(mux), mux}
+}
+
+// handler keeps its routes within reach of the test that compares them with the access rules.
+type handler struct {
+	http.Handler
+	routes *http.ServeMux
 }
 
 // unknown answers what is no operation.

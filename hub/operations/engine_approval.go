@@ -1,0 +1,56 @@
+package operations
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+
+	"github.com/google/uuid"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+)
+
+// apiApprovalUsed is the namespace of the keys that mark an approval as used. It never changes.
+const apiApprovalUsed = "operatorActionUsed"
+
+// claimer is an Engine that tells exactly one caller that it has bound a key.
+type claimer interface {
+	Claim(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) (first bool, err error)
+}
+
+// UseApproval uses up the approval of a user's engine command, and returns the id of its action. If there is none, it requests one and
+// returns FAILED_PRECONDITION. An approval is used before its command runs, so a command that fails needs a new one, and none runs twice.
+func (a *API) UseApproval(ctx context.Context, by string, command contract.EngineCommand) (string, error) {
+	engine, ok := a.engine.(claimer)
+	if !ok {
+		return "", status.Error(codes.Unimplemented, "this engine cannot record approvals")
+	}
+	// The nth request of a user for the same command has an id that every node can derive.
+	for n := 0; ; n++ {
+		request := fmt.Appendf(nil, "%s\x00%s\x00%s\x00%s\x00%d", contract.ActionEngine, by, command.Method, command.Request, n)
+		id := uuid.NewHash(sha256.New(), uuid.Nil, request, 8).String()
+		found, err := a.action(ctx, id)
+		if errors.Is(err, sdk.ErrNotFound) {
+			found, err = a.start(ctx, contract.OperatorAction{
+				ID: id, Kind: contract.ActionEngine, By: by, Reason: command.Method + " at the engine",
+				Targets: []contract.ActionTarget{{}}, ActionDetails: contract.ActionDetails{Command: &command},
+			}, request)
+		}
+		switch {
+		case err != nil:
+			return "", err
+		case found.Agreed() && a.now().Before(found.Action.Until):
+			first, err := engine.Claim(ctx, sdk.OnceKey{Tenant: "operations", API: apiApprovalUsed, Key: id}, found.InstanceKey)
+			if first || err != nil {
+				return id, err
+			}
+		case found.State == contract.ActionStateWaiting || found.State == contract.ActionStateRunning:
+			return "", status.Errorf(codes.FailedPrecondition,
+				"the command was not executed: it needs a second user's approval (payhub action approve %s); then send it again unchanged", id)
+		}
+	}
+}

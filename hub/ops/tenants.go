@@ -1,0 +1,120 @@
+package ops
+
+import (
+	"context"
+	"errors"
+	"strings"
+)
+
+type tenantsKey struct{}
+
+// WithTenants limits every read with the returned context to the rows of some tenants. Without tenants it finds nothing.
+func WithTenants(ctx context.Context, tenants []string) context.Context {
+	return context.WithValue(ctx, tenantsKey{}, tenants)
+}
+
+func tenantsOf(ctx context.Context) (tenants []string, limited bool) {
+	tenants, limited = ctx.Value(tenantsKey{}).([]string)
+	return tenants, limited
+}
+
+// tenantTarget begins the name under which an action is listed for its tenant. No id has a control character.
+const tenantTarget = "\x1f"
+
+// paymentOwner is the tenant whose flow a payment runs in. The payee's tenant sees the payment, and not its instances.
+const paymentOwner = "CASE tenant WHEN '' THEN payee_tenant ELSE tenant END"
+
+const (
+	ofTenant   = "tenant IN (SELECT id FROM scope)"
+	ofInstance = "EXISTS (SELECT 1 FROM instances AS own WHERE own.key = t.instance_key)"
+	noRows     = "1 = 0"
+)
+
+// tenantViews has, in dependency order, the condition on a row t of each table under which a tenant sees it. @ marks a table as
+// stored, where the bare name means its view. The tables that are not here hold nothing of a tenant, which a test checks.
+var tenantViews = []struct{ table, condition string }{
+	{"payments", ofTenant + " OR payee_tenant IN (SELECT id FROM scope)"},
+	{"payment_names", "EXISTS (SELECT 1 FROM payments AS own WHERE own.instance_key = t.instance_key)"},
+	{"batches", ofTenant},
+	{"batch_sums", "EXISTS (SELECT 1 FROM batches AS own WHERE own.id = t.batch_id)"},
+	// An instance belongs to the payment or batch that it is, or that has called it, up to three levels down.
+	{"instances", `EXISTS (SELECT 1 FROM payments WHERE instance_key IN (` + lineage + `) AND ` + paymentOwner + ` IN (SELECT id FROM scope))
+		OR EXISTS (SELECT 1 FROM batches WHERE instance_key IN (` + lineage + `))`},
+	{"histories", ofInstance},
+	{"elements", ofInstance},
+	{"jobs", ofInstance},
+	{"incidents", ofInstance},
+	{"subscriptions", ofInstance},
+	{"timers", ofInstance},
+	{"user_tasks", ofInstance},
+	{"user_task_candidates", ofInstance},
+	{"decision_instances", ofInstance},
+	{"inbound", ofTenant},
+	{"reconciliations", ofTenant},
+	{"breaks", "EXISTS (SELECT 1 FROM reconciliations AS own WHERE own.id = t.run)"},
+	{"actions", "instance_key IN (SELECT instance_key FROM @action_targets WHERE name IN (SELECT '" + tenantTarget + "' || id FROM scope))"},
+	{"action_targets", "EXISTS (SELECT 1 FROM actions AS own WHERE own.instance_key = t.instance_key)"},
+	{"messages", noRows},
+	{"workers", noRows},
+	{"element_counts", noRows},
+	{"settlements", noRows},
+	{"volumes", noRows},
+	{"positions", noRows},
+}
+
+const lineage = `t.key, t.parent_key, (SELECT parent_key FROM @instances AS p WHERE p.key = t.parent_key),
+	(SELECT g.parent_key FROM @instances AS p JOIN @instances AS g ON g.key = p.parent_key WHERE p.key = t.parent_key)`
+
+// tenantRates counts a tenant's payments, because the stored rates are of all tenants.
+const tenantRates = `rates (minute, measure, count) AS NOT MATERIALIZED (
+	SELECT started_at / 60000, '` + measureStarted + `', 1 FROM payments WHERE kind = '` + kindTransfer + `'
+	UNION ALL SELECT ended_at / 60000, '` + measureEnded + `' || state, 1 FROM payments WHERE kind = '` + kindTransfer + `' AND ended_at > 0
+	UNION ALL SELECT ended_at / 60000, '` + measureLatency + `' || (ended_at - started_at), 1 FROM payments WHERE kind = '` + kindTransfer + `' AND ended_at > 0)`
+
+// views returns common table expressions that shadow the tables. stored qualifies a table's name: SQLite needs that, while in
+// PostgreSQL an expression does not see itself or later ones.
+func views(stored string) string {
+	var text strings.Builder
+	for _, v := range tenantViews {
+		text.WriteString(", " + v.table + " AS NOT MATERIALIZED (SELECT * FROM @" + v.table + " AS t WHERE " + v.condition + ")")
+	}
+	return strings.ReplaceAll(text.String(), "@", stored) + ", " + tenantRates + " "
+}
+
+var sqliteViews, postgresViews = views("main."), views("")
+
+// limit rewrites a SELECT so that it sees only the rows of the context's tenants. Every read passes here, so no query can forget it.
+func (d database) limit(ctx context.Context, text string, args []any) (string, []any) {
+	tenants, limited := tenantsOf(ctx)
+	if !limited {
+		return text, args
+	}
+	scope, all := "WITH scope (id) AS (VALUES (CAST(NULL AS TEXT))", make([]any, 0, len(tenants)+len(args))
+	for _, tenant := range tenants {
+		scope, all = scope+", (CAST(? AS TEXT))", append(all, tenant)
+	}
+	if d.server {
+		return scope + ")" + postgresViews + text, append(all, args...)
+	}
+	return scope + ")" + sqliteViews + text, append(all, args...)
+}
+
+// TenantOf returns the tenant of the instance that a key belongs to, or "" if it has none.
+func (f Finder) TenantOf(ctx context.Context, key int64) (tenant string, err error) {
+	instance, err := f.store.owner(ctx, key)
+	if err == nil {
+		err = f.store.one(ctx, `SELECT tenant FROM (SELECT instance_key, `+paymentOwner+` AS tenant FROM payments
+			UNION ALL SELECT instance_key, tenant FROM batches) AS owners WHERE instance_key = ?`, []any{instance}, func(r row) error { return r.Scan(&tenant) })
+	}
+	if errors.Is(err, ErrNotFound) && instance != 0 {
+		var parent int64
+		err = f.store.one(ctx, "SELECT parent_key FROM instances WHERE key = ?", []any{instance}, func(r row) error { return r.Scan(&parent) })
+		if err == nil && parent > 0 {
+			return f.TenantOf(ctx, parent)
+		}
+	}
+	if errors.Is(err, ErrNotFound) {
+		err = nil
+	}
+	return tenant, err
+}

@@ -1,0 +1,82 @@
+package guard
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"path"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/auth"
+)
+
+// Approvals uses up the approval of a user's engine command and returns the action's id. Without an approval it requests one, and
+// returns a gRPC status that tells the user so.
+type Approvals func(ctx context.Context, by string, command contract.EngineCommand) (id string, err error)
+
+// SetApprovals connects the guard to the operations API. Until then, commands that need an approval are rejected.
+func (g *Guard) SetApprovals(a Approvals) { g.approvals.Store(&a) }
+
+// maxCommandSize bounds what an approver has to read.
+const maxCommandSize = 64 << 10
+
+func (g *Guard) approved(ctx context.Context, s *auth.Subject, method string, request proto.Message) (string, error) {
+	approvals := g.approvals.Load()
+	if approvals == nil {
+		return "", status.Error(codes.FailedPrecondition, "this command needs an approval (operations.fourEyes): send it to a node with the role hub")
+	}
+	command, err := describe(method, request)
+	if err != nil {
+		return "", status.Error(codes.InvalidArgument, err.Error())
+	}
+	if len(command.Request) > maxCommandSize {
+		return "", status.Error(codes.InvalidArgument, "a command that needs an approval may have at most 64 KiB, apart from deployed resources")
+	}
+	return (*approvals)(ctx, s.Name, command)
+}
+
+// describe returns a request as the approver sees it, which is also what the approval is bound to. A deployed resource appears by
+// its name and hash.
+func describe(method string, request proto.Message) (c contract.EngineCommand, err error) {
+	c.Method = path.Base(method)
+	var resources []map[string]string
+	add := func(name string, content []byte) {
+		sum := sha256.Sum256(content)
+		resources = append(resources, map[string]string{"resource": name, "checksum": "sha256:" + hex.EncodeToString(sum[:])})
+	}
+	shown := map[string]any{}
+	switch r := request.(type) {
+	case *gatewaypb.DeployResourceRequest:
+		for _, resource := range r.GetResources() {
+			add(resource.GetName(), resource.GetContent())
+		}
+		shown["resources"] = resources
+	case interface {
+		GetProcesses() []*gatewaypb.ProcessRequestObject //lint:ignore SA1019 clients still send it
+	}:
+		for _, resource := range r.GetProcesses() {
+			add(resource.GetName(), resource.GetDefinition())
+		}
+		shown["resources"] = resources
+	default:
+		text, err := protojson.Marshal(request)
+		if err != nil {
+			return c, err
+		}
+		if err := json.Unmarshal(text, &shown); err != nil { // protojson's spacing is unstable, and 64-bit numbers are strings in it
+			return c, err
+		}
+		if variables, _ := shown["variables"].(string); json.Valid([]byte(variables)) { // so that masking sees their names
+			shown["variables"] = json.RawMessage(variables)
+		}
+	}
+	c.Request, err = json.Marshal(shown)
+	return c, err
+}

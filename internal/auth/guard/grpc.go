@@ -1,0 +1,197 @@
+package guard
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"slices"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/payhub/payhub/engine/gateway"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/auth"
+)
+
+// commands are the actions that change the engine's state. Any of them can move money, because any flow can have a payment's jobs.
+var commands = []auth.Action{auth.Deploy, auth.Start, auth.Modify, auth.FinishJobs, auth.Journal}
+
+// reservedMessages are the messages that need more than the permission to publish.
+var reservedMessages = func() map[string]auth.Action {
+	reserved := map[string]auth.Action{AuditMessage: auth.PublishAudit}
+	for _, name := range contract.Messages() {
+		reserved[name] = auth.PublishScheme
+	}
+	for _, name := range contract.OperatorMessages() {
+		reserved[name] = auth.PublishDecision
+	}
+	return reserved
+}()
+
+// remoteKey is the context key of an HTTP caller's address.
+type remoteKey struct{}
+
+func remote(ctx context.Context) string {
+	if p, ok := peer.FromContext(ctx); ok && p.Addr != nil {
+		return p.Addr.String()
+	}
+	address, _ := ctx.Value(remoteKey{}).(string)
+	return address
+}
+
+// ServerOptions guard a gRPC server.
+func (g *Guard) ServerOptions() []grpc.ServerOption {
+	return []grpc.ServerOption{grpc.ChainUnaryInterceptor(g.unary), grpc.ChainStreamInterceptor(g.stream)}
+}
+
+func (g *Guard) unary(ctx context.Context, request any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (any, error) {
+	if rule, ok := auth.RPCRules[info.FullMethod]; ok && rule.Public() {
+		return handler(ctx, request)
+	}
+	subject, err := g.admit(ctx, info.FullMethod)
+	if err != nil {
+		return nil, err
+	}
+	return g.call(ctx, subject, info.FullMethod, request, handler)
+}
+
+func (g *Guard) stream(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) error {
+	if rule, ok := auth.RPCRules[info.FullMethod]; ok && rule.Public() {
+		return handler(service, stream)
+	}
+	subject, err := g.admit(stream.Context(), info.FullMethod)
+	if err != nil {
+		return err
+	}
+	checked := &checkedStream{stream, stream.Context(), func(request any) error {
+		return g.authorize(stream.Context(), subject, info.FullMethod, request)
+	}}
+	if subject != g.process {
+		var cancel context.CancelFunc
+		checked.ctx, cancel = whileValid(stream.Context(), func() error { _, err := g.caller(stream.Context()); return err })
+		defer cancel()
+	}
+	err = handler(service, checked)
+	if cause := context.Cause(checked.ctx); errors.Is(cause, errLapsed) {
+		return status.Error(codes.Unavailable, cause.Error()) // clients open the stream again, with their current token
+	}
+	return err
+}
+
+// checkedStream authorizes each request that it receives.
+type checkedStream struct {
+	grpc.ServerStream
+	ctx   context.Context
+	check func(request any) error
+}
+
+// Context implements grpc.ServerStream.
+func (s *checkedStream) Context() context.Context { return s.ctx }
+
+// RecvMsg implements grpc.ServerStream.
+func (s *checkedStream) RecvMsg(request any) error {
+	if err := s.ServerStream.RecvMsg(request); err != nil {
+		return err
+	}
+	return s.check(request)
+}
+
+func (g *Guard) caller(ctx context.Context) (*auth.Subject, error) {
+	var state *tls.ConnectionState
+	if p, ok := peer.FromContext(ctx); ok {
+		if info, ok := p.AuthInfo.(credentials.TLSInfo); ok {
+			state = &info.State
+		}
+	}
+	return g.authenticate(ctx, state, metadata.ValueFromIncomingContext(ctx, "authorization"))
+}
+
+// admit authenticates a gRPC call.
+func (g *Guard) admit(ctx context.Context, method string) (*auth.Subject, error) {
+	subject, err := g.caller(ctx)
+	switch {
+	case err == nil:
+		return subject, nil
+	case errors.Is(err, errProviderDown):
+		return nil, status.Error(codes.Unavailable, err.Error())
+	}
+	g.Trail.record(Entry{What: method, Remote: remote(ctx), Outcome: denied, Status: codes.Unauthenticated.String(), Reason: err.Error()})
+	return nil, status.Error(codes.Unauthenticated, err.Error())
+}
+
+// authorize applies the rule of an RPC to a request.
+func (g *Guard) authorize(ctx context.Context, s *auth.Subject, method string, request any) error {
+	err := check(s, method, request)
+	if err == nil {
+		return nil
+	}
+	if _, overHTTP := ctx.Value(remoteKey{}).(string); !overHTTP { // the gate records a 403
+		g.Trail.record(Entry{Who: s.Name, Via: s.Via, What: method, Remote: remote(ctx), Outcome: denied, Status: codes.PermissionDenied.String(), Reason: err.Error()})
+	}
+	return status.Error(codes.PermissionDenied, err.Error())
+}
+
+func check(s *auth.Subject, method string, request any) error {
+	rule, ok := ruleOf(method)
+	if !ok {
+		return errors.New(method + " has no access rule")
+	}
+	if jobs, ok := request.(interface{ GetType() string }); ok && rule.Action == auth.TakeJobs && jobs.GetType() != "" {
+		rule.Resource = auth.Resource{JobType: jobs.GetType()}
+	}
+	if err := s.Check(rule.Action, rule.Resource); err != nil {
+		return err
+	}
+	message, ok := request.(interface {
+		GetName() string
+		GetCorrelationKey() string
+	})
+	if ok && reservedMessages[message.GetName()] != "" {
+		return s.Check(reservedMessages[message.GetName()], auth.Resource{})
+	}
+	return nil
+}
+
+func ruleOf(method string) (auth.Rule, bool) {
+	if method == activateAdHoc {
+		return auth.Rule{Action: auth.Modify}, true
+	}
+	rule, ok := auth.RPCRules[method]
+	return rule, ok
+}
+
+// call authorizes and runs an engine call that came over gRPC or /v2.
+func (g *Guard) call(ctx context.Context, s *auth.Subject, method string, request any, handler grpc.UnaryHandler) (any, error) {
+	if err := g.authorize(ctx, s, method, request); err != nil {
+		return nil, err
+	}
+	rule, _ := ruleOf(method)
+	supervised := slices.Contains(commands, rule.Action) && s.Supervised(rule.Action, rule.Resource)
+	if rule.Action == auth.FinishJobs && !supervised {
+		ctx = gateway.WithJobTypes(ctx, s.DirectJobTypes(rule.Action))
+	}
+	if !supervised && (rule.Action != auth.Deploy || slices.Contains(s.Roles, auth.Hub)) {
+		return handler(ctx, request)
+	}
+	entry := Entry{Who: s.Name, Via: s.Via, What: method, Remote: remote(ctx), Outcome: accepted}
+	if supervised && g.policy.EngineFourEyes {
+		id, err := g.approved(ctx, s, method, request.(proto.Message))
+		if err != nil {
+			entry.Outcome, entry.Status, entry.Reason = denied, status.Code(err).String(), status.Convert(err).Message()
+			g.Trail.record(entry)
+			return nil, err
+		}
+		entry.Reason = "approved as action " + id
+	}
+	g.Trail.record(entry)
+	response, err := handler(ctx, request)
+	entry.Outcome, entry.Status = completed, status.Code(err).String()
+	g.Trail.record(entry)
+	return response, err
+}

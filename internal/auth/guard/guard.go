@@ -1,0 +1,140 @@
+// Package guard authenticates the callers of the gRPC, HTTP and management listeners, and applies the rules of package auth
+// before a handler runs. It accepts client certificates, OIDC tokens, API keys and console sessions side by side.
+package guard
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/payhub/payhub/internal/auth"
+)
+
+// Config says which credentials a guard accepts.
+type Config struct {
+	Policy *auth.Policy
+	// OwnCertificate reports whether a certificate is the node's own; nil if none is.
+	OwnCertificate func(*x509.Certificate) bool
+	// OIDC is nil if tokens are not accepted.
+	OIDC *OIDC
+	// KeyFile holds API keys and CRLFile certificate revocation lists. Both are optional, and are reloaded when they change.
+	KeyFile, CRLFile string
+	Log              *slog.Logger
+}
+
+// Guard is safe for concurrent use.
+type Guard struct {
+	policy    *auth.Policy
+	ownCert   func(*x509.Certificate) bool
+	provider  *provider
+	sessions  *sessions
+	keys      *watched[keyIndex]
+	revoked   *watched[revocations]
+	token     string // of the hub and connectors in this process
+	process   *auth.Subject
+	approvals atomic.Pointer[Approvals]
+
+	// Trail records administrative actions and denials.
+	Trail *Trail
+}
+
+// New reads the files of a configuration. It does not call the identity provider, so a node starts while that is down.
+func New(c Config) (g *Guard, err error) {
+	g = &Guard{
+		policy: c.Policy, ownCert: c.OwnCertificate, Trail: newTrail(c.Log),
+		token: rand.Text(), process: auth.NewSubject("payhub", "process", auth.Assignment{Role: auth.Hub}),
+	}
+	if g.keys, err = watch(c.KeyFile, indexKeys, c.Log); err != nil {
+		return nil, fmt.Errorf("apiKeys: %w", err)
+	}
+	if g.revoked, err = watch(c.CRLFile, parseRevocations, c.Log); err != nil {
+		return nil, fmt.Errorf("crl: %w", err)
+	}
+	if c.OIDC == nil {
+		return g, nil
+	}
+	if g.provider, err = newProvider(*c.OIDC, c.Policy, c.Log); err != nil {
+		return nil, err
+	}
+	if c.OIDC.ClientID != "" {
+		g.sessions, err = newSessions(g.provider, g.Trail)
+	}
+	return g, err
+}
+
+// Policy returns the policy in force.
+func (g *Guard) Policy() *auth.Policy { return g.policy }
+
+// ProcessToken is the bearer token of the hub and connectors in this process. No other node accepts it.
+func (g *Guard) ProcessToken() string { return g.token }
+
+var (
+	errNoCredential = errors.New("no credential was sent")
+	// errProviderDown means that a credential cannot be judged, so the caller should repeat the request with it.
+	errProviderDown = errors.New("the identity provider is not reachable")
+)
+
+// authenticate returns the subject of an Authorization header, or else of the connection's certificate. An invalid header is never
+// made good by a certificate.
+func (g *Guard) authenticate(ctx context.Context, state *tls.ConnectionState, authorization []string) (*auth.Subject, error) {
+	var certificate *x509.Certificate
+	if state != nil && len(state.VerifiedChains) > 0 {
+		certificate = state.VerifiedChains[0][0]
+		if g.revoked.get().cover(state.VerifiedChains[0]) {
+			return nil, fmt.Errorf("the certificate of %q is revoked", certificate.Subject.CommonName)
+		}
+	}
+	switch {
+	case len(authorization) > 0 && (g.provider != nil || g.keys != nil): // under plain mTLS the header may be a proxy's
+		return g.bearer(ctx, authorization)
+	case certificate != nil:
+		return g.policy.Certificate(certificate.Subject.CommonName, g.ownCert != nil && g.ownCert(certificate)), nil
+	}
+	return nil, errNoCredential
+}
+
+func (g *Guard) bearer(ctx context.Context, authorization []string) (*auth.Subject, error) {
+	scheme, token, _ := strings.Cut(authorization[0], " ")
+	switch {
+	case len(authorization) > 1 || !strings.EqualFold(scheme, "Bearer") || token == "":
+		return nil, errors.New("the request needs one Authorization header with a Bearer token")
+	case subtle.ConstantTimeCompare([]byte(token), []byte(g.token)) == 1:
+		return g.process, nil
+	case strings.HasPrefix(token, keyPrefix) || g.provider == nil:
+		return g.keys.get().subject(token, time.Now())
+	}
+	return g.provider.subject(ctx, token)
+}
+
+// recheckInterval is how long a stream may outlive its credential.
+const recheckInterval = 10 * time.Second
+
+// whileValid returns a context that ends when a credential expires or is revoked.
+func whileValid(ctx context.Context, check func() error) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	go func() {
+		tick := time.NewTicker(recheckInterval)
+		defer tick.Stop()
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-tick.C:
+				if err := check(); err != nil {
+					cancel(fmt.Errorf("%w: %w", errLapsed, err))
+				}
+			}
+		}
+	}()
+	return ctx, func() { cancel(nil) }
+}
+
+var errLapsed = errors.New("the stream's credential is no longer valid")

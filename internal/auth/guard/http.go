@@ -1,0 +1,200 @@
+package guard
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/httpguard"
+)
+
+// administrative are the actions whose changes are always recorded.
+var administrative = []auth.Action{auth.Administer, auth.Repair, auth.Money, auth.Approve, auth.Refuse}
+
+// HTTP guards the HTTP listener. It serves /auth/ itself.
+func (g *Guard) HTTP(next http.Handler) http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("/", next)
+	if g.provider != nil {
+		mux.HandleFunc("GET /auth/config", g.provider.deviceConfig)
+	}
+	if g.sessions != nil {
+		mux.HandleFunc("GET /auth/login", g.sessions.login)
+		mux.HandleFunc("GET /auth/callback", g.sessions.callback)
+		mux.HandleFunc("POST /auth/logout", g.sessions.logout)
+	}
+	return g.route(auth.HTTPRules, g.sessions, mux)
+}
+
+// Management guards the management listener. It accepts no session, because browsers send cookies to every port of a host.
+func (g *Guard) Management(next http.Handler) http.Handler {
+	return g.route(auth.ManagementRules, nil, next)
+}
+
+// route finds a request's rule as the handler's own mux finds its route.
+func (g *Guard) route(rules map[string]auth.Rule, s *sessions, next http.Handler) http.Handler {
+	mux := http.NewServeMux()
+	for pattern, rule := range rules {
+		mux.Handle(pattern, &gate{g, rule, s, next})
+	}
+	if _, ok := rules["/"]; !ok {
+		mux.Handle("/", &gate{g, auth.Rule{Action: auth.Identify}, s, http.HandlerFunc(noRule)})
+	}
+	return mux
+}
+
+func noRule(w http.ResponseWriter, r *http.Request) {
+	httpguard.Reject(w, http.StatusNotFound, r.Method+" "+r.URL.Path+" is not available in this version")
+}
+
+// gate applies one rule.
+type gate struct {
+	*Guard
+	rule     auth.Rule
+	sessions *sessions
+	next     http.Handler
+}
+
+// ServeHTTP implements http.Handler.
+func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if g.rule.Public() {
+		if p := r.URL.Path; strings.TrimSuffix(p, "/") != strings.TrimSuffix(path.Clean(p), "/") { // such as %2e%2e, which a later hop might resolve
+			noRule(w, r)
+			return
+		}
+		g.next.ServeHTTP(w, r)
+		return
+	}
+	entry := Entry{What: r.Method + " " + r.URL.Path, Remote: r.RemoteAddr}
+	subject, err := g.subject(w, r)
+	if err != nil {
+		g.challenge(w, r, entry, err)
+		return
+	}
+	entry.Who, entry.Via = subject.Name, subject.Via
+	if err := subject.Check(g.rule.Action, g.rule.Resource); err != nil {
+		entry.Outcome, entry.Status, entry.Reason = denied, "403", err.Error()
+		g.Trail.record(entry)
+		reject(w, r, http.StatusForbidden, err.Error())
+		return
+	}
+	ctx := auth.NewContext(r.Context(), auth.Access{Subject: subject, Action: g.rule.Action})
+	ctx = httpguard.WithCaller(context.WithValue(ctx, remoteKey{}, r.RemoteAddr), subject.Name)
+	if r.URL.Path == "/api/v1/events" {
+		var cancel context.CancelFunc
+		ctx, cancel = whileValid(ctx, func() error { _, err := g.subject(nil, r); return err })
+		defer cancel()
+	}
+	g.serve(w, r.WithContext(ctx), subject, entry)
+}
+
+// serve runs the handler, and records an administrative request or a denial by the handler.
+func (g *gate) serve(w http.ResponseWriter, r *http.Request, subject *auth.Subject, entry Entry) {
+	action := g.rule.Action
+	changes := r.Method != http.MethodGet && r.Method != http.MethodHead
+	recorded := changes && (slices.Contains(administrative, action) || action == auth.Tasks && subject.Supervised(action, g.rule.Resource))
+	if action == auth.Administer { // elsewhere a query may hold personal data
+		entry.What = r.Method + " " + r.URL.RequestURI()
+	}
+	if recorded { // before it runs: the process may not live to record the result
+		entry.Outcome = accepted
+		g.Trail.record(entry)
+	}
+	response := &httpguard.StatusWriter{ResponseWriter: w, Status: http.StatusOK}
+	g.next.ServeHTTP(response, r)
+	entry.Outcome, entry.Status = completed, strconv.Itoa(response.Status)
+	switch {
+	case response.Status == http.StatusForbidden:
+		entry.Outcome = denied
+		g.Trail.record(entry)
+	case recorded:
+		g.Trail.record(entry)
+	case action == auth.Administer:
+		LogEntry(g.Trail.log, entry)
+	}
+}
+
+// subject authenticates a request. With a nil w, a session is only checked and not renewed.
+func (g *gate) subject(w http.ResponseWriter, r *http.Request) (*auth.Subject, error) {
+	subject, err := g.authenticate(r.Context(), r.TLS, r.Header.Values("Authorization"))
+	// A managed browser may present a machine's certificate, which has no role.
+	if g.sessions != nil && (errors.Is(err, errNoCredential) || err == nil && subject.Via == "certificate" && len(subject.Roles) == 0) {
+		return g.sessions.subject(w, r)
+	}
+	return subject, err
+}
+
+// challenge responds to a request that is not authenticated.
+func (g *gate) challenge(w http.ResponseWriter, r *http.Request, entry Entry, err error) {
+	switch {
+	case errors.Is(err, errProviderDown):
+		w.Header().Set("Retry-After", "1")
+		reject(w, r, http.StatusServiceUnavailable, err.Error())
+	case g.sessions != nil && r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, consolePath) && r.Header.Get("Authorization") == "":
+		http.Redirect(w, r, "/auth/login?return="+url.QueryEscape(r.URL.RequestURI()), http.StatusFound)
+	default:
+		entry.Outcome, entry.Status, entry.Reason = denied, "401", err.Error()
+		g.Trail.record(entry)
+		w.Header().Set("WWW-Authenticate", `Bearer realm="payhub"`)
+		reject(w, r, http.StatusUnauthorized, err.Error())
+	}
+}
+
+// reject writes an error in the form of the API that a path belongs to.
+func reject(w http.ResponseWriter, r *http.Request, status int, detail string) {
+	var body map[string]any
+	switch first, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/"); first {
+	case "api":
+		body = map[string]any{"error": detail, "cure": "see docs/guides/operate/access-control.md"}
+	case "channel", "batch", "batchtransactions", "accounts":
+		body = paymentError(status, detail)
+	default:
+		httpguard.Reject(w, status, detail)
+		return
+	}
+	writeJSON(w, status, body)
+}
+
+func writeJSON(w http.ResponseWriter, status int, body any) {
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Cache-Control", "no-store")
+	w.WriteHeader(status)
+	_ = json.NewEncoder(w).Encode(body) // fails only if the caller is gone
+}
+
+// CurrentUser serves GET /v2/authentication/me. tenants is empty for a user who is not limited to some.
+func CurrentUser(w http.ResponseWriter, r *http.Request) {
+	access, ok := auth.FromContext(r.Context())
+	if !ok {
+		access.Subject = auth.NewSubject("", "")
+	}
+	type tenant struct {
+		ID   string `json:"tenantId"`
+		Name string `json:"name"`
+	}
+	ids, _ := access.Tenants(auth.ReadPayments)
+	tenants := []tenant{}
+	for _, id := range ids {
+		tenants = append(tenants, tenant{id, id})
+	}
+	writeJSON(w, http.StatusOK, map[string]any{
+		"username": access.Name, "displayName": cmp.Or(access.DisplayName, access.Name), "roles": access.Roles, "tenants": tenants,
+		"groups": []string{}, "authorizedComponents": []string{}, "c8Links": map[string]string{}, "canLogout": access.Via == "session",
+	})
+}
+
+// paymentError is an error in the form of the payment API.
+func paymentError(status int, detail string) map[string]any {
+	return map[string]any{
+		"errorCategory": "System", "errorCode": strings.ReplaceAll(http.StatusText(status), " ", ""),
+		"errorDescription": detail, "developerMessage": detail, "defaultUserMessage": "This is not allowed.",
+	}
+}

@@ -1,0 +1,101 @@
+package guard
+
+import (
+	"bytes"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/internal/auth"
+)
+
+// keyPrefix begins every API key, so that secret scanners and the guard can recognize one.
+const keyPrefix = "phk_"
+
+// Key is an entry of the API key file. It does not contain the key.
+type Key struct {
+	// ID is the visible start of the key.
+	ID string `json:"id"`
+	// Name is the caller. Several keys share it during a rotation.
+	Name string `json:"name"`
+	auth.Assignment
+	// Hash is the SHA-256 of the key, in hex. A key has 130 random bits, so it needs no slow hash.
+	Hash    string    `json:"sha256"`
+	Expires time.Time `json:"expires"`
+	Revoked bool      `json:"revoked,omitempty"`
+}
+
+var keyName = regexp.MustCompile(`^[\w.-]{1,64}$`)
+
+// NewKey returns a new key and its entry.
+func NewKey(name string, a auth.Assignment, expires time.Time) (secret string, entry Key, err error) {
+	id := keyPrefix + strings.ToLower(rand.Text()[:8])
+	secret = id + "_" + rand.Text()
+	entry = Key{ID: id, Name: name, Assignment: a, Hash: hashKey(secret), Expires: expires.UTC().Truncate(time.Second)}
+	return secret, entry, entry.validate()
+}
+
+func hashKey(secret string) string {
+	sum := sha256.Sum256([]byte(secret))
+	return hex.EncodeToString(sum[:])
+}
+
+func (k Key) validate() error {
+	switch {
+	case !keyName.MatchString(k.Name):
+		return errors.New("a name has 1 to 64 letters, digits, dots, hyphens and underscores")
+	case k.Role == auth.Operator || k.Role == auth.Approver:
+		return fmt.Errorf("a key cannot have the role %s: maker-checker needs to know the user", k.Role)
+	case k.Role == auth.PaymentClient && len(k.Tenants) == 0:
+		return errors.New("a payment client's key needs a tenant")
+	case len(k.Hash) != 2*sha256.Size || k.Expires.IsZero():
+		return errors.New("an entry needs sha256 and expires")
+	}
+	return k.Validate()
+}
+
+// ParseKeys reads an API key file, which is a JSON list.
+func ParseKeys(content []byte) (keys []Key, err error) {
+	decoder := json.NewDecoder(bytes.NewReader(content))
+	decoder.DisallowUnknownFields() // a misspelt limit must not grant everything
+	if err := decoder.Decode(&keys); err != nil {
+		return nil, fmt.Errorf("not a JSON list of keys: %w", err)
+	}
+	for _, k := range keys {
+		if err := k.validate(); err != nil {
+			return nil, fmt.Errorf("key %q: %w", k.ID, err)
+		}
+	}
+	return keys, nil
+}
+
+// keyIndex has keys by hash.
+type keyIndex map[string]Key
+
+func indexKeys(content []byte) (keyIndex, error) {
+	keys, err := ParseKeys(content)
+	index := keyIndex{}
+	for _, k := range keys {
+		index[k.Hash] = k
+	}
+	return index, err
+}
+
+func (index keyIndex) subject(secret string, now time.Time) (*auth.Subject, error) {
+	switch k, known := index[hashKey(secret)]; {
+	case !known:
+		return nil, errors.New("the API key is unknown")
+	case k.Revoked:
+		return nil, fmt.Errorf("the API key %s is revoked", k.ID)
+	case !now.Before(k.Expires):
+		return nil, fmt.Errorf("the API key %s has expired", k.ID)
+	default:
+		return auth.NewSubject("key:"+k.Name, "key", k.Assignment), nil
+	}
+}

@@ -1,0 +1,149 @@
+package auth
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Action is a permission.
+type Action string
+
+// The actions.
+const (
+	Identify Action = "identify" // every authenticated caller: the current user, the console's files
+	Connect  Action = "connect"  // topology and status
+
+	Pay          Action = "pay"           // the payment API
+	ReadPayments Action = "read-payments" // payments and batches in the operations API
+	Read         Action = "read"          // the rest of the operations API
+	Query        Action = "query"         // queries of /v2
+	Unmask       Action = "unmask"        // personal data in clear
+	Repair       Action = "repair"        // retry, resolve, cancel, set variables, move a token
+	Money        Action = "money"         // refund, decide, settle, fund
+	Approve      Action = "approve"       // approve or refuse another user's action
+	Refuse       Action = "refuse"        // withdraw one's own action
+	Tasks        Action = "tasks"         // assign and complete user tasks
+
+	Deploy          Action = "deploy"           // deploy and delete resources
+	Start           Action = "start"            // start instances, publish messages, broadcast signals
+	Modify          Action = "modify"           // cancel, modify and migrate instances, set variables, resolve incidents
+	Inspect         Action = "inspect"          // look an instance up at the engine, evaluate a decision
+	TakeJobs        Action = "take-jobs"        // activate jobs
+	FinishJobs      Action = "finish-jobs"      // complete, fail and update jobs
+	Journal         Action = "journal"          // write idempotency keys and journals
+	PublishDecision Action = "publish-decision" // publish operators' decisions and approvals
+	PublishScheme   Action = "publish-scheme"   // publish schemes' responses and payers' consents
+	PublishAudit    Action = "publish-audit"    // publish access records
+
+	Deliver    Action = "deliver"    // the inbox
+	Observe    Action = "observe"    // metrics
+	Administer Action = "administer" // the management port
+	Simulate   Action = "simulate"   // the simulators and the clock of payhub dev
+)
+
+// Role is a named set of actions.
+type Role string
+
+// The roles.
+const (
+	PaymentClient Role = "payment-client"
+	Viewer        Role = "viewer"
+	Operator      Role = "operator"
+	Approver      Role = "approver"
+	Deployer      Role = "deployer"
+	Worker        Role = "worker"
+	Administrator Role = "administrator"
+	Connector     Role = "connector"
+	Monitor       Role = "monitor"
+	Hub           Role = "hub"
+)
+
+var (
+	reading = []Action{Connect, ReadPayments, Read, Query}
+	engine  = []Action{Connect, Deploy, Start, Modify, Inspect, TakeJobs, FinishJobs, Journal, Tasks}
+)
+
+var roles = map[Role]Grant{
+	PaymentClient: {Actions: []Action{Pay, ReadPayments, Unmask}},
+	Viewer:        {Actions: reading, Supervised: true},
+	Operator:      {Actions: append([]Action{Unmask, Repair, Money, Refuse, Tasks, Start, Modify, Inspect, FinishJobs}, reading...), Supervised: true},
+	Approver:      {Actions: append([]Action{Unmask, Approve, Refuse, Tasks}, reading...), Supervised: true},
+	Deployer:      {Actions: []Action{Connect, Deploy}, Supervised: true},
+	Worker:        {Actions: []Action{Connect, Start, Modify, Inspect, TakeJobs, FinishJobs, Journal, Tasks}},
+	Administrator: {Actions: append([]Action{Observe, Administer, Simulate}, reading...), Supervised: true},
+	Connector:     {Actions: []Action{Deliver}},
+	Monitor:       {Actions: []Action{Connect, Observe}},
+	Hub:           {Actions: append([]Action{PublishDecision, PublishScheme, PublishAudit}, engine...)},
+}
+
+// Roles lists all roles, sorted.
+func Roles() []Role { return slices.Sorted(maps.Keys(roles)) }
+
+// certificateLists are the settings that grant an action where no roles are configured.
+var certificateLists = map[Action]string{
+	Pay: "a tenant's clients", Deliver: "connectors.clients", Connect: "gateway.security.engine", Deploy: "gateway.security.engine",
+	Start: "gateway.security.engine", Modify: "gateway.security.engine", Inspect: "gateway.security.engine", TakeJobs: "gateway.security.engine",
+	FinishJobs: "gateway.security.engine", Journal: "gateway.security.engine", Tasks: "gateway.security.engine",
+}
+
+// needs names what grants an action.
+func (a Action) needs() string {
+	var names []string
+	for _, r := range Roles() {
+		if slices.Contains(roles[r].Actions, a) {
+			names = append(names, string(r))
+		}
+	}
+	text := "the role " + strings.Join(names, " or ")
+	switch list := certificateLists[a]; {
+	case list != "":
+		return text + " (without roles: a common name in " + list + ")"
+	case a == PublishDecision:
+		return text + "; operators decide through the operations API"
+	case a == PublishAudit:
+		return text
+	}
+	return text + " (without roles: a common name in operations.operators)"
+}
+
+// Assignment is a role with its limits.
+type Assignment struct {
+	Role     Role     `json:"role"`
+	Tenants  []string `json:"tenants,omitempty"`
+	JobTypes []string `json:"jobTypes,omitempty"`
+}
+
+// Validate rejects an unknown role, and a limit that would leave the role without any use.
+func (a Assignment) Validate() error {
+	switch _, known := roles[a.Role]; {
+	case !known:
+		return fmt.Errorf("there is no role %q: use one of %v", a.Role, Roles())
+	case len(a.Tenants) > 0 && !slices.Contains([]Role{PaymentClient, Viewer, Operator, Approver}, a.Role):
+		return fmt.Errorf("the role %s cannot be limited to tenants, because all tenants share the engine", a.Role)
+	case len(a.JobTypes) > 0 && a.Role != Worker:
+		return fmt.Errorf("the role %s cannot be limited to job types: only a worker can", a.Role)
+	case slices.Contains(a.Tenants, "") || slices.Contains(a.JobTypes, ""):
+		return fmt.Errorf("the role %s has an empty tenant or job type", a.Role)
+	case slices.ContainsFunc(a.JobTypes, func(t string) bool { return strings.Contains(t, "\n") }):
+		return fmt.Errorf("the role %s has a job type with a line break", a.Role)
+	}
+	return nil
+}
+
+// NewSubject returns a subject with some roles. A console session is a user's, so it gets no program's role.
+func NewSubject(name, via string, assignments ...Assignment) *Subject {
+	s := &Subject{Name: name, DisplayName: name, Via: via, Roles: []Role{}}
+	for _, a := range assignments {
+		g := roles[a.Role]
+		if via == "session" && !g.Supervised {
+			continue
+		}
+		g.Tenants, g.JobTypes = a.Tenants, a.JobTypes
+		s.Grants, s.Roles = append(s.Grants, g), append(s.Roles, a.Role)
+	}
+	slices.Sort(s.Roles)
+	s.Roles = slices.Compact(s.Roles)
+	return s
+}

@@ -1,0 +1,81 @@
+package auth
+
+// Rule says what a route or RPC needs.
+type Rule struct {
+	// Action is empty for a public route.
+	Action Action
+	// Resource is what is checked before the handler runs. With AnyTenant or AnyJobType, the handler must narrow the request.
+	Resource Resource
+}
+
+// Public reports whether the route needs no credential.
+func (r Rule) Public() bool { return r.Action == "" }
+
+var public = Rule{}
+
+// whole is the rule of a route that cannot be filtered, so that a limited grant does not cover it.
+func whole(a Action) Rule { return Rule{Action: a} }
+
+// byTenant is the rule of a route whose handler filters by tenant.
+func byTenant(a Action) Rule { return Rule{a, Resource{AnyTenant: true}} }
+
+// byJobType is the rule of a route whose handler filters by job type.
+func byJobType(a Action) Rule { return Rule{a, Resource{AnyJobType: true}} }
+
+// shared is the rule of a route that shows nothing of any tenant.
+func shared(a Action) Rule { return Rule{a, Resource{AnyTenant: true, AnyJobType: true}} }
+
+const (
+	zeebe  = "/gateway_protocol.Gateway/"
+	payhub = "/payhub.v1.Engine/"
+)
+
+// RPCRules has the rule of every RPC. One without a rule is denied.
+var RPCRules = map[string]Rule{
+	"/grpc.health.v1.Health/Check": public,
+	"/grpc.health.v1.Health/List":  public,
+	"/grpc.health.v1.Health/Watch": public,
+
+	zeebe + "Topology":                        shared(Connect),
+	zeebe + "DeployProcess":                   whole(Deploy),
+	zeebe + "DeployResource":                  whole(Deploy),
+	zeebe + "DeleteResource":                  whole(Deploy),
+	zeebe + "CreateProcessInstance":           whole(Start),
+	zeebe + "CreateProcessInstanceWithResult": whole(Start),
+	zeebe + "PublishMessage":                  whole(Start),
+	zeebe + "BroadcastSignal":                 whole(Start),
+	zeebe + "EvaluateConditional":             whole(Start),
+	zeebe + "EvaluateDecision":                whole(Inspect),
+	zeebe + "CancelProcessInstance":           whole(Modify),
+	zeebe + "ModifyProcessInstance":           whole(Modify),
+	zeebe + "MigrateProcessInstance":          whole(Modify),
+	zeebe + "SetVariables":                    whole(Modify),
+	zeebe + "ResolveIncident":                 whole(Modify),
+	zeebe + "ActivateJobs":                    byJobType(TakeJobs),
+	zeebe + "StreamActivatedJobs":             byJobType(TakeJobs),
+	zeebe + "CompleteJob":                     byJobType(FinishJobs),
+	zeebe + "FailJob":                         byJobType(FinishJobs),
+	zeebe + "ThrowError":                      byJobType(FinishJobs),
+	zeebe + "UpdateJobRetries":                byJobType(FinishJobs),
+	zeebe + "UpdateJobTimeout":                byJobType(FinishJobs),
+
+	payhub + "Lookup":             whole(Inspect),
+	payhub + "PublishWithOutcome": whole(Start),
+	payhub + "CreateOnce":         whole(Journal),
+	payhub + "Withdraw":           whole(Journal),
+	payhub + "Bind":               whole(Journal),
+	payhub + "AppendJournal":      whole(Journal),
+}
+
+// ManagementRules has the rules of the management listener, by ServeMux pattern.
+var ManagementRules = map[string]Rule{
+	"/":                        whole(Administer),
+	"GET /health/live":         public,
+	"GET /health/started":      public,
+	"GET /health/ready":        public,
+	"GET /actuator/health":     public,
+	"GET /actuator/health/":    public,
+	"GET /health/connectors":   whole(Observe),
+	"GET /metrics":             whole(Observe),
+	"GET /actuator/prometheus": whole(Observe),
+}

@@ -1,0 +1,71 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/oauth2"
+)
+
+func (a *app) loginCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "login", Short: "log in at the identity provider, for the commands that follow", Args: noArguments,
+		Long: "Logs in by the OAuth device flow, and saves the tokens for the host of --http-address in ~/.config/payhub. " +
+			"PAYHUB_TOKEN and ZEEBE_CLIENT_ID take precedence over a login.",
+		Example: "  payhub login --http-address https://payhub.example:8080",
+		RunE: func(c *cobra.Command, _ []string) error {
+			file := a.loginFile(a.httpAddress)
+			if file == "" {
+				return failed("login", "there is no folder for the tokens", "set HOME or XDG_CONFIG_HOME")
+			}
+			if err := a.logout(); err != nil {
+				return err
+			}
+			var login savedLogin
+			if err := a.callHTTP(c.Context(), "login", httpCall{method: http.MethodGet, path: "/auth/config"}, &login.DeviceConfig); err != nil {
+				return err
+			}
+			verifier := oauth2.GenerateVerifier()
+			device, err := login.oauth().DeviceAuth(c.Context(), oauth2.S256ChallengeOption(verifier))
+			if err != nil {
+				return failed("login", err.Error(), "allow the device flow for the client "+login.ClientID)
+			}
+			fmt.Fprintf(a.Err, "Open %s and confirm the code %s\n", cmp.Or(device.VerificationURIComplete, device.VerificationURI), device.UserCode)
+			if login.Token, err = login.oauth().DeviceAccessToken(c.Context(), device, oauth2.VerifierOption(verifier)); err == nil {
+				err = saveLogin(file, login)
+			}
+			if err != nil {
+				return failed("login", err.Error(), "")
+			}
+			var me struct {
+				Username string   `json:"username"`
+				Roles    []string `json:"roles"`
+			}
+			if err := a.callHTTP(c.Context(), "login", httpCall{method: http.MethodGet, path: "/v2/authentication/me"}, &me); err != nil {
+				return err
+			}
+			return a.print(me, func(w io.Writer) { fmt.Fprintf(w, "logged in as %s with the roles %v\n", me.Username, me.Roles) })
+		},
+	}
+}
+
+func (a *app) logoutCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "logout", Short: "delete the tokens that payhub login saved", Args: noArguments,
+		Example: "  payhub logout --http-address https://payhub.example:8080",
+		RunE:    func(*cobra.Command, []string) error { return a.logout() },
+	}
+}
+
+func (a *app) logout() error {
+	if err := os.Remove(a.loginFile(a.httpAddress)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return failed("logout", err.Error(), "")
+	}
+	return nil
+}
