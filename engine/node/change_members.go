@@ -43,7 +43,7 @@ func (n *Node) align() {
 				continue
 			}
 			if err := step(); err != nil && n.ctx.Err() == nil {
-				n.config.Logger.Warn("the partition's members are not those of the configuration yet; this is tried again", "partition", h.ID, "error", err)
+				n.config.Logger.Warn("the partition's membership does not match the configuration yet; retrying", "partition", h.ID, "error", err)
 			}
 		}
 	}
@@ -101,7 +101,7 @@ func (n *Node) dropMember(h *Hosted, id raft.ServerID, heirs map[raft.ServerID]b
 			return h.Replica.TransferTo(heir)
 		}
 	}
-	return errors.New("nobody who belongs to the partition can lead it yet")
+	return errors.New("no member of the partition can lead it yet")
 }
 
 func (n *Node) report(h *Hosted, what string, id raft.ServerID, err error) error {

@@ -35,7 +35,7 @@ type Acted struct {
 func (a *API) order(r *http.Request, action contract.OperatorAction, outcome, field string) reply {
 	action.By = a.decides(r, action.By)
 	if action.Reason == "" {
-		action.Reason = r.Pattern + " was called, which takes no reason"
+		action.Reason = r.Pattern + " was called, which accepts no reason"
 	}
 	record, err := a.operator.Act(r.Context(), action)
 	if err != nil {
@@ -142,7 +142,7 @@ func operatorProblem(ctx context.Context, err error, field string) *Problem {
 	case code == codes.NotFound || errors.Is(err, sdk.ErrNotFound):
 		return problem(http.StatusNotFound, codeIDNotFound, field+" names nothing that the engine knows now: it may be resolved, ended or cancelled").at(field)
 	case code == codes.InvalidArgument || code == codes.FailedPrecondition:
-		p := problem(http.StatusConflict, codeFormat, "the engine refuses this for what "+field+" names").at(field)
+		p := problem(http.StatusConflict, codeFormat, "the engine rejects this for what "+field+" names").at(field)
 		p.cause = err
 		return p
 	}

@@ -62,9 +62,9 @@ func unambiguous(h http.Header) error {
 	for _, name := range pheeHeaders {
 		switch {
 		case len(h.Values(name)) > 1:
-			return invalid("the header %s is there more than once", name)
+			return invalid("the header %s occurs more than once", name)
 		case strings.Contains(h.Get(name), ":"):
-			return invalid("the header %s has a colon, which phee-v1 cannot tell from those between its values", name)
+			return invalid("the header %s has a colon, which phee-v1 cannot distinguish from those between its values", name)
 		}
 	}
 	if h.Get("Platform-TenantId") == "" {
