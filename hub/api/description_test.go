@@ -112,7 +112,8 @@ func checkRequest(t *testing.T, method, path string, body []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := openapi3filter.ValidateRequest(t.Context(), &openapi3filter.RequestValidationInput{Request: r, PathParams: params, Route: route}); err != nil {
+	options := &openapi3filter.Options{AuthenticationFunc: openapi3filter.NoopAuthenticationFunc}
+	if err := openapi3filter.ValidateRequest(t.Context(), &openapi3filter.RequestValidationInput{Request: r, PathParams: params, Route: route, Options: options}); err != nil {
 		t.Errorf("%s %s: %v", method, path, err)
 	}
 }

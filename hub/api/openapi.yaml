@@ -14,6 +14,11 @@ tags:
   - {name: payments, description: Start payments and ask for them}
   - {name: accounts, description: Identifiers and accounts}
   - {name: operators, description: For people who mend what is stuck; they need the role operator}
+# A client certificate needs no header, and in the mode none no credential is needed.
+security:
+  - {}
+  - bearer: []
+  - certificate: []
 paths:
   /channel/transfer:
     post:
@@ -1026,6 +1031,9 @@ paths:
         "503": {$ref: "#/components/responses/TryAgain"}
         "504": {$ref: "#/components/responses/Problem"}
 components:
+  securitySchemes:
+    bearer: {type: http, scheme: bearer, description: An OIDC access token or an API key. An invalid one gets 401 and a missing role 403.}
+    certificate: {type: mutualTLS}
   parameters:
     Prefer:
       name: Prefer

@@ -74,7 +74,7 @@ func (a *API) mayAnswer(r *request, action contract.OperatorAction, approve bool
 		}
 	}
 	if err != nil {
-		return refuse(http.StatusForbidden, "ask somebody who may do it", "%v", err)
+		return refuse(http.StatusForbidden, "ask a user who has that permission", "%v", err)
 	}
 	return nil
 }

@@ -14,6 +14,12 @@ tags:
   - {name: lists, description: What happened}
   - {name: actions, description: "What operators do: each needs a reason, and is written down"}
   - {name: payment-hub-ee, description: In the form of Payment Hub EE's operations-app; Platform-TenantId says whose payments are meant}
+# A client certificate needs no header, and in the mode none no credential is needed.
+security:
+  - {}
+  - bearer: []
+  - session: []
+  - certificate: []
 paths:
   /api/v1/overview:
     get:
@@ -1330,6 +1336,10 @@ paths:
             application/json: {schema: {type: object}}
         default: {$ref: "#/components/responses/Problem"}
 components:
+  securitySchemes:
+    bearer: {type: http, scheme: bearer, description: An OIDC access token or an API key. An invalid one gets 401 and a missing role 403.}
+    session: {type: apiKey, in: cookie, name: __Host-payhub-session, description: The console's session.}
+    certificate: {type: mutualTLS}
   parameters:
     After: {name: after, in: query, schema: {type: string}, description: "go on after a page: what it said under next"}
     Limit: {name: limit, in: query, schema: {type: integer}, description: "most rows, 1 to 1000; 50 without"}
@@ -1493,6 +1503,8 @@ components:
         settle: {type: string, description: "settle: attach, compensate, refund or dismiss"}
         attach: {$ref: "#/components/schemas/Attachment"}
         newAccount: {$ref: "#/components/schemas/AccountDetails"}
+        tenantId: {type: string, description: the tenant that all targets belong to}
+        command: {type: object, description: "engine: what is approved", required: [method, request], properties: {method: {type: string}, request: {type: object}}}
     AccountDetails:
       type: object
       required: [displayName, currency]
@@ -1511,7 +1523,7 @@ components:
       properties:
         target: {type: string, description: "the correlation key that somebody waits with, or the key of an instance"}
         name: {type: string, description: "the message that is waited for, if it is another one"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, open-account, fund, block-account, unblock-account]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, open-account, fund, block-account, unblock-account, engine]}
     Target:
       type: object
       additionalProperties: false

@@ -1,9 +1,17 @@
 package ops
 
 import (
+	"encoding/json"
+	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestEveryTableIsFilteredByTenantOrKnownToBeShared(t *testing.T) {
@@ -26,6 +34,64 @@ func TestEveryTableIsFilteredByTenantOrKnownToBeShared(t *testing.T) {
 		var table string
 		if err := rows.Scan(&table); err != nil || !slices.Contains(known, table) {
 			t.Errorf("the table %s needs an entry in tenantViews (%v)", table, err)
+		}
+	}
+}
+
+func TestTenantViews(t *testing.T) { checkTenantViews(t, filepath.Join(t.TempDir(), "operations.db")) }
+
+func TestTenantViewsOnPostgreSQL(t *testing.T) {
+	testkit.Integration(t)
+	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkTenantViews(t, address)
+}
+
+func checkTenantViews(t *testing.T, address string) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	s, err := Open(t.Context(), address)
+	must(err)
+	defer s.Close()
+	// Instance 10 is green's payment to blue, and has called 11, which has called 12. 20 came to blue over a scheme. 30 is no payment.
+	c, now := NewChanges(1, 0), time.Now()
+	c.Progress.Position = 1
+	for key, parent := range map[int64]int64{10: 0, 11: 10, 12: 11, 20: 0, 30: 0} {
+		c.Instances[key] = &InstanceChange{New: &Instance{Key: key, ParentKey: parent}, LastKey: key}
+		c.Instances[key].Add(key, Event{Kind: Entered, Key: key})
+		c.Incidents[key+100] = &Incident{Key: key + 100, InstanceKey: key}
+	}
+	c.Actions[40] = &ActionChange{Variables: map[string]json.RawMessage{"action": json.RawMessage(`{"id":"a","tenantId":"blue"}`)}}
+	must(s.ready(t.Context()))
+	for key, payer := range map[int64]string{10: "green", 20: ""} {
+		_, err := s.write.ExecContext(t.Context(), s.sql(`INSERT INTO payments (instance_key, tenant, started_at, ended_at, kind, payee_tenant, state, amount, currency,
+			transaction_id, client_ref, correlation_id, payer, payee, payer_fsp, payee_fsp, amount_sorted, batch_id, reason, code, failures, changed_at, facts)
+			VALUES (?, ?, ?, ?, 'TRANSFER', 'blue', 'COMMITTED', '1.50', 'USD', '', '', '', '', '', '', '', '', '', '', '', 0, 0, '{}')`),
+			key, payer, now.UnixMilli()-20, now.UnixMilli())
+		must(err)
+	}
+	must(s.Apply(t.Context(), c)) // last, because it keeps SQLite's only writing connection
+	for tenants, want := range map[string]string{"green": "1 1 3 3 0", "blue": "2 2 1 1 1", "blue green": "2 2 4 4 1", "red": "0 0 0 0 0", "": "0 0 0 0 0"} {
+		ctx := WithTenants(t.Context(), strings.Fields(tenants))
+		overview, e1 := s.Overview(ctx)
+		volumes, e2 := s.Volumes(ctx, "1h", now)
+		instances, e3 := s.Instances(ctx, InstanceFilter{}, Page{Total: true})
+		actions, e4 := NewJournal(s).Actions(ctx, ActionFilter{}, Page{})
+		_, e5 := s.Search(ctx, "text")
+		must(errors.Join(e1, e2, e3, e4, e5))
+		if got := fmt.Sprint(overview.Payments["COMMITTED"], volumes.Total.Committed, instances.Total, overview.OpenIncidents, len(actions.Items)); got != want {
+			t.Errorf("%q counts %s payments, volumes, instances, incidents and actions; want %s", tenants, got, want)
+		}
+	}
+	for key, want := range map[int64]string{12: "green", 20: "blue", 30: "", 99: ""} {
+		if got, err := NewFinder(s).TenantOf(t.Context(), key); got != want || err != nil {
+			t.Errorf("instance %d belongs to %q, %v", key, got, err)
 		}
 	}
 }

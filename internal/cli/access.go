@@ -55,7 +55,7 @@ func (n *node) openGuard() error {
 	if s.Mode == "none" {
 		return nil
 	}
-	c := guard.Config{KeyFile: s.APIKeys, CRLFile: s.CRL, Log: n.log}
+	c := guard.Config{KeyFile: s.APIKeys, CRLFile: s.CRL, RPCRate: s.GRPCRateLimit, Log: n.log}
 	var err error
 	if c.Policy, err = n.accessPolicy(); err != nil {
 		return fmt.Errorf("gateway.security.%w", err)

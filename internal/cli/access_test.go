@@ -81,6 +81,7 @@ func TestWrongAccessSettingsAreNamed(t *testing.T) {
 		"roles=[{role:\tviewer,\tgroups:\t[a]}]":                        "would have no effect",
 		"mode=oidc oidc.issuer=http://idp.test":                         "must be an https URL",
 		"mode=oidc oidc.issuer=https://idp.test":                        "oidc.audience is empty",
+		oidc + "oidc.deviceClientId=payhub":                             "an ID token would pass",
 		oidc + "oidc.clientId=console":                                  "oidc.sessionKey needs",
 		oidc + "roles=[{role:\tboss,\tgroups:\t[a]}]":                   `no role "boss"`,
 		oidc + "roles=[{role:\tviewer}]":                                "neither certificates nor groups",

@@ -155,3 +155,29 @@ func TestTheComposedConfigurationIsAccepted(t *testing.T) {
 		}
 	}
 }
+
+func TestTheChartsProductionValuesAreAccepted(t *testing.T) {
+	testkit.Integration(t)
+	values, err := os.ReadFile("../../deploy/helm/payhub/values-production.yaml")
+	if err == nil {
+		values, err = yaml.YAMLToJSON(values)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "payhub.yaml")
+	for _, m := range renderChart(t, string(values)) {
+		if text := m.Data["payhub.yaml"]; text != "" {
+			if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	environ := []string{
+		"PAYHUB_ENGINE_SECRET=of-the-secret", "PAYHUB_GOSSIP_KEYS=[MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=]",
+		"PAYHUB_GATEWAY_SECURITY_OIDC_CLIENT_SECRET=hush", "PAYHUB_GATEWAY_SECURITY_OIDC_SESSION_KEY=" + strings.Repeat("hush", 8),
+	}
+	if r := payhub(environ, "config", "show", "--config", file); r.code != 0 || !strings.Contains(r.out, "payhub-approvers") || strings.Contains(r.out, "hush") {
+		t.Errorf("exit code %d: %s%s", r.code, r.out, r.err)
+	}
+}

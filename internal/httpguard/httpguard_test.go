@@ -80,10 +80,10 @@ func TestEachCallerHasItsOwnRate(t *testing.T) {
 }
 
 func TestIdleCallersAreForgotten(t *testing.T) {
-	b, start := newBuckets(1), time.Unix(0, 0)
-	b.allow("idle", start)
-	b.allow("busy", start.Add(time.Minute-time.Millisecond))
-	if b.allow("busy", start.Add(time.Minute)) || len(b.byCaller) != 1 {
+	b, start := NewBuckets(1), time.Unix(0, 0)
+	b.Allow("idle", start)
+	b.Allow("busy", start.Add(time.Minute-time.Millisecond))
+	if b.Allow("busy", start.Add(time.Minute)) || len(b.byCaller) != 1 {
 		t.Errorf("buckets after the sweep: %v", b.byCaller)
 	}
 }

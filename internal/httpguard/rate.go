@@ -17,9 +17,9 @@ func RateLimit(perSecond int, now func() time.Time, next http.Handler) http.Hand
 	if perSecond <= 0 {
 		return next
 	}
-	b := newBuckets(perSecond)
+	b := NewBuckets(perSecond)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !b.allow(caller(r), now()) {
+		if !b.Allow(caller(r), now()) {
 			w.Header().Set("Retry-After", "1")
 			Reject(w, http.StatusTooManyRequests, fmt.Sprintf("more than %d requests a second (gateway.security.rateLimit); this one was not processed", perSecond))
 			return
@@ -42,7 +42,8 @@ func caller(r *http.Request) string {
 	return hostOf(r.RemoteAddr)
 }
 
-type buckets struct {
+// Buckets has a token bucket for each caller.
+type Buckets struct {
 	perSecond int
 
 	mu       sync.Mutex
@@ -50,11 +51,13 @@ type buckets struct {
 	swept    time.Time
 }
 
-func newBuckets(perSecond int) *buckets {
-	return &buckets{perSecond: perSecond, byCaller: map[string]*rate.Limiter{}}
+// NewBuckets allows each caller perSecond requests a second, in bursts of as many.
+func NewBuckets(perSecond int) *Buckets {
+	return &Buckets{perSecond: perSecond, byCaller: map[string]*rate.Limiter{}}
 }
 
-func (b *buckets) allow(caller string, now time.Time) bool {
+// Allow reports whether a caller may send a request now.
+func (b *Buckets) Allow(caller string, now time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if now.Sub(b.swept) >= time.Minute { // a full bucket is the same as none

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"net"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
@@ -12,6 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/auth/authtest"
+	"github.com/payhub/payhub/internal/certificate/certificatetest"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -137,5 +139,36 @@ func TestConsoleSession(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		h.want(http.StatusUnauthorized, h.send(browser, h.HTTP, me, ""))
+	})
+}
+
+func TestCertificatesTokensAndKeysSideBySideOverTLS(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		servers, clients := certificatetest.NewAuthority(t, "public"), certificatetest.NewAuthority(t, "clients")
+		files := servers.Issue(t, certificatetest.Options{Name: "gateway", IPs: []net.IP{net.IPv4(127, 0, 0, 1)}}).Write(t, t.TempDir(), clients)
+		h := start(t, newProvider(t), "--operations.operators", "ada",
+			"--gateway.security.cert", files.Cert, "--gateway.security.key", files.Key, "--gateway.security.ca", files.CA)
+		certificate := func(name string) []string {
+			own := clients.Issue(t, certificatetest.Options{Name: name}).Write(t, t.TempDir(), servers)
+			return []string{"PAYHUB_CA=" + own.CA, "PAYHUB_CERT=" + own.Cert, "PAYHUB_KEY=" + own.Key}
+		}
+		ada := certificate("ada")
+		key, _ := h.command(nil, "apikey", "create", "reports", "--role", "viewer", "--file", h.keyFile())
+		time.Sleep(time.Second)
+		for _, c := range []struct {
+			environ []string
+			want    string
+		}{
+			{ada, "leader"},
+			{ada[:1], "no credential"},
+			{certificate("gateway"), "lacks the permission"},
+			{[]string{ada[0], "PAYHUB_TOKEN=" + key}, "leader"},
+			{[]string{ada[0], "PAYHUB_TOKEN=" + h.idp.Token("viewer")}, "leader"},
+			{append([]string{"PAYHUB_TOKEN=wrong"}, ada...), "token is invalid"},
+		} {
+			if out, _ := h.command(c.environ, "topology"); !strings.Contains(out, c.want) {
+				t.Errorf("with %.60q: %s", c.environ, out)
+			}
+		}
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -51,10 +52,9 @@ func (h *hub) activity() (transaction, instance, batch, action string) {
 	form := "--b\r\nContent-Disposition: form-data; name=\"data\"; filename=\"rows.csv\"\r\n\r\n" + rows + "\r\n--b--\r\n"
 	created := h.as("green-client", "POST /batchtransactions", form,
 		"Content-Type", "multipart/form-data; boundary=b", "Platform-TenantId", "greenbank", "X-CorrelationID", "batch")
-	batch = h.want(http.StatusAccepted, created).field("batchId")
+	batch = regexp.MustCompile(`[0-9a-f-]{36}`).FindString(h.want(http.StatusAccepted, created).body)
 	h.eventually("the client downloads its batch's result", func() bool {
 		got := h.as("green-client", "GET /api/v1/batches/"+batch+"/result.csv", "")
-		h.t.Log(got) // DEBUG
 		return strings.Contains(got.body, "COMMITTED")
 	})
 	action = h.want(http.StatusAccepted, h.as("blue-operator", "POST /api/v1/transfers/"+transaction+"/refund", `{"reason":"duplicate"}`)).field("action", "id")

@@ -79,7 +79,7 @@ func badCredentials(h *hub) map[string][]string {
 		"no expiry":                signed(map[string]any{"exp": nil}),
 		"not yet valid":            signed(map[string]any{"nbf": time.Now().Add(24 * time.Hour).Unix(), "exp": time.Now().Add(25 * time.Hour).Unix()}),
 		"other issuer":             signed(map[string]any{"iss": idp.Issuer + "/other"}),
-		"no issuer":                signed(map[string]any{"iss": nil}),
+		"name of an API key":       signed(map[string]any{"preferred_username": "key:valid"}),
 		"other audience":           signed(map[string]any{"aud": "console"}),
 		"no audience":              signed(map[string]any{"aud": nil}),
 		"no name":                  signed(map[string]any{"sub": nil, "preferred_username": nil}),

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"slices"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -116,6 +117,8 @@ func (g *Guard) caller(ctx context.Context) (*auth.Subject, error) {
 func (g *Guard) admit(ctx context.Context, method string) (*auth.Subject, error) {
 	subject, err := g.caller(ctx)
 	switch {
+	case err == nil && g.rates != nil && !slices.Contains(subject.Roles, auth.Hub) && !g.rates.Allow(subject.Name, time.Now()):
+		return nil, status.Error(codes.ResourceExhausted, "too many calls a second (gateway.security.grpcRateLimit); this one was not processed")
 	case err == nil:
 		return subject, nil
 	case errors.Is(err, errProviderDown):

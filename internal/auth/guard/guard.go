@@ -16,7 +16,11 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/httpguard"
 )
+
+// No token may have the name of this process, or one of an API key.
+const processName, keyNamePrefix = "payhub", "key:"
 
 // Config says which credentials a guard accepts.
 type Config struct {
@@ -27,7 +31,9 @@ type Config struct {
 	OIDC *OIDC
 	// KeyFile holds API keys and CRLFile certificate revocation lists. Both are optional, and are reloaded when they change.
 	KeyFile, CRLFile string
-	Log              *slog.Logger
+	// RPCRate is in gRPC calls a second for each caller except a hub; 0 is no limit.
+	RPCRate int
+	Log     *slog.Logger
 }
 
 // Guard is safe for concurrent use.
@@ -40,6 +46,7 @@ type Guard struct {
 	revoked   *watched[revocations]
 	token     string // of the hub and connectors in this process
 	process   *auth.Subject
+	rates     *httpguard.Buckets // nil without a limit
 	approvals atomic.Pointer[Approvals]
 
 	// Trail records administrative actions and denials.
@@ -50,7 +57,10 @@ type Guard struct {
 func New(c Config) (g *Guard, err error) {
 	g = &Guard{
 		policy: c.Policy, ownCert: c.OwnCertificate, Trail: newTrail(c.Log),
-		token: rand.Text(), process: auth.NewSubject("payhub", "process", auth.Assignment{Role: auth.Hub}),
+		token: rand.Text(), process: auth.NewSubject(processName, "process", auth.Assignment{Role: auth.Hub}),
+	}
+	if c.RPCRate > 0 {
+		g.rates = httpguard.NewBuckets(c.RPCRate)
 	}
 	if g.keys, err = watch(c.KeyFile, indexKeys, c.Log); err != nil {
 		return nil, fmt.Errorf("apiKeys: %w", err)

@@ -19,9 +19,13 @@ import (
 	"time"
 
 	"github.com/go-jose/go-jose/v4"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/authtest"
+	"github.com/payhub/payhub/internal/httpguard"
 )
 
 // direct calls a handler without a network.
@@ -149,6 +153,25 @@ func TestRevokedCertificateIsRejectedOnAnOpenConnection(t *testing.T) {
 		}
 		if revoke(2); accepts(old) || !accepts(renewed) || !accepts(foreign) {
 			t.Errorf("revoked %v, renewed %v, of another CA %v", accepts(old), accepts(renewed), accepts(foreign))
+		}
+	})
+}
+
+func TestRPCRateIsPerCaller(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g, idp := newGuard(t, "groups", "")
+		g.rates = httpguard.NewBuckets(2)
+		admitted := func(token string) (n int) {
+			for range 5 {
+				_, err := g.admit(metadata.NewIncomingContext(t.Context(), metadata.Pairs("authorization", "Bearer "+token)), "")
+				if status.Code(err) != codes.ResourceExhausted {
+					n++
+				}
+			}
+			return n
+		}
+		if a, b, own := admitted(idp.Token("a")), admitted(idp.Token("b")), admitted(g.ProcessToken()); a != 2 || b != 2 || own != 5 {
+			t.Errorf("admitted %d, %d, and %d of this process", a, b, own)
 		}
 	})
 }

@@ -96,6 +96,6 @@ func (index keyIndex) subject(secret string, now time.Time) (*auth.Subject, erro
 	case !now.Before(k.Expires):
 		return nil, fmt.Errorf("the API key %s has expired", k.ID)
 	default:
-		return auth.NewSubject("key:"+k.Name, "key", k.Assignment), nil
+		return auth.NewSubject(keyNamePrefix+k.Name, "key", k.Assignment), nil
 	}
 }

@@ -65,6 +65,9 @@ func newProvider(c OIDC, policy *auth.Policy, log *slog.Logger) (*provider, erro
 	if c.Audience == "" {
 		return nil, errors.New("oidc.audience is empty: without it, a token for any other application would be accepted")
 	}
+	if c.Audience == c.ClientID || c.Audience == c.DeviceClientID {
+		return nil, errors.New("oidc.audience is the id of a login's client, so an ID token would pass as an access token: use a separate audience")
+	}
 	p := &provider{OIDC: c, policy: policy, cache: map[string]cached{}}
 	p.keys = &keySet{issuer: c.Issuer, client: c.Client, log: log, fetching: make(chan struct{}, 1)}
 	p.verifier = p.verifierFor(c.Audience)
@@ -139,6 +142,9 @@ func (p *provider) verify(ctx context.Context, token string) (identity, error) {
 	name = cmp.Or(name, verified.Subject)
 	if name == "" || len(name) > 128 || strings.ContainsFunc(name, unicode.IsControl) {
 		return identity{}, fmt.Errorf("the token is invalid: %s or sub must be printable text of 1 to 128 bytes", p.UsernameClaim)
+	}
+	if name == processName || strings.HasPrefix(name, keyNamePrefix) {
+		return identity{}, fmt.Errorf("the token is invalid: the name %q is reserved", name)
 	}
 	display, _ := claims["name"].(string)
 	return identity{name, cmp.Or(display, name), p.policy.Bound(texts(claim(claims, p.GroupsClaim))), verified.Expiry}, nil
