@@ -14,13 +14,19 @@ config:
   engine:
     partitions: 3
     replicationFactor: 3
+  gateway:
+    security:
+      # Who may do what, such as [{role: operator, certificates: [ada]}]. With any entry, everything else is denied. Without one, most
+      # is open to every certificate. values-production.yaml has single sign-on and a full set of roles.
+      roles: []
   hub:
     tenants: []
   operations:
     # A cluster keeps its lists in PostgreSQL: put PAYHUB_OPERATIONS_STORE=postgres://… into the secret: it counts for more than this.
     store: none
-    # Who may see and mend payments, by the common names of their certificates, and what a second one has to agree to.
+    # Common names of operators' certificates, for a configuration without roles.
     operators: []
+    # The actions that need a second user's approval.
     fourEyes: [refund, decide, move, settle]
   log:
     format: json
@@ -91,7 +97,7 @@ serviceMonitor:
   enabled: false
   interval: 15s
   labels: {}
-  # A Secret in Prometheus' namespace with tls.crt, tls.key and ca.crt: payhub asks everybody for a certificate.
+  # A Secret in Prometheus' namespace with tls.crt, tls.key and ca.crt. With roles, its common name needs the role monitor.
   tlsSecret: payhub-prometheus-tls
 
 podAnnotations: {}
