@@ -39,7 +39,7 @@ func Decided(scheme reaper.Scheme, engine current.Engine, apis ...string) reaper
 	return func(ctx context.Context, request contract.SchemeStateRequest) (contract.Result, error) {
 		result, err := scheme(ctx, request)
 		certain := err == nil && result.Outcome != contract.Unknown
-		if certain && (result.Outcome != contract.Done || request.PayeeTenant != "") {
+		if certain && (result.Outcome != contract.Done || request.PayeeTenant != "" && !request.AtProvider) {
 			return result, nil
 		}
 		view, lookupErr := current.Find(ctx, engine, request.Tenant, request.TransactionID, apis)
