@@ -5,9 +5,12 @@
 package opsstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/engine/export"
@@ -26,6 +29,7 @@ const BusyFlushInterval = 800 * time.Millisecond
 type Exporter struct {
 	store     *ops.Store
 	partition int32
+	log       *slog.Logger
 	stored    ops.Progress // of the store, as far as this exporter knows
 	waiting   []*record.Record
 }
@@ -37,7 +41,7 @@ var _ export.Exporter = (*Exporter)(nil)
 
 // Configure takes the partition; there are no settings.
 func (e *Exporter) Configure(c export.Context) error {
-	e.partition = c.Partition
+	e.partition, e.log = c.Partition, cmp.Or(c.Log, slog.Default())
 	return nil
 }
 
@@ -80,43 +84,26 @@ func sameLog(stored ops.Progress, r *record.Record) error {
 		return nil
 	}
 	return fmt.Errorf("operations store: it holds records of another log up to position %d, and this one is younger at %d "+
-		"(was the engine's data replaced, or restored? docs/guides/operate/backup.md says how to fill a new store with payhub operations rebuild)", stored.Position, r.Position)
+		"(was the engine's data replaced, or restored? docs/guides/operate/backup.md explains how to fill a new store with payhub operations rebuild)", stored.Position, r.Position)
 }
 
 // Flush writes what the records since the last one change. When another node has written some of them meanwhile, only the others
 // count.
 func (e *Exporter) Flush(ctx context.Context) ([]byte, error) {
 	for len(e.waiting) > 0 {
-		changes := project(e.partition, e.stored.Position, e.waiting)
-		err := e.store.Apply(ctx, changes)
-		if err == nil {
-			e.stored = changes.Progress
-			e.forget(len(e.waiting))
-			break
+		err := writer{e.store, e.partition, e.log}.write(ctx, &e.stored, e.waiting, nil)
+		if errors.Is(err, ops.ErrMoved) {
+			stored, failed := e.store.Progress(ctx, e.partition)
+			if failed != nil {
+				err = failed
+			} else if stored.Position > e.stored.Position { // always: a store only goes forward
+				e.stored, err = stored, nil
+			}
 		}
-		if !errors.Is(err, ops.ErrMoved) {
+		e.waiting = slices.DeleteFunc(e.waiting, func(r *record.Record) bool { return r.Position <= e.stored.Position })
+		if err != nil {
 			return nil, err
 		}
-		stored, failed := e.store.Progress(ctx, e.partition)
-		if failed != nil {
-			return nil, failed
-		}
-		if stored.Position <= e.stored.Position { // never: a store only goes forward
-			return nil, err
-		}
-		e.stored = stored
-		there := 0
-		for there < len(e.waiting) && e.waiting[there].Position <= stored.Position {
-			there++
-		}
-		e.forget(there)
 	}
 	return nil, nil
-}
-
-// forget drops the first records that wait.
-func (e *Exporter) forget(n int) {
-	rest := copy(e.waiting, e.waiting[n:])
-	clear(e.waiting[rest:])
-	e.waiting = e.waiting[:rest]
 }

@@ -2,7 +2,6 @@ package opsstore_test
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -44,33 +43,14 @@ func TestPostgreSQL(t *testing.T) {
 		defer store.Close()
 		hostileSearches(t, store)
 	})
-	t.Run("texts too long for an index", func(t *testing.T) { longTexts(t, schema(t)) })
+	t.Run("texts too long for an index", func(t *testing.T) { awkwardTexts(t, schema(t)) })
+	t.Run("a record that the server rejects", func(t *testing.T) { unstorableRecord(t, schema(t)) })
+	t.Run("through PgBouncer", func(t *testing.T) { throughPgBouncer(t, schema(t)) })
 	t.Run("a search that would read everything", func(t *testing.T) { tooMuch(t, server, schema(t)) })
 	t.Run("two nodes write each record once", func(t *testing.T) { twoWriters(t, schema(t)) })
 	t.Run("three nodes write about one payment", func(t *testing.T) { lateFromThreeNodes(t, schema(t)) })
 	t.Run("a disk that is full", func(t *testing.T) { fullDisk(t, server, schema(t)) })
 	t.Run("a server that is away", func(t *testing.T) { serverAway(t, server, schema(t)) })
-}
-
-// longTexts exports records whose names and ids are too long for an index entry, and do not compress.
-func longTexts(t *testing.T, address string) {
-	store := open(t, address)
-	defer store.Close()
-	var long string
-	for i := range 50 {
-		long += fmt.Sprintf("%x", sha256.Sum256([]byte{byte(i)}))
-	}
-	s := &stream{now: 1000}
-	s.start(10)
-	s.variables(10, fmt.Sprintf(`{"transactionId":%q,"clientRefId":%[1]q}`, long))
-	s.element(10, 11, long, record.ElementActivating)
-	s.element(10, 11, long, record.ElementCompleted)
-	s.job(12, 10, record.JobCreated, func(j *record.Job) { j.Type = long })
-	s.event(13, record.JobBatchActivated, &record.JobBatch{Type: long, Worker: long})
-	send(t, store, s.records, atEnd(s.records))
-	if p, err := store.Progress(t.Context(), 1); err != nil || p.Position != s.records[len(s.records)-1].Position {
-		t.Errorf("the store is at %+v, %v", p, err)
-	}
 }
 
 // sameInBoth fills a file and a server with the same records, cut differently, and asks both the same questions.

@@ -72,7 +72,7 @@ func (t *Topics) Run(ctx context.Context) {
 		}
 		err = fmt.Errorf("it is not filled from Kafka: %w", err)
 		t.failure.Store(&err)
-		t.Log.Warn("the operations store does not get on; this is tried again", "error", err, "in", topicsRetry)
+		t.Log.Warn("the operations store is not progressing; retrying", "error", err, "in", topicsRetry)
 		select {
 		case <-ctx.Done():
 		case <-time.After(topicsRetry):
@@ -188,10 +188,10 @@ func (t *Topics) arrival(ctx context.Context, m *sarama.ConsumerMessage) (a arri
 	}()
 	for _, h := range m.Headers {
 		if string(h.Key) == HeaderSequence {
-			a.sequence, a.err = strconv.ParseInt(string(h.Value), 10, 64)
+			a.sequence, _ = strconv.ParseInt(string(h.Value), 10, 64) // 0 unless it is a number
 		}
 	}
-	if a.sequence == 0 || a.err != nil {
+	if a.sequence == 0 {
 		return a
 	}
 	text := m.Value
@@ -200,9 +200,12 @@ func (t *Topics) arrival(ctx context.Context, m *sarama.ConsumerMessage) (a arri
 			return a
 		}
 	}
-	var r record.Record
-	r, a.partition, a.err = ReadRecord(text)
-	a.record = &r
+	r, partition, err := ReadRecord(text)
+	if err != nil { // a retry would fail again; if it was a record, its chain counts it as missing
+		t.Log.Error("a message is not a readable record and is skipped", "topic", m.Topic, "partition", m.Partition, "offset", m.Offset, "error", err)
+		a.sequence = 0
+	}
+	a.record, a.partition = &r, partition
 	return a
 }
 
@@ -303,7 +306,7 @@ func (f *filling) skip(partition int32, c *chain) {
 		f.Log.Warn("the topics do not go back to the first record; the operations store begins later", "partition", partition, "missing", missing)
 	} else {
 		f.progress.Missing[partition] += missing
-		f.Log.Error("records are missing in the topics; the operations store goes on without them", "partition", partition, "after", after, "missing", missing)
+		f.Log.Error("records are missing in the topics; the operations store skips them", "partition", partition, "after", after, "missing", missing)
 	}
 	f.add(partition, ready)
 }
@@ -327,14 +330,14 @@ func (f *filling) write(ctx context.Context) error {
 		if len(records) == 0 {
 			continue
 		}
-		changes := project(partition, f.stored[partition].Position, records)
-		changes.Topics = &ops.TopicProgress{
+		stored := f.stored[partition]
+		topics := &ops.TopicProgress{
 			Sequences: map[int32]int64{partition: ready[len(ready)-1].sequence}, Missing: map[int32]int64{partition: f.progress.Missing[partition]}, Offsets: f.offsets(),
 		}
-		if err := f.Store.Apply(ctx, changes); err != nil {
+		if err := (writer{f.Store, partition, f.Log}).write(ctx, &stored, records, topics); err != nil {
 			return err // everything is read again from where the store is
 		}
-		f.stored[partition] = changes.Progress
+		f.stored[partition] = stored
 	}
 	return nil
 }

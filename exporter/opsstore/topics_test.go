@@ -144,7 +144,7 @@ func TestThroughKafkaTheRowsAreTheSame(t *testing.T) {
 	})
 }
 
-// A record that is not in the topics does not hold up the store for ever, and the store knows how many it lacks.
+// A record that is missing or unreadable in the topics does not hold up the store for ever, and the store knows how many it lacks.
 func TestTheStoreGoesOnWithoutRecordsThatKafkaHasLost(t *testing.T) {
 	address := broker(t, "t")
 	p := producer(t, address)
@@ -154,8 +154,11 @@ func TestTheStoreGoesOnWithoutRecordsThatKafkaHasLost(t *testing.T) {
 		m.Partition = 0 // in order, so that a record that is only late cannot pass for lost
 	}
 	for i, m := range all {
-		if i == 30 || i == 31 {
+		if i == 30 {
 			continue
+		}
+		if i == 31 {
+			m.Value = sarama.StringEncoder("{damaged")
 		}
 		if _, _, err := p.SendMessage(m); err != nil {
 			t.Fatal(err)
