@@ -43,9 +43,13 @@ func (i *Item) Shorten() ([]byte, *Omitted, error) {
 	omitted := &Omitted{Bytes: len(i.Text()), Hash: Hash(sum).String()}
 	var record struct {
 		Value json.RawMessage `json:"value"`
+		Data  json.RawMessage `json:"data"`
 	}
 	if err := json.Unmarshal(i.JSON, &record); err != nil {
 		return nil, nil, err
+	}
+	if i.ValueType == PaymentEvent {
+		record.Value = record.Data
 	}
 	fields := map[string]json.RawMessage{}
 	if err := json.Unmarshal(record.Value, &fields); err != nil {

@@ -27,3 +27,10 @@ func TestAShortenedRecordKeepsItsPlaceAndItsKeys(t *testing.T) {
 		t.Errorf("%s is no JSON", text)
 	}
 }
+
+func TestAPaymentEventIsShortenedInItsData(t *testing.T) {
+	item := audit.Item{ValueType: audit.PaymentEvent, JSON: []byte(`{"id":"e","data":{"reason":"` + strings.Repeat("x", 5_000) + `","state":"ABORTED"}}`)}
+	if text, _, err := item.Shorten(); err != nil || string(text) != `{"id":"e","data":{"state":"ABORTED"}}` {
+		t.Errorf("it became %s, %v", text, err)
+	}
+}

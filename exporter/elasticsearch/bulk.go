@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"strconv"
 	"strings"
@@ -49,31 +48,28 @@ func (o *outcome) refusedForGood() bool {
 func (s *sink) write(ctx context.Context, items []audit.Item) error {
 	wait := firstWait
 	for try := 1; ; try++ {
-		outcomes, err := s.bulk(ctx, items, nil)
+		outcomes, err := s.index(ctx, items)
 		if err != nil {
 			return s.split(ctx, items, err)
 		}
-		var later, never []audit.Item
+		var later []audit.Item
 		var reason *cause
-		var reasons []*cause
 		for i := range outcomes {
 			switch o := &outcomes[i]; {
 			case o.Index.Status/100 == 2:
 			case o.refusedForGood():
-				never, reasons = append(never, items[i]), append(reasons, o.Index.Error)
-				s.report(&items[i], o.Index.Error)
+				if err := s.keepRefused(ctx, &items[i], o.Index.Error.String(), nil); err != nil {
+					return err
+				}
 			default:
 				later, reason = append(later, items[i]), o.Index.Error
 			}
-		}
-		if err := s.keepRefused(ctx, never, reasons); err != nil {
-			return err
 		}
 		if len(later) == 0 {
 			return nil
 		}
 		if try == tries {
-			return fmt.Errorf("%d of %d documents are not taken now: %s", len(later), len(items), reason)
+			return fmt.Errorf("%d of %d documents were not accepted: %s", len(later), len(items), reason)
 		}
 		select {
 		case <-ctx.Done():
@@ -84,15 +80,19 @@ func (s *sink) write(ctx context.Context, items []audit.Item) error {
 	}
 }
 
-// split halves a request that the server, or a proxy before it, finds too large. Any other error stays.
-func (s *sink) split(ctx context.Context, items []audit.Item, err error) error {
+// tooLarge reports whether the server, or a proxy before it, rejected a request for its size.
+func tooLarge(err error) bool {
 	var no *refusal
-	if !errors.As(err, &no) || no.status != http.StatusRequestEntityTooLarge {
+	return errors.As(err, &no) && no.status == http.StatusRequestEntityTooLarge
+}
+
+// split halves a request that is too large. Any other error stays.
+func (s *sink) split(ctx context.Context, items []audit.Item, err error) error {
+	if !tooLarge(err) {
 		return err
 	}
 	if len(items) == 1 {
-		return fmt.Errorf("record %d with %d bytes is larger than the server takes: raise http.max_content_length there, or the limit of the proxy before it: %w",
-			items[0].Position, len(items[0].JSON), err)
+		return s.keepShortened(ctx, &items[0])
 	}
 	if err := s.write(ctx, items[:len(items)/2]); err != nil {
 		return err
@@ -102,78 +102,80 @@ func (s *sink) split(ctx context.Context, items []audit.Item, err error) error {
 
 // refusedDocument holds what the server does not take as it is: as a text, which it does not look into.
 type refusedDocument struct {
-	Partition int32  `json:"partitionId"`
-	Position  int64  `json:"position"`
-	Timestamp int64  `json:"timestamp"`
-	ValueType string `json:"valueType"`
-	Sequence  int64  `json:"sequence"`
-	Reason    string `json:"reason"`
-	Document  string `json:"document"`
+	Partition int32          `json:"partitionId"`
+	Position  int64          `json:"position"`
+	Timestamp int64          `json:"timestamp"`
+	ValueType string         `json:"valueType"`
+	Sequence  int64          `json:"sequence"`
+	Reason    string         `json:"reason"`
+	Document  string         `json:"document"`
+	Omitted   *audit.Omitted `json:"omitted,omitempty"`
 }
 
-// keepRefused writes documents where nothing of them is looked at.
-func (s *sink) keepRefused(ctx context.Context, items []audit.Item, reasons []*cause) error {
-	if len(items) == 0 {
-		return nil
-	}
-	outcomes, err := s.bulk(ctx, items, reasons)
+// keepRefused writes a document where nothing of it is looked at.
+func (s *sink) keepRefused(ctx context.Context, item *audit.Item, reason string, omitted *audit.Omitted) error {
+	text, err := json.Marshal(refusedDocument{
+		item.Stream.Partition, item.Position, item.Timestamp, item.ValueType.String(), item.Link.Sequence, reason, string(item.AppendDocument(nil)), omitted,
+	})
 	if err != nil {
 		return err
 	}
-	for i := range outcomes {
-		if o := &outcomes[i]; o.Index.Status/100 != 2 {
-			return fmt.Errorf("the document of record %d is refused, also by the index for refused documents, %s: %s",
-				items[i].Position, s.names.alias(refused), o.Index.Error)
-		}
+	outcomes, err := s.bulk(ctx, append(append(s.appendAction(nil, refused, item), text...), '\n'), 1)
+	switch {
+	case tooLarge(err) && omitted == nil:
+		return s.keepShortened(ctx, item)
+	case err != nil:
+		return fmt.Errorf("record %d (%s): %w", item.Position, reason, err)
+	case outcomes[0].Index.Status/100 != 2:
+		return fmt.Errorf("record %d was also rejected by the dead-letter index %s: %s",
+			item.Position, s.names.alias(refused), outcomes[0].Index.Error)
 	}
+	s.log.Error("a document cannot be indexed; it is in the dead-letter index", "record", item.Position,
+		"index", s.names.index(kind(item.ValueType), item.Timestamp), "kept", s.names.alias(refused), "error", reason)
 	return nil
 }
 
-// report says loudly that a document is not where it is looked for.
-func (s *sink) report(item *audit.Item, why *cause) {
-	if s.log == nil {
-		return
+// keepShortened stores a record that fits no request without its large fields, so that it does not block the stream.
+func (s *sink) keepShortened(ctx context.Context, item *audit.Item) error {
+	left, omitted, err := item.Shorten()
+	if err != nil {
+		return err
 	}
-	s.log.Error("the server refuses a document for good; it is kept beside the others", "record", item.Position,
-		"index", s.names.index(kind(item.ValueType), item.Timestamp), "kept", s.names.alias(refused), "error", slog.StringValue(why.String()))
+	shortened := *item
+	shortened.JSON = left
+	reason := fmt.Sprintf("its %d bytes exceed http.max_content_length of the server, or the limit of a proxy; the fields %v are omitted", omitted.Bytes, omitted.Fields)
+	return s.keepRefused(ctx, &shortened, reason, omitted)
 }
 
-// bulk sends one request and gives what became of each document. Documents with a reason go where refused ones are.
-func (s *sink) bulk(ctx context.Context, items []audit.Item, reasons []*cause) ([]outcome, error) {
-	body := s.body[:0]
+// appendAction appends the line of a bulk request that precedes a document.
+func (s *sink) appendAction(body []byte, kind string, item *audit.Item) []byte {
+	partition := strconv.Itoa(int(item.Stream.Partition))
+	body = append(body, `{"index":{"_index":"`...)
+	body = append(body, s.names.index(kind, item.Timestamp)...)
+	body = append(append(body, `","_id":"`...), partition...)
+	body = strconv.AppendInt(append(body, '-'), item.Position, 10)
+	return append(append(append(body, `","routing":"`...), partition...), "\"}}\n"...)
+}
+
+// index sends each item to the index of its kind, in one request.
+func (s *sink) index(ctx context.Context, items []audit.Item) ([]outcome, error) {
+	s.body = s.body[:0]
 	for i := range items {
-		item := &items[i]
-		name := kind(item.ValueType)
-		if reasons != nil {
-			name = refused
-		}
-		partition := strconv.Itoa(int(item.Stream.Partition))
-		body = append(body, `{"index":{"_index":"`...)
-		body = append(body, s.names.index(name, item.Timestamp)...)
-		body = append(append(body, `","_id":"`...), partition...)
-		body = strconv.AppendInt(append(body, '-'), item.Position, 10)
-		body = append(append(append(body, `","routing":"`...), partition...), "\"}}\n"...)
-		if reasons == nil {
-			body = append(appendDocument(body, item), '\n')
-			continue
-		}
-		text, err := json.Marshal(refusedDocument{
-			item.Stream.Partition, item.Position, item.Timestamp, item.ValueType.String(), item.Link.Sequence, reasons[i].String(), string(item.AppendDocument(nil)),
-		})
-		if err != nil {
-			return nil, err
-		}
-		body = append(append(body, text...), '\n')
+		s.body = append(appendDocument(s.appendAction(s.body, kind(items[i].ValueType), &items[i]), &items[i]), '\n')
 	}
-	s.body = body
+	return s.bulk(ctx, s.body, len(items))
+}
+
+// bulk sends a request with a number of documents and returns what became of each.
+func (s *sink) bulk(ctx context.Context, body []byte, documents int) ([]outcome, error) {
 	var answer struct {
 		Items []outcome `json:"items"`
 	}
 	if err := s.client.call(ctx, http.MethodPost, "/_bulk", body, &answer); err != nil {
 		return nil, err
 	}
-	if len(answer.Items) != len(items) {
-		return nil, fmt.Errorf("the server answers for %d documents, and %d were sent", len(answer.Items), len(items))
+	if len(answer.Items) != documents {
+		return nil, fmt.Errorf("the response covers %d documents, but %d were sent", len(answer.Items), documents)
 	}
 	return answer.Items, nil
 }

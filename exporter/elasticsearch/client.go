@@ -19,7 +19,7 @@ import (
 const maxAnswer = 64 << 20
 
 // errTooLong is an answer that has more than that.
-var errTooLong = errors.New("the answer is too long")
+var errTooLong = errors.New("the response is too long")
 
 // client calls the API of one cluster at any of its addresses.
 type client struct {
@@ -75,9 +75,9 @@ type refusal struct {
 func (r *refusal) Error() string {
 	switch r.status {
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return fmt.Sprintf("the server refuses it (HTTP %d): %s: look at the exporter's user, password or apiKey, and at what they may do", r.status, r.reason)
+		return fmt.Sprintf("the server rejected the request (HTTP %d): %s: check the exporter's user, password or apiKey, and their permissions", r.status, r.reason)
 	}
-	return fmt.Sprintf("the server refuses it (HTTP %d): %s", r.status, r.reason)
+	return fmt.Sprintf("the server rejected the request (HTTP %d): %s", r.status, r.reason)
 }
 
 // call sends a request to the first address that can be reached and reads the JSON answer into it. An answer that is
@@ -120,7 +120,7 @@ func (c *client) callAt(ctx context.Context, url, method string, body []byte, an
 	defer response.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer+1))
 	if err != nil {
-		return fmt.Errorf("%s: the answer broke off: %w", url, err)
+		return fmt.Errorf("%s: the response was cut off: %w", url, err)
 	}
 	if len(text) > maxAnswer {
 		return errTooLong
@@ -132,7 +132,7 @@ func (c *client) callAt(ctx context.Context, url, method string, body []byte, an
 		return nil
 	}
 	if err := json.Unmarshal(text, answer); err != nil {
-		return fmt.Errorf("%s: the answer is not that of Elasticsearch or OpenSearch: %w", url, err)
+		return fmt.Errorf("%s: the response is not from Elasticsearch or OpenSearch: %w", url, err)
 	}
 	return nil
 }

@@ -66,7 +66,7 @@ func TestDocumentsPutOffComeAgainAloneUntilTheyAreTaken(t *testing.T) {
 	d.answer = func(string, string) (int, string) {
 		return http.StatusServiceUnavailable, "unavailable_shards_exception"
 	}
-	if err := sink.Deliver(t.Context(), items(job("1"))); err == nil || !strings.Contains(err.Error(), "1 of 1 documents are not taken now: unavailable_shards_exception") {
+	if err := sink.Deliver(t.Context(), items(job("1"))); err == nil || !strings.Contains(err.Error(), "1 of 1 documents were not accepted: unavailable_shards_exception") {
 		t.Errorf("the error is %v", err)
 	}
 }
@@ -107,7 +107,12 @@ func TestRequestsTooLargeAreHalved(t *testing.T) {
 	if d.count() != 5 {
 		t.Errorf("there are %d", d.count())
 	}
-	if err := sink.Deliver(t.Context(), items(job(strings.Repeat("x", 2000)))); err == nil || !strings.Contains(err.Error(), "http.max_content_length") {
+	deliver(t, sink, items(job(strings.Repeat("x", 2000))))
+	if kept := d.docs["zeebe-record_refused_8.7.0_2026-12-18/3-1"]; !strings.Contains(kept, `"omitted":{"fields":["type"]`) {
+		t.Errorf("a record that fits no request is kept as %s", kept)
+	}
+	d.whole = func(*http.Request, string) int { return http.StatusRequestEntityTooLarge }
+	if err := sink.Deliver(t.Context(), items(job("1"))); err == nil || !strings.Contains(err.Error(), "http.max_content_length") {
 		t.Errorf("the error is %v", err)
 	}
 }

@@ -14,7 +14,7 @@ func TestAPaymentEventIsIndexedByPartitionAndReadBackUnchanged(t *testing.T) {
 	if err := json.Unmarshal(h.Source, &indexed); err != nil || indexed["partitionId"] != 2.0 {
 		t.Errorf("the document is %s, %v", h.Source, err)
 	}
-	if got, err := h.document("p"); err != nil || string(got) != string(item.AppendDocument(nil)) {
+	if got, _, err := h.document("p"); err != nil || string(got) != string(item.AppendDocument(nil)) {
 		t.Errorf("it is read back as %s, %v", got, err)
 	}
 }

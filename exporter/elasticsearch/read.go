@@ -93,8 +93,9 @@ func (s *source) Next(ctx context.Context) (*verify.Item, error) {
 	found := s.page[0]
 	s.page = s.page[1:]
 	s.item = verify.Item{Cut: true}
-	text, err := found.document(s.prefix)
+	text, omitted, err := found.document(s.prefix)
 	if err == nil {
+		s.item.Omitted = omitted
 		s.item.JSON, s.item.Link, s.item.Seal, err = audit.ReadDocument(text)
 	}
 	if err == nil {
@@ -115,17 +116,17 @@ type hit struct {
 }
 
 // document is what the exporter wrote, also where the server did not take it as it is.
-func (h *hit) document(prefix string) ([]byte, error) {
+func (h *hit) document(prefix string) ([]byte, *audit.Omitted, error) {
 	if strings.HasPrefix(h.Index, prefix+"_"+kind(audit.PaymentEvent)+"_") && bytes.HasPrefix(h.Source, []byte(partitionField)) {
 		_, event, _ := bytes.Cut(h.Source, []byte{','})
-		return append([]byte{'{'}, event...), nil
+		return append([]byte{'{'}, event...), nil, nil
 	}
 	if !strings.HasPrefix(h.Index, prefix+"_"+refused+"_") {
-		return h.Source, nil
+		return h.Source, nil, nil
 	}
 	var kept refusedDocument
 	err := json.Unmarshal(h.Source, &kept)
-	return []byte(kept.Document), err
+	return []byte(kept.Document), kept.Omitted, err
 }
 
 // read gets the next page; after an empty one it goes on with the next number that there is.

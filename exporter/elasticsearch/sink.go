@@ -1,6 +1,7 @@
 package elasticsearch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -22,7 +23,7 @@ type sink struct {
 // Open finds out what the server is, and puts templates and the retention policy. Documents have the same id each
 // time, so it does not matter what is there already.
 func (s *sink) Open(ctx context.Context, stream audit.Stream, acknowledged audit.Head) (audit.Head, error) {
-	s.log = stream.Log
+	s.log = cmp.Or(stream.Log, slog.New(slog.DiscardHandler))
 	var about struct {
 		Version struct {
 			Distribution string `json:"distribution"`
@@ -33,7 +34,7 @@ func (s *sink) Open(ctx context.Context, stream audit.Stream, acknowledged audit
 		return acknowledged, err
 	}
 	if about.Version.Number == "" {
-		return acknowledged, fmt.Errorf("what answers at %s is neither Elasticsearch nor OpenSearch: look at the exporter's url", s.client.urls[s.client.next])
+		return acknowledged, fmt.Errorf("the server at %s is neither Elasticsearch nor OpenSearch: check the exporter's url", s.client.urls[s.client.next])
 	}
 	s.opensearch = about.Version.Distribution == "opensearch"
 	if s.settings.Retention > 0 {

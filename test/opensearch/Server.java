@@ -10,6 +10,7 @@ public class Server {
             settings.put("http.port", arguments[1]);
             settings.put("transport.port", arguments[2]);
             settings.put("cluster.routing.allocation.disk.threshold_enabled", false);
+            settings.put("http.max_content_length", "12mb");
             settings.put("node.processors", 1);
         }).build(newConfigs().basePath(arguments[0]).numOfNode(1).disableESLogger());
         System.out.println("serving");

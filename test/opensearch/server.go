@@ -21,6 +21,9 @@ var pom []byte
 //go:embed Server.java
 var program []byte
 
+// MaxContentLength is the largest request that the server accepts, in bytes. Server.java sets it.
+const MaxContentLength = 12 << 20
+
 // Server is a running OpenSearch.
 type Server struct {
 	*maven.Server
