@@ -52,7 +52,7 @@ func hold(t *testing.T, cells []string) {
 			continue
 		}
 		if found = true; line != want && !*update {
-			t.Errorf("docs/reference/conformance/exporters.md says\n%s\nand the kit finds\n%s\n(cure: run this test with -update)", line, want)
+			t.Errorf("docs/reference/conformance/exporters.md has\n%s\nbut the kit finds\n%s\n(fix: run this test with -update)", line, want)
 		}
 		lines[i] = want
 	}

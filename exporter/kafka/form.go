@@ -75,7 +75,7 @@ func (f *form) read(ctx context.Context, value []byte) ([]byte, error) {
 		return typed.ReadProtobuf(value)
 	}
 	if f.registry == nil {
-		return nil, fmt.Errorf("%w: a record names its schema there, and no registry is set (cure: name the exporter of a configuration that has registry.url)", errRegistry)
+		return nil, fmt.Errorf("%w: a record names its schema there, and no registry is set (fix: name the exporter of a configuration that has registry.url)", errRegistry)
 	}
 	id, text, err := wire.DecodeID(value)
 	if err != nil {

@@ -223,7 +223,7 @@ func (p *producer) shorten(l *lane, refused error) error {
 	if !ok {
 		return l.failed(refused)
 	}
-	p.log.Error("a record is too big for its topic; it is written without its large fields (cure: raise max.message.bytes of the topic)",
+	p.log.Error("a record is too big for its topic; it is written without its large fields (fix: raise max.message.bytes of the topic)",
 		"topic", l.topic, "position", m.item.Position, "valueType", m.item.ValueType, "bytes", omitted.Bytes, "missing", omitted.Fields)
 	return nil
 }

@@ -94,7 +94,7 @@ func (r *registry) id(ctx context.Context, topic string, schema sr.Schema) (int,
 	if r.settings.Never {
 		found, err := r.client.LookupSchema(ctx, subject, schema)
 		if err != nil {
-			return 0, fmt.Errorf("%w: subject %s does not have this version's schema (cure: register it, or do not set registry.never): %w", errRegistry, subject, err)
+			return 0, fmt.Errorf("%w: subject %s does not have this version's schema (fix: register it, or do not set registry.never): %w", errRegistry, subject, err)
 		}
 		r.ids[subject] = found.ID
 		return found.ID, nil

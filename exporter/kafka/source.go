@@ -186,7 +186,7 @@ func (s *source) fetchOnce() error {
 	}
 	block := response.GetBlock(s.topic, s.partition)
 	if block == nil {
-		return errors.New("the broker's answer says nothing of it")
+		return errors.New("it is missing from the broker's response")
 	}
 	if !errors.Is(block.Err, sarama.ErrNoError) {
 		return block.Err

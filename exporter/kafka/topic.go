@@ -68,9 +68,9 @@ func (s *sink) create(name string) error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("it cannot be made (cure: make it yourself and set create.never): %w", err)
+		return fmt.Errorf("it cannot be created (fix: create it yourself and set create.never): %w", err)
 	}
-	s.log.Info("made a Kafka topic", "topic", name, "partitions", detail.NumPartitions, "replication", detail.ReplicationFactor, "retention", s.settings.Create.Retention)
+	s.log.Info("created a Kafka topic", "topic", name, "partitions", detail.NumPartitions, "replication", detail.ReplicationFactor, "retention", s.settings.Create.Retention)
 	return nil
 }
 

@@ -33,7 +33,7 @@ func (b *backupClient) call(ctx context.Context, what, method, path string, requ
 func backupNumber(what, text string) (int64, error) {
 	id, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || id < 1 {
-		return 0, usage(what, strconv.Quote(text)+" is no number of a backup", "payhub backup list prints the numbers")
+		return 0, usage(what, strconv.Quote(text)+" is not a backup id", "payhub backup list prints the numbers")
 	}
 	return id, nil
 }

@@ -27,7 +27,7 @@ func (b *backupClient) listCommand() *cobra.Command {
 			return b.a.print(list, backupsText(list))
 		},
 	}
-	c.Flags().StringVar(&from, "from", "", "read this store instead of asking a cluster: a folder, or s3://bucket/prefix?endpoint=…&region=…")
+	c.Flags().StringVar(&from, "from", "", "read this store instead of querying a cluster: a folder, or s3://bucket/prefix?endpoint=…&region=…")
 	return c
 }
 

@@ -78,7 +78,7 @@ func (n *node) readExporters(ctx context.Context) (list []outsideExporter, err e
 	for i, settings := range n.Exporters {
 		one, err := n.readExporter(ctx, settings)
 		if err == nil && seen[one.id] {
-			err = fmt.Errorf("the id %s is taken: give each exporter an id of its own", one.id)
+			err = fmt.Errorf("the id %s is already in use: give each exporter a unique id", one.id)
 		}
 		if err != nil {
 			return nil, usage("configuration", fmt.Sprintf("exporters: entry %d (%v): %s", i+1, settings["kind"], err), "see docs/reference/exporters.md")

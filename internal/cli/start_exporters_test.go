@@ -37,8 +37,8 @@ func TestEntriesOfExportersAreReadStrictly(t *testing.T) {
 		t.Errorf("the settings are %+v, %v", got, err)
 	}
 	for exporters, want := range map[string]string{
-		`[{kind: tried}, {kind: tried}]`:                         "exporters: entry 2 (tried): the id tried is taken",
-		`[{kind: tried, id: operations-store}]`:                  "the id operations-store is taken",
+		`[{kind: tried}, {kind: tried}]`:                         "exporters: entry 2 (tried): the id tried is already in use",
+		`[{kind: tried, id: operations-store}]`:                  "the id operations-store is already in use",
 		`[{kind: trie}]`:                                         `no exporter of the kind "trie"`,
 		`[{kind: tried, wheer: x}]`:                              "unknown key wheer (the nearest is where)",
 		`[{kind: tried, filter: {exclude: [JOBS]}}]`:             `filter.exclude has "JOBS"`,
