@@ -280,6 +280,9 @@ func (t *statementTable) number(row sheet.Row, name string, currency money.Curre
 		decimal = strings.TrimSuffix(whole+"."+strings.TrimRight(fraction, "0"), ".")
 	}
 	a, err := money.ParseSigned(decimal, string(currency))
+	if err != nil && strings.Contains(strings.ToUpper(decimal), "E+") {
+		return 0, false, errors.New("has an exponent, so a spreadsheet may have rounded it: format the column as numbers and export it again")
+	}
 	if err != nil || a.Minor < 0 {
 		return 0, false, fmt.Errorf("is not an amount of %s with at most %d decimals", currency, scale)
 	}

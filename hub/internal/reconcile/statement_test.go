@@ -46,6 +46,7 @@ func TestAnUnreadableStatementNamesTheLineAndTheCause(t *testing.T) {
 		header + "a,1.234,USD\n":                  "at most 2 decimals",
 		header + "a,1,234.50,USD\n":               "more cells than the header",
 		header + "a,--1,USD\n":                    "is not an amount",
+		header + "a,1.23457E+06,USD\n":            "has an exponent",
 		header + "a,1,USD\n,2,USD\n":              "line 3: the id is empty",
 		header + "4.00173E+11,1,USD\n":            "reformatted as a number",
 		header + "a,,USD\n":                       "empty or zero",
