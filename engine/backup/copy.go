@@ -64,15 +64,20 @@ func Upload(ctx context.Context, s Store, m Manifest, dir string, now func() int
 	} else if len(there) > 0 {
 		return fmt.Errorf("backup %d has something of partition %d already (%s)", m.ID, m.Partition, there[0])
 	}
+	size := int64(partSize)
+	m.Format, m.Encrypted = format, len(keysOf(s).recipients) > 0
+	if m.Encrypted {
+		m.Format, size = encryptedFormat, encryptedPartSize
+	}
 	var err error
-	if m.Files, err = filesOf(dir); err != nil {
+	if m.Files, err = filesOf(dir, size); err != nil {
 		return err
 	}
 	var pieces []piece
 	for i := range m.Files {
 		f := &m.Files[i]
 		for number := range f.Parts {
-			pieces = append(pieces, piece{f, number, int64(number) * partSize})
+			pieces = append(pieces, piece{f, number, int64(number) * size})
 		}
 	}
 	err = each(ctx, pieces, func(ctx context.Context, p piece) error {
@@ -81,12 +86,12 @@ func Upload(ctx context.Context, s Store, m Manifest, dir string, now func() int
 	if err != nil {
 		return err
 	}
-	m.Format, m.Completed = format, now()
+	m.Completed = now()
 	return writeDocument(ctx, s, manifestName(m.ID, m.Partition), m)
 }
 
 // filesOf lists the files of a folder with their parts, whose checksums are still missing.
-func filesOf(dir string) (files []File, err error) {
+func filesOf(dir string, size int64) (files []File, err error) {
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -100,8 +105,8 @@ func filesOf(dir string) (files []File, err error) {
 			return err
 		}
 		f := File{Name: filepath.ToSlash(relative), Size: info.Size()}
-		for left := f.Size; left > 0 || len(f.Parts) == 0; left -= partSize {
-			f.Parts = append(f.Parts, Part{Size: min(left, partSize)})
+		for left := f.Size; left > 0 || len(f.Parts) == 0; left -= size {
+			f.Parts = append(f.Parts, Part{Size: min(left, size)})
 		}
 		files = append(files, f)
 		return nil
@@ -127,12 +132,23 @@ func (p piece) put(ctx context.Context, s Store, m *Manifest, dir string) error 
 	if _, err := content.Seek(0, io.SeekStart); err != nil {
 		return err
 	}
-	return s.Put(ctx, partName(m.ID, m.Partition, p.file.Name, p.number), content, part.Size)
+	name := partName(m.ID, m.Partition, p.file.Name, p.number)
+	if !m.Encrypted {
+		return s.Put(ctx, name, content, part.Size)
+	}
+	sealed, err := keysOf(s).encrypt(content)
+	if err != nil {
+		return err
+	}
+	return s.Put(ctx, name, sealed, sealed.Size())
 }
 
 // Download copies a partition's files from the store into a folder and verifies all of it. Errors:
-// *DamagedError, which names every damaged object, and those of the store and the disk.
+// *DamagedError, which names every damaged object, ErrEncrypted, ErrWrongKey, and those of the store and the disk.
 func Download(ctx context.Context, s Store, m *Manifest, dir string) error {
+	if m.Encrypted && len(keysOf(s).identities) == 0 {
+		return ErrEncrypted
+	}
 	damage := collected{}
 	err := each(ctx, m.Files, func(ctx context.Context, f File) error {
 		err := download(ctx, s, m, f, dir)
@@ -189,7 +205,7 @@ func download(ctx context.Context, s Store, m *Manifest, f File, dir string) err
 	}
 	defer out.Close()
 	for number, part := range f.Parts {
-		if err := fetch(ctx, s, partName(m.ID, m.Partition, f.Name, number), part, out); err != nil {
+		if err := fetch(ctx, s, partName(m.ID, m.Partition, f.Name, number), part, m.Encrypted, out); err != nil {
 			return err
 		}
 	}
@@ -197,7 +213,7 @@ func download(ctx context.Context, s Store, m *Manifest, f File, dir string) err
 }
 
 // fetch copies one part and verifies it.
-func fetch(ctx context.Context, s Store, name string, part Part, out io.Writer) error {
+func fetch(ctx context.Context, s Store, name string, part Part, encrypted bool, out io.Writer) error {
 	in, err := s.Get(ctx, name)
 	if errors.Is(err, ErrNotFound) {
 		return &DamagedError{Objects: []string{name}, Reason: "it is missing"}
@@ -206,8 +222,14 @@ func fetch(ctx context.Context, s Store, name string, part Part, out io.Writer) 
 		return err
 	}
 	defer in.Close()
+	content := io.Reader(in)
+	if encrypted {
+		if content, err = keysOf(s).decrypt(name, in); err != nil {
+			return err
+		}
+	}
 	sum := sha256.New()
-	n, err := io.Copy(io.MultiWriter(out, sum), io.LimitReader(in, part.Size+1))
+	n, err := io.Copy(io.MultiWriter(out, sum), io.LimitReader(content, part.Size+1))
 	switch {
 	case err != nil:
 		return err

@@ -55,6 +55,8 @@ type Manifest struct {
 	// the epoch.
 	Created   int64 `json:"created"`
 	Completed int64 `json:"completed"`
+	// Encrypted reports that each part is an age file. Sizes and checksums are those of the plain content.
+	Encrypted bool `json:"encrypted,omitempty"`
 	// Files are in the order of their names.
 	Files []File `json:"files"`
 }
@@ -148,8 +150,12 @@ func readDocument(ctx context.Context, s Store, name string, into any) error {
 	if err := json.Unmarshal(text, &head); err != nil {
 		return &DamagedError{Objects: []string{name}, Reason: err.Error()}
 	}
-	if head.Format > format {
-		return &NewerFormatError{name, head.Format, format}
+	known := format
+	if isManifest(name) {
+		known = encryptedFormat
+	}
+	if head.Format > known {
+		return &NewerFormatError{name, head.Format, known}
 	}
 	if err := json.Unmarshal(text, into); err != nil {
 		return &DamagedError{Objects: []string{name}, Reason: err.Error()}

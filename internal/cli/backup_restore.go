@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -15,9 +17,10 @@ import (
 
 // restoring is what backup restore is asked for.
 type restoring struct {
-	from   string
-	id     int64
-	target backup.Target
+	from     string
+	identity string
+	id       int64
+	target   backup.Target
 }
 
 func (b *backupClient) restoreCommand() *cobra.Command {
@@ -37,6 +40,7 @@ func (b *backupClient) restoreCommand() *cobra.Command {
 	}
 	flags := c.Flags()
 	flags.StringVar(&r.from, "from", "", "the store: a folder, or s3://bucket/prefix?endpoint=…&region=…")
+	flags.StringVar(&r.identity, "identity", "", "age identity file with the private key, for an encrypted backup")
 	flags.Int64Var(&r.id, "backup", 0, "number of the backup")
 	flags.StringVar(&r.target.Data, "data", "", "data folder of the node, empty or not there yet (engine.data)")
 	flags.Int32Var(&r.target.Node, "node-id", 0, "number of the node (engine.nodeId)")
@@ -50,7 +54,7 @@ func (b *backupClient) restoreCommand() *cobra.Command {
 
 // whoami names the one who runs the command, and the machine.
 func whoami() string {
-	name, host := "somebody", "a machine without a name"
+	name, host := "unknown", "unknown"
 	if u, err := user.Current(); err == nil {
 		name = u.Username
 	}
@@ -72,12 +76,24 @@ func (b *backupClient) restore(ctx context.Context, r restoring) error {
 	if err != nil {
 		return err
 	}
+	if r.identity != "" {
+		keys, err := os.ReadFile(r.identity)
+		if err == nil {
+			store, err = backup.WithIdentities(store, bytes.NewReader(keys))
+		}
+		if err != nil {
+			return usage("backup restore", "--identity: "+err.Error(), "")
+		}
+	}
 	r.target.Data = filepath.Clean(r.target.Data)
 	if r.target.By == "" {
 		r.target.By = whoami()
 	}
 	began := time.Now()
 	note, err := backup.Restore(ctx, store, r.id, r.target, began.UnixMilli())
+	if errors.Is(err, backup.ErrEncrypted) || errors.Is(err, backup.ErrWrongKey) {
+		return failed("backup restore", err.Error(), "pass --identity with the private key of one of the backup.recipients at the time of the backup")
+	}
 	if err != nil {
 		return failed("backup restore", err.Error(), "")
 	}

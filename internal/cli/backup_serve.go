@@ -33,5 +33,8 @@ func (n *node) backupConfig() (c enginenode.BackupConfig, err error) {
 	if c.Store, err = backup.Open(n.Backup.Store, os.Getenv); err != nil {
 		return c, failed("start", "backup.store: "+err.Error(), "")
 	}
+	if c.Store, err = backup.WithRecipients(c.Store, n.Backup.Recipients); err != nil {
+		return c, failed("start", "backup.recipients: "+err.Error(), "")
+	}
 	return c, nil
 }

@@ -17,6 +17,7 @@ func TestConfigShowRejectsWhatAStartRejects(t *testing.T) {
 		{"operations.source", "kafka", "operations.source is kafka"},
 		{"tracing.endpoint", "localhost:4318", "tracing.endpoint"},
 		{"backup.store", "ftp://127.0.0.1/backups", "backup.store"},
+		{"backup.recipients", "age1", "backup.recipients"},
 		{"gateway.security.mode", "oidc", "oidc"},
 		{"hub.peers", "[{name: b, url: nowhere}]", "hub.peers"},
 		{"hub.tenants", "green bank", "an id has 1 to 31"},
@@ -28,7 +29,7 @@ func TestConfigShowRejectsWhatAStartRejects(t *testing.T) {
 		{"hub.tenants", "[{id: a, scheme: mojaloop, mojaloop: {hub: 'http://127.0.0.1:1', secret: short}}]", "at least 32 bytes"},
 		{"connectors.http.certificates", "[{host: a.test, ca: " + dir + "/none.pem}]", "none.pem"},
 	} {
-		r := payhub(nil, "config", "show", "--engine.data", data, "--scheme-listen", "127.0.0.1:0", "--"+c.flag, c.value)
+		r := payhub(nil, "config", "show", "--engine.data", data, "--scheme-listen", "127.0.0.1:0", "--backup.store", dir, "--"+c.flag, c.value)
 		if r.code != exitUsage || !strings.Contains(r.err, c.want) {
 			t.Errorf("--%s %s: exit code %d, %q; want %q", c.flag, c.value, r.code, r.err, c.want)
 		}
