@@ -85,9 +85,7 @@ func (n *node) checkNode(ctx context.Context, note func(key string, err error)) 
 		}
 	}
 	if n.HasRole("connectors") {
-		_, err = n.restOptions(n.Connectors.HTTP)
-		note("connectors.http.certificates: ", err)
-		_, err = n.customHandlers()
+		_, err = n.registeredHandlers()
 		note("", err)
 	}
 	if n.HasRole("hub") {

@@ -28,8 +28,21 @@ func (r registry[K]) add(part, name string, kind K) {
 
 func (r registry[K]) names() []string { return slices.Sorted(maps.Keys(r)) }
 
-// connectorKinds are the connectors of a custom binary.
-var connectorKinds = registry[func(settings map[string]any) ([]sdk.Handler, error)]{}
+// connectorKind makes job handlers from an entry of connectors.custom, which is nil if there is none.
+type connectorKind func(n *node, entry map[string]any) ([]sdk.Handler, error)
+
+// connectorKinds are the connectors that belong to no scheme and no account system.
+var connectorKinds = registry[connectorKind]{"http": builtIn((*node).httpHandlers), "notify": builtIn((*node).notifyHandlers)}
+
+// builtIn makes the kind of a connector that has its own keys in the configuration.
+func builtIn(handlers func(*node) ([]sdk.Handler, error)) connectorKind {
+	return func(n *node, entry map[string]any) ([]sdk.Handler, error) {
+		if entry != nil {
+			return nil, fmt.Errorf("connectors.custom: %s is built in: use connectors.http, connectors.mail and connectors.webhook", entry["kind"])
+		}
+		return handlers(n)
+	}
+}
 
 // registeredFlows are the models of a custom binary.
 var registeredFlows []fs.FS
@@ -52,7 +65,17 @@ func RegisterExporter[C any](kind string, sinks func(C) (func() audit.Sink, erro
 
 // RegisterConnector adds job handlers, which an entry of connectors.custom configures.
 func RegisterConnector[C any](kind string, handlers func(C) ([]sdk.Handler, error)) {
-	connectorKinds.add("connector", kind, func(settings map[string]any) ([]sdk.Handler, error) { return withSettings(settings, handlers) })
+	connectorKinds.add("connector", kind, func(n *node, entry map[string]any) (made []sdk.Handler, err error) {
+		settings, err := n.resolved(entry)
+		if err == nil {
+			delete(settings, "kind")
+			made, err = withSettings(settings, handlers)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("connectors.custom: %s: %w", kind, err)
+		}
+		return made, nil
+	})
 }
 
 // RegisterFlows adds models that are deployed at start.
@@ -76,26 +99,20 @@ func (n *node) resolved(settings map[string]any) (map[string]any, error) {
 	return copied.(map[string]any), nil
 }
 
-// customHandlers returns the handlers of all registered connectors. One without an entry in connectors.custom gets zero settings.
-func (n *node) customHandlers() (all []sdk.Handler, err error) {
+// registeredHandlers returns the handlers of all connectorKinds. A custom one without an entry in connectors.custom gets zero settings.
+func (n *node) registeredHandlers() (all []sdk.Handler, err error) {
 	entries := map[string]map[string]any{}
 	for i, entry := range n.Connectors.Custom {
 		kind, _ := entry["kind"].(string)
 		if connectorKinds[kind] == nil || entries[kind] != nil {
-			return nil, usage("configuration", fmt.Sprintf("connectors.custom: entry %d has the kind %q, which is unknown or repeated", i+1, kind),
-				fmt.Sprintf("this binary has %q", connectorKinds.names()))
+			return nil, fmt.Errorf("connectors.custom: entry %d has the kind %q, which is unknown or repeated (this binary has %q)", i+1, kind, connectorKinds.names())
 		}
 		entries[kind] = entry
 	}
 	for _, kind := range connectorKinds.names() {
-		var handlers []sdk.Handler
-		settings, err := n.resolved(entries[kind])
-		if err == nil {
-			delete(settings, "kind")
-			handlers, err = connectorKinds[kind](settings)
-		}
+		handlers, err := connectorKinds[kind](n, entries[kind])
 		if err != nil {
-			return nil, usage("configuration", "connectors.custom: "+kind+": "+err.Error(), "")
+			return nil, err
 		}
 		all = append(all, handlers...)
 	}

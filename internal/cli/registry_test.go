@@ -51,6 +51,7 @@ func TestRegisteredPartsGetTypedSettings(t *testing.T) {
 		{good, "kind: acme, limits: 5", "limits must be a duration"},
 		{"kind: acne", good, "must be ledger, fineract, blnk, http, acme"},
 		{good, "kind: acne", `"acne", which is unknown`},
+		{good, "kind: notify", "notify is built in"},
 		{"kind: http", good, "without a url"},
 		{"kind: http, url: 'http://127.0.0.1:1', tls: {ca: ca.crt}", good, "must begin with https://"},
 		{"kind: blnk, url: 'http://127.0.0.1:1', holds: debit", good, "only the kind http"},

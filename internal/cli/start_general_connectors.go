@@ -4,7 +4,6 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net"
-	"slices"
 	"strconv"
 
 	"github.com/payhub/payhub/connectors/http"
@@ -16,18 +15,29 @@ import (
 
 // generalHandlers serve the connectors that are of no scheme and no account system.
 func (n *node) generalHandlers() ([]sdk.Handler, error) {
-	c := n.Connectors
-	rest, err := n.restOptions(c.HTTP)
+	handlers, err := n.registeredHandlers()
 	if err != nil {
-		return nil, failed("start", "connectors.http.certificates: "+err.Error(), "")
+		return nil, failed("start", err.Error(), "")
 	}
-	o := notify.Options{WebhookKey: []byte(c.Webhook.Key), Limits: rest.Limits}
+	return handlers, nil
+}
+
+func (n *node) httpHandlers() ([]sdk.Handler, error) {
+	o, err := n.restOptions(n.Connectors.HTTP)
+	if err != nil {
+		return nil, fmt.Errorf("connectors.http.certificates: %w", err)
+	}
+	return http.Handlers(o), nil
+}
+
+func (n *node) notifyHandlers() ([]sdk.Handler, error) {
+	c := n.Connectors
+	o := notify.Options{WebhookKey: []byte(c.Webhook.Key), Limits: limits(c.HTTP.Limits)}
 	if host, port, err := net.SplitHostPort(c.Mail.Server); err == nil { // checked with the configuration
 		number, _ := strconv.Atoi(port)
 		o.Mail = notify.Mail{Host: host, Port: number, From: c.Mail.From, User: c.Mail.User, Password: c.Mail.Password, Plain: host == "127.0.0.1" || host == "localhost"}
 	}
-	custom, err := n.customHandlers()
-	return slices.Concat(http.Handlers(rest), notify.Handlers(o), custom), err
+	return notify.Handlers(o), nil
 }
 
 // restOptions say how models call hosts.
