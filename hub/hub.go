@@ -22,6 +22,7 @@ package hub
 
 import (
 	"io/fs"
+	_ "time/tzdata" // tenants' time zones work on a machine or in an image without a zone database
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
