@@ -1,9 +1,12 @@
 package reconcile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -12,26 +15,77 @@ import (
 // mostHolds is the longest list of holds that an account system gives.
 const mostHolds = 1000
 
+// statementPage is the most lines of a statement that an account system gives at once.
+const statementPage = 1000
+
 // loadPostings copies the postings of a period: all of them, or only those of payments that the run has.
 func (r *run) loadPostings(ctx context.Context, when period, knownOnly bool) error {
 	if r.unlisted || !when.from.Before(when.to) {
 		return nil
 	}
-	err := ams.Postings(ctx, r.system, when.from, when.to, func(p ams.Posting) error {
+	visit := func(p ams.Posting) error {
 		r.progress(phaseBooks)
 		if key, _ := splitReference(string(p.Reference)); !knownOnly || r.scratch.hasPayment(key) {
 			r.scratch.add(key, postingItem, p.ID, r.day.has(p.At), r.postingOf(p))
 		}
 		return errors.Join(r.scratch.err, ctx.Err())
-	})
-	if r.unlisted = errors.Is(err, errors.ErrUnsupported); r.unlisted {
+	}
+	first := !r.byAccount
+	err := ams.Postings(ctx, r.system, when.from, when.to, visit)
+	if r.byAccount = errors.Is(err, errors.ErrUnsupported); r.byAccount {
+		err = r.statementPostings(ctx, when, visit)
+	}
+	switch {
+	case errors.Is(err, errors.ErrUnsupported):
+		r.byAccount, r.unlisted = false, true
 		r.warn("the account system cannot list its postings: each payment was queried by its references, and duplicates and postings without a payment cannot be found")
 		return nil
+	case r.byAccount && first:
+		r.warn("the account system cannot list all its postings: only the statements of accounts with a payment on this day were read")
 	}
 	if err != nil {
 		return fmt.Errorf("list the postings of the account system: %w", err)
 	}
 	return nil
+}
+
+// statementPostings lists the postings of a period from the statements of the payments' accounts. A query by reference would not
+// do: the guard responds from its own notes, so it still reports a posting that the books have lost.
+func (r *run) statementPostings(ctx context.Context, when period, visit func(ams.Posting) error) error {
+	for _, account := range slices.Sorted(maps.Keys(r.accounts)) {
+		for request, more := (ams.StatementRequest{Account: account, Limit: statementPage}), true; more; {
+			read := r.system.Statement(ctx, request)
+			switch no, _ := read.Rejection(); no.Code {
+			case ams.CodeUnsupported:
+				return errors.ErrUnsupported
+			case ams.CodeAccountNotFound:
+				read = ams.Done(ams.Statement{})
+			}
+			page, ok := read.Value()
+			if !ok {
+				return read.Err()
+			}
+			for _, l := range page.Lines {
+				request.After = l.Sequence
+				_, suffix := splitReference(string(l.Reference))
+				if suffix == "" || !when.has(l.At) { // without a reference it is not payhub's
+					continue
+				}
+				operation := cmp.Or(l.Operation, ams.Operation(suffix))
+				if err := visit(ams.Posting{ID: fmt.Sprint(account, "/", l.Sequence), Reference: l.Reference, Operation: operation, Account: account, Amount: l.Amount, At: l.At}); err != nil {
+					return err
+				}
+			}
+			r.progress(phaseBooks)
+			more = page.More && len(page.Lines) > 0
+		}
+	}
+	return nil
+}
+
+// unread reports whether the postings of an account are in no list that the run has read.
+func (r *run) unread(account ams.Account) bool {
+	return isLoan(account) || r.byAccount && !r.accounts[account]
 }
 
 func (r *run) postingOf(p ams.Posting) posting {
@@ -81,7 +135,7 @@ func (r *run) queryPostings(ctx context.Context, g *group, wanted func(ams.Accou
 	}
 	operations := []ams.Operation{ams.OperationBook, "late-book", ams.OperationCredit}
 	for i := range g.payments {
-		if p := &g.payments[i]; r.unlisted && p.OwnKeys && p.Credit.Tenant == r.tenant { // these credits cannot be queried
+		if p := &g.payments[i]; (r.unlisted || r.byAccount && p.Credit.Account == "") && p.OwnKeys && p.Credit.Tenant == r.tenant { // these credits cannot be queried
 			operations, p.Credit.Required = operations[:2], false
 		}
 	}

@@ -42,7 +42,11 @@ type run struct {
 	scratch *scratch
 	// lifetimes covers the lives of the final payments in the scratch file.
 	lifetimes period
-	// unlisted reports that the account system cannot list its postings.
+	// accounts are the tenant's accounts that the payments name, up to the first listing of postings.
+	accounts map[ams.Account]bool
+	// byAccount reports that the postings come from the statements of these accounts, because the system cannot list them all.
+	byAccount bool
+	// unlisted reports that it has no statements either.
 	unlisted bool
 	result   ops.ReconciliationResult
 }
@@ -54,6 +58,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 	}
 	defer func() { err = errors.Join(err, r.scratch.close()) }()
 	r.lifetimes, r.result = r.day, ops.ReconciliationResult{ByKind: map[ops.BreakKind]int64{}, Warnings: []string{}}
+	r.accounts = map[ams.Account]bool{}
 	listed := period{r.day.from.Add(-clockSkew), r.day.to.Add(correctionWindow)}
 	for _, step := range []func(context.Context) error{
 		r.catchUp,
@@ -102,6 +107,11 @@ func (r *run) loadPayments(ctx context.Context) error {
 
 func (r *run) addPayment(p payment) {
 	r.scratch.add(p.Key, paymentItem, strconv.FormatInt(p.Instance, 10), p.Today, p)
+	for _, l := range []leg{p.Debit, p.Credit} {
+		if account := ams.Account(l.Account); !r.byAccount && l.Tenant == r.tenant && account != "" && !isLoan(account) {
+			r.accounts[account] = true
+		}
+	}
 	if !p.State.Final() {
 		return
 	}
@@ -221,9 +231,11 @@ func (r *run) verdictOf(ctx context.Context, g *group) (verdict, error) {
 	if err := r.refresh(ctx, g); err != nil {
 		return v, err
 	}
-	missing := slices.ContainsFunc(v.findings, func(f finding) bool { return f.Kind == ops.BreakMissingInBooks && f.Side == sideCredit })
-	if missing && !r.unlisted && r.system.Capabilities().Loans { // repayments of loans are in no list
-		if err := r.queryPostings(ctx, g, isLoan); err != nil {
+	missing := slices.ContainsFunc(v.findings, func(f finding) bool {
+		return f.Kind == ops.BreakMissingInBooks && (r.byAccount || f.Side == sideCredit && r.system.Capabilities().Loans) // repayments of loans are in no list
+	})
+	if missing && !r.unlisted {
+		if err := r.queryPostings(ctx, g, r.unread); err != nil {
 			return v, err
 		}
 	}

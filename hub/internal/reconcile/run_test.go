@@ -35,6 +35,7 @@ type world struct {
 	// whileListing runs once, after the books were read.
 	whileListing func()
 	unlisted     bool
+	statements   bool
 }
 
 // pay adds a payment of 10.00 USD from green to blue.
@@ -89,6 +90,19 @@ func (w *world) Postings(ctx context.Context, from, to time.Time, visit func(ams
 		}
 	}
 	return nil
+}
+
+// Statement has one line to a page.
+func (w *world) Statement(_ context.Context, r ams.StatementRequest) ams.Outcome[ams.Statement] {
+	if !w.statements {
+		return ams.Rejected[ams.Statement](ams.CodeUnsupported, "no statements")
+	}
+	for i, p := range w.postings {
+		if sequence := int64(i + 1); p.Account == r.Account && sequence > r.After {
+			return ams.Done(ams.Statement{Lines: []ams.Line{{Sequence: sequence, At: p.At, Reference: p.Reference, Amount: p.Amount}}, More: true})
+		}
+	}
+	return ams.Done(ams.Statement{})
 }
 
 func (w *world) HeldBefore(context.Context, time.Time, int) ams.Outcome[[]ams.HeldAmount] {
@@ -251,6 +265,25 @@ func TestASystemWithoutAListIsQueriedByReference(t *testing.T) {
 	w.post("booked:book", "a", -1000, "1h")
 	w.pay("missing", contract.Committed, "1h", "1h")
 	expect(t, w.reconcile(t, ""), "missing missing-in-books, 1 warning, debits 20.00/10.00")
+}
+
+func TestASystemWithoutAListIsReadByItsStatements(t *testing.T) {
+	w := world{unlisted: true, statements: true}
+	w.post("", "a", -500, "1h") // cash at the counter
+	w.pay("old", contract.Committed, "-48h", "-48h")
+	w.post("old:book", "a", -1000, "-48h")
+	w.post("old:book:2", "a", -1000, "1h")
+	w.pay("reversed", contract.Aborted, "1h", "1h")
+	w.post("reversed:book", "a", -1000, "1h")
+	w.post("reversed:reverse", "a", 1000, "1h")
+	unnamed := w.pay("unnamed", contract.Committed, "1h", "1h")
+	unnamed.Details.Payer.Account = ""
+	unnamed.Details.Movements = []ops.Movement{{Operation: contract.OpBook, Key: "unnamed:book", Result: contract.Result{Outcome: contract.Done}}}
+	w.post("unnamed:book", "c", -1000, "1h")
+	got := w.reconcile(t, "")
+	if breaks, _, _ := strings.Cut(got, ", debits"); breaks != "old duplicate, 1 warning" {
+		t.Error(got)
+	}
 }
 
 func TestDaysFollowTheClockChanges(t *testing.T) {
