@@ -31,7 +31,7 @@ func readFile(r *http.Request) (f batchFile, p *Problem) {
 		return f, problem(http.StatusUnsupportedMediaType, codeFormat, "Content-Type must be multipart/form-data with a CSV file in the field data (or an xlsx file), or application/json with an array")
 	}
 	if e := r.Header.Get("Content-Encoding"); e != "" && e != "identity" {
-		return f, problem(http.StatusUnsupportedMediaType, codeFormat, "a compressed body is not taken")
+		return f, problem(http.StatusUnsupportedMediaType, codeFormat, "a compressed body is not accepted")
 	}
 	if f.body, err = io.ReadAll(http.MaxBytesReader(nil, r.Body, maxFile)); err != nil {
 		var tooLarge *http.MaxBytesError
@@ -65,11 +65,11 @@ func (f *batchFile) take(boundary string) error {
 		case errors.Is(err, io.EOF):
 			return errors.New("is missing: the CSV file is a part of the form with this name")
 		case err != nil:
-			return errors.New("cannot be found: the body is no multipart form with the boundary that Content-Type names")
+			return errors.New("cannot be found: the body is not a multipart form with the boundary that Content-Type names")
 		case part.FileName() == "" && part.FormName() != "data":
 			continue
 		case found:
-			return errors.New("is there more than once: send one file")
+			return errors.New("occurs more than once: send one file")
 		}
 		if f.content, err = io.ReadAll(part); err != nil {
 			return errors.New("is cut off")

@@ -27,7 +27,7 @@ func readBody(r *http.Request) ([]byte, *Problem) {
 		return nil, problem(http.StatusUnsupportedMediaType, codeFormat, "Content-Type must be application/json")
 	}
 	if e := r.Header.Get("Content-Encoding"); e != "" && e != "identity" {
-		return nil, problem(http.StatusUnsupportedMediaType, codeFormat, "a compressed body is not taken")
+		return nil, problem(http.StatusUnsupportedMediaType, codeFormat, "a compressed body is not accepted")
 	}
 	text, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, maxBody))
 	var tooLarge *http.MaxBytesError
@@ -70,7 +70,7 @@ func canonicalObject(text []byte) ([]byte, error) {
 		return nil, err
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return nil, errors.New("goes on after the JSON object")
+		return nil, errors.New("has data after the JSON object")
 	}
 	if _, ok := value.(map[string]any); !ok {
 		return nil, errors.New("is not a JSON object")

@@ -54,7 +54,7 @@ func (a *API) showRegistration(r *http.Request) (shown reply) {
 		}
 		answer, err := registrationOf(id, api, view)
 		if err != nil {
-			return refuse(internal("what the flow knows of the registration cannot be read"))
+			return refuse(internal("the state of the registration cannot be read"))
 		}
 		shown.status, shown.body, shown.transactionID = http.StatusOK, answer, id
 		return shown
@@ -103,7 +103,7 @@ func registrationState(r contract.Result, over bool) (string, *Reason) {
 	case r.Outcome == contract.Rejected:
 		return registrationRejected, &Reason{Code: errorCode(contract.Status{State: contract.Aborted, Code: r.Code}), Description: r.Reason}
 	case r.Reason == "":
-		r.Reason = "the flow ended without an answer"
+		r.Reason = "the flow ended without a result"
 	}
 	return registrationUnknown, &Reason{Code: string(contract.InDoubt), Description: r.Reason}
 }

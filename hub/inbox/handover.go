@@ -43,11 +43,11 @@ func (b *Inbox) handOver(ctx context.Context, job sdk.Job[variables]) sdk.Outcom
 	w.s.Asks++
 	switch {
 	case len(silent) > 0 && w.now().Sub(w.s.Since) < peerPatience:
-		return w.keep(ctx, growing(w.s.Asks), "a hub that may know whose it is does not answer")
+		return w.keep(ctx, growing(w.s.Asks), "a hub that may own it is not responding")
 	case w.left() <= 0:
 		return w.unwanted(ctx)
 	}
-	return w.keep(ctx, min(w.left(), growing(w.s.Asks)), "no hub knows whose it is yet")
+	return w.keep(ctx, min(w.left(), growing(w.s.Asks)), "no hub has a matching payment yet")
 }
 
 // keep gives a message that was taken back to the engine once more, and has the flow wait.
@@ -81,8 +81,8 @@ func (w *work) offer(ctx context.Context) (taken string, silent []string) {
 		}
 		said, err := w.give(ctx, p, w.m)
 		if err != nil {
-			w.log.Warn("a peer does not take an inbound message", "peer", p.Name, "error", err)
-			w.note("offered to "+p.Name, "no answer: "+err.Error())
+			w.log.Warn("a peer did not accept an inbound message", "peer", p.Name, "error", err)
+			w.note("offered to "+p.Name, "no response: "+err.Error())
 			silent = append(silent, p.Name)
 			continue
 		}

@@ -73,7 +73,7 @@ func (a *app) root() *cobra.Command {
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 		PersistentPreRunE: func(c *cobra.Command, _ []string) error {
 			if !slices.Contains([]string{"text", "json"}, a.output) {
-				return usage("--output", fmt.Sprintf("%q is no form of output", a.output), "use text or json")
+				return usage("--output", fmt.Sprintf("%q is not an output format", a.output), "use text or json")
 			}
 			return nil
 		},
@@ -137,7 +137,7 @@ func noArguments(c *cobra.Command, args []string) error {
 	if c.HasSubCommands() {
 		return usage("", fmt.Sprintf("there is no command %q", args[0]), cure)
 	}
-	return usage(c.CommandPath(), fmt.Sprintf("takes no argument, and got %q", args[0]), cure)
+	return usage(c.CommandPath(), fmt.Sprintf("accepts no argument, and got %q", args[0]), cure)
 }
 
 // arguments demands a number of arguments, named in the error; the last may repeat when most is

@@ -40,7 +40,7 @@ func (l *Loaded) validate() error {
 	atLeast("engine.partitions", e.Partitions, 1)
 	atLeast("engine.replicationFactor", e.ReplicationFactor, 1)
 	if e.Partitions > maxPartitions {
-		refuse("engine.partitions", "is %d: a key has room for %d", e.Partitions, maxPartitions)
+		refuse("engine.partitions", "is %d: must be at most %d", e.Partitions, maxPartitions)
 	}
 	if p := l.Tracing.Percent; p < 0 || p > 100 {
 		refuse("tracing.percent", "is %d: must be 0 to 100", p)
@@ -49,7 +49,7 @@ func (l *Loaded) validate() error {
 		refuse("engine.nodeId", "is %d: nodes of a cluster of %d are numbered 0 to %d", e.NodeID, e.ClusterSize, e.ClusterSize-1)
 	}
 	if e.ReplicationFactor > e.ClusterSize {
-		refuse("engine.replicationFactor", "is %d: a cluster of %d nodes has no more copies than nodes", e.ReplicationFactor, e.ClusterSize)
+		refuse("engine.replicationFactor", "is %d: a cluster of %d nodes cannot have more replicas than nodes", e.ReplicationFactor, e.ClusterSize)
 	}
 	if e.Data == "" {
 		refuse("engine.data", "is empty: name a folder")
@@ -61,7 +61,7 @@ func (l *Loaded) validate() error {
 		refuse("hub.jobWait", "is %s: must not be negative", l.Hub.JobWait)
 	}
 	if u, err := url.Parse(l.Hub.CallbackProxy); l.Hub.CallbackProxy != "" && (err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https") {
-		refuse("hub.callbackProxy", "is no address such as http://proxy.example:3128") // not quoted: it may hold a password
+		refuse("hub.callbackProxy", "is not an address such as http://proxy.example:3128") // not quoted: it may hold a password
 	}
 	if e.Idempotency.Retention <= 0 {
 		refuse("engine.idempotency.retention", "is %s: must be more than 0", e.Idempotency.Retention)
@@ -97,7 +97,7 @@ func (l *Loaded) validateBackup(refuse func(key, format string, args ...any)) {
 	case b.Interval != 0 && b.Interval < minBackupInterval:
 		refuse("backup.interval", "is %s: must be 0s, or at least %s", b.Interval, minBackupInterval)
 	case b.Interval > 0 && b.Store == "":
-		refuse("backup.interval", "is %s, but backup.store is empty: say where backups go", b.Interval)
+		refuse("backup.interval", "is %s, but backup.store is empty: set the destination of backups", b.Interval)
 	}
 	if b.Retention < 0 {
 		refuse("backup.retention", "is %s: must not be negative", b.Retention)
@@ -173,7 +173,7 @@ func (l *Loaded) validateListeners(refuse func(key, format string, args ...any))
 		switch { // the first two have a security of their own
 		case listener.key == "scheme.listen":
 			if l.Scheme.Security.CA == "" {
-				refuse(listener.key, "is %q, which others can reach, and whoever calls there speaks for the scheme: name scheme.security.cert, key and ca", listener.address)
+				refuse(listener.key, "is %q, which others can reach, and any caller there is trusted as the scheme: name scheme.security.cert, key and ca", listener.address)
 			}
 		case listener.key == "callbacks.listen":
 			if l.Callbacks.Security.Cert == "" {
@@ -183,7 +183,7 @@ func (l *Loaded) validateListeners(refuse func(key, format string, args ...any))
 			refuse(listener.key, "is %q, which others can reach, while gateway.security.mode is none: listen on 127.0.0.1, or set gateway.security.mode to oidc or mtls", listener.address)
 		}
 		if listener.key == "node.listen" && several && !l.Node.Security.On() && l.Engine.Secret == "" {
-			refuse(listener.key, "is %q, which others can reach, and nodes do not prove who they are: name node.security.cert, key and ca, or set engine.secret", listener.address)
+			refuse(listener.key, "is %q, which others can reach, and nodes are not authenticated: name node.security.cert, key and ca, or set engine.secret", listener.address)
 		}
 		if listener.key == "gossip.listen" && several && len(l.Gossip.Keys) == 0 {
 			refuse(listener.key, "is %q, which others can reach, and gossip is not encrypted: set gossip.keys", listener.address)
@@ -203,7 +203,7 @@ func (l *Loaded) validateSecurity(refuse func(key, format string, args ...any)) 
 	case (s.Cert == "") != (s.Key == "") || (s.Cert == "") != (s.CA == ""):
 		refuse("scheme.security.cert", "is %q, scheme.security.key %q, scheme.security.ca %q: name all three files or none", s.Cert, s.Key, s.CA)
 	case len(s.Names) > 0 && s.CA == "":
-		refuse("scheme.security.names", "is %q, and no certificate is asked for: name scheme.security.cert, key and ca", s.Names)
+		refuse("scheme.security.names", "is %q, and no certificate is required: name scheme.security.cert, key and ca", s.Names)
 	}
 	if c := l.Callbacks.Security; (c.Cert == "") != (c.Key == "") {
 		refuse("callbacks.security.cert", "is %q and callbacks.security.key is %q: a certificate and its key belong together", c.Cert, c.Key)
