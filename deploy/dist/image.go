@@ -132,7 +132,7 @@ func (r *release) image() ([]byte, error) {
 	dir, err := layout.Write(filepath.Join(r.work, "oci"), empty.Index)
 	if err == nil {
 		err = dir.AppendImage(image, layout.WithAnnotations(map[string]string{
-			"org.opencontainers.image.ref.name": tag, "io.containerd.image.name": "docker.io/library/payhub:" + tag,
+			"org.opencontainers.image.ref.name": tag, "io.containerd.image.name": "localhost/payhub:" + tag,
 		}))
 	}
 	if err != nil {
