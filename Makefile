@@ -5,6 +5,7 @@ GO ?= go
 TOOL := $(GO) tool -modfile=tools.mod
 BIN := bin/payhub
 STAY ?= 1
+DIST ?= dist
 # Property tests draw from this seed, so that a run can be repeated; make torture draws a new one.
 SEED ?= 1
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null)
@@ -24,7 +25,7 @@ endif
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 TEST_ENV := SEED=$(SEED) RAPID_SEED=$(SEED) PAYHUB_BIN='$(CURDIR)/$(BIN)'
 
-.PHONY: console help run build test test-storage test-integration check format lint vet mod tidy generated compat shellcheck console-check generate bench torture setup setup-test clean
+.PHONY: console help run build dist test test-storage test-integration check format lint vet mod tidy generated compat shellcheck console-check generate bench torture setup setup-test clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -35,6 +36,9 @@ run: build ## build, start payhub dev, make one payment, stay up (STAY=0: end af
 build: setup ## build bin/payhub
 	@mkdir -p bin
 	$(GO) build -ldflags '$(LDFLAGS)' -o $(BIN) ./cmd/payhub
+
+dist: setup ## tarball, .deb, OCI image, SBOM and checksums in dist/ (on Debian or Ubuntu)
+	$(GO) -C deploy/dist run . -out '$(DIST)' -version '$(or $(VERSION),devel)'
 
 setup: ## install what is missing to build
 	@.ci/setup build
@@ -50,6 +54,7 @@ test-storage: ## the tests of the RocksDB store alone, to try another version wi
 
 test-integration: setup-test build ## real processes and servers: cluster, crash, upgrade, Kafka, PostgreSQL, clients, browser
 	$(TEST_ENV) $(GO) run ./test/gate test-integration
+	$(GO) -C deploy/dist test .
 	@.ci/test-modules
 
 check: setup-test format vet lint mod tidy generated compat shellcheck console-check ## every static check
@@ -64,9 +69,11 @@ fmt: ## format every Go file
 
 vet:
 	$(GO) vet ./...
+	$(GO) -C deploy/dist vet .
 
 lint:
 	$(TOOL) staticcheck ./...
+	staticcheck=$$($(TOOL) -n staticcheck) && cd deploy/dist && "$$staticcheck" .
 
 # -e: a module that only tests of our dependencies' tests need can be had at some times and places and not at
 # others; what it adds to go.sum is no mistake of ours. What we need ourselves is checked by vet.
@@ -107,4 +114,4 @@ torture: setup-test build ## chaos, thousands of seeds and payments, fuzzing, la
 	@.ci/torture
 
 clean:
-	rm -rf bin .cache
+	rm -rf bin dist .cache

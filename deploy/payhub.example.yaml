@@ -185,6 +185,8 @@ backup:
   interval: 0s
   # how long periodic backups are kept, except the newest complete one; 0s is forever
   retention: 0s
+  # age public keys (age1…) that backups are encrypted for; empty is no encryption
+  recipients: []
 
 # what this process does: engine, gateway, hub, connectors
 roles: [engine, gateway, hub, connectors]

@@ -131,8 +131,8 @@ func connection(address string, longest time.Duration) (c *pgx.ConnConfig, setti
 	}
 	c.RuntimeParams["application_name"] = "payhub operations"
 	settings = maps.Clone(abandoned)
-	for name := range settings {
-		if value, chosen := c.RuntimeParams[name]; chosen {
+	for name, value := range c.RuntimeParams {
+		if name != "application_name" && name != "options" && name != "client_encoding" {
 			settings[name] = value
 		}
 	}

@@ -129,6 +129,8 @@ type Backup struct {
 	Store     string        `koanf:"store"`
 	Interval  time.Duration `koanf:"interval"`
 	Retention time.Duration `koanf:"retention"`
+	// Recipients are age public keys.
+	Recipients []string `koanf:"recipients"`
 }
 
 // Gateway is the part of the configuration about the gRPC gateway.

@@ -47,7 +47,8 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 		Gateway: Gateway{Security{Mode: "none", Engine: []string{}, Hosts: []string{}}}, Connectors: Connectors{Clients: []string{}, Custom: []map[string]any{}, HTTP: REST{Hosts: []string{}, Certificates: []HostCertificates{}}},
 		Hub:        Hub{Tenants: []Tenant{}, Peers: []map[string]any{}, JobWait: time.Second, StallTimeout: time.Hour},
 		Operations: Operations{Store: "sqlite", Source: "engine", Operators: []string{}, FourEyes: []string{}, ApprovalTime: 24 * time.Hour}, Log: Log{"info", "text"},
-		Roles: []string{"engine", "gateway", "hub", "connectors"}, Exporters: []map[string]any{},
+		Backup: Backup{Recipients: []string{}},
+		Roles:  []string{"engine", "gateway", "hub", "connectors"}, Exporters: []map[string]any{},
 		Tracing: Tracing{Percent: 10},
 		Mask:    Mask{"on", mask.Fields, mask.Patterns},
 	}

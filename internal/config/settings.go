@@ -106,6 +106,7 @@ var settings = []Setting{
 	{"backup.store", "where backups go: a folder that all nodes share, or s3://bucket/prefix?endpoint=…&region=…; empty is off", text, ""},
 	{"backup.interval", "time between two periodic backups; 0s makes none", duration, "0s"},
 	{"backup.retention", "how long periodic backups are kept, except the newest complete one; 0s is forever", duration, "0s"},
+	{"backup.recipients", "age public keys (age1…) that backups are encrypted for; empty is no encryption", texts, []string{}},
 	{"roles", "what this process does: engine, gateway, hub, connectors", texts, []string{"engine", "gateway", "hub", "connectors"}},
 	{"exporters", "where records are sent: a list of {kind: …}", objects, []any{}},
 	{"audit.key", "file of the Ed25519 key that exported records are signed with; empty is audit.key in engine.data, made at the first start", text, ""},
