@@ -65,7 +65,7 @@ func checkTenantViews(t *testing.T, address string) {
 	for key, parent := range map[int64]int64{10: 0, 11: 10, 12: 11, 20: 0, 30: 0} {
 		c.Instances[key] = &InstanceChange{New: &Instance{Key: key, ParentKey: parent}, LastKey: key}
 		c.Instances[key].Add(key, Event{Kind: Entered, Key: key})
-		c.Incidents[key+100] = &Incident{Key: key + 100, InstanceKey: key}
+		c.Incidents[key+100] = &Incident{Key: key + 100, InstanceKey: key, CreatedAt: 1}
 	}
 	c.Actions[40] = &ActionChange{Variables: map[string]json.RawMessage{"action": json.RawMessage(`{"id":"a","tenantId":"blue"}`)}}
 	must(s.ready(t.Context()))

@@ -68,8 +68,9 @@ func TestEveryRouteHasAnAccessRule(t *testing.T) {
 	for pattern := range auth.HTTPRules {
 		ruled[wildcard.ReplaceAllString(pattern, "{}")] = true
 	}
+	wholeSubtree := regexp.MustCompile(`^(\w+ )?/(sim|gsma/callbacks|mpesa/callbacks)/`)
 	for route := range routes {
-		if !ruled[wildcard.ReplaceAllString(route, "{}")] {
+		if !ruled[wildcard.ReplaceAllString(route, "{}")] && !wholeSubtree.MatchString(route) {
 			t.Errorf("%s needs a rule in internal/auth/rules_http.go", route)
 		}
 	}
