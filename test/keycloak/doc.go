@@ -1,0 +1,2 @@
+// Package keycloak tests single sign-on against a real Keycloak on loopback, with Chromium and published Zeebe clients.
+package keycloak
