@@ -92,9 +92,9 @@ callbacks:
 
 gateway:
   security:
-    # client authentication: none (loopback only) or mtls; oidc is not available yet
+    # client authentication: none (loopback only), mtls or oidc
     mode: none
-    # certificate file (PEM) of the gRPC, HTTP and management listeners, for mode mtls
+    # certificate file (PEM) of the gRPC, HTTP and management listeners, for the modes mtls and oidc
     cert: ""
     # private key file of that certificate
     key: ""
@@ -102,10 +102,43 @@ gateway:
     ca: ""
     # common names allowed to call gRPC and /v2 under mtls; empty allows all except tenants' clients
     engine: []
+    # role assignments, a list of {role, groups, certificates, tenants, jobTypes}; with any, all else is denied
+    roles: []
+    # file of hashed API keys, which payhub apikey writes; reloaded when it changes
+    apiKeys: ""
+    # file of certificate revocation lists (PEM or DER) for client certificates; reloaded when it changes
+    crl: ""
+    oidc:
+      # URL of the OpenID Connect provider, exactly as in its tokens
+      issuer: ""
+      # audience that every access token must have
+      audience: ""
+      # file of the CAs that sign the provider's certificate; empty uses the system's
+      ca: ""
+      # claim that names a user in the audit stream and for approvals; sub is the fallback
+      usernameClaim: preferred_username
+      # claim with the groups that roles are assigned to, such as realm_access.roles
+      groupsClaim: groups
+      # OAuth client of the console's login; empty is no login
+      clientId: ""
+      # secret of that client
+      clientSecret: ""
+      # scopes that a login requests
+      scopes: [openid, profile]
+      # key that seals console sessions, at least 32 characters and the same on every node
+      sessionKey: ""
+      # time without a request after which a console session ends
+      idleTimeout: 15m0s
+      # time after which a console session ends in any case
+      maxAge: 12h0m0s
+      # public OAuth client of payhub login; empty is none
+      deviceClientId: ""
     # host names under which http.listen and management.listen may be called, beside IP addresses and local names; if empty, only browsers without TLS are checked
     hosts: []
     # requests a second for each caller of http.listen, above which it gets 429; 0 is no limit
     rateLimit: 0
+    # gRPC calls a second for each authenticated caller except a hub, above which it gets RESOURCE_EXHAUSTED; 0 is no limit
+    grpcRateLimit: 0
     # open connections of each HTTP listener, above which new ones wait; 0 is no limit
     maxConnections: 0
 
@@ -173,7 +206,7 @@ operations:
   retention: 0s
   # common names of operators under mtls
   operators: []
-  # actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account; fund is included whenever the list is not empty
+  # actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine; any entry includes fund, and engine too where roles are configured
   fourEyes: []
   # how long an action waits for approval before it expires
   approvalTime: 24h0m0s

@@ -49,7 +49,7 @@ func jobComplete(s *step.Step, command *record.Record) {
 // A job whose instance an event has ended already is none, although it is there until the
 // termination, which may have been put off, gets to it: else both would go on from there.
 func openJob(s *step.Step, command *record.Record, what string) *state.Job {
-	job := s.View.Job(command.Key)
+	job := commandedJob(s, command)
 	if job == nil || !element.AwaitsJob(s, job) {
 		s.Reject(command, record.NotFound, "Expected to %s job with key '%d', but no such job was found", what, command.Key)
 		return nil

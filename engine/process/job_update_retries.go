@@ -14,7 +14,7 @@ func jobUpdateRetries(s *step.Step, command *record.Record) {
 			"but the amount given was '%d'", command.Key, v.Retries)
 		return
 	}
-	job := s.View.Job(command.Key)
+	job := commandedJob(s, command)
 	if job == nil {
 		s.Reject(command, record.NotFound, "Expected to update job with key '%d', but no such job was found", command.Key)
 		return

@@ -9,7 +9,7 @@ import (
 
 // jobUpdateTimeout gives a worker another deadline for its job, counted from now.
 func jobUpdateTimeout(s *step.Step, command *record.Record) {
-	job := s.View.Job(command.Key)
+	job := commandedJob(s, command)
 	if job == nil {
 		s.Reject(command, record.NotFound, "Expected to update job with key '%d', but no such job was found", command.Key)
 		return

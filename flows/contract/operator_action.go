@@ -43,7 +43,7 @@ const (
 
 // ActionKinds lists every kind.
 func ActionKinds() []ActionKind {
-	return append([]ActionKind{ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionMigrate, ActionDecide, ActionRefund, ActionSettle, ActionApproveBatch}, accountActions...)
+	return append([]ActionKind{ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionMigrate, ActionDecide, ActionRefund, ActionSettle, ActionApproveBatch, ActionEngine}, accountActions...)
 }
 
 // OperatorAction is what an operator does, to what, and why.
@@ -55,6 +55,8 @@ type OperatorAction struct {
 	At      time.Time      `json:"at"`
 	Targets []ActionTarget `json:"targets"`
 
+	// Tenant is the one tenant that all targets belong to, if there is one and the caller was authenticated.
+	Tenant string `json:"tenantId,omitempty"`
 	// Approval says that a second person has to agree, until Until.
 	Approval bool      `json:"approval"`
 	Until    time.Time `json:"until,omitzero"`
@@ -92,6 +94,7 @@ type ActionDetails struct {
 	Attach    *Attachment     `json:"attach,omitempty"`    // settle by attaching: to whom
 
 	NewAccount *AccountDetails `json:"newAccount,omitempty"` // open-account
+	Command    *EngineCommand  `json:"command,omitempty"`    // engine
 
 	Elements map[string]string `json:"elements,omitempty"`                          // migrate, move of a batch: target by source element id
 	Target   int64             `json:"targetProcessDefinitionKey,string,omitempty"` // migrate

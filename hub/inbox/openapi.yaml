@@ -3,6 +3,10 @@ info:
   title: payhub inbox API
   version: "1"
   description: Connectors submit callbacks from payment rails here. See docs/concepts/inbound-messages.md.
+# A client certificate needs no header, and in the mode none no credential is needed.
+security:
+  - {}
+  - bearer: []
 paths:
   /inbox/v1/messages:
     post:
@@ -26,10 +30,12 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Receipt"}
         "400": {description: The message is invalid., content: &error {application/json: {schema: {$ref: "#/components/schemas/Error"}}}}
-        "403": {description: The client certificate is not in connectors.clients.}
+        "403": {description: The caller lacks the role connector.}
         "404": {description: The tenant is unknown., content: *error}
         "503": {description: The message may not have been stored. Retry., content: *error}
 components:
+  securitySchemes:
+    bearer: {type: http, scheme: bearer, description: An OIDC access token or an API key. An invalid one gets 401 and a missing role 403.}
   schemas:
     Message:
       type: object

@@ -101,6 +101,9 @@ func open(s contract.ActionState) bool {
 // printAction writes what is known of an action.
 func printAction(w io.Writer, r ops.Action) {
 	fmt.Fprintf(w, "%s %s: %s\n  by %s at %s: %s\n", r.Action.Kind, r.Action.ID, r.State, r.Action.By, r.Action.At.Format(time.RFC3339), r.Action.Reason)
+	if c := r.Action.Command; c != nil {
+		fmt.Fprintf(w, "  %s %s\n", c.Method, c.Request)
+	}
 	if r.Approval != nil {
 		answer := "refused"
 		if r.Approval.Approve {

@@ -37,6 +37,7 @@ func (n *node) member() member {
 // partitions.
 func (n *node) clusterFacts(ctx context.Context) operations.Cluster {
 	facts := operations.Cluster{Version: version, Nodes: []operations.ClusterNode{}, Exporters: []operations.ClusterExporter{}, NotReady: n.notReady(), OwnStore: n.Operations.Store == "sqlite"}
+	facts.Findings = n.accessFindings()
 	m := n.member()
 	if m == nil {
 		return facts

@@ -66,11 +66,12 @@ func (n *node) checkNode(ctx context.Context, note func(key string, err error)) 
 		}
 		note(key+".security: ", err)
 	}
-	files("gateway", n.Gateway.Security.Mode == "mtls", n.Gateway.Security.Cert, n.Gateway.Security.Key, n.Gateway.Security.CA)
+	files("gateway", n.Gateway.Security.Mode != "none" && n.Gateway.Security.Cert != "", n.Gateway.Security.Cert, n.Gateway.Security.Key, n.Gateway.Security.CA)
 	files("node", n.clustered(), n.Node.Security.Cert, n.Node.Security.Key, n.Node.Security.CA)
 	files("hub", n.HasRole("hub") || n.HasRole("connectors"), n.Hub.Security.Cert, n.Hub.Security.Key, n.Hub.Security.CA)
 	files("scheme", n.HasRole("hub"), n.Scheme.Security.Cert, n.Scheme.Security.Key, n.Scheme.Security.CA)
 	files("callbacks", n.HasRole("hub") && n.Callbacks.Listen != "", n.Callbacks.Security.Cert, n.Callbacks.Security.Key, "")
+	note("", n.openGuard())
 	note("", n.startTracing(ctx))
 	_, err := mask.New(mask.Options{Fields: n.Mask.Fields, Patterns: n.Mask.Patterns})
 	note("", err)

@@ -18,7 +18,7 @@ func TestConfigShowRejectsWhatAStartRejects(t *testing.T) {
 		{"tracing.endpoint", "localhost:4318", "tracing.endpoint"},
 		{"backup.store", "ftp://127.0.0.1/backups", "backup.store"},
 		{"backup.recipients", "age1", "backup.recipients"},
-		{"gateway.security.mode", "oidc", "oidc"},
+		{"gateway.security.mode", "oidc", "oidc.issuer"},
 		{"hub.peers", "[{name: b, url: nowhere}]", "hub.peers"},
 		{"hub.tenants", "green bank", "an id has 1 to 31"},
 		{"hub.tenants", "[{id: a, defaultPayee: b}]", "default payee"},

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/engine/gateway"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/certificate"
 	"github.com/payhub/payhub/internal/config"
 	"github.com/payhub/payhub/internal/httpguard"
@@ -54,6 +55,7 @@ type node struct {
 	gossip    *gossip.Sockets
 	// clients are the certificates that the listeners for clients show and ask for; nil: they are open to everybody.
 	clients *certificate.Source
+	guard   *guard.Guard // nil in the mode none
 	backups backupService
 	joined  atomic.Pointer[enginenode.Gateway] // this gateway alone, once it has joined its cluster
 	// reread loads the configuration anew, for what may change while the node runs; nil: it does not change.
@@ -89,6 +91,7 @@ type simulating struct {
 type served struct {
 	gateway *gateway.Server
 	rest    http.Handler    // the engine's REST API
+	routes  *http.ServeMux  // of the hub's HTTP listener
 	actions *operations.API // runs its batch operations; set by the hub before it serves
 }
 
@@ -162,7 +165,7 @@ func (n *node) fail(err error) {
 func (n *node) serveHTTP(name string, handler http.Handler) {
 	var security *tls.Config
 	if n.clients != nil {
-		security = n.clients.Server(tls.RequireAndVerifyClientCert, "h2", "http/1.1")
+		security = n.clients.Server(n.clientAuth(), "h2", "http/1.1")
 	}
 	n.serveSecured(name, handler, security)
 }
@@ -172,6 +175,9 @@ func (n *node) serveSecured(name string, handler http.Handler, security *tls.Con
 	s := n.Gateway.Security
 	if name == listenHTTP {
 		handler = httpguard.RateLimit(s.RateLimit, time.Now, handler)
+		if n.guard != nil {
+			handler = n.guard.HTTP(handler)
+		}
 	}
 	// Schemes and providers call under names of their choosing, and a rejected callback would leave a payment in doubt.
 	strict := name != listenScheme && name != listenCallbacks && (len(s.Hosts) > 0 || n.dev && security == nil)
@@ -207,6 +213,9 @@ func (n *node) run(ctx context.Context, addressesFile string, start func(context
 	n.keepFilesPrivate()
 	if err := n.openCertificates(); err != nil {
 		return err
+	}
+	if err := n.openGuard(); err != nil {
+		return errors.Join(failed("start", err.Error(), ""), n.drain())
 	}
 	n.log.Info("payhub starts", "version", version, "roles", n.Roles, "data", n.Engine.Data, "cluster", n.Engine.ClusterID, "node", n.Engine.NodeID)
 	starting := make(chan struct{})

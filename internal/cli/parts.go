@@ -31,9 +31,12 @@ func startParts(ctx context.Context, n *node) error {
 			return err
 		}
 		if n.HasRole("gateway") {
-			if err := n.startGateway(engine.Router(), store); err != nil {
-				return err
-			}
+			err = n.startGateway(engine.Router(), store)
+		} else {
+			err = n.publishAccessRecordsAtEngine(engine.Router())
+		}
+		if err != nil {
+			return err
 		}
 	} else if n.HasRole("gateway") {
 		n.starts("the gateway looks for its cluster (engine.initialContactPoints names nodes of it)")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/internal/config"
 	"github.com/spf13/cobra"
+	"golang.org/x/oauth2"
 )
 
 // terminal is what a command reads and writes besides its arguments.
@@ -37,6 +38,7 @@ type app struct {
 	address     string
 	httpAddress string
 	files       clientFiles
+	tokens      oauth2.TokenSource // of the environment, once they were needed
 }
 
 // execute runs one command line and gives the exit code: 0 done, 1 failed, 2 wrong usage, 3 not
@@ -100,6 +102,7 @@ func (a *app) root() *cobra.Command {
 		a.connectorCommand(), a.chaosCommand(), a.simCommand(), a.backupCommand(), a.auditCommand(), a.clusterCommand(), a.rebalanceCommand(), a.exporterCommand(),
 		a.operationsCommand(), a.reconcileCommand(),
 	)
+	root.AddCommand(a.loginCommand(), a.logoutCommand(), a.apiKeyCommand())
 	root.AddCommand(a.healthCommand(), a.manCommand())
 	root.AddCommand(a.amsCommand(), a.accountCommand(), a.batchCommand(), a.flowCommand())
 	root.AddCommand(a.signalCommand())

@@ -31,13 +31,9 @@ func (a *app) serverCommand() *cobra.Command {
 
 // unsupported refuses settings that are right and that this version cannot carry out.
 func unsupported(c *config.Loaded) error {
-	refuse := func(key, why string) error { return notAvailable("configuration: "+key, why) }
-	switch {
-	case c.HasRole("gateway") && !c.HasRole("engine") && len(c.Engine.InitialContactPoints) == 0:
+	if c.HasRole("gateway") && !c.HasRole("engine") && len(c.Engine.InitialContactPoints) == 0 {
 		return usage("start", "engine.initialContactPoints is empty, and this gateway has no engine of its own",
 			"name the gossip addresses of the cluster's nodes, or add the role engine")
-	case c.Gateway.Security.Mode == "oidc":
-		return refuse("gateway.security.mode", "oidc is not built yet; use mtls, or keep to loopback listeners with none")
 	}
 	return nil
 }

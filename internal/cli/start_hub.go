@@ -49,6 +49,7 @@ func (n *node) startHub(ctx context.Context, client *sdk.Client, store *ops.Stor
 		return nil
 	}
 	mux := http.NewServeMux()
+	n.routes = mux
 	var payments *api.API
 	var box *inbox.Inbox
 	if err := n.deployFlows(ctx, client); err != nil {

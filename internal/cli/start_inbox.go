@@ -46,11 +46,7 @@ func (n *node) startInbox(ctx context.Context, client *sdk.Client, payments *api
 			return paymentChanged(ctx, client, payment, change)
 		}))
 	box.Register(mux)
-	messages := box.Messages()
-	if n.clients != nil { // without certificates only this machine reaches it
-		messages = onlyNamed("connectors.clients", n.Connectors.Clients, messages)
-	}
-	mux.Handle(inbox.MessagesPath, messages)
+	mux.Handle(inbox.MessagesPath, box.Messages())
 	return box, n.serveJobs(ctx, client, "inbox", box.Handlers())
 }
 

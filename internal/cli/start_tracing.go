@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/httpguard"
 	"github.com/payhub/payhub/internal/tracing"
 )
 
@@ -53,34 +54,16 @@ func (n *node) traced(endpoints *http.ServeMux, next http.Handler) http.Handler 
 		}
 		r.Header.Set(trace.Parent, place.String())
 		_, endpoint := endpoints.Handler(r)
-		start, seen := time.Now(), &statusWriter{ResponseWriter: w, status: http.StatusOK}
+		start, seen := time.Now(), &httpguard.StatusWriter{ResponseWriter: w, Status: http.StatusOK}
 		next.ServeHTTP(seen, r)
 		if place.Sampled {
 			n.record(trace.Span{
-				Context: place, Name: endpoint, Kind: trace.Server, Start: start, End: time.Now(), Failed: seen.status >= http.StatusInternalServerError,
-				Attributes: map[string]string{"http.request.method": r.Method, "http.route": endpoint, "http.response.status_code": strconv.Itoa(seen.status)},
+				Context: place, Name: endpoint, Kind: trace.Server, Start: start, End: time.Now(), Failed: seen.Status >= http.StatusInternalServerError,
+				Attributes: map[string]string{"http.request.method": r.Method, "http.route": endpoint, "http.response.status_code": strconv.Itoa(seen.Status)},
 			})
 		}
 	})
 }
-
-// statusWriter notes the status of an answer.
-type statusWriter struct {
-	http.ResponseWriter
-	status int
-}
-
-// WriteHeader implements http.ResponseWriter.
-func (w *statusWriter) WriteHeader(status int) {
-	w.status = status
-	w.ResponseWriter.WriteHeader(status)
-}
-
-// Flush implements http.Flusher, for events that are sent as they come.
-func (w *statusWriter) Flush() { _ = http.NewResponseController(w.ResponseWriter).Flush() }
-
-// Unwrap is for http.ResponseController.
-func (w *statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // paymentSpan is a payment from its begin to its end, in the trace that it carries.
 func paymentSpan(v *record.CreatedOnce, state string) (s trace.Span, ok bool) {

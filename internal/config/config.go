@@ -153,6 +153,15 @@ type Security struct {
 	// RateLimit is in requests a second for each caller of http.listen, and MaxConnections for each HTTP listener. 0 is no limit.
 	RateLimit      int `koanf:"rateLimit"`
 	MaxConnections int `koanf:"maxConnections"`
+
+	// GRPCRateLimit is RateLimit for grpc.listen.
+	GRPCRateLimit int `koanf:"grpcRateLimit"`
+
+	OIDC  OIDC          `koanf:"oidc"`
+	Roles []RoleBinding `koanf:"roles"`
+	// APIKeys and CRL are files: hashed API keys, and certificate revocation lists.
+	APIKeys string `koanf:"apiKeys"`
+	CRL     string `koanf:"crl"`
 }
 
 // Hub is the part of the configuration about the payment API.

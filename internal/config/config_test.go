@@ -43,8 +43,10 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 		},
 		GRPC: Listener{"127.0.0.1:26500"}, HTTP: Listener{"127.0.0.1:8080"}, Management: Listener{"127.0.0.1:9600"},
 		Node: Peer{Listen: "127.0.0.1:26501"}, Gossip: Gossip{Listen: "127.0.0.1:26502", Keys: []string{}},
-		Scheme:  Scheme{Security: SchemeSecurity{Names: []string{}}},
-		Gateway: Gateway{Security{Mode: "none", Engine: []string{}, Hosts: []string{}}}, Connectors: Connectors{Clients: []string{}, Custom: []map[string]any{}, HTTP: REST{Hosts: []string{}, Certificates: []HostCertificates{}}},
+		Scheme: Scheme{Security: SchemeSecurity{Names: []string{}}},
+		Gateway: Gateway{Security{Mode: "none", Engine: []string{}, Hosts: []string{}, Roles: []RoleBinding{}, OIDC: OIDC{
+			UsernameClaim: "preferred_username", GroupsClaim: "groups", Scopes: []string{"openid", "profile"}, IdleTimeout: 15 * time.Minute, MaxAge: 12 * time.Hour,
+		}}}, Connectors: Connectors{Clients: []string{}, Custom: []map[string]any{}, HTTP: REST{Hosts: []string{}, Certificates: []HostCertificates{}}},
 		Hub:        Hub{Tenants: []Tenant{}, Peers: []map[string]any{}, JobWait: time.Second, StallTimeout: time.Hour},
 		Operations: Operations{Store: "sqlite", Source: "engine", Operators: []string{}, FourEyes: []string{}, ApprovalTime: 24 * time.Hour}, Log: Log{"info", "text"},
 		Backup: Backup{Recipients: []string{}},

@@ -25,7 +25,7 @@ const EnvSecrets = envPrefix + "SECRET_"
 // configuration does not.
 var envOfClients = map[string]bool{
 	"PAYHUB_ADDRESS": true, "PAYHUB_HTTP_ADDRESS": true, "PAYHUB_MANAGEMENT_ADDRESS": true, "PAYHUB_CONFIG": true,
-	"PAYHUB_CERT": true, "PAYHUB_KEY": true, "PAYHUB_CA": true,
+	"PAYHUB_CERT": true, "PAYHUB_KEY": true, "PAYHUB_CA": true, "PAYHUB_TOKEN": true,
 }
 
 // serviceLink matches the variables that Kubernetes injects for each Service whose name begins with payhub. NAME_PORT counts

@@ -66,13 +66,29 @@ var settings = []Setting{
 	{"callbacks.listen", "address for callbacks from providers and peer hubs, without client certificates; empty is off", text, ""},
 	{"callbacks.security.cert", "certificate file (PEM) of the callback listener", text, ""},
 	{"callbacks.security.key", "private key file of that certificate", text, ""},
-	{"gateway.security.mode", "client authentication: none (loopback only) or mtls; oidc is not available yet", text, "none"},
-	{"gateway.security.cert", "certificate file (PEM) of the gRPC, HTTP and management listeners, for mode mtls", text, ""},
+	{"gateway.security.mode", "client authentication: none (loopback only), mtls or oidc", text, "none"},
+	{"gateway.security.cert", "certificate file (PEM) of the gRPC, HTTP and management listeners, for the modes mtls and oidc", text, ""},
 	{"gateway.security.key", "private key file of that certificate", text, ""},
 	{"gateway.security.ca", "file of the CAs that sign client certificates", text, ""},
 	{"gateway.security.engine", "common names allowed to call gRPC and /v2 under mtls; empty allows all except tenants' clients", texts, []string{}},
+	{"gateway.security.roles", "role assignments, a list of {role, groups, certificates, tenants, jobTypes}; with any, all else is denied", objects, []any{}},
+	{"gateway.security.apiKeys", "file of hashed API keys, which payhub apikey writes; reloaded when it changes", text, ""},
+	{"gateway.security.crl", "file of certificate revocation lists (PEM or DER) for client certificates; reloaded when it changes", text, ""},
+	{"gateway.security.oidc.issuer", "URL of the OpenID Connect provider, exactly as in its tokens", text, ""},
+	{"gateway.security.oidc.audience", "audience that every access token must have", text, ""},
+	{"gateway.security.oidc.ca", "file of the CAs that sign the provider's certificate; empty uses the system's", text, ""},
+	{"gateway.security.oidc.usernameClaim", "claim that names a user in the audit stream and for approvals; sub is the fallback", text, "preferred_username"},
+	{"gateway.security.oidc.groupsClaim", "claim with the groups that roles are assigned to, such as realm_access.roles", text, "groups"},
+	{"gateway.security.oidc.clientId", "OAuth client of the console's login; empty is no login", text, ""},
+	{"gateway.security.oidc.clientSecret", "secret of that client", text, ""},
+	{"gateway.security.oidc.scopes", "scopes that a login requests", texts, []string{"openid", "profile"}},
+	{"gateway.security.oidc.sessionKey", "key that seals console sessions, at least 32 characters and the same on every node", text, ""},
+	{"gateway.security.oidc.idleTimeout", "time without a request after which a console session ends", duration, "15m"},
+	{"gateway.security.oidc.maxAge", "time after which a console session ends in any case", duration, "12h"},
+	{"gateway.security.oidc.deviceClientId", "public OAuth client of payhub login; empty is none", text, ""},
 	{"gateway.security.hosts", "host names under which http.listen and management.listen may be called, beside IP addresses and local names; if empty, only browsers without TLS are checked", texts, []string{}},
 	{"gateway.security.rateLimit", "requests a second for each caller of http.listen, above which it gets 429; 0 is no limit", number, 0},
+	{"gateway.security.grpcRateLimit", "gRPC calls a second for each authenticated caller except a hub, above which it gets RESOURCE_EXHAUSTED; 0 is no limit", number, 0},
 	{"gateway.security.maxConnections", "open connections of each HTTP listener, above which new ones wait; 0 is no limit", number, 0},
 	{"hub.tenants", "the tenants: their names, or objects with id, scheme, flows, accountSystem …", named, []any{}},
 	{"hub.gateway", "address of the gateway the hub uses; empty is the one in this process", text, ""},
@@ -101,7 +117,7 @@ var settings = []Setting{
 	{"operations.source", "source of the operations store: engine, or kafka for the Kafka exporter's topics", text, "engine"},
 	{"operations.retention", "how long finished instances stay in the operations store; 0s is forever", duration, "0s"},
 	{"operations.operators", "common names of operators under mtls", texts, []string{}},
-	{"operations.fourEyes", "actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account; fund is included whenever the list is not empty", texts, []string{}},
+	{"operations.fourEyes", "actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine; any entry includes fund, and engine too where roles are configured", texts, []string{}},
 	{"operations.approvalTime", "how long an action waits for approval before it expires", duration, "24h"},
 	{"backup.store", "where backups go: a folder that all nodes share, or s3://bucket/prefix?endpoint=…&region=…; empty is off", text, ""},
 	{"backup.interval", "time between two periodic backups; 0s makes none", duration, "0s"},
@@ -125,7 +141,10 @@ func Settings() []Setting { return append([]Setting(nil), settings...) }
 // secret tells whether nobody should read the value of a setting.
 func (s Setting) secret() bool { return slices.Contains(secretSettings, s.Key) }
 
-var secretSettings = []string{"engine.secret", "gossip.keys", "connectors.mail.password", "connectors.webhook.key"}
+var secretSettings = []string{
+	"engine.secret", "gossip.keys", "connectors.mail.password", "connectors.webhook.key",
+	"gateway.security.oidc.clientSecret", "gateway.security.oidc.sessionKey",
+}
 
 // find gives the setting of a key.
 func find(key string) (Setting, bool) {

@@ -77,6 +77,7 @@ func (l *Loaded) validate() error {
 	}
 	atLeast("engine.disk.minFreeMiB", e.Disk.MinFreeMiB, 1)
 	atLeast("gateway.security.rateLimit", l.Gateway.Security.RateLimit, 0)
+	atLeast("gateway.security.grpcRateLimit", l.Gateway.Security.GRPCRateLimit, 0)
 	atLeast("gateway.security.maxConnections", l.Gateway.Security.MaxConnections, 0)
 	l.validateBackup(refuse)
 	l.validateChoices(refuse)
@@ -179,6 +180,8 @@ func (l *Loaded) validateListeners(refuse func(key, format string, args ...any))
 			if l.Callbacks.Security.Cert == "" {
 				refuse(listener.key, "is %q, which others can reach, without TLS: name callbacks.security.cert and key", listener.address)
 			}
+		case l.Gateway.Security.Mode == "oidc" && l.Gateway.Security.Cert == "":
+			refuse(listener.key, "is %q, which others can reach, and tokens would be sent without TLS: name gateway.security.cert and key", listener.address)
 		case l.Gateway.Security.Mode == "none":
 			refuse(listener.key, "is %q, which others can reach, while gateway.security.mode is none: listen on 127.0.0.1, or set gateway.security.mode to oidc or mtls", listener.address)
 		}
@@ -198,6 +201,12 @@ func (l *Loaded) validateSecurity(refuse func(key, format string, args ...any)) 
 	}
 	if g := l.Gateway.Security; g.Mode == "mtls" && (g.Cert == "" || g.Key == "" || g.CA == "") {
 		refuse("gateway.security.mode", "is mtls, which needs gateway.security.cert, key and ca")
+	}
+	switch g := l.Gateway.Security; {
+	case g.Mode == "none" && (len(g.Roles) > 0 || g.APIKeys != "" || g.CRL != ""):
+		refuse("gateway.security.mode", "is none, so roles, apiKeys and crl would have no effect: set it to oidc or mtls")
+	case g.Mode == "oidc" && ((g.Cert == "") != (g.Key == "") || g.CA != "" && g.Cert == ""):
+		refuse("gateway.security.cert", "is %q, gateway.security.key %q, gateway.security.ca %q: name cert and key together, and ca only with them", g.Cert, g.Key, g.CA)
 	}
 	switch s := l.Scheme.Security; {
 	case (s.Cert == "") != (s.Key == "") || (s.Cert == "") != (s.CA == ""):

@@ -134,6 +134,10 @@ func (p *pass) object(outer treatment) bool {
 		switch string(name) {
 		case "account", "fspId":
 			party = true
+		case "payer", "payee":
+			if p.masker.parties && p.at < len(p.in) && p.in[p.at] == '"' {
+				t = hide
+			}
 		case "name", "key":
 			if party && string(name) == "name" && t == patterns { // of a lookup's result, where it is the holder's
 				t = p.masker.of([]byte("holder"))

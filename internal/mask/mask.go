@@ -67,6 +67,7 @@ type Masker struct {
 	fields   map[string]treatment // by folded name
 	endings  []ending
 	typed    bool // values of variables are JSON, not texts of JSON
+	parties  bool // payer and payee are hidden where they are strings
 	patterns map[string]bool
 	hashes   sync.Pool
 	seen     atomic.Pointer[map[string]treatment] // names as they were met; a map is never changed

@@ -104,10 +104,10 @@ func TestOnlyNamedConnectorsHandInMessages(t *testing.T) {
 func testOnlyNamedConnectorsHandInMessages(t *testing.T) {
 	s := secured{t, certificatetest.NewAuthority(t, "everybody")}
 	hub := s.run(newSite(t), "--hub.tenants", "[{id: greenbank, clients: [channel]}]")
-	if !strings.Contains(hub.Log(), "name who may in gateway.security.engine") {
+	if !strings.Contains(hub.Log(), "gateway.security.engine is empty") {
 		t.Error("nothing is said about an engine that everybody may call")
 	}
-	if a := s.hand(hub, "channel", transferRequest("t-1")); a.Status != http.StatusForbidden || !strings.Contains(a.Body, "none of connectors.clients") {
+	if a := s.hand(hub, "channel", transferRequest("t-1")); a.Status != http.StatusForbidden || !strings.Contains(a.Body, "a common name in connectors.clients") {
 		t.Errorf("a client of the payment API: %d %s", a.Status, a.Body)
 	}
 	if a := s.post(hub, "channel", "/v2/messages/publication", `{"name":"order-paid","correlationKey":"t-1"}`); a.Status != http.StatusForbidden {

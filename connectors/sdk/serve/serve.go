@@ -100,7 +100,7 @@ func Run(ctx context.Context, c Connector, args []string, env func(string) (stri
 	case len(args) > 0:
 		return errors.New(`the arguments are none, "describe DIR" or "compare DIR"`)
 	}
-	client, err := sdk.Dial(e.text("ZEEBE_ADDRESS", sdk.DefaultAddress))
+	client, err := sdk.DialEnvironment(func(name string) string { return e.text(name, "") })
 	if err != nil {
 		return err
 	}
