@@ -3,7 +3,6 @@ package amstest
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 )
@@ -35,16 +34,16 @@ type MatrixRow struct {
 // system in another way; at the end balances are exact, the books sum to zero and every key has at most one booking.
 func Matrix() []MatrixRow {
 	return []MatrixRow{
-		{"hold refused: the payment ends", playHoldRefused},
-		{"hold unknown: asked for, and gone on with", playHold},
-		{"hold unknown and given up: released, and it never holds", playHoldGivenUp},
-		{"the scheme was never asked: release", playRelease},
-		{"the scheme does not answer: the hold is kept, and booked when it committed", playHoldKept},
+		{"hold rejected: the payment ends", playHoldRefused},
+		{"hold unknown: queried, and the payment continues", playHold},
+		{"hold unknown and abandoned: released and fenced", playHoldGivenUp},
+		{"nothing was sent to the scheme: release", playRelease},
+		{"the scheme does not respond: the hold is kept, and booked when it committed", playHoldKept},
 		{"the scheme aborted: release, until it is known", playRelease},
 		{"the scheme committed, the booking is unknown: never released, booked once", playBookUnknown},
-		{"a booking after a release is refused", playBookAfterRelease},
-		{"a release after a booking is refused", playReleaseAfterBook},
-		{"payee: the credit is unknown: asked for, credited once", playCredit},
+		{"a booking after a release is rejected", playBookAfterRelease},
+		{"a release after a booking is rejected", playReleaseAfterBook},
+		{"payee: the credit is unknown: queried, credited once", playCredit},
 		{"payee: credited, and the scheme timed out: reversed once", playReverse},
 		{"a refund is a transfer the other way", playRefund},
 		{"payhub restarts in the middle: the same keys again", playRestart},
@@ -93,9 +92,6 @@ func (p *payment) connect() {
 	p.between = func(system ams.System) ams.System { return disturbed{System: system, network: p.network} }
 }
 
-// soon is how long a caller waits for an answer that never comes in time.
-const soon = 60 * time.Millisecond
-
 // deliver has an operation reach the system in the column's way and finds out what came of it, as the contract says: what is
 // unknown is asked for and then repeated under its reference. next is what payhub does before it repeats, nil for nothing.
 func (p *payment) deliver(reference ams.Reference, ask func(context.Context) ams.Outcome[ams.Receipt], next func()) ams.Outcome[ams.Receipt] {
@@ -104,19 +100,19 @@ func (p *payment) deliver(reference ams.Reference, ask func(context.Context) ams
 	case ColumnTwice:
 		first := p.resolve(reference, ask)
 		if second := p.resolve(reference, ask); second.Kind() != first.Kind() {
-			p.Fatalf("%s was answered %s, delivered again %s", reference, first, second)
+			p.Fatalf("%s returned %s, delivered again %s", reference, first, second)
 		}
 	case ColumnTwoWorkers:
 		outcomes := together(2, func(int) ams.Outcome[ams.Receipt] { return p.resolve(reference, ask) })
 		if outcomes[0].Kind() != outcomes[1].Kind() {
-			p.Fatalf("%s was answered %s to one worker and %s to the other", reference, outcomes[0], outcomes[1])
+			p.Fatalf("%s returned %s to one worker and %s to the other", reference, outcomes[0], outcomes[1])
 		}
 	default:
-		p.network.arm(Fault(p.column))
-		ctx, cancel := context.WithTimeout(p.ctx, soon)
+		ctx, cancel := context.WithCancel(p.ctx)
+		p.network.arm(Fault(p.column), cancel)
 		outcome := ask(ctx)
 		cancel()
-		p.network.arm("")
+		p.network.arm("", nil)
 		if outcome.Kind() == ams.KindDone && p.column != Column(FaultLate) {
 			break // the adapter found out by itself
 		}
@@ -135,7 +131,7 @@ func (p *payment) truthful(reference ams.Reference, outcome ams.Outcome[ams.Rece
 		return
 	}
 	if status := done(p.Case, p.sys().Status(p.ctx, reference)); status.State == ams.StateBooked || status.State == ams.StateHeld {
-		p.Fatalf("%s was answered %s, and it is %s", reference, outcome, status.State)
+		p.Fatalf("%s returned %s, and it is %s", reference, outcome, status.State)
 	}
 }
 

@@ -38,6 +38,7 @@ var errCut = errors.New("connection reset by the kit")
 type Network struct {
 	mu     sync.Mutex
 	armed  Fault
+	giveUp func() // cancels the caller that armed the fault
 	late   []func()
 	random *rand.Rand
 	share  float64
@@ -63,11 +64,21 @@ type Networked interface {
 	Network() *Network
 }
 
-// arm makes the next request fail.
-func (n *Network) arm(f Fault) {
+// arm makes the next request fail. FaultSlow calls giveUp, unless it is nil.
+func (n *Network) arm(f Fault, giveUp func()) {
 	n.mu.Lock()
-	n.armed = f
+	n.armed, n.giveUp = f, giveUp
 	n.mu.Unlock()
+}
+
+// timeOut ends the caller's wait at once. A real deadline could also pass before the request, on a machine that stalls.
+func (n *Network) timeOut() error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.giveUp != nil {
+		n.giveUp()
+	}
+	return context.DeadlineExceeded
 }
 
 func (n *Network) take() Fault {
@@ -129,8 +140,7 @@ func (n *Network) Around(base http.RoundTripper, changes func(*http.Request) boo
 			}, nil
 		case FaultSlow:
 			answer, err := base.RoundTrip(r.WithContext(context.WithoutCancel(r.Context())))
-			<-r.Context().Done()
-			return nil, errors.Join(r.Context().Err(), err, discard(answer))
+			return nil, errors.Join(n.timeOut(), err, discard(answer))
 		case FaultLate:
 			return nil, n.delay(base, r)
 		default:
@@ -194,8 +204,7 @@ func (d disturbed) through(ctx context.Context, do func(context.Context) ams.Out
 		return lost()
 	case FaultSlow:
 		do(context.WithoutCancel(ctx))
-		<-ctx.Done()
-		return ams.Unknown[ams.Receipt](ctx.Err())
+		return ams.Unknown[ams.Receipt](d.network.timeOut())
 	case FaultLate:
 		d.network.postpone(func() { do(context.WithoutCancel(ctx)) })
 		return lost()

@@ -60,7 +60,7 @@ func ruleUnrecognisedError(c *Case) {
 
 func (p *payment) repeatIntoErrors(first Fault, reference ams.Reference, send func(context.Context) ams.Outcome[ams.Receipt]) {
 	p.Helper()
-	p.network.arm(first)
+	p.network.arm(first, nil)
 	send(p.ctx)
 	for _, response := range unrecognisedErrors {
 		p.network.response.Store(&response)
@@ -79,7 +79,7 @@ func ruleRejectedRepeat(c *Case) {
 	p := &payment{Case: c}
 	p.connect()
 	c.account("bob", 500)
-	p.network.arm(FaultCutAfter)
+	p.network.arm(FaultCutAfter, nil)
 	c.credit("t", "bob", 100)
 	c.standing("bob", ams.StandingFrozen)
 	p.must(p.resolve(creditOf("t"), p.credits("t", "bob", 100)))
