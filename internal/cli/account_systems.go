@@ -147,7 +147,7 @@ func openFineract(t tenantSetup, a config.AccountSystem) (ams.System, error) {
 }
 
 func openBlnk(t tenantSetup, a config.AccountSystem) (ams.System, error) {
-	return blnk.New(blnk.Options{URL: a.URL, Key: a.Password, Notes: t.notes, HTTP: limitedClient(t.id, a.Limits)})
+	return blnk.New(blnk.Options{URL: a.URL, Key: a.Password, Precision: int64(a.Precision), Notes: t.notes, HTTP: limitedClient(t.id, a.Limits)})
 }
 
 func openHTTPAdapter(t tenantSetup, a config.AccountSystem) (ams.System, error) {

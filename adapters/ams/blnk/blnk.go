@@ -8,9 +8,8 @@
 // Blnk stores nothing when it refuses. So that a refusal stays one whatever arrives late, its reference is then taken by a
 // transaction between two balances of payhub's own, which is voided. An expiry is not told to Blnk: it would give the money back
 // although a scheme may still commit. A part of a hold is never committed, although Blnk can: such a commit has no reference, so
-// sent twice it would debit twice. A balance that is kept at another precision than the minor unit of its currency is rejected.
-// Blnk has no standing of an account and no fees. What Blnk lacks beside that is added by package
-// guard.
+// sent twice it would debit twice. A balance that is kept at another precision than Options.Precision is rejected.
+// Blnk has no standing of an account and no fees. What Blnk lacks beside that is added by package guard.
 package blnk
 
 import (
@@ -20,6 +19,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 	"time"
 
@@ -37,6 +37,8 @@ type Options struct {
 	Key string
 	// Clearing is the indicator of the institution's clearing balances, one per currency; empty is @payhub-clearing.
 	Clearing string
+	// Precision is how many of Blnk's units make one unit of a currency, a power of ten. Zero means each currency's minor unit.
+	Precision int64
 	// Notes keep what was decided, durably (see guard.Notes).
 	Notes guard.Notes
 	// HTTP sends the requests; nil means a client of its own.
@@ -52,6 +54,8 @@ func New(options Options) (*guard.Guard, error) {
 	switch {
 	case options.URL == "":
 		return nil, errors.New("blnk: the URL is missing")
+	case options.Precision != 0 && strings.TrimRight(strconv.FormatInt(options.Precision, 10), "0") != "1":
+		return nil, fmt.Errorf("blnk: the precision %d is not a power of ten", options.Precision)
 	case options.Notes == nil:
 		return nil, errors.New("blnk: notes are needed: Blnk knows bookings and releases by no reference")
 	}
@@ -95,19 +99,36 @@ func (c *core) Health(ctx context.Context) error {
 		return fmt.Errorf("blnk at %s cannot be read: %w", c.url, err)
 	}
 	if reply.Status != http.StatusOK {
-		return fmt.Errorf("blnk at %s answers %d to a read: %s", c.url, reply.Status, parseFailure(reply).Text())
+		return fmt.Errorf("blnk at %s returned %d to a read: %s", c.url, reply.Status, parseFailure(reply).Text())
 	}
 	return nil
 }
 
 func (c *core) call(ctx context.Context, method, path string, body any) (wire.Reply, error) {
+	return c.send(ctx, wire.Request{Method: method, URL: c.url + path, Body: body})
+}
+
+// writePadding is more than Blnk's JSON decoder reads ahead.
+const writePadding = 4096
+
+// write sends a change. Blnk releases its locks under the request's context, so a cancelled write leaves the account and the clearing
+// balance locked for five minutes. A write therefore outlives its caller's context. It also ends in blanks that Blnk leaves unread:
+// Go's HTTP server watches for a closed connection only after the body's end, so the write survives a timeout or a crash of payhub too.
+func (c *core) write(ctx context.Context, method, path string, body any) (wire.Reply, error) {
+	if err := ctx.Err(); err != nil {
+		return wire.Reply{}, wire.NotSent{Cause: err}
+	}
+	return c.send(context.WithoutCancel(ctx), wire.Request{Method: method, URL: c.url + path, Body: body, Padding: writePadding})
+}
+
+func (c *core) send(ctx context.Context, request wire.Request) (wire.Reply, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
 	defer cancel()
-	header := http.Header{}
+	request.Header = http.Header{}
 	if c.options.Key != "" {
-		header.Set("X-Blnk-Key", c.options.Key)
+		request.Header.Set("X-Blnk-Key", c.options.Key)
 	}
-	return wire.Call(ctx, c.http, wire.Request{Method: method, URL: c.url + path, Header: header, Body: body})
+	return wire.Call(ctx, c.http, request)
 }
 
 // failure is Blnk's error body.
@@ -147,15 +168,15 @@ func ask[T any](ctx context.Context, c *core, method, path string, body any) (va
 		return value, false, nil
 	}
 	if reply.Status != http.StatusOK && reply.Status != http.StatusCreated {
-		return value, false, fmt.Errorf("blnk answers %d to %s: %s", reply.Status, path, parseFailure(reply).Text())
+		return value, false, fmt.Errorf("blnk returned %d to %s: %s", reply.Status, path, parseFailure(reply).Text())
 	}
 	if err := json.Unmarshal(reply.Body, &value); err != nil {
-		return value, false, fmt.Errorf("blnk's answer to %s cannot be read: %w", path, err)
+		return value, false, fmt.Errorf("blnk's response to %s cannot be read: %w", path, err)
 	}
 	return value, true, nil
 }
 
-// balance is a balance; amounts are in minor units.
+// balance is a balance; amounts are in units of its precision.
 type balance struct {
 	ID            string      `json:"balance_id"`
 	IdentityID    string      `json:"identity_id"`
@@ -179,24 +200,12 @@ func (c *core) balance(ctx context.Context, id ams.Account) ams.Outcome[balance]
 	}
 }
 
-// checkPrecision rejects a balance that is not kept in minor units of its currency. A balance is a bare integer to which Blnk adds
-// amounts of any precision, so the first transaction into it decides what it means.
-func (c *core) checkPrecision(ctx context.Context, b balance) ams.Outcome[balance] {
-	first, err := filter[transaction](ctx, c, "transactions", query{Filters: []condition{is("destination", b.ID)}, Limit: 1, SortBy: "created_at", Order: "asc"})
-	if err != nil {
-		return ams.NotSent[balance](err)
-	}
-	if want := precision(money.Currency(b.Currency)); len(first) > 0 && first[0].Precision != 0 && first[0].Precision != want {
-		return ams.Rejected[balance](ams.CodeUnsupported, "balance %q is kept at precision %d, and %s needs %d", b.ID, first[0].Precision, b.Currency, want)
-	}
-	return ams.Done(b)
-}
-
 // Balance is what Blnk says: what is inflight out of the account is held.
 func (c *core) Balance(ctx context.Context, id ams.Account) ams.Outcome[ams.Balance] {
 	return then(c.balance(ctx, id), func(b balance) ams.Outcome[ams.Balance] {
-		ledger, err := minor(b.Balance, b.Currency)
-		held, err2 := minor(b.InflightDebit, b.Currency)
+		precision := c.precision(money.Currency(b.Currency))
+		ledger, _, err := toMinor(b.Balance, precision, b.Currency)
+		held, _, err2 := toMinor(b.InflightDebit, precision, b.Currency)
 		if err := errors.Join(err, err2); err != nil {
 			return ams.NotSent[ams.Balance](fmt.Errorf("blnk's balance %q: %w", id, err))
 		}
@@ -255,19 +264,6 @@ func (c *core) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[ams.
 func (c *core) Quote(_ context.Context, r ams.QuoteRequest) ams.Outcome[ams.Quote] {
 	free := money.Amount{Currency: r.Amount.Currency}
 	return ams.Done(ams.Quote{Reference: r.Reference, Amount: r.Amount, Fee: free, Commission: free, Total: r.Amount})
-}
-
-// minor reads a number of minor units.
-func minor(n json.Number, currency string) (money.Amount, error) {
-	if n == "" {
-		n = "0"
-	}
-	whole, places, _ := strings.Cut(string(n), ".")
-	if strings.Trim(places, "0") != "" {
-		return money.Amount{}, fmt.Errorf("%s is no whole number of minor units", n)
-	}
-	units, err := json.Number(whole).Int64()
-	return money.Amount{Minor: units, Currency: money.Currency(currency)}, err
 }
 
 // then goes on with the value of a Done outcome and passes every other kind on.

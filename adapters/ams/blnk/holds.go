@@ -55,7 +55,7 @@ func (c *core) open(ctx context.Context, holds []transaction) (found []ams.HeldA
 		if err != nil {
 			return nil, err
 		}
-		amount, err := minor(hold.Amount, hold.Currency)
+		amount, err := c.amount(hold)
 		if err != nil {
 			return nil, err
 		}

@@ -60,7 +60,7 @@ func (c *core) parents(ctx context.Context, page []transaction) (map[string]stri
 
 func (c *core) posting(ctx context.Context, t transaction, holds map[string]string) (p ams.Posting, err error) {
 	p = ams.Posting{ID: t.ID, Reference: ams.Reference(t.Reference), Operation: ams.Operation(t.Meta.Payhub), Account: ams.Account(t.Destination), At: t.CreatedAt}
-	if p.Amount, err = minor(t.Amount, t.Currency); err != nil {
+	if p.Amount, err = c.amount(t); err != nil {
 		return p, err
 	}
 	debit := false

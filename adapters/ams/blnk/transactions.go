@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math/big"
 	"net/http"
 	"net/url"
 	"slices"
@@ -51,7 +52,7 @@ type transaction struct {
 
 // request is a transaction to be made.
 type request struct {
-	Amount      int64             `json:"precise_amount"`
+	Amount      *big.Int          `json:"precise_amount"`
 	Precision   int64             `json:"precision"`
 	Reference   string            `json:"reference"`
 	Source      string            `json:"source"`
@@ -67,7 +68,8 @@ type request struct {
 // request makes the transaction of a move: of a hold, a credit or a reversal.
 func (c *core) request(m guard.Move) request {
 	r := request{
-		Amount: m.Amount.Minor, Precision: precision(m.Amount.Currency), Reference: string(m.Reference), Source: string(m.Account), Destination: c.options.Clearing,
+		Amount: c.precise(m.Amount).Num(), Precision: c.precision(m.Amount.Currency), Reference: string(m.Reference),
+		Source: string(m.Account), Destination: c.options.Clearing,
 		Currency: string(m.Amount.Currency), Description: "payhub " + string(m.Operation), SkipQueue: true, Meta: map[string]string{"payhub": string(m.Operation)},
 	}
 	r.Inflight = m.Operation == ams.OperationHold
@@ -75,15 +77,6 @@ func (c *core) request(m guard.Move) request {
 		r.Source, r.Destination, r.Overdraft = r.Destination, r.Source, true
 	}
 	return r
-}
-
-func precision(currency money.Currency) int64 {
-	scale, _ := currency.Scale()
-	factor := int64(1)
-	for range scale {
-		factor *= 10
-	}
-	return factor
 }
 
 // Do carries a move out.
@@ -96,18 +89,21 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 		if b.Currency != string(m.Amount.Currency) {
 			return ams.Rejected[time.Time](ams.CodeCurrencyMismatch, "balance %q is in %s, not %s", m.Account, b.Currency, m.Amount.Currency)
 		}
+		if !c.precise(m.Amount).IsInt() {
+			return ams.Rejected[time.Time](ams.CodeInvalidRequest, "%s cannot be stored at precision %d", m.Amount, c.options.Precision)
+		}
 		return c.record(ctx, m)
 	})
 }
 
 // record makes the transaction of a move.
 func (c *core) record(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
-	reply, err := c.call(ctx, http.MethodPost, "/transactions", c.request(m))
+	reply, err := c.write(ctx, http.MethodPost, "/transactions", c.request(m))
 	if err != nil {
 		return failed(err)
 	}
 	f := parseFailure(reply)
-	told := fmt.Errorf("blnk answers %d to %s %s: %s", reply.Status, m.Operation, m.Reference, f.Text())
+	told := fmt.Errorf("blnk returned %d to %s %s: %s", reply.Status, m.Operation, m.Reference, f.Text())
 	switch {
 	case reply.Status == http.StatusCreated || reply.Status == http.StatusOK:
 		return made(m, reply)
@@ -128,14 +124,14 @@ func (c *core) record(ctx context.Context, m guard.Move) ams.Outcome[time.Time] 
 func made(m guard.Move, reply wire.Reply) ams.Outcome[time.Time] {
 	var t transaction
 	if err := json.Unmarshal(reply.Body, &t); err != nil {
-		return ams.Unknown[time.Time](fmt.Errorf("blnk's answer cannot be read: %w", err))
+		return ams.Unknown[time.Time](fmt.Errorf("blnk's response cannot be read: %w", err))
 	}
 	want := statusApplied
 	if m.Operation == ams.OperationHold {
 		want = statusInflight
 	}
 	if t.Reference != string(m.Reference) || t.Status != want {
-		return ams.Unknown[time.Time](fmt.Errorf("asked for %s as %s, blnk answered with %q as %s", m.Reference, want, t.Reference, t.Status))
+		return ams.Unknown[time.Time](fmt.Errorf("requested %s as %s, blnk returned %q as %s", m.Reference, want, t.Reference, t.Status))
 	}
 	return ams.Done(t.CreatedAt)
 }
@@ -168,12 +164,12 @@ func (c *core) repeated(ctx context.Context, m guard.Move, told error) ams.Outco
 	if err != nil || !found {
 		return ams.Unknown[time.Time](fmt.Errorf("%w, and it cannot be read (%v)", told, err))
 	}
-	amount, err := minor(t.Amount, t.Currency)
+	amount, err := c.amount(t)
 	switch {
+	case t.Meta.Payhub == fenced:
+		return ams.Rejected[time.Time](ams.CodeInsufficientFunds, "%s was rejected before", m.Reference)
 	case err != nil:
 		return ams.Unknown[time.Time](err)
-	case t.Meta.Payhub == fenced:
-		return ams.Rejected[time.Time](ams.CodeInsufficientFunds, "%s was refused before", m.Reference)
 	case amount != m.Amount || t.Meta.Payhub != string(m.Operation):
 		return ams.Rejected[time.Time](ams.CodeReferenceConflict, "%s; it is %s of %s", told, t.Meta.Payhub, amount)
 	default:
@@ -185,9 +181,9 @@ func (c *core) repeated(ctx context.Context, m guard.Move, told error) ams.Outco
 // that one which counts.
 func (c *core) fence(ctx context.Context, m guard.Move, f failure) ams.Outcome[time.Time] {
 	r := c.request(m)
-	r.Source, r.Destination, r.Overdraft, r.Inflight, r.Amount = "@payhub-fence", "@payhub-fenced", true, true, 1
+	r.Source, r.Destination, r.Overdraft, r.Inflight, r.Amount = "@payhub-fence", "@payhub-fenced", true, true, big.NewInt(1)
 	r.Description, r.Meta = "payhub fence", map[string]string{"payhub": fenced}
-	reply, err := c.call(ctx, http.MethodPost, "/transactions", r)
+	reply, err := c.write(ctx, http.MethodPost, "/transactions", r)
 	if err != nil {
 		return ams.Unknown[time.Time](fmt.Errorf("%s, and the reference could not be fenced: %w", f.Text(), err))
 	}
@@ -199,7 +195,7 @@ func (c *core) fence(ctx context.Context, m guard.Move, f failure) ams.Outcome[t
 		return ams.Unknown[time.Time](fmt.Errorf("%s, and the reference could not be fenced: %s", f.Text(), parseFailure(reply).Text()))
 	}
 	// The fence stands; what it keeps inflight between payhub's own balances only looks better when it is gone.
-	_, _ = c.call(ctx, http.MethodPut, "/transactions/inflight/"+url.PathEscape(t.ID), map[string]any{"status": "void", "skip_queue": true})
+	_, _ = c.write(ctx, http.MethodPut, "/transactions/inflight/"+url.PathEscape(t.ID), map[string]any{"status": "void", "skip_queue": true})
 	return ams.Rejected[time.Time](ams.CodeInsufficientFunds, "%s", f.Text())
 }
 
@@ -220,17 +216,17 @@ func (c *core) end(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 
 // update ends an inflight transaction. again is the code that says that it was ended so before, other that it was ended otherwise.
 func (c *core) update(ctx context.Context, m guard.Move, hold transaction, body map[string]any, again, other string, no ams.Code) ams.Outcome[time.Time] {
-	reply, err := c.call(ctx, http.MethodPut, "/transactions/inflight/"+url.PathEscape(hold.ID), body)
+	reply, err := c.write(ctx, http.MethodPut, "/transactions/inflight/"+url.PathEscape(hold.ID), body)
 	if err != nil {
 		return failed(err)
 	}
 	f := parseFailure(reply)
-	told := fmt.Errorf("blnk answers %d to %s %s: %s", reply.Status, m.Operation, m.Target, f.Text())
+	told := fmt.Errorf("blnk returned %d to %s %s: %s", reply.Status, m.Operation, m.Target, f.Text())
 	switch {
 	case reply.Status == http.StatusOK || reply.Status == http.StatusCreated:
 		var t transaction
 		if err := json.Unmarshal(reply.Body, &t); err != nil || t.Status != statusApplied && t.Status != statusVoid {
-			return ams.Unknown[time.Time](fmt.Errorf("blnk took %s and did not say that it happened: %s", m.Operation, t.Status))
+			return ams.Unknown[time.Time](fmt.Errorf("blnk accepted %s and did not confirm it: %s", m.Operation, t.Status))
 		}
 		return ams.Done(t.CreatedAt)
 	case f.Detail.Code == again:
@@ -294,7 +290,7 @@ func (c *core) Statement(ctx context.Context, request ams.StatementRequest) ams.
 		page := ams.Statement{Account: request.Account}
 		sum := money.Amount{Currency: money.Currency(b.Currency)}
 		for _, t := range rows {
-			line, err := t.line(b)
+			line, err := c.line(t, b)
 			if err != nil {
 				return ams.NotSent[ams.Statement](err)
 			}
@@ -316,8 +312,8 @@ func (c *core) Statement(ctx context.Context, request ams.StatementRequest) ams.
 }
 
 // line is a transaction on the statement of a balance.
-func (t transaction) line(b balance) (ams.Line, error) {
-	amount, err := minor(t.Amount, t.Currency)
+func (c *core) line(t transaction, b balance) (ams.Line, error) {
+	amount, err := c.amount(t)
 	if err != nil {
 		return ams.Line{}, err
 	}

@@ -1,13 +1,14 @@
 // Package blnkdouble is a small double of Blnk for tests: balances, identities and transactions with their inflight life, as Blnk
 // 0.15 was seen to behave on the wire. Transactions are queued unless skip_queue is sent, references are unique for ever, a hold
-// stays INFLIGHT after its commit or void, and what has ended cannot be ended again. Filters give a page at a time, as in
-// its source.
+// stays INFLIGHT after its commit or void, and what has ended cannot be ended again. Filters give a page at a time. A write
+// whose request is cancelled leaves its balances locked for five minutes.
 package blnkdouble
 
 import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -58,18 +59,20 @@ type Server struct {
 	identities   []Identity
 	balances     []*Balance
 	transactions []*Transaction
+	locked       map[*Balance]time.Time // until when
+	failing      bool
 }
 
 // New makes an empty double with a clock. Every row gets a time of its own, as on a machine with a fine clock.
 func New(now func() time.Time) *Server {
-	s := &Server{mux: http.NewServeMux(), now: now}
+	s := &Server{mux: http.NewServeMux(), now: now, locked: map[*Balance]time.Time{}}
 	for pattern, handle := range map[string]func(*http.Request) (int, any){
 		"POST /transactions":                      s.record,
 		"POST /transactions/filter":               s.filterTransactions,
 		"GET /transactions/{id}":                  s.showTransaction,
 		"GET /transactions/reference/{reference}": s.showReference,
 		"PUT /transactions/inflight/{id}":         s.update,
-		"GET /balances":                           func(*http.Request) (int, any) { return 200, s.balances },
+		"GET /balances":                           s.listBalances,
 		"GET /balances/{id}":                      s.showBalance,
 		"POST /balances/filter":                   s.filterBalances,
 		"POST /identities/filter":                 s.filterIdentities,
@@ -78,7 +81,11 @@ func New(now func() time.Time) *Server {
 	} {
 		s.mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			s.mu.Lock()
-			status, body := handle(r)
+			status, body := refuse(500, "GEN_INTERNAL", "a query failed")
+			if !s.failing {
+				status, body = handle(r)
+			}
+			s.failing = false
 			text, err := json.Marshal(body)
 			s.mu.Unlock()
 			if err != nil {
@@ -94,6 +101,13 @@ func New(now func() time.Time) *Server {
 
 // ServeHTTP serves the API.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.mux.ServeHTTP(w, r) }
+
+// FailNext has the next request fail without an effect, as when a query to Blnk's database fails.
+func (s *Server) FailNext() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.failing = true
+}
 
 // OpenBalance adds a balance with an identity and an opening amount out of @world.
 func (s *Server) OpenBalance(id, firstName, lastName, phone, currency string, opening int64) error {
@@ -217,9 +231,9 @@ func (s *Server) record(r *http.Request) (int, any) {
 	source, destination := s.resolve(in.Source, in.Currency), s.resolve(in.Destination, in.Currency)
 	switch {
 	case source == nil || destination == nil:
-		return refuse(404, "BAL_NOT_FOUND", "balance not found")
-	case source.Currency != in.Currency || destination.Currency != in.Currency:
-		return refuse(400, "TXN_VALIDATION_ERROR", "currencies do not match")
+		return refuse(404, "TXN_NOT_FOUND", "balance not found")
+	case !s.lock(r, source, destination): // the currency is not compared with theirs
+		return refuse(423, "GEN_RESOURCE_LOCKED", "failed to acquire all locks within the wait timeout")
 	case !in.Overdraft && source.Balance-source.InflightDebit < in.Amount:
 		return refuse(400, "TXN_INSUFFICIENT_FUNDS", "insufficient funds in source balance")
 	}
@@ -242,6 +256,21 @@ func (s *Server) record(r *http.Request) (int, any) {
 		return 201, queued
 	}
 	return 201, kept
+}
+
+// lockDuration is the default of Blnk's transaction.lock_duration.
+const lockDuration = 5 * time.Minute
+
+// lock reports whether the balances are free. Blnk unlocks them under the request's context, which fails once that is cancelled.
+func (s *Server) lock(r *http.Request, source, destination *Balance) bool {
+	now := s.now()
+	if now.Before(s.locked[source]) || now.Before(s.locked[destination]) {
+		return false
+	}
+	if r.Context().Err() != nil {
+		s.locked[source], s.locked[destination] = now.Add(lockDuration), now.Add(lockDuration)
+	}
+	return true
 }
 
 // left is what of an inflight transaction has neither been committed nor voided, and how it ended.
@@ -271,10 +300,7 @@ func (s *Server) update(r *http.Request) (int, any) {
 			hold = t
 		}
 	}
-	if hold == nil {
-		return refuse(404, "TXN_NOT_FOUND", "transaction not found")
-	}
-	if hold.Status != "INFLIGHT" {
+	if hold == nil || hold.Status != "INFLIGHT" {
 		return refuse(400, "TXN_NOT_INFLIGHT", "transaction is not inflight")
 	}
 	left, voided := s.left(hold)
@@ -287,7 +313,11 @@ func (s *Server) update(r *http.Request) (int, any) {
 		return refuse(400, "TXN_COMMIT_AMOUNT_EXCEEDED", "cannot commit more than is left")
 	}
 	source, destination := s.byID(hold.Source), s.byID(hold.Destination)
-	child := &Transaction{Parent: hold.ID, Reference: fmt.Sprintf("%s_%d", hold.Reference, len(s.transactions)), Source: hold.Source, Destination: hold.Destination, Currency: hold.Currency, Meta: hold.Meta}
+	if !s.lock(r, source, destination) {
+		return refuse(423, "GEN_RESOURCE_LOCKED", "failed to acquire all locks within the wait timeout")
+	}
+	child := new(*hold)
+	child.Parent, child.Reference = hold.ID, fmt.Sprintf("ref_%d", len(s.transactions))
 	switch in.Status {
 	case "commit":
 		child.Status, child.Amount = "APPLIED", left
@@ -325,9 +355,19 @@ func (s *Server) showReference(r *http.Request) (int, any) {
 		return 404, "404 page not found"
 	}
 	if t := s.byReference(r.PathValue("reference")); t != nil {
-		return 200, t
+		shown := *t
+		shown.Precision = 0 // this route leaves it out
+		return 200, shown
 	}
 	return refuse(404, "TXN_NOT_FOUND", "transaction not found")
+}
+
+func (s *Server) listBalances(r *http.Request) (int, any) {
+	limit, err := strconv.Atoi(r.URL.Query().Get("limit"))
+	if err != nil || limit < 1 {
+		limit = usualRows
+	}
+	return 200, s.balances[:min(limit, len(s.balances))]
 }
 
 func (s *Server) showBalance(r *http.Request) (int, any) {

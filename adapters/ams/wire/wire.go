@@ -26,6 +26,8 @@ type Request struct {
 	Header      http.Header
 	// Body is sent as JSON, nil for none.
 	Body any
+	// Padding is the number of blanks that follow the JSON.
+	Padding int
 	// Stream, unless nil, reads an answer with the status 200 as it arrives, however long it is. The Reply has no Body then.
 	Stream func(io.Reader) error
 }
@@ -58,7 +60,7 @@ func Call(ctx context.Context, client *http.Client, request Request) (Reply, err
 		if err != nil {
 			return Reply{}, NotSent{fmt.Errorf("write the request: %w", err)}
 		}
-		body = bytes.NewReader(text)
+		body = bytes.NewReader(append(text, strings.Repeat(" ", request.Padding)...))
 	}
 	var connected atomic.Bool
 	traced := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
@@ -84,7 +86,7 @@ func Call(ctx context.Context, client *http.Client, request Request) (Reply, err
 	defer func() { _ = answer.Body.Close() }() // the error of reading is what counts
 	text, err := request.read(answer)
 	if err != nil {
-		return Reply{}, fmt.Errorf("read the answer: %w", err)
+		return Reply{}, fmt.Errorf("read the response: %w", err)
 	}
 	if answer.StatusCode == http.StatusTooManyRequests {
 		_, busy, _ := limit.Refused(answer, time.Now())
