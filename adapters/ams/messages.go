@@ -137,6 +137,8 @@ type Receipt struct {
 	Account Account
 	// Amount is how much of it, never negative: of a Release what was given back, of a Reverse what was undone, zero for a fence.
 	Amount money.Amount
+	// Charge is what the system debited by itself beside the amount of a booking; the zero Amount if nothing.
+	Charge money.Amount
 	// At is when the system did it, by its own clock.
 	At time.Time
 }

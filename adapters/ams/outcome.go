@@ -111,7 +111,7 @@ func Match[T, R any](o Outcome[T], done func(T) R, rejected func(Rejection) R, u
 }
 
 // ErrUnknown marks the error of an Unknown outcome.
-var ErrUnknown = errors.New("the outcome at the account system is unknown (ask for its status before anything else)")
+var ErrUnknown = errors.New("the outcome at the account system is unknown (query its status first)")
 
 // ErrNotSent marks the error of a NotSent outcome.
 var ErrNotSent = errors.New("the request did not reach the account system (it may be repeated)")

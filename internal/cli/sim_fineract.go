@@ -30,7 +30,7 @@ func fineractSystem() simSystem {
 			Operation: func(r *http.Request) string {
 				action := strings.ToLower(r.URL.Query().Get("action"))
 				switch {
-				case r.Method == http.MethodGet:
+				case r.Method == http.MethodGet || strings.HasSuffix(r.URL.Path, "/query"):
 					return "read"
 				case action == "prepare" || action == "create" || action == "release":
 					return action

@@ -39,7 +39,7 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 	}
 	scheme := carriers(n.Hub.Tenants, gsma.Connector{Providers: wallets, Engine: client}, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems))
 	handlers := reaper.Handlers(reaper.Options{
-		Systems: systems, Engine: client, Payments: reaper.Lookups(client, api.TransferAPIs()...),
+		Systems: systems, Engine: client, Log: n.log, Payments: reaper.Lookups(client, api.TransferAPIs()...),
 		Scheme:   watch.Decided(scheme, client, api.TransferAPIs()...),
 		Settle:   reaper.LateBookings(client, callBack(contract.ChangeLateSuccess), api.TransferAPIs()...),
 		Released: reaper.Tells(client, callBack(contract.ChangeRelease), api.TransferAPIs()...),

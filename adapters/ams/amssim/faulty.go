@@ -69,10 +69,10 @@ func through[T any](ctx context.Context, f *Faulty, operation ams.Operation, mis
 	}
 	switch kind {
 	case Error5xx:
-		return lost("the system answered 503")
+		return lost("the system returned 503")
 	case AnswerLostAfterCommit:
 		do()
-		return lost("the connection was cut before the answer")
+		return lost("the connection was cut before the response")
 	case Stall:
 		outcome := do()
 		timer := time.NewTimer(delay)
@@ -81,7 +81,7 @@ func through[T any](ctx context.Context, f *Faulty, operation ams.Operation, mis
 		case <-timer.C:
 			return outcome
 		case <-ctx.Done():
-			return lost("the answer did not come in time")
+			return lost("the response timed out")
 		}
 	case WrongID:
 		outcome := do()

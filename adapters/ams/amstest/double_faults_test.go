@@ -13,7 +13,7 @@ var doubles = []double{
 		fault: "books twice when asked twice", random: true,
 		fails: []string{
 			"a repeated booking has its effect once", "an unknown outcome is found by status and repeated once",
-			"what was answered is there after a restart", "one reference asked at once by many has its effect once",
+			"results survive a restart", "concurrent requests with one reference have one effect",
 		},
 		spoil: func(b *broken) {
 			b.book = func(ctx context.Context, r ams.BookRequest) ams.Outcome[ams.Receipt] {
@@ -29,7 +29,7 @@ var doubles = []double{
 		fault: "forgets which holds it was asked for", random: true,
 		fails: []string{
 			"a repeated hold has its effect once", "an unknown outcome is found by status and repeated once",
-			"what was answered is there after a restart", "one reference asked at once by many has its effect once",
+			"results survive a restart", "concurrent requests with one reference have one effect",
 		},
 		spoil: func(b *broken) {
 			b.hold = func(ctx context.Context, r ams.HoldRequest) ams.Outcome[ams.Receipt] {
@@ -46,8 +46,8 @@ var doubles = []double{
 		fault: "credits twice when asked twice",
 		fails: []string{
 			"a repeated credit has its effect once", "an unknown outcome is found by status and repeated once",
-			"an outcome says the truth when the caller gives up", "what was answered is there after a restart",
-			"one reference asked at once by many has its effect once",
+			"an outcome is correct when the caller cancels", "results survive a restart",
+			"concurrent requests with one reference have one effect",
 		},
 		spoil: func(b *broken) {
 			b.credit = func(ctx context.Context, r ams.CreditRequest) ams.Outcome[ams.Receipt] {
@@ -106,8 +106,8 @@ var doubles = []double{
 	{
 		fault: "allows an overdraft", random: true,
 		fails: []string{
-			"more than is available is never held", "a refused reference stays refused",
-			"status knows every operation by its own reference", "what was answered is there after a restart",
+			"more than is available is never held", "a rejected reference stays rejected",
+			"status knows every operation by its own reference", "results survive a restart",
 			"holds at once never reserve more than there is",
 		},
 		spoil: func(b *broken) {
@@ -126,7 +126,7 @@ var doubles = []double{
 	},
 	{
 		fault: "takes another currency as its own",
-		fails: []string{"another currency is refused"},
+		fails: []string{"another currency is rejected"},
 		spoil: func(b *broken) {
 			b.credit = func(ctx context.Context, r ams.CreditRequest) ams.Outcome[ams.Receipt] {
 				outcome := b.Ledger.Credit(ctx, r)
@@ -140,7 +140,7 @@ var doubles = []double{
 	},
 	{
 		fault: "loses what it did when it is restarted", random: true,
-		fails: []string{"what was answered is there after a restart"},
+		fails: []string{"results survive a restart"},
 		spoil: func(b *broken) {
 			b.restart = func() error {
 				if err := b.Discard(); err != nil {
@@ -154,7 +154,7 @@ var doubles = []double{
 	},
 	{
 		fault: "answers Done when it does not know",
-		fails: []string{"an outcome says the truth when the caller gives up"},
+		fails: []string{"an outcome is correct when the caller cancels"},
 		spoil: func(b *broken) {
 			b.credit = func(ctx context.Context, r ams.CreditRequest) ams.Outcome[ams.Receipt] {
 				outcome := b.Ledger.Credit(ctx, r)
@@ -167,7 +167,7 @@ var doubles = []double{
 	},
 	{
 		fault: "answers NotSent when it does not know",
-		fails: []string{"an outcome says the truth when the caller gives up"},
+		fails: []string{"an outcome is correct when the caller cancels"},
 		spoil: func(b *broken) {
 			b.credit = func(ctx context.Context, r ams.CreditRequest) ams.Outcome[ams.Receipt] {
 				outcome := b.Ledger.Credit(context.WithoutCancel(ctx), r)
@@ -180,7 +180,7 @@ var doubles = []double{
 	},
 	{
 		fault: "changes its mind about a refusal",
-		fails: []string{"a refused reference stays refused"},
+		fails: []string{"a rejected reference stays rejected"},
 		spoil: func(b *broken) {
 			b.hold = func(ctx context.Context, r ams.HoldRequest) ams.Outcome[ams.Receipt] {
 				outcome := b.Ledger.Hold(ctx, r)
@@ -251,7 +251,7 @@ var doubles = []double{
 			"a booking of less gives the rest back", "a hold past its expiry is visible and still there",
 			"a release that comes first fences its hold", "a reversal that comes first fences its credit",
 			"status knows every operation by its own reference", "an unknown outcome is found by status and repeated once",
-			"an outcome says the truth when the caller gives up", "what was answered is there after a restart",
+			"an outcome is correct when the caller cancels", "results survive a restart",
 		},
 		spoil: func(b *broken) {
 			b.status = func(ctx context.Context, r ams.Reference) ams.Outcome[ams.Status] {

@@ -2,6 +2,7 @@ package amstest
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"time"
 
@@ -143,13 +144,17 @@ func (r Renamed) Statement(ctx context.Context, request ams.StatementRequest) am
 	})
 }
 
-// HeldBefore lists the holds under the prefix.
+// HeldBefore lists the holds under the prefix. The system's other accounts may make the search incomplete, which is ignored.
 func (r Renamed) HeldBefore(ctx context.Context, before time.Time, limit int) ams.Outcome[[]ams.HeldAmount] {
 	lister, able := r.System.(ams.HoldLister)
 	if !able {
 		return ams.Rejected[[]ams.HeldAmount](ams.CodeUnsupported, "the account system cannot list its holds")
 	}
-	return renamed(lister.HeldBefore(ctx, before, limit), func(all *[]ams.HeldAmount) {
+	listed := lister.HeldBefore(ctx, before, limit)
+	if incomplete, ok := errors.AsType[*ams.IncompleteHolds](listed.Err()); ok {
+		listed = ams.Done(incomplete.Found)
+	}
+	return renamed(listed, func(all *[]ams.HeldAmount) {
 		kept := (*all)[:0]
 		for _, hold := range *all {
 			if strings.HasPrefix(string(hold.Reference), r.Prefix) {

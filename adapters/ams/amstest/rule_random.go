@@ -80,7 +80,7 @@ func randomStep(t *rapid.T, c *Case, w *twin) {
 			want = ams.KindDone
 		}
 		if outcome.Kind() != want {
-			c.Fatalf("%+v: got %s, the twin says %s", a, outcome, want)
+			c.Fatalf("%+v: got %s, the model has %s", a, outcome, want)
 		}
 	}
 }

@@ -24,7 +24,7 @@ func ruleValidate(c *Case) {
 		return c.sys().Validate(c.ctx, ams.ValidateRequest{Account: account, Direction: direction, Amount: amount})
 	}
 	if got := done(c, ask("alice", ams.DirectionDebit, usd(500))); got.Account != "alice" {
-		c.Fatalf("validated alice and was told of %+v", got)
+		c.Fatalf("validating alice returned %+v", got)
 	}
 	done(c, ask("alice", ams.DirectionCredit, usd(501)))
 	rejected(c, ask("alice", ams.DirectionDebit, usd(501)), ams.CodeInsufficientFunds)
@@ -233,7 +233,7 @@ func ruleExpiry(c *Case) {
 	expires := hold.At.Add(time.Hour)
 	done(c, c.sys().Hold(c.ctx, ams.HoldRequest{Reference: holdOf("t"), Account: "alice", Amount: usd(200), Expires: expires}))
 	if got := c.state(holdOf("t"), ams.StateHeld); got.Expired || !got.Expires.Equal(expires) {
-		c.Fatalf("status of a hold that expires at %s says expired %t, expires %s", expires, got.Expired, got.Expires)
+		c.Fatalf("status of a hold that expires at %s has expired %t, expires %s", expires, got.Expired, got.Expires)
 	}
 	c.advance(2 * time.Hour)
 	if got := c.state(holdOf("t"), ams.StateHeld); !got.Expired {

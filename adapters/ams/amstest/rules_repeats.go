@@ -14,7 +14,7 @@ func (c *Case) repeat(ask func() ams.Outcome[ams.Receipt], account ams.Account, 
 	c.balance(account, ledger, held)
 	for range 2 {
 		if again := done(c, ask()); again != first {
-			c.Fatalf("the answer was %+v, to a repeat %+v", first, again)
+			c.Fatalf("the response was %+v, to a repeat %+v", first, again)
 		}
 		c.balance(account, ledger, held)
 	}
@@ -118,12 +118,12 @@ func ruleStatus(c *Case) {
 	c.state(holdOf("t"), ams.StateNone)
 	hold := done(c, c.hold("t", "alice", 200))
 	if got := c.state(holdOf("t"), ams.StateHeld); got.Receipt != hold || got.Operation != ams.OperationHold {
-		c.Fatalf("the hold's receipt was %+v, its status says %+v", hold, got)
+		c.Fatalf("the hold's receipt was %+v, its status has %+v", hold, got)
 	}
 	c.state(bookOf("t"), ams.StateNone)
 	book := done(c, c.book("t", 200))
 	if got := c.state(bookOf("t"), ams.StateBooked); got.Receipt != book || got.Operation != ams.OperationBook {
-		c.Fatalf("the booking's receipt was %+v, its status says %+v", book, got)
+		c.Fatalf("the booking's receipt was %+v, its status has %+v", book, got)
 	}
 	if got := c.state(holdOf("t"), ams.StateBooked); got.By != bookOf("t") || got.Booked != usd(200) {
 		c.Fatalf("the status of the booked hold is %+v", got)
@@ -138,7 +138,7 @@ func ruleStatus(c *Case) {
 	c.state(creditOf("t"), ams.StateBooked)
 	rejected(c, c.hold("over", "alice", 9999), ams.CodeInsufficientFunds)
 	if got := c.state(holdOf("over"), ams.StateRejected); got.Rejection.Code != ams.CodeInsufficientFunds {
-		c.Fatalf("the status of the refused hold is %+v", got)
+		c.Fatalf("the status of the rejected hold is %+v", got)
 	}
 	if !c.sys().Capabilities().Reverse {
 		return
@@ -192,14 +192,14 @@ func ruleGivingUp(c *Case) {
 		switch outcome.Kind() {
 		case ams.KindDone:
 			if status.State != ams.StateBooked {
-				c.Fatalf("a credit was answered Done, its status is %s", status.State)
+				c.Fatalf("a credit returned Done, its status is %s", status.State)
 			}
 		case ams.KindNotSent:
 			if status.State != ams.StateNone {
-				c.Fatalf("a credit was answered NotSent, its status is %s", status.State)
+				c.Fatalf("a credit returned NotSent, its status is %s", status.State)
 			}
 		case ams.KindRejected:
-			c.Fatalf("a credit whose caller gave up was answered %s", outcome)
+			c.Fatalf("a cancelled credit returned %s", outcome)
 		}
 		done(c, c.sys().Credit(c.ctx, ams.CreditRequest{Reference: reference, Account: "bob", Amount: usd(1)}))
 		expected++

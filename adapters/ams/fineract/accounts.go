@@ -133,8 +133,8 @@ func (c *core) Statement(ctx context.Context, request ams.StatementRequest) ams.
 	return then(c.savings(ctx, request.Account), func(s savings) ams.Outcome[ams.Statement] {
 		page, balance := ams.Statement{Account: request.Account}, money.Amount{Currency: money.Currency(s.Currency.Code)}
 		var unreadable error
-		read := c.transactions(ctx, s, func(t transaction) bool {
-			if t.Entry == "" || t.Type.ID == typeHold || t.Type.ID == typeRelease {
+		read := c.history(ctx, s, search{keep: func(t transaction) bool {
+			if t.Reversed || t.Entry == "" || t.Type.ID == typeHold || t.Type.ID == typeRelease {
 				return false
 			}
 			amount, err := wire.Amount(t.Amount, s.Currency.Code)
@@ -152,7 +152,7 @@ func (c *core) Statement(ctx context.Context, request ams.StatementRequest) ams.
 			line.Operation, line.Reference = remarked(t.Note)
 			page.Lines = append(page.Lines, line)
 			return false
-		})
+		}})
 		if err := cmp.Or(read.Err(), unreadable); err != nil {
 			return ams.NotSent[ams.Statement](err)
 		}

@@ -16,6 +16,7 @@ import (
 const (
 	typeDeposit    = 1
 	typeWithdrawal = 2
+	typeFee        = 4
 	typeHold       = 20
 	typeRelease    = 21
 )
@@ -39,6 +40,7 @@ type savings struct {
 	} `json:"subStatus"`
 	Summary struct {
 		Balance json.Number `json:"accountBalance"`
+		Charged json.Number `json:"totalWithdrawalFees"`
 	} `json:"summary"`
 	Timeline struct {
 		Activated day `json:"activatedOnDate"`
@@ -46,7 +48,6 @@ type savings struct {
 	Lockin     int         `json:"lockinPeriodFrequency"`
 	LockinUnit enumeration `json:"lockinPeriodFrequencyType"`
 	Overdraft  bool        `json:"allowOverdraft"`
-	QuotesFee  bool        `json:"withdrawalFeeForTransfers"`
 }
 
 type savingsPage struct {
@@ -63,11 +64,20 @@ type transaction struct {
 	Note      string      `json:"note"`
 	Date      day         `json:"date"`
 	Reversed  bool        `json:"reversed"`
+	Reversal  bool        `json:"isReversal"`
+	Reason    string      `json:"reasonForBlock"` // of a hold by the savings API
 	ReleaseID int64       `json:"releaseTransactionId"`
 	Payment   struct {
 		Routing string `json:"routingCode"`
 		Receipt string `json:"receiptNumber"`
 	} `json:"paymentDetailData"`
+	// unsearchable is true at a Fineract that has neither the search nor the query of transactions.
+	unsearchable bool
+}
+
+// of reports whether a transaction was made by a transfer.
+func (t transaction) of(code string) bool {
+	return t.Payment.Routing == routing && t.Payment.Receipt == code
 }
 
 // rows are what an account's transactions say about a transfer code; an amount of zero is what is not there.
@@ -87,17 +97,36 @@ func (c *core) savings(ctx context.Context, id ams.Account) ams.Outcome[savings]
 	})
 }
 
-// rows reads what is in the books about a transfer. Interoperation has no such question, so the savings API is asked.
-func (c *core) rows(ctx context.Context, id ams.Account, code string) ams.Outcome[rows] {
-	return then(c.savings(ctx, id), func(s savings) ams.Outcome[rows] {
-		return then(c.transactions(ctx, s, func(t transaction) bool { return t.Payment.Routing == routing && t.Payment.Receipt == code }), s.rows)
-	})
+// eachAccount visits every savings account. Without an order, an account that changes meanwhile can move to a page that was read.
+func (c *core) eachAccount(ctx context.Context, visit func(savings) error) error {
+	for offset := 0; ; offset += pageSize {
+		listed := ask[savingsPage](ctx, c, fmt.Sprintf("/savingsaccounts?offset=%d&limit=%d&orderBy=sa.id", offset, pageSize))
+		page, ok := listed.Value()
+		if !ok {
+			return listed.Err()
+		}
+		for _, account := range page.Items {
+			if account.ExternalID == "" { // payhub cannot address it
+				continue
+			}
+			if err := visit(account); err != nil {
+				return err
+			}
+		}
+		if len(page.Items) < pageSize {
+			return nil
+		}
+	}
 }
 
-// transactions reads those transactions of an account that stand and are wanted.
-func (c *core) transactions(ctx context.Context, s savings, wanted func(transaction) bool) ams.Outcome[[]transaction] {
-	return history(ctx, c, fmt.Sprintf("/savingsaccounts/%d?associations=transactions", s.ID), func(t transaction) bool {
-		return !t.Reversed && wanted(t)
+// pageSize is how many accounts or audit entries are listed at a time.
+const pageSize = 200
+
+// rows reads what is in the books about a transfer of an amount, or of any if that is zero. Interoperation has no such query.
+func (c *core) rows(ctx context.Context, id ams.Account, code string, amount money.Amount) ams.Outcome[rows] {
+	return then(c.savings(ctx, id), func(s savings) ams.Outcome[rows] {
+		own := func(t transaction) bool { return !t.Reversed && t.of(code) }
+		return then(c.history(ctx, s, search{types: []int{typeDeposit, typeWithdrawal}, amount: amount, keep: own, last: own}), s.rows)
 	})
 }
 
@@ -126,18 +155,34 @@ func (c *core) Trace(ctx context.Context, m guard.Move) ams.Outcome[bool] {
 	if m.Operation == ams.OperationHold || m.Operation == ams.OperationRelease {
 		return c.traceHold(ctx, m)
 	}
-	all := steps(m)
-	last := all[len(all)-1]
-	outcome := then(c.rows(ctx, m.Account, last.code), func(found rows) ams.Outcome[bool] {
-		switch {
-		case last.role == rolePayer:
-			return ams.Done(found.debit.Minor > 0)
-		default:
-			return ams.Done(found.credit.Minor > 0)
-		}
-	})
+	outcome := c.traceTransfer(ctx, m)
 	if no, refused := outcome.Rejection(); refused && no.Code == ams.CodeAccountNotFound {
 		return ams.Done(false) // nothing happens on an account that is not there
 	}
 	return outcome
+}
+
+// traceTransfer is Trace for a booking, credit or reversal.
+func (c *core) traceTransfer(ctx context.Context, m guard.Move) ams.Outcome[bool] {
+	all := steps(m)
+	last := all[len(all)-1]
+	if m.TargetOperation == ams.OperationCredit {
+		switch note, err := c.options.Notes.Read(ctx, feeNote(last.code)); {
+		case err != nil:
+			return ams.NotSent[bool](err)
+		case string(note) == bySavingsAPI:
+			return then(c.deposit(ctx, m), func(d posted) ams.Outcome[bool] { return ams.Done(d.Reversed) })
+		}
+	}
+	return then(c.rows(ctx, m.Account, last.code, m.Amount), func(found rows) ams.Outcome[bool] {
+		if last.role == rolePayer {
+			return ams.Done(found.debit.Minor > 0)
+		}
+		if found.credit.Minor > 0 && m.Operation == ams.OperationReverse { // it has begun, so it is finished here
+			if err := c.returnCharges(ctx, m); err != nil {
+				return ams.NotSent[bool](err)
+			}
+		}
+		return ams.Done(found.credit.Minor > 0)
+	})
 }

@@ -34,19 +34,24 @@ func (c *core) currentKey(ctx context.Context, s step) (int, error) {
 	return c.firstNote(ctx, func(n int) string { return c.keyNote(s, n) }, func(note []byte) bool { return string(note) != keySpent })
 }
 
-// firstNote finds the first of a series of notes that matches, by doubling and halving. All later ones must match too.
+// first finds the first number that matches, by doubling and halving. All later ones must match too.
+func first(matches func(int) bool) int {
+	n := 0
+	for !matches(n) {
+		n = 2*n + 1
+	}
+	return sort.Search(n, matches)
+}
+
+// firstNote is first for a series of notes.
 func (c *core) firstNote(ctx context.Context, name func(int) string, match func([]byte) bool) (n int, err error) {
-	matches := func(n int) bool {
+	n = first(func(n int) bool {
 		var note []byte
 		if err == nil {
 			note, err = c.options.Notes.Read(ctx, name(n))
 		}
 		return err != nil || match(note)
-	}
-	for !matches(n) {
-		n = 2*n + 1
-	}
-	n = sort.Search(n, matches)
+	})
 	return n, err
 }
 
@@ -83,7 +88,7 @@ func (c *core) command(ctx context.Context, s step, path string, body any) ams.O
 		if err != nil {
 			return failed(err)
 		}
-		last = fmt.Errorf("fineract answers %d to %s: %s", reply.Status, s.action, reason(reply))
+		last = fmt.Errorf("fineract returned %d to %s: %s", reply.Status, s.action, reason(reply))
 		var noted []byte
 		if verdict := c.verdict(s, reply, repeat == mostRepeats-1); verdict != "" {
 			if noted, _, err = c.options.Notes.Once(ctx, c.keyNote(s, key), []byte(verdict)); err != nil {

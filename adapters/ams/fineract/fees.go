@@ -29,9 +29,9 @@ func (c *core) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcome[
 		return notOfALoan[ams.Quote](request.Account)
 	}
 	m := guard.Move{Operation: ams.OperationQuote, Reference: request.Reference, Account: request.Account, Amount: request.Amount, At: c.options.Now()}
-	return then(c.bookable(ctx, m), func(fee int64) ams.Outcome[ams.Quote] {
-		quote.Fee.Minor = fee
-		quote.Total.Minor += fee
+	return then(c.bookable(ctx, m), func(q quoted) ams.Outcome[ams.Quote] {
+		quote.Fee.Minor = q.Fee
+		quote.Total.Minor += q.Fee
 		return ams.Done(quote)
 	})
 }
@@ -55,7 +55,7 @@ func (c *core) feeIn(ctx context.Context, m guard.Move, reply wire.Reply) ams.Ou
 		return ams.Rejected[json.Number](no.Code, "%s", no.Reason)
 	}
 	if reply.Status != http.StatusOK {
-		return ams.NotSent[json.Number](fmt.Errorf("fineract answers %d to a quote: %s (check the credentials and the permission CREATE_INTERQUOTE)", reply.Status, reason(reply)))
+		return ams.NotSent[json.Number](fmt.Errorf("fineract returned %d to a quote: %s (check the credentials and the permission CREATE_INTERQUOTE)", reply.Status, reason(reply)))
 	}
 	var answer struct {
 		State string     `json:"state"`
@@ -65,62 +65,75 @@ func (c *core) feeIn(ctx context.Context, m guard.Move, reply wire.Reply) ams.Ou
 	case err != nil:
 		return ams.NotSent[json.Number](fmt.Errorf("fineract's quote cannot be read: %w", err))
 	case answer.State != "ACCEPTED":
-		return ams.NotSent[json.Number](fmt.Errorf("fineract's quote has the state %q (take INTERQUOTE out of maker-checker)", answer.State))
+		return ams.NotSent[json.Number](fmt.Errorf("fineract's quote has the state %q (disable maker-checker for INTERQUOTE)", answer.State))
 	}
 	return ams.Done(answer.Fee.Amount)
 }
 
 // quoted is the note of what Fineract quoted for a transfer: its fee in minor units, or why there is none.
 type quoted struct {
-	Fee    int64    `json:"fee"`
-	Code   ams.Code `json:"code,omitempty"`
-	Reason string   `json:"reason,omitempty"`
+	Fee int64 `json:"fee"`
+	// Overdraft is true if the account has one.
+	Overdraft bool     `json:"overdraft,omitempty"`
+	Code      ams.Code `json:"code,omitempty"`
+	Reason    string   `json:"reason,omitempty"`
 }
 
-// quoted reads the note of a transfer's quote; nil if there is none.
-func (c *core) quoted(ctx context.Context, code string) (q *quoted, err error) {
-	note, err := c.options.Notes.Read(ctx, "fee:"+code)
+func feeNote(code string) string { return "fee:" + code }
+
+// quoted reads a note of a verdict; nil if there is none.
+func (c *core) quoted(ctx context.Context, name string) (q *quoted, err error) {
+	note, err := c.options.Notes.Read(ctx, name)
 	if err == nil && note != nil {
 		err = json.Unmarshal(note, &q)
 	}
 	return q, err
 }
 
-// fee is what is held beside the amount of a move that begins with this step. Fineract charges it with the withdrawal whether it
-// was held or not, and finds a hold only by the same total, so the first quote is noted before anything is held. Its refusal is
-// noted too: a later quote may be refused for the very money that another worker has held meanwhile.
-func (c *core) fee(ctx context.Context, first step) ams.Outcome[int64] {
-	if first.role != rolePayer || first.action == actionRelease {
-		return ams.Done[int64](0)
-	}
-	name := "fee:" + first.code
-	note, err := c.options.Notes.Read(ctx, name)
-	if err == nil && note == nil && first.action == actionPrepare {
-		asked := c.bookable(ctx, first.move)
-		if asked.Kind() == ams.KindNotSent {
-			return asked
+// decide returns the verdict that is noted under a name, and has it made if there is none. The books change between two attempts, and
+// a second verdict could reject an operation that the first one has let through.
+func (c *core) decide(ctx context.Context, name string, judge func() ams.Outcome[quoted]) ams.Outcome[quoted] {
+	q, err := c.quoted(ctx, name)
+	if err == nil && q == nil {
+		judged := judge()
+		verdict, done := judged.Value()
+		no, rejected := judged.Rejection()
+		if !done && !rejected {
+			return judged
 		}
-		fee, _ := asked.Value()
-		no, rejected := asked.Rejection()
-		if !rejected && first.move.Operation == ams.OperationHold {
-			if err := c.index(ctx, first.move, first.move.Amount.Minor+fee); err != nil {
-				return ams.NotSent[int64](err)
-			}
+		verdict.Code, verdict.Reason = no.Code, no.Reason
+		note, _ := json.Marshal(verdict) // numbers and strings only
+		if note, _, err = c.options.Notes.Once(ctx, name, note); err == nil {
+			err = json.Unmarshal(note, &q)
 		}
-		if note, err = json.Marshal(quoted{Fee: fee, Code: no.Code, Reason: no.Reason}); err == nil {
-			note, _, err = c.options.Notes.Once(ctx, name, note)
-		}
-	}
-	var q quoted
-	if err == nil && note != nil {
-		err = json.Unmarshal(note, &q)
 	}
 	switch {
 	case err != nil:
-		return ams.NotSent[int64](fmt.Errorf("the note %s: %w", name, err))
+		return ams.NotSent[quoted](fmt.Errorf("the note %s: %w", name, err))
 	case q.Code != "":
-		return ams.Rejected[int64](q.Code, "%s", q.Reason)
-	default:
-		return ams.Done(q.Fee)
+		return ams.Rejected[quoted](q.Code, "%s", q.Reason)
 	}
+	return ams.Done(*q)
+}
+
+// fee is what is held beside the amount of a move that begins with this step. Fineract charges it with the withdrawal whether it
+// was held or not, and finds a hold only by the same total, so the first quote is noted before anything is held. Its refusal is
+// noted too: a later quote may be refused for the very money that another worker has held meanwhile.
+func (c *core) fee(ctx context.Context, first step) ams.Outcome[quoted] {
+	if first.role != rolePayer || first.action == actionRelease {
+		return ams.Done(quoted{})
+	}
+	return c.decide(ctx, feeNote(first.code), func() ams.Outcome[quoted] {
+		if first.action != actionPrepare {
+			return ams.Done(quoted{})
+		}
+		return then(c.bookable(ctx, first.move), func(q quoted) ams.Outcome[quoted] {
+			if first.move.Operation == ams.OperationHold {
+				if err := c.index(ctx, first.move, first.move.Amount.Minor+q.Fee); err != nil {
+					return ams.NotSent[quoted](err)
+				}
+			}
+			return ams.Done(q)
+		})
+	})
 }

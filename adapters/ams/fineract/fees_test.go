@@ -40,7 +40,6 @@ func TestWhatCannotPayItsFeeIsRefusedBeforeAnythingIsHeld(t *testing.T) {
 	system := charging(t, 24).System()
 	must(t, system.Credit(t.Context(), ams.CreditRequest{Reference: "in:credit", Account: "alice", Amount: usd(200)}).Err())
 	expectRefusal(t, hold(system, t), ams.CodeInsufficientFunds)
-	expectRefusal(t, system.Reverse(t.Context(), ams.ReverseRequest{Reference: "in:reverse", Original: "in:credit"}), ams.CodeInsufficientFunds)
 	expectBalance(t, system, 224, 0)
 }
 
@@ -57,6 +56,9 @@ func TestTheFeeIsHeldAndBookedWithTheAmount(t *testing.T) {
 			expectBalance(t, system, 40-fee, 0)
 			if status, _ := system.Status(t.Context(), "t:hold").Value(); status.State != ams.StateBooked || status.Booked != usd(200) {
 				t.Errorf("the hold is %+v", status)
+			}
+			if status, _ := system.Status(t.Context(), "t:book").Value(); status.Receipt.Charge != usd(fee) {
+				t.Errorf("the booking is %+v", status)
 			}
 			statement, _ := system.Statement(t.Context(), ams.StatementRequest{Account: "alice"}).Value()
 			var lines [][2]int64

@@ -6,7 +6,8 @@
 // Every command carries an Idempotency-Key that is made of the reference too.
 //
 // A product's charge on withdrawals is quoted before a hold and held with its amount, so that an account that cannot pay both is
-// refused then. Receipts and statuses name the amount alone; the fee is a line of its own on the statement.
+// refused then. The booking's receipt has the charge that is in the books, and its reversal returns that too. On an account with such
+// a charge, a credit is reversed by the savings API, because a withdrawal would be charged.
 //
 // Fineract accepts holds that it will not book, so the adapter rejects them first: on an account that is blocked for debits or in its
 // lock-in period, of an amount with more decimals than the product has, and on an overdraft while another hold is open.
@@ -70,7 +71,7 @@ func New(options Options) (*guard.Guard, error) {
 	case (options.User == "") == (options.OAuth == nil):
 		return nil, errors.New("fineract: either user and password or OAuth client credentials are needed, not both")
 	case options.Notes == nil:
-		return nil, errors.New("fineract: notes are needed: Fineract has no status by reference and takes a booking after a release")
+		return nil, errors.New("fineract: notes are needed: Fineract has no status by reference and accepts a booking after a release")
 	}
 	if _, err := url.Parse(options.URL); err != nil {
 		return nil, fmt.Errorf("fineract: URL: %w", err)
@@ -91,7 +92,8 @@ func New(options Options) (*guard.Guard, error) {
 	if options.OAuth != nil {
 		c.tokens = options.OAuth.TokenSource(context.WithValue(context.Background(), oauth2.HTTPClient, c.http))
 	}
-	return guard.New(c, options.Notes, options.Now), nil
+	c.guard = guard.New(c, options.Notes, options.Now)
+	return c.guard, nil
 }
 
 // core is Fineract without the guard.
@@ -101,10 +103,12 @@ type core struct {
 	http    *http.Client
 	tokens  oauth2.TokenSource
 	locks   accountLocks
+	guard   *guard.Guard // around this core
 }
 
 var (
 	_ guard.Core     = (*core)(nil)
+	_ guard.Charger  = (*core)(nil)
 	_ ams.HoldLister = (*core)(nil)
 )
 
@@ -120,7 +124,7 @@ func (c *core) Health(ctx context.Context) error {
 		return fmt.Errorf("fineract at %s cannot be read: %w", c.url, err)
 	}
 	if reply.Status != http.StatusOK {
-		return fmt.Errorf("fineract at %s answers %s to a read: %s", c.url, http.StatusText(reply.Status), reason(reply))
+		return fmt.Errorf("fineract at %s returned %s to a read: %s", c.url, http.StatusText(reply.Status), reason(reply))
 	}
 	return nil
 }
@@ -157,7 +161,7 @@ func ask[T any](ctx context.Context, c *core, path string) ams.Outcome[T] {
 	return then(c.read(ctx, path, nil), func(body []byte) ams.Outcome[T] {
 		var value T
 		if err := json.Unmarshal(body, &value); err != nil {
-			return ams.NotSent[T](fmt.Errorf("fineract's answer to %s cannot be read: %w", path, err))
+			return ams.NotSent[T](fmt.Errorf("fineract's response to %s cannot be read: %w", path, err))
 		}
 		return ams.Done(value)
 	})
@@ -168,14 +172,17 @@ func (c *core) read(ctx context.Context, path string, stream func(io.Reader) err
 	reply, err := c.send(ctx, wire.Request{Method: http.MethodGet, URL: c.url + path, Stream: stream}, "")
 	switch {
 	case err != nil:
-		return ams.NotSent[[]byte](fmt.Errorf("ask fineract for %s: %w", path, err))
+		return ams.NotSent[[]byte](fmt.Errorf("read %s from fineract: %w", path, err))
 	case reply.Status == http.StatusOK:
 		return ams.Done(reply.Body)
 	}
 	if no, definite := refusal(reply); definite {
 		return ams.Rejected[[]byte](no.Code, "%s", no.Reason)
 	}
-	return ams.NotSent[[]byte](fmt.Errorf("fineract answers %d to %s: %s", reply.Status, path, reason(reply)))
+	if reply.Status == http.StatusNotFound {
+		return ams.NotSent[[]byte](fmt.Errorf("fineract returned %w for %s", errNoRoute, path))
+	}
+	return ams.NotSent[[]byte](fmt.Errorf("fineract returned %d to %s: %s", reply.Status, path, reason(reply)))
 }
 
 // then goes on with the value of a Done outcome and passes every other kind on.

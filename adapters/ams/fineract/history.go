@@ -1,26 +1,96 @@
 package fineract
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"math"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// history reads the transactions in an answer and gives those to keep. Fineract sends all that an account ever had at once, so they
-// are decoded one by one as they arrive.
-func history[T any](ctx context.Context, c *core, path string, keep func(T) bool) ams.Outcome[[]T] {
-	var kept []T
-	read := c.read(ctx, path, func(body io.Reader) error {
-		return eachOf(json.NewDecoder(body), "transactions", func(t T) {
-			if keep(t) {
+// search selects transactions of an account. Fineract applies what it can, so a caller checks amount and dates again.
+type search struct {
+	types    []int        // all if empty
+	amount   money.Amount // any if zero
+	from, to time.Time    // days, both included; any if zero
+	// keep says which transactions to return, and last at which one to stop. last may be nil.
+	keep, last func(transaction) bool
+}
+
+// historyPage is how many transactions are requested at a time.
+const historyPage = 500
+
+func (q search) query(page int) string {
+	v := url.Values{"offset": {strconv.Itoa(page)}, "limit": {strconv.Itoa(historyPage)}, "orderBy": {"id"}, "sortOrder": {"DESC"}} // offset counts pages
+	if len(q.types) > 0 {
+		v.Set("types", strings.ReplaceAll(strings.Trim(fmt.Sprint(q.types), "[]"), " ", ","))
+	}
+	if q.amount.IsPositive() {
+		v["fromAmount"], v["toAmount"] = []string{q.amount.Decimal()}, []string{q.amount.Decimal()}
+	}
+	if !q.from.IsZero() {
+		v["fromDate"], v["toDate"] = []string{q.from.Format(time.DateOnly)}, []string{q.to.Format(time.DateOnly)}
+		v["dateFormat"], v["locale"] = []string{"yyyy-MM-dd"}, []string{"en"}
+	}
+	return v.Encode()
+}
+
+// history reads transactions, newest first and a page at a time, so that the timeout does not limit the length of a history. It includes
+// reversed ones, and not the entries that reverse them.
+func (c *core) history(ctx context.Context, s savings, q search) ams.Outcome[[]transaction] {
+	if q.amount.Minor%s.unit() != 0 {
+		q.amount.Minor = 0 // Fineract would have rounded it
+	}
+	var kept []transaction
+	oldest, whole := int64(math.MaxInt64), false
+	for page := 0; ; page++ {
+		path := fmt.Sprintf("/savingsaccounts/%d/transactions/search?%s", s.ID, q.query(page))
+		rows, err := c.listed(ctx, path, "content")
+		if page == 0 && errors.Is(err, errNoRoute) { // an older Fineract only has the whole history
+			rows, err = c.listed(ctx, fmt.Sprintf("/savingsaccounts/%d?associations=transactions", s.ID), "transactions")
+			whole = true
+		}
+		if err != nil {
+			return ams.NotSent[[]transaction](err)
+		}
+		slices.SortFunc(rows, func(a, b transaction) int { return cmp.Compare(b.ID, a.ID) })
+		for _, t := range rows {
+			if t.ID >= oldest || t.Reversal || len(q.types) > 0 && !slices.Contains(q.types, t.Type.ID) {
+				continue // a new transaction pushes rows onto the next page
+			}
+			if oldest, t.unsearchable = t.ID, whole; q.keep(t) {
 				kept = append(kept, t)
 			}
-		})
-	})
-	return then(read, func([]byte) ams.Outcome[[]T] { return ams.Done(kept) })
+			if q.last != nil && q.last(t) {
+				return ams.Done(kept)
+			}
+		}
+		if whole || len(rows) < historyPage {
+			return ams.Done(kept)
+		}
+	}
+}
+
+// errNoRoute marks a 404 without one of Fineract's codes.
+var errNoRoute = errors.New(http.StatusText(http.StatusNotFound))
+
+// listed decodes the transactions that a response has under a name, one by one as they arrive.
+func (c *core) listed(ctx context.Context, path, name string) (rows []transaction, err error) {
+	err = c.read(ctx, path, func(body io.Reader) error {
+		return eachOf(json.NewDecoder(body), name, func(t transaction) { rows = append(rows, t) })
+	}).Err()
+	return rows, err
 }
 
 // eachOf decodes the elements of the list that an object has under a name, if any. It fails unless the object comes to its end.

@@ -38,13 +38,38 @@ func rewriting(t *testing.T, rewrite func([]byte) []byte) ams.System {
 	return system
 }
 
-const listBegins = `"transactions":[`
+const listBegins = `"content":[`
 
 func TestAHistoryOfAnyLengthIsRead(t *testing.T) {
-	history := strings.Repeat(`{"other":"`+strings.Repeat("x", 1<<10)+`"},`, 17<<10)
-	system := rewriting(t, func(body []byte) []byte {
-		return bytes.Replace(body, []byte(listBegins), []byte(listBegins+history), 1)
-	})
+	for name, searchable := range map[string]bool{"in pages": true, "from a Fineract without the search": false} {
+		t.Run(name, func(t *testing.T) { readLongHistory(t, searchable) })
+	}
+}
+
+// readLongHistory has 600 transactions follow a hold whose response was lost.
+func readLongHistory(t *testing.T, searchable bool) {
+	var double http.Handler
+	var lost atomic.Bool
+	system := bank(t, mifos, func(h http.Handler) http.Handler {
+		double = h
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.URL.Query().Has("action") && !lost.Swap(true):
+				h.ServeHTTP(httptest.NewRecorder(), r)
+				w.WriteHeader(http.StatusBadGateway)
+			case searchable && r.URL.Query().Get("associations") == "transactions":
+				w.WriteHeader(http.StatusGatewayTimeout)
+			case !searchable && strings.HasSuffix(r.URL.Path, "/search"):
+				w.WriteHeader(http.StatusNotFound)
+			default:
+				h.ServeHTTP(w, r)
+			}
+		})
+	}, basic)
+	hold(system, t)
+	for range 600 {
+		post(t, double, "/savingsaccounts/1/transactions?command=deposit", `{"transactionAmount":1}`)
+	}
 	status := system.Status(t.Context(), "t:hold")
 	if got, _ := status.Value(); got.State != ams.StateHeld {
 		t.Errorf("the status is %s", status)
@@ -53,9 +78,9 @@ func TestAHistoryOfAnyLengthIsRead(t *testing.T) {
 	if got, _ := holds.Value(); len(got) != 1 {
 		t.Errorf("the holds are %s", holds)
 	}
-	statement := system.Statement(t.Context(), ams.StatementRequest{Account: "alice"})
-	if got, _ := statement.Value(); len(got.Lines) != 1 {
-		t.Errorf("the statement is %s", statement)
+	statement := system.Statement(t.Context(), ams.StatementRequest{Account: "alice", Limit: 1000})
+	if got, _ := statement.Value(); len(got.Lines) != 601 || got.Lines[600].Balance != usd(61000) {
+		t.Errorf("the statement has %d lines: %v", len(got.Lines), statement.Err())
 	}
 }
 

@@ -1,8 +1,11 @@
 package fineract
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -31,76 +34,133 @@ func (c *core) index(ctx context.Context, m guard.Move, total int64) error {
 	return err
 }
 
-// candidates adds the indexed holds that an open hold in the books may be. Fineract's day is that of the tenant's time zone.
-func (c *core) candidates(ctx context.Context, open ams.HeldAmount, seen map[string]bool) (found []ams.HeldAmount, err error) {
+// indexed lists the references of the indexed holds that an open hold may be. Fineract's day is that of the tenant's time zone.
+func (c *core) indexed(ctx context.Context, open ams.HeldAmount) (found []ams.Reference, err error) {
 	for offset := -1; offset <= 1; offset++ {
 		for n := 0; ; n++ {
-			name := indexNote(open.Account, open.Amount.Minor, open.Placed.AddDate(0, 0, offset), n)
-			if seen[name] {
-				break
-			}
-			seen[name] = true
-			reference, err := c.options.Notes.Read(ctx, name)
+			reference, err := c.options.Notes.Read(ctx, indexNote(open.Account, open.Amount.Minor, open.Placed.AddDate(0, 0, offset), n))
 			if err != nil {
 				return nil, err
 			}
 			if reference == nil {
 				break
 			}
-			if open.Reference = ams.Reference(reference); !seen[string(reference)] {
-				seen[string(reference)], found = true, append(found, open)
-			}
+			found = append(found, ams.Reference(reference))
 		}
 	}
 	return found, nil
 }
 
-// pageSize is how many accounts are listed at a time.
-const pageSize = 200
+// holdSearch is one run of HeldBefore.
+type holdSearch struct {
+	*core
+	latest time.Time
+	found  []ams.HeldAmount
+	states map[ams.Reference]ams.State
+	trails map[time.Time][]prepared // by day
+}
 
-// HeldBefore lists the holds that may be open, account by account; the guard drops those that have ended and applies the limit. It
-// reads every account of the tenant, so it is for once in a while. An account whose history cannot be read is skipped, so that it does
-// not hide the holds of the others; its error is returned when there are no others.
+// HeldBefore lists the holds that are open, account by account; the guard applies the time and the limit. It reads every account of
+// the tenant, so it is for once in a while. An account that cannot be searched makes the list incomplete, and does not hide the others.
 func (c *core) HeldBefore(ctx context.Context, before time.Time, _ int) ams.Outcome[[]ams.HeldAmount] {
-	var found []ams.HeldAmount
-	var unread error
-	seen, latest := map[string]bool{}, before.AddDate(0, 0, 1) // the tenant's day may be ahead
-	for offset := 0; ; offset += pageSize {
-		listed := ask[savingsPage](ctx, c, fmt.Sprintf("/savingsaccounts?offset=%d&limit=%d", offset, pageSize))
-		p, ok := listed.Value()
-		if !ok {
-			return ams.NotSent[[]ams.HeldAmount](listed.Err())
-		}
-		for _, item := range p.Items {
-			if rational(item.OnHold).Sign() == 0 {
-				continue
-			}
-			read := c.transactions(ctx, item, func(t transaction) bool { return t.Type.ID == typeHold && t.ReleaseID == 0 && t.Date.Before(latest) })
-			open, ok := read.Value()
-			if !ok {
-				if unread = read.Err(); ctx.Err() != nil {
-					return ams.NotSent[[]ams.HeldAmount](unread)
-				}
-			}
-			for _, t := range open {
-				amount, err := wire.Amount(t.Amount, item.Currency.Code)
-				if err != nil {
-					continue // not an amount that payhub holds
-				}
-				some, err := c.candidates(ctx, ams.HeldAmount{Account: ams.Account(item.ExternalID), Amount: amount, Placed: t.Date.Time}, seen)
-				if err != nil {
-					return ams.NotSent[[]ams.HeldAmount](err)
-				}
-				found = append(found, some...)
+	h := holdSearch{core: c, latest: before.AddDate(0, 0, 1), states: map[ams.Reference]ams.State{}, trails: map[time.Time][]prepared{}} // the tenant's day may be ahead
+	var failed []error
+	err := c.eachAccount(ctx, func(s savings) error {
+		if rational(s.OnHold).Sign() != 0 {
+			if err := h.account(ctx, s); err != nil {
+				failed = append(failed, fmt.Errorf("savings account %d: %w", s.ID, err))
 			}
 		}
-		if len(p.Items) < pageSize {
-			if len(found) == 0 && unread != nil {
-				return ams.NotSent[[]ams.HeldAmount](unread)
-			}
-			return ams.Done(found)
+		return ctx.Err()
+	})
+	switch {
+	case err != nil:
+		return ams.NotSent[[]ams.HeldAmount](err)
+	case len(failed) > 0:
+		return ams.NotSent[[]ams.HeldAmount](&ams.IncompleteHolds{Found: h.found, Cause: fmt.Errorf("%d accounts could not be searched, first %w", len(failed), failed[0])})
+	}
+	return ams.Done(h.found)
+}
+
+// open reads the ids of an account's open interoperation holds, by amount and day.
+func (h *holdSearch) open(ctx context.Context, s savings) (map[ams.HeldAmount][]int64, error) {
+	read := h.history(ctx, s, search{types: []int{typeHold}, keep: func(t transaction) bool {
+		return !t.Reversed && t.ReleaseID == 0 && t.Reason == "" && t.Date.Before(h.latest)
+	}})
+	rows, _ := read.Value()
+	groups := map[ams.HeldAmount][]int64{}
+	for _, t := range rows {
+		if amount, err := wire.Amount(t.Amount, s.Currency.Code); err == nil { // payhub holds no other amounts
+			alike := ams.HeldAmount{Account: ams.Account(s.ExternalID), Amount: amount, Placed: t.Date.Time}
+			groups[alike] = append(groups[alike], t.ID)
 		}
 	}
+	return groups, read.Err()
+}
+
+// account finds the references of an account's open holds.
+func (h *holdSearch) account(ctx context.Context, s savings) error {
+	groups, err := h.open(ctx, s)
+	for _, alike := range slices.SortedFunc(maps.Keys(groups), func(a, b ams.HeldAmount) int { return cmp.Compare(groups[a][0], groups[b][0]) }) {
+		err = cmp.Or(err, h.identify(ctx, s, alike, groups[alike]))
+	}
+	return err
+}
+
+// identify finds the references of the holds with one amount and day: in the index, or else in Fineract's audit trail. The first
+// release kept no index.
+func (h *holdSearch) identify(ctx context.Context, s savings, alike ams.HeldAmount, ids []int64) error {
+	references, err := h.indexed(ctx, alike)
+	if err != nil {
+		return err
+	}
+	held, _, err := h.collect(ctx, alike, references)
+	if err != nil || held >= len(ids) {
+		return err
+	}
+	again, err := h.open(ctx, s) // a hold may have ended meanwhile
+	ids = slices.DeleteFunc(ids, func(id int64) bool { return !slices.Contains(again[alike], id) })
+	if err != nil || held >= len(ids) {
+		return err
+	}
+	audited, foreign, err := h.audited(ctx, alike)
+	if err != nil {
+		return fmt.Errorf("hold %d is not indexed, and the audit trail cannot be read (it needs the permission READ_AUDIT): %w", ids[0], err)
+	}
+	held, unknown, err := h.collect(ctx, alike, append(references, audited...))
+	if missing := len(ids) - held; err == nil && missing > foreign {
+		if len(unknown) != missing-foreign {
+			return fmt.Errorf("%d of the holds %v cannot be matched to a payment", missing-foreign, ids)
+		}
+		for _, alike.Reference = range unknown { // of another hub, or older than the notes
+			h.found = append(h.found, alike)
+		}
+	}
+	return err
+}
+
+// collect adds the references that are held to the result, once each. It returns their number, and those that the notes do not know.
+func (h *holdSearch) collect(ctx context.Context, alike ams.HeldAmount, references []ams.Reference) (held int, unknown []ams.Reference, err error) {
+	for _, alike.Reference = range slices.Compact(slices.Sorted(slices.Values(references))) {
+		state, seen := h.states[alike.Reference]
+		if !seen {
+			queried := h.guard.Status(ctx, alike.Reference)
+			status, _ := queried.Value()
+			if err := queried.Err(); err != nil {
+				return 0, nil, err
+			}
+			if state, h.states[alike.Reference] = status.State, status.State; state == ams.StateHeld {
+				h.found = append(h.found, alike)
+			}
+		}
+		switch state {
+		case ams.StateHeld:
+			held++
+		case ams.StateNone:
+			unknown = append(unknown, alike.Reference)
+		}
+	}
+	return held, unknown, nil
 }
 
 // traceHold is Trace for a hold or its release. If the books have a hold that fits, the commands are replayed under their keys. That
@@ -111,7 +171,7 @@ func (c *core) traceHold(ctx context.Context, m guard.Move) ams.Outcome[bool] {
 		hold = guard.Move{Operation: ams.OperationHold, Reference: m.Target, Account: m.Account, Amount: m.Amount, At: m.At}
 	}
 	code := transferCode(hold.Reference)
-	q, err := c.quoted(ctx, code)
+	q, err := c.quoted(ctx, feeNote(code))
 	if err != nil {
 		return ams.NotSent[bool](err)
 	}
@@ -120,16 +180,17 @@ func (c *core) traceHold(ctx context.Context, m guard.Move) ams.Outcome[bool] {
 	}
 	total := money.Amount{Minor: m.Amount.Minor + q.Fee, Currency: m.Amount.Currency}
 	fitting := then(c.savings(ctx, m.Account), func(s savings) ams.Outcome[[]transaction] {
-		return c.transactions(ctx, s, func(t transaction) bool {
+		fits := func(t transaction) bool {
 			amount, _ := wire.Amount(t.Amount, s.Currency.Code)
-			return t.Type.ID == typeHold && amount == total && (!release || t.ReleaseID != 0)
-		})
+			return !t.Reversed && amount == total && (!release || t.ReleaseID != 0)
+		}
+		return c.history(ctx, s, search{types: []int{typeHold}, amount: total, keep: fits, last: fits})
 	})
 	return then(fitting, func(found []transaction) ams.Outcome[bool] {
 		if len(found) == 0 {
 			return ams.Done(false)
 		}
-		replay := c.take(ctx, steps(hold), q.Fee)
+		replay := c.hold(ctx, hold, *q)
 		if release && replay.Kind() == ams.KindDone {
 			replay = c.take(ctx, steps(m), 0)
 		}

@@ -12,6 +12,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"os"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -28,10 +29,48 @@ import (
 // FINERACT_PRODUCT, the id of a savings product in USD without charges, and makes clients and accounts. FINERACT_TENANT (default),
 // FINERACT_USER (mifos) and FINERACT_PASSWORD (password) say whose.
 func TestARealFineractKeepsTheContract(t *testing.T) {
+	needFineract(t)
+	amstest.Run(t, newLive)
+}
+
+func needFineract(t *testing.T) {
+	t.Helper()
 	if os.Getenv("FINERACT_URL") == "" {
 		t.Skip("FINERACT_URL names no Fineract to run the kit on; its double was tested alone")
 	}
-	amstest.Run(t, newLive)
+	t.Cleanup(http.DefaultTransport.(*http.Transport).CloseIdleConnections)
+}
+
+func TestARealFineractReturnsCharges(t *testing.T) {
+	needFineract(t)
+	subject, err := newLive()
+	must(t, err)
+	l := subject.(*live)
+	for calculation, rate := range []json.Number{"1", "1.5"} { // twoCharges
+		id, err := l.call("/charges", map[string]any{
+			"locale": "en", "name": l.Prefix + string(rate), "chargeAppliesTo": 2, "currencyCode": "USD", "chargeTimeType": 5,
+			"chargeCalculationType": calculation + 1, "amount": rate, "active": true,
+		})
+		must(t, err)
+		l.charges = append(l.charges, map[string]any{"chargeId": id, "amount": rate})
+	}
+	must(t, l.OpenAccount("alice", "Alice", usd(100_000), ams.PartyID{Type: "MSISDN", Identifier: "27"}))
+	reverseInAStorm(t, l.System(), l.Network())
+}
+
+func TestARealFineractShowsHoldsOfTheFirstRelease(t *testing.T) {
+	needFineract(t)
+	subject, err := newLive()
+	must(t, err)
+	l := subject.(*live)
+	l.notes = unindexed{l.notes, new(atomic.Bool)}
+	must(t, l.Restart())
+	must(t, l.OpenAccount("alice", "Alice", usd(1000), ams.PartyID{Type: "MSISDN", Identifier: "27"}))
+	must(t, hold(l.System(), t).Err())
+	listed := l.HeldBefore(t.Context(), time.Now().Add(time.Hour), 1000)
+	if got, _ := listed.Value(); len(got) != 1 || got[0].Reference != "t:hold" {
+		t.Errorf("the holds are %s", listed)
+	}
 }
 
 // What runs on a real one is tried on a double.
@@ -58,8 +97,9 @@ func TestTheKitForARealFineractWorks(t *testing.T) {
 type live struct {
 	amstest.Renamed
 	network amstest.Network
-	notes   *guard.Memory
+	notes   guard.Notes
 	ids     map[ams.Account]int64
+	charges []map[string]any // of the accounts that are opened
 }
 
 func newLive() (amstest.Subject, error) {
@@ -126,9 +166,13 @@ func (l *live) OpenAccount(account ams.Account, holder string, opening money.Amo
 	if err != nil {
 		return err
 	}
-	id, err := l.call("/savingsaccounts", today(map[string]any{
+	application := today(map[string]any{
 		"clientId": client, "productId": setting("FINERACT_PRODUCT", "1"), "externalId": string(l.Account(account)), "submittedOnDate": day,
-	}))
+	})
+	if l.charges != nil {
+		application["charges"] = l.charges
+	}
+	id, err := l.call("/savingsaccounts", application)
 	if err != nil {
 		return err
 	}

@@ -58,7 +58,7 @@ func (r repayment) shows(m guard.Move) bool {
 }
 
 func notOfALoan[T any](id ams.Account) ams.Outcome[T] {
-	return ams.Rejected[T](ams.CodeUnsupported, "account %q is a loan: it takes repayments, and nothing else", id)
+	return ams.Rejected[T](ams.CodeUnsupported, "account %q is a loan: it accepts only repayments", id)
 }
 
 // loan finds a loan by its account number.
@@ -120,7 +120,7 @@ func (c *core) traceLoan(ctx context.Context, number string, m guard.Move) ams.O
 	})
 }
 
-// moveLoan is Do for a loan. Whether the loan is still active is for Fineract to say: an earlier attempt may have paid it off.
+// moveLoan is Do for a loan.
 func (c *core) moveLoan(ctx context.Context, number string, m guard.Move) ams.Outcome[time.Time] {
 	if m.Operation != ams.OperationCredit && m.Operation != ams.OperationReverse {
 		return notOfALoan[time.Time](m.Account)
@@ -134,10 +134,20 @@ func (c *core) moveLoan(ctx context.Context, number string, m guard.Move) ams.Ou
 		case l.Currency.Code != m.Amount.Currency: // the command names none, and would be taken
 			return ams.Rejected[time.Time](ams.CodeCurrencyMismatch, "account %q is in %s, not %s", m.Account, l.Currency.Code, m.Amount.Currency)
 		case m.Operation == ams.OperationCredit:
-			return c.repay(ctx, l, m)
+			return then(c.repayable(ctx, l, m), func(quoted) ams.Outcome[time.Time] { return c.repay(ctx, l, m) })
 		default:
 			return c.undoRepayment(ctx, l, m)
 		}
+	})
+}
+
+// repayable rejects a loan that was not active at the first attempt. Fineract accepts repayments of closed and overpaid loans.
+func (c *core) repayable(ctx context.Context, l loan, m guard.Move) ams.Outcome[quoted] {
+	return c.decide(ctx, "active:"+externalID(m), func() ams.Outcome[quoted] {
+		if !l.Status.Active {
+			return ams.Rejected[quoted](ams.CodeAccountClosed, "account %q is not active", m.Account)
+		}
+		return ams.Done(quoted{})
 	})
 }
 
@@ -169,7 +179,7 @@ func loanBody(m guard.Move, day time.Time, amount json.Number) map[string]any {
 // refusal also the answer to what was done before.
 func (c *core) loanCommand(ctx context.Context, l loan, s step, path string, body any) ams.Outcome[time.Time] {
 	return then(c.command(ctx, s, l.transactions()+path, body), func(reply wire.Reply) ams.Outcome[time.Time] {
-		told := fmt.Errorf("fineract answers %d to %s: %s", reply.Status, s.action, reason(reply))
+		told := fmt.Errorf("fineract returned %d to %s: %s", reply.Status, s.action, reason(reply))
 		books := c.repayment(ctx, l, s.move)
 		r, read := books.Value()
 		no, refused := refusal(reply)

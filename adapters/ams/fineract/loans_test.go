@@ -118,9 +118,7 @@ func TestARepaymentThatWaitsForAnApprovalIsNotDone(t *testing.T) {
 func insist(t *testing.T, do func(context.Context) ams.Outcome[ams.Receipt]) {
 	t.Helper()
 	for try := 1; ; try++ {
-		ctx, cancel := context.WithTimeout(t.Context(), time.Duration(try)*30*time.Millisecond)
-		got := do(ctx)
-		cancel()
+		got := do(t.Context())
 		if got.Kind() == ams.KindDone {
 			return
 		}

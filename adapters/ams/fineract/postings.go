@@ -13,32 +13,18 @@ import (
 
 // Postings implements ams.PostingLister for savings accounts. Fineract has no list across accounts, so this costs one request for each.
 func (c *core) Postings(ctx context.Context, from, to time.Time, visit func(ams.Posting) error) error {
-	for offset := 0; ; offset += pageSize {
-		listed := ask[savingsPage](ctx, c, fmt.Sprintf("/savingsaccounts?offset=%d&limit=%d", offset, pageSize))
-		page, ok := listed.Value()
-		if !ok {
-			return listed.Err()
-		}
-		for _, account := range page.Items {
-			if account.ExternalID == "" { // payhub cannot address it
-				continue
-			}
-			if err := c.postingsOf(ctx, account, from, to, visit); err != nil {
-				return err
-			}
-		}
-		if len(page.Items) < pageSize {
-			return nil
-		}
-	}
+	return c.eachAccount(ctx, func(account savings) error { return c.postingsOf(ctx, account, from, to, visit) })
 }
 
 func (c *core) postingsOf(ctx context.Context, account savings, from, to time.Time, visit func(ams.Posting) error) error {
 	dayOf := func(t transaction) time.Time {
 		return time.Date(t.Date.Year(), t.Date.Month(), t.Date.Day(), 0, 0, 0, 0, c.options.Zone)
 	}
-	read := c.transactions(ctx, account, func(t transaction) bool {
-		return (t.Type.ID == typeDeposit || t.Type.ID == typeWithdrawal) && dayOf(t).Before(to) && dayOf(t).AddDate(0, 0, 1).After(from)
+	read := c.history(ctx, account, search{
+		types: []int{typeDeposit, typeWithdrawal}, from: from.In(c.options.Zone), to: to.In(c.options.Zone),
+		keep: func(t transaction) bool {
+			return !t.Reversed && dayOf(t).Before(to) && dayOf(t).AddDate(0, 0, 1).After(from)
+		},
 	})
 	found, ok := read.Value()
 	if !ok {

@@ -74,53 +74,95 @@ func (s savings) lockedUntil() time.Time {
 }
 
 // bookable returns the fee to hold beside a move's amount, or why Fineract would not book that hold.
-func (c *core) bookable(ctx context.Context, m guard.Move) ams.Outcome[int64] {
-	return then(c.storing(ctx, m.Account, m.Amount), func(s savings) ams.Outcome[int64] {
+func (c *core) bookable(ctx context.Context, m guard.Move) ams.Outcome[quoted] {
+	return then(c.storing(ctx, m.Account, m.Amount), func(s savings) ams.Outcome[quoted] {
 		year, month, date := c.options.Now().In(c.options.Zone).Date()
 		switch until := s.lockedUntil(); {
 		case s.SubStatus.Block || s.SubStatus.BlockDebit:
-			return ams.Rejected[int64](ams.CodeAccountFrozen, "account %q is blocked for debits", m.Account)
+			return ams.Rejected[quoted](ams.CodeAccountFrozen, "account %q is blocked for debits", m.Account)
 		case time.Date(year, month, date, 0, 0, 0, 0, time.UTC).Before(until):
-			return ams.Rejected[int64](ams.CodeAccountFrozen, "account %q is in its lock-in period until %s", m.Account, until.Format(time.DateOnly))
+			return ams.Rejected[quoted](ams.CodeAccountFrozen, "account %q is in its lock-in period until %s", m.Account, until.Format(time.DateOnly))
 		}
-		return then(c.withdrawalFee(ctx, s, m), func(fee int64) ams.Outcome[int64] {
-			balance, _ := wire.Amount(s.Summary.Balance, s.Currency.Code) // absent is zero
-			held, _ := wire.Amount(s.OnHold, s.Currency.Code)
-			if s.Overdraft && held.Minor > 0 && balance.Minor-held.Minor < m.Amount.Minor+fee {
-				return ams.Rejected[int64](ams.CodeInsufficientFunds, "account %q cannot use its overdraft while another hold is open", m.Account)
+		return then(c.withdrawalFee(ctx, s, m), func(fee int64) ams.Outcome[quoted] {
+			if balance, held := s.funds(); s.Overdraft && held > 0 && balance-held < m.Amount.Minor+fee {
+				return overdrawn(m.Account)
 			}
-			return ams.Done(fee)
+			return ams.Done(quoted{Fee: fee, Overdraft: s.Overdraft})
 		})
 	})
 }
 
-// withdrawalFee is the quoted fee or, where the product keeps it out of quotes, the sum of the account's charges on withdrawals.
+// funds are the balance and what is on hold, in minor units. An absent number is zero.
+func (s savings) funds() (balance, held int64) {
+	ledger, _ := wire.Amount(s.Summary.Balance, s.Currency.Code)
+	onHold, _ := wire.Amount(s.OnHold, s.Currency.Code)
+	return ledger.Minor, onHold.Minor
+}
+
+func overdrawn(id ams.Account) ams.Outcome[quoted] {
+	return ams.Rejected[quoted](ams.CodeInsufficientFunds, "account %q cannot use its overdraft while another hold is open", id)
+}
+
+// hold places a hold. On an overdraft it then checks again, because another node may have placed one at the same time and Fineract
+// would book neither.
+func (c *core) hold(ctx context.Context, m guard.Move, q quoted) ams.Outcome[time.Time] {
+	s := steps(m)[0]
+	placed := c.take(ctx, []step{s}, q.Fee)
+	if !q.Overdraft || placed.Kind() != ams.KindDone {
+		return placed
+	}
+	verdict := c.decide(ctx, "overdraft:"+s.code, func() ams.Outcome[quoted] {
+		return then(c.savings(ctx, m.Account), func(account savings) ams.Outcome[quoted] {
+			if balance, held := account.funds(); held > m.Amount.Minor+q.Fee && balance < held {
+				return overdrawn(m.Account)
+			}
+			return ams.Done(q)
+		})
+	})
+	err := verdict.Err()
+	if no, rejected := verdict.Rejection(); rejected {
+		s.action = actionRelease
+		if err = c.take(ctx, []step{s}, 0).Err(); err == nil {
+			return ams.Rejected[time.Time](no.Code, "%s", no.Reason)
+		}
+	}
+	if err != nil {
+		return ams.Unknown[time.Time](err)
+	}
+	return placed
+}
+
+// withdrawalFee is the greater of the quoted fee and the tariff. A product may keep its charges out of quotes.
 func (c *core) withdrawalFee(ctx context.Context, s savings, m guard.Move) ams.Outcome[int64] {
 	return then(c.askFee(ctx, m), func(quoted json.Number) ams.Outcome[int64] {
-		if s.QuotesFee {
-			return s.roundUp(rational(quoted))
-		}
-		type charged struct {
-			Charges []struct {
-				Active      bool        `json:"isActive"`
-				Time        enumeration `json:"chargeTimeType"`
-				Calculation enumeration `json:"chargeCalculationType"`
-				Rate        json.Number `json:"amountOrPercentage"`
-			} `json:"charges"`
-		}
-		return then(ask[charged](ctx, c, fmt.Sprintf("/savingsaccounts/%d?associations=charges", s.ID)), func(account charged) ams.Outcome[int64] {
-			sum := rational(quoted)
-			for _, charge := range account.Charges {
-				fee := rational(charge.Rate)
-				if charge.Calculation.ID == chargedAsPercentage {
-					fee.Mul(fee, rational(json.Number(m.Amount.Decimal()))).Quo(fee, big.NewRat(100, 1))
-				}
-				if charge.Active && charge.Time.ID == chargedOnWithdrawal {
-					sum.Add(sum, fee)
-				}
-			}
-			return s.roundUp(sum)
+		return then(c.tariff(ctx, s, m.Amount), func(fee int64) ams.Outcome[int64] {
+			return then(s.roundUp(rational(quoted)), func(named int64) ams.Outcome[int64] { return ams.Done(max(fee, named)) })
 		})
+	})
+}
+
+// tariff sums the account's charges on a withdrawal. Fineract rounds each by itself.
+func (c *core) tariff(ctx context.Context, s savings, withdrawn money.Amount) ams.Outcome[int64] {
+	type charged struct {
+		Charges []struct {
+			Active      bool        `json:"isActive"`
+			Time        enumeration `json:"chargeTimeType"`
+			Calculation enumeration `json:"chargeCalculationType"`
+			Rate        json.Number `json:"amountOrPercentage"`
+		} `json:"charges"`
+	}
+	return then(ask[charged](ctx, c, fmt.Sprintf("/savingsaccounts/%d?associations=charges", s.ID)), func(account charged) ams.Outcome[int64] {
+		sum := ams.Done[int64](0)
+		for _, charge := range account.Charges {
+			fee := rational(charge.Rate)
+			if charge.Calculation.ID == chargedAsPercentage {
+				fee.Mul(fee, rational(json.Number(withdrawn.Decimal()))).Quo(fee, big.NewRat(100, 1))
+			}
+			if so, ok := sum.Value(); ok && charge.Active && charge.Time.ID == chargedOnWithdrawal {
+				sum = then(s.roundUp(fee), func(minor int64) ams.Outcome[int64] { return ams.Done(so + minor) })
+			}
+		}
+		return sum
 	})
 }
 

@@ -2,6 +2,7 @@ package fineract_test
 
 import (
 	"bytes"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
+	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 )
 
@@ -36,37 +38,108 @@ func product(fields string) func(http.Handler) http.Handler {
 
 func TestAHoldThatCouldNotBeBookedIsRejected(t *testing.T) {
 	for name, test := range map[string]struct {
-		fields string
-		code   ams.Code
+		product fineractdouble.Product
+		code    ams.Code
 	}{
-		"multiples of 5":     {`"currency":{"decimalPlaces":0,"inMultiplesOf":5}`, ams.CodeInvalidRequest},
-		"blocked for debits": {`"subStatus":{"blockDebit":true}`, ams.CodeAccountFrozen},
-		"lock-in period": {
-			`"lockinPeriodFrequency":200,"lockinPeriodFrequencyType":{"id":3},"timeline":{"activatedOnDate":[2026,1,1]}`, ams.CodeAccountFrozen,
-		},
-		"unquoted charge": {
-			`"charges":[{"isActive":true,"chargeTimeType":{"id":5},"chargeCalculationType":{"id":1},"amountOrPercentage":8.01}]`, ams.CodeInsufficientFunds,
-		},
+		"no decimals":     {fineractdouble.Product{WholeUnits: true}, ams.CodeInvalidRequest},
+		"lock-in period":  {fineractdouble.Product{LockinDays: 30}, ams.CodeAccountFrozen},
+		"unquoted charge": {fineractdouble.Product{FlatFee: 1}, ams.CodeInsufficientFunds},
+		"minimum balance": {fineractdouble.Product{MinimumBalance: 1}, ams.CodeInsufficientFunds},
 	} {
 		t.Run(name, func(t *testing.T) {
-			system := bank(t, mifos, product(test.fields), basic)
-			expectRefusal(t, hold(system, t), test.code)
-			expectBalance(t, system, 1000, 0)
+			system := withProduct(t, 250, test.product).System()
+			expectRefusal(t, holdOf(t, system, "t", 250), test.code)
+			expectBalance(t, system, 250, test.product.MinimumBalance)
 		})
+	}
+	for fields, code := range map[string]ams.Code{
+		`"currency":{"decimalPlaces":0,"inMultiplesOf":5}`: ams.CodeInvalidRequest, `"subStatus":{"blockDebit":true}`: ams.CodeAccountFrozen,
+	} {
+		expectRefusal(t, hold(bank(t, mifos, product(fields), basic), t), code)
 	}
 }
 
+// withProduct is a simulated Fineract in which alice's account has a product.
+func withProduct(t *testing.T, opening int64, p fineractdouble.Product) *fineracttest.Subject {
+	t.Helper()
+	subject, err := fineracttest.Make(fineractdouble.Options{SwappedCodes: true})
+	must(t, err)
+	t.Cleanup(func() { must(t, subject.Close()) })
+	must(t, subject.Double.OpenAccount(fineractdouble.Account{Tenant: fineracttest.Tenant, ExternalID: "alice", Opening: usd(opening), Product: p}))
+	return subject
+}
+
+func holdOf(t *testing.T, system ams.System, id string, cents int64) ams.Outcome[ams.Receipt] {
+	return system.Hold(t.Context(), ams.HoldRequest{Reference: ams.ReferenceOf(id, ams.OperationHold), Account: "alice", Amount: usd(cents)})
+}
+
+func book(t *testing.T, system ams.System, cents int64) ams.Outcome[ams.Receipt] {
+	return system.Book(t.Context(), ams.BookRequest{Reference: "t:book", Hold: "t:hold", Amount: usd(cents)})
+}
+
+// post sends a command to a simulator, past the adapter.
+func post(t *testing.T, double http.Handler, path, body string) {
+	t.Helper()
+	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, fineractdouble.Root+path, strings.NewReader(body))
+	r.SetBasicAuth("mifos", "password")
+	r.Header.Set("Fineract-Platform-TenantId", fineracttest.Tenant)
+	if double.ServeHTTP(w, r); w.Code != http.StatusOK {
+		t.Errorf("%s: %d %s", path, w.Code, w.Body)
+	}
+}
+
+func prepare(t *testing.T, double http.Handler, account, code, amount, note string) {
+	t.Helper()
+	post(t, double, "/interoperation/transfers?action=PREPARE", fmt.Sprintf(
+		`{"transactionRole":"PAYER","accountId":%q,"transactionCode":%[2]q,"transferCode":%[2]q,"amount":{"amount":%s,"currency":"USD"},"note":%q}`,
+		account, code, amount, note))
+}
+
+// Another node places its hold between the validation of this one and its PREPARE. Fineract would then book neither.
+func TestHoldsThatOverlapOnAnOverdraftAreNotBothKept(t *testing.T) {
+	var double http.Handler
+	race := sync.OnceFunc(func() { prepare(t, double, "carol", "other", "30", "") })
+	system := bank(t, mifos, func(h http.Handler) http.Handler {
+		double = h
+		must(t, h.(*fineractdouble.Server).OpenAccount(fineractdouble.Account{
+			Tenant: "green", ExternalID: "carol", Opening: usd(1000), Product: fineractdouble.Product{Overdraft: 10000},
+		}))
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Query().Has("action") {
+				race()
+			}
+			h.ServeHTTP(w, r)
+		})
+	}, basic)
+	for _, reference := range []ams.Reference{"racing:hold", "later:hold"} {
+		expectRefusal(t, system.Hold(t.Context(), ams.HoldRequest{Reference: reference, Account: "carol", Amount: usd(3000)}), ams.CodeInsufficientFunds)
+	}
+	if got, _ := system.Balance(t.Context(), "carol").Value(); got.Available != usd(8000) {
+		t.Errorf("carol has %+v", got)
+	}
+}
+
+func TestAnOverdraftIsUsedByOneHold(t *testing.T) {
+	system := withProduct(t, 1000, fineractdouble.Product{Overdraft: 10000}).System()
+	must(t, holdOf(t, system, "t", 5000).Err())
+	must(t, book(t, system, 5000).Err())
+}
+
 func TestACreditThatWouldBeRoundedIsRejected(t *testing.T) {
-	system := bank(t, mifos, product(`"currency":{"decimalPlaces":0}`), basic)
+	system := withProduct(t, 1000, fineractdouble.Product{WholeUnits: true}).System()
 	expectRefusal(t, system.Credit(t.Context(), ams.CreditRequest{Reference: "u:credit", Account: "alice", Amount: usd(40)}), ams.CodeInvalidRequest)
 	must(t, credit(t, system).Err())
 	expectBalance(t, system, 1200, 0)
 }
 
 func TestAFeeWithMoreDecimalsIsRoundedUp(t *testing.T) {
-	system := bank(t, mifos, replacing(`"fspFee":{"amount":0.000000`, `"fspFee":{"amount":0.1575`), basic)
-	must(t, hold(system, t).Err())
-	expectBalance(t, system, 1000, 216)
+	system := withProduct(t, 2000, fineractdouble.Product{FeeBasisPoints: 150, QuotesFee: true}).System()
+	must(t, holdOf(t, system, "t", 1010).Err()) // 0.1515
+	expectBalance(t, system, 2000, 1026)
+	if receipt, _ := book(t, system, 1010).Value(); receipt.Charge != usd(15) {
+		t.Errorf("the booking is %+v", receipt)
+	}
+	expectBalance(t, system, 975, 0)
 }
 
 func TestAReceiptKeepsTheInstant(t *testing.T) {

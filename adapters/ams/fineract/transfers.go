@@ -124,11 +124,20 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 		return ams.NotSent[time.Time](err)
 	}
 	defer unlock()
-	all := steps(m)
-	if m.Operation == ams.OperationCredit {
-		return then(c.storing(ctx, m.Account, m.Amount), func(savings) ams.Outcome[time.Time] { return c.take(ctx, all, 0) })
+	switch m.Operation {
+	case ams.OperationCredit:
+		return then(c.storing(ctx, m.Account, m.Amount), func(savings) ams.Outcome[time.Time] { return c.take(ctx, steps(m), 0) })
+	case ams.OperationHold:
+		return then(c.fee(ctx, steps(m)[0]), func(q quoted) ams.Outcome[time.Time] { return c.hold(ctx, m, q) })
+	case ams.OperationReverse:
+		return c.reverse(ctx, m)
 	}
-	return then(c.fee(ctx, all[0]), func(fee int64) ams.Outcome[time.Time] { return c.take(ctx, all, fee) })
+	return c.transfer(ctx, m)
+}
+
+// transfer takes the steps of a move with the fee that was noted for it.
+func (c *core) transfer(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
+	return then(c.fee(ctx, steps(m)[0]), func(q quoted) ams.Outcome[time.Time] { return c.take(ctx, steps(m), q.Fee) })
 }
 
 // take takes the steps of a move, one after the other.
@@ -167,7 +176,7 @@ func (c *core) releaseAbandoned(ctx context.Context, s step) error {
 
 // judge says what an answer to a command means.
 func (c *core) judge(ctx context.Context, s step, reply wire.Reply) ams.Outcome[time.Time] {
-	told := fmt.Errorf("fineract answers %d to %s: %s", reply.Status, s.action, reason(reply))
+	told := fmt.Errorf("fineract returned %d to %s: %s", reply.Status, s.action, reason(reply))
 	switch {
 	case reply.Status == http.StatusOK:
 		return accepted(s, reply)
@@ -205,15 +214,15 @@ func accepted(s step, reply wire.Reply) ams.Outcome[time.Time] {
 	}
 	switch err := json.Unmarshal(reply.Body, &answer); {
 	case err != nil:
-		return ams.Unknown[time.Time](fmt.Errorf("fineract's answer to %s cannot be read: %w", s.action, err))
+		return ams.Unknown[time.Time](fmt.Errorf("fineract's response to %s cannot be read: %w", s.action, err))
 	case answer.State == "":
-		return ams.Unknown[time.Time](errors.New("fineract took the command and did not say that it was carried out: it may wait for an approval (take INTERTRANSFER out of maker-checker)"))
+		return ams.Unknown[time.Time](errors.New("fineract accepted the command and did not confirm it: it may await an approval (disable maker-checker for INTERTRANSFER)"))
 	case answer.Code != s.code:
-		return ams.Unknown[time.Time](fmt.Errorf("asked about transfer %s, fineract answered about %q", s.code, answer.Code))
+		return ams.Unknown[time.Time](fmt.Errorf("sent transfer %s, fineract returned %q", s.code, answer.Code))
 	case answer.State == "REJECTED":
-		return ams.Rejected[time.Time](ams.CodeLimitExceeded, "fineract answered the state %s", answer.State)
+		return ams.Rejected[time.Time](ams.CodeLimitExceeded, "fineract returned the state %s", answer.State)
 	case answer.State != "ACCEPTED":
-		return ams.Unknown[time.Time](fmt.Errorf("fineract answered the unrecognised state %q", answer.State))
+		return ams.Unknown[time.Time](fmt.Errorf("fineract returned the unrecognised state %q", answer.State))
 	}
 	at, err := time.Parse("2006-01-02T15:04:05Z0700", answer.Completed)
 	if err != nil {
@@ -227,7 +236,7 @@ func (c *core) repeated(ctx context.Context, s step, told error) ams.Outcome[tim
 	if s.action == actionPrepare {
 		return ams.Done(time.Time{}) // the books do not show the code of a hold
 	}
-	return ams.Match(c.rows(ctx, s.move.Account, s.code),
+	return ams.Match(c.rows(ctx, s.move.Account, s.code, money.Amount{}),
 		func(found rows) ams.Outcome[time.Time] {
 			switch {
 			case s.action == actionCreate && s.role == rolePayer && found.debit.Minor > 0:

@@ -2,6 +2,7 @@ package fineractdouble
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -14,9 +15,12 @@ type account struct {
 	id, clientID int64
 	externalID   string
 	holder       string
+	pending      bool // not yet activated
 	closed       bool
 	blocked      string // "", BLOCK, BLOCK_CREDIT, BLOCK_DEBIT
 	currency     money.Currency
+	product      Product
+	opened       time.Time
 	lines        []*line
 }
 
@@ -42,8 +46,10 @@ type line struct {
 	routing   string
 	receipt   string
 	note      string
+	reason    string // of a hold by the savings API
 	reversed  bool
 	releaseID int64
+	charges   int64 // the withdrawal that a fee is for
 }
 
 // Account is what OpenAccount makes: an active savings account of a new client.
@@ -53,6 +59,9 @@ type Account struct {
 	ExternalID string
 	Holder     string
 	Opening    money.Amount
+	Product    Product
+	// Pending leaves it inactive until the command activate.
+	Pending bool
 	// Aliases are registered as identifiers of interoperation.
 	Aliases []ams.PartyID
 }
@@ -70,6 +79,7 @@ func (s *Server) OpenAccount(spec Account) error {
 	}
 	b.clients = append(b.clients, spec.Holder)
 	a := b.open(firstClient+int64(len(b.clients))-1, spec.ExternalID, spec.Opening.Currency)
+	a.product, a.opened, a.pending = spec.Product, s.options.Now(), spec.Pending
 	if spec.Opening.Minor > 0 {
 		b.post(a, &line{kind: typeDeposit, amount: spec.Opening, at: s.options.Now()})
 	}
@@ -113,6 +123,7 @@ func (s *Server) addSavings(c *call) answer {
 		return failed(403, "error.msg.savingsaccount.duplicate.externalId", "The external id is there already", "externalId")
 	}
 	a := c.bank.open(client, external, "USD")
+	a.opened = s.options.Now()
 	return processed(a, a.id)
 }
 
@@ -161,7 +172,7 @@ func (s *Server) Check(tenant string) error {
 			}
 			seen[once] = true
 		}
-		if balance != a.balance().Minor || a.available().Minor < 0 {
+		if balance != a.balance().Minor || a.available().Minor < -a.product.Overdraft {
 			return fmt.Errorf("account %s has %s, %s of it available, its transactions sum to %d", a.externalID, a.balance(), a.available(), balance)
 		}
 	}
@@ -201,7 +212,7 @@ func (b *bank) post(a *account, l *line) *line {
 	b.sequence++
 	l.id = b.sequence
 	a.lines = append(a.lines, l)
-	l.balance = a.balance()
+	l.balance = a.available() // Fineract's running balance counts holds
 	return l
 }
 
@@ -243,7 +254,7 @@ func (a *account) find(kind int, receipt string) *line {
 // allows says whether a debit or credit may touch the account.
 func (a *account) allows(debit bool) bool {
 	switch {
-	case a.closed || a.blocked == "BLOCK":
+	case a.closed || a.pending || a.blocked == "BLOCK":
 		return false
 	case debit:
 		return a.blocked != "BLOCK_DEBIT"
@@ -261,12 +272,15 @@ func (s *Server) showAccount(c *call) answer {
 	if a.closed {
 		status = "CLOSED"
 	}
+	if a.pending {
+		status = "APPROVED"
+	}
 	if a.blocked != "" {
 		sub = a.blocked
 	}
 	return answer{200, map[string]any{
 		"accountId": a.externalID, "savingProductId": "1", "productName": "Wallet", "shortProductName": "W", "currency": a.currency,
-		"accountBalance": decimal(a.balance()), "availableBalance": decimal(a.available()), "status": status, "subStatus": sub,
+		"accountBalance": decimal(a.balance()), "availableBalance": decimal(a.withdrawable()), "status": status, "subStatus": sub,
 		"accountType": "INDIVIDUAL", "depositType": "SAVINGS_DEPOSIT", "clientId": a.clientID, "identifiers": c.bank.identifiersOf(a),
 	}}
 }
@@ -285,16 +299,19 @@ func (s *Server) listTransactions(c *call) answer {
 		return v == "true" || v == "" && usual
 	}
 	list := []map[string]any{}
-	for _, l := range a.lines {
+	for _, l := range slices.Backward(a.lines) {
 		debit, credit := l.kind == typeWithdrawal || l.kind == typeFee, l.kind == typeDeposit
-		if l.reversed || !(debit && wants("debit", true) || credit && wants("credit", false)) {
+		if !(debit && wants("debit", true) || credit && wants("credit", false)) {
 			continue
 		}
 		list = append(list, map[string]any{
 			"accountId": a.externalID, "savingTransactionId": strconv.FormatInt(l.id, 10), "transactionType": typeNames[l.kind],
 			"amount": decimal(l.amount), "chargeAmount": 0, "currency": a.currency, "accountBalance": decimal(l.balance),
-			"bookingDateTime": l.at.UTC().Format(time.DateOnly), "valueDateTime": l.at.UTC().Format(time.DateOnly), "note": l.shownNote(),
+			"bookingDateTime": date(l.at), "valueDateTime": date(l.at), "note": l.shownNote(),
 		})
+	}
+	if s.options.BrokenStatement && len(list) > 0 {
+		return bare(500)
 	}
 	return answer{200, map[string]any{"transactions": list}}
 }

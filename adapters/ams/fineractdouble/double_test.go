@@ -254,8 +254,8 @@ func TestWhoMayAsk(t *testing.T) {
 		{"green", "mifos", "password", 200},
 		{"green", "mifos", "wrong", 401},
 		{"green", "", "", 401},
-		{"nowhere", "mifos", "password", 401},
-		{"", "mifos", "password", 401},
+		{"nowhere", "mifos", "password", 400},
+		{"", "mifos", "password", 400},
 		{"blue", "mifos", "password", 404},
 	} {
 		r := httptest.NewRequestWithContext(t.Context(), "GET", fineractdouble.Root+"/interoperation/accounts/alice", nil)

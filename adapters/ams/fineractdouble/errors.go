@@ -1,6 +1,9 @@
 package fineractdouble
 
-import "strconv"
+import (
+	"net/http"
+	"strconv"
+)
 
 // fault is the error body of Fineract.
 type fault struct {
@@ -8,7 +11,7 @@ type fault struct {
 	Status           string       `json:"httpStatusCode"`
 	UserMessage      string       `json:"defaultUserMessage"`
 	Code             string       `json:"userMessageGlobalisationCode"`
-	Errors           []faultCause `json:"errors"`
+	Errors           []faultCause `json:"errors,omitempty"`
 }
 
 type faultCause struct {
@@ -35,6 +38,18 @@ func failed(status int, code, message, parameter string) answer {
 		DeveloperMessage: message, Status: strconv.Itoa(status), UserMessage: message, Code: general,
 		Errors: []faultCause{{DeveloperMessage: message, UserMessage: message, Code: code, Parameter: parameter, Args: []map[string]string{}}},
 	}}
+}
+
+// under replaces the general code of an error.
+func (a answer) under(code string) answer {
+	body, _ := a.body.(fault)
+	body.Code = code
+	return answer{a.status, body}
+}
+
+// bare is an error of the web framework, which has no code.
+func bare(status int) answer {
+	return answer{status, map[string]any{"status": status, "error": http.StatusText(status)}}
 }
 
 // The errors of transfers.

@@ -14,7 +14,10 @@ type command struct {
 }
 
 // result is a command in the command store: nil answer while it runs.
-type result struct{ answer *answer }
+type result struct {
+	answer     *answer
+	unapproved bool
+}
 
 // command runs a command under its Idempotency-Key. The key is unique per action and entity, not per account, and the body is not
 // compared: a repeat gets the first answer whatever it asks. Without a key Fineract makes one up.
@@ -40,20 +43,30 @@ func (s *Server) command(w http.ResponseWriter, r *http.Request, c command) {
 		key = r.Header.Get("Fineract-Platform-TenantId") + "|" + action + "|" + c.entity + "|" + given
 	}
 	if key != "" {
-		if known := s.begin(key); known != nil {
-			if known.answer == nil {
-				write(w, failed(425, "error.msg.idempotent.command.under.processing", "The command is still running", ""), true)
-				return
-			}
-			write(w, *known.answer, true)
+		switch known := s.begin(key); {
+		case known == nil:
+		case known.answer == nil:
+			write(w, answer{425, admitted.body}, true)
+			return
+		default:
+			write(w, *known.answer, !known.unapproved)
 			return
 		}
 	}
-	a := s.run(admitted, c)
-	if key != "" {
-		s.keep(key, a)
+	switch admitted.fault {
+	case FaultCrash:
+		write(w, bare(502), false)
+	case FaultApproval:
+		s.keep(key, result{new(keyTaken()), true})
+		write(w, answer{200, map[string]any{"commandId": 1, "rollbackTransaction": true}}, false)
+	default:
+		a := s.run(admitted, c)
+		s.keep(key, result{answer: new(a)})
+		if admitted.fault == FaultCopy {
+			a = keyTaken()
+		}
+		write(w, a, false)
 	}
-	write(w, a, false)
 }
 
 // begin claims a key, or gives what is stored under it.
@@ -61,17 +74,19 @@ func (s *Server) begin(key string) *result {
 	s.keys.Lock()
 	defer s.keys.Unlock()
 	if known, ok := s.results[key]; ok {
-		return &result{known.answer}
+		return new(*known)
 	}
 	s.results[key] = &result{}
 	return nil
 }
 
 // keep stores the answer to a command, a lost optimistic lock included.
-func (s *Server) keep(key string, a answer) {
+func (s *Server) keep(key string, r result) {
 	s.keys.Lock()
 	defer s.keys.Unlock()
-	s.results[key].answer = &a
+	if key != "" {
+		s.results[key] = &r
+	}
 }
 
 func (s *Server) run(c *call, todo command) answer {
@@ -82,8 +97,8 @@ func (s *Server) run(c *call, todo command) answer {
 	if pause > 0 {
 		time.Sleep(pause)
 	}
-	if conflict {
-		return failed(409, "error.msg.platform.service.query.conflict", "Concurrent modification", "")
+	if conflict || c.fault == FaultConflict {
+		return answer{409, fault{Status: "409", UserMessage: "Concurrent modification", Code: "error.msg.platform.service.query.conflict"}}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

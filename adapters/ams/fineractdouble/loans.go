@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// loan is a loan without interest or schedule. It is active while something is outstanding; the last repayment may be too much.
+// loan is a loan without interest or schedule. It is active while something is outstanding; repayments are accepted even after that.
 type loan struct {
 	id             int64
 	number, holder string
@@ -63,9 +63,9 @@ func (s *Server) listLoans(c *call) answer {
 	for _, l := range c.bank.loans {
 		if number == "" || l.number == number {
 			found = append(found, map[string]any{
-				"id": l.id, "accountNo": l.number, "clientName": l.holder, "currency": map[string]any{"code": l.outstanding.Currency},
+				"id": l.id, "accountNo": l.number, "clientName": l.holder, "currency": shownCurrency(l.outstanding.Currency, false),
 				"status":  map[string]any{"active": l.outstanding.Minor > 0, "closed": l.outstanding.Minor == 0, "overpaid": l.outstanding.Minor < 0},
-				"summary": map[string]any{"totalOutstanding": decimal(l.outstanding)},
+				"summary": map[string]any{"totalOutstanding": decimal(money.Amount{Minor: max(0, l.outstanding.Minor), Currency: l.outstanding.Currency})},
 			})
 		}
 	}
@@ -82,9 +82,12 @@ func (l *loan) byExternalID(id string) *repayment {
 func showRepayment(c *call, l *loan) answer {
 	r := l.byExternalID(c.PathValue("external"))
 	if r == nil {
-		return noRepayment()
+		return failed(404, "error.msg.loan.transaction.external.id.invalid", "There is no such transaction", "")
 	}
-	return answer{200, map[string]any{"id": r.id, "externalId": r.external, "amount": decimal(r.amount), "date": date(r.day), "manuallyReversed": r.reversed}}
+	return answer{200, map[string]any{
+		"id": r.id, "externalId": r.external, "amount": decimal(r.amount), "currency": shownCurrency(r.amount.Currency, false),
+		"date": date(r.day), "manuallyReversed": r.reversed,
+	}}
 }
 
 func noRepayment() answer {
@@ -136,8 +139,6 @@ func (s *Server) repayLoan(c *call, l *loan) answer {
 	switch {
 	case no != nil:
 		return *no
-	case l.outstanding.Minor <= 0:
-		return failed(400, "error.msg.loan.repayment.or.waiver.account.is.not.active", "The loan is not active", "")
 	case slices.ContainsFunc(c.bank.loans, func(other *loan) bool { return other.byExternalID(r.external) != nil }):
 		return failed(400, "validation.msg.loan.transaction.externalId.value.must.be.unique", "The external id is used", "externalId")
 	}

@@ -19,7 +19,7 @@ func (s *Server) showParty(c *call) answer {
 	a, known := c.bank.identifiers[id]
 	switch {
 	case !slices.Contains(identifierTypes, id.Type):
-		return failed(400, "validation.msg.interoperation.identifier.idType.invalid", "No such identifier type", "idType")
+		return bare(404)
 	case !known:
 		return failed(404, codeNoParty, "Account not found for identifier "+id.Type+"/"+id.Identifier, "")
 	}

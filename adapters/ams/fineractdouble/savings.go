@@ -21,7 +21,7 @@ func (s *Server) listSavings(c *call) answer {
 			continue
 		}
 		if total >= offset && len(found) < limit {
-			found = append(found, savings(a, false))
+			found = append(found, s.savings(a, ""))
 		}
 		total++
 	}
@@ -33,25 +33,35 @@ func (s *Server) showSavings(c *call) answer {
 	if a == nil {
 		return noSavings(c.PathValue("id"))
 	}
-	with := c.URL.Query().Get("associations")
-	return answer{200, savings(a, with == "transactions" || with == "all")}
+	return answer{200, s.savings(a, c.URL.Query().Get("associations"))}
 }
 
 // savings is an account as the savings API shows it.
-func savings(a *account, transactions bool) map[string]any {
+func (s *Server) savings(a *account, with string) map[string]any {
 	status, value := 300, "Active"
 	if a.closed {
 		status, value = 600, "Closed"
 	}
 	held := money.Amount{Minor: a.balance().Minor - a.available().Minor, Currency: a.currency}
+	product, charged := s.productOf(a), money.Amount{Currency: a.currency}
+	for _, l := range a.lines {
+		if l.kind == typeFee && !l.reversed {
+			charged.Minor += l.amount.Minor
+		}
+	}
 	shown := map[string]any{
 		"id": a.id, "accountNo": "00000" + strconv.FormatInt(a.id, 10), "externalId": a.externalID, "clientId": a.clientID, "clientName": a.holder,
-		"status":    map[string]any{"id": status, "value": value, "active": !a.closed, "closed": a.closed},
+		"status":    map[string]any{"id": status, "value": value, "active": !a.closed && !a.pending, "closed": a.closed},
 		"subStatus": map[string]any{"block": a.blocked == "BLOCK", "blockDebit": a.blocked == "BLOCK_DEBIT", "blockCredit": a.blocked == "BLOCK_CREDIT"},
-		"currency":  map[string]any{"code": a.currency}, "savingsAmountOnHold": decimal(held),
-		"summary": map[string]any{"accountBalance": decimal(a.balance()), "availableBalance": decimal(a.available())},
+		"currency":  shownCurrency(a.currency, product.WholeUnits), "savingsAmountOnHold": decimal(held),
+		"timeline": map[string]any{"activatedOnDate": date(a.opened)}, "lockinPeriodFrequency": product.LockinDays,
+		"allowOverdraft": product.Overdraft > 0, "withdrawalFeeForTransfers": product.QuotesFee,
+		"summary": map[string]any{"accountBalance": decimal(a.balance()), "availableBalance": decimal(a.available()), "totalWithdrawalFees": decimal(charged)},
 	}
-	if transactions {
+	if with == "charges" || with == "all" {
+		shown["charges"] = product.charges(a.currency)
+	}
+	if with == "transactions" || with == "all" {
 		list := []any{}
 		for i := len(a.lines) - 1; i >= 0; i-- { // the newest first
 			list = append(list, transaction(a, a.lines[i]))
@@ -61,10 +71,18 @@ func savings(a *account, transactions bool) map[string]any {
 	return shown
 }
 
+func shownCurrency(currency money.Currency, whole bool) map[string]any {
+	places, _ := currency.Scale()
+	if whole {
+		places = 0
+	}
+	return map[string]any{"code": currency, "decimalPlaces": places}
+}
+
 func transaction(a *account, l *line) map[string]any {
 	shown := map[string]any{
 		"id": l.id, "accountId": a.id, "amount": decimal(l.amount), "runningBalance": decimal(l.balance), "date": date(l.at), "submittedOnDate": date(l.at),
-		"reversed": l.reversed, "releaseTransactionId": l.releaseID, "currency": map[string]any{"code": a.currency},
+		"reversed": l.reversed, "releaseTransactionId": l.releaseID, "currency": shownCurrency(a.currency, a.product.WholeUnits),
 		"transactionType": map[string]any{
 			"id": l.kind, "deposit": l.kind == typeDeposit, "withdrawal": l.kind == typeWithdrawal,
 			"amountHold": l.kind == typeHold, "amountRelease": l.kind == typeRelease,
@@ -73,6 +91,9 @@ func transaction(a *account, l *line) map[string]any {
 	shown["entryType"] = "DEBIT"
 	if l.kind == typeDeposit || l.kind == typeRelease {
 		shown["entryType"] = "CREDIT"
+	}
+	if l.reason != "" {
+		shown["reasonForBlock"] = l.reason
 	}
 	if l.note != "" {
 		shown["note"] = l.note
@@ -92,7 +113,9 @@ func (s *Server) commandSavings(c *call) answer {
 		return noSavings(c.PathValue("id"))
 	}
 	switch c.URL.Query().Get("command") {
-	case "approve", "activate": // an account is active from the start
+	case "approve":
+	case "activate":
+		a.pending = false
 	case "block":
 		a.blocked = "BLOCK"
 	case "blockDebit":
@@ -123,10 +146,9 @@ func (s *Server) commandTransaction(c *call) answer {
 	}
 	var text json.RawMessage
 	l := &line{at: s.options.Now()}
-	reason := ""
 	if no := c.fields(map[string]any{
 		"transactionAmount": &text, "transactionDate": nil, "locale": nil, "dateFormat": nil, "paymentTypeId": nil, "accountNumber": nil, "checkNumber": nil,
-		"routingCode": &l.routing, "receiptNumber": &l.receipt, "bankNumber": nil, "note": &l.note, "reasonForBlock": &reason, "lienAllowed": nil,
+		"routingCode": &l.routing, "receiptNumber": &l.receipt, "bankNumber": nil, "note": &l.note, "reasonForBlock": &l.reason, "lienAllowed": nil,
 	}); no != nil {
 		return *no
 	}
@@ -140,7 +162,7 @@ func (s *Server) commandTransaction(c *call) answer {
 	switch {
 	case command != "deposit" && command != "withdrawal" && command != "holdAmount":
 		return failed(400, "error.msg.unrecognized.command", "The command is not supported", "command")
-	case command == "holdAmount" && reason == "":
+	case command == "holdAmount" && l.reason == "":
 		return failed(400, "validation.msg.savingsaccount.reasonForBlock.cannot.be.blank", "reasonForBlock is mandatory", "reasonForBlock")
 	case !a.allows(debit):
 		return failed(403, "error.msg.saving.account.blocked.transaction.not.allowed", "Any transaction to "+a.externalID+" is not allowed", "")
@@ -164,14 +186,20 @@ func (s *Server) commandOneTransaction(c *call) answer {
 		case command == "releaseAmount" && l.kind == typeHold && l.releaseID == 0:
 			s.releaseHold(c, a, l)
 			return processed(a, l.releaseID)
-		case (command == "undo" || command == "reverse") && !l.reversed && l.kind == typeDeposit && a.available().Minor < l.amount.Minor:
+		case command == "reverse" && l.reversed:
+			return noTransaction()
+		case (command == "undo" || command == "reverse") && !l.reversed && l.kind == typeDeposit && !a.covers(l.amount.Minor, 0):
 			return insufficient()
 		case (command == "undo" || command == "reverse") && !l.reversed && l.kind != typeHold:
-			l.reversed = true
+			l.reversed, l.balance.Minor = true, 0
 			return processed(a, l.id)
 		default:
 			return failed(403, "error.msg.savingsaccount.transaction."+command+".not.allowed", "Not allowed on this transaction", "")
 		}
 	}
+	return noTransaction()
+}
+
+func noTransaction() answer {
 	return failed(404, "error.msg.saving.account.trasaction.id.invalid", "The transaction does not exist", "")
 }

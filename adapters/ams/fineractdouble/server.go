@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -41,8 +42,10 @@ type Options struct {
 	Slow time.Duration
 	// SwappedCodes has the errors of a second PREPARE and a second CREATE carry each other's code, as in version 1.10.1.
 	SwappedCodes bool
+	// BrokenStatement has the interoperation statement fail with 500 unless it is empty, as in version 1.10.1.
+	BrokenStatement bool
 	// WithdrawalFee is the fee in minor units that a quote to a payer names and the commit of a payer's transfer charges, whatever
-	// its fspFee says. Zero is none.
+	// its fspFee says. Zero is none. An account's Product may have its own.
 	WithdrawalFee int64
 }
 
@@ -57,6 +60,8 @@ type Server struct {
 
 	keys    sync.Mutex // the command store
 	results map[string]*result
+
+	fault atomic.Value
 }
 
 // bank is one tenant's books.
@@ -66,6 +71,7 @@ type bank struct {
 	identifiers map[ams.PartyID]*account
 	clients     []string // names; ids begin at 1001
 	sequence    int64
+	prepared    []audited
 }
 
 // New makes a double without accounts.
@@ -99,6 +105,9 @@ func (s *Server) routes() {
 		"GET " + interop + "/transactions/{transaction}/transfers/{transfer}": nothing,
 		"GET " + Root + "/savingsaccounts":                                    s.listSavings,
 		"GET " + Root + "/savingsaccounts/{id}":                               s.showSavings,
+		"GET " + Root + "/savingsaccounts/{id}/transactions/search":           searchTransactions,
+		"POST " + Root + "/savingsaccounts/{id}/transactions/query":           queryTransactions,
+		"GET " + Root + "/audits":                                             listAudits,
 		"GET " + Root + "/loans":                                              s.listLoans,
 		"GET " + Root + "/loans/{id}/transactions/external-id/{external}":     onLoan(showRepayment),
 		"GET " + Root + "/clients/{id}":                                       s.showClient,
@@ -134,8 +143,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.mux.Serve
 // call is one request of a known tenant.
 type call struct {
 	*http.Request
-	bank *bank
-	body map[string]json.RawMessage
+	bank  *bank
+	body  map[string]json.RawMessage
+	fault Fault
 }
 
 // answer is what is answered: a status and what becomes JSON.
@@ -155,7 +165,7 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request) *call {
 	}
 	b, known := s.banks[tenant]
 	if !known {
-		write(w, failed(401, "error.msg.invalid.tenant.identifier", "The tenant identifier is not valid", ""), false)
+		write(w, bare(400), false)
 		return nil
 	}
 	user, password, basic := r.BasicAuth()
@@ -165,10 +175,15 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request) *call {
 	case s.options.User == "" && bearer && token == s.options.Token:
 	default:
 		w.Header().Set("WWW-Authenticate", "Basic realm=\"Fineract Platform API\"")
-		write(w, failed(401, "error.msg.not.authenticated", "Unauthenticated", ""), false)
+		write(w, bare(401), false)
 		return nil
 	}
-	return &call{Request: r, bank: b}
+	fault := s.takeFault()
+	if fault == FaultForbidden {
+		write(w, forbidden(), false)
+		return nil
+	}
+	return &call{Request: r, bank: b, fault: fault}
 }
 
 func (s *Server) read(w http.ResponseWriter, r *http.Request, handle func(*call) answer) {

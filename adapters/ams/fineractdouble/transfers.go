@@ -51,8 +51,8 @@ func (c *call) parse(mandatory string) (*interopRequest, *answer) {
 		return nil, no
 	}
 	codes := map[string]string{"transferCode": r.transferCode, "quoteCode": r.quoteCode, "requestCode": r.requestCode}
-	for name, value := range map[string]string{"transactionCode": r.transactionCode, mandatory: codes[mandatory], "accountId": r.accountID} {
-		if value == "" {
+	for _, field := range [][2]string{{"transactionCode", r.transactionCode}, {mandatory, codes[mandatory]}, {"accountId", r.accountID}} {
+		if name := field[0]; field[1] == "" {
 			blank := failed(400, "validation.msg.interoperation.transfer."+name+".cannot.be.blank", "The parameter "+name+" is mandatory.", name)
 			return nil, &blank
 		}
@@ -70,6 +70,9 @@ func (r *interopRequest) account(b *bank) (*account, money.Amount, *answer) {
 		no := noSavings(r.accountID)
 		return nil, money.Amount{}, &no
 	}
+	if r.amount.Currency == "SLE" { // newer than Fineract's table of currencies
+		return nil, money.Amount{}, new(bare(500))
+	}
 	amount, err := r.amount.parse()
 	if err != nil {
 		no := failed(400, "validation.msg.interoperation.amount.invalid", err.Error(), "amount")
@@ -79,7 +82,7 @@ func (r *interopRequest) account(b *bank) (*account, money.Amount, *answer) {
 	case amount.Currency != a.currency:
 		no := failed(403, codeCurrency, "Different currencies", "currency")
 		return nil, amount, &no
-	case a.closed: // a block stops the commit only
+	case a.closed || a.pending: // a block stops the commit only
 		no := failed(403, codeNotAllowed, "Transaction not allowed on account "+r.accountID, "")
 		return nil, amount, &no
 	}
@@ -142,14 +145,15 @@ func (s *Server) prepare(c *call, r *interopRequest) *answer {
 	if no != nil {
 		return no
 	}
-	if a.available().Minor < total.Minor {
+	if a.withdrawable().Minor < total.Minor {
 		return new(failed(403, codeInsufficient, "Insufficient account balance.", "transactionAmount"))
 	}
 	if a.find(typeHold, r.transferCode) != nil { // released or not
 		no := s.alreadyOnHold(r.transferCode)
 		return &no
 	}
-	c.bank.post(a, &line{kind: typeHold, amount: total, at: s.options.Now(), routing: interoperation, receipt: r.transferCode})
+	c.bank.post(a, &line{kind: typeHold, amount: a.product.stored(total), at: s.options.Now(), routing: interoperation, receipt: r.transferCode})
+	c.bank.prepared = append(c.bank.prepared, audited{s.options.Now(), c.body})
 	return nil
 }
 
@@ -175,9 +179,11 @@ func (s *Server) commit(c *call, r *interopRequest) *answer {
 			return no
 		}
 	}
-	c.bank.post(a, &line{kind: kind, amount: amount, at: s.options.Now(), routing: interoperation, receipt: r.transferCode, note: r.note})
-	if fee := s.options.WithdrawalFee; fee > 0 && kind == typeWithdrawal {
-		c.bank.post(a, &line{kind: typeFee, amount: money.Amount{Minor: fee, Currency: a.currency}, at: s.options.Now()})
+	made := c.bank.post(a, &line{kind: kind, amount: a.product.stored(amount), at: s.options.Now(), routing: interoperation, receipt: r.transferCode, note: r.note})
+	if kind == typeWithdrawal {
+		for _, fee := range s.productOf(a).fees(amount) {
+			c.bank.post(a, &line{kind: typeFee, amount: fee, at: s.options.Now(), charges: made.id})
+		}
 	}
 	return nil
 }
@@ -194,11 +200,17 @@ func (s *Server) giveUpHold(c *call, r *interopRequest, a *account, amount money
 		no := missing(r.transferCode)
 		return &no
 	}
-	free := a.available().Minor
-	if hold.releaseID == 0 {
-		free += hold.amount.Minor
+	if a.lockedIn(s.options.Now()) {
+		return new(bare(500)) // Fineract fails while it formats its error message
 	}
-	if free < max(total.Minor, amount.Minor+s.options.WithdrawalFee) {
+	debit, freed := amount.Minor, int64(0)
+	for _, fee := range s.productOf(a).fees(amount) {
+		debit += fee.Minor
+	}
+	if hold.releaseID == 0 {
+		freed = hold.amount.Minor
+	}
+	if a.withdrawable().Minor+freed < total.Minor || !a.covers(debit, freed) {
 		return new(failed(403, codeInsufficient, "Insufficient account balance.", "transactionAmount"))
 	}
 	s.releaseHold(c, a, hold)
@@ -235,16 +247,16 @@ func (s *Server) createQuote(c *call) answer {
 	if no != nil {
 		return *no
 	}
-	fee := money.Amount{Currency: a.currency}
+	var fee int64
 	if r.role == "PAYER" {
-		fee.Minor = s.options.WithdrawalFee
-		if a.available().Minor < amount.Minor+fee.Minor {
+		fee = s.productOf(a).quoted(amount)
+		if a.withdrawable().Minor-amount.Minor < (fee+basisPoints-1)/basisPoints {
 			return insufficient()
 		}
 	}
 	return answer{200, map[string]any{
 		"transactionCode": r.transactionCode, "quoteCode": r.quoteCode, "state": "ACCEPTED", "fspCommission": nil,
-		"fspFee": map[string]any{"amount": decimal(fee), "currency": fee.Currency},
+		"fspFee": map[string]any{"amount": fraction(fee, basisPoints*minorUnits(a.currency)), "currency": a.currency},
 	}}
 }
 

@@ -13,6 +13,7 @@
 package guard
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -63,6 +64,12 @@ type Core interface {
 	Can() ams.Capabilities
 }
 
+// Charger is a Core whose system debits charges of its own with a booking. It is optional.
+type Charger interface {
+	// Charged reads from the books what was charged for a booking that is there.
+	Charged(ctx context.Context, booking Move) ams.Outcome[money.Amount]
+}
+
 // Guard is a Core with the rules of the contract around it. It implements ams.System and ams.HoldLister and is safe for
 // concurrent use, also by several processes that share Notes.
 type Guard struct {
@@ -82,6 +89,15 @@ func New(core Core, notes Notes, now func() time.Time) *Guard {
 		now = time.Now
 	}
 	return &Guard{core: core, notes: notes, now: func() time.Time { return now().UTC().Truncate(time.Millisecond) }}
+}
+
+// Noted returns the move that was noted under a reference, as it was requested. It is an error if there is none.
+func (g *Guard) Noted(ctx context.Context, reference ams.Reference) (Move, error) {
+	move, err := g.intention(ctx, reference)
+	if move == nil {
+		return Move{}, cmp.Or(err, fmt.Errorf("there is no note of %s", reference))
+	}
+	return *move, err
 }
 
 // Capabilities are the core's own and what the guard adds: status, fences and visible expiry come from the notes.

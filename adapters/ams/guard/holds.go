@@ -20,27 +20,41 @@ func (g *Guard) HeldBefore(ctx context.Context, before time.Time, limit int) ams
 	if limit < 0 || limit > mostLines {
 		return ams.Rejected[[]ams.HeldAmount](ams.CodeInvalidRequest, "holds: limit %d (at most %d)", limit, mostLines)
 	}
-	return then(lister.HeldBefore(ctx, before, limit), func(holds []ams.HeldAmount) ams.Outcome[[]ams.HeldAmount] {
-		kept := holds[:0]
-		for _, hold := range holds {
-			move, err := g.intention(ctx, hold.Reference)
-			if err != nil {
-				return ams.NotSent[[]ams.HeldAmount](fmt.Errorf("holds: %w", err))
-			}
-			if move != nil {
-				hold.Placed, hold.Expires = move.At, move.Expires
-			}
-			if !hold.Placed.Before(before) || len(kept) == limit {
+	listed := lister.HeldBefore(ctx, before, limit)
+	holds, err := ams.FoundHolds(listed)
+	incomplete, partial := err.(*ams.IncompleteHolds)
+	if err != nil && !partial {
+		return listed
+	}
+	if holds, err = g.stillHeld(ctx, holds, before, limit); err != nil {
+		return ams.NotSent[[]ams.HeldAmount](fmt.Errorf("holds: %w", err))
+	}
+	if partial {
+		return ams.NotSent[[]ams.HeldAmount](&ams.IncompleteHolds{Found: holds, Cause: incomplete.Cause})
+	}
+	return ams.Done(holds)
+}
+
+func (g *Guard) stillHeld(ctx context.Context, holds []ams.HeldAmount, before time.Time, limit int) ([]ams.HeldAmount, error) {
+	kept := holds[:0]
+	for _, hold := range holds {
+		move, err := g.intention(ctx, hold.Reference)
+		if err != nil {
+			return nil, err
+		}
+		if move != nil {
+			hold.Placed, hold.Expires = move.At, move.Expires
+		}
+		if !hold.Placed.Before(before) || len(kept) == limit {
+			continue
+		}
+		if move != nil { // a core that cannot tell holds apart lists ended ones too
+			status, known := g.Status(ctx, hold.Reference).Value()
+			if known && status.State != ams.StateHeld {
 				continue
 			}
-			if move != nil { // a core that cannot tell holds apart lists ended ones too
-				status, known := g.Status(ctx, hold.Reference).Value()
-				if known && status.State != ams.StateHeld {
-					continue
-				}
-			}
-			kept = append(kept, hold)
 		}
-		return ams.Done(kept)
-	})
+		kept = append(kept, hold)
+	}
+	return kept, nil
 }

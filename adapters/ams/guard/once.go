@@ -37,6 +37,7 @@ type effect struct {
 	Reason  string       `json:"reason,omitempty"`
 	Account ams.Account  `json:"account,omitempty"`
 	Amount  money.Amount `json:"amount,omitzero"`
+	Charge  money.Amount `json:"charge,omitzero"`
 	At      time.Time    `json:"at"`
 }
 
@@ -128,7 +129,7 @@ func (g *Guard) carryOut(ctx context.Context, o *operation) ams.Outcome[ams.Rece
 		return ams.NotSent[ams.Receipt](err)
 	}
 	return ams.Match(g.core.Do(ctx, o.Move),
-		func(at time.Time) ams.Outcome[ams.Receipt] { return g.answer(ctx, o, o.done(g.now(), at)) },
+		func(at time.Time) ams.Outcome[ams.Receipt] { return g.done(ctx, o, at) },
 		func(r ams.Rejection) ams.Outcome[ams.Receipt] { return g.confirmRejection(ctx, o, r) },
 		ams.Unknown[ams.Receipt], ams.NotSent[ams.Receipt])
 }
@@ -144,16 +145,28 @@ func (g *Guard) confirmRejection(ctx context.Context, o *operation, r ams.Reject
 	case !read:
 		return ams.Unknown[ams.Receipt](fmt.Errorf("the rejection %q is not confirmed by the books: %w", r.Code, trace.Err()))
 	case booked:
-		return g.answer(ctx, o, o.done(g.now(), time.Time{}))
+		return g.done(ctx, o, time.Time{})
 	}
 	return g.refusedBySystem(ctx, o, r)
 }
 
-func (o *operation) done(now, at time.Time) effect {
+// done notes that an operation is in the books. at is zero if the system gave no time.
+func (g *Guard) done(ctx context.Context, o *operation, at time.Time) ams.Outcome[ams.Receipt] {
 	if at.IsZero() {
-		at = now
+		at = g.now()
 	}
-	return effect{Account: o.Account, Amount: o.Amount, At: at.UTC().Truncate(time.Millisecond)}
+	e := effect{Account: o.Account, Amount: o.Amount, At: at.UTC().Truncate(time.Millisecond)}
+	if charger, ok := g.core.(Charger); ok && o.Operation == ams.OperationBook {
+		charged := charger.Charged(ctx, o.Move)
+		charge, read := charged.Value()
+		if !read {
+			return ams.Unknown[ams.Receipt](fmt.Errorf("read the charges of %s: %w", o.Reference, charged.Err()))
+		}
+		if charge.IsPositive() {
+			e.Charge = charge
+		}
+	}
+	return g.answer(ctx, o, e)
 }
 
 // endsHold says whether the move is a booking or a release. It keeps its hold's register when the system refuses it, so nobody else
@@ -216,7 +229,7 @@ func (e *effect) outcome(m Move) ams.Outcome[ams.Receipt] {
 }
 
 func (e *effect) receipt(m Move) ams.Receipt {
-	return ams.Receipt{Reference: m.Reference, Operation: m.Operation, Account: e.Account, Amount: e.Amount, At: e.At}
+	return ams.Receipt{Reference: m.Reference, Operation: m.Operation, Account: e.Account, Amount: e.Amount, Charge: e.Charge, At: e.At}
 }
 
 // settle finds out what came of an operation that was noted, and carries it out when that is not known and the books have no trace
@@ -236,7 +249,7 @@ func (g *Guard) settle(ctx context.Context, m *Move) ams.Outcome[*effect] {
 	}
 	return then(g.core.Trace(ctx, o.Move), func(there bool) ams.Outcome[*effect] {
 		if there {
-			return noted(g.answer(ctx, o, o.done(g.now(), time.Time{})))
+			return noted(g.done(ctx, o, time.Time{}))
 		}
 		return noted(g.carryOut(ctx, o))
 	})
@@ -246,7 +259,7 @@ func (g *Guard) settle(ctx context.Context, m *Move) ams.Outcome[*effect] {
 func noted(answer ams.Outcome[ams.Receipt]) ams.Outcome[*effect] {
 	return ams.Match(answer,
 		func(r ams.Receipt) ams.Outcome[*effect] {
-			return ams.Done(&effect{Account: r.Account, Amount: r.Amount, At: r.At})
+			return ams.Done(&effect{Account: r.Account, Amount: r.Amount, Charge: r.Charge, At: r.At})
 		},
 		func(r ams.Rejection) ams.Outcome[*effect] {
 			return ams.Done(&effect{Code: r.Code, Reason: r.Reason})

@@ -64,7 +64,7 @@ func (g *Guard) found(ctx context.Context, m *Move) ams.Outcome[*effect] {
 		if !there {
 			return ams.Done[*effect](nil)
 		}
-		return noted(g.answer(ctx, o, o.done(g.now(), time.Time{})))
+		return noted(g.done(ctx, o, time.Time{}))
 	})
 }
 

@@ -102,14 +102,23 @@ func (m movement[In]) handler(systems Systems) sdk.Handler {
 				return sdk.Unknown[resultAnswer](outcome.Err()) // an earlier delivery may have been sent
 			}
 			return report(outcome, func(r ams.Receipt) resultAnswer {
-				return resultAnswer{Result: contract.Result{Outcome: contract.Done, Reference: string(r.Reference)}}
+				return resultAnswer{Result: succeeded(r.Reference, r.Charge)}
 			})
 		},
 		OnRejected: func(r sdk.Rejection) resultAnswer { return resultAnswer{Result: rejected(r)} },
 		OnUnknown: func(error) resultAnswer {
-			return resultAnswer{Result: contract.Result{Outcome: contract.Unknown, Reason: "the account system gave no trustworthy answer, nor to the question for the status"}}
+			return resultAnswer{Result: contract.Result{Outcome: contract.Unknown, Reason: "the account system gave no valid response, nor to the status query"}}
 		},
 	}, sdk.Lease(lease), sdk.Urgent())
+}
+
+// succeeded is the result of an operation that was carried out.
+func succeeded(reference ams.Reference, charge money.Amount) contract.Result {
+	result := contract.Result{Outcome: contract.Done, Reference: string(reference)}
+	if charge.IsPositive() {
+		result.Charge = contract.Amount{Value: charge.Decimal(), Currency: string(charge.Currency)}
+	}
+	return result
 }
 
 // noTrace is why an operation is sent again.
@@ -123,7 +132,7 @@ func last(job sdk.JobInfo) bool { return job.Retries <= 1 }
 // nothing about this one, so the outcome is unknown.
 func trust(outcome ams.Outcome[ams.Receipt], reference ams.Reference) ams.Outcome[ams.Receipt] {
 	if receipt, done := outcome.Value(); done && receipt.Reference != reference {
-		return ams.Unknown[ams.Receipt](fmt.Errorf("asked for %s, the account system answered about %s", reference, receipt.Reference))
+		return ams.Unknown[ams.Receipt](fmt.Errorf("sent %s, the account system returned a receipt for %s", reference, receipt.Reference))
 	}
 	return outcome
 }
@@ -171,17 +180,17 @@ func rejected(r sdk.Rejection) contract.Result {
 func reason(code contract.Code) string {
 	switch code {
 	case contract.CodePartyNotFound:
-		return "nobody is known under this identifier"
+		return "no party has this identifier"
 	case contract.CodeAccountNotFound:
 		return "there is no such account"
 	case contract.CodeAccountClosed:
 		return "the account is closed"
 	case contract.CodeAccountFrozen:
-		return "the account takes no movement for now"
+		return "the account is frozen"
 	case contract.CodeCurrencyMismatch:
 		return "the account is in another currency"
 	case contract.CodeInsufficientFunds:
-		return "the account has less available than is asked for"
+		return "the account has insufficient funds"
 	case contract.CodeReferenceConflict:
 		return "the key was used before for something else"
 	case contract.CodeInvalidRequest:
@@ -189,7 +198,7 @@ func reason(code contract.Code) string {
 	case contract.CodeUnknownTenant:
 		return errNoSystem.Reason
 	default:
-		return "the account system refused: " + string(code)
+		return "the account system rejected the request: " + string(code)
 	}
 }
 

@@ -27,7 +27,7 @@ func askStatus(ctx context.Context, systems Systems, request contract.StatusRequ
 		return system.Status(ctx, ams.Reference(request.Key))
 	})
 	unanswered := func(error) contract.Result {
-		return contract.Result{Outcome: contract.Unknown, Reason: "the account system did not answer the question for the status"}
+		return contract.Result{Outcome: contract.Unknown, Reason: "the account system did not respond to the status query"}
 	}
 	known, _ := outcome.Value()
 	return ams.Match(outcome,
@@ -35,7 +35,7 @@ func askStatus(ctx context.Context, systems Systems, request contract.StatusRequ
 		func(r ams.Rejection) contract.Result {
 			// That the question is refused says nothing about the operation.
 			code := contract.Code(r.Code)
-			return contract.Result{Outcome: contract.Unknown, Code: code, Reason: "the question for the status was refused: " + reason(code)}
+			return contract.Result{Outcome: contract.Unknown, Code: code, Reason: "the status query was rejected: " + reason(code)}
 		},
 		unanswered, unanswered,
 	), known.Receipt
@@ -44,10 +44,9 @@ func askStatus(ctx context.Context, systems Systems, request contract.StatusRequ
 // judge says what a status means for the operation that was asked about.
 func judge(request contract.StatusRequest, status ams.Status) contract.Result {
 	no := func(code ams.Code) contract.Result { return rejected(sdk.Rejection{Code: string(code)}) }
-	done := contract.Result{Outcome: contract.Done, Reference: string(status.Reference)}
 	switch {
 	case status.Reference != ams.Reference(request.Key):
-		return contract.Result{Outcome: contract.Unknown, Reason: "the account system answered with the status of another operation"}
+		return contract.Result{Outcome: contract.Unknown, Reason: "the account system returned the status of another operation"}
 	case status.State == ams.StateNone:
 		return contract.Result{Outcome: contract.None}
 	case status.Operation != "" && status.Operation != ams.Operation(request.Operation):
@@ -59,6 +58,6 @@ func judge(request contract.StatusRequest, status ams.Status) contract.Result {
 	case status.State == ams.StateReversed && status.Operation != ams.OperationReverse:
 		return no(ams.CodeAlreadyReversed) // of a booking or credit nothing is left
 	default:
-		return done
+		return succeeded(status.Reference, status.Receipt.Charge)
 	}
 }

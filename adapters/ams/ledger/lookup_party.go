@@ -16,7 +16,7 @@ func (l *Ledger) LookupParty(ctx context.Context, id ams.PartyID) ams.Outcome[am
 		Scan(&party.Account, &party.Name, &party.Currency, &party.Standing)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
-		return ams.Rejected[ams.Party](ams.CodePartyNotFound, "nobody is known here as %s %s", id.Type, id.Identifier)
+		return ams.Rejected[ams.Party](ams.CodePartyNotFound, "no party has the %s %s", id.Type, id.Identifier)
 	case err != nil:
 		return ams.NotSent[ams.Party](err)
 	default:

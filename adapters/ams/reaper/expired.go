@@ -40,11 +40,16 @@ func (o Options) look(ctx context.Context, request contract.HoldsExpiredRequest)
 		return unknown("the account system cannot list its holds")
 	}
 	before := o.Now().Add(-time.Duration(request.Grace) * time.Second)
-	holds, listed := lister.HeldBefore(limit.Patient(ctx), before, mostHolds).Value()
-	if !listed {
-		return unknown("the account system did not list its holds")
+	listed := lister.HeldBefore(limit.Patient(ctx), before, mostHolds)
+	if no, _ := listed.Rejection(); no.Code == ams.CodeUnsupported {
+		return unknown("the account system cannot list its holds")
 	}
 	result := contract.HoldsExpiredResult{Result: contract.Result{Outcome: contract.Done}}
+	holds, err := ams.FoundHolds(listed)
+	if err != nil {
+		o.Log.ErrorContext(ctx, "the search for stale holds failed or was incomplete", "tenant", request.Tenant, "error", err)
+		result = unknown("the account system did not list all of its holds")
+	}
 	for _, hold := range holds {
 		if !hold.Expires.IsZero() && !hold.Expires.Before(before) {
 			continue

@@ -10,6 +10,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"log/slog"
 	"strings"
 	"time"
 
@@ -33,7 +34,7 @@ type Payments func(ctx context.Context, tenant, transactionID string) (contract.
 // Scheme says what a scheme knows of a transfer: an answer of contract.JobSchemeState. An error is no answer.
 type Scheme func(ctx context.Context, request contract.SchemeStateRequest) (contract.Result, error)
 
-// Options are what the reaper's jobs are served with. All are needed but Now.
+// Options are what the reaper's jobs are served with. All are needed but Now and Log.
 type Options struct {
 	Systems  jobs.Systems
 	Engine   Engine
@@ -43,6 +44,8 @@ type Options struct {
 	Released Released
 	// Now is the clock that ages are judged by; nil means time.Now.
 	Now func() time.Time
+	// Log gets the searches for holds that failed or were incomplete; nil means slog.Default.
+	Log *slog.Logger
 }
 
 // The namespaces of idempotency keys, and the processes that are started under them.
@@ -57,6 +60,9 @@ const (
 func Handlers(options Options) []sdk.Handler {
 	if options.Now == nil {
 		options.Now = time.Now
+	}
+	if options.Log == nil {
+		options.Log = slog.Default()
 	}
 	return []sdk.Handler{
 		holdsExpired(options), holdPayment(options.Payments), schemeState(options.Scheme), holdSettle(options.Settle), holdReleased(options.Released),

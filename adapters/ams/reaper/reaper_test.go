@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -39,6 +40,9 @@ type stage struct {
 
 	// refusals is how many more releases are refused, as by a system whose holds do not survive a freeze.
 	refusals atomic.Int64
+	// incomplete makes every search for holds incomplete, and logged counts the reaper's log lines.
+	incomplete atomic.Bool
+	logged     atomic.Int64
 }
 
 // refusing is the stage's ledger with its refusals.
@@ -52,6 +56,26 @@ func (r refusing) Release(ctx context.Context, request ams.ReleaseRequest) ams.O
 		return ams.Rejected[ams.Receipt](ams.CodeAccountFrozen, "frozen")
 	}
 	return r.System.Release(ctx, request)
+}
+
+// searching is the stage's ledger with its search for holds.
+type searching struct {
+	ams.System
+	lister     ams.HoldLister
+	incomplete *atomic.Bool
+}
+
+func (s searching) HeldBefore(ctx context.Context, before time.Time, limit int) ams.Outcome[[]ams.HeldAmount] {
+	listed := s.lister.HeldBefore(ctx, before, limit)
+	if found, ok := listed.Value(); ok && s.incomplete.Load() {
+		return ams.NotSent[[]ams.HeldAmount](&ams.IncompleteHolds{Found: found, Cause: errors.New("an account timed out")})
+	}
+	return listed
+}
+
+func (s *stage) Write(line []byte) (int, error) {
+	s.logged.Add(1)
+	return len(line), nil
 }
 
 func newStage(t *testing.T) *stage {
@@ -70,9 +94,11 @@ func newStage(t *testing.T) *stage {
 	}
 	s := &stage{T: t, books: books, payments: map[string]contract.Outcome{}, schemes: map[string]contract.Outcome{}, asked: map[string]int{}}
 	s.client, s.clock = engine(t, books.Now())
-	systems := func(tenant string) (ams.System, bool) { return books.Ledger, tenant == "green" }
+	systems := func(tenant string) (ams.System, bool) {
+		return searching{books.Ledger, books.Ledger, &s.incomplete}, tenant == "green"
+	}
 	handlers := reaper.Handlers(reaper.Options{
-		Systems: systems, Engine: s.client, Now: s.clock.now, Released: reaper.Tells(s.client, nil),
+		Systems: systems, Engine: s.client, Now: s.clock.now, Log: slog.New(slog.NewTextHandler(s, nil)), Released: reaper.Tells(s.client, nil),
 		Payments: func(_ context.Context, _, id string) (contract.HoldPaymentResult, error) {
 			return contract.HoldPaymentResult{Result: contract.Result{Outcome: s.answer("payment", s.payments, id)}, PayeeTenant: "blue"}, nil
 		},
@@ -286,5 +312,18 @@ func TestACreditWithoutATraceIsFenced(t *testing.T) {
 	}
 	if s.books.Credit(t.Context(), ams.CreditRequest{Reference: "t-1:credit", Account: "alice", Amount: usd(100)}).Err() == nil {
 		t.Error("the payee is credited after the hold may have been released")
+	}
+}
+
+func TestAnIncompleteSearchIsLoggedAndItsHoldsAreChecked(t *testing.T) {
+	s := newStage(t)
+	s.incomplete.Store(true)
+	s.hold("old", time.Time{})
+	s.say("old", contract.Rejected, contract.None)
+	s.advance(2 * time.Hour)
+	s.start()
+	testkit.Eventually(t, "the old hold is released", func() bool { return !s.held("old") })
+	if s.logged.Load() == 0 {
+		t.Error("nothing was logged")
 	}
 }

@@ -16,7 +16,7 @@ func schemeState(scheme Scheme) sdk.Handler {
 		Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[schemeAnswer] {
 			result, err := scheme(ctx, job.Variables.Request)
 			if err != nil {
-				result = contract.Result{Outcome: contract.Unknown, Reason: "the scheme gave no answer"}
+				result = contract.Result{Outcome: contract.Unknown, Reason: "the scheme did not respond"}
 			}
 			return sdk.Done(schemeAnswer{Result: result})
 		},

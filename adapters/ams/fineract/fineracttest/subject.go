@@ -59,8 +59,10 @@ func Make(options fineractdouble.Options) (*Subject, error) {
 	return s, s.start()
 }
 
-// Moves says whether a command reserves or moves money: the kit's faults are meant for those, not for the quote before a hold.
-func Moves(r *http.Request) bool { return !strings.HasSuffix(r.URL.Path, "/quotes") }
+// Moves says whether a command reserves or moves money: the kit's faults are meant for those, not for a quote or a query.
+func Moves(r *http.Request) bool {
+	return !strings.HasSuffix(r.URL.Path, "/quotes") && !strings.HasSuffix(r.URL.Path, "/query")
+}
 
 // start makes the adapter anew, as a process that restarts does. What it noted stays.
 func (s *Subject) start() (err error) {

@@ -1,0 +1,97 @@
+package fineractdouble
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math/big"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+func number(query url.Values, name string, usual int) int {
+	if n, err := strconv.Atoi(query.Get(name)); err == nil && n >= 0 {
+		return n
+	}
+	return usual
+}
+
+func window[T any](all []T, from, limit int) []T {
+	from = min(from, len(all))
+	return all[from : from+min(limit, len(all)-from)]
+}
+
+// searchTransactions lists a page of an account's transactions, newest first unless sortOrder is ASC. Its offset counts pages.
+func searchTransactions(c *call) answer {
+	a, query := c.bank.byID(c.PathValue("id")), c.URL.Query()
+	if a == nil {
+		return answer{200, map[string]any{"total": 0, "content": []any{}}}
+	}
+	beyond := func(name string, amount json.Number, side int) bool {
+		bound, set := new(big.Rat).SetString(query.Get(name))
+		value, _ := new(big.Rat).SetString(string(amount))
+		return set && value.Cmp(bound) == side
+	}
+	found := []any{}
+	for _, l := range a.lines {
+		switch day := l.at.Format(time.DateOnly); {
+		case query.Has("types") && !slices.Contains(strings.Split(query.Get("types"), ","), strconv.Itoa(l.kind)):
+		case beyond("fromAmount", decimal(l.amount), -1), beyond("toAmount", decimal(l.amount), 1):
+		case day < query.Get("fromDate"), query.Has("toDate") && day > query.Get("toDate"):
+		default:
+			found = append(found, transaction(a, l))
+		}
+	}
+	if query.Get("sortOrder") != "ASC" {
+		slices.Reverse(found)
+	}
+	limit := number(query, "limit", 50)
+	return answer{200, map[string]any{"total": len(found), "content": window(found, number(query, "offset", 0)*limit, limit)}}
+}
+
+// queryTransactions lists the transactions with an id or a ref_no, which are the only filters that the simulator knows.
+func queryTransactions(c *call) answer {
+	var in struct {
+		Request struct {
+			BaseQuery struct {
+				ColumnFilters [1]struct {
+					Column  string
+					Filters [1]struct{ Values [1]string }
+				}
+			}
+		}
+	}
+	a := c.bank.byID(c.PathValue("id"))
+	if json.NewDecoder(c.Body).Decode(&in) != nil || a == nil {
+		return bare(400)
+	}
+	filter, found := in.Request.BaseQuery.ColumnFilters[0], []any{}
+	for _, l := range slices.Backward(a.lines) {
+		row := map[string]any{
+			"id": l.id, "ref_no": fmt.Sprint("ref-", cmp.Or(l.charges, l.id)), "transaction_type_enum": l.kind, "amount": decimal(l.amount), "is_reversed": l.reversed,
+		}
+		if fmt.Sprint(row[filter.Column]) == filter.Filters[0].Values[0] {
+			found = append(found, row)
+		}
+	}
+	return answer{200, map[string]any{"total": len(found), "content": found}}
+}
+
+// audited is a PREPARE that was executed.
+type audited struct {
+	at   time.Time
+	body map[string]json.RawMessage
+}
+
+// listAudits lists a page of the audit trail, oldest first. The simulator keeps only the PREPAREs that were executed.
+func listAudits(c *call) answer {
+	query, items := c.URL.Query(), []any{}
+	for _, command := range window(c.bank.prepared, number(query, "offset", 0), number(query, "limit", 200)) {
+		body, _ := json.Marshal(command.body) // it was read from JSON
+		items = append(items, map[string]any{"actionName": "PREPARE", "madeOnDate": command.at.UnixMilli(), "commandAsJson": string(body)})
+	}
+	return answer{200, map[string]any{"totalFilteredRecords": len(items), "pageItems": items}} // not the total, as on PostgreSQL
+}
