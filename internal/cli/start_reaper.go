@@ -63,7 +63,8 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 	return nil
 }
 
-// fenced makes the release of a payment's hold wait until its payee cannot be paid, and rejects the keys of an earlier payment.
+// fenced makes the release of a payment's hold wait until its payee cannot be paid, and rejects the keys of an earlier payment and
+// credits beyond the terms.
 func (n *node) fenced(systems jobs.Systems, client *sdk.Client) jobs.Systems {
 	participants := mojaloop.Participants{}
 	for _, t := range n.Hub.Tenants {
@@ -84,6 +85,7 @@ func (n *node) fenced(systems jobs.Systems, client *sdk.Client) jobs.Systems {
 	}
 	outcomes := mojaloop.NewOutcomes(participants, client, api.TransferAPIs()...)
 	systems = watch.RejectReusedKeys(systems, client, n.Engine.Idempotency.Retention, time.Now, api.TransferAPIs()...)
+	systems = jobs.WithinTerms(systems, client, api.TransferAPIs()...)
 	return reaper.FenceBeforeRelease(systems, client, outcomes.Query, api.TransferAPIs()...)
 }
 

@@ -1,0 +1,66 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/current"
+)
+
+// WithinTerms returns systems that reject the credit of a running payment if it is more than the payment's amount, or if less than that
+// is held. The credit is the step that a flow cannot take back, so one lookup before it protects the whole payment. Payments are looked
+// up under apis; one without a journal or with a currency exchange is not checked.
+func WithinTerms(systems Systems, engine current.Engine, apis ...string) Systems {
+	return func(tenant string) (ams.System, bool) {
+		system, known := systems(tenant)
+		if !known {
+			return nil, false
+		}
+		return bounded{system, engine, apis}, true
+	}
+}
+
+type bounded struct {
+	ams.System
+	engine current.Engine
+	apis   []string
+}
+
+// Credit checks a credit under a payment's standard key. Further credits, such as fees, have keys of their own.
+func (b bounded) Credit(ctx context.Context, request ams.CreditRequest) ams.Outcome[ams.Receipt] {
+	id, own := strings.CutSuffix(string(request.Reference), ":"+string(contract.OpCredit))
+	if tenant := payment.TenantHint(ctx); own && tenant != "" {
+		view, err := current.Find(ctx, b.engine, tenant, id, b.apis)
+		if err != nil && !errors.Is(err, sdk.ErrNotFound) && !errors.Is(err, sdk.ErrNotSupported) {
+			return ams.NotSent[ams.Receipt](fmt.Errorf("read the terms of payment %s: %w", id, err))
+		}
+		if err := breach(payment.Of(view), request.Amount); err != nil {
+			return invalid[ams.Receipt](err)
+		}
+	}
+	return b.System.Credit(ctx, request)
+}
+
+// breach says how a credit differs from the terms. Fees may lower the credit and raise the hold, but not the reverse.
+func breach(p *payment.Payment, credit money.Amount) error {
+	agreed, err := amount(p.Terms.Amount)
+	if err != nil || p.Ended || p.Terms.PayerCurrency != "" || p.Intent(contract.OpCredit) == nil {
+		return nil
+	}
+	if credit.Currency != agreed.Currency || credit.Minor > agreed.Minor {
+		return fmt.Errorf("a credit of %s is not within the payment's amount of %s", credit, agreed)
+	}
+	if hold := p.Intent(contract.OpHold); hold != nil {
+		if held, _ := amount(hold.Amount); held.Currency != agreed.Currency || held.Minor < agreed.Minor {
+			return fmt.Errorf("the hold of %s does not cover the payment's amount of %s", held, agreed)
+		}
+	}
+	return nil
+}
