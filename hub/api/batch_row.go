@@ -148,7 +148,7 @@ func (b *batchRows) sum(v *violations, name string, a contract.Amount) {
 		amount, err = so.Add(amount)
 	}
 	if err != nil {
-		v.add(codeFormat, name, "is too large: the amounts of a batch must add up to a number that can be held")
+		v.add(codeFormat, name, "is too large: the amounts of a batch must not overflow their total")
 		return
 	}
 	b.sums[a.Currency] = amount
@@ -173,7 +173,7 @@ func (b *batchRows) problem() *Problem {
 	}
 	p := b.mistakes.problem()
 	if p != nil && b.count > maxMistakes {
-		p.Errors = append(p.Errors, Violation{categories[codeFormat], codeFormat, fmt.Sprintf("the file has %d more mistakes", b.count-maxMistakes)})
+		p.Errors = append(p.Errors, Violation{categories[codeFormat], codeFormat, fmt.Sprintf("the file has %d more errors", b.count-maxMistakes)})
 	}
 	return p
 }

@@ -84,14 +84,14 @@ func (b *Inbox) complete(m *contract.Inbound) error {
 	case m.Key == "" && len(m.Aliases) == 0:
 		return fmt.Errorf("%w: message %q has no correlation key, and no alias that leads to one", ErrInvalid, m.Name)
 	case m.PatienceSeconds < 0:
-		return fmt.Errorf("%w: patience is %d s", ErrInvalid, m.PatienceSeconds)
+		return fmt.Errorf("%w: patienceSeconds is %d", ErrInvalid, m.PatienceSeconds)
 	}
 	if len(bytes.TrimSpace(m.Variables)) == 0 {
 		m.Variables = json.RawMessage("{}")
 	}
 	var tidy bytes.Buffer
 	if err := json.Compact(&tidy, m.Variables); err != nil || tidy.Bytes()[0] != '{' {
-		return fmt.Errorf("%w: the variables of message %q are no JSON object", ErrInvalid, m.Name)
+		return fmt.Errorf("%w: the variables of message %q are not a JSON object", ErrInvalid, m.Name)
 	}
 	m.Variables = tidy.Bytes()
 	if m.Raw.ReceivedAt.IsZero() {

@@ -12,7 +12,6 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/config"
@@ -29,12 +28,12 @@ const (
 // The process is in the log: it is started once, whichever node does it.
 func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs.Systems, wallets gsma.Providers) error {
 	if _, err := client.Lookup(ctx, sdk.OnceKey{Tenant: "probe", API: "reaper", Key: "probe"}); errors.Is(err, sdk.ErrNotSupported) {
-		n.log.Warn("holds without an end are not looked after: this needs payhub's own engine")
+		n.log.Warn("stale holds are not checked: this needs payhub's own engine")
 		return nil
 	}
 	callBack := func(change contract.Change) reaper.Changed {
 		return func(ctx context.Context, payment contract.EndedPayment) error {
-			return callback.Again(ctx, client, payment, change)
+			return paymentChanged(ctx, client, payment, change)
 		}
 	}
 	scheme := carriers(n.Hub.Tenants, gsma.Connector{Providers: wallets, Engine: client}, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems))
