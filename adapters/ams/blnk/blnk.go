@@ -114,11 +114,18 @@ const writePadding = 4096
 // write sends a change. Blnk releases its locks under the request's context, so a cancelled write leaves the account and the clearing
 // balance locked for five minutes. A write therefore outlives its caller's context. It also ends in blanks that Blnk leaves unread:
 // Go's HTTP server watches for a closed connection only after the body's end, so the write survives a timeout or a crash of payhub too.
+//
+// A write that meets a lock has had no effect. Locks last milliseconds, so it is repeated here.
 func (c *core) write(ctx context.Context, method, path string, body any) (wire.Reply, error) {
 	if err := ctx.Err(); err != nil {
 		return wire.Reply{}, wire.NotSent{Cause: err}
 	}
-	return c.send(context.WithoutCancel(ctx), wire.Request{Method: method, URL: c.url + path, Body: body, Padding: writePadding})
+	for backoff := 10 * time.Millisecond; ; backoff *= 2 {
+		reply, err := c.send(context.WithoutCancel(ctx), wire.Request{Method: method, URL: c.url + path, Body: body, Padding: writePadding})
+		if err != nil || reply.Status != http.StatusLocked || backoff > 2*time.Second || !wire.Wait(ctx, backoff) {
+			return reply, err
+		}
+	}
 }
 
 func (c *core) send(ctx context.Context, request wire.Request) (wire.Reply, error) {

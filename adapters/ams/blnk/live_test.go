@@ -28,6 +28,7 @@ func TestARealBlnkKeepsTheContract(t *testing.T) {
 	if os.Getenv("BLNK_URL") == "" {
 		t.Skip("BLNK_URL names no Blnk to run the kit on; its double was tested alone")
 	}
+	t.Cleanup(http.DefaultTransport.(*http.Transport).CloseIdleConnections)
 	amstest.Run(t, newLive)
 }
 

@@ -143,3 +143,18 @@ func TestAnInterruptedWriteLeavesNoLock(t *testing.T) {
 		})
 	}
 }
+
+func TestAWriteThatMeetsALockIsRepeated(t *testing.T) {
+	subject := withAlice(t, 0)
+	cancelled, cancel := context.WithCancel(t.Context())
+	cancel()
+	subject.Double.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(cancelled, http.MethodPost, "/transactions", strings.NewReader(
+		`{"precise_amount":1,"reference":"locking","source":"@world","destination":"alice","currency":"USD","allow_overdraft":true}`)))
+	system := direct(t, subject, 0, func(r *http.Request) *http.Request {
+		_ = subject.Advance(2 * time.Minute) // the third write finds the lock expired
+		return r
+	})
+	if err := system.Credit(t.Context(), ams.CreditRequest{Reference: "t:credit", Account: "alice", Amount: usd(1)}).Err(); err != nil {
+		t.Error(err)
+	}
+}
