@@ -76,12 +76,17 @@ func (c *core) command(ctx context.Context, s step, path string, body any) ams.O
 	if err != nil {
 		return ams.NotSent[wire.Reply](err)
 	}
+	if err := ctx.Err(); err != nil {
+		return ams.NotSent[wire.Reply](err)
+	}
+	// Fineract finishes a command whose caller has gone. Waiting for it keeps the account's lock, so that the next one meets no conflict.
+	uncancelled := context.WithoutCancel(ctx)
 	var last error
 	for repeat := range mostRepeats {
 		if repeat > 0 && !wire.Wait(ctx, 10*time.Millisecond<<repeat) {
 			break
 		}
-		reply, err := c.call(ctx, http.MethodPost, path, s.key(c.options.Tenant, key), body)
+		reply, err := c.call(uncancelled, http.MethodPost, path, s.key(c.options.Tenant, key), body)
 		if err != nil && last != nil {
 			return ams.Unknown[wire.Reply](fmt.Errorf("%w; then: %w", last, err)) // the one before may still run
 		}

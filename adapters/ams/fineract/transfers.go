@@ -119,20 +119,29 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 	if number, is := m.Account.Loan(); is {
 		return c.moveLoan(ctx, number, m)
 	}
+	switch m.Operation { // validation reads only, so it does not wait for the account
+	case ams.OperationCredit:
+		return then(c.storing(ctx, m.Account, m.Amount), func(savings) ams.Outcome[time.Time] {
+			return c.locked(ctx, m, func() ams.Outcome[time.Time] { return c.transfer(ctx, m) })
+		})
+	case ams.OperationHold:
+		return then(c.fee(ctx, steps(m)[0]), func(q quoted) ams.Outcome[time.Time] {
+			return c.locked(ctx, m, func() ams.Outcome[time.Time] { return c.hold(ctx, m, q) })
+		})
+	case ams.OperationReverse:
+		return c.locked(ctx, m, func() ams.Outcome[time.Time] { return c.reverse(ctx, m) })
+	}
+	return c.locked(ctx, m, func() ams.Outcome[time.Time] { return c.transfer(ctx, m) })
+}
+
+// locked writes to the account of a move while no other write of this process does.
+func (c *core) locked(ctx context.Context, m guard.Move, write func() ams.Outcome[time.Time]) ams.Outcome[time.Time] {
 	unlock, err := c.locks.lock(ctx, m.Account)
 	if err != nil {
 		return ams.NotSent[time.Time](err)
 	}
 	defer unlock()
-	switch m.Operation {
-	case ams.OperationCredit:
-		return then(c.storing(ctx, m.Account, m.Amount), func(savings) ams.Outcome[time.Time] { return c.take(ctx, steps(m), 0) })
-	case ams.OperationHold:
-		return then(c.fee(ctx, steps(m)[0]), func(q quoted) ams.Outcome[time.Time] { return c.hold(ctx, m, q) })
-	case ams.OperationReverse:
-		return c.reverse(ctx, m)
-	}
-	return c.transfer(ctx, m)
+	return write()
 }
 
 // transfer takes the steps of a move with the fee that was noted for it.
