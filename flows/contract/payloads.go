@@ -32,6 +32,7 @@ type Result struct {
 	Code      Code    `json:"code,omitempty" doc:"rejection code"`
 	Reason    string  `json:"reason,omitempty" doc:"rejection reason, without personal data"`
 	Source    string  `json:"source,omitempty" doc:"operator or timer, if the ledger gave no result"`
+	Charge    Amount  `json:"charge,omitzero" doc:"what the account system debited by itself beside a booking"`
 }
 
 // Sources of a result that no ledger gave.

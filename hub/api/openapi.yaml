@@ -1466,7 +1466,7 @@ components:
       required: [bearer, amount]
       additionalProperties: false
       properties:
-        bearer: {type: string, enum: [PAYEE]}
+        bearer: {type: string, enum: [PAYEE, PAYER]}
         amount: {$ref: "#/components/schemas/Amount"}
     RefundState:
       type: object

@@ -20,9 +20,9 @@ type TransferDetails struct {
 	Refunds []RefundState `json:"refunds,omitempty"`
 }
 
-// Fee is what an institution has quoted to its customer.
+// Fee is what an institution has quoted to the payee or charged to the payer.
 type Fee struct {
-	Bearer string          `json:"bearer"` // PAYEE
+	Bearer string          `json:"bearer"` // PAYEE or PAYER
 	Amount contract.Amount `json:"amount"`
 }
 
@@ -35,8 +35,8 @@ type RefundState struct {
 
 func (a *API) details(ctx context.Context, p *payment.Payment) (*TransferDetails, error) {
 	d := &TransferDetails{Amount: p.Terms.Amount, Payer: PartyRef{p.Terms.Payer}, Payee: PartyRef{p.Terms.Payee}}
-	if fee := p.Reported.Quote.Fee; fee.Value != "" {
-		d.Fees = []Fee{{"PAYEE", fee}}
+	for _, fee := range p.Fees() {
+		d.Fees = append(d.Fees, Fee(fee))
 	}
 	for _, r := range p.Refunds {
 		status, err := current.RefundStatus(ctx, a.engine, r)

@@ -222,7 +222,7 @@ const longestName = 200
 // details are what a payment shows beside its head line.
 func (f *facts) details(known []byte) TransferDetails {
 	d := TransferDetails{
-		Payer:   TransferParty{Type: f.Payer.Type, ID: f.Payer.ID, FSP: f.payerFSP(), Account: f.PayerLookup.Account},
+		Payer:   TransferParty{Type: f.Payer.Type, ID: f.Payer.ID, FSP: f.payerFSP(), Account: f.PayerLookup.Account, Fee: f.Movements.Book.Charge.Value, FeeCurrency: f.Movements.Book.Charge.Currency},
 		Payee:   TransferParty{Type: f.Payee.Type, ID: f.Payee.ID, FSP: f.payeeFSP(), Account: firstOf(f.PayeeLookup.Account, f.Account), Fee: f.Quote.Fee.Value, FeeCurrency: f.Quote.Fee.Currency},
 		QuoteID: f.QuoteID, Original: f.Original, Initiator: f.Labels.Initiator, InitiatorType: f.Labels.InitiatorType, Scenario: f.Labels.Scenario,
 		AuthType: f.Labels.AuthType, Note: f.Labels.Note, BatchID: f.Labels.BatchID, BatchRow: f.Labels.BatchRow, Institution: f.Labels.Institution,

@@ -108,6 +108,8 @@ type AccountSystem struct {
 	Tenant string `koanf:"tenant"`
 	// TimeZone is that of a Fineract's tenant, such as Africa/Nairobi: repayments of loans are dated in it; UTC.
 	TimeZone string `koanf:"timeZone"`
+	// Precision is for the kind blnk: that of all its balances, such as 10000. 0 is each currency's minor unit.
+	Precision int `koanf:"precision"`
 	// User and Password are for basic authentication.
 	User     string `koanf:"user"`
 	Password string `koanf:"password"`

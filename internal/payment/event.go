@@ -24,10 +24,25 @@ type Event struct {
 	References    []Reference     `json:"references,omitempty"`
 }
 
-// Fee is what an institution has quoted to its customer.
+// Fee is what an institution has quoted to the payee or charged to the payer.
 type Fee struct {
 	Bearer string          `json:"bearer"`
 	Amount contract.Amount `json:"amount"`
+}
+
+// Fees are the payee's quoted fee, and what the payer's account system has charged with the booking.
+func (p *Payment) Fees() (fees []Fee) {
+	if fee := p.Reported.Quote.Fee; fee.Value != "" {
+		fees = append(fees, Fee{"PAYEE", fee})
+	}
+	booking := p.Reported.Book
+	if intent := p.Intent(contract.OpBook); intent != nil {
+		booking = intent.Result
+	}
+	if booking.Charge.Value != "" {
+		fees = append(fees, Fee{"PAYER", booking.Charge})
+	}
+	return fees
 }
 
 // Reference is what an account system or a scheme calls an operation.
@@ -42,10 +57,7 @@ func (p *Payment) Event(instance int64, s contract.Status) Event {
 	e := Event{
 		TransactionID: t.TransactionID, Sequence: p.Length, InstanceKey: instance, CorrelationID: t.CorrelationID, Tenant: t.Owner(),
 		PayeeTenant: t.PayeeTenant, Incoming: t.Incoming, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount, RefundOf: t.RefundOf,
-		State: s.State, Code: s.Code, Reason: s.Reason,
-	}
-	if fee := p.Reported.Quote.Fee; fee.Value != "" {
-		e.Fees = []Fee{{"PAYEE", fee}}
+		State: s.State, Code: s.Code, Reason: s.Reason, Fees: p.Fees(),
 	}
 	for _, r := range []Reference{
 		{contract.OpQuote, steps.Quote.Reference},

@@ -60,9 +60,11 @@ func (r *run) loadHolds(ctx context.Context) error {
 		r.warn("the account system cannot list its holds: stale holds cannot be found")
 		return nil
 	}
-	holds, ok := listed.Value()
-	if !ok {
-		return fmt.Errorf("list the holds of the account system: %w", listed.Err())
+	holds, err := ams.FoundHolds(listed)
+	if _, incomplete := err.(*ams.IncompleteHolds); incomplete {
+		r.warn(err.Error())
+	} else if err != nil {
+		return fmt.Errorf("list the holds of the account system: %w", err)
 	}
 	if len(holds) >= mostHolds {
 		r.warn(fmt.Sprintf("only the oldest %d open holds were checked", mostHolds))
