@@ -1,6 +1,7 @@
 package httpguard
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"net/http"
@@ -11,14 +12,14 @@ import (
 )
 
 // RateLimit allows each caller perSecond requests a second, in bursts of as many, and responds to the others with 429. A caller is
-// the common name of its certificate, or else its IP address. With perSecond 0 there is no limit.
+// the name given by WithCaller, or else its IP address. With perSecond 0 there is no limit.
 func RateLimit(perSecond int, now func() time.Time, next http.Handler) http.Handler {
 	if perSecond <= 0 {
 		return next
 	}
-	b := newBuckets(perSecond)
+	b := NewBuckets(perSecond)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !b.allow(caller(r), now()) {
+		if !b.Allow(caller(r), now()) {
 			w.Header().Set("Retry-After", "1")
 			Reject(w, http.StatusTooManyRequests, fmt.Sprintf("more than %d requests a second (gateway.security.rateLimit); this one was not processed", perSecond))
 			return
@@ -27,14 +28,22 @@ func RateLimit(perSecond int, now func() time.Time, next http.Handler) http.Hand
 	})
 }
 
+type callerKey struct{}
+
+// WithCaller names the authenticated caller of a request.
+func WithCaller(ctx context.Context, name string) context.Context {
+	return context.WithValue(ctx, callerKey{}, name)
+}
+
 func caller(r *http.Request) string {
-	if r.TLS != nil && len(r.TLS.VerifiedChains) > 0 {
-		return "CN=" + r.TLS.VerifiedChains[0][0].Subject.CommonName
+	if name, ok := r.Context().Value(callerKey{}).(string); ok {
+		return "name " + name
 	}
 	return hostOf(r.RemoteAddr)
 }
 
-type buckets struct {
+// Buckets has a token bucket for each caller.
+type Buckets struct {
 	perSecond int
 
 	mu       sync.Mutex
@@ -42,11 +51,13 @@ type buckets struct {
 	swept    time.Time
 }
 
-func newBuckets(perSecond int) *buckets {
-	return &buckets{perSecond: perSecond, byCaller: map[string]*rate.Limiter{}}
+// NewBuckets allows each caller perSecond requests a second, in bursts of as many.
+func NewBuckets(perSecond int) *Buckets {
+	return &Buckets{perSecond: perSecond, byCaller: map[string]*rate.Limiter{}}
 }
 
-func (b *buckets) allow(caller string, now time.Time) bool {
+// Allow reports whether a caller may send a request now.
+func (b *Buckets) Allow(caller string, now time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if now.Sub(b.swept) >= time.Minute { // a full bucket is the same as none
