@@ -122,6 +122,7 @@ func TestPayloadsHaveTheirFields(t *testing.T) {
 	maps.Copy(variables, reaperVariables())
 	maps.Copy(requests, batchRequests())
 	maps.Copy(variables, batchVariables())
+	maps.Copy(requests, mobileRequests())
 	maps.Copy(requests, mojaloopRequests())
 	maps.Copy(variables, mojaloopVariables())
 	for _, m := range models(t) {

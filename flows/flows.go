@@ -29,7 +29,7 @@ var localFiles embed.FS
 
 // Catalogue lists the flows, called ones before those that call them: the order to deploy them in.
 func Catalogue() []Flow {
-	return slices.Concat(localFlows(), hubFlows(), inboxFlows(), mojaloopFlows(), requestFlows(), mojaloopRequestFlows(), reaperFlows(), operatorFlows(), batchFlows())
+	return slices.Concat(localFlows(), hubFlows(), inboxFlows(), mojaloopFlows(), mobileFlows(), requestFlows(), mojaloopRequestFlows(), reaperFlows(), operatorFlows(), batchFlows())
 }
 
 // localFlows are those between tenants of one hub.

@@ -2,7 +2,9 @@ package api
 
 import (
 	"net/http"
+	"strings"
 
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -35,13 +37,15 @@ type gsmaWork struct {
 
 // beginGSMA starts a GSMA transaction.
 func (a *API) beginGSMA(r *http.Request, in intake, w gsmaWork) reply {
+	flow, noFlow := flowFor(in.caller, w.purpose, w.pairs...)
 	payee, p := a.institutions(w.request, in.caller, w.named)
-	if p != nil {
+	switch {
+	case strings.HasPrefix(flow, flows.GSMATransfer): // the wallet is at the provider, and no tenant is paid
+		payee = tenant.Tenant{}
+	case p != nil:
 		return refuse(p.at(headerPayee))
-	}
-	flow, p := flowFor(in.caller, w.purpose, w.pairs...)
-	if p != nil {
-		return refuse(p)
+	case noFlow != nil:
+		return refuse(noFlow)
 	}
 	id := transactionID(in.caller.ID, w.api, in.callerID)
 	s, err := a.gsmaStarting(in, id, w.request, payee.ID)

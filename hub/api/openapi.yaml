@@ -1467,6 +1467,7 @@ components:
         payer: {$ref: "#/components/schemas/Party"}
         payee: {$ref: "#/components/schemas/Party"}
         fees: {type: array, items: {$ref: "#/components/schemas/Fee"}}
+        references: {type: object, description: "A provider's own names for the payment, such as mpesaReceiptNumber.", additionalProperties: {type: string}}
         refunds: {type: array, description: "The refunds that passed their check, oldest first.", items: {$ref: "#/components/schemas/RefundState"}}
     Fee:
       type: object

@@ -29,6 +29,8 @@ type starting struct {
 
 	TraceParent string `json:"traceparent,omitempty"` // the caller's place in its trace (W3C): connectors go on from it
 	TraceState  string `json:"tracestate,omitempty"`
+
+	feesOnTop bool // see payment.Terms
 }
 
 // starting makes the variables that are the same for every request. The caller's address for callbacks is no variable of
@@ -52,6 +54,6 @@ func (s *starting) describe(r TransferRequest) {
 
 func (s starting) terms() payment.Terms {
 	t := payment.TermsOf(s.Start)
-	t.PayerCurrency = s.PayerCurrency
+	t.PayerCurrency, t.FeesOnTop = s.PayerCurrency, s.feesOnTop
 	return t
 }

@@ -16,7 +16,7 @@ type TransferRequest struct {
 	ClientRefID     string          `json:"clientRefId"`
 	Payer           PartyRef        `json:"payer"`
 	Payee           PartyRef        `json:"payee"`
-	AmountType      string          `json:"amountType"` // SEND or RECEIVE; the same while nobody takes a fee
+	AmountType      string          `json:"amountType"` // SEND or RECEIVE; they differ over a Mojaloop scheme
 	Amount          contract.Amount `json:"amount"`
 	TransactionType TransactionType `json:"transactionType"`
 	Note            string          `json:"note"`

@@ -44,7 +44,7 @@ func (a *API) createTransfer(r *http.Request) reply {
 	id := transactionID(in.caller.ID, apiTransfer, in.callerID)
 	s := a.starting(in, id)
 	s.describe(request)
-	s.PayerCurrency = payerCurrency
+	s.PayerCurrency, s.feesOnTop = payerCurrency, request.AmountType == "RECEIVE" && in.caller.Scheme == tenant.SchemeMojaloop
 	s.PayeeTenant, s.DestinationFSP = payee.ID, payee.ID
 	s.PartyIDType, s.PartyID = request.Payee.PartyIDInfo.Type, request.Payee.PartyIDInfo.ID
 	expires, _ := request.expires() // it was validated

@@ -16,6 +16,8 @@ type TransferDetails struct {
 	Payer  PartyRef        `json:"payer,omitzero"`
 	Payee  PartyRef        `json:"payee,omitzero"`
 	Fees   []Fee           `json:"fees,omitempty"`
+	// References are a provider's own names for the payment, such as mpesaReceiptNumber.
+	References map[string]string `json:"references,omitempty"`
 	// Refunds are those that passed their check, oldest first.
 	Refunds []RefundState `json:"refunds,omitempty"`
 }
@@ -34,7 +36,7 @@ type RefundState struct {
 }
 
 func (a *API) details(ctx context.Context, p *payment.Payment) (*TransferDetails, error) {
-	d := &TransferDetails{Amount: p.Terms.Amount, Payer: PartyRef{p.Terms.Payer}, Payee: PartyRef{p.Terms.Payee}}
+	d := &TransferDetails{Amount: p.Terms.Amount, Payer: PartyRef{p.Terms.Payer}, Payee: PartyRef{p.Terms.Payee}, References: p.References}
 	for _, fee := range p.Fees() {
 		d.Fees = append(d.Fees, Fee(fee))
 	}

@@ -68,7 +68,7 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 	if err := w.remember(ctx); err != nil { // another one that says the same adds nothing
 		return again(err)
 	}
-	if err := w.doubted(ctx, owner); err != nil {
+	if err := errors.Join(w.doubted(ctx, owner), w.journal(ctx)); err != nil {
 		return again(err)
 	}
 	w.note("given up", string(w.s.Outcome))

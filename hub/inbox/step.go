@@ -166,7 +166,7 @@ func (w *work) taken(ctx context.Context, o sdk.PublishOutcome) (settled bool, e
 		return false, nil
 	}
 	w.s.Instance = o.Instances[0]
-	if err := w.remember(ctx); err != nil {
+	if err := errors.Join(w.remember(ctx), w.journal(ctx)); err != nil {
 		return false, err
 	}
 	w.s.Outcome = contract.InboxCorrelated

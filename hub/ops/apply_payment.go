@@ -101,6 +101,7 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 	}
 	maps.Copy(known, change.Facts)
 	foldJournal(known, change.Journal)
+	noteReferences(known, change.Journal)
 	text, err := json.Marshal(known)
 	if err != nil {
 		t.fail(err)

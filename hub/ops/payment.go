@@ -2,6 +2,7 @@ package ops
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 
@@ -57,6 +58,7 @@ type facts struct {
 	Original      string                     `json:"originalTransactionId"`
 	Account       string                     `json:"account"`            // the payee's, of a transfer that a scheme brought
 	Incoming      string                     `json:"incomingTransferId"` // what the keys derive from, where that is not the transaction
+	References    map[string]string          `json:"$references"`
 	Labels        labels                     `json:"-"`
 }
 
@@ -138,8 +140,9 @@ func amountless(text json.RawMessage) bool {
 
 // The members of a row's facts that come from the payment's journal.
 const (
-	factJournal = "$journal" // the folded journal, while entries can change the status
-	factStatus  = "$status"  // the status by the journal
+	factJournal    = "$journal"    // the folded journal, while entries can change the status
+	factReferences = "$references" // those of providers, which may arrive after the end
+	factStatus     = "$status"     // the status by the journal
 )
 
 // foldJournal applies new entries to the facts. After a gap in the entries, the payment is read from its variables.
@@ -161,6 +164,18 @@ func foldJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
 	known[factStatus], _ = json.Marshal(status) // strings only
 	if !p.Ended || !status.State.Final() || p.Decision.Decision != "" {
 		known[factJournal], _ = json.Marshal(&p) // strings and numbers only
+	}
+}
+
+// noteReferences adds the references among new entries to the facts.
+func noteReferences(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name, payment.EntryReference) {
+			var p payment.Payment
+			readLenient(known[factReferences], &p.References)
+			p.Apply(e)
+			known[factReferences], _ = json.Marshal(p.References) // strings only
+		}
 	}
 }
 
@@ -208,6 +223,7 @@ func (f *facts) names() []string {
 		f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Payer.ID, f.Payee.ID, plainAmount(f.Amount.Value), f.QuoteID,
 		f.Original, f.Labels.BatchID, m.Hold.Reference, m.Credit.Reference, m.Book.Reference, m.Release.Reference,
 	}
+	all = slices.AppendSeq(all, maps.Values(f.References))
 	slices.Sort(all)
 	all = slices.Compact(all)
 	return slices.DeleteFunc(all, func(name string) bool {

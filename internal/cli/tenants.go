@@ -34,6 +34,12 @@ func (n *node) tenants() (*tenant.Directory, error) {
 		}
 		list[i].Flows = withStandard(own, tenant.PurposeAccountValidation, flows.AccountValidation)
 		list[i].Flows = withStandard(list[i].Flows, tenant.PurposeRefund, flows.Refund)
+		if n.dev || t.GSMA.URL != "" {
+			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeGSMATransfer, flows.GSMATransfer)
+		}
+		if n.dev || t.MPESA.URL != "" {
+			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeCollection, "mobile-{scheme}-collection")
+		}
 		if scheme == tenant.SchemeLocal {
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeTransactionRequest, flows.RequestToPay)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyRegistration, flows.PartyRegistration)

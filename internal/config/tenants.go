@@ -161,6 +161,8 @@ type Mojaloop struct {
 	OAuth OAuth `koanf:"oauth"`
 	// Reserve responds RESERVED and credits the payee on the switch's PATCH.
 	Reserve bool `koanf:"reserve"`
+	// MaxFeePercent is the highest fee that a payee's DFSP may add to a RECEIVE amount, in percent of it; 0 is 10.
+	MaxFeePercent int `koanf:"maxFeePercent"`
 	// Expiry is how long a transfer that is sent may take (expirySeconds); 0 is 30 s.
 	Expiry time.Duration `koanf:"expiry"`
 	// Passwords is the webhook that delivers one-time passwords to payers, signed with connectors.webhook.key; empty disables them.

@@ -23,6 +23,10 @@ const (
 	EntryDecision = "decision "
 	// EntryStalled comes with the incident of a payment that makes no progress.
 	EntryStalled = "stalled"
+	// EntryMessage, followed by its name and state, records a scheme's or provider's message about the money. It decides nothing.
+	EntryMessage = "message "
+	// EntryReference, followed by its kind, is a [ProviderReference].
+	EntryReference = "reference "
 	// EntryStatus is a [LateStatus].
 	EntryStatus = "status"
 )
@@ -40,6 +44,11 @@ type Refund struct {
 	Amount        contract.Amount `json:"amount"`
 }
 
+// ProviderReference is a provider's own name for a payment, such as a receipt number. It may arrive after the flow's end.
+type ProviderReference struct {
+	Value string `json:"value"`
+}
+
 // LateStatus is a change of a payment's state after its flow has ended. It repeats the terms, so that an exporter needs no memory of
 // ended payments.
 type LateStatus struct {
@@ -55,6 +64,13 @@ func (p *Payment) applyClient(e sdk.JournalEntry) {
 		decode(e.Variables, &p.Terms)
 	case strings.HasPrefix(e.Name, EntryDecision):
 		replace(e.Variables, &p.Decision)
+	case strings.HasPrefix(e.Name, EntryReference):
+		var r ProviderReference
+		decode(e.Variables, &r)
+		if p.References == nil {
+			p.References = map[string]string{}
+		}
+		p.References[strings.TrimPrefix(e.Name, EntryReference)] = r.Value
 	case e.Name == EntryStatus:
 		var status LateStatus
 		decode(e.Variables, &status)

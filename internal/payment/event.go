@@ -33,7 +33,7 @@ type Fee struct {
 // Fees are the payee's quoted fee, and what the payer's account system has charged with the booking.
 func (p *Payment) Fees() (fees []Fee) {
 	if fee := p.Reported.Quote.Fee; fee.Value != "" {
-		fees = append(fees, Fee{"PAYEE", fee})
+		fees = append(fees, Fee{p.Terms.FeeBearer(), fee})
 	}
 	booking := p.Reported.Book
 	if intent := p.Intent(contract.OpBook); intent != nil {
@@ -56,7 +56,7 @@ func (p *Payment) Event(instance int64, s contract.Status) Event {
 	t, steps := p.Terms, p.Steps()
 	e := Event{
 		TransactionID: t.TransactionID, Sequence: p.Length, InstanceKey: instance, CorrelationID: t.CorrelationID, Tenant: t.Owner(),
-		PayeeTenant: t.PayeeTenant, Incoming: t.Incoming, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount, RefundOf: t.RefundOf,
+		PayeeTenant: t.PayeeTenant, Incoming: t.Incoming || t.FromQuote, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount, RefundOf: t.RefundOf,
 		State: s.State, Code: s.Code, Reason: s.Reason, Fees: p.Fees(),
 	}
 	for _, r := range []Reference{

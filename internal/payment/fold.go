@@ -17,6 +17,8 @@ type Payment struct {
 	Intents  []Intent `json:"intents,omitempty"`
 	Reported Reported `json:"reported"`
 	Refunds  []Refund `json:"refunds,omitempty"`
+	// References are those of providers, by kind.
+	References map[string]string `json:"references,omitempty"`
 	// Decision is the last one that an operator made after the flow had ended.
 	Decision contract.OperatorDecision `json:"decision,omitzero"`
 	// Recorded is the last state that exporters could read: that of the end, or of a later [LateStatus].

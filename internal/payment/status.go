@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -124,9 +126,18 @@ func (p *Payment) Intent(op contract.Operation) (found *Intent) {
 		intent := &p.Intents[i]
 		if intent.Operation == op && (found == nil && !p.External || intent.Key == contract.Key(p.Terms.TransactionID, op)) {
 			found = intent
+		} else if found != nil && found.Result.Outcome == contract.Rejected && intent.Operation == op && retries(intent.Key, contract.Key(p.Terms.TransactionID, op)) {
+			found = intent
 		}
 	}
 	return found
+}
+
+// retries reports whether a key is the standard one with a number: a rejection is final for its key, so a retry needs another.
+func retries(key, standard string) bool {
+	number, found := strings.CutPrefix(key, standard+":")
+	_, err := strconv.Atoi(number)
+	return found && err == nil
 }
 
 // confirmed returns a final status unless an intent contradicts it: one for another amount than the terms, or a further one, such as
@@ -139,7 +150,7 @@ func (p *Payment) confirmed(s contract.Status) contract.Status {
 		}
 		own, op := intent == p.Intent(intent.Operation), string(intent.Operation)
 		switch {
-		case own && s.State == contract.Committed && p.Terms.PayerCurrency == "" && differ(intent.Amount, p.Terms.Amount) && !p.splitWithFees():
+		case own && s.State == contract.Committed && !p.Terms.quoted() && differ(intent.Amount, p.Terms.Amount) && !p.splitWithFees():
 			return doubt(op, fmt.Sprintf("the flow ordered a %s of %s %s, which is not the payment's amount", op, intent.Amount.Value, intent.Amount.Currency))
 		case !own && p.Ended && s.State == contract.Aborted && intent.Result.Outcome != contract.Rejected:
 			return doubt(op, "the payment failed, but its further operation "+intent.Key+" has moved money, or may have")

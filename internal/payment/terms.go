@@ -25,6 +25,10 @@ type Terms struct {
 	RefundOf      string          `json:"refundOf,omitempty"`
 	// PayerCurrency is set if the payer's account has another currency. The amount that is held is then that of the accepted quote.
 	PayerCurrency string `json:"payerCurrency,omitempty"`
+	// FeesOnTop is set if Amount is what the payee is to receive over a scheme. The amount that is held then includes the quoted fee.
+	FeesOnTop bool `json:"feesOnTop,omitempty"`
+	// FromQuote marks a transfer from a scheme whose flow starts with the quote, as Payment Hub EE's does. It reports all four steps.
+	FromQuote bool `json:"fromQuote,omitempty"`
 	// Incoming marks a transfer from a scheme: only the payee's side is at this hub.
 	Incoming bool `json:"incoming,omitempty"`
 }
@@ -39,6 +43,17 @@ func TermsOf(s contract.Start) Terms {
 
 // Owner is the tenant under which the payment is kept: the payer's, or the payee's of an incoming transfer.
 func (t Terms) Owner() string { return cmp.Or(t.Tenant, t.PayeeTenant) }
+
+// FeeBearer says who pays the fee of the payee's institution.
+func (t Terms) FeeBearer() string {
+	if t.FeesOnTop {
+		return "PAYER"
+	}
+	return "PAYEE"
+}
+
+// quoted reports whether the accepted quote decides what the payer pays.
+func (t Terms) quoted() bool { return t.PayerCurrency != "" || t.FeesOnTop }
 
 // The names of the first entry of a journal.
 const (
@@ -68,7 +83,7 @@ func (t Terms) Journal() *sdk.Journal {
 	case t.Incoming:
 		steps = append(steps, contract.VarCheck, contract.VarState, contract.VarAccount)
 		rules.Constant = []string{contract.VarTenant, contract.VarBody, "source"}
-	case t.PayerCurrency != "":
+	case t.quoted():
 		steps = append(steps, contract.VarAmount)
 		rules.Constant = append(rules.Constant[1:], "payerCurrency")
 	}
@@ -98,10 +113,10 @@ func constants() []string {
 	}
 }
 
-// externalMoneyJobs are prefixes of the job types that move money and whose result only the flow can interpret: those of Mojaloop,
-// then those of Payment Hub EE.
+// externalMoneyJobs are prefixes of the job types that move money and whose result only the flow can interpret: those of Mojaloop
+// and mobile money, then those of Payment Hub EE.
 var externalMoneyJobs = []string{
-	contract.JobTransferPrepare, contract.JobTransferAnswer,
+	contract.JobTransferPrepare, contract.JobTransferAnswer, contract.JobWalletTransfer, contract.JobCollect,
 	"block-funds", "book-funds", "send-transfer-request", "payee-commit", "payee-deposit", "payee-loan", "transfer-settlement", "transfer-clearing",
 	"initiate", "init-transfer", "mockPayerBlock", "mockBook", "mockInitiate",
 }

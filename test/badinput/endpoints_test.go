@@ -29,7 +29,7 @@ func TestEndpointsThatRefuse(t *testing.T) {
 		{"/channel/transactionRequest", with("MSISDN", canary), 400, []string{"FormatError", "payer.partyIdInfo.partyIdType"}},
 		{"/channel/collection", `{"payer":[],"amount":{"amount":"1","currency":"USD"}}`, 400, []string{"MandatoryValueNotSupplied", `"payer"`}},
 		{"/channel/collection", `{"payer":[{"key":"MSISDN","value":"27710101999"},{"key":"` + canary + `","value":"1"}],"amount":{"amount":"1","currency":"USD"}}`, 400, []string{"payer.key"}},
-		{"/channel/collection", `{"payer":[{"key":"MSISDN","value":"27710101999"},{"key":"ACCOUNTID","value":"1"}],"amount":{"amount":"1","currency":"USD"}}`, 501, []string{"no flow for collection is configured for tenant greenbank"}},
+		{"/channel/gsma/deposit", gsma, 501, []string{"no flow for gsma-deposit is configured for tenant greenbank"}},
 		{"/channel/gsma/transfer", request(`"10.50"`, `"0"`), 400, []string{"NegativeValue", `"amount"`}},
 		{"/channel/gsma/transfer", request(`27713803912`, `27710101999`), 400, []string{"SamePartiesError"}},
 		{"/channel/gsma/transfer", request(`"key":"msisdn"`, `"key":"`+canary+`"`), 400, []string{"debitParty.key"}},

@@ -140,8 +140,17 @@ func (n *journalNotes) recovered(name string, view sdk.InstanceView) ([]byte, er
 
 func (n *journalNotes) entryName(name string) string { return "note " + n.tenant + " " + name }
 
-// owner reads the payment that a name is about; the zero view if there is none.
+// owner reads the payment that a name is about; the zero view if there is none. A flow that starts with the quote is found by its
+// transfer only after the credit, so its notes stay outside the journal.
 func (n *journalNotes) owner(ctx context.Context, name string) (sdk.InstanceView, error) {
+	view, err := n.find(ctx, name)
+	if len(view.Journal) > 0 && payment.Of(sdk.InstanceView{Journal: view.Journal[:1]}).Terms.FromQuote {
+		view.Journal = nil
+	}
+	return view, err
+}
+
+func (n *journalNotes) find(ctx context.Context, name string) (sdk.InstanceView, error) {
 	m := reference.FindStringSubmatch(name)
 	if m == nil {
 		return sdk.InstanceView{}, nil

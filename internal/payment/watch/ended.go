@@ -25,6 +25,8 @@ func checkEnded(ctx context.Context, engine *sdk.Client, view sdk.InstanceView) 
 	}
 	if intent := p.Intent(contract.OpHold); intent != nil && intent.Key != hold.HoldKey {
 		return nil // a custom key: the check would fence a hold that does not exist, and report this one as released
+	} else if intent != nil {
+		hold.Amount = intent.Amount // that of the quote, with an exchange or a fee on top
 	}
 	_, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Terms.Tenant, API: contract.APIHoldCheck, Key: hold.HoldKey})
 	if errors.Is(err, sdk.ErrNotFound) { // a read is cheaper than a repeated create
