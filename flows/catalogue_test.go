@@ -47,7 +47,7 @@ func TestCalledFlowsComeFirst(t *testing.T) {
 	known := map[string]bool{}
 	for _, m := range models(t) {
 		for _, c := range m.all("calledElement") {
-			if !known[c.attrs["processId"]] {
+			if id := c.attrs["processId"]; !known[id] && !strings.HasPrefix(id, "=") {
 				t.Errorf("%s calls %q, which is not before it in the catalogue", m.flow.File, c.attrs["processId"])
 			}
 		}
@@ -118,6 +118,9 @@ func TestPayloadsHaveTheirFields(t *testing.T) {
 		contract.Consent
 		contract.Result
 	}]()
+	requests[contract.JobHooksRun] = reflect.TypeFor[contract.HookRequest]()
+	variables[contract.VarHookRun], variables[contract.VarHookFee] = reflect.TypeFor[contract.HookRun](), reflect.TypeFor[contract.HookFee]()
+	variables[contract.VarNotification] = reflect.TypeFor[contract.Notification]()
 	maps.Copy(requests, reaperRequests())
 	maps.Copy(variables, reaperVariables())
 	maps.Copy(requests, batchRequests())
@@ -130,7 +133,7 @@ func TestPayloadsHaveTheirFields(t *testing.T) {
 			types[n.owner] = n.attrs["type"]
 		}
 		for _, n := range m.all("input") {
-			if n.attrs["target"] != contract.VarRequest {
+			if n.attrs["target"] != contract.VarRequest || types[n.owner] == contract.JobHooksNotify { // which gets its own last result
 				continue
 			}
 			got, want := keysOf(n.attrs["source"]), fields(requests[types[n.owner]])

@@ -29,13 +29,19 @@ var localFiles embed.FS
 
 // Catalogue lists the flows, called ones before those that call them: the order to deploy them in.
 func Catalogue() []Flow {
-	return slices.Concat(localFlows(), hubFlows(), inboxFlows(), mojaloopFlows(), requestFlows(), mojaloopRequestFlows(), reaperFlows(), operatorFlows(), batchFlows())
+	return slices.Concat(outcomeFlows(), hookFlows(), localFlows(), hubFlows(), inboxFlows(), mojaloopFlows(), requestFlows(), mojaloopRequestFlows(), reaperFlows(), operatorFlows(), batchFlows())
+}
+
+// outcomeFlows are called by every flow that moves money.
+func outcomeFlows() []Flow {
+	return []Flow{
+		{ProcessID: ResolveOutcome, File: "local/resolve-outcome.bpmn", files: &localFiles, Summary: "asks an account system what became of an operation until it is known"},
+	}
 }
 
 // localFlows are those between tenants of one hub.
 func localFlows() []Flow {
 	return []Flow{
-		{ProcessID: ResolveOutcome, File: "local/resolve-outcome.bpmn", files: &localFiles, Summary: "asks an account system what became of an operation until it is known"},
 		{ProcessID: LocalTransfer, File: "local/local-transfer.bpmn", files: &localFiles, Payment: true, Summary: "transfer between two tenants of one hub: hold, credit, book"},
 	}
 }

@@ -21,7 +21,10 @@ func reaperRequests() map[string]reflect.Type {
 func reaperVariables() map[string]reflect.Type {
 	return map[string]reflect.Type{
 		contract.VarForgotten: reflect.TypeFor[contract.ForgottenHold](),
-		contract.VarPayment:   reflect.TypeFor[contract.HoldPaymentResult](),
-		contract.VarScheme:    reflect.TypeFor[contract.Result](),
+		contract.VarPayment: reflect.TypeFor[struct {
+			contract.HoldPaymentResult
+			ID string `json:"transactionId"` // in payment-hooks
+		}](),
+		contract.VarScheme: reflect.TypeFor[contract.Result](),
 	}
 }

@@ -3,12 +3,16 @@
 package tenant
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -58,6 +62,9 @@ type Tenant struct {
 	// Flows names the process of each further purpose; {dfspid} in it stands for the tenant's id. PurposeTransfer is Flow.
 	Flows map[string]string
 
+	// Hooks are the processes and decisions that its payments run.
+	Hooks contract.Hooks
+
 	// DefaultPayee is the tenant whose customer is paid when the caller does not name the institution; empty means
 	// that the caller has to.
 	DefaultPayee string
@@ -106,9 +113,9 @@ func (t Tenant) SpokenForBy(name string) bool {
 // Expand puts a tenant's id in the place of {dfspid} in the name of a flow.
 func Expand(flow, tenantID string) string { return strings.ReplaceAll(flow, "{dfspid}", tenantID) }
 
-// Directory holds the tenants of a hub. It never changes.
+// Directory holds the tenants of a hub. Only their flows and hooks change, by Rebind. It is safe for concurrent use.
 type Directory struct {
-	tenants map[string]Tenant
+	tenants atomic.Pointer[map[string]Tenant]
 	ids     []string
 }
 
@@ -117,7 +124,8 @@ var idForm = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,31}$`)
 
 // New checks the tenants and makes their directory. The order is kept.
 func New(tenants ...Tenant) (*Directory, error) {
-	d := &Directory{tenants: map[string]Tenant{}}
+	d, byID := &Directory{}, map[string]Tenant{}
+	d.tenants.Store(&byID)
 	for _, t := range tenants {
 		if t.ConflictStatus == 0 {
 			t.ConflictStatus = http.StatusConflict
@@ -125,15 +133,15 @@ func New(tenants ...Tenant) (*Directory, error) {
 		if err := t.check(); err != nil {
 			return nil, err
 		}
-		if _, twice := d.tenants[t.ID]; twice {
+		if _, twice := byID[t.ID]; twice {
 			return nil, fmt.Errorf("tenant %q is there twice (remove one)", t.ID)
 		}
-		d.tenants[t.ID] = t
+		byID[t.ID] = t
 		d.ids = append(d.ids, t.ID)
 	}
 	for _, id := range d.ids {
-		payee := d.tenants[id].DefaultPayee
-		if _, ok := d.tenants[payee]; payee != "" && !ok {
+		payee := byID[id].DefaultPayee
+		if _, ok := byID[payee]; payee != "" && !ok {
 			return nil, fmt.Errorf("tenant %q: its default payee %q is no tenant (use one of %v)", id, payee, d.ids)
 		}
 	}
@@ -155,7 +163,7 @@ func (t Tenant) check() error {
 	case t.ConflictStatus != http.StatusConflict && t.ConflictStatus != http.StatusBadRequest:
 		return fmt.Errorf("tenant %q: conflict status %d is neither 409 nor 400", t.ID, t.ConflictStatus)
 	}
-	if err := t.Times.Check(); err != nil {
+	if err := cmp.Or(t.Times.Check(), t.checkHooks()); err != nil {
 		return fmt.Errorf("tenant %q: %w", t.ID, err)
 	}
 	return nil
@@ -185,17 +193,35 @@ func Local(flow, accountSystem string, ids ...string) (*Directory, error) {
 	return New(tenants...)
 }
 
+// Rebind replaces the flows and hooks of all tenants with those in next, atomically, and returns the ids of the tenants that changed.
+// next must have the same tenants and schemes.
+func (d *Directory) Rebind(next *Directory) (changed []string, err error) {
+	byID := maps.Clone(*d.tenants.Load())
+	if !maps.EqualFunc(byID, *next.tenants.Load(), func(a, b Tenant) bool { return a.Scheme == b.Scheme }) {
+		return nil, errors.New("adding or removing a tenant, or changing its scheme, needs a restart")
+	}
+	for _, source := range next.All() {
+		t := byID[source.ID]
+		t.Flow, t.Flows, t.Hooks = source.Flow, source.Flows, source.Hooks
+		if !reflect.DeepEqual(t, byID[t.ID]) {
+			byID[t.ID], changed = t, append(changed, t.ID)
+		}
+	}
+	d.tenants.Store(&byID)
+	return changed, nil
+}
+
 // Get is the tenant with an id.
 func (d *Directory) Get(id string) (Tenant, bool) {
-	t, ok := d.tenants[id]
+	t, ok := (*d.tenants.Load())[id]
 	return t, ok
 }
 
 // All lists the tenants in the order they were given.
 func (d *Directory) All() []Tenant {
-	out := make([]Tenant, 0, len(d.ids))
+	out, byID := make([]Tenant, 0, len(d.ids)), *d.tenants.Load()
 	for _, id := range d.ids {
-		out = append(out, d.tenants[id])
+		out = append(out, byID[id])
 	}
 	return out
 }
@@ -211,7 +237,7 @@ func (d *Directory) Payee(payer Tenant, fsp string) (Tenant, error) {
 	if fsp == "" {
 		return Tenant{}, fmt.Errorf("tenant %q has no default payee institution (name it as payee.fspId or X-PayeeDFSP-ID)", payer.ID)
 	}
-	t, ok := d.tenants[fsp]
+	t, ok := d.Get(fsp)
 	if !ok {
 		return Tenant{}, fmt.Errorf("institution %q is not known here", fsp)
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"os"
 
 	"github.com/payhub/payhub/internal/config"
@@ -36,7 +37,10 @@ func (a *app) devCommand() *cobra.Command {
 					return failed("dev", err.Error(), "")
 				}
 			}
-			loaded, err := a.loadSources(c, config.Sources{File: file, Defaults: defaults, Simulators: true})
+			load := func() (*config.Loaded, error) {
+				return a.loadSources(c, config.Sources{File: file, Defaults: defaults, Simulators: true})
+			}
+			loaded, err := load()
 			if err != nil {
 				return err
 			}
@@ -45,6 +49,7 @@ func (a *app) devCommand() *cobra.Command {
 			}
 			n := newNode(loaded, newLog(a.Err, &loaded.Config))
 			n.dev, n.devScheme, n.flowsDir = true, &scheme, flowsDir
+			n.reread, n.configFile = load, cmp.Or(file, a.env("PAYHUB_CONFIG"))
 			return n.run(c.Context(), addressesFile, startParts)
 		},
 	}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -18,12 +19,13 @@ import (
 )
 
 func (a *app) flowCommand() *cobra.Command {
-	return group("flow", "list and export the ready flows", "  payhub flow list\n  payhub flow export local-transfer --dir flows", a.flowListCommand(), a.flowExportCommand())
+	return group("flow", "list, export and test flows", "  payhub flow list\n  payhub flow export local-transfer --dir flows\n  payhub flow test flows",
+		a.flowListCommand(), a.flowExportCommand(), a.flowTestCommand())
 }
 
 func (a *app) flowListCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "list the ready flows of this binary", Args: noArguments, Example: "  payhub flow list",
+		Use: "list", Short: "list the built-in flows of this binary", Args: noArguments, Example: "  payhub flow list",
 		RunE: func(*cobra.Command, []string) error {
 			var list []map[string]any
 			var rows [][]string
@@ -39,12 +41,12 @@ func (a *app) flowListCommand() *cobra.Command {
 func (a *app) flowExportCommand() *cobra.Command {
 	var dir string
 	c := &cobra.Command{
-		Use: "export ID", Short: "write a ready flow, the flows that it calls and their element templates", Args: arguments(1, 1, "one flow id"),
+		Use: "export ID", Short: "write a built-in flow, the flows that it calls, its tests and element templates", Args: arguments(1, 1, "one flow id"),
 		Example: "  payhub flow export local-transfer --dir flows\n  payhub dev --flows flows",
 		RunE: func(_ *cobra.Command, args []string) error {
 			flow, ok := flows.Find(args[0])
 			if !ok {
-				return usage("flow export", fmt.Sprintf("there is no ready flow %q", args[0]), "see payhub flow list")
+				return usage("flow export", fmt.Sprintf("there is no built-in flow %q", args[0]), "see payhub flow list")
 			}
 			files := map[string][]byte{}
 			if err := exportFlow(flow, files); err != nil {
@@ -87,6 +89,9 @@ func exportFlow(flow flows.Flow, files map[string][]byte) error {
 		return nil
 	}
 	files[name] = model
+	if scenarios := flow.Scenarios(); scenarios != nil {
+		files[strings.TrimSuffix(name, ".bpmn")+".test.yaml"] = scenarios
+	}
 	handlers, err := describedHandlers(nil)
 	for _, h := range handlers {
 		if err == nil && bytes.Contains(model, []byte(` type="`+h.Type()+`"`)) {

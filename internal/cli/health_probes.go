@@ -62,9 +62,10 @@ func (n *node) ready(w http.ResponseWriter, _ *http.Request) {
 
 // warnings are what is wrong while the node serves: payments go on, and something else does not.
 func (n *node) warnings() (list []string) {
+	list = n.bindings.Load().warnings()
 	engine := n.backups.engine.Load()
 	if engine == nil {
-		return nil
+		return list
 	}
 	space := engine.Space()
 	if text := space.Warning(); text != "" {

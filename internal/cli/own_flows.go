@@ -16,14 +16,17 @@ import (
 	"github.com/payhub/payhub/flows"
 )
 
-// readModels returns the model files of a tree. Hidden files and folders are left out: editors keep their locks and backups there.
-func readModels(files fs.FS) (models []sdk.Resource, err error) {
+// readModels returns the model files of a tree.
+func readModels(files fs.FS) ([]sdk.Resource, error) { return readTree(files, isModel) }
+
+// readTree returns the wanted files of a tree. Hidden files and folders are left out: editors keep their locks and backups there.
+func readTree(files fs.FS, wanted func(name string) bool) (models []sdk.Resource, err error) {
 	err = fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
 		hidden := name != "." && strings.HasPrefix(path.Base(name), ".")
 		if err == nil && hidden && entry.IsDir() {
 			return fs.SkipDir
 		}
-		if err != nil || hidden || entry.IsDir() || !isModel(name) {
+		if err != nil || hidden || entry.IsDir() || !wanted(name) {
 			return err
 		}
 		content, err := fs.ReadFile(files, name)
@@ -36,29 +39,38 @@ func readModels(files fs.FS) (models []sdk.Resource, err error) {
 // startupFlows returns what a hub deploys: the ready flows if it has tenants, then those of a custom binary, then those of
 // `dev --flows`. A later source replaces the files of an earlier one that define the same process. Deploying both would make the
 // replaced flow the latest version for a moment at each start.
-func (n *node) startupFlows() (all []sdk.Resource, err error) {
-	if len(n.Hub.Tenants) > 0 {
+func (n *node) startupFlows() ([]sdk.Resource, error) {
+	sources := slices.Clone(registeredFlows)
+	if n.flowsDir != "" {
+		sources = append(sources, os.DirFS(n.flowsDir))
+	}
+	return layeredFlows(len(n.Hub.Tenants) > 0, sources)
+}
+
+func layeredFlows(builtIn bool, sources []fs.FS) (all []sdk.Resource, err error) {
+	if builtIn {
 		for _, f := range flows.Catalogue() {
 			// Some flows share a base name. Under those names the first release left most flows on partition 1 alone. A new name
 			// makes a new version, which is distributed.
 			all = append(all, sdk.Resource{Name: f.File, Content: f.BPMN()})
 		}
 	}
-	sources := slices.Clone(registeredFlows)
-	if n.flowsDir != "" {
-		sources = append(sources, os.DirFS(n.flowsDir))
-	}
 	for _, source := range sources {
 		models, err := readModels(source)
 		if err != nil {
 			return nil, fmt.Errorf("read the flows: %w", err)
 		}
-		replaced := processIDs(models...)
-		all = append(slices.DeleteFunc(all, func(r sdk.Resource) bool {
-			return slices.ContainsFunc(processIDs(r), func(id string) bool { return slices.Contains(replaced, id) })
-		}), models...)
+		all = replaceModels(all, models)
 	}
 	return all, nil
+}
+
+// replaceModels adds models to all, in place of the files that define the same processes.
+func replaceModels(all, models []sdk.Resource) []sdk.Resource {
+	replaced := processIDs(models...)
+	return append(slices.DeleteFunc(all, func(r sdk.Resource) bool {
+		return slices.ContainsFunc(processIDs(r), func(id string) bool { return slices.Contains(replaced, id) })
+	}), models...)
 }
 
 // processIDs returns the processes that files define. The deployment reports an invalid file.
@@ -79,34 +91,23 @@ const flowsPoll = 300 * time.Millisecond
 // watchFlows redeploys whenever the models in the folder of `dev --flows` differ from seen. An invalid save is logged, and the last
 // deployed version stays in use.
 func (n *node) watchFlows(ctx context.Context, client *sdk.Client, seen []sdk.Resource) {
-	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
-	ended := make(chan struct{})
-	n.onStop("watch of "+n.flowsDir, func(context.Context) error { stop(); <-ended; return nil })
-	go func() {
-		defer close(ended)
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(flowsPoll):
-			}
-			models, err := readModels(os.DirFS(n.flowsDir))
-			if err != nil || reflect.DeepEqual(models, seen) { // a file may be missing in the middle of a save
-				continue
-			}
-			all, err := n.startupFlows()
-			if err == nil {
-				_, err = client.Deploy(ctx, all...)
-			}
-			switch {
-			case err == nil:
-				n.log.Info("flows redeployed", "dir", n.flowsDir, "processes", processIDs(models...))
-			case temporary(err):
-				continue
-			case ctx.Err() == nil:
-				n.log.Error("flows not redeployed; the previous versions stay in use", "dir", n.flowsDir, "cause", err)
-			}
-			seen = models
+	n.poll(ctx, "watch of "+n.flowsDir, flowsPoll, func(ctx context.Context) {
+		models, err := readModels(os.DirFS(n.flowsDir))
+		if err != nil || reflect.DeepEqual(models, seen) { // a file may be missing in the middle of a save
+			return
 		}
-	}()
+		all, err := n.startupFlows()
+		if err == nil {
+			_, err = client.Deploy(ctx, all...)
+		}
+		switch {
+		case err == nil:
+			n.log.Info("flows redeployed", "dir", n.flowsDir, "processes", processIDs(models...))
+		case temporary(err):
+			return
+		case ctx.Err() == nil:
+			n.log.Error("flows not redeployed; the previous versions stay in use", "dir", n.flowsDir, "cause", err)
+		}
+		seen = models
+	})
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 
 	"github.com/payhub/payhub/flows"
@@ -16,11 +17,18 @@ var schemeFlows = map[string]string{
 	tenant.SchemeMojaloop: "mojaloop-transfer",
 }
 
-// tenants makes the directory of the configured tenants. What is not said has defaults; of exactly two tenants of the local
+// tenants makes the directory of the configured tenants.
+func (n *node) tenants() (*tenant.Directory, error) { return tenantsOf(n.Hub.Tenants, n.dev) }
+
+// tenantsOf makes a directory. What is not said has defaults; of exactly two tenants of the local
 // scheme each is the other's default payee.
-func (n *node) tenants() (*tenant.Directory, error) {
-	list := make([]tenant.Tenant, len(n.Hub.Tenants))
-	for i, t := range n.Hub.Tenants {
+func tenantsOf(configured []config.Tenant, dev bool) (*tenant.Directory, error) {
+	list := make([]tenant.Tenant, len(configured))
+	for i, t := range configured {
+		bound, err := hooksOf(t)
+		if err != nil {
+			return nil, fmt.Errorf("tenant %q: %w", t.ID, err)
+		}
 		own := maps.Clone(t.Flows)
 		delete(own, tenant.PurposeTransfer)
 		scheme := cmp.Or(t.Scheme, tenant.SchemeLocal)
@@ -28,9 +36,9 @@ func (n *node) tenants() (*tenant.Directory, error) {
 			ID: t.ID, Clients: t.Clients, Scheme: scheme, Flow: schemeFlows[scheme], Flows: own, DefaultPayee: t.DefaultPayee,
 			AccountSystem: cmp.Or(t.AccountSystem.Kind, "ledger"), ConflictStatus: t.ConflictStatus, LatePolicy: contract.LatePolicy(t.LatePolicy),
 			SignatureMode: t.Signature.Mode, SignatureKey: t.Signature.Key, SignKey: t.Signature.SignKey,
-			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || n.dev,
+			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || dev,
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
-			PartialRefunds: t.PartialRefunds,
+			PartialRefunds: t.PartialRefunds, Hooks: bound,
 		}
 		list[i].Flows = withStandard(own, tenant.PurposeAccountValidation, flows.AccountValidation)
 		list[i].Flows = withStandard(list[i].Flows, tenant.PurposeRefund, flows.Refund)

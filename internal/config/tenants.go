@@ -20,6 +20,8 @@ type Tenant struct {
 	Scheme string `koanf:"scheme"`
 	// Flows maps purposes to process ids, e.g. payment-transfer: PayerFundTransfer-{dfspid}. Other purposes use the scheme's built-in flows.
 	Flows map[string]string `koanf:"flows"`
+	// Hooks binds processes and decisions to its payments. Flows and Hooks are reloaded when the configuration file changes.
+	Hooks Hooks `koanf:"hooks"`
 	// DefaultPayee is the tenant that is paid when a caller names no institution.
 	DefaultPayee string `koanf:"defaultPayee"`
 	// ConflictStatus is the HTTP status for an idempotency key reused with a different request: 409 (the default) or 400.
@@ -47,6 +49,36 @@ type Tenant struct {
 	Callbacks Callbacks `koanf:"callbacks"`
 	// Reconciliation sets the time zone of its days and its daily run.
 	Reconciliation Reconciliation `koanf:"reconciliation"`
+}
+
+// Hooks are a tenant's bindings for screening, fees and limits, and notification.
+type Hooks struct {
+	// Payer applies to the payments of its customers.
+	Payer RoleHooks `koanf:"payer"`
+	// Payee applies to the payments to its customers.
+	Payee RoleHooks `koanf:"payee"`
+	// Flows lists the custom flows that run the hooks. A payment with a screening or fees hook is rejected in any other custom flow.
+	Flows []string `koanf:"flows"`
+}
+
+// RoleHooks are the hooks of one side of a payment.
+type RoleHooks struct {
+	// Screening allows or rejects a payment before money is held.
+	Screening Binding `koanf:"screening"`
+	// Fees applies limits and, for the payer, sets a fee.
+	Fees Binding `koanf:"fees"`
+	// Notification is a process that is started with a payment's outcome.
+	Notification Binding `koanf:"notification"`
+	// FeeAccount is the account in the payer's account system that fees are credited to.
+	FeeAccount string `koanf:"feeAccount"`
+}
+
+// Binding names a process or a decision.
+type Binding struct {
+	// Process is the id of a BPMN process.
+	Process string `koanf:"process"`
+	// Decision is the id of a DMN decision.
+	Decision string `koanf:"decision"`
 }
 
 // Reconciliation configures the comparison of a tenant's payments with its books.

@@ -1,0 +1,125 @@
+package contract
+
+import "encoding/json"
+
+// The process ids of the flows that run hooks.
+const (
+	PaymentHooks        = "payment-hooks"
+	FeeCredit           = "fee-credit"
+	PaymentNotification = "payment-notification"
+)
+
+// The job types of hooks.
+const (
+	JobHooksRun    = "hub.hooks.run"    // HookRequest → HookRun: runs hooks until one is a process, one rejects, or none is left
+	JobHooksNotify = "hub.hooks.notify" // Notification → Notification: starts the hook if the payment has a new outcome
+)
+
+// The variables of hooks.
+const (
+	VarPaymentHooks = "paymentHooks" // []HookCall; set by the hub, absent if no hook is bound
+	VarHookFee      = "hookFee"      // HookFee; null without a fee
+	VarHookRun      = "hookRun"      // HookRun
+	VarHookOutput   = "hookOutput"   // the result of the hook process that was called last
+	VarNotification = "notification" // Notification
+)
+
+// SourceHook is the source of a rejection by a hook.
+const SourceHook = "hook"
+
+// The codes of a payment that its hooks rejected. A hook may return a code of its own instead of the first two.
+const (
+	CodeScreeningRejected Code = "SCREENING_REJECTED"
+	CodeOverLimit         Code = "OVER_LIMIT"
+	CodePayeeRejected     Code = "PAYEE_REJECTED" // by a hook of the payee's tenant, whose reason the payer does not learn
+	CodeHookFailed        Code = "HOOK_FAILED"    // a hook returned no valid result
+)
+
+// The names of the hooks, and the roles that a tenant has in a payment.
+const (
+	HookScreening    = "screening"
+	HookFees         = "fees"
+	HookNotification = "notification"
+
+	RolePayer = "payer"
+	RolePayee = "payee"
+)
+
+// Hooks are the bindings of one tenant.
+type Hooks struct {
+	Payer RoleHooks `json:"payer"`
+	Payee RoleHooks `json:"payee"`
+	// Flows are custom flows that run the hooks, by calling PaymentHooks or a built-in payment flow.
+	Flows []string `json:"flows"`
+}
+
+// RoleHooks are the bindings for the payments in which a tenant has one role.
+type RoleHooks struct {
+	Screening    Binding `json:"screening"`
+	Fees         Binding `json:"fees"`
+	Notification Binding `json:"notification"`
+	// FeeAccount is the account that fees are credited to, in the tenant's account system.
+	FeeAccount string `json:"feeAccount"`
+}
+
+// Binding names a process or a decision. The zero Binding is an unbound hook.
+type Binding struct {
+	Process  string `json:"process,omitempty"`
+	Decision string `json:"decision,omitempty"`
+}
+
+// HookCall is one hook that a payment has to pass.
+type HookCall struct {
+	Binding
+	Tenant     string `json:"tenant"`
+	Role       string `json:"role"`
+	Hook       string `json:"hook"`
+	FeeAccount string `json:"feeAccount,omitempty"`
+	// Confidential replaces the code and reason of a rejection, because another tenant reads the payment's status.
+	Confidential bool `json:"confidential,omitempty"`
+}
+
+// HookRequest is the input of JobHooksRun.
+type HookRequest struct {
+	Hooks   []HookCall      `json:"hooks"`
+	Payment json.RawMessage `json:"payment"` // passed to each hook
+	Run     HookRun         `json:"run"`     // the previous result of the job, or null
+	Output  json.RawMessage `json:"output"`  // of the process that Run named
+}
+
+// HookRun is the progress of a payment's hooks. Either Outcome is set, or Process is to be called.
+type HookRun struct {
+	Result
+	HookFee
+	Index   int    `json:"index"` // of the current hook
+	Process string `json:"process,omitempty"`
+	Role    string `json:"role,omitempty"`
+}
+
+// HookFee is a fee that the payer pays on top of the amount.
+type HookFee struct {
+	Tenant  string `json:"tenant,omitempty"`
+	Account string `json:"account,omitempty"`
+	Fee     Amount `json:"fee,omitzero"`
+	Total   Amount `json:"total,omitzero"` // the amount plus the fee: what is held and booked
+}
+
+// Notification is the state of PaymentNotification.
+type Notification struct {
+	Process       string `json:"process"`
+	Tenant        string `json:"tenant"` // that bound the hook
+	Role          string `json:"role"`
+	Owner         string `json:"owner"` // the tenant of the payment's idempotency key
+	API           string `json:"api"`   // its namespace
+	TransactionID string `json:"transactionId"`
+	Notified      State  `json:"notified,omitempty"` // the last state that the hook was started for
+	Late          bool   `json:"late,omitempty"`     // watches a change after a final state
+	Final         bool   `json:"final"`
+}
+
+func hookJobTypes() []string { return []string{JobHooksRun, JobHooksNotify} }
+
+// hookVariables include the inputs and outputs of a hook process.
+func hookVariables() []string {
+	return []string{VarPaymentHooks, VarHookFee, VarHookRun, VarHookOutput, VarNotification, "role", "allowed", "fee", "errorCode", "errorMessage"}
+}

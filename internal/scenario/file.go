@@ -1,0 +1,237 @@
+// Package scenario runs the scenario files of `payhub flow test`.
+//
+// A case runs on the engine's core with state in memory, the built-in ledger and the hooks, all called from one goroutine. Time
+// moves only by a step, so a case is deterministic. docs/reference/scenarios.md describes the format.
+package scenario
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/config"
+)
+
+// IsFile reports whether a name is that of a scenario file.
+func IsFile(name string) bool {
+	name = strings.ToLower(name)
+	return strings.HasSuffix(name, ".test.yaml") || strings.HasSuffix(name, ".test.yml")
+}
+
+// File is a parsed scenario file.
+type File struct {
+	name  string
+	cases []testCase
+}
+
+// setup is what a case starts from. That of the file applies to all its cases.
+type setup struct {
+	Flow      string                `yaml:"flow"`
+	Tenants   map[string]tenantSpec `yaml:"tenants"`
+	Payment   paymentSpec           `yaml:"payment"`
+	Variables object                `yaml:"variables"`
+	Mocks     map[string]responses  `yaml:"mocks"`
+}
+
+type testCase struct {
+	Setup  setup        `yaml:",inline"`
+	Name   string       `yaml:"name"`
+	Steps  []step       `yaml:"steps"`
+	Expect *expectation `yaml:"expect"`
+
+	ownMocks []string // not inherited from the file, so they must be used
+}
+
+type tenantSpec struct {
+	Scheme   string                 `yaml:"scheme"`
+	Hooks    *contract.Hooks        `yaml:"hooks"`
+	Accounts map[string]accountSpec `yaml:"accounts"`
+}
+
+type accountSpec struct {
+	Balance string `yaml:"balance"` // with the currency
+	Alias   string `yaml:"alias"`
+	Holder  string `yaml:"holder"`
+}
+
+type paymentSpec struct {
+	Amount      string `yaml:"amount"` // with the currency
+	Tenant      string `yaml:"tenant"`
+	Payer       string `yaml:"payer"`
+	PayeeTenant string `yaml:"payeeTenant"`
+	Payee       string `yaml:"payee"`
+	Incoming    bool   `yaml:"incoming"`
+}
+
+// response is what a mock does with one job.
+type response struct {
+	Complete object `yaml:"complete"`
+	Error    string `yaml:"error"`
+	Fail     string `yaml:"fail"`
+	Reject   string `yaml:"reject"`
+	Fault    string `yaml:"fault"`
+}
+
+// The faults of a mock.
+const (
+	faultNone         = "none"
+	faultTimeout      = "timeout"
+	faultLostRequest  = "lost-request"
+	faultLostResponse = "lost-response"
+)
+
+type step struct {
+	Advance string `yaml:"advance"`
+	Publish *struct {
+		Name      string `yaml:"name"`
+		Key       string `yaml:"key"`
+		Variables object `yaml:"variables"`
+	} `yaml:"publish"`
+	Respond map[string]response `yaml:"respond"`
+	Expect  *expectation        `yaml:"expect"`
+}
+
+type expectation struct {
+	State      string            `yaml:"state"`
+	Code       string            `yaml:"code"`
+	Fee        string            `yaml:"fee"`
+	Balances   map[string]string `yaml:"balances"`
+	Held       map[string]string `yaml:"held"`
+	Variables  object            `yaml:"variables"`
+	Visited    []string          `yaml:"visited"`
+	NotVisited []string          `yaml:"notVisited"`
+	Incident   string            `yaml:"incident"`
+}
+
+// Parse reads a scenario file. An error names the file, and the line or the case.
+func Parse(name string, content []byte) (*File, error) {
+	f := &File{name: name}
+	if err := f.parse(content); err != nil {
+		reason, _, _ := strings.Cut(yaml.FormatError(err, false, false), "\n")
+		return nil, fmt.Errorf("%s: %s", name, reason)
+	}
+	return f, nil
+}
+
+func (f *File) parse(content []byte) error {
+	tree, err := config.ParseYAML(content)
+	if err != nil {
+		return err
+	}
+	for _, document := range tree.Docs {
+		if document.Body == nil {
+			continue
+		}
+		var d struct {
+			Setup setup      `yaml:",inline"`
+			Cases []testCase `yaml:"cases"`
+		}
+		if err := decode(document.Body, &d); err != nil {
+			return err
+		}
+		for _, c := range d.Cases {
+			c.Name = cmp.Or(c.Name, fmt.Sprintf("case %d", len(f.cases)+1))
+			c.inherit(d.Setup)
+			if err := c.validate(); err != nil {
+				return fmt.Errorf("case %q: %w", c.Name, err)
+			}
+			f.cases = append(f.cases, c)
+		}
+	}
+	if len(f.cases) == 0 {
+		return errors.New("it has no cases")
+	}
+	return nil
+}
+
+func (c *testCase) inherit(from setup) {
+	s, p := &c.Setup, &c.Setup.Payment
+	c.ownMocks = sortedKeys(s.Mocks)
+	s.Flow, s.Variables, s.Mocks = cmp.Or(s.Flow, from.Flow), merged(from.Variables, s.Variables), merged(from.Mocks, s.Mocks)
+	*p = paymentSpec{
+		Amount: cmp.Or(p.Amount, from.Payment.Amount), Incoming: p.Incoming || from.Payment.Incoming,
+		Tenant: cmp.Or(p.Tenant, from.Payment.Tenant, "greenbank"), Payer: cmp.Or(p.Payer, from.Payment.Payer, defaultPayer),
+		PayeeTenant: cmp.Or(p.PayeeTenant, from.Payment.PayeeTenant, "bluebank"), Payee: cmp.Or(p.Payee, from.Payment.Payee, defaultPayee),
+	}
+	tenants := defaultTenants()
+	for _, layer := range []map[string]tenantSpec{from.Tenants, s.Tenants} {
+		for id, t := range layer {
+			below := tenants[id]
+			tenants[id] = tenantSpec{cmp.Or(t.Scheme, below.Scheme), cmp.Or(t.Hooks, below.Hooks), merged(below.Accounts, t.Accounts)}
+		}
+	}
+	s.Tenants = tenants
+	if c.Expect != nil {
+		c.Steps = append(c.Steps, step{Expect: c.Expect})
+	}
+}
+
+// The parties of `payhub dev`.
+const (
+	defaultPayer = "MSISDN:27710101999"
+	defaultPayee = "MSISDN:27713803912"
+)
+
+func defaultTenants() map[string]tenantSpec {
+	return map[string]tenantSpec{
+		"greenbank": {Accounts: map[string]accountSpec{"green-1": {Balance: "1000 USD", Alias: defaultPayer, Holder: "Grace Green"}}},
+		"bluebank":  {Accounts: map[string]accountSpec{"blue-1": {Balance: "0 USD", Alias: defaultPayee, Holder: "Ben Blue"}}},
+	}
+}
+
+func (c *testCase) validate() error {
+	if c.Setup.Payment.Amount == "" && c.Setup.Flow == "" {
+		return errors.New("it starts nothing: set payment.amount, such as 10.50 USD, or flow")
+	}
+	if !slices.ContainsFunc(c.Steps, func(s step) bool { return s.Expect != nil }) {
+		return errors.New("it has no expect")
+	}
+	for _, name := range sortedKeys(c.Setup.Mocks) {
+		if len(c.Setup.Mocks[name]) == 0 {
+			return fmt.Errorf("mock %s has no response", name)
+		}
+		for _, r := range c.Setup.Mocks[name] {
+			if err := r.validate(); err != nil {
+				return fmt.Errorf("mock %s: %w", name, err)
+			}
+		}
+	}
+	for i, s := range c.Steps {
+		if err := s.validate(); err != nil {
+			return fmt.Errorf("step %d: %w", i+1, err)
+		}
+	}
+	return nil
+}
+
+func (s step) validate() error {
+	if count(s.Advance != "", s.Publish != nil, s.Expect != nil)+len(s.Respond) != 1 {
+		return errors.New("it must have exactly one of advance, publish, respond (to one job) and expect")
+	}
+	for _, r := range s.Respond {
+		return r.validate()
+	}
+	if e := s.Expect; e != nil && e.State+e.Code+e.Fee+e.Incident == "" && len(e.Balances)+len(e.Held)+len(e.Variables)+len(e.Visited)+len(e.NotVisited) == 0 {
+		return errors.New("expect is empty")
+	}
+	return nil
+}
+
+func (r response) validate() error {
+	if count(r.Complete != nil, r.Error != "", r.Fail != "", r.Reject != "", r.Fault != "") != 1 {
+		return errors.New("a response must have exactly one of complete, error, fail, reject and fault; write complete: {} for no variables")
+	}
+	if faults := []string{faultTimeout, faultLostRequest, faultLostResponse, faultNone}; r.Fault != "" && !slices.Contains(faults, r.Fault) {
+		return fmt.Errorf("fault %q must be one of %s", r.Fault, strings.Join(faults, ", "))
+	}
+	return nil
+}
+
+func count(conditions ...bool) int {
+	return len(slices.DeleteFunc(conditions, func(holds bool) bool { return !holds }))
+}
