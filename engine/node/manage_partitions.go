@@ -84,7 +84,7 @@ func readPauses(data string) (p pauses, err error) {
 		err = json.Unmarshal(text, &p)
 	}
 	if err != nil {
-		return p, fmt.Errorf("%s, which says what is paused on this node: %w (remove it to pause nothing)", filepath.Join(data, pausesName), err)
+		return p, fmt.Errorf("%s, which records what is paused on this node: %w (remove it to pause nothing)", filepath.Join(data, pausesName), err)
 	}
 	return p, nil
 }
@@ -103,7 +103,7 @@ func (n *Node) pause(change func(*pauses)) error {
 	}
 	n.mu.Unlock()
 	if err != nil {
-		return fmt.Errorf("what is paused could not be written down: %w", err)
+		return fmt.Errorf("the paused state could not be saved: %w", err)
 	}
 	for _, h := range n.Hosted() {
 		h.pause(p)
