@@ -14,8 +14,8 @@ var batchFiles embed.FS
 
 func batchFlows() []Flow {
 	return []Flow{
-		{ProcessID: BatchPart, File: "batch/batch-part.bpmn", files: &batchFiles, Summary: "holds a hundred rows of a batch's file"},
-		{ProcessID: BatchNews, File: "batch/batch-news.bpmn", files: &batchFiles, Summary: "tells the caller of a batch how far it is"},
-		{ProcessID: Batch, File: "batch/batch.bpmn", files: &batchFiles, Summary: "pays the rows of a file, each as a payment of its own"},
+		{ProcessID: BatchPart, File: "batch/batch-part.bpmn", files: &batchFiles, Summary: "stores up to 100 rows of a batch"},
+		{ProcessID: BatchNews, File: "batch/batch-news.bpmn", files: &batchFiles, Summary: "sends a progress callback for a batch"},
+		{ProcessID: Batch, File: "batch/batch.bpmn", files: &batchFiles, Summary: "pays each row of a file as a separate payment"},
 	}
 }

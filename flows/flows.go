@@ -35,14 +35,14 @@ func Catalogue() []Flow {
 // outcomeFlows are called by every flow that moves money.
 func outcomeFlows() []Flow {
 	return []Flow{
-		{ProcessID: ResolveOutcome, File: "local/resolve-outcome.bpmn", files: &localFiles, Summary: "asks an account system what became of an operation until it is known"},
+		{ProcessID: ResolveOutcome, File: "local/resolve-outcome.bpmn", files: &localFiles, Summary: "queries an account system until an operation's outcome is known"},
 	}
 }
 
 // localFlows are those between tenants of one hub.
 func localFlows() []Flow {
 	return []Flow{
-		{ProcessID: LocalTransfer, File: "local/local-transfer.bpmn", files: &localFiles, Payment: true, Summary: "transfer between two tenants of one hub: hold, credit, book"},
+		{ProcessID: LocalTransfer, File: "local/local-transfer.bpmn", files: &localFiles, Payment: true, Summary: "payment between two tenants of one hub: hold, credit, book"},
 	}
 }
 

@@ -20,15 +20,15 @@ func hubFlows() []Flow {
 	return []Flow{
 		{
 			ProcessID: CallbackDelivery, File: "hub/callback-delivery.bpmn", files: &hubFiles,
-			Summary: "asks for a payment's state until it is final and calls the caller back",
+			Summary: "polls a payment's status until it is final, and sends the callback",
 		},
 		{
 			ProcessID: AccountValidation, File: "hub/account-validation.bpmn", files: &hubFiles,
-			Summary: "asks a tenant's account system whether an account is there",
+			Summary: "checks an account at a tenant's account system",
 		},
 		{
 			ProcessID: PartyRegistration, File: "hub/party-registration.bpmn", files: &hubFiles,
-			Summary: "asks a tenant's account system whether an identifier leads to an account",
+			Summary: "checks at a tenant's account system that an identifier belongs to an account",
 		},
 	}
 }

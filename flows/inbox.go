@@ -23,19 +23,19 @@ func inboxFlows() []Flow {
 	return []Flow{
 		{
 			ProcessID: contract.InboundMessage, File: "inbox/inbound-message.bpmn", files: &inboxFiles,
-			Summary: "deals with one message from outside until it is settled: correlated, started, forwarded, or decided about by a person",
+			Summary: "handles one inbound message until it is correlated, starts a flow, is forwarded, or an operator decides",
 		},
 		{
 			ProcessID: LateBooking, File: "inbox/late-booking.bpmn", files: &inboxFiles,
-			Summary: "holds and books the payer's money after all, for a success that came after its hold was released",
+			Summary: "debits the payer for a success that arrived after the payment had ended",
 		},
 		{
 			ProcessID: LateCollection, File: "inbox/late-collection.bpmn", files: &inboxFiles,
-			Summary: "credits the payee after all, with money that a provider collected after the payment had been given up",
+			Summary: "credits the payee with money that a provider collected after the payment had ended",
 		},
 		{
 			ProcessID: LateReversal, File: "inbox/late-reversal.bpmn", files: &inboxFiles,
-			Summary: "reverses the payee's credit for a success that came after the payer's hold was released",
+			Summary: "reverses the payee's credit for a success that arrived after the payer's hold was released",
 		},
 	}
 }

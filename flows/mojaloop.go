@@ -34,29 +34,29 @@ var mojaloopFiles embed.FS
 // mojaloopFlows are those over a Mojaloop scheme.
 func mojaloopFlows() []Flow {
 	return []Flow{
-		{ProcessID: MojaloopPartyLookup, File: "mojaloop/party-lookup.bpmn", files: &mojaloopFiles, Summary: "payer: asks a Mojaloop scheme whose customer a party is"},
-		{ProcessID: MojaloopExchangeRate, File: "mojaloop/exchange-rate.bpmn", files: &mojaloopFiles, Summary: "payer: asks a Mojaloop scheme for a rate of exchange"},
-		{ProcessID: MojaloopExchangeReserve, File: "mojaloop/exchange-reserve.bpmn", files: &mojaloopFiles, Summary: "payer: has an exchange of currencies reserved over a Mojaloop scheme"},
-		{ProcessID: MojaloopTransfer, File: "mojaloop/transfer.bpmn", files: &mojaloopFiles, Payment: true, Summary: "payer: transfer over a Mojaloop scheme: look-up, quote, hold, transfer, book"},
-		{ProcessID: MojaloopParty, File: "mojaloop/party.bpmn", files: &mojaloopFiles, Summary: "payee: answers a Mojaloop scheme who a party is"},
-		{ProcessID: MojaloopQuote, File: "mojaloop/quote.bpmn", files: &mojaloopFiles, Summary: "payee: answers a quote of a Mojaloop scheme"},
-		{ProcessID: MojaloopLateCredit, File: "mojaloop/late-credit.bpmn", files: &mojaloopFiles, Summary: "payee: finds out whether a credit counts that came when the transfer had expired, and reverses it if not"},
-		{ProcessID: MojaloopIncomingTransfer, File: "mojaloop/incoming-transfer.bpmn", files: &mojaloopFiles, Summary: "payee: receives a transfer of a Mojaloop scheme"},
-		{ProcessID: MojaloopBulk, File: "mojaloop/bulk.bpmn", files: &mojaloopFiles, Summary: "payee: answers a bulk of quotes or transfers of a Mojaloop scheme"},
-		{ProcessID: MojaloopFollowed, File: "mojaloop/payment-followed.bpmn", files: &mojaloopFiles, Summary: "payee: finds out what became of a payment that a payer of a Mojaloop scheme has agreed to"},
-		{ProcessID: MojaloopRequestToPay, File: "mojaloop/request-to-pay.bpmn", files: &mojaloopFiles, Summary: "payee: asks a payer of a Mojaloop scheme for money"},
-		{ProcessID: MojaloopAuthorization, File: "mojaloop/authorization.bpmn", files: &mojaloopFiles, Summary: "payer: has a customer agree to a request to pay by a one-time password"},
-		{ProcessID: MojaloopPasswordEntry, File: "mojaloop/password-entry.bpmn", files: &mojaloopFiles, Summary: "payee: has a payer's one-time password entered at a customer's device"},
-		{ProcessID: MojaloopRegistration, File: "mojaloop/party-registration.bpmn", files: &mojaloopFiles, Summary: "tells a Mojaloop scheme that a party is our customer"},
-		{ProcessID: MojaloopRegistrations, File: "mojaloop/parties-registration.bpmn", files: &mojaloopFiles, Summary: "tells a Mojaloop scheme that many parties are our customers"},
-		{ProcessID: MojaloopHolder, File: "mojaloop/party-holder.bpmn", files: &mojaloopFiles, Summary: "asks a Mojaloop scheme which institution holds a party"},
-		{ProcessID: MojaloopRemoval, File: "mojaloop/party-removal.bpmn", files: &mojaloopFiles, Summary: "tells a Mojaloop scheme that a party is no longer our customer"},
+		{ProcessID: MojaloopPartyLookup, File: "mojaloop/party-lookup.bpmn", files: &mojaloopFiles, Summary: "payer: looks up a party over Mojaloop"},
+		{ProcessID: MojaloopExchangeRate, File: "mojaloop/exchange-rate.bpmn", files: &mojaloopFiles, Summary: "payer: requests an exchange rate over Mojaloop"},
+		{ProcessID: MojaloopExchangeReserve, File: "mojaloop/exchange-reserve.bpmn", files: &mojaloopFiles, Summary: "payer: reserves a currency exchange over Mojaloop"},
+		{ProcessID: MojaloopTransfer, File: "mojaloop/transfer.bpmn", files: &mojaloopFiles, Payment: true, Summary: "payer: payment over Mojaloop: lookup, quote, hold, transfer, book"},
+		{ProcessID: MojaloopParty, File: "mojaloop/party.bpmn", files: &mojaloopFiles, Summary: "payee: responds to a Mojaloop party lookup"},
+		{ProcessID: MojaloopQuote, File: "mojaloop/quote.bpmn", files: &mojaloopFiles, Summary: "payee: responds to a Mojaloop quote request"},
+		{ProcessID: MojaloopLateCredit, File: "mojaloop/late-credit.bpmn", files: &mojaloopFiles, Summary: "payee: checks whether a credit made at the transfer's expiry stands, and reverses it if not"},
+		{ProcessID: MojaloopIncomingTransfer, File: "mojaloop/incoming-transfer.bpmn", files: &mojaloopFiles, Summary: "payee: receives a Mojaloop transfer"},
+		{ProcessID: MojaloopBulk, File: "mojaloop/bulk.bpmn", files: &mojaloopFiles, Summary: "payee: responds to a Mojaloop bulk of quotes or transfers"},
+		{ProcessID: MojaloopFollowed, File: "mojaloop/payment-followed.bpmn", files: &mojaloopFiles, Summary: "payee: tracks the payment of a Mojaloop request to pay that the payer accepted"},
+		{ProcessID: MojaloopRequestToPay, File: "mojaloop/request-to-pay.bpmn", files: &mojaloopFiles, Summary: "payee: sends a request to pay over Mojaloop"},
+		{ProcessID: MojaloopAuthorization, File: "mojaloop/authorization.bpmn", files: &mojaloopFiles, Summary: "payer: authorizes a request to pay by a one-time password"},
+		{ProcessID: MojaloopPasswordEntry, File: "mojaloop/password-entry.bpmn", files: &mojaloopFiles, Summary: "payee: collects a payer's one-time password at a customer's device"},
+		{ProcessID: MojaloopRegistration, File: "mojaloop/party-registration.bpmn", files: &mojaloopFiles, Summary: "registers a party with a Mojaloop scheme"},
+		{ProcessID: MojaloopRegistrations, File: "mojaloop/parties-registration.bpmn", files: &mojaloopFiles, Summary: "registers many parties with a Mojaloop scheme"},
+		{ProcessID: MojaloopHolder, File: "mojaloop/party-holder.bpmn", files: &mojaloopFiles, Summary: "queries a Mojaloop scheme for the DFSP of a party"},
+		{ProcessID: MojaloopRemoval, File: "mojaloop/party-removal.bpmn", files: &mojaloopFiles, Summary: "deregisters a party from a Mojaloop scheme"},
 	}
 }
 
 // mojaloopRequestFlows are those that call the flows of requests to pay.
 func mojaloopRequestFlows() []Flow {
 	return []Flow{
-		{ProcessID: MojaloopRequest, File: "mojaloop/transaction-request.bpmn", files: &mojaloopFiles, Summary: "payer: answers a request to pay of a Mojaloop scheme"},
+		{ProcessID: MojaloopRequest, File: "mojaloop/transaction-request.bpmn", files: &mojaloopFiles, Summary: "payer: responds to a Mojaloop request to pay"},
 	}
 }

@@ -13,6 +13,6 @@ var operatorFiles embed.FS
 func operatorFlows() []Flow {
 	return []Flow{{
 		ProcessID: contract.OperatorActionFlow, File: "operator/operator-action.bpmn", files: &operatorFiles,
-		Summary: "what an operator does: who, why and what came of it, after a second person's yes where one is wanted",
+		Summary: "records and executes an operator's action, after approval where it is required",
 	}}
 }

@@ -16,7 +16,7 @@ const pageHead = `# Built-in flows
 
 Generated from the models in ` + "`flows/`" + `. The [Mojaloop flows](mojaloop-flows.md) have their own page. Dotted lines lead to timeout and error events.
 
-To change a flow, edit a copy in any BPMN modeler, deploy it, and name it in the tenant's ` + "`flows`" + ` (` + "`{payment-transfer: my-transfer}`" + `). A flow that
+For screening, fees and notifications, bind a [hook](hooks.md). To change a flow, edit a copy in any BPMN modeler, deploy it, and name it in the tenant's ` + "`flows`" + ` (` + "`{payment-transfer: my-transfer}`" + `). A flow that
 pays another tenant can call ` + "`local-transfer`" + ` with ` + "`transactionId`" + `, ` + "`tenantId`" + `, ` + "`payeeTenantId`" + `, ` + "`payer`" + `, ` + "`payee`" + ` and ` + "`amount`" + `, or start it without
 waiting through the job ` + "`hub.transfer.start`" + `.
 

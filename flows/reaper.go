@@ -15,8 +15,8 @@ var reaperFiles embed.FS
 
 func reaperFlows() []Flow {
 	return []Flow{
-		{ProcessID: HoldReaper, File: "reaper/hold-reaper.bpmn", files: &reaperFiles, Summary: "looks for holds without an end, again and again"},
-		{ProcessID: HoldCheck, File: "reaper/hold-check.bpmn", files: &reaperFiles, Summary: "releases one forgotten hold, once the payment and the scheme say that nothing can be booked"},
-		{ProcessID: AccountNote, File: "reaper/account-note.bpmn", files: &reaperFiles, Summary: "holds one note about an operation at an account system"},
+		{ProcessID: HoldReaper, File: "reaper/hold-reaper.bpmn", files: &reaperFiles, Summary: "periodically scans for stale holds"},
+		{ProcessID: HoldCheck, File: "reaper/hold-check.bpmn", files: &reaperFiles, Summary: "releases one stale hold once the payment and the scheme confirm that nothing can be booked"},
+		{ProcessID: AccountNote, File: "reaper/account-note.bpmn", files: &reaperFiles, Summary: "stores one intent record for an account system operation"},
 	}
 }

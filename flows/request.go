@@ -14,7 +14,7 @@ var requestFiles embed.FS
 // requestFlows are those by which one party asks another for money.
 func requestFlows() []Flow {
 	return []Flow{
-		{ProcessID: RequestToPay, File: "request/request-to-pay.bpmn", files: &requestFiles, Summary: "a payee asks for money: look-up, the payer's consent, then a transfer of its own"},
-		{ProcessID: Refund, File: "request/refund.bpmn", files: &requestFiles, Summary: "an institution gives a payment back: a check of the original, then a transfer of its own"},
+		{ProcessID: RequestToPay, File: "request/request-to-pay.bpmn", files: &requestFiles, Summary: "request to pay: lookup, the payer's consent, then a separate payment"},
+		{ProcessID: Refund, File: "request/refund.bpmn", files: &requestFiles, Summary: "refunds a payment: validates the original, then starts a separate payment"},
 	}
 }

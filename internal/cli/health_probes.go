@@ -36,7 +36,7 @@ type health struct {
 // live answers 200 while the process works: a restart would help nothing. After an error of its disk it does not.
 func (n *node) live(w http.ResponseWriter, _ *http.Request) {
 	if n.failed.Load() {
-		writeHealth(w, http.StatusServiceUnavailable, health{Status: "DOWN", Reasons: []string{"the node ends after an error of its disk or a listener (its log has it)"}})
+		writeHealth(w, http.StatusServiceUnavailable, health{Status: "DOWN", Reasons: []string{"the node is stopping after a disk or listener error (see its log)"}})
 		return
 	}
 	writeHealth(w, http.StatusOK, health{Status: "UP"})
@@ -72,8 +72,8 @@ func (n *node) warnings() (list []string) {
 		list = append(list, text)
 	}
 	for _, id := range space.GivenUp {
-		list = append(list, fmt.Sprintf("exporter %s was given up, so that payments go on: the log kept for it had nearly filled a disk. It gets nothing "+
-			"until it is enabled again (mend its target, then payhub exporter enable %s; docs/reference/exporters.md says what it lacks)", id, id))
+		list = append(list, fmt.Sprintf("exporter %s was given up to keep payments running: the log retained for it had nearly filled a disk. It receives nothing "+
+			"until it is enabled again (repair its target, then run payhub exporter enable %s; docs/reference/exporters.md describes the gap)", id, id))
 	}
 	for i, h := range engine.Hosted() {
 		if err := h.Replica.Full(); err != nil && i == 0 { // it is one disk

@@ -36,7 +36,7 @@ func readTree(files fs.FS, wanted func(name string) bool) (models []sdk.Resource
 	return models, err
 }
 
-// startupFlows returns what a hub deploys: the ready flows if it has tenants, then those of a custom binary, then those of
+// startupFlows returns what a hub deploys: the built-in flows if it has tenants, then those of a custom binary, then those of
 // `dev --flows`. A later source replaces the files of an earlier one that define the same process. Deploying both would make the
 // replaced flow the latest version for a moment at each start.
 func (n *node) startupFlows() ([]sdk.Resource, error) {

@@ -8,6 +8,7 @@ package hooks
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -50,7 +51,13 @@ func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, 
 		err = s.checkDeployed(ctx, calls)
 	}
 	if err != nil {
-		return sdk.Instance{}, false, err
+		// A repeated request gets its first response, whatever has become of the bindings since.
+		switch _, lookupErr := s.Lookup(ctx, once.OnceKey); {
+		case errors.Is(lookupErr, sdk.ErrNotFound), errors.Is(lookupErr, sdk.ErrNotSupported):
+			return sdk.Instance{}, false, err
+		case lookupErr != nil:
+			return sdk.Instance{}, false, lookupErr
+		}
 	}
 	return s.Client.CreateOnce(ctx, once)
 }
@@ -100,15 +107,15 @@ func Attach(tenants *tenant.Directory, once sdk.Once) (_ sdk.Once, calls []contr
 	if len(calls) == 0 {
 		return once, nil, nil
 	}
-	if !RunsHooks(once.ProcessID, payer, payee) {
-		return once, nil, &BindingError{fmt.Sprintf("the flow %q does not run the %s hook of tenant %q: use a built-in payment flow, "+
+	if once.Variables, err = withCalls(once.Variables, calls); err == nil && !RunsHooks(once.ProcessID, payer, payee) {
+		err = &BindingError{fmt.Sprintf("the flow %q does not run the %s hook of tenant %q: use a built-in payment flow, "+
 			"or call one from this flow and list it in hooks.flows", once.ProcessID, calls[0].Hook, calls[0].Tenant)}
 	}
-	once.Variables, err = withCalls(once.Variables, calls)
 	return once, calls, err
 }
 
 // RunsHooks reports whether a flow runs screening and fee hooks: it is built in and does so, or one of the tenants says that it does.
+// If that is wrong, the account system's worker rejects the hold or credit.
 func RunsHooks(flow string, tenants ...tenant.Tenant) bool {
 	return flow == flows.LocalTransfer || flow == flows.MojaloopTransfer || flow == flows.MojaloopIncomingTransfer ||
 		slices.ContainsFunc(tenants, func(t tenant.Tenant) bool { return slices.Contains(t.Hooks.Flows, flow) })

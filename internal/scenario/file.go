@@ -5,6 +5,7 @@
 package scenario
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -113,6 +114,9 @@ func Parse(name string, content []byte) (*File, error) {
 	f := &File{name: name}
 	if err := f.parse(content); err != nil {
 		reason, _, _ := strings.Cut(yaml.FormatError(err, false, false), "\n")
+		if bytes.ContainsRune(content, '\u00a0') {
+			reason += "; the file has no-break spaces, which YAML does not treat as spaces"
+		}
 		return nil, fmt.Errorf("%s: %s", name, reason)
 	}
 	return f, nil

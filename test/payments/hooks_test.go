@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -88,6 +89,17 @@ func (h hookHub) complete(job *gatewaypb.ActivatedJob, variables string) {
 	}
 }
 
+func (h hookHub) cancel(id string) {
+	h.t.Helper()
+	view, err := h.client.Lookup(h.t.Context(), sdk.OnceKey{Tenant: "greenbank", API: "transfer", Key: id})
+	if err == nil {
+		err = h.client.Cancel(h.t.Context(), view.Key)
+	}
+	if err != nil {
+		h.t.Fatal(err)
+	}
+}
+
 func (h hookHub) expectEnd(id, want string) {
 	h.t.Helper()
 	end, states := h.AwaitEnd(id)
@@ -144,18 +156,50 @@ func TestACancelledPaymentThatIsBookedLateKeepsItsFee(t *testing.T) {
 		setFaults(t, h.Process, dev.Fault{Kind: "error-5xx", Target: "greenbank/book", Share: 1})
 		id := h.Begin("late", dev.TransferBody("50.00", "USD"))
 		testkit.Eventually(t, "the payee is credited", func() bool { return h.AccountOf("bluebank").Balance == "50.00" })
-		view, err := h.client.Lookup(t.Context(), sdk.OnceKey{Tenant: "greenbank", API: "transfer", Key: id})
-		if err == nil {
-			err = h.client.Cancel(t.Context(), view.Key)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		h.cancel(id)
 		time.Sleep(time.Minute) // the worker gives up
 		setFaults(t, h.Process)
 		time.Sleep(untilSwept + 5*time.Minute)
 		h.expectEnd(id, "COMMITTED")
 		h.expectBalances("949.25", "50.00", "0.75")
+	})
+}
+
+func TestAPaymentThatIsCancelledBeforeItsFeeIsCreditedIsReported(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startHooks(t, feeHook, "")
+		setFaults(t, h.Process, dev.Fault{Kind: "error-5xx", Target: "greenbank/credit", Share: 1})
+		id := h.Begin("no fee", dev.TransferBody("50.00", "USD"))
+		testkit.Eventually(t, "the payer is debited", func() bool { return h.AccountOf("greenbank").Balance == "949.25" })
+		time.Sleep(time.Second)
+		h.cancel(id)
+		expectListed(t, h.Process, id, "IN_DOUBT")
+		if reason := h.Show(id).ErrorInformation; reason == nil || !strings.Contains(reason.ErrorDescription, "fee account") {
+			t.Errorf("the reason is %+v", reason)
+		}
+		act(t, h.Process, "transfers/"+id+"/decide", `{"decision":"done","reason":"the payee is paid"}`, "grace")
+		expectListed(t, h.Process, id, "COMMITTED")
+		time.Sleep(time.Second)
+		if breaks := h.Reconcile("greenbank", "").Breaks; len(breaks) != 1 || breaks[0].FoundAmount != "50.75" {
+			t.Errorf("the breaks are %+v", breaks)
+		}
+	})
+}
+
+// A copy from before there were hooks has the id of the built-in flow.
+func TestAFlowThatSkipsTheHooksMovesNoMoney(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startHooks(t, feeHook, "")
+		flow, _ := flows.Find(flows.LocalTransfer)
+		model := strings.NewReplacer("paymentHooks = null", "true", "paymentHooks != null", "false").Replace(string(flow.BPMN()))
+		if _, err := h.client.Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(model)}); err != nil {
+			t.Fatal(err)
+		}
+		end, _ := h.AwaitEnd(h.Begin("skipped", dev.TransferBody("50.00", "USD")))
+		if end.TransferState != "ABORTED" || !strings.Contains(end.ErrorInformation.ErrorDescription, "did not run the payment's hooks") {
+			t.Errorf("got %s %+v", end.TransferState, end.ErrorInformation)
+		}
+		h.expectBalances("1000.00", "0.00", "0.00")
 	})
 }
 
@@ -228,6 +272,14 @@ func TestBindingsReloadAndAMissingOneIsReported(t *testing.T) {
 		h.expectWarning("")
 		h.expectEnd(h.Begin("one", body), "COMMITTED")
 
+		h.bind("hooks: {payer: {screening: {process: screen}}}", "")
+		h.expectWarning("is not deployed")
+		if a := h.Post("one", body); a.Status != http.StatusOK {
+			t.Errorf("the repeated request got %d %s", a.Status, a.Body)
+		}
+		h.bind(feeHook, "")
+		h.expectWarning("")
+
 		h.bind("hooks: {payer: {fees: {process: a, decision: b}}}", "")
 		h.expectWarning("names both a process and a decision")
 		h.expectEnd(h.Begin("two", body), "COMMITTED")
@@ -250,9 +302,9 @@ func TestBatchRowsAndRefundsRunTheHooks(t *testing.T) {
 		}
 		id := h.Begin("refunded", dev.TransferBody("50.00", "USD"))
 		h.expectEnd(id, "COMMITTED")
-		expectListed(t, h.Process, id, "COMMITTED")
-		if code, out, errs := h.Command("transfer", "refund", id, "--reason", "returned"); code != 0 {
-			t.Fatal(out, errs)
+		a := h.Ask(http.MethodPost, "/channel/transfer/"+id+"/refund", "{}", "Platform-TenantId: bluebank", "X-CorrelationID: back", "Content-Type: application/json")
+		if a.Status != http.StatusOK {
+			t.Fatal(a.Body)
 		}
 		job := h.nextJob("screen")
 		if !strings.Contains(job.Variables, `"refundOf":"`+id) {
