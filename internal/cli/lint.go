@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -19,7 +20,7 @@ type linted struct {
 	Decisions []string `json:"decisions,omitempty"`
 	Forms     []string `json:"forms,omitempty"`
 	Error     string   `json:"error,omitempty"`
-	// Warnings name what the processes wait for and payhub itself never does; they refuse nothing.
+	// Warnings do not prevent a deployment.
 	Warnings []string `json:"warnings"`
 }
 
@@ -28,19 +29,12 @@ func (a *app) lintCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "lint FILE|DIR…", Short: "check BPMN, DMN, form and YAML files as a deployment would", Args: arguments(1, -1, "at least one file or folder"),
 		Example: "  payhub lint flows/transfer.bpmn\n  payhub lint payment-hub-ee-flows -o json",
-		RunE: func(_ *cobra.Command, args []string) error {
-			resources, err := readResources("lint", args, dfsp)
+		RunE: func(c *cobra.Command, args []string) error {
+			files, err := lintFiles(c.Context(), args, dfsp)
 			if err != nil {
 				return err
 			}
-			files, wrong := make([]linted, 0, len(resources)), 0
-			for _, r := range resources {
-				file := lint(r)
-				if file.Error != "" {
-					wrong++
-				}
-				files = append(files, file)
-			}
+			wrong := len(slices.DeleteFunc(slices.Clone(files), func(f linted) bool { return f.Error == "" }))
 			err = a.print(files, func(w io.Writer) {
 				for _, f := range files {
 					if f.Error != "" {
@@ -59,20 +53,41 @@ func (a *app) lintCommand() *cobra.Command {
 			return err
 		},
 	}
-	c.Flags().StringVar(&dfsp, "dfsp", "", "name that replaces the placeholder "+placeholderDFSP)
+	c.Flags().StringVar(&dfsp, "dfsp", "", "tenant that replaces the placeholder "+placeholderDFSP)
 	return c
 }
 
-func lint(r resource) linted {
+// lintFiles returns as soon as ctx ends, even while a file is being read or parsed.
+func lintFiles(ctx context.Context, paths []string, dfsp string) ([]linted, error) {
+	var files []linted
+	done := make(chan error, 1)
+	go func() {
+		resources, err := readResources("lint", paths, dfsp)
+		for i := 0; i < len(resources) && ctx.Err() == nil; i++ {
+			files = append(files, lint(resources[i], dfsp))
+		}
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		if ctx.Err() == nil {
+			return files, err
+		}
+	case <-ctx.Done():
+	}
+	return nil, failed("lint", "interrupted", "")
+}
+
+func lint(r resource, dfsp string) linted {
 	file := linted{File: r.name, Processes: []string{}, Warnings: []string{}}
-	if err := file.read(r); err != nil {
+	if err := file.read(r, dfsp); err != nil {
 		file.Error = err.Error()
 	}
 	return file
 }
 
 // read notes the ids and warnings of a resource.
-func (file *linted) read(r resource) error {
+func (file *linted) read(r resource, dfsp string) error {
 	switch strings.ToLower(filepath.Ext(r.name)) {
 	case ".dmn":
 		model, err := dmn.Parse(r.name, r.content, dmn.Options{})
@@ -98,7 +113,7 @@ func (file *linted) read(r resource) error {
 		}
 		for _, p := range read.Processes {
 			file.Processes = append(file.Processes, p.ID)
-			file.Warnings = append(file.Warnings, warnings(p)...)
+			file.Warnings = append(append(file.Warnings, warnings(p, dfsp)...), openHolds(p)...)
 		}
 	}
 	return nil

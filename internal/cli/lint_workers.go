@@ -1,8 +1,11 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
+	"sync"
 
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
@@ -11,42 +14,56 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// builtinWorker tells whether one of payhub's own workers serves a job type.
-func builtinWorker(jobType string) bool {
-	return slices.Contains(contract.JobTypes(), jobType) || phee.Serves(jobType) ||
-		slices.Contains([]string{http.JobType, http.JobTypeCamunda, notify.JobEmail, notify.JobWebhook}, jobType)
-}
+// builtinJobTypes are served by payhub's own workers. Those of one tenant end with the placeholder. Listing them builds every handler,
+// which takes milliseconds.
+var builtinJobTypes = sync.OnceValue(func() []string {
+	return slices.Concat(contract.JobTypes(), phee.JobTypes(), []string{http.JobType, http.JobTypeCamunda, notify.JobEmail, notify.JobWebhook})
+})
 
-// builtinPublisher tells whether somebody inside payhub publishes a message.
-func builtinPublisher(name string) bool {
-	return slices.Contains(contract.Messages(), name) || slices.Contains(phee.Messages(), name)
-}
+// devJobTypes are the built-in job types that only `payhub dev` serves.
+var devJobTypes = sync.OnceValue(func() []string {
+	return slices.DeleteFunc(slices.Clone(builtinJobTypes()), func(jobType string) bool { return !phee.ServesInDevOnly(jobType) })
+})
 
-// warnings says what a process waits for that payhub itself never does: job types without a worker and messages without a
-// publisher. Both may be somebody's own; without anybody the process waits there for ever, and nothing tells of it.
-func warnings(p *bpmn.Process) []string {
-	found := []string{}
-	note := func(e *bpmn.Element, what, name, cure string) {
-		found = append(found, fmt.Sprintf("process %s: element %s: %s %q %s", p.ID, e.ID, what, name, cure))
+// unserved says why no built-in worker serves a job type for the tenant dfsp; empty if one does.
+func unserved(jobType, dfsp string) string {
+	if prefix, ofTenant := strings.CutSuffix(jobType, cmp.Or(dfsp, placeholderDFSP)); ofTenant && slices.Contains(builtinJobTypes(), prefix+placeholderDFSP) {
+		return ""
 	}
+	switch {
+	case slices.Contains(devJobTypes(), jobType):
+		return "is a mock that only payhub dev serves: elsewhere run a worker, or the process waits here"
+	case slices.Contains(builtinJobTypes(), jobType):
+		return ""
+	}
+	for _, served := range builtinJobTypes() {
+		if prefix, ofTenant := strings.CutSuffix(served, placeholderDFSP); ofTenant && strings.HasPrefix(jobType, prefix) {
+			return "has no built-in worker, unless it ends with a tenant's id (name that with --dfsp): run one, or the process waits here"
+		}
+	}
+	return "has no built-in worker: run one, or the process waits here"
+}
+
+// warnings lists the job types without a built-in worker and the messages without a built-in publisher.
+func warnings(p *bpmn.Process, dfsp string) (found []string) {
+	note := func(e *bpmn.Element, what, name, problem string) {
+		if problem != "" {
+			found = append(found, fmt.Sprintf("process %s: element %s: %s %q %s", p.ID, e.ID, what, name, problem))
+		}
+	}
+	published := slices.Concat(contract.Messages(), phee.Messages())
 	for _, e := range p.Elements {
-		if e.Task != nil && e.Task.Type.IsStatic() {
-			jobType, ok := e.Task.Type.Static().AsString()
-			switch {
-			case ok && !builtinWorker(jobType):
-				note(e, "job type", jobType, "has no worker of payhub's own: run one, or the process waits here for ever")
-			case phee.ServesInDevOnly(jobType):
-				note(e, "job type", jobType, "is a mock that payhub dev alone serves: elsewhere run a worker, or the process waits here for ever")
-			}
+		if jobType := jobTypeOf(e); jobType != "" {
+			note(e, "job type", jobType, unserved(jobType, dfsp))
 		}
 		for _, l := range e.Listeners {
-			if l.Type.IsStatic() && !builtinWorker(l.Type.Text()) {
-				note(e, "listener type", l.Type.Text(), "has no built-in worker: run one, or the process waits here")
+			if l.Type.IsStatic() {
+				note(e, "listener type", l.Type.Text(), unserved(l.Type.Text(), dfsp))
 			}
 		}
 		if e.Message != nil && e.Message.Name != nil && e.Message.Name.IsStatic() {
-			if name, ok := e.Message.Name.Static().AsString(); ok && !builtinPublisher(name) {
-				note(e, "message", name, "is published by nothing of payhub's own: publish it yourself, or the process waits here until a timer ends it")
+			if name, ok := e.Message.Name.Static().AsString(); ok && !slices.Contains(published, name) {
+				note(e, "message", name, "has no built-in publisher: publish it, or the process waits here until a timer fires")
 			}
 		}
 	}
