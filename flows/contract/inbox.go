@@ -175,6 +175,7 @@ type LatePayment struct {
 	PayerLookup   LookupResult `json:"payerLookup"`
 	Instance      int64        `json:"processInstanceKey"`
 	RepeatTime    string       `json:"repeatTime"`
+	HookFee       HookFee      `json:"hookFee,omitzero"`
 }
 
 func inboxJobTypes() []string {

@@ -15,7 +15,7 @@ const (
 
 // JobTypes lists every job type of the vocabulary.
 func JobTypes() []string {
-	return slices.Concat([]string{JobLookup, JobQuote, JobHold, JobCredit, JobBook, JobRelease, JobStatus, JobCallbackCheck, JobCallbackDeliver, JobTransferStart, JobRefundCheck, JobOperatorAct, JobBatchPay}, mojaloopJobTypes(), inboxJobTypes(), reaperJobTypes())
+	return slices.Concat([]string{JobLookup, JobQuote, JobHold, JobCredit, JobBook, JobRelease, JobStatus, JobCallbackCheck, JobCallbackDeliver, JobTransferStart, JobRefundCheck, JobOperatorAct, JobBatchPay}, mojaloopJobTypes(), inboxJobTypes(), reaperJobTypes(), hookJobTypes())
 }
 
 // Operation names a money-moving job in keys and status questions.

@@ -41,7 +41,7 @@ func Variables() []string {
 		VarPayerLookup, VarPayeeLookup, VarQuote, VarHold, VarCredit, VarBook, VarRelease, VarRetryDelay, VarAnswerTime,
 		VarRequest, VarResult, VarTenantArg, VarOperation, VarKey, VarAlsoFinal, VarOperator,
 		VarCallback, VarPause, VarTold, VarNews, VarBatch, VarProgress,
-	}, mojaloopVariables(), inboxVariables(), requestVariables(), refundVariables(), reaperVariables(), operatorVariables())
+	}, mojaloopVariables(), inboxVariables(), requestVariables(), refundVariables(), reaperVariables(), operatorVariables(), hookVariables())
 }
 
 // Start is what the hub sets when it starts a transfer. Beside our own variables it carries those of Payment Hub EE

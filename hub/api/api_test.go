@@ -327,7 +327,7 @@ func TestTroubleWithTheEngine(t *testing.T) {
 		ph     string
 	}{
 		{codes.ResourceExhausted, 429, "ServiceDenied"},
-		{codes.NotFound, 500, "ExtInternalServerError"},
+		{codes.NotFound, 503, "CommunicationError"},
 		{codes.InvalidArgument, 500, "ExtInternalServerError"},
 		{codes.DeadlineExceeded, 504, "TimeOut"},
 		{codes.Aborted, 503, "CommunicationError"},

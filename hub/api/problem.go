@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/hooks"
 )
 
 // Problem is the error body of every endpoint, in the form of Payment Hub EE's PhErrorDTO.
@@ -121,7 +122,11 @@ func engineProblem(ctx context.Context, err error, flow string) *Problem {
 	case code == codes.DeadlineExceeded || ctx.Err() != nil:
 		p = problem(http.StatusGatewayTimeout, codeTimeOut, "the engine did not respond in time; the payment may have been accepted"+again)
 	case code == codes.NotFound:
-		p = internal(fmt.Sprintf("the flow %q is not deployed; nothing was started (deploy it, then repeat the request)", flow))
+		reason := fmt.Sprintf("the flow %q is not deployed", flow)
+		if binding := (*hooks.BindingError)(nil); errors.As(err, &binding) {
+			reason = binding.Reason
+		}
+		p = problem(http.StatusServiceUnavailable, codeUnreachable, reason+"; nothing was started (correct that, then repeat the request)")
 	default:
 		p = internal("the engine rejected the hub's command; nothing is known to have started" + again)
 	}

@@ -70,7 +70,7 @@ func (s starter) start(ctx context.Context, job sdk.Job[contract.Request[contrac
 	case errors.Is(err, sdk.ErrKeyReused):
 		return refused(contract.CodeReferenceConflict, "the request was paid before with other terms")
 	case status.Code(err) == codes.NotFound:
-		return sdk.Fatal[contract.Answer[contract.TransferStartResult]](fmt.Errorf("the flow %q of tenant %q is not deployed: deploy it, then resolve this incident", payer.Flow, payer.ID))
+		return sdk.Fatal[contract.Answer[contract.TransferStartResult]](fmt.Errorf("the flow %q of tenant %q or one of its hooks is not deployed: deploy it, then resolve this incident: %w", payer.Flow, payer.ID, err))
 	}
 	return sdk.NotSent[contract.Answer[contract.TransferStartResult]](err) // the log knows whether it was: asking again starts nothing twice
 }

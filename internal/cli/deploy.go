@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/scenario"
 	"github.com/spf13/cobra"
 )
 
@@ -139,7 +140,7 @@ func readResources(what string, paths []string, dfsp string) (list []resource, e
 func isModel(file string) bool {
 	switch strings.ToLower(filepath.Ext(file)) {
 	case ".bpmn", ".dmn", ".form", ".rpa", ".yaml", ".yml":
-		return true
+		return !scenario.IsFile(file)
 	}
 	return false
 }

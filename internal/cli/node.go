@@ -59,7 +59,8 @@ type node struct {
 	backups backupService
 	joined  atomic.Pointer[enginenode.Gateway] // this gateway alone, once it has joined its cluster
 	// reread loads the configuration anew, for what may change while the node runs; nil: it does not change.
-	reread func() (*config.Loaded, error)
+	reread     func() (*config.Loaded, error)
+	configFile string // empty without one
 
 	simulating
 	served
@@ -89,10 +90,11 @@ type simulating struct {
 
 // served is the gateway of a node; nil without one.
 type served struct {
-	gateway *gateway.Server
-	rest    http.Handler    // the engine's REST API
-	routes  *http.ServeMux  // of the hub's HTTP listener
-	actions *operations.API // runs its batch operations; set by the hub before it serves
+	gateway  *gateway.Server
+	rest     http.Handler             // the engine's REST API
+	routes   *http.ServeMux           // of the hub's HTTP listener
+	actions  *operations.API          // runs its batch operations; set by the hub before it serves
+	bindings atomic.Pointer[bindings] // nil until the hub has started its tenants
 }
 
 // upkeep is what runs in a node, and how it is ended and checked.

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"cmp"
+
 	"github.com/payhub/payhub/internal/config"
 	"github.com/spf13/cobra"
 )
@@ -20,6 +22,7 @@ func (a *app) serverCommand() *cobra.Command {
 			}
 			n := newNode(loaded, newLog(a.Err, &loaded.Config))
 			n.reread = func() (*config.Loaded, error) { return a.loadConfig(c, file, nil) }
+			n.configFile = cmp.Or(file, a.env("PAYHUB_CONFIG"))
 			return n.run(c.Context(), addressesFile, startParts)
 		},
 	}

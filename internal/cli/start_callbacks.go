@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/hooks"
 )
 
 // startAPI serves the payment API, which it returns, and the jobs of batches and of the calls back to callers.
@@ -33,7 +34,7 @@ func (n *node) startAPI(ctx context.Context, client *sdk.Client, tenants *tenant
 	if store != nil {
 		options = append(options, api.BatchNow(n.batchNow(store)))
 	}
-	payments := api.New(client, tenants, options...)
+	payments := api.New(n.paymentStarter(), tenants, options...)
 	payments.Register(mux)
 
 	var network callback.Network
@@ -51,12 +52,15 @@ func (n *node) startAPI(ctx context.Context, client *sdk.Client, tenants *tenant
 	if err := n.serveJobs(ctx, client, "callbacks", []sdk.Handler{callback.Check(client, payments, time.Now), callback.Deliver(caller)}); err != nil {
 		return nil, err
 	}
-	return payments, n.serveJobs(ctx, client, "batches", []sdk.Handler{batch.Handler(client, payments)})
+	return payments, n.serveJobs(ctx, client, "batches", []sdk.Handler{batch.Handler(n.paymentStarter(), payments)})
 }
 
 // paymentChanged passes a change of an ended payment on to its batch and its caller.
 func paymentChanged(ctx context.Context, client *sdk.Client, p contract.EndedPayment, change contract.Change) error {
 	if err := batch.RecordChange(ctx, client, p); err != nil {
+		return err
+	}
+	if err := hooks.NotifyAgain(ctx, client, p); err != nil {
 		return err
 	}
 	return callback.Again(ctx, client, p, change)

@@ -60,6 +60,9 @@ func (n *node) startHub(ctx context.Context, client *sdk.Client, store *ops.Stor
 		if err != nil {
 			return failed("start", "hub.tenants: "+err.Error(), "")
 		}
+		if err := n.startBindings(ctx, client, tenants, store); err != nil {
+			return err
+		}
 		if payments, err = n.startAPI(ctx, client, tenants, store, mux); err != nil {
 			return err
 		}
@@ -73,7 +76,7 @@ func (n *node) startHub(ctx context.Context, client *sdk.Client, store *ops.Stor
 			return err
 		}
 		n.startPaymentSweep(ctx, client, store)
-		if err := n.serveJobs(ctx, client, "requests", request.Handlers(client, tenants)); err != nil {
+		if err := n.serveJobs(ctx, client, "requests", request.Handlers(n.paymentStarter(), tenants)); err != nil {
 			return err
 		}
 	}

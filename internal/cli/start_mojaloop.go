@@ -47,7 +47,7 @@ func (n *node) startMojaloop(ctx context.Context, client *sdk.Client, box mojalo
 			return failed("start", "hub.tenants: "+t.ID+": "+err.Error(), "")
 		}
 		all[t.ID] = p
-		last = schemeServer(t, p, client, box)
+		last = schemeServer(t, p, n.paymentStarter(), box)
 		mux.Handle("/fspiop/"+t.ID+"/", http.StripPrefix("/fspiop/"+t.ID, last))
 		n.onStop("participant "+t.ID, func(context.Context) error {
 			p.Close()
@@ -63,7 +63,7 @@ func (n *node) startMojaloop(ctx context.Context, client *sdk.Client, box mojalo
 	if err := n.serveScheme(mux); err != nil {
 		return err
 	}
-	return n.serveJobs(ctx, client, "mojaloop", mojaloop.Handlers(all, client))
+	return n.serveJobs(ctx, client, "mojaloop", mojaloop.Handlers(all, n.paymentStarter()))
 }
 
 // serveScheme serves what the scheme's hub calls. Its certificates are the scheme's: those of payhub's own clients do not count there, and

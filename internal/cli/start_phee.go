@@ -23,6 +23,7 @@ import (
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/hooks"
 	"golang.org/x/oauth2/clientcredentials"
 )
 
@@ -95,10 +96,11 @@ func (n *node) pheeParticipants() (adapter.Participants, error) {
 }
 
 // schemeServer is what the scheme's hub calls of a tenant.
-func schemeServer(t config.Tenant, p *adapter.Participant, client *sdk.Client, box adapter.Inbox) *adapter.Server {
+func schemeServer(t config.Tenant, p *adapter.Participant, starter *hooks.Starter, box adapter.Inbox) *adapter.Server {
 	if !takesPheeFlows(t) {
-		return adapter.NewServer(p, client, box)
+		return adapter.NewServer(p, starter, box)
 	}
+	client := starter.Client
 	in := &mojaloop.Inbound{Inbox: box, Engine: client}
 	return adapter.NewServer(p, scheme.NewEngine(client, in, p), scheme.NewInbox(box, client, time.Now))
 }

@@ -9,7 +9,7 @@ import (
 
 // parseFile reads the text of a configuration file. Every key of it must exist.
 func parseFile(name string, src []byte) (found layer, wrong []error) {
-	tree, err := parseYAML(src)
+	tree, err := ParseYAML(src)
 	if err != nil {
 		return nil, []error{fmt.Errorf("%s is not YAML: %s", name, err)}
 	}

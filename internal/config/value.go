@@ -46,7 +46,7 @@ func parseList(text string, commas bool) (any, error) {
 	if text = strings.TrimSpace(text); commas && (!yamlText.MatchString(text) || ipv6First.MatchString(text)) {
 		return splitCommas(text), nil
 	}
-	tree, err := parseYAML([]byte(text))
+	tree, err := ParseYAML([]byte(text))
 	if err != nil || len(tree.Docs) == 0 || tree.Docs[0].Body == nil {
 		return nil, err
 	}

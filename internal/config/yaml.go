@@ -13,8 +13,8 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// parseYAML parses UTF-8, or UTF-16 with a byte-order mark, with any line ends.
-func parseYAML(src []byte) (*ast.File, error) {
+// ParseYAML parses UTF-8, or UTF-16 with a byte-order mark, with any line ends.
+func ParseYAML(src []byte) (*ast.File, error) {
 	src, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), src)
 	if err != nil || !utf8.Valid(src) || bytes.IndexByte(src, 0) >= 0 {
 		return nil, errors.New("its encoding is not UTF-8: save it as UTF-8")

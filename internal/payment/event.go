@@ -42,6 +42,9 @@ func (p *Payment) Fees() (fees []Fee) {
 	if booking.Charge.Value != "" {
 		fees = append(fees, Fee{"PAYER", booking.Charge})
 	}
+	if fee := p.Reported.HookFee.Fee; fee.Value != "" {
+		fees = append(fees, Fee{"PAYER", fee})
+	}
 	return fees
 }
 

@@ -56,6 +56,7 @@ type Reported struct {
 	Credit      contract.Result       `json:"credit,omitzero"`
 	Book        contract.Result       `json:"book,omitzero"`
 	Release     contract.Result       `json:"release,omitzero"`
+	HookFee     contract.HookFee      `json:"hookFee,omitzero"`
 	Check       contract.Result       `json:"check,omitzero"`          // of an incoming transfer
 	SchemeState string                `json:"transferState,omitempty"` // of an incoming transfer
 }
@@ -202,6 +203,7 @@ func (p *Payment) applyVariables(text []byte) {
 	replace(set[contract.VarCredit], &r.Credit)
 	replace(set[contract.VarBook], &r.Book)
 	replace(set[contract.VarRelease], &r.Release)
+	replace(set[contract.VarHookFee], &r.HookFee)
 	replace(set[contract.VarCheck], &r.Check)
 	replace(set[contract.VarState], &r.SchemeState)
 	replace(set[varErrorMessage], &p.ErrorMessage)

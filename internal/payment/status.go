@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -60,6 +61,8 @@ func (p *Payment) byResults() contract.Status {
 		r.Credit = steps.Credit
 		text, _ := json.Marshal(r) // strings only
 		s = contract.IncomingState(text)
+	case s.Step == contract.VarQuote && steps.Quote.Source == contract.SourceHook:
+		s.Step = StepFlow
 	case p.booking(steps):
 		s = contract.Status{State: contract.Reserved, Step: contract.VarBook}
 	}
@@ -139,6 +142,10 @@ func (p *Payment) confirmed(s contract.Status) contract.Status {
 		}
 		own, op := intent == p.Intent(intent.Operation), string(intent.Operation)
 		switch {
+		case own && s.State == contract.Committed && !p.Ended && p.Incidents == 0 && p.feeOutstanding():
+			return contract.Status{State: contract.Reserved, Step: contract.VarBook}
+		case own && s.State == contract.Committed && p.Ended && p.feeOutstanding():
+			return doubt(op, "the payer is debited for a fee that is not credited to the fee account")
 		case own && s.State == contract.Committed && p.Terms.PayerCurrency == "" && differ(intent.Amount, p.Terms.Amount) && !p.splitWithFees():
 			return doubt(op, fmt.Sprintf("the flow ordered a %s of %s %s, which is not the payment's amount", op, intent.Amount.Value, intent.Amount.Currency))
 		case !own && p.Ended && s.State == contract.Aborted && intent.Result.Outcome != contract.Rejected:
@@ -146,6 +153,14 @@ func (p *Payment) confirmed(s contract.Status) contract.Status {
 		}
 	}
 	return s
+}
+
+// feeOutstanding reports whether a hook has set a fee that is not credited yet.
+func (p *Payment) feeOutstanding() bool {
+	fee := p.Reported.HookFee
+	return fee.Account != "" && !slices.ContainsFunc(p.Intents, func(i Intent) bool {
+		return i.Operation == contract.OpCredit && strings.HasPrefix(i.Key, p.Terms.TransactionID+":fee") && i.Result.Outcome == contract.Done
+	})
 }
 
 // splitWithFees reports whether the amounts differ from the terms only by further credits, such as a fee that is taken from the amount

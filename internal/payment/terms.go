@@ -72,10 +72,11 @@ func (t Terms) Journal() *sdk.Journal {
 		steps = append(steps, contract.VarAmount)
 		rules.Constant = append(rules.Constant[1:], "payerCurrency")
 	}
+	steps, rules.Constant = append(steps, contract.VarHookFee), append(rules.Constant, contract.VarPaymentHooks)
 	rules.Watched = append([]string{varErrorCode, varErrorMessage}, steps...)
 	// The second group carries requests and results through money jobs and resolve-outcome.
 	rules.Protected = append(append([]string(nil), steps...), contract.VarRequest, contract.VarResult, contract.VarTenantArg, contract.VarOperation,
-		contract.VarKey, contract.VarOperator, "exchange", "terms", "externalAccountId")
+		contract.VarKey, contract.VarOperator, "exchange", "terms", "externalAccountId", contract.VarHookRun, contract.VarHookOutput)
 	return &sdk.Journal{Name: entryTerms, Variables: t, Rules: rules}
 }
 

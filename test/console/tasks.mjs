@@ -8,8 +8,8 @@ export function tasks() {
   test('a task is claimed and completed with its form', async () => {
     await payhub('deploy', new URL('../../examples/manual-review', import.meta.url).pathname);
     const { processInstanceKey } = await call('POST', '/v2/process-instances', {
-      processDefinitionId: 'reviewed-transfer',
-      variables: { transactionId: '<img src=x onerror=alert(1)>', tenantId: 'greenbank', payeeTenantId: 'bluebank', amount: { amount: '250.00', currency: 'USD' } },
+      processDefinitionId: 'manual-review',
+      variables: { payment: { transactionId: '<img src=x onerror=alert(1)>', tenantId: 'greenbank', payeeTenantId: 'bluebank', amount: { amount: '250.00', currency: 'USD' } } },
     });
     const s = await open('/tasks');
     await s.page.getByRole('link', { name: 'Review large payment' }).click();

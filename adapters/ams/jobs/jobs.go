@@ -71,7 +71,7 @@ type resultAnswer = contract.Answer[contract.Result]
 
 // handler serves a movement by the rule of this package.
 func (m movement[In]) handler(systems Systems) sdk.Handler {
-	type input = contract.Request[In]
+	type input = movementInput[In]
 	resolver := func(ctx context.Context, job sdk.Job[input]) sdk.MaybeUnknown[resultAnswer] {
 		tenant, key := m.of(job.Variables.Request)
 		status, _ := askStatus(ctx, systems, contract.StatusRequest{Tenant: tenant, Operation: m.operation, Key: key})
@@ -80,7 +80,7 @@ func (m movement[In]) handler(systems Systems) sdk.Handler {
 		}
 		return resolve(status)
 	}
-	return sdk.HandleResolving(m.jobType, resolver, sdk.Resolving[input, resultAnswer]{
+	h := sdk.HandleResolving(m.jobType, resolver, sdk.Resolving[input, resultAnswer]{
 		Key: func(in input) string {
 			_, key := m.of(in.Request)
 			return key
@@ -90,6 +90,9 @@ func (m movement[In]) handler(systems Systems) sdk.Handler {
 			return tenant
 		},
 		Do: func(ctx context.Context, job sdk.Job[input]) sdk.MaybeUnknown[resultAnswer] {
+			if job.Variables.skipsHooks(m.operation) {
+				return sdk.Done(resultAnswer{Result: contract.Result{Outcome: contract.Rejected, Code: contract.CodeHookFailed, Reason: hooksSkipped}})
+			}
 			tenant, _ := m.of(job.Variables.Request)
 			if _, known := systems(tenant); !known {
 				// No refusal: an earlier delivery may have sent it, before the tenant lost its system.
@@ -110,6 +113,8 @@ func (m movement[In]) handler(systems Systems) sdk.Handler {
 			return resultAnswer{Result: contract.Result{Outcome: contract.Unknown, Reason: "the account system gave no valid response, nor to the status query"}}
 		},
 	}, sdk.Lease(lease), sdk.Urgent())
+	h.Input().Properties = h.Input().Properties[:1] // a model sets the request only, so templates show nothing else
+	return h
 }
 
 // succeeded is the result of an operation that was carried out.

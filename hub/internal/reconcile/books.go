@@ -130,6 +130,9 @@ func (r *run) loadHolds(ctx context.Context) error {
 	return r.scratch.err
 }
 
+// feeCredit ends the reference under which the fee of a hook is credited.
+const feeCredit ams.Operation = "fee:credit"
+
 // queryPostings adds the postings that the account system reports under the standard references of a payment, on the wanted accounts.
 func (r *run) queryPostings(ctx context.Context, g *group, wanted func(ams.Account) bool) error {
 	if len(g.payments) == 0 {
@@ -141,7 +144,10 @@ func (r *run) queryPostings(ctx context.Context, g *group, wanted func(ams.Accou
 			operations, p.Credit.Required = operations[:2], false
 		}
 	}
-	for _, operation := range operations {
+	for _, operation := range append(operations, feeCredit) {
+		if operation == feeCredit && !slices.ContainsFunc(g.postings, func(p posting) bool { return p.Side == sideDebit && p.Amount.Minor > g.payments[0].Amount.Minor }) {
+			continue
+		}
 		reference := ams.ReferenceOf(g.key, operation)
 		queried := r.system.Status(ctx, reference)
 		status, ok := queried.Value()
@@ -152,6 +158,9 @@ func (r *run) queryPostings(ctx context.Context, g *group, wanted func(ams.Accou
 			p := posting{ID: string(reference), Reference: string(reference), Account: string(receipt.Account), Side: sideDebit, Amount: amount(receipt.Amount)}
 			if operation == ams.OperationCredit {
 				p.Side = sideCredit
+			}
+			if operation == feeCredit {
+				p.Side = sideFee
 			}
 			g.postings = append(g.postings, p)
 			if p.Reversal = status.State == ams.StateReversed; p.Reversal {

@@ -162,7 +162,7 @@ func (r *rules) judgeSide(g *group, side string, v *verdict) {
 	if foreign || p == nil && !slices.ContainsFunc(posted, func(p posting) bool { return p.Today }) {
 		return
 	}
-	v.countSide(side, p, posted)
+	v.countSide(side, p, posted, g.postings)
 	report := func(kind ops.BreakKind, format string, args ...any) {
 		f := newFinding(g, p, kind, sourceBooks, side, fmt.Sprintf(format, args...))
 		f.cite(posted)
@@ -193,7 +193,7 @@ func (r *rules) judgeSide(g *group, side string, v *verdict) {
 	}
 }
 
-// addsUp reports whether the postings of a side make up an amount. A flow may split it, and may credit a part of it as a fee.
+// addsUp reports whether the postings of a side make up an amount. A flow may split it, and may credit a part of it as a fee or debit a fee on top of it.
 func addsUp(posted, all []posting, want amount) bool {
 	if want.Currency == "" {
 		return !repeats(posted)
@@ -204,7 +204,10 @@ func addsUp(posted, all []posting, want amount) bool {
 			return false
 		}
 	}
-	if rest.Minor <= 0 || posted[0].Side != sideCredit {
+	if posted[0].Side == sideDebit {
+		rest = rest.Neg()
+	}
+	if rest.Minor <= 0 {
 		return rest.Minor == 0
 	}
 	for _, p := range all {

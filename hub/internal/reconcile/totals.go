@@ -32,7 +32,7 @@ type entry struct {
 }
 
 // countSide counts a side of today's payment, or today's postings without a payment. Those of another day's payment count on that day.
-func (v *verdict) countSide(side string, p *payment, posted []posting) {
+func (v *verdict) countSide(side string, p *payment, posted, all []posting) {
 	inHub, inBooks := hubDebits, booksDebits
 	if side == sideCredit {
 		inHub, inBooks = hubCredits, booksCredits
@@ -42,7 +42,8 @@ func (v *verdict) countSide(side string, p *payment, posted []posting) {
 	}
 	if p != nil && p.State == contract.Committed && (p.leg(side).Required || len(posted) > 0) {
 		a := p.Amount
-		if a.Currency == "" && len(posted) > 0 {
+		withFee := side == sideDebit && len(posted) == 1 && addsUp(posted, all, a)
+		if withFee || a.Currency == "" && len(posted) > 0 {
 			a = posted[0].Amount
 		}
 		v.entries = append(v.entries, entry{inHub, a})
