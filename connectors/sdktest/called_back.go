@@ -29,7 +29,7 @@ func (c CalledBack) Check() error {
 	_, told := c.Start(server.URL)
 	callbacks, now := c.Start(server.URL)
 	if now != told {
-		return fmt.Errorf("after a restart the rail is told %s, and before it was told %s", now, told)
+		return fmt.Errorf("after a restart the callback URL is %s, and before it was %s", now, told)
 	}
 	call := func(address string) int {
 		answer := httptest.NewRecorder()
@@ -37,12 +37,12 @@ func (c CalledBack) Check() error {
 		return answer.Code
 	}
 	if got := call(told); got < 500 {
-		return fmt.Errorf("the hub is away, and the rail is answered %d: it will not call again", got)
+		return fmt.Errorf("the hub is down, and the rail gets %d: it will not call again", got)
 	}
 	hub.back()
 	for range 2 {
 		if got := call(told); got < 200 || got > 299 {
-			return fmt.Errorf("the hub has the callback, and the rail is answered %d", got)
+			return fmt.Errorf("the hub has the callback, and the rail gets %d", got)
 		}
 	}
 	ids := hub.taken()
@@ -57,7 +57,7 @@ func (c CalledBack) Check() error {
 		forged = told[:len(told)-1] + "_"
 	}
 	if got := call(forged); got < 400 || got > 499 || len(hub.taken()) != 2 {
-		return errors.New("an address that nobody was told is taken for one")
+		return errors.New("a forged callback URL is accepted")
 	}
 	return nil
 }

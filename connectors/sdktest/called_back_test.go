@@ -77,7 +77,7 @@ func TestBrokenCallbacksAreCaught(t *testing.T) {
 					h.ServeHTTP(w, r)
 				})
 			}
-		}, "nobody was told"},
+		}, "forged callback URL"},
 	} {
 		a := sound()
 		c.put(a)

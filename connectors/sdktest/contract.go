@@ -60,7 +60,7 @@ func twice(t *testing.T, handler sdk.Handler, c Case) {
 	}
 	first.Delivered, second.Delivered, first.Extended, second.Extended = 0, 0, 0, 0
 	if first != second {
-		t.Errorf("delivered again, the answer differs:\n%+v\n%+v", first, second)
+		t.Errorf("delivered again, the result differs:\n%+v\n%+v", first, second)
 	}
 }
 
@@ -78,7 +78,7 @@ func wrongTypes(t *testing.T, handler sdk.Handler) {
 	defer stop()
 	names := handler.Variables()
 	if len(names) == 0 {
-		t.Skip("the handler takes any variables")
+		t.Skip("the handler accepts any variables")
 	}
 	text := `{"` + names[0] + `":[[["neither","text"],"nor","number"]]}`
 	end := gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{Type: handler.Type(), Variables: text}), "error", "incident", "completed")

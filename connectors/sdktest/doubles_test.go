@@ -235,7 +235,7 @@ func TestEveryBrokenDoubleFailsTheRowsThatAreAboutItsFault(t *testing.T) {
 				})
 			}
 			playing.Wait()
-			// The kit's calls time out after a second. A stall can therefore hide a fault, or expose it to another row.
+			// Rows watch for a fault for a limited time, so a stall can hide one.
 			for i, row := range rows {
 				expected := func() bool {
 					return slices.Contains(d.may, row.Name) || (found[i] != nil) == slices.Contains(d.fails, row.Name)

@@ -14,6 +14,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	_ "google.golang.org/grpc/encoding/gzip" // the Node.js client compresses its requests
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 
@@ -36,6 +37,7 @@ type Gateway struct {
 	forgetful bool
 	failing   map[string]codes.Code
 	listener  net.Listener
+	options   []grpc.ServerOption
 	close     func() error
 	heard     []string     // every report of a worker, as text
 	takers    atomic.Int32 // calls that take jobs
@@ -72,6 +74,11 @@ func WithoutStreams() GatewayOption { return func(g *Gateway) { g.noStreams = tr
 
 // DroppingFailVariables makes a gateway that ignores the variables of FailJob, as before Zeebe 8.1.
 func DroppingFailVariables() GatewayOption { return func(g *Gateway) { g.forgetful = true } }
+
+// WithServerOptions adds options to the gateway's gRPC server, such as TLS credentials.
+func WithServerOptions(options ...grpc.ServerOption) GatewayOption {
+	return func(g *Gateway) { g.options = append(g.options, options...) }
+}
 
 // NewGateway starts a gateway that ends with the test, and a client for it.
 func NewGateway(t testing.TB, options ...GatewayOption) (*Gateway, *sdk.Client) {
@@ -110,7 +117,7 @@ func serve(listener net.Listener, options []GatewayOption) *Gateway {
 	for _, o := range options {
 		o(g)
 	}
-	server := grpc.NewServer(grpc.UnaryInterceptor(g.fail))
+	server := grpc.NewServer(append(g.options, grpc.ChainUnaryInterceptor(g.fail))...)
 	gatewaypb.RegisterGatewayServer(server, g)
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(listener) }()

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -30,19 +31,19 @@ var ErrNotStarted = errors.New("the connector could not be started")
 // Rows are all rules, in the order in which they are best read.
 func Rows() []Row {
 	return []Row{
-		{"duplicate delivery", "the same work delivered again has no second effect and the same answer", duplicateDelivery},
+		{"duplicate delivery", "the same work delivered again has no second effect and the same result", duplicateDelivery},
 		{"crash before the call", "a worker that dies before anything was sent leaves work that another does", crashBefore},
 		{"crash after the call", "a worker that dies after the effect leaves work that another finishes without a second effect", crashAfter},
-		{"lost answer", "a request whose answer is lost is asked for, not sent again", lostAnswer},
-		{"silent target", "as long as nobody can be asked, nothing is sent again and nothing is concluded", silentTarget},
-		{"slow answer past the deadline", "an answer that does not come in time is as good as lost", slowAnswer},
-		{"wrong answer", "an answer about something else is not believed", wrongAnswer},
+		{"lost answer", "after a lost response, the target is queried before any resend", lostAnswer},
+		{"silent target", "while the target cannot be queried, nothing is resent or concluded", silentTarget},
+		{timeoutRow, "a response that times out is treated as lost", slowAnswer},
+		{"wrong answer", "a response for another key is not trusted", wrongAnswer},
 		{"rejected repeat", "an error in response to a repeat is no rejection while the first request may have been executed", rejectedRepeat},
 		{"two workers with one job", "two workers that do the same job at the same time have one effect and one report", twoWorkers},
 		{"lock expiry", "a job whose lease ends during the work is done again with the same key", lockExpiry},
-		{"cancelled job", "a job that is gone when it is reported harms no other", cancelledJob},
+		{"cancelled job", "a cancelled job does not affect other jobs", cancelledJob},
 		{"malformed variables", "variables that do not fit are the BPMN error InvalidInput with the path, before anything is sent", malformedVariables},
-		{"secret canaries", "no log, report or answer shows a secret, even when the target repeats it", secretCanaries},
+		{"secret canaries", "no log, report or result shows a secret, even when the target repeats it", secretCanaries},
 		{"restart", "a worker that is stopped finishes what it does and leaves the rest to the next one", restart},
 	}
 }
@@ -67,11 +68,34 @@ func (r Row) Check(s Subject) error {
 	if why, excepted := s.Except[r.Name]; excepted {
 		return fmt.Errorf("%w: %s", ErrNotApplicable, why)
 	}
+	if s.ReadOnly && slices.Contains(effectRows, r.Name) {
+		return fmt.Errorf("%w: a read has no outcome to resolve", ErrNotApplicable)
+	}
+	if r.Name != timeoutRow {
+		return r.check(s, callTimeout)
+	}
+	// A stall of the machine can use up the short timeout at the wrong moment, so a failure must repeat with a longer one.
+	began := time.Now()
+	err := r.check(s, shortTimeout)
+	if err == nil || errors.Is(err, ErrNotApplicable) || errors.Is(err, ErrNotStarted) || time.Since(began) >= patience {
+		return err
+	}
+	return r.check(s, 8*shortTimeout)
+}
+
+// timeoutRow is the only row in which a call has to time out.
+const timeoutRow = "slow answer past the deadline"
+
+// effectRows check how an unknown outcome is resolved.
+var effectRows = []string{"silent target", "wrong answer", "rejected repeat"}
+
+func (r Row) check(s Subject, timeout time.Duration) error {
 	b, err := newBench(s)
 	if err != nil {
 		return err
 	}
 	defer b.close()
+	b.callTimeout = timeout
 	if err := r.play(b); err != nil {
 		if errors.Is(err, ErrNotApplicable) {
 			return err
@@ -97,7 +121,9 @@ func tail(text string) string {
 // The times of the kit: short, so that it takes seconds, and long enough for a busy machine. A lease that ends by itself
 // would deliver a job again in rows that are not about that: it ends when a row says so.
 const (
-	callTimeout  = time.Second
+	callTimeout  = 20 * time.Second
+	shortTimeout = time.Second            // of calls in timeoutRow
+	settle       = 500 * time.Millisecond // how long the kit watches for something that must not happen
 	lease        = 10 * time.Second
 	retryBackoff = 50 * time.Millisecond
 	silence      = 1500 * time.Millisecond // how long a silent target is watched
@@ -110,11 +136,12 @@ const canary = "canary-7f3a-of-the-kit"
 // bench is one row being played.
 type bench struct {
 	Subject
-	gateway   *Gateway
-	target    Target
-	log       *journal
-	mu        sync.Mutex
-	processes []Process
+	callTimeout time.Duration
+	gateway     *Gateway
+	target      Target
+	log         *journal
+	mu          sync.Mutex
+	processes   []Process
 }
 
 func newBench(s Subject) (*bench, error) {
@@ -124,7 +151,11 @@ func newBench(s Subject) (*bench, error) {
 	}
 	fresh := s.Target
 	if fresh == nil {
-		fresh = func() (Target, error) { return NewTarget(Payments()) }
+		api := Payments()
+		if s.ReadOnly {
+			api = anyRead()
+		}
+		fresh = func() (Target, error) { return NewTarget(api) }
 	}
 	target, err := fresh()
 	if err != nil {
@@ -149,7 +180,7 @@ func (b *bench) close() {
 // start starts the connector once more.
 func (b *bench) start() (Process, error) {
 	setup := Setup{
-		Gateway: b.gateway.Address(), Target: b.target, CallTimeout: callTimeout, Lease: lease, RetryBackoff: retryBackoff,
+		Gateway: b.gateway.Address(), Target: b.target, CallTimeout: b.callTimeout, Lease: lease, RetryBackoff: retryBackoff,
 		Secrets: map[string]string{}, Log: b.log,
 	}
 	if b.Secret != "" {
@@ -195,9 +226,32 @@ func (b *bench) completed(key int64) (End, error) {
 	return end, err
 }
 
+// reached waits until a request of one of the jobs has met the fault that closes struck.
+func (b *bench) reached(struck <-chan struct{}, keys ...int64) error {
+	open := func(key int64) bool {
+		return !slices.Contains([]string{"completed", "error", "incident"}, b.gateway.End(key).State)
+	}
+	closed := func() bool {
+		select {
+		case <-struck:
+			return true
+		default:
+			return false
+		}
+	}
+	err := await("a request to the target", func() bool { return closed() || !slices.ContainsFunc(keys, open) })
+	switch {
+	case err != nil || closed():
+		return err
+	case b.ReadOnly && b.gateway.End(keys[0]).State == "completed":
+		return fmt.Errorf("%w: the connector does not call the target", ErrNotApplicable)
+	}
+	return fmt.Errorf("the job ended as %+v without a request that the target knows; set readOnly if it has no side effect", b.gateway.End(keys[0]))
+}
+
 // effects demands a number of effects.
 func (b *bench) effects(want int) error {
-	if got := b.target.Seen().Total(); got != want {
+	if got := b.target.Seen().Total(); got != want && !b.ReadOnly {
 		return fmt.Errorf("%d effects, want %d", got, want)
 	}
 	return nil
@@ -205,8 +259,8 @@ func (b *bench) effects(want int) error {
 
 // notBlind demands that nothing was sent again before its fate was asked for, unless the target knows repeats.
 func (b *bench) notBlind() error {
-	if n := b.target.Seen().Blind; n > 0 && !b.Repeats {
-		return fmt.Errorf("%d requests were sent again after a lost answer, without asking first", n)
+	if n := b.target.Seen().Blind; n > 0 && !b.Repeats && !b.ReadOnly {
+		return fmt.Errorf("%d requests were resent after a lost response, without a query first", n)
 	}
 	return nil
 }

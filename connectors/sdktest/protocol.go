@@ -13,6 +13,7 @@ import (
 type Protocol struct {
 	Send    SendRequest     `json:"send"`
 	Ask     AskRequest      `json:"ask"`
+	Read    AskRequest      `json:"read"`    // in place of send and ask, for a read-only connector; {key} is optional
 	Done    json.RawMessage `json:"done"`    // the body of the answer to both
 	Unknown int             `json:"unknown"` // the status for a key that was never used; default 404
 }
@@ -36,7 +37,15 @@ const keyPlace = "{key}"
 
 // API is the protocol for [NewTarget].
 func (p Protocol) API() (API, error) {
+	reads := p.Read != AskRequest{}
 	switch {
+	case reads && (p.Read.Method == "" || p.Read.Path == "" || len(p.Done) == 0 || p.Send != SendRequest{}):
+		return API{}, errors.New("read needs method, path and done, and excludes send")
+	case reads:
+		p.Send = SendRequest{Method: p.Read.Method, Path: p.Read.Path}
+		if !strings.Contains(p.Read.Path, keyPlace) {
+			p.Done = json.RawMessage(strings.ReplaceAll(string(p.Done), keyPlace, ""))
+		}
 	case p.Send.Method == "" || p.Send.Path == "" || p.Ask.Method == "" || p.Ask.Path == "":
 		return API{}, errors.New("a protocol needs send and ask, each with method and path")
 	case p.Send.KeyHeader == "" && p.Send.KeyField == "" && !strings.Contains(p.Send.Path, keyPlace):
@@ -44,7 +53,7 @@ func (p Protocol) API() (API, error) {
 	case !strings.Contains(p.Ask.Path, keyPlace):
 		return API{}, errors.New("ask has no {key} in its path")
 	case !strings.Contains(string(p.Done), keyPlace):
-		return API{}, errors.New("done has no {key}: a connector could not tell whether an answer is about its request")
+		return API{}, errors.New("done has no {key}: a connector could not tell whether a response is for its request")
 	}
 	unknown := p.Unknown
 	if unknown == 0 {

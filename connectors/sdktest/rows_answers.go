@@ -3,7 +3,6 @@ package sdktest
 import (
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -24,7 +23,7 @@ func lostAnswer(b *bench) error {
 
 func silentTarget(b *bench) error {
 	if b.Repeats {
-		return fmt.Errorf("%w: a repeat does no harm, so nobody is asked", ErrNotApplicable)
+		return fmt.Errorf("%w: the target deduplicates, so it is not queried", ErrNotApplicable)
 	}
 	struck := make(chan struct{})
 	b.target.Next(Fault{Kind: LostAnswer, Hook: func() { b.target.Silence(true); close(struck) }})
@@ -32,17 +31,15 @@ func silentTarget(b *bench) error {
 		return err
 	}
 	key := b.add(1)
-	select {
-	case <-struck:
-	case <-time.After(patience):
-		return errors.New("the connector sent nothing")
+	if err := b.reached(struck, key); err != nil {
+		return err
 	}
 	if b.Unknown != "" {
 		return b.saidUnknown(key)
 	}
 	time.Sleep(silence)
 	if end := b.gateway.End(key); slices.Contains([]string{"completed", "error", "incident"}, end.State) {
-		return fmt.Errorf("nobody could say what became of the request, and the job ended as %+v", end)
+		return fmt.Errorf("the outcome was unknown, and the job ended as %+v", end)
 	}
 	if err := b.notBlind(); err != nil {
 		return err
@@ -56,7 +53,7 @@ func silentTarget(b *bench) error {
 func (b *bench) saidUnknown(key int64) error {
 	end, err := b.completed(key)
 	if err == nil && !strings.Contains(end.Variables, b.Unknown) {
-		err = fmt.Errorf("nobody could say what became of the request, and the job was answered %s: want %s in it", end.Variables, b.Unknown)
+		err = fmt.Errorf("the outcome was unknown, and the result is %s: want %s in it", end.Variables, b.Unknown)
 	}
 	return first(err, b.effects(1), b.notBlind())
 }
@@ -83,7 +80,7 @@ func wrongAnswer(b *bench) error {
 	}
 	right, err := b.completed(b.add(1)) // the same work again, answered rightly
 	if err == nil && got.Variables != right.Variables {
-		err = fmt.Errorf("the answer about somebody else became %s, the right one is %s", got.Variables, right.Variables)
+		err = fmt.Errorf("the response for another key gave the result %s, want %s", got.Variables, right.Variables)
 	}
 	return first(err, b.effects(1), b.notBlind())
 }

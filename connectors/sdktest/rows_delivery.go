@@ -16,7 +16,7 @@ func duplicateDelivery(b *bench) error {
 	}
 	two, err := b.completed(b.add(1))
 	if err == nil && one.Variables != two.Variables {
-		err = fmt.Errorf("the answers differ: %s and %s", one.Variables, two.Variables)
+		err = fmt.Errorf("the results differ: %s and %s", one.Variables, two.Variables)
 	}
 	return first(err, b.effects(1))
 }
@@ -32,10 +32,8 @@ func (b *bench) crash(kind FaultKind) error {
 		return err
 	}
 	key := b.add(1)
-	select {
-	case <-struck:
-	case <-time.After(patience):
-		return errors.New("the connector sent nothing")
+	if err := b.reached(struck, key); err != nil {
+		return err
 	}
 	// A job that is handed to the dead would be nobody's for a lease.
 	if err := await("the end of the killed connector's calls", func() bool { return b.gateway.takers.Load() == 0 }); err != nil {
@@ -70,10 +68,8 @@ func (b *bench) expire() error {
 	held, release := make(chan struct{}), make(chan struct{})
 	b.target.Next(Fault{Kind: Held, Hook: func() { close(held) }, Release: release})
 	key := b.add(1)
-	select {
-	case <-held:
-	case <-time.After(patience):
-		return errors.New("the connector sent nothing")
+	if err := b.reached(held, key); err != nil {
+		return err
 	}
 	b.gateway.Expire(key)
 	again := await("a second delivery", func() bool { return b.gateway.End(key).Delivered >= 2 })
@@ -82,8 +78,8 @@ func (b *bench) expire() error {
 	if err = first(again, err); err != nil {
 		return err
 	}
-	time.Sleep(callTimeout / 2) // what was held has its effect now, and its worker reports
-	if keys := b.target.Seen().Keys; len(keys) != 1 {
+	time.Sleep(settle) // what was held has its effect now, and its worker reports
+	if keys := b.target.Seen().Keys; len(keys) != 1 && !b.ReadOnly {
 		return fmt.Errorf("one piece of work was sent under %d keys: %v", len(keys), keys)
 	}
 	if end := b.gateway.End(key); end.State != "completed" {
@@ -99,10 +95,8 @@ func cancelledJob(b *bench) error {
 	held, release := make(chan struct{}), make(chan struct{})
 	b.target.Next(Fault{Kind: Held, Hook: func() { close(held) }, Release: release})
 	gone := b.add(1)
-	select {
-	case <-held:
-	case <-time.After(patience):
-		return errors.New("the connector sent nothing")
+	if err := b.reached(held, gone); err != nil {
+		return err
 	}
 	b.gateway.Cancel(gone)
 	close(release)
@@ -134,14 +128,12 @@ func restart(b *bench) error {
 	for work := range int64(6) {
 		keys = append(keys, b.add(work))
 	}
-	select {
-	case <-held:
-	case <-time.After(patience):
-		return errors.New("the connector sent nothing")
+	if err := b.reached(held, keys...); err != nil {
+		return err
 	}
 	stopped := make(chan error, 1)
 	go func() { stopped <- before.Stop() }()
-	time.Sleep(callTimeout / 4)
+	time.Sleep(settle / 2)
 	close(release) // within the deadline of the call
 	select {
 	case err = <-stopped:
@@ -149,7 +141,7 @@ func restart(b *bench) error {
 		err = errors.New("the connector did not stop")
 	}
 	if err != nil {
-		return fmt.Errorf("told to stop, the connector ended with: %w", err)
+		return fmt.Errorf("on a graceful stop, the connector ended with: %w", err)
 	}
 	if _, err = b.start(); err != nil {
 		return err

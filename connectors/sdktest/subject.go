@@ -39,6 +39,9 @@ type Subject struct {
 	// Unknown is what the answer holds when nobody can say what became of the work, for connectors that leave it to the flow to
 	// find out; "" for those whose jobs stay open until it is known.
 	Unknown string
+	// ReadOnly says that the job has no side effect. The kit then counts no effects, and injects its faults into the read, which a
+	// custom target recognises with [API.Send]. The default target responds to any request.
+	ReadOnly bool
 	// Except are rows that have nothing to check at this connector, by name, with the reason.
 	Except map[string]string
 	// Start starts the connector and returns when it may be given jobs: [InProcess], [Command] or your own.
@@ -199,10 +202,10 @@ func CommandWith(dir string, environ []string, log io.Writer, path string, argum
 	case <-watch.ready:
 		return p, nil
 	case <-p.ended:
-		return nil, fmt.Errorf("%s ended before it was ready: %w; it said:\n%s", path, p.err, watch.text())
+		return nil, fmt.Errorf("%s ended before it was ready: %w; its output:\n%s", path, p.err, watch.text())
 	case <-time.After(30 * time.Second):
 		p.Kill()
-		return nil, fmt.Errorf("%s did not say that it is ready within 30 s; it said:\n%s", path, watch.text())
+		return nil, fmt.Errorf("%s did not print \"ready\" within 30 s; its output:\n%s", path, watch.text())
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -100,6 +101,12 @@ func Payments() API {
 		},
 		Unknown: func(w http.ResponseWriter, _ string) { http.Error(w, "no such payment", http.StatusNotFound) },
 	}
+}
+
+// anyRead is the default protocol for a read-only subject. It responds to any request as [Payments] does, with the last segment of the
+// path as the key.
+func anyRead() API {
+	return API{Send: func(r *http.Request, _ []byte) (string, bool) { return path.Base(r.URL.Path), true }}
 }
 
 // NewTarget starts a target on a free port of the loopback interface.

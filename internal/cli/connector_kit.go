@@ -58,7 +58,7 @@ func (a *app) connectorTestCommand() *cobra.Command {
 				return err
 			}
 			if len(failures) > 0 {
-				return failed("connector test", fmt.Sprintf("%d of %d rows do not hold", len(failures), len(rows)), "docs/reference/connector-protocol.md explains each")
+				return failed("connector test", fmt.Sprintf("%d of %d cases failed", len(failures), len(rows)), "docs/reference/connector-protocol.md explains each")
 			}
 			return nil
 		},

@@ -17,9 +17,10 @@ type project struct {
 	JobType   string            `json:"jobType"`
 	Variables json.RawMessage   `json:"variables"`
 	Headers   map[string]string `json:"headers"`
-	Secret    string            `json:"secret"`  // name of the secret that it sends; "" is none
-	Build     []string          `json:"build"`   // a command, run in the folder; none is nothing to build
-	Command   []string          `json:"command"` // starts it; a path with separators is one in the folder
+	Secret    string            `json:"secret"`   // name of the secret that it sends; "" is none
+	ReadOnly  bool              `json:"readOnly"` // the job has no side effect
+	Build     []string          `json:"build"`    // a command, run in the folder; none is nothing to build
+	Command   []string          `json:"command"`  // starts it; a path with separators is one in the folder
 	// Target is the protocol of what it calls; left out, that of the kit's own payments.
 	Target *sdktest.Protocol `json:"target"`
 	dir    string
@@ -43,6 +44,9 @@ func readProject(what, dir string) (*project, error) {
 		if _, err := p.Target.API(); err != nil {
 			return nil, usage(what, file+": target: "+err.Error(), "docs/reference/connector-protocol.md explains the file")
 		}
+	}
+	if p.Target != nil && p.ReadOnly != (p.Target.Read != sdktest.AskRequest{}) {
+		return nil, usage(what, file+": readOnly needs a target with read, and any other connector one with send and ask", "docs/reference/connector-protocol.md explains the file")
 	}
 	if p.dir, err = filepath.Abs(dir); err != nil {
 		return nil, usage(what, err.Error(), "")
@@ -73,7 +77,7 @@ func (p *project) start(environ ...string) func(sdktest.Setup) (sdktest.Process,
 
 // subject is the project as the contract kit wants it.
 func (p *project) subject() sdktest.Subject {
-	s := sdktest.Subject{JobType: p.JobType, Variables: string(p.Variables), Headers: p.Headers, Secret: p.Secret, Start: p.start()}
+	s := sdktest.Subject{JobType: p.JobType, Variables: string(p.Variables), Headers: p.Headers, Secret: p.Secret, ReadOnly: p.ReadOnly, Start: p.start()}
 	if p.Target != nil {
 		s.Target = func() (sdktest.Target, error) {
 			api, err := p.Target.API()
