@@ -98,7 +98,7 @@ func (t *tokens) get(ctx context.Context, a Authentication) (*oauth2.Token, erro
 	token, err := source.Token()
 	var refused *oauth2.RetrieveError
 	if errors.As(err, &refused) { // its text has the answer's body
-		return nil, fmt.Errorf("the token endpoint answered %s %s", refused.Response.Status, refused.ErrorCode)
+		return nil, fmt.Errorf("the token endpoint responded %s %s", refused.Response.Status, refused.ErrorCode)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("no token: %w", err)

@@ -117,6 +117,15 @@ func TestAnAnswerBecomesVariables(t *testing.T) {
 	}
 }
 
+func TestALowerCasePostIsAPost(t *testing.T) {
+	s := newService(t)
+	s.lose = 1
+	end := call(t, http.Options{}, `{"method":"post","url":"`+s.URL+`/things"}`)
+	if got := s.requests(); len(got) != 1 || got[0] != "POST /things" || end.State != "incident" {
+		t.Errorf("the service got %v, and the job is %+v: want one POST, which is not repeated", got, end)
+	}
+}
+
 func TestHeadersOfCamundasTemplates(t *testing.T) {
 	s := newService(t)
 	end := call(t, http.Options{}, `{"url":"`+s.URL+`"}`, `{"resultExpression":"={number: response.body.id, code: status}"}`)

@@ -170,17 +170,17 @@ func (c *caller) judge(in Request, response *nethttp.Response) sdk.MaybeUnknown[
 	status := response.StatusCode
 	switch {
 	case err != nil:
-		return notAnswered(in, fmt.Errorf("the answer %d broke off", status))
+		return notAnswered(in, fmt.Errorf("the body of the %d response was cut off", status))
 	case status/100 == 2:
 		return sdk.Done(out)
 	case status == nethttp.StatusUnauthorized && in.Authentication.Type == "oauth-client-credentials-flow":
 		c.tokens.forget(in.Authentication)
-		return sdk.NotSent[Response](errors.New("the service refused the token (401)"))
+		return sdk.NotSent[Response](errors.New("the service rejected the token (401)"))
 	case status >= 500 || status == nethttp.StatusRequestTimeout || status == nethttp.StatusTooEarly:
-		return notAnswered(in, fmt.Errorf("the service answered %d", status))
+		return notAnswered(in, fmt.Errorf("the service responded %d", status))
 	}
 	return sdk.RejectedWith[Response](sdk.Rejection{
-		Code: strconv.Itoa(status), Message: "the service answered " + response.Status, Variables: out,
+		Code: strconv.Itoa(status), Message: "the service responded " + response.Status, Variables: out,
 	})
 }
 

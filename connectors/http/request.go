@@ -3,11 +3,12 @@ package http
 import (
 	"encoding/json"
 	nethttp "net/http"
+	"strings"
 )
 
 // Request is what a task's input says.
 type Request struct {
-	Method          string            `json:"method" label:"Method" enum:"GET,HEAD,POST,PUT,PATCH,DELETE" default:"GET" doc:"The HTTP method."`
+	Method          string            `json:"method" label:"Method" enum:"GET,HEAD,POST,PUT,PATCH,DELETE" ignoreCase:"true" default:"GET" doc:"The HTTP method."`
 	URL             string            `json:"url" label:"URL" required:"true" pattern:"^(https?://|\\{\\{secrets\\.)" secret:"true" doc:"An http:// or https:// URL."`
 	Headers         map[string]string `json:"headers" label:"Headers" secret:"true" doc:"Request headers."`
 	QueryParameters map[string]string `json:"queryParameters" label:"Query parameters" secret:"true" doc:"Added to the URL."`
@@ -42,7 +43,7 @@ func (r Request) method() string {
 	if r.Method == "" {
 		return nethttp.MethodGet
 	}
-	return r.Method
+	return strings.ToUpper(r.Method)
 }
 
 // changes says whether the request may have an effect.

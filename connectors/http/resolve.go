@@ -62,7 +62,7 @@ func (c *caller) repeat(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnkn
 	if !away && (!rejected(outcome) || !in.changes()) {
 		return outcome
 	}
-	open := sdk.Unknown[Response](fmt.Errorf("the request may have been carried out, and its repeat was answered %d", response.StatusCode))
+	open := sdk.Unknown[Response](fmt.Errorf("the request may have been executed, and its repeat got the status %d", response.StatusCode))
 	switch {
 	case in.StatusRequest == nil:
 		return open
@@ -124,7 +124,7 @@ func (c *caller) ask(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown
 	case response.StatusCode == nethttp.StatusUnauthorized:
 		c.tokens.forget(in.Authentication)
 	}
-	return sdk.Unknown[Response](fmt.Errorf("the status request was answered %d", response.StatusCode))
+	return sdk.Unknown[Response](fmt.Errorf("the status request got the status %d", response.StatusCode))
 }
 
 // inquire sends a repeat or a status request. A service that wants to be left alone for a while is *sdk.Busy.
@@ -135,7 +135,7 @@ func (c *caller) inquire(r *nethttp.Request) (*nethttp.Response, error) {
 	}
 	if after, _, refused := limit.Refused(response, time.Now()); refused {
 		response.Body.Close()
-		return nil, &sdk.Busy{After: after, Cause: errors.New("the service answered " + response.Status)}
+		return nil, &sdk.Busy{After: after, Cause: errors.New("the service responded " + response.Status)}
 	}
 	return response, nil
 }

@@ -36,7 +36,7 @@ func (a *announcement) make(ctx context.Context) error {
 	if err == nil {
 		return nil
 	}
-	err = fmt.Errorf("the engine cannot be told that the request is about to be sent: %w", err)
+	err = fmt.Errorf("cannot record that the request is about to be sent: %w", err)
 	if transient(status.Code(err)) {
 		return &Busy{Cause: err}
 	}
@@ -49,7 +49,7 @@ func (a *announcement) withdraw(ctx context.Context) {
 		return
 	}
 	if err := a.mark(ctx, marker{Failures: a.before.Failures, Cleared: a.cleared()}); err != nil {
-		a.log.Warn("the engine cannot be told that the request did nothing", "error", err)
+		a.log.Warn("cannot record that the request was not executed", "error", err)
 	}
 }
 

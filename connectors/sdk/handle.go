@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk/schema"
@@ -153,11 +154,12 @@ func makeHandler[In, Out any](jobType string, how doing[In, Out], options []Hand
 	}
 	input := schema.For[In]()
 	constrained, secrets := input.Constrained(), holdsSecrets(input)
+	validator := sync.OnceValues(input.Compile) // many handlers never see a job
 	return Handler{
 		jobType: jobType, settings: s, reads: variablesOf(reflect.TypeFor[In]()), resolves: how.resolve != nil, shares: how.calls != nil,
 		input: input, output: schema.For[Out](),
 		perform: func(ctx context.Context, a attempt) verdict {
-			a.input, a.constrained, a.secretFields = input, constrained, secrets
+			a.input, a.validator, a.constrained, a.secretFields = input, validator, constrained, secrets
 			return performer[In, Out]{how, a}.perform(ctx)
 		},
 	}

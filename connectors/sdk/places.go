@@ -160,4 +160,4 @@ func (t *target) putBack(name string, now time.Time) error {
 }
 
 // errBehind is why a job is put back.
-var errBehind = errors.New("it has as many jobs as it may, and does not answer, or too slowly")
+var errBehind = errors.New("its bulkhead is full, because it responds too slowly or not at all")

@@ -52,6 +52,7 @@ type attempt struct {
 	places   *places          // of the handler's jobs; nil when they are not shared
 
 	input        *schema.Schema
+	validator    func() (*schema.Validator, error)
 	constrained  bool // the input wants more than types
 	secretFields bool // the input has fields that may refer to secrets
 }
@@ -128,16 +129,19 @@ func ofSecret(where string, err error) error {
 // decode reads the variables into the input. What encoding/json refuses, and what the schema wants beyond it, is named
 // by its place.
 func (a attempt) decode(text []byte, into any) error {
+	validator, err := a.validator()
+	if err != nil {
+		return fmt.Errorf("the schema of the handler's input is invalid: %w", err)
+	}
 	if a.constrained {
-		if problems := a.input.Check(text); len(problems) > 0 {
+		if problems := validator.Check(text); len(problems) > 0 {
 			return invalidInput{problems}
 		}
 	}
-	err := json.Unmarshal(text, into)
-	if err == nil {
+	if err = json.Unmarshal(text, into); err == nil {
 		return nil
 	}
-	if problems := a.input.Check(text); len(problems) > 0 {
+	if problems := validator.Check(text); len(problems) > 0 {
 		return invalidInput{problems}
 	}
 	// Only methods of the input's own types refuse what the schema takes, or a number is too large. Their words may

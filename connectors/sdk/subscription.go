@@ -67,7 +67,7 @@ func (s *subscription) stream(ctx context.Context) {
 			failures = 1
 		}
 		if ctx.Err() == nil {
-			s.trouble(ctx, "the job stream is broken; jobs are asked for until it is back", err, failures)
+			s.trouble(ctx, "the job stream is broken; polling until it is restored", err, failures)
 			sleep(ctx, s.worker.reconnect.After(failures))
 		}
 	}

@@ -230,7 +230,7 @@ func TestInputThatDoesNotFitIsABPMNError(t *testing.T) {
 	sdktest.Run(t, client, sdk.Handle("pay", always(sdk.Done(out{}))))
 	key := g.Add(&gatewaypb.ActivatedJob{Type: "pay", Variables: `{"amount":27713803912}`})
 	end := g.Await(t, key, "error")
-	if end.Code != sdk.CodeInvalidInput || end.Message != "/amount: must be a text, and is a number" || end.Variables != `{"invalidInput":[{"path":"/amount","reason":"must be a text, and is a number"}]}` {
+	if end.Code != sdk.CodeInvalidInput || end.Message != "/amount: must be a string, and is a number" || end.Variables != `{"invalidInput":[{"path":"/amount","reason":"must be a string, and is a number"}]}` {
 		t.Errorf("%+v", end)
 	}
 }

@@ -14,8 +14,8 @@ func (a *app) connectorDescribeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "describe DIR [NAME…]", Short: "write element templates, pages and schemas of built-in connectors",
 		Args: arguments(1, -1, "a folder and names of connectors"),
-		Long: "For each job type the folder gets an element template for Camunda Modeler (TYPE.json), a page that says what it reads,\n" +
-			"answers and refuses (TYPE.md), and the JSON Schemas of its variables. Without a name all connectors are described:\n" + describeBuiltins(),
+		Long: "For each job type the folder gets an element template for Camunda Modeler (TYPE.json), a page with its input,\n" +
+			"output and errors (TYPE.md), and the JSON Schemas of its variables. Without a name all connectors are described:\n" + describeBuiltins(),
 		Example: "  payhub connector describe templates\n  payhub connector describe ~/.config/camunda-modeler/resources/element-templates general",
 		RunE: func(_ *cobra.Command, args []string) error {
 			handlers, err := describedHandlers(args[1:])

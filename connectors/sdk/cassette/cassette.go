@@ -140,7 +140,7 @@ func read(request *http.Request) (Exchange, *http.Request, error) {
 }
 
 // ErrNotRecorded means that a cassette has no answer to a request, or gave all that it has.
-var ErrNotRecorded = errors.New("the cassette has no answer to this request")
+var ErrNotRecorded = errors.New("the cassette has no response to this request")
 
 // Play answers from a cassette: each exchange once, in the order of recording among equal requests. Nothing goes out.
 func Play(file string) (http.RoundTripper, error) {

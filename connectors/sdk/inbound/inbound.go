@@ -105,7 +105,7 @@ func (c *Callbacks) Handler(read Read) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		about, ours := c.about(r.URL.EscapedPath())
 		if !ours {
-			http.Error(w, "nobody was told this address", http.StatusForbidden)
+			http.Error(w, "invalid callback URL", http.StatusForbidden)
 			return
 		}
 		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
@@ -119,9 +119,9 @@ func (c *Callbacks) Handler(read Read) http.Handler {
 			return
 		}
 		if err := c.hand(r.Context(), about, variables, r.Method, body); err != nil {
-			c.o.Log.Warn("a callback is not taken; the rail must call again", "rail", c.o.Rail, "message", about.Message, "error", err)
+			c.o.Log.Warn("cannot forward a callback; the rail must retry", "rail", c.o.Rail, "message", about.Message, "error", err)
 			w.Header().Set("Retry-After", "1")
-			http.Error(w, "not taken; call again", http.StatusServiceUnavailable)
+			http.Error(w, "not stored; retry", http.StatusServiceUnavailable)
 		}
 	})
 }
@@ -195,7 +195,7 @@ func (c *Callbacks) hand(ctx context.Context, a About, variables any, method str
 	defer answer.Body.Close()
 	if answer.StatusCode != http.StatusAccepted {
 		why, _ := io.ReadAll(io.LimitReader(answer.Body, 1<<10)) // the status alone says enough
-		return fmt.Errorf("the hub answers %d: %s", answer.StatusCode, why)
+		return fmt.Errorf("the hub responded %d: %s", answer.StatusCode, why)
 	}
 	return nil
 }

@@ -106,7 +106,7 @@ func RetryAfter(h http.Header, now time.Time) (time.Duration, bool) {
 // on the target.
 func Refused(response *http.Response, now time.Time) (after time.Duration, err error, ok bool) {
 	after, named := RetryAfter(response.Header, now)
-	cause := errors.New("the target answered " + response.Status)
+	cause := errors.New("the target responded " + response.Status)
 	switch {
 	case response.StatusCode == http.StatusTooManyRequests:
 		return after, &sdk.Busy{After: after, Cause: cause}, true

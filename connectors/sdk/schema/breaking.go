@@ -58,11 +58,11 @@ func (c *comparison) values(path string, before, now *Schema) {
 	if c.input {
 		for _, v := range before.Enum {
 			if len(now.Enum) > 0 && !slices.Contains(now.Enum, v) {
-				c.add(path, "no longer takes %s", v)
+				c.add(path, "no longer accepts %s", v)
 			}
 		}
 		if len(before.Enum) == 0 && len(now.Enum) > 0 {
-			c.add(path, "takes only some values now")
+			c.add(path, "now accepts only some values")
 		}
 		if now.Pattern != before.Pattern && now.Pattern != "" {
 			c.add(path, "must match %s now", now.Pattern)

@@ -2,16 +2,17 @@ package schema
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"net/mail"
-	"net/url"
-	"regexp"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
-	"unicode/utf8"
+
+	"github.com/santhosh-tekuri/jsonschema/v6"
+	"github.com/santhosh-tekuri/jsonschema/v6/kind"
 )
 
 // Problem is one place where a value does not fit. It never quotes the value: that may be personal or secret.
@@ -43,17 +44,14 @@ func (p Problems) Error() string {
 	return strings.Join(texts, "; ")
 }
 
-// Check says where a JSON text does not fit; nothing when it does. The order is that of the schema's fields.
+// Check says where a JSON text does not fit; nothing when it does. The order is that of the schema's fields. It compiles the schema each
+// time: for many values, use [Schema.Compile].
 func (s *Schema) Check(text []byte) Problems {
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.UseNumber()
-	var value any
-	if err := decoder.Decode(&value); err != nil {
-		return Problems{{Reason: "is no JSON"}}
+	v, err := s.Compile()
+	if err != nil {
+		return Problems{{Reason: "has an invalid schema: " + err.Error()}}
 	}
-	c := checker{}
-	c.check(s, "", value)
-	return c.found
+	return v.Check(text)
 }
 
 // Constrained says whether the schema wants more than types: what encoding/json would not refuse itself.
@@ -69,149 +67,151 @@ func (s *Schema) Constrained() bool {
 	return s.Items != nil && s.Items.Constrained() || s.Additional != nil && s.Additional.Constrained()
 }
 
-type checker struct{ found Problems }
-
-func (c *checker) wrong(path, format string, args ...any) {
-	if len(c.found) < maxProblems {
-		c.found = append(c.found, Problem{path, fmt.Sprintf(format, args...)})
+// Check is [Schema.Check] with the compiled schema.
+func (v *Validator) Check(text []byte) (problems Problems) {
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	var value any
+	if err := decoder.Decode(&value); err != nil {
+		return Problems{{Reason: "is no JSON"}}
 	}
+	var invalid *jsonschema.ValidationError
+	if !errors.As(v.compiled.Validate(boundNumbers(value)), &invalid) {
+		return nil
+	}
+	found := v.findings(invalid, nil)
+	slices.SortStableFunc(found, func(a, b finding) int { return cmp.Or(slices.Compare(a.rank, b.rank), cmp.Compare(a.Path, b.Path)) })
+	for _, f := range found[:min(len(found), maxProblems)] {
+		problems = append(problems, f.Problem)
+	}
+	return problems
 }
 
-func (c *checker) check(s *Schema, path string, value any) {
-	if s.refers != nil {
-		nullable := s.Nullable
-		if s = s.refers; value == nil && nullable {
-			return
-		}
+// finding is a problem, with the position of each step of its path among the fields or items.
+type finding struct {
+	Problem
+	rank []int
+}
+
+// findings appends the leaves of an error tree. The validator's own messages are not used, because they quote values.
+func (v *Validator) findings(e *jsonschema.ValidationError, found []finding) []finding {
+	for _, cause := range e.Causes {
+		found = v.findings(cause, found)
 	}
-	if value == nil && (s.Nullable || s.Type == "") {
-		return
+	if required, ok := e.ErrorKind.(*kind.Required); ok {
+		for _, name := range required.Missing {
+			f, _ := v.locate(append(slices.Clone(e.InstanceLocation), name))
+			f.Reason = "is required"
+			found = append(found, f)
+		}
+	} else if len(e.Causes) == 0 {
+		f, field := v.locate(e.InstanceLocation)
+		f.Reason = reason(e.ErrorKind, field)
+		found = append(found, f)
 	}
-	switch v := value.(type) {
-	case map[string]any:
-		if c.is(s, path, "object", "an object") {
-			c.object(s, path, v)
+	return found
+}
+
+// locate returns the path of a place in a value, and the field that describes it.
+func (v *Validator) locate(steps []string) (f finding, field Field) {
+	field.Schema = cmp.Or(v.schema.refers, v.schema)
+	for _, step := range steps {
+		s := field.Schema
+		at := slices.IndexFunc(s.Properties, func(p Field) bool { return p.Name == step })
+		switch {
+		case at >= 0:
+			field = s.Properties[at]
+		case s.Items != nil:
+			at, _ = strconv.Atoi(step) // it is an index
+			field = Field{Schema: s.Items}
+		default:
+			at, field = len(s.Properties), Field{Schema: cmp.Or(s.Additional, &Schema{})}
 		}
-	case []any:
-		if c.is(s, path, "array", "a list") {
-			c.list(s, path, v)
-		}
-	case string:
-		if c.is(s, path, "string", "a text") {
-			c.text(s, path, v)
-		}
-	case json.Number:
-		c.number(s, path, v)
-	case bool:
-		c.is(s, path, "boolean", "true or false")
-	default:
-		c.is(s, path, "null", "null")
+		field.Schema = cmp.Or(field.Schema.refers, field.Schema)
+		f.Path, f.rank = f.Path+"/"+escape(step), append(f.rank, at)
 	}
+	return f, field
 }
 
 var typeNames = map[string]string{
-	"object": "an object", "array": "a list", "string": "a text", "boolean": "true or false", "integer": "a whole number", "number": "a number",
+	"object": "an object", "array": "a list", "string": "a string", "boolean": "true or false", "integer": "a whole number", "number": "a number",
+	"null": "null",
 }
 
-func (c *checker) is(s *Schema, path, kind, name string) bool {
-	if s.Type == "" || s.Type == kind {
-		return true
+func reason(broken jsonschema.ErrorKind, field Field) string {
+	s := field.Schema
+	switch k := broken.(type) {
+	case *kind.Not:
+		return "is required"
+	case *kind.Type:
+		if k.Got == "null" && field.Required {
+			return "is required"
+		}
+		if k.Got == "number" && s.Type == "integer" {
+			return "must be a whole number"
+		}
+		return "must be " + typeNames[s.Type] + ", and is " + typeNames[k.Got]
+	case *kind.Format:
+		if k.Want == digitsFormat {
+			return "must be a whole number"
+		}
+		return "must be a " + k.Want
+	case *kind.Pattern:
+		if k.Want == s.Pattern {
+			return "must match " + s.Pattern
+		}
+		return "must be one of " + strings.Join(s.Enum, ", ")
+	case *kind.Enum:
+		return "must be one of " + strings.Join(s.Enum, ", ")
+	case *kind.Minimum:
+		return "must be at least " + s.Min
+	case *kind.Maximum:
+		return "must be at most " + s.Max
+	case *kind.MinLength:
+		return fmt.Sprintf("must have at least %d characters", k.Want)
+	case *kind.MaxLength:
+		return fmt.Sprintf("must have at most %d characters", k.Want)
+	case *kind.MinItems:
+		return fmt.Sprintf("must have at least %d items", k.Want)
+	case *kind.MaxItems:
+		return fmt.Sprintf("must have at most %d items", k.Want)
 	}
-	c.wrong(path, "must be %s, and is %s", typeNames[s.Type], name)
-	return false
+	return "is invalid"
 }
 
-func (c *checker) object(s *Schema, path string, members map[string]any) {
-	for _, f := range s.Properties {
-		value, there := members[f.Name]
-		switch at := path + "/" + escape(f.Name); {
-		case f.Required && (!there || value == nil):
-			c.wrong(at, "is required")
-		case there:
-			c.check(f.Schema, at, value)
+// boundNumbers applies bounded to every number in a value.
+func boundNumbers(value any) any {
+	switch v := value.(type) {
+	case json.Number:
+		value, _ = bounded(v)
+	case []any:
+		for i := range v {
+			v[i] = boundNumbers(v[i])
+		}
+	case object:
+		for name := range v {
+			v[name] = boundNumbers(v[name])
 		}
 	}
-	if s.Additional == nil {
-		return
-	}
-	names := make([]string, 0, len(members))
-	for name := range members {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	for _, name := range names {
-		c.check(s.Additional, path+"/"+escape(name), members[name])
-	}
+	return value
 }
 
-func (c *checker) list(s *Schema, path string, items []any) {
-	c.count(s, path, len(items), "items")
-	if s.Items == nil {
-		return
+// bounded rounds a number that is very long or has an exponent to the range of a float. The validator computes with exact fractions, so a
+// number such as 1e9999999 would stall or crash it. ok is false for what is no finite number.
+func bounded(number json.Number) (_ json.Number, ok bool) {
+	f, err := number.Float64()
+	switch {
+	case errors.Is(err, strconv.ErrRange):
+		f = math.Copysign(math.MaxFloat64, f)
+	case err != nil || math.IsInf(f, 0) || math.IsNaN(f):
+		return "", false
+	case len(number) <= 100 && !strings.ContainsAny(number.String(), "eExX_"):
+		return number, true
 	}
-	for i, item := range items {
-		c.check(s.Items, path+"/"+strconv.Itoa(i), item)
-	}
-}
-
-func (c *checker) text(s *Schema, path, v string) {
-	c.count(s, path, utf8.RuneCountInString(v), "characters")
-	c.oneOf(s, path, v)
-	if s.regex != nil && !s.regex.MatchString(v) {
-		c.wrong(path, "must match %s", s.Pattern)
-	}
-	if ok, known := formats[s.Format]; known && !ok(v) {
-		c.wrong(path, "must be a %s", s.Format)
-	}
-}
-
-func (c *checker) number(s *Schema, path string, v json.Number) {
-	if s.Type == "integer" {
-		if strings.ContainsAny(v.String(), ".eE") {
-			c.wrong(path, "must be a whole number")
-			return
-		}
-	} else if !c.is(s, path, "number", "a number") {
-		return
-	}
-	c.oneOf(s, path, v.String())
-	// A bound is compared as a float: beyond its range a number is infinite, and so compared right too.
-	n, _ := strconv.ParseFloat(v.String(), 64)
-	if least, err := strconv.ParseFloat(s.Min, 64); err == nil && n < least {
-		c.wrong(path, "must be at least %s", s.Min)
-	}
-	if most, err := strconv.ParseFloat(s.Max, 64); err == nil && n > most {
-		c.wrong(path, "must be at most %s", s.Max)
-	}
-}
-
-func (c *checker) count(s *Schema, path string, n int, of string) {
-	if least, err := strconv.Atoi(s.Min); err == nil && n < least {
-		c.wrong(path, "must have at least %d %s", least, of)
-	}
-	if most, err := strconv.Atoi(s.Max); err == nil && n > most {
-		c.wrong(path, "must have at most %d %s", most, of)
-	}
-}
-
-func (c *checker) oneOf(s *Schema, path, v string) {
-	if len(s.Enum) > 0 && !slices.Contains(s.Enum, v) {
-		c.wrong(path, "must be one of %s", strings.Join(s.Enum, ", "))
-	}
+	return json.Number(strconv.FormatFloat(f, 'e', -1, 64)), true
 }
 
 // escape is a name as a part of a JSON pointer (RFC 6901).
 func escape(name string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(name, "~", "~0"), "/", "~1")
-}
-
-var uuid = regexp.MustCompile(`^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$`)
-
-// formats are those that are checked.
-var formats = map[string]func(string) bool{
-	"date":      func(v string) bool { _, err := time.Parse(time.DateOnly, v); return err == nil },
-	"date-time": func(v string) bool { _, err := time.Parse(time.RFC3339, v); return err == nil },
-	"email":     func(v string) bool { a, err := mail.ParseAddress(v); return err == nil && a.Address == v },
-	"uri":       func(v string) bool { u, err := url.Parse(v); return err == nil && u.IsAbs() },
-	"uuid":      uuid.MatchString,
 }

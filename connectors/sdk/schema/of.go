@@ -165,15 +165,14 @@ func (b *builder) field(t reflect.Type, f reflect.StructField, name, options str
 		}
 	}
 	if v := f.Tag.Get("enum"); v != "" {
-		values.Enum = strings.Split(v, ",")
+		values.Enum, values.IgnoreCase = strings.Split(v, ","), f.Tag.Get("ignoreCase") == "true"
 	}
 	if v := f.Tag.Get("format"); v != "" {
 		values.Format = v
 	}
 	if v := f.Tag.Get("pattern"); v != "" {
-		var err error
 		values.Pattern = v
-		values.regex, err = regexp.Compile(v)
+		_, err := regexp.Compile(v)
 		mistake("pattern", err)
 	}
 	for tag, to := range map[string]*string{"min": &s.Min, "max": &s.Max} {

@@ -111,7 +111,7 @@ func (s *Schema) parseLimits(w limitWords) (err error) {
 	s.Pattern, s.Format = w.Pattern, w.Format
 	s.Min, s.Max = firstOf(w.Minimum, w.MinLength, w.MinItems), firstOf(w.Maximum, w.MaxLength, w.MaxItems)
 	if s.Pattern != "" {
-		s.regex, err = regexp.Compile(s.Pattern)
+		_, err = regexp.Compile(s.Pattern)
 	}
 	return err
 }

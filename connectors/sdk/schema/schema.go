@@ -8,6 +8,7 @@
 //	required:"true"    it must be there and not null
 //	required:"handler" documented as required, and checked by the handler instead of the schema
 //	enum:"a,b"         the values it may have
+//	ignoreCase:"true"  its enum is matched in any case; published schemas list the values as written
 //	pattern:"^x"       a regular expression (of Go, which is that of JSON Schema but for look-around)
 //	format:"date"      date, date-time, email, uri and uuid are checked, others are for people
 //	min:"1" max:"9"    of a number its value, of a text its characters, of a list its items
@@ -21,7 +22,6 @@ package schema
 import (
 	"bytes"
 	"encoding/json"
-	"regexp"
 )
 
 // Draft is the dialect of the schemas.
@@ -61,7 +61,8 @@ type Limits struct {
 	Format   string
 	Min, Max string // numbers as written; "" is none
 	innate   bool   // they are those of the Go type: encoding/json refuses everything else
-	regex    *regexp.Regexp
+
+	IgnoreCase bool // of the values in Enum
 }
 
 // Required names the fields that must be there.

@@ -69,15 +69,39 @@ func TestCheckNamesEveryPlaceAndNoValue(t *testing.T) {
 		{`{"payee":{"partyIdType":"EMAIL","partyIdentifier":"` + strings.Repeat("1", 35) + `"}}`, "/payee/partyIdType: must be one of MSISDN, IBAN; /payee/partyIdentifier: must have at most 34 characters"},
 		{`{` + good + `,"count":0}`, "/count: must be at least 1"},
 		{`{` + good + `,"count":1e400}`, "/count: must be a whole number"},
-		{`{` + good + `,"count":"2","share":0.4}`, "/count: must be a whole number, and is a text; /share: must be at least 0.5"},
+		{`{` + good + `,"count":2.0}`, "/count: must be a whole number"},
+		{`{` + good + `,"count":1e999999999,"share":1e-999999999}`, "/count: must be a whole number; /share: must be at least 0.5"},
+		{`{` + good + `,"share":0.49999999999999999999999}`, "/share: must be at least 0.5"},
+		{`{` + good + `,"count":"2","share":0.4}`, "/count: must be a whole number, and is a string; /share: must be at least 0.5"},
 		{`{` + good + `,"tags":["a","c","b"]}`, "/tags: must have at most 2 items; /tags/1: must be one of a, b"},
 		{`{` + good + `,"day":"2030-02-30","at":"yesterday","reference":"1"}`, "/reference: must be a uuid; /day: must be a date; /at: must be a date-time"},
-		{`{` + good + `,"labels":{"a/b~c":1,"on":"x"},"on":1}`, "/labels/a~1b~0c: must be a text, and is a number; /on: must be true or false, and is a number"},
-		{`{` + good + `,"tree":{"children":[{"name":1},3]}}`, "/tree/name: is required; /tree/children/0/name: must be a text, and is a number; /tree/children/1: must be an object, and is a number"},
+		{`{` + good + `,"labels":{"a/b~c":1,"on":"x"},"on":1}`, "/labels/a~1b~0c: must be a string, and is a number; /on: must be true or false, and is a number"},
+		{`{` + good + `,"tree":{"children":[{"name":1},3]}}`, "/tree/name: is required; /tree/children/0/name: must be a string, and is a number; /tree/children/1: must be an object, and is a number"},
 	} {
 		if got := schema.For[everything]().Check([]byte(c.text)).Error(); got != c.want {
 			t.Errorf("%s\n got %s\nwant %s", c.text, got, c.want)
 		}
+	}
+}
+
+func TestAnEnumMayIgnoreCase(t *testing.T) {
+	s := schema.For[struct {
+		Method string `json:"method" enum:"GET,POST" ignoreCase:"true"`
+	}]()
+	for method, want := range map[string]string{`"post"`: "", `"Get"`: "", `null`: "", `"posts"`: "/method: must be one of GET, POST"} {
+		if got := s.Check([]byte(`{"method":` + method + `}`)).Error(); got != want {
+			t.Errorf("%s: got %q, want %q", method, got, want)
+		}
+	}
+}
+
+func BenchmarkCheck(b *testing.B) {
+	v, err := schema.For[everything]().Compile()
+	if err != nil {
+		b.Fatal(err)
+	}
+	for b.Loop() {
+		v.Check([]byte(`{"payee":{"partyIdType":"IBAN","partyIdentifier":"DE1"},"count":2,"day":"2030-01-30","labels":{"a":"b"}}`))
 	}
 }
 
@@ -170,7 +194,7 @@ func TestBreaking(t *testing.T) {
 		want string
 	}{
 		{schema.BreaksCallers(schema.For[before](), schema.For[before]()), ""},
-		{schema.BreaksCallers(schema.For[before](), schema.For[after]()), "/a: no longer takes y|/b: was integer and is string|/d: is required now"},
+		{schema.BreaksCallers(schema.For[before](), schema.For[after]()), "/a: no longer accepts y|/b: was integer and is string|/d: is required now"},
 		{schema.BreaksReaders(schema.For[before](), schema.For[after]()), "/a: may be z now|/b: was integer and is string|/c: is gone"},
 	} {
 		if got := strings.Join(c.got, "|"); got != c.want {

@@ -193,8 +193,8 @@ func headers() []property {
 		}
 	}
 	return []property{
-		header(sdk.HeaderResultVariable, "Result variable", "Name of the variable for the whole answer", "output", "String", ""),
-		header(sdk.HeaderResultExpression, "Result expression", "Context of variables to make of the answer", "output", "Text", "required"),
+		header(sdk.HeaderResultVariable, "Result variable", "Name of the variable for the whole result", "output", "String", ""),
+		header(sdk.HeaderResultExpression, "Result expression", "Context of variables computed from the result", "output", "Text", "required"),
 		header(sdk.HeaderErrorExpression, "Error expression", "bpmnError(code, message) or jobError(message), or null", "error", "Text", "required"),
 		{
 			ID: "retries", Label: "Retries", Description: "How often the task may be tried", Group: "retries", Type: "String", Value: "3",

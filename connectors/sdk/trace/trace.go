@@ -9,6 +9,9 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"strings"
+
+	"go.opentelemetry.io/otel/propagation"
+	oteltrace "go.opentelemetry.io/otel/trace"
 )
 
 // The names of the context, in HTTP, in job variables and in job headers alike.
@@ -22,7 +25,7 @@ type Context struct {
 	TraceID string // 32 hexadecimal digits
 	SpanID  string // 16 hexadecimal digits
 	Sampled bool
-	State   string // tracestate, passed on as it came
+	State   string // tracestate, passed on unless it is invalid
 
 	ParentID string // the place above, where that is known; it does not travel
 }
@@ -36,17 +39,12 @@ func New() Context {
 
 // Parse reads a traceparent, of version 00 or a later one that begins as it does; false when it is none.
 func Parse(parent, state string) (Context, bool) {
-	parts := strings.Split(strings.TrimSpace(parent), "-")
-	if len(parts) < 4 || parts[0] == "00" && len(parts) != 4 || !isHex(parts[0], 2) || parts[0] == "ff" || !isHex(parts[3], 2) ||
-		!isHex(parts[1], 32) || !isHex(parts[2], 16) || strings.Trim(parts[1], "0") == "" || strings.Trim(parts[2], "0") == "" {
+	carrier := propagation.MapCarrier{Parent: strings.TrimSpace(parent), State: state}
+	span := oteltrace.SpanContextFromContext(propagation.TraceContext{}.Extract(context.Background(), carrier))
+	if !span.IsValid() {
 		return Context{}, false
 	}
-	flags, _ := hex.DecodeString(parts[3]) // checked
-	return Context{TraceID: parts[1], SpanID: parts[2], Sampled: flags[0]&1 == 1, State: state}, true
-}
-
-func isHex(text string, length int) bool {
-	return len(text) == length && strings.Trim(text, "0123456789abcdef") == ""
+	return Context{TraceID: span.TraceID().String(), SpanID: span.SpanID().String(), Sampled: span.IsSampled(), State: span.TraceState().String()}, true
 }
 
 // Derived begins a trace that is the same for the same name: all jobs of one process instance belong together even when
@@ -64,14 +62,13 @@ func (c Context) Child() Context {
 
 // String is the traceparent; "" for none.
 func (c Context) String() string {
-	if c.TraceID == "" {
-		return ""
-	}
-	flags := "00"
-	if c.Sampled {
-		flags = "01"
-	}
-	return "00-" + c.TraceID + "-" + c.SpanID + "-" + flags
+	// An invalid ID stays zero, and the propagator then writes nothing.
+	traceID, _ := oteltrace.TraceIDFromHex(c.TraceID)
+	spanID, _ := oteltrace.SpanIDFromHex(c.SpanID)
+	span := oteltrace.NewSpanContext(oteltrace.SpanContextConfig{TraceID: traceID, SpanID: spanID, TraceFlags: oteltrace.TraceFlags(0).WithSampled(c.Sampled)})
+	carrier := propagation.MapCarrier{}
+	propagation.TraceContext{}.Inject(oteltrace.ContextWithSpanContext(context.Background(), span), carrier)
+	return carrier[Parent]
 }
 
 type contextKey struct{}

@@ -11,8 +11,8 @@ const parent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
 
 func TestParse(t *testing.T) {
 	for text, ok := range map[string]bool{
-		parent:       true,
-		parent + "-": false,
+		parent:        true,
+		parent + "-x": false,
 		"01-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01-later": true,
 		"ff-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01":       false,
 		"00-00000000000000000000000000000000-b7ad6b7169203331-01":       false,
@@ -28,6 +28,9 @@ func TestParse(t *testing.T) {
 	}
 	if c, _ := trace.Parse(parent, ""); c.String() != parent {
 		t.Errorf("%s, want %s", c, parent)
+	}
+	if c, ok := trace.Parse(parent, "a=1\nb"); !ok || c.State != "" {
+		t.Errorf("%+v, want the trace without the invalid state, which no HTTP request could carry", c)
 	}
 	if again := trace.Derived("x"); again != trace.Derived("x") || again == trace.Derived("y") {
 		t.Error("derived traces are not those of their name")
