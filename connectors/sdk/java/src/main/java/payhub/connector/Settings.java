@@ -1,0 +1,62 @@
+package payhub.connector;
+
+import io.camunda.client.CamundaClient;
+import io.camunda.client.CamundaClientBuilder;
+import java.net.URI;
+import java.time.Duration;
+
+/**
+ * What a connector is started with.
+ *
+ * @param callTimeout for one request to the target; a call is interrupted after four times as long
+ * @param maxJobs concurrent jobs per handler
+ */
+public record Settings(
+    String targetUrl, Duration callTimeout, Duration lease, Duration retryBackoff, int maxJobs) {
+
+  /** Reads TARGET_URL, CALL_TIMEOUT_MS, LEASE_MS and RETRY_BACKOFF_MS. */
+  public static Settings fromEnvironment() {
+    return new Settings(
+        env("TARGET_URL", ""),
+        millis("CALL_TIMEOUT_MS", "10000"),
+        millis("LEASE_MS", "30000"),
+        millis("RETRY_BACKOFF_MS", "1000"),
+        32);
+  }
+
+  /** Returns a builder for ZEEBE_ADDRESS. The client reads its OAuth and TLS variables itself. */
+  public static CamundaClientBuilder clientBuilder() {
+    boolean oauth = isSet("CLIENT_ID");
+    // Without a URL, the client would send the secret to Camunda's own authorization server.
+    if (oauth && !(isSet("CLIENT_SECRET") && isSet("AUTHORIZATION_SERVER_URL"))) {
+      throw new IllegalArgumentException(
+          "ZEEBE_CLIENT_ID needs ZEEBE_CLIENT_SECRET and ZEEBE_AUTHORIZATION_SERVER_URL");
+    }
+    boolean tls =
+        oauth
+            || isSet("CA_CERTIFICATE_PATH")
+            || "false".equals(env("ZEEBE_INSECURE_CONNECTION", ""));
+    String address = (tls ? "https://" : "http://") + env("ZEEBE_ADDRESS", "127.0.0.1:26500");
+    return CamundaClient.newClientBuilder()
+        .grpcAddress(URI.create(address))
+        .preferRestOverGrpc(false);
+  }
+
+  static String env(String name, String fallback) {
+    String value = System.getenv(name);
+    return value == null || value.isEmpty() ? fallback : value;
+  }
+
+  private static boolean isSet(String name) {
+    return !env("ZEEBE_" + name, env("CAMUNDA_" + name, "")).isEmpty();
+  }
+
+  private static Duration millis(String name, String fallback) {
+    String text = env(name, fallback);
+    if (!text.matches("[1-9][0-9]{0,11}")) {
+      throw new IllegalArgumentException(
+          name + " is \"" + text + "\", and must be a positive number of milliseconds");
+    }
+    return Duration.ofMillis(Long.parseLong(text));
+  }
+}

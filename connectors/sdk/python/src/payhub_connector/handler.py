@@ -1,0 +1,44 @@
+"""The declaration of a job type."""
+
+from collections.abc import Awaitable, Callable, Collection, Mapping
+from dataclasses import KW_ONLY, dataclass, field
+from typing import Generic, TypeVar
+
+from pydantic import BaseModel
+
+from .outcomes import Out, Outcome
+
+In = TypeVar("In", bound=BaseModel)
+
+
+@dataclass(frozen=True)
+class Job(Generic[In]):
+    """One delivery of a job, with validated input and resolved secrets."""
+
+    input: In = field(repr=False)
+    headers: Mapping[str, str] = field(repr=False)
+    idempotency_key: str
+    """The same for every delivery of this work. Send it with every request."""
+    tenant: str
+    """The variable `tenantId`, which payhub's flows set; else empty."""
+    trace_headers: Mapping[str, str]
+    """W3C trace context to send to the target."""
+    process_instance_key: int
+    attempt: int
+
+
+@dataclass(frozen=True)
+class Handler(Generic[In, Out]):
+    """Serves one job type. A job can be delivered twice, so the target must deduplicate by the idempotency key."""
+
+    job_type: str
+    input_type: type[In]
+    _: KW_ONLY
+    execute: Callable[[Job[In]], Awaitable[Outcome[Out]]]
+    """Sends the request. An exception is an unknown outcome, or a failure if there is no resolver."""
+    resolve: Callable[[Job[In]], Awaitable[Outcome[Out]]] | None
+    """Queries the target for the idempotency key. Pass None only if `execute` has no side effect."""
+    key: Callable[[In], str] | None = None
+    """Returns a business key to use as the idempotency key."""
+    secret_inputs: Collection[str] = ()
+    """JSON pointers of the input strings that may hold secret references."""

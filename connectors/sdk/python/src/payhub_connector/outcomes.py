@@ -1,0 +1,53 @@
+"""What a handler can report about a request."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Generic, TypeAlias, TypeVar
+
+from pydantic import BaseModel
+
+Out = TypeVar("Out", bound=BaseModel)
+
+
+@dataclass(frozen=True)
+class Done(Generic[Out]):
+    """The request was executed. The fields of `output` become process variables."""
+
+    output: Out
+
+
+@dataclass(frozen=True)
+class Rejected:
+    """The request was not executed, and a retry would fail too. It becomes the BPMN error `code`."""
+
+    code: str
+    message: str
+    variables: Mapping[str, object] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class NotSent:
+    """The request was certainly not executed. From a resolver: the target has no trace of the key."""
+
+    message: str
+    busy: bool = False
+    """A rate limit held the request back, which costs no retry."""
+    retry_after: float | None = None
+    """The delay in seconds that the target asked for."""
+
+
+@dataclass(frozen=True)
+class Unknown:
+    """The request may have been executed. The resolver is called before anything is sent again."""
+
+    message: str
+
+
+@dataclass(frozen=True)
+class Fatal:
+    """An operator is needed. The job gets an incident."""
+
+    message: str
+
+
+Outcome: TypeAlias = Done[Out] | Rejected | NotSent | Unknown | Fatal

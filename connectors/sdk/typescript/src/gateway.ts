@@ -1,0 +1,81 @@
+import { Zeebe } from '@camunda8/sdk';
+
+/** Returns a client as the `ZEEBE_*` variables describe it. The client also reads its own `CAMUNDA_*` variables. */
+export function connect(): Zeebe.ZeebeGrpcClient {
+  const env = (name: string): string | undefined => (process.env[name] === '' ? undefined : process.env[name]);
+  const oauth = env('ZEEBE_CLIENT_ID') !== undefined;
+  const tokenUrl = env('ZEEBE_AUTHORIZATION_SERVER_URL') ?? env('CAMUNDA_OAUTH_URL');
+  if (oauth && !(tokenUrl && env('ZEEBE_CLIENT_SECRET'))) {
+    throw new Error('ZEEBE_CLIENT_ID needs ZEEBE_CLIENT_SECRET and ZEEBE_AUTHORIZATION_SERVER_URL');
+  }
+  const ca = env('ZEEBE_CA_CERTIFICATE_PATH') ?? env('CAMUNDA_CUSTOM_ROOT_CERT_PATH');
+  const tls = oauth || ca !== undefined || env('ZEEBE_INSECURE_CONNECTION') === 'false';
+  const address = `${tls ? 'grpcs' : 'grpc'}://${env('ZEEBE_ADDRESS') ?? '127.0.0.1:26500'}`;
+  return new Zeebe.ZeebeGrpcClient({
+    config: {
+      ZEEBE_GRPC_ADDRESS: env('ZEEBE_GRPC_ADDRESS') ?? address,
+      CAMUNDA_OAUTH_URL: tokenUrl,
+      CAMUNDA_TOKEN_SCOPE: env('ZEEBE_TOKEN_SCOPE') ?? env('CAMUNDA_TOKEN_SCOPE'),
+      CAMUNDA_TOKEN_DISK_CACHE_DISABLE: true,
+      CAMUNDA_CUSTOM_ROOT_CERT_PATH: ca,
+      zeebeGrpcSettings: { ZEEBE_CLIENT_LOG_LEVEL: 'NONE' },
+    },
+  });
+}
+
+/** A job as the gateway sends it. */
+export interface ActivatedJob {
+  key: string;
+  processInstanceKey: string;
+  elementInstanceKey: string;
+  elementId: string;
+  retries: number;
+  customHeaders: string;
+  variables: string;
+}
+
+type Command = 'completeJob' | 'failJob' | 'setVariables' | 'throwError' | 'updateJobTimeout';
+type Call<Rest extends unknown[], Result> = (
+  request: object,
+  metadata: unknown,
+  options: object,
+  ...rest: Rest
+) => Result;
+
+interface Connection {
+  getAuthToken(): Promise<unknown>;
+  client: Record<Command, Call<[(error: Error | null) => void], unknown>> & {
+    activateJobs: Call<[], AsyncIterable<{ jobs: ActivatedJob[] }>>;
+  };
+}
+
+/**
+ * Calls the gateway over the client's connection and credentials. The client's public methods parse decimals as
+ * floats, print jobs that they cannot parse, and have no deadlines. This class uses the gRPC stub below them, which
+ * is why package.json pins the client's version.
+ */
+export class Gateway {
+  readonly #connection: Promise<Connection>;
+
+  constructor(client: Zeebe.ZeebeGrpcClient) {
+    this.#connection = (client as unknown as { grpc: Promise<Connection> }).grpc;
+  }
+
+  async *activateJobs(request: object, timeoutMs: number): AsyncIterable<ActivatedJob> {
+    const connection = await this.#connection;
+    const metadata = await connection.getAuthToken();
+    const responses = connection.client.activateJobs(request, metadata, { deadline: Date.now() + timeoutMs });
+    for await (const response of responses) yield* response.jobs;
+  }
+
+  async send(command: Command, request: object, timeoutMs: number): Promise<void> {
+    const connection = await this.#connection;
+    const metadata = await connection.getAuthToken();
+    await new Promise<void>((resolve, reject) => {
+      connection.client[command](request, metadata, { deadline: Date.now() + timeoutMs }, (error) => {
+        if (error) reject(error);
+        else resolve();
+      });
+    });
+  }
+}

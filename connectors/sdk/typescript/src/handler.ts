@@ -1,0 +1,43 @@
+import type { z } from 'zod';
+import type { Delivery } from './delivery.js';
+import type { Outcome } from './outcomes.js';
+
+/** One delivery of a job, with validated input and resolved secrets. */
+export interface Job<In> {
+  readonly input: In;
+  readonly headers: Readonly<Record<string, string>>;
+  /** The same for every delivery of this work. Send it with every request. */
+  readonly idempotencyKey: string;
+  /** The variable `tenantId`, which payhub's flows set; else empty. */
+  readonly tenant: string;
+  /** W3C trace context to send to the target. */
+  readonly traceHeaders: Readonly<Record<string, string>>;
+  readonly processInstanceKey: string;
+  readonly attempt: number;
+  /** Aborts when the worker stops waiting for this call. */
+  readonly signal: AbortSignal;
+  /** Logs a line with the job's keys, and masks resolved secrets. */
+  log(message: string): void;
+}
+
+/** Declares a job type. A job can be delivered twice, so the target must deduplicate by the idempotency key. */
+export interface HandlerOptions<In, Out extends object> {
+  jobType: string;
+  input: z.ZodType<In>;
+  /** Sends the request. An exception is an unknown outcome, or a failure if there is no resolver. */
+  execute: (job: Job<In>) => Promise<Outcome<Out>>;
+  /** Queries the target for the idempotency key. Pass null only if `execute` has no side effect. */
+  resolve: ((job: Job<In>) => Promise<Outcome<Out>>) | null;
+  /** Returns a business key to use as the idempotency key. */
+  key?: (input: In) => string | null | undefined;
+  /** JSON pointers of the input strings that may hold secret references. */
+  secretInputs?: readonly string[];
+}
+
+/** Serves one job type. Make it with `handler`. */
+export interface Handler {
+  readonly jobType: string;
+  /** The variables to fetch. An empty list fetches all. */
+  readonly variables: readonly string[];
+  perform(delivery: Delivery): Promise<Outcome<object>>;
+}
