@@ -23,6 +23,7 @@ func TestConnectorCommandLines(t *testing.T) {
 	half := filepath.Dir(write("half/connector.json", `{"jobType":"x"}`))
 	mute := filepath.Dir(write("mute/connector.json", `{"jobType":"x","variables":{},"command":["true"]}`))
 	keyless := filepath.Dir(write("keyless/connector.json", `{"jobType":"x","variables":{},"command":["true"],"target":{"send":{"method":"POST","path":"/a"}}}`))
+	reading := filepath.Dir(write("reading/connector.json", `{"jobType":"x","variables":{},"command":["true"],"target":{"read":{"method":"GET","path":"/a"},"done":{}}}`))
 	for _, c := range []struct {
 		args string
 		code int
@@ -32,6 +33,11 @@ func TestConnectorCommandLines(t *testing.T) {
 		{"connector new Acme", 2, `"Acme" is no name`},
 		{"connector new acme --dir " + dir, 2, "is not empty"},
 		{"connector new acme --dir " + dir + "/new --replace " + dir, 2, "is no working tree of payhub"},
+		{"connector new acme --language cobol", 2, "use one of go, java, python, typescript"},
+		{"connector new acme --language java --module acme", 2, "for Go only"},
+		{"connector new acme --type a<b", 2, "invalid job type"},
+		{"connector new acme --language python --dir " + dir + "/python", 0, "edit connector.py"},
+		{"connector test " + reading, 2, "readOnly needs a target with read"},
 		{"connector new", 2, "takes one name"},
 		{"connector test " + dir + "/none", 2, "payhub connector new makes one"},
 		{"connector test " + half, 2, "jobType, variables and command are needed"},

@@ -1,153 +1,106 @@
 package cli
 
 import (
-	"bytes"
+	"cmp"
 	"context"
-	"embed"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
-	"text/template"
 
 	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/internal/cli/scaffold"
 )
 
-//go:embed scaffold/*.tmpl
-var scaffoldFiles embed.FS
-
-// scaffold is what the templates of a new connector are filled with.
-type scaffold struct {
-	Name    string `json:"name"`
-	JobType string `json:"jobType"`
-	Title   string `json:"title"`
-	Module  string `json:"module"`
-	Version string `json:"version"`
-	Replace string `json:"replace,omitempty"`
-	Dir     string `json:"dir"`
-}
-
-var connectorName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
+var (
+	connectorName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
+	// needsEscaping matches what would end a string or an attribute in one of the generated files.
+	needsEscaping = regexp.MustCompile(`["'\\<&[:cntrl:]]`)
+)
 
 func (a *app) connectorNewCommand() *cobra.Command {
-	var s scaffold
+	var p scaffold.Project
 	c := &cobra.Command{
 		Use: "new NAME", Short: "generate a connector project", Args: arguments(1, 1, "one name"),
-		Long: "Writes a Go module: one file to edit (connector.go), its contract test, a job to try it with and a process to run it in.\n" +
-			"--replace names a working tree of payhub to build against, for as long as the version is not published.",
-		Example: "  payhub connector new acme-bank\n  payhub connector new acme-bank --dir /tmp/acme --module example.org/acme --type acme.pay",
+		Long: "Writes a project that passes payhub connector test: one file to edit, a job to try it with, a process to run it in,\n" +
+			"and a copy of the SDK in sdk/.",
+		Example: "  payhub connector new acme-bank --language java\n  payhub connector new acme-bank --dir /tmp/acme --module example.org/acme --type acme.pay",
 		RunE: func(c *cobra.Command, args []string) error {
-			s.Name = args[0]
-			if !connectorName.MatchString(s.Name) {
-				return usage("connector new", fmt.Sprintf("%q is no name", s.Name), "use small letters, digits and hyphens, as in acme-bank")
-			}
-			if err := s.complete(); err != nil {
+			p.Name = args[0]
+			if err := completeProject(&p); err != nil {
 				return err
 			}
-			files, err := s.write()
+			files, err := p.Write()
 			if err != nil {
 				return failed("connector new", err.Error(), "")
 			}
-			tidied := s.tidy(c.Context())
-			return a.print(s, func(w io.Writer) {
-				fmt.Fprintf(w, "%s: %s\n", s.Dir, strings.Join(files, ", "))
-				if tidied != nil {
-					fmt.Fprintf(w, "its dependencies are not complete (%v); run go mod tidy there\n", tidied)
+			if p.Language == "go" {
+				if err := tidyModule(c.Context(), p.Dir); err != nil {
+					fmt.Fprintf(a.Err, "the dependencies are incomplete (%v); run go mod tidy -e in %s\n", err, p.Dir)
 				}
-				fmt.Fprintf(w, "edit connector.go; then: payhub connector test %s\n", s.Dir)
+			}
+			return a.print(p, func(w io.Writer) {
+				fmt.Fprintf(w, "%s: %s\n", p.Dir, strings.Join(files, ", "))
+				fmt.Fprintf(w, "edit %s; then: payhub connector test %s\n", scaffold.Toolchains(p.Name)[p.Language].Edit, p.Dir)
 			})
 		},
 	}
-	c.Flags().StringVar(&s.Dir, "dir", "", "folder to write to (default ./NAME); it must be empty or absent")
-	c.Flags().StringVar(&s.Module, "module", "", "path of the Go module (default NAME)")
-	c.Flags().StringVar(&s.JobType, "type", "", "job type (default NAME.pay)")
-	c.Flags().StringVar(&s.Replace, "replace", "", "working tree of payhub to build against")
+	c.Flags().StringVar(&p.Language, "language", "go", "one of "+connectorLanguages())
+	c.Flags().StringVar(&p.Dir, "dir", "", "folder to write to (default ./NAME); it must be empty or absent")
+	c.Flags().StringVar(&p.Module, "module", "", "path of the Go module (default NAME)")
+	c.Flags().StringVar(&p.JobType, "type", "", "job type (default NAME.pay)")
+	c.Flags().StringVar(&p.Replace, "replace", "", "working tree of payhub that a Go project uses in place of a copy of the SDK")
 	return c
 }
 
-// complete fills in what was not said.
-func (s *scaffold) complete() (err error) {
-	s.Title = strings.ToUpper(s.Name[:1]) + strings.ReplaceAll(s.Name[1:], "-", " ") + ": pay"
-	if s.Dir == "" {
-		s.Dir = s.Name
+func connectorLanguages() string {
+	return strings.Join(slices.Sorted(maps.Keys(scaffold.Toolchains(""))), ", ")
+}
+
+// completeProject validates the flags and fills in the defaults.
+func completeProject(p *scaffold.Project) (err error) {
+	_, known := scaffold.Toolchains(p.Name)[p.Language]
+	switch {
+	case !connectorName.MatchString(p.Name):
+		return usage("connector new", fmt.Sprintf("%q is no name", p.Name), "use small letters, digits and hyphens, as in acme-bank")
+	case !known:
+		return usage("connector new", fmt.Sprintf("unknown language %q", p.Language), "use one of "+connectorLanguages())
+	case p.Language != "go" && p.Module+p.Replace != "":
+		return usage("connector new", "--module and --replace are for Go only", "")
+	case needsEscaping.MatchString(p.JobType):
+		return usage("connector new", fmt.Sprintf("invalid job type %q", p.JobType), `leave out quotes, \, < and &`)
 	}
-	if s.Module == "" {
-		s.Module = s.Name
-	}
-	if s.JobType == "" {
-		s.JobType = s.Name + ".pay"
-	}
-	s.Version = "v0.0.0"
+	p.Title = strings.ToUpper(p.Name[:1]) + strings.ReplaceAll(p.Name[1:], "-", " ") + ": pay"
+	p.Dir, p.Module, p.JobType = cmp.Or(p.Dir, p.Name), cmp.Or(p.Module, p.Name), cmp.Or(p.JobType, p.Name+".pay")
+	p.Version = "v0.0.0"
 	if strings.HasPrefix(version, "v") {
-		s.Version = strings.TrimSuffix(version, "+dirty")
+		p.Version = strings.TrimSuffix(version, "+dirty")
 	}
-	if s.Replace != "" {
-		if s.Replace, err = filepath.Abs(s.Replace); err != nil {
+	if p.Replace != "" {
+		if p.Replace, err = filepath.Abs(p.Replace); err != nil {
 			return usage("connector new", err.Error(), "")
 		}
-		if _, err := os.Stat(filepath.Join(s.Replace, "connectors", "sdk")); err != nil {
-			return usage("connector new", s.Replace+" is no working tree of payhub", "name the folder that has connectors/sdk")
+		if _, err := os.Stat(filepath.Join(p.Replace, "connectors", "sdk")); err != nil {
+			return usage("connector new", p.Replace+" is no working tree of payhub", "name the folder that has connectors/sdk")
 		}
 	}
-	if entries, err := os.ReadDir(s.Dir); err == nil && len(entries) > 0 {
-		return usage("connector new", s.Dir+" is not empty", "choose another folder with --dir")
+	if entries, err := os.ReadDir(p.Dir); err == nil && len(entries) > 0 {
+		return usage("connector new", p.Dir+" is not empty", "choose another folder with --dir")
 	}
 	return nil
 }
 
-// write fills the templates and gives the names of the files.
-func (s *scaffold) write() (names []string, err error) {
-	if err := os.MkdirAll(s.Dir, 0o755); err != nil {
-		return nil, err
-	}
-	entries, err := fs.ReadDir(scaffoldFiles, "scaffold")
-	if err != nil {
-		return nil, err
-	}
-	for _, entry := range entries {
-		text, err := fs.ReadFile(scaffoldFiles, "scaffold/"+entry.Name())
-		if err != nil {
-			return nil, err
-		}
-		t, err := template.New(entry.Name()).Delims("[[", "]]").Parse(string(text))
-		if err != nil {
-			return nil, err
-		}
-		var filled bytes.Buffer
-		if err := t.Execute(&filled, s); err != nil {
-			return nil, err
-		}
-		name := strings.TrimSuffix(entry.Name(), ".tmpl")
-		if name == "gitignore" {
-			name = ".gitignore"
-		}
-		if err := os.WriteFile(filepath.Join(s.Dir, name), filled.Bytes(), 0o644); err != nil {
-			return nil, err
-		}
-		names = append(names, name)
-	}
-	return names, nil
-}
-
-// tidy completes go.mod and go.sum. Built against a working tree, its sums are right already and nothing is fetched that
-// is there.
-func (s *scaffold) tidy(ctx context.Context) error {
-	if s.Replace != "" {
-		sums, err := os.ReadFile(filepath.Join(s.Replace, "go.sum"))
-		if err != nil {
-			return err
-		}
-		if err := os.WriteFile(filepath.Join(s.Dir, "go.sum"), sums, 0o644); err != nil {
-			return err
-		}
-	}
+// tidyModule completes go.mod and go.sum.
+func tidyModule(ctx context.Context, dir string) error {
 	command := exec.CommandContext(ctx, "go", "mod", "tidy", "-e")
-	command.Dir = s.Dir
+	command.Dir = dir
 	if out, err := command.CombinedOutput(); err != nil {
 		return errors.Join(err, errors.New(lastLine(string(out))))
 	}

@@ -1,4 +1,4 @@
-// Package connectors tests connectors from outside: what payhub connector makes, the worked examples in Node and Python,
+// Package connectors tests connectors from outside: what payhub connector makes, the SDKs for Java, Python and TypeScript,
 // and element templates against Camunda's published schema.
 package connectors
 

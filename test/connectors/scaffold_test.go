@@ -72,7 +72,7 @@ func TestANewConnectorServesAJobWithinAMinute(t *testing.T) {
 		fmt.Printf("%-45s %6.1f s\n", what, time.Since(step).Seconds())
 		step = time.Now()
 	}
-	if out, err := run(t, ".", nil, payhub, "connector", "new", "acme-bank", "--dir", dir, "--replace", root); err != nil {
+	if out, err := run(t, ".", nil, payhub, "connector", "new", "acme-bank", "--dir", dir); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	took("payhub connector new acme-bank")
@@ -131,7 +131,7 @@ func testsAndTries(t *testing.T, payhub, dir string, target sdktest.Target) {
 	if err := os.WriteFile(bad, []byte(`{"type":"acme-bank.pay","variables":{"amount":10.5}}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := run(t, dir, environ, payhub, "connector", "try", "--job", bad); err != nil || !strings.Contains(out, "error InvalidInput /amount: must be a text, and is a number; /payee: is required") {
+	if out, err := run(t, dir, environ, payhub, "connector", "try", "--job", bad); err != nil || !strings.Contains(out, "error InvalidInput /amount: must be a string, and is a number; /payee: is required") {
 		t.Errorf("connector try with variables that do not fit: %v\n%s", err, out)
 	}
 }
