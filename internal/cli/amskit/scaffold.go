@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -31,6 +30,7 @@ type Language struct {
 // Languages are the scaffolds by name.
 var Languages = map[string]Language{
 	"go":         {"SANDBOX=1 go run .", "bank/core.go", []string{"scaffold/go", "bank"}},
+	"java":       {"mvn -q -B package && SANDBOX=1 java -jar target/adapter.jar", "src/main/java/adapter/Core.java", []string{"scaffold/java", "scaffold/java/src/main/java/adapter"}},
 	"python":     {"SANDBOX=1 python3 server.py", "core.py", []string{"scaffold/python"}},
 	"typescript": {"npm install && SANDBOX=1 npm start", "core.ts", []string{"scaffold/typescript"}},
 }
@@ -44,7 +44,7 @@ func (l Language) Scaffold(name, dir string) ([]string, error) {
 	files := map[string]string{"openapi.yaml": amshttp.OpenAPI}
 	paths := []string{"scaffold/README.md.tmpl"}
 	for _, folder := range l.folders {
-		found, _ := fs.Glob(sources, folder+"/*") // the pattern is well-formed
+		found, _ := fs.Glob(sources, folder+"/*.*") // the pattern is well-formed
 		paths = append(paths, found...)
 	}
 	for _, source := range paths {
@@ -53,7 +53,7 @@ func (l Language) Scaffold(name, dir string) ([]string, error) {
 			return nil, err
 		}
 		if template, ok := strings.CutSuffix(source, ".tmpl"); ok {
-			source = path.Base(template)
+			source = strings.TrimPrefix(strings.TrimPrefix(template, l.folders[0]+"/"), "scaffold/")
 		}
 		files[source] = fill.Replace(string(text))
 	}
