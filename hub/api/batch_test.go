@@ -145,7 +145,7 @@ func TestWhatIsWrongWithAFile(t *testing.T) {
 		"empty":                {"", "the file is empty"},
 		"names alone":          {columns, "the file has no payments"},
 		"missing columns":      {"id,request_id\n1,2\n", "line 1, amount is missing"},
-		"an unknown column":    {strings.Replace(with("", ""), "note", "remark", 1), "line 1, column 10 has a name that is no column"},
+		"an unknown column":    {strings.Replace(with("", ""), "note", "remark", 1), "line 1, column 10 has a name that is not a column"},
 		"a column twice":       {strings.Replace(with("", ""), "note", "id", 1), "line 1, column 10 has the name of a column before it"},
 		"a field too few":      {with(",wages", ""), "line 3 has 9 columns, and the first line names 10"},
 		"a bare quote":         {with("wages", `wa"ges`), `line 3, column`},
@@ -155,7 +155,7 @@ func TestWhatIsWrongWithAFile(t *testing.T) {
 		"a negative amount":    {with("10.50", "-10.50"), "line 3, amount must be above zero"},
 		"an exponent":          {with("10.50", "1e3"), "line 3, amount must be a decimal number"},
 		"no amount":            {with("10.50", ""), "line 3, amount is missing"},
-		"a wrong currency":     {with("USD", "dollar"), "line 3, currency is no currency of ISO 4217"},
+		"a wrong currency":     {with("USD", "dollar"), "line 3, currency is not a currency of ISO 4217"},
 		"no payer":             {with("27710101999", ""), "line 3, payer_identifier is missing"},
 		"no phone number":      {with("27710101999", "abc"), "line 3, payer_identifier must be a phone number"},
 		"a strange party":      {with("msisdn", "face"), "line 3, payer_identifier_type must be one of"},
@@ -175,7 +175,7 @@ func TestWhatIsWrongWithAFile(t *testing.T) {
 	}
 	h := newHub(t)
 	got := h.batch(columns + strings.Repeat("0,,,,,,,,,\n", 1000))
-	if errors, _ := got.json["errors"].([]any); len(errors) != 101 || !strings.Contains(got.text, "more mistakes") {
+	if errors, _ := got.json["errors"].([]any); len(errors) != 101 || !strings.Contains(got.text, "more errors") {
 		t.Errorf("a thousand bad rows: %d errors listed", len(errors))
 	}
 }
@@ -202,7 +202,7 @@ func TestABatchInJSON(t *testing.T) {
 		t.Error("the same row is another one in CSV")
 	}
 	for body, where := range map[string]string{
-		"": "the body is not a JSON array", "{}": "the body is not a JSON array", "[]": "no payments", "[" + row: "the body is cut off", "[" + row + "] 7": "the body goes on",
+		"": "the body is not a JSON array", "{}": "the body is not a JSON array", "[]": "no payments", "[" + row: "the body is cut off", "[" + row + "] 7": "the body has data after",
 		"[" + row + "," + row + "]": "row 2, requestId is that of row 1", "[" + row + ",7]": "row 2 is not a JSON object", "[" + row + ",}": "row 2 is not JSON",
 		"[" + strings.Replace(row, `"10.50"`, "10.50", 1) + "]": "row 1, amount must be a string", "[" + strings.Replace(row, `"amount"`, `"Amount"`, 1) + "]": "row 1, ",
 	} {

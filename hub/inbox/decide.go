@@ -25,7 +25,7 @@ func (b *Inbox) decide(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[
 		case onItsWay:
 			return again(errors.New("the message is on its way to an instance"))
 		case settled:
-			w.decided(d, "nothing was done: an instance had taken it")
+			w.decided(d, "nothing was done: an instance had already received it")
 			return w.settle(w.s.Outcome, "")
 		}
 		w.s.Desk = w.now().UTC()
@@ -89,7 +89,7 @@ func (w *work) attach(ctx context.Context, d contract.InboxDecision) (string, er
 		return "", err
 	}
 	if len(o.Instances) == 0 {
-		return "", fmt.Errorf("%w: nobody waits for %q with correlation key %q", errNotDone, name, key)
+		return "", fmt.Errorf("%w: no subscription matches %q with correlation key %q", errNotDone, name, key)
 	}
 	w.s.Outcome, w.s.Instance = contract.InboxCorrelated, o.Instances[0]
 	w.metrics.settled(w.s.Outcome, w.m.Channel)
@@ -144,7 +144,7 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 		BodyHash: contract.SettlementHash(d.Action), ProcessID: process, Variables: input,
 	})
 	if errors.Is(err, sdk.ErrKeyReused) {
-		return "", fmt.Errorf("%w: something else is done about this payment already, because of another message", errNotDone)
+		return "", fmt.Errorf("%w: this payment is already being settled because of another message", errNotDone)
 	}
 	if err == nil {
 		err = w.followed(ctx)
@@ -184,7 +184,7 @@ func (w *work) reversible(ctx context.Context, payment map[string]json.RawMessag
 	case err != nil:
 		return err
 	case now.State != contract.Aborted:
-		return fmt.Errorf("%w: the payee's institution gives the payment back already: refund %s is %s; try again if that fails", errNotDone, refund, now.State)
+		return fmt.Errorf("%w: the payee's institution is already refunding the payment: refund %s is %s; try again if that fails", errNotDone, refund, now.State)
 	}
 	return nil
 }

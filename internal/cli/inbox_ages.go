@@ -33,7 +33,7 @@ func (n *node) registerInboxAges(store *ops.Store) error {
 			defer cancel()
 			a, err := store.InboxAges(ctx)
 			if err != nil {
-				n.log.Warn("the ages of messages from outside cannot be read", "error", err)
+				n.log.Warn("the ages of inbound messages cannot be read", "error", err)
 			}
 			return f.of(a)
 		}))
@@ -42,7 +42,7 @@ func (n *node) registerInboxAges(store *ops.Store) error {
 		}
 	}
 	n.metrics.MustRegister(newStoreMetrics(store, func(err error) {
-		n.log.Warn("metrics miss what waits: the operations store does not answer", "error", err)
+		n.log.Warn("the metrics of waiting messages are missing: the operations store is not responding", "error", err)
 	}))
 	return nil
 }
