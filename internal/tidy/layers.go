@@ -20,6 +20,7 @@ const everything = "*"
 // layers is the house table (docs/architecture.md). Imports point downwards only. The row with
 // the longest path that covers a package counts.
 var layers = []layer{
+	{"./.", nil}, // the root package alone
 	{"engine/record", nil},
 	{"engine/dataformat", nil},
 	{"engine/feel", nil},

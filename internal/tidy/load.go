@@ -1,6 +1,7 @@
 package tidy
 
 import (
+	"cmp"
 	"bytes"
 	"fmt"
 	"go/ast"
@@ -43,7 +44,7 @@ func Load(root string) (*House, error) {
 }
 
 func (h *House) makePackage(p *packages.Package) *Package {
-	pkg := &Package{Package: p, Path: strings.TrimPrefix(strings.TrimPrefix(p.PkgPath, module), "/")}
+	pkg := &Package{Package: p, Path: cmp.Or(strings.TrimPrefix(strings.TrimPrefix(p.PkgPath, module), "/"), ".")}
 	for _, syntax := range p.Syntax {
 		position := h.Fset.Position(syntax.FileStart)
 		// cgo's intermediate files live in the build cache.
