@@ -47,6 +47,20 @@ func (s Shown) Text() string {
 	return strings.TrimSpace(string(text))
 }
 
+// Lines returns Text in lines of at most width bytes, broken after commas. An item that is longer stays whole.
+func (s Shown) Lines(width int) []string {
+	lines := []string{""}
+	for item := range strings.SplitAfterSeq(s.Text(), ", ") {
+		last := &lines[len(lines)-1]
+		if *last != "" && len(*last)+len(item) > width {
+			lines = append(lines, item)
+		} else {
+			*last += item
+		}
+	}
+	return lines
+}
+
 // covered stands for a secret.
 const covered = "********"
 
