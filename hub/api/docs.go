@@ -1,37 +1,77 @@
 package api
 
 import (
+	"bytes"
+	"compress/gzip"
 	"embed"
+	"io"
+	"mime"
 	"net/http"
 	"path"
+	"strings"
+
+	swagger "github.com/swaggest/swgui/v5/static"
 )
 
 //go:embed page
 var page embed.FS
 
-// pagePolicy lets the page of /docs load its own script and style and call this origin, and nothing else: no inline script,
-// no frame around it, no form, nothing from elsewhere.
-const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+// pagePolicy keeps /docs on its own origin. Swagger UI's style sheet has its icons in data: URLs.
+const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; " +
+	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-// docs serves GET /docs and the files beside it: a page that shows openapi.json and lets a reader try the calls.
+// docs serves GET /docs and GET /docs/{file}: Swagger UI over the OpenAPI files of the payment and operations APIs.
 func (a *API) docs(w http.ResponseWriter, r *http.Request) {
-	file, kind := "index.html", "text/html; charset=utf-8"
-	switch path.Base(r.URL.Path) {
-	case "page.js":
-		file, kind = "page.js", "text/javascript; charset=utf-8"
-	case "page.css":
-		file, kind = "page.css", "text/css; charset=utf-8"
-	}
-	text, err := page.ReadFile("page/" + file)
-	if err != nil {
-		http.Error(w, "the page is not in this program", http.StatusInternalServerError) // a test reads all three
+	h := w.Header()
+	name := r.PathValue("file")
+	var content []byte
+	var err error
+	switch name {
+	case "":
+		name = "index.html"
+		fallthrough
+	case "page.js", "page.css":
+		content, err = page.ReadFile("page/" + name)
+	case "swagger-ui-bundle.js", "swagger-ui.css":
+		content, err = swagger.FS.ReadFile(name + ".gz")
+		h.Set("Vary", "Accept-Encoding")
+		if acceptsGzip(r) {
+			h.Set("Content-Encoding", "gzip")
+		} else if err == nil {
+			content, err = gunzip(content)
+		}
+	default:
+		http.NotFound(w, r)
 		return
 	}
-	h := w.Header()
-	h.Set("Content-Type", kind)
+	if err != nil {
+		http.Error(w, name+" is missing from this build", http.StatusInternalServerError)
+		return
+	}
+	h.Set("Content-Type", pageTypes[path.Ext(name)])
 	h.Set("Content-Security-Policy", pagePolicy)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cache-Control", "no-cache")
-	_, _ = w.Write(text) // a reader who has gone needs no answer
+	_, _ = w.Write(content) // fails only if the client has disconnected
+}
+
+// pageTypes avoids mime.TypeByExtension, whose result depends on the host.
+var pageTypes = map[string]string{".html": "text/html; charset=utf-8", ".js": "text/javascript; charset=utf-8", ".css": "text/css; charset=utf-8"}
+
+func acceptsGzip(r *http.Request) bool {
+	for coding := range strings.SplitSeq(r.Header.Get("Accept-Encoding"), ",") {
+		if name, parameters, _ := mime.ParseMediaType(coding); name == "gzip" {
+			return parameters["q"] != "0"
+		}
+	}
+	return false
+}
+
+func gunzip(compressed []byte) ([]byte, error) {
+	r, err := gzip.NewReader(bytes.NewReader(compressed))
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(r)
 }

@@ -25,6 +25,18 @@ func TestThePageOfTheDocs(t *testing.T) {
 	}
 }
 
+func TestSwaggerUIIsServedWithAndWithoutCompression(t *testing.T) {
+	h := newHub(t)
+	for _, c := range []struct{ accept, encoding, start string }{{"br, gzip", "gzip", "\x1f\x8b"}, {"gzip;q=0", "", "/*"}, {"", "", "/*"}} {
+		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/docs/swagger-ui-bundle.js", nil)
+		r.Header.Set("Accept-Encoding", c.accept)
+		h.mux.ServeHTTP(w, r)
+		if w.Code != 200 || w.Header().Get("Content-Encoding") != c.encoding || !strings.HasPrefix(w.Body.String(), c.start) {
+			t.Errorf("Accept-Encoding %q: %d %v %.20q", c.accept, w.Code, w.Header(), w.Body)
+		}
+	}
+}
+
 func TestTheDescriptionInJSON(t *testing.T) {
 	w := httptest.NewRecorder()
 	newHub(t).mux.ServeHTTP(w, httptest.NewRequest("GET", "/openapi.json", nil))
