@@ -26,7 +26,10 @@ const Root = "/console/"
 // policy lets the page load its own files and call its own origin, and nothing else: no inline script or style, no frame
 // around it, no form that goes elsewhere.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
-	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'; style-src-attr " + watermarkStyles
+
+// watermarkStyles allows the two style attributes of dmn-js's watermark, which its licence forbids changing.
+const watermarkStyles = "'unsafe-hashes' 'sha256-CA/eh4+2R0J7cEQ14gBMtx834RIOjzMUqCM+evtrkp4=' 'sha256-r3vOsuepBDg6tz/cOusiNJ9Y4Lp9hGQTT7pzDks1Xxc='"
 
 // kinds are the types of the files that the build makes. The system's own table may differ from machine to machine.
 var kinds = map[string]string{

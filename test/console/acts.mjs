@@ -7,10 +7,10 @@ import { call, eventually, late, orphan, pay, post, request, stuck } from './hub
 const state = id => call('GET', `/api/v1/transfers/${id}`);
 
 /** Says why, in the dialog that is open, and waits for the answer. */
-export async function confirm(page, reason, answer = 'Done') {
-  await page.getByRole('dialog').getByLabel('Why', { exact: true }).fill(reason);
+export async function confirm(page, reason, answer = 'Completed') {
+  await page.getByRole('dialog').getByLabel('Reason', { exact: true }).fill(reason);
   await page.keyboard.press('Enter');
-  await page.getByRole('status').getByText(answer).first().waitFor();
+  await page.getByRole('status').getByText(answer, { exact: true }).first().waitFor();
 }
 
 export function acts() {
@@ -21,7 +21,7 @@ export function acts() {
     await s.page.keyboard.press('/'); // 1
     await s.page.keyboard.insertText(id); // 2
     await s.page.keyboard.press('Enter'); // 3
-    await s.page.getByText('Why it is stuck').waitFor();
+    await s.page.getByText('Blocked by an incident').waitFor();
     await s.page.getByText('connection refused by redbank').first().waitFor();
     await s.page.keyboard.press('r'); // 4
     await s.page.getByText(`payhub transfer retry ${id}`).waitFor();
@@ -37,9 +37,9 @@ export function acts() {
     const { id, instance } = await stuck('account is missing');
     const s = await open(`/payments/${id}`, { name: 'ada' });
     await s.page.getByText('Variables', { exact: false }).first().click();
-    await s.page.getByRole('button', { name: 'Change tenantId' }).waitFor();
-    await s.page.getByRole('button', { name: 'Change payeeTenantId' }).click();
-    await s.page.getByLabel('New value (JSON)').fill('"bluebank"');
+    await s.page.getByRole('button', { name: 'Edit tenantId' }).waitFor();
+    await s.page.getByRole('button', { name: 'Edit clientRefId' }).click();
+    await s.page.getByLabel('New value (JSON)').fill('"invoice-2"');
     await confirm(s.page, 'was wrong');
     await s.page.getByRole('button', { name: 'Close' }).last().click();
     await s.page.getByRole('button', { name: 'Resolve' }).first().click();
@@ -57,9 +57,12 @@ export function acts() {
   test('a process is cancelled, and the record says who and why', async () => {
     const { id } = await stuck('for ever');
     const s = await open(`/payments/${id}`, { name: 'ada' });
-    await s.page.getByRole('button', { name: 'Cancel' }).click();
+    await s.page.getByRole('button', { name: 'Cancel instance' }).click();
+    await s.page.getByRole('dialog').getByRole('button', { name: 'Keep running' }).click();
+    await s.page.getByRole('button', { name: 'Cancel instance' }).click();
+    await s.page.getByRole('dialog').getByRole('button', { name: 'Cancel instance' }).waitFor();
     await confirm(s.page, 'the customer paid in cash');
-    await s.page.getByRole('link', { name: 'Show the record' }).click();
+    await s.page.getByRole('link', { name: 'View action' }).click();
     await s.page.getByText('the customer paid in cash').waitFor();
     await s.page.getByText('ada').first().waitFor();
     await s.done();
@@ -69,7 +72,7 @@ export function acts() {
     const { id, instance } = await stuck('the ledger was replaced');
     const s = await open(`/payments/${id}`, { name: 'ada' });
     await s.page.getByRole('button', { name: 'Move token' }).click();
-    await s.page.getByText('Choose where the token at “Post to the ledger” goes').waitFor();
+    await s.page.getByText('Select the target for the token at “Post to the ledger”').waitFor();
     await s.page.locator('[data-element-id="posted"]').first().click();
     await s.page.getByRole('dialog').getByText('Post to the ledger → Posted').waitFor();
     await s.page.getByText('the token leaves post_to_ledger and begins anew at posted; no step that moves money comes again; whether post_to_ledger did its work before', { exact: false }).waitFor();
@@ -86,13 +89,13 @@ export function acts() {
     await eventually('it is paid', async () => (await state(id)).state === 'COMMITTED');
     const ada = await open(`/payments/${id}`, { name: 'ada' });
     await ada.page.getByRole('button', { name: 'Refund' }).click();
-    await ada.page.getByText('A second person has to agree before it is done.').waitFor();
-    await confirm(ada.page, 'paid twice', 'Needs a second person');
-    await ada.page.getByRole('link', { name: 'Show the record' }).click();
+    await ada.page.getByText('This action requires approval by a second operator.').waitFor();
+    await confirm(ada.page, 'paid twice', 'Pending approval');
+    await ada.page.getByRole('link', { name: 'View action' }).click();
     const grace = await open(new URL(await ada.page.evaluate(() => location.href)).pathname.replace('/console', ''), { name: 'grace' });
-    await grace.page.getByRole('button', { name: 'Agree' }).click();
+    await grace.page.getByRole('button', { name: 'Approve' }).click();
     await confirm(grace.page, 'seen in the books');
-    await ada.page.getByText('Agreed').waitFor();
+    await ada.page.getByText('Approved by').waitFor();
     await ada.done();
     await grace.done();
   });
@@ -102,9 +105,9 @@ export function acts() {
     await eventually('it is paid', async () => (await state(id)).state === 'COMMITTED');
     const { action } = await call('POST', `/api/v1/transfers/${id}/refund`, { reason: 'asked by telephone' }, { 'X-Operator': 'ada' });
     const s = await open(`/actions/${action.id}`, { name: 'grace' });
-    await s.page.getByRole('button', { name: 'Refuse' }).click();
-    await s.page.getByText('Nothing is done. The refusal is written down.').waitFor();
-    await confirm(s.page, 'it was the right account', 'Refused');
+    await s.page.getByRole('button', { name: 'Reject' }).click();
+    await s.page.getByText('The action is not executed. The rejection is recorded.').waitFor();
+    await confirm(s.page, 'it was the right account', 'Rejected');
     await s.page.getByText('it was the right account').waitFor();
     const record = await eventually('the refusal is recorded', () => call('GET', `/api/v1/actions/${action.id}`).then(a => a.state === 'REFUSED' && a));
     assert.deepEqual([record.state, record.approval.by, record.approval.reason, record.actionResult], ['REFUSED', 'grace', 'it was the right account', undefined]);
@@ -117,9 +120,9 @@ export function acts() {
     const id = await pay({ amount: '5.50' });
     await eventually('it is in doubt', async () => (await state(id)).state === 'IN_DOUBT');
     const s = await open(`/payments/${id}`);
-    await s.page.getByText('Not known whether it arrived').waitFor();
+    await s.page.getByText('Credit not confirmed').waitFor();
     await s.page.keyboard.press('d');
-    await s.page.getByLabel('It did not happen and never will').check();
+    await s.page.getByLabel('Failed: it was not posted').check();
     await confirm(s.page, 'not in the ledger');
     await call('DELETE', '/sim/faults'); // not before: the payment would get on by itself
     await eventually('it is over', async () => (await state(id)).state === 'ABORTED');
@@ -132,8 +135,8 @@ export function acts() {
     await s.page.getByRole('button', { name: 'Dismiss' }).click();
     await s.page.getByText('the message leaves the desk, and stays in the log', { exact: false }).waitFor();
     await confirm(s.page, 'a test of the switch');
-    await s.page.getByRole('link', { name: 'Show the record' }).click();
-    await s.page.getByRole('heading', { name: 'Decision about a message' }).waitFor();
+    await s.page.getByRole('link', { name: 'View action' }).click();
+    await s.page.getByRole('heading', { name: 'Exception resolution' }).waitFor();
     await s.page.getByText('a test of the switch').waitFor();
     await s.page.getByRole('link', { name: key }).waitFor();
     await eventually('it is off the desk', async () => !(await call('GET', '/api/v1/inbox?open=true')).items.some(m => m.key === key));
@@ -145,15 +148,15 @@ export function acts() {
     const key = await orphan('ussd-answer', 'ussd', { variables: { consent: { accept: true } } });
     const s = await open(`/inbox/${key}`, { name: 'ada' });
     await s.page.getByRole('button', { name: 'Attach' }).first().click();
-    await s.page.getByLabel('Key that somebody waits with').fill(asked);
-    await s.page.getByLabel('Name of the message that is waited for').fill('payer-consent');
+    await s.page.getByLabel('Correlation key or process instance key').fill(asked);
+    await s.page.getByLabel('Expected message name').fill('payer-consent');
     await confirm(s.page, 'the payer says so');
     await eventually('the request goes on', async () => (await state(asked)).state === 'ACCEPTED');
     await s.done();
   });
 
   test('what a scheme says about a payment that was given up is booked after all, or given back', async () => {
-    await Promise.all([['Book after all', 'COMMITTED'], ['Give back', 'ABORTED']].map(async ([button, becomes]) => {
+    await Promise.all([['Post late', 'COMMITTED'], ['Return funds', 'ABORTED']].map(async ([button, becomes]) => {
       const { id, key } = await late(button);
       await eventually('it is in doubt', async () => (await state(id)).state === 'IN_DOUBT');
       const s = await open(`/inbox/${key}`, { name: 'ada' });
@@ -167,7 +170,7 @@ export function acts() {
   test('after an outage, all incidents of one cause are resolved at once', async () => {
     const payments = [await stuck('the ledger is away'), await stuck('the ledger is away')];
     const s = await open('/incidents', { name: 'ada' });
-    await s.page.getByRole('button', { name: 'Resolve all like this' }).first().click();
+    await s.page.getByRole('button', { name: 'Resolve all similar' }).first().click();
     await s.page.getByText('payhub incident resolve-all --process', { exact: false }).waitFor();
     await confirm(s.page, 'the ledger is back');
     for (const { id } of payments) await eventually('its incident is resolved', async () => (await state(id)).incidents.every(i => i.resolvedAt));

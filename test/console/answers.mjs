@@ -73,6 +73,12 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
     definitions: list([definition, { ...definition, processDefinitionKey: key(8), processDefinitionId: 'resolve-outcome', name: 'Find out what became of an operation', active: 0, incidents: 0 }]),
     definition: { ...definition, elements: [{ elementId: 'credit_payee', active: 4, incidents: 1, completed: 18240, terminated: 3 }, { elementId: 'hold_money', active: 0, incidents: 0, completed: 18556, terminated: 0 }] },
     xml,
+    record: {
+      refunds: [{ transactionId: text('transactionId', '0193d8e3'), amount: '2.50', state: 'ABORTED', reason: text('reason', 'the account is blocked'), startedAt: now }],
+      refundable: '10.50', partialRefunds: true,
+      callbacks: [{ processInstanceKey: key(600), url: text('url', 'https://shop.example/paid'), state: 'RETRYING', attempts: [{ at: now, delivered: false, error: text('error', 'status 503') }] }],
+      journal: [{ sequence: 1, at: new Date(now).toISOString(), kind: 'ERROR', name: text('name', 'REJECTED'), variables: { errorMessage: text('value', 'screening failed') } }],
+    },
     'job-types': list([
       { type: text('type', 'ams.credit'), open: 4, leased: 1, failed: 1, oldestAt: now - 4 * minute, workers: [{ name: text('worker', 'ams@hub-1'), lastSeen: now - 2000 }] },
       { type: text('type', 'send-sms'), open: 12, leased: 0, failed: 0, oldestAt: now - 30 * minute, workers: [] },
@@ -86,7 +92,7 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
 /** The answer for a path under /api/v1. */
 export function answerFor(all, path) {
   const [what, key, more] = path.replace('/api/v1/', '').split('/');
-  if (more === 'xml' || more === 'history') return all[more];
+  if (more) return all[more];
   if (key === 'late') return all.late;
   const single = { transfers: 'transfer', instances: 'instance', definitions: 'definition', inbox: 'message', actions: 'action', batches: 'batch' }[what];
   return all[key ? single : what];

@@ -8,9 +8,9 @@ if (process.getuid?.() === 0) flags.push('--no-sandbox');
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: flags });
 
 /** Opens a page of the console in a session of its own. done() says that nothing bad happened, and closes it. */
-export async function open(path, { dark = false, name = '', width = 1440, height = 900, route, allow } = {}) {
-  const context = await browser.newContext({ viewport: { width, height }, colorScheme: dark ? 'dark' : 'light', locale: 'en', serviceWorkers: 'block' });
-  context.setDefaultTimeout(120_000);
+export async function open(path, { dark = false, name = '', width = 1440, height = 900, timezoneId, route, allow } = {}) {
+  const context = await browser.newContext({ viewport: { width, height }, colorScheme: dark ? 'dark' : 'light', locale: 'en', timezoneId, serviceWorkers: 'block' });
+  context.setDefaultTimeout(Number(process.env.CONSOLE_TIMEOUT_MS ?? 120_000));
   const bad = [];
   await context.exposeFunction('reportBreach', text => bad.push('policy: ' + text));
   await context.addInitScript(who => {
@@ -21,7 +21,8 @@ export async function open(path, { dark = false, name = '', width = 1440, height
   const page = await context.newPage();
   page.on('dialog', d => { bad.push('dialog: ' + d.message()); d.dismiss().catch(() => {}); });
   page.on('pageerror', e => bad.push('error: ' + e.stack));
-  page.on('console', m => { if (m.type() === 'error' && !(allow ?? /$^/).test(m.text())) bad.push('console: ' + m.text()); });
+  const noLogin = m => m.location().url.endsWith('/v2/authentication/me'); // payhub dev may respond with 501
+  page.on('console', m => { if (m.type() === 'error' && !noLogin(m) && !(allow ?? /$^/).test(m.text())) bad.push('console: ' + m.text()); });
   await page.goto(`${origin}/console${path}`);
   return {
     page, context, bad,

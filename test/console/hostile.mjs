@@ -44,7 +44,7 @@ export function hostile() {
       await s.page.locator('main').getByText('alert(document.domain)').locator('visible=true').first().waitFor().catch(e => { throw new Error(`${path}: ${e.message}`); });
       if (/payments\/|instances|processes\//.test(path)) await s.page.locator('.djs-shape').first().waitFor();
       await s.page.evaluate(() => document.querySelectorAll('details').forEach(d => { d.open = true; }));
-      for (const button of ['Retry', 'Refund', 'Attach', 'Agree', 'Resolve']) {
+      for (const button of ['Retry', 'Refund', 'Attach', 'Approve', 'Resolve']) {
         const act = s.page.getByRole('main').getByRole('button', { name: button, exact: true }).first();
         if (!await act.isVisible()) continue;
         await act.click();

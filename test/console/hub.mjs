@@ -24,7 +24,7 @@ export async function eventually(what, f, seconds = 120) {
 }
 
 // redbank pays by stuck.bpmn, whose worker is this test; a refund needs a second person.
-const tenants = '[greenbank, bluebank, {id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank}]';
+const tenants = '[greenbank, {id: bluebank, partialRefunds: true}, {id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank}]';
 let log = '';
 const free = ['grpc', 'http', 'management'].flatMap(l => [`--${l}-listen`, '127.0.0.1:0']);
 const hub = spawn(bin, ['dev', '--temporary', '--addresses-file', file, ...free, '--hub.tenants', tenants, '--operations.fourEyes', '[refund]'], { env, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -58,11 +58,20 @@ await payhub('deploy', new URL('stuck.bpmn', import.meta.url).pathname);
 const party = id => ({ partyIdInfo: { partyIdType: 'MSISDN', partyIdentifier: id } });
 
 /** Makes a payment and gives its id; the lists know it when this returns. */
-export async function pay({ tenant = 'greenbank', payee = '27713803912', amount = '10.50', reference = randomUUID() } = {}) {
+export async function pay({ tenant = 'greenbank', payee = '27713803912', amount = '10.50', reference = randomUUID(), headers = {} } = {}) {
   const { transactionId } = await call('POST', '/channel/transfer', { payer: party('27710101999'), payee: party(payee), amount: { amount, currency: 'USD' }, clientRefId: reference },
-    { 'Platform-TenantId': tenant, 'X-PayeeDFSP-ID': 'bluebank', 'X-CorrelationID': randomUUID() });
+    { 'Platform-TenantId': tenant, 'X-PayeeDFSP-ID': 'bluebank', 'X-CorrelationID': randomUUID(), ...headers });
   await eventually('the payment is listed', () => call('GET', `/api/v1/transfers/${transactionId}`));
   return transactionId;
+}
+
+/** Makes a payment, and returns its details once it is COMMITTED. */
+export async function paid(options) {
+  const id = await pay(options);
+  return eventually('it is paid', async () => {
+    const payment = await call('GET', `/api/v1/transfers/${id}`);
+    return payment.state === 'COMMITTED' && payment;
+  });
 }
 
 /** Has bluebank's customer ask greenbank's for money, and gives the request's id; the lists know it when this returns. */
@@ -104,7 +113,7 @@ export async function orphan(name = 'transfer-fulfilled', text = 'nobody', more 
     tenant: 'greenbank', channel: 'gsma', source: text, name, key: id, id, variables: {}, patienceSeconds: 0,
     raw: { method: 'POST', path: '/callback', headers: {}, body: text, receivedAt: new Date().toISOString() }, facts: { amount: { amount: '10.50', currency: 'USD' }, payer: '27710101999' }, ...more,
   });
-  const found = await eventually('the message is at the desk', async () => (await call('GET', '/api/v1/inbox?open=true')).items.find(m => m.source === text && m.name === name));
+  const found = await eventually('the message is in the exception queue', async () => (await call('GET', '/api/v1/inbox?open=true')).items.find(m => m.source === text && m.name === name));
   return found.key;
 }
 

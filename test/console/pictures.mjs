@@ -1,65 +1,84 @@
-// Takes the pictures of docs/guides/operate/console.md from a payhub dev with real payments: node pictures.mjs [FOLDER], see run. With a folder,
-// every page is photographed into it, light and dark, at a desk and on a telephone, for somebody to look at.
+// Takes the screenshots of docs/guides/operate/console.md from a payhub dev with real payments: node pictures.mjs [FOLDER [REGEXP]], see run.
+// With a folder, it takes one of every screen, or of those whose name matches, at 1440x900.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { close, open, visit } from './browser.mjs';
+import { batch } from './batches.mjs';
+import { close, open } from './browser.mjs';
 import { call, eventually, orphan, pay, stop, stuck } from './hub.mjs';
+import { user } from './login.mjs';
+import { overLimit, start } from './models.mjs';
+import { approveRefund, receiver } from './record.mjs';
 
 const docs = new URL('../../docs/images/', import.meta.url).pathname;
-const all = process.argv[2];
+const [all, only = '.'] = process.argv.slice(2);
+const state = (id, wanted) => eventually(`${id} is ${wanted}`, async () => (await call('GET', `/api/v1/transfers/${id}`)).state === wanted);
 
 // What an operator may find in the morning.
 const amounts = ['12.00', '250.00', '8.75', '31.40', '5.00', '64.99', '19.90', '7.25'];
 const paid = [];
 for (const [i, amount] of amounts.entries()) paid.push(await pay({ amount, reference: `invoice-${1041 + i}` }));
 const refused = await pay({ amount: '5000.00', reference: 'invoice-1049' }); // there is not so much
+for (const id of paid) await state(id, 'COMMITTED');
+await state(refused, 'ABORTED');
 await call('POST', '/sim/faults', { kind: 'answer-lost-after-commit', target: 'bluebank/credit', count: 1 });
 await call('POST', '/sim/faults', { kind: 'error-5xx', target: 'bluebank/status', share: 1 });
 const doubt = await pay({ amount: '42.00', reference: 'invoice-1050' });
-const state = (id, wanted) => eventually(`${id} is ${wanted}`, async () => (await call('GET', `/api/v1/transfers/${id}`)).state === wanted);
 await state(doubt, 'IN_DOUBT');
 const halted = await stuck('the ledger refuses: account 7 is locked', '18.20');
 const lost = await orphan('transfer-fulfilled', 'mobile money provider');
-for (const id of paid) await state(id, 'COMMITTED');
-await state(refused, 'ABORTED');
-await call('POST', `/api/v1/transfers/${paid[0]}/refund`, { reason: 'paid twice' }, { 'X-Operator': 'ada' });
-const { items: [process_] } = await call('GET', '/api/v1/definitions?processDefinitionId=payment-transfer');
+await call('POST', `/api/v1/transfers/${paid[0]}/refund`, { reason: 'goods returned', amount: { amount: '4.50', currency: 'USD' } }, { 'X-Operator': 'ada' });
+await approveRefund(paid[0]);
+const notified = await pay({ amount: '15.00', reference: 'invoice-1051', payee: '27719999999', headers: { 'X-CallbackURL': await receiver() } });
+const { items: [process_] } = await call('GET', '/api/v1/definitions?processDefinitionId=local-transfer');
 
-/** Opens a page once it shows a text and its diagram. */
-async function shown(path, text, how) {
+/** Opens a page and waits for a text and its diagram. click names a button or summary to press then. */
+async function shown(path, text, { click, ...how }) {
   const s = await open(path, { name: 'grace', ...how });
   await s.page.locator('main').getByText(text).first().waitFor();
   if (/payments\/|processes\/|instances\//.test(path)) await s.page.locator('.djs-shape').first().waitFor();
+  if (click) await s.page.locator('main :is(button, summary)', { hasText: click }).first().click();
+  await eventually('the page has loaded', async () => !await s.page.locator('.pulse').count());
   await s.page.evaluate(() => document.fonts.ready);
   return s;
 }
 
 async function picture(file, path, text, how = {}) {
-  const s = await shown(path, text, { height: 400, ...how }); // the picture is as high as the page
-  await s.page.screenshot({ path: file, animations: 'disabled', fullPage: !how.height });
+  const s = await shown(path, text, how);
+  await s.page.screenshot({ path: file, animations: 'disabled', fullPage: !how.height && !await s.page.getByRole('dialog').count() });
   try { execFileSync('pngquant', ['--force', '--nofs', '--output', file, '128', file]); } catch { console.error(`${file} would be a third of the size with pngquant`); }
   await s.done();
 }
 
 if (all) {
   mkdirSync(all, { recursive: true });
+  const payout = await start(['elements.bpmn'], 'payout', 'notify');
+  await overLimit();
+  await start(['../../examples/manual-review'], 'reviewed-transfer', '', { transactionId: 'order-7', tenantId: 'greenbank', payeeTenantId: 'bluebank', amount: { amount: '250.00', currency: 'USD' } });
+  const wages = await batch('wages-may.csv', ['27713803912', '27719999999']);
+  const run = await call('POST', '/api/v1/reconciliations?dryRun=true', { tenantId: 'greenbank', date: new Date().toISOString().slice(0, 10) });
+  const first = kind => eventually(`there are ${kind}`, async () => (await call('POST', `/v2/${kind}/search`, {})).items[0]);
+  const [evaluation, task] = [await first('decision-instances'), await first('user-tasks')];
+  const { items: [{ action }] } = await call('GET', '/api/v1/actions');
+  const instance = `/instances/${payout.processInstanceKey}`;
   const pages = {
-    overview: ['/', 'Needs you'], payments: ['/payments', '42.00'], doubt: [`/payments/${doubt}`, '42.00'], stuck: [`/payments/${halted.id}`, 'account 7 is locked'],
-    paid: [`/payments/${paid[1]}`, '250.00'], refused: [`/payments/${refused}`, '5,000.00'], incidents: ['/incidents', 'account 7 is locked'],
-    instance: [`/instances/${halted.instance}`, 'Post to the ledger'], messages: ['/inbox', 'transfer-fulfilled'], message: [`/inbox/${lost}`, 'Payments it may be about'],
-    processes: ['/processes', 'A transfer whose worker is the test'], workers: ['/workers', 'ams.credit'], actions: ['/actions', 'Who did what'], cluster: ['/cluster', 'All is well'],
+    overview: ['/', 'Needs attention', { route: c => c.route('**/v2/authentication/me', r => r.fulfill({ json: user })) }],
+    payments: ['/payments', '42.00'], doubt: [`/payments/${doubt}`, '42.00'], stuck: [`/payments/${halted.id}`, 'account 7 is locked'],
+    cancel: [`/payments/${halted.id}`, 'account 7 is locked', { click: 'Cancel instance' }], refunded: [`/payments/${paid[0]}`, 'Partially refunded', { click: 'Journal' }],
+    failed: [`/payments/${notified}`, 'Delivered'], incidents: ['/incidents', 'account 7 is locked'], instance: [instance, 'Notify each recipient'],
+    migrate: [instance, 'Notify each recipient', { click: 'Migrate' }], messages: ['/inbox', 'transfer-fulfilled'], message: [`/inbox/${lost}`, 'Possible matches'],
+    processes: ['/processes', 'local-transfer'], deploy: ['/processes', 'local-transfer', { click: 'Deploy' }], process: [`/processes/${process_.processDefinitionKey}`, 'Active instances'],
+    decisions: ['/decisions', 'Evaluated'], decision: [`/decisions/${evaluation.decisionDefinitionKey}?evaluation=${evaluation.decisionEvaluationInstanceKey}`, 'Hit policy'],
+    batches: ['/batches', 'wages-may.csv'], batch: [`/batches/${wages}`, 'Failed or in doubt'], tasks: ['/tasks', 'Review large payment'], task: [`/tasks/${task.userTaskKey}`, 'Comment'],
+    reconciliations: ['/reconciliations', 'greenbank'], reconciliation: [`/reconciliations/${run.id}`, 'Totals'], search: ['/search?q=27710101999', '42.00'],
+    workers: ['/workers', 'ams.credit'], actions: ['/actions', 'goods returned'], action: [`/actions/${action.id}`, 'goods returned'], cluster: ['/cluster', 'Zeebe API'],
+    docs: ['/../docs', '/channel/transfer', { height: 900 }],
   };
-  if (process_) pages.process = [`/processes/${process_.processDefinitionKey}`, 'Running now'];
-  for (const [name, [path, text]] of Object.entries(pages)) {
-    for (const dark of [false, true]) for (const width of [1280, 390]) {
-      await picture(join(all, `${name}-${width}${dark ? '-dark' : ''}.png`), path, text, { dark, width }).catch(e => console.error(name, e.message));
-    }
-  }
+  for (const [name, [path, text, how]] of Object.entries(pages)) if (name.match(only)) await picture(join(all, `${name}.png`), path, text, how);
 } else {
-  await picture(docs + 'console-overview.png', '/', 'Needs you', { width: 1280 });
-  await picture(docs + 'console-payment.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 1280 });
-  await picture(docs + 'console-payments.png', '/payments', '42.00', { width: 1280, dark: true });
+  await picture(docs + 'console-overview.png', '/', 'Needs attention');
+  await picture(docs + 'console-payment.png', `/payments/${paid[0]}`, 'Partially refunded', { height: 1200 });
+  await picture(docs + 'console-payments.png', '/payments', '42.00', { dark: true, height: 900 });
   await picture(docs + 'console-telephone.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 390, dark: true, height: 860 });
 }
 await close();

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { batch } from './batches.mjs';
 import { open, visit } from './browser.mjs';
-import { call, eventually, orphan, origin, pay, request, stuck } from './hub.mjs';
+import { call, eventually, orphan, origin, pay, payhub, request, stuck } from './hub.mjs';
 
 await call('POST', '/sim/faults', { kind: 'error-5xx', target: 'bluebank/credit', count: 200 });
 const doubt = await pay({ amount: '42.00' });
@@ -17,10 +17,10 @@ const wages = await batch('wages-may.csv', ['27713803912', '27719999999']);
 const { items: processes } = await call('GET', '/api/v1/definitions?processDefinitionId=stuck-transfer');
 
 const pages = {
-  '/': 'Needs you', '/payments': '10.50', [`/payments/${halted.id}`]: 'account 7 is locked', [`/payments/${paid}`]: 'arrived', '/payments?requests=true': 'Waits for the payer', [`/payments/${asked}`]: 'The payer has to answer', '/batches': 'wages-may.csv', [`/batches/${wages}`]: 'Not paid, or in doubt', '/incidents': 'account 7 is locked',
-  [`/instances/${halted.instance}`]: 'Post to the ledger', '/inbox': 'transfer-fulfilled', [`/inbox/${lost}`]: 'Payments it may be about', '/processes': 'A transfer whose worker is the test',
-  [`/processes/${processes[0].processDefinitionKey}`]: 'Running now', '/workers': 'ams.credit', '/actions': 'Who did what', '/cluster': 'All is well',
-  '/tasks': 'No tasks.', '/reconciliations': 'Dry run', '/search?q=27710101999': '42.00', '/nowhere': 'There is no such page',
+  '/': 'Needs attention', '/payments': '10.50', [`/payments/${halted.id}`]: 'account 7 is locked', [`/payments/${paid}`]: 'credited', '/payments?requests=true': '31.00', [`/payments/${asked}`]: 'Waiting for the payer', '/batches': 'wages-may.csv', [`/batches/${wages}`]: 'Failed or in doubt', '/incidents': 'account 7 is locked',
+  [`/instances/${halted.instance}`]: 'Post to the ledger', '/inbox': 'transfer-fulfilled', [`/inbox/${lost}`]: 'Possible matches', '/processes': 'A transfer whose worker is the test',
+  [`/processes/${processes[0].processDefinitionKey}`]: 'Active instances', '/workers': 'ams.credit', '/actions': 'Audit trail', '/cluster': 'All is well',
+  '/decisions': 'Evaluations', '/tasks': 'No tasks.', '/reconciliations': 'Dry run', '/search?q=27710101999': '42.00', '/nowhere': 'This page does not exist',
 };
 
 /** What axe finds that is serious, in words. */
@@ -49,7 +49,14 @@ export function screens() {
   test('a payment that is stuck looks so in the list', async () => {
     const s = await open('/payments');
     const row = s.page.getByRole('row').filter({ has: s.page.locator(`a[href$="${halted.id}"]`) });
-    await row.getByText('Stuck').waitFor();
+    await row.getByText('Incident').waitFor();
+    await s.done();
+  });
+
+  test('the cluster page shows the version of payhub', async () => {
+    const s = await open('/cluster');
+    await s.page.getByText(`payhub version on this node: ${(await payhub('version')).version}`, { exact: true }).waitFor();
+    await s.page.getByRole('columnheader', { name: 'Zeebe API' }).waitFor();
     await s.done();
   });
 
@@ -77,9 +84,9 @@ export function screens() {
 
   test('what happens is shown without loading again', async () => {
     const s = await open('/payments?amount=77.70');
-    await s.page.getByText('No payment fits').waitFor();
+    await s.page.getByText('No payments match').waitFor();
     await pay({ amount: '77.70' });
-    await s.page.getByText('77.70').waitFor();
+    await s.page.getByRole('link', { name: '77.70' }).waitFor();
     await s.done();
   });
 
@@ -88,7 +95,7 @@ export function screens() {
     await s.page.locator('.djs-element.stuck').first().waitFor();
     await s.page.getByRole('slider').press('Home');
     await s.page.locator('.djs-element.stuck').first().waitFor({ state: 'detached' });
-    await s.page.getByRole('button', { name: 'Back to now' }).click();
+    await s.page.getByRole('button', { name: 'Show current state' }).click();
     await s.page.locator('.djs-element.stuck').first().waitFor();
     await s.done();
   });
@@ -97,7 +104,7 @@ export function screens() {
     const s = await open('/payments');
     await s.page.getByRole('button', { name: 'Requests to pay' }).click();
     await s.page.getByRole('link', { name: '31.00' }).click();
-    await s.page.getByText('Waits for the payer').waitFor();
+    await s.page.getByText('Waiting for the payer').waitFor();
     await call('POST', `/channel/transactionRequest/${asked}/consent`, { accept: true }, { 'Platform-TenantId': 'greenbank' });
     await s.page.getByRole('link', { name: /^[0-9a-f-]{36}$/ }).click();
     await s.page.getByText('Paid', { exact: true }).first().waitFor();

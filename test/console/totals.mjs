@@ -2,19 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { open } from './browser.mjs';
-import { call, eventually, pay } from './hub.mjs';
-
-async function paid(amount) {
-  const id = await pay({ amount });
-  return eventually('it is paid', async () => {
-    const payment = await call('GET', `/api/v1/transfers/${id}`);
-    return payment.state === 'COMMITTED' && payment;
-  });
-}
+import { call, eventually, paid } from './hub.mjs';
 
 export function totals() {
   test('a day is reconciled with a statement, and its break is shown', async () => {
-    const payment = await paid('1.23');
+    const payment = await paid({ amount: '1.23' });
     const s = await open('/reconciliations', { name: 'amina' });
     await s.page.getByLabel('Tenant').fill('greenbank');
     await s.page.getByLabel('Day').fill(new Date(payment.startedAt).toISOString().slice(0, 10));
@@ -29,7 +21,7 @@ export function totals() {
   });
 
   test('the overview shows the totals of the chosen period', async () => {
-    await paid('2.34');
+    await paid({ amount: '2.34' });
     const s = await open('/');
     await s.page.getByLabel('Period').selectOption('7d');
     await s.page.waitForURL('**period=7d');
@@ -37,8 +29,9 @@ export function totals() {
       const { total, points } = (await call('GET', '/api/v1/overview?period=7d')).volumes;
       const { committed } = total.currencies.find(c => c.currency === 'USD');
       const text = (await s.page.getByRole('table', { name: 'Volume' }).innerText()).replaceAll(',', '');
-      return text.includes(`${committed.amount} (${committed.count})`) && await s.page.getByRole('img', { name: /not paid$/ }).locator('g').count() === points.length;
+      return text.includes(`${committed.amount} (${committed.count})`) && await s.page.getByRole('img', { name: /failed$/ }).locator('g').count() === points.length;
     });
+    assert.equal(await s.page.locator('figure:has(> .y):has(> .x)').count(), 2); // both charts have axes
     await s.done();
   });
 }

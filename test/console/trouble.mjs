@@ -2,27 +2,17 @@
 import { test } from 'node:test';
 import { open } from './browser.mjs';
 
-const failed = /Failed to load resource|ERR_INTERNET_DISCONNECTED|status of 401/;
+const failed = /Failed to load resource|ERR_INTERNET_DISCONNECTED/;
 
 export function trouble() {
   test('a lost connection is said, and what was there stays', async () => {
     const s = await open('/payments', { allow: failed });
     await s.page.getByRole('table').first().waitFor();
     await s.context.setOffline(true);
-    await s.page.getByRole('alert').getByText('payhub does not answer.').waitFor();
+    await s.page.getByRole('alert').getByText('payhub is not responding.').waitFor();
     await s.page.getByRole('table').first().waitFor();
     await s.context.setOffline(false);
     await s.page.getByRole('alert').waitFor({ state: 'detached' });
-    await s.done();
-  });
-
-  test('a session that has ended is said, and how to go on', async () => {
-    const s = await open('/', { allow: failed });
-    await s.page.getByRole('heading', { name: 'Overview' }).waitFor();
-    await s.context.route('**/api/**', r => r.fulfill({ status: 401, json: { error: 'who are you', cure: '' } }));
-    await s.page.getByRole('link', { name: 'Incidents' }).first().click();
-    await s.page.getByRole('alert').getByText('Your session has ended.').first().waitFor();
-    await s.page.getByRole('button', { name: 'Sign in again' }).waitFor();
     await s.done();
   });
 

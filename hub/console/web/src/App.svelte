@@ -5,10 +5,12 @@
   import { follow } from './api/live.svelte';
   import * as payhub from './api/payhub';
   import { problemOf } from './api/problem';
+  import { session } from './api/session.svelte';
   import Keys from './shell/Keys.svelte';
   import Link from './shell/Link.svelte';
   import Search from './shell/Search.svelte';
   import Settings from './shell/Settings.svelte';
+  import User from './shell/User.svelte';
   import { pressed } from './keys';
   import { load } from './load.svelte';
   import Empty from './parts/Empty.svelte';
@@ -39,9 +41,10 @@
   const current = (path: string) => route.path === path || (path !== '/' && route.path.startsWith(path + '/'));
 
   onMount(() => {
-    follow();
+    const unfollow = follow();
     // The drawing's code is loaded when nothing else is to be done, so that the first diagram is there at once.
     (window.requestIdleCallback ?? setTimeout)(() => void import('./flow/viewer').catch(() => {}));
+    return unfollow;
   });
 
   // After a move the focus is at the title of the new page, where a screen reader goes on.
@@ -65,6 +68,7 @@
   <div class="row tools">
     <button type="button" class="plain" onclick={() => { open = 'keys'; }} aria-label={t('keys')} title={t('keys')}>?</button>
     <button type="button" class="plain" onclick={() => { open = 'settings'; }} aria-label={t('settings')} title={t('settings')}><svg viewBox="0 0 16 16" aria-hidden="true"><path d="M1.5 4.5h7m3 0h3M1.5 11.5h3m3 0h7" /><circle cx="10" cy="4.5" r="1.6" /><circle cx="6" cy="11.5" r="1.6" /></svg></button>
+    {#if session.user}<User user={session.user} />{/if}
   </div>
 </header>
 <Link />
@@ -104,7 +108,7 @@
   .name svg { width: 1.5rem; height: 1.5rem; fill: #1f5fbf; }
   .name path { fill: none; stroke: #fff; stroke-width: 3; stroke-linecap: round; stroke-linejoin: round; }
   .tools { margin-left: auto; flex-wrap: nowrap; gap: 0; }
-  .tools button, .menu { width: 2.1rem; font-weight: 600; color: var(--soft); }
+  .tools > button, .menu { width: 2.1rem; font-weight: 600; color: var(--soft); }
   .tools svg, .menu svg { width: 1.1rem; height: 1.1rem; flex: none; fill: none; stroke: currentColor; stroke-width: 1.5; stroke-linecap: round; }
   .menu { display: none; }
   .frame { display: grid; grid-template-columns: 12.5rem minmax(0, 1fr); }

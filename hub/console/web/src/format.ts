@@ -13,6 +13,12 @@ export function amount(text: string): string {
   return sign + whole.replace(/\B(?=(\d{3})+$)/g, group) + (rest ? point + rest.slice(1) : '');
 }
 
+/** Whether two decimal texts have the same value, such as 10.5 and 10.50. */
+export function sameAmount(a: string, b: string): boolean {
+  const plain = (text: string) => (text.includes('.') ? text.replace(/\.?0*$/, '') : text);
+  return plain(a) === plain(b);
+}
+
 /** A whole number with groups of digits. */
 export function count(n: number): string {
   return n.toLocaleString(language());
@@ -39,16 +45,22 @@ export function relative(ms: number, now: number): string {
 /** The exact time, with milliseconds and the zone. */
 export function exact(ms: number): string {
   const d = new Date(ms);
-  return d.toLocaleString(language(), { dateStyle: 'medium', timeStyle: 'medium' }) + '.' + String(d.getMilliseconds()).padStart(3, '0') + ' ' + zone(d);
+  return `${timestamp(ms)}.${String(d.getMilliseconds()).padStart(3, '0')} ${zone(d)}`;
+}
+
+/** The local date and time, to the second: 2026-05-04 13:07:09. */
+export function timestamp(ms: number): string {
+  return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace('T', ' ');
 }
 
 /** The time of day with milliseconds, for what follows quickly. */
 export function clock(ms: number): string {
   const d = new Date(ms);
-  return d.toLocaleTimeString(language(), { hour: '2-digit', minute: '2-digit', second: '2-digit', hour12: false }) + '.' + String(d.getMilliseconds()).padStart(3, '0');
+  return timestamp(ms).slice(11) + '.' + String(d.getMilliseconds()).padStart(3, '0');
 }
 
-function zone(d: Date): string {
+/** The browser's offset from UTC at a time: UTC+2. */
+export function zone(d: Date): string {
   const off = -d.getTimezoneOffset();
   return off === 0 ? 'UTC' : `UTC${off < 0 ? '-' : '+'}${Math.floor(Math.abs(off) / 60)}${off % 60 ? ':' + String(Math.abs(off) % 60).padStart(2, '0') : ''}`;
 }

@@ -8,6 +8,8 @@ import Actions from './screens/Actions.svelte';
 import Batch from './screens/Batch.svelte';
 import Batches from './screens/Batches.svelte';
 import Cluster from './screens/Cluster.svelte';
+import Decision from './screens/Decision.svelte';
+import Decisions from './screens/Decisions.svelte';
 import Inbox from './screens/Inbox.svelte';
 import Incidents from './screens/Incidents.svelte';
 import Instance from './screens/Instance.svelte';
@@ -43,6 +45,7 @@ export const pages: Page[] = [
   { path: '/inbox', title: 'inbox', menu: true, shows: Inbox },
   { path: '/reconciliations', title: 'reconciliations', menu: true, shows: Reconciliations },
   { path: '/processes', title: 'processes', menu: true, shows: Processes },
+  { path: '/decisions', title: 'decisions', menu: true, shows: Decisions },
   { path: '/workers', title: 'workers', menu: true, shows: Workers },
   { path: '/actions', title: 'actions', menu: true, shows: Actions },
   { path: '/cluster', title: 'cluster', menu: true, shows: Cluster },
@@ -53,6 +56,7 @@ export const pages: Page[] = [
   { path: '/instances/:id', title: 'instance', shows: Instance },
   { path: '/inbox/:id', title: 'message', shows: Message },
   { path: '/processes/:id', title: 'process', shows: Process },
+  { path: '/decisions/:id', title: 'decision', shows: Decision },
   { path: '/actions/:id', title: 'action', shows: Action },
   { path: '/search', title: 'search', shows: Search },
 ];

@@ -4,6 +4,7 @@
   import { post } from '../api/call';
   import { operator } from '../api/operator.svelte';
   import { type Problem, problemOf } from '../api/problem';
+  import { session } from '../api/session.svelte';
   import type { Action, Preview } from '../api/types';
   import { copy } from '../copy';
   import { quoted } from '../format';
@@ -31,7 +32,7 @@
     try { return act.body(values); } catch { return undefined; }
   });
   const complete = $derived(body !== undefined && act.fields.every(f => !f.needed || values[f.name].trim()));
-  const command = $derived(['payhub', ...act.command(values), '--reason', reason || '…', ...(operator.name ? ['--by', operator.name] : [])]
+  const command = $derived(['payhub', ...act.command(values), '--reason', reason || '…', ...(operator.name && !session.user ? ['--by', operator.name] : [])]
     .map((w, i) => (i === 0 ? w : quoted(w))).join(' '));
 
   let soon: ReturnType<typeof setTimeout> | undefined;
@@ -95,13 +96,13 @@
       {/each}
       {#if body === undefined}<p class="bad" role="alert">{t('act.json')}</p>{/if}
       <!-- svelte-ignore a11y_autofocus -->
-      <label><span>{t('act.reason')}</span><input type="text" name="reason" maxlength="512" autocomplete="off" autofocus required bind:value={reason} placeholder={t('act.reason.example')} /></label>
+      <label><span>{t('act.reason')}</span><input type="text" name="reason" maxlength="512" autocomplete="off" autofocus required bind:value={reason} /></label>
       <div class="effect" aria-live="polite">
         {#if act.effect}<p>{t(act.effect)}</p>{:else if preview}<p>{preview.effect}{#if preview.touches > 1}{' '}{t('act.touches', { n: preview.touches })}{/if}</p>{#if preview.approval}<p class="wait">{t('act.approval')}</p>{/if}{:else if !problem}<p class="soft pulse">{t('act.preview')}</p>{/if}
       </div>
       {#if problem}<Trouble {problem} />{/if}
       <div class="row buttons">
-        <button type="button" onclick={close}>{t('cancel')}</button>
+        <button type="button" onclick={close}>{t(act.dismiss ?? 'cancel')}</button>
         <button type="submit" class={act.danger ? 'danger' : 'main'} disabled={busy || !complete}>{busy ? t('act.busy') : t(act.button)}</button>
       </div>
       <div class="command">
@@ -116,7 +117,6 @@
   .subject { margin-bottom: 1rem; }
   fieldset { border: 0; padding: 0; margin: 0; display: grid; gap: .4rem; }
   .choice { display: flex; gap: .5rem; align-items: baseline; }
-  .effect { padding: .6rem .8rem; border-radius: 6px; background: var(--info-back); min-height: 2.6rem; }
   .effect p:first-letter { text-transform: uppercase; }
   .buttons { justify-content: flex-end; }
   .command { border-top: 1px solid var(--line); padding-top: .75rem; }

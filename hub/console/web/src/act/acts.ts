@@ -1,6 +1,6 @@
 // What an operator can do, as calls and as commands. Each is a request that any program may send.
 import { exactly } from '../api/json';
-import type { Action, Inbound, Incident, Transfer, Variable } from '../api/types';
+import type { Action, Inbound, Incident, PaymentRecord, Transfer, Variable } from '../api/types';
 import type { Token } from '../flow/path';
 import { written } from '../api/json';
 import { idOf } from '../format';
@@ -25,6 +25,8 @@ export interface Act {
   /** What it is done to, for a person. */
   subject: string;
   button: Key;
+  /** The button that closes the dialog without acting. */
+  dismiss?: Key;
   danger?: boolean;
   path: string;
   fields: Field[];
@@ -56,15 +58,15 @@ export const decide = (x: Transfer): Act => ({
   command: v => ['transfer', 'decide', idOf(x), v.decision, ...options({ reference: v.reference })],
 });
 
-export const refund = (x: Transfer): Act => ({
+export const refund = (x: Transfer, record: PaymentRecord): Act => ({
   title: 'act.refund.title', subject: money(x), button: 'act.refund', path: `/api/v1/transfers/${enc(idOf(x))}/refund`,
-  fields: [{ name: 'amount', label: 'act.refund.amount', kind: 'text', initial: x.amount, hint: 'act.refund.hint', needed: true }],
+  fields: [{ name: 'amount', label: 'act.refund.amount', kind: 'text', initial: record.refundable, hint: record.partialRefunds ? 'act.refund.hint.partial' : 'act.refund.hint', needed: true }],
   body: v => (v.amount === x.amount ? {} : { amount: { amount: v.amount, currency: x.currency } }),
   command: v => ['transfer', 'refund', idOf(x), ...(v.amount === x.amount ? [] : options({ amount: v.amount, currency: x.currency }))],
 });
 
-export const cancel = (instance: string, subject: string): Act => ({
-  title: 'act.cancel.title', subject, button: 'act.cancel', danger: true, path: `/api/v1/instances/${enc(instance)}/cancel`, fields: [],
+export const cancel = (instance: string, subject: string, button: 'act.cancel' | 'act.cancel.batch' = 'act.cancel'): Act => ({
+  title: `${button}.title`, subject, button, dismiss: 'act.cancel.keep', danger: true, path: `/api/v1/instances/${enc(instance)}/cancel`, fields: [],
   body: () => ({}), command: () => ['instance', 'cancel', instance],
 });
 
@@ -105,15 +107,15 @@ export const answer = (a: Action, yes: boolean): Act => ({
   effect: yes ? 'act.approve.effect' : 'act.refuse.effect',
 });
 
-/** What can be decided about a message that nobody waits for. */
-export const deskActs = ['attach', 'compensate', 'refund', 'dismiss'] as const;
+/** How a message in the exception queue can be resolved. */
+export const queueActs = ['attach', 'compensate', 'refund', 'dismiss'] as const;
 
-export const desk = (m: Inbound, what: (typeof deskActs)[number], target = ''): Act => ({
-  title: `desk.${what}.title`, subject: `${m.name} ${m.source}`, button: `desk.${what}`, danger: what === 'dismiss',
+export const resolveMessage = (m: Inbound, what: (typeof queueActs)[number], target = ''): Act => ({
+  title: `queue.${what}.title`, subject: `${m.name} ${m.source}`, button: `queue.${what}`, danger: what === 'dismiss',
   path: `/api/v1/inbox/${enc(m.key)}/${what}`,
   fields: what === 'attach' ? [
-    { name: 'target', label: 'desk.target', kind: 'text', initial: target, needed: true, hint: 'desk.target.hint' },
-    { name: 'name', label: 'desk.name', kind: 'text' },
+    { name: 'target', label: 'queue.target', kind: 'text', initial: target, needed: true, hint: 'queue.target.hint' },
+    { name: 'name', label: 'queue.name', kind: 'text' },
   ] : [],
   body: v => given({ target: v.target, name: v.name }),
   command: v => ['inbox', what, m.key, ...options({ target: v.target, name: v.name })],

@@ -3,6 +3,7 @@ import { connection } from './connection.svelte';
 import { usable } from './json';
 import { operator } from './operator.svelte';
 import { Problem, kindOf } from './problem';
+import { session, unauthenticated, type User } from './session.svelte';
 import { t } from '../texts/index.svelte';
 
 /** Parameters of a query; empty ones are left out. */
@@ -19,13 +20,14 @@ function address(path: string, query: Query = {}): string {
 
 async function call(method: string, path: string, query?: Query, body?: unknown, signal?: AbortSignal, more: Record<string, string> = {}): Promise<Response> {
   const headers: Record<string, string> = { Accept: 'application/json', ...more };
-  if (body !== undefined) headers['Content-Type'] = 'application/json';
-  if (operator.name) headers['X-Operator'] = operator.name;
+  const json = body !== undefined && !(body instanceof FormData);
+  if (json) headers['Content-Type'] = 'application/json';
+  if (operator.name && !session.user) headers['X-Operator'] = operator.name;
   const enough = AbortSignal.timeout(patience);
   let response: Response;
   try {
     response = await fetch(address(path, query), {
-      method, headers, body: body === undefined ? undefined : JSON.stringify(body), credentials: 'same-origin', cache: 'no-store', redirect: 'error',
+      method, headers, body: json ? JSON.stringify(body) : body as FormData | undefined, credentials: 'same-origin', cache: 'no-store', redirect: 'error',
       signal: signal ? AbortSignal.any([signal, enough]) : enough,
     });
   } catch (e) {
@@ -33,8 +35,10 @@ async function call(method: string, path: string, query?: Query, body?: unknown,
     connection.lost();
     throw new Problem('lost', t('problem.lost'), t('problem.lost.cure'));
   }
-  if (response.status === 401) connection.ended();
-  else connection.answered();
+  if (response.status === 401) {
+    connection.ended();
+    unauthenticated();
+  } else connection.answered();
   if (!response.ok) throw await refusal(response);
   return response;
 }
@@ -64,7 +68,12 @@ export async function engine<T>(method: string, path: string, body?: unknown, si
   return (response.status === 204 ? undefined : usable(await response.text())) as T;
 }
 
-/** Has something done. */
+/** The signed-in user. payhub responds with 404 or 501 if it has no login. */
+export const currentUser = () => engine<User>('GET', '/authentication/me');
+
+export const logout = () => call('POST', '/auth/logout');
+
+/** Posts JSON, or a multipart form. */
 export async function post<T>(path: string, body: unknown, query?: Query, headers?: Record<string, string>): Promise<T> {
   return usable(await (await call('POST', path, query, body, undefined, headers)).text()) as T;
 }

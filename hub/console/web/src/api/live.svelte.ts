@@ -58,12 +58,14 @@ export function listen(f: Listener): () => void {
 
 export const live = { get open() { return open; } };
 
-/** Begins to listen; the page does it once. */
-export function follow() {
+/** Opens the event stream, and returns a function that closes it. */
+export function follow(): () => void {
+  const following = new AbortController(), { signal } = following;
   start();
-  addEventListener('offline', () => connection.lost());
-  addEventListener('online', () => { clearTimeout(again); wait = 1000; stop(); void retry(); });
+  addEventListener('offline', () => connection.lost(), { signal });
+  addEventListener('online', () => { clearTimeout(again); wait = 1000; stop(); void retry(); }, { signal });
   document.addEventListener('visibilitychange', () => {
     if (document.hidden) { clearTimeout(again); stop(); } else { tell(null); start(); }
-  });
+  }, { signal });
+  return () => { following.abort(); clearTimeout(again); stop(); };
 }

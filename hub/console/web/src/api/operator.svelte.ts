@@ -1,9 +1,11 @@
-// Who acts. Where nothing proves it (payhub dev), the operator says it, and it is sent as X-Operator.
+// The operator's name: the signed-in user's or, without a login (payhub dev), one that is typed in and sent as X-Operator.
+import { session } from './session.svelte';
+
 const place = 'payhub.operator';
 let name = $state(localStorage.getItem(place) ?? '');
 
 export const operator = {
-  get name() { return name; },
+  get name() { return session.user?.username ?? name; },
   set name(value: string) {
     name = value.replace(/[^\x20-\x7e]/g, '').trim().slice(0, 128);
     localStorage.setItem(place, name);

@@ -12,6 +12,7 @@ export const search = (q: string, s?: AbortSignal) => get<T.Found>(v1 + 'search'
 
 export const transfers = (q: Query, s: AbortSignal) => get<T.List<T.Transfer>>(v1 + 'transfers', q, s);
 export const transfer = (key: string, s: AbortSignal) => get<T.TransferDetail>(v1 + 'transfers/' + id(key), {}, s);
+export const record = (key: string, s: AbortSignal) => get<T.PaymentRecord>(v1 + `transfers/${id(key)}/record`, {}, s, exactly);
 
 export const batches = (q: Query, s: AbortSignal) => get<T.BatchPage>(v1 + 'batches', q, s);
 export const batch = (key: string, s: AbortSignal) => get<T.Batch>(v1 + 'batches/' + id(key), {}, s);
@@ -23,11 +24,12 @@ export const incidents = (q: Query, s: AbortSignal) => get<T.List<T.Incident>>(v
 
 export const definitions = (q: Query, s: AbortSignal) => get<T.List<T.Definition>>(v1 + 'definitions', q, s);
 export const definition = (key: string, s: AbortSignal) => get<T.DefinitionDetail>(v1 + 'definitions/' + id(key), {}, s);
+export const modelAddress = (key: string) => v1 + `definitions/${id(key)}/xml`;
 /** The model of a process: BPMN as it was deployed. It never changes, so it is asked for once. */
 export function model(key: string): Promise<string> {
   let known = models.get(key);
   if (!known) {
-    known = text(v1 + `definitions/${id(key)}/xml`);
+    known = text(modelAddress(key));
     known.catch(() => models.delete(key));
     models.set(key, known);
   }

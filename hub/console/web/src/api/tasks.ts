@@ -35,6 +35,10 @@ export function list(view: string, me: string, after: string, s: AbortSignal) {
   }, s);
 }
 
+/** The open tasks of a process instance. */
+export const ofInstance = (processInstanceKey: string, s: AbortSignal) =>
+  engine<TaskPage>('POST', '/user-tasks/search', { filter: { processInstanceKey, state: 'CREATED' }, page: { limit: pageSize } }, s);
+
 export const task = (key: string, s: AbortSignal) => engine<Task>('GET', at(key), undefined, s);
 
 /** The task's form, if it has one, and the variables that it sees. */

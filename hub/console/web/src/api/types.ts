@@ -79,6 +79,17 @@ export interface BatchPage { data: Batch[]; next?: string }
 
 export interface TransferDetail extends Transfer { instances: Instance[]; incidents: Incident[]; actions: Action[] }
 
+/** A payment's refunds, callbacks and journal. Amounts are in the payment's currency, and absent if zero. */
+export interface PaymentRecord {
+  refunds: { transactionId: string; amount: string; state: State; reason?: string; startedAt: number }[];
+  refunded?: string;
+  refundable?: string;
+  partialRefunds: boolean;
+  callbacks: { processInstanceKey: string; url: string; state: string; attempts: { at: number; delivered: boolean; error?: string }[] }[];
+  journal: { sequence: number; at: string; kind: string; name?: string; ref?: number; variables: unknown }[];
+  incomplete?: boolean;
+}
+
 export interface Instance {
   processInstanceKey: string;
   processDefinitionId: string;
@@ -199,6 +210,7 @@ export interface Action {
   action: {
     id: string; kind: ActionKind; by: string; reason: string; at: string; targets: Target[]; approval: boolean; until?: string;
     retries?: number; variables?: unknown; operation?: string; decision?: string; reference?: string; amount?: { amount: string; currency: string }; settle?: string; attach?: { target: string; name?: string };
+    targetProcessDefinitionKey?: string; elements?: Record<string, string>;
   };
   approval?: { approve: boolean; by: string; reason: string; at: string };
   actionResult?: { outcome: string; items?: (Target & { done: boolean; detail: string; refundId?: string })[] };

@@ -63,6 +63,7 @@
     <button type="button" onclick={() => drawing?.zoom(0.8)} aria-label={t('diagram.smaller')} title={t('diagram.smaller')}>−</button>
     <button type="button" onclick={() => drawing?.fit()} title={t('diagram.fit')}>{t('diagram.fit.short')}</button>
     {@render tool?.()}
+    <span class="soft small">{t('diagram.pan')}</span>
   </div>
 </div>
 
@@ -71,21 +72,28 @@
   .drawing { position: absolute; inset: 0; overflow: hidden; }
   p { position: absolute; inset: 0; display: grid; place-items: center; }
   .tools { position: absolute; left: .75rem; bottom: .75rem; display: flex; gap: .25rem; }
+  .tools span { align-self: center; padding: 0 .4rem; border-radius: 4px; background: var(--card); }
   .tools :global(button) { min-height: 1.75rem; min-width: 1.75rem; padding: 0 .5rem; font-size: var(--s); }
 
   /* bpmn-js sets colours at each shape; what stands for a meaning overrides them here. */
   .drawing :global(.went .djs-visual > :is(rect, circle, polygon, path):first-child) { stroke: var(--good) !important; }
   .drawing :global(.went.djs-shape .djs-visual > :is(rect, circle, polygon):first-child) { fill: var(--good-back) !important; }
   .drawing :global(.went.djs-connection .djs-visual > path) { stroke: var(--good) !important; stroke-width: 2.5px !important; }
+  .drawing :global(.terminated.djs-shape .djs-visual > :is(rect, circle, polygon):first-child) { fill: var(--sunk) !important; }
   .drawing :global(.here.djs-shape .djs-visual > :is(rect, circle, polygon):first-child) { stroke: var(--press) !important; stroke-width: 3px !important; fill: var(--info-back) !important; }
   .drawing :global(.stuck.djs-shape .djs-visual > :is(rect, circle, polygon):first-child) { stroke: var(--bad) !important; stroke-width: 3px !important; fill: var(--bad-back) !important; }
   .drawing :global(.chosen.djs-shape .djs-outline) { visibility: visible !important; stroke: var(--link) !important; stroke-width: 2px; }
   .drawing :global(.djs-element.selected .djs-outline) { visibility: hidden; }
   .drawing :global(.djs-shape) { cursor: pointer; }
-  .drawing :global(.sign) { display: block; min-width: 1.35rem; padding: 0 .4rem; border-radius: 1rem; font: 600 .72rem/1.35rem system-ui, sans-serif; text-align: center; white-space: nowrap; color: var(--text); background: var(--sunk); border: 1px solid var(--edge); }
+  .drawing :global(.sign) { display: block; height: 20px; border-radius: 10px; font: 600 12px/18px system-ui, sans-serif; text-align: center; white-space: nowrap; color: var(--text); background: var(--sunk); border: 1px solid var(--edge); }
   .drawing :global(.sign.bad) { color: #fff; background: #b3261e; border-color: #b3261e; }
   .drawing :global(.sign.wait) { color: var(--wait); background: var(--wait-back); border-color: var(--wait); }
   .drawing :global(.sign.busy) { color: #fff; background: #1f5fbf; border-color: #1f5fbf; }
+  .drawing :global(.bjs-drilldown) { min-height: 0; padding: 0; border: 0; background: var(--press); fill: #fff; }
+  .drawing :global(.bjs-breadcrumbs) { display: none; position: absolute; top: .75rem; left: .75rem; gap: 1rem; padding: .1rem .5rem; background: var(--card); }
+  .drawing :global(.bjs-breadcrumbs-shown .bjs-breadcrumbs) { display: flex; }
+  .drawing :global(.bjs-breadcrumbs li:not(:last-child) a) { cursor: pointer; }
+  .drawing :global(.bjs-breadcrumbs li:last-child a) { color: var(--text); text-decoration: none; }
   /* The watermark stays, in the colours of the page. */
   .drawing :global(.bjs-powered-by svg) { color: var(--soft) !important; }
 </style>

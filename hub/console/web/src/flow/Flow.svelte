@@ -1,11 +1,15 @@
 <script lang="ts">
   // One process instance as it was at any of its steps: the diagram, what happened, what it waits for, its variables.
+  import { evaluations } from '../api/decisions';
   import * as payhub from '../api/payhub';
+  import { ofInstance as tasksOf } from '../api/tasks';
   import type { Incident, Variable } from '../api/types';
   import { clockNow } from '../clock.svelte';
+  import Evaluations from '../decision/Evaluations.svelte';
   import { exact, relative, words } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
+  import { to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
   import Diagram from './Diagram.svelte';
   import { replay, tells, type Token, tokens } from './path';
@@ -26,8 +30,17 @@
   const stops = $derived(events.flatMap((e, i) => (tells(e) ? [i + 1] : [])));
   const standing = $derived(replay(events, at, model.lines));
   const name = (id: string) => model.names.get(id) ?? words(id);
-  /** What a small drawing begins with. */
-  const near = $derived([...standing.stuck, ...standing.active].find(id => model.names.has(id)) ?? '');
+  /** The element to keep in view. */
+  const near = $derived.by(() => {
+    const entered = events.slice(0, at).filter(e => e.kind === 'ENTERED' && e.type !== 'PROCESS').map(e => e.elementId ?? '');
+    return [...standing.stuck][0] ?? entered.findLast(id => standing.active.has(id)) ?? entered.at(-1);
+  });
+  /** Tasks and evaluations are queried only for an instance that has such elements. */
+  const has = (type: string) => events.some(e => e.type === type);
+  const hasTasks = $derived(has('USER_TASK'));
+  const hasDecisions = $derived(has('BUSINESS_RULE_TASK'));
+  const tasks = load(async s => (hasTasks ? (await tasksOf(instance, s)).items : []), () => false, 5000);
+  const decided = load(async s => (hasDecisions ? (await evaluations({ processInstanceKey: instance }, '', s)).items : []), () => false, 5000);
   const open = $derived(about.data?.detail.incidents.filter(i => !i.resolvedAt) ?? []);
 
   // Moving a token: which one, then where to, on the diagram or from the lists.
@@ -41,8 +54,8 @@
     if (!token) chosenToken = there.find(x => x.elementId === element)?.key ?? '';
     else if (model.places.includes(element)) go(element);
   }
-  function go(to: string) {
-    if (token) move?.(token, to, `${name(token.elementId)} → ${name(to)}`);
+  function go(target: string) {
+    if (token) move?.(token, target, `${name(token.elementId)} → ${name(target)}`);
     stopMoving();
   }
   function stopMoving() { moving = false; chosenToken = goal = ''; }
@@ -50,12 +63,14 @@
   const marks = $derived([
     ...(moving && token ? [[token.elementId, 'chosen'] as [string, string]] : []),
     ...[...standing.done, ...standing.lines].map((id): [string, string] => [id, 'went']),
-    ...[...standing.active].map((id): [string, string] => [id, 'here']),
+    ...[...standing.ended].filter(id => !standing.done.has(id) && !standing.active.has(id)).map((id): [string, string] => [id, 'terminated']),
+    ...[...standing.active.keys()].map((id): [string, string] => [id, 'here']),
     ...[...standing.stuck].map((id): [string, string] => [id, 'stuck']),
   ]);
   const signs = $derived.by(() => {
     const all: Sign[] = [];
     for (const [element, n] of standing.times) if (n > 1) all.push({ element, text: `${n}×`, title: t('flow.times', { n }), tone: 'calm', side: 'start' });
+    for (const [element, n] of standing.active) if (n > 1) all.push({ element, text: String(n), title: t('flow.active', { n }), tone: 'busy', side: 'end' });
     for (const element of standing.stuck) all.push({ element, text: '!', title: open.find(i => i.elementId === element)?.errorMessage ?? t('flow.stuck'), tone: 'bad', side: 'end' });
     if (at === events.length) {
       for (const timer of about.data?.detail.timers ?? []) all.push({ element: timer.elementId, text: relative(timer.dueAt, clockNow()), title: exact(timer.dueAt), tone: 'wait', side: 'end' });
@@ -72,13 +87,16 @@
 
 <Answer of={about} lines={8}>
   {#snippet children({ detail })}
-    {#if (open.length && !known) || detail.timers.length || detail.subscriptions.length || detail.jobs.length}
+    {#if (open.length && !known) || detail.timers.length || detail.subscriptions.length || detail.jobs.length || tasks.data?.length}
       <ul class="waits" aria-label={t('flow.waits')}>
         {#each known ? [] : open as i (i.incidentKey)}
           <li class="bad"><span class="wrap"><strong>{t('flow.incident', { name: name(i.elementId) })}</strong> {i.errorMessage}</span>{#if resolve}<button type="button" onclick={() => resolve(i)}>{t('act.incident')}</button>{/if}</li>
         {/each}
         {#each detail.jobs.filter(j => j.retries > 0) as j (j.jobKey)}
           <li><span class="wrap"><strong>{name(j.elementId)}</strong> {j.worker && (j.deadline ?? 0) > clockNow() ? t('flow.job.leased', { worker: j.worker }) : t('flow.job.open', { type: j.type })}{j.errorMessage ? ' ' + t('flow.job.last', { error: j.errorMessage }) : ''}</span></li>
+        {/each}
+        {#each tasks.data ?? [] as task (task.userTaskKey)}
+          <li><span class="wrap"><strong>{name(task.elementId)}</strong> {t('flow.task')}</span><a class="button" href={to('/tasks/' + task.userTaskKey)}>{t('flow.task.open')}</a></li>
         {/each}
         {#each detail.subscriptions as s (s.messageSubscriptionKey)}
           <li><span class="wrap"><strong>{name(s.elementId)}</strong> {t('flow.message', { name: s.messageName })} <code>{s.correlationKey}</code></span></li>
@@ -99,7 +117,7 @@
     {/if}
     <div class="flow">
       <div class="picture">
-        <Diagram definition={detail.processDefinitionKey} {marks} {signs} label={t('flow.label', { process: words(detail.processDefinitionId), places: [...standing.active].map(name).join(', ') || t('flow.over') })} ready={m => { model = m; }} reveal={near} {picked}>
+        <Diagram definition={detail.processDefinitionKey} {marks} {signs} label={t('flow.label', { process: words(detail.processDefinitionId), places: [...standing.active.keys()].map(name).join(', ') || t('flow.over') })} ready={m => { model = m; }} reveal={near} {picked}>
           {#snippet tool()}{#if move && detail.state === 'ACTIVE' && chosen === undefined && there.length}<button type="button" aria-pressed={moving} onclick={() => (moving ? stopMoving() : (moving = true))}>{t('flow.move')}</button>{/if}{/snippet}
         </Diagram>
       </div>
@@ -111,6 +129,7 @@
       <span class="soft small">{t('flow.step.of', { n: place + 1, all: stops.length })}</span>
       <button type="button" disabled={chosen === undefined} onclick={() => { chosen = undefined; }}>{t('flow.now')}</button>
     </div>
+    {#if decided.data?.length}<details open><summary>{t('decisions')} <span class="count">{decided.data.length}</span></summary><Evaluations evaluations={decided.data} /></details>{/if}
     <details>
       <summary>{chosen === undefined ? t('variables') : t('variables.then')} <span class="count">{standing.variables.length}</span></summary>
       <Variables variables={standing.variables} names={model.names} change={detail.state === 'ACTIVE' && chosen === undefined ? change : undefined} />
@@ -127,7 +146,7 @@
   .moving p { flex: 1 1 14rem; }
   .moving label { display: flex; white-space: nowrap; gap: .5rem; align-items: center; }
   .moving select { max-width: 14rem; }
-  .flow { display: grid; grid-template-columns: minmax(0, 1fr) 21rem; height: 27rem; }
+  .flow { display: grid; grid-template-columns: minmax(0, 1fr) 19rem; height: 30rem; }
   .flow > :global(ol) { border-left: 1px solid var(--line); }
   .slider { display: grid; grid-template-columns: auto minmax(0, 1fr) auto auto; gap: .75rem; align-items: center; padding: .6rem 1rem; border-top: 1px solid var(--line); }
   .slider label { font-size: var(--s); color: var(--soft); }

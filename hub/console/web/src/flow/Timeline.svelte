@@ -3,7 +3,7 @@
   import type { Event } from '../api/types';
   import { clock, duration, words } from '../format';
   import { t } from '../texts/index.svelte';
-  import { tells } from './path';
+  import { multiInstance, tells } from './path';
 
   let { events, names, at, choose }: { events: Event[]; names: Map<string, string>; at: number; choose: (n: number) => void } = $props();
 
@@ -24,6 +24,7 @@
         const end = e.key ? left.get(e.key) : undefined;
         line.tone = !end ? 'busy' : end.kind === 'COMPLETED' ? 'good' : 'calm';
         line.took = end ? (end.at > e.at ? duration(end.at - e.at) : '') : t('timeline.now');
+        if (e.type === multiInstance) line.title += ` (${t('timeline.multi')})`;
         if (end?.kind === 'TERMINATED') line.note = t('timeline.ended');
       } else if (e.kind === 'JOB_FAILED') Object.assign(line, { tone: 'wait', title: t('timeline.failed', { name: name(e) }), note: text(e) });
       else if (e.kind === 'INCIDENT') Object.assign(line, { tone: 'bad', title: t('timeline.incident', { name: name(e) }), note: text(e) });

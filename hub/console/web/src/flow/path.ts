@@ -2,12 +2,13 @@
 import type { Event, Variable } from '../api/types';
 
 /** A sequence flow of a model. */
-export interface Line { id: string; from: string; to: string }
+export interface Line { id: string; from: string; to: string; /** Its target is a parallel or inclusive gateway, which consumes several tokens. */ joins?: boolean }
 
 /** How a flow stands after some of its events. */
 export interface Standing {
   done: Set<string>;
-  active: Set<string>;
+  /** The number of active instances of each element. A multi-instance body does not count. */
+  active: Map<string, number>;
   stuck: Set<string>;
   ended: Set<string>;
   lines: Set<string>;
@@ -16,21 +17,24 @@ export interface Standing {
   variables: Variable[];
 }
 
+export const multiInstance = 'MULTI_INSTANCE_BODY';
+
 /** Replays the first n events. Which sequence flow was taken is not in the history: it is the one from what was left last. */
 export function replay(events: Event[], n: number, lines: Line[]): Standing {
-  const s: Standing = { done: new Set(), active: new Set(), stuck: new Set(), ended: new Set(), lines: new Set(), times: new Map(), variables: [] };
+  const s: Standing = { done: new Set(), active: new Map(), stuck: new Set(), ended: new Set(), lines: new Set(), times: new Map(), variables: [] };
   const into = Map.groupBy(lines, l => l.to);
-  const open = new Map<string, string>(); // element instances that are there, with their elements
+  const open = new Map<string, Event>(); // active element instances, by key
+  const incidents = new Map<string, string>(); // the elements of open incidents, by key
   const left = new Map<string, number>(); // when an element was left
   const values = new Map<string, Variable>();
   for (const [i, e] of events.slice(0, n).entries()) {
     const element = e.elementId ?? '';
     switch (e.kind) {
       case 'ENTERED': {
-        open.set(e.key ?? element, element);
-        s.times.set(element, (s.times.get(element) ?? 0) + 1);
-        const came = (into.get(element) ?? []).filter(l => left.has(l.from)).sort((a, b) => left.get(b.from)! - left.get(a.from)!)[0];
-        if (came) s.lines.add(came.id);
+        open.set(e.key ?? element, e);
+        if (e.type !== multiInstance) s.times.set(element, (s.times.get(element) ?? 0) + 1);
+        const came = (into.get(element) ?? []).filter(l => left.has(l.from)).sort((a, b) => left.get(b.from)! - left.get(a.from)!);
+        for (const [k, line] of came.entries()) if (k === 0 || line.joins) s.lines.add(line.id);
         break;
       }
       case 'COMPLETED':
@@ -38,15 +42,15 @@ export function replay(events: Event[], n: number, lines: Line[]): Standing {
         open.delete(e.key ?? element);
         (e.kind === 'COMPLETED' ? s.done : s.ended).add(element);
         if (e.kind === 'COMPLETED') left.set(element, i);
-        s.stuck.delete(element);
         break;
-      case 'INCIDENT': s.stuck.add(element); break;
-      case 'INCIDENT_RESOLVED': s.stuck.delete(element); break;
+      case 'INCIDENT': incidents.set(e.key ?? element, element); break;
+      case 'INCIDENT_RESOLVED': incidents.delete(e.key ?? element); break;
       case 'VARIABLE':
         values.set(`${e.scopeKey} ${e.name}`, { variableKey: e.key ?? '', scopeKey: e.scopeKey ?? '', elementId: e.elementId, name: e.name ?? '', value: e.value, changedAt: e.at });
     }
   }
-  for (const element of open.values()) s.active.add(element);
+  for (const { elementId = '', type } of open.values()) s.active.set(elementId, (s.active.get(elementId) ?? 0) + Number(type !== multiInstance));
+  for (const element of incidents.values()) if (s.active.has(element) || !s.times.has(element)) s.stuck.add(element);
   s.variables = [...values.values()].sort((a, b) => Number(!!a.elementId) - Number(!!b.elementId) || (a.elementId ?? '').localeCompare(b.elementId ?? '') || a.name.localeCompare(b.name));
   return s;
 }

@@ -2,6 +2,7 @@
 import 'diagram-js/assets/diagram-js.css';
 import NavigatedViewer from 'bpmn-js/lib/NavigatedViewer';
 import type { Line } from './path';
+import { type Box, placeSign } from './signs';
 
 /** A small sign at an element. */
 export interface Sign { element: string; text: string; title: string; tone: string; side: 'start' | 'end' }
@@ -10,12 +11,21 @@ export interface Sign { element: string; text: string; title: string; tone: stri
 export interface Model { names: Map<string, string>; lines: Line[]; /** Where a token can be put. */ places: string[] }
 
 /** Elements that a token can begin at: not those where something has to happen first. */
-const place = /^bpmn:(\w*Task|\w*Gateway|EndEvent|IntermediateCatchEvent|CallActivity|SubProcess)$/;
+const place = /^bpmn:(\w*Task|\w*Gateway|EndEvent|IntermediateCatchEvent|IntermediateThrowEvent|CallActivity|\w*SubProcess)$/;
 
-interface Shape { id: string; width?: number; height?: number; x?: number; y?: number; businessObject: { $type: string; name?: string; sourceRef?: { id: string; $type: string }; targetRef?: { id: string } } }
+interface Shape extends Box {
+  id: string;
+  type: string;
+  parent?: Shape;
+  children?: Shape[];
+  waypoints?: unknown[];
+  businessObject: { id: string; $type: string; name?: string; triggeredByEvent?: boolean; sourceRef?: { id: string; $type: string }; targetRef?: { id: string; $type: string } };
+}
 interface Canvas {
   zoom(to?: number | 'fit-viewport', center?: unknown): number;
-  viewbox(box?: { x: number; y: number; width: number; height: number }): { outer: { width: number; height: number }; inner: { x: number; y: number; width: number; height: number } };
+  viewbox(box?: { x: number; y: number; width: number; height: number }): { outer: { width: number; height: number }; inner: Box } & Box;
+  findRoot(shape: Shape): Shape;
+  getRootElement(): Shape;
   addMarker(id: string, marker: string): void;
   removeMarker(id: string, marker: string): void;
   resized(): void;
@@ -23,6 +33,10 @@ interface Canvas {
 
 /** The colours of the drawing follow the page's. */
 const colours = { defaultFillColor: 'var(--card)', defaultStrokeColor: 'var(--edge)', defaultLabelColor: 'var(--text)' };
+
+/** The smallest initial zoom. Labels are then 11 px high. */
+const readable = 0.92;
+const margin = 40;
 
 export class Drawing {
   #viewer: InstanceType<typeof NavigatedViewer>;
@@ -33,6 +47,7 @@ export class Drawing {
   }
 
   get #canvas() { return this.#viewer.get<Canvas>('canvas'); }
+  get #registry() { return this.#viewer.get<{ get(id: string): Shape | undefined; getAll(): Shape[] }>('elementRegistry'); }
 
   /** Draws a model and says what is in it. */
   async show(xml: string): Promise<Model> {
@@ -40,54 +55,70 @@ export class Drawing {
     this.#marks = [];
     const model: Model = { names: new Map(), lines: [], places: [] };
     const behind = new Set<string>(); // events that an event-based gateway waits for
-    for (const shape of this.#viewer.get<{ getAll(): Shape[] }>('elementRegistry').getAll()) {
-      const { $type, name, sourceRef, targetRef } = shape.businessObject;
-      if (name && !shape.id.endsWith('_label')) model.names.set(shape.id, name);
-      if (place.test($type) && !shape.id.endsWith('_label')) model.places.push(shape.id);
+    for (const shape of this.#registry.getAll()) {
+      const { id, $type, name, sourceRef, targetRef, triggeredByEvent } = shape.businessObject;
+      if (shape.id !== id) continue; // a label, or the plane of a collapsed sub-process
+      if (name) model.names.set(id, name);
+      if (place.test($type) && !triggeredByEvent) model.places.push(id);
       if (sourceRef?.$type === 'bpmn:EventBasedGateway' && targetRef) behind.add(targetRef.id);
-      if ($type === 'bpmn:SequenceFlow' && sourceRef && targetRef && !shape.id.endsWith('_label')) model.lines.push({ id: shape.id, from: sourceRef.id, to: targetRef.id });
+      if ($type === 'bpmn:SequenceFlow' && sourceRef && targetRef) {
+        // A gateway may have completed without taking this flow.
+        const joins = /Parallel|Inclusive/.test(targetRef.$type) && !/Exclusive|Inclusive/.test(sourceRef.$type);
+        model.lines.push({ id, from: sourceRef.id, to: targetRef.id, joins });
+      }
     }
     model.places = model.places.filter(id => !behind.has(id));
-    this.fit();
+    this.#view(Math.max(readable, this.#fitting()), this.#registry.getAll().find(s => s.type === 'bpmn:StartEvent'));
     return model;
   }
 
-  /** All of the drawing, never larger than it was made. */
-  fit() {
+  /** The zoom at which the whole diagram is visible, at most 1. */
+  #fitting(): number {
     this.#canvas.resized();
     const { inner, outer } = this.#canvas.viewbox();
-    if (!outer.width || !inner.width) return;
-    const room = 24, scale = Math.min(1, outer.width / (inner.width + 2 * room), outer.height / (inner.height + 2 * room));
-    this.#canvas.viewbox({
-      x: inner.x + inner.width / 2 - outer.width / scale / 2, y: inner.y + inner.height / 2 - outer.height / scale / 2,
-      width: outer.width / scale, height: outer.height / scale,
-    });
+    return Math.min(1, outer.width / (inner.width + 2 * margin), outer.height / (inner.height + 2 * margin));
   }
+
+  /** Centres a shape as far as the diagram's edges allow. Along an axis on which the diagram fits, it centres the diagram. */
+  #view(scale: number, shape?: Box) {
+    const { inner, outer } = this.#canvas.viewbox();
+    if (!outer.width || !outer.height || !inner.width) return;
+    const focus = shape ?? inner, width = outer.width / scale, height = outer.height / scale;
+    const start = (from: number, length: number, centre: number, visible: number) => visible >= length + 2 * margin
+      ? from + (length - visible) / 2
+      : Math.max(from - margin, Math.min(centre - visible / 2, from + length + margin - visible));
+    this.#canvas.viewbox({ x: start(inner.x, inner.width, focus.x + focus.width / 2, width), y: start(inner.y, inner.height, focus.y + focus.height / 2, height), width, height });
+  }
+
+  fit() { this.#view(this.#fitting()); }
 
   zoom(by: number) { this.#canvas.zoom(Math.min(3, Math.max(0.15, this.#canvas.zoom() * by))); }
 
-  /** Marks elements and sequence flows by classes, in the place of the marks before. */
+  /** Replaces the CSS classes that mark elements and sequence flows. */
   mark(marks: [string, string][]) {
-    const registry = this.#viewer.get<{ get(id: string): Shape | undefined }>('elementRegistry');
-    for (const [id, mark] of this.#marks) if (registry.get(id)) this.#canvas.removeMarker(id, mark);
-    this.#marks = marks.filter(([id]) => registry.get(id));
+    for (const [id, mark] of this.#marks) if (this.#registry.get(id)) this.#canvas.removeMarker(id, mark);
+    this.#marks = marks.filter(([id]) => this.#registry.get(id));
     for (const [id, mark] of this.#marks) this.#canvas.addMarker(id, mark);
   }
 
-  /** Puts signs at elements, in the place of those before. */
+  /** Replaces the signs. They are placed beside their elements, clear of other elements and labels. */
   sign(signs: Sign[]) {
-    const overlays = this.#viewer.get<{ clear(): void; add(id: string, overlay: object): string }>('overlays');
-    const registry = this.#viewer.get<{ get(id: string): Shape | undefined }>('elementRegistry');
-    overlays.clear();
+    const overlays = this.#viewer.get<{ remove(filter: { type: string }): void; add(id: string, type: string, overlay: object): string }>('overlays');
+    overlays.remove({ type: 'sign' });
+    const solid = this.#registry.getAll().filter(s => s.parent && !s.waypoints && !s.children?.length && s.type !== 'bpmn:Lane' && s.type !== 'bpmn:Group');
+    const obstacles = Map.groupBy(solid, s => this.#canvas.findRoot(s)) as Map<Shape, Box[]>;
     for (const s of signs) {
-      const shape = registry.get(s.element);
-      if (!shape) continue;
-      const start = shape.businessObject.$type.endsWith('Event') ? { top: -11, left: -9 } : { bottom: 11, left: -9 }; // the name of an event is below it
+      const shape = this.#registry.get(s.element);
+      if (!shape?.parent || shape.waypoints) continue;
+      const around = obstacles.get(this.#canvas.findRoot(shape)) ?? [];
+      const box = placeSign(shape, s.text, s.side, around);
+      around.push(box);
       const html = document.createElement('span');
       html.className = `sign ${s.tone}`;
+      html.style.width = `${box.width}px`;
       html.textContent = s.text;
       html.title = s.title;
-      overlays.add(s.element, { html, position: s.side === 'end' ? { top: -11, right: 13 } : start, scale: { min: 0.8, max: 1.2 } });
+      overlays.add(s.element, 'sign', { html, position: { left: box.x - shape.x, top: box.y - shape.y } });
     }
   }
 
@@ -96,12 +127,17 @@ export class Drawing {
     this.#viewer.on('element.click', (e: { element: Shape }) => f(e.element.id));
   }
 
-  /** Where all of the drawing is too small to be read, goes near to an element instead. */
+  /** Pans to an element that is not in view, or to the collapsed sub-process that contains it. */
   reveal(id: string) {
-    const shape = this.#viewer.get<{ get(id: string): Shape | undefined }>('elementRegistry').get(id);
-    if (!shape || this.#canvas.zoom() >= 0.45) return;
-    const { outer } = this.#canvas.viewbox(), scale = 0.7, width = outer.width / scale, height = outer.height / scale;
-    this.#canvas.viewbox({ x: shape.x! + shape.width! / 2 - width / 2, y: shape.y! + shape.height! / 2 - height / 2, width, height });
+    let shape = this.#registry.get(id);
+    while (shape && this.#canvas.findRoot(shape) !== this.#canvas.getRootElement()) {
+      const around = this.#registry.get(this.#canvas.findRoot(shape).businessObject.id);
+      shape = around?.parent && around;
+    }
+    if (!shape?.parent || shape.waypoints) return;
+    const v = this.#canvas.viewbox();
+    const visible = shape.x >= v.x && shape.y >= v.y && shape.x + shape.width <= v.x + v.width && shape.y + shape.height <= v.y + v.height;
+    if (!visible) this.#view(this.#canvas.zoom(), shape);
   }
 
   end() { this.#viewer.destroy(); }

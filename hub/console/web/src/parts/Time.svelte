@@ -1,12 +1,12 @@
 <script lang="ts">
   import { clockNow } from '../clock.svelte';
-  import { exact, relative } from '../format';
+  import { exact, relative, timestamp } from '../format';
 
-  let { at }: { at: number | string } = $props();
+  let { at, absolute = false }: { at: number | string; absolute?: boolean } = $props();
   const ms = $derived(typeof at === 'number' ? at : Date.parse(at));
 </script>
 
-<time datetime={new Date(ms).toISOString()} title={exact(ms)}>{relative(ms, clockNow())}</time>
+<time datetime={new Date(ms).toISOString()} title={exact(ms)}>{absolute ? timestamp(ms) : relative(ms, clockNow())}</time>
 
 <style>
   time { white-space: nowrap; }

@@ -1,7 +1,7 @@
 <script lang="ts">
   // Payments as rows, the same wherever they are listed.
   import type { Transfer } from '../api/types';
-  import { amount, idOf, party } from '../format';
+  import { amount, idOf, party, zone } from '../format';
   import { rows } from '../rows';
   import { part, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
@@ -12,7 +12,7 @@
 </script>
 
 <table class="folds" {@attach rows} aria-label={label}>
-  <thead><tr><th>{t('payment.state')}</th><th class="end">{t('payment.amount')}</th><th>{t('payment.payer')}</th><th>{t('payment.payee')}</th><th>{t('payment.reason')}</th><th class="end">{t('payment.started')}</th></tr></thead>
+  <thead><tr><th>{t('payment.state')}</th><th class="end">{t('payment.amount')}</th><th>{t('payment.payer')}</th><th>{t('payment.payee')}</th><th>{t('payment.id')}</th><th class="end">{t('payment.started')} ({zone(new Date())})</th></tr></thead>
   <tbody>
     {#each transfers as x (x.processInstanceKey)}
       <tr class="leads">
@@ -20,8 +20,8 @@
         <td class="end money"><a data-lead href={to('/payments/' + part(idOf(x)))} aria-label={t('payment.open', { amount: amount(x.amount), currency: x.currency, payer: party(x.payer), payee: party(x.payee) })}>{amount(x.amount)} <span class="soft">{x.currency}</span></a></td>
         <td class="who"><span class="cut">{party(x.payer)}</span><span class="soft small cut">{x.tenantId || x.details?.payer.dfspId}</span></td>
         <td class="who"><span class="cut">{party(x.payee)}</span><span class="soft small cut">{x.payeeTenantId}</span></td>
-        <td class="soft why wide"><span title={x.late?.reason ?? x.reason}>{x.late?.reason ?? x.reason ?? ''}</span></td>
-        <td class="end soft push"><Time at={x.startedAt} /></td>
+        <td class="soft why wide"><div class="mono wrap">{x.transactionId}</div><span title={x.late?.reason ?? x.reason}>{x.late?.reason ?? x.reason ?? ''}</span></td>
+        <td class="end soft push"><Time at={x.startedAt} absolute /></td>
       </tr>
     {/each}
   </tbody>
@@ -34,7 +34,8 @@
   .who { max-width: 13rem; }
   .money, th:nth-child(2) { padding-right: 2rem; }
   .who span { display: block; }
-  .why { width: 34%; font-size: var(--s); }
+  .why { width: 36%; font-size: var(--s); }
+  .why div { color: var(--text); }
   .why span { display: -webkit-box; -webkit-line-clamp: 2; line-clamp: 2; -webkit-box-orient: vertical; overflow: hidden; overflow-wrap: anywhere; }
   @media (max-width: 44rem) {
     .money { padding-right: 0; }

@@ -29,11 +29,13 @@
           <dt>{t('action.by')}</dt><dd>{a.action.by}, <Time at={a.action.at} /></dd>
           <dt>{t('action.reason')}</dt><dd class="wrap">{a.action.reason}</dd>
           {#if a.action.decision}<dt>{t('action.decision')}</dt><dd>{a.action.operation}: {a.action.decision} {a.action.reference ?? ''}</dd>{/if}
-          {#if a.action.settle}<dt>{t('action.decision')}</dt><dd class="wrap">{named('desk', a.action.settle)} {a.action.attach?.target ?? ''}</dd>{/if}
+          {#if a.action.settle}<dt>{t('action.decision')}</dt><dd class="wrap">{named('queue', a.action.settle)} {a.action.attach?.target ?? ''}</dd>{/if}
+          {#if a.action.targetProcessDefinitionKey}<dt>{t('migrate.target')}</dt><dd><a class="mono" href={to('/processes/' + part(a.action.targetProcessDefinitionKey))}>{a.action.targetProcessDefinitionKey}</a></dd>{/if}
+          {#if a.action.elements}<dt>{t('migrate.mapping')}</dt><dd class="mono wrap">{Object.entries(a.action.elements).map(([from, target]) => `${from} → ${target}`).join(', ')}</dd>{/if}
           {#if a.action.amount}<dt>{t('payment.amount')}</dt><dd>{a.action.amount.amount} {a.action.amount.currency}</dd>{/if}
           {#if a.action.variables}<dt>{t('variables')}</dt><dd><pre class="wrap">{written(a.action.variables)}</pre></dd>{/if}
           {#if a.approval}<dt>{a.approval.approve ? t('action.approved') : t('action.refused')}</dt><dd class="wrap">{a.approval.by}, <Time at={a.approval.at} />: {a.approval.reason}</dd>
-          {:else if a.action.approval}<dt>{t('action.approval')}</dt><dd>{t('action.approval.needed')}{#if a.action.until}, <Time at={a.action.until} />{/if}</dd>{/if}
+          {:else if a.action.approval}<dt>{t('action.approval')}</dt><dd>{t('action.approval.needed')}{#if a.action.until}, {t('action.approval.until')} <Time at={a.action.until} />{/if}</dd>{/if}
           <dt>{t('action.id')}</dt><dd><Id value={a.action.id} what={t('action.id')} /></dd>
         </dl>
       </section>

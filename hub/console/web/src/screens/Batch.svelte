@@ -32,7 +32,7 @@
         </div>
         <div class="row">
           <a class="button" href={`/api/v1/batches/${part(b.batchId)}/result.csv`} download="result.csv">{t('batch.result')}</a>
-          {#if b.status === 'IN_PROGRESS'}<button type="button" onclick={() => ask(cancel(b.processInstanceKey, t('batch.subject', { file: b.file || b.correlationId, ongoing: count(b.ongoing) })), batch.again)}>{t('act.cancel')}</button>{/if}
+          {#if b.status === 'IN_PROGRESS'}<button type="button" onclick={() => ask(cancel(b.processInstanceKey, t('batch.subject', { file: b.file || b.correlationId, ongoing: count(b.ongoing) }), 'act.cancel.batch'), batch.again)}>{t('act.cancel.batch')}</button>{/if}
         </div>
       </header>
       <section class="card facts">

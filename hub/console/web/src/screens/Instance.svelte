@@ -9,11 +9,14 @@
   import Badge from '../parts/Badge.svelte';
   import Id from '../parts/Id.svelte';
   import Time from '../parts/Time.svelte';
+  import Migrate from '../process/Migrate.svelte';
   import { to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
 
   let { id }: { id: string } = $props();
   const about = load(s => payhub.instance(id, s), c => !!(c.incidents || c.transfers?.some(x => x.processInstanceKey === id)), 5000);
+  const definition = $derived(about.data?.processDefinitionKey ?? '');
+  let migrating = $state(false);
 </script>
 
 <Answer of={about}>
@@ -25,13 +28,19 @@
           <h1 tabindex="-1">{words(i.processDefinitionId)}</h1>
           <p class="row"><Badge kind="instance" value={i.hasIncident ? 'INCIDENT' : i.state} /><span class="soft">{t('payment.started')} <Time at={i.startedAt} /></span><Id value={i.processInstanceKey} what={t('payment.instance')} /></p>
         </div>
-        {#if i.state === 'ACTIVE' && !i.parentProcessInstanceKey}<button type="button" onclick={() => ask(cancel(id, i.processDefinitionId), about.again)}>{t('act.cancel')}</button>{/if}
+        {#if i.state === 'ACTIVE'}
+          <div class="row">
+            <button type="button" onclick={() => { migrating = true; }}>{t('migrate')}</button>
+            {#if !i.parentProcessInstanceKey}<button type="button" onclick={() => ask(cancel(id, i.processDefinitionId), about.again)}>{t('act.cancel')}</button>{/if}
+          </div>
+        {/if}
       </header>
       {#if i.parentProcessInstanceKey || i.called.length}
         <p class="row">{#if i.parentProcessInstanceKey}<a href={to('/instances/' + i.parentProcessInstanceKey)}>{t('instance.parent')}</a>{/if}{#each i.called as c (c.processInstanceKey)}<a href={to('/instances/' + c.processInstanceKey)}>{t('instance.called', { name: words(c.processDefinitionId) })}</a>{/each}</p>
       {/if}
       <section class="card"><Flow instance={id} change={v => ask(change(id, v), about.again)} resolve={x => ask(resolve(x), about.again)} move={(token, to, title) => ask(move(id, token, to, title), about.again)} /></section>
     </div>
+    {#if migrating}<Migrate {definition} instance={id} close={() => { migrating = false; }} />{/if}
   {/snippet}
 </Answer>
 

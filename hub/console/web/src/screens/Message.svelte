@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { desk, deskActs } from '../act/acts';
+  import { resolveMessage, queueActs } from '../act/acts';
   import { ask } from '../act/ask.svelte';
   import { written } from '../api/json';
   import * as payhub from '../api/payhub';
@@ -21,14 +21,14 @@
     <div class="stack">
       <header class="head">
         <div><p class="small"><a href={to('/inbox')}>{t('inbox')}</a></p><h1 tabindex="-1">{m.name}</h1><p class="row"><Badge kind="inbox" value={m.outcome} /><span class="soft wrap">{m.status.reason ?? ''}</span></p></div>
-        {#if m.open}<div class="row">{#each deskActs as what (what)}<button type="button" onclick={() => ask(desk(m, what), message.again)}>{t(`desk.${what}`)}</button>{/each}</div>{/if}
+        {#if m.open}<div class="row">{#each queueActs as what (what)}<button type="button" onclick={() => ask(resolveMessage(m, what), message.again)}>{t(`queue.${what}`)}</button>{/each}</div>{/if}
       </header>
       {#if m.matches?.length}
         <section class="card"><header><h2>{t('message.matches')}</h2></header>
           <ul>{#each m.matches as x (x.transfer.processInstanceKey)}
             <li><Badge kind="payment" value={x.transfer.state} /><a href={to('/payments/' + part(idOf(x.transfer)))}>{amount(x.transfer.amount)} {x.transfer.currency}, {party(x.transfer.payer)} → {party(x.transfer.payee)}</a>
               <span class="soft small">{t('message.because', { what: x.because.join(', ') })}</span>
-              {#if m.open}<button type="button" onclick={() => ask(desk(m, 'attach', x.transfer.processInstanceKey), message.again)}>{t('desk.attach')}</button>{/if}</li>
+              {#if m.open}<button type="button" onclick={() => ask(resolveMessage(m, 'attach', x.transfer.processInstanceKey), message.again)}>{t('queue.attach')}</button>{/if}</li>
           {/each}</ul>
         </section>
       {/if}

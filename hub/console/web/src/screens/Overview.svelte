@@ -2,11 +2,11 @@
   import * as payhub from '../api/payhub';
   import type { Overview } from '../api/types';
   import { clockNow } from '../clock.svelte';
-  import { count, duration, idOf } from '../format';
+  import { clock, count, duration, idOf } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
-  import Spark from '../parts/Spark.svelte';
+  import Bars from '../parts/Bars.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
   import Volumes from '../parts/Volumes.svelte';
   import { to } from '../route.svelte';
@@ -52,7 +52,8 @@
 
       <div class="two">
         <section class="card"><header><h2>{t('overview.rate')}</h2><span class="soft small">{t('overview.hour')}</span></header>
-          <div class="pad"><Spark minutes={o.minutes} /></div>
+          <Bars bars={o.minutes.map(m => ({ time: clock(m.at).slice(0, 5), values: [m.started], title: count(m.started) }))} series={[{ name: t('overview.rate'), colour: 'var(--press)' }]}
+            label={t('overview.rate.label', { n: count(o.minutes.reduce((n, m) => n + m.started, 0)), high: count(Math.max(0, ...o.minutes.map(m => m.started))) })} />
         </section>
         <section class="card"><header><h2>{t('overview.payments')}</h2><span class="soft small">{t('overview.payments.when')}</span></header>
           <table><tbody>
@@ -86,7 +87,6 @@
   .calm { display: flex; gap: .5rem; align-items: center; flex-wrap: wrap; }
   svg { width: 1.2rem; height: 1.2rem; fill: none; stroke: var(--good); stroke-width: 2; }
   .two { display: grid; grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); gap: 1rem; }
-  .pad { padding: 1rem; }
   .two td { padding-block: .42rem; font-weight: 600; }
   .numbers { display: grid; grid-template-columns: repeat(4, minmax(0, 1fr)); }
   .numbers div { padding: .8rem 1rem; }

@@ -5,18 +5,31 @@
   import type { TransferDetail } from '../api/types';
   import Flow from '../flow/Flow.svelte';
   import Money from '../flow/Money.svelte';
-  import { amount, duration, idOf, party, words } from '../format';
+  import { amount, duration, idOf, party, sameAmount, words } from '../format';
   import { load } from '../load.svelte';
   import ActionRows from '../parts/ActionRows.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
+  import Callbacks from '../parts/Callbacks.svelte';
   import Id from '../parts/Id.svelte';
+  import Journal from '../parts/Journal.svelte';
+  import Refunds from '../parts/Refunds.svelte';
   import Time from '../parts/Time.svelte';
+  import Trouble from '../parts/Trouble.svelte';
   import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
 
   let { id }: { id: string } = $props();
   const payment = load(s => payhub.transfer(id, s), c => !!(c.transfers?.some(x => x.transactionId === id || x.processInstanceKey === id) || c.incidents || c.actions), 5000);
+  const record = load(s => payhub.record(id, s), c => !!(c.transfers || c.actions), 5000);
+  /** What the refunds add to the payment's status. */
+  const refundStates = $derived.by(() => {
+    const states = record.data?.refunds.map(r => r.state) ?? [], refunded = record.data?.refunded;
+    return [
+      ...(refunded ? [sameAmount(refunded, payment.data?.amount ?? '') ? 'FULL' : 'PARTIAL'] : []),
+      ...(states.includes('IN_DOUBT') ? ['IN_DOUBT'] : states.includes('RECEIVED') || states.includes('RESERVED') ? ['PENDING'] : []),
+    ];
+  });
   let picked = $state('');
 
   const open = (x: TransferDetail) => x.incidents.filter(i => !i.resolvedAt);
@@ -36,12 +49,13 @@
         <div>
           <p class="small"><a href={to('/payments')}>{t('payments')}</a></p>
           <h1 tabindex="-1">{amount(x.amount)} {x.currency} <span class="soft">{t('payment.from.to', { payer: party(x.payer), payee: party(x.payee) })}</span></h1>
-          <p class="row"><Badge kind={kind(x)} value={x.state} /> <span class="soft">{named(kind(x), `${x.state}.means`)}</span></p>
+          <p class="row"><Badge kind={kind(x)} value={x.state} />{#each refundStates as s (s)}<Badge kind="refund" value={s} />{/each}
+            <span class="soft">{record.data?.refunded ? t('refunds.total', { amount: `${amount(record.data.refunded)} ${x.currency}` }) : named(kind(x), `${x.state}.means`)}</span></p>
         </div>
         <div class="row acts">
           {#if open(x).length}<button type="button" class="main" data-key="r" aria-keyshortcuts="r" onclick={() => ask(retry(x), payment.again)}>{t('act.retry')}</button>{/if}
           {#if x.state === 'IN_DOUBT' && !x.late}<button type="button" class:main={!open(x).length} data-key="d" aria-keyshortcuts="d" onclick={() => ask(decide(x), payment.again)}>{t('act.decide')}</button>{/if}
-          {#if x.state === 'COMMITTED'}<button type="button" onclick={() => ask(refund(x), payment.again)}>{t('act.refund')}</button>{/if}
+          {#if record.data?.refundable}<button type="button" onclick={() => ask(refund(x, record.data!), () => { payment.again(); record.again(); })}>{t('act.refund')}</button>{/if}
           {#if runs(x)}<button type="button" onclick={() => ask(cancel(x.processInstanceKey, subject(x)), payment.again)}>{t('act.cancel')}</button>{/if}
         </div>
       </header>
@@ -63,6 +77,9 @@
           <p class="row">{#if x.late.inboundKey}<a href={to('/inbox/' + part(x.late.inboundKey))}>{t('payment.late.message')}</a>{/if}{#if x.late.processInstanceKey}<a href={to('/instances/' + x.late.processInstanceKey)}>{t('payment.late.flow')}</a>{/if}</p>
         </section>
       {/if}
+
+      {#if record.problem && record.problem.kind !== 'lost'}<Trouble problem={record.problem} again={record.again} />{/if}
+      {#if record.data?.refunds.length}<Refunds record={record.data} currency={x.currency} />{/if}
 
       {#if !x.request}
       <section class="card"><header><h2>{t('money')}</h2></header>
@@ -93,10 +110,11 @@
         <section class="card"><header><h2>{t('payment.facts')}</h2></header>
           <dl class="facts pad">
             <dt>{t('payment.id')}</dt><dd><Id value={x.transactionId} what={t('payment.id')} /></dd>
+            {#if x.clientCorrelationId}<dt>{t('payment.correlation')}</dt><dd><Id value={x.clientCorrelationId} what={t('payment.correlation')} /></dd>{/if}
             {#if x.clientRefId}<dt>{t('payment.reference')}</dt><dd><Id value={x.clientRefId} what={t('payment.reference')} /></dd>{/if}
             {#if x.details?.quoteId}<dt>{t('payment.quote')}</dt><dd><Id value={x.details.quoteId} what={t('payment.quote')} /></dd>{/if}
-            <dt>{t('payment.instance')}</dt><dd><Id value={x.processInstanceKey} what={t('payment.instance')} /></dd>
-            <dt>{t('payment.started')}</dt><dd><Time at={x.startedAt} />{#if x.endedAt}<span class="soft">, {t('payment.took', { time: duration(x.endedAt - x.startedAt) })}</span>{/if}</dd>
+            <dt>{t('payment.instance')}</dt><dd><a class="mono" href={to('/instances/' + x.processInstanceKey)}>{x.processInstanceKey}</a></dd>
+            <dt>{t('payment.started')}</dt><dd><Time at={x.startedAt} absolute />{#if x.endedAt}<span class="soft">, {t('payment.took', { time: duration(x.endedAt - x.startedAt) })}</span>{/if}</dd>
             {#if x.details?.failedAttempts}<dt>{t('payment.attempts')}</dt><dd>{x.details.failedAttempts}</dd>{/if}
             {#if some(x.details?.payer.fee)}<dt>{t('payment.fee.payer')}</dt><dd>{amount(x.details!.payer.fee!)} {x.details!.payer.feeCurrency}</dd>{/if}
             {#if some(x.details?.payee.fee)}<dt>{t('payment.fee.payee')}</dt><dd>{amount(x.details!.payee.fee!)} {x.details!.payee.feeCurrency}</dd>{/if}
@@ -106,10 +124,12 @@
             {#if x.details?.originalTransactionId}<dt>{t('payment.original')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.originalTransactionId))}>{x.details.originalTransactionId}</a></dd>{/if}
           </dl>
         </section>
-        <section class="card"><header><h2>{t('payment.actions')}</h2></header>
-          {#if x.actions.length}<ActionRows actions={x.actions} />{:else}<p class="pad soft">{t('payment.actions.none')}</p>{/if}
-        </section>
+        {#if record.data}<Callbacks record={record.data} />{/if}
       </div>
+      <section class="card"><header><h2>{t('payment.actions')}</h2></header>
+        {#if x.actions.length}<ActionRows actions={x.actions} />{:else}<p class="pad soft">{t('payment.actions.none')}</p>{/if}
+      </section>
+      {#if record.data && !x.request}<Journal record={record.data} />{/if}
       <p class="soft small">{t('payment.command')} <code class="wrap">payhub transfer show {idOf(x)}</code></p>
     </div>
   {/snippet}

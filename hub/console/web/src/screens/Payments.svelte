@@ -9,9 +9,9 @@
   import { filter, go, route, to } from '../route.svelte';
   import { named, t, type Key } from '../texts/index.svelte';
 
-  const fields: { name: string; label: Key; type?: string; hint?: string }[] = [
-    { name: 'party', label: 'payments.party', hint: '27710101999' }, { name: 'amount', label: 'payment.amount', hint: '10.50' }, { name: 'currency', label: 'payments.currency', hint: 'USD' },
-    { name: 'anyTenant', label: 'payments.tenant', hint: 'greenbank' }, { name: 'reference', label: 'payments.reference' }, { name: 'error', label: 'payments.error', hint: 'TIMEOUT' },
+  const fields: { name: string; label: Key; type?: string }[] = [
+    { name: 'party', label: 'payments.party' }, { name: 'amount', label: 'payment.amount' }, { name: 'currency', label: 'payments.currency' },
+    { name: 'anyTenant', label: 'payments.tenant' }, { name: 'reference', label: 'payments.reference' }, { name: 'error', label: 'payments.error' },
     { name: 'from', label: 'payments.from', type: 'date' }, { name: 'to', label: 'payments.to', type: 'date' },
   ];
   const given = (name: string) => route.query.get(name) ?? '';
@@ -45,7 +45,7 @@
     </div>
     <button type="button" class="plain more" aria-expanded={more} onclick={() => { more = !more; }}>{t('payments.more')}</button>
     <div class="fields" class:more>
-      {#each fields as f (f.name)}<label class={f.name}><span>{t(f.label)}</span><input type={f.type ?? 'text'} value={given(f.name)} placeholder={f.hint} autocomplete="off" spellcheck="false" oninput={e => narrow(f.name, e.currentTarget.value)} /></label>{/each}
+      {#each fields as f (f.name)}<label class={f.name}><span>{t(f.label)}</span><input type={f.type ?? 'text'} value={given(f.name)} autocomplete="off" spellcheck="false" oninput={e => narrow(f.name, e.currentTarget.value)} /></label>{/each}
     </div>
   </form>
   <Answer of={list} lines={12}>

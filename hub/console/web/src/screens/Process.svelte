@@ -8,6 +8,7 @@
   import Badge from '../parts/Badge.svelte';
   import Empty from '../parts/Empty.svelte';
   import Time from '../parts/Time.svelte';
+  import Migrate from '../process/Migrate.svelte';
   import { rows } from '../rows';
   import { to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
@@ -17,9 +18,11 @@
   const name = $derived(process.data?.processDefinitionId ?? '');
   const versions = load(async s => (name ? payhub.definitions({ processDefinitionId: name, limit: 100 }, s) : { items: [] }));
   const running = load(async s => (name ? payhub.instances({ processDefinitionId: name, state: 'ACTIVE', limit: 20 }, s) : { items: [] }), () => true);
+  let migrating = $state(false);
   let model = $state.raw<Model>({ names: new Map(), lines: [], places: [] });
 
   const elements = $derived(process.data?.elements ?? []);
+  const busiest = $derived((elements.find(e => e.incidents) ?? elements.find(e => e.active))?.elementId);
   const marks = $derived(elements.flatMap((e): [string, string][] => [...(e.active ? [[e.elementId, 'here'] as [string, string]] : []), ...(e.incidents ? [[e.elementId, 'stuck'] as [string, string]] : [])]));
   const signs = $derived(elements.flatMap((e): Sign[] => [
     ...(e.incidents ? [{ element: e.elementId, text: `${e.incidents} !`, title: t('process.incidents'), tone: 'bad', side: 'end' } as Sign] : e.active ? [{ element: e.elementId, text: count(e.active), title: t('process.active'), tone: 'busy', side: 'end' } as Sign] : []),
@@ -30,14 +33,18 @@
 <Answer of={process}>
   {#snippet children(d)}
     <div class="stack">
-      <header>
+      <header class="head"><div>
         <p class="small"><a href={to('/processes')}>{t('processes')}</a></p>
         <h1 tabindex="-1">{d.name || words(d.processDefinitionId)}</h1>
         <p class="row soft"><span class="mono">{d.processDefinitionId}</span>
           {#each versions.data?.items ?? [] as v (v.processDefinitionKey)}<a href={to('/processes/' + v.processDefinitionKey)} aria-current={v.processDefinitionKey === id ? 'page' : undefined}>{t('process.version')} {v.version}</a>{/each}
           <span>{t('process.deployed')} <Time at={d.deployedAt} /></span></p>
+        </div><div class="row">
+          {#if d.active}<button type="button" onclick={() => { migrating = true; }}>{t('migrate.all')}</button>{/if}
+          <a class="button" href={payhub.modelAddress(id)} download="{d.processDefinitionId}.bpmn">{t('process.download')}</a>
+        </div>
       </header>
-      <section class="card picture"><Diagram definition={id} {marks} {signs} label={t('process.label', { name: d.name || d.processDefinitionId })} ready={m => { model = m; }} /></section>
+      <section class="card picture"><Diagram definition={id} {marks} {signs} label={t('process.label', { name: d.name || d.processDefinitionId })} ready={m => { model = m; }} reveal={busiest} /></section>
       <p class="soft small">{t('process.legend')}</p>
       <section class="card"><header><h2>{t('process.running')}</h2></header>
         {#if running.data?.items.length}
@@ -53,10 +60,12 @@
     </div>
   {/snippet}
 </Answer>
+{#if migrating}<Migrate definition={id} close={() => { migrating = false; }} />{/if}
 
 <style>
   .picture { height: 32rem; overflow: hidden; }
-  .row { margin-top: .3rem; gap: 1rem; }
+  .head { display: flex; justify-content: space-between; align-items: end; gap: 1rem; flex-wrap: wrap; }
+  p.row { margin-top: .3rem; gap: 1rem; }
   .row a[aria-current] { color: var(--text); font-weight: 600; }
   summary { padding: .8rem 1rem; cursor: pointer; font-weight: 600; }
   @media (max-width: 44rem) { .picture { height: 20rem; } }

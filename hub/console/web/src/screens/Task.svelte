@@ -3,6 +3,7 @@
   import { exactly } from '../api/json';
   import { operator } from '../api/operator.svelte';
   import { Problem, problemOf } from '../api/problem';
+  import { session } from '../api/session.svelte';
   import * as tasks from '../api/tasks';
   import { words } from '../format';
   import { load } from '../load.svelte';
@@ -43,7 +44,7 @@
 
   function claim(e: SubmitEvent) {
     e.preventDefault();
-    operator.name = name;
+    if (!session.user) operator.name = name;
     void send(() => tasks.claim(id, operator.name));
   }
 
@@ -67,7 +68,7 @@
           <button type="button" disabled={busy} onclick={() => send(() => tasks.unassign(id))}>{t('task.unassign')}</button>
         {:else if x.state === 'CREATED'}
           <form class="row" onsubmit={claim}>
-            <input required bind:value={name} aria-label={t('task.name')} placeholder={t('task.name')} />
+            {#if !session.user}<input required bind:value={name} aria-label={t('task.name')} placeholder={t('task.name')} />{/if}
             <button class="main" disabled={busy}>{t('task.claim')}</button>
           </form>
         {/if}

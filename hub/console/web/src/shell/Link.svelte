@@ -1,6 +1,7 @@
 <script lang="ts">
   // What is wrong between this page and payhub, and what to do.
   import { connection } from '../api/connection.svelte';
+  import { login } from '../api/session.svelte';
   import { clockNow } from '../clock.svelte';
   import { relative } from '../format';
   import { t } from '../texts/index.svelte';
@@ -9,7 +10,7 @@
 {#if connection.state === 'lost'}
   <div class="link" role="alert"><strong>{t('problem.lost')}</strong> {t('link.lost', { time: relative(connection.since, clockNow()) })}</div>
 {:else if connection.state === 'ended'}
-  <div class="link" role="alert"><strong>{t('problem.session')}</strong> {t('link.ended')} <button type="button" onclick={() => location.reload()}>{t('link.again')}</button></div>
+  <div class="link" role="alert"><strong>{t('problem.session')}</strong> <button type="button" onclick={login}>{t('session.login')}</button></div>
 {/if}
 
 <style>

@@ -1,0 +1,21 @@
+<script lang="ts">
+  // The console is unmounted after a logout, so that no data stays on the screen.
+  import { currentUser } from './api/call';
+  import { login, session } from './api/session.svelte';
+  import App from './App.svelte';
+  import { t } from './texts/index.svelte';
+
+  // If this fails, the pages' own requests report the cause.
+  currentUser().then(session.start, () => {});
+</script>
+
+{#if session.signedOut}
+  <main>
+    <h1>{t('session.ended')}</h1>
+    <button type="button" class="main" onclick={login}>{t('session.login')}</button>
+  </main>
+{:else}<App />{/if}
+
+<style>
+  main { display: grid; gap: 1rem; place-content: center; justify-items: center; min-height: 70dvh; }
+</style>

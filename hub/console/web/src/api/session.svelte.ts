@@ -1,0 +1,33 @@
+// The signed-in user. There is none if payhub runs without login, as payhub dev does.
+export interface User {
+  username: string;
+  displayName?: string;
+  roles?: string[];
+  tenants?: (string | { tenantId: string })[];
+  canLogout?: boolean;
+}
+
+const lastLogin = 'payhub.login';
+/** A 401 this soon after a redirect means that the login did not help, so another redirect would loop. In ms. */
+const loopWindow = 30_000;
+
+let user = $state.raw<User>();
+let signedOut = $state(false);
+
+export const session = {
+  get user() { return user; },
+  get signedOut() { return signedOut; },
+  start(me: User) { user = me.username ? me : undefined; },
+  end() { user = undefined; signedOut = true; },
+};
+
+/** Goes to the login, which returns to the current page. */
+export function login() {
+  sessionStorage.setItem(lastLogin, String(Date.now()));
+  location.assign('/auth/login?' + new URLSearchParams({ return: location.pathname + location.search }));
+}
+
+/** Handles a 401. It does not redirect after a logout, because single sign-on would sign the user in again. */
+export function unauthenticated() {
+  if (!signedOut && Date.now() - Number(sessionStorage.getItem(lastLogin)) > loopWindow) login();
+}

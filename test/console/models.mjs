@@ -1,0 +1,127 @@
+// Processes and decisions: diagrams, download, deployment, migration and matched rules.
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { test } from 'node:test';
+import { open } from './browser.mjs';
+import { call, eventually, paid, payhub } from './hub.mjs';
+
+const local = name => new URL(name, import.meta.url).pathname;
+
+/** Deploys files and starts an instance. It returns once the operations store has its history, up to the element `reached`. */
+export async function start(files, processDefinitionId, reached, variables = {}) {
+  await payhub('deploy', ...files.map(local));
+  const instance = await call('POST', '/v2/process-instances', { processDefinitionId, variables });
+  await eventually(`${processDefinitionId} has started`, async () => (await call('GET', `/api/v1/instances/${instance.processInstanceKey}/history`)).items.some(e => !reached || e.elementId === reached));
+  return instance;
+}
+
+/** Starts the fees example with an amount over the limit of the first rule. */
+export async function overLimit() {
+  const folder = '../../examples/fees-and-limits/', order = JSON.parse(await readFile(local(folder + 'order.json'), 'utf8'));
+  return start([folder + 'fees-and-limits.dmn', folder + 'payment-with-fee.bpmn'], 'payment-with-fee', '', { ...order, amount: { amount: '150.00', currency: 'USD' } });
+}
+
+/** The zoom of the diagram, and the ids of the events that a counter overlaps. */
+function measure() {
+  const events = [...document.querySelectorAll('.djs-shape > .djs-visual > circle:first-child')];
+  const signs = [...document.querySelectorAll('.sign')].map(s => s.getBoundingClientRect());
+  const covered = events.filter(e => {
+    const a = e.getBoundingClientRect();
+    return signs.some(b => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 2 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 2);
+  });
+  return { zoom: document.querySelector('.viewport').getCTM().a, covered: covered.map(e => e.closest('.djs-shape').dataset.elementId) };
+}
+
+export function models() {
+  test('a large diagram opens with readable labels, and counters cover no event', async () => {
+    const { instances } = await call('GET', `/api/v1/transfers/${(await paid({ amount: '1.13' })).transactionId}`);
+    const s = await open(`/processes/${instances[0].processDefinitionKey}`);
+    await s.page.locator('.sign').first().waitFor();
+    const { zoom, covered } = await s.page.evaluate(measure);
+    assert.ok(zoom * 12 >= 11, `labels are ${zoom * 12} px high`);
+    assert.deepEqual(covered, []);
+    await s.done();
+  });
+
+  test('the live diagram shows a join, a multi-instance task and a collapsed sub-process', async () => {
+    const { processInstanceKey } = await start(['elements.bpmn'], 'payout', 'notify');
+    const s = await open(`/instances/${processInstanceKey}`);
+    await s.page.getByTitle('3 active instances').waitFor();
+    for (const id of ['total_join', 'screen_join']) await s.page.locator(`.went[data-element-id="${id}"]`).waitFor({ state: 'attached' });
+    assert.deepEqual((await s.page.evaluate(measure)).covered, []);
+    await s.page.locator('.bjs-drilldown').click();
+    await s.page.locator('.went[data-element-id="screen_start"]').waitFor();
+    await s.page.locator('.bjs-breadcrumbs').getByText('Payout to several recipients').click();
+    await s.page.locator('.here[data-element-id="notify"]').waitFor();
+    await s.done();
+  });
+
+  test('internal flows are listed apart from business flows', async () => {
+    const s = await open('/processes');
+    const business = s.page.getByRole('table', { name: 'Business flows' });
+    await business.getByText('local-transfer', { exact: true }).waitFor();
+    assert.equal(await business.getByText('callback-delivery').count(), 0);
+    await s.page.getByRole('main').getByRole('searchbox').fill('callback');
+    await s.page.getByRole('table', { name: 'Internal flows' }).getByText('callback-delivery').waitFor();
+    await s.done();
+  });
+
+  test('a flow is downloaded, changed and deployed, and an instance is migrated to the new version', async () => {
+    const { processInstanceKey, processDefinitionKey } = await start(['elements.bpmn'], 'payout', 'notify');
+    const s = await open(`/processes/${processDefinitionKey}`, { name: 'ada', allow: /status of 400/ });
+    const [download] = await Promise.all([s.page.waitForEvent('download'), s.page.getByRole('link', { name: 'Download BPMN' }).click()]);
+    const xml = await readFile(await download.path(), 'utf8');
+    assert.equal(xml, await readFile(local('elements.bpmn'), 'utf8'));
+
+    await s.page.getByRole('main').getByRole('link', { name: 'Processes' }).click();
+    await s.page.getByRole('button', { name: 'Deploy' }).click();
+    const dialog = s.page.getByRole('dialog');
+    async function deploy(text) {
+      await dialog.getByLabel('BPMN, DMN').setInputFiles({ name: download.suggestedFilename(), mimeType: 'application/xml', buffer: Buffer.from(text) });
+      await dialog.getByRole('button', { name: 'Deploy' }).click();
+    }
+    await deploy(xml.slice(0, 500));
+    await dialog.getByRole('alert').getByText('payout.bpmn').waitFor();
+    await deploy(xml.replaceAll('"notify"', '"send_sms"').replace('Notify each recipient', 'Send an SMS'));
+    const target = (await dialog.getByRole('link', { name: /^payout, version/ }).getAttribute('href')).split('/').pop();
+    await eventually('the version is listed', () => call('GET', `/api/v1/definitions/${target}`));
+
+    await s.page.goto(s.page.url().replace('/processes', `/instances/${processInstanceKey}`));
+    await s.page.getByRole('button', { name: 'Migrate' }).click();
+    await dialog.getByText('Map every active element').waitFor();
+    await dialog.getByLabel('Notify each recipient').selectOption({ label: 'Send an SMS' });
+    await dialog.getByLabel('Reason').fill('l’étape a changé');
+    await dialog.getByRole('button', { name: 'Migrate' }).click();
+    await s.page.getByRole('heading', { name: 'Migration' }).waitFor();
+    await s.page.getByText('l’étape a changé').waitFor();
+    await s.page.getByText('notify → send_sms').waitFor();
+    await eventually('the instance is migrated', async () => (await call('GET', `/api/v1/instances/${processInstanceKey}`)).processDefinitionKey === target);
+    await s.done();
+  });
+
+  test('an instance links to its evaluation, whose matched rule is highlighted', async () => {
+    const { processInstanceKey } = await overLimit();
+    const s = await open(`/instances/${processInstanceKey}`);
+    await s.page.getByRole('table', { name: 'Evaluations' }).getByRole('link').click();
+    await s.page.getByRole('region', { name: 'Evaluation' }).getByText('Rule 1').waitFor();
+    await s.page.locator('tr.matched [data-row-id="over_limit_basic"]').first().waitFor();
+    assert.equal(await s.page.locator('tr.matched').count(), 1);
+    await s.page.getByRole('main').getByRole('link', { name: 'Decisions' }).click();
+    await s.page.getByRole('table', { name: 'Decisions' }).getByText('fees-and-limits').waitFor();
+    await s.done();
+  });
+
+  test('a DMN 1.5 expression is displayed as text', async () => {
+    const s = await open('/decisions');
+    await s.page.getByRole('button', { name: 'Deploy' }).click();
+    await s.page.getByLabel('BPMN, DMN').setInputFiles({
+      name: 'greeting.dmn', mimeType: 'application/xml', buffer: Buffer.from(`<definitions xmlns="https://www.omg.org/spec/DMN/20230324/MODEL/" id="greetings" name="Greetings" namespace="test">
+        <decision id="greeting" name="Greeting"><variable name="greeting" /><literalExpression><text>"&lt;b>hello&lt;/b>"</text></literalExpression></decision></definitions>`),
+    });
+    await s.page.getByRole('dialog').getByRole('button', { name: 'Deploy' }).click();
+    await s.page.getByRole('status').getByRole('button', { name: 'Close' }).click();
+    await s.page.getByRole('link', { name: 'Greeting' }).click();
+    await s.page.getByText('"<b>hello</b>"').waitFor();
+    await s.done();
+  });
+}
