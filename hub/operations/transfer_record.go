@@ -25,7 +25,7 @@ type paymentRecord struct {
 
 	Callbacks []recordedCallback `json:"callbacks"`
 	Journal   []sdk.JournalEntry `json:"journal"`
-	// Incomplete is true if the engine could not be read, so that callbacks and journal entries may be missing.
+	// Incomplete is true if callbacks or journal entries may be missing: the engine could not be read, or they are another tenant's.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
@@ -63,11 +63,12 @@ const (
 
 // showRecord serves GET /api/v1/transfers/{id}/record. It goes through showTransfer, so that both have the same access rules.
 func (a *API) showRecord(r *request) (any, error) {
-	detail, err := a.showTransfer(r)
+	shown, err := a.showTransfer(r)
 	if err != nil {
 		return nil, err
 	}
-	t := detail.(TransferDetail).Transfer
+	detail := shown.(TransferDetail)
+	t := detail.Transfer
 	record := paymentRecord{Refunds: []recordedRefund{}, Callbacks: []recordedCallback{}, Journal: []sdk.JournalEntry{}}
 	if !t.Request {
 		if record.Refunds, err = a.refundsOf(r.Context(), t); err != nil {
@@ -77,7 +78,8 @@ func (a *API) showRecord(r *request) (any, error) {
 		record.PartialRefunds = ok && tenants.AllowsPartialRefunds(t.PayeeTenant)
 		record.sumRefunds(t)
 	}
-	if record.Incomplete = a.engine == nil; record.Incomplete {
+	// The engine applies no tenant scope, so it is read only for instances that the store shows to this caller.
+	if record.Incomplete = a.engine == nil || len(detail.Instances) == 0; record.Incomplete {
 		return record, nil
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), recordTimeout)
@@ -87,7 +89,7 @@ func (a *API) showRecord(r *request) (any, error) {
 		record.Journal = append(record.Journal, view.Journal...)
 		record.Callbacks, err = a.callbacksOf(ctx, t)
 	}
-	if record.Incomplete = err != nil; record.Incomplete && !errors.Is(err, sdk.ErrNotSupported) {
+	if record.Incomplete = err != nil; record.Incomplete && !errors.Is(err, sdk.ErrNotSupported) && !errors.Is(err, ops.ErrNotFound) {
 		a.log.Warn("the journal and callbacks of a payment could not be read", "error", err)
 	}
 	return record, nil
@@ -159,6 +161,9 @@ func (a *API) callbacksOf(ctx context.Context, t ops.Transfer) ([]recordedCallba
 			break
 		}
 		if err != nil {
+			return callbacks, err
+		}
+		if _, err := a.store.Instance(ctx, view.Key); err != nil {
 			return callbacks, err
 		}
 		history, err := a.store.History(ctx, view.Key)
