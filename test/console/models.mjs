@@ -7,18 +7,12 @@ import { call, eventually, paid, payhub } from './hub.mjs';
 
 const local = name => new URL(name, import.meta.url).pathname;
 
-/** Deploys files and starts an instance. It returns once the operations store has its history, up to the element `reached`. */
-export async function start(files, processDefinitionId, reached, variables = {}) {
-  await payhub('deploy', ...files.map(local));
-  const instance = await call('POST', '/v2/process-instances', { processDefinitionId, variables });
-  await eventually(`${processDefinitionId} has started`, async () => (await call('GET', `/api/v1/instances/${instance.processInstanceKey}/history`)).items.some(e => !reached || e.elementId === reached));
+/** Starts an instance of elements.bpmn, and returns once the operations store has it at its multi-instance task. */
+export async function payout() {
+  await payhub('deploy', local('elements.bpmn'), local('limits.dmn'));
+  const instance = await call('POST', '/v2/process-instances', { processDefinitionId: 'payout', variables: { total: 150 } });
+  await eventually('the task is reached', async () => (await call('GET', `/api/v1/instances/${instance.processInstanceKey}/history`)).items.some(e => e.elementId === 'notify'));
   return instance;
-}
-
-/** Starts the fees example with an amount over the limit of the first rule. */
-export async function overLimit() {
-  const folder = '../../examples/fees-and-limits/', order = JSON.parse(await readFile(local(folder + 'order.json'), 'utf8'));
-  return start([folder + 'fees-and-limits.dmn', folder + 'payment-with-fee.bpmn'], 'payment-with-fee', '', { ...order, amount: { amount: '150.00', currency: 'USD' } });
 }
 
 /** The zoom of the diagram, and the ids of the events that a counter overlaps. */
@@ -44,7 +38,7 @@ export function models() {
   });
 
   test('the live diagram shows a join, a multi-instance task and a collapsed sub-process', async () => {
-    const { processInstanceKey } = await start(['elements.bpmn'], 'payout', 'notify');
+    const { processInstanceKey } = await payout();
     const s = await open(`/instances/${processInstanceKey}`);
     await s.page.getByTitle('3 active instances').waitFor();
     for (const id of ['total_join', 'screen_join']) await s.page.locator(`.went[data-element-id="${id}"]`).waitFor({ state: 'attached' });
@@ -67,7 +61,7 @@ export function models() {
   });
 
   test('a flow is downloaded, changed and deployed, and an instance is migrated to the new version', async () => {
-    const { processInstanceKey, processDefinitionKey } = await start(['elements.bpmn'], 'payout', 'notify');
+    const { processInstanceKey, processDefinitionKey } = await payout();
     const s = await open(`/processes/${processDefinitionKey}`, { name: 'ada', allow: /status of 400/ });
     const [download] = await Promise.all([s.page.waitForEvent('download'), s.page.getByRole('link', { name: 'Download BPMN' }).click()]);
     const xml = await readFile(await download.path(), 'utf8');
@@ -100,14 +94,14 @@ export function models() {
   });
 
   test('an instance links to its evaluation, whose matched rule is highlighted', async () => {
-    const { processInstanceKey } = await overLimit();
+    const { processInstanceKey } = await payout();
     const s = await open(`/instances/${processInstanceKey}`);
     await s.page.getByRole('table', { name: 'Evaluations' }).getByRole('link').click();
-    await s.page.getByRole('region', { name: 'Evaluation' }).getByText('Rule 1').waitFor();
-    await s.page.locator('tr.matched [data-row-id="over_limit_basic"]').first().waitFor();
+    await s.page.getByRole('region', { name: 'Evaluation' }).getByText('Rule 2').waitFor();
+    await s.page.locator('tr.matched [data-row-id="over_limit"]').first().waitFor();
     assert.equal(await s.page.locator('tr.matched').count(), 1);
     await s.page.getByRole('main').getByRole('link', { name: 'Decisions' }).click();
-    await s.page.getByRole('table', { name: 'Decisions' }).getByText('fees-and-limits').waitFor();
+    await s.page.getByRole('table', { name: 'Decisions' }).getByText('Payment limit').waitFor();
     await s.done();
   });
 

@@ -5,9 +5,9 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { batch } from './batches.mjs';
 import { close, open } from './browser.mjs';
-import { call, eventually, orphan, pay, stop, stuck } from './hub.mjs';
+import { call, eventually, orphan, pay, payhub, stop, stuck } from './hub.mjs';
 import { user } from './login.mjs';
-import { overLimit, start } from './models.mjs';
+import { payout } from './models.mjs';
 import { approveRefund, receiver } from './record.mjs';
 
 const docs = new URL('../../docs/images/', import.meta.url).pathname;
@@ -25,11 +25,10 @@ await call('POST', '/sim/faults', { kind: 'answer-lost-after-commit', target: 'b
 await call('POST', '/sim/faults', { kind: 'error-5xx', target: 'bluebank/status', share: 1 });
 const doubt = await pay({ amount: '42.00', reference: 'invoice-1050' });
 await state(doubt, 'IN_DOUBT');
-const halted = await stuck('the ledger refuses: account 7 is locked', '18.20');
+const halted = await stuck('the ledger rejected the posting: account 7 is locked', '18.20');
 const lost = await orphan('transfer-fulfilled', 'mobile money provider');
 await call('POST', `/api/v1/transfers/${paid[0]}/refund`, { reason: 'goods returned', amount: { amount: '4.50', currency: 'USD' } }, { 'X-Operator': 'ada' });
 await approveRefund(paid[0]);
-const notified = await pay({ amount: '15.00', reference: 'invoice-1051', payee: '27719999999', headers: { 'X-CallbackURL': await receiver() } });
 const { items: [process_] } = await call('GET', '/api/v1/definitions?processDefinitionId=local-transfer');
 
 /** Opens a page and waits for a text and its diagram. click names a button or summary to press then. */
@@ -38,6 +37,7 @@ async function shown(path, text, { click, ...how }) {
   await s.page.locator('main').getByText(text).first().waitFor();
   if (/payments\/|processes\/|instances\//.test(path)) await s.page.locator('.djs-shape').first().waitFor();
   if (click) await s.page.locator('main :is(button, summary)', { hasText: click }).first().click();
+  await s.page.evaluate(() => scrollTo(0, 0));
   await eventually('the page has loaded', async () => !await s.page.locator('.pulse').count());
   await s.page.evaluate(() => document.fonts.ready);
   return s;
@@ -52,15 +52,18 @@ async function picture(file, path, text, how = {}) {
 
 if (all) {
   mkdirSync(all, { recursive: true });
-  const payout = await start(['elements.bpmn'], 'payout', 'notify');
-  await overLimit();
-  await start(['../../examples/manual-review'], 'reviewed-transfer', '', { transactionId: 'order-7', tenantId: 'greenbank', payeeTenantId: 'bluebank', amount: { amount: '250.00', currency: 'USD' } });
+  const notified = await pay({ amount: '15.00', reference: 'invoice-1051', payee: '27719999999', headers: { 'X-CallbackURL': await receiver() } });
+  const started = await payout();
+  await payhub('deploy', new URL('../../examples/manual-review', import.meta.url).pathname);
+  await call('POST', '/v2/process-instances', {
+    processDefinitionId: 'manual-review', variables: { payment: { transactionId: 'order-7', tenantId: 'greenbank', payeeTenantId: 'bluebank', amount: { amount: '250.00', currency: 'USD' } } },
+  });
   const wages = await batch('wages-may.csv', ['27713803912', '27719999999']);
   const run = await call('POST', '/api/v1/reconciliations?dryRun=true', { tenantId: 'greenbank', date: new Date().toISOString().slice(0, 10) });
   const first = kind => eventually(`there are ${kind}`, async () => (await call('POST', `/v2/${kind}/search`, {})).items[0]);
   const [evaluation, task] = [await first('decision-instances'), await first('user-tasks')];
   const { items: [{ action }] } = await call('GET', '/api/v1/actions');
-  const instance = `/instances/${payout.processInstanceKey}`;
+  const instance = `/instances/${started.processInstanceKey}`;
   const pages = {
     overview: ['/', 'Needs attention', { route: c => c.route('**/v2/authentication/me', r => r.fulfill({ json: user })) }],
     payments: ['/payments', '42.00'], doubt: [`/payments/${doubt}`, '42.00'], stuck: [`/payments/${halted.id}`, 'account 7 is locked'],
@@ -77,7 +80,7 @@ if (all) {
   for (const [name, [path, text, how]] of Object.entries(pages)) if (name.match(only)) await picture(join(all, `${name}.png`), path, text, how);
 } else {
   await picture(docs + 'console-overview.png', '/', 'Needs attention');
-  await picture(docs + 'console-payment.png', `/payments/${paid[0]}`, 'Partially refunded', { height: 1200 });
+  await picture(docs + 'console-payment.png', `/payments/${paid[0]}`, 'Partially refunded', { height: 1130 });
   await picture(docs + 'console-payments.png', '/payments', '42.00', { dark: true, height: 900 });
   await picture(docs + 'console-telephone.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 390, dark: true, height: 860 });
 }

@@ -103,7 +103,7 @@
   .skip { position: fixed; left: .5rem; top: -4rem; z-index: 9; padding: .5rem 1rem; background: var(--card); border: 1px solid var(--line); border-radius: 6px; }
   .skip:focus { top: .5rem; }
   .top { position: sticky; top: 0; z-index: 5; display: flex; align-items: center; gap: 1rem; height: 3.25rem; padding: 0 1.25rem; background: var(--card); border-bottom: 1px solid var(--line); }
-  .name { display: flex; align-items: center; gap: .55rem; width: 10rem; color: var(--text); font-weight: 700; font-size: var(--l); letter-spacing: -.01em; }
+  .name { display: flex; align-items: center; gap: .55rem; width: 12.25rem; color: var(--text); font-weight: 700; font-size: var(--l); letter-spacing: -.01em; }
   .name:hover { text-decoration: none; }
   .name svg { width: 1.5rem; height: 1.5rem; fill: #1f5fbf; }
   .name path { fill: none; stroke: #fff; stroke-width: 3; stroke-linecap: round; stroke-linejoin: round; }
@@ -111,7 +111,7 @@
   .tools > button, .menu { width: 2.1rem; font-weight: 600; color: var(--soft); }
   .tools svg, .menu svg { width: 1.1rem; height: 1.1rem; flex: none; fill: none; stroke: currentColor; stroke-width: 1.5; stroke-linecap: round; }
   .menu { display: none; }
-  .frame { display: grid; grid-template-columns: 12.5rem minmax(0, 1fr); }
+  .frame { display: grid; grid-template-columns: 14rem minmax(0, 1fr); }
   nav { position: sticky; top: 3.25rem; height: calc(100dvh - 3.25rem); padding: 1rem .65rem; overflow-y: auto; }
   li a { display: flex; justify-content: space-between; align-items: center; min-height: 2.1rem; padding: .25rem .65rem; border-radius: 6px; color: var(--soft); }
   li a:hover { background: var(--sunk); text-decoration: none; }

@@ -30,6 +30,7 @@
   /* dmn-js has a light theme only. */
   .shown { position: relative; color-scheme: light; background: #fff; color: #171b22; padding: 1rem; border-radius: 0 0 var(--round) var(--round); }
   .logic :global(.tjs-table tr.matched td) { background: #e4f4ea; font-weight: 600; }
+  .logic :global(.view-drd) { display: none; }
   .logic :global(.tjs-table th) { white-space: normal; color: inherit; }
   /* The watermark's dialog has inline styles, which the content security policy blocks. */
   :global(.bjs-powered-by-lightbox, .bjs-powered-by-lightbox .backdrop) { position: fixed; inset: 0; z-index: 10; background: #0002; }

@@ -138,7 +138,7 @@
 </Answer>
 
 <style>
-  .waits { border-bottom: 1px solid var(--line); }
+  .waits { max-height: 14rem; overflow-y: auto; border-bottom: 1px solid var(--line); }
   .waits li { display: flex; align-items: center; justify-content: space-between; gap: 1rem; padding: .5rem 1rem; border-left: 3px solid var(--link); }
   .waits li + li { border-top: 1px solid var(--line); }
   .waits li.bad { border-left-color: var(--bad); background: var(--bad-back); color: var(--text); }
@@ -146,7 +146,7 @@
   .moving p { flex: 1 1 14rem; }
   .moving label { display: flex; white-space: nowrap; gap: .5rem; align-items: center; }
   .moving select { max-width: 14rem; }
-  .flow { display: grid; grid-template-columns: minmax(0, 1fr) 19rem; height: 30rem; }
+  .flow { display: grid; grid-template-columns: minmax(0, 1fr) 19rem; height: 34rem; }
   .flow > :global(ol) { border-left: 1px solid var(--line); }
   .slider { display: grid; grid-template-columns: auto minmax(0, 1fr) auto auto; gap: .75rem; align-items: center; padding: .6rem 1rem; border-top: 1px solid var(--line); }
   .slider label { font-size: var(--s); color: var(--soft); }

@@ -34,8 +34,8 @@ interface Canvas {
 /** The colours of the drawing follow the page's. */
 const colours = { defaultFillColor: 'var(--card)', defaultStrokeColor: 'var(--edge)', defaultLabelColor: 'var(--text)' };
 
-/** The smallest initial zoom. Labels are then 11 px high. */
-const readable = 0.92;
+/** The initial zoom, at which labels are 11 to 12 px high. */
+const readable = 1;
 const margin = 40;
 
 export class Drawing {
@@ -68,7 +68,7 @@ export class Drawing {
       }
     }
     model.places = model.places.filter(id => !behind.has(id));
-    this.#view(Math.max(readable, this.#fitting()), this.#registry.getAll().find(s => s.type === 'bpmn:StartEvent'));
+    this.#view(readable, this.#registry.getAll().find(s => s.type === 'bpmn:StartEvent'));
     return model;
   }
 
@@ -81,6 +81,7 @@ export class Drawing {
 
   /** Centres a shape as far as the diagram's edges allow. Along an axis on which the diagram fits, it centres the diagram. */
   #view(scale: number, shape?: Box) {
+    this.#canvas.resized();
     const { inner, outer } = this.#canvas.viewbox();
     if (!outer.width || !outer.height || !inner.width) return;
     const focus = shape ?? inner, width = outer.width / scale, height = outer.height / scale;
@@ -135,9 +136,12 @@ export class Drawing {
       shape = around?.parent && around;
     }
     if (!shape?.parent || shape.waypoints) return;
-    const v = this.#canvas.viewbox();
-    const visible = shape.x >= v.x && shape.y >= v.y && shape.x + shape.width <= v.x + v.width && shape.y + shape.height <= v.y + v.height;
-    if (!visible) this.#view(this.#canvas.zoom(), shape);
+    // Pan no further than needed, so that the steps before the element stay in view.
+    const { x, y, width, height } = this.#canvas.viewbox();
+    const start = (from: number, visible: number, at: number, size: number) => (at >= from && at + size + margin <= from + visible
+      ? from
+      : Math.min(Math.max(from, at + size + 1.5 * margin - visible), at - 1.5 * margin));
+    this.#canvas.viewbox({ x: start(x, width, shape.x, shape.width), y: start(y, height, shape.y, shape.height), width, height });
   }
 
   end() { this.#viewer.destroy(); }

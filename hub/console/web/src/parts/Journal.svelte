@@ -29,5 +29,5 @@
 <style>
   summary { padding: .8rem 1rem; cursor: pointer; font-weight: 600; }
   p { padding: 0 1rem .9rem; }
-  .entry { min-width: 14rem; }
+  .entry { min-width: 20rem; }
 </style>

@@ -35,7 +35,7 @@
   .money, th:nth-child(2) { padding-right: 2rem; }
   .who span { display: block; }
   .why { width: 36%; font-size: var(--s); }
-  .why div { color: var(--text); }
+  .why div { color: var(--text); font-size: var(--s); }
   .why span { display: -webkit-box; -webkit-line-clamp: 2; line-clamp: 2; -webkit-box-orient: vertical; overflow: hidden; overflow-wrap: anywhere; }
   @media (max-width: 44rem) {
     .money { padding-right: 0; }

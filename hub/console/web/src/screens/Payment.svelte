@@ -54,7 +54,7 @@
         </div>
         <div class="row acts">
           {#if open(x).length}<button type="button" class="main" data-key="r" aria-keyshortcuts="r" onclick={() => ask(retry(x), payment.again)}>{t('act.retry')}</button>{/if}
-          {#if x.state === 'IN_DOUBT' && !x.late}<button type="button" class:main={!open(x).length} data-key="d" aria-keyshortcuts="d" onclick={() => ask(decide(x), payment.again)}>{t('act.decide')}</button>{/if}
+          {#if x.state === 'IN_DOUBT'}<button type="button" class:main={!open(x).length} data-key="d" aria-keyshortcuts="d" onclick={() => ask(decide(x), payment.again)}>{t('act.decide')}</button>{/if}
           {#if record.data?.refundable}<button type="button" onclick={() => ask(refund(x, record.data!), () => { payment.again(); record.again(); })}>{t('act.refund')}</button>{/if}
           {#if runs(x)}<button type="button" onclick={() => ask(cancel(x.processInstanceKey, subject(x)), payment.again)}>{t('act.cancel')}</button>{/if}
         </div>

@@ -45,7 +45,7 @@
     </div>
     <button type="button" class="plain more" aria-expanded={more} onclick={() => { more = !more; }}>{t('payments.more')}</button>
     <div class="fields" class:more>
-      {#each fields as f (f.name)}<label class={f.name}><span>{t(f.label)}</span><input type={f.type ?? 'text'} value={given(f.name)} autocomplete="off" spellcheck="false" oninput={e => narrow(f.name, e.currentTarget.value)} /></label>{/each}
+      {#each fields as f (f.name)}<label class={f.name}><span>{t(f.label)}</span><input type={f.type ?? 'text'} value={given(f.name)} class:unset={f.type && !given(f.name)} autocomplete="off" spellcheck="false" oninput={e => narrow(f.name, e.currentTarget.value)} /></label>{/each}
     </div>
   </form>
   <Answer of={list} lines={12}>
@@ -70,6 +70,7 @@
   .states .requests { margin-left: 1rem; }
   .states .clear { margin-left: auto; color: var(--link); }
   .fields { display: grid; grid-template-columns: 1.3fr .8fr .65fr .95fr 1.2fr 1.1fr 1.3fr 1.3fr; gap: .6rem; }
+  .unset:not(:focus)::-webkit-datetime-edit { opacity: 0; }
   label { min-width: 0; }
   button.more { display: none; }
   @media (max-width: 75rem) { .fields { grid-template-columns: repeat(4, minmax(0, 1fr)); } }

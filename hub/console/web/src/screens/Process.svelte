@@ -63,7 +63,7 @@
 {#if migrating}<Migrate definition={id} close={() => { migrating = false; }} />{/if}
 
 <style>
-  .picture { height: 32rem; overflow: hidden; }
+  .picture { height: max(32rem, 68dvh); overflow: hidden; }
   .head { display: flex; justify-content: space-between; align-items: end; gap: 1rem; flex-wrap: wrap; }
   p.row { margin-top: .3rem; gap: 1rem; }
   .row a[aria-current] { color: var(--text); font-weight: 600; }

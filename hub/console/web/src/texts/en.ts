@@ -38,7 +38,7 @@ export const en = {
   'session.ended': 'You have signed out',
 
   'search.label': 'Search payments, messages and errors',
-  'search.hint': 'Search by transaction ID, phone number, amount, reference or error',
+  'search.hint': 'Search by ID, phone number, amount or error',
   'search.results': 'Results for “{text}”',
   'search.none': 'No results.',
   'search.none.more': 'Try the full ID, a phone number or an amount such as 10.50 USD. New data can take a second to appear.',
@@ -206,7 +206,7 @@ export const en = {
   'journal.INCIDENT': 'Incident',
   'journal.RESOLVED': 'Incident resolved',
   'journal.END': 'Flow ended',
-  'record.incomplete': 'The engine could not be read. Callbacks and journal entries may be missing.',
+  'record.incomplete': 'Not available: the engine did not respond, or your access does not include this data.',
 
   'money': 'Funds',
   'money.account': 'account {account}',

@@ -40,7 +40,7 @@ export const fr: Texts = {
   'session.ended': 'Vous êtes déconnecté',
 
   'search.label': 'Rechercher des paiements, des messages et des erreurs',
-  'search.hint': 'Rechercher par ID de transaction, téléphone, montant, référence ou erreur',
+  'search.hint': 'Rechercher par ID, téléphone, montant ou erreur',
   'search.results': 'Résultats pour « {text} »',
   'search.none': 'Aucun résultat.',
   'search.none.more': 'Essayez l’identifiant complet, un numéro de téléphone ou un montant tel que 10.50 USD. Les nouvelles données peuvent mettre une seconde à apparaître.',
@@ -208,7 +208,7 @@ export const fr: Texts = {
   'journal.INCIDENT': 'Incident',
   'journal.RESOLVED': 'Incident résolu',
   'journal.END': 'Fin du flux',
-  'record.incomplete': 'Le moteur n’a pas pu être interrogé. Des notifications et des écritures peuvent manquer.',
+  'record.incomplete': 'Indisponible : le moteur n’a pas répondu, ou vos droits ne couvrent pas ces données.',
 
   'money': 'Fonds',
   'money.account': 'compte {account}',
