@@ -142,6 +142,5 @@ func (a *API) Register(mux *http.ServeMux) {
 	mux.HandleFunc("GET /openapi.yaml", a.openAPI)
 	mux.HandleFunc("GET /openapi.json", a.openAPIJSON)
 	mux.HandleFunc("GET /docs", a.docs)
-	mux.HandleFunc("GET /docs/page.js", a.docs)
-	mux.HandleFunc("GET /docs/page.css", a.docs)
+	mux.HandleFunc("GET /docs/{file}", a.docs)
 }

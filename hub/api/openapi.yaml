@@ -4,16 +4,15 @@ info:
   version: "1"
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: |
-    The channel API of Payment Hub EE. What starts something is started at most once per tenant, endpoint and
-    X-CorrelationID; a repeat gets the first answer again, marked with X-Idempotency-Replayed. A field that is null counts as
-    absent, and fields that are not named here are kept for the flow. What a payment's state says
-    is what the ledgers answered.
+    The channel API of Payment Hub EE. Requests that start something are idempotent per tenant, endpoint and X-CorrelationID: a repeat
+    gets the first response, marked with X-Idempotency-Replayed. A null field counts as absent, and unknown fields are passed to the flow.
+    A payment's status reflects the responses of the account systems.
 servers:
   - url: /
 tags:
-  - {name: payments, description: Start payments and ask for them}
+  - {name: payments, description: "Start payments and get their status"}
   - {name: accounts, description: Identifiers and accounts}
-  - {name: operators, description: For people who mend what is stuck; they need the role operator}
+  - {name: operators, description: "Repair of stuck payments; needs the role operator"}
 # A client certificate needs no header, and in the mode none no credential is needed.
 security:
   - {}
@@ -46,7 +45,7 @@ paths:
               amount: {amount: "10.50", currency: USD}
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -69,7 +68,7 @@ paths:
       operationId: refundTransfer
       tags: [payments]
       summary: Refund a payment
-      description: "The caller is the institution that was paid. The refund is a transfer of its own in the other direction; a payment is given back once, wholly or in part. Another X-CorrelationID is refused (409), unless all refunds before it ended ABORTED. A payment that came over a scheme is named by the scheme's id of the transfer. Its state is that of the transfer back."
+      description: "The caller is the payee's tenant. The refund is a separate payment in the other direction, for all or part of the amount, and has that payment's status. A second refund gets 409, unless all earlier ones are ABORTED or the tenant sets partialRefunds. For an incoming scheme payment, use the scheme's transfer id."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -90,7 +89,7 @@ paths:
             example: {amount: {amount: "4.00", currency: USD}, reason: "one of the two was broken"}
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -114,7 +113,7 @@ paths:
       operationId: consentTransfer
       tags: [payments]
       summary: Accept a payment's exchange rate
-      description: "For a payment with payerCurrency, once its state shows an exchange. Before that no money moves, and without it none does. The first answer counts: the same again is answered alike, another one is 409."
+      description: "For a payment with payerCurrency, once its status shows an exchange. No money moves without this consent. The first decision is final: repeating it succeeds, and a different one gets 409."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Signature"
@@ -130,7 +129,7 @@ paths:
             example: {accept: true}
       responses:
         "200":
-          description: The flow has the answer.
+          description: "The flow has received the decision."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
           content:
@@ -153,7 +152,7 @@ paths:
       operationId: requestTransaction
       tags: [payments]
       summary: Send a request to pay
-      description: "The caller is the payee's institution. Nothing moves before the payer agrees; the state is that of the transfer which follows."
+      description: "The caller is the payee's tenant. No money moves before the payer accepts; the status is then that of the resulting payment."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -173,7 +172,7 @@ paths:
               amount: {amount: "10.50", currency: USD}
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -196,7 +195,7 @@ paths:
       operationId: consent
       tags: [payments]
       summary: Accept or decline a request to pay
-      description: "The caller is the payer's institution. The first answer counts: the same again is answered alike, another one is 409."
+      description: "The caller is the payer's tenant. The first decision is final: repeating it succeeds, and a different one gets 409."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Signature"
@@ -212,7 +211,7 @@ paths:
             example: {accept: true}
       responses:
         "200":
-          description: The flow has the answer.
+          description: "The flow has received the decision."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
           content:
@@ -292,7 +291,7 @@ paths:
               amount: {amount: "10.50", currency: USD}
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -315,7 +314,7 @@ paths:
       operationId: gsmaTransfer
       tags: [payments]
       summary: Start a transfer (GSMA format)
-      description: "Mistakes are reported in the order missing, malformed, not above zero, same parties."
+      description: "Validation errors are reported in the order missing, malformed, not above zero, same parties."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -338,7 +337,7 @@ paths:
               creditParty: [{key: msisdn, value: "27713803912"}]
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -361,7 +360,7 @@ paths:
       operationId: gsmaDeposit
       tags: [payments]
       summary: Deposit to a customer (GSMA format)
-      description: "GET /channel/transfer with the serverCorrelationId says what became of it."
+      description: "GET /channel/transfer with the serverCorrelationId returns its status."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -383,7 +382,7 @@ paths:
               creditParty: [{key: msisdn, value: "27713803912"}]
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -432,7 +431,7 @@ paths:
               payee: [{partyIdType: MSISDN, partyIdIdentifier: "27713803912"}]
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -473,7 +472,7 @@ paths:
           schema: {type: string, enum: [csv, xlsx, raw]}
         - name: filename
           in: header
-          description: What the file is called; else the name in the form counts.
+          description: "The file's name; default is the name in the form."
           schema: {type: string, maxLength: 128}
         - name: Purpose
           in: header
@@ -501,7 +500,7 @@ paths:
               - {requestId: "1", debitParty: [{key: msisdn, value: "27710101999"}], creditParty: [{key: msisdn, value: "27713803912"}], amount: "10.50", currency: USD}
       responses:
         "202":
-          description: It is in the log, and will be paid; also the answer to every repeat of the same file.
+          description: "Accepted and durably stored. A repeated upload gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
           content:
@@ -510,7 +509,7 @@ paths:
                 type: object
                 required: [PollingPath, SuggestedCallbackSeconds]
                 properties:
-                  PollingPath: {type: string, description: Where to ask how far the batch is; its end is the batch's id.}
+                  PollingPath: {type: string, description: "The path to poll for progress. It ends with the batch's id."}
                   SuggestedCallbackSeconds: {type: string}
                   possibleDuplicateOf: {type: string, description: The id of a recent batch with the same payments.}
                   held: {type: boolean, description: The batch is paid only if an operator approves it.}
@@ -590,7 +589,7 @@ paths:
           schema: {type: string}
       responses:
         "200":
-          description: As the log has it. While a batch is on its way the numbers grow with every hundred rows.
+          description: "Read from the engine. While the batch runs, the counts advance every hundred rows."
           content:
             application/json:
               schema: {$ref: "#/components/schemas/BatchSummary"}
@@ -612,7 +611,7 @@ paths:
       operationId: registerParty
       tags: [accounts]
       summary: Register an identifier of an account
-      description: "X-CallbackURL is not taken here."
+      description: "X-CallbackURL is not supported here."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -629,7 +628,7 @@ paths:
               idValue: "27713803912"
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -652,7 +651,7 @@ paths:
       operationId: registerParties
       tags: [accounts]
       summary: Register identifiers of many accounts at once
-      description: "Over a Mojaloop scheme. What became of each party is in GET /channel/partyRegistration/{transactionId}. X-CallbackURL is not taken here."
+      description: "Over a Mojaloop scheme. GET /channel/partyRegistration/{transactionId} returns each party's result. X-CallbackURL is not supported here."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -669,7 +668,7 @@ paths:
                 - {accountId: "000013", idType: ALIAS, idValue: bakery}
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -692,7 +691,7 @@ paths:
       operationId: removeParty
       tags: [accounts]
       summary: Deregister an identifier
-      description: "Over a Mojaloop scheme: it no longer leads to this institution by the identifier. X-CallbackURL is not taken here."
+      description: "Over a Mojaloop scheme, which then no longer routes the identifier to this tenant. X-CallbackURL is not supported here."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -708,7 +707,7 @@ paths:
               idValue: "27713803912"
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -731,7 +730,7 @@ paths:
       operationId: findHolder
       tags: [accounts]
       summary: Look up the institution that holds an identifier
-      description: "Over a Mojaloop scheme. The answer is in GET /channel/partyRegistration/{transactionId}. The scheme's answers about one identifier look alike: ask when its registration or removal has ended. X-CallbackURL is not taken here."
+      description: "Over a Mojaloop scheme. GET /channel/partyRegistration/{transactionId} returns the result. The scheme's callbacks for one identifier cannot be distinguished, so wait until its registration or removal has ended. X-CallbackURL is not supported here."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -747,7 +746,7 @@ paths:
               idValue: "27713803912"
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -801,7 +800,7 @@ paths:
       operationId: validateAccount
       tags: [accounts]
       summary: Validate an account
-      description: "The tenant's account system is asked by the tenant's flow for account-validation. The header amsUrl is refused, and X-CallbackURL not taken."
+      description: "The tenant's flow for account-validation queries its account system. The header amsUrl is rejected, and X-CallbackURL is not supported."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -819,7 +818,7 @@ paths:
               customData: [{key: amount, value: "10.50"}, {key: currency, value: USD}]
       responses:
         "200":
-          description: It is in the log; also the answer to every repeat of the same request.
+          description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
             Warning: {$ref: "#/components/headers/Warning"}
@@ -922,7 +921,7 @@ paths:
             example: {operator: {operation: credit, decision: done, reference: "4711", reason: seen in the ledger, by: maria}}
       responses:
         "200":
-          description: It is done.
+          description: "Completed."
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Acted"}
@@ -953,7 +952,7 @@ paths:
             example: {incident: {key: "2251799813685301", jobKey: "2251799813685290", elementInstanceKey: "2251799813685289", newRetries: 3}, variables: {}}
       responses:
         "200":
-          description: It is done.
+          description: "Completed."
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Acted"}
@@ -984,7 +983,7 @@ paths:
             example: {incident: {key: "2251799813685301", elementInstanceKey: "2251799813685289"}, variables: {amount: {amount: "1.00", currency: USD}}}
       responses:
         "200":
-          description: It is done.
+          description: "Completed."
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Acted"}
@@ -1006,7 +1005,7 @@ paths:
       operationId: cancelWorkflow
       tags: [operators]
       summary: Cancel an instance
-      description: "A payment on its way stays in doubt: cancelling moves no money back."
+      description: "Cancelling reverses no posting. A payment that may have moved money becomes IN_DOUBT."
       parameters:
         - name: key
           in: path
@@ -1015,7 +1014,7 @@ paths:
           schema: {type: string, maxLength: 128}
       responses:
         "200":
-          description: It is done.
+          description: "Completed."
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Acted"}
@@ -1038,25 +1037,25 @@ components:
     Prefer:
       name: Prefer
       in: header
-      description: "wait=N: answer when the payment has ended, or after N seconds (8 at most) with the state it is in then (RFC 7240). One such call takes the place of many."
+      description: "wait=N: respond when the payment has ended, or after N seconds (at most 8) with its current status (RFC 7240). Use it instead of polling."
       schema: {type: string}
       example: wait=5
     Tenant:
       name: Platform-TenantId
       in: header
       required: true
-      description: The institution whose request it is. X-Platform-TenantId is taken too.
+      description: "The tenant. X-Platform-TenantId is also accepted."
       schema: {type: string, pattern: "^[A-Za-z0-9_.-]{1,31}$"}
     Correlation:
       name: X-CorrelationID
       in: header
       required: true
-      description: The caller's own id of the request, and the idempotency key. X-Correlation-ID and X-Client-Correlation-ID are taken too.
+      description: "The caller's id of the request, and the idempotency key. X-Correlation-ID and X-Client-Correlation-ID are also accepted."
       schema: {type: string, minLength: 1, maxLength: 128}
     Callback:
       name: X-CallbackURL
       in: header
-      description: Where to call back when the payment is final, or a person has to decide. https, and no address of an inner network unless the tenant allows it. X-Callback-URL is taken too.
+      description: "The URL to call when the payment is final or in doubt. It must use https and a public address, unless the tenant allows private networks. X-Callback-URL is also accepted."
       schema: {type: string, format: uri, maxLength: 2048}
     Payee:
       name: X-PayeeDFSP-ID
@@ -1118,7 +1117,7 @@ components:
       description: "true when it was started by an earlier request."
       schema: {type: string, enum: ["true"]}
     Warning:
-      description: Only on a plain Zeebe; says what it cannot promise.
+      description: "Only on Zeebe; names the guarantees that do not hold."
       schema: {type: string}
   responses:
     Problem:
@@ -1127,7 +1126,7 @@ components:
         application/json:
           schema: {$ref: "#/components/schemas/Problem"}
     Ordered:
-      description: It is in the log and not done yet. Where two people are needed it waits for the second, who agrees by POST /api/v1/actions/{id}/approve.
+      description: "Accepted and durably stored, but not completed. If it needs approval, a second operator calls POST /api/v1/actions/{id}/approve."
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Acted"}
@@ -1161,7 +1160,7 @@ components:
         batchId: {type: string}
         requestId: {type: string, description: The same as correlationId.}
         correlationId: {type: string, description: The caller's own id.}
-        status: {type: string, enum: [IN_PROGRESS, COMPLETED, CANCELLED, HELD], description: "COMPLETED: every payment has ended, well or not."}
+        status: {type: string, enum: [IN_PROGRESS, COMPLETED, CANCELLED, HELD], description: "COMPLETED: every payment has a final status."}
         possibleDuplicateOf: {type: string, description: The id of a recent batch with the same payments.}
         file: {type: string}
         purpose: {type: string}
@@ -1172,8 +1171,8 @@ components:
         total: {type: integer, description: Payments in the file; the sum of the five that follow.}
         successful: {type: integer}
         failed: {type: integer}
-        inDoubt: {type: integer, description: A policy or a person has to find out.}
-        ongoing: {type: integer, description: "On their way, or not started yet."}
+        inDoubt: {type: integer, description: "Payments whose outcome is unknown."}
+        ongoing: {type: integer, description: "In progress or not started yet."}
         cancelled: {type: integer, description: "Never to be started, because the batch was cancelled."}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
@@ -1203,7 +1202,7 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         transactionType: {$ref: "#/components/schemas/TransactionType"}
         note: {type: string, maxLength: 256}
-        expiration: {type: string, description: "RFC 3339; UTC without a zone. From then on the request is refused (TransferExpired), unless it was taken before. What was taken in time goes on."}
+        expiration: {type: string, description: "RFC 3339; UTC if it has no zone. A request that arrives later is rejected (TransferExpired). One that was accepted in time continues."}
         geoCode:
           type: object
           description: Decimal degrees.
@@ -1221,7 +1220,7 @@ components:
         customData: {$ref: "#/components/schemas/CustomData"}
         payerCurrency:
           type: string
-          description: Of the payer's account, when it is not the amount's. Over a Mojaloop scheme a rate is asked for then; the payment waits until it is agreed to.
+          description: "The currency of the payer's account, if it differs from the amount's. The hub then requests a rate from the Mojaloop scheme, and the payment waits until the rate is accepted."
           pattern: '^([A-Z]{3})?$'
         authenticationType:
           type: string
@@ -1267,7 +1266,7 @@ components:
         balanceOfPayments: {type: string, maxLength: 64}
         refundInfo:
           type: object
-          description: Passed on to the flow. A payment is given back by its /refund.
+          description: "Passed on to the flow. Use /refund to refund a payment."
           properties:
             originalTransactionId: {type: string, maxLength: 128}
             refundReason: {type: string, maxLength: 256}
@@ -1281,7 +1280,7 @@ components:
       type: object
       properties:
         amount: {$ref: "#/components/schemas/Amount"}
-        reason: {type: string, maxLength: 256, description: "why, for people"}
+        reason: {type: string, maxLength: 256, description: "a human-readable reason"}
     ConsentRequest:
       type: object
       required: [accept]
@@ -1361,7 +1360,7 @@ components:
       properties:
         transactionId: {type: string, format: uuid}
         registrationState: {$ref: "#/components/schemas/RegistrationState"}
-        fspId: {type: string, description: "Which institution the identifier is registered for, when that was asked."}
+        fspId: {type: string, description: "The DFSP that holds the identifier, after a holder lookup."}
         errorInformation: {$ref: "#/components/schemas/Reason"}
         parties:
           type: array
@@ -1378,7 +1377,7 @@ components:
     RegistrationState:
       type: string
       enum: [RECEIVED, DONE, REJECTED, UNKNOWN]
-      description: RECEIVED is on its way. UNKNOWN is what nobody has said in time; asking for the same once more, with another X-CorrelationID, does no harm.
+      description: "RECEIVED is in progress. UNKNOWN means that no response arrived in time; it is safe to repeat the request with another X-CorrelationID."
     ValidationRequest:
       type: object
       required: [customData]
@@ -1400,7 +1399,7 @@ components:
             newRetries: {type: [integer, string], minimum: 1, maximum: 1000}
         variables: {type: object}
     EngineKey:
-      description: A key of the engine; a string too, because many readers of JSON lose digits of the number.
+      description: "An engine key; a string is also accepted, because many JSON parsers round large numbers."
       type: [integer, string]
     Resolution:
       type: object
@@ -1420,7 +1419,7 @@ components:
       additionalProperties: false
       properties:
         outcome: {type: string, enum: [correlated, started, resolved, cancelled, waiting, running, approved, rejected]}
-        actionId: {type: string, description: "of what an operator did: GET /api/v1/actions/{id}"}
+        actionId: {type: string, description: "the id of the operator action: GET /api/v1/actions/{id}"}
     Pending:
       type: object
       required: [serverCorrelationId, status, notificationMethod, objectReference, pollLimit]

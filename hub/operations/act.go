@@ -25,7 +25,7 @@ func (a *API) Handlers() []sdk.Handler {
 func (a *API) act(ctx context.Context, job sdk.Job[contract.ActionRecord]) sdk.Outcome[acted] {
 	record := job.Variables
 	if record.Action.Approval && !record.Agreed() {
-		return sdk.Fatal[acted](errors.New("nobody else has agreed to this action"))
+		return sdk.Fatal[acted](errors.New("the action has not been approved by a second operator"))
 	}
 	result, err := a.carryOut(ctx, record.Action)
 	if err != nil {
@@ -47,7 +47,7 @@ func (a *API) carryOut(ctx context.Context, action contract.OperatorAction) (res
 		case passing(err):
 			return result, err
 		default:
-			item.Detail = "this is refused: " + status.Convert(err).Message()
+			item.Detail = "rejected: " + status.Convert(err).Message()
 		}
 		result.Items = append(result.Items, item)
 	}
@@ -91,7 +91,7 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 	case contract.ActionSettle:
 		return a.settle(ctx, action, t)
 	}
-	return failed("this payhub knows no action %q", action.Kind), nil
+	return failed("unknown action kind %q", action.Kind), nil
 }
 
 // succeeded is an item that is done.

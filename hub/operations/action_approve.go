@@ -48,15 +48,15 @@ func (a *API) answerAction(r *request, approve bool) (any, error) {
 	}
 	switch {
 	case found.State != contract.ActionStateWaiting:
-		return nil, refuse(http.StatusConflict, "see GET /api/v1/actions/{id}", "the action is %s and waits for nobody", found.State)
+		return nil, refuse(http.StatusConflict, "see GET /api/v1/actions/{id}", "the action is %s and is not pending approval", found.State)
 	case approve && found.Action.By == r.actor:
-		return nil, refuse(http.StatusConflict, "ask somebody else", "a second person has to agree, and %s asked for it", r.actor)
+		return nil, refuse(http.StatusConflict, "have another operator approve it", "%s requested this action and cannot also approve it", r.actor)
 	}
 	answer := contract.Approval{Approve: approve, By: r.actor, Reason: reason, At: a.now().UTC().Truncate(time.Millisecond)}
 	if err := a.tell(r.Context(), id, answer); err != nil {
 		return nil, err
 	}
-	a.log.Info("a second person answered", "id", id, "by", r.actor, "approve", approve)
+	a.log.Info("an action was approved or rejected", "id", id, "by", r.actor, "approve", approve)
 	now, err := a.follow(r.Context(), id, func(s contract.ActionState) bool {
 		return s != contract.ActionStateRunning && s != contract.ActionStateWaiting
 	})
@@ -91,7 +91,7 @@ func (a *API) tell(ctx context.Context, id string, answer contract.Approval) err
 		return told, err
 	})
 	if err == nil && !told {
-		err = refuse(http.StatusConflict, "see GET /api/v1/actions/{id}", "the action waits for nobody any more")
+		err = refuse(http.StatusConflict, "see GET /api/v1/actions/{id}", "the action is no longer pending approval")
 	}
 	return err
 }

@@ -100,7 +100,7 @@ func TestFourEyes(t *testing.T) {
 	if a.State != contract.ActionStateWaiting || a.Action.Until.Before(time.Now().Add(50*time.Minute)) || len(d.engine.done()) != 0 {
 		t.Fatalf("%+v", a)
 	}
-	if own := d.call("POST", path+"/approve", because, "X-Operator: grace"); own.status != 409 || !strings.Contains(own.text, "second person") {
+	if own := d.call("POST", path+"/approve", because, "X-Operator: grace"); own.status != 409 || !strings.Contains(own.text, "cannot also approve") {
 		t.Errorf("who asks says yes too: %d %s", own.status, own.text)
 	}
 	if len(d.engine.done()) != 0 {
@@ -253,29 +253,29 @@ func TestOperatorsMistakes(t *testing.T) {
 		{"/api/v1/instances/300/cancel", `{"reason":"a\u0000b"}`, 400, "printable"},
 		{"/api/v1/instances/300/cancel", `{"reason":7}`, 400, "reason must not be a JSON number"},
 		{"/api/v1/instances/300/cancel", `{"reasn":"x"}`, 400, "reasn"},
-		{"/api/v1/instances/300/cancel", `[]`, 400, "no JSON object"},
-		{"/api/v1/instances/300/cancel", `{"reason":"x"} {}`, 400, "goes on"},
+		{"/api/v1/instances/300/cancel", `[]`, 400, "invalid request body"},
+		{"/api/v1/instances/300/cancel", `{"reason":"x"} {}`, 400, "data after"},
 		{"/api/v1/instances/300/cancel?dryrun=true", because, 400, "only dryRun"},
 		{"/api/v1/instances/300/cancel?dryRun=yes", because, 400, "true or false"},
 		{"/api/v1/instances/300;DROP%20TABLE%20actions/cancel", because, 400, "no key"},
 		{"/api/v1/instances/99999999999999999999/cancel", because, 400, "no key"},
 		{"/api/v1/instances/7/cancel", because, 404, ""},
-		{"/api/v1/instances/250/cancel", because, 409, "called by another"},
+		{"/api/v1/instances/250/cancel", because, 409, "a called instance"},
 		{"/api/v1/instances/300/move", because, 400, "to is missing"},
 		{"/api/v1/instances/100/move", `{"reason":"r","to":"x","token":1}`, 400, "token"},
 		{"/api/v1/instances/300/variables", because, 400, "variables"},
 		{"/api/v1/instances/300/variables", `{"reason":"r","variables":{"tenantId":"redbank"}}`, 422, "tenantId"},
-		{"/api/v1/instances/300/variables", `{"reason":"r","variables":{"payer":{"pin":"masked-0123456789abcdef"}}}`, 422, "only stands for a secret"},
-		{"/api/v1/incidents/40/resolve", `{"reason":"r","variables":{"pin":"masked-0123456789abcdef"}}`, 422, "only stands for a secret"},
+		{"/api/v1/instances/300/variables", `{"reason":"r","variables":{"payer":{"pin":"masked-0123456789abcdef"}}}`, 422, "contains a masked value"},
+		{"/api/v1/incidents/40/resolve", `{"reason":"r","variables":{"pin":"masked-0123456789abcdef"}}`, 422, "contains a masked value"},
 		{"/api/v1/incidents/9/resolve", because, 404, "no incident 9"},
 		{"/api/v1/incidents/40/resolve", `{"reason":"r","retries":0}`, 400, "retries"},
-		{"/api/v1/incidents/resolve", because, 400, "either incidentKeys or a filter"},
+		{"/api/v1/incidents/resolve", because, 400, "either incidentKeys or filter"},
 		{"/api/v1/incidents/resolve", `{"reason":"r","filter":{"errorType":"' OR 1=1 --"}}`, 404, "nothing to retry"},
 		{"/api/v1/transfers/" + paid + "/retry", because, 409, "nothing to retry"},
 		{"/api/v1/transfers/" + paid + "/decide", `{"reason":"r","decision":"done"}`, 409, "COMMITTED"},
 		{"/api/v1/transfers/" + doubted + "/decide", `{"reason":"r","decision":"maybe"}`, 400, "decision"},
 		{"/api/v1/actions/none/approve", because, 404, ""},
-		{"/api/v1/inbox/m-1/burn", because, 404, "no such action"},
+		{"/api/v1/inbox/m-1/burn", because, 404, "unknown action"},
 		{"/api/v1/inbox/m-1/attach", because, 400, "target is missing"},
 		{"/api/v1/inbox/m-1/dismiss", `{}`, 400, "reason is missing"},
 	} {
@@ -300,7 +300,7 @@ func TestAnEngineThatIsAway(t *testing.T) {
 		t.Errorf("%s %+v, did %q", a.State, a.Result, d.engine.done())
 	}
 	d.engine.closed = true
-	if got := d.call("POST", "/api/v1/instances/300/cancel", because); got.status != 503 || !strings.Contains(got.text, "the engine takes nothing now") {
+	if got := d.call("POST", "/api/v1/instances/300/cancel", because); got.status != 503 || !strings.Contains(got.text, "the engine is unavailable") {
 		t.Errorf("%d %s", got.status, got.text)
 	}
 	if got := d.call("GET", "/api/v1/transfers", ""); got.status != 200 {
@@ -313,7 +313,7 @@ func TestDecisionsThatNobodyWaitsFor(t *testing.T) {
 	d := newDesk(t)
 	target, waits := "/api/v1/transfers/"+doubted+"/decide", d.engine.payments[300]
 	for want, view := range map[string]sdk.InstanceView{
-		"its flow has ended": {Variables: waits.Variables, Ended: true}, "waits at an incident": {Variables: waits.Variables, Stuck: true},
+		"its flow has ended": {Variables: waits.Variables, Ended: true}, "blocked by an incident": {Variables: waits.Variables, Stuck: true},
 	} {
 		d.engine.payments[300] = view
 		if got := d.call("POST", target, `{"reason":"r","decision":"done"}`); got.status != 409 || !strings.Contains(got.text, want) {
@@ -335,7 +335,7 @@ func TestADecisionForAFlowOfPaymentHubEE(t *testing.T) {
 // A question that takes too long is given up, and says how to ask for less.
 func TestAQuestionThatTakesTooLong(t *testing.T) {
 	d := newDesk(t, operations.Patience(time.Nanosecond))
-	if got := d.call("GET", "/api/v1/transfers", ""); got.status != 503 || !strings.Contains(got.text, "ask for less") {
+	if got := d.call("GET", "/api/v1/transfers", ""); got.status != 503 || !strings.Contains(got.text, "timed out") {
 		t.Errorf("%d %s", got.status, got.text)
 	}
 }
@@ -345,7 +345,7 @@ func TestAStoreThatIsAway(t *testing.T) {
 	d := newDesk(t)
 	d.store.Close()
 	for _, path := range []string{"/api/v1/transfers", "/api/v1/overview", "/api/v1/search?q=x", "/api/v1/transfers.csv"} {
-		if got := d.call("GET", path, ""); got.status != 503 || !strings.Contains(got.text, "payments go on") {
+		if got := d.call("GET", path, ""); got.status != 503 || !strings.Contains(got.text, "payments are not affected") {
 			t.Errorf("%s: %d %s", path, got.status, got.text)
 		}
 	}

@@ -69,7 +69,7 @@ func (a *API) guarded(rt route, r *request) (body any, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			a.log.Error("an endpoint panicked", "endpoint", r.Pattern, "panic", p, "stack", string(debug.Stack()))
-			err = refuse(http.StatusInternalServerError, "see payhub's log, and report it", "payhub failed to answer this")
+			err = refuse(http.StatusInternalServerError, "see payhub's log and report the bug", "internal error")
 		}
 	}()
 	return rt.endpoint(r)
@@ -83,7 +83,7 @@ func (a *API) answer(w http.ResponseWriter, r *http.Request, body any, err error
 	}
 	if d, ok := body.(document); ok && err == nil {
 		if err := d.send(w); err != nil {
-			a.log.Warn("a document is cut off", "endpoint", r.Pattern, "error", err)
+			a.log.Warn("a download was aborted", "endpoint", r.Pattern, "error", err)
 			panic(http.ErrAbortHandler)
 		}
 		return
@@ -97,8 +97,8 @@ func (a *API) answer(w http.ResponseWriter, r *http.Request, body any, err error
 	}
 	text, err := json.Marshal(body)
 	if err != nil {
-		a.log.Error("an answer has no JSON form", "endpoint", r.Pattern, "error", err)
-		code, text = http.StatusInternalServerError, []byte(`{"error":"payhub failed to answer this","cure":"see payhub's log, and report it"}`)
+		a.log.Error("a response could not be encoded as JSON", "endpoint", r.Pattern, "error", err)
+		code, text = http.StatusInternalServerError, []byte(`{"error":"internal error","cure":"see payhub's log and report the bug"}`)
 	}
 	h := w.Header()
 	h.Set("Content-Type", "application/json")
@@ -116,21 +116,21 @@ func (a *API) problem(r *http.Request, err error) *Problem {
 	case errors.As(err, &p):
 		return p
 	case errors.Is(err, ops.ErrNotFound), errors.Is(err, sdk.ErrNotFound):
-		return refuse(http.StatusNotFound, "lists are a little behind: try again in a second, or look for it in the list", "there is no %s", r.URL.Path)
+		return refuse(http.StatusNotFound, "the operations store lags slightly: retry in a second, or check the id", "%s was not found", r.URL.Path)
 	case errors.Is(err, ops.ErrFilter), errors.Is(err, ops.ErrCursor):
 		return wrong("%v", err)
 	case errors.Is(err, ops.ErrTooMuch):
-		return refuse(http.StatusUnprocessableEntity, "name a time, an id or a state, and ask again", "this reads too much and was given up")
+		return refuse(http.StatusUnprocessableEntity, "filter by time, id or state", "the query was aborted because it reads too many rows")
 	case errors.Is(err, ops.ErrUnavailable):
-		p = refuse(http.StatusServiceUnavailable, "payments go on; payhub's log says what is wrong with the database", "the operations store gives no answer now")
+		p = refuse(http.StatusServiceUnavailable, "payments are not affected; see payhub's log for the database error", "the operations store is unavailable")
 	case errors.Is(err, sdk.ErrNotSupported):
-		p = refuse(http.StatusNotImplemented, "use payhub's own engine", "the engine behind this hub is a plain Zeebe, which cannot do this")
+		p = refuse(http.StatusNotImplemented, "use payhub's own engine", "this hub runs on Zeebe, which does not support this operation")
 	case errors.Is(err, context.DeadlineExceeded), r.Context().Err() != nil, code == codes.DeadlineExceeded:
-		p = refuse(http.StatusServiceUnavailable, "ask for less: name a state, a tenant or a time; or try again", "this takes too long and was given up after %v", a.patience)
+		p = refuse(http.StatusServiceUnavailable, "filter by state, tenant or time, or retry", "the request timed out after %v", a.patience)
 	case code == codes.Unavailable, code == codes.ResourceExhausted, code == codes.Aborted:
-		p = refuse(http.StatusServiceUnavailable, "try again; payhub's log and /health/ready say why", "the engine takes nothing now")
+		p = refuse(http.StatusServiceUnavailable, "retry; see payhub's log and /health/ready for the cause", "the engine is unavailable or overloaded")
 	default:
-		p = refuse(http.StatusInternalServerError, "see payhub's log", "payhub could not do this")
+		p = refuse(http.StatusInternalServerError, "see payhub's log", "internal error")
 	}
 	p.cause = err
 	return p

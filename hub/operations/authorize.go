@@ -27,7 +27,7 @@ type Gate func(r *http.Request, needs Permission) (actor string, err error)
 func Authorize(g Gate) Option { return func(a *API) { a.gate = g } }
 
 // errNobody is why nobody may act where it is not configured who may.
-var errNobody = errors.New("who may do this is not configured here")
+var errNobody = errors.New("no operators are configured")
 
 // ReadOnly lets everybody read who reaches the listener, and nobody act.
 func ReadOnly(_ *http.Request, needs Permission) (string, error) {
@@ -45,11 +45,11 @@ func Certificates(operators ...string) Gate {
 	}
 	return func(r *http.Request, _ Permission) (string, error) {
 		if r.TLS == nil || len(r.TLS.VerifiedChains) == 0 {
-			return "", errors.New("only who shows a certificate may do this")
+			return "", errors.New("a client certificate is required")
 		}
 		name := r.TLS.VerifiedChains[0][0].Subject.CommonName
 		if !slices.Contains(operators, name) {
-			return "", fmt.Errorf("%q is none of operations.operators", name)
+			return "", fmt.Errorf("%q is not in operations.operators", name)
 		}
 		return name, nil
 	}
@@ -75,11 +75,11 @@ func Loopback(r *http.Request, _ Permission) (string, error) {
 // for the operator.
 func (a *API) enter(r *http.Request, needs Permission) (*request, error) {
 	if err := http.NewCrossOriginProtection().Check(r); err != nil {
-		return nil, refuse(http.StatusForbidden, "send it from the console, or from a program", "a page of another origin may not send this")
+		return nil, refuse(http.StatusForbidden, "use the console or an API client", "cross-origin requests are not allowed")
 	}
 	actor, err := a.gate(r, needs)
 	if err != nil {
-		return nil, refuse(http.StatusForbidden, "ask who runs this payhub", "this needs the permission %q: %v", needs, err)
+		return nil, refuse(http.StatusForbidden, "contact your administrator", "this needs the permission %q: %v", needs, err)
 	}
 	if tenant := r.PathValue("tenant"); tenant != "" {
 		if err := checkTenant(r.Context(), tenant); err != nil {

@@ -17,7 +17,7 @@ func (a *API) NeedsApproval(kind contract.ActionKind) bool { return slices.Conta
 func (a *API) approveBatch(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	switch err := batch.Decide(ctx, a.engine, t.Tenant, t.Batch, batch.Decision{Approved: true, By: action.By}); {
 	case errors.Is(err, sdk.ErrNotFound):
-		return absent(failed("this tenant has no such batch that was held")), nil
+		return absent(failed("the tenant has no such batch pending approval")), nil
 	case errors.Is(err, sdk.ErrKeyReused):
 		return failed("the batch was rejected in the meantime"), nil
 	case err != nil:

@@ -134,7 +134,7 @@ func (a *API) moveInBatch(ctx context.Context, action contract.OperatorAction, t
 	if err != nil {
 		return contract.ActionItem{}, err
 	}
-	return succeeded("the token went from %s to %s", t.Element, to), nil
+	return succeeded("the token was moved from %s to %s", t.Element, to), nil
 }
 
 // migrate migrates one instance, unless an earlier attempt has done so: repeating the plan could map elements a second time.

@@ -31,7 +31,7 @@ func (a *API) batchResult(ctx context.Context, b *ops.Batch) (any, error) {
 	ctx = context.WithoutCancel(ctx) // each part has its time; the writer notices when the caller goes
 	first, err := batch.Part(ctx, a.engine, b.Tenant, b.Order, 0)
 	if errors.Is(err, sdk.ErrNotFound) {
-		return nil, refuse(http.StatusGone, "its payments are in GET /api/v1/transfers.csv?batchId=…", "the rows of this batch are in the log no more: engine.idempotency.retention is how long they are kept")
+		return nil, refuse(http.StatusGone, "its payments are in GET /api/v1/transfers.csv?batchId=…", "the rows of this batch have expired; they are kept for engine.idempotency.retention")
 	}
 	if err != nil {
 		return nil, err

@@ -145,7 +145,7 @@ func (r *request) ownBatches(f *ops.BatchFilter) error {
 	}
 	tenant, err := r.tenant()
 	if err == nil && f.Tenant != "" && f.Tenant != tenant {
-		err = wrong("payerFsp is not the institution that %s names", headersTenant[0])
+		err = wrong("payerFsp does not match the tenant in %s", headersTenant[0])
 	}
 	f.Tenant = tenant
 	return err
@@ -155,7 +155,7 @@ func (r *request) ownBatches(f *ops.BatchFilter) error {
 func (a *API) findBatch(r *request, id string) (*ops.Batch, error) {
 	f := ops.BatchFilter{ID: id}
 	if id == "" || !printable(id, maxParameter) {
-		return nil, wrong("batchId names the batch that is meant")
+		return nil, wrong("batchId is required")
 	}
 	if err := r.ownBatches(&f); err != nil {
 		return nil, err
@@ -219,7 +219,7 @@ func (a *API) batchPayments(r *request) (any, error) {
 	case "download":
 		return a.batchResult(r.Context(), b)
 	default:
-		return nil, wrong("command must be download, or not be there")
+		return nil, wrong("command must be download or absent")
 	}
 	filter := ops.TransferFilter{BatchID: b.Order.ID, Tenant: b.Tenant}
 	if filter.States, err = statesIn(pheeStatuses, strings.ToUpper(q.Get("status"))); err != nil {

@@ -35,19 +35,19 @@ func (r *request) readUpTo(limit int64, into any) error {
 	text, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, limit))
 	var large *http.MaxBytesError
 	if errors.As(err, &large) {
-		return refuse(http.StatusRequestEntityTooLarge, "ask for less at once", "the body is larger than %d bytes", limit)
+		return refuse(http.StatusRequestEntityTooLarge, "send a smaller request", "the body is larger than %d bytes", limit)
 	}
 	if err != nil {
-		return wrong("the body could not be read to its end")
+		return wrong("the body could not be read completely")
 	}
 	r.body = text
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(into); err != nil {
-		return wrong("the body is no JSON object of this request: %s", strings.TrimPrefix(mistake(err), "json: "))
+		return wrong("invalid request body: %s", strings.TrimPrefix(mistake(err), "json: "))
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return wrong("the body goes on after the JSON object")
+		return wrong("the body has data after the JSON object")
 	}
 	return nil
 }
@@ -61,7 +61,7 @@ func mistake(err error) string {
 	case errors.Is(err, io.EOF):
 		return "it is empty"
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return "it ends too early"
+		return "it is truncated"
 	}
 	return short(err.Error())
 }
@@ -71,7 +71,7 @@ func because(reason string) (string, error) {
 	reason = strings.TrimSpace(reason)
 	switch {
 	case reason == "":
-		return "", refuse(http.StatusBadRequest, "say why: it is kept with the action", "reason is missing")
+		return "", refuse(http.StatusBadRequest, "set reason; it is recorded with the action", "reason is missing")
 	case !printable(reason, 512):
 		return "", wrong("reason must be printable text of at most 512 bytes")
 	}
@@ -82,7 +82,7 @@ func because(reason string) (string, error) {
 func keyOf(field string, n json.Number) (int64, error) {
 	key, err := strconv.ParseInt(n.String(), 10, 64)
 	if err != nil || key <= 0 {
-		return 0, wrong("%s must be a key of the engine, a whole number", field)
+		return 0, wrong("%s must be an engine key (an integer)", field)
 	}
 	return key, nil
 }
@@ -94,11 +94,11 @@ func object(field string, text json.RawMessage) error {
 		return wrong("%s must be a JSON object with at least one variable", field)
 	}
 	if mask.Masked(text) {
-		return refuse(http.StatusUnprocessableEntity, "write the true value, or leave it out", "%s has a value that only stands for a secret (masked-…)", field)
+		return refuse(http.StatusUnprocessableEntity, "send the real value, or omit the variable", "%s contains a masked value (masked-…)", field)
 	}
 	for name := range o {
 		if name == contract.VarTenant || name == contract.VarTransactionID {
-			return refuse(http.StatusUnprocessableEntity, "leave it out", "%s may not set %s: it says whose payment this is", field, name)
+			return refuse(http.StatusUnprocessableEntity, "omit it", "%s may not set %s: it identifies the payment's owner", field, name)
 		}
 	}
 	return nil

@@ -33,7 +33,7 @@ func (a *API) Act(ctx context.Context, action contract.OperatorAction) (contract
 	action.ID = uuid.NewString()
 	now, err := a.start(ctx, action, nil)
 	if errors.Is(err, sdk.ErrNotSupported) && !slices.Contains(a.fourEyes, action.Kind) {
-		a.log.Warn("an operator acts, and only this line says so: a plain Zeebe keeps no record of it", "action", action.Kind, "id", action.ID, "by", action.By)
+		a.log.Warn("operator action; Zeebe does not record it, so this line is the only audit record", "action", action.Kind, "id", action.ID, "by", action.By)
 		result, err := a.carryOut(ctx, action)
 		return contract.ActionRecord{Action: action, Result: &result}, err
 	}

@@ -78,7 +78,7 @@ func TestNobodyChangesAnAction(t *testing.T) {
 			t.Errorf("%s %s: %+v, did %q", target, body, a, d.engine.done())
 		}
 	}
-	if got := d.call("POST", "/api/v1/instances/400/move", `{"reason":"r","to":"act"}`); got.status != 409 || !strings.Contains(got.text, "what an operator asked for") {
+	if got := d.call("POST", "/api/v1/instances/400/move", `{"reason":"r","to":"act"}`); got.status != 409 || !strings.Contains(got.text, "an operator action") {
 		t.Errorf("%d %s", got.status, got.text)
 	}
 }

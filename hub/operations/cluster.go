@@ -91,7 +91,7 @@ func (a *API) showCluster(r *request) (any, error) {
 		return nil, err
 	}
 	if a.cluster == nil {
-		return nil, refuse(http.StatusNotImplemented, "ask a node with the role engine or gateway", "this payhub has no part in the cluster")
+		return nil, refuse(http.StatusNotImplemented, "use a node with the role engine or gateway", "this node is not a member of the cluster")
 	}
 	c := a.cluster(r.Context())
 	ctx, cancel := context.WithTimeout(r.Context(), time.Second)
@@ -114,52 +114,52 @@ func (c Cluster) judge() []Finding {
 	}
 	for p := int32(1); p <= c.PartitionsCount; p++ {
 		if !slices.ContainsFunc(c.Nodes, func(n ClusterNode) bool { return n.leads(p) }) {
-			find(Bad, "Start the nodes that are away: as soon as most of its copies are here, one of them leads.", "Partition %d has no leader: its payments wait.", p)
+			find(Bad, "Start the nodes that are down. A leader is elected once the partition has a quorum.", "Partition %d has no leader: its payments are blocked.", p)
 		} else if why := c.Silent[p]; why != "" {
-			find(Wait, "Look at that node if this stays: its log says more.", "How far exporters are at partition %d is not known: %s.", p, strings.TrimSuffix(why, "."))
+			find(Wait, "If this persists, check that node's log.", "The exporter lag of partition %d is unknown: %s.", p, strings.TrimSuffix(why, "."))
 		}
 	}
 	for _, reason := range c.NotReady {
-		find(Bad, "The log of this node says more.", "This node is not ready: %s.", strings.TrimSuffix(reason, "."))
+		find(Bad, "Check this node's log.", "This node is not ready: %s.", strings.TrimSuffix(reason, "."))
 	}
 	if away := int(c.ClusterSize) - len(c.Nodes); away > 0 {
-		find(Wait, "Start them again, or replace them with payhub cluster replace.", "%d of %d nodes are away.", away, c.ClusterSize)
+		find(Wait, "Restart them, or replace them with payhub cluster replace.", "%d of %d nodes are unreachable.", away, c.ClusterSize)
 	}
 	for _, n := range c.Nodes {
 		for _, p := range n.Partitions {
 			if !p.Healthy {
-				find(Wait, "The log of that node says why.", "The copy of partition %d at node %d does not work.", p.PartitionID, n.NodeID)
+				find(Wait, "Check that node's log.", "The replica of partition %d on node %d is unhealthy.", p.PartitionID, n.NodeID)
 			}
 		}
 	}
 	for _, e := range c.Exporters {
 		if e.GivenUp {
-			find(Wait, "Mend its target, then payhub exporter enable "+e.ExporterID+". docs/reference/exporters.md says how to get what it lacks.",
-				"The exporter %s was given up, so that payments go on: the log kept for it had nearly filled a disk. It gets nothing now.", e.ExporterID)
+			find(Wait, "Fix its target, then run payhub exporter enable "+e.ExporterID+". See docs/reference/exporters.md for how to recover the missed records.",
+				"The exporter %s was disabled to keep payments running: the log retained for it had nearly filled a disk.", e.ExporterID)
 		}
 		for _, p := range e.Partitions {
 			lag := time.Duration(p.Lag) * time.Millisecond
 			switch {
 			case p.Failure != "":
-				find(Wait, "Payments go on, and the log is kept for it while the disk has room. Mend its target, or take it out of the setting exporters.",
-					"The exporter %s does not get on at partition %d: %s.", e.ExporterID, p.PartitionID, strings.TrimSuffix(p.Failure, "."))
+				find(Wait, "Payments continue, and the log is retained while the disk has space. Fix its target, or remove it from the setting exporters.",
+					"The exporter %s is failing on partition %d: %s.", e.ExporterID, p.PartitionID, strings.TrimSuffix(p.Failure, "."))
 			case lag > slowExporter:
-				find(Wait, "Look whether its target is too slow.", "The exporter %s is %v behind at partition %d.", e.ExporterID, lag.Round(time.Second), p.PartitionID)
+				find(Wait, "Check whether its target is too slow.", "The exporter %s lags by %v on partition %d.", e.ExporterID, lag.Round(time.Second), p.PartitionID)
 			}
 		}
 	}
 	for _, p := range slices.Sorted(maps.Keys(c.Missing)) {
 		if n := c.Missing[p]; n > 0 {
-			find(Wait, "Payments are right; only lists are not. docs/guides/operate/operations-store.md says how to fill the store anew.",
-				"Lists miss %d records of partition %d: Kafka had lost or deleted them before the operations store had read them.", n, p)
+			find(Wait, "Payments are not affected. See docs/guides/operate/operations-store.md for how to rebuild the store.",
+				"The operations store is missing %d records of partition %d: Kafka lost or deleted them before they were read.", n, p)
 		}
 	}
 	if c.OwnStore && len(c.Nodes) > 1 {
-		find(Wait, "Set operations.store to postgres://… at every node, and restart them one after the other.",
-			"Lists miss payments: operations.store is sqlite, which holds what one node leads, and there are %d.", len(c.Nodes))
+		find(Wait, "Set operations.store to postgres://… on every node, and do a rolling restart.",
+			"Lists are incomplete: operations.store is sqlite, which holds only one node's partitions, and the cluster has %d nodes.", len(c.Nodes))
 	}
 	if all = append(all, c.Findings...); len(all) == 0 {
-		find(Good, "", "All is well: every node is here, and every partition has a leader.")
+		find(Good, "", "Healthy: all nodes are up and every partition has a leader.")
 	}
 	return all
 }

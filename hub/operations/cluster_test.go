@@ -31,19 +31,19 @@ func TestTheClustersHealthIsPutIntoWords(t *testing.T) {
 	}{
 		{"whole", func(*Cluster) {}, "good: All is well"},
 		{"a follower is away", func(c *Cluster) { c.Nodes = c.Nodes[:2] }, "wait: 1 of 3 nodes are away"},
-		{"a leader is away", func(c *Cluster) { c.Nodes = c.Nodes[1:] }, "bad: Partition 1 has no leader: its payments wait."},
+		{"a leader is away", func(c *Cluster) { c.Nodes = c.Nodes[1:] }, "bad: Partition 1 has no leader: its payments are blocked."},
 		{"a copy failed", func(c *Cluster) { c.Nodes[2].Partitions[1].Healthy = false }, "wait: The copy of partition 2 at node 2 does not work."},
 		{"not ready", func(c *Cluster) { c.NotReady = []string{"the disk is full"} }, "bad: This node is not ready: the disk is full."},
 		{"an exporter fails", func(c *Cluster) {
 			c.Exporters = []ClusterExporter{{ExporterID: "kafka", Partitions: []ExporterProgress{{PartitionID: 1, Failure: "connection refused"}}}}
-		}, "wait: The exporter kafka does not get on at partition 1: connection refused."},
+		}, "wait: The exporter kafka is failing on partition 1: connection refused."},
 		{
 			"an exporter was given up", func(c *Cluster) { c.Exporters = []ClusterExporter{{ExporterID: "kafka", GivenUp: true}} },
 			"wait: The exporter kafka was given up, so that payments go on",
 		},
 		{
 			"a leader does not tell of its exporters", func(c *Cluster) { c.Silent = map[int32]string{2: "node 1 did not answer within 1s"} },
-			"wait: How far exporters are at partition 2 is not known: node 1 did not answer within 1s.",
+			"wait: The exporter lag of partition 2 is unknown: node 1 did not answer within 1s.",
 		},
 		{"Kafka lost records before they were in lists", func(c *Cluster) { c.Missing = map[int32]int64{1: 0, 2: 7} }, "wait: Lists miss 7 records of partition 2: "},
 		{"a node with lists of its own was joined by others", func(c *Cluster) { c.OwnStore = true }, "wait: Lists miss payments: operations.store is sqlite"},

@@ -82,7 +82,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 			if p.Value.In != "query" {
 				continue
 			}
-			if got := d.call("GET", concrete(path)+"?"+p.Value.Name+"=", "", "Platform-TenantId: greenbank"); strings.Contains(got.text, "there is no parameter") {
+			if got := d.call("GET", concrete(path)+"?"+p.Value.Name+"=", "", "Platform-TenantId: greenbank"); strings.Contains(got.text, "unknown parameter") {
 				t.Errorf("%s: %s is described, and %s", path, p.Value.Name, got.text)
 			}
 		}

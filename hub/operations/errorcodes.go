@@ -22,25 +22,25 @@ var errorTexts = map[contract.Code]struct {
 	recoverable bool
 }{
 	contract.CodePartyNotFound:     {"no account has this identifier", false},
-	contract.CodeAccountNotFound:   {"there is no such account", false},
-	contract.CodeAccountClosed:     {"the account is closed for good", false},
-	contract.CodeAccountFrozen:     {"the account takes no new movement for now", true},
+	contract.CodeAccountNotFound:   {"the account does not exist", false},
+	contract.CodeAccountClosed:     {"the account is closed", false},
+	contract.CodeAccountFrozen:     {"the account is blocked", true},
 	contract.CodeCurrencyMismatch:  {"the account or the hold is in another currency", false},
-	contract.CodeInsufficientFunds: {"less is available than is asked for", true},
+	contract.CodeInsufficientFunds: {"insufficient funds", true},
 	contract.CodeHoldNotFound:      {"the ledger has no such hold", false},
 	contract.CodeHoldBooked:        {"the hold was booked and cannot be released", false},
-	contract.CodeHoldReleased:      {"the hold was released, or its release came before it", false},
-	contract.CodeAmountOverHold:    {"more is to be booked than is held", false},
-	contract.CodeOriginalNotFound:  {"there is no such payment to give back", false},
-	contract.CodeAlreadyReversed:   {"the payment was given back before", false},
-	contract.CodeNotReversible:     {"the payment moved no money that could be given back", false},
-	contract.CodeReferenceConflict: {"the same reference was used before for something else", false},
-	contract.CodeInvalidRequest:    {"the request says nothing that could be carried out", false},
-	contract.CodeLimitExceeded:     {"a rule of the institution forbids it", true},
-	contract.CodeUnsupported:       {"the account system cannot do this", false},
-	contract.CodeUnknownTenant:     {"no account system is configured for this institution", false},
-	contract.CodeTimeout:           {"there was no answer in time, and nothing can happen any more", true},
-	contract.CodePayerRejected:     {"the payer said no", false},
+	contract.CodeHoldReleased:      {"the hold was released, or its release arrived first", false},
+	contract.CodeAmountOverHold:    {"the amount to book exceeds the hold", false},
+	contract.CodeOriginalNotFound:  {"the payment to refund was not found", false},
+	contract.CodeAlreadyReversed:   {"the payment was already refunded", false},
+	contract.CodeNotReversible:     {"the payment moved no money, so it cannot be refunded", false},
+	contract.CodeReferenceConflict: {"the reference was already used for a different request", false},
+	contract.CodeInvalidRequest:    {"the request is invalid", false},
+	contract.CodeLimitExceeded:     {"a rule or limit of the tenant forbids it", true},
+	contract.CodeUnsupported:       {"the account system does not support this operation", false},
+	contract.CodeUnknownTenant:     {"no account system is configured for this tenant", false},
+	contract.CodeTimeout:           {"the operation timed out and can no longer take effect", true},
+	contract.CodePayerRejected:     {"the payer declined", false},
 	contract.CodeOther:             {"see the payment's reason", false},
 }
 
@@ -89,5 +89,5 @@ func (a *API) showErrorCode(r *request) (any, error) {
 			return c, nil
 		}
 	}
-	return nil, refuse(http.StatusNotFound, "see GET /api/v1/errorcode", "there is no such code")
+	return nil, refuse(http.StatusNotFound, "see GET /api/v1/errorcode", "unknown error code")
 }

@@ -32,7 +32,7 @@ func (a *API) events(w http.ResponseWriter, r *http.Request) {
 	case a.listeners <- struct{}{}:
 		defer func() { <-a.listeners }()
 	default:
-		a.answer(w, r, nil, refuse(http.StatusServiceUnavailable, "close some, or ask for lists instead", "%d listeners are here already", maxListeners))
+		a.answer(w, r, nil, refuse(http.StatusServiceUnavailable, "close some streams, or poll the lists", "the limit of %d event streams is reached", maxListeners))
 		return
 	}
 	now := a.now()
@@ -46,7 +46,7 @@ func (a *API) events(w http.ResponseWriter, r *http.Request) {
 	h.Set("Cache-Control", "no-store")
 	h.Set("X-Content-Type-Options", "nosniff")
 	if err := l.control.SetReadDeadline(time.Time{}); err != nil { // the time to read a request is over long before the stream is
-		a.log.Debug("the time of a listener cannot be lifted", "error", err)
+		a.log.Debug("the deadline of an event stream could not be cleared", "error", err)
 	}
 	if now.Sub(since) > resumable || since.After(now) {
 		since = now
@@ -141,7 +141,7 @@ func (l *listener) fresh(recent ops.Recent, now time.Time) ops.Recent {
 // send writes to the listener; one that takes nothing for a while is gone.
 func (l *listener) send(format string, args ...any) {
 	if err := l.control.SetWriteDeadline(time.Now().Add(heartbeat)); err != nil {
-		l.a.log.Debug("a listener has no deadline", "error", err)
+		l.a.log.Debug("the write deadline of an event stream could not be set", "error", err)
 	}
 	_, err := fmt.Fprintf(l.w, format, args...)
 	if err == nil {

@@ -15,16 +15,16 @@ type settling struct {
 
 // settleEffects say what is done about a message from outside.
 var settleEffects = map[contract.InboxAction]string{
-	contract.InboxAttach:     "who waits with the target gets the message, as if it had come in time",
-	contract.InboxCompensate: "the payer is debited after all or, where a provider has collected the money, the payee is credited",
-	contract.InboxRefund:     "the payee's credit is taken back, where the account is at this hub",
-	contract.InboxDismiss:    "nothing is done: the message leaves the desk, and stays in the log",
+	contract.InboxAttach:     "the message is correlated to the target as if it had arrived in time",
+	contract.InboxCompensate: "a late posting debits the payer or, if a provider collected the money, credits the payee",
+	contract.InboxRefund:     "the payee's credit is reversed, if the account is at this hub",
+	contract.InboxDismiss:    "no money moves: the message leaves the exception queue and stays in the log",
 }
 
 // settleMessage serves POST /api/v1/inbox/{key}/{action}: a person decides about a message that nobody waited for.
 func (a *API) settleMessage(r *request) (any, error) {
 	if a.desk == nil {
-		return nil, refuse(http.StatusNotImplemented, "name the tenants of this hub in hub.tenants", "this hub has no tenants that messages could be for")
+		return nil, refuse(http.StatusNotImplemented, "configure hub.tenants", "this hub has no tenants, so it has no exception queue")
 	}
 	key, err := r.text("key")
 	if err != nil {
@@ -33,7 +33,7 @@ func (a *API) settleMessage(r *request) (any, error) {
 	what := contract.InboxAction(r.PathValue("action"))
 	effect, known := settleEffects[what]
 	if !known {
-		return nil, refuse(http.StatusNotFound, "use attach, compensate, refund or dismiss", "there is no such action")
+		return nil, refuse(http.StatusNotFound, "use attach, compensate, refund or dismiss", "unknown action")
 	}
 	var body settling
 	if err := r.read(&body); err != nil {
@@ -42,7 +42,7 @@ func (a *API) settleMessage(r *request) (any, error) {
 	p := plan{kind: contract.ActionSettle, reason: body.Reason, effect: effect, details: contract.ActionDetails{Settle: what}}
 	if what == contract.InboxAttach {
 		if body.Target == "" {
-			return nil, refuse(http.StatusBadRequest, "name the correlation key that somebody waits with, or the key of an instance", "target is missing")
+			return nil, refuse(http.StatusBadRequest, "set target to a correlation key or a process instance key", "target is missing")
 		}
 		p.details.Attach = &body.Attachment
 	}
@@ -65,7 +65,7 @@ func (a *API) paymentOfMessage(ctx context.Context, key string) int64 {
 // settle carries out what was decided about a message.
 func (a *API) settle(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	if a.desk == nil {
-		return failed("this hub has no tenants that messages could be for"), nil
+		return failed("this hub has no tenants, so it has no exception queue"), nil
 	}
 	d := contract.InboxDecision{Action: action.Settle, By: action.By, Note: action.Reason, ActionID: action.ID}
 	if action.Attach != nil {
@@ -74,7 +74,7 @@ func (a *API) settle(ctx context.Context, action contract.OperatorAction, t cont
 	got, settled, err := a.desk.Decide(ctx, t.Message, d)
 	switch {
 	case gone(err):
-		return absent(failed("no message %s waits for a decision; it may be settled", t.Message)), nil
+		return absent(failed("message %s is not in the exception queue; it may have been resolved", t.Message)), nil
 	case err != nil:
 		return contract.ActionItem{}, err
 	case !settled:

@@ -24,7 +24,7 @@ const standardRetries = 3
 
 // plan checks a mending of some incidents.
 func (m mending) plan(incidents []ops.Incident) (p plan, err error) {
-	p = plan{kind: contract.ActionRetry, reason: m.Reason, effect: "the incidents are resolved, and their jobs are tried again"}
+	p = plan{kind: contract.ActionRetry, reason: m.Reason, effect: "the incidents are resolved and their jobs are retried"}
 	p.details.Retries = standardRetries
 	if m.Retries != nil {
 		if p.details.Retries = *m.Retries; p.details.Retries < 1 || p.details.Retries > 1000 {
@@ -36,7 +36,7 @@ func (m mending) plan(incidents []ops.Incident) (p plan, err error) {
 			return p, err
 		}
 		p.kind, p.details.Variables = contract.ActionResolve, m.Variables
-		p.effect = "variables are set, then the incidents are resolved, and their jobs are tried again"
+		p.effect = "the variables are set, the incidents are resolved and their jobs are retried"
 	}
 	if m.ElementInstanceKey != "" {
 		if p.details.Scope, err = keyOf("elementInstanceKey", m.ElementInstanceKey); err != nil {
@@ -67,7 +67,7 @@ func (a *API) resolveIncident(r *request) (any, error) {
 		return nil, err
 	}
 	if incident.ResolvedAt != 0 {
-		return nil, refuse(http.StatusConflict, "look whether there is a newer one", "incident %d is resolved already", key)
+		return nil, refuse(http.StatusConflict, "check for a newer incident", "incident %d is already resolved", key)
 	}
 	p, err := m.plan([]ops.Incident{incident})
 	if err != nil {
@@ -80,7 +80,7 @@ func (a *API) resolveIncident(r *request) (any, error) {
 func (a *API) incident(ctx context.Context, key int64) (ops.Incident, error) {
 	found, err := a.store.Incidents(ctx, ops.IncidentFilter{Key: key}, ops.Page{})
 	if err == nil && len(found.Items) == 0 {
-		return ops.Incident{}, refuse(http.StatusNotFound, "lists are a little behind: try again in a second, or look for it in the list", "there is no incident %d", key)
+		return ops.Incident{}, refuse(http.StatusNotFound, "the operations store lags slightly: retry in a second, or check the id", "incident %d was not found", key)
 	}
 	if err != nil {
 		return ops.Incident{}, err
@@ -102,7 +102,7 @@ func (a *API) mend(ctx context.Context, action contract.OperatorAction, t contra
 	}
 	switch err := a.engine.ResolveIncident(ctx, t.Incident); {
 	case gone(err):
-		return absent(succeeded("the incident is not open any more")), nil
+		return absent(succeeded("the incident is no longer open")), nil
 	case err != nil:
 		return contract.ActionItem{}, err
 	}

@@ -28,7 +28,7 @@ func (a *API) resolveIncidents(r *request) (any, error) {
 		return nil, err
 	}
 	if (len(m.Keys) == 0) == (m.Filter == nil) {
-		return nil, wrong("name either incidentKeys or a filter")
+		return nil, wrong("set either incidentKeys or filter")
 	}
 	incidents, err := a.chosenIncidents(r, m)
 	if err != nil {
@@ -47,12 +47,12 @@ func (a *API) chosenIncidents(r *request, m manyIncidents) (incidents []ops.Inci
 			State: "OPEN", ProcessID: m.Filter.ProcessID, ElementID: m.Filter.ElementID, ErrorType: m.Filter.ErrorType,
 		}, ops.Page{Limit: maxTargets})
 		if err == nil && found.Next != "" {
-			err = refuse(http.StatusUnprocessableEntity, "narrow the filter, or do it in turns", "this touches more than %d incidents", maxTargets)
+			err = refuse(http.StatusUnprocessableEntity, "narrow the filter, or split the request", "the filter matches more than %d incidents", maxTargets)
 		}
 		return found.Items, err
 	}
 	if len(m.Keys) > maxTargets {
-		return nil, refuse(http.StatusUnprocessableEntity, "do it in turns", "these are more than %d incidents", maxTargets)
+		return nil, refuse(http.StatusUnprocessableEntity, "split the request", "the request has more than %d incidents", maxTargets)
 	}
 	for _, n := range m.Keys {
 		key, err := keyOf("incidentKeys", n)

@@ -44,9 +44,9 @@ func (a *API) cancelInstances(r *request) (any, error) {
 	var keys []int64
 	switch {
 	case (len(body.Keys) == 0) == (body.Filter == nil):
-		return nil, wrong("name either processInstanceKeys or a filter")
+		return nil, wrong("set either processInstanceKeys or filter")
 	case len(body.Keys) > maxTargets:
-		return nil, refuse(http.StatusUnprocessableEntity, "do it in turns", "these are more than %d instances", maxTargets)
+		return nil, refuse(http.StatusUnprocessableEntity, "split the request", "the request has more than %d instances", maxTargets)
 	case body.Filter == nil:
 		for _, n := range body.Keys {
 			key, err := keyOf("processInstanceKeys", n)
@@ -64,7 +64,7 @@ func (a *API) cancelInstances(r *request) (any, error) {
 		return nil, err
 	}
 	if found.Next != "" {
-		return nil, refuse(http.StatusUnprocessableEntity, "narrow the filter, or do it in turns", "this touches more than %d instances", maxTargets)
+		return nil, refuse(http.StatusUnprocessableEntity, "narrow the filter, or split the request", "the filter matches more than %d instances", maxTargets)
 	}
 	for _, i := range found.Items {
 		keys = append(keys, i.Key)
@@ -74,20 +74,20 @@ func (a *API) cancelInstances(r *request) (any, error) {
 
 // cancelAll cancels instances that run, as the engine says. What is started by another instance ends with it alone.
 func (a *API) cancelAll(r *request, reason string, keys []int64) (any, error) {
-	p := plan{kind: contract.ActionCancel, reason: reason, effect: "the instances end where they stand; a payment that has held no money is aborted, and any other is in doubt until the check of its hold has booked or released it"}
+	p := plan{kind: contract.ActionCancel, reason: reason, effect: "the instances are terminated; a payment without a hold is aborted, and any other is in doubt until the hold check books or releases its hold"}
 	for _, key := range keys {
 		instance, err := a.store.Instance(r.Context(), key)
 		switch {
 		case err != nil:
 			return nil, err
 		case instance.ParentKey != 0 && len(keys) == 1:
-			return nil, refuse(http.StatusConflict, fmt.Sprintf("cancel instance %d instead", instance.ParentKey), "instance %d was called by another one and ends with it", key)
+			return nil, refuse(http.StatusConflict, fmt.Sprintf("cancel instance %d instead", instance.ParentKey), "instance %d is a called instance and ends with its parent", key)
 		case instance.State != ops.Active && len(keys) == 1:
-			return nil, refuse(http.StatusConflict, "nothing is to be done", "instance %d is %s already", key, instance.State)
+			return nil, refuse(http.StatusConflict, "no action is needed", "instance %d is already %s", key, instance.State)
 		case instance.State == ops.Active && instance.ParentKey == 0:
 			p.targets = append(p.targets, contract.ActionTarget{Instance: key})
 			if instance.ProcessID == ops.BatchProcess && len(keys) == 1 {
-				p.effect = "the rows that are not started are not paid; payments on their way go on"
+				p.effect = "rows that have not started are not paid; payments in progress continue"
 			}
 		}
 	}
@@ -108,7 +108,7 @@ func (a *API) cancel(ctx context.Context, t contract.ActionTarget) (contract.Act
 	case err != nil && !gone(err) && !errors.Is(err, sdk.ErrNotSupported): // a plain Zeebe cannot be asked
 		return contract.ActionItem{}, err
 	case err == nil && view.Completed:
-		return absent(failed("the instance had completed by then")), nil
+		return absent(failed("the instance had already completed")), nil
 	}
 	return absent(succeeded("the instance has ended")), nil
 }

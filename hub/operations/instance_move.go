@@ -43,7 +43,7 @@ func (a *API) moveToken(r *request) (any, error) {
 		return nil, err
 	}
 	if body.To == "" || !printable(body.To, 256) {
-		return nil, refuse(http.StatusBadRequest, "name the element that the token is to go to by its id in the model", "to is missing, or no id of an element")
+		return nil, refuse(http.StatusBadRequest, "pass the id of the target element", "to is missing or is not an element id")
 	}
 	m, err := a.planMove(r.Context(), key, body.Token, body.To)
 	if err != nil {
@@ -51,11 +51,11 @@ func (a *API) moveToken(r *request) (any, error) {
 	}
 	if open := m.open(a.doubtful(r.Context(), key)); len(open) > 0 {
 		if !body.Settled {
-			return nil, refuse(http.StatusConflict, "move the token to "+open[0]+" or before it: it sends the key it had, and moves no money twice; or look it up at the ledger, and say that it is settled",
-				"nobody knows whether %s moved money, and it does not come again from %s on", strings.Join(open, ", "), m.to)
+			return nil, refuse(http.StatusConflict, "move the token to "+open[0]+" or an earlier step, which reuses the idempotency key; or verify the outcome in the account system and set settled",
+				"it is unknown whether %s moved money, and it is not reachable from %s", strings.Join(open, ", "), m.to)
 		}
 		if _, err := a.gate(r.Request, Money); err != nil {
-			return nil, refuse(http.StatusForbidden, "ask who may decide about money", "this leaves out steps that move money, which needs the permission %q: %v", Money, err)
+			return nil, refuse(http.StatusForbidden, "have an operator with that permission do it", "this skips steps that move money, which needs the permission %q: %v", Money, err)
 		}
 	}
 	return a.perform(r, plan{
@@ -71,10 +71,10 @@ func (a *API) planMove(ctx context.Context, key int64, named json.Number, to str
 		return m, err
 	}
 	if instance.State != ops.Active {
-		return m, refuse(http.StatusConflict, "nothing can be moved any more", "instance %d is %s", key, instance.State)
+		return m, refuse(http.StatusConflict, "tokens can be moved only in an active instance", "instance %d is %s", key, instance.State)
 	}
 	if instance.ProcessID == ops.ActionProcess { // else one person could be two
-		return m, refuse(http.StatusConflict, "approve or refuse the action", "instance %d is what an operator asked for, and goes its way alone", key)
+		return m, refuse(http.StatusConflict, "approve or refuse the action", "instance %d is an operator action, whose tokens cannot be moved", key)
 	}
 	events, err := a.store.History(ctx, key)
 	if err != nil {
@@ -113,7 +113,7 @@ func tokenOf(events []ops.Event, named json.Number) (ops.Event, error) {
 		if i := slices.IndexFunc(there, func(t ops.Event) bool { return t.Key == key }); i >= 0 {
 			return there[i], nil
 		}
-		return ops.Event{}, refuse(http.StatusNotFound, "look where the instance stands now", "there is no token at element instance %d", key)
+		return ops.Event{}, refuse(http.StatusNotFound, "check the instance's current state", "there is no token at element instance %d", key)
 	}
 	all := slices.Clone(there)
 	there = slices.DeleteFunc(there, func(t ops.Event) bool { // a sub-process is where what lies in it is
@@ -121,7 +121,7 @@ func tokenOf(events []ops.Event, named json.Number) (ops.Event, error) {
 	})
 	switch len(there) {
 	case 0:
-		return ops.Event{}, refuse(http.StatusConflict, "look again in a moment", "the instance has no token just now")
+		return ops.Event{}, refuse(http.StatusConflict, "retry in a moment", "the instance has no token at the moment")
 	case 1:
 		return there[0], nil
 	}
@@ -129,7 +129,7 @@ func tokenOf(events []ops.Event, named json.Number) (ops.Event, error) {
 	for _, t := range there {
 		names = append(names, fmt.Sprintf("%d at %s", t.Key, t.ElementID))
 	}
-	return ops.Event{}, refuse(http.StatusConflict, "say which, with elementInstanceKey", "there are %d tokens: %s", len(names), strings.Join(names, ", "))
+	return ops.Event{}, refuse(http.StatusConflict, "select one with elementInstanceKey", "there are %d tokens: %s", len(names), strings.Join(names, ", "))
 }
 
 // doubtful is the job type of the operation that a payment is in doubt about, empty if there is none.
@@ -147,7 +147,7 @@ func (a *API) move(ctx context.Context, action contract.OperatorAction, t contra
 	for {
 		refused := a.engine.MoveToken(ctx, t.Instance, token, action.To, map[string]string{movedBy: action.ID})
 		if refused == nil {
-			return succeeded("the token went from %s to %s", from, action.To), nil
+			return succeeded("the token was moved from %s to %s", from, action.To), nil
 		}
 		if !gone(refused) && status.Code(refused) != codes.InvalidArgument {
 			return contract.ActionItem{}, refused
@@ -158,21 +158,21 @@ func (a *API) move(ctx context.Context, action contract.OperatorAction, t contra
 		}
 		var known map[string]json.RawMessage
 		if err == nil && json.Unmarshal(view.Variables, &known) == nil && string(known[movedBy]) == `"`+action.ID+`"` {
-			return succeeded("the token went from %s to %s", from, action.To), nil
+			return succeeded("the token was moved from %s to %s", from, action.To), nil
 		}
 		if err != nil || view.Ended {
 			return failed("the instance has ended"), nil
 		}
 		why := status.Convert(refused).Message()
 		if !strings.Contains(why, strconv.FormatInt(token, 10)) { // the engine names the token if it is not there
-			return failed("the token stays where it is: %s", why), nil
+			return failed("the token was not moved: %s", why), nil
 		}
 		next, found := a.wentOn(ctx, t.Instance, token, action.To)
 		if !found {
-			return failed("the token is not at %s any more; look where the instance stands now: %s", from, why), nil
+			return failed("the token is no longer at %s; check the instance's current state: %s", from, why), nil
 		}
 		if open := next.open(a.doubtful(ctx, t.Instance)); len(open) > 0 { // what was settled, was settled for where it stood
-			return failed("the token went on to %s by itself, and nobody knows whether %s moved money; look again", next.from, strings.Join(open, ", ")), nil
+			return failed("the token advanced to %s, and it is unknown whether %s moved money; check the instance again", next.from, strings.Join(open, ", ")), nil
 		}
 		from, token = next.from, next.token
 	}

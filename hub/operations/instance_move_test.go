@@ -75,7 +75,7 @@ func TestNoTokenLeavesMoneyInDoubtBehind(t *testing.T) {
 		{"2000", "committed", "hold_money, credit_payee, book_hold"},
 	} {
 		got := d.call("POST", "/api/v1/instances/"+c.instance+"/move?dryRun=true", `{"reason":"r","to":"`+c.to+`"}`)
-		if got.status != http.StatusConflict || !strings.Contains(got.text, "nobody knows whether "+c.left+" moved money") {
+		if got.status != http.StatusConflict || !strings.Contains(got.text, "it is unknown whether "+c.left+" moved money") {
 			t.Errorf("%s to %s: %d %s", c.instance, c.to, got.status, got.text)
 		}
 	}

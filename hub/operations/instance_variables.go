@@ -38,10 +38,10 @@ func (a *API) changeVariables(r *request) (any, error) {
 		return nil, err
 	}
 	if instance.State != ops.Active {
-		return nil, refuse(http.StatusConflict, "nothing can be changed any more", "instance %d is %s", key, instance.State)
+		return nil, refuse(http.StatusConflict, "variables can be set only in an active instance", "instance %d is %s", key, instance.State)
 	}
 	p := plan{
-		kind: contract.ActionSetVariables, reason: body.Reason, effect: "the variables get these values; the flow reads them from its next step on",
+		kind: contract.ActionSetVariables, reason: body.Reason, effect: "the variables are set; the flow uses the new values from its next step",
 		targets: []contract.ActionTarget{{Instance: key}}, details: contract.ActionDetails{Variables: body.Variables},
 	}
 	if body.ElementInstanceKey != "" {
@@ -63,7 +63,7 @@ func (a *API) setVariables(ctx context.Context, action contract.OperatorAction, 
 	}
 	switch err := a.engine.SetVariables(ctx, scope, action.Variables); {
 	case gone(err):
-		return absent(failed("instance or element instance %d is not there any more", scope)), nil
+		return absent(failed("instance or element instance %d is no longer active", scope)), nil
 	case status.Code(err) == codes.InvalidArgument: // e.g. the terms of a payment
 		return failed("%s", status.Convert(err).Message()), nil
 	case err != nil:
@@ -77,20 +77,20 @@ func (a *API) setVariables(ctx context.Context, action contract.OperatorAction, 
 func (a *API) changeable(ctx context.Context, scope int64) (item contract.ActionItem, err error) {
 	if a.store == nil {
 		if len(a.fourEyes) > 0 {
-			return failed("without an operations store nobody knows whose variables these are, and a second person could be gone round"), nil
+			return failed("without an operations store the variables' owner is unknown, so an approval could be bypassed"), nil
 		}
-		return succeeded("nobody else is asked"), nil
+		return succeeded("no approval is required"), nil
 	}
-	item = absent(failed("there is no instance or element instance %d", scope))
+	item = absent(failed("instance or element instance %d was not found", scope))
 	err = eventually(ctx, storeDelay, func(ctx context.Context) (bool, error) {
 		process, err := ops.NewFinder(a.store).ProcessOf(ctx, scope)
 		switch {
 		case errors.Is(err, ops.ErrNotFound):
 			return false, nil
 		case process == ops.ActionProcess:
-			item = failed("%d is what an operator asked for: approve or refuse it, nobody changes it", scope)
+			item = failed("%d belongs to an operator action, which can be approved or refused but not changed", scope)
 		default:
-			item = succeeded("it is no action")
+			item = succeeded("it is not an operator action")
 		}
 		return true, err
 	})

@@ -36,7 +36,7 @@ func (a *API) ledgerOf(r *request) (*ledger.Ledger, error) {
 	if books := a.ledgers[r.PathValue("tenant")]; books != nil {
 		return books, nil
 	}
-	return nil, refuse(http.StatusNotFound, "name a tenant whose accountSystem is ledger, on a node with the roles hub and connectors",
+	return nil, refuse(http.StatusNotFound, "use a tenant whose accountSystem is ledger, on a node with the roles hub and connectors",
 		"this node has no built-in ledger for the tenant %q", short(r.PathValue("tenant")))
 }
 
@@ -177,7 +177,7 @@ func (a *API) onAccount(r *request, p plan) (any, error) {
 		return nil, err
 	}
 	if _, missing := books.Balance(r.Context(), ams.Account(account)).Rejection(); missing {
-		return nil, refuse(http.StatusNotFound, "see payhub account list", "there is no account %q", short(account))
+		return nil, refuse(http.StatusNotFound, "see payhub account list", "account %q was not found", short(account))
 	}
 	p.targets = []contract.ActionTarget{{Tenant: r.PathValue("tenant"), Account: account}}
 	return a.perform(r, p)
@@ -214,7 +214,7 @@ func (a *API) changeAccount(ctx context.Context, action contract.OperatorAction,
 	case !errors.As(err, &rejection):
 		return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
 	case rejection.Code == ams.CodeReferenceConflict && action.Kind == contract.ActionOpenAccount:
-		return failed("the name is taken by an account with other details"), nil // the ledger's reason names the holder
+		return failed("an account with this name and different details already exists"), nil // the ledger's reason names the holder
 	}
 	return failed("%s", rejection), nil
 }

@@ -4,16 +4,16 @@ info:
   version: "1"
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: |
-    What operators and the console see and do. Lists come from the operations store, some hundred milliseconds behind the log,
-    newest first; times are milliseconds since 1970 UTC, keys and amounts are strings. What somebody does needs a reason, is
-    written into the log before it is done, and may need the yes of a second person. With X-CorrelationID a repeat acts once.
+    The API for operators and the console. Lists come from the operations store, which lags the log by a few hundred milliseconds, and are
+    sorted newest first. Times are milliseconds since 1970 UTC; keys and amounts are strings. Every action needs a reason, is recorded
+    before it is executed, and may need approval by a second operator. X-CorrelationID makes an action idempotent.
     The paths, parameters and field names of Payment Hub EE's operations-app are here too.
 servers:
   - url: /
 tags:
-  - {name: lists, description: What happened}
-  - {name: actions, description: "What operators do: each needs a reason, and is written down"}
-  - {name: payment-hub-ee, description: In the form of Payment Hub EE's operations-app; Platform-TenantId says whose payments are meant}
+  - {name: lists, description: "Payments and engine state"}
+  - {name: actions, description: "Operator actions; each needs a reason and is recorded"}
+  - {name: payment-hub-ee, description: "The API of Payment Hub EE's operations-app; Platform-TenantId selects the tenant"}
 # A client certificate needs no header, and in the mode none no credential is needed.
 security:
   - {}
@@ -30,7 +30,7 @@ paths:
         - {name: period, in: query, schema: {type: string, enum: [1h, 24h, 7d, 30d], default: 24h}, description: "the period of volumes, in steps of 5 minutes, 1 hour, 6 hours or 1 day (UTC)"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Overview"}
@@ -44,7 +44,7 @@ paths:
         - {name: q, in: query, schema: {type: string}, description: "a transaction id, reference, party, amount, key, or a part of an error or its code"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Found"}
@@ -54,12 +54,12 @@ paths:
       operationId: events
       tags: [lists]
       summary: "Stream change notifications"
-      description: "Server-sent events, at most one a second: changed has the changed payments, incidents and actions; reset says to read everything again. Lists are the truth."
+      description: "Server-sent events, at most one a second. changed lists the changed payments, incidents and actions. After reset, reload everything. The lists are authoritative."
       parameters:
         - {$ref: "#/components/parameters/LastEvent"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             text/event-stream:
               schema: {type: string}
@@ -69,15 +69,15 @@ paths:
       operationId: listTransfers
       tags: [lists]
       summary: "Payments"
-      description: "With page or size the caller speaks Payment Hub EE's form: see transactionRequests for its parameters; the answer is a page in that form."
+      description: "With page or size, the request and response use Payment Hub EE's format; see transactionRequests for its parameters."
       parameters:
         - {name: requests, in: query, schema: {type: boolean}, description: "true: requests to pay and refunds, not payments"}
-        - {name: state, in: query, schema: {type: string}, description: "one or several of RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT, with commas between them; of requests RECEIVED, PENDING, ACCEPTED, REJECTED"}
-        - {name: tenant, in: query, schema: {type: string}, description: "the payer's institution"}
-        - {name: payeeTenant, in: query, schema: {type: string}, description: "the payee's"}
-        - {name: anyTenant, in: query, schema: {type: string}, description: "either of them"}
+        - {name: state, in: query, schema: {type: string}, description: "comma-separated: RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT; for requests RECEIVED, PENDING, ACCEPTED, REJECTED"}
+        - {name: tenant, in: query, schema: {type: string}, description: "the payer's tenant"}
+        - {name: payeeTenant, in: query, schema: {type: string}, description: "the payee's tenant"}
+        - {name: anyTenant, in: query, schema: {type: string}, description: "the payer's or the payee's tenant"}
         - {name: clientRefId, in: query, schema: {type: string}, description: "the caller's reference"}
-        - {name: clientCorrelationId, in: query, schema: {type: string}, description: "the caller's own id"}
+        - {name: clientCorrelationId, in: query, schema: {type: string}, description: "the caller's X-CorrelationID"}
         - {name: batchId, in: query, schema: {type: string}, description: "batch"}
         - {name: reference, in: query, schema: {type: string}, description: "any id or reference, also of a scheme or ledger"}
         - {name: payer, in: query, schema: {type: string}, description: "identifier of the payer"}
@@ -95,7 +95,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: object, required: [items], additionalProperties: false, properties: {items: {type: array, items: {$ref: "#/components/schemas/Transfer"}}, next: {type: string}, total: {type: integer}, moreThanTotal: {type: boolean}}}
@@ -116,7 +116,7 @@ paths:
             example: {requestIds: [order-1]}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Page"}
@@ -126,15 +126,15 @@ paths:
       operationId: exportTransfers
       tags: [lists]
       summary: "Payments as CSV"
-      description: "Up to 100,000 rows; a download that would have more is cut off and fails. Cells that a spreadsheet would take for a formula begin with an apostrophe. The last three columns say what has changed about a payment after its end."
+      description: "At most 100,000 rows; a larger download is aborted. A cell that a spreadsheet would read as a formula begins with an apostrophe. The last three columns describe changes after the payment's end."
       parameters:
         - {name: requests, in: query, schema: {type: boolean}, description: "true: requests to pay and refunds, not payments"}
-        - {name: state, in: query, schema: {type: string}, description: "one or several of RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT, with commas between them; of requests RECEIVED, PENDING, ACCEPTED, REJECTED"}
-        - {name: tenant, in: query, schema: {type: string}, description: "the payer's institution"}
-        - {name: payeeTenant, in: query, schema: {type: string}, description: "the payee's"}
-        - {name: anyTenant, in: query, schema: {type: string}, description: "either of them"}
+        - {name: state, in: query, schema: {type: string}, description: "comma-separated: RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT; for requests RECEIVED, PENDING, ACCEPTED, REJECTED"}
+        - {name: tenant, in: query, schema: {type: string}, description: "the payer's tenant"}
+        - {name: payeeTenant, in: query, schema: {type: string}, description: "the payee's tenant"}
+        - {name: anyTenant, in: query, schema: {type: string}, description: "the payer's or the payee's tenant"}
         - {name: clientRefId, in: query, schema: {type: string}, description: "the caller's reference"}
-        - {name: clientCorrelationId, in: query, schema: {type: string}, description: "the caller's own id"}
+        - {name: clientCorrelationId, in: query, schema: {type: string}, description: "the caller's X-CorrelationID"}
         - {name: batchId, in: query, schema: {type: string}, description: "batch"}
         - {name: reference, in: query, schema: {type: string}, description: "any id or reference, also of a scheme or ledger"}
         - {name: payer, in: query, schema: {type: string}, description: "identifier of the payer"}
@@ -147,7 +147,7 @@ paths:
         - {name: to, in: query, schema: {type: string}, description: "started before"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             text/csv:
               schema: {type: string}
@@ -157,15 +157,30 @@ paths:
       operationId: showTransfer
       tags: [lists]
       summary: "A payment's details"
-      description: "By its transaction id, or by the key of its instance. A payment over a scheme between two institutions of this payhub is two instances with one id: the key tells them apart, here and in what is done about payments."
+      description: "By transaction id or process instance key. A scheme payment between two tenants of this hub has two instances with one id: use the key to select one, here and in actions."
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/TransferDetail"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/transfers/{id}/record:
+    get:
+      operationId: showRecord
+      tags: [lists]
+      summary: "A payment's refunds, callback deliveries and journal"
+      description: "Refunds come from the operations store. Callbacks and the journal come from the engine, which keeps them for engine.idempotency.retention."
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The record
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PaymentRecord"}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/instances:
     get:
@@ -176,7 +191,7 @@ paths:
         - {name: state, in: query, schema: {type: string}, description: "ACTIVE, INCIDENT, COMPLETED or TERMINATED"}
         - {name: processDefinitionId, in: query, schema: {type: string}, description: "process id"}
         - {name: processDefinitionKey, in: query, schema: {type: string}, description: "one version of it"}
-        - {name: parentProcessInstanceKey, in: query, schema: {type: string}, description: "who called it"}
+        - {name: parentProcessInstanceKey, in: query, schema: {type: string}, description: "the parent instance"}
         - {name: businessId, in: query, schema: {type: string}, description: "business id"}
         - {name: from, in: query, schema: {type: string}, description: "started at or after"}
         - {name: to, in: query, schema: {type: string}, description: "started before"}
@@ -187,7 +202,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: object, required: [items], additionalProperties: false, properties: {items: {type: array, items: {$ref: "#/components/schemas/Instance"}}, next: {type: string}, total: {type: integer}, moreThanTotal: {type: boolean}}}
@@ -201,7 +216,7 @@ paths:
         - {name: key, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/InstanceDetail"}
@@ -215,7 +230,7 @@ paths:
         - {name: key, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: object, required: [items], additionalProperties: false, properties: {items: {type: array, items: {$ref: "#/components/schemas/Event"}}, next: {type: string}, total: {type: integer}, moreThanTotal: {type: boolean}}}
@@ -227,7 +242,7 @@ paths:
       summary: "Process definitions"
       parameters:
         - {name: processDefinitionId, in: query, schema: {type: string}, description: "process id"}
-        - {name: latest, in: query, schema: {type: boolean}, description: "true: the last version of each only"}
+        - {name: latest, in: query, schema: {type: boolean}, description: "true: only the latest version of each"}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/After"}
         - {$ref: "#/components/parameters/Sort"}
@@ -235,7 +250,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: object, required: [items], additionalProperties: false, properties: {items: {type: array, items: {$ref: "#/components/schemas/Definition"}}, next: {type: string}, total: {type: integer}, moreThanTotal: {type: boolean}}}
@@ -249,7 +264,7 @@ paths:
         - {name: key, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/DefinitionDetail"}
@@ -263,7 +278,7 @@ paths:
         - {name: key, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/xml:
               schema: {type: string}
@@ -275,7 +290,7 @@ paths:
       summary: "Open jobs"
       parameters:
         - {name: type, in: query, schema: {type: string}, description: "job type"}
-        - {name: worker, in: query, schema: {type: string}, description: "who has it"}
+        - {name: worker, in: query, schema: {type: string}, description: "the worker that activated it"}
         - {name: processDefinitionId, in: query, schema: {type: string}, description: "process id"}
         - {name: processInstanceKey, in: query, schema: {type: string}, description: "instance"}
         - {name: failed, in: query, schema: {type: boolean}, description: "true: those without retries left"}
@@ -286,7 +301,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: object, required: [items], additionalProperties: false, properties: {items: {type: array, items: {$ref: "#/components/schemas/Job"}}, next: {type: string}, total: {type: integer}, moreThanTotal: {type: boolean}}}
@@ -298,7 +313,7 @@ paths:
       summary: "Cluster health: nodes, leaders and exporters"
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Cluster"}
@@ -310,7 +325,7 @@ paths:
       summary: "Job types and their workers"
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: object, required: [items], additionalProperties: false, properties: {items: {type: array, items: {$ref: "#/components/schemas/JobType"}}, next: {type: string}, total: {type: integer}, moreThanTotal: {type: boolean}}}
@@ -336,7 +351,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: object, required: [items], additionalProperties: false, properties: {items: {type: array, items: {$ref: "#/components/schemas/Incident"}}, next: {type: string}, total: {type: integer}, moreThanTotal: {type: boolean}}}
@@ -355,7 +370,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: object, required: [items], additionalProperties: false, properties: {items: {type: array, items: {$ref: "#/components/schemas/Timer"}}, next: {type: string}, total: {type: integer}, moreThanTotal: {type: boolean}}}
@@ -375,7 +390,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: object, required: [items], additionalProperties: false, properties: {items: {type: array, items: {$ref: "#/components/schemas/Message"}}, next: {type: string}, total: {type: integer}, moreThanTotal: {type: boolean}}}
@@ -386,10 +401,10 @@ paths:
       tags: [lists]
       summary: "Inbound messages"
       parameters:
-        - {name: outcome, in: query, schema: {type: string}, description: "what became of them"}
-        - {name: tenant, in: query, schema: {type: string}, description: "whose"}
-        - {name: open, in: query, schema: {type: boolean}, description: "whether a person must decide"}
-        - {name: age, in: query, schema: {type: string}, description: "the least time since they came, such as 10m"}
+        - {name: outcome, in: query, schema: {type: string}, description: "the outcome"}
+        - {name: tenant, in: query, schema: {type: string}, description: "the tenant"}
+        - {name: open, in: query, schema: {type: boolean}, description: "true: only those in the exception queue"}
+        - {name: age, in: query, schema: {type: string}, description: "minimum age, such as 10m"}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/After"}
         - {$ref: "#/components/parameters/Sort"}
@@ -397,7 +412,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: object, required: [items], additionalProperties: false, properties: {items: {type: array, items: {$ref: "#/components/schemas/Inbound"}}, next: {type: string}, total: {type: integer}, moreThanTotal: {type: boolean}}}
@@ -411,7 +426,7 @@ paths:
         - {name: key, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Inbound"}
@@ -432,7 +447,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Reconciliations"}
@@ -468,7 +483,7 @@ paths:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Reconciliation"}
@@ -488,7 +503,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Breaks"}
@@ -503,7 +518,7 @@ paths:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             text/csv:
               schema: {type: string}
@@ -516,7 +531,7 @@ paths:
       parameters:
         - {name: state, in: query, schema: {type: string}, description: "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED or EXPIRED"}
         - {name: kind, in: query, schema: {type: string}, description: "retry, resolve, cancel, set-variables, move, migrate, decide, refund or settle"}
-        - {name: by, in: query, schema: {type: string}, description: "who did it"}
+        - {name: by, in: query, schema: {type: string}, description: "the operator"}
         - {name: target, in: query, schema: {type: string}, description: "a transaction id, or the key of an instance, incident or message"}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/After"}
@@ -525,7 +540,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: object, required: [items], additionalProperties: false, properties: {items: {type: array, items: {$ref: "#/components/schemas/Action"}}, next: {type: string}, total: {type: integer}, moreThanTotal: {type: boolean}}}
@@ -539,7 +554,7 @@ paths:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Action"}
@@ -554,7 +569,7 @@ paths:
         - {name: value, in: query, schema: {type: string}, description: "its value"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: array, items: {$ref: "#/components/schemas/ErrorCode"}}
@@ -569,7 +584,7 @@ paths:
         - {name: value, in: query, schema: {type: string}, description: "its value"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: array, items: {$ref: "#/components/schemas/ErrorCode"}}
@@ -583,7 +598,7 @@ paths:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/ErrorCode"}
@@ -593,7 +608,7 @@ paths:
       operationId: retryTransfer
       tags: [actions]
       summary: "Retry a payment's stuck step"
-      description: "Every open incident of the payment and of the flows that it called is resolved, and its job gets new attempts."
+      description: "Resolves every open incident of the payment and its called flows, and retries their jobs."
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -607,12 +622,12 @@ paths:
             example: {reason: the ledger is back}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
@@ -635,12 +650,12 @@ paths:
             example: {decision: done, reference: "4711", reason: seen in the ledger}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
@@ -650,7 +665,7 @@ paths:
       operationId: refundTransfer
       tags: [actions]
       summary: "Refund a payment"
-      description: "By a transfer of its own from the institution that was paid: at most what was paid, and once."
+      description: "A separate payment from the payee's tenant, up to the amount paid. A payment has one refund unless that tenant sets partialRefunds."
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -664,12 +679,12 @@ paths:
             example: {reason: paid twice}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
@@ -692,12 +707,12 @@ paths:
             example: {comment: paid twice}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
@@ -720,12 +735,12 @@ paths:
             example: {filter: {errorType: JOB_NO_RETRIES}, reason: the ledger is back}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
@@ -735,7 +750,7 @@ paths:
       operationId: resolveIncident
       tags: [actions]
       summary: "Resolve an incident"
-      description: "Variables are set first, then its job gets new attempts."
+      description: "Sets the variables, then retries the job."
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -749,12 +764,12 @@ paths:
             example: {reason: the ledger is back, retries: 3}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
@@ -880,12 +895,12 @@ paths:
             example: {processInstanceKeys: ["2251799813685251"], reason: started by mistake}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
@@ -895,7 +910,7 @@ paths:
       operationId: cancelInstance
       tags: [actions]
       summary: "Cancel an instance"
-      description: "A payment on its way stays in doubt: cancelling moves no money back."
+      description: "Cancelling reverses no posting. A payment that may have moved money becomes IN_DOUBT."
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -909,12 +924,12 @@ paths:
             example: {reason: started by mistake}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
@@ -937,12 +952,12 @@ paths:
             example: {variables: {approved: true}, reason: the customer called}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
@@ -952,7 +967,7 @@ paths:
       operationId: moveToken
       tags: [actions]
       summary: "Move a token to another element"
-      description: "What was waited for where it stood is given up, and the element it goes to begins anew. The preview says what that means for money. A step that moves money, and of which nobody knows whether it did, is not left behind unless somebody has looked it up (settled)."
+      description: "Terminates the current element and activates the target. A dry run describes the effect on money. Abandoning a money step whose outcome is unknown requires settled."
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -966,12 +981,12 @@ paths:
             example: {to: hold_money, reason: the ledger was restored}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
@@ -981,7 +996,7 @@ paths:
       operationId: settleMessage
       tags: [actions]
       summary: "Resolve a message in the exception queue"
-      description: "attach gives it to who waits with the target; compensate has the payer debited after all, or the payee of a collection credited; refund has the payee's credit taken back; dismiss does nothing. See docs/concepts/inbound-messages.md"
+      description: "attach correlates the message to the target; compensate makes a late posting that debits the payer, or credits the payee of a collection; refund reverses the payee's credit; dismiss moves no money. See docs/concepts/inbound-messages.md"
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {name: action, in: path, required: true, schema: {type: string, enum: [attach, compensate, refund, dismiss]}}
@@ -996,12 +1011,12 @@ paths:
             example: {reason: the payee has the money}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
@@ -1022,12 +1037,12 @@ paths:
             example: {reason: asked the customer}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Action"}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Action"}
@@ -1048,12 +1063,12 @@ paths:
             example: {reason: asked the customer}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Action"}
         "202":
-          description: "In the log, and not over: it runs, or waits for a second person"
+          description: "Accepted and durably stored; the action is running or pending approval"
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Action"}
@@ -1067,7 +1082,7 @@ paths:
         - {name: workflowInstanceKey, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Detail"}
@@ -1081,15 +1096,15 @@ paths:
         - {name: page, in: query, schema: {type: integer}, description: "from 0"}
         - {name: size, in: query, schema: {type: integer}, description: "rows of a page, 1 to 1000"}
         - {name: payerPartyId, in: query, schema: {type: string}, description: "identifier of the payer"}
-        - {name: payerDfspId, in: query, schema: {type: string}, description: "institution of the payer"}
+        - {name: payerDfspId, in: query, schema: {type: string}, description: "the payer's DFSP"}
         - {name: payeePartyId, in: query, schema: {type: string}, description: "identifier of the payee"}
         - {name: payeePartyIdType, in: query, schema: {type: string}, description: "such as MSISDN"}
-        - {name: payeeDfspId, in: query, schema: {type: string}, description: "institution of the payee"}
+        - {name: payeeDfspId, in: query, schema: {type: string}, description: "the payee's DFSP"}
         - {name: transactionId, in: query, schema: {type: string}, description: "id"}
         - {name: status, in: query, schema: {type: string}, description: "COMPLETED, FAILED, IN_PROGRESS or UNKNOWN"}
         - {name: state, in: query, schema: {type: string}, description: "of a request to pay: RECEIVED, IN_PROGRESS, ACCEPTED or REJECTED"}
         - {name: startFrom, in: query, schema: {type: string}, description: "yyyy-MM-dd HH:mm:ss in UTC"}
-        - {name: startTo, in: query, schema: {type: string}, description: "the same"}
+        - {name: startTo, in: query, schema: {type: string}, description: "yyyy-MM-dd HH:mm:ss in UTC"}
         - {name: direction, in: query, schema: {type: string}, description: "OUTGOING or INCOMING"}
         - {name: sortedBy, in: query, schema: {type: string}, description: "startedAt, completedAt, amount, currency, status, transactionId, payerPartyId or payeePartyId"}
         - {name: sortedOrder, in: query, schema: {type: string}, description: "ASC or DESC"}
@@ -1098,11 +1113,11 @@ paths:
         - {name: externalId, in: query, schema: {type: string}, description: "the caller's reference"}
         - {name: amount, in: query, schema: {type: string}, description: "such as 10.50"}
         - {name: currency, in: query, schema: {type: string}, description: "such as USD"}
-        - {name: clientCorrelationId, in: query, schema: {type: string}, description: "the caller's own id"}
+        - {name: clientCorrelationId, in: query, schema: {type: string}, description: "the caller's X-CorrelationID"}
         - {$ref: "#/components/parameters/Tenant"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Page"}
@@ -1117,7 +1132,7 @@ paths:
         - {name: size, in: query, schema: {type: integer}, description: "ignored"}
         - {name: sortedOrder, in: query, schema: {type: string}, description: "ignored"}
         - {name: startFrom, in: query, schema: {type: string}, description: "yyyy-MM-dd HH:mm:ss in UTC"}
-        - {name: startTo, in: query, schema: {type: string}, description: "the same"}
+        - {name: startTo, in: query, schema: {type: string}, description: "yyyy-MM-dd HH:mm:ss in UTC"}
         - {name: state, in: query, schema: {type: string}, description: "RECEIVED, IN_PROGRESS, ACCEPTED or REJECTED"}
         - {$ref: "#/components/parameters/Tenant"}
       requestBody:
@@ -1128,7 +1143,7 @@ paths:
             example: {transactionId: [b0a19ee0-658a-50dc-a248-6862c6c20576]}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             text/csv:
               schema: {type: string}
@@ -1142,7 +1157,7 @@ paths:
         - {name: workflowInstanceKey, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Detail"}
@@ -1151,13 +1166,13 @@ paths:
     get:
       operationId: variables
       tags: [payment-hub-ee]
-      summary: "Variables of every instance that a business key leads to"
+      summary: "Variables of the instances that match a business key"
       parameters:
         - {name: businessKey, in: query, schema: {type: string}, description: "a transaction id, or any reference"}
         - {name: businessKeyType, in: query, schema: {type: string}, description: "ignored"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: array, items: {type: array, items: {type: object}}}
@@ -1171,7 +1186,7 @@ paths:
         - {name: transactionId, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: array, items: {type: object}}
@@ -1180,13 +1195,13 @@ paths:
     get:
       operationId: tasks
       tags: [payment-hub-ee]
-      summary: "Tasks of every instance that a business key leads to"
+      summary: "Tasks of the instances that match a business key"
       parameters:
         - {name: businessKey, in: query, schema: {type: string}, description: "a transaction id, or any reference"}
         - {name: businessKeyType, in: query, schema: {type: string}, description: "ignored"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json:
               schema: {type: array, items: {type: array, items: {type: object}}}
@@ -1196,17 +1211,17 @@ paths:
       operationId: listBatches
       tags: [payment-hub-ee]
       summary: "Batches of payments, newest first"
-      description: "The sums are of the batches in the answer."
+      description: "The sums cover the batches in the response."
       parameters:
-        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "whose batches alone are meant; all without"}
+        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "only this tenant's batches; default all"}
         - {name: batchId, in: query, schema: {type: string}, description: "its id"}
-        - {name: clientCorrelationId, in: query, schema: {type: string}, description: "the caller's own id"}
-        - {name: payerFsp, in: query, schema: {type: string}, description: "who pays"}
+        - {name: clientCorrelationId, in: query, schema: {type: string}, description: "the caller's X-CorrelationID"}
+        - {name: payerFsp, in: query, schema: {type: string}, description: "the payer's tenant"}
         - {name: registeringInstitutionId, in: query, schema: {type: string}, description: "the government entity"}
         - {name: state, in: query, schema: {type: string}, description: "IN_PROGRESS, COMPLETED or CANCELLED"}
-        - {name: dateFrom, in: query, schema: {type: string}, description: "taken at or after: 2026-01-31T12:00:00Z or a day"}
-        - {name: dateTo, in: query, schema: {type: string}, description: "taken before"}
-        - {name: offset, in: query, schema: {type: integer}, description: "batches to leave out"}
+        - {name: dateFrom, in: query, schema: {type: string}, description: "accepted at or after: 2026-01-31T12:00:00Z or a date"}
+        - {name: dateTo, in: query, schema: {type: string}, description: "accepted before"}
+        - {name: offset, in: query, schema: {type: integer}, description: "batches to skip"}
         - {$ref: "#/components/parameters/After"}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Sort"}
@@ -1214,7 +1229,7 @@ paths:
         - {$ref: "#/components/parameters/Total"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json: {schema: {$ref: "#/components/schemas/BatchPage"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1224,12 +1239,12 @@ paths:
       tags: [payment-hub-ee]
       summary: "A batch's progress"
       parameters:
-        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "whose batches alone are meant; all without"}
+        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "only this tenant's batches; default all"}
         - {name: batchId, in: path, required: true, schema: {type: string}}
-        - {name: associations, in: query, schema: {type: string}, description: "ignored: sub-batches are always there"}
+        - {name: associations, in: query, schema: {type: string}, description: "ignored: sub-batches are always included"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json: {schema: {$ref: "#/components/schemas/BatchShown"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1237,14 +1252,14 @@ paths:
     get:
       operationId: showSubBatch
       tags: [payment-hub-ee]
-      summary: "The payments of a batch to one institution"
+      summary: "The payments of a batch to one DFSP"
       parameters:
-        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "whose batches alone are meant; all without"}
+        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "only this tenant's batches; default all"}
         - {name: batchId, in: path, required: true, schema: {type: string}}
-        - {name: subBatchId, in: path, required: true, schema: {type: string}, description: "the institution of the payees"}
+        - {name: subBatchId, in: path, required: true, schema: {type: string}, description: "the payees' DFSP"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json: {schema: {$ref: "#/components/schemas/SubBatch"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1253,13 +1268,13 @@ paths:
       operationId: downloadBatch
       tags: [payment-hub-ee]
       summary: "The file of a batch with the state of each row"
-      description: "The rows as they were sent, with status (NOT_STARTED, or the state of the payment), error_code, reason and transaction_id. Cells that a spreadsheet would take for a formula begin with an apostrophe."
+      description: "The rows as they were sent, with status (NOT_STARTED, or the state of the payment), error_code, reason and transaction_id. A cell that a spreadsheet would read as a formula begins with an apostrophe."
       parameters:
-        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "whose batches alone are meant; all without"}
+        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "only this tenant's batches; default all"}
         - {name: batchId, in: path, required: true, schema: {type: string}}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             text/csv: {schema: {type: string}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1269,12 +1284,12 @@ paths:
       tags: [payment-hub-ee]
       summary: "A batch's progress"
       parameters:
-        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "whose batches alone are meant; all without"}
+        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "only this tenant's batches; default all"}
         - {name: batchId, in: query, schema: {type: string}, description: "its id"}
         - {name: associations, in: query, schema: {type: string}, description: "ignored"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json: {schema: {$ref: "#/components/schemas/BatchShown"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1284,12 +1299,12 @@ paths:
       tags: [payment-hub-ee]
       summary: "A batch's progress"
       parameters:
-        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "whose batches alone are meant; all without"}
+        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "only this tenant's batches; default all"}
         - {name: batchId, in: path, required: true, schema: {type: string}}
         - {name: associations, in: query, schema: {type: string}, description: "ignored"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             application/json: {schema: {$ref: "#/components/schemas/BatchShown"}}
         default: {$ref: "#/components/responses/Problem"}
@@ -1299,17 +1314,17 @@ paths:
       tags: [payment-hub-ee]
       summary: "The payments of a batch, in the order they were started"
       parameters:
-        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "whose batches alone are meant; all without"}
+        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "only this tenant's batches; default all"}
         - {name: batchId, in: query, schema: {type: string}, description: "its id"}
         - {name: status, in: query, schema: {type: string}, description: "COMPLETED, FAILED, IN_PROGRESS or UNKNOWN"}
-        - {name: pageNo, in: query, schema: {type: integer}, description: "from 0 on"}
-        - {name: pageSize, in: query, schema: {type: integer}, description: "1 to 1000; 20 without"}
-        - {name: offset, in: query, schema: {type: integer}, description: "payments to leave out, in whole pages"}
-        - {name: limit, in: query, schema: {type: integer}, description: "another name of pageSize"}
+        - {name: pageNo, in: query, schema: {type: integer}, description: "from 0"}
+        - {name: pageSize, in: query, schema: {type: integer}, description: "1 to 1000; default 20"}
+        - {name: offset, in: query, schema: {type: integer}, description: "payments to skip, a multiple of the page size"}
+        - {name: limit, in: query, schema: {type: integer}, description: "alias of pageSize"}
         - {name: command, in: query, schema: {type: string}, description: "download: the file with the state of each row"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             text/csv: {schema: {type: string}}
             application/json: {schema: {type: object}}
@@ -1320,17 +1335,17 @@ paths:
       tags: [payment-hub-ee]
       summary: "The same as /api/v1/batch/detail"
       parameters:
-        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "whose batches alone are meant; all without"}
+        - {name: Platform-TenantId, in: header, schema: {type: string, maxLength: 64}, description: "only this tenant's batches; default all"}
         - {name: batchId, in: query, schema: {type: string}, description: "its id"}
         - {name: status, in: query, schema: {type: string}, description: "COMPLETED, FAILED, IN_PROGRESS or UNKNOWN"}
-        - {name: pageNo, in: query, schema: {type: integer}, description: "from 0 on"}
-        - {name: pageSize, in: query, schema: {type: integer}, description: "1 to 1000; 20 without"}
-        - {name: offset, in: query, schema: {type: integer}, description: "payments to leave out, in whole pages"}
-        - {name: limit, in: query, schema: {type: integer}, description: "another name of pageSize"}
+        - {name: pageNo, in: query, schema: {type: integer}, description: "from 0"}
+        - {name: pageSize, in: query, schema: {type: integer}, description: "1 to 1000; default 20"}
+        - {name: offset, in: query, schema: {type: integer}, description: "payments to skip, a multiple of the page size"}
+        - {name: limit, in: query, schema: {type: integer}, description: "alias of pageSize"}
         - {name: command, in: query, schema: {type: string}, description: "download: the file with the state of each row"}
       responses:
         "200":
-          description: Done, or found
+          description: OK
           content:
             text/csv: {schema: {type: string}}
             application/json: {schema: {type: object}}
@@ -1341,15 +1356,15 @@ components:
     session: {type: apiKey, in: cookie, name: __Host-payhub-session, description: The console's session.}
     certificate: {type: mutualTLS}
   parameters:
-    After: {name: after, in: query, schema: {type: string}, description: "go on after a page: what it said under next"}
-    Limit: {name: limit, in: query, schema: {type: integer}, description: "most rows, 1 to 1000; 50 without"}
+    After: {name: after, in: query, schema: {type: string}, description: "the cursor in the previous page's next"}
+    Limit: {name: limit, in: query, schema: {type: integer}, description: "page size, 1 to 1000; default 50"}
     Sort: {name: sort, in: query, schema: {type: string}, description: "a field to sort by"}
     Order: {name: order, in: query, schema: {type: string}, description: "asc or desc"}
     Total: {name: total, in: query, schema: {type: boolean}, description: "true: count all rows, up to 10,000"}
-    DryRun: {name: dryRun, in: query, schema: {type: boolean}, description: "true: only say what would happen"}
-    Correlation: {name: X-CorrelationID, in: header, schema: {type: string, maxLength: 128}, description: "the caller's own id of the action: a repeat with it acts once"}
-    Operator: {name: X-Operator, in: header, schema: {type: string, maxLength: 128}, description: "who acts, in payhub dev alone; dev without"}
-    Tenant: {name: Platform-TenantId, in: header, required: true, schema: {type: string, maxLength: 64}, description: whose payments are meant}
+    DryRun: {name: dryRun, in: query, schema: {type: boolean}, description: "true: preview the action without executing it"}
+    Correlation: {name: X-CorrelationID, in: header, schema: {type: string, maxLength: 128}, description: "idempotency key of the action"}
+    Operator: {name: X-Operator, in: header, schema: {type: string, maxLength: 128}, description: "the operator's name, in payhub dev only; default dev"}
+    Tenant: {name: Platform-TenantId, in: header, required: true, schema: {type: string, maxLength: 64}, description: "the tenant"}
     LastEvent: {name: Last-Event-ID, in: header, schema: {type: string}, description: id of the last event that was received}
   responses:
     AccountAction:
@@ -1366,7 +1381,7 @@ components:
   schemas:
     Key: {type: string, pattern: "^[0-9]+$", description: A key of the engine}
     Time: {type: integer, description: Milliseconds since 1970 UTC}
-    AnyKey: {type: [string, integer], description: "A key of the engine; a string, because many readers of JSON lose digits of the number"}
+    AnyKey: {type: [string, integer], description: "An engine key; a string, because many JSON parsers round large numbers"}
     Problem:
       type: object
       required: [error, cure]
@@ -1386,16 +1401,16 @@ components:
       additionalProperties: false
       properties:
         reason: {type: string, minLength: 1, maxLength: 512}
-        target: {type: string, description: "attach: the correlation key that somebody waits with, or the key of an instance"}
-        name: {type: string, description: "attach: the message that is waited for, if it is another one"}
+        target: {type: string, description: "attach: a correlation key or a process instance key"}
+        name: {type: string, description: "attach: the expected message name, if it differs"}
     Mending:
       type: object
       required: [reason]
       additionalProperties: false
       properties:
         reason: {type: string, minLength: 1, maxLength: 512}
-        retries: {type: integer, minimum: 1, maximum: 1000, description: attempts that a failed job gets; 3 without}
-        variables: {type: object, description: set before}
+        retries: {type: integer, minimum: 1, maximum: 1000, description: "retries for the failed job; default 3"}
+        variables: {type: object, description: "variables to set first"}
         elementInstanceKey: {$ref: "#/components/schemas/AnyKey"}
     ManyIncidents:
       type: object
@@ -1403,8 +1418,8 @@ components:
       additionalProperties: false
       properties:
         reason: {type: string, minLength: 1, maxLength: 512}
-        retries: {type: integer, minimum: 1, maximum: 1000, description: attempts that a failed job gets; 3 without}
-        variables: {type: object, description: set before}
+        retries: {type: integer, minimum: 1, maximum: 1000, description: "retries for the failed job; default 3"}
+        variables: {type: object, description: "variables to set first"}
         elementInstanceKey: {$ref: "#/components/schemas/AnyKey"}
         incidentKeys: {type: array, maxItems: 1000, items: {$ref: "#/components/schemas/AnyKey"}}
         filter: {type: object, additionalProperties: false, properties: {processDefinitionId: {type: string}, elementId: {type: string}, errorType: {type: string}}}
@@ -1430,9 +1445,9 @@ components:
       additionalProperties: false
       properties:
         reason: {type: string, minLength: 1, maxLength: 512}
-        to: {type: string, description: id of the element that the token goes to}
-        elementInstanceKey: {type: [string, integer], description: "the token, by the element instance that it is in; needed where there are several"}
-        settled: {type: boolean, description: "somebody has looked up at the ledgers what became of the step that it leaves, and of those that it leaves out"}
+        to: {type: string, description: "id of the target element"}
+        elementInstanceKey: {type: [string, integer], description: "the token's element instance; required if there are several tokens"}
+        settled: {type: boolean, description: "the operator has verified the outcome of the abandoned and skipped steps in the account systems"}
     Decision:
       type: object
       required: [reason, decision]
@@ -1440,7 +1455,7 @@ components:
       properties:
         reason: {type: string, minLength: 1, maxLength: 512}
         decision: {type: string, enum: [done, rejected, retry]}
-        operation: {type: string, enum: ["", quote, hold, credit, book, release], description: the one in doubt without}
+        operation: {type: string, enum: ["", quote, hold, credit, book, release], description: "default is the operation in doubt"}
         reference: {type: string, maxLength: 128}
     Refund:
       type: object
@@ -1449,7 +1464,7 @@ components:
         reason: {type: string, maxLength: 512}
         comment: {type: string, maxLength: 512, description: Payment Hub EE's name of the reason}
         amount: {$ref: "#/components/schemas/Amount"}
-        tenantId: {type: string, description: "the tenant that was paid, for a payment that came over a scheme; the id in the path is then the scheme's of the transfer"}
+        tenantId: {type: string, description: "the payee's tenant, for an incoming scheme payment; the id in the path is then the scheme's transfer id"}
     Amount:
       type: object
       required: [amount, currency]
@@ -1486,14 +1501,14 @@ components:
         reason: {type: string}
         at: {type: string, format: date-time}
         targets: {type: array, items: {$ref: "#/components/schemas/Target"}}
-        approval: {type: boolean, description: a second person has to agree}
+        approval: {type: boolean, description: "the action requires approval"}
         until: {type: string, format: date-time}
         retries: {type: integer}
         variables: {type: object}
         elementInstanceKey: {$ref: "#/components/schemas/Key"}
         from: {type: string, description: "move: the element that the token left"}
         to: {type: string, description: "move: the element that it went to"}
-        settled: {type: boolean, description: "move: what became of the money had been looked up"}
+        settled: {type: boolean, description: "move: the operator had verified the outcome"}
         elements: {type: object, description: "migrate, move of a batch: target by source element id"}
         targetProcessDefinitionKey: {$ref: "#/components/schemas/Key"}
         operation: {type: string}
@@ -1521,8 +1536,8 @@ components:
       required: [target]
       additionalProperties: false
       properties:
-        target: {type: string, description: "the correlation key that somebody waits with, or the key of an instance"}
-        name: {type: string, description: "the message that is waited for, if it is another one"}
+        target: {type: string, description: "a correlation key or a process instance key"}
+        name: {type: string, description: "the expected message name, if it differs"}
     Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, open-account, fund, block-account, unblock-account, engine]}
     Target:
       type: object
@@ -1536,7 +1551,7 @@ components:
         jobKey: {$ref: "#/components/schemas/Key"}
         elementInstanceKey: {$ref: "#/components/schemas/Key"}
         elementId: {type: string}
-        inboxKey: {type: string, description: a message from outside}
+        inboxKey: {type: string, description: "an inbound message"}
         batchId: {type: string}
     ActionItem:
       type: object
@@ -1555,7 +1570,7 @@ components:
         batchId: {type: string}
         done: {type: boolean}
         detail: {type: string}
-        gone: {type: boolean, description: "there was nothing, or nothing any more, that it could be done to"}
+        gone: {type: boolean, description: "the target does not exist or has ended"}
         refundId: {type: string, description: transaction id of the refund}
     Preview:
       type: object
@@ -1563,10 +1578,10 @@ components:
       additionalProperties: false
       properties:
         kind: {$ref: "#/components/schemas/Kind"}
-        touches: {type: integer, description: how many things the action is about}
+        touches: {type: integer, description: "the number of targets"}
         targets: {type: array, items: {$ref: "#/components/schemas/Target"}}
         approval: {type: boolean}
-        effect: {type: string, description: what would happen}
+        effect: {type: string, description: "the effect of the action"}
     Step:
       type: object
       required: [elementId, state, enteredAt]
@@ -1588,7 +1603,7 @@ components:
         processInstanceKey: {$ref: "#/components/schemas/Key"}
         clientRefId: {type: string}
         clientCorrelationId: {type: string}
-        tenantId: {type: string, description: "the payer's institution; empty when a scheme brought the payment"}
+        tenantId: {type: string, description: "the payer's tenant; empty for an incoming scheme payment"}
         payeeTenantId: {type: string}
         payer: {type: string, description: "type:id"}
         payee: {type: string}
@@ -1597,13 +1612,39 @@ components:
         request: {type: boolean, description: a request to pay or a refund; details.transferId is the payment that it led to}
         state: {type: string}
         reason: {type: string}
-        hasIncident: {type: boolean, description: its flow waits for a person}
+        hasIncident: {type: boolean, description: "its flow has an open incident"}
         startedAt: {$ref: "#/components/schemas/Time"}
         changedAt: {$ref: "#/components/schemas/Time"}
         endedAt: {$ref: "#/components/schemas/Time"}
         late: {$ref: "#/components/schemas/Late"}
         steps: {type: array, items: {$ref: "#/components/schemas/Step"}}
         details: {$ref: "#/components/schemas/Details"}
+    PaymentRecord:
+      type: object
+      required: [refunds, partialRefunds, callbacks, journal]
+      additionalProperties: false
+      properties:
+        refunds:
+          type: array
+          description: "oldest first, in the payment's currency"
+          items: {type: object, required: [transactionId, amount, state, startedAt], properties: {transactionId: {type: string}, amount: {type: string}, state: {type: string, enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]}, reason: {type: string}, startedAt: {type: integer}}}
+        refunded: {type: string, description: "sum of the COMMITTED refunds; absent if zero"}
+        refundable: {type: string, description: "the most that a new refund may return; absent if no refund is possible"}
+        partialRefunds: {type: boolean, description: "the payee's tenant allows several refunds"}
+        callbacks:
+          type: array
+          items:
+            type: object
+            required: [processInstanceKey, url, state, attempts]
+            properties:
+              processInstanceKey: {$ref: "#/components/schemas/Key"}
+              url: {type: string, description: "without credentials and query"}
+              state: {type: string, enum: [PENDING, RETRYING, DELIVERED, FAILED, CANCELLED]}
+              attempts: {type: array, items: {type: object, required: [at, delivered], properties: {at: {type: integer}, delivered: {type: boolean}, error: {type: string}}}}
+        journal:
+          type: array
+          items: {type: object, required: [sequence, at, kind], properties: {sequence: {type: integer}, at: {type: string, format: date-time}, kind: {type: string}, name: {type: string}, ref: {type: integer, description: "sequence of the entry that this one refers to"}, variables: {description: "a JSON object, or null"}}}
+        incomplete: {type: boolean, description: "callbacks or journal entries may be missing: the engine could not be read, or the caller may not see their instances"}
     TransferDetail:
       type: object
       required: [transactionId, processInstanceKey, state, instances, incidents, actions]
@@ -1613,7 +1654,7 @@ components:
         processInstanceKey: {$ref: "#/components/schemas/Key"}
         clientRefId: {type: string}
         clientCorrelationId: {type: string}
-        tenantId: {type: string, description: "the payer's institution; empty when a scheme brought the payment"}
+        tenantId: {type: string, description: "the payer's tenant; empty for an incoming scheme payment"}
         payeeTenantId: {type: string}
         payer: {type: string, description: "type:id"}
         payee: {type: string}
@@ -1622,7 +1663,7 @@ components:
         request: {type: boolean, description: a request to pay or a refund; details.transferId is the payment that it led to}
         state: {type: string}
         reason: {type: string}
-        hasIncident: {type: boolean, description: its flow waits for a person}
+        hasIncident: {type: boolean, description: "its flow has an open incident"}
         startedAt: {$ref: "#/components/schemas/Time"}
         changedAt: {$ref: "#/components/schemas/Time"}
         endedAt: {$ref: "#/components/schemas/Time"}
@@ -1641,7 +1682,7 @@ components:
         endedAs: {type: string, description: the state that it ended in}
         changedAt: {$ref: "#/components/schemas/Time"}
         reason: {type: string, description: why}
-        inboundKey: {type: string, description: the message from outside that began it; empty when none did}
+        inboundKey: {type: string, description: "the inbound message that caused the change, if any"}
         processInstanceKey: {$ref: "#/components/schemas/Key"}
     Party:
       type: object
@@ -1658,7 +1699,7 @@ components:
       required: [totalBatches, totalTransactions, totalSubBatches, data]
       additionalProperties: false
       properties:
-        totalBatches: {type: integer, description: "that fit the filter, counted up to 10,000"}
+        totalBatches: {type: integer, description: "rows that match the filter, counted up to 10,000"}
         totalTransactions: {type: integer}
         totalAmount: {type: string, description: "when all are in one currency"}
         totalSubBatches: {type: integer}
@@ -1671,8 +1712,8 @@ components:
       properties:
         batchId: {type: string}
         requestId: {type: string, description: "the same as correlationId"}
-        correlationId: {type: string, description: "the caller's own id"}
-        status: {type: string, enum: [IN_PROGRESS, COMPLETED, CANCELLED], description: "COMPLETED: every payment has ended, well or not"}
+        correlationId: {type: string, description: "the caller's X-CorrelationID"}
+        status: {type: string, enum: [IN_PROGRESS, COMPLETED, CANCELLED], description: "COMPLETED: every payment has a final status"}
         file: {type: string}
         purpose: {type: string}
         registeringInstitutionId: {type: string}
@@ -1686,11 +1727,11 @@ components:
         successful: {type: integer}
         failed: {type: integer}
         inDoubt: {type: integer}
-        ongoing: {type: integer, description: "on their way, or not started yet"}
-        cancelled: {type: integer, description: "never to be started"}
+        ongoing: {type: integer, description: "in progress or not started yet"}
+        cancelled: {type: integer, description: "cancelled before they started"}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
-        currency: {type: string, description: "this and the amounts beside it are there when there is one currency"}
+        currency: {type: string, description: "this and the other amounts are present if the batch has one currency"}
         totalAmount: {type: string}
         successfulAmount: {type: string}
         failedAmount: {type: string}
@@ -1708,11 +1749,11 @@ components:
         successful: {type: integer}
         failed: {type: integer}
         inDoubt: {type: integer}
-        ongoing: {type: integer, description: "on their way, or not started yet"}
-        cancelled: {type: integer, description: "never to be started"}
+        ongoing: {type: integer, description: "in progress or not started yet"}
+        cancelled: {type: integer, description: "cancelled before they started"}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
-        currency: {type: string, description: "this and the amounts beside it are there when there is one currency"}
+        currency: {type: string, description: "this and the other amounts are present if the batch has one currency"}
         totalAmount: {type: string}
         successfulAmount: {type: string}
         failedAmount: {type: string}
@@ -1740,7 +1781,7 @@ components:
         registeringInstitutionId: {type: string}
         originalTransactionId: {type: string}
         transferId: {type: string}
-    Movement: {type: object, required: [operation, tenantId, key, outcome], description: "What was asked of a ledger, with the key and the reference there", properties: {operation: {type: string}, tenantId: {type: string}, key: {type: string}, outcome: {type: string}, reference: {type: string}, code: {type: string}, reason: {type: string}}}
+    Movement: {type: object, required: [operation, tenantId, key, outcome], description: "An operation at an account system, with its idempotency key and external reference", properties: {operation: {type: string}, tenantId: {type: string}, key: {type: string}, outcome: {type: string}, reference: {type: string}, code: {type: string}, reason: {type: string}}}
     Instance:
       type: object
       required: [processInstanceKey, processDefinitionId, state, hasIncident, startedAt]
@@ -1834,7 +1875,7 @@ components:
         partitionsCount: {type: integer}
         replicationFactor: {type: integer}
         version: {type: string}
-        findings: {type: array, description: "the worst first", items: {type: object, required: [level, what], properties: {level: {type: string, enum: [good, wait, bad]}, what: {type: string}, cure: {type: string}}}}
+        findings: {type: array, description: "most severe first", items: {type: object, required: [level, what], properties: {level: {type: string, enum: [good, wait, bad]}, what: {type: string}, cure: {type: string}}}}
         nodes: {type: array, items: {type: object, required: [nodeId, address, partitions], properties: {nodeId: {type: integer}, address: {type: string}, version: {type: string}, partitions: {type: array, items: {type: object}}}}}
         exporters: {type: array, description: "of the whole cluster", items: {type: object, required: [exporterId, partitions], properties: {exporterId: {type: string}, partitions: {type: array, items: {type: object}}}}}
     JobType: {type: object, required: [type, open, leased, failed, workers], properties: {type: {type: string}, open: {type: integer}, leased: {type: integer}, failed: {type: integer}, oldestAt: {type: integer}, workers: {type: array, items: {type: object}}}}
@@ -1920,7 +1961,7 @@ components:
         incidents: {type: integer}
         elements: {type: array, items: {type: object, required: [elementId, active, incidents, completed, terminated]}}
     Inbound: {type: object, required: [processInstanceKey, key, outcome, open, since, status], description: "See docs/concepts/inbound-messages.md"}
-    Overview: {type: object, required: [payments, minutes, latency, openIncidents, openOrphans, partitions, volumes], properties: {volumes: {$ref: "#/components/schemas/Volumes"}}, description: "Payments by state, those settled of the last 24 hours; the last 60 minutes; how far the store is"}
+    Overview: {type: object, required: [payments, minutes, latency, openIncidents, openOrphans, partitions, volumes], properties: {volumes: {$ref: "#/components/schemas/Volumes"}}, description: "Payment counts by state (final states over 24 hours), rates for the last 60 minutes, and the store's lag"}
     Volumes:
       type: object
       description: "The payments of all tenants that ended in a period. A scheme transfer between two tenants of this hub counts on each side."

@@ -108,6 +108,7 @@ func (a *API) lists() []route {
 		{"GET", "/api/v1/transfers", Read, a.listTransfers},
 		{"GET", "/api/v1/transfers.csv", Read, a.exportTransfers},
 		{"GET", "/api/v1/transfers/{id}", Read, a.showTransfer},
+		{"GET", "/api/v1/transfers/{id}/record", Read, a.showRecord},
 		{"GET", "/api/v1/instances", Read, a.listInstances},
 		{"GET", "/api/v1/instances/{key}", Read, a.showInstance},
 		{"GET", "/api/v1/instances/{key}/history", Read, a.showHistory},
@@ -178,7 +179,7 @@ func (a *API) engineFor(routes []route) []route {
 
 // noActions answers where nobody can act.
 func noActions(*request) (any, error) {
-	return nil, refuse(http.StatusNotImplemented, "use a node that reaches the engine", "operators cannot act through this payhub")
+	return nil, refuse(http.StatusNotImplemented, "use a node that reaches the engine", "this node does not support operator actions")
 }
 
 // paymentHubEE are the endpoints that only Payment Hub EE's operations-app has. GET /api/v1/transfers speaks its form too.
@@ -219,5 +220,5 @@ func (a *API) Register(mux *http.ServeMux) {
 
 // notServed answers paths that this version does not have.
 func (a *API) notServed(w http.ResponseWriter, r *http.Request) {
-	a.answer(w, r, nil, refuse(http.StatusNotFound, "see docs/reference/operations-api.md for what there is", "%s %s is not available in this version", r.Method, r.URL.Path))
+	a.answer(w, r, nil, refuse(http.StatusNotFound, "see docs/reference/operations-api.md for the endpoints", "%s %s is not available in this version", r.Method, r.URL.Path))
 }

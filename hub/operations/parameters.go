@@ -41,16 +41,16 @@ func (r *request) parameters(known ...string) (parameters, error) {
 // query reads a query that has nothing but the parameters that are known, each at most once.
 func (r *request) query(known ...string) (q parameters, err error) {
 	if q.Values, err = url.ParseQuery(r.URL.RawQuery); err != nil {
-		return q, wrong("the parameters cannot be read: %v", err)
+		return q, wrong("invalid query string: %v", err)
 	}
 	for name, values := range q.Values {
 		switch {
 		case !slices.Contains(known, name) && len(known) == 0:
-			return q, wrong("there is no parameter %q here", short(name))
+			return q, wrong("unknown parameter %q", short(name))
 		case !slices.Contains(known, name):
-			return q, wrong("there is no parameter %q, only %s", short(name), strings.Join(known, ", "))
+			return q, wrong("unknown parameter %q; the parameters are %s", short(name), strings.Join(known, ", "))
 		case len(values) > 1:
-			return q, wrong("%s is there more than once", name)
+			return q, wrong("%s is given more than once", name)
 		case !printable(values[0], maxParameter):
 			return q, wrong("%s must be printable text of at most %d bytes", name, maxParameter)
 		}
@@ -87,7 +87,7 @@ func (q parameters) flag(name string) (bool, error) {
 func (r *request) key(name, what string) (int64, error) {
 	key, err := strconv.ParseInt(r.PathValue(name), 10, 64)
 	if err != nil || key <= 0 {
-		return 0, wrong("%q is no key of %s", short(r.PathValue(name)), what)
+		return 0, wrong("%q is not the key of %s", short(r.PathValue(name)), what)
 	}
 	return key, nil
 }
@@ -96,7 +96,7 @@ func (r *request) key(name, what string) (int64, error) {
 func (r *request) text(name string) (string, error) {
 	id := r.PathValue(name)
 	if !printable(id, maxParameter) {
-		return "", wrong("an id is printable text of at most %d bytes", maxParameter)
+		return "", wrong("an id must be printable text of at most %d bytes", maxParameter)
 	}
 	return id, nil
 }

@@ -75,9 +75,9 @@ func (a *API) perform(r *request, p plan) (any, error) {
 	}
 	switch {
 	case len(p.targets) == 0:
-		return nil, refuse(http.StatusNotFound, "look at the lists: it may be mended or over", "there is nothing to %s", p.kind)
+		return nil, refuse(http.StatusNotFound, "check the current state: it may have been resolved or have ended", "there is nothing to %s", p.kind)
 	case len(p.targets) > maxTargets:
-		return nil, refuse(http.StatusUnprocessableEntity, "narrow it", "this touches more than %d at once", maxTargets)
+		return nil, refuse(http.StatusUnprocessableEntity, "narrow the filter", "the action has more than %d targets", maxTargets)
 	}
 	if dry {
 		return Preview{p.kind, len(p.targets), p.targets, slices.Contains(a.fourEyes, p.kind), p.effect}, nil
@@ -108,7 +108,7 @@ func (a *API) alone(ctx context.Context, action contract.OperatorAction) error {
 		}
 		for _, other := range waiting.Items {
 			if other.Action.ID != action.ID {
-				return refuse(http.StatusConflict, "approve or refuse that one first", "%s asked for this already: action %s waits for a second person", other.Action.By, other.Action.ID)
+				return refuse(http.StatusConflict, "approve or refuse that one first", "%s already requested this: action %s is pending approval", other.Action.By, other.Action.ID)
 			}
 		}
 	}
@@ -151,12 +151,12 @@ func (a *API) start(ctx context.Context, action contract.OperatorAction, request
 		}
 	}
 	if errors.Is(err, sdk.ErrKeyReused) {
-		return ops.Action{}, refuse(http.StatusConflict, "take a new one", "%s was used before for another action", headerCorrelation)
+		return ops.Action{}, refuse(http.StatusConflict, "use a new one", "%s was already used for a different action", headerCorrelation)
 	}
 	if err != nil {
 		return ops.Action{}, err
 	}
-	a.log.Info("an operator acts", "action", action.Kind, "id", action.ID, "by", action.By, "targets", len(action.Targets), "approval", action.Approval)
+	a.log.Info("operator action", "action", action.Kind, "id", action.ID, "by", action.By, "targets", len(action.Targets), "approval", action.Approval)
 	return a.follow(ctx, action.ID, func(s contract.ActionState) bool { return s != contract.ActionStateRunning })
 }
 

@@ -143,7 +143,7 @@ func (r *request) tenant() (string, error) {
 			return id, nil
 		}
 	}
-	return "", refuse(http.StatusBadRequest, "send Platform-TenantId, or leave page and size out for payhub's own form", "the header %s is missing: it names the institution whose payments are meant", headersTenant[0])
+	return "", refuse(http.StatusBadRequest, "send Platform-TenantId, or omit page and size to get payhub's own format", "the header %s is missing: it selects the tenant", headersTenant[0])
 }
 
 // pheeParameters are the filters of payments and of requests to pay there.

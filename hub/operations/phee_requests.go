@@ -97,7 +97,7 @@ func (a *API) exportRequests(r *request) (any, error) {
 		return nil, err
 	}
 	if len(all) == 0 {
-		return nil, refuse(http.StatusNotFound, "look at GET /api/v1/transactionRequests", "no request to pay fits")
+		return nil, refuse(http.StatusNotFound, "see GET /api/v1/transactionRequests", "no request to pay matches")
 	}
 	return document{"text/csv; charset=utf-8; header=present", func(w io.Writer) error { return a.writeRequests(r.Context(), w, all, tenant) }}, nil
 }
@@ -140,7 +140,7 @@ func (a *API) requestsBy(r *request, base ops.TransferFilter, body map[string][]
 		}
 	}
 	if len(filters)+len(keys) > mostChecked {
-		return nil, refuse(http.StatusUnprocessableEntity, "ask in turns", "these are more than %d ids", mostChecked)
+		return nil, refuse(http.StatusUnprocessableEntity, "split the request", "the request has more than %d ids", mostChecked)
 	}
 	all, err := a.unite(r, filters)
 	for _, key := range keys {

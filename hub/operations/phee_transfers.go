@@ -43,9 +43,9 @@ func (a *API) checkTransfers(r *request) (any, error) {
 	}
 	switch n := len(body.RequestIDs) + len(body.PayeeIDs); {
 	case n == 0:
-		return nil, wrong("name requestIds or payeePartyIds")
+		return nil, wrong("set requestIds or payeePartyIds")
 	case n > mostChecked:
-		return nil, refuse(http.StatusUnprocessableEntity, "ask in turns", "these are more than %d ids", mostChecked)
+		return nil, refuse(http.StatusUnprocessableEntity, "split the request", "the request has more than %d ids", mostChecked)
 	}
 	var filters []ops.TransferFilter
 	for _, id := range body.RequestIDs {

@@ -84,7 +84,7 @@ func (a *API) startReconciliation(r *request) (any, error) {
 	case err != nil:
 		return nil, err
 	case started.Tenant != run.Tenant || started.Date != run.Date || started.DryRun != run.DryRun || (started.Statement == nil) != (run.Statement == nil):
-		return nil, refuse(http.StatusConflict, "use a new one", "%s was used before for another reconciliation", headerCorrelation)
+		return nil, refuse(http.StatusConflict, "use a new one", "%s was already used for a different reconciliation", headerCorrelation)
 	}
 	return accepted{started}, nil
 }

@@ -29,7 +29,7 @@ func (m tokenMove) checkElement() error {
 			ids = append(ids, s.id)
 		}
 	}
-	return refuse(http.StatusNotFound, "take one of "+strings.Join(ids, ", "), "the model has no element %q", m.to)
+	return refuse(http.StatusNotFound, "use one of "+strings.Join(ids, ", "), "the model has no element %q", m.to)
 }
 
 // open are the steps that move money and would be left behind without their outcome being known: the one where the token stands,
@@ -66,18 +66,18 @@ func (m tokenMove) effect() string {
 			others = append(others, s.id)
 		}
 	}
-	text := fmt.Sprintf("the token leaves %s and begins anew at %s", m.from, m.to)
+	text := fmt.Sprintf("the token moves from %s to %s", m.from, m.to)
 	if len(keyed) > 0 {
-		text += fmt.Sprintf("; when %s comes again, it sends the same idempotency key as before, so that no money moves twice", strings.Join(keyed, ", "))
+		text += fmt.Sprintf("; if %s runs again, it reuses its idempotency key, so no money moves twice", strings.Join(keyed, ", "))
 	}
 	if len(others) > 0 {
-		text += fmt.Sprintf("; %s can come again: only a worker that takes its key from the payment does not act twice, so find out first", strings.Join(others, ", "))
+		text += fmt.Sprintf("; %s may run again: check first that its worker derives an idempotency key from the payment", strings.Join(others, ", "))
 	}
 	if len(keyed)+len(others) == 0 {
-		text += "; no step that moves money comes again"
+		text += "; no step that moves money runs again"
 	}
 	if left, _ := m.graph.step(m.from); left.job != "" && !ahead[m.from] && !slices.Contains(contract.JobTypes(), left.job) {
-		text += fmt.Sprintf("; whether %s did its work before, only its worker knows", m.from)
+		text += fmt.Sprintf("; only its worker knows whether %s already took effect", m.from)
 	}
 	return text
 }

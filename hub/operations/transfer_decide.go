@@ -22,9 +22,9 @@ type decision struct {
 
 // decisionEffects say what a decision about an operation does.
 var decisionEffects = map[contract.Decision]string{
-	contract.DecideDone:     "the payment goes on as if its account system had said that the %s is done",
-	contract.DecideRejected: "the payment goes on as if its account system had said that the %s did not happen and never will",
-	contract.DecideRetry:    "the account system is asked about the %s again, now",
+	contract.DecideDone:     "the payment continues as if its account system had confirmed the %s",
+	contract.DecideRejected: "the payment continues as if its account system had rejected the %s",
+	contract.DecideRetry:    "the account system is queried again now for the %s",
 }
 
 // decideTransfer serves POST /api/v1/transfers/{id}/decide: a person says what became of an operation that no account system
@@ -58,7 +58,7 @@ func (a *API) decideTransfer(r *request) (any, error) {
 	case t.Late != nil && t.State != string(contract.InDoubt):
 		return nil, refuse(http.StatusConflict, "only a payment that is IN_DOUBT needs a decision", "the payment is %s", t.State)
 	case t.Late != nil && t.Reason != now.Reason: // equal if the message was dismissed
-		return nil, refuse(http.StatusConflict, "decide about the message: POST /api/v1/inbox/"+t.Late.InboundKey+"/compensate, refund or dismiss", "%s", t.Reason)
+		return nil, refuse(http.StatusConflict, "resolve the message: POST /api/v1/inbox/"+t.Late.InboundKey+"/compensate, refund or dismiss", "%s", t.Reason)
 	case now.State != contract.InDoubt:
 		return nil, refuse(http.StatusConflict, "only a payment that is IN_DOUBT needs a decision", "the payment is %s", now.State)
 	case view.Ended && len(view.Journal) > 0:
@@ -67,9 +67,9 @@ func (a *API) decideTransfer(r *request) (any, error) {
 			effect: endedEffect[d.Decision], details: contract.ActionDetails{Decision: d.Decision, Reference: d.Reference},
 		})
 	case view.Ended:
-		return nil, refuse(http.StatusConflict, "settle it at the ledgers, by the keys under its movements", "the payment is in doubt for good: its flow has ended, and nothing waits for a decision")
+		return nil, refuse(http.StatusConflict, "settle it in the account systems, using the idempotency keys of its movements", "the payment stays in doubt: its flow has ended and cannot accept a decision")
 	case view.Stuck:
-		return nil, refuse(http.StatusConflict, "mend the cause, then retry the payment", "the payment waits at an incident, not for a decision")
+		return nil, refuse(http.StatusConflict, "fix the cause, then retry the payment", "the payment is blocked by an incident and is not waiting for a decision")
 	}
 	if d.Operation == "" {
 		d.Operation = contract.Operation(now.Step)
@@ -130,7 +130,7 @@ func (a *API) decide(ctx context.Context, action contract.OperatorAction, t cont
 		messages, what = messages[1:], "it has the variables"
 		messages[0].Variables = action.Variables
 	}
-	item = absent(failed("no flow waits for a decision about this payment now"))
+	item = absent(failed("the payment is not waiting for a decision"))
 	err = eventually(ctx, decisionTime, func(ctx context.Context) (bool, error) {
 		for _, m := range messages {
 			o, err := a.engine.PublishRemembered(ctx, m, decisionMemory)
@@ -138,7 +138,7 @@ func (a *API) decide(ctx context.Context, action contract.OperatorAction, t cont
 				return false, err
 			}
 			if len(o.Instances) > 0 {
-				item = succeeded("the payment goes on: %s", what)
+				item = succeeded("the payment continues: %s", what)
 				return true, nil
 			}
 		}

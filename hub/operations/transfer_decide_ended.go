@@ -13,9 +13,9 @@ import (
 
 // endedEffect says what a decision about a payment whose flow has ended does.
 var endedEffect = map[contract.Decision]string{
-	contract.DecideDone:     "the payee counts as paid, unless its account system or the scheme says otherwise; an open hold is booked",
-	contract.DecideRejected: "the payee counts as not paid, unless its account system or the scheme says otherwise; an open hold is released",
-	contract.DecideRetry:    "the check of the payment's hold queries the account systems again, now",
+	contract.DecideDone:     "the payee counts as paid, unless its account system or the scheme reports otherwise; an open hold is booked",
+	contract.DecideRejected: "the payee counts as not paid, unless its account system or the scheme reports otherwise; an open hold is released",
+	contract.DecideRetry:    "the hold check queries the account systems again now",
 }
 
 // decideEnded writes a decision into the journal of a payment whose flow has ended, and wakes the check of its hold if one waits.

@@ -52,7 +52,7 @@ func (a *API) refundTransfer(r *request) (any, error) {
 	}
 	return a.perform(r, plan{
 		kind: contract.ActionRefund, reason: body.Reason, details: contract.ActionDetails{Amount: body.Amount},
-		effect:  fmt.Sprintf("%s %s go back from %s to %s, by a transfer of its own", back.Value, back.Currency, t.PayeeTenant, t.Details.Payer.FSP),
+		effect:  fmt.Sprintf("%s %s is refunded from %s to %s as a separate payment", back.Value, back.Currency, t.PayeeTenant, t.Details.Payer.FSP),
 		targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Tenant: t.PayeeTenant, Instance: t.InstanceKey}},
 	})
 }
@@ -60,16 +60,16 @@ func (a *API) refundTransfer(r *request) (any, error) {
 // refundReceived has a tenant give back what came to it over a scheme, by the scheme's id of the transfer. Whether it may is found out by
 // the flow of the refund, which says so in the action's result.
 func (a *API) refundReceived(r *request, transferID string, body refunding) (any, error) {
-	back := "all of it goes"
+	back := "the full amount is refunded"
 	if body.Amount != nil {
 		if _, err := money.Parse(body.Amount.Value, body.Amount.Currency); err != nil {
 			return nil, wrong("amount: %v", err)
 		}
-		back = body.Amount.Value + " " + body.Amount.Currency + " go"
+		back = body.Amount.Value + " " + body.Amount.Currency + " is refunded"
 	}
 	return a.perform(r, plan{
 		kind: contract.ActionRefund, reason: body.Reason, details: contract.ActionDetails{Amount: body.Amount},
-		effect:  fmt.Sprintf("%s back from %s to the payer, over the scheme, by a transfer of its own", back, body.Tenant),
+		effect:  fmt.Sprintf("%s from %s to the payer through the scheme, as a separate payment", back, body.Tenant),
 		targets: []contract.ActionTarget{{TransactionID: transferID, Tenant: body.Tenant}},
 	})
 }
@@ -77,7 +77,7 @@ func (a *API) refundReceived(r *request, transferID string, body refunding) (any
 // refundable says why a payment cannot be given back, before anything is started. The flow of the refund checks it again.
 func (a *API) refundable(ctx context.Context, t ops.Transfer, amount *contract.Amount) error {
 	if a.refunds == nil {
-		return refuse(http.StatusNotImplemented, "name the tenants of this hub in hub.tenants", "this hub has no tenants that could give a payment back")
+		return refuse(http.StatusNotImplemented, "configure hub.tenants", "this hub has no tenants, so it cannot refund")
 	}
 	now, _, err := a.payment(ctx, t.InstanceKey)
 	if t.Late != nil {
@@ -87,7 +87,7 @@ func (a *API) refundable(ctx context.Context, t ops.Transfer, amount *contract.A
 	case err != nil:
 		return err
 	case now.State != contract.Committed:
-		return refuse(http.StatusConflict, "nothing has arrived that could be given back", "the payment is %s, and only one that is COMMITTED can be given back", now.State)
+		return refuse(http.StatusConflict, "check the payment's status", "the payment is %s, and only a COMMITTED payment can be refunded", now.State)
 	}
 	if amount != nil {
 		back, err := money.Parse(amount.Value, amount.Currency)
@@ -96,7 +96,7 @@ func (a *API) refundable(ctx context.Context, t ops.Transfer, amount *contract.A
 		}
 		paid, err := money.Parse(t.Amount, t.Currency)
 		if err != nil || paid.Currency != back.Currency || back.Minor > paid.Minor {
-			return refuse(http.StatusUnprocessableEntity, "give back at most what was paid", "%s %s were paid, and %s %s are to be given back", t.Amount, t.Currency, amount.Value, amount.Currency)
+			return refuse(http.StatusUnprocessableEntity, "refund at most the amount paid, in the same currency", "the payment is %s %s, and the refund is %s %s", t.Amount, t.Currency, amount.Value, amount.Currency)
 		}
 	}
 	if several, ok := a.refunds.(interface{ AllowsPartialRefunds(tenant string) bool }); ok && several.AllowsPartialRefunds(t.PayeeTenant) {
@@ -111,7 +111,7 @@ func (a *API) refundable(ctx context.Context, t ops.Transfer, amount *contract.A
 	case state.State == contract.Aborted:
 		return nil // nothing was given back: it can be tried again
 	}
-	return refuse(http.StatusConflict, "a payment is given back once", "there is a refund of this payment already: %s is %s", refund, state.State)
+	return refuse(http.StatusConflict, "a payment has one refund unless its tenant sets partialRefunds", "the payment already has a refund: %s is %s", refund, state.State)
 }
 
 // refundTime is how long an action waits for the end of the refund that it started.
@@ -120,11 +120,11 @@ const refundTime = 20 * time.Second
 // refund has a payment given back and says what came of it. Doing it again finds the first one.
 func (a *API) refund(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	if a.refunds == nil {
-		return failed("this hub has no tenants that could give a payment back"), nil
+		return failed("this hub has no tenants, so it cannot refund"), nil
 	}
 	id, err := a.refunds.Refund(ctx, t.Tenant, t.TransactionID, action.ID, action.Amount, action.Reason)
 	if errors.Is(err, sdk.ErrKeyReused) {
-		return failed("the payment has another refund already"), nil
+		return failed("the payment already has another refund"), nil
 	}
 	if err != nil {
 		return contract.ActionItem{}, err

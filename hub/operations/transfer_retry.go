@@ -27,7 +27,7 @@ func (a *API) retryTransfer(r *request) (any, error) {
 		return nil, err
 	}
 	if !slices.ContainsFunc(incidents, func(i ops.Incident) bool { return i.ResolvedAt == 0 }) {
-		return nil, refuse(http.StatusConflict, "if it is in doubt, decide about it; else it goes on by itself", "the payment is %s and has no incident: there is nothing to retry", t.State)
+		return nil, refuse(http.StatusConflict, "decide the payment if it is in doubt; otherwise no action is needed", "the payment is %s and has no incident: there is nothing to retry", t.State)
 	}
 	p, err := m.plan(incidents)
 	if err != nil {

@@ -74,5 +74,5 @@ func (q parameters) time(name string) (int64, error) {
 			return t.UnixMilli(), nil
 		}
 	}
-	return 0, wrong("%s is %q: write a time such as 2026-01-31T12:00:00Z or a day such as 2026-01-31", name, short(text))
+	return 0, wrong("%s is %q: must be a time such as 2026-01-31T12:00:00Z or a date such as 2026-01-31", name, short(text))
 }

@@ -65,7 +65,7 @@ func (a *API) writeTransfers(ctx context.Context, w io.Writer, f ops.TransferFil
 			return out.Error()
 		}
 		if n >= mostExported {
-			return refuse(http.StatusUnprocessableEntity, "name a time or a state", "there are more than %d payments", mostExported)
+			return refuse(http.StatusUnprocessableEntity, "filter by time or state", "there are more than %d payments", mostExported)
 		}
 		var err error
 		if page, err = a.store.Transfers(ctx, f, ops.Page{Limit: 1000, After: page.Next}); err != nil {

@@ -13,7 +13,7 @@ import (
 
 // ErrMoved means that the store is not where the changes begin: another node has written meanwhile. Whoever gets it asks for
 // Progress and brings what follows.
-var ErrMoved = errors.New("operations store: another writer has brought it further")
+var ErrMoved = errors.New("operations store: another writer has advanced the position")
 
 // Apply writes changes, and how far they go, in one transaction that is on disk when it returns.
 func (s *Store) Apply(ctx context.Context, c *Changes) error {

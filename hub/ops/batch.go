@@ -225,7 +225,7 @@ func (b Batches) sums(ctx context.Context, batches []Batch) error {
 		}
 		minor, ok := total.minor()
 		if !ok {
-			return fmt.Errorf("%w: the payments of batch %s come to more than can be said", ErrTooMuch, k.id)
+			return fmt.Errorf("%w: the total of batch %s overflows", ErrTooMuch, k.id)
 		}
 		batch := place[k.id]
 		batch.Sums = append(batch.Sums, BatchSum{k.payeeFSP, contract.BatchSum{

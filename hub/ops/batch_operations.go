@@ -86,7 +86,7 @@ func batchOperation(a *Action) BatchOperation {
 func (f Finder) BatchOperationItems(ctx context.Context, t Terms, p Page) (b BatchOperation, items List[BatchOperationItem], err error) {
 	id, named := t.equal("batchOperationKey").(string)
 	if !named {
-		return b, items, fmt.Errorf("%w: items are listed by batch operation: name its batchOperationKey", ErrFilter)
+		return b, items, fmt.Errorf("%w: filter the items by batchOperationKey", ErrFilter)
 	}
 	found, err := f.BatchOperations(ctx, Terms{All: []Term{{Field: "batchOperationKey", Operator: Equal, Values: []any{id}}}}, Page{Limit: 1})
 	if err != nil {

@@ -96,7 +96,7 @@ func wanted[T comparable](filter, value T) bool {
 }
 
 // errNoInstance refuses a question that would have to read every instance.
-var errNoInstance = fmt.Errorf("%w: variables are listed by instance: name the process instance, the scope or the variable's key", ErrFilter)
+var errNoInstance = fmt.Errorf("%w: filter the variables by process instance, scope or variable key", ErrFilter)
 
 // partitionBits is how far the number of the partition stands up in a key: the rest counts up within it.
 const partitionBits = 51

@@ -109,7 +109,7 @@ func (f Finder) Elements(ctx context.Context, t Terms, p Page) (List[Element], e
 	case err != nil:
 		return List[Element]{}, err
 	case instance == 0 && t.equal("state") != Active.String():
-		return List[Element]{}, fmt.Errorf("%w: elements that ended are listed by instance: name processInstanceKey, or ask for state ACTIVE", ErrFilter)
+		return List[Element]{}, fmt.Errorf("%w: filter the element instances by processInstanceKey or by state ACTIVE", ErrFilter)
 	case instance == 0:
 		return find(ctx, f.store, elementList, elementFields, t, p)
 	}

@@ -15,10 +15,10 @@ import (
 var ErrNotFound = errors.New("operations store: not found")
 
 // ErrCursor means that a cursor is none that a page gave.
-var ErrCursor = errors.New("operations store: this is no cursor of a page")
+var ErrCursor = errors.New("operations store: invalid page cursor")
 
 // ErrFilter means that a filter, an order or a page asks for what does not exist.
-var ErrFilter = errors.New("operations store: wrong filter")
+var ErrFilter = errors.New("operations store: invalid filter")
 
 // The bounds of a list. Whoever wants more goes on after the last page, or narrows the filter.
 const (
@@ -163,7 +163,7 @@ func list[T any](ctx context.Context, s *Store, l listing[T], c condition, p Pag
 		return page, err
 	}
 	if p.Offset < 0 || p.Offset > mostCounted {
-		return page, fmt.Errorf("%w: %d rows cannot be skipped, only up to %d: go on after the last page instead, or narrow the filter", ErrFilter, p.Offset, mostCounted)
+		return page, fmt.Errorf("%w: the offset %d exceeds %d: use a cursor, or narrow the filter", ErrFilter, p.Offset, mostCounted)
 	}
 	if p.Total {
 		if page.Total, page.MoreThanTotal, err = s.count(ctx, l.table, c); err != nil {
@@ -181,7 +181,7 @@ func list[T any](ctx context.Context, s *Store, l listing[T], c condition, p Pag
 	if cursor != "" {
 		value, key, err := readCursor(cursor)
 		if _, text := value.(string); err == nil && text != by.text {
-			err = fmt.Errorf("%w: %q is of a list in another order", ErrCursor, cursor)
+			err = fmt.Errorf("%w: %q belongs to a different sort order", ErrCursor, cursor)
 		}
 		if err != nil {
 			return page, err

@@ -33,7 +33,7 @@ func (s InstanceState) MarshalText() ([]byte, error) { return []byte(s.String())
 func (s *InstanceState) UnmarshalText(text []byte) error {
 	i := slices.Index(instanceStates, string(text))
 	if i < 0 {
-		return fmt.Errorf("operations store: %q is no state of an instance", text)
+		return fmt.Errorf("operations store: %q is not an instance state", text)
 	}
 	*s = InstanceState(i)
 	return nil

@@ -26,7 +26,7 @@ func (s *Store) retain(ctx context.Context) {
 		case ctx.Err() != nil:
 			return
 		case err != nil && !failed:
-			s.options.log.Warn("old instances are not deleted from the operations store; this is tried again every minute", "error", err)
+			s.options.log.Warn("deleting old instances from the operations store failed; retrying every minute", "error", err)
 			pause = retentionEvery
 		case err != nil || n < retentionStep:
 			pause = retentionEvery

@@ -33,7 +33,7 @@ const (
 func (s *Store) Search(ctx context.Context, text string) (found Found, err error) {
 	text = strings.TrimSpace(text)
 	if text == "" {
-		return found, fmt.Errorf("%w: there is nothing to look for", ErrFilter)
+		return found, fmt.Errorf("%w: the search text is empty", ErrFilter)
 	}
 	found = Found{Transfers: []Transfer{}, Requests: []Transfer{}, Instances: []Instance{}, Incidents: []Incident{}, Inbound: []Inbound{}, Messages: []Message{}}
 	return found, errors.Join(s.searchPayments(ctx, text, &found), s.searchKey(ctx, text, &found), s.searchErrors(ctx, text, &found), s.searchMessages(ctx, text, &found))

@@ -18,10 +18,10 @@ import (
 )
 
 // ErrUnavailable means that the database gives no answer now; the text says why.
-var ErrUnavailable = errors.New("operations store: the database gives no answer")
+var ErrUnavailable = errors.New("operations store: the database is unavailable")
 
 // ErrTooMuch means that a question would read too much.
-var ErrTooMuch = errors.New("operations store: the question reads too much and was given up (name a time, an id or a state, and ask again)")
+var ErrTooMuch = errors.New("operations store: the query was aborted because it reads too many rows (filter by time, id or state)")
 
 // The longest times that a question and a write may take. A server keeps them itself, and has a little longer to say so.
 const (

@@ -113,7 +113,7 @@ func (f fields) group(c *condition, terms []Term) error {
 	for _, t := range terms {
 		field, ok := f[t.Field]
 		if !ok {
-			return fmt.Errorf("%w: there is no field %q here, only %s", ErrFilter, t.Field, strings.Join(slices.Sorted(maps.Keys(f)), ", "))
+			return fmt.Errorf("%w: unknown field %q; the fields are %s", ErrFilter, t.Field, strings.Join(slices.Sorted(maps.Keys(f)), ", "))
 		}
 		if err := t.check(field.is); err != nil {
 			return err
@@ -152,7 +152,7 @@ func (t Term) check(is fieldKind) error {
 		fits = fits && as == is
 	}
 	if !fits {
-		return fmt.Errorf("%w: %s %s %v cannot be asked for", ErrFilter, t.Field, t.Operator, t.Values)
+		return fmt.Errorf("%w: the condition %s %s %v is not supported", ErrFilter, t.Field, t.Operator, t.Values)
 	}
 	return nil
 }

@@ -122,7 +122,7 @@ func (f *TransferFilter) condition() (c condition, err error) {
 	if f.Amount != "" {
 		amount := sortedAmount(f.Amount)
 		if amount == "" {
-			return c, fmt.Errorf("%w: %q is no amount: write a decimal number such as 10.50", ErrFilter, f.Amount)
+			return c, fmt.Errorf("%w: %q is not a decimal amount such as 10.50", ErrFilter, f.Amount)
 		}
 		c.named(plainAmount(f.Amount))
 		c.equal("amount_sorted", amount)

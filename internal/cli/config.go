@@ -33,6 +33,9 @@ func (a *app) loadSources(c *cobra.Command, s config.Sources) (*config.Loaded, e
 
 func (a *app) warn(text string) { fmt.Fprintln(a.Err, "payhub: warning: "+text) }
 
+// valueWidth keeps the table of config show within 100 columns.
+const valueWidth = 50
+
 func (a *app) configShowCommand() *cobra.Command {
 	var file string
 	c := &cobra.Command{
@@ -50,7 +53,11 @@ func (a *app) configShowCommand() *cobra.Command {
 			return a.print(shown, func(w io.Writer) {
 				rows := make([][]string, 0, len(shown))
 				for _, s := range shown {
-					rows = append(rows, []string{s.Key, s.Text(), s.Origin})
+					key, origin := s.Key, s.Origin
+					for _, line := range s.Lines(valueWidth) {
+						rows = append(rows, []string{key, line, origin})
+						key, origin = "", ""
+					}
 				}
 				table(w, []string{"KEY", "VALUE", "FROM"}, rows)
 			})

@@ -67,7 +67,7 @@ func showsDeadExporter(n *fleet.Node, exporter string, partitions int) error {
 		return err
 	}
 	for p := 1; p <= partitions; p++ {
-		what := fmt.Sprintf("The exporter %s does not get on at partition %d: ", exporter, p)
+		what := fmt.Sprintf("The exporter %s is failing on partition %d: ", exporter, p)
 		if !slices.ContainsFunc(cluster.Findings, func(f struct{ What string }) bool { return strings.HasPrefix(f.What, what) }) {
 			return fmt.Errorf("nothing begins with %q in %+v", what, cluster.Findings)
 		}

@@ -75,7 +75,7 @@ export function acts() {
     await s.page.getByText('Select the target for the token at “Post to the ledger”').waitFor();
     await s.page.locator('[data-element-id="posted"]').first().click();
     await s.page.getByRole('dialog').getByText('Post to the ledger → Posted').waitFor();
-    await s.page.getByText('the token leaves post_to_ledger and begins anew at posted; no step that moves money comes again; whether post_to_ledger did its work before', { exact: false }).waitFor();
+    await s.page.getByText('the token moves from post_to_ledger to posted; no step that moves money runs again; only its worker knows whether post_to_ledger', { exact: false }).waitFor();
     await s.page.getByText(new RegExp(`payhub instance move ${instance} --to posted --token \\d+ `)).waitFor();
     await confirm(s.page, 'posted by hand');
     await eventually('the instance is over', async () => (await call('GET', `/api/v1/instances/${instance}`)).state === 'COMPLETED');
@@ -133,7 +133,7 @@ export function acts() {
     const key = await orphan('late-callback', 'somebody');
     const s = await open(`/inbox/${key}`, { name: 'ada' });
     await s.page.getByRole('button', { name: 'Dismiss' }).click();
-    await s.page.getByText('the message leaves the desk, and stays in the log', { exact: false }).waitFor();
+    await s.page.getByText('the message leaves the exception queue', { exact: false }).waitFor();
     await confirm(s.page, 'a test of the switch');
     await s.page.getByRole('link', { name: 'View action' }).click();
     await s.page.getByRole('heading', { name: 'Exception resolution' }).waitFor();

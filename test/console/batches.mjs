@@ -34,7 +34,7 @@ export function batches() {
     await s.page.waitForURL(`**/batches/${id}`);
     await visit(s.page, `/batches/${twice}`);
     await s.page.getByRole('button', { name: 'Cancel batch' }).click();
-    await s.page.getByText('the rows that are not started are not paid; payments on their way go on').waitFor();
+    await s.page.getByText('rows that have not started are not paid').waitFor();
     await confirm(s.page, 'sent twice');
     await s.page.getByText('Cancelled', { exact: true }).waitFor();
     await s.done();

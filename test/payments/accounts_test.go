@@ -37,14 +37,14 @@ func TestOperatorManagesLedgerAccounts(t *testing.T) {
 		run := shell(t, p)
 		run(openAda, 0, "DONE")
 		run(openAda, 0, "DONE")
-		run(strings.Replace(openAda, "Ada", "Eve", 1), 1, "the name is taken")
+		run(strings.Replace(openAda, "Ada", "Eve", 1), 1, "different details already exists")
 		run(strings.Replace(openAda, "ada-1", "eve-1", 1), 1, "belongs to the account ada-1")
 		run(strings.Replace(openAda, "bluebank", "nobank", 1), 1, "no built-in ledger")
 		run(fundAda+"--amount 100.00 --reference d-1 --by ann", 0, "DONE")
 		run(fundAda+"--amount 100 --reference d-1 --by bob", 0, "DONE")
 		run(fundAda+"--amount 200.00 --reference d-1", 1, "REFERENCE_CONFLICT")
 		run(fundAda+"--amount=-1 --reference d-2", 1, "HTTP 400")
-		run("account fund clearing:USD --tenant bluebank --currency USD --reason x --amount 1 --reference d-3", 1, "there is no account")
+		run("account fund clearing:USD --tenant bluebank --currency USD --reason x --amount 1 --reference d-3", 1, "was not found")
 		run(listAda+" --limit 1", 0, "ada-1 Ada OPEN 100.00 USD 0.00 MSISDN:27710100001 more: --after ada-1")
 
 		pay := "transfer create --tenant bluebank --payer 27710100001 --payee " + dev.Payer + " --amount 1.00 --currency USD"
@@ -71,7 +71,7 @@ func TestFundingNeedsApprovalWhereMakerCheckerIsOn(t *testing.T) {
 		if err := json.Unmarshal([]byte(run(fundAda+"--amount 7.00 --reference d-1 --by ann -o json", 0, "WAITING")), &waiting); err != nil {
 			t.Fatal(err)
 		}
-		run("action approve "+waiting.Action.ID+" --by ann --reason mine", 1, "second person")
+		run("action approve "+waiting.Action.ID+" --by ann --reason mine", 1, "cannot also approve")
 		run(listAda, 0, "ada-1 Ada OPEN 0.00 USD")
 		run("action approve "+waiting.Action.ID+" --by bob --reason seen", 0, "DONE")
 		run(listAda, 0, "ada-1 Ada OPEN 7.00 USD")

@@ -57,7 +57,7 @@ func testOperatorsMendPayments(t *testing.T) {
 	p = p.Again(syscall.SIGTERM, "--operations.fourEyes", "[refund, set-variables]", "--operations.approvalTime", "1s")
 	expectMoney(t, p, money(700))
 	approve := []string{"action", "approve", refund.Action.ID, "--reason", "asked the customer", "--http-address", p.Addresses.HTTP, "-o", "json", "--by"}
-	if r := dev.Run(t, nil, append(approve, "grace")...); r.Code != 1 || !strings.Contains(r.Err, "second person") {
+	if r := dev.Run(t, nil, append(approve, "grace")...); r.Code != 1 || !strings.Contains(r.Err, "cannot also approve") {
 		t.Errorf("who asked says yes too: %+v", r)
 	}
 	r := dev.Run(t, nil, append(approve, "ada")...)

@@ -33,7 +33,7 @@ func testAMovedTokenMovesNoMoneyTwice(t *testing.T) {
 	if r := dev.Run(t, nil, "instance", "move", instance, "--to", "release_hold"); r.Code != 2 || !strings.Contains(r.Err, "--reason is missing") {
 		t.Errorf("without a reason nobody looks what it means for money: %+v", r)
 	}
-	if r := move("hold_money", "--dry-run"); r.Code != 0 || !strings.Contains(r.Out, "the same idempotency key as before") {
+	if r := move("hold_money", "--dry-run"); r.Code != 0 || !strings.Contains(r.Out, "reuses its idempotency key") {
 		t.Errorf("the preview: %+v", r)
 	}
 	if r := move("hold_money"); r.Code != 0 || !strings.Contains(r.Out, "to hold_money") {

@@ -33,13 +33,13 @@ func statusOf(err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, ops.ErrNotFound):
-		return status.Error(codes.NotFound, "there is none with this key; queries are a little behind the log, so one that just came may be found in a moment")
+		return status.Error(codes.NotFound, "this key was not found; queries lag slightly behind the log, so retry if it is new")
 	case errors.Is(err, ops.ErrFilter), errors.Is(err, ops.ErrCursor):
 		return status.Error(codes.InvalidArgument, err.Error())
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return status.FromContextError(err).Err()
 	}
-	return status.Errorf(codes.Unavailable, "the operations store does not answer: %v", err)
+	return status.Errorf(codes.Unavailable, "the operations store is unavailable: %v", err)
 }
 
 // search runs a search and writes what it finds in the API's form. sorted is the field that it is sorted by when the caller
