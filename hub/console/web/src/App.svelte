@@ -5,10 +5,12 @@
   import { follow } from './api/live.svelte';
   import * as payhub from './api/payhub';
   import { problemOf } from './api/problem';
+  import { session } from './api/session.svelte';
   import Keys from './shell/Keys.svelte';
   import Link from './shell/Link.svelte';
   import Search from './shell/Search.svelte';
   import Settings from './shell/Settings.svelte';
+  import User from './shell/User.svelte';
   import { pressed } from './keys';
   import { load } from './load.svelte';
   import Empty from './parts/Empty.svelte';
@@ -39,9 +41,10 @@
   const current = (path: string) => route.path === path || (path !== '/' && route.path.startsWith(path + '/'));
 
   onMount(() => {
-    follow();
+    const unfollow = follow();
     // The drawing's code is loaded when nothing else is to be done, so that the first diagram is there at once.
     (window.requestIdleCallback ?? setTimeout)(() => void import('./flow/viewer').catch(() => {}));
+    return unfollow;
   });
 
   // After a move the focus is at the title of the new page, where a screen reader goes on.
@@ -65,6 +68,7 @@
   <div class="row tools">
     <button type="button" class="plain" onclick={() => { open = 'keys'; }} aria-label={t('keys')} title={t('keys')}>?</button>
     <button type="button" class="plain" onclick={() => { open = 'settings'; }} aria-label={t('settings')} title={t('settings')}><svg viewBox="0 0 16 16" aria-hidden="true"><path d="M1.5 4.5h7m3 0h3M1.5 11.5h3m3 0h7" /><circle cx="10" cy="4.5" r="1.6" /><circle cx="6" cy="11.5" r="1.6" /></svg></button>
+    {#if session.user}<User user={session.user} />{/if}
   </div>
 </header>
 <Link />
@@ -99,15 +103,15 @@
   .skip { position: fixed; left: .5rem; top: -4rem; z-index: 9; padding: .5rem 1rem; background: var(--card); border: 1px solid var(--line); border-radius: 6px; }
   .skip:focus { top: .5rem; }
   .top { position: sticky; top: 0; z-index: 5; display: flex; align-items: center; gap: 1rem; height: 3.25rem; padding: 0 1.25rem; background: var(--card); border-bottom: 1px solid var(--line); }
-  .name { display: flex; align-items: center; gap: .55rem; width: 10rem; color: var(--text); font-weight: 700; font-size: var(--l); letter-spacing: -.01em; }
+  .name { display: flex; align-items: center; gap: .55rem; width: 12.25rem; color: var(--text); font-weight: 700; font-size: var(--l); letter-spacing: -.01em; }
   .name:hover { text-decoration: none; }
   .name svg { width: 1.5rem; height: 1.5rem; fill: #1f5fbf; }
   .name path { fill: none; stroke: #fff; stroke-width: 3; stroke-linecap: round; stroke-linejoin: round; }
   .tools { margin-left: auto; flex-wrap: nowrap; gap: 0; }
-  .tools button, .menu { width: 2.1rem; font-weight: 600; color: var(--soft); }
+  .tools > button, .menu { width: 2.1rem; font-weight: 600; color: var(--soft); }
   .tools svg, .menu svg { width: 1.1rem; height: 1.1rem; flex: none; fill: none; stroke: currentColor; stroke-width: 1.5; stroke-linecap: round; }
   .menu { display: none; }
-  .frame { display: grid; grid-template-columns: 12.5rem minmax(0, 1fr); }
+  .frame { display: grid; grid-template-columns: 14rem minmax(0, 1fr); }
   nav { position: sticky; top: 3.25rem; height: calc(100dvh - 3.25rem); padding: 1rem .65rem; overflow-y: auto; }
   li a { display: flex; justify-content: space-between; align-items: center; min-height: 2.1rem; padding: .25rem .65rem; border-radius: 6px; color: var(--soft); }
   li a:hover { background: var(--sunk); text-decoration: none; }
