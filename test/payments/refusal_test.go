@@ -22,12 +22,12 @@ func testRefusals(t *testing.T) {
 		body         string
 		code, reason string
 	}{
-		{name: "payee unknown", body: strings.Replace(plain, dev.Payee, "27719999999", 1), code: "PayeeNotFound", reason: "nobody is known"},
-		{name: "payer unknown", body: strings.Replace(plain, dev.Payer, "27719999999", 1), code: "PayerNotFound", reason: "nobody is known"},
-		{name: "too little money", body: dev.TransferBody("1000.01", "USD"), code: "PayerInsufficientBalance", reason: "less available"},
+		{name: "payee unknown", body: strings.Replace(plain, dev.Payee, "27719999999", 1), code: "PayeeNotFound", reason: "no party has"},
+		{name: "payer unknown", body: strings.Replace(plain, dev.Payer, "27719999999", 1), code: "PayerNotFound", reason: "no party has"},
+		{name: "too little money", body: dev.TransferBody("1000.01", "USD"), code: "PayerInsufficientBalance", reason: "insufficient funds"},
 		{name: "another currency", body: dev.TransferBody("10.00", "EUR"), code: "PayerCurrencyInvalid", reason: "another currency"},
-		{name: "payer frozen", green: "FROZEN", body: plain, code: "InactiveAccountStatus", reason: "no movement"},
-		{name: "payee frozen", blue: "FROZEN", body: plain, code: "InactiveAccountStatus", reason: "no movement"},
+		{name: "payer frozen", green: "FROZEN", body: plain, code: "InactiveAccountStatus", reason: "is frozen"},
+		{name: "payee frozen", blue: "FROZEN", body: plain, code: "InactiveAccountStatus", reason: "is frozen"},
 		{name: "payee closed, which is for good", blue: "CLOSED", body: plain, code: "InactiveAccountStatus", reason: "closed"},
 	} {
 		setStanding(t, p, "greenbank/accounts/green-1", c.green)
