@@ -3,6 +3,7 @@ package operations
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -24,21 +25,25 @@ type claimer interface {
 
 // UseApproval uses up the approval of a user's engine command, and returns the id of its action. If there is none, it requests one and
 // returns FAILED_PRECONDITION. An approval is used before its command runs, so a command that fails needs a new one, and none runs twice.
-func (a *API) UseApproval(ctx context.Context, by string, command contract.EngineCommand) (string, error) {
+func (a *API) UseApproval(ctx context.Context, by, method string, request json.RawMessage) (string, error) {
 	engine, ok := a.engine.(claimer)
 	if !ok {
 		return "", status.Error(codes.Unimplemented, "this engine cannot record approvals")
 	}
+	command, err := json.Marshal(map[string]any{"method": method, "request": request})
+	if err != nil {
+		return "", err
+	}
 	// The nth request of a user for the same command has an id that every node can derive.
 	for n := 0; ; n++ {
-		request := fmt.Appendf(nil, "%s\x00%s\x00%s\x00%s\x00%d", contract.ActionEngine, by, command.Method, command.Request, n)
-		id := uuid.NewHash(sha256.New(), uuid.Nil, request, 8).String()
+		identity := fmt.Appendf(nil, "%s\x00%s\x00%s\x00%d", contract.ActionEngine, by, command, n)
+		id := uuid.NewHash(sha256.New(), uuid.Nil, identity, 8).String()
 		found, err := a.action(ctx, id)
 		if errors.Is(err, sdk.ErrNotFound) {
 			found, err = a.start(ctx, contract.OperatorAction{
-				ID: id, Kind: contract.ActionEngine, By: by, Reason: command.Method + " at the engine",
-				Targets: []contract.ActionTarget{{}}, ActionDetails: contract.ActionDetails{Command: &command},
-			}, request)
+				ID: id, Kind: contract.ActionEngine, By: by, Reason: method + " at the engine",
+				Targets: []contract.ActionTarget{{}}, ActionDetails: contract.ActionDetails{Variables: command},
+			}, identity)
 		}
 		switch {
 		case err != nil:

@@ -1504,7 +1504,6 @@ components:
         attach: {$ref: "#/components/schemas/Attachment"}
         newAccount: {$ref: "#/components/schemas/AccountDetails"}
         tenantId: {type: string, description: the tenant that all targets belong to}
-        command: {type: object, description: "engine: what is approved", required: [method, request], properties: {method: {type: string}, request: {type: object}}}
     AccountDetails:
       type: object
       required: [displayName, currency]

@@ -13,13 +13,12 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/auth"
 )
 
 // Approvals uses up the approval of a user's engine command and returns the action's id. Without an approval it requests one, and
 // returns a gRPC status that tells the user so.
-type Approvals func(ctx context.Context, by string, command contract.EngineCommand) (id string, err error)
+type Approvals func(ctx context.Context, by, method string, request json.RawMessage) (id string, err error)
 
 // SetApprovals connects the guard to the operations API. Until then, commands that need an approval are rejected.
 func (g *Guard) SetApprovals(a Approvals) { g.approvals.Store(&a) }
@@ -32,20 +31,19 @@ func (g *Guard) approved(ctx context.Context, s *auth.Subject, method string, re
 	if approvals == nil {
 		return "", status.Error(codes.FailedPrecondition, "this command needs an approval (operations.fourEyes): send it to a node with the role hub")
 	}
-	command, err := describe(method, request)
+	command, err := describe(request)
 	if err != nil {
 		return "", status.Error(codes.InvalidArgument, err.Error())
 	}
-	if len(command.Request) > maxCommandSize {
+	if len(command) > maxCommandSize {
 		return "", status.Error(codes.InvalidArgument, "a command that needs an approval may have at most 64 KiB, apart from deployed resources")
 	}
-	return (*approvals)(ctx, s.Name, command)
+	return (*approvals)(ctx, s.Name, path.Base(method), command)
 }
 
 // describe returns a request as the approver sees it, which is also what the approval is bound to. A deployed resource appears by
 // its name and hash.
-func describe(method string, request proto.Message) (c contract.EngineCommand, err error) {
-	c.Method = path.Base(method)
+func describe(request proto.Message) (json.RawMessage, error) {
 	var resources []map[string]string
 	add := func(name string, content []byte) {
 		sum := sha256.Sum256(content)
@@ -68,15 +66,14 @@ func describe(method string, request proto.Message) (c contract.EngineCommand, e
 	default:
 		text, err := protojson.Marshal(request)
 		if err != nil {
-			return c, err
+			return nil, err
 		}
 		if err := json.Unmarshal(text, &shown); err != nil { // protojson's spacing is unstable, and 64-bit numbers are strings in it
-			return c, err
+			return nil, err
 		}
 		if variables, _ := shown["variables"].(string); json.Valid([]byte(variables)) { // so that masking sees their names
 			shown["variables"] = json.RawMessage(variables)
 		}
 	}
-	c.Request, err = json.Marshal(shown)
-	return c, err
+	return json.Marshal(shown)
 }
