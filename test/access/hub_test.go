@@ -55,7 +55,8 @@ type logBuffer struct {
 }
 
 func (l *logBuffer) Write(p []byte) (int, error) { l.Lock(); defer l.Unlock(); return l.text.Write(p) }
-func (l *logBuffer) String() string              { l.Lock(); defer l.Unlock(); return l.text.String() }
+
+func (l *logBuffer) String() string { l.Lock(); defer l.Unlock(); return l.text.String() }
 
 type hub struct {
 	t                      *testing.T
