@@ -42,10 +42,10 @@ func tenantsOf(configured []config.Tenant, dev bool) (*tenant.Directory, error) 
 		}
 		list[i].Flows = withStandard(own, tenant.PurposeAccountValidation, flows.AccountValidation)
 		list[i].Flows = withStandard(list[i].Flows, tenant.PurposeRefund, flows.Refund)
-		if n.dev || t.GSMA.URL != "" {
+		if dev || t.GSMA.URL != "" {
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeGSMATransfer, flows.GSMATransfer)
 		}
-		if n.dev || t.MPESA.URL != "" {
+		if dev || t.MPESA.URL != "" {
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeCollection, "mobile-{scheme}-collection")
 		}
 		if scheme == tenant.SchemeLocal {
