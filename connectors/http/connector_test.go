@@ -121,8 +121,8 @@ func TestALowerCasePostIsAPost(t *testing.T) {
 	s := newService(t)
 	s.lose = 1
 	end := call(t, http.Options{}, `{"method":"post","url":"`+s.URL+`/things"}`)
-	if got := s.requests(); len(got) != 1 || got[0] != "POST /things" || end.State != "incident" {
-		t.Errorf("the service got %v, and the job is %+v: want one POST, which is not repeated", got, end)
+	if got := s.requests(); len(got) != 1 || got[0] != "POST /things" || !strings.Contains(end.Message, "has no statusRequest") {
+		t.Errorf("the service got %v, and the job is %+v: want one POST with an unknown outcome", got, end)
 	}
 }
 

@@ -107,6 +107,10 @@ func (p *probe) checkInput(t *testing.T) {
 			t.Errorf("the amount %s became %s", amount, end.Variables)
 		}
 	}
+	// A number that a parser cannot read must end the job too, or it would be delivered again for ever.
+	if end, _ := p.play(t, "effect", `{"amount":"1","note":`+strings.Repeat("9", 5000)+`}`, nil, ""); end.State == "completed" {
+		t.Errorf("%+v", end)
+	}
 	for variables, path := range map[string]string{
 		`{}`: "/amount", `{"amount":null}`: "/amount", `{"amount":"private"}`: "/amount", `{"amount":"NaN"}`: "/amount", `{"amount":true}`: "/amount",
 		`{"amount":"1","note":7}`: "/note", `{"amount":"1","businessKey":"private and long"}`: "/businessKey",
@@ -188,8 +192,14 @@ func (p *probe) checkCallbacks(t *testing.T) {
 		path, body string
 		hub, want  int
 	}{
-		{path, "ok", 503, 503}, {path, "ok", 200, 503}, {path + "?attempt=3", "ok", 202, 200}, {path, "forged", 202, 400},
-		{strings.Replace(path, "greenbank", "bluebank", 1), "ok", 202, 403}, {path + "x", "ok", 202, 403}, {"/", "ok", 202, 403}, {"/a/%zz/c/ü", "ok", 202, 403},
+		{path, "ok", 503, 503},
+		{path, "ok", 200, 503},
+		{path + "?attempt=3", "ok", 202, 200},
+		{path, "forged", 202, 400},
+		{strings.Replace(path, "greenbank", "bluebank", 1), "ok", 202, 403},
+		{path + "x", "ok", 202, 403},
+		{"/", "ok", 202, 403},
+		{"/a/%zz/c/ü", "ok", 202, 403},
 	} {
 		p.mu.Lock()
 		p.hubStatus = c.hub

@@ -180,7 +180,7 @@ func TestCompareNamesWhatBreaksProcesses(t *testing.T) {
 		t.Error(err)
 	}
 	err := run("compare", sdk.Handle("measure", func(context.Context, sdk.Job[narrower]) sdk.Outcome[shorter] { return nil }))
-	want := "this breaks processes:\n  measure: input /token: is required now\n  measure: input /token: takes only some values now\n  measure: output /length: is gone"
+	want := "this breaks processes:\n  measure: input /token: is required now\n  measure: input /token: now accepts only some values\n  measure: output /length: is gone"
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v\nwant %s", err, want)
 	}

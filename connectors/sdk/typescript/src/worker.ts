@@ -97,7 +97,13 @@ class Worker {
       this.gateway.send('updateJobTimeout', { jobKey: raw.key, timeout: leaseMs }, leaseMs / 2).catch(() => undefined);
     }, leaseMs / 2);
     try {
-      const delivery = new Delivery(raw, this.secrets, 4 * callTimeoutMs);
+      let delivery: Delivery;
+      try {
+        delivery = new Delivery(raw, this.secrets, 4 * callTimeoutMs);
+      } catch {
+        await this.send('failJob', { jobKey: raw.key, errorMessage: "the variables exceed the JSON parser's limits" });
+        return;
+      }
       const outcome = await handler.perform(delivery);
       clearInterval(lease);
       await this.report(delivery, outcome);

@@ -97,7 +97,14 @@ class Worker:
     async def _handle(self, handler: Handler[Any, Any], raw: pb.ActivatedJob) -> None:
         lease = asyncio.create_task(self._extend_lease(raw.key))
         try:
-            delivery = Delivery(handler, raw, self._secrets, 4 * self._settings.call_timeout)
+            try:
+                delivery = Delivery(handler, raw, self._secrets, 4 * self._settings.call_timeout)
+            except (ArithmeticError, RecursionError, ValueError):
+                request = pb.FailJobRequest(
+                    jobKey=raw.key, errorMessage="the variables exceed the JSON parser's limits"
+                )
+                await self._send(self._gateway.FailJob, request)
+                return
             outcome = await delivery.perform()
             lease.cancel()
             await self._report(raw, delivery, outcome)

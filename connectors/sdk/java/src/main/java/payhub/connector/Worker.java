@@ -132,7 +132,10 @@ public final class Worker implements AutoCloseable {
       Outcome<?> outcome = delivery.perform();
       lease.cancel(false);
       new Reporter(client, settings, secrets).report(delivery, outcome);
-    } catch (JsonProcessingException | RuntimeException e) {
+    } catch (JsonProcessingException e) {
+      String message = "the variables exceed the JSON parser's limits";
+      client.newFailCommand(job).retries(0).errorMessage(message).send();
+    } catch (RuntimeException e) {
       LOG.warn("job {}: cannot report the outcome: {}", job.getKey(), secrets.redact(e.toString()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
