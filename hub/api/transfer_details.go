@@ -16,13 +16,15 @@ type TransferDetails struct {
 	Payer  PartyRef        `json:"payer,omitzero"`
 	Payee  PartyRef        `json:"payee,omitzero"`
 	Fees   []Fee           `json:"fees,omitempty"`
+	// References are a provider's own names for the payment, such as mpesaReceiptNumber.
+	References map[string]string `json:"references,omitempty"`
 	// Refunds are those that passed their check, oldest first.
 	Refunds []RefundState `json:"refunds,omitempty"`
 }
 
-// Fee is what an institution has quoted to its customer.
+// Fee is what an institution has quoted to the payee or charged to the payer.
 type Fee struct {
-	Bearer string          `json:"bearer"` // PAYEE
+	Bearer string          `json:"bearer"` // PAYEE or PAYER
 	Amount contract.Amount `json:"amount"`
 }
 
@@ -34,9 +36,9 @@ type RefundState struct {
 }
 
 func (a *API) details(ctx context.Context, p *payment.Payment) (*TransferDetails, error) {
-	d := &TransferDetails{Amount: p.Terms.Amount, Payer: PartyRef{p.Terms.Payer}, Payee: PartyRef{p.Terms.Payee}}
-	if fee := p.Reported.Quote.Fee; fee.Value != "" {
-		d.Fees = []Fee{{"PAYEE", fee}}
+	d := &TransferDetails{Amount: p.Terms.Amount, Payer: PartyRef{p.Terms.Payer}, Payee: PartyRef{p.Terms.Payee}, References: p.References}
+	for _, fee := range p.Fees() {
+		d.Fees = append(d.Fees, Fee(fee))
 	}
 	for _, r := range p.Refunds {
 		status, err := current.RefundStatus(ctx, a.engine, r)

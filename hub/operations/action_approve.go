@@ -2,11 +2,13 @@ package operations
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // permissionFor is what an action of a kind needs.
@@ -41,26 +43,40 @@ func (a *API) answerAction(r *request, approve bool) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if approve {
-		if _, err := a.gate(r.Request, permissionFor(found.Action.Kind)); err != nil { // nobody has done more than they may do themselves
-			return nil, refuse(http.StatusForbidden, "ask somebody who may do it", "you may not %s yourself: %v", found.Action.Kind, err)
-		}
+	if err := a.mayAnswer(r, found.Action, approve); err != nil {
+		return nil, err
 	}
 	switch {
 	case found.State != contract.ActionStateWaiting:
-		return nil, refuse(http.StatusConflict, "see GET /api/v1/actions/{id}", "the action is %s and waits for nobody", found.State)
+		return nil, refuse(http.StatusConflict, "see GET /api/v1/actions/{id}", "the action is %s and is not pending approval", found.State)
 	case approve && found.Action.By == r.actor:
-		return nil, refuse(http.StatusConflict, "ask somebody else", "a second person has to agree, and %s asked for it", r.actor)
+		return nil, refuse(http.StatusConflict, "have another operator approve it", "%s requested this action and cannot also approve it", r.actor)
 	}
 	answer := contract.Approval{Approve: approve, By: r.actor, Reason: reason, At: a.now().UTC().Truncate(time.Millisecond)}
 	if err := a.tell(r.Context(), id, answer); err != nil {
 		return nil, err
 	}
-	a.log.Info("a second person answered", "id", id, "by", r.actor, "approve", approve)
+	a.log.Info("an action was approved or rejected", "id", id, "by", r.actor, "approve", approve)
 	now, err := a.follow(r.Context(), id, func(s contract.ActionState) bool {
 		return s != contract.ActionStateRunning && s != contract.ActionStateWaiting
 	})
 	return standing(now), err
+}
+
+// mayAnswer checks what the route's permission leaves open. Under a Gate alone, an approver needs the permission for the action itself.
+func (a *API) mayAnswer(r *request, action contract.OperatorAction, approve bool) (err error) {
+	switch access, ok := auth.FromContext(r.Context()); {
+	case ok && (approve || action.By != r.actor):
+		err = access.Check(auth.Approve, auth.Resource{Tenant: action.Tenant})
+	case !ok && approve:
+		if _, err = a.gate(r.Request, permissionFor(action.Kind)); err != nil {
+			err = fmt.Errorf("you may not %s yourself: %w", action.Kind, err)
+		}
+	}
+	if err != nil {
+		return refuse(http.StatusForbidden, "ask a user who has that permission", "%v", err)
+	}
+	return nil
 }
 
 // tell gives the answer to the flow. One that was started just now may not wait yet.
@@ -75,7 +91,7 @@ func (a *API) tell(ctx context.Context, id string, answer contract.Approval) err
 		return told, err
 	})
 	if err == nil && !told {
-		err = refuse(http.StatusConflict, "see GET /api/v1/actions/{id}", "the action waits for nobody any more")
+		err = refuse(http.StatusConflict, "see GET /api/v1/actions/{id}", "the action is no longer pending approval")
 	}
 	return err
 }

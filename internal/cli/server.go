@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"cmp"
+
 	"github.com/payhub/payhub/internal/config"
 	"github.com/spf13/cobra"
 )
@@ -20,6 +22,7 @@ func (a *app) serverCommand() *cobra.Command {
 			}
 			n := newNode(loaded, newLog(a.Err, &loaded.Config))
 			n.reread = func() (*config.Loaded, error) { return a.loadConfig(c, file, nil) }
+			n.configFile = cmp.Or(file, a.env("PAYHUB_CONFIG"))
 			return n.run(c.Context(), addressesFile, startParts)
 		},
 	}
@@ -31,13 +34,9 @@ func (a *app) serverCommand() *cobra.Command {
 
 // unsupported refuses settings that are right and that this version cannot carry out.
 func unsupported(c *config.Loaded) error {
-	refuse := func(key, why string) error { return notAvailable("configuration: "+key, why) }
-	switch {
-	case c.HasRole("gateway") && !c.HasRole("engine") && len(c.Engine.InitialContactPoints) == 0:
+	if c.HasRole("gateway") && !c.HasRole("engine") && len(c.Engine.InitialContactPoints) == 0 {
 		return usage("start", "engine.initialContactPoints is empty, and this gateway has no engine of its own",
 			"name the gossip addresses of the cluster's nodes, or add the role engine")
-	case c.Gateway.Security.Mode == "oidc":
-		return refuse("gateway.security.mode", "oidc is not built yet; use mtls, or keep to loopback listeners with none")
 	}
 	return nil
 }

@@ -49,6 +49,7 @@ func (n *node) startHub(ctx context.Context, client *sdk.Client, store *ops.Stor
 		return nil
 	}
 	mux := http.NewServeMux()
+	n.routes = mux
 	var payments *api.API
 	var box *inbox.Inbox
 	if err := n.deployFlows(ctx, client); err != nil {
@@ -58,6 +59,9 @@ func (n *node) startHub(ctx context.Context, client *sdk.Client, store *ops.Stor
 		tenants, err := n.tenants()
 		if err != nil {
 			return failed("start", "hub.tenants: "+err.Error(), "")
+		}
+		if err := n.startBindings(ctx, client, tenants, store); err != nil {
+			return err
 		}
 		if payments, err = n.startAPI(ctx, client, tenants, store, mux); err != nil {
 			return err
@@ -72,7 +76,7 @@ func (n *node) startHub(ctx context.Context, client *sdk.Client, store *ops.Stor
 			return err
 		}
 		n.startPaymentSweep(ctx, client, store)
-		if err := n.serveJobs(ctx, client, "requests", request.Handlers(client, tenants)); err != nil {
+		if err := n.serveJobs(ctx, client, "requests", request.Handlers(n.paymentStarter(), tenants)); err != nil {
 			return err
 		}
 	}

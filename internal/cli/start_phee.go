@@ -10,7 +10,6 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	adapter "github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/gsma"
-	"github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/connectors/phee"
 	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
 	"github.com/payhub/payhub/connectors/phee/mojaloop"
@@ -23,6 +22,7 @@ import (
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/hooks"
 	"golang.org/x/oauth2/clientcredentials"
 )
 
@@ -52,17 +52,18 @@ func (n *node) startPhee(ctx context.Context, client *sdk.Client, inbox shape.In
 	case err != nil:
 		return err
 	case len(participants) > 0:
-		parts.Scheme = scheme.New(participants, client, time.Now)
+		parts.Scheme = scheme.Confirming{Scheme: scheme.New(participants, client, time.Now), Log: client}
 		parts.Outcome = adapter.NewOutcomes(participants, client, api.TransferAPIs()...).Query
 	case n.dev:
 		parts.Scheme = switchsim.New(parts.Inbound, directory(parts.Tenants, systems))
 	}
 	parts.Mocks = n.dev
-	mux.Handle(gsmaCallbacks+"/", gsma.Callbacks(gsmaCallbacks, parts.GSMA().Take))
 	if parts.MPESA, err = n.mpesaBusinesses(l.faults); err != nil {
 		return err
 	}
-	mux.Handle(mpesaCallbacks+"/", mpesa.Callbacks(mpesaCallbacks, parts.Collector().Take))
+	if err := n.startMobile(ctx, client, parts, mux); err != nil {
+		return err
+	}
 	return n.serveJobs(ctx, client, "phee", phee.Handlers(parts))
 }
 
@@ -95,10 +96,11 @@ func (n *node) pheeParticipants() (adapter.Participants, error) {
 }
 
 // schemeServer is what the scheme's hub calls of a tenant.
-func schemeServer(t config.Tenant, p *adapter.Participant, client *sdk.Client, box adapter.Inbox) *adapter.Server {
+func schemeServer(t config.Tenant, p *adapter.Participant, starter *hooks.Starter, box adapter.Inbox) *adapter.Server {
 	if !takesPheeFlows(t) {
-		return adapter.NewServer(p, client, box)
+		return adapter.NewServer(p, starter, box)
 	}
+	client := starter.Client
 	in := &mojaloop.Inbound{Inbox: box, Engine: client}
 	return adapter.NewServer(p, scheme.NewEngine(client, in, p), scheme.NewInbox(box, client, time.Now))
 }

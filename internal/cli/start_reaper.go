@@ -38,7 +38,7 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 	}
 	scheme := carriers(n.Hub.Tenants, gsma.Connector{Providers: wallets, Engine: client}, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems))
 	handlers := reaper.Handlers(reaper.Options{
-		Systems: systems, Engine: client, Payments: reaper.Lookups(client, api.TransferAPIs()...),
+		Systems: systems, Engine: client, Log: n.log, Payments: reaper.Lookups(client, api.TransferAPIs()...),
 		Scheme:   watch.Decided(scheme, client, api.TransferAPIs()...),
 		Settle:   reaper.LateBookings(client, callBack(contract.ChangeLateSuccess), api.TransferAPIs()...),
 		Released: reaper.Tells(client, callBack(contract.ChangeRelease), api.TransferAPIs()...),
@@ -62,7 +62,8 @@ func (n *node) startReaper(ctx context.Context, client *sdk.Client, systems jobs
 	return nil
 }
 
-// fenced makes the release of a payment's hold wait until its payee cannot be paid, and rejects the keys of an earlier payment.
+// fenced makes the release of a payment's hold wait until its payee cannot be paid, and rejects the keys of an earlier payment and
+// credits beyond the terms.
 func (n *node) fenced(systems jobs.Systems, client *sdk.Client) jobs.Systems {
 	participants := mojaloop.Participants{}
 	for _, t := range n.Hub.Tenants {
@@ -83,6 +84,7 @@ func (n *node) fenced(systems jobs.Systems, client *sdk.Client) jobs.Systems {
 	}
 	outcomes := mojaloop.NewOutcomes(participants, client, api.TransferAPIs()...)
 	systems = watch.RejectReusedKeys(systems, client, n.Engine.Idempotency.Retention, time.Now, api.TransferAPIs()...)
+	systems = jobs.WithinTerms(systems, client, api.TransferAPIs()...)
 	return reaper.FenceBeforeRelease(systems, client, outcomes.Query, api.TransferAPIs()...)
 }
 

@@ -1,9 +1,6 @@
 package httpguard
 
 import (
-	"crypto/tls"
-	"crypto/x509"
-	"crypto/x509/pkix"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -67,7 +64,7 @@ func TestEachCallerHasItsOwnRate(t *testing.T) {
 			port++
 			r.RemoteAddr = fmt.Sprint(address, ":", port)
 			if name != "" {
-				r.TLS = &tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{Subject: pkix.Name{CommonName: name}}}}}
+				r = r.WithContext(WithCaller(r.Context(), name))
 			}
 			if w := send(h, r); w.Code != status || (w.Header().Get("Retry-After") == "1") != (status == 429) {
 				t.Errorf("request %d of %s %s: got %d %v, want %d", i+1, address, name, w.Code, w.Header(), status)
@@ -83,10 +80,10 @@ func TestEachCallerHasItsOwnRate(t *testing.T) {
 }
 
 func TestIdleCallersAreForgotten(t *testing.T) {
-	b, start := newBuckets(1), time.Unix(0, 0)
-	b.allow("idle", start)
-	b.allow("busy", start.Add(time.Minute-time.Millisecond))
-	if b.allow("busy", start.Add(time.Minute)) || len(b.byCaller) != 1 {
+	b, start := NewBuckets(1), time.Unix(0, 0)
+	b.Allow("idle", start)
+	b.Allow("busy", start.Add(time.Minute-time.Millisecond))
+	if b.Allow("busy", start.Add(time.Minute)) || len(b.byCaller) != 1 {
 		t.Errorf("buckets after the sweep: %v", b.byCaller)
 	}
 }

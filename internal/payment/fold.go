@@ -17,6 +17,8 @@ type Payment struct {
 	Intents  []Intent `json:"intents,omitempty"`
 	Reported Reported `json:"reported"`
 	Refunds  []Refund `json:"refunds,omitempty"`
+	// References are those of providers, by kind.
+	References map[string]string `json:"references,omitempty"`
 	// Decision is the last one that an operator made after the flow had ended.
 	Decision contract.OperatorDecision `json:"decision,omitzero"`
 	// Recorded is the last state that exporters could read: that of the end, or of a later [LateStatus].
@@ -56,6 +58,7 @@ type Reported struct {
 	Credit      contract.Result       `json:"credit,omitzero"`
 	Book        contract.Result       `json:"book,omitzero"`
 	Release     contract.Result       `json:"release,omitzero"`
+	HookFee     contract.HookFee      `json:"hookFee,omitzero"`
 	Check       contract.Result       `json:"check,omitzero"`          // of an incoming transfer
 	SchemeState string                `json:"transferState,omitempty"` // of an incoming transfer
 }
@@ -202,6 +205,7 @@ func (p *Payment) applyVariables(text []byte) {
 	replace(set[contract.VarCredit], &r.Credit)
 	replace(set[contract.VarBook], &r.Book)
 	replace(set[contract.VarRelease], &r.Release)
+	replace(set[contract.VarHookFee], &r.HookFee)
 	replace(set[contract.VarCheck], &r.Check)
 	replace(set[contract.VarState], &r.SchemeState)
 	replace(set[varErrorMessage], &p.ErrorMessage)

@@ -114,9 +114,11 @@ func (r *run) loadHolds(ctx context.Context) error {
 		r.warn("the account system cannot list its holds: stale holds cannot be found")
 		return nil
 	}
-	holds, ok := listed.Value()
-	if !ok {
-		return fmt.Errorf("list the holds of the account system: %w", listed.Err())
+	holds, err := ams.FoundHolds(listed)
+	if _, incomplete := err.(*ams.IncompleteHolds); incomplete {
+		r.warn(err.Error())
+	} else if err != nil {
+		return fmt.Errorf("list the holds of the account system: %w", err)
 	}
 	if len(holds) >= mostHolds {
 		r.warn(fmt.Sprintf("only the oldest %d open holds were checked", mostHolds))
@@ -127,6 +129,9 @@ func (r *run) loadHolds(ctx context.Context) error {
 	}
 	return r.scratch.err
 }
+
+// feeCredit ends the reference under which the fee of a hook is credited.
+const feeCredit ams.Operation = "fee:credit"
 
 // queryPostings adds the postings that the account system reports under the standard references of a payment, on the wanted accounts.
 func (r *run) queryPostings(ctx context.Context, g *group, wanted func(ams.Account) bool) error {
@@ -139,7 +144,10 @@ func (r *run) queryPostings(ctx context.Context, g *group, wanted func(ams.Accou
 			operations, p.Credit.Required = operations[:2], false
 		}
 	}
-	for _, operation := range operations {
+	for _, operation := range append(operations, feeCredit) {
+		if operation == feeCredit && !slices.ContainsFunc(g.postings, func(p posting) bool { return p.Side == sideDebit && p.Amount.Minor > g.payments[0].Amount.Minor }) {
+			continue
+		}
 		reference := ams.ReferenceOf(g.key, operation)
 		queried := r.system.Status(ctx, reference)
 		status, ok := queried.Value()
@@ -150,6 +158,9 @@ func (r *run) queryPostings(ctx context.Context, g *group, wanted func(ams.Accou
 			p := posting{ID: string(reference), Reference: string(reference), Account: string(receipt.Account), Side: sideDebit, Amount: amount(receipt.Amount)}
 			if operation == ams.OperationCredit {
 				p.Side = sideCredit
+			}
+			if operation == feeCredit {
+				p.Side = sideFee
 			}
 			g.postings = append(g.postings, p)
 			if p.Reversal = status.State == ams.StateReversed; p.Reversal {
