@@ -181,7 +181,7 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 func begin(ctx context.Context, engine Engine, s start, hash []byte) (created bool, err error) {
 	once := sdk.Once{OnceKey: sdk.OnceKey{Tenant: s.Tenant, API: apiBatch, Key: s.Batch.ID}, BodyHash: hash, ProcessID: flows.Batch, Variables: s.BatchStart}
 	once.Journal = &sdk.Journal{Name: apiBatch} // for RecordChange
-	if s.DuplicateOf != "" { // an Engine of a user's own otherwise gets the exported type
+	if s.DuplicateOf != "" {                    // an Engine of a user's own otherwise gets the exported type
 		once.Variables = s
 	}
 	return createOnce(ctx, engine, once)

@@ -1,8 +1,8 @@
 package tidy
 
 import (
-	"cmp"
 	"bytes"
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
