@@ -57,10 +57,8 @@ type node struct {
 	clients *certificate.Source
 	backups backupService
 	joined  atomic.Pointer[enginenode.Gateway] // this gateway alone, once it has joined its cluster
-	// reread loads the configuration anew, for what may change while the node runs; nil: it does not change.
-	reread     func() (*config.Loaded, error)
-	configFile string // empty without one
 
+	reloading
 	simulating
 	served
 	// ending ends when HTTP listeners begin to: then nobody is left waiting for what may come.
@@ -72,6 +70,12 @@ type node struct {
 	upkeep
 	fatal  chan error
 	failed atomic.Bool // something fatal has happened
+}
+
+// reloading is the source of the settings that may change while the node runs.
+type reloading struct {
+	reread     func() (*config.Loaded, error) // nil if they cannot change
+	configFile string                         // empty without one
 }
 
 // simulating is what only `payhub dev` has.
