@@ -127,7 +127,7 @@ gateway:
       scopes: [openid, profile]
       # key that seals console sessions, at least 32 characters and the same on every node
       sessionKey: ""
-      # time without a request after which a console session ends
+      # time without user input after which a console session ends
       idleTimeout: 15m0s
       # time after which a console session ends in any case
       maxAge: 12h0m0s

@@ -83,7 +83,7 @@ var settings = []Setting{
 	{"gateway.security.oidc.clientSecret", "secret of that client", text, ""},
 	{"gateway.security.oidc.scopes", "scopes that a login requests", texts, []string{"openid", "profile"}},
 	{"gateway.security.oidc.sessionKey", "key that seals console sessions, at least 32 characters and the same on every node", text, ""},
-	{"gateway.security.oidc.idleTimeout", "time without a request after which a console session ends", duration, "15m"},
+	{"gateway.security.oidc.idleTimeout", "time without user input after which a console session ends", duration, "15m"},
 	{"gateway.security.oidc.maxAge", "time after which a console session ends in any case", duration, "12h"},
 	{"gateway.security.oidc.deviceClientId", "public OAuth client of payhub login; empty is none", text, ""},
 	{"gateway.security.hosts", "host names under which http.listen and management.listen may be called, beside IP addresses and local names; if empty, only browsers without TLS are checked", texts, []string{}},

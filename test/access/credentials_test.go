@@ -137,7 +137,9 @@ func TestConsoleSession(t *testing.T) {
 				t.Errorf("return=%s went through %v", foreign, visited)
 			}
 		}
-		time.Sleep(time.Minute)
+		time.Sleep(40 * time.Second)
+		h.want(http.StatusOK, h.send(browser, h.HTTP, me, "", "X-User-Idle", "true")) // a poll does not extend the session
+		time.Sleep(20 * time.Second)
 		h.want(http.StatusUnauthorized, h.send(browser, h.HTTP, me, ""))
 	})
 }

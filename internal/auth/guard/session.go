@@ -133,8 +133,8 @@ func (s *sessions) subject(w http.ResponseWriter, r *http.Request) (*auth.Subjec
 		}
 		current = renewed.(session)
 	}
-	// The browser reopens the event stream by itself, so that is no activity.
-	active := r.URL.Path != "/api/v1/events" && now.Sub(current.Active) >= touchInterval
+	// The console polls and reopens its event stream while the user is away, so neither is activity.
+	active := r.URL.Path != "/api/v1/events" && r.Header.Get("X-User-Idle") == "" && now.Sub(current.Active) >= touchInterval
 	if active {
 		current.Active = now
 	}
