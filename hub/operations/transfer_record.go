@@ -61,6 +61,8 @@ const (
 	deliverElement = "deliver"
 )
 
+var errOtherTenant = errors.New("the callbacks belong to another tenant")
+
 // showRecord serves GET /api/v1/transfers/{id}/record. It goes through showTransfer, so that both have the same access rules.
 func (a *API) showRecord(r *request) (any, error) {
 	shown, err := a.showTransfer(r)
@@ -78,7 +80,7 @@ func (a *API) showRecord(r *request) (any, error) {
 		record.PartialRefunds = ok && tenants.AllowsPartialRefunds(t.PayeeTenant)
 		record.sumRefunds(t)
 	}
-	// The engine applies no tenant scope, so it is read only for instances that the store shows to this caller.
+	// The engine applies no tenant scope, so it is read only if the store shows the payment's instance to this caller.
 	if record.Incomplete = a.engine == nil || len(detail.Instances) == 0; record.Incomplete {
 		return record, nil
 	}
@@ -89,7 +91,7 @@ func (a *API) showRecord(r *request) (any, error) {
 		record.Journal = append(record.Journal, view.Journal...)
 		record.Callbacks, err = a.callbacksOf(ctx, t)
 	}
-	if record.Incomplete = err != nil; record.Incomplete && !errors.Is(err, sdk.ErrNotSupported) && !errors.Is(err, ops.ErrNotFound) {
+	if record.Incomplete = err != nil; record.Incomplete && !errors.Is(err, sdk.ErrNotSupported) && !errors.Is(err, errOtherTenant) {
 		a.log.Warn("the journal and callbacks of a payment could not be read", "error", err)
 	}
 	return record, nil
@@ -155,24 +157,29 @@ func (a *API) callbacksOf(ctx context.Context, t ops.Transfer) ([]recordedCallba
 		caller = t.PayeeTenant
 	}
 	callbacks := []recordedCallback{}
-	for caller != "" {
+	if caller == "" { // an incoming scheme payment
+		return callbacks, nil
+	}
+	if checkTenant(ctx, caller) != nil {
+		return callbacks, errOtherTenant
+	}
+	// The store assigns callback instances to no tenant. These are found under the caller's own key, so the check above covers them.
+	unscoped, cancel := context.WithTimeout(context.Background(), recordTimeout)
+	defer cancel()
+	for {
 		view, err := a.engine.Lookup(ctx, callback.Once("", caller, contract.CallbackOrder{TransactionID: t.TransactionID, Round: len(callbacks)}).OnceKey)
 		if gone(err) {
-			break
+			return callbacks, nil
 		}
 		if err != nil {
 			return callbacks, err
 		}
-		if _, err := a.store.Instance(ctx, view.Key); err != nil {
-			return callbacks, err
-		}
-		history, err := a.store.History(ctx, view.Key)
+		history, err := a.store.History(unscoped, view.Key)
 		if err != nil {
 			return callbacks, err
 		}
 		callbacks = append(callbacks, callbackOf(view, history))
 	}
-	return callbacks, nil
 }
 
 func callbackOf(view sdk.InstanceView, history []ops.Event) recordedCallback {
