@@ -457,6 +457,7 @@ export const en = {
   'action.kind.block-account': 'Account block',
   'action.kind.unblock-account': 'Account unblock',
   'action.kind.settle': 'Exception resolution',
+  'action.kind.engine': 'Engine command',
 
   'act': 'Action',
   'act.reason': 'Reason',

@@ -459,6 +459,7 @@ export const fr: Texts = {
   'action.kind.block-account': 'Blocage de compte',
   'action.kind.unblock-account': 'Déblocage de compte',
   'action.kind.settle': 'Traitement d’une exception',
+  'action.kind.engine': 'Commande du moteur',
 
   'act': 'Action',
   'act.reason': 'Motif',
