@@ -94,7 +94,6 @@ type ActionDetails struct {
 	Attach    *Attachment     `json:"attach,omitempty"`    // settle by attaching: to whom
 
 	NewAccount *AccountDetails `json:"newAccount,omitempty"` // open-account
-	Command    *EngineCommand  `json:"command,omitempty"`    // engine
 
 	Elements map[string]string `json:"elements,omitempty"`                          // migrate, move of a batch: target by source element id
 	Target   int64             `json:"targetProcessDefinitionKey,string,omitempty"` // migrate

@@ -55,11 +55,11 @@ type node struct {
 	gossip    *gossip.Sockets
 	// clients are the certificates that the listeners for clients show and ask for; nil: they are open to everybody.
 	clients *certificate.Source
-	guard   *guard.Guard // nil in the mode none
 	backups backupService
 	joined  atomic.Pointer[enginenode.Gateway] // this gateway alone, once it has joined its cluster
 	// reread loads the configuration anew, for what may change while the node runs; nil: it does not change.
-	reread func() (*config.Loaded, error)
+	reread     func() (*config.Loaded, error)
+	configFile string // empty without one
 
 	simulating
 	served
@@ -87,12 +87,14 @@ type simulating struct {
 	flowsDir string
 }
 
-// served is the gateway of a node; nil without one.
+// served is what a node's listeners serve. The gateway's parts are nil without one.
 type served struct {
-	gateway *gateway.Server
-	rest    http.Handler    // the engine's REST API
-	routes  *http.ServeMux  // of the hub's HTTP listener
-	actions *operations.API // runs its batch operations; set by the hub before it serves
+	guard    *guard.Guard // of all listeners for clients; nil in the mode none
+	gateway  *gateway.Server
+	rest     http.Handler             // the engine's REST API
+	routes   *http.ServeMux           // of the hub's HTTP listener
+	actions  *operations.API          // runs its batch operations; set by the hub before it serves
+	bindings atomic.Pointer[bindings] // nil until the hub has started its tenants
 }
 
 // upkeep is what runs in a node, and how it is ended and checked.

@@ -20,6 +20,7 @@ const everything = "*"
 // layers is the house table (docs/architecture.md). Imports point downwards only. The row with
 // the longest path that covers a package counts.
 var layers = []layer{
+	{"./.", nil}, // the root package alone
 	{"engine/record", nil},
 	{"engine/dataformat", nil},
 	{"engine/feel", nil},
@@ -63,12 +64,12 @@ var layers = []layer{
 	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel", "internal/mask"}},
 	{"connectors/sdktest", []string{"connectors/sdk", "engine/gatewaypb", "engine/enginepb"}},
 	{"connectors", []string{"connectors/sdk", "flows"}},
-	{"connectors/phee", []string{"connectors/sdk", "connectors/gsma", "connectors/mpesa", "flows/contract", "adapters/ams", "adapters/mojaloop"}},
+	{"connectors/phee", []string{"connectors/sdk", "connectors/gsma", "connectors/mpesa", "flows/contract", "adapters/ams", "adapters/mojaloop", "internal/mobile", "internal/payment"}},
 	{"flows/contract", nil},
 	{"flows/late", []string{"connectors/sdk", "flows/contract", "internal/payment"}},
 	{"flows", []string{"flows/contract"}},
 	{"adapters", []string{"connectors/sdk", "flows/contract", "flows/late", "internal/freeport", "internal/libcrypto", "internal/network", "internal/payment"}},
-	{"hub/api", []string{"hub", "flows", "connectors/sdk", "internal/auth", "internal/payment"}},
+	{"hub/api", []string{"hub", "flows", "connectors/sdk", "internal/auth", "internal/hooks", "internal/payment"}},
 	{"hub/batch", []string{"connectors/sdk", "flows", "internal/payment"}},
 	{"hub/callback", []string{"hub/signature", "connectors/sdk", "flows/contract", "internal/network"}},
 	{"hub/inbox", []string{"connectors/sdk", "flows/contract", "internal/payment"}},
@@ -89,14 +90,20 @@ var layers = []layer{
 	{"internal/cli", []string{everything}},
 	{"internal/config", []string{"internal/mask"}},
 	{"internal/freeport", nil},
+	{"internal/hooks", []string{"connectors/sdk", "engine/gatewaypb", "flows", "hub/tenant", "internal/payment"}},
 	{"internal/httpguard", nil},
 	{"internal/libcrypto", nil},
 	{"internal/mask", nil},
 	{"internal/network", nil},
+	{"internal/mobile", []string{"connectors/sdk", "connectors/gsma", "connectors/mpesa", "flows/contract", "internal/payment"}},
 	{"internal/payment", []string{"connectors/sdk", "engine/enginepb", "engine/record", "flows/contract"}},
 	{"internal/payment/current", []string{"internal/payment", "connectors/sdk", "flows/contract", "flows/late"}},
 	{"internal/payment/notes", []string{"internal/payment", "connectors/sdk", "flows/contract", "adapters/ams"}},
 	{"internal/payment/watch", []string{"internal/payment", "connectors/sdk", "flows/contract", "adapters/ams", "hub/ops"}},
+	{"internal/scenario", []string{
+		"adapters/ams", "connectors/sdk", "engine/bpmn", "engine/core", "engine/record", "engine/state", "flows", "hub/tenant",
+		"internal/config", "internal/hooks", "internal/payment",
+	}},
 	{"internal/testkit", nil},
 	{"internal/testkit/hubtest", []string{"connectors/sdk", "internal/testkit", "internal/cli", "internal/network", "internal/freeport"}},
 	{"internal/tidy", nil},
