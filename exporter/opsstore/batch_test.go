@@ -88,7 +88,7 @@ func TestSumsOfABatch(t *testing.T) {
 	again := open(t, filepath.Join(t.TempDir(), "again.db"))
 	defer again.Close()
 	send(t, again, s.records, atEnd(s.records))
-	if found, err = ops.NewBatches(again).List(t.Context(), ops.BatchFilter{State: "CANCELLED"}, ops.Page{}); err == nil || !strings.Contains(err.Error(), "more than can be said") {
+	if found, err = ops.NewBatches(again).List(t.Context(), ops.BatchFilter{State: "CANCELLED"}, ops.Page{}); err == nil || !strings.Contains(err.Error(), "overflows") {
 		t.Errorf("three times half of the most: %+v %v", found, err)
 	}
 }

@@ -74,7 +74,7 @@ func (a *API) mayAnswer(r *request, action contract.OperatorAction, approve bool
 		}
 	}
 	if err != nil {
-		return refuse(http.StatusForbidden, "ask a user who has that permission", "%v", err)
+		return refuse(http.StatusForbidden, "have an operator with that permission approve it", "%v", err)
 	}
 	return nil
 }

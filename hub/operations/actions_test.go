@@ -138,7 +138,7 @@ func TestWhatWaitsIsNotAskedForAgain(t *testing.T) {
 	if err := d.store.Apply(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	if other := d.call("POST", target, because, "X-Operator: ada"); other.status != 409 || !strings.Contains(other.text, "grace asked for this already") {
+	if other := d.call("POST", target, because, "X-Operator: ada"); other.status != 409 || !strings.Contains(other.text, "grace already requested this") {
 		t.Errorf("%d %s", other.status, other.text)
 	}
 	if again := d.acts(202, target, because, "X-Operator: grace", "X-CorrelationID: click-1"); again.Action.ID != first.Action.ID {
@@ -255,10 +255,10 @@ func TestOperatorsMistakes(t *testing.T) {
 		{"/api/v1/instances/300/cancel", `{"reasn":"x"}`, 400, "reasn"},
 		{"/api/v1/instances/300/cancel", `[]`, 400, "invalid request body"},
 		{"/api/v1/instances/300/cancel", `{"reason":"x"} {}`, 400, "data after"},
-		{"/api/v1/instances/300/cancel?dryrun=true", because, 400, "only dryRun"},
+		{"/api/v1/instances/300/cancel?dryrun=true", because, 400, "the parameters are dryRun"},
 		{"/api/v1/instances/300/cancel?dryRun=yes", because, 400, "true or false"},
-		{"/api/v1/instances/300;DROP%20TABLE%20actions/cancel", because, 400, "no key"},
-		{"/api/v1/instances/99999999999999999999/cancel", because, 400, "no key"},
+		{"/api/v1/instances/300;DROP%20TABLE%20actions/cancel", because, 400, "not the key"},
+		{"/api/v1/instances/99999999999999999999/cancel", because, 400, "not the key"},
 		{"/api/v1/instances/7/cancel", because, 404, ""},
 		{"/api/v1/instances/250/cancel", because, 409, "a called instance"},
 		{"/api/v1/instances/300/move", because, 400, "to is missing"},
@@ -267,7 +267,7 @@ func TestOperatorsMistakes(t *testing.T) {
 		{"/api/v1/instances/300/variables", `{"reason":"r","variables":{"tenantId":"redbank"}}`, 422, "tenantId"},
 		{"/api/v1/instances/300/variables", `{"reason":"r","variables":{"payer":{"pin":"masked-0123456789abcdef"}}}`, 422, "contains a masked value"},
 		{"/api/v1/incidents/40/resolve", `{"reason":"r","variables":{"pin":"masked-0123456789abcdef"}}`, 422, "contains a masked value"},
-		{"/api/v1/incidents/9/resolve", because, 404, "no incident 9"},
+		{"/api/v1/incidents/9/resolve", because, 404, "incident 9"},
 		{"/api/v1/incidents/40/resolve", `{"reason":"r","retries":0}`, 400, "retries"},
 		{"/api/v1/incidents/resolve", because, 400, "either incidentKeys or filter"},
 		{"/api/v1/incidents/resolve", `{"reason":"r","filter":{"errorType":"' OR 1=1 --"}}`, 404, "nothing to retry"},

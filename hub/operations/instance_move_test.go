@@ -44,12 +44,12 @@ func TestATokenIsMoved(t *testing.T) {
 	const target = "/api/v1/instances/1000/move"
 	var preview operations.Preview
 	d.call("POST", target+"?dryRun=true", `{"reason":"r","to":"hold_money"}`).json(t, &preview)
-	if want := "the token leaves credit_payee and begins anew at hold_money; when hold_money, credit_payee comes again, it sends the same idempotency key"; !strings.HasPrefix(preview.Effect, want) || preview.Touches != 1 {
+	if want := "the token moves from credit_payee to hold_money; if hold_money, credit_payee runs again, it reuses its idempotency key"; !strings.HasPrefix(preview.Effect, want) || preview.Touches != 1 {
 		t.Errorf("%+v, want %s", preview, want)
 	}
 	d.engine.lost = true // the job comes again, and finds the token moved
 	a := d.acts(200, target, `{"reason":"the ledger was restored","to":"hold_money"}`, "X-Operator: ada")
-	if a.State != contract.ActionStateDone || a.Action.Kind != contract.ActionMove || a.Action.By != "ada" || a.Action.From != "credit_payee" || a.Result.Items[0].Detail != "the token went from credit_payee to hold_money" {
+	if a.State != contract.ActionStateDone || a.Action.Kind != contract.ActionMove || a.Action.By != "ada" || a.Action.From != "credit_payee" || a.Result.Items[0].Detail != "the token was moved from credit_payee to hold_money" {
 		t.Errorf("%+v %+v", a.Action, a.Result)
 	}
 	if did := d.engine.done(); !slices.Equal(did, []string{"move 1000 1003 to hold_money"}) {

@@ -81,7 +81,7 @@ func (n *node) warnings() (list []string) {
 		}
 		for _, e := range h.Exporters() {
 			if e.Failure != "" {
-				list = append(list, fmt.Sprintf("exporter %s does not get on at partition %d: %s (payments go on; it tries again by itself)", e.ID, h.ID, e.Failure))
+				list = append(list, fmt.Sprintf("exporter %s is failing on partition %d: %s (payments continue; it retries automatically)", e.ID, h.ID, e.Failure))
 			}
 		}
 	}

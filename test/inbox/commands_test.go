@@ -29,11 +29,11 @@ func testCommands(t *testing.T) {
 	run(0, `"outcome": "orphaned"`, "inbox", "list", "--outcome", "orphaned", "-o", "json")
 	run(1, "one of", "inbox", "list", "--outcome", "lost")
 	run(0, "no hub has a payment that matches it", "inbox", "show", orphan.Key)
-	run(1, "there is no", "inbox", "show", "unknown")
+	run(1, "was not found", "inbox", "show", "unknown")
 	run(2, "--reason is missing", "inbox", "dismiss", orphan.Key)
 	run(1, "no subscription matches", "inbox", "attach", orphan.Key, "--target", "elsewhere", "--by", "grace", "--reason", "perhaps")
 	run(0, "dismissed", "inbox", "dismiss", orphan.Key, "--by", "grace", "--reason", "a test of the switch")
-	run(1, "waits for a decision", "inbox", "dismiss", orphan.Key, "--by", "grace", "--reason", "again")
+	run(1, "is not in the exception queue", "inbox", "dismiss", orphan.Key, "--by", "grace", "--reason", "again")
 	s.eventually("what was done is shown", func() (string, bool) {
 		got := dev.Run(t, nil, "inbox", "show", orphan.Key, "--http-address", s.Addresses.HTTP)
 		return got.Out, strings.Contains(got.Out, "a test of the switch") && strings.Contains(got.Out, "grace")

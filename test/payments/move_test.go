@@ -27,7 +27,7 @@ func testAMovedTokenMovesNoMoneyTwice(t *testing.T) {
 	move := func(to string, more ...string) dev.Result {
 		return dev.Run(t, nil, append([]string{"instance", "move", instance, "--to", to, "--reason", "the ledger was restored", "--http-address", p.Addresses.HTTP}, more...)...)
 	}
-	if r := move("release_hold"); r.Code == 0 || !strings.Contains(r.Err, "nobody knows whether credit_payee moved money") {
+	if r := move("release_hold"); r.Code == 0 || !strings.Contains(r.Err, "it is unknown whether credit_payee moved money") {
 		t.Errorf("the hold may be released beside a credit: %+v", r)
 	}
 	if r := dev.Run(t, nil, "instance", "move", instance, "--to", "release_hold"); r.Code != 2 || !strings.Contains(r.Err, "--reason is missing") {
