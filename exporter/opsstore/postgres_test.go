@@ -223,7 +223,7 @@ func tooMuch(t *testing.T, server *ledgertest.Postgres, address string) {
 			err = ask()
 		}
 	}
-	if !errors.Is(err, ops.ErrTooMuch) || !strings.Contains(err.Error(), "name a time, an id or a state") {
+	if !errors.Is(err, ops.ErrTooMuch) || !strings.Contains(err.Error(), "filter by time, id or state") {
 		t.Errorf("a question that takes too long: %v", err)
 	}
 	release()

@@ -1377,7 +1377,7 @@ components:
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Problem"}
-          example: {error: "there is no parameter \"stat\", only state, tenant", cure: see docs/reference/operations-api.md}
+          example: {error: "unknown parameter \"stat\"; the parameters are state, tenant", cure: see docs/reference/operations-api.md}
   schemas:
     Key: {type: string, pattern: "^[0-9]+$", description: A key of the engine}
     Time: {type: integer, description: Milliseconds since 1970 UTC}

@@ -88,7 +88,7 @@ func (n *liveNode) listed(t *testing.T, paid []string) {
 // says waits until health and the console's page of the cluster say why an exporter does not get on, and what to do.
 func (n *liveNode) says(t *testing.T, exporter, reason string) {
 	t.Helper()
-	named := "exporter " + exporter + " does not get on"
+	named := "exporter " + exporter + " is failing"
 	testkit.Succeeds(t, "the hub", func() error {
 		var cluster struct {
 			Findings []struct{ What, Cure string }

@@ -111,7 +111,7 @@ func (s *scheme) decideMessage(t *testing.T, key, action string) string {
 	var a dev.Answer
 	for range 300 {
 		a = s.Ask(http.MethodPost, "/api/v1/inbox/"+key+"/"+action, `{"reason":"the scheme confirms it"}`, "Content-Type: application/json")
-		if a.Status == http.StatusOK && !strings.Contains(a.Body, "waits for a decision") {
+		if a.Status == http.StatusOK && !strings.Contains(a.Body, "is not in the exception queue") {
 			return a.Body
 		}
 		sleep()
