@@ -20,11 +20,20 @@ export function login() {
     });
     assert.match(await s.page.getByText('Amina Diallo').getAttribute('title'), /amina\nRoles: operator\nTenants: greenbank/);
     await s.page.getByRole('button', { name: 'Sign out' }).click();
-    await s.page.getByRole('heading', { name: 'You have signed out' }).waitFor();
+    await s.page.getByRole('heading', { name: 'You are signed out' }).waitFor();
     assert.deepEqual(requests, [['POST', undefined]]);
     assert.equal(await s.page.getByRole('table').count(), 0);
     await s.page.getByRole('button', { name: 'Sign in' }).click();
     await s.page.waitForURL(`${origin}/auth/login?return=%2Fconsole%2Fpayments`);
+    await s.done();
+  });
+
+  test('polls of an idle user are marked, and the end of the session clears the page', async () => {
+    const s = await open('/workers', { allow: /status of 401/, route: context => context.route('**/v2/authentication/me', r => r.fulfill({ json: user })) });
+    await s.page.getByText('Amina Diallo').waitFor();
+    await s.context.route('**/api/**', r => (r.request().headers()['x-user-idle'] ? r.fulfill({ status: 401, json: { error: 'the session has ended' } }) : r.continue()));
+    await s.context.clock.setFixedTime(Date.now() + 3600_000);
+    await s.page.getByRole('heading', { name: 'You are signed out' }).waitFor();
     await s.done();
   });
 

@@ -23,6 +23,7 @@ async function call(method: string, path: string, query?: Query, body?: unknown,
   const json = body !== undefined && !(body instanceof FormData);
   if (json) headers['Content-Type'] = 'application/json';
   if (operator.name && !session.user) headers['X-Operator'] = operator.name;
+  if (session.user && session.idle) headers['X-User-Idle'] = 'true';
   const enough = AbortSignal.timeout(patience);
   let response: Response;
   try {

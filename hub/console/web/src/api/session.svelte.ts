@@ -14,9 +14,15 @@ const loopWindow = 30_000;
 let user = $state.raw<User>();
 let signedOut = $state(false);
 
+/** The time without input after which requests no longer extend the session, in ms. */
+const idleAfter = 60_000;
+let lastInput = Date.now();
+for (const input of ['pointerdown', 'pointermove', 'keydown', 'wheel']) addEventListener(input, () => { lastInput = Date.now(); }, { capture: true, passive: true });
+
 export const session = {
   get user() { return user; },
   get signedOut() { return signedOut; },
+  get idle() { return Date.now() - lastInput > idleAfter; },
   start(me: User) { user = me.username ? me : undefined; },
   end() { user = undefined; signedOut = true; },
 };
@@ -27,7 +33,8 @@ export function login() {
   location.assign('/auth/login?' + new URLSearchParams({ return: location.pathname + location.search }));
 }
 
-/** Handles a 401. It does not redirect after a logout, because single sign-on would sign the user in again. */
+/** Handles a 401. It does not redirect after a logout or while the user is away, because single sign-on would sign the user in again. */
 export function unauthenticated() {
+  if (user && session.idle) session.end();
   if (!signedOut && Date.now() - Number(sessionStorage.getItem(lastLogin)) > loopWindow) login();
 }

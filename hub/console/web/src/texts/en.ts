@@ -35,7 +35,7 @@ export const en = {
   'session.tenants': 'Tenants',
   'session.login': 'Sign in',
   'session.logout': 'Sign out',
-  'session.ended': 'You have signed out',
+  'session.ended': 'You are signed out',
 
   'search.label': 'Search payments, messages and errors',
   'search.hint': 'Search by ID, phone number, amount or error',
