@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/mpesa"
+	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/mobile/sendings"
 	"github.com/payhub/payhub/internal/payment"
 )
 

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/mobile/sendings"
 )
 
 // Inbox stores a message for the flow that waits for it; package hub/inbox has one.

@@ -7,8 +7,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/connectors/gsma"
+	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/mobile/sendings"
 )
 
 // Wallets is a provider with the GSMA Mobile Money API; *gsma.Client is one.

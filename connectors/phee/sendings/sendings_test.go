@@ -8,9 +8,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
-	"github.com/payhub/payhub/internal/mobile/sendings"
 )
 
 const instance = 7
