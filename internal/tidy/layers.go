@@ -95,7 +95,7 @@ var layers = []layer{
 	{"internal/libcrypto", nil},
 	{"internal/mask", nil},
 	{"internal/network", nil},
-	{"internal/mobile", []string{"connectors/sdk", "connectors/gsma", "connectors/mpesa", "flows/contract", "internal/payment"}},
+	{"internal/mobile", []string{"connectors/sdk", "connectors/gsma", "connectors/mpesa", "connectors/phee/sendings", "flows/contract", "internal/payment"}},
 	{"internal/payment", []string{"connectors/sdk", "engine/enginepb", "engine/record", "flows/contract"}},
 	{"internal/payment/current", []string{"internal/payment", "connectors/sdk", "flows/contract", "flows/late"}},
 	{"internal/payment/notes", []string{"internal/payment", "connectors/sdk", "flows/contract", "adapters/ams"}},
