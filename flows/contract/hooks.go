@@ -96,12 +96,12 @@ type HookRun struct {
 	Role    string `json:"role,omitempty"`
 }
 
-// HookFee is a fee that the payer pays on top of the amount.
+// HookFee is a fee that the payer pays on top of the amount. The flow adds the two when it holds, because a quote may
+// still change the amount.
 type HookFee struct {
 	Tenant  string `json:"tenant,omitempty"`
 	Account string `json:"account,omitempty"`
 	Fee     Amount `json:"fee,omitzero"`
-	Total   Amount `json:"total,omitzero"` // the amount plus the fee: what is held and booked
 }
 
 // Notification is the state of PaymentNotification.

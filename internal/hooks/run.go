@@ -123,11 +123,8 @@ func setFee(call contract.HookCall, decimal string, amount contract.Amount, into
 	}
 	total, err := money.Parse(amount.Value, amount.Currency)
 	if err == nil {
-		total, err = total.Add(fee)
+		_, err = total.Add(fee) // the sum must be an amount too
 	}
-	*into = contract.HookFee{
-		Tenant: call.Tenant, Account: call.FeeAccount,
-		Fee: contract.Amount{Value: fee.Decimal(), Currency: amount.Currency}, Total: contract.Amount{Value: total.Decimal(), Currency: amount.Currency},
-	}
+	*into = contract.HookFee{Tenant: call.Tenant, Account: call.FeeAccount, Fee: contract.Amount{Value: fee.Decimal(), Currency: amount.Currency}}
 	return err
 }

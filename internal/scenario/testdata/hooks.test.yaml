@@ -52,7 +52,7 @@ cases:
     expect: *failed
 
   - name: a hook cannot change the payment
-    mocks: {service: {complete: {allowed: true, amount: {amount: "1", currency: USD}, hookFee: {total: 1}}}}
+    mocks: {service: {complete: {allowed: true, amount: {amount: "1", currency: USD}, hookFee: {fee: 1}}}}
     expect: {state: COMMITTED, balances: {green-1: 990, blue-1: 10}}
 
   - name: processes and decisions run in order, and the fee survives later hooks
