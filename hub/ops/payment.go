@@ -20,8 +20,14 @@ var factNames = []string{
 	"clientRefId", "clientCorrelationId", "initiator", "initiatorType", "scenario", "authType", "note", "batchId", contract.VarBatchRow, "X-Registering-Institution-ID",
 }
 
-// IsAboutPayment tells whether instances of a process find out what became of a payment: they have its variables, and are none.
-func IsAboutPayment(process string) bool { return process == contract.LateCredit }
+// IsAboutPayment reports whether a process is one step of a payment. Its instances have the payment's id, and must not be listed as payments.
+func IsAboutPayment(process string) bool {
+	switch process {
+	case contract.LateCredit, contract.FeeCredit, "mojaloop-exchange-rate", "mojaloop-exchange-reserve", "mojaloop-payment-followed":
+		return true
+	}
+	return false
+}
 
 // Fact is what a payment keeps of a root variable; nothing of one that does not matter for it. Of the request by which a scheme brings a
 // transfer that is its name and amount: the rest is long, and other requests are no payments.

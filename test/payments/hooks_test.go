@@ -302,9 +302,9 @@ func TestBatchRowsAndRefundsRunTheHooks(t *testing.T) {
 		}
 		id := h.Begin("refunded", dev.TransferBody("50.00", "USD"))
 		h.expectEnd(id, "COMMITTED")
-		a := h.Ask(http.MethodPost, "/channel/transfer/"+id+"/refund", "{}", "Platform-TenantId: bluebank", "X-CorrelationID: back", "Content-Type: application/json")
-		if a.Status != http.StatusOK {
-			t.Fatal(a.Body)
+		expectListed(t, h.Process, id, "COMMITTED")
+		if code, out, errs := h.Command("transfer", "refund", id, "--reason", "returned"); code != 0 {
+			t.Fatal(out, errs)
 		}
 		job := h.nextJob("screen")
 		if !strings.Contains(job.Variables, `"refundOf":"`+id) {

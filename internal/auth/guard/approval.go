@@ -57,7 +57,7 @@ func describe(request proto.Message) (json.RawMessage, error) {
 		}
 		shown["resources"] = resources
 	case interface {
-		GetProcesses() []*gatewaypb.ProcessRequestObject //lint:ignore SA1019 clients still send it
+		GetProcesses() []*gatewaypb.ProcessRequestObject
 	}:
 		for _, resource := range r.GetProcesses() {
 			add(resource.GetName(), resource.GetDefinition())
