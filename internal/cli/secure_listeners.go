@@ -17,7 +17,7 @@ import (
 )
 
 // openCertificates reads the files that the gRPC, HTTP and management listeners show and verify clients by. Without
-// TLS there are none. Whoever replaces them later needs no restart: see internal/certificate.
+// TLS there are none. Replacing them needs no restart: see internal/certificate.
 func (n *node) openCertificates() error {
 	s := n.Gateway.Security
 	if s.Mode == "none" || s.Cert == "" {
