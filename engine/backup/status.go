@@ -76,7 +76,7 @@ func IDs(ctx context.Context, s Store) (ids []int64, err error) {
 func ReadCluster(ctx context.Context, s Store, id int64) (c Cluster, err error) {
 	err = readDocument(ctx, s, clusterName(id), &c)
 	if err == nil && (c.ID != id || c.Partitions < 1) {
-		err = &DamagedError{Objects: []string{clusterName(id)}, Reason: fmt.Sprintf("it says that it is backup %d of %d partitions", c.ID, c.Partitions)}
+		err = &DamagedError{Objects: []string{clusterName(id)}, Reason: fmt.Sprintf("its manifest names backup %d of %d partitions", c.ID, c.Partitions)}
 	}
 	return c, err
 }
@@ -170,7 +170,7 @@ func partitionStatus(ctx context.Context, s Store, c *Cluster, partition int32, 
 		if node, ok := w.Partitions[partition]; ok {
 			p.State, p.BrokerID = InProgress, node
 		} else {
-			p.FailureReason = "nobody works on it: its leader changed or ended before it was copied"
+			p.FailureReason = "it was abandoned: its leader changed or stopped before it was copied"
 		}
 	}
 	return p, nil

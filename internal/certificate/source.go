@@ -136,7 +136,7 @@ func (s *Source) settle(problem string) {
 		return
 	}
 	s.refused++
-	s.log.Warn("changed certificate files are not taken, the last good ones stay in force", "why", problem)
+	s.log.Warn("the changed certificate files were rejected; the last valid ones stay in use", "why", problem)
 }
 
 // read reads the files that are named.
@@ -258,7 +258,7 @@ func (s *Source) CheckMutual() error {
 	}
 	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
 		if err := verify(m.chain, m.roots, usage, "", s.now()); err != nil {
-			return fmt.Errorf("certificate: peers with the authorities of %s would refuse %s: %w (issue it by one of them, for both serverAuth and clientAuth)", s.ca, s.cert, err)
+			return fmt.Errorf("certificate: peers with the authorities of %s would reject %s: %w (have one of them issue it, for both serverAuth and clientAuth)", s.ca, s.cert, err)
 		}
 	}
 	return nil

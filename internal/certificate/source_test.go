@@ -126,7 +126,7 @@ func TestAHalfWrittenPairKeepsTheOldOne(t *testing.T) {
 	if now.Serial != before.Serial || now.Problem == "" || now.Refused != 1 || now.Reloads != 0 {
 		t.Errorf("the status is %+v", now)
 	}
-	if n := log.count("the last good ones stay in force"); n != 1 {
+	if n := log.count("the last valid ones stay in use"); n != 1 {
 		t.Errorf("it was said %d times", n)
 	}
 

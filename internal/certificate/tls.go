@@ -87,7 +87,7 @@ func (s *Source) client(host func(tls.ConnectionState, *material) (string, error
 				return errors.New("certificate: the other side showed none")
 			}
 			if err := verify(state.PeerCertificates, m.roots, x509.ExtKeyUsageServerAuth, name, s.now()); err != nil {
-				return fmt.Errorf("certificate: the one of the other side (%s) is refused: %w", state.PeerCertificates[0].Subject, err)
+				return fmt.Errorf("certificate: the peer's certificate (%s) is rejected: %w", state.PeerCertificates[0].Subject, err)
 			}
 			return nil
 		},

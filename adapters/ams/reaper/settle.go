@@ -63,7 +63,7 @@ func bookLate(ctx context.Context, engine Engine, tenant, transactionID string, 
 	_, created, err := engine.CreateOnce(ctx, sdk.Once{
 		OnceKey: key, BodyHash: contract.SettlementHash(contract.InboxCompensate), ProcessID: contract.LateBooking,
 		Variables: map[string]any{contract.VarLate: variables, contract.VarDecision: contract.InboxDecision{
-			Action: contract.InboxCompensate, By: processCheck, Note: "the scheme says that it committed the transfer",
+			Action: contract.InboxCompensate, By: processCheck, Note: "the scheme reported the transfer as committed",
 		}},
 	})
 	switch {
@@ -79,7 +79,7 @@ func bookLate(ctx context.Context, engine Engine, tenant, transactionID string, 
 		return contract.Result{}, err
 	}
 	if booking.Ended && !booking.Completed {
-		return contract.Result{Outcome: contract.Unknown, Reason: "the booking was cancelled: a person has to find out what became of the hold"}, nil
+		return contract.Result{Outcome: contract.Unknown, Reason: "the booking was cancelled: an operator must check the hold"}, nil
 	}
 	return contract.Result{Outcome: contract.Done}, nil
 }

@@ -312,7 +312,7 @@ func TestOpenRefusesWhatCannotWork(t *testing.T) {
 		"generation has 0":      func(c *link.Config) { c.Self.Generation = "" },
 		"version has 256 bytes": func(c *link.Config) { c.Self.Version = strings.Repeat("v", 256) },
 		"cannot be negative":    func(c *link.Config) { c.Self.Node = -2 },
-		"would refuse":          withTLS(sourceOf(t, foreign.Node(t, 0, "c"), ca)),
+		"would reject":          withTLS(sourceOf(t, foreign.Node(t, 0, "c"), ca)),
 		"is for node-7.c":       withTLS(sourceOf(t, ca.Node(t, 7, "c"), ca)),
 		"not for gateway.c": func(c *link.Config) {
 			gateway(c)

@@ -61,7 +61,7 @@ func (a *api) queries() []served {
 func (a *api) asked(c *call) (Queries, error) {
 	if a.MayRead != nil {
 		if err := a.MayRead(c.Request); err != nil {
-			return nil, &problem{Status: http.StatusForbidden, Title: "FORBIDDEN", Detail: "who asks may not see what happened: " + err.Error()}
+			return nil, &problem{Status: http.StatusForbidden, Title: "FORBIDDEN", Detail: "the caller may not run queries: " + err.Error()}
 		}
 	}
 	if a.Queries == nil {

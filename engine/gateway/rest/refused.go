@@ -30,7 +30,7 @@ var refused = []refusal{
 // Reasons that several operations have.
 const (
 	noPause = "a batch operation runs to its end; reject one that waits for approval at /api/v1/actions"
-	noUsers = "the engine has no users of its own: gateway.security says who may call it"
+	noUsers = "the engine has no user database: gateway.security controls access"
 )
 
 // patterns are those of the requests that are refused.
