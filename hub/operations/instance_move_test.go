@@ -56,7 +56,7 @@ func TestATokenIsMoved(t *testing.T) {
 		t.Errorf("the engine did %q", did)
 	}
 	d.engine.payments[1000] = sdk.InstanceView{} // somebody else was faster
-	if late := d.acts(200, target, `{"reason":"again","to":"hold_money"}`); late.State != contract.ActionStateFailed || !strings.Contains(late.Result.Items[0].Detail, "not at credit_payee any more") {
+	if late := d.acts(200, target, `{"reason":"again","to":"hold_money"}`); late.State != contract.ActionStateFailed || !strings.Contains(late.Result.Items[0].Detail, "no longer at credit_payee") {
 		t.Errorf("%+v", late.Result)
 	}
 }

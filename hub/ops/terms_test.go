@@ -124,7 +124,7 @@ func TestTermsThatAreRefused(t *testing.T) {
 		func() error { _, err := NewFinder(store).Elements(t.Context(), Terms{}, Page{}); return err },
 		func() error { _, err := NewFinder(store).Variables(t.Context(), Terms{}, Page{}); return err },
 	} {
-		if err := list(); err == nil || !strings.Contains(err.Error(), "name") {
+		if err := list(); err == nil || !strings.Contains(err.Error(), "filter the") {
 			t.Errorf("what would read every instance: %v", err)
 		}
 	}
