@@ -1,4 +1,4 @@
-// Logs three users in through Keycloak's page, and refunds a payment from the console's origin.
+// Logs three users in through Keycloak's page, and refunds a payment in the console.
 // Arguments: the hub's origin, a payment's id, and the address that confirms a device login.
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
@@ -30,6 +30,14 @@ function call(page, method, path) {
   }, [method, path]);
 }
 
+/** Presses an action's button, gives a reason and waits for the action's state. */
+async function act(page, button, state) {
+  await page.getByRole('button', { name: button, exact: true }).click();
+  await page.getByRole('dialog').getByLabel('Reason', { exact: true }).fill('paid twice');
+  await page.keyboard.press('Enter');
+  await page.getByRole('status').getByText(state).first().waitFor();
+}
+
 try {
   const [maker, checker, reader] = [await login('maker'), await login('checker'), await login('reader')];
   const me = (await call(maker, 'GET', '/v2/authentication/me')).body;
@@ -38,18 +46,21 @@ try {
 
   const refund = `/api/v1/transfers/${payment}/refund`;
   assert.equal((await call(reader, 'POST', refund)).status, 403);
-  const requested = await call(maker, 'POST', refund);
-  assert.equal(requested.body.state, 'WAITING');
-  const approve = `/api/v1/actions/${requested.body.action.id}/approve`;
+  await act(maker, 'Refund', 'Pending approval');
+  const action = await maker.getByRole('link', { name: 'View action' }).getAttribute('href');
+  await maker.keyboard.press('Escape');
+  await checker.goto(origin + action);
+  await checker.getByRole('button', { name: 'Approve' }).waitFor();
+  const approve = `${action.replace('/console', '/api/v1')}/approve`;
   assert.equal((await call(reader, 'POST', approve)).status, 403);
   assert.equal((await call(maker, 'POST', approve)).status, 403);
-  assert.equal((await call(checker, 'POST', approve)).body.approval.by, 'checker');
+  await act(checker, 'Approve', /Completed|In progress/);
 
   await reader.goto(deviceURL);
   await reader.click('#kc-login'); // the consent
 
-  assert.equal((await call(maker, 'POST', '/auth/logout')).status, 204);
-  await maker.goto(`${origin}/console/`);
+  await maker.getByRole('button', { name: 'Sign out' }).click();
+  await maker.getByRole('button', { name: 'Sign in' }).click();
   await maker.waitForSelector('#password');
 } finally {
   await browser.close();

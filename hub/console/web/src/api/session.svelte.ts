@@ -13,6 +13,7 @@ const loopWindow = 30_000;
 
 let user = $state.raw<User>();
 let signedOut = $state(false);
+let signingOut = false;
 
 /** The time without input after which requests no longer extend the session, in ms. */
 const idleAfter = 60_000;
@@ -24,6 +25,11 @@ export const session = {
   get signedOut() { return signedOut; },
   get idle() { return Date.now() - lastInput > idleAfter; },
   start(me: User) { user = me.username ? me : undefined; },
+  /** Runs a logout. A poll can get its 401 before the logout has its response. */
+  async leave(logout: () => Promise<unknown>) {
+    signingOut = true;
+    try { await logout(); session.end(); } finally { signingOut = false; }
+  },
   end() { user = undefined; signedOut = true; },
 };
 
@@ -36,5 +42,5 @@ export function login() {
 /** Handles a 401. It does not redirect after a logout or while the user is away, because single sign-on would sign the user in again. */
 export function unauthenticated() {
   if (user && session.idle) session.end();
-  if (!signedOut && Date.now() - Number(sessionStorage.getItem(lastLogin)) > loopWindow) login();
+  if (!signedOut && !signingOut && Date.now() - Number(sessionStorage.getItem(lastLogin)) > loopWindow) login();
 }

@@ -18,7 +18,7 @@
 </script>
 
 <span class="cut" {title}>{name}</span>
-{#if user.canLogout}<button type="button" onclick={() => logout().then(session.end, thrown => { problem = problemOf(thrown); })}>{t('session.logout')}</button>{/if}
+{#if user.canLogout}<button type="button" onclick={() => session.leave(logout).catch(thrown => { problem = problemOf(thrown); })}>{t('session.logout')}</button>{/if}
 {#if problem}<Dialog title={t('session.logout')} close={() => { problem = undefined; }}><Trouble {problem} /></Dialog>{/if}
 
 <style>
