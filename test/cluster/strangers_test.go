@@ -174,7 +174,7 @@ func TestStrangersOfASecuredClusterAreKeptOut(t *testing.T) {
 		says     []string
 	}{
 		{"files of another node", as(issued(nodes, 2, nodes)), []string{"for node-2.payhub and not for node-7.payhub"}},
-		{"an authority that did not sign it", as(issued(others, 8, nodes)), []string{"ca.crt would refuse"}},
+		{"an authority that did not sign it", as(issued(others, 8, nodes)), []string{"ca.crt would reject"}},
 		{"no such file", as(map[string]string{"node.security.cert": "/nowhere/a", "node.security.key": "/nowhere/b", "node.security.ca": "/nowhere/c"}), []string{"/nowhere/a does not exist"}},
 		{"a key that is none", as(nil, "gossip.keys", "[abc]"), []string{"gossip.keys", "openssl rand -base64 32"}},
 	} {
