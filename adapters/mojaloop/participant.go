@@ -37,8 +37,6 @@ type Options struct {
 	// SignKey signs what is sent; nil signs nothing. VerifyKeys are the others' keys; nil verifies nothing.
 	SignKey    crypto.Signer
 	VerifyKeys jws.Keys
-	// UnsignedParties accepts PUT /parties without a signature although VerifyKeys is set.
-	UnsignedParties bool
 	// TLS is for connections to the hub; nil is the system's default.
 	TLS *tls.Config
 	// OAuth gets a bearer token for the hub's gateway; zero sends none.
@@ -48,8 +46,7 @@ type Options struct {
 	QuoteExpiry time.Duration // of a quote that we give; 0 is 5 min
 	Timeout     time.Duration // of one HTTP call; 0 is 10 s
 
-	// MaxFeePercent limits the fee that a payee may add to a RECEIVE amount; 0 is 10.
-	MaxFeePercent int
+	Tolerance
 
 	// SendPassword has a customer get a one-time password; nil when there is no way to. Then customers agree to requests to pay by themselves,
 	// also to those that want a password. An error says that it may not have been sent.
@@ -59,6 +56,14 @@ type Options struct {
 	Times contract.Times   // limits that what the scheme starts begins with
 	Log   *slog.Logger     // nil is slog.Default()
 	Now   func() time.Time // nil is time.Now
+}
+
+// Tolerance is what a participant accepts from other DFSPs.
+type Tolerance struct {
+	// UnsignedParties accepts PUT /parties without a signature although VerifyKeys is set.
+	UnsignedParties bool
+	// MaxFeePercent limits the fee that a payee may add to a RECEIVE amount; 0 is 10.
+	MaxFeePercent int
 }
 
 // Flows are the process ids that the scheme's requests start. An empty TransactionRequest, PasswordEntry or Bulk refuses those requests as not

@@ -73,7 +73,7 @@ func payeeAmounts(quote fspiop.QuotesPost, fee contract.Amount) (terms contract.
 
 // payerAmounts completes a response whose transfer amount differs from the payment's by the payee's fee and commission, or rejects it.
 // It leaves every other response as it is: the flow accepts the payment's own amount, whatever is said about fees, and no other.
-func (s *Server) payerAmounts(ctx context.Context, quoteID string, terms fspiop.QuotesPut, answer *contract.SchemeAnswer) error {
+func (s *Server) payerAmounts(ctx context.Context, quoteID string, terms fspiop.QuotesPut, c *callback) error {
 	if terms.PayeeFSPFee == nil && terms.PayeeFSPCommission == nil {
 		return nil
 	}
@@ -87,7 +87,7 @@ func (s *Server) payerAmounts(ctx context.Context, quoteID string, terms fspiop.
 	var v struct {
 		ChannelRequest json.RawMessage `json:"channelRequest"`
 		Exchange       any             `json:"exchange"`
-		HookFee        any             `json:"hookFee"` // its total, which is held, was computed before the quote
+		HookFee        any             `json:"hookFee"` // was computed from the amount before the quote
 	}
 	_ = json.Unmarshal(view.Variables, &v) // a custom flow may have none of them
 	p, request := payment.Of(view), readChannelRequest(v.ChannelRequest)
@@ -100,10 +100,10 @@ func (s *Server) payerAmounts(ctx context.Context, quoteID string, terms fspiop.
 	}
 	debit, err := payerDebit(asked, feesOnTop, terms, cmp.Or(s.MaxFeePercent, defaultMaxFeePercent))
 	if err != nil {
-		answer.Outcome, answer.Code, answer.SchemeCode, answer.Reason = contract.Rejected, contract.CodeLimitExceeded, fspiop.CodePayerLimit, err.Error()
+		c.answer.Outcome, c.answer.Code, c.answer.SchemeCode, c.answer.Reason = contract.Rejected, contract.CodeLimitExceeded, fspiop.CodePayerLimit, err.Error()
 	}
-	if answer.Debit = debit; debit.Value != "" && terms.PayeeFSPFee != nil {
-		answer.Fee = contract.Amount{Value: terms.PayeeFSPFee.Amount, Currency: terms.PayeeFSPFee.Currency}
+	if c.charges.Debit = debit; debit.Value != "" && terms.PayeeFSPFee != nil {
+		c.charges.Fee = contract.Amount{Value: terms.PayeeFSPFee.Amount, Currency: terms.PayeeFSPFee.Currency}
 	}
 	return nil
 }

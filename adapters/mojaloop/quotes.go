@@ -62,11 +62,12 @@ func (s *Server) putQuote(r *request) *fspiop.Error {
 		return problem
 	}
 	amount := contract.Amount{Value: body.TransferAmount.Amount, Currency: body.TransferAmount.Currency}
-	answer := contract.SchemeAnswer{TransferAmount: amount, Expiration: body.Expiration, ILPPacket: body.ILPPacket, Condition: body.Condition}
-	if err := s.payerAmounts(r.Context(), id, body, &answer); err != nil {
+	c := callback{key: id, unique: true, facts: contract.Facts{Amount: amount}}
+	c.answer = contract.SchemeAnswer{TransferAmount: amount, Expiration: body.Expiration, ILPPacket: body.ILPPacket, Condition: body.Condition}
+	if err := s.payerAmounts(r.Context(), id, body, &c); err != nil {
 		return s.failed(string(r.Resource), err)
 	}
-	return s.receive(r, callback{key: id, unique: true, facts: contract.Facts{Amount: amount}, answer: answer})
+	return s.receive(r, c)
 }
 
 // id is the one in the path, in the form of any version.

@@ -27,11 +27,12 @@ var keptHeaders = []string{"Content-Type", "Date", fspiop.HeaderSource, fspiop.H
 
 // callback is what a callback says.
 type callback struct {
-	key    string // below the resource's name
-	unique bool   // the same again is a duplicate; else each one counts, as for answers to reads
-	secret bool   // the body has a secret: it is not kept, and nobody can find it out by what is
-	answer contract.SchemeAnswer
-	facts  contract.Facts
+	key     string // below the resource's name
+	unique  bool   // the same again is a duplicate; else each one counts, as for answers to reads
+	secret  bool   // the body has a secret: it is not kept, and nobody can find it out by what is
+	answer  contract.SchemeAnswer
+	charges contract.QuoteCharges
+	facts   contract.Facts
 }
 
 // receive puts a callback into the inbox, if its sender may say it.
@@ -40,7 +41,7 @@ func (s *Server) receive(r *request, c callback) *fspiop.Error {
 	if c.answer.Outcome == "" {
 		c.answer.Outcome = contract.Done
 	}
-	variables, err := json.Marshal(map[string]contract.SchemeAnswer{contract.VarAnswer: c.answer})
+	variables, err := json.Marshal(map[string]contract.SchemeCallback{contract.VarAnswer: {SchemeAnswer: c.answer, QuoteCharges: c.charges}})
 	if err != nil {
 		return s.failed(string(r.Resource), err)
 	}

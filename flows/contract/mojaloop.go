@@ -45,7 +45,7 @@ func mojaloopJobTypes() []string {
 const LateCredit = "mojaloop-late-credit"
 
 // The messages that a scheme's callbacks become. Their correlation key is made by [SchemeKey] of the tenant and the resource's path
-// below its name: MSISDN/27713803912, a quoteId, a transferId. Their one variable is VarAnswer, a [SchemeAnswer].
+// below its name: MSISDN/27713803912, a quoteId, a transferId. Their one variable is VarAnswer, a [SchemeCallback].
 const (
 	MessageParties             = "mojaloop.parties"
 	MessageParticipants        = "mojaloop.participants"
@@ -126,9 +126,6 @@ type SchemeAnswer struct {
 	Rate           string `json:"rate,omitempty"`          // of fxQuotes: how many of the one are given for one of the other
 	Expiration     string `json:"expiration,omitempty"`    // of quotes
 	ILPPacket      string `json:"ilpPacket,omitempty"`     // of quotes
-	// Debit of a quote is what the payer pays if the payee's Fee and commission make TransferAmount differ from the payment's amount.
-	Debit Amount `json:"debit,omitzero"`
-	Fee   Amount `json:"fee,omitzero"`
 	// Condition of a quote; of a transfer the one that its fulfilment proves, empty without a fulfilment.
 	Condition string `json:"condition,omitempty"`
 
@@ -145,6 +142,19 @@ type SchemeAnswer struct {
 	Final bool `json:"final,omitempty"`
 	// NotFound tells that the other side does not know the id: final once the transfer has surely expired.
 	NotFound bool `json:"notFound,omitempty"`
+}
+
+// QuoteCharges are set beside the [SchemeAnswer] of a quote whose transfer amount differs from the payment's amount by the payee's fee
+// and commission.
+type QuoteCharges struct {
+	Debit Amount `json:"debit,omitzero"` // what the payer pays
+	Fee   Amount `json:"fee,omitzero"`
+}
+
+// SchemeCallback is the whole value of VarAnswer.
+type SchemeCallback struct {
+	SchemeAnswer
+	QuoteCharges
 }
 
 // BulkTransferState says how one transfer of a bulk ended at the scheme.

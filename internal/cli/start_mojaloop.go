@@ -103,8 +103,9 @@ func (n *node) participant(t config.Tenant) (*mojaloop.Participant, error) {
 	m := t.Mojaloop
 	o := mojaloop.Options{
 		Tenant: t.ID, FSPID: m.FSPID, Hub: m.Hub, HubIDs: m.HubIDs, Version: fspiop.ParseVersion(cmp.Or(m.Version, "1.1")),
-		Reserve: m.Reserve, MaxFeePercent: m.MaxFeePercent, UnsignedParties: m.UnsignedParties, Times: timesOf(t), Log: n.log,
-		OAuth: mojaloop.OAuth{TokenURL: m.OAuth.TokenURL, ClientID: m.OAuth.ClientID, ClientSecret: m.OAuth.ClientSecret},
+		Reserve: m.Reserve, Times: timesOf(t), Log: n.log,
+		Tolerance: mojaloop.Tolerance{UnsignedParties: m.UnsignedParties, MaxFeePercent: m.MaxFeePercent},
+		OAuth:     mojaloop.OAuth{TokenURL: m.OAuth.TokenURL, ClientID: m.OAuth.ClientID, ClientSecret: m.OAuth.ClientSecret},
 		Flows: mojaloop.Flows{
 			Party: flows.MojaloopParty, Quote: flows.MojaloopQuote, Transfer: flows.MojaloopIncomingTransfer, TransactionRequest: flows.MojaloopRequest,
 			PasswordEntry: flows.MojaloopPasswordEntry, Bulk: flows.MojaloopBulk,

@@ -80,7 +80,7 @@ type QuoteAnswered struct {
 	From            string
 	Quote           json.RawMessage
 	Error           *shape.ErrorInformation
-	Debit           contract.Amount // see contract.SchemeAnswer
+	Debit           contract.Amount // see contract.QuoteCharges
 }
 
 // QuoteAnswered passes a quote's answer on as quote-callback or quote-error, key quoteId.

@@ -57,7 +57,7 @@ func (r *raw) Receive(ctx context.Context, in contract.Inbound) (contract.Receip
 // Receive takes one callback.
 func (b *Inbox) Receive(ctx context.Context, m contract.Inbound) (contract.Receipt, error) {
 	var content struct {
-		Answer contract.SchemeAnswer `json:"answer"`
+		Answer contract.SchemeCallback `json:"answer"`
 	}
 	if err := json.Unmarshal(m.Variables, &content); err != nil {
 		return contract.Receipt{}, err
@@ -69,11 +69,11 @@ func (b *Inbox) Receive(ctx context.Context, m contract.Inbound) (contract.Recei
 	switch {
 	case !ofTenant:
 	case m.Name == contract.MessageParties:
-		err = b.party(ctx, in, m, id, content.Answer)
+		err = b.party(ctx, in, m, id, content.Answer.SchemeAnswer)
 	case m.Name == contract.MessageQuotes:
 		err = b.quote(ctx, in, m, id, content.Answer)
 	case m.Name == contract.MessageTransfers:
-		err = b.transfer(ctx, in, m, id, content.Answer)
+		err = b.transfer(ctx, in, m, id, content.Answer.SchemeAnswer)
 	}
 	switch {
 	case err != nil:
@@ -130,8 +130,8 @@ func (b *Inbox) party(ctx context.Context, in *mojaloop.Inbound, m contract.Inbo
 }
 
 // quote passes terms on as they came.
-func (b *Inbox) quote(ctx context.Context, in *mojaloop.Inbound, m contract.Inbound, id string, a contract.SchemeAnswer) error {
-	answer := mojaloop.QuoteAnswered{Tenant: m.Tenant, QuoteID: id, From: m.Source, Error: failure(a), Debit: a.Debit}
+func (b *Inbox) quote(ctx context.Context, in *mojaloop.Inbound, m contract.Inbound, id string, a contract.SchemeCallback) error {
+	answer := mojaloop.QuoteAnswered{Tenant: m.Tenant, QuoteID: id, From: m.Source, Error: failure(a.SchemeAnswer), Debit: a.Debit}
 	if answer.Error == nil {
 		var err error
 		if answer.Quote, err = json.Marshal(fspiop.QuotesPut{
