@@ -68,7 +68,7 @@ func TestAHubThatWantsACertificateGetsTheTenants(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer stranger.Close()
-	if err := stranger.Health(t.Context()); err == nil || !strings.Contains(err.Error(), "refused") {
+	if err := stranger.Health(t.Context()); err == nil || !strings.Contains(err.Error(), "rejected") {
 		t.Errorf("a hub of another authority: %v", err)
 	}
 }
