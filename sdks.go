@@ -1,14 +1,18 @@
 // Package payhub embeds the sources of the connector SDKs, which `payhub connector new` copies into a project. It is at the root of the
-// module because go:embed cannot reach a parent folder. To embed the server, use package hub.
+// module because go:embed cannot reach a parent folder. It has no API. To embed the server, use package hub.
 package payhub
 
-import "embed"
+import (
+	"embed"
 
-// SDKSources has the SDKs under their paths in this module, and the packages that the Go SDK imports.
-//
+	"github.com/payhub/payhub/internal/sdksource"
+)
+
 //go:embed LICENSE go.mod go.sum engine/enginepb/*.go engine/feel/*.go engine/feel/zoneinfo.zip engine/gatewaypb/*.go internal/mask/*.go
 //go:embed connectors/sdk/*.go connectors/sdk/*/*.go connectors/sdk/internal/*/*.go connectors/sdktest/*.go
 //go:embed connectors/sdk/java/pom.xml connectors/sdk/java/src
 //go:embed connectors/sdk/python/pyproject.toml connectors/sdk/python/src/*/*.py connectors/sdk/python/src/*/py.typed
 //go:embed connectors/sdk/typescript/package.json connectors/sdk/typescript/tsconfig.json connectors/sdk/typescript/src
-var SDKSources embed.FS
+var sources embed.FS
+
+func init() { sdksource.FS = sources }

@@ -20,7 +20,7 @@ const everything = "*"
 // layers is the house table (docs/architecture.md). Imports point downwards only. The row with
 // the longest path that covers a package counts.
 var layers = []layer{
-	{"./.", nil}, // the root package alone
+	{"./.", []string{"internal/sdksource"}}, // the root package alone
 	{"engine/record", nil},
 	{"engine/dataformat", nil},
 	{"engine/feel", nil},
@@ -95,7 +95,7 @@ var layers = []layer{
 	{"internal/libcrypto", nil},
 	{"internal/mask", nil},
 	{"internal/network", nil},
-	{"internal/mobile", []string{"connectors/sdk", "connectors/gsma", "connectors/mpesa", "connectors/phee/sendings", "flows/contract", "internal/payment"}},
+	{"internal/mobile", []string{"connectors/sdk", "connectors/gsma", "connectors/mpesa", "connectors/phee/sendings", "connectors/phee/shape", "flows/contract", "internal/payment"}},
 	{"internal/payment", []string{"connectors/sdk", "engine/enginepb", "engine/record", "flows/contract"}},
 	{"internal/payment/current", []string{"internal/payment", "connectors/sdk", "flows/contract", "flows/late"}},
 	{"internal/payment/notes", []string{"internal/payment", "connectors/sdk", "flows/contract", "adapters/ams"}},
@@ -104,6 +104,7 @@ var layers = []layer{
 		"adapters/ams", "connectors/sdk", "engine/bpmn", "engine/core", "engine/record", "engine/state", "flows", "hub/tenant",
 		"internal/config", "internal/hooks", "internal/payment",
 	}},
+	{"internal/sdksource", nil},
 	{"internal/testkit", nil},
 	{"internal/testkit/hubtest", []string{"connectors/sdk", "internal/testkit", "internal/cli", "internal/network", "internal/freeport"}},
 	{"internal/tidy", nil},

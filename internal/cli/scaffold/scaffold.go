@@ -14,7 +14,8 @@ import (
 	"strings"
 	"text/template"
 
-	"github.com/payhub/payhub"
+	_ "github.com/payhub/payhub" // sets sdksource.FS
+	"github.com/payhub/payhub/internal/sdksource"
 )
 
 //go:embed all:common all:go all:java all:python all:typescript
@@ -83,7 +84,7 @@ func (p Project) addSDK(files map[string][]byte) (err error) {
 		files["go.sum"], err = os.ReadFile(filepath.Join(p.Replace, "go.sum"))
 		return err
 	}
-	return walk(payhub.SDKSources, ".", func(name string, text []byte) error {
+	return walk(sdksource.FS, ".", func(name string, text []byte) error {
 		switch inner, own := strings.CutPrefix(name, "connectors/sdk/"+p.Language+"/"); {
 		case own || name == "LICENSE":
 			files["sdk/"+inner] = text
