@@ -4,10 +4,9 @@ import (
 	"context"
 	"errors"
 
-	"github.com/google/uuid"
-
 	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/phee/sendings"
+	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -49,13 +48,7 @@ func Final(r contract.Result) bool {
 }
 
 // CorrelationID is the client correlation id of a payment's transfer: the same for every attempt.
-func CorrelationID(transactionID string) string {
-	space, err := uuid.Parse(transactionID)
-	if err != nil {
-		space = uuid.NewSHA1(uuid.Nil, []byte(transactionID))
-	}
-	return uuid.NewSHA1(space, []byte("gsma-transfer")).String()
-}
+func CorrelationID(transactionID string) string { return shape.ID(transactionID, "gsma-transfer") }
 
 // Transfer is one payment to a wallet.
 type Transfer struct {

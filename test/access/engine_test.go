@@ -15,6 +15,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -168,7 +169,7 @@ func TestAuditStreamHasAdministrativeActionsAndBoundedDenials(t *testing.T) {
 		h.want(http.StatusForbidden, manage("viewer", "DELETE /actuator/backups/1"))
 		h.want(http.StatusForbidden, h.as("worker", "POST /v2/messages/publication", `{"name":"payhub-access"}`))
 		var stream string
-		h.eventually("the last denial is exported", func() bool {
+		testkit.Eventually(h.t, "the last denial is exported", func() bool {
 			stream = ""
 			h.must(filepath.WalkDir(dir, func(path string, _ os.DirEntry, _ error) error {
 				content, _ := os.ReadFile(path) // a folder has none

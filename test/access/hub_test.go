@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/auth"
@@ -105,7 +104,7 @@ func start(t *testing.T, idp *authtest.Provider, flags ...string) *hub {
 			t.Log(log[max(0, len(log)-3000):])
 		}
 	})
-	h.eventually("the hub is ready", func() bool {
+	testkit.Eventually(h.t, "the hub is ready", func() bool {
 		content, err := os.ReadFile(addresses)
 		return err == nil && json.Unmarshal(content, h) == nil
 	})
@@ -113,15 +112,6 @@ func start(t *testing.T, idp *authtest.Provider, flags ...string) *hub {
 }
 
 func (h *hub) keyFile() string { return filepath.Join(h.dir, "keys.json") }
-
-func (h *hub) eventually(what string, holds func() bool) {
-	h.t.Helper()
-	for deadline := time.Now().Add(testkit.Timeout); !holds(); time.Sleep(200 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			h.t.Fatal("timed out: " + what)
-		}
-	}
-}
 
 type response struct {
 	status int
@@ -201,7 +191,7 @@ func (h *hub) pay(id string) (transaction, instance string) {
 	h.t.Helper()
 	transaction = h.want(http.StatusOK, h.as("green-client", "POST /channel/transfer", transferBody,
 		"Platform-TenantId", "greenbank", "X-CorrelationID", id, "X-PayeeDFSP-ID", "bluebank")).field("transactionId")
-	h.eventually("the payment is committed", func() bool {
+	testkit.Eventually(h.t, "the payment is committed", func() bool {
 		shown := h.as("operator", "GET /api/v1/transfers/"+transaction, "")
 		instance = shown.field("processInstanceKey")
 		return shown.field("state") == "COMMITTED" && shown.field("endedAt") != "<nil>"

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -53,7 +54,7 @@ func (h *hub) activity() (transaction, instance, batch, action string) {
 	created := h.as("green-client", "POST /batchtransactions", form,
 		"Content-Type", "multipart/form-data; boundary=b", "Platform-TenantId", "greenbank", "X-CorrelationID", "batch")
 	batch = regexp.MustCompile(`[0-9a-f-]{36}`).FindString(h.want(http.StatusAccepted, created).body)
-	h.eventually("the client downloads its batch's result", func() bool {
+	testkit.Eventually(h.t, "the client downloads its batch's result", func() bool {
 		got := h.as("green-client", "GET /api/v1/batches/"+batch+"/result.csv", "")
 		return strings.Contains(got.body, "COMMITTED")
 	})
@@ -142,7 +143,7 @@ func TestTenantActsOnlyOnItsOwn(t *testing.T) {
 				t.Errorf("%s by %s: %d, want %d: %.200s", c.request, c.user, got.status, c.want, got.body)
 			}
 		}
-		h.eventually("the tenant's actions list the refund", func() bool {
+		testkit.Eventually(h.t, "the tenant's actions list the refund", func() bool {
 			return strings.Contains(h.as("blue-approver", "GET /api/v1/actions?state=DONE", "").body, action)
 		})
 	})
