@@ -70,7 +70,7 @@ func (n *Node) openSound() (*raftlog.Node, error) {
 		return nil, fmt.Errorf("read what was found wrong with this node's data: %w", err)
 	}
 	if err := n.replaceable(); err != nil {
-		return nil, fmt.Errorf("this node's data is corrupt, so it does not join: %w (%s). What was found: %s", err, cure, found)
+		return nil, fmt.Errorf("this node's data is corrupt, so it does not join: %w (%s). Cause: %s", err, cure, found)
 	}
 	aside, err := setNotedAside(note, found, func() (string, error) { return raftlog.MoveAside(n.config.Data) })
 	if err != nil {

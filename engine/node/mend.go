@@ -37,7 +37,7 @@ func (n *Node) openWhole(c *placement.Configuration, wanted placement.Hosting) (
 		found += "; if the data is whole again, remove " + note
 	}
 	if err := n.dropDamaged(id, found); err != nil {
-		err = fmt.Errorf("this node's replica is corrupt and was not replaced: %w (%s). What was found: %s", err, repairPage, found)
+		err = fmt.Errorf("this node's replica is corrupt and was not replaced: %w (%s). Cause: %s", err, repairPage, found)
 		if p, _ := c.Partition(id); len(p.Replicas) < 3 { // the others are no majority: waiting for them is of no use
 			return nil, fmt.Errorf("partition %d: %w", id, err)
 		}
@@ -60,7 +60,7 @@ func (n *Node) dropDamaged(id int32, found string) error {
 	}
 	aside, err := setNotedAside(stateNote(n.config.Data, id), found, func() (string, error) { return n.log.MovePartitionAside(uint16(id)) })
 	if err == nil {
-		n.config.Logger.Error("this node's replica was corrupt: it is set aside and rebuilt from the others",
+		n.config.Logger.Error("this node's replica was corrupt: it was moved aside and is rebuilt from the other replicas",
 			"partition", id, "folder", aside, "found", found)
 	}
 	return err

@@ -44,7 +44,7 @@ func anybody(*http.Request, string) error { return nil }
 
 const (
 	decision = `{"operator":{"operation":"credit","decision":"done","reference":"4711","reason":"seen","by":"maria"}}`
-	mended   = `{"incident":{"key":"2251799813685301","jobKey":2251799813685290,"elementInstanceKey":7,"newRetries":3},"variables":{"a":12345678901234567890}}`
+	repaired = `{"incident":{"key":"2251799813685301","jobKey":2251799813685290,"elementInstanceKey":7,"newRetries":3},"variables":{"a":12345678901234567890}}`
 )
 
 func TestWhatOperatorsDo(t *testing.T) {
@@ -52,8 +52,8 @@ func TestWhatOperatorsDo(t *testing.T) {
 	for _, c := range []struct{ path, body, did, outcome string }{
 		{"/channel/transaction/t-1/resolve", decision, "decide t-10 by maria: seen; creditdone", "correlated"},
 		{"/channel/transaction/t-1/resolve", `{"refund":true}`, `decide t-10 by : POST /channel/transaction/{id}/resolve was called, which accepts no reason;  {"refund":true}`, "correlated"},
-		{"/channel/job/resolve", mended, `resolve 2251799813685301 by : POST /channel/job/resolve was called, which accepts no reason;  {"a":12345678901234567890}`, "resolved"},
-		{"/channel/workflow/resolve", mended, `resolve 2251799813685301 by : POST /channel/workflow/resolve was called, which accepts no reason;  {"a":12345678901234567890}`, "resolved"},
+		{"/channel/job/resolve", repaired, `resolve 2251799813685301 by : POST /channel/job/resolve was called, which accepts no reason;  {"a":12345678901234567890}`, "resolved"},
+		{"/channel/workflow/resolve", repaired, `resolve 2251799813685301 by : POST /channel/workflow/resolve was called, which accepts no reason;  {"a":12345678901234567890}`, "resolved"},
 		{"/channel/workflow/resolve", `{"incident":{"key":5}}`, "retry 5 by : POST /channel/workflow/resolve was called, which accepts no reason;", "resolved"},
 		{"/channel/workflow/77/cancel", "", "cancel 77 by : POST /channel/workflow/{key}/cancel was called, which accepts no reason;", "cancelled"},
 	} {

@@ -59,7 +59,7 @@ func Make(options fineractdouble.Options) (*Subject, error) {
 	return s, s.start()
 }
 
-// Moves says whether a command reserves or moves money: the kit's faults are meant for those, not for a quote or a query.
+// Moves reports whether a command reserves or moves money: the kit's faults are meant for those, not for a quote or a query.
 func Moves(r *http.Request) bool {
 	return !strings.HasSuffix(r.URL.Path, "/quotes") && !strings.HasSuffix(r.URL.Path, "/query")
 }
