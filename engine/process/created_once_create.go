@@ -85,7 +85,7 @@ func openJournal(s *step.Step, owner int64, x *record.CreateExtras) {
 		ProcessInstanceKey: owner, Sequence: 1, Kind: record.JournalClient, Name: x.JournalName, Variables: x.JournalVariables,
 		RulesID: hex.EncodeToString(hash[:8]),
 	}
-	if s.View.JournalRules(first.RulesID) == nil {
+	if !s.View.HasJournalRules(first.RulesID) {
 		first.Rules = x.Rules
 	}
 	s.Emit(owner, record.JournalAppended, first)

@@ -1,6 +1,10 @@
 package state
 
-import "github.com/payhub/payhub/engine/record"
+import (
+	"strings"
+
+	"github.com/payhub/payhub/engine/record"
+)
 
 // JournalHead is the length of a journal and the id of its rules.
 type JournalHead struct {
@@ -22,10 +26,19 @@ func (v *View) JournalHead(owner int64) *JournalHead {
 	return h
 }
 
-// JournalRules finds rules by their id; nil if the partition does not know them. Journals with equal rules share one row.
-func (v *View) JournalRules(id string) *record.JournalRules {
-	r, _ := load[record.JournalRules](v, v.key(tableJournalRules).text(id))
-	return r
+// HasJournalRules reports whether the partition stores the rules with this id. Journals with equal rules share one row.
+// It bypasses the cache, which may hold the rules of a decision that was never committed.
+func (v *View) HasJournalRules(id string) bool { return v.has(v.key(tableJournalRules).text(id)) }
+
+// JournalRules returns the rules of a journal that exists. The result is shared and must not be changed.
+func (v *View) JournalRules(owner int64) *record.JournalRules {
+	id := v.JournalHead(owner).RulesID
+	rules := v.definitions.journalRules[id]
+	if rules == nil {
+		rules, _ = load[record.JournalRules](v, v.key(tableJournalRules).text(id))
+		v.definitions.journalRules[strings.Clone(id)] = rules
+	}
+	return rules
 }
 
 // JournalEntry reads an entry that exists.
@@ -56,7 +69,7 @@ func (t *Tables) AppendJournal(j *record.Journal, at int64) {
 	head := &JournalHead{RulesID: j.RulesID}
 	if j.Sequence > 1 {
 		head = t.JournalHead(j.ProcessInstanceKey)
-	} else if !t.has(t.key(tableJournalRules).text(j.RulesID)) {
+	} else if !t.HasJournalRules(j.RulesID) {
 		t.overlay.put(t.key(tableJournalRules).text(j.RulesID), t.overlay.encode(&j.Rules))
 	}
 	head.Length, head.Alarmed = j.Sequence, head.Alarmed || j.Kind == record.JournalIncident && j.Name == record.ErrorTypeUnknown

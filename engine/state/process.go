@@ -52,6 +52,8 @@ type Definitions struct {
 	made []int64
 	// models are parsed DMN resources by their checksum.
 	models map[string]*dmn.Model
+	// journalRules are decoded rules by their id, which is a hash of them.
+	journalRules map[string]*record.JournalRules
 }
 
 // forget drops the definitions that were made by a decision that has come to nothing: their keys,
@@ -69,7 +71,10 @@ type processName struct{ tenant, id string }
 
 // NewDefinitions makes an empty cache.
 func NewDefinitions() *Definitions {
-	return &Definitions{byKey: map[int64]*Definition{}, latest: map[processName]int64{}, models: map[string]*dmn.Model{}}
+	return &Definitions{
+		byKey: map[int64]*Definition{}, latest: map[processName]int64{}, models: map[string]*dmn.Model{},
+		journalRules: map[string]*record.JournalRules{},
+	}
 }
 
 // Definition finds a process definition by its key, even a deleted one, which instances may still run on; nil if there is none.

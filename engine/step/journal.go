@@ -27,7 +27,7 @@ func JournalOf(s *Step, processInstance int64) *Journal {
 }
 
 func journalOfOwner(s *Step, owner int64) *Journal {
-	return &Journal{JournalRules: s.View.JournalRules(s.View.JournalHead(owner).RulesID), step: s, owner: owner}
+	return &Journal{JournalRules: s.View.JournalRules(owner), step: s, owner: owner}
 }
 
 // Append appends an entry and returns its sequence number.
