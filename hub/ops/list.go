@@ -226,10 +226,14 @@ func (l *List[T]) finish(p Page, cursors []string) {
 
 // count counts rows, up to mostCounted.
 func (s *Store) count(ctx context.Context, table string, c condition) (n int64, more bool, err error) {
-	err = s.one(ctx, "SELECT count(*) FROM (SELECT 1 AS one FROM "+table+c.sql()+" LIMIT ?) AS counted", append(slices.Clone(c.args), mostCounted+1), func(r row) error {
-		return r.Scan(&n)
-	})
+	n, err = s.countUpTo(ctx, "SELECT 1 AS one FROM "+table+c.sql(), c.args, mostCounted+1)
 	return min(n, mostCounted), n > mostCounted, err
+}
+
+// countUpTo counts the rows of a query, and stops at a limit.
+func (s *Store) countUpTo(ctx context.Context, query string, args []any, limit int) (n int64, err error) {
+	err = s.one(ctx, "SELECT count(*) FROM ("+query+" LIMIT ?) AS counted", append(slices.Clone(args), limit), func(r row) error { return r.Scan(&n) })
+	return n, err
 }
 
 // place is a row with its place in the order behind the other columns.

@@ -289,7 +289,7 @@ const amountDigits = 20
 // sortedAmount writes an amount so that texts stand in the order of amounts; empty for what is none.
 func sortedAmount(decimal string) string {
 	whole, fraction, _ := strings.Cut(plainAmount(decimal), ".")
-	if whole == "" || len(whole) > amountDigits || strings.Trim(whole+fraction, "0123456789") != "" {
+	if whole == "" || len(whole) > amountDigits || len(fraction) > longestName || strings.Trim(whole+fraction, "0123456789") != "" {
 		return ""
 	}
 	text := strings.Repeat("0", amountDigits-len(whole)) + whole

@@ -25,7 +25,7 @@ func TestEveryTableIsFilteredByTenantOrKnownToBeShared(t *testing.T) {
 	for _, v := range tenantViews {
 		known = append(known, v.table)
 	}
-	rows, err := d.read.QueryContext(t.Context(), "SELECT name FROM sqlite_master WHERE type = 'table'")
+	rows, err := d.read.QueryContext(t.Context(), "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_stat%'")
 	if err != nil {
 		t.Fatal(err)
 	}

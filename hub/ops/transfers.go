@@ -77,14 +77,18 @@ var (
 // Transfers lists payments, or requests for them, without their steps. They are sorted by startedAt, endedAt, changedAt, amount,
 // state, transactionId, payer, payee or currency.
 func (s *Store) Transfers(ctx context.Context, f TransferFilter, p Page) (List[Transfer], error) {
-	c, err := f.condition()
+	filter, err := f.condition()
+	if err != nil {
+		return List[Transfer]{}, err
+	}
+	c, err := filter.plan(ctx, s)
 	if err != nil {
 		return List[Transfer]{}, err
 	}
 	return list(ctx, s, transferList, c, p)
 }
 
-func (f *TransferFilter) condition() (c condition, err error) {
+func (f *TransferFilter) condition() (c paymentCondition, err error) {
 	kind := kindTransfer
 	if f.Requests {
 		kind = kindRequest
@@ -99,11 +103,6 @@ func (f *TransferFilter) condition() (c condition, err error) {
 	}
 	c.where("kind = ?", kind)
 	c.among("state", f.States)
-	c.equal("tenant", f.Tenant)
-	c.equal("payee_tenant", f.PayeeTenant)
-	if f.AnyTenant != "" {
-		c.where("(tenant = ? OR payee_tenant = ?)", f.AnyTenant, f.AnyTenant)
-	}
 	for _, name := range []struct{ column, value string }{
 		{"transaction_id", f.TransactionID}, {"client_ref", f.ClientRef}, {"correlation_id", f.CorrelationID}, {"batch_id", f.BatchID}, {"", f.Reference},
 	} {
@@ -118,7 +117,6 @@ func (f *TransferFilter) condition() (c condition, err error) {
 	f.parties(&c)
 	c.equal("payer_fsp", f.PayerFSP)
 	c.equal("payee_fsp", f.PayeeFSP)
-	c.equal("currency", f.Currency)
 	if f.Amount != "" {
 		amount := sortedAmount(f.Amount)
 		if amount == "" {
@@ -127,16 +125,16 @@ func (f *TransferFilter) condition() (c condition, err error) {
 		c.named(plainAmount(f.Amount))
 		c.equal("amount_sorted", amount)
 	}
+	c.indexed(f.Tenant, "tenant")
+	c.indexed(f.PayeeTenant, "payee_tenant")
+	c.indexed(f.AnyTenant, "tenant", "payee_tenant")
+	c.indexed(f.Currency, "currency")
 	if f.Error != "" {
+		c.where("(code <> '' OR reason <> '')") // as the index payments_failed has it
 		c.failed(f.Error)
 	}
 	c.within("started_at", f.Started)
 	return c, nil
-}
-
-// named demands that a payment can be found by a name: the table of names is its index.
-func (c *condition) named(name string) {
-	c.where("instance_key IN (SELECT instance_key FROM payment_names WHERE name = ?)", name)
 }
 
 // failed demands a code, or a part of a reason.
@@ -145,7 +143,7 @@ func (c *condition) failed(text string) {
 }
 
 // parties demands identifiers, and types, of parties.
-func (f *TransferFilter) parties(c *condition) {
+func (f *TransferFilter) parties(c *paymentCondition) {
 	either := f.PartyType
 	for _, side := range []struct{ column, id string }{{"payer", f.PayerID}, {"payee", f.PayeeID}} {
 		if side.id == "" {

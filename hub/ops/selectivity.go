@@ -1,0 +1,61 @@
+package ops
+
+import (
+	"context"
+	"strings"
+)
+
+// maxSelective is how many payments an index may yield for a filter to be evaluated through it.
+const maxSelective = 2000
+
+// paymentCondition is a condition on payments, with the index lookups that could evaluate parts of it.
+//
+// SQLite has no statistics per value, so it cannot choose between the two plans of a list. A rare value, such as a receipt number, is best
+// looked up and the few rows sorted. A frequent one, such as a merchant or a currency, is best tested while reading in list order, which
+// fills a page after few rows.
+type paymentCondition struct {
+	condition
+	lookups []lookup
+}
+
+// lookup is a query for the keys of the payments that may match one filter.
+type lookup struct {
+	query string
+	args  []any
+}
+
+// named requires that a payment can be found by a name.
+func (c *paymentCondition) named(name string) {
+	c.where("EXISTS (SELECT 1 FROM payment_names AS n WHERE n.name = ? AND n.instance_key = payments.instance_key LIMIT 1)", name)
+	c.lookups = append(c.lookups, lookup{"SELECT instance_key FROM payment_names WHERE name = ?", []any{name}})
+}
+
+// indexed requires a value, if one is given, in one of some columns that have a prefix index.
+func (c *paymentCondition) indexed(value string, columns ...string) {
+	if value == "" {
+		return
+	}
+	var queries []string
+	var args []any
+	for _, column := range columns {
+		queries = append(queries, "SELECT instance_key FROM payments WHERE substr("+column+", 1, 64) = substr(?, 1, 64)")
+		args = append(args, value)
+	}
+	c.where("("+strings.Join(columns, " = ? OR ")+" = ?)", args...)
+	c.lookups = append(c.lookups, lookup{strings.Join(queries, " UNION ALL "), args})
+}
+
+// plan returns the condition, led by the first of its lookups that is selective.
+func (c *paymentCondition) plan(ctx context.Context, s *Store) (condition, error) {
+	for _, l := range c.lookups {
+		n, err := s.countUpTo(ctx, l.query, l.args, maxSelective+1)
+		if err != nil {
+			return c.condition, err
+		}
+		if n <= maxSelective {
+			c.where("instance_key IN ("+l.query+")", l.args...)
+			break
+		}
+	}
+	return c.condition, nil
+}
