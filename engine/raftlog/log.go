@@ -190,7 +190,7 @@ func (l *Log) landed(seg *segment, g *group) {
 		p.view.pending--
 	}
 	l.at += int64(len(g.buf))
-	l.prep.keepAhead(l.at)
+	l.prep.keepAhead(seg, l.at)
 	l.number++
 	l.stats.Frames++
 	l.stats.Records += uint64(g.records)

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"github.com/payhub/payhub/engine/storage"
 )
 
 // preparer makes the next segment ahead of time, so that a commit never waits for a file to be
@@ -42,7 +44,13 @@ const (
 	fillStep = 256 << 10
 	// everyStep is the step that is due when somebody waits for the segment.
 	everyStep = math.MaxInt64
+	// abandoned is due when the log closes. The next start treats the partly filled file as it does after a crash.
+	abandoned = everyStep - 1
+	// firstSegmentBytes keeps a node's first start short. Each following segment doubles, up to the configured size.
+	firstSegmentBytes = 4 << 20
 )
+
+func (p *preparer) sizeOf(id uint64) int64 { return min(p.size, firstSegmentBytes<<min(id-1, 16)) }
 
 func newPreparer(files Files, dir string, size int64) *preparer {
 	p := &preparer{
@@ -67,7 +75,9 @@ func (p *preparer) order(id uint64) {
 }
 
 // keepAhead takes note of how many bytes of the current segment are used: the next one is ready when half of it is.
-func (p *preparer) keepAhead(used int64) { p.raise(2 * used / fillStep) }
+func (p *preparer) keepAhead(current *segment, used int64) {
+	p.raise(2 * used * p.sizeOf(current.id+1) / p.sizeOf(current.id) / fillStep)
+}
 
 func (p *preparer) raise(step int64) {
 	if step > p.due.Load() {
@@ -86,6 +96,9 @@ func (p *preparer) pace(f File, step int64) error {
 	}
 	for raised := p.raised.wait(); p.due.Load() < step; raised = p.raised.wait() {
 		<-raised
+	}
+	if p.due.Load() == abandoned {
+		return storage.ErrClosed
 	}
 	return nil
 }
@@ -109,33 +122,33 @@ func (p *preparer) make(id uint64) (*segment, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := p.fill(f); err != nil {
+	if err := p.fill(f, p.sizeOf(id)); err != nil {
 		f.Close()
 		return nil, fmt.Errorf("prepare the log file %s: %w", name, err)
 	}
-	return &segment{id: id, name: name, size: p.size, file: f, newest: map[uint16]uint64{}}, nil
+	return &segment{id: id, name: name, size: p.sizeOf(id), file: f, newest: map[uint16]uint64{}}, nil
 }
 
 // fill gives a file its length with real blocks: appending to a file that grows costs an fsync
 // almost twice as much.
-func (p *preparer) fill(f File) error {
+func (p *preparer) fill(f File, size int64) error {
 	have, err := f.Size()
 	if err != nil {
 		return err
 	}
 	zero := make([]byte, fillStep)
-	for at := have; at < p.size; at += fillStep {
-		if _, err := f.WriteAt(zero[:min(fillStep, p.size-at)], at); err != nil {
+	for at := have; at < size; at += fillStep {
+		if _, err := f.WriteAt(zero[:min(fillStep, size-at)], at); err != nil {
 			return err
 		}
-		if next := at + fillStep; next < p.size {
+		if next := at + fillStep; next < size {
 			if err := p.pace(f, next/fillStep); err != nil {
 				return err
 			}
 		}
 	}
-	if have > p.size {
-		if err := f.Truncate(p.size); err != nil {
+	if have > size {
+		if err := f.Truncate(size); err != nil {
 			return err
 		}
 	}
@@ -174,7 +187,7 @@ func (p *preparer) recycle(name string) error {
 }
 
 func (p *preparer) close() {
-	p.raise(everyStep)
+	p.raise(abandoned)
 	close(p.want)
 	<-p.done
 	select {

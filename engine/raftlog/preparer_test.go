@@ -68,3 +68,28 @@ func TestTheLogGoesOnAfterACrashWithTheNextSegmentHalfFilled(t *testing.T) {
 		}
 	})
 }
+
+func TestANewLogWritesLittleAndItsSegmentsGrowToFullSize(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const first = firstSegmentBytes / fillStep
+		d := newFaultDisk()
+		l, err := openLog(d, "log", 2*firstSegmentBytes, func(error) {})
+		must(t, err)
+		must(t, l.close())
+		if one, two := stepsOnDisk(d, 1), stepsOnDisk(d, 2); one != first || two != 1 {
+			t.Errorf("opening and closing wrote %d and %d steps, want %d and 1", one, two, first)
+		}
+
+		l, err = openLog(d, "log", 2*firstSegmentBytes, func(error) {})
+		must(t, err)
+		defer l.close()
+		fillLog(t, l.Partition(1), 1, first/2, fillStep)
+		if steps := stepsOnDisk(d, 2); steps != 2*first {
+			t.Errorf("with the first segment half used, the second has %d steps, want %d", steps, 2*first)
+		}
+		fillLog(t, l.Partition(1), first/2+1, 5*first/2, fillStep)
+		if steps := stepsOnDisk(d, 3); steps != 2*first {
+			t.Errorf("the third segment has %d steps, want %d", steps, 2*first)
+		}
+	})
+}

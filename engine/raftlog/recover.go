@@ -218,7 +218,7 @@ func (l *Log) begin(empty, spare []string) error {
 		next++
 	}
 	l.prep.order(next)
-	l.prep.keepAhead(l.at)
+	l.prep.keepAhead(l.segs[len(l.segs)-1], l.at)
 	return nil
 }
 
