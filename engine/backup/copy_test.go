@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/raftlog"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // cluster is what the backups of these tests are of.
@@ -315,6 +316,7 @@ func TestNodesGetTheirPartitions(t *testing.T) {
 
 // TestHowFastABackupIsRestored prints what a gigabyte costs.
 func TestHowFastABackupIsRestored(t *testing.T) {
+	testkit.Integration(t)
 	const size = 160 << 20 // three parts
 	s := backup.Folder(t.TempDir())
 	began := time.Now()

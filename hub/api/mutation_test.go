@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 const (
@@ -139,6 +140,7 @@ func with(v any, way []any, value json.RawMessage) any {
 // Every field of every endpoint, with everything that can be wrong with it: refused as 400 with the field and a code that fits, or a request
 // that the description allows; nothing started unless it is taken; no engine's error, and no personal data in the log.
 func TestEveryFieldOfEveryEndpoint(t *testing.T) {
+	testkit.Integration(t)
 	doc := served(t)
 	var all []endpoint
 	for path, body := range full {

@@ -17,7 +17,8 @@ var (
 	// elsewhere is run by `make check` or `make torture`.
 	elsewhere = regexp.MustCompile(`^(internal/tidy|test/chaos)$`)
 	// withoutRace has no goroutines, or is a whole hub, which the race detector slows tenfold. `make torture` runs the hubs with it.
-	withoutRace = regexp.MustCompile(`^(engine/(record|feel|bpmn|dmn|state|core|delivery|steady|sim|sim/workload)|test/(access|payments|inbox|mobile|mojaloop|phee|phee/live))$`)
+	// The kit amstest runs with it in the tests of each adapter.
+	withoutRace = regexp.MustCompile(`^(adapters/ams/amstest|engine/(record|feel|bpmn|dmn|state|core|delivery|steady|sim|sim/workload)|test/(access|payments|inbox|mobile|mojaloop|phee|phee/live))$`)
 	// processes starts real programs and servers.
 	processes = regexp.MustCompile(`^internal/chaos/.*$|^test/(badinput|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)$`)
 	// clusters runs Raft over real sockets and timers, and so gets the machine for itself.
