@@ -29,6 +29,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/internal/cli"
+	"github.com/payhub/payhub/internal/server"
 )
 
 // Option adds a part to the binary.
@@ -56,7 +57,7 @@ type Tenant struct {
 // A system that implements io.Closer is closed when the node stops.
 func WithAccountSystem[C any](kind string, open func(Tenant, C) (ams.System, error)) Option {
 	return Option{func() {
-		cli.RegisterAccountSystem(kind, func(id string, notes guard.Notes, settings C) (ams.System, error) {
+		server.RegisterAccountSystem(kind, func(id string, notes guard.Notes, settings C) (ams.System, error) {
 			return open(Tenant{ID: id, Notes: notes}, settings)
 		})
 	}}
@@ -65,15 +66,15 @@ func WithAccountSystem[C any](kind string, open func(Tenant, C) (ams.System, err
 // WithConnector adds job handlers, which nodes with the role connectors serve. Their settings are the entry of connectors.custom
 // with this kind; without an entry they are the zero value.
 func WithConnector[C any](kind string, handlers func(C) ([]sdk.Handler, error)) Option {
-	return Option{func() { cli.RegisterConnector(kind, handlers) }}
+	return Option{func() { server.RegisterConnector(kind, handlers) }}
 }
 
 // WithExporter adds a kind of entry in exporters. The function that sinks returns is called each time the node starts to lead a
 // partition. The keys id, filter, mask and required belong to payhub.
 func WithExporter[C any](kind string, sinks func(C) (func() audit.Sink, error)) Option {
-	return Option{func() { cli.RegisterExporter(kind, sinks) }}
+	return Option{func() { server.RegisterExporter(kind, sinks) }}
 }
 
 // WithFlows adds the BPMN, DMN, form and YAML workflow files in files. Nodes with the role hub deploy them at start. A process with the
 // id of a ready flow replaces that flow.
-func WithFlows(files fs.FS) Option { return Option{func() { cli.RegisterFlows(files) }} }
+func WithFlows(files fs.FS) Option { return Option{func() { server.RegisterFlows(files) }} }

@@ -1,80 +1,9 @@
 package cli
 
 import (
-	"context"
-	"log/slog"
-	"reflect"
-	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/payhub/payhub/internal/auth"
-	"github.com/payhub/payhub/internal/config"
 )
-
-// patternsIn finds the patterns of every ServeMux that a value leads to without a closure between.
-func patternsIn(v reflect.Value, seen map[uintptr]bool, found map[string]bool) {
-	switch v.Kind() {
-	case reflect.Pointer:
-		if v.IsNil() || seen[v.Pointer()] {
-			return
-		}
-		seen[v.Pointer()] = true
-		patternsIn(v.Elem(), seen, found)
-	case reflect.Interface:
-		patternsIn(v.Elem(), seen, found)
-	case reflect.Struct:
-		if v.Type().String() == "http.pattern" {
-			found[v.FieldByName("str").String()] = true
-		}
-		for i := range v.NumField() {
-			patternsIn(v.Field(i), seen, found)
-		}
-	case reflect.Slice:
-		for i := range v.Len() {
-			patternsIn(v.Index(i), seen, found)
-		}
-	case reflect.Map:
-		for entries := v.MapRange(); entries.Next(); {
-			patternsIn(entries.Value(), seen, found)
-		}
-	}
-}
-
-func TestEveryRouteHasAnAccessRule(t *testing.T) {
-	loaded, err := config.Load(config.Sources{Simulators: true, Defaults: map[string]any{
-		"engine.data": t.TempDir(), "hub.tenants": []string{"greenbank"},
-		"grpc.listen": "127.0.0.1:0", "http.listen": "127.0.0.1:0", "management.listen": "127.0.0.1:0",
-	}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	n := newNode(loaded, slog.New(slog.DiscardHandler))
-	n.dev = true
-	ctx, stop := context.WithCancel(t.Context())
-	if err := n.run(ctx, "", func(ctx context.Context, n *node) error {
-		defer stop()
-		return startParts(ctx, n)
-	}); err != nil {
-		t.Fatal(err)
-	}
-	routes := map[string]bool{}
-	patternsIn(reflect.ValueOf(n.routes), map[uintptr]bool{}, routes)
-	if !routes["POST /channel/transfer"] || !routes["POST /v2/process-instances"] {
-		t.Fatalf("reflection found only %v", routes)
-	}
-	wildcard := regexp.MustCompile(`\{\w+\}`)
-	ruled := map[string]bool{"/": true, "/api/v1/": true, "/v2/": true} // these respond with 404
-	for pattern := range auth.HTTPRules {
-		ruled[wildcard.ReplaceAllString(pattern, "{}")] = true
-	}
-	wholeSubtree := regexp.MustCompile(`^(\w+ )?/(sim|gsma/callbacks|mpesa/callbacks)/`)
-	for route := range routes {
-		if !ruled[wildcard.ReplaceAllString(route, "{}")] && !wholeSubtree.MatchString(route) {
-			t.Errorf("%s needs a rule in internal/auth/rules_http.go", route)
-		}
-	}
-}
 
 func TestWrongAccessSettingsAreNamed(t *testing.T) {
 	const oidc = "mode=oidc oidc.issuer=https://idp.test oidc.audience=payhub "

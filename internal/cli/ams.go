@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/internal/cli/amskit"
+	"github.com/payhub/payhub/internal/server"
 )
 
 func (a *app) amsCommand() *cobra.Command {
@@ -69,7 +70,7 @@ func (a *app) amsTestCommand() *cobra.Command {
 			case len(checks) == 0:
 				return usage("ams test", fmt.Sprintf("no check has %q in its name", only), "-o json lists all checks")
 			}
-			transport := pooledTransport(nil)
+			transport := server.PooledTransport(nil)
 			defer transport.CloseIdleConnections()
 			if a.files.on() {
 				if transport.TLSClientConfig, err = a.files.open(address.Hostname()); err != nil {

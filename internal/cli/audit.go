@@ -10,7 +10,6 @@ import (
 	"maps"
 	"net/url"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -20,6 +19,7 @@ import (
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -145,14 +145,10 @@ func (s *auditSource) configured(c *cobra.Command) (auditReader, error) {
 	if err != nil {
 		return nil, err
 	}
-	n, found := &node{Loaded: loaded}, map[string]exporterEntry{}
+	found := map[string]server.ExporterEntry{}
 	for _, settings := range loaded.Exporters {
-		resolved, err := withSecrets(c.Context(), n.secrets(), settings)
+		entry, err := server.ReadExporterEntry(c.Context(), loaded, settings)
 		if err != nil {
-			return nil, usage(s.what, err.Error(), "")
-		}
-		var entry exporterEntry
-		if err := config.Object(resolved.(map[string]any), &entry); err != nil {
 			return nil, usage(s.what, "exporters: "+err.Error(), "see docs/reference/exporters.md")
 		}
 		if entry.ID == "" {
@@ -173,7 +169,7 @@ func (s *auditSource) configured(c *cobra.Command) (auditReader, error) {
 	case !ok:
 		return nil, usage(s.what, "there is no exporter "+s.exporter, "there is "+strings.Join(ids, ", "))
 	}
-	return s.make(entry.Kind, entry.settings())
+	return s.make(entry.Kind, entry.Settings())
 }
 
 // publicKeys are what seals are verified with.
@@ -199,7 +195,7 @@ func (s *auditSource) publicKeys(c *cobra.Command) (keys []ed25519.PublicKey, er
 	if err != nil {
 		return nil, err
 	}
-	file := auditKeyFile(&loaded.Config)
+	file := server.AuditKeyFile(&loaded.Config)
 	if _, err := os.Stat(file); err != nil {
 		return nil, usage(s.what, "the public key is missing: "+err.Error(), "payhub audit key prints it on a node; name it with --public-key")
 	}
@@ -207,12 +203,4 @@ func (s *auditSource) publicKeys(c *cobra.Command) (keys []ed25519.PublicKey, er
 		return nil, failed(s.what, err.Error(), "")
 	}
 	return keys, nil
-}
-
-// auditKeyFile is where the key is that audit streams are signed with.
-func auditKeyFile(c *config.Config) string {
-	if c.Audit.Key != "" {
-		return c.Audit.Key
-	}
-	return filepath.Join(c.Engine.Data, "audit.key")
 }

@@ -8,13 +8,14 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/hub/inbox"
-	"github.com/payhub/payhub/internal/cli/auditkey"
+	"github.com/payhub/payhub/internal/server"
+	"github.com/payhub/payhub/internal/server/auditkey"
 	"github.com/spf13/cobra"
 )
 
 // auditPublicKeys returns the public half of a node's key, which is made if it is missing, and of all earlier ones.
 func auditPublicKeys(data, file string) ([]ed25519.PublicKey, error) {
-	key, err := signingKey(file)
+	key, err := server.SigningKey(file)
 	if err != nil {
 		return nil, err
 	}
@@ -34,7 +35,7 @@ func (a *app) auditKeyCommand() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				data, at = loaded.Engine.Data, auditKeyFile(&loaded.Config)
+				data, at = loaded.Engine.Data, server.AuditKeyFile(&loaded.Config)
 			}
 			keys, err := auditPublicKeys(data, at)
 			if err != nil {

@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -23,7 +24,7 @@ func (a *app) loadSources(c *cobra.Command, s config.Sources) (*config.Loaded, e
 		s.File = a.env("PAYHUB_CONFIG")
 	}
 	s.Environ, s.Flags = a.Environ, c.Flags()
-	s.Warn, s.AccountSystems = a.warn, accountSystemKinds.names()
+	s.Warn, s.AccountSystems = a.warn, server.AccountSystemKinds()
 	loaded, err := config.Load(s)
 	if err != nil {
 		return nil, usage("configuration", err.Error(), "payhub config show prints every key; docs/reference/configuration.md explains them")
@@ -46,7 +47,7 @@ func (a *app) configShowCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := checkStart(c.Context(), loaded, a.warn); err != nil {
+			if err := server.CheckStart(c.Context(), loaded, a.warn); err != nil {
 				return err
 			}
 			shown := loaded.Show()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/serve"
+	"github.com/payhub/payhub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -41,13 +42,13 @@ func (a *app) connectorDescribeCommand() *cobra.Command {
 // describedHandlers are those of the named connectors, or of all.
 func describedHandlers(names []string) (all []sdk.Handler, err error) {
 	for _, name := range names {
-		if !slices.ContainsFunc(builtinConnectors, func(b builtinConnector) bool { return b.name == name }) {
-			return nil, usage("connector describe", fmt.Sprintf("there is no connector %q", name), "the connectors are: "+builtinNames())
+		if !slices.ContainsFunc(server.BuiltinConnectors, func(b server.BuiltinConnector) bool { return b.Name == name }) {
+			return nil, usage("connector describe", fmt.Sprintf("there is no connector %q", name), "the connectors are: "+server.BuiltinNames())
 		}
 	}
-	for _, b := range builtinConnectors {
-		if len(names) == 0 || slices.Contains(names, b.name) {
-			all = append(all, b.described()...)
+	for _, b := range server.BuiltinConnectors {
+		if len(names) == 0 || slices.Contains(names, b.Name) {
+			all = append(all, b.Described()...)
 		}
 	}
 	return all, nil

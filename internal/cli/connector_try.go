@@ -2,7 +2,6 @@ package cli
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/cassette"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -71,7 +71,7 @@ func (a *app) connectorTryCommand() *cobra.Command {
 	}
 	c.Flags().StringVar(&t.job, "job", "", "file with the job (type, variables, headers …); - is standard input")
 	c.Flags().StringVar(&t.dir, "dir", ".", "folder of the connector")
-	c.Flags().StringVar(&t.handler, "handler", "", "a built-in connector instead: "+builtinNames())
+	c.Flags().StringVar(&t.handler, "handler", "", "a built-in connector instead: "+server.BuiltinNames())
 	c.Flags().StringVar(&t.record, "record", "", "cassette to write")
 	c.Flags().StringVar(&t.replay, "replay", "", "cassette to replay")
 	c.Flags().DurationVar(&t.wait, "wait", 30*time.Second, "time to wait for the job's end")
@@ -164,12 +164,9 @@ func (a *app) tryStart(c *cobra.Command, t trial, address string) (end func(), e
 
 // tryBuiltin serves a built-in connector's handlers in this process.
 func (a *app) tryBuiltin(c *cobra.Command, name, address string) (end func(), err error) {
-	n, err := a.builtinNode(c, address)
+	o, err := a.builtinNode(c, address)
 	if err != nil {
 		return nil, err
 	}
-	if err := n.serveBuiltins(c.Context(), []string{name}); err != nil {
-		return nil, errors.Join(err, n.end(drainTime))
-	}
-	return func() { _ = n.end(drainTime) }, nil // the job's end is known
+	return server.StartConnector(c.Context(), o, name)
 }

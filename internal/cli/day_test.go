@@ -25,7 +25,7 @@ const repairModel = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/M
 // ask calls the node's HTTP API; the answer must be a success, and is read into answer unless that is nil.
 func (n *liveNode) ask(t *testing.T, method, path, body string, answer any, headers ...string) error {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), method, "http://"+n.addresses[listenHTTP]+path, strings.NewReader(body))
+	r, err := http.NewRequestWithContext(t.Context(), method, "http://"+n.addresses["http"]+path, strings.NewReader(body))
 	if err != nil {
 		return err
 	}
@@ -61,10 +61,10 @@ const eventuallyTime = time.Minute
 // command runs a command against the node until it succeeds, and gives its output.
 func (n *liveNode) command(t *testing.T, args ...string) (out string) {
 	t.Helper()
-	where := []string{"--address", n.addresses[listenGRPC]}
+	where := []string{"--address", n.addresses["grpc"]}
 	switch args[0] {
 	case "transfer", "incident", "instance":
-		where = []string{"--http-address", n.addresses[listenHTTP]}
+		where = []string{"--http-address", n.addresses["http"]}
 	}
 	testkit.Succeeds(t, "the hub", func() error {
 		r := payhub(nil, append(args, where...)...)

@@ -8,10 +8,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/scenario"
+	"github.com/payhub/payhub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -114,7 +113,7 @@ func readResources(what string, paths []string, dfsp string) (list []resource, e
 	for _, path := range paths {
 		before := len(list)
 		err := filepath.WalkDir(path, func(file string, entry fs.DirEntry, err error) error {
-			if err != nil || entry.IsDir() || file != path && !isModel(file) {
+			if err != nil || entry.IsDir() || file != path && !server.IsModel(file) {
 				return err
 			}
 			content, err := os.ReadFile(file)
@@ -135,12 +134,4 @@ func readResources(what string, paths []string, dfsp string) (list []resource, e
 		}
 	}
 	return list, nil
-}
-
-func isModel(file string) bool {
-	switch strings.ToLower(filepath.Ext(file)) {
-	case ".bpmn", ".dmn", ".form", ".rpa", ".yaml", ".yml":
-		return !scenario.IsFile(file)
-	}
-	return false
 }

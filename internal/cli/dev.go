@@ -1,10 +1,10 @@
 package cli
 
 import (
-	"cmp"
 	"os"
 
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -37,20 +37,8 @@ func (a *app) devCommand() *cobra.Command {
 					return failed("dev", err.Error(), "")
 				}
 			}
-			load := func() (*config.Loaded, error) {
-				return a.loadSources(c, config.Sources{File: file, Defaults: defaults, Simulators: true})
-			}
-			loaded, err := load()
-			if err != nil {
-				return err
-			}
-			if err := unsupported(loaded); err != nil {
-				return err
-			}
-			n := newNode(loaded, newLog(a.Err, &loaded.Config))
-			n.dev, n.devScheme, n.flowsDir = true, &scheme, flowsDir
-			n.reread, n.configFile = load, cmp.Or(file, a.env("PAYHUB_CONFIG"))
-			return n.run(c.Context(), addressesFile, startParts)
+			dev := &server.Dev{FlowsDir: flowsDir, Scheme: scheme.hub, SchemeListen: scheme.listen}
+			return a.runNode(c, config.Sources{File: file, Defaults: defaults, Simulators: true}, addressesFile, dev)
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")

@@ -7,6 +7,7 @@ import (
 	"net"
 	"strings"
 
+	"github.com/payhub/payhub/internal/server"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 )
@@ -58,6 +59,9 @@ func asFailure(err error) *failure {
 	if errors.As(err, &f) {
 		return f
 	}
+	if errors.As(err, &server.UsageError{}) {
+		return &failure{why: err.Error(), code: exitUsage}
+	}
 	if text := err.Error(); strings.HasPrefix(text, "unknown command") || strings.HasPrefix(text, "required flag") {
 		return &failure{why: text, cure: "see payhub --help", code: exitUsage}
 	}
@@ -98,13 +102,4 @@ func (a *app) ofHTTP(what string, err error) error {
 	return failed(what, err.Error(), "")
 }
 
-// innermost gives the cause at the end of a chain of errors.
-func innermost(err error) error {
-	for {
-		next := errors.Unwrap(err)
-		if next == nil {
-			return err
-		}
-		err = next
-	}
-}
+var innermost = server.Innermost

@@ -13,6 +13,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/scenario"
+	"github.com/payhub/payhub/internal/server"
 )
 
 func (a *app) flowTestCommand() *cobra.Command {
@@ -27,11 +28,11 @@ func (a *app) flowTestCommand() *cobra.Command {
 			if err != nil {
 				return usage("flow test", err.Error(), "see docs/reference/scenarios.md")
 			}
-			models, err := layeredFlows(true, registeredFlows)
+			models, err := server.LayeredFlows(true, server.RegisteredFlows)
 			if err != nil {
 				return err
 			}
-			report, err := scenario.Run(c.Context(), replaceModels(models, own), processIDs(own...), files)
+			report, err := scenario.Run(c.Context(), server.ReplaceModels(models, own), server.ProcessIDs(own...), files)
 			if err == nil && junit != "" {
 				err = os.WriteFile(junit, report.JUnit(), 0o644)
 			}
@@ -58,7 +59,7 @@ func readScenarios(path string) (files []*scenario.File, models []sdk.Resource, 
 	}
 	dir, sources := path, []sdk.Resource(nil)
 	if info.IsDir() {
-		sources, err = readTree(os.DirFS(dir), scenario.IsFile)
+		sources, err = server.ReadTree(os.DirFS(dir), scenario.IsFile)
 	} else {
 		dir, sources = filepath.Dir(path), []sdk.Resource{{Name: filepath.Base(path)}}
 		sources[0].Content, err = os.ReadFile(path)
@@ -71,7 +72,7 @@ func readScenarios(path string) (files []*scenario.File, models []sdk.Resource, 
 	if err != nil || len(files) == 0 {
 		return nil, nil, cmp.Or(err, errors.New(path+" has no *.test.yaml file"))
 	}
-	models, err = readTree(os.DirFS(dir), func(name string) bool { return isModel(name) && (info.IsDir() || name != info.Name()) })
+	models, err = server.ReadTree(os.DirFS(dir), func(name string) bool { return server.IsModel(name) && (info.IsDir() || name != info.Name()) })
 	return files, models, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/payhub/payhub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -51,7 +52,7 @@ func (a *app) healthCommand() *cobra.Command {
 }
 
 // health reads the answer of a health endpoint, which is there for 200 and 503 alike.
-func (m *managementClient) health(c *cobra.Command, path string) (h health, err error) {
+func (m *managementClient) health(c *cobra.Command, path string) (h server.Health, err error) {
 	at := *m.a
 	at.httpAddress = m.address
 	client, base, err := at.httpClient()

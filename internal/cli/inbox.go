@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -51,7 +52,7 @@ func (a *app) inboxKeyCommand() *cobra.Command {
 		Use: "key", Short: "print this hub's public key, for hub.peers of other hubs", Args: noArguments,
 		Example: "  payhub inbox key --data ./payhub-data",
 		RunE: func(*cobra.Command, []string) error {
-			key, err := signingKey(filepath.Join(data, "hub.key"))
+			key, err := server.SigningKey(filepath.Join(data, "hub.key"))
 			if err != nil {
 				return failed("inbox key", err.Error(), "")
 			}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/payhub/payhub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -17,7 +18,7 @@ func (a *app) instanceMigrateCommand() *cobra.Command {
 	c := a.keyCommand(what, "migrate KEY", "move a process instance to another process definition",
 		"  payhub instance migrate 2251799813685251 --to 2251799813685300 --map review,check=check_twice",
 		func(ctx context.Context, g gatewayClient, key int64) error {
-			_, err := g.MigrateProcessInstance(ctx, migrationRequest(key, target, elements))
+			_, err := g.MigrateProcessInstance(ctx, server.MigrationRequest(key, target, elements))
 			return err
 		})
 	c.PreRunE = func(*cobra.Command, []string) error {

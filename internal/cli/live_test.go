@@ -1,9 +1,13 @@
 package cli
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -12,14 +16,16 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/server"
 	dto "github.com/prometheus/client_model/go"
+	"google.golang.org/protobuf/encoding/protodelim"
 
 	"github.com/payhub/payhub/internal/testkit"
 )
 
 // liveNode is a payhub dev in this process, on free ports.
 type liveNode struct {
-	*node
+	*config.Loaded
 	addresses map[string]string
 	log       *lines
 }
@@ -39,18 +45,18 @@ func startDev(t *testing.T, settings map[string]any) *liveNode {
 		t.Fatal(err)
 	}
 	log := &lines{}
-	n := newNode(loaded, newLog(log, &loaded.Config))
-	n.dev = true
 	ctx, end := context.WithCancel(context.Background())
 	ended, file := make(chan error, 1), filepath.Join(t.TempDir(), "addresses.json")
-	go func() { ended <- n.run(ctx, file, startParts) }()
+	go func() {
+		ended <- server.Run(ctx, server.Options{Config: loaded, Log: log, Version: version, AddressesFile: file, Dev: &server.Dev{}})
+	}()
 	t.Cleanup(func() {
 		end()
 		if err := <-ended; err != nil {
 			t.Errorf("payhub dev ended with %v", err)
 		}
 	})
-	live := &liveNode{node: n, log: log}
+	live := &liveNode{Loaded: loaded, log: log}
 	testkit.Succeeds(t, "payhub dev is ready", func() error {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -73,15 +79,24 @@ func (n *liveNode) pay(t *testing.T) (transaction string) {
 // families are the node's metrics now, by name.
 func (n *liveNode) families(t *testing.T) map[string]*dto.MetricFamily {
 	t.Helper()
-	families, err := n.metrics.Gather()
+	r, _ := http.NewRequest(http.MethodGet, "http://"+n.addresses["management"]+"/metrics", nil)
+	r.Header.Set("Accept", "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited")
+	r.Close = true
+	response, err := http.DefaultClient.Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}
+	defer response.Body.Close()
 	all := map[string]*dto.MetricFamily{}
-	for _, f := range families {
+	for body := bufio.NewReader(response.Body); ; {
+		f := &dto.MetricFamily{}
+		if err := protodelim.UnmarshalFrom(body, f); errors.Is(err, io.EOF) {
+			return all
+		} else if err != nil {
+			t.Fatal(err)
+		}
 		all[f.GetName()] = f
 	}
-	return all
 }
 
 // documented is a row of docs/reference/metrics.md.

@@ -1,4 +1,4 @@
-// Package cli implements the payhub commands, one file each, and wires the server that `payhub dev` and `payhub server` run.
+// Package cli implements the payhub commands, one file each.
 package cli
 
 import (
@@ -8,12 +8,13 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+
+	"github.com/payhub/payhub/internal/server"
 )
 
 // Main runs the command line of the process and exits.
 func Main() {
-	ownsProcess = true
-	tuneCollector()
+	server.OwnProcess()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once
 	code := execute(ctx, os.Args[1:], terminal{In: os.Stdin, Out: os.Stdout, Err: os.Stderr, Environ: os.Environ()})

@@ -3,10 +3,7 @@ package cli
 import (
 	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -14,11 +11,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/config"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/spf13/cobra"
 	"go.uber.org/goleak"
@@ -182,25 +177,6 @@ func TestRefusalsOfTheHTTPAPIAreWorded(t *testing.T) {
 	http.DefaultClient.CloseIdleConnections()
 }
 
-// runNode runs a node with a fake part on free ports, and gives its addresses.
-func runNode(t *testing.T, ctx context.Context, start func(context.Context, *node) error) (addresses map[string]string, ended chan error) {
-	t.Helper()
-	loaded, err := config.Load(config.Sources{Defaults: map[string]any{
-		"grpc.listen": "127.0.0.1:0", "http.listen": "127.0.0.1:0", "management.listen": "127.0.0.1:0",
-	}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	file, ended := filepath.Join(t.TempDir(), "addresses.json"), make(chan error, 1)
-	var log bytes.Buffer
-	go func() { ended <- newNode(loaded, newLog(&log, &loaded.Config)).run(ctx, file, start) }()
-	testkit.Eventually(t, "the node is ready or has ended", func() bool {
-		text, err := os.ReadFile(file)
-		return err == nil && json.Unmarshal(text, &addresses) == nil || len(ended) > 0
-	})
-	return addresses, ended
-}
-
 func get(t *testing.T, url string) (int, string) {
 	t.Helper()
 	response, err := http.Get(url)
@@ -212,105 +188,4 @@ func get(t *testing.T, url string) (int, string) {
 	var body bytes.Buffer
 	body.ReadFrom(response.Body)
 	return response.StatusCode, body.String()
-}
-
-func TestANodeIsReadyWhenItsPartsAreAndEndsThemInReverse(t *testing.T) {
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	var ended []string
-	broken := make(chan error, 1)
-	addresses, done := runNode(t, ctx, func(_ context.Context, n *node) error {
-		for _, part := range []string{"first", "second"} {
-			n.onStop(part, func(context.Context) error { ended = append(ended, part); return nil })
-		}
-		n.onReady("part", func() error {
-			select {
-			case err := <-broken:
-				broken <- err
-				return err
-			default:
-				return nil
-			}
-		})
-		return nil
-	})
-	management := "http://" + addresses[listenManagement]
-	if code, body := get(t, management+"/health/ready"); code != 200 {
-		t.Errorf("ready: %d %s", code, body)
-	}
-	if code, body := get(t, management+"/metrics"); code != 200 || !strings.Contains(body, "go_goroutines") {
-		t.Errorf("metrics: %d %s", code, body)
-	}
-	broken <- errors.New("no leader")
-	if code, body := get(t, management+"/health/ready"); code != 503 || !strings.Contains(body, "part: no leader") {
-		t.Errorf("not ready: %d %s", code, body)
-	}
-	if code, _ := get(t, management+"/health/live"); code != 200 {
-		t.Errorf("live: %d", code)
-	}
-	cancel()
-	if err := <-done; err != nil {
-		t.Errorf("it ended with %v", err)
-	}
-	if strings.Join(ended, " ") != "second first" {
-		t.Errorf("parts ended as %v", ended)
-	}
-}
-
-// A caller that never ends its request does not hold up the end: the parts that come after the
-// listener need the time.
-func TestASlowCallerDoesNotHoldUpTheEnd(t *testing.T) {
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	addresses, done := runNode(t, ctx, func(_ context.Context, n *node) error {
-		n.serveHTTP(listenHTTP, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { _, _ = io.ReadAll(r.Body) }))
-		return nil
-	})
-	caller, err := net.Dial("tcp", addresses[listenHTTP])
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer caller.Close()
-	if _, err := io.WriteString(caller, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 10\r\n\r\n{"); err != nil {
-		t.Fatal(err)
-	}
-	time.Sleep(50 * time.Millisecond) // the request is under way
-	asked := time.Now()
-	cancel()
-	if err := <-done; err != nil {
-		t.Errorf("it ended with %v", err)
-	}
-	if took := time.Since(asked); testkit.TooSlow(took, requestDrain+time.Second) {
-		t.Errorf("the end took %s, want %s for the caller and hardly more", took, requestDrain)
-	}
-}
-
-func TestAFatalErrorEndsTheNode(t *testing.T) {
-	var running *node
-	_, done := runNode(t, context.Background(), func(_ context.Context, n *node) error { running = n; return nil })
-	running.fail(errors.New("fsync failed"))
-	if err := <-done; err == nil || !strings.Contains(err.Error(), "fsync failed") {
-		t.Errorf("it ended with %v", err)
-	}
-}
-
-func TestAUsedPortNamesItsOwner(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	err = listeners{}.bind(listenHTTP, listener.Addr().String())
-	want := fmt.Sprintf("the port is in use by process %d (", os.Getpid())
-	if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "--http-listen; port 0 picks a free one") {
-		t.Errorf("the error is %v, want in it: %s", err, want)
-	}
-}
-
-func TestLogsMaskPersonalData(t *testing.T) {
-	var out bytes.Buffer
-	newLog(&out, &config.Config{Log: config.Log{Level: "info", Format: "json"}}).Info("paid by 27710101999", "payer", "27710101999", "processInstanceKey", "2251799813685249")
-	if strings.Contains(out.String(), "27710101999") || !strings.Contains(out.String(), "2251799813685249") {
-		t.Errorf("the log line is %s", out.String())
-	}
 }

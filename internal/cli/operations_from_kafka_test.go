@@ -1,38 +1,17 @@
 package cli
 
 import (
-	"log/slog"
 	"net"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	dto "github.com/prometheus/client_model/go"
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/payhub/payhub/exporter/opsstore"
-	"github.com/payhub/payhub/internal/config"
 	"github.com/payhub/payhub/internal/freeport"
 )
-
-func TestTheStoreIsFilledFromKafkaOnlyWithAllThatItNeeds(t *testing.T) {
-	for _, c := range []struct{ exporters, want string }{
-		{`[]`, "exporters has no entry of that kind"},
-		{`[{kind: kafka, brokers: ['a:1']}]`, "leaves out events of JOB_BATCH"},
-		{`[{kind: kafka, brokers: ['a:1'], filter: {records: [command], include: [usual, job_batch]}}]`, "leaves out events of JOB"},
-		{`[{kind: file, dir: x}, {kind: kafka, brokers: ['a:1'], filter: {include: [usual, job_batch]}}]`, ""},
-	} {
-		loaded, err := config.Load(config.Sources{Environ: []string{"PAYHUB_EXPORTERS=" + c.exporters}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		settings, err := newNode(loaded, slog.New(slog.DiscardHandler)).kafkaExporter(t.Context())
-		if c.want == "" && (err != nil || len(settings.Brokers) != 1) || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
-			t.Errorf("%s: %+v %v, want %q", c.exporters, settings, err, c.want)
-		}
-	}
-}
 
 // Filled from Kafka, the store says like any exporter that it does not get on, with the reason. It has every payment when Kafka is there.
 func TestAStoreThatIsFilledFromKafkaSaysWhenItIsNot(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,6 +21,7 @@ import (
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/server"
 	"github.com/payhub/payhub/internal/testkit"
 	dto "github.com/prometheus/client_model/go"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -60,8 +62,7 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 	}
 	defer cluster.Close()
 	recorded := &recording{}
-	sinkKinds["recording"] = sinksOf(func(struct{}) (func() audit.Sink, error) { return func() audit.Sink { return recorded }, nil })
-	defer delete(sinkKinds, "recording")
+	defer server.RegisterExporter("recording", func(struct{}) (func() audit.Sink, error) { return func() audit.Sink { return recorded }, nil })()
 	all, brokers := map[string]any{"include": []any{"usual", "job_batch", "journal"}}, []any{cluster.ListenAddrs()[0]}
 	dir := t.TempDir()
 	n := startDev(t, map[string]any{"exporters": []any{
@@ -79,7 +80,7 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	var reading sync.WaitGroup
 	reading.Go(func() {
-		(&opsstore.Topics{Store: through, Connect: reader.Connect, Names: reader.Topics, JSON: reader.JSON, Log: n.node.log}).Run(ctx)
+		(&opsstore.Topics{Store: through, Connect: reader.Connect, Names: reader.Topics, JSON: reader.JSON, Log: slog.New(slog.DiscardHandler)}).Run(ctx)
 	})
 	defer reading.Wait()
 	defer stop()
@@ -179,7 +180,7 @@ func rebuild(t *testing.T, address string, records []record.Record, atOnce int) 
 	e := opsstore.New(openStore(t, address))
 	err := errors.Join(e.Configure(export.Context{ID: opsstore.ID, Partition: 1}), e.Open(t.Context()))
 	for i := range records {
-		if changesStore(&records[i]) {
+		if server.ChangesStore(&records[i]) {
 			err = errors.Join(err, e.Export(t.Context(), &records[i]))
 		}
 		if i%atOnce == atOnce-1 || i == len(records)-1 {

@@ -223,7 +223,7 @@ func (n *liveNode) instances(t *testing.T) (keys []string) {
 // text is an answer of the HTTP listener as it stands.
 func (n *liveNode) text(t *testing.T, method, path, body string) string {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), method, "http://"+n.addresses[listenHTTP]+path, strings.NewReader(body))
+	r, err := http.NewRequestWithContext(t.Context(), method, "http://"+n.addresses["http"]+path, strings.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -249,7 +249,7 @@ func whole(t *testing.T, path string, answer *http.Response) string {
 // management reads a page of the management listener.
 func (n *liveNode) management(t *testing.T, path string) string {
 	t.Helper()
-	answer, err := http.Get("http://" + n.addresses[listenManagement] + path)
+	answer, err := http.Get("http://" + n.addresses["management"] + path)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/server"
 )
 
 type closingSystem struct {
@@ -28,16 +29,14 @@ func TestRegisteredPartsGetTypedSettings(t *testing.T) {
 	var got []settings
 	closed := 0
 	t.Setenv("PAYHUB_SECRET_URL", "hidden")
-	RegisterAccountSystem("acme", func(_ string, _ guard.Notes, s settings) (ams.System, error) {
+	defer server.RegisterAccountSystem("acme", func(_ string, _ guard.Notes, s settings) (ams.System, error) {
 		got = append(got, s)
 		return closingSystem{closed: &closed}, nil
-	})
-	defer delete(accountSystemKinds, "acme")
-	RegisterConnector("acme", func(s settings) ([]sdk.Handler, error) {
+	})()
+	defer server.RegisterConnector("acme", func(s settings) ([]sdk.Handler, error) {
 		got = append(got, s)
 		return nil, nil
-	})
-	defer delete(connectorKinds, "acme")
+	})()
 	check := func(system, connector string) result {
 		return payhub(nil, "config", "show", "--hub.tenants", "[{id: a, accountSystem: {"+system+"}}]", "--connectors.custom", "[{"+connector+"}]")
 	}

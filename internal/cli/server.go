@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -13,17 +14,7 @@ func (a *app) serverCommand() *cobra.Command {
 		Use: "server", Short: "run a production node", Args: noArguments,
 		Example: "  payhub server --config payhub.yaml\n  payhub server --roles '[engine, gateway]' --engine.data /var/lib/payhub",
 		RunE: func(c *cobra.Command, _ []string) error {
-			loaded, err := a.loadConfig(c, file, nil)
-			if err != nil {
-				return err
-			}
-			if err := unsupported(loaded); err != nil {
-				return err
-			}
-			n := newNode(loaded, newLog(a.Err, &loaded.Config))
-			n.reread = func() (*config.Loaded, error) { return a.loadConfig(c, file, nil) }
-			n.configFile = cmp.Or(file, a.env("PAYHUB_CONFIG"))
-			return n.run(c.Context(), addressesFile, startParts)
+			return a.runNode(c, config.Sources{File: file}, addressesFile, nil)
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")
@@ -32,11 +23,15 @@ func (a *app) serverCommand() *cobra.Command {
 	return c
 }
 
-// unsupported refuses settings that are right and that this version cannot carry out.
-func unsupported(c *config.Loaded) error {
-	if c.HasRole("gateway") && !c.HasRole("engine") && len(c.Engine.InitialContactPoints) == 0 {
-		return usage("start", "engine.initialContactPoints is empty, and this gateway has no engine of its own",
-			"name the gossip addresses of the cluster's nodes, or add the role engine")
+// runNode runs the node of `payhub server`, or of `payhub dev` if dev is set.
+func (a *app) runNode(c *cobra.Command, sources config.Sources, addressesFile string, dev *server.Dev) error {
+	load := func() (*config.Loaded, error) { return a.loadSources(c, sources) }
+	loaded, err := load()
+	if err != nil {
+		return err
 	}
-	return nil
+	return server.Run(c.Context(), server.Options{
+		Config: loaded, Log: a.Err, Version: version, AddressesFile: addressesFile, Dev: dev,
+		Reload: load, ConfigFile: cmp.Or(sources.File, a.env("PAYHUB_CONFIG")),
+	})
 }

@@ -1,6 +1,9 @@
 package cli
 
-import "github.com/spf13/cobra"
+import (
+	"github.com/payhub/payhub/internal/server/simulator"
+	"github.com/spf13/cobra"
+)
 
 // simCommand groups the simulators of what payhub talks to.
 func (a *app) simCommand() *cobra.Command {
@@ -8,4 +11,12 @@ func (a *app) simCommand() *cobra.Command {
 		"  payhub sim mojaloop --participants '[{fspId: greenbank, url: \"http://127.0.0.1:4000\"}]'\n"+
 			"  payhub sim fineract --faults '[{kind: unanswered, target: fineract/create, share: 0.1}]'",
 		a.simMojaloopCommand(), a.simGSMACommand(), a.simMPESACommand(), a.simFineractCommand(), a.simBlnkCommand())
+}
+
+func (a *app) simGSMACommand() *cobra.Command {
+	return a.simSystemCommand(simulator.GSMA(), "Serves the GSMA Mobile Money API 1.2 as a provider does: it accepts transfers, and calls back when they are done.")
+}
+
+func (a *app) simMPESACommand() *cobra.Command {
+	return a.simSystemCommand(simulator.MPESA(), "Serves what M-PESA's Daraja API has for collections: tokens, pushes to customers' phones, callbacks and queries.")
 }

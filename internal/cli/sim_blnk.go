@@ -7,16 +7,17 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams/blnkdouble"
 	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/server/simulator"
 	"github.com/spf13/cobra"
 )
 
 func (a *app) simBlnkCommand() *cobra.Command {
-	return blnkSystem().command(a, "Serves the part of Blnk that payhub uses as an account system: balances, identities and transactions.")
+	return a.simSystemCommand(blnkSystem(), "Serves the part of Blnk that payhub uses as an account system: balances, identities and transactions.")
 }
 
 // blnkSystem is a simulated Blnk.
-func blnkSystem() simSystem {
-	return simSystem{
+func blnkSystem() simulator.System {
+	return simulator.System{
 		System: sim.System{
 			Name:       "blnk",
 			Operations: map[string][]string{"record": nil, "inflight": nil, "change": nil, "read": nil},
@@ -32,11 +33,11 @@ func blnkSystem() simSystem {
 				return "change"
 			},
 		},
-		short: "an account system: Blnk", listen: "127.0.0.1:4500", accounts: demoAccounts(),
-		start: func(_ *sim.Front, accounts []simAccount) (http.Handler, func(), error) {
+		Short: "an account system: Blnk", Listen: "127.0.0.1:4500", Accounts: demoAccounts(),
+		Start: func(_ *sim.Front, accounts []simulator.Account) (http.Handler, func(), error) {
 			double := blnkdouble.New(time.Now)
 			for _, account := range accounts {
-				balance, err := account.balance()
+				balance, err := account.Amount()
 				if err == nil {
 					first, last, _ := strings.Cut(account.Name, " ")
 					err = double.OpenBalance(account.Phone, first, last, account.Phone, string(balance.Currency), balance.Minor)
@@ -47,6 +48,6 @@ func blnkSystem() simSystem {
 			}
 			return double, func() {}, nil
 		},
-		settings: func(address string) string { return `accountSystem: {kind: blnk, url: "http://` + address + `"}` },
+		Settings: func(address string) string { return `accountSystem: {kind: blnk, url: "http://` + address + `"}` },
 	}
 }

@@ -16,7 +16,7 @@ func TestSimBlnk(t *testing.T) {
 		}
 		return system
 	}
-	url := simulator(t, "blnk")
+	url := startSimulator(t, "blnk")
 	holdsOnce(t, url, "unanswered", "blnk/record", at(url))
 	looksUpAgain(t, "blnk", at)
 }

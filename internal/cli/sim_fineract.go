@@ -7,11 +7,12 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/server/simulator"
 	"github.com/spf13/cobra"
 )
 
 func (a *app) simFineractCommand() *cobra.Command {
-	return fineractSystem().command(a, "Serves the part of Apache Fineract that payhub uses as an account system: interoperation, savings and clients.")
+	return a.simSystemCommand(fineractSystem(), "Serves the part of Apache Fineract that payhub uses as an account system: interoperation, savings and clients.")
 }
 
 // The tenant and the user that a new Fineract has.
@@ -22,8 +23,8 @@ const (
 )
 
 // fineractSystem is a simulated Apache Fineract.
-func fineractSystem() simSystem {
-	return simSystem{
+func fineractSystem() simulator.System {
+	return simulator.System{
 		System: sim.System{
 			Name:       "fineract",
 			Operations: map[string][]string{"prepare": nil, "create": nil, "release": nil, "change": nil, "read": nil},
@@ -38,11 +39,11 @@ func fineractSystem() simSystem {
 				return "change"
 			},
 		},
-		short: "an account system: Apache Fineract", listen: "127.0.0.1:4400", accounts: demoAccounts(),
-		start: func(_ *sim.Front, accounts []simAccount) (http.Handler, func(), error) {
+		Short: "an account system: Apache Fineract", Listen: "127.0.0.1:4400", Accounts: demoAccounts(),
+		Start: func(_ *sim.Front, accounts []simulator.Account) (http.Handler, func(), error) {
 			double := fineractdouble.New(fineractdouble.Options{Tenants: []string{fineractTenant}, User: fineractUser, Password: fineractPassword, SwappedCodes: true})
 			for _, account := range accounts {
-				balance, err := account.balance()
+				balance, err := account.Amount()
 				if err == nil {
 					err = double.OpenAccount(fineractdouble.Account{
 						Tenant: fineractTenant, ExternalID: account.Phone, Holder: account.Name, Opening: balance,
@@ -55,7 +56,7 @@ func fineractSystem() simSystem {
 			}
 			return double, func() {}, nil
 		},
-		settings: func(address string) string {
+		Settings: func(address string) string {
 			return `accountSystem: {kind: fineract, url: "http://` + address + fineractdouble.Root + `", tenant: ` + fineractTenant +
 				`, user: ` + fineractUser + `, password: ` + fineractPassword + `}`
 		},
@@ -63,8 +64,8 @@ func fineractSystem() simSystem {
 }
 
 // demoAccounts are the customers of payhub dev: one who pays, and one who is paid.
-func demoAccounts() []simAccount {
-	return []simAccount{
+func demoAccounts() []simulator.Account {
+	return []simulator.Account{
 		{Phone: "27710101999", Name: "Grace Green", Balance: "1000.00", Currency: "USD"},
 		{Phone: "27713803912", Name: "Ben Blue", Balance: "0.00", Currency: "USD"},
 	}

@@ -19,7 +19,7 @@ func TestSimFineract(t *testing.T) {
 		}
 		return system
 	}
-	url := simulator(t, "fineract")
+	url := startSimulator(t, "fineract")
 	holdsOnce(t, url, "unanswered", "fineract/prepare", at(url))
 	looksUpAgain(t, "fineract", at)
 }

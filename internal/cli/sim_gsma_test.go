@@ -38,7 +38,7 @@ func TestSimGSMA(t *testing.T) {
 		}
 		return answer
 	}
-	url := simulator(t, "gsma")
+	url := startSimulator(t, "gsma")
 	if answer := pay(url, "t-1"); answer.Outcome != contract.Done {
 		t.Errorf("the payment ended %+v", answer)
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 func TestSimMojaloop(t *testing.T) {
-	base := simulator(t, "mojaloop", "--seed", "7", "--unsigned",
+	base := startSimulator(t, "mojaloop", "--seed", "7", "--unsigned",
 		"--faults", "[{kind: double, method: POST, resource: transfers, share: 1}]",
 		"--participants", "[{fspId: greenbank, url: 'http://127.0.0.1:1/fspiop'}]",
 		"--parties", "[{partyIdType: MSISDN, partyIdentifier: '27710101999', fspId: greenbank}]") + "/sim/mojaloop"

@@ -31,7 +31,7 @@ func TestSimMPESA(t *testing.T) {
 		}
 		return client.Query(t.Context(), (<-told).CheckoutRequestID)
 	}
-	url := simulator(t, "mpesa")
+	url := startSimulator(t, "mpesa")
 	if answer := collect(url, "t-1"); answer.Outcome != contract.Done {
 		t.Errorf("the customer paid, and it ended %+v", answer)
 	}

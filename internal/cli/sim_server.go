@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/payhub/payhub/internal/server"
 )
 
 // simServer is where a simulator is served.
@@ -23,7 +25,7 @@ func (s simServer) serve(ctx context.Context, a *app, handler http.Handler, besi
 	if err != nil {
 		return failed(s.command, err.Error(), "choose another address with --listen")
 	}
-	server := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second}
+	web := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second}
 	running, stop := context.WithCancel(ctx)
 	var ending sync.WaitGroup
 	ending.Go(func() { beside(running) })
@@ -31,21 +33,21 @@ func (s simServer) serve(ctx context.Context, a *app, handler http.Handler, besi
 		<-running.Done()
 		patience, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()
-		if server.Shutdown(patience) != nil {
-			_ = server.Close() // whoever still waits is not waited for
+		if web.Shutdown(patience) != nil {
+			_ = web.Close() // whoever still waits is not waited for
 		}
 	})
 	defer ending.Wait()
 	defer stop()
 	if s.addressesFile != "" {
-		if err := (listeners{s.name: listener}).write(s.addressesFile); err != nil {
+		if err := server.WriteAddress(s.addressesFile, s.name, listener); err != nil {
 			return err
 		}
 	}
 	if _, err := a.Out.Write([]byte(says(listener.Addr().String()))); err != nil {
 		return failed(s.command, err.Error(), "")
 	}
-	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+	if err := web.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		return failed(s.command, err.Error(), "")
 	}
 	return nil

@@ -20,8 +20,8 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 )
 
-// simulator runs a command of sim until the test ends, and gives its URL.
-func simulator(t *testing.T, args ...string) string {
+// startSimulator runs a command of sim until the test ends, and gives its URL.
+func startSimulator(t *testing.T, args ...string) string {
 	t.Helper()
 	addresses := filepath.Join(t.TempDir(), "addresses.json")
 	ctx, stop := context.WithCancel(context.Background())
@@ -61,7 +61,7 @@ func repeats(t *testing.T, system, faults string, use func(url string)) {
 	t.Helper()
 	var traces [2]string
 	for i := range traces {
-		url := simulator(t, system, "--seed", "7", "--faults", faults)
+		url := startSimulator(t, system, "--seed", "7", "--faults", faults)
 		use(url)
 		var events []simhub.Event
 		fetch(t, url+"/sim/trace", &events)
@@ -140,7 +140,7 @@ func looksUpAgain(t *testing.T, name string, at func(url string) ams.System) {
 func (n *liveNode) providerFails(t *testing.T) {
 	t.Helper()
 	n.must(t, http.MethodPost, "/sim/faults", `{"kind":"unavailable","target":"gsma/read","share":1}`, nil)
-	if status, _ := get(t, "http://"+n.addresses[listenProvider]+"/heartbeat"); status != http.StatusServiceUnavailable {
+	if status, _ := get(t, "http://"+n.addresses["provider"]+"/heartbeat"); status != http.StatusServiceUnavailable {
 		t.Errorf("the provider answers %d while it is unavailable", status)
 	}
 }

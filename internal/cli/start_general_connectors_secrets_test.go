@@ -45,7 +45,7 @@ func TestOnlyTheAuthorsSecretReferencesResolve(t *testing.T) {
 		received <- r.Header.Get("A") + "|" + r.Header.Get("B")
 	}))
 	defer target.Close()
-	client, err := sdk.Dial(startDev(t, nil).addresses[listenGRPC])
+	client, err := sdk.Dial(startDev(t, nil).addresses["grpc"])
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -63,7 +63,7 @@ func TestAPaymentIsOneTrace(t *testing.T) {
 	n := startDev(t, map[string]any{"tracing.endpoint": server.URL, "tracing.percent": 0})
 
 	const id, caller = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
-	r, err := http.NewRequest(http.MethodPost, "http://"+n.addresses[listenHTTP]+"/channel/transfer", strings.NewReader(
+	r, err := http.NewRequest(http.MethodPost, "http://"+n.addresses["http"]+"/channel/transfer", strings.NewReader(
 		`{"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27710101999"}},
 		"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27713803912"}},"amount":{"amount":"10.50","currency":"USD"}}`))
 	if err != nil {

@@ -81,7 +81,7 @@ var layers = []layer{
 	{"hub/signature", []string{"internal/libcrypto"}},
 	{"hub/sim", []string{"flows/contract", "adapters"}},
 	{"hub", []string{"flows/contract"}},
-	{"hub/.", []string{"internal/cli", "adapters/ams", "connectors/sdk", "exporter/audit"}}, // the package hub alone
+	{"hub/.", []string{"internal/cli", "internal/server", "adapters/ams", "connectors/sdk", "exporter/audit"}}, // the package hub alone
 	{"internal/atomicfile", nil},
 	{"internal/auth", nil},
 	{"internal/auth/guard", []string{"internal/auth", "internal/httpguard", "engine/gateway", "engine/gatewaypb", "engine/enginepb", "flows/contract"}},
@@ -105,6 +105,9 @@ var layers = []layer{
 		"internal/config", "internal/hooks", "internal/payment",
 	}},
 	{"internal/sdksource", nil},
+	{"internal/server", []string{"adapters", "connectors", "engine", "exporter", "flows", "hub", "internal/atomicfile", "internal/auth", "internal/certificate", "internal/config",
+		"internal/hooks", "internal/httpguard", "internal/mask", "internal/mobile", "internal/network", "internal/payment", "internal/scenario", "internal/tracing",
+	}},
 	{"internal/testkit", nil},
 	{"internal/testkit/hubtest", []string{"connectors/sdk", "internal/testkit", "internal/cli", "internal/network", "internal/freeport"}},
 	{"internal/tidy", nil},

@@ -34,7 +34,7 @@ type form struct {
 	doors                     *network.Proxies // that clients go through; nil: none
 	rates                     *work.Rates
 	before                    func(*arena) // is called before anything starts
-	harmedClocks              string       // a folder that says how wrong the engines' clocks are (internal/cli/clock_harmed.go)
+	harmedClocks              string       // a folder that says how wrong the engines' clocks are (internal/server/clock_harmed.go)
 }
 
 // usual is the load of most cases.

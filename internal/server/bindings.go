@@ -1,0 +1,165 @@
+package server
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/hooks"
+)
+
+// bindings are the flows and hooks of a hub's tenants.
+type bindings struct {
+	// starter starts every payment of the hub.
+	starter *hooks.Starter
+	tenants *tenant.Directory
+	store   *ops.Store // nil without one
+	// reloadFailure is why the configuration file's bindings are not in use; nil if they are.
+	reloadFailure atomic.Pointer[string]
+}
+
+// configPoll is how often the configuration file is read. Polling also works for a Kubernetes ConfigMap, which is replaced by a link.
+const configPoll = 500 * time.Millisecond
+
+// startBindings serves the jobs of hooks, and reloads the bindings when the configuration file changes.
+func (n *node) startBindings(ctx context.Context, client *sdk.Client, tenants *tenant.Directory, store *ops.Store) error {
+	b := &bindings{starter: hooks.NewStarter(client, tenants), tenants: tenants, store: store}
+	n.bindings.Store(b)
+	if n.configFile != "" {
+		var seen []byte // nil, because the file may have changed since the node read it
+		n.poll(ctx, "watch of "+n.configFile, configPoll, func(context.Context) {
+			if now, err := os.ReadFile(n.configFile); err == nil && !bytes.Equal(now, seen) {
+				seen = now
+				n.reloadBindings(b)
+			}
+		})
+	}
+	return n.serveJobs(ctx, client, "hooks", hooks.Handlers(client, time.Now))
+}
+
+// paymentStarter is the client through which payments must start, so that they get their hooks.
+func (n *node) paymentStarter() *hooks.Starter { return n.bindings.Load().starter }
+
+// poll calls do at an interval until the node stops.
+func (n *node) poll(ctx context.Context, what string, every time.Duration, do func(context.Context)) {
+	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
+	ended := make(chan struct{})
+	n.onStop(what, func(context.Context) error { stop(); <-ended; return nil })
+	go func() {
+		defer close(ended)
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(every):
+				do(ctx)
+			}
+		}
+	}()
+}
+
+func (n *node) reloadBindings(b *bindings) {
+	changed, err := n.rebind(b.tenants)
+	if err != nil {
+		text := "the tenants' bindings were not reloaded, and the previous ones stay in use: " + err.Error()
+		b.reloadFailure.Store(&text)
+		n.log.Error(text, "file", n.configFile)
+		return
+	}
+	b.reloadFailure.Store(nil)
+	if len(changed) > 0 {
+		n.log.Info("bindings reloaded", "file", n.configFile, "tenants", changed)
+	}
+}
+
+func (n *node) rebind(tenants *tenant.Directory) (changed []string, err error) {
+	loaded, err := n.reread()
+	if err != nil {
+		return nil, err
+	}
+	next, err := tenantsOf(loaded.Hub.Tenants, n.dev)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range loaded.Hub.Tenants {
+		if slices.ContainsFunc(n.Hub.Tenants, func(old config.Tenant) bool { return old.ID == t.ID && takesPheeFlows(old) != takesPheeFlows(t) }) {
+			return nil, fmt.Errorf("tenant %q: a change between the built-in flows and those of Payment Hub EE needs a restart", t.ID)
+		}
+	}
+	return tenants.Rebind(next)
+}
+
+// bindingCheckTimeout keeps a slow operations store from failing a readiness probe.
+const bindingCheckTimeout = 500 * time.Millisecond
+
+// warnings lists the bindings that payments cannot use. What is deployed comes from the operations store.
+func (b *bindings) warnings() (list []string) {
+	if b == nil {
+		return nil
+	}
+	if failure := b.reloadFailure.Load(); failure != nil {
+		list = append(list, *failure)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), bindingCheckTimeout)
+	defer cancel()
+	for _, t := range b.tenants.All() {
+		for _, purpose := range slices.Concat([]string{tenant.PurposeTransfer}, slices.Sorted(maps.Keys(t.Flows))) {
+			id, _ := t.FlowFor(purpose)
+			// An id with a placeholder is completed by each request.
+			if _, builtIn := flows.Find(id); !builtIn && id != "" && !strings.Contains(id, "{") && b.missing(ctx, contract.Binding{Process: id}) {
+				list = append(list, fmt.Sprintf("the flow %q is not deployed, and tenant %q binds it in flows.%s", id, t.ID, purpose))
+			}
+		}
+		for _, call := range append(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee)...) {
+			if b.missing(ctx, call.Binding) {
+				list = append(list, hooks.NotDeployed(call))
+			}
+			if call.Role == contract.RolePayer && call.Hook != contract.HookNotification && !hooks.RunsHooks(t.Flow, t) {
+				list = append(list, fmt.Sprintf("the flow %q does not run the %s hook of tenant %q, so its payments are rejected: see hooks.flows", t.Flow, call.Hook, t.ID))
+			}
+		}
+	}
+	return list
+}
+
+// missing reports whether the operations store responds and does not have a process or decision.
+func (b *bindings) missing(ctx context.Context, binding contract.Binding) bool {
+	switch {
+	case b.store == nil:
+		return false
+	case binding.Process != "":
+		found, err := b.store.Definitions(ctx, ops.DefinitionFilter{ProcessID: binding.Process, Latest: true}, ops.Page{Limit: 1})
+		return err == nil && len(found.Items) == 0
+	}
+	found, err := ops.NewFinder(b.store).Decisions(ctx, ops.Terms{All: []ops.Term{
+		{Field: "decisionDefinitionId", Operator: ops.Equal, Values: []any{binding.Decision}},
+	}}, ops.Page{Limit: 1})
+	return err == nil && len(found.Items) == 0
+}
+
+// hooksOf converts a tenant's hooks.
+func hooksOf(t config.Tenant) (contract.Hooks, error) {
+	role := func(h config.RoleHooks) contract.RoleHooks {
+		return contract.RoleHooks{
+			Screening: contract.Binding(h.Screening), Fees: contract.Binding(h.Fees), Notification: contract.Binding(h.Notification), FeeAccount: h.FeeAccount,
+		}
+	}
+	h := contract.Hooks{Payer: role(t.Hooks.Payer), Payee: role(t.Hooks.Payee), Flows: t.Hooks.Flows}
+	if takesPheeFlows(t) && h.Payee != (contract.RoleHooks{}) {
+		return h, errors.New("hooks.payee needs the built-in Mojaloop flows, but Payment Hub EE's flows receive its transfers (see mojaloop.flows)")
+	}
+	return h, nil
+}

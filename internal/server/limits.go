@@ -1,0 +1,34 @@
+package server
+
+import (
+	"crypto/tls"
+	"net/http"
+
+	"github.com/payhub/payhub/connectors/sdk/limit"
+	"github.com/payhub/payhub/internal/config"
+)
+
+// limits are those that the configuration names. The calls of one second may begin at once.
+func limits(c config.Limits) limit.Limits {
+	return limit.Limits{PerSecond: float64(c.PerSecond), Burst: c.PerSecond, Concurrent: c.Concurrent, Failures: c.Failures}
+}
+
+// limitedClient is for one system of one tenant. It follows no redirect: credentials and orders are for the address that is configured.
+func limitedClient(tenant string, c config.Limits) *http.Client {
+	return limitedClientOn(nil, tenant, c)
+}
+
+// limitedClientOn is limitedClient on a transport of its own.
+func limitedClientOn(base http.RoundTripper, tenant string, c config.Limits) *http.Client {
+	return &http.Client{
+		Transport:     limit.TenantTransport(tenant, limit.New(limit.Same(limits(c))), base),
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+}
+
+// PooledTransport keeps enough idle connections for concurrent jobs; the default keeps two.
+func PooledTransport(security *tls.Config) *http.Transport {
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.TLSClientConfig, transport.MaxIdleConnsPerHost = security, 64
+	return transport
+}

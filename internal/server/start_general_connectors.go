@@ -1,0 +1,61 @@
+package server
+
+import (
+	"crypto/tls"
+	"fmt"
+	"net"
+	"strconv"
+
+	"github.com/payhub/payhub/connectors/http"
+	"github.com/payhub/payhub/connectors/notify"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/secret"
+	"github.com/payhub/payhub/internal/config"
+)
+
+// generalHandlers serve the connectors that are of no scheme and no account system.
+func (n *node) generalHandlers() ([]sdk.Handler, error) {
+	handlers, err := n.registeredHandlers()
+	if err != nil {
+		return nil, failed("start", err.Error(), "")
+	}
+	return handlers, nil
+}
+
+func (n *node) httpHandlers() ([]sdk.Handler, error) {
+	o, err := n.restOptions(n.Connectors.HTTP)
+	if err != nil {
+		return nil, fmt.Errorf("connectors.http.certificates: %w", err)
+	}
+	return http.Handlers(o), nil
+}
+
+func (n *node) notifyHandlers() ([]sdk.Handler, error) {
+	c := n.Connectors
+	o := notify.Options{WebhookKey: []byte(c.Webhook.Key), Limits: limits(c.HTTP.Limits)}
+	if host, port, err := net.SplitHostPort(c.Mail.Server); err == nil { // checked with the configuration
+		number, _ := strconv.Atoi(port)
+		o.Mail = notify.Mail{Host: host, Port: number, From: c.Mail.From, User: c.Mail.User, Password: c.Mail.Password, Plain: host == "127.0.0.1" || host == "localhost"}
+	}
+	return notify.Handlers(o), nil
+}
+
+// restOptions say how models call hosts.
+func (n *node) restOptions(c config.REST) (http.Options, error) {
+	o := http.Options{Hosts: c.Hosts, TLS: map[string]*tls.Config{}, Limits: limits(c.Limits)}
+	for _, h := range c.Certificates {
+		var err error
+		if o.TLS[h.Host], err = n.certificatesFor("host "+h.Host, h.Host, config.Certificates{Cert: h.Cert, Key: h.Key, CA: h.CA}); err != nil {
+			return o, fmt.Errorf("%s: %w", h.Host, err)
+		}
+	}
+	return o, nil
+}
+
+// secrets is where {{secrets.NAME}} comes from.
+func (n *node) secrets() secret.Provider {
+	if n.Connectors.Secrets != "" {
+		return secret.Folder(n.Connectors.Secrets)
+	}
+	return secret.Env(config.EnvSecrets)
+}

@@ -1,0 +1,89 @@
+package server
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/config"
+)
+
+// schemeFlows name the flow that pays, by scheme, for tenants that name none.
+var schemeFlows = map[string]string{
+	tenant.SchemeLocal:    flows.LocalTransfer,
+	tenant.SchemeMojaloop: "mojaloop-transfer",
+}
+
+// tenants makes the directory of the configured tenants.
+func (n *node) tenants() (*tenant.Directory, error) { return tenantsOf(n.Hub.Tenants, n.dev) }
+
+// tenantsOf makes a directory. What is not said has defaults; of exactly two tenants of the local
+// scheme each is the other's default payee.
+func tenantsOf(configured []config.Tenant, dev bool) (*tenant.Directory, error) {
+	list := make([]tenant.Tenant, len(configured))
+	for i, t := range configured {
+		bound, err := hooksOf(t)
+		if err != nil {
+			return nil, fmt.Errorf("tenant %q: %w", t.ID, err)
+		}
+		own := maps.Clone(t.Flows)
+		delete(own, tenant.PurposeTransfer)
+		scheme := cmp.Or(t.Scheme, tenant.SchemeLocal)
+		list[i] = tenant.Tenant{
+			ID: t.ID, Clients: t.Clients, Scheme: scheme, Flow: schemeFlows[scheme], Flows: own, DefaultPayee: t.DefaultPayee,
+			AccountSystem: cmp.Or(t.AccountSystem.Kind, "ledger"), ConflictStatus: t.ConflictStatus, LatePolicy: contract.LatePolicy(t.LatePolicy),
+			SignatureMode: t.Signature.Mode, SignatureKey: t.Signature.Key, SignKey: t.Signature.SignKey,
+			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || dev,
+			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
+			PartialRefunds: t.PartialRefunds, Hooks: bound,
+		}
+		list[i].Flows = withStandard(own, tenant.PurposeAccountValidation, flows.AccountValidation)
+		list[i].Flows = withStandard(list[i].Flows, tenant.PurposeRefund, flows.Refund)
+		if dev || t.GSMA.URL != "" {
+			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeGSMATransfer, flows.GSMATransfer)
+		}
+		if dev || t.MPESA.URL != "" {
+			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeCollection, "mobile-{scheme}-collection")
+		}
+		if scheme == tenant.SchemeLocal {
+			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeTransactionRequest, flows.RequestToPay)
+			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyRegistration, flows.PartyRegistration)
+		}
+		if scheme == tenant.SchemeMojaloop {
+			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeTransactionRequest, flows.MojaloopRequestToPay)
+			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyRegistration, flows.MojaloopRegistration)
+			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeBulkRegistration, flows.MojaloopRegistrations)
+			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyRemoval, flows.MojaloopRemoval)
+			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyHolder, flows.MojaloopHolder)
+		}
+		if named, ok := t.Flows[tenant.PurposeTransfer]; ok {
+			list[i].Flow = tenant.Expand(named, t.ID)
+		}
+	}
+	if len(list) == 2 && list[0].Scheme == tenant.SchemeLocal && list[1].Scheme == tenant.SchemeLocal {
+		list[0].DefaultPayee, list[1].DefaultPayee = cmp.Or(list[0].DefaultPayee, list[1].ID), cmp.Or(list[1].DefaultPayee, list[0].ID)
+	}
+	return tenant.New(list...)
+}
+
+// timesOf are the limits that a tenant's payments begin with.
+func timesOf(t config.Tenant) contract.Times {
+	return contract.Times{
+		Answer: contract.Span(t.Times.AnswerTime), Consent: contract.Span(t.Times.ConsentTime), Repeat: contract.Span(t.Times.RepeatTime),
+		Agree: contract.Span(t.Times.AgreeTime), Party: contract.Seconds(t.Times.PartyTimeout), Quote: contract.Seconds(t.Times.QuoteTimeout),
+		Exchange: contract.Seconds(t.Times.ExchangeTimeout), Request: contract.Seconds(t.Times.RequestTimeout),
+		Transfer: contract.Seconds(t.Times.TransferTimeout), Patch: contract.Seconds(t.Times.PatchTimeout),
+		Expiry: contract.Seconds(t.Mojaloop.Expiry), Grace: contract.Seconds(t.Times.Grace),
+		Authorization: contract.Seconds(t.Times.AuthorizationTimeout), Entry: contract.Seconds(t.Times.EntryTimeout),
+	}
+}
+
+// withStandard is the flows of a tenant with one more, unless it names its own for the purpose.
+func withStandard(own map[string]string, purpose, flow string) map[string]string {
+	all := map[string]string{purpose: flow}
+	maps.Copy(all, own)
+	return all
+}
