@@ -8,7 +8,7 @@
 //		)
 //	}
 //
-// The binary has every command, setting and built-in part of payhub.
+// The binary has every command, setting and built-in part of payhub. The built-in parts are registered by the same options.
 //
 // # Settings
 //
@@ -21,25 +21,28 @@
 package hub
 
 import (
+	"context"
 	"io/fs"
+	"net/http"
 	_ "time/tzdata" // tenants' time zones work on a machine or in an image without a zone database
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/cli"
 	"github.com/payhub/payhub/internal/server"
 )
 
 // Option adds a part to the binary.
-type Option struct{ register func() }
+type Option struct{ part server.Option }
 
 // Main runs the payhub command line with the options' parts and exits the process.
 func Main(options ...Option) {
 	for _, o := range options {
-		if o.register != nil {
-			o.register()
+		if o.part != nil {
+			server.Register(o.part)
 		}
 	}
 	cli.Main()
@@ -56,25 +59,58 @@ type Tenant struct {
 // WithAccountSystem adds a value of a tenant's accountSystem.kind. Each node that serves jobs calls open once per such tenant.
 // A system that implements io.Closer is closed when the node stops.
 func WithAccountSystem[C any](kind string, open func(Tenant, C) (ams.System, error)) Option {
-	return Option{func() {
-		server.RegisterAccountSystem(kind, func(id string, notes guard.Notes, settings C) (ams.System, error) {
-			return open(Tenant{ID: id, Notes: notes}, settings)
-		})
-	}}
+	return Option{server.WithAccountSystem(kind, func(t server.Tenant, settings C) (ams.System, error) {
+		return open(Tenant{ID: t.ID, Notes: t.Notes}, settings)
+	})}
 }
 
 // WithConnector adds job handlers, which nodes with the role connectors serve. Their settings are the entry of connectors.custom
 // with this kind; without an entry they are the zero value.
 func WithConnector[C any](kind string, handlers func(C) ([]sdk.Handler, error)) Option {
-	return Option{func() { server.RegisterConnector(kind, handlers) }}
+	return Option{server.WithConnector(kind, server.Settings[C]{}, func(_ *server.Host, settings C) ([]sdk.Handler, error) {
+		return handlers(settings)
+	})}
+}
+
+// Node is what a scheme connector uses of the node that runs it. Its constructor must not call either field, and both are nil
+// in `payhub config show`.
+type Node struct {
+	// Engine is the client of the node's gateway.
+	Engine *sdk.Client
+	// Inbox stores an inbound message durably and delivers it to the flow that waits for it. Acknowledge a callback only after
+	// Receive has succeeded.
+	Inbox interface {
+		Receive(context.Context, contract.Inbound) (contract.Receipt, error)
+	}
+}
+
+// Scheme is the connector of a payment scheme or provider.
+type Scheme struct {
+	Handlers []sdk.Handler
+	// Callbacks serves the requests below /callbacks/KIND/ on the HTTP and callback listeners, with that prefix removed. It may be nil.
+	// payhub requires no credentials there, so the handler must authenticate the sender.
+	Callbacks http.Handler
+}
+
+// WithScheme adds a connector that also receives callbacks, as those of Mojaloop, GSMA and M-PESA do. It runs on nodes with the role hub
+// that have tenants. Its settings are as for WithConnector.
+func WithScheme[C any](kind string, open func(Node, C) (Scheme, error)) Option {
+	return Option{server.WithScheme(kind, server.Settings[C]{}, func(h *server.Host, settings C) (server.Scheme, error) {
+		s, err := open(Node{Engine: h.Client, Inbox: h.Inbox}, settings)
+		opened := server.Scheme{Handlers: s.Handlers, Path: "/callbacks/" + kind}
+		if s.Callbacks != nil {
+			opened.Callbacks = http.StripPrefix(opened.Path, s.Callbacks)
+		}
+		return opened, err
+	})}
 }
 
 // WithExporter adds a kind of entry in exporters. The function that sinks returns is called each time the node starts to lead a
 // partition. The keys id, filter, mask and required belong to payhub.
 func WithExporter[C any](kind string, sinks func(C) (func() audit.Sink, error)) Option {
-	return Option{func() { server.RegisterExporter(kind, sinks) }}
+	return Option{server.WithExporter(kind, sinks)}
 }
 
 // WithFlows adds the BPMN, DMN, form and YAML workflow files in files. Nodes with the role hub deploy them at start. A process with the
 // id of a ready flow replaces that flow.
-func WithFlows(files fs.FS) Option { return Option{func() { server.RegisterFlows(files) }} }
+func WithFlows(files fs.FS) Option { return Option{server.WithFlows(server.FlowsIn(files))} }

@@ -1,4 +1,4 @@
-// Command custom-binary is payhub with an account system, a connector, an exporter and a flow of its own.
+// Command custom-binary is payhub with an account system, two connectors, an exporter and flows of its own.
 package main
 
 import (
@@ -14,6 +14,7 @@ func main() {
 	hub.Main(
 		hub.WithAccountSystem("acme", openAcme),
 		hub.WithConnector("screening", screening),
+		hub.WithScheme("provider", openProvider),
 		hub.WithExporter("stdout", stdoutSinks),
 		hub.WithFlows(flows),
 	)

@@ -5,6 +5,7 @@ var HTTPRules = map[string]Rule{
 	// Providers and peer hubs authenticate in their own way.
 	"/gsma/callbacks/":      public,
 	"/mpesa/callbacks/":     public,
+	"/callbacks/":           public, // of the schemes of a custom binary
 	"POST /peer/v1/inbound": public,
 
 	// Login and documentation.

@@ -151,9 +151,6 @@ func (s *auditSource) configured(c *cobra.Command) (auditReader, error) {
 		if err != nil {
 			return nil, usage(s.what, "exporters: "+err.Error(), "see docs/reference/exporters.md")
 		}
-		if entry.ID == "" {
-			entry.ID = entry.Kind
-		}
 		found[entry.ID] = entry
 	}
 	ids := slices.Sorted(maps.Keys(found))

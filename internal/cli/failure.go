@@ -59,7 +59,7 @@ func asFailure(err error) *failure {
 	if errors.As(err, &f) {
 		return f
 	}
-	if errors.As(err, &server.UsageError{}) {
+	if server.IsUsage(err) {
 		return &failure{why: err.Error(), code: exitUsage}
 	}
 	if text := err.Error(); strings.HasPrefix(text, "unknown command") || strings.HasPrefix(text, "required flag") {

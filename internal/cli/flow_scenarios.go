@@ -9,11 +9,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/scenario"
 	"github.com/payhub/payhub/internal/server"
+	"github.com/spf13/cobra"
 )
 
 func (a *app) flowTestCommand() *cobra.Command {
@@ -28,7 +27,7 @@ func (a *app) flowTestCommand() *cobra.Command {
 			if err != nil {
 				return usage("flow test", err.Error(), "see docs/reference/scenarios.md")
 			}
-			models, err := server.LayeredFlows(true, server.RegisteredFlows)
+			models, err := server.LayeredFlows(true)
 			if err != nil {
 				return err
 			}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/server"
 )
@@ -29,14 +28,13 @@ func TestRegisteredPartsGetTypedSettings(t *testing.T) {
 	var got []settings
 	closed := 0
 	t.Setenv("PAYHUB_SECRET_URL", "hidden")
-	defer server.RegisterAccountSystem("acme", func(_ string, _ guard.Notes, s settings) (ams.System, error) {
+	defer server.Register(server.WithAccountSystem("acme", func(_ server.Tenant, s settings) (ams.System, error) {
 		got = append(got, s)
 		return closingSystem{closed: &closed}, nil
-	})()
-	defer server.RegisterConnector("acme", func(s settings) ([]sdk.Handler, error) {
+	}), server.WithConnector("acme", server.Settings[settings]{}, func(_ *server.Host, s settings) ([]sdk.Handler, error) {
 		got = append(got, s)
 		return nil, nil
-	})()
+	}))()
 	check := func(system, connector string) result {
 		return payhub(nil, "config", "show", "--hub.tenants", "[{id: a, accountSystem: {"+system+"}}]", "--connectors.custom", "[{"+connector+"}]")
 	}
@@ -51,6 +49,7 @@ func TestRegisteredPartsGetTypedSettings(t *testing.T) {
 		{"kind: acne", good, "must be ledger, fineract, blnk, http, acme"},
 		{good, "kind: acne", `"acne", which is unknown`},
 		{good, "kind: notify", "notify is built in"},
+		{good, "kind: gsma", "gsma is built in: use a tenant's gsma"},
 		{"kind: http", good, "without a url"},
 		{"kind: http, url: 'http://127.0.0.1:1', tls: {ca: ca.crt}", good, "must begin with https://"},
 		{"kind: blnk, url: 'http://127.0.0.1:1', holds: debit", good, "only the kind http"},

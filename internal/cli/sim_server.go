@@ -39,10 +39,8 @@ func (s simServer) serve(ctx context.Context, a *app, handler http.Handler, besi
 	})
 	defer ending.Wait()
 	defer stop()
-	if s.addressesFile != "" {
-		if err := server.WriteAddress(s.addressesFile, s.name, listener); err != nil {
-			return err
-		}
+	if err := server.WriteAddresses(s.addressesFile, map[string]string{s.name: listener.Addr().String()}); err != nil {
+		return err
 	}
 	if _, err := a.Out.Write([]byte(says(listener.Addr().String()))); err != nil {
 		return failed(s.command, err.Error(), "")

@@ -270,7 +270,7 @@ type Log struct {
 	Format string `koanf:"format"`
 }
 
-// HasRole tells whether this process plays a role: engine, gateway, hub or connectors.
+// HasRole reports whether this process plays a role: engine, gateway, hub or connectors.
 func (c *Config) HasRole(role string) bool {
 	for _, r := range c.Roles {
 		if r == role {
@@ -278,4 +278,12 @@ func (c *Config) HasRole(role string) bool {
 		}
 	}
 	return false
+}
+
+// GatewayAlone reports whether this process is a gateway of a cluster whose engines are other processes.
+func (c *Config) GatewayAlone() bool { return c.HasRole("gateway") && !c.HasRole("engine") }
+
+// Clustered reports whether this process is, or may become, one of several members of a cluster.
+func (c *Config) Clustered() bool {
+	return c.GatewayAlone() || c.HasRole("engine") && (c.Engine.ClusterSize > 1 || len(c.Engine.InitialContactPoints) > 0)
 }

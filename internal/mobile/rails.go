@@ -25,10 +25,13 @@ type Rails struct {
 	Inbox   Inbox
 }
 
-// Handlers serves the job types of flows/mobile.
-func (r Rails) Handlers() []sdk.Handler {
-	return []sdk.Handler{r.checkWallet(), r.serve(contract.JobWalletTransfer, r.transferring), r.serve(contract.JobCollect, r.collecting)}
+// WalletHandlers serves the job types of flows/mobile that need Wallets.
+func (r Rails) WalletHandlers() []sdk.Handler {
+	return []sdk.Handler{r.checkWallet(), r.serve(contract.JobWalletTransfer, r.transferring)}
 }
+
+// MPESAHandlers serves those that need MPESA.
+func (r Rails) MPESAHandlers() []sdk.Handler { return []sdk.Handler{r.serve(contract.JobCollect, r.collecting)} }
 
 type response = contract.Answer[contract.Result]
 

@@ -2,7 +2,8 @@ package server
 
 import (
 	"context"
-	"log/slog"
+	"io"
+	"net/http"
 	"reflect"
 	"regexp"
 	"testing"
@@ -48,17 +49,17 @@ func TestEveryRouteHasAnAccessRule(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := newNode(loaded, slog.New(slog.DiscardHandler))
-	n.dev = true
+	var mux *http.ServeMux
 	ctx, stop := context.WithCancel(t.Context())
-	if err := n.run(ctx, "", func(ctx context.Context, n *node) error {
+	if err := run(ctx, Options{Config: loaded, Log: io.Discard, Dev: &Dev{}}, func(ctx context.Context, p process) error {
 		defer stop()
-		return startParts(ctx, n)
+		mux = p.listeners.routes
+		return startRoles(ctx, p)
 	}); err != nil {
 		t.Fatal(err)
 	}
 	routes := map[string]bool{}
-	patternsIn(reflect.ValueOf(n.routes), map[uintptr]bool{}, routes)
+	patternsIn(reflect.ValueOf(mux), map[uintptr]bool{}, routes)
 	if !routes["POST /channel/transfer"] || !routes["POST /v2/process-instances"] {
 		t.Fatalf("reflection found only %v", routes)
 	}

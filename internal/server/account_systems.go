@@ -12,8 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/oauth2/clientcredentials"
-
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/amssim"
 	"github.com/payhub/payhub/adapters/ams/blnk"
@@ -24,27 +22,17 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/config"
 	"github.com/payhub/payhub/internal/payment/notes"
-	"github.com/payhub/payhub/internal/server/simulator"
+	"golang.org/x/oauth2/clientcredentials"
 )
 
-// ledgers are the books that this node keeps itself, by tenant.
-type ledgers struct {
-	books  map[string]*ledger.Ledger
-	faults *sim.Faults
-	// systems are the account systems of all tenants, once they are open.
-	systems jobs.Systems
-}
-
-// openLedgers opens the ledger of each tenant whose account system is one. In dev each begins with its accounts, and faults
-// can be set on it.
-func (n *node) openLedgers(ctx context.Context) (*ledgers, error) {
-	l := &ledgers{books: map[string]*ledger.Ledger{}, faults: sim.NewFaults(amssim.Kinds(), amssim.Operations(), simulator.GSMA().System, simulator.MPESA().System)}
+// openLedgers opens the built-in ledgers, by tenant, on a node with the role connectors. In dev they are seeded with accounts.
+func openLedgers(ctx context.Context, n *node) (map[string]*ledger.Ledger, error) {
+	ledgers := map[string]*ledger.Ledger{}
 	if !n.HasRole("connectors") && !n.dev {
-		return l, nil
+		return ledgers, nil
 	}
 	if err := os.MkdirAll(n.Engine.Data, 0o700); err != nil {
 		return nil, failed("start", "engine.data: "+err.Error(), "name a folder that this process may write")
@@ -53,13 +41,13 @@ func (n *node) openLedgers(ctx context.Context) (*ledgers, error) {
 		if kind := t.AccountSystem.Kind; kind != "" && kind != "ledger" {
 			continue
 		}
-		path, remedy := t.AccountSystem.URL, "check that the database of accountSystem.url exists, and its schema"
+		path, hint := t.AccountSystem.URL, "check that the database of accountSystem.url exists, and its schema"
 		if path == "" {
-			path, remedy = filepath.Join(n.Engine.Data, "ledger-"+t.ID+".db"), "restore ledger-"+t.ID+".db from its backup: it is the only copy of these books"
+			path, hint = filepath.Join(n.Engine.Data, "ledger-"+t.ID+".db"), "restore ledger-"+t.ID+".db from its backup: it is the only copy of these books"
 		}
 		books, err := ledger.Open(ctx, ledger.Options{Path: path})
 		if err != nil {
-			return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), remedy)
+			return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), hint)
 		}
 		n.onStop("ledger of "+t.ID, func(context.Context) error { return books.Close() })
 		if n.dev {
@@ -67,91 +55,85 @@ func (n *node) openLedgers(ctx context.Context) (*ledgers, error) {
 				return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), "")
 			}
 		}
-		l.books[t.ID] = books
+		ledgers[t.ID] = books
 	}
-	return l, nil
+	return ledgers, nil
 }
 
-// accountSystems returns the account systems of all tenants, in dev with the simulator's faults in front of each. Each is opened once.
-func (n *node) accountSystems(client *sdk.Client, l *ledgers) (jobs.Systems, error) {
-	if l.systems != nil {
-		return l.systems, nil
-	}
+// openAccountSystems opens the account systems of all tenants, in dev with fault injection.
+func openAccountSystems(h *Host) (jobs.Systems, error) {
 	var tenants []notes.Tenant
-	for _, t := range n.Hub.Tenants {
+	for _, t := range h.Hub.Tenants {
 		tenants = append(tenants, notes.Tenant{ID: t.ID, OverScheme: t.Scheme == tenant.SchemeMojaloop})
 	}
-	systems := map[string]ams.System{}
-	for _, t := range n.Hub.Tenants {
-		system, err := n.accountSystem(t, notes.InJournals(client, t.ID, tenants, api.TransferAPIs()), l)
+	return perTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
+		system, err := openAccountSystem(h.node, t, notes.InJournals(h.Client, t.ID, tenants, api.TransferAPIs()), h.ledgers[t.ID])
 		if err != nil {
-			return nil, failed("start", "hub.tenants: "+t.ID+": accountSystem: "+err.Error(), "")
+			return nil, fmt.Errorf("accountSystem: %w", err)
 		}
-		if n.dev {
-			system = amssim.NewFaulty(system, t.ID, l.faults)
+		if h.dev {
+			system = amssim.NewFaulty(system, t.ID, h.faults)
 		}
-		systems[t.ID] = system
-	}
-	l.systems = func(tenant string) (ams.System, bool) {
-		system, ok := systems[tenant]
-		return system, ok
-	}
-	return l.systems, nil
+		return system, nil
+	})
 }
 
-// accountSystem opens the account system of a tenant.
-func (n *node) accountSystem(t config.Tenant, notes guard.Notes, l *ledgers) (ams.System, error) {
+// openAccountSystem opens the account system of a tenant. books is its ledger, if it has one.
+func openAccountSystem(n *node, t config.Tenant, notes guard.Notes, books *ledger.Ledger) (ams.System, error) {
 	settings, err := n.AccountSystemSettings(t)
 	if err == nil {
-		settings, err = n.resolved(settings)
+		settings, err = resolveSecrets(context.Background(), n.Loaded, settings)
 	}
 	if err != nil {
 		return nil, err
 	}
 	open := accountSystemKinds[cmp.Or(t.AccountSystem.Kind, "ledger")] // checked with the configuration
-	return open(tenantSetup{node: n, id: t.ID, notes: notes, books: l.books[t.ID]}, settings)
+	return open(Tenant{ID: t.ID, Notes: notes, node: n, books: books}, settings)
 }
 
-// tenantSetup is what a kind of account system is given beside its settings.
-type tenantSetup struct {
+// accountSystemHandlers serve the account-system jobs of all tenants.
+func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
+	systems, err := h.accountSystems()
+	if err != nil {
+		return nil, err
+	}
+	systems = fenced(h, systems)
+	handlers := jobs.Handlers(systems)
+	for i, handler := range handlers {
+		handlers[i] = handler.With(jobs.Reads(systems, tenantIDs(h.Hub.Tenants)...)...)
+	}
+	return handlers, nil
+}
+
+// Tenant is what a kind of account system is given beside its settings.
+type Tenant struct {
+	ID    string
+	Notes guard.Notes
 	node  *node
-	id    string
-	notes guard.Notes
 	books *ledger.Ledger
 }
 
-type accountSystemKind func(tenantSetup, map[string]any) (ams.System, error)
+// AccountSystemKinds returns the values of accountSystem.kind.
+func AccountSystemKinds() []string { return accountSystemKinds.names() }
 
-// accountSystemKinds are the values of accountSystem.kind.
-var accountSystemKinds = registry[accountSystemKind]{
-	"ledger":   systemOf(func(t tenantSetup, _ config.AccountSystem) (ams.System, error) { return t.books, nil }),
-	"fineract": systemOf(openFineract),
-	"blnk":     systemOf(openBlnk),
-	"http":     systemOf(openHTTPAdapter),
-}
+// openLedger returns what openLedgers has opened.
+func openLedger(t Tenant, _ config.AccountSystem) (ams.System, error) { return t.books, nil }
 
-// systemOf makes a kind from a function with typed settings.
-func systemOf[C any](open func(tenantSetup, C) (ams.System, error)) accountSystemKind {
-	return func(t tenantSetup, settings map[string]any) (ams.System, error) {
-		return withSettings(settings, func(c C) (ams.System, error) { return open(t, c) })
-	}
-}
-
-func openFineract(t tenantSetup, a config.AccountSystem) (ams.System, error) {
+func openFineract(t Tenant, a config.AccountSystem) (ams.System, error) {
 	zone, err := time.LoadLocation(a.TimeZone)
 	if err != nil {
 		return nil, fmt.Errorf("timeZone: %w (name one such as Africa/Nairobi)", err)
 	}
 	return fineract.New(fineract.Options{
-		URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, OAuth: clientCredentials(a), Zone: zone, Notes: t.notes, HTTP: limitedClient(t.id, a.Limits),
+		URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, OAuth: clientCredentials(a), Zone: zone, Notes: t.Notes, HTTP: limitedClient(t.ID, a.Limits),
 	})
 }
 
-func openBlnk(t tenantSetup, a config.AccountSystem) (ams.System, error) {
-	return blnk.New(blnk.Options{URL: a.URL, Key: a.Password, Precision: int64(a.Precision), Notes: t.notes, HTTP: limitedClient(t.id, a.Limits)})
+func openBlnk(t Tenant, a config.AccountSystem) (ams.System, error) {
+	return blnk.New(blnk.Options{URL: a.URL, Key: a.Password, Precision: int64(a.Precision), Notes: t.Notes, HTTP: limitedClient(t.ID, a.Limits)})
 }
 
-func openHTTPAdapter(t tenantSetup, a config.AccountSystem) (ams.System, error) {
+func openHTTPAdapter(t Tenant, a config.AccountSystem) (ams.System, error) {
 	switch {
 	case a.User != "" || a.Password != "":
 		return nil, errors.New("the kind http has no user and password: use tls or oauth")
@@ -164,7 +146,7 @@ func openHTTPAdapter(t tenantSetup, a config.AccountSystem) (ams.System, error) 
 	if err != nil {
 		return nil, err
 	}
-	o := amshttp.Options{URL: a.URL, Notes: t.notes, DebitHolds: a.Holds == "debit", HTTP: client, OAuth: clientCredentials(a)}
+	o := amshttp.Options{URL: a.URL, Notes: t.Notes, DebitHolds: a.Holds == "debit", HTTP: client, OAuth: clientCredentials(a)}
 	if o.OAuth != nil {
 		if o.TokenHTTP, err = t.adapterClient(a.OAuth.TokenURL, a.TLS, config.Limits{}); err != nil {
 			return nil, err
@@ -174,18 +156,18 @@ func openHTTPAdapter(t tenantSetup, a config.AccountSystem) (ams.System, error) 
 }
 
 // adapterClient returns a client for one address, whose connections close with the node.
-func (t tenantSetup) adapterClient(address string, files config.Certificates, limits config.Limits) (*http.Client, error) {
+func (t Tenant) adapterClient(address string, files config.Certificates, limits config.Limits) (*http.Client, error) {
 	parsed, err := url.Parse(address)
 	if err != nil || parsed.Host == "" {
 		return nil, errors.New("url and oauth.tokenUrl must be addresses such as https://bank.example/payhub") // not quoted: it may hold a password
 	}
-	security, err := t.node.certificatesFor("account system of "+t.id, parsed.Hostname(), files)
+	security, err := clientTLS(t.node, "account system of "+t.ID, parsed.Hostname(), files)
 	if err != nil {
 		return nil, fmt.Errorf("tls: %w", err)
 	}
 	transport := PooledTransport(security)
-	t.node.onStop("connections to the account system of "+t.id, func(context.Context) error { transport.CloseIdleConnections(); return nil })
-	return limitedClientOn(transport, t.id, limits), nil
+	t.node.onClose(transport.CloseIdleConnections)
+	return limitedClientOn(transport, t.ID, limits), nil
 }
 
 // clientCredentials returns nil without a token URL.

@@ -12,7 +12,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
@@ -23,8 +22,7 @@ import (
 
 // bindings are the flows and hooks of a hub's tenants.
 type bindings struct {
-	// starter starts every payment of the hub.
-	starter *hooks.Starter
+	node    *node
 	tenants *tenant.Directory
 	store   *ops.Store // nil without one
 	// reloadFailure is why the configuration file's bindings are not in use; nil if they are.
@@ -34,59 +32,39 @@ type bindings struct {
 // configPoll is how often the configuration file is read. Polling also works for a Kubernetes ConfigMap, which is replaced by a link.
 const configPoll = 500 * time.Millisecond
 
-// startBindings serves the jobs of hooks, and reloads the bindings when the configuration file changes.
-func (n *node) startBindings(ctx context.Context, client *sdk.Client, tenants *tenant.Directory, store *ops.Store) error {
-	b := &bindings{starter: hooks.NewStarter(client, tenants), tenants: tenants, store: store}
-	n.bindings.Store(b)
-	if n.configFile != "" {
-		var seen []byte // nil, because the file may have changed since the node read it
-		n.poll(ctx, "watch of "+n.configFile, configPoll, func(context.Context) {
-			if now, err := os.ReadFile(n.configFile); err == nil && !bytes.Equal(now, seen) {
-				seen = now
-				n.reloadBindings(b)
-			}
-		})
+// watchBindings reloads the bindings when the configuration file changes, and reports unusable ones as health warnings.
+func watchBindings(n *node, tenants *tenant.Directory, store *ops.Store) {
+	b := &bindings{node: n, tenants: tenants, store: store}
+	n.onWarnings(b.warnings)
+	if n.options.ConfigFile == "" {
+		return
 	}
-	return n.serveJobs(ctx, client, "hooks", hooks.Handlers(client, time.Now))
-}
-
-// paymentStarter is the client through which payments must start, so that they get their hooks.
-func (n *node) paymentStarter() *hooks.Starter { return n.bindings.Load().starter }
-
-// poll calls do at an interval until the node stops.
-func (n *node) poll(ctx context.Context, what string, every time.Duration, do func(context.Context)) {
-	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
-	ended := make(chan struct{})
-	n.onStop(what, func(context.Context) error { stop(); <-ended; return nil })
-	go func() {
-		defer close(ended)
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(every):
-				do(ctx)
-			}
+	var seen []byte // nil, because the file may have changed since the node read it
+	n.poll(configPoll, func(context.Context) {
+		if now, err := os.ReadFile(n.options.ConfigFile); err == nil && !bytes.Equal(now, seen) {
+			seen = now
+			b.reload()
 		}
-	}()
+	})
 }
 
-func (n *node) reloadBindings(b *bindings) {
-	changed, err := n.rebind(b.tenants)
+func (b *bindings) reload() {
+	n := b.node
+	changed, err := rebind(n, b.tenants)
 	if err != nil {
 		text := "the tenants' bindings were not reloaded, and the previous ones stay in use: " + err.Error()
 		b.reloadFailure.Store(&text)
-		n.log.Error(text, "file", n.configFile)
+		n.log.Error(text, "file", n.options.ConfigFile)
 		return
 	}
 	b.reloadFailure.Store(nil)
 	if len(changed) > 0 {
-		n.log.Info("bindings reloaded", "file", n.configFile, "tenants", changed)
+		n.log.Info("bindings reloaded", "file", n.options.ConfigFile, "tenants", changed)
 	}
 }
 
-func (n *node) rebind(tenants *tenant.Directory) (changed []string, err error) {
-	loaded, err := n.reread()
+func rebind(n *node, tenants *tenant.Directory) (changed []string, err error) {
+	loaded, err := n.options.Reload()
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +73,7 @@ func (n *node) rebind(tenants *tenant.Directory) (changed []string, err error) {
 		return nil, err
 	}
 	for _, t := range loaded.Hub.Tenants {
-		if slices.ContainsFunc(n.Hub.Tenants, func(old config.Tenant) bool { return old.ID == t.ID && takesPheeFlows(old) != takesPheeFlows(t) }) {
+		if slices.ContainsFunc(n.Hub.Tenants, func(old config.Tenant) bool { return old.ID == t.ID && usesPheeFlows(old) != usesPheeFlows(t) }) {
 			return nil, fmt.Errorf("tenant %q: a change between the built-in flows and those of Payment Hub EE needs a restart", t.ID)
 		}
 	}
@@ -107,9 +85,6 @@ const bindingCheckTimeout = 500 * time.Millisecond
 
 // warnings lists the bindings that payments cannot use. What is deployed comes from the operations store.
 func (b *bindings) warnings() (list []string) {
-	if b == nil {
-		return nil
-	}
 	if failure := b.reloadFailure.Load(); failure != nil {
 		list = append(list, *failure)
 	}
@@ -158,7 +133,7 @@ func hooksOf(t config.Tenant) (contract.Hooks, error) {
 		}
 	}
 	h := contract.Hooks{Payer: role(t.Hooks.Payer), Payee: role(t.Hooks.Payee), Flows: t.Hooks.Flows}
-	if takesPheeFlows(t) && h.Payee != (contract.RoleHooks{}) {
+	if usesPheeFlows(t) && h.Payee != (contract.RoleHooks{}) {
 		return h, errors.New("hooks.payee needs the built-in Mojaloop flows, but Payment Hub EE's flows receive its transfers (see mojaloop.flows)")
 	}
 	return h, nil

@@ -2,5 +2,5 @@ package server
 
 import "time"
 
-// wallClock is what the engine takes for the time; nil is the machine's clock. Only a build for tests sets it (clock_harmed.go).
+// wallClock replaces the engine's clock in a test build (clock_harmed.go). It is nil otherwise.
 var wallClock func() time.Time

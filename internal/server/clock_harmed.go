@@ -11,18 +11,18 @@ import (
 	"time"
 )
 
-// In this build the engine's clock is wrong by as much as a file says, which may change at any time: a duration such as -1h in the folder
-// HARMED_CLOCKS, named by the process id. test/chaos harms clocks so, because the processes of a machine share one.
+// This build skews the engine's clock by the duration, such as -1h, in the file HARMED_CLOCKS/PID, which may change at any time.
+// test/chaos needs it because the processes of a machine share one clock.
 func init() {
 	file := filepath.Join(os.Getenv("HARMED_CLOCKS"), strconv.Itoa(os.Getpid()))
-	var wrong, read atomic.Int64 // ns; when the file was read last
+	var skew, read atomic.Int64 // ns; when the file was read last
 	wallClock = func() time.Time {
 		now := time.Now()
 		if last := read.Load(); now.UnixNano()-last > int64(20*time.Millisecond) && read.CompareAndSwap(last, now.UnixNano()) {
-			text, _ := os.ReadFile(file) // none: the clock is right
+			text, _ := os.ReadFile(file) // no file, no skew
 			by, _ := time.ParseDuration(strings.TrimSpace(string(text)))
-			wrong.Store(int64(by))
+			skew.Store(int64(by))
 		}
-		return now.Add(time.Duration(wrong.Load()))
+		return now.Add(time.Duration(skew.Load()))
 	}
 }

@@ -5,11 +5,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/payhub/payhub/engine/enginepb"
+	"github.com/payhub/payhub/engine/gateway"
+	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-
-	"github.com/payhub/payhub/engine/enginepb"
-	"github.com/payhub/payhub/engine/record"
 )
 
 // pinTolerance lets a client pin the clock to its own "now", which is slightly in the past when the request arrives.
@@ -57,34 +57,38 @@ func (c *devClock) reset() {
 	c.pinned, c.ahead = time.Time{}, max(0, time.Until(c.nowLocked()))
 }
 
-// engineClock is the clock that the engine decides by; nil is the machine's.
-func (n *node) engineClock() func() time.Time {
-	if n.dev && wallClock == nil {
-		return n.clock.now
+// engineClock returns the engine's clock; nil is the machine's. dev is nil outside payhub dev.
+func engineClock(dev *devClock) func() time.Time {
+	if dev != nil && wallClock == nil {
+		return dev.now
 	}
 	return wallClock
 }
 
 // clockControl implements rest.Clock.
-type clockControl struct{ n *node }
+type clockControl struct {
+	clock      *devClock
+	gateway    *gateway.Server
+	partitions int
+}
 
 // Pin implements rest.Clock.
 func (c clockControl) Pin(ctx context.Context, at time.Time) error {
 	defer c.wakePartitions(ctx)
-	return c.n.clock.pin(at)
+	return c.clock.pin(at)
 }
 
 // Reset implements rest.Clock.
 func (c clockControl) Reset(ctx context.Context) error {
 	defer c.wakePartitions(ctx)
-	c.n.clock.reset()
+	c.clock.reset()
 	return nil
 }
 
 // wakePartitions makes every partition check its timers now instead of within ten seconds. Any query does that.
 func (c clockControl) wakePartitions(ctx context.Context) {
-	for partition := range int32(c.n.Engine.Partitions) {
+	for partition := range int32(c.partitions) {
 		by := &enginepb.LookupRequest_ProcessInstanceKey{ProcessInstanceKey: record.Key(partition+1, 1)}
-		_, _ = c.n.gateway.Lookup(ctx, &enginepb.LookupRequest{By: by})
+		_, _ = c.gateway.Lookup(ctx, &enginepb.LookupRequest{By: by})
 	}
 }

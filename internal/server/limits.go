@@ -8,12 +8,12 @@ import (
 	"github.com/payhub/payhub/internal/config"
 )
 
-// limits are those that the configuration names. The calls of one second may begin at once.
+// limits converts the configured limits. The burst is one second's calls.
 func limits(c config.Limits) limit.Limits {
 	return limit.Limits{PerSecond: float64(c.PerSecond), Burst: c.PerSecond, Concurrent: c.Concurrent, Failures: c.Failures}
 }
 
-// limitedClient is for one system of one tenant. It follows no redirect: credentials and orders are for the address that is configured.
+// limitedClient calls one system of one tenant. It follows no redirect: credentials and payment orders are only for the configured address.
 func limitedClient(tenant string, c config.Limits) *http.Client {
 	return limitedClientOn(nil, tenant, c)
 }

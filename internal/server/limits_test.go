@@ -3,12 +3,10 @@ package server
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/mpesa"
@@ -41,11 +39,10 @@ func TestSystemsOfTenantsHaveTheirLimits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := newNode(loaded, slog.New(slog.DiscardHandler))
-	defer n.end(time.Minute)
-	accounts, err1 := n.accountSystems(nil, &ledgers{})
-	providers, err2 := n.providers(t.Context(), nil)
-	businesses, err3 := n.mpesaBusinesses(nil)
+	h := testHost(t, loaded)
+	accounts, err1 := h.accountSystems()
+	providers, err2 := h.wallets()
+	businesses, err3 := h.businesses()
 	if err := errors.Join(err1, err2, err3); err != nil {
 		t.Fatal(err)
 	}

@@ -1,17 +1,17 @@
 package server
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"net/url"
 
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/internal/certificate"
+	"github.com/payhub/payhub/internal/config"
 )
 
-// peers reads hub.peers.
-func (n *node) peers() (peers []inbox.Peer, err error) {
+// readPeers reads hub.peers. own is the certificate of this node's listeners, or nil.
+func readPeers(n *node, own *certificate.Source) (peers []inbox.Peer, err error) {
 	for i, entry := range n.Hub.Peers {
 		text := map[string]string{"name": "", "url": "", "publicKey": "", "ca": ""}
 		for name, value := range entry {
@@ -22,7 +22,7 @@ func (n *node) peers() (peers []inbox.Peer, err error) {
 		}
 		where, err := url.Parse(text["url"])
 		if err != nil || where.Host == "" || where.Scheme != "http" && where.Scheme != "https" {
-			return nil, fmt.Errorf("peer %d: url %q is none of http:// or https://", i+1, text["url"])
+			return nil, fmt.Errorf("peer %d: url %q must begin with http:// or https://", i+1, text["url"])
 		}
 		public, err := inbox.ParsePublicKey(text["publicKey"])
 		if err != nil {
@@ -31,7 +31,7 @@ func (n *node) peers() (peers []inbox.Peer, err error) {
 		if text["name"] == "" {
 			return nil, fmt.Errorf("peer %d has no name", i+1)
 		}
-		transport, err := n.peerTransport(where.Hostname(), text["ca"])
+		transport, err := peerTransport(n, own, where.Hostname(), text["ca"])
 		if err != nil {
 			return nil, fmt.Errorf("peer %d: %w", i+1, err)
 		}
@@ -40,25 +40,23 @@ func (n *node) peers() (peers []inbox.Peer, err error) {
 	return peers, nil
 }
 
-// peerTransport is how a peer is called. With mTLS it shows the certificate of this node's listeners, and the peer's must be signed by an
-// authority of the file ca, or without one of gateway.security.ca. Without any of them the authorities of the system count.
-func (n *node) peerTransport(host, ca string) (*http.Transport, error) {
-	transport := http.DefaultTransport.(*http.Transport).Clone()
-	source := n.clients
+// peerTransport presents the node's own certificate, if it has one. It verifies the peer against the file ca, else against
+// gateway.security.ca, else against the system's CAs.
+func peerTransport(n *node, own *certificate.Source, host, ca string) (_ *http.Transport, err error) {
+	source := own
 	if ca != "" {
-		var own struct{ cert, key string }
-		if n.clients != nil {
-			own.cert, own.key = n.Gateway.Security.Cert, n.Gateway.Security.Key
+		files := config.Certificates{CA: ca}
+		if own != nil {
+			files.Cert, files.Key = n.Gateway.Security.Cert, n.Gateway.Security.Key
 		}
-		var err error
-		if source, err = certificate.Open(own.cert, own.key, ca, n.log); err != nil {
+		if source, err = watchCertificates(n, files); err != nil {
 			return nil, err
 		}
-		n.onStop("authorities of peer "+host, func(context.Context) error { source.Close(); return nil })
 	}
+	transport := http.DefaultTransport.(*http.Transport).Clone()
 	if source != nil {
 		transport.TLSClientConfig = source.ClientOf(host)
 	}
-	n.onStop("connections to peer "+host, func(context.Context) error { transport.CloseIdleConnections(); return nil })
+	n.onClose(transport.CloseIdleConnections)
 	return transport, nil
 }

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// portOwner says which process listens on the port of an address, as "process 12 (java)"; "" when
-// that cannot be seen: on other systems than Linux, and for processes of other users.
+// portOwner names the process that listens on an address's port, as "process 12 (java)". It returns "" outside Linux and for processes of
+// other users.
 func portOwner(address string) string {
 	_, port, err := net.SplitHostPort(address)
 	if err != nil {
@@ -32,7 +32,7 @@ func portOwner(address string) string {
 	return ""
 }
 
-// listening gives the inodes of sockets that listen on a port, from a table of the kernel.
+// listening returns the inodes of the sockets that listen on a port, from a table in /proc.
 func listening(table string, port uint16) (inodes []string) {
 	file, err := os.Open(table)
 	if err != nil {
@@ -49,7 +49,7 @@ func listening(table string, port uint16) (inodes []string) {
 	return inodes
 }
 
-// socketOwner gives the id of a process that has a socket open.
+// socketOwner returns the id of a process that has a socket open.
 func socketOwner(inode string) string {
 	links, _ := filepath.Glob("/proc/[0-9]*/fd/*")
 	for _, link := range links {

@@ -12,8 +12,7 @@ import (
 	"path/filepath"
 )
 
-// SigningKey reads a key that this payhub signs with: an Ed25519 key in a PEM file (PKCS #8). It is made when there is no
-// such file yet.
+// SigningKey reads an Ed25519 key from a PEM file (PKCS #8), and generates the file if it is missing.
 func SigningKey(file string) (ed25519.PrivateKey, error) {
 	text, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -11,17 +11,14 @@ import (
 	"github.com/payhub/payhub/internal/config"
 )
 
-// schemeFlows name the flow that pays, by scheme, for tenants that name none.
+// schemeFlows are the default payment flows, by scheme.
 var schemeFlows = map[string]string{
 	tenant.SchemeLocal:    flows.LocalTransfer,
 	tenant.SchemeMojaloop: "mojaloop-transfer",
 }
 
-// tenants makes the directory of the configured tenants.
-func (n *node) tenants() (*tenant.Directory, error) { return tenantsOf(n.Hub.Tenants, n.dev) }
-
-// tenantsOf makes a directory. What is not said has defaults; of exactly two tenants of the local
-// scheme each is the other's default payee.
+// tenantsOf applies the defaults and returns the directory. Two tenants of the local scheme, if they are the only ones, are each other's
+// default payee.
 func tenantsOf(configured []config.Tenant, dev bool) (*tenant.Directory, error) {
 	list := make([]tenant.Tenant, len(configured))
 	for i, t := range configured {
@@ -69,7 +66,7 @@ func tenantsOf(configured []config.Tenant, dev bool) (*tenant.Directory, error) 
 	return tenant.New(list...)
 }
 
-// timesOf are the limits that a tenant's payments begin with.
+// timesOf returns a tenant's timeouts.
 func timesOf(t config.Tenant) contract.Times {
 	return contract.Times{
 		Answer: contract.Span(t.Times.AnswerTime), Consent: contract.Span(t.Times.ConsentTime), Repeat: contract.Span(t.Times.RepeatTime),
@@ -81,9 +78,33 @@ func timesOf(t config.Tenant) contract.Times {
 	}
 }
 
-// withStandard is the flows of a tenant with one more, unless it names its own for the purpose.
+// withStandard adds the built-in flow of a purpose, unless the tenant binds its own.
 func withStandard(own map[string]string, purpose, flow string) map[string]string {
 	all := map[string]string{purpose: flow}
 	maps.Copy(all, own)
 	return all
+}
+
+func tenantIDs(tenants []config.Tenant) (ids []string) {
+	for _, t := range tenants {
+		ids = append(ids, t.ID)
+	}
+	return ids
+}
+
+// perTenant opens a client for each tenant and returns their lookup. T is an interface, and open returns nil for a tenant without one.
+func perTenant[T any](tenants []config.Tenant, open func(config.Tenant) (T, error)) (func(tenant string) (T, bool), error) {
+	clients := map[string]T{}
+	for _, t := range tenants {
+		client, err := open(t)
+		if err != nil {
+			return nil, tenantFailure(t.ID, err)
+		}
+		clients[t.ID] = client
+	}
+	return func(tenant string) (T, bool) { return clients[tenant], any(clients[tenant]) != nil }, nil
+}
+
+func tenantFailure(id string, err error) error {
+	return failed("start", "hub.tenants: "+id+": "+err.Error(), "")
 }

@@ -81,9 +81,13 @@ var layers = []layer{
 	{"hub/signature", []string{"internal/libcrypto"}},
 	{"hub/sim", []string{"flows/contract", "adapters"}},
 	{"hub", []string{"flows/contract"}},
-	{"hub/.", []string{"internal/cli", "internal/server", "adapters/ams", "connectors/sdk", "exporter/audit"}}, // the package hub alone
+	{"hub/.", []string{"internal/cli", "internal/server", "adapters/ams", "connectors/sdk", "exporter/audit", "flows/contract"}}, // the package hub alone
 	{"internal/atomicfile", nil},
 	{"internal/auth", nil},
+	{"internal/auth/access", []string{
+		"connectors/sdk", "engine/gateway", "engine/record", "flows/contract", "hub/operations", "hub/ops",
+		"internal/auth", "internal/certificate", "internal/config", "internal/httpguard", "internal/mask",
+	}},
 	{"internal/auth/guard", []string{"internal/auth", "internal/httpguard", "engine/gateway", "engine/gatewaypb", "engine/enginepb", "flows/contract"}},
 	{"internal/certificate", nil},
 	{"internal/chaos", []string{"adapters/ams", "connectors/sdk", "engine/gatewaypb", "flows"}},
@@ -106,7 +110,11 @@ var layers = []layer{
 	}},
 	{"internal/sdksource", nil},
 	{"internal/server", []string{"adapters", "connectors", "engine", "exporter", "flows", "hub", "internal/atomicfile", "internal/auth", "internal/certificate", "internal/config",
-		"internal/hooks", "internal/httpguard", "internal/mask", "internal/mobile", "internal/network", "internal/payment", "internal/scenario", "internal/tracing",
+		"internal/hooks", "internal/httpguard", "internal/mask", "internal/mobile", "internal/network", "internal/payment", "internal/scenario", "internal/telemetry",
+	}},
+	{"internal/telemetry", []string{
+		"connectors/sdk", "engine", "flows/contract", "hub/api", "hub/operations", "hub/ops",
+		"internal/certificate", "internal/config", "internal/httpguard", "internal/mask", "internal/payment", "internal/tracing",
 	}},
 	{"internal/testkit", nil},
 	{"internal/testkit/hubtest", []string{"connectors/sdk", "internal/testkit", "internal/cli", "internal/network", "internal/freeport"}},

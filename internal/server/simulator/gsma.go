@@ -31,11 +31,11 @@ func GSMA() System {
 		Short: "a provider of mobile money with the GSMA API", Listen: "127.0.0.1:4200",
 		Accounts: []Account{{Phone: "27713803912", Name: "Ben Blue", Balance: "0.00", Currency: "USD"}},
 		Start: func(front *sim.Front, accounts []Account) (http.Handler, func(), error) {
-			told := func(r *http.Request) (gsmasim.Fault, time.Duration) {
+			due := func(r *http.Request) (gsmasim.Fault, time.Duration) {
 				kind, delay := sim.Due(r)
 				return gsmasim.Fault(kind), delay
 			}
-			provider := gsmasim.New(gsmasim.Told(told), gsmasim.Through(front.Callbacks()))
+			provider := gsmasim.New(gsmasim.Told(due), gsmasim.Through(front.Callbacks()))
 			for _, account := range accounts {
 				balance, err := account.Amount()
 				if err != nil {

@@ -37,11 +37,11 @@ func MPESA() System {
 		Short: "a business at M-PESA, paid by customers from their phones", Listen: "127.0.0.1:4300",
 		Accounts: []Account{{Phone: "254708374149", Name: "Customer", Balance: "1000000", Currency: "KES"}},
 		Start: func(front *sim.Front, accounts []Account) (http.Handler, func(), error) {
-			told := func(r *http.Request) (mpesasim.Fault, time.Duration) {
+			due := func(r *http.Request) (mpesasim.Fault, time.Duration) {
 				kind, delay := sim.Due(r)
 				return mpesasim.Fault(kind), delay
 			}
-			provider := mpesasim.New(mpesasim.Told(told), mpesasim.Through(front.Callbacks()))
+			provider := mpesasim.New(mpesasim.Told(due), mpesasim.Through(front.Callbacks()))
 			for _, account := range accounts {
 				balance, err := account.Amount()
 				if err == nil && (balance.Currency != "KES" || balance.Minor%100 != 0) {

@@ -9,15 +9,15 @@ import (
 	"github.com/payhub/payhub/hub/sim"
 )
 
-// System is a simulated system that payhub calls: a provider of mobile money, or an account system.
+// System is a simulated mobile money provider or account system.
 type System struct {
 	sim.System
 	Short, Listen string
-	// Accounts are those that it begins with when nothing is said.
+	// Accounts are the default accounts.
 	Accounts []Account
-	// Start makes it with accounts, and gives its end. Its callbacks go through the front.
+	// Start returns its handler and a function that stops it. Its callbacks go through front.
 	Start func(front *sim.Front, accounts []Account) (handler http.Handler, end func(), err error)
-	// Settings are what a tenant in payhub's configuration says to use it.
+	// Settings returns the tenant's configuration for using it.
 	Settings func(address string) string
 }
 
@@ -29,7 +29,7 @@ type Account struct {
 	Currency string `json:"currency"`
 }
 
-// Amount is what is in it at the beginning.
+// Amount returns the opening balance.
 func (a Account) Amount() (money.Amount, error) {
 	amount, err := money.ParseSigned(a.Balance, a.Currency)
 	if err != nil || amount.Minor < 0 || a.Phone == "" {
@@ -38,7 +38,7 @@ func (a Account) Amount() (money.Amount, error) {
 	return amount, nil
 }
 
-// Simulate starts a system with faults in front of it.
+// Simulate starts a system behind fault injection.
 func (s System) Simulate(faults *sim.Faults, accounts []Account) (http.Handler, func(), error) {
 	front := sim.NewFront(s.System, faults)
 	system, end, err := s.Start(front, accounts)

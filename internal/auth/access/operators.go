@@ -1,0 +1,72 @@
+package access
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/internal/auth"
+)
+
+// anonymousOperators reports whether operators need no identity, as in payhub dev, which only this machine reaches.
+func (a *Control) anonymousOperators() bool {
+	return a.Dev && (a.Guard == nil || !a.Guard.Policy().Strict)
+}
+
+// Gate names the operator behind a request. With a guard, the route's rule has been checked before.
+func (a *Control) Gate() operations.Gate {
+	switch {
+	case a.anonymousOperators():
+		return operations.Loopback
+	case a.Guard == nil:
+		return operations.Certificates(a.config.Operations.Operators...)
+	}
+	return func(r *http.Request, needs operations.Permission) (string, error) {
+		access, ok := auth.FromContext(r.Context())
+		switch {
+		case !ok:
+			return "", errors.New("the request was not authenticated")
+		case needs == operations.Repair || needs == operations.Money: // a handler may need more than its route
+			return access.Name, access.Check(auth.Action(needs), auth.Resource{AnyTenant: true})
+		}
+		return access.Name, nil
+	}
+}
+
+// Actor returns the authenticated operator of a request. Where operators are anonymous, it trusts the name that the request gives.
+func (a *Control) Actor(r *http.Request, named string) string {
+	if a.anonymousOperators() && named != "" {
+		return named
+	}
+	actor, _ := a.Gate()(r, operations.Money) // MayOperate has rejected other callers
+	return actor
+}
+
+// MayOperate authorizes the payment API's endpoints for operators.
+func (a *Control) MayOperate(r *http.Request, _ string) error {
+	gate := a.Gate()
+	_, repair := gate(r, operations.Repair)
+	_, money := gate(r, operations.Money)
+	return errors.Join(repair, money)
+}
+
+// FourEyes returns the actions that need an approval.
+func (a *Control) FourEyes() ([]contract.ActionKind, error) {
+	var kinds []contract.ActionKind
+	for _, name := range a.config.Operations.FourEyes {
+		if !slices.Contains(contract.ActionKinds(), contract.ActionKind(name)) {
+			return nil, fmt.Errorf("operations.fourEyes: there is no action %q (use any of %v)", name, contract.ActionKinds())
+		}
+		kinds = append(kinds, contract.ActionKind(name))
+	}
+	if len(kinds) > 0 { // funding creates money, and a list written before it existed cannot name it
+		kinds = append(kinds, contract.ActionFund)
+	}
+	if a.Guard != nil && a.Guard.Policy().EngineFourEyes {
+		kinds = append(kinds, contract.ActionEngine)
+	}
+	return kinds, nil
+}

@@ -1,0 +1,86 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/payhub/payhub/connectors/gsma"
+	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
+	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/mobile"
+	"github.com/payhub/payhub/internal/server/simulator"
+	"golang.org/x/oauth2/clientcredentials"
+)
+
+const gsmaCallbacks = "/gsma/callbacks"
+
+// openGSMA serves the built-in flows that pay through a GSMA provider. A callback about any other payment goes to Payment Hub EE's flows.
+// The host opens the tenants' clients, because phee and the reaper share them.
+func openGSMA(h *Host, _ []config.Tenant) (Scheme, error) {
+	wallets, err := h.wallets()
+	if err != nil || !h.HasRole("connectors") {
+		return Scheme{}, err
+	}
+	rails := mobile.Rails{Wallets: func(tenant string) (mobile.Wallets, bool) { return wallets(tenant) }, Engine: h.Client, Inbox: h.Inbox}
+	phee := pheegsma.Connector{Providers: wallets, Engine: h.Client, Inbox: h.Inbox}
+	return Scheme{
+		Handlers: rails.WalletHandlers(), Path: gsmaCallbacks,
+		Callbacks: gsma.Callbacks(gsmaCallbacks, func(ctx context.Context, c gsma.Notification) error {
+			switch own, err := rails.Owns(ctx, c.Tenant, c.TransactionID); {
+			case err != nil:
+				return err
+			case own:
+				return rails.WalletCallback(ctx, c)
+			}
+			return phee.Take(ctx, c)
+		}),
+	}, nil
+}
+
+// openWallets opens the tenants' GSMA providers. In dev, tenants without one get a simulator.
+func openWallets(h *Host) (pheegsma.Providers, error) {
+	simulated, err := simulate(h, listenGSMA, simulator.GSMA())
+	if err != nil {
+		return nil, err
+	}
+	return perTenant(h.Hub.Tenants, func(t config.Tenant) (pheegsma.Provider, error) {
+		if t.GSMA.URL == "" && h.dev {
+			t.GSMA.URL, t.GSMA.CallbackURL = simulated, "http://"+h.listeners.address(listenHTTP)
+		}
+		return openWallet(t.ID, t.GSMA)
+	})
+}
+
+func openWallet(tenant string, s config.GSMA) (pheegsma.Provider, error) {
+	if s.URL == "" {
+		return nil, nil
+	}
+	c := gsma.Config{
+		BaseURL: s.URL, CallbackURL: callbackURL(s.CallbackURL, gsmaCallbacks), Tenant: tenant, APIKey: s.APIKey, ClientID: s.ClientID,
+		HTTP: limitedClient(tenant, s.Limits),
+	}
+	if o := s.OAuth; o.TokenURL != "" {
+		tokens := (&clientcredentials.Config{TokenURL: o.TokenURL, ClientID: o.ClientID, ClientSecret: o.ClientSecret}).TokenSource(context.Background())
+		c.Token = func(context.Context) (string, error) {
+			token, err := tokens.Token()
+			if err != nil {
+				return "", err
+			}
+			return token.AccessToken, nil
+		}
+	}
+	client, err := gsma.New(c)
+	if err != nil {
+		return nil, fmt.Errorf("gsma.url: %w", err)
+	}
+	return client, nil
+}
+
+// callbackURL appends a connector's path to the hub's address, if that is set.
+func callbackURL(hub, path string) string {
+	if hub == "" {
+		return ""
+	}
+	return strings.TrimSuffix(hub, "/") + path
+}

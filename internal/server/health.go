@@ -1,0 +1,88 @@
+package server
+
+import (
+	"encoding/json"
+	"net/http"
+)
+
+// Health is the response of the health probes.
+type Health struct {
+	Status string `json:"status"` // UP or DOWN
+	// Reasons explain DOWN.
+	Reasons []string `json:"reasons,omitempty"`
+	// Warnings need an operator's attention, although the node serves.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// starting sets the reason that the probes give while parts start.
+func (l *lifecycle) starting(phase string) { l.phase.Store(&phase) }
+
+// onReady registers a readiness check.
+func (l *lifecycle) onReady(what string, do func() error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.checks = append(l.checks, check{what, do})
+}
+
+// onWarnings registers a source of problems that do not stop payments.
+func (l *lifecycle) onWarnings(list func() []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.warnings = append(l.warnings, list)
+}
+
+// notReady lists the reasons why the node is not ready.
+func (l *lifecycle) notReady() (reasons []string) {
+	if phase := l.phase.Load(); phase != nil { // read first: a part registers its check before the start ends
+		reasons = append(reasons, "start: "+*phase)
+	}
+	l.mu.Lock()
+	checks := l.checks
+	l.mu.Unlock()
+	for _, c := range checks {
+		if err := c.do(); err != nil {
+			reasons = append(reasons, c.what+": "+err.Error())
+		}
+	}
+	return reasons
+}
+
+// serveLive responds with 200 unless the node needs a restart.
+func (l *lifecycle) serveLive(w http.ResponseWriter, _ *http.Request) {
+	var h Health
+	if l.failed.Load() {
+		h.Reasons = []string{"the node is stopping after a disk or listener error (see its log)"}
+	}
+	writeHealth(w, h)
+}
+
+// serveStarted responds with 200 once the node has been ready.
+func (l *lifecycle) serveStarted(w http.ResponseWriter, r *http.Request) {
+	if l.started.Load() {
+		writeHealth(w, Health{})
+		return
+	}
+	l.serveReady(w, r)
+}
+
+// serveReady responds with 200 while the node accepts work.
+func (l *lifecycle) serveReady(w http.ResponseWriter, _ *http.Request) {
+	h := Health{Reasons: l.notReady()}
+	l.mu.Lock()
+	warnings := l.warnings
+	l.mu.Unlock()
+	for _, list := range warnings {
+		h.Warnings = append(h.Warnings, list()...)
+	}
+	writeHealth(w, h)
+}
+
+func writeHealth(w http.ResponseWriter, h Health) {
+	w.Header().Set("Content-Type", "application/json")
+	h.Status = "UP"
+	if len(h.Reasons) > 0 {
+		h.Status = "DOWN"
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}
+	_ = json.NewEncoder(w).Encode(h) // it fails only if the caller is gone
+}

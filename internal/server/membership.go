@@ -1,0 +1,98 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/payhub/payhub/engine/cluster"
+	"github.com/payhub/payhub/engine/gateway/actuator"
+	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/hub/operations"
+)
+
+// clusterRoles are the names of roles, as the API writes them.
+var clusterRoles = map[cluster.Role]string{cluster.Leader: "leader", cluster.Follower: "follower", cluster.Inactive: "inactive"}
+
+// membership is this process's place in its cluster. Endpoints read it while the node starts, so its methods return nil until then.
+type membership struct {
+	engine  atomic.Pointer[enginenode.Node]
+	gateway atomic.Pointer[enginenode.Gateway] // of a gateway without an engine
+}
+
+func (m *membership) local() actuator.Cluster {
+	if engine := m.engine.Load(); engine != nil {
+		return engine
+	}
+	return nil
+}
+
+func (m *membership) backups() actuator.Backups {
+	if engine := m.engine.Load(); engine != nil {
+		return engine.Backups()
+	}
+	return nil
+}
+
+// nodes are those that a gateway without an engine forwards management requests to.
+func (m *membership) nodes() actuator.Nodes {
+	if g := m.gateway.Load(); g != nil {
+		return g
+	}
+	return nil
+}
+
+// member is an engine, or a gateway without one.
+type member interface {
+	Router() *cluster.Router
+	ExporterStates(ctx context.Context) enginenode.ExporterStates
+}
+
+func (m *membership) member() member {
+	if engine := m.engine.Load(); engine != nil {
+		return engine
+	}
+	if g := m.gateway.Load(); g != nil {
+		return g
+	}
+	return nil
+}
+
+// clusterFacts returns the topology as this process sees it, and the exporters of all partitions, for the operations API.
+func clusterFacts(ctx context.Context, p process) operations.Cluster {
+	facts := operations.Cluster{Version: p.options.Version, Nodes: []operations.ClusterNode{}, Exporters: []operations.ClusterExporter{}, NotReady: p.notReady(), OwnStore: p.Operations.Store == "sqlite"}
+	facts.Findings = p.listeners.access.Findings()
+	m := p.cluster.member()
+	if m == nil {
+		return facts
+	}
+	topology := m.Router().Topology()
+	facts.ClusterSize, facts.PartitionsCount, facts.ReplicationFactor = topology.ClusterSize, topology.PartitionsCount, topology.ReplicationFactor
+	for _, b := range topology.Brokers {
+		one := operations.ClusterNode{NodeID: b.NodeID, Address: fmt.Sprintf("%s:%d", b.Host, b.Port), Version: b.Version, Partitions: []operations.ClusterCopy{}}
+		for _, part := range b.Partitions {
+			one.Partitions = append(one.Partitions, operations.ClusterCopy{PartitionID: part.ID, Role: clusterRoles[part.Role], Healthy: part.Healthy})
+		}
+		facts.Nodes = append(facts.Nodes, one)
+	}
+	states := m.ExporterStates(ctx)
+	facts.Silent = states.Silent
+	for _, s := range states.Exporters {
+		one := operations.ClusterExporter{ExporterID: s.ID, Partitions: []operations.ExporterProgress{}}
+		for _, id := range slices.Sorted(maps.Keys(s.Lags)) {
+			lag := s.Lags[id]
+			progress := operations.ExporterProgress{PartitionID: id, Position: lag.Flushed, Failure: lag.Failure}
+			if lag.Waiting > 0 {
+				progress.Lag = max(0, time.Now().UnixMilli()-lag.Waiting)
+			}
+			one.Partitions = append(one.Partitions, progress)
+			one.GivenUp = one.GivenUp || lag.Wanted == record.ExporterGivenUp
+		}
+		facts.Exporters = append(facts.Exporters, one)
+	}
+	return facts
+}

@@ -1,0 +1,53 @@
+package server
+
+import (
+	"context"
+	"path/filepath"
+
+	"github.com/payhub/payhub/engine/export"
+	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/exporter/opsstore"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// openStore opens the operations store, or returns nil if the node has none. A node without an engine can read only a PostgreSQL store,
+// which the engine's nodes fill.
+func openStore(ctx context.Context, n *node) (*ops.Store, error) {
+	address, hint := n.Operations.Store, "see docs/guides/operate/operations-store.md"
+	switch {
+	case address == "none", address == "sqlite" && !n.HasRole("engine"):
+		return nil, nil
+	case address == "sqlite":
+		address = filepath.Join(n.Engine.Data, "operations.db")
+		hint = "restore operations.db, or move it away: payments continue without it, and lists lack earlier ones"
+	}
+	store, err := ops.Open(ctx, address, ops.Retention(n.Operations.Retention), ops.Log(n.log))
+	if err != nil {
+		return nil, failed("start", err.Error(), hint)
+	}
+	n.onStop("operations store", func(context.Context) error { return store.Close() })
+	return store, nil
+}
+
+// storeExporters returns the exporter that fills the store, or none if store is nil.
+func storeExporters(ctx context.Context, n *node, store *ops.Store) (_ []enginenode.Exporter, err error) {
+	if store == nil {
+		return nil, nil
+	}
+	e := enginenode.Exporter{
+		ID: opsstore.ID, Accept: ChangesStore, New: func() export.Exporter { return opsstore.New(store) },
+		BusyFlushInterval: opsstore.BusyFlushInterval,
+	}
+	if n.Operations.Source == "kafka" {
+		e.BusyFlushInterval = 0    // Kafka already adds that delay
+		e.Accept = opsstore.Accept // the topics need not have journal entries
+		e.New, err = fillFromKafka(ctx, n, store)
+	}
+	return []enginenode.Exporter{e}, err
+}
+
+// ChangesStore selects the records that fill the operations store. It can do without journal entries, and then reads payments from
+// their variables.
+func ChangesStore(r *record.Record) bool { return opsstore.Accept(r) || payment.IsEntry(r) }

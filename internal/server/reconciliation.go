@@ -1,0 +1,55 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"path/filepath"
+	"time"
+
+	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// startReconciliation executes the reconciliations of the tenants whose books this node can read. It returns nil without a store or tenants.
+func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operations.Reconciler, error) {
+	n, client := h.node, h.Client
+	tenants := map[string]operations.ReconciledTenant{}
+	systems, err := h.accountSystems()
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range n.Hub.Tenants {
+		// Only nodes with the role connectors open payhub's own ledgers.
+		if store == nil || cmp.Or(t.AccountSystem.Kind, "ledger") == "ledger" && h.ledgers[t.ID] == nil {
+			if t.Reconciliation.Daily != "" {
+				n.log.Warn("this node does not run the daily reconciliation: it needs an operations store and, for a ledger, the role connectors", "tenant", t.ID)
+			}
+			continue
+		}
+		zone, err := time.LoadLocation(cmp.Or(t.Reconciliation.TimeZone, t.AccountSystem.TimeZone))
+		if err != nil {
+			n.log.Warn("the tenant is not reconciled: its time zone is unknown", "tenant", t.ID, "error", err)
+			continue
+		}
+		system, _ := systems(t.ID)
+		tenants[t.ID] = operations.ReconciledTenant{System: system, Zone: zone, Daily: t.Reconciliation.Daily}
+	}
+	if len(tenants) == 0 {
+		return nil, nil
+	}
+	r := operations.NewReconciler(store, operations.ReconcilerOptions{
+		Tenants: tenants, Engine: client, Receive: box.Receive, PaymentAPIs: append(api.TransferAPIs(), contract.APISchemeTransfers),
+		Folder: filepath.Join(n.Engine.Data, "reconciliation.tmp"), Retention: n.Operations.Retention, Log: n.log, Now: time.Now,
+		Partitions: func(ctx context.Context) (int, error) {
+			topology, err := client.Gateway().Topology(ctx, &gatewaypb.TopologyRequest{})
+			return int(topology.GetPartitionsCount()), err
+		},
+	})
+	n.background(r.Serve)
+	n.telemetry.WatchReconciliation(r)
+	return r, nil
+}

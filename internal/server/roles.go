@@ -1,0 +1,78 @@
+package server
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// startRoles starts the parts of the node's roles, each after those that it needs.
+func startRoles(ctx context.Context, p process) error {
+	if err := simulateScheme(p.node, p.listeners); err != nil {
+		return err
+	}
+	gateway, store, err := startCluster(ctx, p)
+	if err != nil {
+		return err
+	}
+	if store == nil && p.HasRole("hub") {
+		if store, err = openStore(ctx, p.node); err != nil {
+			return err
+		}
+	}
+	p.starting("connectors and the payment API start")
+	if !p.HasRole("hub") && !p.HasRole("connectors") {
+		return nil
+	}
+	h, err := connect(ctx, p)
+	if err == nil && p.HasRole("connectors") {
+		err = startConnectors(ctx, h)
+	}
+	if err == nil && p.HasRole("hub") {
+		err = startHub(ctx, h, gateway, store)
+	}
+	return err
+}
+
+// startCluster starts the roles engine and gateway. It returns nil for a gateway or an operations store that the node does not have.
+func startCluster(ctx context.Context, p process) (g *ownGateway, store *ops.Store, err error) {
+	var clock *devClock
+	if p.dev {
+		clock = &devClock{}
+	}
+	switch {
+	case p.HasRole("engine"):
+		store, err = startEngine(ctx, p, clock)
+	case p.HasRole("gateway"):
+		err = joinAsGateway(ctx, p)
+	default:
+		return nil, nil, nil
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	router := p.cluster.member().Router()
+	if !p.HasRole("gateway") {
+		return nil, store, publishAccessRecordsAtEngine(p.node, p.listeners.access, router)
+	}
+	g, err = startGateway(p.node, p.listeners, router, store, clock)
+	return g, store, err
+}
+
+// startConnectors serves the jobs of the general connectors, the account systems and the hold reaper.
+func startConnectors(ctx context.Context, h *Host) error {
+	general, err := generalHandlers(h)
+	if err != nil {
+		return startFailure(err)
+	}
+	h.workers.serve("connectors", general)
+	if len(h.Hub.Tenants) == 0 {
+		return nil
+	}
+	handlers, err := accountSystemHandlers(h)
+	if err != nil {
+		return err
+	}
+	h.workers.serve("ams", handlers)
+	return startReaper(ctx, h)
+}

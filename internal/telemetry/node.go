@@ -1,0 +1,86 @@
+package telemetry
+
+import (
+	"math"
+	"time"
+
+	"github.com/payhub/payhub/engine/export"
+	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/engine/raftlog"
+	"github.com/payhub/payhub/internal/certificate"
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+func buildMetric(version string) prometheus.Collector {
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "payhub_build_info", Help: "1, with the version that runs.", ConstLabels: prometheus.Labels{"version": version},
+	}, func() float64 { return 1 })
+}
+
+// logMetrics cover the node's log and its disk.
+func logMetrics(engine *enginenode.Node, data string) prometheus.Collector {
+	const count, gauge = prometheus.CounterValue, prometheus.GaugeValue
+	return newCollector("", nil, []metric{
+		{"payhub_log_syncs_total", "Writes to the log, each with its fsync.", count},
+		{"payhub_log_bytes_total", "Bytes written to the log.", count},
+		{"payhub_log_disk_bytes", "Size of the log's files.", gauge},
+		{"payhub_log_sync_seconds", "Recent duration of a log write with its fsync; 0 while idle.", gauge},
+		{"payhub_disk_free_bytes", "Free space on the disk of engine.data; 0 if it cannot be read.", gauge},
+	}, func() []sample {
+		s := engine.Log().Stats()
+		free, _ := raftlog.Disk{}.Free(data) // an error is reported as 0
+		return []sample{{"", []float64{
+			float64(s.Frames), float64(s.Bytes), float64(s.DiskBytes), engine.Log().SyncLatency().Seconds(), float64(free),
+		}}}
+	})
+}
+
+// backupMetric is reported by the node that takes the periodic backups.
+func backupMetric(engine *enginenode.Node) prometheus.Collector {
+	return newCollector("", nil, []metric{{
+		"payhub_backup_newest_timestamp_seconds", "When the newest good backup was begun, in seconds since 1970; at the leader of partition 1 with backup.interval.",
+		prometheus.GaugeValue,
+	}}, func() []sample {
+		if at := engine.Backups().Newest(); !at.IsZero() {
+			return []sample{{"", []float64{float64(at.Unix())}}}
+		}
+		return nil
+	})
+}
+
+// CertificateMetric reports when the current certificate of a source expires.
+func CertificateMetric(source *certificate.Source, use string) prometheus.Collector {
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "payhub_certificate_expiry_timestamp_seconds", Help: "When a certificate in force expires, in seconds since 1970.",
+		ConstLabels: prometheus.Labels{"use": use},
+	}, func() float64 { return float64(source.Status().NotAfter.Unix()) })
+}
+
+// exporterLag is the age of the oldest unacknowledged record, in seconds.
+func exporterLag(s export.Status) float64 {
+	if s.Waiting == 0 {
+		return 0
+	}
+	return time.Since(time.UnixMilli(s.Waiting)).Seconds()
+}
+
+// spaceMetrics forecast when the disk is full.
+func spaceMetrics(engine *enginenode.Node) prometheus.Collector {
+	const gauge = prometheus.GaugeValue
+	return newCollector("", nil, []metric{
+		{"payhub_disk_watermark_bytes", "Free bytes below which new work is rejected.", gauge},
+		{"payhub_disk_growth_bytes_per_second", "Recent rate at which free disk space shrinks.", gauge},
+		{"payhub_disk_seconds_to_full", "Time until the watermark at this rate; +Inf while free space is not shrinking.", gauge},
+	}, func() []sample {
+		s, left := engine.Space(), math.Inf(1)
+		if s.Left > 0 {
+			left = s.Left.Seconds()
+		}
+		return []sample{{"", []float64{float64(s.Watermark), s.Growth, left}}}
+	})
+}
+
+// WatchEngine registers the metrics of a running engine that belong to no partition.
+func (t *Telemetry) WatchEngine(engine *enginenode.Node) {
+	t.Metrics.MustRegister(logMetrics(engine, t.config.Engine.Data), spaceMetrics(engine), backupMetric(engine))
+}
