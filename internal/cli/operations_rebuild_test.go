@@ -62,7 +62,7 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 	}
 	defer cluster.Close()
 	recorded := &recording{}
-	defer server.RegisterExporter("recording", func(struct{}) (func() audit.Sink, error) { return func() audit.Sink { return recorded }, nil })()
+	defer server.Register(server.WithExporter("recording", func(struct{}) (func() audit.Sink, error) { return func() audit.Sink { return recorded }, nil }))()
 	all, brokers := map[string]any{"include": []any{"usual", "job_batch", "journal"}}, []any{cluster.ListenAddrs()[0]}
 	dir := t.TempDir()
 	n := startDev(t, map[string]any{"exporters": []any{

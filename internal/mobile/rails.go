@@ -31,7 +31,9 @@ func (r Rails) WalletHandlers() []sdk.Handler {
 }
 
 // MPESAHandlers serves those that need MPESA.
-func (r Rails) MPESAHandlers() []sdk.Handler { return []sdk.Handler{r.serve(contract.JobCollect, r.collecting)} }
+func (r Rails) MPESAHandlers() []sdk.Handler {
+	return []sdk.Handler{r.serve(contract.JobCollect, r.collecting)}
+}
 
 type response = contract.Answer[contract.Result]
 

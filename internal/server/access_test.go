@@ -1,15 +1,12 @@
 package server
 
 import (
-	"context"
-	"io"
 	"net/http"
 	"reflect"
 	"regexp"
 	"testing"
 
 	"github.com/payhub/payhub/internal/auth"
-	"github.com/payhub/payhub/internal/config"
 )
 
 // patternsIn finds the patterns of every ServeMux that a value leads to without a closure between.
@@ -42,22 +39,8 @@ func patternsIn(v reflect.Value, seen map[uintptr]bool, found map[string]bool) {
 }
 
 func TestEveryRouteHasAnAccessRule(t *testing.T) {
-	loaded, err := config.Load(config.Sources{Simulators: true, Defaults: map[string]any{
-		"engine.data": t.TempDir(), "hub.tenants": []string{"greenbank"},
-		"grpc.listen": "127.0.0.1:0", "http.listen": "127.0.0.1:0", "management.listen": "127.0.0.1:0",
-	}})
-	if err != nil {
-		t.Fatal(err)
-	}
 	var mux *http.ServeMux
-	ctx, stop := context.WithCancel(t.Context())
-	if err := run(ctx, Options{Config: loaded, Log: io.Discard, Dev: &Dev{}}, func(ctx context.Context, p process) error {
-		defer stop()
-		mux = p.listeners.routes
-		return startRoles(ctx, p)
-	}); err != nil {
-		t.Fatal(err)
-	}
+	inspectDev(t, func(p process) { mux = p.listeners.routes })
 	routes := map[string]bool{}
 	patternsIn(reflect.ValueOf(mux), map[uintptr]bool{}, routes)
 	if !routes["POST /channel/transfer"] || !routes["POST /v2/process-instances"] {
