@@ -17,15 +17,14 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/payhub/payhub/connectors/sdktest"
+	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/tap"
-
-	"github.com/payhub/payhub/connectors/sdktest"
-	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 const probeSecret = "canary/7f3a probe"
@@ -44,10 +43,12 @@ type call struct {
 type probe struct {
 	gateway *sdktest.Gateway
 	process sdktest.Process
+	inbox   http.Handler // of a real hub; nil records the messages
 
 	mu        sync.Mutex
 	log       strings.Builder
 	scripts   map[string][]string // the next outcomes by process instance; the last one repeats
+	script    []string            // for an instance that scripts lacks
 	calls     map[string][]call
 	held      []io.Closer
 	hubStatus int
@@ -60,11 +61,15 @@ func startProbe(t *testing.T, dir string, command, environ []string, options ...
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() { _ = gateway.Close() })
 	p := &probe{gateway: gateway, scripts: map[string][]string{}, calls: map[string][]call{}}
+	return p, p.start(t, dir, command, append(environ, "ZEEBE_ADDRESS="+gateway.Address()))
+}
+
+func (p *probe) start(t *testing.T, dir string, command, environ []string) (err error) {
 	server := httptest.NewServer(p)
 	t.Cleanup(func() {
 		server.Close()
-		_ = gateway.Close()
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		for _, conn := range p.held {
@@ -72,7 +77,7 @@ func startProbe(t *testing.T, dir string, command, environ []string, options ...
 		}
 	})
 	environ = append([]string{
-		"ZEEBE_ADDRESS=" + gateway.Address(), "TARGET_URL=" + server.URL, "SECRET_TOKEN=" + probeSecret,
+		"TARGET_URL=" + server.URL, "SECRET_TOKEN=" + probeSecret,
 		"CALL_TIMEOUT_MS=60000", "LEASE_MS=600000", "RETRY_BACKOFF_MS=10",
 		"CAMUNDA_CLIENT_CONFIG_PATH=" + filepath.Join(t.TempDir(), "tokens"), // the Java client's cache
 	}, environ...)
@@ -80,14 +85,14 @@ func startProbe(t *testing.T, dir string, command, environ []string, options ...
 		environ[i] = strings.ReplaceAll(environ[i], "{server}", server.URL)
 	}
 	if p.process, err = sdktest.CommandWith(dir, environ, p, command[0], command[1:]...); err != nil {
-		return nil, err
+		return err
 	}
 	t.Cleanup(func() {
 		if p.process.Kill(); t.Failed() {
 			t.Log(p.logged())
 		}
 	})
-	return p, nil
+	return nil
 }
 
 // secured returns the option for a gateway that needs TLS and the access token, and the variables of its client.
@@ -138,6 +143,10 @@ func (p *probe) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		fmt.Fprintf(w, `{"access_token":%q,"token_type":"Bearer","expires_in":3600}`, accessToken)
 	case "/inbox/v1/messages":
+		if p.inbox != nil {
+			p.inbox.ServeHTTP(w, r)
+			return
+		}
 		var message map[string]any
 		_ = json.NewDecoder(r.Body).Decode(&message) // the test compares the message
 		p.messages = append(p.messages, message)
@@ -145,7 +154,10 @@ func (p *probe) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	default:
 		var c call
 		_ = json.NewDecoder(r.Body).Decode(&c) // the test compares the call
-		script := p.scripts[c.Instance]
+		script, known := p.scripts[c.Instance]
+		if !known {
+			script = p.script
+		}
 		if len(script) > 1 {
 			p.scripts[c.Instance] = script[1:]
 		}
@@ -166,10 +178,7 @@ func (p *probe) add(jobType, variables string, headers map[string]string, steps 
 	defer p.mu.Unlock()
 	number := int64(1<<53 + 1 + 2*len(p.scripts)) // no float holds it
 	instance = strconv.FormatInt(number, 10)
-	for step := range strings.SplitSeq(steps, " ") {
-		_, outcome, _ := strings.Cut(step, ":")
-		p.scripts[instance] = append(p.scripts[instance], outcome)
-	}
+	p.scripts[instance] = outcomesOf(steps)
 	text := []byte("{}")
 	if headers != nil {
 		text, _ = json.Marshal(headers) // strings always marshal
@@ -177,6 +186,14 @@ func (p *probe) add(jobType, variables string, headers map[string]string, steps 
 	return p.gateway.Add(&gatewaypb.ActivatedJob{
 		Type: jobType, Variables: variables, CustomHeaders: string(text), Retries: 5, ProcessInstanceKey: number, ElementInstanceKey: number + 1,
 	}), instance
+}
+
+func outcomesOf(steps string) (outcomes []string) {
+	for step := range strings.SplitSeq(steps, " ") {
+		_, outcome, _ := strings.Cut(step, ":")
+		outcomes = append(outcomes, outcome)
+	}
+	return outcomes
 }
 
 // play runs a job to its end, and checks that the handler was called in exactly these steps.

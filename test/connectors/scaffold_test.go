@@ -58,7 +58,7 @@ func run(t *testing.T, dir string, environ []string, program string, arguments .
 func TestANewConnectorServesAJobWithinAMinute(t *testing.T) {
 	needs(t, "go")
 	payhub := payhubBinary(t)
-	address := startDev(t, payhub)
+	address := startDev(t, payhub).GRPC
 	target, err := sdktest.NewTarget(sdktest.Payments())
 	if err != nil {
 		t.Fatal(err)
@@ -144,8 +144,8 @@ func answerOf(out string) string {
 	return out
 }
 
-// startDev starts payhub dev on free ports and gives its gateway's address.
-func startDev(t *testing.T, payhub string) string {
+// startDev starts payhub dev on free ports and returns its addresses.
+func startDev(t *testing.T, payhub string) (addresses struct{ GRPC, HTTP string }) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "addresses.json")
 	c := exec.Command(payhub, "dev", "--temporary", "--addresses-file", file,
@@ -167,9 +167,8 @@ func startDev(t *testing.T, payhub string) string {
 		}
 	})
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(50 * time.Millisecond) {
-		var addresses struct{ GRPC string }
 		if text, err := os.ReadFile(file); err == nil && json.Unmarshal(text, &addresses) == nil {
-			return addresses.GRPC
+			return addresses
 		}
 		select {
 		case err := <-ended:
@@ -179,7 +178,7 @@ func startDev(t *testing.T, payhub string) string {
 		}
 	}
 	t.Fatal("payhub dev was not ready within a minute")
-	return ""
+	return addresses
 }
 
 // runProcess runs one instance to its end and gives its variables.

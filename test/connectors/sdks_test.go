@@ -67,7 +67,9 @@ func TestSDKs(t *testing.T) {
 			if t.Log("\n" + out); err != nil || strings.Count(out, "passed") != len(sdktest.Rows()) {
 				t.Fatalf("connector test: %v", err)
 			}
-			checkBehaviour(t, p.dir, language.probe(p))
+			probe := language.probe(p)
+			checkBehaviour(t, p.dir, probe)
+			checkOnAHub(p, probe)
 		})
 	}
 }
