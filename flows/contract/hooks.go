@@ -102,6 +102,8 @@ type HookFee struct {
 	Tenant  string `json:"tenant,omitempty"`
 	Account string `json:"account,omitempty"`
 	Fee     Amount `json:"fee,omitzero"`
+	// Credited is set by the flow after the fee's credit. Only a payment without a journal relies on it.
+	Credited bool `json:"credited,omitempty"`
 }
 
 // Notification is the state of PaymentNotification.

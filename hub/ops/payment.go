@@ -15,7 +15,7 @@ import (
 var factNames = []string{
 	contract.VarTransactionID, contract.VarTenant, contract.VarPayeeTenant, contract.VarPayer, contract.VarPayee, contract.VarAmount,
 	contract.VarPayerLookup, contract.VarPayeeLookup, contract.VarQuote, contract.VarHold, contract.VarCredit, contract.VarBook,
-	contract.VarRelease, contract.VarConsentTime, contract.VarConsent, contract.VarTransfer, contract.VarOriginal,
+	contract.VarRelease, contract.VarHookFee, contract.VarConsentTime, contract.VarConsent, contract.VarTransfer, contract.VarOriginal,
 	contract.VarRefundCheck, contract.VarQuoteID, contract.VarCheck, contract.VarState, contract.VarAccount, contract.VarIncomingTransferID,
 	"clientRefId", "clientCorrelationId", "initiator", "initiatorType", "scenario", "authType", "note", "batchId", contract.VarBatchRow, "X-Registering-Institution-ID",
 }

@@ -3,13 +3,13 @@ package hooks
 import (
 	"context"
 	"fmt"
-
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
+	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 // NotDeployed is the message for a hook whose process or decision the engine does not have.
@@ -28,8 +28,11 @@ func (s *Starter) checkDeployed(ctx context.Context, calls []contract.HookCall) 
 		if _, known := s.deployed.Load(call.Binding); known {
 			continue
 		}
-		switch status.Code(s.probe(ctx, call.Binding)) {
+		switch probed := status.Convert(s.probe(ctx, call.Binding)); probed.Code() {
 		case codes.NotFound:
+			if strings.Contains(probed.Message(), "raise-format") { // the engine has no other way to tell
+				return &BindingError{NotDeployed(call) + "; decisions need data format 2, so run 'payhub cluster raise-format' first"}
+			}
 			return &BindingError{NotDeployed(call)}
 		case codes.OK, codes.InvalidArgument, codes.FailedPrecondition, codes.Unimplemented: // data format 1 cannot probe a process
 			s.deployed.Store(call.Binding, true)

@@ -145,6 +145,12 @@ func retries(key, standard string) bool {
 // confirmed returns a final status unless an intent contradicts it: one for another amount than the terms, or a further one, such as
 // a custom flow's fee, that has moved money in an aborted payment.
 func (p *Payment) confirmed(s contract.Status) contract.Status {
+	switch outstanding := s.State == contract.Committed && p.feeOutstanding(); {
+	case outstanding && p.Ended:
+		return doubt(contract.VarBook, "the payer is debited for a fee that is not credited to the fee account")
+	case outstanding && p.Incidents == 0:
+		return contract.Status{State: contract.Reserved, Step: contract.VarBook}
+	}
 	for i := range p.Intents {
 		intent := &p.Intents[i]
 		if intent.Operation != contract.OpCredit && intent.Operation != contract.OpBook {
@@ -152,10 +158,6 @@ func (p *Payment) confirmed(s contract.Status) contract.Status {
 		}
 		own, op := intent == p.Intent(intent.Operation), string(intent.Operation)
 		switch {
-		case own && s.State == contract.Committed && !p.Ended && p.Incidents == 0 && p.feeOutstanding():
-			return contract.Status{State: contract.Reserved, Step: contract.VarBook}
-		case own && s.State == contract.Committed && p.Ended && p.feeOutstanding():
-			return doubt(op, "the payer is debited for a fee that is not credited to the fee account")
 		case own && s.State == contract.Committed && !p.Terms.quoted() && differ(intent.Amount, p.Terms.Amount) && !p.splitWithFees():
 			return doubt(op, fmt.Sprintf("the flow ordered a %s of %s %s, which is not the payment's amount", op, intent.Amount.Value, intent.Amount.Currency))
 		case !own && p.Ended && s.State == contract.Aborted && intent.Result.Outcome != contract.Rejected:
@@ -168,6 +170,9 @@ func (p *Payment) confirmed(s contract.Status) contract.Status {
 // feeOutstanding reports whether a hook has set a fee that is not credited yet.
 func (p *Payment) feeOutstanding() bool {
 	fee := p.Reported.HookFee
+	if p.Length == 0 { // no journal
+		return fee.Account != "" && !fee.Credited
+	}
 	return fee.Account != "" && !slices.ContainsFunc(p.Intents, func(i Intent) bool {
 		return i.Operation == contract.OpCredit && strings.HasPrefix(i.Key, p.Terms.TransactionID+":fee") && i.Result.Outcome == contract.Done
 	})

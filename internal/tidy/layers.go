@@ -109,7 +109,8 @@ var layers = []layer{
 		"internal/config", "internal/hooks", "internal/payment",
 	}},
 	{"internal/sdksource", nil},
-	{"internal/server", []string{"adapters", "connectors", "engine", "exporter", "flows", "hub", "internal/atomicfile", "internal/auth", "internal/certificate", "internal/config",
+	{"internal/server", []string{
+		"adapters", "connectors", "engine", "exporter", "flows", "hub", "internal/atomicfile", "internal/auth", "internal/certificate", "internal/config",
 		"internal/hooks", "internal/httpguard", "internal/mask", "internal/mobile", "internal/network", "internal/payment", "internal/scenario", "internal/telemetry",
 	}},
 	{"internal/telemetry", []string{

@@ -29,6 +29,15 @@ type hookHub struct {
 
 // startHooks starts a hub with the fees example and greenbank's fee account.
 func startHooks(t *testing.T, green, blue string, flags ...string) hookHub {
+	h := startBound(t, green, blue, flags...)
+	if code, out, errs := h.Command(strings.Fields("account open fees --tenant greenbank --holder Fees --currency USD --alias ACCOUNT_ID:fees --reason test")...); code != 0 {
+		t.Fatal(out, errs)
+	}
+	return h
+}
+
+// startBound is startHooks without the fee account.
+func startBound(t *testing.T, green, blue string, flags ...string) hookHub {
 	h := hookHub{config: filepath.Join(t.TempDir(), "payhub.yaml")}
 	h.t = t
 	h.bind(green, blue)
@@ -39,9 +48,6 @@ func startHooks(t *testing.T, green, blue string, flags ...string) hookHub {
 	}
 	t.Cleanup(func() { h.client.Close() })
 	h.run("deploy", filepath.Join(dev.Root(), "examples", "fees-and-limits"))
-	if code, out, errs := h.Command(strings.Fields("account open fees --tenant greenbank --holder Fees --currency USD --alias ACCOUNT_ID:fees --reason test")...); code != 0 {
-		t.Fatal(out, errs)
-	}
 	return h
 }
 

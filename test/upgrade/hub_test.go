@@ -81,14 +81,20 @@ func (h *hub) await(pattern string, read func() string) (found string) {
 // run runs a command against the hub. It must succeed.
 func (h *hub) run(args ...string) string {
 	h.t.Helper()
-	c := exec.Command(h.binary, args...)
-	c.Dir = h.dir
-	c.Env = append(fleet.Environment(), "PAYHUB_MANAGEMENT_ADDRESS="+h.addresses.Management)
-	out, err := c.CombinedOutput()
+	out, err := h.try(args...)
 	if err != nil {
 		h.t.Fatalf("payhub %v: %v\n%s", args, err, out)
 	}
-	return string(out)
+	return out
+}
+
+func (h *hub) try(args ...string) (string, error) {
+	c := exec.Command(h.binary, args...)
+	c.Dir = h.dir
+	c.Env = append(fleet.Environment(),
+		"PAYHUB_MANAGEMENT_ADDRESS="+h.addresses.Management, "PAYHUB_ADDRESS="+h.addresses.GRPC, "PAYHUB_HTTP_ADDRESS="+h.addresses.HTTP)
+	out, err := c.CombinedOutput()
+	return string(out), err
 }
 
 // send makes an HTTP request, and returns the status followed by the body. headers alternate names and values.
@@ -132,9 +138,12 @@ func (h *hub) awaitGet(path, pattern string) string {
 // pay starts a payment, or repeats the request, and returns its transaction id.
 func (h *hub) pay(id, amount string) string {
 	h.t.Helper()
+	return h.await(`"transactionId":"([^"]+)"`, func() string { return h.do("POST", "/channel/transfer", transfer(amount), "X-CorrelationID", id) })
+}
+
+func transfer(amount string) string {
 	const party = `{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}}`
-	body := fmt.Sprintf(`{"payer":`+party+`,"payee":`+party+`,"amount":{"amount":%q,"currency":"USD"}}`, "27710101999", "27713803912", amount)
-	return h.await(`"transactionId":"([^"]+)"`, func() string { return h.do("POST", "/channel/transfer", body, "X-CorrelationID", id) })
+	return fmt.Sprintf(`{"payer":`+party+`,"payee":`+party+`,"amount":{"amount":%q,"currency":"USD"}}`, "27710101999", "27713803912", amount)
 }
 
 // activate waits for a job of a type and returns its key.

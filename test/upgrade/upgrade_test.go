@@ -42,6 +42,7 @@ func TestDataOfTheRelease(t *testing.T) {
 			h.raiseFormat()
 			h.finishAll(c)
 		},
+		"runs hooks in its own format": (*hub).runHooks,
 		"is restored from its backup": func(h *hub, c contents) {
 			h.run("backup", "restore", "--from", "backups", "--backup", "1", "--data", "restored")
 			h.start("--data", "restored")
