@@ -15,4 +15,7 @@ func messageMemoryTaken(t *state.Tables, r *record.Record) {
 	m.ProcessInstanceKeys = append(m.ProcessInstanceKeys, v.ProcessInstanceKeys...)
 	m.StartedKeys = append(m.StartedKeys, v.StartedKeys...)
 	t.PutMessageMemory(r.Key, m)
+	if v.Indexed {
+		t.IndexFirstMessage(r.Key, m)
+	}
 }

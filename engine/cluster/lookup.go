@@ -116,6 +116,10 @@ func codeRequest(c *record.Codec, request *LookupRequest, wait *time.Duration) {
 	if !c.Decoding() || len(c.Bytes()) > 0 { // a node of an earlier version does not know of waiting
 		c.Int((*int64)(wait))
 	}
+	if c.Tail(request.MessageName != "") {
+		c.String(&request.MessageName)
+		c.String(&request.CorrelationKey)
+	}
 }
 
 func (l *lookup) code(c *record.Codec) {

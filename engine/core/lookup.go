@@ -1,6 +1,8 @@
 package core
 
 import (
+	"strconv"
+
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 )
@@ -11,6 +13,8 @@ type LookupRequest struct {
 	TenantID           string
 	API                string
 	IdempotencyKey     string
+	// MessageName and CorrelationKey, if the name is set, select the receipt of the first indexed message instead.
+	MessageName, CorrelationKey string
 }
 
 // Lookup is what the partition knows of an instance, as of the last committed batch.
@@ -32,6 +36,9 @@ type Lookup struct {
 
 // Lookup reads an instance and the variables of its root scope.
 func (c *Core) Lookup(request LookupRequest) Lookup {
+	if request.MessageName != "" {
+		return c.receipt(c.view.FirstMessage(record.DefaultTenant, request.MessageName, request.CorrelationKey))
+	}
 	var once *record.CreatedOnce
 	key := request.ProcessInstanceKey
 	if key == 0 {
@@ -49,6 +56,9 @@ func (c *Core) Lookup(request LookupRequest) Lookup {
 		found.Variables, found.Journal = once.Variables, c.view.Journal(key)
 	}
 	e := c.view.ElementInstance(key)
+	if e == nil && once == nil {
+		return c.receipt(key)
+	}
 	if e == nil || e.FlowScopeKey >= 0 {
 		return found
 	}
@@ -58,6 +68,21 @@ func (c *Core) Lookup(request LookupRequest) Lookup {
 	found.Variables = c.view.Variables(key)
 	found.Incidents = c.incidents(key, nil)
 	return found
+}
+
+// receipt reads the receipt of a message that an instance has consumed.
+func (c *Core) receipt(message int64) Lookup {
+	m := c.view.MessageMemory(message)
+	if m == nil || !m.HasReceipt() || len(m.ProcessInstanceKeys) == 0 {
+		return Lookup{}
+	}
+	var variables record.Builder
+	m.Receipt.Each(func(e record.Entry) bool {
+		variables.Add(e.Name, 0, e.Value)
+		return true
+	})
+	variables.Set("processInstanceKey", 0, strconv.AppendInt(nil, m.ProcessInstanceKeys[0], 10))
+	return Lookup{Found: true, ProcessInstanceKey: message, State: record.InstanceCompleted, EndedAt: -1, Variables: variables.Document()}
 }
 
 // bound reads where a key leads that was bound: to the instance that it was bound to last.

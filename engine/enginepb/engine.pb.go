@@ -954,6 +954,7 @@ type LookupRequest struct {
 	//
 	//	*LookupRequest_ProcessInstanceKey
 	//	*LookupRequest_IdempotencyKey
+	//	*LookupRequest_FirstMessage
 	By isLookupRequest_By `protobuf_oneof:"by"`
 	// ms to wait for the end of an instance that runs, at most 60,000: the answer comes
 	// when it has ended, or when the time is over and says how it is then. 0 = at once.
@@ -1017,6 +1018,15 @@ func (x *LookupRequest) GetIdempotencyKey() *IdempotencyKey {
 	return nil
 }
 
+func (x *LookupRequest) GetFirstMessage() *FirstMessage {
+	if x != nil {
+		if x, ok := x.By.(*LookupRequest_FirstMessage); ok {
+			return x.FirstMessage
+		}
+	}
+	return nil
+}
+
 func (x *LookupRequest) GetWait() int64 {
 	if x != nil {
 		return x.Wait
@@ -1036,9 +1046,68 @@ type LookupRequest_IdempotencyKey struct {
 	IdempotencyKey *IdempotencyKey `protobuf:"bytes,2,opt,name=idempotency_key,json=idempotencyKey,proto3,oneof"`
 }
 
+type LookupRequest_FirstMessage struct {
+	FirstMessage *FirstMessage `protobuf:"bytes,4,opt,name=first_message,json=firstMessage,proto3,oneof"`
+}
+
 func (*LookupRequest_ProcessInstanceKey) isLookupRequest_By() {}
 
 func (*LookupRequest_IdempotencyKey) isLookupRequest_By() {}
+
+func (*LookupRequest_FirstMessage) isLookupRequest_By() {}
+
+// FirstMessage selects the receipt of the first indexed message with a name and a correlation key.
+type FirstMessage struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Name           string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	CorrelationKey string                 `protobuf:"bytes,2,opt,name=correlation_key,json=correlationKey,proto3" json:"correlation_key,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *FirstMessage) Reset() {
+	*x = FirstMessage{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FirstMessage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FirstMessage) ProtoMessage() {}
+
+func (x *FirstMessage) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FirstMessage.ProtoReflect.Descriptor instead.
+func (*FirstMessage) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *FirstMessage) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *FirstMessage) GetCorrelationKey() string {
+	if x != nil {
+		return x.CorrelationKey
+	}
+	return ""
+}
 
 type LookupResponse struct {
 	state                protoimpl.MessageState `protogen:"open.v1"`
@@ -1058,7 +1127,7 @@ type LookupResponse struct {
 
 func (x *LookupResponse) Reset() {
 	*x = LookupResponse{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[11]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1070,7 +1139,7 @@ func (x *LookupResponse) String() string {
 func (*LookupResponse) ProtoMessage() {}
 
 func (x *LookupResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[11]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1083,7 +1152,7 @@ func (x *LookupResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LookupResponse.ProtoReflect.Descriptor instead.
 func (*LookupResponse) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{11}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *LookupResponse) GetProcessInstanceKey() int64 {
@@ -1172,7 +1241,7 @@ type Incident struct {
 
 func (x *Incident) Reset() {
 	*x = Incident{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[12]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1184,7 +1253,7 @@ func (x *Incident) String() string {
 func (*Incident) ProtoMessage() {}
 
 func (x *Incident) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[12]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1197,7 +1266,7 @@ func (x *Incident) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Incident.ProtoReflect.Descriptor instead.
 func (*Incident) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{12}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Incident) GetKey() int64 {
@@ -1262,7 +1331,7 @@ type BindRequest struct {
 
 func (x *BindRequest) Reset() {
 	*x = BindRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[13]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1274,7 +1343,7 @@ func (x *BindRequest) String() string {
 func (*BindRequest) ProtoMessage() {}
 
 func (x *BindRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[13]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1287,7 +1356,7 @@ func (x *BindRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BindRequest.ProtoReflect.Descriptor instead.
 func (*BindRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{13}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *BindRequest) GetKey() *IdempotencyKey {
@@ -1321,7 +1390,7 @@ type BindResponse struct {
 
 func (x *BindResponse) Reset() {
 	*x = BindResponse{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[14]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1333,7 +1402,7 @@ func (x *BindResponse) String() string {
 func (*BindResponse) ProtoMessage() {}
 
 func (x *BindResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[14]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1346,7 +1415,7 @@ func (x *BindResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BindResponse.ProtoReflect.Descriptor instead.
 func (*BindResponse) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{14}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *BindResponse) GetBound() bool {
@@ -1375,7 +1444,7 @@ type WithdrawRequest struct {
 
 func (x *WithdrawRequest) Reset() {
 	*x = WithdrawRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[15]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1387,7 +1456,7 @@ func (x *WithdrawRequest) String() string {
 func (*WithdrawRequest) ProtoMessage() {}
 
 func (x *WithdrawRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[15]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1400,7 +1469,7 @@ func (x *WithdrawRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WithdrawRequest.ProtoReflect.Descriptor instead.
 func (*WithdrawRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{15}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *WithdrawRequest) GetName() string {
@@ -1451,7 +1520,7 @@ type PublishWithOutcomeRequest struct {
 
 func (x *PublishWithOutcomeRequest) Reset() {
 	*x = PublishWithOutcomeRequest{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[16]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1463,7 +1532,7 @@ func (x *PublishWithOutcomeRequest) String() string {
 func (*PublishWithOutcomeRequest) ProtoMessage() {}
 
 func (x *PublishWithOutcomeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[16]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1476,7 +1545,7 @@ func (x *PublishWithOutcomeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishWithOutcomeRequest.ProtoReflect.Descriptor instead.
 func (*PublishWithOutcomeRequest) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{16}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *PublishWithOutcomeRequest) GetName() string {
@@ -1528,6 +1597,119 @@ func (x *PublishWithOutcomeRequest) GetMemory() int64 {
 	return 0
 }
 
+// The id shares its namespace with messages that are published with memory. While the message is on
+// its way to an instance, another one with its id is FAILED_PRECONDITION: retry.
+type CorrelateRequest struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Name           string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	CorrelationKey string                 `protobuf:"bytes,2,opt,name=correlation_key,json=correlationKey,proto3" json:"correlation_key,omitempty"`
+	MessageId      string                 `protobuf:"bytes,3,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"` // required
+	Variables      string                 `protobuf:"bytes,4,opt,name=variables,proto3" json:"variables,omitempty"`
+	Memory         int64                  `protobuf:"varint,5,opt,name=memory,proto3" json:"memory,omitempty"` // ms to keep the id and the receipt; at least the retention of idempotency keys applies
+	// Required variables. Lookup by the message's key returns them as those of a completed instance
+	// without a process, and adds the receiver's key as processInstanceKey.
+	Receipt string `protobuf:"bytes,6,opt,name=receipt,proto3" json:"receipt,omitempty"`
+	Indexed bool   `protobuf:"varint,7,opt,name=indexed,proto3" json:"indexed,omitempty"` // Lookup finds it by FirstMessage, unless an earlier one is found there
+	// If set, a unique entry for the receiver's journal. It may appear a moment after the response.
+	JournalName      string `protobuf:"bytes,8,opt,name=journal_name,json=journalName,proto3" json:"journal_name,omitempty"`
+	JournalVariables string `protobuf:"bytes,9,opt,name=journal_variables,json=journalVariables,proto3" json:"journal_variables,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *CorrelateRequest) Reset() {
+	*x = CorrelateRequest{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CorrelateRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CorrelateRequest) ProtoMessage() {}
+
+func (x *CorrelateRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CorrelateRequest.ProtoReflect.Descriptor instead.
+func (*CorrelateRequest) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *CorrelateRequest) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *CorrelateRequest) GetCorrelationKey() string {
+	if x != nil {
+		return x.CorrelationKey
+	}
+	return ""
+}
+
+func (x *CorrelateRequest) GetMessageId() string {
+	if x != nil {
+		return x.MessageId
+	}
+	return ""
+}
+
+func (x *CorrelateRequest) GetVariables() string {
+	if x != nil {
+		return x.Variables
+	}
+	return ""
+}
+
+func (x *CorrelateRequest) GetMemory() int64 {
+	if x != nil {
+		return x.Memory
+	}
+	return 0
+}
+
+func (x *CorrelateRequest) GetReceipt() string {
+	if x != nil {
+		return x.Receipt
+	}
+	return ""
+}
+
+func (x *CorrelateRequest) GetIndexed() bool {
+	if x != nil {
+		return x.Indexed
+	}
+	return false
+}
+
+func (x *CorrelateRequest) GetJournalName() string {
+	if x != nil {
+		return x.JournalName
+	}
+	return ""
+}
+
+func (x *CorrelateRequest) GetJournalVariables() string {
+	if x != nil {
+		return x.JournalVariables
+	}
+	return ""
+}
+
 // PublishWithOutcomeResponse answers Withdraw too: CORRELATED or STARTED say who got
 // the message, NOT_CORRELATED that nobody did nor ever will, BUFFERED that it is on its
 // way to an instance which has not said yet whether it takes it: ask again.
@@ -1542,7 +1724,7 @@ type PublishWithOutcomeResponse struct {
 
 func (x *PublishWithOutcomeResponse) Reset() {
 	*x = PublishWithOutcomeResponse{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[17]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1554,7 +1736,7 @@ func (x *PublishWithOutcomeResponse) String() string {
 func (*PublishWithOutcomeResponse) ProtoMessage() {}
 
 func (x *PublishWithOutcomeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[17]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1567,7 +1749,7 @@ func (x *PublishWithOutcomeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishWithOutcomeResponse.ProtoReflect.Descriptor instead.
 func (*PublishWithOutcomeResponse) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{17}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *PublishWithOutcomeResponse) GetMessageKey() int64 {
@@ -1663,12 +1845,16 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\x0eIdempotencyKey\x12\x1b\n" +
 	"\ttenant_id\x18\x01 \x01(\tR\btenantId\x12\x10\n" +
 	"\x03api\x18\x02 \x01(\tR\x03api\x12\x10\n" +
-	"\x03key\x18\x03 \x01(\tR\x03key\"\xa3\x01\n" +
+	"\x03key\x18\x03 \x01(\tR\x03key\"\xe3\x01\n" +
 	"\rLookupRequest\x122\n" +
 	"\x14process_instance_key\x18\x01 \x01(\x03H\x00R\x12processInstanceKey\x12D\n" +
-	"\x0fidempotency_key\x18\x02 \x01(\v2\x19.payhub.v1.IdempotencyKeyH\x00R\x0eidempotencyKey\x12\x12\n" +
+	"\x0fidempotency_key\x18\x02 \x01(\v2\x19.payhub.v1.IdempotencyKeyH\x00R\x0eidempotencyKey\x12>\n" +
+	"\rfirst_message\x18\x04 \x01(\v2\x17.payhub.v1.FirstMessageH\x00R\ffirstMessage\x12\x12\n" +
 	"\x04wait\x18\x03 \x01(\x03R\x04waitB\x04\n" +
-	"\x02by\"\xa8\x03\n" +
+	"\x02by\"K\n" +
+	"\fFirstMessage\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12'\n" +
+	"\x0fcorrelation_key\x18\x02 \x01(\tR\x0ecorrelationKey\"\xa8\x03\n" +
 	"\x0eLookupResponse\x120\n" +
 	"\x14process_instance_key\x18\x01 \x01(\x03R\x12processInstanceKey\x124\n" +
 	"\x16process_definition_key\x18\x02 \x01(\x03R\x14processDefinitionKey\x12&\n" +
@@ -1715,7 +1901,18 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"message_id\x18\x04 \x01(\tR\tmessageId\x12\x1c\n" +
 	"\tvariables\x18\x05 \x01(\tR\tvariables\x12\x1b\n" +
 	"\ttenant_id\x18\x06 \x01(\tR\btenantId\x12\x16\n" +
-	"\x06memory\x18\a \x01(\x03R\x06memory\"\x9f\x01\n" +
+	"\x06memory\x18\a \x01(\x03R\x06memory\"\xa8\x02\n" +
+	"\x10CorrelateRequest\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12'\n" +
+	"\x0fcorrelation_key\x18\x02 \x01(\tR\x0ecorrelationKey\x12\x1d\n" +
+	"\n" +
+	"message_id\x18\x03 \x01(\tR\tmessageId\x12\x1c\n" +
+	"\tvariables\x18\x04 \x01(\tR\tvariables\x12\x16\n" +
+	"\x06memory\x18\x05 \x01(\x03R\x06memory\x12\x18\n" +
+	"\areceipt\x18\x06 \x01(\tR\areceipt\x12\x18\n" +
+	"\aindexed\x18\a \x01(\bR\aindexed\x12!\n" +
+	"\fjournal_name\x18\b \x01(\tR\vjournalName\x12+\n" +
+	"\x11journal_variables\x18\t \x01(\tR\x10journalVariables\"\x9f\x01\n" +
 	"\x1aPublishWithOutcomeResponse\x12\x1f\n" +
 	"\vmessage_key\x18\x01 \x01(\x03R\n" +
 	"messageKey\x12,\n" +
@@ -1733,12 +1930,13 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\x0fOUTCOME_STARTED\x10\x02\x12\x14\n" +
 	"\x10OUTCOME_BUFFERED\x10\x03\x12\x15\n" +
 	"\x11OUTCOME_DUPLICATE\x10\x04\x12\x1a\n" +
-	"\x16OUTCOME_NOT_CORRELATED\x10\x052\xd1\x03\n" +
+	"\x16OUTCOME_NOT_CORRELATED\x10\x052\xa2\x04\n" +
 	"\x06Engine\x12I\n" +
 	"\n" +
 	"CreateOnce\x12\x1c.payhub.v1.CreateOnceRequest\x1a\x1d.payhub.v1.CreateOnceResponse\x12=\n" +
 	"\x06Lookup\x12\x18.payhub.v1.LookupRequest\x1a\x19.payhub.v1.LookupResponse\x12a\n" +
-	"\x12PublishWithOutcome\x12$.payhub.v1.PublishWithOutcomeRequest\x1a%.payhub.v1.PublishWithOutcomeResponse\x12M\n" +
+	"\x12PublishWithOutcome\x12$.payhub.v1.PublishWithOutcomeRequest\x1a%.payhub.v1.PublishWithOutcomeResponse\x12O\n" +
+	"\tCorrelate\x12\x1b.payhub.v1.CorrelateRequest\x1a%.payhub.v1.PublishWithOutcomeResponse\x12M\n" +
 	"\bWithdraw\x12\x1a.payhub.v1.WithdrawRequest\x1a%.payhub.v1.PublishWithOutcomeResponse\x127\n" +
 	"\x04Bind\x12\x16.payhub.v1.BindRequest\x1a\x17.payhub.v1.BindResponse\x12R\n" +
 	"\rAppendJournal\x12\x1f.payhub.v1.AppendJournalRequest\x1a .payhub.v1.AppendJournalResponseB*Z(github.com/payhub/payhub/engine/enginepbb\x06proto3"
@@ -1756,7 +1954,7 @@ func file_engine_enginepb_engine_proto_rawDescGZIP() []byte {
 }
 
 var file_engine_enginepb_engine_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_engine_enginepb_engine_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
+var file_engine_enginepb_engine_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_engine_enginepb_engine_proto_goTypes = []any{
 	(InstanceState)(0),                 // 0: payhub.v1.InstanceState
 	(Outcome)(0),                       // 1: payhub.v1.Outcome
@@ -1771,13 +1969,15 @@ var file_engine_enginepb_engine_proto_goTypes = []any{
 	(*IdempotencyConflict)(nil),        // 10: payhub.v1.IdempotencyConflict
 	(*IdempotencyKey)(nil),             // 11: payhub.v1.IdempotencyKey
 	(*LookupRequest)(nil),              // 12: payhub.v1.LookupRequest
-	(*LookupResponse)(nil),             // 13: payhub.v1.LookupResponse
-	(*Incident)(nil),                   // 14: payhub.v1.Incident
-	(*BindRequest)(nil),                // 15: payhub.v1.BindRequest
-	(*BindResponse)(nil),               // 16: payhub.v1.BindResponse
-	(*WithdrawRequest)(nil),            // 17: payhub.v1.WithdrawRequest
-	(*PublishWithOutcomeRequest)(nil),  // 18: payhub.v1.PublishWithOutcomeRequest
-	(*PublishWithOutcomeResponse)(nil), // 19: payhub.v1.PublishWithOutcomeResponse
+	(*FirstMessage)(nil),               // 13: payhub.v1.FirstMessage
+	(*LookupResponse)(nil),             // 14: payhub.v1.LookupResponse
+	(*Incident)(nil),                   // 15: payhub.v1.Incident
+	(*BindRequest)(nil),                // 16: payhub.v1.BindRequest
+	(*BindResponse)(nil),               // 17: payhub.v1.BindResponse
+	(*WithdrawRequest)(nil),            // 18: payhub.v1.WithdrawRequest
+	(*PublishWithOutcomeRequest)(nil),  // 19: payhub.v1.PublishWithOutcomeRequest
+	(*CorrelateRequest)(nil),           // 20: payhub.v1.CorrelateRequest
+	(*PublishWithOutcomeResponse)(nil), // 21: payhub.v1.PublishWithOutcomeResponse
 }
 var file_engine_enginepb_engine_proto_depIdxs = []int32{
 	4,  // 0: payhub.v1.CreateOnceRequest.journal:type_name -> payhub.v1.OpenJournal
@@ -1785,28 +1985,31 @@ var file_engine_enginepb_engine_proto_depIdxs = []int32{
 	11, // 2: payhub.v1.Companion.key:type_name -> payhub.v1.IdempotencyKey
 	5,  // 3: payhub.v1.OpenJournal.rules:type_name -> payhub.v1.JournalRules
 	11, // 4: payhub.v1.LookupRequest.idempotency_key:type_name -> payhub.v1.IdempotencyKey
-	0,  // 5: payhub.v1.LookupResponse.state:type_name -> payhub.v1.InstanceState
-	14, // 6: payhub.v1.LookupResponse.incidents:type_name -> payhub.v1.Incident
-	6,  // 7: payhub.v1.LookupResponse.journal:type_name -> payhub.v1.JournalEntry
-	11, // 8: payhub.v1.BindRequest.key:type_name -> payhub.v1.IdempotencyKey
-	1,  // 9: payhub.v1.PublishWithOutcomeResponse.outcome:type_name -> payhub.v1.Outcome
-	2,  // 10: payhub.v1.Engine.CreateOnce:input_type -> payhub.v1.CreateOnceRequest
-	12, // 11: payhub.v1.Engine.Lookup:input_type -> payhub.v1.LookupRequest
-	18, // 12: payhub.v1.Engine.PublishWithOutcome:input_type -> payhub.v1.PublishWithOutcomeRequest
-	17, // 13: payhub.v1.Engine.Withdraw:input_type -> payhub.v1.WithdrawRequest
-	15, // 14: payhub.v1.Engine.Bind:input_type -> payhub.v1.BindRequest
-	7,  // 15: payhub.v1.Engine.AppendJournal:input_type -> payhub.v1.AppendJournalRequest
-	9,  // 16: payhub.v1.Engine.CreateOnce:output_type -> payhub.v1.CreateOnceResponse
-	13, // 17: payhub.v1.Engine.Lookup:output_type -> payhub.v1.LookupResponse
-	19, // 18: payhub.v1.Engine.PublishWithOutcome:output_type -> payhub.v1.PublishWithOutcomeResponse
-	19, // 19: payhub.v1.Engine.Withdraw:output_type -> payhub.v1.PublishWithOutcomeResponse
-	16, // 20: payhub.v1.Engine.Bind:output_type -> payhub.v1.BindResponse
-	8,  // 21: payhub.v1.Engine.AppendJournal:output_type -> payhub.v1.AppendJournalResponse
-	16, // [16:22] is the sub-list for method output_type
-	10, // [10:16] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	13, // 5: payhub.v1.LookupRequest.first_message:type_name -> payhub.v1.FirstMessage
+	0,  // 6: payhub.v1.LookupResponse.state:type_name -> payhub.v1.InstanceState
+	15, // 7: payhub.v1.LookupResponse.incidents:type_name -> payhub.v1.Incident
+	6,  // 8: payhub.v1.LookupResponse.journal:type_name -> payhub.v1.JournalEntry
+	11, // 9: payhub.v1.BindRequest.key:type_name -> payhub.v1.IdempotencyKey
+	1,  // 10: payhub.v1.PublishWithOutcomeResponse.outcome:type_name -> payhub.v1.Outcome
+	2,  // 11: payhub.v1.Engine.CreateOnce:input_type -> payhub.v1.CreateOnceRequest
+	12, // 12: payhub.v1.Engine.Lookup:input_type -> payhub.v1.LookupRequest
+	19, // 13: payhub.v1.Engine.PublishWithOutcome:input_type -> payhub.v1.PublishWithOutcomeRequest
+	20, // 14: payhub.v1.Engine.Correlate:input_type -> payhub.v1.CorrelateRequest
+	18, // 15: payhub.v1.Engine.Withdraw:input_type -> payhub.v1.WithdrawRequest
+	16, // 16: payhub.v1.Engine.Bind:input_type -> payhub.v1.BindRequest
+	7,  // 17: payhub.v1.Engine.AppendJournal:input_type -> payhub.v1.AppendJournalRequest
+	9,  // 18: payhub.v1.Engine.CreateOnce:output_type -> payhub.v1.CreateOnceResponse
+	14, // 19: payhub.v1.Engine.Lookup:output_type -> payhub.v1.LookupResponse
+	21, // 20: payhub.v1.Engine.PublishWithOutcome:output_type -> payhub.v1.PublishWithOutcomeResponse
+	21, // 21: payhub.v1.Engine.Correlate:output_type -> payhub.v1.PublishWithOutcomeResponse
+	21, // 22: payhub.v1.Engine.Withdraw:output_type -> payhub.v1.PublishWithOutcomeResponse
+	17, // 23: payhub.v1.Engine.Bind:output_type -> payhub.v1.BindResponse
+	8,  // 24: payhub.v1.Engine.AppendJournal:output_type -> payhub.v1.AppendJournalResponse
+	18, // [18:25] is the sub-list for method output_type
+	11, // [11:18] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_engine_enginepb_engine_proto_init() }
@@ -1817,6 +2020,7 @@ func file_engine_enginepb_engine_proto_init() {
 	file_engine_enginepb_engine_proto_msgTypes[10].OneofWrappers = []any{
 		(*LookupRequest_ProcessInstanceKey)(nil),
 		(*LookupRequest_IdempotencyKey)(nil),
+		(*LookupRequest_FirstMessage)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1824,7 +2028,7 @@ func file_engine_enginepb_engine_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_engine_enginepb_engine_proto_rawDesc), len(file_engine_enginepb_engine_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   18,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -29,6 +29,7 @@ const (
 	Engine_CreateOnce_FullMethodName         = "/payhub.v1.Engine/CreateOnce"
 	Engine_Lookup_FullMethodName             = "/payhub.v1.Engine/Lookup"
 	Engine_PublishWithOutcome_FullMethodName = "/payhub.v1.Engine/PublishWithOutcome"
+	Engine_Correlate_FullMethodName          = "/payhub.v1.Engine/Correlate"
 	Engine_Withdraw_FullMethodName           = "/payhub.v1.Engine/Withdraw"
 	Engine_Bind_FullMethodName               = "/payhub.v1.Engine/Bind"
 	Engine_AppendJournal_FullMethodName      = "/payhub.v1.Engine/AppendJournal"
@@ -49,6 +50,11 @@ type EngineClient interface {
 	Lookup(ctx context.Context, in *LookupRequest, opts ...grpc.CallOption) (*LookupResponse, error)
 	// Publishes a message and says what became of it.
 	PublishWithOutcome(ctx context.Context, in *PublishWithOutcomeRequest, opts ...grpc.CallOption) (*PublishWithOutcomeResponse, error)
+	// Delivers a message only if an instance waits for it now, and keeps a receipt. The message is
+	// never buffered and starts no instance. CORRELATED: an instance has consumed it. DUPLICATE:
+	// message_key has the receipt of an earlier one with this id. NOT_CORRELATED: nothing happened.
+	// Needs data format 2, and is UNIMPLEMENTED on format 1.
+	Correlate(ctx context.Context, in *CorrelateRequest, opts ...grpc.CallOption) (*PublishWithOutcomeResponse, error)
 	// Takes a message back that was published with memory: if no instance took it,
 	// none will from now on. Says who got it otherwise. Publishes nothing.
 	Withdraw(ctx context.Context, in *WithdrawRequest, opts ...grpc.CallOption) (*PublishWithOutcomeResponse, error)
@@ -101,6 +107,16 @@ func (c *engineClient) PublishWithOutcome(ctx context.Context, in *PublishWithOu
 	return out, nil
 }
 
+func (c *engineClient) Correlate(ctx context.Context, in *CorrelateRequest, opts ...grpc.CallOption) (*PublishWithOutcomeResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(PublishWithOutcomeResponse)
+	err := c.cc.Invoke(ctx, Engine_Correlate_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *engineClient) Withdraw(ctx context.Context, in *WithdrawRequest, opts ...grpc.CallOption) (*PublishWithOutcomeResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(PublishWithOutcomeResponse)
@@ -146,6 +162,11 @@ type EngineServer interface {
 	Lookup(context.Context, *LookupRequest) (*LookupResponse, error)
 	// Publishes a message and says what became of it.
 	PublishWithOutcome(context.Context, *PublishWithOutcomeRequest) (*PublishWithOutcomeResponse, error)
+	// Delivers a message only if an instance waits for it now, and keeps a receipt. The message is
+	// never buffered and starts no instance. CORRELATED: an instance has consumed it. DUPLICATE:
+	// message_key has the receipt of an earlier one with this id. NOT_CORRELATED: nothing happened.
+	// Needs data format 2, and is UNIMPLEMENTED on format 1.
+	Correlate(context.Context, *CorrelateRequest) (*PublishWithOutcomeResponse, error)
 	// Takes a message back that was published with memory: if no instance took it,
 	// none will from now on. Says who got it otherwise. Publishes nothing.
 	Withdraw(context.Context, *WithdrawRequest) (*PublishWithOutcomeResponse, error)
@@ -176,6 +197,9 @@ func (UnimplementedEngineServer) Lookup(context.Context, *LookupRequest) (*Looku
 }
 func (UnimplementedEngineServer) PublishWithOutcome(context.Context, *PublishWithOutcomeRequest) (*PublishWithOutcomeResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method PublishWithOutcome not implemented")
+}
+func (UnimplementedEngineServer) Correlate(context.Context, *CorrelateRequest) (*PublishWithOutcomeResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Correlate not implemented")
 }
 func (UnimplementedEngineServer) Withdraw(context.Context, *WithdrawRequest) (*PublishWithOutcomeResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Withdraw not implemented")
@@ -261,6 +285,24 @@ func _Engine_PublishWithOutcome_Handler(srv interface{}, ctx context.Context, de
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Engine_Correlate_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CorrelateRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(EngineServer).Correlate(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Engine_Correlate_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(EngineServer).Correlate(ctx, req.(*CorrelateRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Engine_Withdraw_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(WithdrawRequest)
 	if err := dec(in); err != nil {
@@ -333,6 +375,10 @@ var Engine_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "PublishWithOutcome",
 			Handler:    _Engine_PublishWithOutcome_Handler,
+		},
+		{
+			MethodName: "Correlate",
+			Handler:    _Engine_Correlate_Handler,
 		},
 		{
 			MethodName: "Withdraw",

@@ -80,6 +80,12 @@ func (s *Server) lookupRequest(request *enginepb.LookupRequest) (int32, LookupRe
 		}
 		partition := s.IdempotencyPartition(key.GetTenantId(), key.GetApi(), key.GetKey())
 		return partition, LookupRequest{TenantID: key.GetTenantId(), API: key.GetApi(), IdempotencyKey: key.GetKey()}, nil
+	case *enginepb.LookupRequest_FirstMessage:
+		name, key := by.FirstMessage.GetName(), by.FirstMessage.GetCorrelationKey()
+		if name == "" || !s.writesFormat2() {
+			return 0, LookupRequest{}, status.Errorf(codes.NotFound, "no message '%s' has a receipt", name)
+		}
+		return s.router.PartitionForCorrelationKey(key), LookupRequest{MessageName: name, CorrelationKey: key}, nil
 	}
 	return 0, LookupRequest{}, status.Error(codes.InvalidArgument, "Lookup needs process_instance_key or idempotency_key")
 }

@@ -28,13 +28,29 @@ type MessageMemory struct {
 	TimeToLive int64    `json:"-"`
 	Memory     int64    `json:"-"`
 	Variables  Document `json:"-"`
+
+	// Receipt needs data format 2. A message with one is delivered only to an instance that waits for it. Of the TAKEN events, the
+	// first has it. See CorrelateRequest in engine.proto for it and the fields that follow.
+	Receipt          Document `json:"variables,omitempty"`
+	Indexed          bool     `json:"-"`
+	JournalName      string   `json:"-"`
+	JournalVariables Document `json:"-"`
 }
+
+// HasReceipt reports whether the message has a receipt.
+func (v *MessageMemory) HasReceipt() bool { return v.Receipt.Len() > 0 }
 
 // ValueType implements Value.
 func (*MessageMemory) ValueType() ValueType { return MessageMemoryValue }
 
 // Fields implements Value.
 func (v *MessageMemory) Fields(c *Codec) {
+	if c.head(v.HasReceipt()) {
+		v.Receipt.fields(c)
+		c.Bool(&v.Indexed)
+		c.String(&v.JournalName)
+		v.JournalVariables.fields(c)
+	}
 	c.String(&v.Name)
 	c.String(&v.CorrelationKey)
 	c.String(&v.MessageID)

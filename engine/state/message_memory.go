@@ -14,6 +14,12 @@ func (v *View) RememberedMessage(tenant, name, correlationKey, id string) int64 
 	return message
 }
 
+// FirstMessage finds the first indexed message of a name and correlation key; 0 if none is remembered. Its row is that of the empty
+// id, which no remembered message has.
+func (v *View) FirstMessage(tenant, name, correlationKey string) int64 {
+	return v.RememberedMessage(tenant, name, correlationKey, "")
+}
+
 func (v *View) messageMemoryID(tenant, name, correlationKey, id string) rowKey {
 	return v.key(tableMessageMemoryID).text(tenantKey(tenant)).text(name).text(correlationKey).text(id)
 }
@@ -40,6 +46,13 @@ func (t *Tables) InsertMessageMemory(message int64, m *record.MessageMemory) {
 	t.overlay.put(t.key(tableMessageMemoryExpiry).num(m.Expiry).num(message), nil)
 }
 
+// IndexFirstMessage makes a message the first of its name and correlation key, unless there is one.
+func (t *Tables) IndexFirstMessage(message int64, m *record.MessageMemory) {
+	if t.FirstMessage(m.TenantID, m.Name, m.CorrelationKey) == 0 {
+		t.overlay.put(t.messageMemoryID(m.TenantID, m.Name, m.CorrelationKey, ""), rowKey(nil).num(message))
+	}
+}
+
 // PutMessageMemory writes what is remembered of a message; its expiry stays.
 func (t *Tables) PutMessageMemory(message int64, m *record.MessageMemory) {
 	t.overlay.put(t.key(tableMessageMemory).num(message), t.overlay.encode(m))
@@ -50,6 +63,9 @@ func (t *Tables) DeleteMessageMemory(message int64) {
 	m := t.MessageMemory(message)
 	if m == nil {
 		return
+	}
+	if m.Indexed && t.FirstMessage(m.TenantID, m.Name, m.CorrelationKey) == message {
+		t.overlay.remove(t.messageMemoryID(m.TenantID, m.Name, m.CorrelationKey, ""))
 	}
 	t.overlay.remove(t.messageMemoryID(m.TenantID, m.Name, m.CorrelationKey, m.MessageID))
 	t.overlay.remove(t.key(tableMessageMemoryExpiry).num(m.Expiry).num(message))

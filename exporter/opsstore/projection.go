@@ -56,6 +56,8 @@ func (p projection) add(r *record.Record) {
 		p.incident(r, v)
 	case *record.Message:
 		p.message(r, v)
+	case *record.MessageMemory:
+		p.receipt(r, v)
 	case *record.ProcessMessageSubscription:
 		p.subscription(r, v)
 	case *record.Timer:
@@ -90,6 +92,16 @@ func (p projection) journal(r *record.Record, v *record.Journal) {
 	if e, ok := payment.EntryOf(r); ok {
 		c := p.payment(v.ProcessInstanceKey)
 		c.Journal, c.ChangedAt = append(c.Journal, e), r.Timestamp
+	}
+}
+
+// receipt notes an inbound message that was delivered without an instance of its own.
+func (p projection) receipt(r *record.Record, v *record.MessageMemory) {
+	if r.Intent != record.MessageMemoryTaken || !v.HasReceipt() || len(v.ProcessInstanceKeys) == 0 {
+		return
+	}
+	if c := ops.InboundOfReceipt(v.Receipt.AppendJSON(nil), v.ProcessInstanceKeys[0], r.Timestamp); c != nil {
+		p.Inbound[r.Key] = c
 	}
 }
 

@@ -17,7 +17,6 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/payment"
 )
 
 // HeaderSequence is the header of a message that holds the record's number in its chain.
@@ -321,7 +320,7 @@ func (f *filling) write(ctx context.Context) error {
 		records := make([]*record.Record, 0, len(ready))
 		for _, a := range ready {
 			delete(f.unsaved[a.from], a.offset)
-			if Accept(a.record) || payment.IsEntry(a.record) {
+			if Uses(a.record) {
 				records = append(records, a.record)
 			}
 		}

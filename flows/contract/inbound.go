@@ -68,6 +68,6 @@ type Alias struct {
 
 // Receipt says that a message is in the log.
 type Receipt struct {
-	InstanceKey int64 // of the instance that deals with it
+	InstanceKey int64 // of the instance that deals with it, or of the engine's receipt, which is looked up like one
 	Duplicate   bool  // the same message was received before; nothing is done again
 }

@@ -1,6 +1,7 @@
 package inbox
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -149,8 +150,9 @@ func success(state string) bool {
 	return slices.Contains([]string{"committed", "completed", "success", "successful", "done"}, strings.ToLower(state))
 }
 
-// read takes the variables of an inbound-message instance.
+// read takes the variables of an inbound-message instance, or of a receipt.
 func read(text []byte) (v variables, err error) {
 	err = json.Unmarshal(text, &v)
+	v.Inbound.Instance = cmp.Or(v.Inbound.Instance, v.Receiver)
 	return v, err
 }

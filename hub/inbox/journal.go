@@ -8,18 +8,27 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// journal records a message that states a result in the journal of the payment that got it, or should have. Only the first message
-// with each state is recorded, so that polling does not grow the journal.
-func (w *work) journal(ctx context.Context) error {
-	journals, ok := w.engine.(payment.Appender)
+// journalEntry returns the entry for the journal of the payment that got the message, or should have. It has no name if the message
+// states no result. Only the first message with each state is recorded, so that polling does not grow the journal.
+func (w *work) journalEntry() sdk.Append {
 	name := payment.EntryMessage + w.m.Name + " " + w.m.Facts.State
 	const longestName = 256
-	if !ok || w.m.Facts.State == "" || len(name) > longestName {
+	if w.m.Facts.State == "" || len(name) > longestName {
+		return sdk.Append{}
+	}
+	return sdk.Append{Instance: w.s.Instance, Name: name, Unique: true, Variables: map[string]any{
+		"inboxKey": w.s.Key, "channel": w.m.Channel, "source": w.m.Source, "receivedAt": w.m.Raw.ReceivedAt,
+	}}
+}
+
+// journal appends the message's entry.
+func (w *work) journal(ctx context.Context) error {
+	journals, ok := w.engine.(payment.Appender)
+	entry := w.journalEntry()
+	if !ok || entry.Name == "" {
 		return nil
 	}
-	_, _, err := journals.AppendJournal(ctx, sdk.Append{Instance: w.s.Instance, Name: name, Unique: true, Variables: map[string]any{
-		"inboxKey": w.s.Key, "channel": w.m.Channel, "source": w.m.Source, "receivedAt": w.m.Raw.ReceivedAt,
-	}})
+	_, _, err := journals.AppendJournal(ctx, entry)
 	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) { // the instance has no journal
 		return nil
 	}

@@ -86,7 +86,7 @@ components:
       required: [key, instance, duplicate]
       properties:
         key: {type: string, description: The message's id in /api/v1/inbox.}
-        instance: {type: string, description: The key of the instance that tracks the message.}
+        instance: {type: string, description: The key of the instance or the receipt that tracks the message.}
         duplicate: {type: boolean}
         status:
           type: object

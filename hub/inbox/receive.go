@@ -16,14 +16,18 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// start is what an instance of inbound-message begins with.
+// start is what an instance of inbound-message begins with, and the receipt of a message that needs no instance.
 type start struct {
 	Message contract.Inbound       `json:"message"`
 	Inbound contract.InboundStatus `json:"inbound"`
 }
 
+func (s start) onceKey() sdk.OnceKey {
+	return sdk.OnceKey{Tenant: s.Message.Tenant, API: apiInbox, Key: s.Inbound.Key}
+}
+
 // Receive puts a message into the log and answers once it is there: then, and only then, its sender may be told that it was
-// received. What becomes of it is decided by its flow. The same message again is answered with the first one's receipt and
+// received. Unless an instance waits for it, its flow decides the rest. The same message again is answered with the first one's receipt and
 // recorded as a duplicate. ErrUnknownTenant and ErrInvalid are final; after any other error the sender must send it again.
 func (b *Inbox) Receive(ctx context.Context, m contract.Inbound) (contract.Receipt, error) {
 	return b.receive(ctx, m, contract.InboundStatus{Key: keyOf(m)})
@@ -50,16 +54,18 @@ func (b *Inbox) receive(ctx context.Context, m contract.Inbound, known contract.
 		return contract.Receipt{}, fmt.Errorf("inbox: the message is not in the log: %w", err)
 	}
 	if !created {
-		b.repeated(ctx, s, first.Key)
+		b.repeated(ctx, s, first)
 	}
-	return contract.Receipt{InstanceKey: first.Key, Duplicate: !created}, nil
+	return contract.Receipt{InstanceKey: first, Duplicate: !created}, nil
 }
 
-func (b *Inbox) begin(ctx context.Context, s start, content []byte) (sdk.Instance, bool, error) {
-	return b.engine.CreateOnce(ctx, sdk.Once{
-		OnceKey:  sdk.OnceKey{Tenant: s.Message.Tenant, API: apiInbox, Key: s.Inbound.Key},
-		BodyHash: content, ProcessID: contract.InboundMessage, Variables: s,
-	})
+// begin stores a message and returns the key of its receipt or its instance.
+func (b *Inbox) begin(ctx context.Context, s start, content []byte) (key int64, created bool, err error) {
+	if key, created, err = b.correlate(ctx, s); key != 0 {
+		return key, created, err
+	}
+	instance, created, err := b.engine.CreateOnce(ctx, sdk.Once{OnceKey: s.onceKey(), BodyHash: content, ProcessID: contract.InboundMessage, Variables: s})
+	return instance.Key, created, err
 }
 
 // repeated records a duplicate, as an instance that ends at once. The first one is safe whatever becomes of that.

@@ -18,6 +18,7 @@ type variables struct {
 	Message  contract.Inbound       `json:"message"`
 	Inbound  contract.InboundStatus `json:"inbound"`
 	Decision contract.InboxDecision `json:"decision"`
+	Receiver int64                  `json:"processInstanceKey"` // of a receipt
 }
 
 // answer is what they write.
@@ -119,6 +120,13 @@ func (w *work) publish(ctx context.Context, keep time.Duration) (settled bool, e
 	if err != nil {
 		return false, err
 	}
+	switch other, err := w.otherContent(ctx, o); {
+	case err != nil:
+		return false, err
+	case other: // both arrived before either was stored
+		w.s.Attempt++
+		return w.publish(ctx, keep)
+	}
 	w.note("published", o.Outcome.String())
 	return w.taken(ctx, o)
 }
@@ -200,7 +208,7 @@ func (w *work) answered(ctx context.Context) (same bool, err error) {
 	if w.m.ID == "" || w.key() == "" {
 		return false, nil
 	}
-	first, err := w.engine.Lookup(ctx, w.question())
+	first, err := w.firstResponse(ctx)
 	if errors.Is(err, sdk.ErrNotFound) || err == nil && first.Key == w.self {
 		return false, nil
 	}

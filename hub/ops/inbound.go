@@ -61,6 +61,20 @@ func (c *InboundChange) Note(name string, value json.RawMessage, now int64) bool
 	return true
 }
 
+// InboundOfReceipt reads the engine's receipt of a delivered message. It returns nil if the inbox did not write the receipt.
+func InboundOfReceipt(receipt []byte, receiver, now int64) *InboundChange {
+	var v struct {
+		Message json.RawMessage        `json:"message"`
+		Inbound contract.InboundStatus `json:"inbound"`
+	}
+	if json.Unmarshal(receipt, &v) != nil || v.Inbound.Key == "" {
+		return nil
+	}
+	v.Inbound.Instance = receiver
+	status, _ := json.Marshal(v.Inbound) // it was just decoded
+	return &InboundChange{Status: status, Message: v.Message, ChangedAt: now}
+}
+
 // InboundFilter says which messages from outside are wanted; empty fields want all.
 type InboundFilter struct {
 	Outcome string

@@ -41,10 +41,12 @@ func (s *Store) retain(ctx context.Context) {
 }
 
 // forget deletes some of the instances that ended before a time, and counts them. Their payments, incidents and messages from
-// outside go with them.
+// outside go with them, and so do messages that were delivered without an instance.
 func (s *Store) forget(ctx context.Context, before int64) (int, error) {
 	var keys []int64
-	err := s.each(ctx, "SELECT key FROM instances WHERE ended_at > 0 AND ended_at < ? ORDER BY ended_at LIMIT ?", []any{before, retentionStep}, func(r row) error {
+	const expired = `SELECT key FROM (SELECT key FROM instances WHERE ended_at > 0 AND ended_at < ? ORDER BY ended_at LIMIT ?) AS ended UNION
+		SELECT instance_key FROM (SELECT instance_key FROM inbound WHERE outcome = 'correlated' AND since < ? AND changed_at < ? ORDER BY since LIMIT ?) AS delivered`
+	err := s.each(ctx, expired, []any{before, retentionStep, before, before, retentionStep}, func(r row) error {
 		var key int64
 		err := r.Scan(&key)
 		keys = append(keys, key)

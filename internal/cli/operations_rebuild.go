@@ -12,7 +12,6 @@ import (
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -137,7 +136,7 @@ func (f *refill) write(at place) error {
 	if err != nil {
 		return fmt.Errorf("partition %d, sequence %d: %w", at.partition, at.link.Sequence, err)
 	}
-	if !server.ChangesStore(&r) {
+	if !opsstore.Uses(&r) {
 		return nil
 	}
 	e := f.exporters[at.partition]

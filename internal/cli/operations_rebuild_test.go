@@ -180,7 +180,7 @@ func rebuild(t *testing.T, address string, records []record.Record, atOnce int) 
 	e := opsstore.New(openStore(t, address))
 	err := errors.Join(e.Configure(export.Context{ID: opsstore.ID, Partition: 1}), e.Open(t.Context()))
 	for i := range records {
-		if server.ChangesStore(&records[i]) {
+		if opsstore.Uses(&records[i]) {
 			err = errors.Join(err, e.Export(t.Context(), &records[i]))
 		}
 		if i%atOnce == atOnce-1 || i == len(records)-1 {

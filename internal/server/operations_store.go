@@ -6,10 +6,8 @@ import (
 
 	"github.com/payhub/payhub/engine/export"
 	enginenode "github.com/payhub/payhub/engine/node"
-	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/payment"
 )
 
 // openStore opens the operations store, or returns nil if the node has none. A node without an engine can read only a PostgreSQL store,
@@ -37,7 +35,7 @@ func storeExporters(ctx context.Context, n *node, store *ops.Store) (_ []enginen
 		return nil, nil
 	}
 	e := enginenode.Exporter{
-		ID: opsstore.ID, Accept: ChangesStore, New: func() export.Exporter { return opsstore.New(store) },
+		ID: opsstore.ID, Accept: opsstore.Uses, New: func() export.Exporter { return opsstore.New(store) },
 		BusyFlushInterval: opsstore.BusyFlushInterval,
 	}
 	if n.Operations.Source == "kafka" {
@@ -47,7 +45,3 @@ func storeExporters(ctx context.Context, n *node, store *ops.Store) (_ []enginen
 	}
 	return []enginenode.Exporter{e}, err
 }
-
-// ChangesStore selects the records that fill the operations store. It can do without journal entries, and then reads payments from
-// their variables.
-func ChangesStore(r *record.Record) bool { return opsstore.Accept(r) || payment.IsEntry(r) }

@@ -1,6 +1,7 @@
 package inbox_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
@@ -261,10 +262,14 @@ func (s *site) status(instance int64) contract.InboundStatus {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	var now struct{ Inbound contract.InboundStatus }
+	var now struct {
+		Inbound  contract.InboundStatus
+		Receiver int64 `json:"processInstanceKey"` // of a receipt
+	}
 	if err := json.Unmarshal(v.Variables, &now); err != nil {
 		s.t.Fatal(err)
 	}
+	now.Inbound.Instance = cmp.Or(now.Inbound.Instance, now.Receiver)
 	return now.Inbound
 }
 
