@@ -142,8 +142,15 @@ func retries(key, standard string) bool {
 	return found && err == nil
 }
 
-// confirmed returns a final status unless an intent contradicts it: one for another amount than the terms, or a further one, such as
-// a custom flow's fee, that has moved money in an aborted payment.
+// Misdirected reports whether the hold, or a credit to an account, is not on the account that the lookup of its party found.
+func (p *Payment) Misdirected(credited string) bool {
+	other := func(account, found string) bool { return account != "" && found != "" && account != found }
+	hold := p.Intent(contract.OpHold)
+	return other(credited, p.Reported.PayeeLookup.Account) || hold != nil && other(hold.Account, p.Reported.PayerLookup.Account)
+}
+
+// confirmed returns a final status unless an intent contradicts it: one for another amount or account than the terms, or a further one,
+// such as a custom flow's fee, that has moved money in an aborted payment.
 func (p *Payment) confirmed(s contract.Status) contract.Status {
 	switch outstanding := s.State == contract.Committed && p.feeOutstanding(); {
 	case outstanding && p.Ended:
@@ -160,6 +167,8 @@ func (p *Payment) confirmed(s contract.Status) contract.Status {
 		switch {
 		case own && s.State == contract.Committed && !p.Terms.quoted() && differ(intent.Amount, p.Terms.Amount) && !p.splitWithFees():
 			return doubt(op, fmt.Sprintf("the flow ordered a %s of %s %s, which is not the payment's amount", op, intent.Amount.Value, intent.Amount.Currency))
+		case own && s.State == contract.Committed && p.Misdirected(intent.Account):
+			return doubt(op, "the flow moved the money between other accounts than those of the payer and the payee")
 		case !own && p.Ended && s.State == contract.Aborted && intent.Result.Outcome != contract.Rejected:
 			return doubt(op, "the payment failed, but its further operation "+intent.Key+" has moved money, or may have")
 		}

@@ -117,3 +117,14 @@ func TestATrackerIgnoresAJournalWithAGap(t *testing.T) {
 		t.Errorf("a journal with a gap: %+v; %d are tracked", p, len(tracker))
 	}
 }
+
+// An outside worker does not check a job against the terms.
+func TestAPaymentToAnotherAccountIsInDoubt(t *testing.T) {
+	for _, c := range []struct{ credited, want string }{{"bob", "COMMITTED"}, {"eve", "IN_DOUBT"}} {
+		p := Of(sdk.InstanceView{Journal: journal("hold=done credit=done book=done END")})
+		p.Reported.PayeeLookup.Account, p.Intent("credit").Account = "bob", c.credited
+		if got := p.Status(); string(got.State) != c.want {
+			t.Errorf("a credit to %s: %+v", c.credited, got)
+		}
+	}
+}

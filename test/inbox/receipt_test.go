@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -15,7 +16,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 const oneApproval, twoApprovals = "green 1000.00 (held 10.50), blue 0.00", "green 989.50 (held 0.00), blue 0.00"
@@ -55,6 +58,32 @@ func TestACallbackThatFindsItsInstanceCostsOneCommand(t *testing.T) {
 			if !strings.Contains(shown, want) {
 				t.Errorf("operators do not see %s in %s", want, shown)
 			}
+		}
+	})
+}
+
+func TestAReceiptIsExportedMaskedAndRebuildsTheList(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		dir, rebuilt := t.TempDir(), filepath.Join(t.TempDir(), "rebuilt.db")
+		s := one(t, "--exporters", fmt.Sprintf("[{kind: file, dir: %q, filter: {include: [usual, message_memory]}}]", dir))
+		p := s.awaitingApproval()
+		m := p.approve("grace")
+		m.Raw.Body = `{"partyIdentifier":"` + dev.Payee + `"}`
+		r := s.deliver(m)
+		time.Sleep(10 * time.Second) // until the exporter has flushed
+		key := strings.TrimSpace(dev.Run(t, nil, "audit", "key", "--data", s.Data).Out)
+		if result := dev.Run(t, nil, "operations", "rebuild", dir, "--store", rebuilt, "--public-key", key); result.Code != 0 {
+			t.Fatalf("operations rebuild: %+v", result)
+		}
+		store, err := ops.Open(t.Context(), rebuilt)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer store.Close()
+		got, err := store.InboundMessage(t.Context(), r.Key)
+		shown, _ := json.Marshal(got)
+		if err != nil || got.Status.Instance != p.key || strings.Contains(string(shown), dev.Payee) || strings.Contains(string(shown), dev.Payer) {
+			t.Errorf("the rebuilt store has %s: %v", shown, err)
 		}
 	})
 }

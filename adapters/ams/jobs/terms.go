@@ -14,9 +14,9 @@ import (
 	"github.com/payhub/payhub/internal/payment/current"
 )
 
-// WithinTerms returns systems that reject the credit of a running payment if it is more than the payment's amount, or if less than that
-// is held. The credit is the step that a flow cannot take back, so one lookup before it protects the whole payment. Payments are looked
-// up under apis; one without a journal or with a currency exchange is not checked.
+// WithinTerms returns systems that reject the credit of a running payment if it is more than the payment's amount, if less than that
+// is held, or if an account is not its party's. The credit is the step that a flow cannot take back, so one lookup before it protects the
+// whole payment. Payments are looked up under apis; one without a journal or with a currency exchange is not checked.
 func WithinTerms(systems Systems, engine current.Engine, apis ...string) Systems {
 	return func(tenant string) (ams.System, bool) {
 		system, known := systems(tenant)
@@ -41,7 +41,7 @@ func (b bounded) Credit(ctx context.Context, request ams.CreditRequest) ams.Outc
 		if err != nil && !errors.Is(err, sdk.ErrNotFound) && !errors.Is(err, sdk.ErrNotSupported) {
 			return ams.NotSent[ams.Receipt](fmt.Errorf("read the terms of payment %s: %w", id, err))
 		}
-		if err := breach(payment.Of(view), request.Amount); err != nil {
+		if err := breach(payment.Of(view), request.Account, request.Amount); err != nil {
 			return invalid[ams.Receipt](err)
 		}
 	}
@@ -49,10 +49,13 @@ func (b bounded) Credit(ctx context.Context, request ams.CreditRequest) ams.Outc
 }
 
 // breach says how a credit differs from the terms. Fees may lower the credit and raise the hold, but not the reverse.
-func breach(p *payment.Payment, credit money.Amount) error {
+func breach(p *payment.Payment, account ams.Account, credit money.Amount) error {
 	agreed, err := amount(p.Terms.Amount)
 	if err != nil || p.Ended || p.Terms.PayerCurrency != "" || p.Intent(contract.OpCredit) == nil {
 		return nil
+	}
+	if p.Misdirected(string(account)) {
+		return errors.New("the hold or the credit is on another account than the lookup of its party found")
 	}
 	if credit.Currency != agreed.Currency || credit.Minor > agreed.Minor {
 		return fmt.Errorf("a credit of %s is not within the payment's amount of %s", credit, agreed)

@@ -30,9 +30,32 @@ type onePayment struct {
 func (o onePayment) Lookup(context.Context, sdk.OnceKey) (sdk.InstanceView, error) {
 	return sdk.InstanceView{Journal: []sdk.JournalEntry{
 		{Sequence: 1, Kind: record.JournalClient, Name: payment.Terms{}.Journal().Name, Variables: []byte(`{"transactionId":"t",` + usd5 + `}`)},
-		{Sequence: 2, Kind: record.JournalJob, Name: contract.JobHold, Variables: fmt.Appendf(nil, `{"request":{"key":"t:hold","amount":{"amount":%q,"currency":"USD"}}}`, o.held)},
+		{Sequence: 2, Kind: record.JournalJob, Name: contract.JobHold, Variables: fmt.Appendf(nil, `{"request":{"key":"t:hold","account":"ada","amount":{"amount":%q,"currency":"USD"}}}`, o.held)},
 		{Sequence: 3, Kind: record.JournalJob, Name: contract.JobCredit, Variables: []byte(`{"request":` + credit + `}`)},
 	}}, o.err
+}
+
+// lookedUp is onePayment with the results of its lookups.
+type lookedUp struct{ payer, payee string }
+
+func (l lookedUp) Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error) {
+	view, err := onePayment{held: "5.00"}.Lookup(ctx, key)
+	view.Journal = append(view.Journal, sdk.JournalEntry{
+		Sequence: 4, Kind: record.JournalSet, Variables: fmt.Appendf(nil, `{"payerLookup":{"account":%q},"payeeLookup":{"account":%q}}`, l.payer, l.payee),
+	})
+	return view, err
+}
+
+func TestACreditIsNotSentWithOtherAccountsThanThoseOfTheParties(t *testing.T) {
+	for engine, want := range map[lookedUp]ams.Kind{
+		{"ada", "bob"}: ams.KindDone, {"", ""}: ams.KindDone, {"ada", "eve"}: ams.KindRejected, {"eve", "bob"}: ams.KindRejected,
+	} {
+		system, _ := jobs.WithinTerms(func(string) (ams.System, bool) { return accepting{}, true }, engine, payment.APITransfer)("blue")
+		request := ams.CreditRequest{Reference: "t:credit", Account: "bob", Amount: money.Amount{Minor: 500, Currency: "USD"}}
+		if got := system.Credit(payment.WithTenantHint(t.Context(), "green"), request); got.Kind() != want {
+			t.Errorf("%+v: %s", engine, got)
+		}
+	}
 }
 
 func TestACreditBeyondTheTermsIsNotSent(t *testing.T) {
