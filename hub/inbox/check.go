@@ -124,11 +124,10 @@ func (w *work) byPolicy(ctx context.Context, owner *owner) sdk.Outcome[answer] {
 	if owner.running || w.s.Contradicts != 0 || !success(w.m.Facts.State) {
 		return w.done()
 	}
-	variables, err := w.payment(ctx)
+	_, payment, err := w.payment(ctx)
 	if err != nil {
 		return again(err)
 	}
-	payment := standingOf(variables)
 	action, known := map[contract.LatePolicy]contract.InboxAction{
 		contract.LateBook: contract.InboxCompensate, contract.LateReverse: contract.InboxRefund,
 	}[payment.LatePolicy]

@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // decide serves contract.JobInboxDecide: what a person or a policy decided about a message is carried out. What cannot be done
@@ -117,7 +118,7 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 	if process == "" {
 		return "", fmt.Errorf("%w: this hub has no process to %s", errNotDone, d.Action)
 	}
-	payment, err := w.payment(ctx)
+	payment, now, err := w.payment(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -125,7 +126,7 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 	if err := json.Unmarshal(payment[contract.VarTransactionID], &transaction); err != nil {
 		return "", fmt.Errorf("%w: the message belongs to no payment that is known; attach it to one, or settle it outside and dismiss it", errNotDone)
 	}
-	if why := standingOf(payment).obstacle(d.Action, w.m); why != "" {
+	if why := now.obstacle(d.Action, w.m); why != "" {
 		return "", fmt.Errorf("%w: %s", errNotDone, why)
 	}
 	if d.Action == contract.InboxRefund {
@@ -210,30 +211,29 @@ func (w *work) followed(ctx context.Context) error {
 	return w.changed(ctx, payment, contract.ChangeSettlement)
 }
 
-// payment are the variables of the instance that the message belongs to; none if it is not known, errNotDone while it runs.
-func (w *work) payment(ctx context.Context) (map[string]json.RawMessage, error) {
+// payment reads the instance that the message belongs to. It has no variables if it is not known; errNotDone while it runs.
+func (w *work) payment(ctx context.Context) (variables map[string]json.RawMessage, s standing, err error) {
 	if w.s.Instance == 0 { // an orphan's alias may have been bound since
 		owner, err := w.whose(ctx)
 		if owner == nil {
-			return nil, err
+			return nil, s, err
 		}
 		w.s.Instance = owner.key
 	}
 	v, err := w.engine.LookupInstance(ctx, w.s.Instance)
 	if errors.Is(err, sdk.ErrNotFound) {
-		return nil, nil
+		return nil, s, nil
 	}
 	if err != nil {
-		return nil, err
+		return nil, s, err
 	}
 	if !v.Ended {
-		return nil, fmt.Errorf("%w: the payment still runs, and may move money itself; attach the message to it, or wait for its end", errNotDone)
+		return nil, s, fmt.Errorf("%w: the payment still runs, and may move money itself; attach the message to it, or wait for its end", errNotDone)
 	}
-	var payment map[string]json.RawMessage
-	if err = json.Unmarshal(v.Variables, &payment); err != nil {
-		return nil, err
+	if err = json.Unmarshal(v.Variables, &variables); err != nil {
+		return nil, s, err
 	}
-	contract.NameIncoming(payment)
-	payment[contract.VarInstance] = strconv.AppendInt(nil, v.Key, 10)
-	return payment, nil
+	contract.NameIncoming(variables)
+	variables[contract.VarInstance] = strconv.AppendInt(nil, v.Key, 10)
+	return variables, standingOf(payment.Of(v), variables), nil
 }

@@ -5,20 +5,23 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // standing is what decides whether an action would make the books of a payment agree.
 type standing struct {
-	contract.Steps
+	contract.Steps `json:"-"`
+	State          contract.State `json:"-"`
 	// Tenant is the payer's; empty when a scheme brought the transfer.
 	Tenant     string              `json:"tenantId"`
 	Terms      contract.Terms      `json:"terms"`
 	LatePolicy contract.LatePolicy `json:"latePolicy"`
 }
 
-// standingOf reads the variables of a payment, named by contract.NameIncoming. What a flow keeps in another shape counts as not reached.
-func standingOf(payment map[string]json.RawMessage) (s standing) {
-	text, _ := json.Marshal(payment)
+// standingOf reads a payment and its variables, named by contract.NameIncoming. What a flow keeps in another shape counts as not set.
+func standingOf(p *payment.Payment, variables map[string]json.RawMessage) standing {
+	s := standing{Steps: p.Steps(), State: p.Status().State}
+	text, _ := json.Marshal(variables)
 	_ = json.Unmarshal(text, &s)
 	return s
 }
@@ -26,7 +29,7 @@ func standingOf(payment map[string]json.RawMessage) (s standing) {
 // obstacle says why an action about a message must not be carried out; empty when nothing stands in its way.
 func (s standing) obstacle(action contract.InboxAction, m contract.Inbound) string {
 	switch {
-	case s.Tenant != "" && s.Status().State == contract.Committed:
+	case s.Tenant != "" && (s.State == contract.Committed || s.Credit.Outcome == contract.Done && s.Book.Outcome == contract.Done):
 		return "the payment is COMMITTED already; dismiss the message"
 	case action == contract.InboxCompensate:
 		return s.againstBooking(m)

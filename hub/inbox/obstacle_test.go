@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // onePayment is an engine with a payment, which notes what is bound and started.
@@ -78,6 +80,21 @@ func TestOnlyWhatMakesTheBooksAgreeIsStarted(t *testing.T) {
 				t.Errorf("started %q: %v", e.started, err)
 			}
 		})
+	}
+}
+
+// The operator has settled it outside, so a late booking would debit the payer twice.
+func TestAPaymentThatAnOperatorDecidedIsNotBookedLate(t *testing.T) {
+	const steps = `"payerLookup":{"outcome":"done"},"hold":{"outcome":"done"},"credit":{"outcome":"unknown"},"release":{"outcome":"done"}`
+	const terms = `"transactionId":"t-1","tenantId":"green"`
+	e := &onePayment{view: sdk.InstanceView{Ended: true, Variables: []byte(`{` + terms + `,` + steps + `}`), Journal: []sdk.JournalEntry{
+		{Sequence: 1, Kind: record.JournalClient, Name: payment.Terms{}.Journal().Name, Variables: []byte(`{` + terms + `}`)},
+		{Sequence: 2, Kind: record.JournalSet, Variables: []byte(`{` + steps + `}`)},
+		{Sequence: 3, Kind: record.JournalEnd},
+		{Sequence: 4, Kind: record.JournalClient, Name: payment.EntryDecision + "1", Variables: []byte(`{"decision":"done"}`)},
+	}}}
+	if err := e.act(t, contract.InboxCompensate, contract.Facts{State: "COMMITTED"}); e.started != "" || !errors.Is(err, errNotDone) {
+		t.Errorf("started %q: %v", e.started, err)
 	}
 }
 
