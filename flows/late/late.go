@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Engine finds instances by their idempotency keys; *sdk.Client is one.
@@ -21,6 +22,8 @@ type Outcome struct {
 	contract.Status
 	Since     time.Time // when that came
 	SettledAt time.Time // when the payer was debited after all, or its money released; zero without
+	// Charge is what the payer's account system debited by itself beside a late booking.
+	Charge contract.Amount
 }
 
 // Read reads what became of a payment that a tenant had given up: a hold that it left may have been released, and a scheme may have said
@@ -73,7 +76,7 @@ func afterSuccess(ctx context.Context, engine Engine, tenant, transactionID stri
 		now.Since = settling.CreatedAt
 	}
 	if now.Status, _ = contract.AfterLate(given, message.Variables, settling.Variables); now.State == contract.Committed {
-		now.SettledAt = settling.EndedAt
+		now.SettledAt, now.Charge = settling.EndedAt, payment.LateCharge(settling.Variables)
 	}
 	return now, nil
 }

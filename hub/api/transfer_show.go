@@ -109,6 +109,7 @@ func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) 
 		switch {
 		case err == nil: // while that is in doubt it is not over
 			status, ended, since = now.Status, now.State.Final(), now.Since
+			paid.LateCharge = now.Charge
 			if status.State == contract.Committed || !now.SettledAt.IsZero() {
 				endedAt = now.SettledAt
 			}

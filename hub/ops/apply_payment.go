@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // storedPayment is what the store knows of a payment so far.
@@ -44,8 +45,9 @@ func (t *transaction) payments(c *Changes) (ended []int64) {
 func (t *transaction) begun(c *Changes, stored map[int64]*storedPayment) {
 	var late []int64
 	for key, change := range c.Payments {
-		// An instance is a payment from the moment when it has an id, and its amount is none that is empty.
-		if stored[key] != nil || change.Facts[contract.VarTransactionID] == nil && change.Facts[contract.VarAmount] == nil && change.Facts[contract.VarBody] == nil {
+		// Without a journal, an instance is a payment from the moment when it has an id, and its amount is none that is empty.
+		opens := len(change.Journal) > 0 && payment.Opens(change.Journal[0])
+		if stored[key] != nil || !opens && change.Facts[contract.VarTransactionID] == nil && change.Facts[contract.VarAmount] == nil && change.Facts[contract.VarBody] == nil {
 			continue
 		}
 		stored[key] = &storedPayment{startedAt: change.ChangedAt}
@@ -100,14 +102,17 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 		}
 	}
 	maps.Copy(known, change.Facts)
-	foldJournal(known, change.Journal)
+	applyJournal(known, change.Journal)
 	noteReferences(known, change.Journal)
 	text, err := json.Marshal(known)
 	if err != nil {
 		t.fail(err)
 		return false
 	}
-	kind := kindOf(known)
+	kind := kindTransfer
+	if known[factStatus] == nil { // without a journal, only the variables tell
+		kind = kindOf(known)
+	}
 	if kind == "" {
 		return false
 	}

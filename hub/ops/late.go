@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Late is what has changed about a payment after its end.
@@ -142,7 +143,7 @@ func (t *transaction) after(key int64) {
 	if kind != kindTransfer || endedAt == 0 || !f.mayChange(given.State) {
 		return
 	}
-	now, late, newest := t.since(key, given)
+	now, late, newest, charge := t.since(key, given)
 	if late.Reason == "" {
 		return // it is not here yet
 	}
@@ -151,8 +152,12 @@ func (t *transaction) after(key int64) {
 		t.fail(err)
 		return
 	}
-	t.exec("UPDATE payments SET state = ?, reason = ?, code = ?, changed_at = ?, late = ? WHERE instance_key = ?",
-		string(now.State), now.Reason, string(now.Code), max(changedAt, newest), string(text), key)
+	if charge.Value != "" {
+		f.Movements.Book.Charge = charge
+		facts = withFact(facts, contract.VarBook, f.Movements.Book)
+	}
+	t.exec("UPDATE payments SET state = ?, reason = ?, code = ?, changed_at = ?, late = ?, facts = ? WHERE instance_key = ?",
+		string(now.State), now.Reason, string(now.Code), max(changedAt, newest), string(text), facts, key)
 	if state == string(now.State) {
 		return
 	}
@@ -167,8 +172,8 @@ func (t *transaction) after(key int64) {
 }
 
 // since is what a payment is now that ended with a status, and what has changed it; that has no Reason while nothing has. newest is when
-// the last of it came, ms since the epoch.
-func (t *transaction) since(key int64, given contract.Status) (now contract.Status, late Late, newest int64) {
+// the last of it came, ms since the epoch, and charge what the account system has charged for a late booking.
+func (t *transaction) since(key int64, given contract.Status) (now contract.Status, late Late, newest int64, charge contract.Amount) {
 	late = Late{EndedAs: string(given.State)}
 	released := late
 	var message, settlement string
@@ -191,11 +196,11 @@ func (t *transaction) since(key int64, given contract.Status) (now contract.Stat
 		return nil
 	})
 	if message == "" && settlement == "" {
-		return given, released, released.ChangedAt
+		return given, released, released.ChangedAt, charge
 	}
 	if message != "" { // else the scheme was asked
 		message = `{"inbound":` + message + `}`
 	}
 	now, late.Reason = contract.AfterLate(given, []byte(message), []byte(settlement))
-	return now, late, max(newest, late.ChangedAt, released.ChangedAt)
+	return now, late, max(newest, late.ChangedAt, released.ChangedAt), payment.LateCharge([]byte(settlement))
 }

@@ -49,13 +49,20 @@ type ProviderReference struct {
 	Value string `json:"value"`
 }
 
+// ChargedQuote is the variable quote if a fee or commission makes the scheme transfer another amount than the payment's.
+type ChargedQuote struct {
+	contract.QuoteResult
+	TransferAmount contract.Amount `json:"transferAmount"`
+}
+
 // LateStatus is a change of a payment's state after its flow has ended. It repeats the terms, so that an exporter needs no memory of
 // ended payments.
 type LateStatus struct {
-	Terms  Terms          `json:"terms"`
-	State  contract.State `json:"state"`
-	Code   contract.Code  `json:"code,omitempty"`
-	Reason string         `json:"reason,omitempty"`
+	Terms  Terms           `json:"terms"`
+	State  contract.State  `json:"state"`
+	Code   contract.Code   `json:"code,omitempty"`
+	Reason string          `json:"reason,omitempty"`
+	Charge contract.Amount `json:"charge,omitzero"`
 }
 
 func (p *Payment) applyClient(e sdk.JournalEntry) {
@@ -74,7 +81,7 @@ func (p *Payment) applyClient(e sdk.JournalEntry) {
 	case e.Name == EntryStatus:
 		var status LateStatus
 		decode(e.Variables, &status)
-		p.Recorded = status.State
+		p.Recorded, p.LateCharge = status.State, status.Charge
 	case e.Name == EntryRefund:
 		var r Refund
 		decode(e.Variables, &r)

@@ -1,6 +1,10 @@
 package payment
 
-import "github.com/payhub/payhub/flows/contract"
+import (
+	"cmp"
+
+	"github.com/payhub/payhub/flows/contract"
+)
 
 // Event is the data of a payment event: a payment right after a change of its state. docs/reference/payment-event.schema.json
 // publishes it, so fields may only be added.
@@ -39,13 +43,20 @@ func (p *Payment) Fees() (fees []Fee) {
 	if intent := p.Intent(contract.OpBook); intent != nil {
 		booking = intent.Result
 	}
-	if booking.Charge.Value != "" {
-		fees = append(fees, Fee{"PAYER", booking.Charge})
+	if charge := cmp.Or(p.LateCharge, booking.Charge); charge.Value != "" {
+		fees = append(fees, Fee{"PAYER", charge})
 	}
 	if fee := p.Reported.HookFee.Fee; fee.Value != "" {
 		fees = append(fees, Fee{"PAYER", fee})
 	}
 	return fees
+}
+
+// LateCharge reads the account system's charge from the variables of a flow that settles a late success.
+func LateCharge(settlement []byte) contract.Amount {
+	var steps contract.Steps
+	decode(settlement, &steps)
+	return steps.Book.Charge
 }
 
 // Reference is what an account system or a scheme calls an operation.

@@ -23,6 +23,8 @@ type Payment struct {
 	Decision contract.OperatorDecision `json:"decision,omitzero"`
 	// Recorded is the last state that exporters could read: that of the end, or of a later [LateStatus].
 	Recorded contract.State `json:"recorded,omitempty"`
+	// LateCharge is the account system's charge on a booking after the flow's end.
+	LateCharge contract.Amount `json:"lateCharge,omitzero"`
 	// External is true once a money job was created whose result is not in the journal.
 	External  bool `json:"external,omitempty"`
 	Incidents int  `json:"incidents,omitempty"` // open ones
@@ -81,6 +83,9 @@ func Of(view sdk.InstanceView) *Payment {
 
 // Opens reports whether an entry is the first one of a payment's journal.
 func Opens(e sdk.JournalEntry) bool { return e.Sequence == 1 && e.Name == entryTerms }
+
+// Ends reports whether an entry is the end of the payment's flow.
+func Ends(e sdk.JournalEntry) bool { return e.Kind == record.JournalEnd }
 
 // FromVariables reads a payment that has no journal: it was started on data format 1, by CreateProcessInstance, or on Zeebe.
 func FromVariables(variables []byte, ended bool) *Payment {

@@ -24,6 +24,7 @@ func TestFeesAndCommissions(t *testing.T) {
 		}}); err != nil {
 			t.Fatal(err)
 		}
+		statement := "Transfer ID,Amount,Currency\n"
 		for _, c := range []struct{ amountType, amount, want string }{
 			{"SEND", "100.00", "COMMITTED, transfer 99, payee 98.00, green 900.00 (held 0.00)"},
 			{"RECEIVE", "100.00", "COMMITTED, transfer 101, payee 198.00, green 799.00 (held 0.00)"},
@@ -38,8 +39,14 @@ func TestFeesAndCommissions(t *testing.T) {
 			if !strings.HasPrefix(got, c.want) {
 				t.Errorf("%s %s: %s (%+v)\nwant %s", c.amountType, c.amount, got, end.ErrorInformation, c.want)
 			}
+			if end.TransferState == "COMMITTED" {
+				statement += id + "," + transfer.Amount.Amount + ",USD\n"
+			}
 		}
-		s.ExpectReconciled(dev.PayerBank, "")
+		s.ExpectReconciled(dev.PayerBank, statement)
+		if breaks := s.Reconcile(dev.PayerBank, strings.Replace(statement, ",99,", ",98,", 1)).Breaks; len(breaks) != 1 || breaks[0].FoundAmount != "98.00" {
+			t.Errorf("a statement with another amount: %+v", breaks)
+		}
 	})
 }
 

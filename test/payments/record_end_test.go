@@ -1,10 +1,13 @@
 package payments_test
 
 import (
+	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -30,6 +33,28 @@ func TestAFlowThatEndsWithAHoldOpenIsSettled(t *testing.T) {
 			expectMoney(t, h.Process, money(c.moved))
 		})
 	}
+}
+
+func TestALateBookingShowsTheAccountSystemsCharge(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		h := startCustom(t, "book_hold", append(onFineractCharging(t, 25), "--exporters", fmt.Sprintf("[{kind: file, dir: %q, payments: true, filter: {include: [journal]}}]", dir))...)
+		id, job := h.pay("charged late")
+		h.cancel(job)
+		time.Sleep(untilSwept)
+		expectListed(t, h.Process, id, "COMMITTED")
+		const fee = `{"bearer":"PAYER","amount":{"amount":"0.25","currency":"USD"}}`
+		if shown := h.Ask(http.MethodGet, "/channel/transfer/"+id, "", "Platform-TenantId: "+dev.PayerBank).Body; !strings.Contains(shown, fee) {
+			t.Errorf("the status lacks the charge: %s", shown)
+		}
+		if listed := h.Ask(http.MethodGet, "/api/v1/transfers?reference="+id, "").Body; !strings.Contains(listed, `"fee":"0.25"`) {
+			t.Errorf("the list lacks the charge: %s", listed)
+		}
+		testkit.Contains(t, fee, func() string {
+			_, text := exportedStates(dir)
+			return string(text)
+		})
+	})
 }
 
 // The payee's account system answers no status query, so only an operator can end the doubt.

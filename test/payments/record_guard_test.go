@@ -16,9 +16,14 @@ import (
 )
 
 // onFineract returns the flags of a hub whose two tenants have their accounts at a mock of Fineract.
-func onFineract(t *testing.T) []string {
+func onFineract(t *testing.T) []string { return onFineractCharging(t, 0) }
+
+// onFineractCharging is onFineract with a withdrawal charge, in cents.
+func onFineractCharging(t *testing.T, charge int64) []string {
 	t.Helper()
-	core := fineractdouble.New(fineractdouble.Options{Tenants: []string{dev.PayerBank, dev.PayeeBank}, User: "hub", Password: "hub", Now: time.Now})
+	core := fineractdouble.New(fineractdouble.Options{
+		Tenants: []string{dev.PayerBank, dev.PayeeBank}, User: "hub", Password: "hub", Now: time.Now, WithdrawalFee: charge,
+	})
 	server, tenants := hubtest.NewServer(t, core), ""
 	for _, bank := range [][3]string{{dev.PayerBank, dev.Payer, dev.PayeeBank}, {dev.PayeeBank, dev.Payee, dev.PayerBank}} {
 		err := core.OpenAccount(fineractdouble.Account{

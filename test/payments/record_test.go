@@ -162,6 +162,45 @@ func TestTermsAndResultsCannotBeOverwritten(t *testing.T) {
 	})
 }
 
+// These variables mark a refund and an incoming transfer among instances without a journal.
+func TestVariablesDoNotHideAPaymentFromListsAndReconciliation(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startCustom(t, "hold_money")
+		for _, name := range []string{"originalTransactionId", "incomingTransferId"} {
+			id, job := h.pay(name)
+			h.complete(job, fmt.Sprintf(`{%q:"invoice-7"}`, name))
+			h.AwaitEnd(id)
+		}
+		if r := h.ExpectReconciled(dev.PayerBank, ""); r.Result.Payments != 2 {
+			t.Errorf("%d payments were compared", r.Result.Payments)
+		}
+	})
+}
+
+func TestAPaymentWhoseCallbackCannotStartDoesNotStart(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "")
+		gateway, caller := gatewaypb.NewGatewayClient(p.Dial()), hubtest.NewServer(t, http.NotFoundHandler())
+		var versions struct {
+			Items []struct {
+				Key int64 `json:"processDefinitionKey,string"`
+			}
+		}
+		testkit.Eventually(t, "the flow is listed", func() bool {
+			p.Ask(http.MethodGet, "/api/v1/definitions?processDefinitionId="+flows.CallbackDelivery, "").JSON(t, &versions)
+			return len(versions.Items) > 0
+		})
+		if _, err := gateway.DeleteResource(t.Context(), &gatewaypb.DeleteResourceRequest{ResourceKey: versions.Items[0].Key}); err != nil {
+			t.Fatal(err)
+		}
+		p.ExpectInstances("", func() {
+			if a := p.Post("called back", dev.TransferBody("10.00", "USD"), "X-CallbackURL: "+caller.URL); a.Status < http.StatusInternalServerError {
+				t.Errorf("the response is %d %s", a.Status, a.Body)
+			}
+		})
+	})
+}
+
 func TestOneStatusBetweenCreditAndBooking(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "book_hold")

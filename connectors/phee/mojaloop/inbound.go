@@ -90,12 +90,15 @@ func (in *Inbound) QuoteAnswered(ctx context.Context, a QuoteAnswered) error {
 			shape.VarQuoteFailed: true, shape.VarError: shape.TextOf(*a.Error), contract.VarQuote: contract.QuoteResult{Result: rejected(a.Error)},
 		}, a.From, a.Error.ErrorInformation.Code)
 	}
-	v := shape.Variables{
-		shape.VarPayeeQuote: shape.TextOf(a.Quote), shape.VarQuoteFailed: false,
-		contract.VarQuote: contract.QuoteResult{Result: contract.Result{Outcome: contract.Done, Source: shape.SourceScheme}},
-	}
+	quote := contract.QuoteResult{Result: contract.Result{Outcome: contract.Done, Source: shape.SourceScheme}}
+	v := shape.Variables{shape.VarPayeeQuote: shape.TextOf(a.Quote), shape.VarQuoteFailed: false, contract.VarQuote: quote}
 	if a.Debit.Value != "" {
-		v[contract.VarAmount], v["quoteHasCharges"] = a.Debit, true
+		var charged payment.ChargedQuote
+		if err := json.Unmarshal(a.Quote, &charged); err != nil {
+			return err
+		}
+		charged.QuoteResult = quote
+		v[contract.VarAmount], v["quoteHasCharges"], v[contract.VarQuote] = a.Debit, true, charged
 	}
 	return in.send(ctx, a.Tenant, a.From, MessageQuoteCallback, a.QuoteID, v, a.From, string(a.Quote))
 }

@@ -96,8 +96,8 @@ func (r *rules) covers(p *payment) bool {
 // matches reports whether a line has the payment's amount. Statements give amounts gross or net of their fee.
 func (p *payment) matches(l line) bool {
 	want := p.Amount
-	if p.Converted.Currency == l.Amount.Currency {
-		want = p.Converted
+	if p.Transferred.Currency == l.Amount.Currency {
+		want = p.Transferred
 	}
 	difference := l.Amount.Minor - want.Minor
 	return want.Currency == "" || want.Currency == l.Amount.Currency && (difference == 0 || difference == l.Fee || difference == -l.Fee)

@@ -28,8 +28,8 @@ type payment struct {
 	State contract.State
 	// Amount has no currency if the flow does not record one.
 	Amount amount
-	// Converted is what the scheme transferred after a currency exchange.
-	Converted     amount `json:",omitzero"`
+	// Transferred is the scheme's amount after a currency exchange, or with a fee or commission.
+	Transferred   amount `json:",omitzero"`
 	Debit, Credit leg
 	External      bool // a scheme or provider carried it
 	// OwnKeys reports that a committed payment was not credited under the standard reference alone.
@@ -121,18 +121,22 @@ func splitReference(reference string) (key, rest string) {
 	return key, rest
 }
 
-// convertedAmount returns what a payment sent to the scheme after a currency exchange, or the zero amount.
-func convertedAmount(ctx context.Context, payments Payments, instance int64) (converted amount, err error) {
+// transferredAmount returns what a payment sent to the scheme if that is not its own amount, or else the zero amount.
+func transferredAmount(ctx context.Context, payments Payments, instance int64) (transferred amount, err error) {
 	events, err := payments.History(ctx, instance)
 	for _, e := range events {
-		var exchange struct {
-			Target contract.Amount `json:"target"`
+		var v struct {
+			Target         contract.Amount `json:"target"`         // of an exchange
+			TransferAmount contract.Amount `json:"transferAmount"` // of a quote
 		}
-		if e.Kind == ops.Set && e.Name == "exchange" && e.ScopeKey == instance && json.Unmarshal(e.Value, &exchange) == nil {
-			converted = parseAmount(exchange.Target.Value, exchange.Target.Currency)
+		if e.Kind != ops.Set || e.Name != "exchange" && e.Name != contract.VarQuote || e.ScopeKey != instance || json.Unmarshal(e.Value, &v) != nil {
+			continue
+		}
+		if sent := cmp.Or(v.Target, v.TransferAmount); sent.Value != "" {
+			transferred = parseAmount(sent.Value, sent.Currency)
 		}
 	}
-	return converted, err
+	return transferred, err
 }
 
 // period is a span of time that includes from and excludes to.

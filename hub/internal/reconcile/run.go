@@ -250,7 +250,7 @@ func (r *run) refresh(ctx context.Context, g *group) error {
 	}
 	for _, p := range found {
 		if len(g.lines) > 0 && p.External {
-			if p.Converted, err = convertedAmount(ctx, r.payments, p.Instance); err != nil {
+			if p.Transferred, err = transferredAmount(ctx, r.payments, p.Instance); err != nil {
 				return err
 			}
 		}

@@ -33,7 +33,7 @@ func Record(ctx context.Context, engine Journals, instance int64) error {
 		}
 		_, _, err = engine.AppendJournal(ctx, sdk.Append{
 			Instance: instance, Name: payment.EntryStatus, Sequence: p.Length + 1,
-			Variables: payment.LateStatus{Terms: p.Terms, State: now.State, Code: now.Code, Reason: now.Reason},
+			Variables: payment.LateStatus{Terms: p.Terms, State: now.State, Code: now.Code, Reason: now.Reason, Charge: now.Charge},
 		})
 		if !errors.Is(err, sdk.ErrJournalMoved) {
 			return err
