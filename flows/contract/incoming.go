@@ -24,6 +24,8 @@ func NameIncoming(variables map[string]json.RawMessage) {
 
 // StateOf is the state of a payment from its root variables, a JSON object, whether it began here ([PaymentState]) or a scheme brought it
 // ([IncomingState]).
+//
+// Deprecated: it ignores the payment's journal. Read the status from the payment API.
 func StateOf(variables []byte) Status {
 	var v struct {
 		ID   json.RawMessage `json:"transactionId"`

@@ -149,3 +149,22 @@ func TestDevRedeploysExportedFlowsOnSave(t *testing.T) {
 		}
 	})
 }
+
+// Dev's seeded accounts are in USD.
+func TestABatchInACurrencyWithoutDecimalsNeedsAccountsInIt(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "")
+		run := shell(t, p)
+		run("account open ugx-1 --tenant greenbank --holder Ada --currency UGX --alias MSISDN:256700000001 --reason new", 0, "DONE")
+		run("account open ugx-2 --tenant bluebank --holder Bob --currency UGX --alias MSISDN:256700000002 --reason new", 0, "DONE")
+		run("account fund ugx-1 --tenant greenbank --currency UGX --amount 7000 --reference d-1 --reason cash", 0, "DONE")
+		path := sendBatch(t, p, "ugx", "request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,amount,currency\n"+
+			"1,msisdn,256700000001,msisdn,256700000002,5000.00,UGX\n2,msisdn,"+dev.Payer+",msisdn,"+dev.Payee+",5000.00,UGX\n")
+		if s := awaitBatch(t, p, path, func(s batchSummary) bool { return s.Successful+s.Failed == 2 }); s.SuccessfulAmount != "5000" || s.Failed != 1 {
+			t.Errorf("the batch: %+v", s)
+		}
+		if end, _ := p.AwaitEnd(p.Begin("usd-account", dev.TransferBody("5000", "UGX"))); end.Code() != "PayerCurrencyInvalid" {
+			t.Errorf("a payment in UGX from an account in USD: %s %+v", end.TransferState, end.ErrorInformation)
+		}
+	})
+}

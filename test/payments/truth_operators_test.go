@@ -18,7 +18,7 @@ import (
 
 // Random payments run through flows that have a custom task at a random place, while account systems fail. The task completes, rejects,
 // forges variables or has the payment cancelled, and operators cancel payments and overwrite their variables at random moments. In the
-// end every status is what both ledgers say.
+// end every status is what both ledgers say, and reconciliation finds no break.
 func TestStatusIsTrueWithOperatorsAndModifiedFlows(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		count, seed := number(t, "TRUTH_PAYMENTS", 80), uint64(number(t, "TRUTH_SEED", 1))
@@ -56,6 +56,8 @@ func TestStatusIsTrueWithOperatorsAndModifiedFlows(t *testing.T) {
 		}
 		stop()
 		worker.Wait()
+		h.ExpectReconciled(dev.PayerBank, "")
+		h.ExpectReconciled(dev.PayeeBank, "")
 		if h.End(syscall.SIGTERM) != 0 {
 			t.Fatal("payhub did not end in order")
 		}
