@@ -56,6 +56,7 @@ func TestStatusIsTrueWithOperatorsAndModifiedFlows(t *testing.T) {
 		}
 		stop()
 		worker.Wait()
+		time.Sleep(time.Minute) // late changes reach their journals; a payment that changes during a run is not compared
 		h.ExpectReconciled(dev.PayerBank, "")
 		h.ExpectReconciled(dev.PayeeBank, "")
 		if h.End(syscall.SIGTERM) != 0 {
