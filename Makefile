@@ -61,7 +61,7 @@ check: setup-test format vet lint mod tidy generated compat shellcheck console-c
 
 format:
 	@files=$$($(TOOL) gofumpt -l $$(.ci/go-files)); \
-	if [ -n "$$files" ]; then echo "not formatted (cure: make fmt):"; echo "$$files"; exit 1; fi
+	if [ -n "$$files" ]; then echo "not formatted (fix: make fmt):"; echo "$$files"; exit 1; fi
 
 .PHONY: fmt
 fmt: ## format every Go file
@@ -81,7 +81,7 @@ mod:
 	$(GO) mod verify
 	@changes=$$($(GO) mod tidy -e -diff 2>/dev/null); status=$$?; \
 	if { [ $$status != 0 ] && [ -z "$$changes" ]; } || printf '%s\n' "$$changes" | grep -q -e '^diff current/go.mod' -e '^-[^-]'; then \
-		printf '%s\n' "$$changes"; echo "go.mod or go.sum is not tidy (cure: go mod tidy -e)"; exit 1; \
+		printf '%s\n' "$$changes"; echo "go.mod or go.sum is not tidy (fix: go mod tidy -e)"; exit 1; \
 	fi
 
 tidy: ## the house rules: imports, purity, sizes, docs

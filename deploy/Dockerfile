@@ -12,7 +12,7 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache
 	go build -trimpath -ldflags "-s -w -X github.com/payhub/payhub/internal/cli.linkedVersion=${VERSION}" -o /payhub ./cmd/payhub
 
 FROM debian:bookworm-slim
-# The numeric user is what Kubernetes can check; the data folder is all that is written to.
+# The user is numeric so that Kubernetes can verify runAsNonRoot. Only the data folder is written to.
 RUN apt-get update && apt-get install -y --no-install-recommends librocksdb7.8 libssl3 ca-certificates tzdata && \
 	rm -rf /var/lib/apt/lists/* && \
 	groupadd --gid 10001 payhub && useradd --uid 10001 --gid 10001 --no-create-home --home-dir /var/lib/payhub --shell /usr/sbin/nologin payhub && \
@@ -23,7 +23,7 @@ WORKDIR /var/lib/payhub
 VOLUME /var/lib/payhub
 ENV PAYHUB_ENGINE_DATA=/var/lib/payhub
 EXPOSE 26500 8080 9600 26501 26502 26502/udp
-# With mTLS, PAYHUB_CERT, PAYHUB_KEY and PAYHUB_CA name the files that it shows and checks.
+# With mTLS, PAYHUB_CERT, PAYHUB_KEY and PAYHUB_CA name the health check's client certificate, key and CA.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["payhub", "health"]
 ENTRYPOINT ["payhub"]
 CMD ["server"]

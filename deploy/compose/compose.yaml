@@ -1,8 +1,8 @@
-# payhub with what stands around it, to try on one Linux machine: docker compose -f deploy/compose/compose.yaml up --build
+# payhub with Kafka, PostgreSQL and monitoring, to try on one Linux machine: docker compose -f deploy/compose/compose.yaml up --build
 #
-# Everything listens on the machine's own loopback (host network), as payhub wants it without certificates: nobody else reaches it.
+# Everything listens on the host's loopback interface, because payhub requires certificates on any other address.
 #   http://127.0.0.1:8080/console/  payhub      http://127.0.0.1:3000  Grafana (admin, admin)
-#   http://127.0.0.1:9090           Prometheus  127.0.0.1:9092         Kafka, topic of the records
+#   http://127.0.0.1:9090           Prometheus  127.0.0.1:9092         Kafka
 name: payhub
 
 services:
@@ -13,7 +13,7 @@ services:
     read_only: true
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
-    # SQLite and the like want a place for files of a moment.
+    # For temporary files, such as SQLite's.
     tmpfs: [/tmp]
     volumes:
       - ./payhub.yaml:/etc/payhub/payhub.yaml:ro

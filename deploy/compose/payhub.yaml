@@ -1,4 +1,4 @@
-# payhub of compose.yaml: two tenants to try, lists in PostgreSQL, records to Kafka.
+# For compose.yaml: two demo tenants, the operations store in PostgreSQL, and an exporter to Kafka.
 hub:
   tenants: [greenbank, bluebank]
 operations:

@@ -1,8 +1,8 @@
-# What the rules say about figures that are written down here: promtool test rules payhub.rules.test.yml
+# Unit tests of the alert rules: promtool test rules payhub.rules.test.yml
 rule_files: [payhub.rules.yml]
 evaluation_interval: 1m
 tests:
-  - name: a healthy hub wakes nobody
+  - name: a healthy hub fires no alert
     interval: 1m
     input_series:
       - {series: 'up{job="payhub", instance="a"}', values: '1x60'}
@@ -21,7 +21,7 @@ tests:
     promql_expr_test:
       - {expr: 'count(ALERTS) or vector(0)', eval_time: 50m, exp_samples: [{value: 0}]}
 
-  - name: a payment in doubt for longer than ten minutes is for a person, an answer before that is not
+  - name: a payment in doubt fires only after ten minutes
     interval: 1m
     input_series:
       - {series: 'payhub_payments_open{tenant="greenbank", state="IN_DOUBT", instance="a"}', values: '2x5 _x20 1x20'}
@@ -59,7 +59,7 @@ tests:
         eval_time: 40m
         exp_samples: [{labels: 'ALERTS{alertname="JobsWithoutWorker", alertstate="firing", type="forgotten", severity="warning"}', value: 1}]
 
-  - name: a disk that will be full in four hours is told of now
+  - name: a disk that will be full in four hours fires now
     interval: 1m
     input_series:
       - {series: 'payhub_disk_free_bytes{instance="a"}', values: '1e10-3e7x120'}
@@ -68,7 +68,7 @@ tests:
         eval_time: 100m
         exp_samples: [{labels: 'ALERTS{alertname="DiskFillsUp", alertstate="firing", instance="a", severity="warning"}', value: 1}]
 
-  - name: an exporter that does not get on is told of after five minutes
+  - name: an exporter that is failing fires after five minutes
     interval: 1m
     input_series:
       - {series: 'payhub_exporter_failing{exporter="kafka", partition="1", instance="a"}', values: '0x5 1x30'}
@@ -79,7 +79,7 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: 'ALERTS{alertname="ExporterFails", alertstate="firing", exporter="kafka", partition="1", severity="warning"}', value: 1}]
 
-  - name: an exporter that was given up is told of at once
+  - name: an exporter that was dropped fires at once
     interval: 1m
     input_series:
       - {series: 'payhub_exporter_given_up{exporter="kafka", partition="1", instance="a"}', values: '0x5 1x5'}

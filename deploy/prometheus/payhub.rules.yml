@@ -1,4 +1,4 @@
-# Alert rules for payhub. docs/guides/operate/alerts.md says what each means and what to do; the metrics are in docs/reference/metrics.md.
+# Alert rules for payhub. docs/guides/operate/alerts.md is the runbook; the metrics are in docs/reference/metrics.md.
 # Check after a change: promtool check rules payhub.rules.yml && promtool test rules payhub.rules.test.yml
 groups:
   - name: payhub-payments
@@ -36,7 +36,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '5% of the payments of {{ $labels.tenant }} take longer than {{ $value | humanizeDuration }}'
+          summary: 'The p95 payment duration of {{ $labels.tenant }} is {{ $value | humanizeDuration }}'
           description: 'Account systems or the scheme respond slowly, or there are too few workers.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentsslow
       - alert: PaymentAPIFails
@@ -83,7 +83,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} incidents wait on partition {{ $labels.partition }}'
+          summary: '{{ $value }} incidents are open on partition {{ $labels.partition }}'
           description: 'Process instances are stopped until an operator resolves their incidents.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#incidentsopen
       - alert: WorkRefused

@@ -1,28 +1,28 @@
-# Nodes. An odd number; with 3, one may fail.
+# The number of nodes. Use an odd number; three tolerate one failure.
 replicas: 3
 
 image:
   repository: payhub
-  # Name a version: "latest" changes under your feet.
+  # Pin a version; do not use "latest".
   tag: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# payhub.yaml. What stands here is laid over what the chart says itself about the cluster, the listeners and their
-# certificates; docs/reference/configuration.md has every setting. No secrets: those belong into secrets.existing.
+# payhub.yaml. These values override the chart's own settings for the cluster, the listeners and their certificates.
+# docs/reference/configuration.md lists every setting. Put secrets into secrets.existing, not here.
 config:
   engine:
     partitions: 3
     replicationFactor: 3
   gateway:
     security:
-      # Who may do what, such as [{role: operator, certificates: [ada]}]. With any entry, everything else is denied. Without one, most
-      # is open to every certificate. values-production.yaml has single sign-on and a full set of roles.
+      # Role assignments, such as [{role: operator, certificates: [ada]}]. With any entry, everything else is denied. Without one, most
+      # routes are open to every certificate. values-production.yaml has single sign-on and a full set of roles.
       roles: []
   hub:
     tenants: []
   operations:
-    # A cluster keeps its lists in PostgreSQL: put PAYHUB_OPERATIONS_STORE=postgres://… into the secret: it counts for more than this.
+    # A cluster needs PostgreSQL. Put PAYHUB_OPERATIONS_STORE=postgres://… into the Secret; it overrides this value.
     store: none
     # Common names of operators' certificates, for a configuration without roles.
     operators: []
@@ -31,19 +31,19 @@ config:
   log:
     format: json
 
-# A Secret whose keys are names of variables: PAYHUB_ENGINE_SECRET and PAYHUB_GOSSIP_KEYS are needed, others may follow.
+# A Secret of environment variables. PAYHUB_ENGINE_SECRET and PAYHUB_GOSSIP_KEYS are required.
 #   kubectl create secret generic payhub-secrets \
 #     --from-literal=PAYHUB_ENGINE_SECRET="$(openssl rand -hex 32)" --from-literal=PAYHUB_GOSSIP_KEYS="[$(openssl rand -base64 32)]"
 secrets:
   existing: payhub-secrets
 
-# A Secret with tls.crt, tls.key and ca.crt, as cert-manager makes them: what payhub shows, and what signs its callers. The
-# certificate is for server and client use, with the names localhost and 127.0.0.1, and those of the service.
+# A Secret with tls.crt, tls.key and ca.crt, as cert-manager creates it: payhub's certificate and the CA of its clients. The
+# certificate needs server and client usage, and the names localhost, 127.0.0.1 and those of the Service.
 tls:
   existing: payhub-tls
 
-# A Secret with hub.key, which signs what goes to other hubs; all nodes share it. "": each node makes one of its own, which is right
-# only without hub.peers.
+# A Secret with hub.key, which signs messages to other hubs; all nodes share it. If empty, each node generates its own key, which
+# works only without hub.peers.
 hubKey:
   existing: ""
 
@@ -61,7 +61,7 @@ scheme:
   from: []
 callbacks:
   enabled: false
-  # A Secret with tls.crt and tls.key. Callers show no certificate.
+  # A Secret with tls.crt and tls.key. Callers need no client certificate.
   tlsSecret: payhub-callbacks-tls
   service: {type: ClusterIP, annotations: {}}
   from: []
@@ -75,7 +75,7 @@ resources:
   requests: {cpu: "2", memory: 2Gi}
   limits: {memory: 4Gi}
 
-# Nodes of one cluster stand on different machines ("required"), or do if they can ("preferred").
+# Whether nodes must ("required") or should ("preferred") run on different machines.
 antiAffinity: required
 nodeSelector: {}
 tolerations: []
@@ -84,7 +84,7 @@ service:
   type: ClusterIP
   annotations: {}
 
-# Who may connect. Nodes always reach each other.
+# Restricts inbound connections. Nodes can always reach each other.
 networkPolicy:
   enabled: true
   # Pods that may call gRPC and HTTP; empty is every pod of the namespace.

@@ -25,7 +25,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- toYaml $enabled }}
 {{- end }}
 
-{{/* payhub.yaml: what the chart knows, with .Values.config laid over it. */}}
+{{/* payhub.yaml: the chart's own settings, overridden by .Values.config. */}}
 {{- define "payhub.config" -}}
 {{- $name := include "payhub.name" . }}
 {{- $contacts := list }}
@@ -47,7 +47,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- toYaml (mergeOverwrite $own (deepCopy .Values.config)) }}
 {{- end }}
 
-{{/* A probe asks with the node's own certificate, which an HTTP probe cannot. */}}
+{{/* An exec probe, because an HTTP probe cannot present the node's certificate. */}}
 {{- define "payhub.probe" -}}
 exec:
   command: [payhub, health, {{ . }}, --cert, /etc/payhub/tls/tls.crt, --key, /etc/payhub/tls/tls.key, --ca, /etc/payhub/tls/ca.crt]

@@ -1,5 +1,5 @@
 {{- if gt (int .Values.replicas) 1 }}
-# One node at a time: a majority of each partition's copies stays up.
+# One node at a time: each partition keeps its quorum.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,4 +1,4 @@
-# For clients: any node takes any call.
+# For clients: any node serves any request.
 apiVersion: v1
 kind: Service
 metadata:
@@ -15,7 +15,7 @@ spec:
     - {name: https, port: 8080, targetPort: http}
     - {name: management, port: 9600, targetPort: management}
 ---
-# For nodes: a name for each, also while it is not ready, since they become ready together.
+# For nodes: a DNS name for each, even before it is ready, because they need each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -9,7 +9,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  # The alert rules and dashboards know the job by this name.
+  # The alert rules and dashboards select this job name.
   jobLabel: app.kubernetes.io/name
   selector:
     matchLabels: {{- include "payhub.selector" . | nindent 6 }}

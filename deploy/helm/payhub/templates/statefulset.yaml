@@ -1,5 +1,5 @@
 {{- if and .Values.config.engine (gt (int (.Values.config.engine.replicationFactor | default 1)) (int .Values.replicas)) }}
-{{- fail "config.engine.replicationFactor is larger than replicas: a partition has no more copies than there are nodes" }}
+{{- fail "config.engine.replicationFactor is larger than replicas: a partition cannot have more replicas than there are nodes" }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -85,7 +85,7 @@ spec:
             {{- range $name, $l := include "payhub.outside" . | fromYaml }}
             - {name: {{ $name }}, containerPort: {{ $l.port }}}
             {{- end }}
-          # A new cluster waits for all its nodes: ten minutes for them to come.
+          # A new cluster waits for all its nodes, so allow ten minutes.
           startupProbe:
             {{- include "payhub.probe" "--started" | nindent 12 }}
             periodSeconds: 5
