@@ -72,7 +72,7 @@ func (p *Participant) parts(b bulk) ([]part, error) {
 			})})
 		}
 	default:
-		return nil, fmt.Errorf("%q is no resource of bulks", b.Resource)
+		return nil, fmt.Errorf("%q is not a bulk resource", b.Resource)
 	}
 	return parts, nil
 }

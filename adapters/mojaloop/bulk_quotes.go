@@ -35,7 +35,7 @@ func differ(ids []string, list, name string) *fspiop.Error {
 	seen := map[string]bool{}
 	for i, id := range ids {
 		if seen[id] {
-			return fspiop.Errorf(fspiop.CodeValidation, "%s[%d].%s is there twice", list, i, name)
+			return fspiop.Errorf(fspiop.CodeValidation, "%s[%d].%s occurs twice", list, i, name)
 		}
 		seen[id] = true
 	}

@@ -145,17 +145,17 @@ func pointInTime(text string) (time.Time, error) {
 	if !named {
 		t, err := time.Parse(time.RFC3339Nano, bare)
 		if err != nil {
-			return t, fmt.Errorf("the flow's time %q is none: %w", text, err)
+			return t, fmt.Errorf("the flow's timeout %q is invalid: %w", text, err)
 		}
 		return t, nil
 	}
 	place, err := time.LoadLocation(zone)
 	if err != nil {
-		return time.Time{}, fmt.Errorf("the flow's time %q: %w", text, err)
+		return time.Time{}, fmt.Errorf("the flow's timeout %q: %w", text, err)
 	}
 	t, err := time.ParseInLocation("2006-01-02T15:04:05.999999999", bare, place)
 	if err != nil {
-		return t, fmt.Errorf("the flow's time %q is none: %w", text, err)
+		return t, fmt.Errorf("the flow's timeout %q is invalid: %w", text, err)
 	}
 	return t, nil
 }

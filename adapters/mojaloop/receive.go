@@ -94,7 +94,7 @@ func (s *Server) receive(r *request, c callback) *fspiop.Error {
 	if !may {
 		s.Log.Warn("callback rejected: its sender is not a party to the request",
 			"source", r.Source, "method", r.Method, "resource", r.Resource, "key", c.key)
-		return fspiop.NewError(fspiop.CodeValidation, "the header fspiop-source names neither the switch nor the DFSP that was asked")
+		return fspiop.NewError(fspiop.CodeValidation, "the header fspiop-source names neither the switch nor the DFSP that received the request")
 	}
 	if _, err := s.inbox.Receive(r.Context(), in); err != nil {
 		return s.failed(string(r.Resource), err)

@@ -138,7 +138,7 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 	uri := fspiop.ResourceURI(r.URL.EscapedPath())
 	path, problem := fspiop.SplitPath(uri)
 	if problem != nil {
-		return nil, nil, fspiop.NewError(fspiop.CodeUnknownURI, "the path is none of this API")
+		return nil, nil, fspiop.NewError(fspiop.CodeUnknownURI, "the path is not part of this API")
 	}
 	do, problem := find(r.Method, path)
 	if problem != nil {

@@ -21,7 +21,7 @@ func Callbacks(prefix string, take func(context.Context, Notification) error) ht
 	mux.HandleFunc("PUT "+prefix+"/{tenant}/{transactionId}", func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxAnswer))
 		if err != nil || !json.Valid(body) {
-			refuse(w, http.StatusBadRequest, "validation", "formatError", "the callback is no JSON")
+			refuse(w, http.StatusBadRequest, "validation", "formatError", "the callback is not JSON")
 			return
 		}
 		if err := take(r.Context(), Notification{Tenant: r.PathValue("tenant"), TransactionID: r.PathValue("transactionId"), Body: body}); err != nil {

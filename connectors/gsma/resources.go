@@ -90,4 +90,4 @@ func judge(t Transaction) Answer {
 	return Answer{Result: pendingResult, Accepted: true}
 }
 
-var pendingResult = contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "the provider is not done with the transaction"}
+var pendingResult = contract.Result{Outcome: contract.Unknown, Source: "scheme", Reason: "the transaction is still pending at the provider"}

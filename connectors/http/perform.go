@@ -103,7 +103,7 @@ func (c *caller) build(ctx context.Context, in Request, key string) (*nethttp.Re
 	body, contentType := content(in.Body)
 	r, err := nethttp.NewRequestWithContext(ctx, in.method(), in.URL, bytes.NewReader(body))
 	if err != nil {
-		return nil, errors.New("url is no address that can be called")
+		return nil, errors.New("url is not an address that can be called")
 	}
 	if len(in.QueryParameters) > 0 {
 		query := r.URL.Query()

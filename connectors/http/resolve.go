@@ -13,7 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/limit"
 )
 
-var errNoTrace = errors.New("the service knows nothing of the request")
+var errNoTrace = errors.New("the service has no record of the request")
 
 // resolve finds out what became of a request that may have been sent.
 func (c *caller) resolve(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[Response] {
@@ -27,7 +27,7 @@ func (c *caller) resolve(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnk
 		}
 		why = "the status request's 404 does not rule out that it is still in flight"
 	}
-	return sdk.Unknown[Response](fmt.Errorf("the request may have been carried out, and %s: find out at the service; "+
+	return sdk.Unknown[Response](fmt.Errorf("the request may have been executed, and %s: check its outcome at the service; "+
 		"if it was, complete the job; if not, %s", why, job.ResendHint()))
 }
 
@@ -103,7 +103,7 @@ func (c *caller) ask(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown
 	question := Request{URL: strings.ReplaceAll(in.StatusRequest.URL, "{{key}}", url.QueryEscape(job.IdempotencyKey)), Headers: in.StatusRequest.Headers}
 	r, err := c.build(ctx, question, "")
 	if err != nil || !c.allowed(r.URL.Hostname()) {
-		return sdk.Fatal[Response](errors.New("statusRequest.url is no address that may be called; find out at the service what became of the request"))
+		return sdk.Fatal[Response](errors.New("statusRequest.url is not an address that may be called; check the request's outcome at the service"))
 	}
 	if err := c.authenticate(ctx, r, in.Authentication); err != nil {
 		return stillOpen(err)

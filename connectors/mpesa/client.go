@@ -229,7 +229,7 @@ func (d *digits) UnmarshalJSON(data []byte) error {
 	}
 	var number json.Number
 	if err := json.Unmarshal(data, &number); err != nil {
-		return errors.New("mpesa: a number is no number")
+		return errors.New("mpesa: a numeric field is not a number")
 	}
 	*d = digits(number.String())
 	return nil

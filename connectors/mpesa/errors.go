@@ -14,7 +14,7 @@ type decline struct {
 
 // declinedResults is the allow-list of result codes that end a push unpaid.
 var declinedResults = map[string]decline{
-	"1":          {contract.CodeInsufficientFunds, "the customer has not enough money"},
+	"1":          {contract.CodeInsufficientFunds, "the customer has insufficient funds"},
 	"2":          {contract.CodeLimitExceeded, "the amount is below M-PESA's minimum"},
 	"3":          {contract.CodeLimitExceeded, "the amount is above M-PESA's maximum"},
 	"4":          {contract.CodeLimitExceeded, "the amount would exceed the customer's daily limit"},

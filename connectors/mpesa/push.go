@@ -47,7 +47,7 @@ func (c *Client) Push(ctx context.Context, r PushRequest) (Answer, error) {
 	case refusal != nil:
 		return *refusal, nil
 	case !phone.MatchString(number):
-		return refused(contract.CodeInvalidRequest, "the payer is no phone number with its country's code"), nil
+		return refused(contract.CodeInvalidRequest, "the payer is not a phone number with a country code"), nil
 	}
 	timestamp, password := c.signed()
 	body := pushBody{

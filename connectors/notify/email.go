@@ -106,7 +106,7 @@ func (m Mail) client() (*mail.Client, error) {
 func (m Mail) compose(job sdk.Job[Email]) (*mail.Msg, error) {
 	message := mail.NewMsg()
 	if err := message.From(m.From); err != nil {
-		return nil, errors.New("the sender's address is none")
+		return nil, errors.New("the sender's address is invalid")
 	}
 	for i, to := range job.Variables.To {
 		if err := message.AddTo(to); err != nil {

@@ -108,7 +108,7 @@ func post(ctx context.Context, address, id, event string, data json.RawMessage, 
 	}
 	r, err := nethttp.NewRequestWithContext(ctx, nethttp.MethodPost, address, bytes.NewReader(body))
 	if err != nil {
-		return nil, errors.New("url is no address that can be called")
+		return nil, errors.New("url is not an address that can be called")
 	}
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Set(HeaderEvent, id)

@@ -43,7 +43,7 @@ func (e *execution) run() {
 	case v.kind == kindDone:
 		e.log.Debug("job done", "took", time.Since(began))
 	case v.behind != "":
-		e.trouble(ctx, "jobs are put back, because what they call does not keep up", errors.New(v.message), lasting)
+		e.trouble(ctx, "jobs are returned to the engine, because their target is too slow", errors.New(v.message), lasting)
 	default:
 		e.log.Warn("job not done", "outcome", v.outcome(), "code", v.code, "message", v.message, "took", time.Since(began))
 	}

@@ -35,7 +35,7 @@ func TestHeadersShapeTheAnswer(t *testing.T) {
 		{"resultVariable", map[string]string{"resultVariable": "answer"}, done, "completed", `{"answer":{"reference":"r1"}}`, 1},
 		{"resultExpression", map[string]string{"resultExpression": `={ref: reference, whole: response}`}, done, "completed", `{"ref":"r1","whole":{"reference":"r1"}}`, 1},
 		{"both", map[string]string{"resultVariable": "a", "resultExpression": `{b: 1}`}, done, "completed", `{"a":{"reference":"r1"},"b":1}`, 1},
-		{"a result that is no context", map[string]string{"resultExpression": `1`}, done, "incident", "header resultExpression: its result is no context", 1},
+		{"a result that is no context", map[string]string{"resultExpression": `1`}, done, "incident", "header resultExpression: its result is not a context", 1},
 		{"a broken expression", map[string]string{"resultExpression": `=1 +`}, done, "incident", "header resultExpression: failed to parse", 1},
 		{"an answer that is an error", map[string]string{"errorExpression": `if reference = "r1" then bpmnError("E1", "bad (" + reference + ")") else null`}, done, "error", `E1 bad (r1) `, 1},
 		{"with variables", map[string]string{"errorExpression": `=bpmnError("E1", "m", {x: [1, 2]})`}, done, "error", `E1 m {"x":[1,2]}`, 1},
@@ -48,7 +48,7 @@ func TestHeadersShapeTheAnswer(t *testing.T) {
 		{"jobError counts down", map[string]string{"errorExpression": `jobError("again")`, "retryBackoff": "PT0.001S"}, done, "incident", "again", 3},
 		{"an error without a code", map[string]string{"errorExpression": `={message: "m"}`}, done, "incident", "header errorExpression: its result has no code", 1},
 		{"retryBackoff", map[string]string{"retryBackoff": "PT0.001S"}, sdk.NotSent[out](errors.New("full")), "incident", "full", 3},
-		{"retryBackoff that is none", map[string]string{"retryBackoff": "soon"}, done, "incident", `header retryBackoff: "soon" is no ISO-8601 duration`, 1},
+		{"retryBackoff that is none", map[string]string{"retryBackoff": "soon"}, done, "incident", `header retryBackoff: "soon" is not an ISO-8601 duration`, 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			g, client := sdktest.NewGateway(t)

@@ -51,7 +51,7 @@ func mappingOf(headers map[string]string) (m mapping, err error) {
 	if text := headers[HeaderRetryBackoff]; text != "" {
 		d, err := feel.ParseDuration(text)
 		if err != nil || d.Months != 0 {
-			return m, fmt.Errorf("header %s: %q is no ISO-8601 duration of days or less", HeaderRetryBackoff, text)
+			return m, fmt.Errorf("header %s: %q is not an ISO-8601 duration of days or less", HeaderRetryBackoff, text)
 		}
 		m.backoff = max(time.Duration(d.Days)*24*time.Hour+time.Duration(d.Seconds)*time.Second+time.Duration(d.Nanos), 0)
 	}
@@ -92,7 +92,7 @@ func (m mapping) mapResult(v verdict) verdict {
 			return fatal(fmt.Errorf("header %s: %w", HeaderResultExpression, err))
 		}
 		if err := json.Unmarshal(text, &variables); err != nil {
-			return fatal(fmt.Errorf("header %s: its result is no context", HeaderResultExpression))
+			return fatal(fmt.Errorf("header %s: its result is not a context", HeaderResultExpression))
 		}
 	}
 	text, err := json.Marshal(variables)

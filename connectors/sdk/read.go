@@ -99,7 +99,7 @@ func (a *attempt) readHeaders(ctx context.Context, job *JobInfo) (err error) {
 		return nil
 	}
 	if err := json.Unmarshal([]byte(a.job.CustomHeaders), &job.Headers); err != nil {
-		return errors.New("the job's headers are not a JSON object of texts")
+		return errors.New("the job's headers are not a JSON object of strings")
 	}
 	if a.authored, err = takeSecretInputs(job.Headers); err != nil {
 		return err

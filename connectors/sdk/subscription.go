@@ -153,7 +153,7 @@ func (s *subscription) poll(ctx context.Context) {
 			return
 		case err != nil:
 			failures++
-			s.trouble(ctx, "asking for jobs fails; it is tried again", err, failures)
+			s.trouble(ctx, "job activation failed; retrying", err, failures)
 			sleep(ctx, s.worker.reconnect.After(failures))
 		case jobs == 0:
 			failures = 0

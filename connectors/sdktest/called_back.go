@@ -50,7 +50,7 @@ func (c CalledBack) Check() error {
 	case len(ids) != 2:
 		return fmt.Errorf("two callbacks came, and the hub has %d", len(ids))
 	case ids[0] == "" || ids[0] != ids[1]:
-		return fmt.Errorf("the same callback has the ids %q: the hub cannot know the repeat", ids)
+		return fmt.Errorf("the same callback has the ids %q: the hub cannot detect the duplicate", ids)
 	}
 	forged := told[:len(told)-1] + "-"
 	if forged == told {

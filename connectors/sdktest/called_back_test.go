@@ -63,7 +63,7 @@ func TestBrokenCallbacksAreCaught(t *testing.T) {
 				calls++
 				return map[string]string{"received": fmt.Sprint(calls)}, nil
 			}
-		}, "cannot know the repeat"},
+		}, "cannot detect the duplicate"},
 		{"it looks at no code", func(a *acme) {
 			var told string
 			a.around = func(h http.Handler) http.Handler {

@@ -29,7 +29,7 @@ func Contract(t *testing.T, handler sdk.Handler, cases ...Case) {
 	for _, c := range cases {
 		t.Run(c.Name, func(t *testing.T) {
 			if c.Effects != nil && !handler.Resolves() {
-				t.Error("the handler changes something outside and has no resolver; make it with HandleResolving")
+				t.Error("the handler has side effects but no resolver; create it with HandleResolving")
 			}
 			t.Run("delivered twice", func(t *testing.T) { twice(t, handler, c) })
 			t.Run("wrong types", func(t *testing.T) { wrongTypes(t, handler) })

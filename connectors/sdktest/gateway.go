@@ -234,7 +234,7 @@ func (g *Gateway) Wait(key int64, atMost time.Duration, states ...string) (End, 
 		select {
 		case <-changed:
 		case <-late:
-			return end, fmt.Errorf("job %d is %+v after %s, and was to become one of %v", key, end, atMost, states)
+			return end, fmt.Errorf("job %d is %+v after %s, want one of %v", key, end, atMost, states)
 		}
 	}
 }

@@ -127,7 +127,7 @@ func (g *Gateway) FailJob(_ context.Context, r *gatewaypb.FailJobRequest) (*gate
 func (g *Gateway) SetVariables(_ context.Context, r *gatewaypb.SetVariablesRequest) (*gatewaypb.SetVariablesResponse, error) {
 	var local map[string]json.RawMessage
 	if err := json.Unmarshal([]byte(r.Variables), &local); err != nil || !r.Local {
-		return nil, status.Error(codes.InvalidArgument, "a JSON object of local variables is wanted")
+		return nil, status.Error(codes.InvalidArgument, "expected a JSON object of local variables")
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -31,20 +31,20 @@ var ErrNotStarted = errors.New("the connector could not be started")
 // Rows are all rules, in the order in which they are best read.
 func Rows() []Row {
 	return []Row{
-		{"duplicate delivery", "the same work delivered again has no second effect and the same result", duplicateDelivery},
-		{"crash before the call", "a worker that dies before anything was sent leaves work that another does", crashBefore},
-		{"crash after the call", "a worker that dies after the effect leaves work that another finishes without a second effect", crashAfter},
+		{"duplicate delivery", "a redelivered job has the same result and no second effect", duplicateDelivery},
+		{"crash before the call", "if a worker crashes before sending, another worker completes the job", crashBefore},
+		{"crash after the call", "if a worker crashes after the effect, another worker completes the job without repeating it", crashAfter},
 		{"lost answer", "after a lost response, the target is queried before any resend", lostAnswer},
 		{"silent target", "while the target cannot be queried, nothing is resent or concluded", silentTarget},
 		{timeoutRow, "a response that times out is treated as lost", slowAnswer},
 		{"wrong answer", "a response for another key is not trusted", wrongAnswer},
-		{"rejected repeat", "an error in response to a repeat is no rejection while the first request may have been executed", rejectedRepeat},
-		{"two workers with one job", "two workers that do the same job at the same time have one effect and one report", twoWorkers},
-		{"lock expiry", "a job whose lease ends during the work is done again with the same key", lockExpiry},
+		{"rejected repeat", "an error in response to a retry is not a rejection while the first request may have been executed", rejectedRepeat},
+		{"two workers with one job", "two workers that run the same job concurrently produce one effect and one result", twoWorkers},
+		{"lock expiry", "a job whose lease expires is retried with the same key", lockExpiry},
 		{"cancelled job", "a cancelled job does not affect other jobs", cancelledJob},
-		{"malformed variables", "variables that do not fit are the BPMN error InvalidInput with the path, before anything is sent", malformedVariables},
+		{"malformed variables", "invalid variables raise the BPMN error InvalidInput with their path, before anything is sent", malformedVariables},
 		{"secret canaries", "no log, report or result shows a secret, even when the target repeats it", secretCanaries},
-		{"restart", "a worker that is stopped finishes what it does and leaves the rest to the next one", restart},
+		{"restart", "a worker that is stopped finishes its running jobs and leaves the rest to the next worker", restart},
 	}
 }
 
@@ -221,7 +221,7 @@ func (b *bench) addWith(work int64, variables string) int64 {
 func (b *bench) completed(key int64) (End, error) {
 	end, err := b.gateway.Wait(key, patience, "completed", "error", "incident")
 	if err == nil && end.State != "completed" {
-		err = fmt.Errorf("job %d ended as %+v, and was to be completed", key, end)
+		err = fmt.Errorf("job %d ended as %+v, want completed", key, end)
 	}
 	return end, err
 }

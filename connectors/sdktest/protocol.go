@@ -53,7 +53,7 @@ func (p Protocol) API() (API, error) {
 	case !strings.Contains(p.Ask.Path, keyPlace):
 		return API{}, errors.New("ask has no {key} in its path")
 	case !strings.Contains(string(p.Done), keyPlace):
-		return API{}, errors.New("done has no {key}: a connector could not tell whether a response is for its request")
+		return API{}, errors.New("done has no {key}: a connector could not match a response to its request")
 	}
 	unknown := p.Unknown
 	if unknown == 0 {

@@ -104,7 +104,7 @@ func malformedVariables(b *bench) error {
 	}
 	var fit map[string]any
 	if err := json.Unmarshal([]byte(b.Variables), &fit); err != nil {
-		return fmt.Errorf("the subject's variables are no JSON object: %w", err)
+		return fmt.Errorf("the subject's variables are not a JSON object: %w", err)
 	}
 	for i, bad := range malformed(fit) {
 		end, err := b.gateway.Wait(b.addWith(int64(100+i), bad.text), patience, "completed", "error", "incident")
@@ -116,7 +116,7 @@ func malformedVariables(b *bench) error {
 		}
 	}
 	if seen := b.target.Seen(); seen.Sends > 0 {
-		return fmt.Errorf("%d requests were sent for variables that do not fit", seen.Sends)
+		return fmt.Errorf("%d requests were sent despite invalid variables", seen.Sends)
 	}
 	_, err := b.completed(b.add(1))
 	return err
@@ -164,7 +164,7 @@ func secretCanaries(b *bench) error {
 	}
 	encoded := base64.StdEncoding.EncodeToString([]byte(canary))
 	if heard := b.target.Seen().Heard; !strings.Contains(heard, canary) && !strings.Contains(heard, encoded) {
-		return fmt.Errorf("the secret %s did not reach the target: it heard %q", b.Secret, heard)
+		return fmt.Errorf("the secret %s did not reach the target, which received %q", b.Secret, heard)
 	}
 	for where, text := range map[string]string{
 		"the connector's log": b.log.text(), "a report": strings.Join(b.gateway.Heard(), "\n"), "the job's end": fmt.Sprintf("%+v", end),

@@ -80,7 +80,7 @@ func (b *bench) expire() error {
 	}
 	time.Sleep(settle) // what was held has its effect now, and its worker reports
 	if keys := b.target.Seen().Keys; len(keys) != 1 && !b.ReadOnly {
-		return fmt.Errorf("one piece of work was sent under %d keys: %v", len(keys), keys)
+		return fmt.Errorf("one job was sent under %d keys: %v", len(keys), keys)
 	}
 	if end := b.gateway.End(key); end.State != "completed" {
 		return fmt.Errorf("the job became %+v after it was completed", end)

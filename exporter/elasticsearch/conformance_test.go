@@ -63,7 +63,7 @@ func TestConformance(t *testing.T) {
 		sinks, err := settings.Sinks("8.8.0")
 		return exportertest.Subject{
 			Sink: sinks, Read: func() ([]audit.Item, error) { return readBack(t, settings) }, Exact: true, // a repeat replaces itself
-			Faults:   []exportertest.Fault{w.fault("connections break off", 1), w.fault("it is busy", http.StatusTooManyRequests), readOnly},
+			Faults:   []exportertest.Fault{w.fault("connections are reset", 1), w.fault("429 responses", http.StatusTooManyRequests), readOnly},
 			Patience: 2 * time.Minute, Close: front.Close,
 		}, err
 	})

@@ -71,7 +71,7 @@ func run(t *testing.T, factory Factory) (outcomes []string) {
 		t.Run(rule.Name, func(t *testing.T) {
 			outcome = "–"
 			rule.Run(t, factory)
-			outcome = "holds"
+			outcome = "passed"
 		})
 		outcomes, all = append(outcomes, outcome), all && outcome != ""
 	}
@@ -85,7 +85,7 @@ func run(t *testing.T, factory Factory) (outcomes []string) {
 func (r Rule) Run(reporter Reporter, factory Factory) {
 	subject, err := factory()
 	if err != nil {
-		reporter.Fatalf("the subject could not be made: %v", err)
+		reporter.Fatalf("the subject could not be created: %v", err)
 	}
 	if subject.Close != nil {
 		defer subject.Close()

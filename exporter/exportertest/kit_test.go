@@ -181,28 +181,28 @@ func TestBrokenSinksFailTheirRow(t *testing.T) {
 		"answers before it is done": {spoilt(func(s *sink, items []audit.Item) []audit.Item {
 			s.held = append(s.held, items...)
 			return nil
-		}), "what was flushed is there before the sink is closed"},
+		}), "flushed records are readable before the sink closes"},
 		"writes other characters": {spoilt(func(_ *sink, items []audit.Item) []audit.Item {
 			for i := range items {
 				items[i].JSON = bytes.ToValidUTF8(bytes.ReplaceAll(items[i].JSON, []byte("ü"), []byte{0xfc}), []byte("?"))
 			}
 			return items
-		}), "texts arrive as they are"},
+		}), "strings arrive unchanged"},
 		"drops what is too large": {spoilt(func(_ *sink, items []audit.Item) []audit.Item {
 			return slices.DeleteFunc(items, func(i audit.Item) bool { return len(i.JSON) > 1<<20 })
 		}), "records of several MiB arrive"},
 		"claims to hold more than it does": {subjects(false, func(p *place) {
 			p.forgetful, p.claimed = true, map[int32]audit.Head{}
-		}, nil), "it goes on after a restart at any point"},
-		"does not hear that it ends": {impatient(subjects(false, nil, func(s *sink) { s.deaf = true })), "a delivery that is broken off is done again"},
+		}, nil), "it resumes after a restart at any point"},
+		"does not hear that it ends": {impatient(subjects(false, nil, func(s *sink) { s.deaf = true })), "an interrupted delivery is retried"},
 		"takes a failure for done": {subjects(false, nil, func(s *sink) {
 			s.onFailed = func([]audit.Item) error { return nil }
-		}), "it goes on after each fault of the place"},
+		}), "it recovers from each fault of the destination"},
 		"says it is exact and repeats": {func() (exportertest.Subject, error) {
 			s, err := subjects(false, nil, nil)()
 			s.Exact = true
 			return s, err
-		}, "it goes on after a restart at any point"},
+		}, "it resumes after a restart at any point"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rules := exportertest.Rules()

@@ -35,7 +35,7 @@ func RunListed(t *testing.T, name string, factory Factory) {
 	for _, rule := range Rules() {
 		heading = append(heading, rule.Name)
 	}
-	hold(t, append(heading, "faults that were made", "repeats after faults and restarts"))
+	hold(t, append(heading, "injected faults", "duplicates after faults and restarts"))
 	hold(t, append(append([]string{name}, outcomes...), cmp.Or(strings.Join(broken, "; "), "none"), repeats))
 }
 

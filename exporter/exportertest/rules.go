@@ -15,12 +15,12 @@ import (
 func Rules() []Rule {
 	return []Rule{
 		{"everything arrives once and in order", inOrder},
-		{"what was flushed is there before the sink is closed", durable},
-		{"texts arrive as they are", texts},
+		{"flushed records are readable before the sink closes", durable},
+		{"strings arrive unchanged", texts},
 		{"records of several MiB arrive", huge},
-		{"it goes on after a restart at any point", restarts},
-		{"a delivery that is broken off is done again", brokenOff},
-		{"it goes on after each fault of the place", faults},
+		{"it resumes after a restart at any point", restarts},
+		{"an interrupted delivery is retried", brokenOff},
+		{"it recovers from each fault of the destination", faults},
 	}
 }
 
@@ -167,7 +167,7 @@ const faultTime = 300 * time.Millisecond
 // faults delivers while the place is broken, and after it was mended; then once more with a start in it.
 func faults(s *scene) {
 	if len(s.Faults) == 0 {
-		s.Skipf("the subject names no fault of its place")
+		s.Skipf("the subject lists no faults of its destination")
 	}
 	for i, fault := range s.Faults {
 		st := s.stream(int32(i+1), jobs(20)...)

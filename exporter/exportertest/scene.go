@@ -202,7 +202,7 @@ func compare(want, found []audit.Item, repeats bool) string {
 		case n < 1 || n > int64(len(want)):
 			return fmt.Sprintf("sequence %d was never flushed (%d items were)", n, len(want))
 		case n <= last && !repeats:
-			return fmt.Sprintf("sequence %d comes again after %d: out of order, or a repeat where none was promised", n, last)
+			return fmt.Sprintf("sequence %d comes again after %d: out of order, or a duplicate from an exactly-once sink", n, last)
 		case n > last+1:
 			return fmt.Sprintf("sequence %d follows %d: a gap, or out of order", n, last)
 		}

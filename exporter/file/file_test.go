@@ -63,7 +63,7 @@ func TestConformance(t *testing.T) {
 		return exportertest.Subject{
 			Exact: true, Sink: sinks(t, file.Settings{Dir: dir, FileAge: 40 * time.Millisecond}),
 			Read:   func() ([]audit.Item, error) { return read(dir) },
-			Faults: []exportertest.Fault{{Name: "the folder is not there", Begin: blocked, End: free}},
+			Faults: []exportertest.Fault{{Name: "the folder is missing", Begin: blocked, End: free}},
 		}, nil
 	})
 }

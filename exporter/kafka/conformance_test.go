@@ -28,8 +28,8 @@ func TestConformance(t *testing.T) {
 	})
 	faults := []exportertest.Fault{
 		{Name: "replicas are missing", Begin: func() { refused.Store(true) }, End: func() { refused.Store(false) }},
-		{Name: "connections end", Begin: func() { silent.Store(true) }, End: func() { silent.Store(false) }},
-		{Name: "answers are lost", Begin: func() { cluster.lose.Store(1 << 30) }, End: func() { cluster.lose.Store(0) }},
+		{Name: "connections are closed", Begin: func() { silent.Store(true) }, End: func() { silent.Store(false) }},
+		{Name: "responses are lost", Begin: func() { cluster.lose.Store(1 << 30) }, End: func() { cluster.lose.Store(0) }},
 	}
 	for _, delivery := range []string{"at-least-once", "exactly-once"} {
 		t.Run(delivery, func(t *testing.T) {

@@ -105,7 +105,7 @@ func canonicalValue(d *json.Decoder, depth int) (any, error) {
 		}
 		key, ok := token.(string)
 		if !ok {
-			return nil, errors.New("is not JSON: a key is no string")
+			return nil, errors.New("is not JSON: a key is not a string")
 		}
 		if folded := strings.ToLower(key); seen[folded] {
 			return nil, fmt.Errorf("has a key twice (at byte %d)", d.InputOffset())

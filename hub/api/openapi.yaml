@@ -23,8 +23,8 @@ paths:
     post:
       operationId: createTransfer
       tags: [payments]
-      summary: Start a transfer
-      description: "The caller's customer pays. The flow is the tenant's for payment-transfer."
+      summary: Start a payment
+      description: "The caller's customer pays. Starts the tenant's payment-transfer flow."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -234,7 +234,7 @@ paths:
       operationId: consentByPassword
       tags: [payments]
       summary: Submit a payer's one-time password
-      description: "While GET /channel/transfer/{transactionId} of a request to pay with authenticationType OTP shows authorization, the payer's institution waits for this."
+      description: "For a request to pay with authenticationType OTP. Call it while GET /channel/transfer/{transactionId} shows authorization."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Signature"
@@ -250,7 +250,7 @@ paths:
             example: {response: ENTERED, otp: "123456"}
       responses:
         "200":
-          description: It goes to the payer's institution.
+          description: Forwarded to the payer's institution.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Acted"}
@@ -271,7 +271,7 @@ paths:
       operationId: collect
       tags: [payments]
       summary: Collect money into an account
-      description: "A customer's phone pays into an account of the tenant. The flow's name may have {scheme} and {ams} in it."
+      description: "Collects from a customer's mobile wallet into an account of the tenant. The flow's id may contain {scheme} and {ams}."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -313,7 +313,7 @@ paths:
     post:
       operationId: gsmaTransfer
       tags: [payments]
-      summary: Start a transfer (GSMA format)
+      summary: Start a payment (GSMA format)
       description: "Validation errors are reported in the order missing, malformed, not above zero, same parties."
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -405,7 +405,7 @@ paths:
       operationId: gsmaTransaction
       tags: [payments]
       summary: Start a transaction by type (Payment Hub EE's GSMA format)
-      description: "The flow's name may have {subType}, {type} and {amsName} in it."
+      description: "The flow's id may contain {subType}, {type} and {amsName}."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -453,10 +453,10 @@ paths:
     post:
       operationId: createBatch
       tags: [payments]
-      summary: Pay the rows of a file
+      summary: Pay a batch file
       description: |
-        The whole file is checked first: with one mistake in it nothing is paid, and every mistake is listed with its line and column. Each
-        row is a payment of its own, once. Two rows with the same payee and amount are two payments; two with the same request_id are refused.
+        The whole file is validated first. If it has an error, nothing is paid, and every error is listed with its line and column. Each
+        row is paid once. Two rows with the same payee and amount are two payments; a duplicate request_id is an error.
         X-CallbackURL is called when 20, 40, 60, 80 and 100 percent of the payments have ended.
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -490,7 +490,7 @@ paths:
                   format: binary
                   description: |
                     A CSV file or an xlsx workbook. Its header names the columns: request_id, payer_identifier_type,
-                    payer_identifier, payee_identifier_type, payee_identifier, amount, currency, and if wanted id, payment_mode, note, payee_dfsp_id.
+                    payer_identifier, payee_identifier_type, payee_identifier, amount, currency, and optionally id, payment_mode, note, payee_dfsp_id.
           application/json:
             schema:
               type: array
@@ -906,7 +906,7 @@ paths:
       operationId: resolveTransaction
       tags: [operators]
       summary: Decide a payment in doubt
-      description: "With operator it ends an unknown outcome of one of payhub's flows (message operator-decision); else the whole body becomes variables of the flow of Payment Hub EE that waits (message operator-manual-recovery, correlated with the id)."
+      description: "With the field operator, resolves an unknown outcome in a built-in flow (message operator-decision). Otherwise the body becomes variables of the waiting Payment Hub EE flow (message operator-manual-recovery, correlated by the id)."
       parameters:
         - name: id
           in: path
@@ -1111,17 +1111,17 @@ components:
       schema: {type: string}
   headers:
     Waits:
-      description: How long this request would have waited; only where Prefer asks for it.
+      description: The maximum wait that was applied; present only if the request has Prefer.
       schema: {type: string}
     Replayed:
-      description: "true when it was started by an earlier request."
+      description: "true if this is the response to an earlier request with the same idempotency key."
       schema: {type: string, enum: ["true"]}
     Warning:
       description: "Only on Zeebe; names the guarantees that do not hold."
       schema: {type: string}
   responses:
     Problem:
-      description: What is wrong, where, and what to do.
+      description: The error, its location and a hint.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Problem"}
@@ -1146,8 +1146,8 @@ components:
       required: [requestId, debitParty, creditParty, amount, currency]
       properties:
         requestId: {type: string, minLength: 1, maxLength: 128, description: The caller's own id of the payment. No other row has it.}
-        debitParty: {type: array, minItems: 1, description: "Who pays; the first counts.", items: {type: object, required: [key, value], properties: {key: {type: string}, value: {type: string}}}}
-        creditParty: {type: array, minItems: 1, description: "Who is paid; the first counts.", items: {type: object, required: [key, value], properties: {key: {type: string}, value: {type: string}}}}
+        debitParty: {type: array, minItems: 1, description: "The payer. Only the first entry is used.", items: {type: object, required: [key, value], properties: {key: {type: string}, value: {type: string}}}}
+        creditParty: {type: array, minItems: 1, description: "The payee. Only the first entry is used.", items: {type: object, required: [key, value], properties: {key: {type: string}, value: {type: string}}}}
         payeeDfspId: {type: string, description: "The payee's institution; else X-PayeeDFSP-ID, else the tenant's default."}
         paymentMode: {type: string, description: "closedloop between tenants of this hub, mojaloop over the scheme: how the tenant pays. It may be left out."}
         amount: {type: string, description: Decimal.}
@@ -1176,7 +1176,7 @@ components:
         cancelled: {type: integer, description: "Never to be started, because the batch was cancelled."}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
-        currency: {type: string, description: "This and the amounts beside it are there when the file has one currency."}
+        currency: {type: string, description: "This and the other amounts are present if the file has one currency."}
         totalAmount: {type: string}
         successfulAmount: {type: string}
         failedAmount: {type: string}
@@ -1224,7 +1224,7 @@ components:
           pattern: '^([A-Z]{3})?$'
         authenticationType:
           type: string
-          description: Of a request to pay over a Mojaloop scheme. OTP lets the payer agree by a one-time password at the payee's device.
+          description: For a request to pay over a Mojaloop scheme. OTP lets the payer approve with a one-time password at the payee's device.
           enum: [OTP, ""]
     Party:
       type: object
@@ -1244,7 +1244,7 @@ components:
       properties:
         amount:
           type: string
-          description: A decimal above zero, with at most as many places as the currency has.
+          description: A positive decimal, with at most as many decimal places as the currency has.
           pattern: '^(0|[1-9][0-9]*)(\.[0-9]+)?$'
         currency: {type: string, pattern: "^[A-Z]{3}$"}
     CustomData:
@@ -1364,7 +1364,7 @@ components:
         errorInformation: {$ref: "#/components/schemas/Reason"}
         parties:
           type: array
-          description: Those of a registration of many, in the order of the request.
+          description: The results of a bulk registration, in the order of the request.
           items:
             type: object
             required: [idType, idValue, registrationState]
@@ -1466,7 +1466,7 @@ components:
         payer: {$ref: "#/components/schemas/Party"}
         payee: {$ref: "#/components/schemas/Party"}
         fees: {type: array, items: {$ref: "#/components/schemas/Fee"}}
-        references: {type: object, description: "A provider's own names for the payment, such as mpesaReceiptNumber.", additionalProperties: {type: string}}
+        references: {type: object, description: "The provider's references for the payment, such as mpesaReceiptNumber.", additionalProperties: {type: string}}
         refunds: {type: array, description: "The refunds that passed their check, oldest first.", items: {$ref: "#/components/schemas/RefundState"}}
     Fee:
       type: object
@@ -1486,7 +1486,7 @@ components:
         transferState: {$ref: "#/components/schemas/State"}
     Authorization:
       type: object
-      description: Of a request to pay whose payer is to enter a one-time password now.
+      description: Present while the payer of a request to pay must enter a one-time password.
       required: [retriesLeft, amount]
       additionalProperties: false
       properties:
@@ -1500,13 +1500,13 @@ components:
         otp: {type: string, pattern: "^[0-9]{3,10}$", description: With ENTERED.}
     Exchange:
       type: object
-      description: Of a payment in another currency than the payer's account has.
+      description: Present if the payment's currency differs from that of the payer's account.
       required: [source, target, rate, expiration, agreed]
       additionalProperties: false
       properties:
         source: {$ref: "#/components/schemas/Amount"}
         target: {$ref: "#/components/schemas/Amount"}
-        rate: {type: string, description: "How much of the target's currency is given for one of the source's."}
+        rate: {type: string, description: "Units of the target currency per unit of the source currency."}
         expiration: {type: string, format: date-time}
         agreed: {type: boolean}
     TxnState:
@@ -1520,9 +1520,9 @@ components:
     State:
       type: string
       description: |
-        RECEIVED: accepted, no money held. RESERVED: the payer's money is held; with errorInformation IN_DOUBT a
-        policy or a person has to find out. COMMITTED: payee credited and payer debited. ABORTED: no money moved,
-        nothing is held; errorInformation says why.
+        RECEIVED: accepted, no money held. RESERVED: the payer's money is held or, with errorInformation IN_DOUBT, the
+        outcome is unknown. COMMITTED: payee credited and payer debited. ABORTED: no money moved,
+        nothing is held; errorInformation has the reason.
       enum: [RECEIVED, RESERVED, COMMITTED, ABORTED]
     Reason:
       type: object

@@ -48,7 +48,7 @@ func (a *API) beginRegistration(r *http.Request, api, purpose string, body about
 		body.validate(v)
 	}
 	if in.callback != "" {
-		v.add(codeFormat, headerCallback, "is not accepted here: a registration is no payment and has no state to call back about")
+		v.add(codeFormat, headerCallback, "is not accepted here: a registration is not a payment and has no state to call back about")
 	}
 	if p := v.problem(); p != nil {
 		return refuse(p)

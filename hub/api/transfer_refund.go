@@ -135,7 +135,7 @@ func standing(given []seen) (seen, bool) {
 func (a *API) Refund(ctx context.Context, tenantID, original, callerID string, amount *contract.Amount, reason string) (string, error) {
 	caller, known := a.tenants.Get(tenantID)
 	if !known {
-		return "", problem(http.StatusNotImplemented, codeNotThere, "the institution that was paid is no tenant of this hub: only it can refund the payment")
+		return "", problem(http.StatusNotImplemented, codeNotThere, "the institution that was paid is not a tenant of this hub: only it can refund the payment")
 	}
 	request := RefundRequest{Amount: amount, Reason: reason}
 	body, err := json.Marshal(request)

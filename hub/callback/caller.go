@@ -147,7 +147,7 @@ func (c *Caller) request(ctx context.Context, policy Policy, d contract.Callback
 	body := []byte(d.Body)
 	request, err := http.NewRequestWithContext(ctx, method, d.URL, bytes.NewReader(body))
 	if err != nil {
-		return nil, forbidden("it is no URL")
+		return nil, forbidden("it is not a URL")
 	}
 	for name, value := range map[string]string{
 		"Content-Type": "application/json", "User-Agent": "payhub", "Platform-TenantId": d.Tenant,

@@ -62,7 +62,7 @@ func Check(engine Engine, payments Payments, now func() time.Time) sdk.Handler {
 		status, err := payments.Status(ctx, q.Tenant, q.API, q.Key)
 		switch {
 		case errors.Is(err, sdk.ErrNotFound):
-			return sdk.Fatal[answer](errors.New("the payment to call back about is not known: its key was kept too short, or the instance was started by hand"))
+			return sdk.Fatal[answer](errors.New("the payment to call back about is not known: its idempotency key has expired, or the instance was started by hand"))
 		case err != nil:
 			return sdk.Retryable[answer](err, 0)
 		}

@@ -44,7 +44,7 @@ func (p Policy) Check(text string) error {
 	case len(text) > MaxURL:
 		return forbidden("it is longer than %d bytes", MaxURL)
 	case err != nil || u.Opaque != "" || u.Host == "" || !utf8.ValidString(text) || strings.ContainsFunc(text, unprintable):
-		return forbidden("it is no absolute URL")
+		return forbidden("it is not an absolute URL")
 	case u.Scheme != "https" && !(u.Scheme == "http" && p.Private):
 		return forbidden("its scheme must be https")
 	case u.User != nil:

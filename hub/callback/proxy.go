@@ -26,7 +26,7 @@ func (t tunnels) dial(ctx context.Context, _, address string) (net.Conn, error) 
 	defer cancel()
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
-		return nil, forbidden("it is no URL")
+		return nil, forbidden("it is not a URL")
 	}
 	found, err := t.names.LookupNetIP(ctx, "ip", host)
 	if err != nil {

@@ -58,7 +58,7 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 		if len(w.s.Silent) > 0 {
 			w.s.Reason += "; no response came from " + strings.Join(w.s.Silent, ", ")
 		}
-		w.note("given up", string(w.s.Outcome))
+		w.note("moved to the exception queue", string(w.s.Outcome))
 		w.metrics.settled(w.s.Outcome, w.m.Channel)
 		return w.done()
 	}
@@ -72,7 +72,7 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 	if err := errors.Join(w.doubted(ctx, owner), w.journal(ctx)); err != nil {
 		return again(err)
 	}
-	w.note("given up", string(w.s.Outcome))
+	w.note("moved to the exception queue", string(w.s.Outcome))
 	w.metrics.settled(w.s.Outcome, w.m.Channel)
 	return w.byPolicy(ctx, owner)
 }

@@ -44,7 +44,7 @@ func (s standing) againstBooking(m contract.Inbound) string {
 	case m.Facts.State != "" && !success(m.Facts.State):
 		return "the message does not report a success; dismiss it"
 	case !m.Facts.Collected && s.Hold.Outcome != contract.Done && s.PayerLookup.Outcome != contract.Done:
-		return "the payment knows no account of the payer here; settle it outside and dismiss the message"
+		return "the payer has no known account here; settle it outside and dismiss the message"
 	}
 	return ""
 }

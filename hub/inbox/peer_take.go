@@ -54,7 +54,7 @@ func (b *Inbox) takeIfMine(ctx context.Context, o offered, peer Peer) (peerAnswe
 		return "", err
 	}
 	if !heeded {
-		b.log.Warn("rejected a peer's message: its sender is no party to the payment",
+		b.log.Warn("rejected a peer's message: its sender is not a party to the payment",
 			"peer", peer.Name, "name", o.Message.Name, "source", o.Message.Source)
 		return answerNotMine, nil
 	}

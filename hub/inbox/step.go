@@ -140,7 +140,7 @@ func (w *work) withdraw(ctx context.Context) (settled, onItsWay bool, err error)
 	if err != nil || o.Outcome == sdk.Buffered {
 		return false, err == nil, err
 	}
-	w.note("taken back", o.Outcome.String())
+	w.note("withdrawn", o.Outcome.String())
 	settled, err = w.taken(ctx, o)
 	return settled, false, err
 }

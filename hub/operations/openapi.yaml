@@ -530,7 +530,7 @@ paths:
       summary: "Operator actions and pending approvals"
       parameters:
         - {name: state, in: query, schema: {type: string}, description: "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED or EXPIRED"}
-        - {name: kind, in: query, schema: {type: string}, description: "retry, resolve, cancel, set-variables, move, migrate, decide, refund or settle"}
+        - {name: kind, in: query, schema: {type: string}, description: "a value of the schema Kind, such as refund or decide"}
         - {name: by, in: query, schema: {type: string}, description: "the operator"}
         - {name: target, in: query, schema: {type: string}, description: "a transaction id, or the key of an instance, incident or message"}
         - {$ref: "#/components/parameters/Limit"}
@@ -1034,7 +1034,7 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/Why"}
-            example: {reason: asked the customer}
+            example: {reason: confirmed by the customer}
       responses:
         "200":
           description: OK
@@ -1060,7 +1060,7 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/Why"}
-            example: {reason: asked the customer}
+            example: {reason: confirmed by the customer}
       responses:
         "200":
           description: OK
@@ -1373,7 +1373,7 @@ components:
         application/json:
           schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
     Problem:
-      description: What is wrong, and what to do about it
+      description: The error and a hint
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Problem"}
@@ -1674,7 +1674,7 @@ components:
         actions: {type: array, items: {$ref: "#/components/schemas/Action"}}
     Late:
       type: object
-      description: what has changed about a payment after its end; without it, nothing has. State and reason of the payment are of now.
+      description: present if the payment changed after its end; the payment's state and reason are the current ones
       required: [endedAs, changedAt, reason, inboundKey]
       additionalProperties: false
       properties:

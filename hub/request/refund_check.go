@@ -40,7 +40,7 @@ func (s starter) checkRefund(ctx context.Context, job sdk.Job[refundInput]) sdk.
 		// The payee may have heard of the money before the payer's side was done with it.
 		return sdk.NotSent[refundAnswer](fmt.Errorf("the payment is %s", original.status.State))
 	case original.status.State != contract.Committed:
-		return refused(contract.CodeNotReversible, "the payment is %s, and only one that is COMMITTED can be given back", original.status.State)
+		return refused(contract.CodeNotReversible, "the payment is %s, and only a COMMITTED payment can be refunded", original.status.State)
 	}
 	amount := original.amount
 	if asked.Amount != nil {
@@ -55,7 +55,7 @@ func (s starter) checkRefund(ctx context.Context, job sdk.Job[refundInput]) sdk.
 	case errors.Is(err, current.ErrOverRefund):
 		return refused(contract.CodeLimitExceeded, "%s", err)
 	case unjournaled && job.Variables.Further:
-		return refused(contract.CodeLimitExceeded, "a payment that was started on data format 1 is given back once")
+		return refused(contract.CodeLimitExceeded, "a payment that was started on data format 1 can be refunded only once")
 	case err != nil && !unjournaled:
 		return sdk.NotSent[refundAnswer](err)
 	}
@@ -95,16 +95,16 @@ func (s starter) original(ctx context.Context, asked contract.RefundCheckRequest
 func within(amount, paid contract.Amount) (code contract.Code, reason string) {
 	back, err := money.Parse(amount.Value, amount.Currency)
 	if err != nil {
-		return contract.CodeInvalidRequest, "the amount to give back: " + err.Error()
+		return contract.CodeInvalidRequest, "the amount to refund: " + err.Error()
 	}
 	whole, err := money.Parse(paid.Value, paid.Currency)
 	switch {
 	case err != nil:
 		return contract.CodeInvalidRequest, "the amount that was paid: " + err.Error()
 	case back.Currency != whole.Currency:
-		return contract.CodeCurrencyMismatch, fmt.Sprintf("%s was paid, and %s is to be given back", whole.Currency, back.Currency)
+		return contract.CodeCurrencyMismatch, fmt.Sprintf("%s was paid, and the refund is %s", whole.Currency, back.Currency)
 	case back.Minor > whole.Minor:
-		return contract.CodeLimitExceeded, "more is to be given back than was paid"
+		return contract.CodeLimitExceeded, "the refund exceeds the amount paid"
 	}
 	return "", ""
 }

@@ -58,7 +58,7 @@ func (s starter) start(ctx context.Context, job sdk.Job[contract.Request[contrac
 	}
 	payer, known := s.tenants.Get(request.Tenant)
 	if !known || request.Origin == "" {
-		return refused(contract.CodeUnknownTenant, "the payer's institution %q is no tenant of this hub", request.Tenant)
+		return refused(contract.CodeUnknownTenant, "the payer's institution %q is not a tenant of this hub", request.Tenant)
 	}
 	once, err := s.once(payer, request)
 	if err != nil {

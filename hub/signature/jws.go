@@ -67,7 +67,7 @@ func (s *Signer) signJWS(m Message) (string, error) {
 func (v *Verifier) verifyJWS(m Message, text string, now time.Time) error {
 	object, err := jose.ParseDetached(text, m.Body, algorithms)
 	if err != nil || len(object.Signatures) != 1 {
-		return invalid("%s is no detached JWS in compact form signed with RS256, ES256 or EdDSA", Header)
+		return invalid("%s is not a detached JWS in compact form signed with RS256, ES256 or EdDSA", Header)
 	}
 	protected := object.Signatures[0].Protected.ExtraHeaders
 	if b64, ok := protected["b64"].(bool); !ok || b64 {
@@ -115,7 +115,7 @@ func inWindow(date string, now time.Time) error {
 	}
 	at, err := http.ParseTime(date)
 	if err != nil {
-		return invalid("the header Date is no date of HTTP")
+		return invalid("the header Date is not an HTTP date")
 	}
 	if d := now.Sub(at); d > Window || d < -Window {
 		return invalid("it was made at another time: Date is more than %s from the clock here", Window)

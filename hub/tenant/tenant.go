@@ -134,7 +134,7 @@ func New(tenants ...Tenant) (*Directory, error) {
 			return nil, err
 		}
 		if _, twice := byID[t.ID]; twice {
-			return nil, fmt.Errorf("tenant %q is there twice (remove one)", t.ID)
+			return nil, fmt.Errorf("tenant %q occurs twice (remove one)", t.ID)
 		}
 		byID[t.ID] = t
 		d.ids = append(d.ids, t.ID)
@@ -142,7 +142,7 @@ func New(tenants ...Tenant) (*Directory, error) {
 	for _, id := range d.ids {
 		payee := byID[id].DefaultPayee
 		if _, ok := byID[payee]; payee != "" && !ok {
-			return nil, fmt.Errorf("tenant %q: its default payee %q is no tenant (use one of %v)", id, payee, d.ids)
+			return nil, fmt.Errorf("tenant %q: its default payee %q is not a tenant (use one of %v)", id, payee, d.ids)
 		}
 	}
 	return d, nil

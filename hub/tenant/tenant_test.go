@@ -53,7 +53,7 @@ func TestMistakesAreRefused(t *testing.T) {
 		"not available":     func(t *tenant.Tenant) { t.Scheme = "swift" },
 		"is no purpose":     func(t *tenant.Tenant) { t.Flows = map[string]string{"transfers": "f"} },
 		"account system":    func(t *tenant.Tenant) { t.AccountSystem = "" },
-		"is no tenant":      func(t *tenant.Tenant) { t.DefaultPayee = "x" },
+		"is not a tenant":      func(t *tenant.Tenant) { t.DefaultPayee = "x" },
 		"answerTime is -1s": func(t *tenant.Tenant) { t.Times.Answer = contract.Span(-time.Second) },
 		"neither 409 nor ":  func(t *tenant.Tenant) { t.ConflictStatus = 500 },
 	} {

@@ -12,7 +12,7 @@ var doubles = []double{
 	{
 		fault: "books twice when asked twice", random: true,
 		fails: []string{
-			"a repeated booking has its effect once", "an unknown outcome is found by status and repeated once",
+			"a repeated booking is idempotent", "an unknown outcome is found by status and repeated once",
 			"results survive a restart", "concurrent requests with one reference have one effect",
 		},
 		spoil: func(b *broken) {
@@ -28,7 +28,7 @@ var doubles = []double{
 	{
 		fault: "forgets which holds it was asked for", random: true,
 		fails: []string{
-			"a repeated hold has its effect once", "an unknown outcome is found by status and repeated once",
+			"a repeated hold is idempotent", "an unknown outcome is found by status and repeated once",
 			"results survive a restart", "concurrent requests with one reference have one effect",
 		},
 		spoil: func(b *broken) {
@@ -45,7 +45,7 @@ var doubles = []double{
 	{
 		fault: "credits twice when asked twice",
 		fails: []string{
-			"a repeated credit has its effect once", "an unknown outcome is found by status and repeated once",
+			"a repeated credit is idempotent", "an unknown outcome is found by status and repeated once",
 			"an outcome is correct when the caller cancels", "results survive a restart",
 			"concurrent requests with one reference have one effect",
 		},
@@ -62,7 +62,7 @@ var doubles = []double{
 	},
 	{
 		fault: "releases a booked hold",
-		fails: []string{"a booked hold cannot be released"}, may: []string{"of a booking and a release at once one wins"},
+		fails: []string{"a booked hold cannot be released"}, may: []string{"of a concurrent booking and release only one succeeds"},
 		spoil: func(b *broken) {
 			b.release = func(ctx context.Context, r ams.ReleaseRequest) ams.Outcome[ams.Receipt] {
 				outcome := b.Ledger.Release(ctx, r)
@@ -79,7 +79,7 @@ var doubles = []double{
 		fails: []string{
 			"a released hold cannot be booked", "a release that comes first fences its hold",
 		},
-		may: []string{"of a booking and a release at once one wins"},
+		may: []string{"of a concurrent booking and release only one succeeds"},
 		spoil: func(b *broken) {
 			b.book = func(ctx context.Context, r ams.BookRequest) ams.Outcome[ams.Receipt] {
 				outcome := b.Ledger.Book(ctx, r)
@@ -107,8 +107,8 @@ var doubles = []double{
 		fault: "allows an overdraft", random: true,
 		fails: []string{
 			"more than is available is never held", "a rejected reference stays rejected",
-			"status knows every operation by its own reference", "results survive a restart",
-			"holds at once never reserve more than there is",
+			"status finds every operation by its reference", "results survive a restart",
+			"concurrent holds never exceed the balance",
 		},
 		spoil: func(b *broken) {
 			b.hold = func(ctx context.Context, r ams.HoldRequest) ams.Outcome[ams.Receipt] {
@@ -121,7 +121,7 @@ var doubles = []double{
 	},
 	{
 		fault: "checks funds and holds in two steps",
-		fails: []string{"holds at once never reserve more than there is"},
+		fails: []string{"concurrent holds never exceed the balance"},
 		spoil: func(b *broken) { b.hold = b.raced },
 	},
 	{
@@ -220,7 +220,7 @@ var doubles = []double{
 	},
 	{
 		fault: "gives a hold back when it expires",
-		fails: []string{"a hold past its expiry is visible and still there"},
+		fails: []string{"an expired hold is reported and kept"},
 		spoil: func(b *broken) {
 			b.status = func(ctx context.Context, r ams.Reference) ams.Outcome[ams.Status] {
 				outcome := b.Ledger.Status(ctx, r)
@@ -248,9 +248,9 @@ var doubles = []double{
 	{
 		fault: "has never heard of what it did",
 		fails: []string{
-			"a booking of less gives the rest back", "a hold past its expiry is visible and still there",
+			"a partial booking releases the rest", "an expired hold is reported and kept",
 			"a release that comes first fences its hold", "a reversal that comes first fences its credit",
-			"status knows every operation by its own reference", "an unknown outcome is found by status and repeated once",
+			"status finds every operation by its reference", "an unknown outcome is found by status and repeated once",
 			"an outcome is correct when the caller cancels", "results survive a restart",
 		},
 		spoil: func(b *broken) {
@@ -285,7 +285,7 @@ var doubles = []double{
 	},
 	{
 		fault: "makes money",
-		fails: []string{"money is neither made nor lost"},
+		fails: []string{"money is neither created nor lost"},
 		spoil: func(b *broken) {
 			b.totals = func() ([]money.Amount, error) { return []money.Amount{{Minor: 1, Currency: "USD"}}, nil }
 		},

@@ -102,7 +102,7 @@ type Case struct {
 func newCase(reporter Reporter, factory Factory) *Case {
 	subject, err := factory()
 	if err != nil {
-		reporter.Fatalf("the system under test could not be made: %v", err)
+		reporter.Fatalf("the system under test could not be created: %v", err)
 	}
 	return &Case{Reporter: reporter, subject: subject, factory: factory, ctx: context.Background()}
 }
@@ -206,7 +206,7 @@ func rejected[T any](c *Case, outcome ams.Outcome[T], codes ...ams.Code) {
 		c.Fatalf("expected Rejected with %v, got %s", codes, outcome)
 	}
 	if no.Reason == "" {
-		c.Errorf("rejection %s has no reason for people", no.Code)
+		c.Errorf("rejection %s has no human-readable reason", no.Code)
 	}
 	for _, code := range codes {
 		if no.Code == code {

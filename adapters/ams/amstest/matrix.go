@@ -39,15 +39,15 @@ func Matrix() []MatrixRow {
 		{"hold unknown and abandoned: released and fenced", playHoldGivenUp},
 		{"nothing was sent to the scheme: release", playRelease},
 		{"the scheme does not respond: the hold is kept, and booked when it committed", playHoldKept},
-		{"the scheme aborted: release, until it is known", playRelease},
+		{"the scheme aborted: the release is retried until confirmed", playRelease},
 		{"the scheme committed, the booking is unknown: never released, booked once", playBookUnknown},
 		{"a booking after a release is rejected", playBookAfterRelease},
 		{"a release after a booking is rejected", playReleaseAfterBook},
 		{"payee: the credit is unknown: queried, credited once", playCredit},
 		{"payee: credited, and the scheme timed out: reversed once", playReverse},
-		{"a refund is a transfer the other way", playRefund},
-		{"payhub restarts in the middle: the same keys again", playRestart},
-		{"a hold without an end is listed and released", playForgotten},
+		{"a refund is a payment in the other direction", playRefund},
+		{"payhub restarts during a payment: the same keys are sent again", playRestart},
+		{"a stale hold is listed and released", playForgotten},
 	}
 }
 

@@ -151,7 +151,7 @@ func playForgotten(p *payment) {
 	}
 	old := listed(placed.At.Add(48 * time.Hour))
 	if len(old) != 1 || old[0].Reference != holdOf("t") || old[0].Account != "alice" || old[0].Amount != usd(200) {
-		p.Fatalf("forgotten holds are %+v, expected %s of 2.00", old, holdOf("t"))
+		p.Fatalf("stale holds are %+v, expected %s of 2.00", old, holdOf("t"))
 	}
 	p.must(p.deliver(releaseOf("t"), p.releases("t"), nil))
 	if left := listed(placed.At.Add(48 * time.Hour)); len(left) != 0 {

@@ -18,7 +18,7 @@ import (
 func ruleRandom(c *Case) {
 	can := c.sys().Capabilities()
 	c.needs(can.Fences && can.Reverse && can.ReplaysDuplicates && can.StatusByReference,
-		"Fences, Reverse, ReplaysDuplicates and StatusByReference, which the twin has")
+		"Fences, Reverse, ReplaysDuplicates and StatusByReference, which the reference model has")
 	rapid.Check(c.Reporter, func(t *rapid.T) {
 		one := newCase(t, c.factory)
 		defer one.close()

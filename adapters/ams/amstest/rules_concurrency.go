@@ -59,7 +59,7 @@ func ruleHoldsAtOnce(c *Case) {
 		rejected(c, outcome, ams.CodeInsufficientFunds)
 	}
 	if held != 5 {
-		c.Fatalf("of 5.00, %d holds of 1.00 were given", held)
+		c.Fatalf("of 5.00, %d holds of 1.00 were accepted", held)
 	}
 	c.balance("alice", 500, 500)
 }

@@ -91,7 +91,7 @@ func ruleFenceHold(c *Case) {
 	c.needs(c.sys().Capabilities().Fences, "Fences")
 	c.account("alice", 500)
 	if receipt := done(c, c.release("t")); receipt.Amount.Minor != 0 {
-		c.Fatalf("the release of a hold that never came gave back %s", receipt.Amount)
+		c.Fatalf("the release of a hold that never arrived freed %s", receipt.Amount)
 	}
 	c.state(holdOf("t"), ams.StateReleased)
 	rejected(c, c.hold("t", "alice", 200), ams.CodeHoldReleased)
@@ -104,7 +104,7 @@ func ruleFenceCredit(c *Case) {
 	c.needs(c.sys().Capabilities().Fences && c.sys().Capabilities().Reverse, "Fences and Reverse")
 	c.account("bob", 0)
 	if receipt := done(c, c.reverse("t", creditOf("t"))); receipt.Amount.Minor != 0 {
-		c.Fatalf("the reversal of a credit that never came undid %s", receipt.Amount)
+		c.Fatalf("the reversal of a credit that never arrived undid %s", receipt.Amount)
 	}
 	c.state(creditOf("t"), ams.StateReversed)
 	rejected(c, c.credit("t", "bob", 200), ams.CodeAlreadyReversed)

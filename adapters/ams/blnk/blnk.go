@@ -57,7 +57,7 @@ func New(options Options) (*guard.Guard, error) {
 	case options.Precision != 0 && strings.TrimRight(strconv.FormatInt(options.Precision, 10), "0") != "1":
 		return nil, fmt.Errorf("blnk: the precision %d is not a power of ten", options.Precision)
 	case options.Notes == nil:
-		return nil, errors.New("blnk: notes are needed: Blnk knows bookings and releases by no reference")
+		return nil, errors.New("blnk: intent records (Notes) are required, because Blnk has no references for bookings and releases")
 	}
 	if _, err := url.Parse(options.URL); err != nil {
 		return nil, fmt.Errorf("blnk: URL: %w", err)

@@ -109,7 +109,7 @@ func (c *core) decide(ctx context.Context, name string, judge func() ams.Outcome
 	}
 	switch {
 	case err != nil:
-		return ams.NotSent[quoted](fmt.Errorf("the note %s: %w", name, err))
+		return ams.NotSent[quoted](fmt.Errorf("intent record %s: %w", name, err))
 	case q.Code != "":
 		return ams.Rejected[quoted](q.Code, "%s", q.Reason)
 	}

@@ -71,7 +71,7 @@ func New(options Options) (*guard.Guard, error) {
 	case (options.User == "") == (options.OAuth == nil):
 		return nil, errors.New("fineract: either user and password or OAuth client credentials are needed, not both")
 	case options.Notes == nil:
-		return nil, errors.New("fineract: notes are needed: Fineract has no status by reference and accepts a booking after a release")
+		return nil, errors.New("fineract: intent records (Notes) are required, because Fineract has no status by reference and accepts a booking after a release")
 	}
 	if _, err := url.Parse(options.URL); err != nil {
 		return nil, fmt.Errorf("fineract: URL: %w", err)

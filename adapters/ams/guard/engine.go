@@ -59,7 +59,7 @@ func (n engineNotes) Once(ctx context.Context, name string, value []byte) (there
 	}
 	there, err = n.Read(ctx, name)
 	if err == nil && there == nil {
-		err = fmt.Errorf("the note %s was written and is not there", name)
+		err = fmt.Errorf("intent record %s was written but cannot be found", name)
 	}
 	return there, false, err
 }
@@ -78,10 +78,10 @@ func (n engineNotes) Read(ctx context.Context, name string) ([]byte, error) {
 	}
 	var kept note
 	if err := json.Unmarshal(view.Variables, &kept); err != nil {
-		return nil, fmt.Errorf("the note %s cannot be read: %w", name, err)
+		return nil, fmt.Errorf("intent record %s cannot be read: %w", name, err)
 	}
 	if kept.Note == "" {
-		return nil, fmt.Errorf("the note %s has no content", name)
+		return nil, fmt.Errorf("intent record %s has no content", name)
 	}
 	return []byte(kept.Note), nil
 }

@@ -95,7 +95,7 @@ func New(core Core, notes Notes, now func() time.Time) *Guard {
 func (g *Guard) Noted(ctx context.Context, reference ams.Reference) (Move, error) {
 	move, err := g.intention(ctx, reference)
 	if move == nil {
-		return Move{}, cmp.Or(err, fmt.Errorf("there is no note of %s", reference))
+		return Move{}, cmp.Or(err, fmt.Errorf("there is no intent record of %s", reference))
 	}
 	return *move, err
 }
@@ -110,7 +110,7 @@ func (g *Guard) Capabilities() ams.Capabilities {
 // Health asks the system, and the notes with it: without them nothing may be sent.
 func (g *Guard) Health(ctx context.Context) error {
 	if _, err := g.notes.Read(ctx, "health"); err != nil {
-		return fmt.Errorf("the notes about money operations cannot be read: %w", err)
+		return fmt.Errorf("intent records cannot be read: %w", err)
 	}
 	return g.core.Health(ctx)
 }

@@ -315,11 +315,11 @@ func (g *Guard) takeReversal(ctx context.Context, o *operation) (ams.Reference, 
 func write[T any](ctx context.Context, notes Notes, name string, value T) (there *T, written bool, err error) {
 	text, err := json.Marshal(value)
 	if err != nil {
-		return nil, false, fmt.Errorf("note %s: %w", name, err)
+		return nil, false, fmt.Errorf("write intent record %s: %w", name, err)
 	}
 	kept, written, err := notes.Once(ctx, name, text)
 	if err != nil {
-		return nil, false, fmt.Errorf("note %s: %w", name, err)
+		return nil, false, fmt.Errorf("write intent record %s: %w", name, err)
 	}
 	there, err = parse[T](name, kept)
 	return there, written, err
@@ -329,7 +329,7 @@ func write[T any](ctx context.Context, notes Notes, name string, value T) (there
 func read[T any](ctx context.Context, notes Notes, name string) (*T, error) {
 	text, err := notes.Read(ctx, name)
 	if err != nil {
-		return nil, fmt.Errorf("read the note %s: %w", name, err)
+		return nil, fmt.Errorf("read intent record %s: %w", name, err)
 	}
 	if text == nil {
 		return nil, nil
@@ -341,7 +341,7 @@ func parse[T any](name string, text []byte) (*T, error) {
 	value := new(T)
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	if err := decoder.Decode(value); err != nil {
-		return nil, fmt.Errorf("the note %s cannot be read: %w", name, err)
+		return nil, fmt.Errorf("intent record %s cannot be read: %w", name, err)
 	}
 	return value, nil
 }

@@ -81,7 +81,7 @@ func (g *Guard) Release(ctx context.Context, request ams.ReleaseRequest) ams.Out
 		case err != nil:
 			return ams.NotSent[ams.Receipt](err)
 		case by != "" || hold != nil && hold.Operation != ams.OperationHold:
-			return g.refuse(ctx, o, no(ams.CodeHoldNotFound, "%s is no hold", o.Target))
+			return g.refuse(ctx, o, no(ams.CodeHoldNotFound, "%s is not a hold", o.Target))
 		}
 		if idle := g.idle(ctx, o); idle != nil {
 			return *idle
@@ -100,7 +100,7 @@ func (g *Guard) Release(ctx context.Context, request ams.ReleaseRequest) ams.Out
 		case hold == nil:
 			return g.answer(ctx, o, effect{At: g.now()}) // fenced: whoever asks for the hold from now on reads the register
 		case hold.Operation != ams.OperationHold:
-			return g.refuse(ctx, o, no(ams.CodeHoldNotFound, "%s is no hold", o.Target))
+			return g.refuse(ctx, o, no(ams.CodeHoldNotFound, "%s is not a hold", o.Target))
 		}
 		return then(g.settle(ctx, hold), func(held *effect) ams.Outcome[ams.Receipt] {
 			if held.Rejected() {

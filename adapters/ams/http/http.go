@@ -59,7 +59,7 @@ func New(options Options) (*guard.Guard, error) {
 	case err != nil || base.Host == "" || base.Scheme != "http" && base.Scheme != "https" || strings.ContainsAny(options.URL, "?#"):
 		return nil, errors.New("url must be an address such as https://bank.example/payhub, without a query") // not quoted: it may hold a password
 	case options.Notes == nil:
-		return nil, errors.New("notes are required")
+		return nil, errors.New("intent records (Notes) are required")
 	}
 	client := *cmp.Or(options.HTTP, &http.Client{})
 	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }

@@ -199,7 +199,7 @@ func reason(code contract.Code) string {
 	case contract.CodeReferenceConflict:
 		return "the key was used before for something else"
 	case contract.CodeInvalidRequest:
-		return "the request is not one that the account system can carry out"
+		return "the account system cannot execute this request"
 	case contract.CodeUnknownTenant:
 		return errNoSystem.Reason
 	default:

@@ -53,7 +53,7 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 		return unknown("the payment is still running: " + string(status.State))
 	case sent.Destination != "" && !paid, overdue, p.HoldOpen() && (p.CreditedLocally() || p.Decision.Decision != ""): // what the payment does not know, its scheme is asked
 		return contract.HoldPaymentResult{
-			Result:      contract.Result{Outcome: contract.Rejected, Reason: "the payment has ended as " + string(status.State) + ", and its scheme knows what became of the transfer"},
+			Result:      contract.Result{Outcome: contract.Rejected, Reason: "the payment has ended as " + string(status.State) + ", and its scheme has the transfer's outcome"},
 			PayeeTenant: root.PayeeTenant, AtProvider: overdue, SentTransfer: sent,
 		}
 	case root.Credit.Outcome == contract.Done, root.Credit.Outcome == contract.Unknown, root.Book.Outcome == contract.Done, root.Book.Outcome == contract.Unknown:

@@ -162,6 +162,6 @@ func Recorded(engine Engine, apis ...string) Scheme {
 				return credit, nil
 			}
 		}
-		return contract.Result{Outcome: contract.Unknown, Reason: "the payment did not hear what became of its transfer"}, nil
+		return contract.Result{Outcome: contract.Unknown, Reason: "the payment received no result for its transfer"}, nil
 	}
 }

@@ -68,7 +68,7 @@ func bookLate(ctx context.Context, engine Engine, tenant, transactionID string, 
 	})
 	switch {
 	case errors.Is(err, sdk.ErrKeyReused):
-		return contract.Result{Outcome: contract.Rejected, Reason: "something else is done about the payment already"}, nil
+		return contract.Result{Outcome: contract.Rejected, Reason: "the payment is already being settled in another way"}, nil
 	case err != nil:
 		return contract.Result{}, err
 	case created:

@@ -59,7 +59,7 @@ func (e *Error) Information() ErrorInformation {
 func (e *Error) Body() []byte {
 	body, err := canonical.JSON(ErrorBody{ErrorInformation: e.Information()})
 	if err != nil {
-		panic("fspiop: an error that is no JSON: " + err.Error()) // strings always are
+		panic("fspiop: an error that is not JSON: " + err.Error()) // strings always are
 	}
 	return body
 }

@@ -145,7 +145,7 @@ func IsPartyIDType(version Version, s string) bool {
 func CheckParty(version Version, idType, id, subID string) *Error {
 	switch {
 	case !IsPartyIDType(version, idType):
-		return Errorf(CodeValidation, "path Type: %q is no type of party identifiers", Shorten(idType, 40))
+		return Errorf(CodeValidation, "path Type: %q is not a party identifier type", Shorten(idType, 40))
 	case !between(id, 1, maxIdentifier):
 		return NewError(CodeValidation, "path ID: an identifier has 1 to 128 characters")
 	case id == "." || id == ".." || subID == "." || subID == "..": // they would change the path of a request to an account system

@@ -76,7 +76,7 @@ func parseDate(value string) (time.Time, *Error) {
 	}
 	t, err := http.ParseTime(value)
 	if err != nil {
-		return t, NewError(CodeMalformedSyntax, "the header date is no date such as Tue, 15 Nov 1994 08:12:31 GMT")
+		return t, NewError(CodeMalformedSyntax, "the header date is not a date such as Tue, 15 Nov 1994 08:12:31 GMT")
 	}
 	return t, nil
 }

@@ -43,13 +43,13 @@ func decode[T any](version Version, body []byte, shape func(*reader, node) T) (T
 	decoder.UseNumber()
 	var value any
 	if err := decoder.Decode(&value); err != nil {
-		return zero, NewError(CodeMalformedSyntax, "the body is no JSON: "+err.Error())
+		return zero, NewError(CodeMalformedSyntax, "the body is not JSON: "+err.Error())
 	}
 	if _, err := decoder.Token(); err != io.EOF {
-		return zero, NewError(CodeMalformedSyntax, "the body is no JSON: there is something behind it")
+		return zero, NewError(CodeMalformedSyntax, "the body is not JSON: it has trailing data")
 	}
 	if _, ok := value.(map[string]any); !ok {
-		return zero, NewError(CodeMalformedSyntax, "the body is no JSON object")
+		return zero, NewError(CodeMalformedSyntax, "the body is not a JSON object")
 	}
 	r := &reader{version: version}
 	result := shape(r, node{r: r, value: value, present: true})
@@ -153,7 +153,7 @@ func (n node) object() json.RawMessage {
 	}
 	text, err := canonical.JSON(n.value)
 	if err != nil {
-		n.r.fail(CodeMalformedSyntax, n, "is no JSON")
+		n.r.fail(CodeMalformedSyntax, n, "is not JSON")
 	}
 	return text
 }
@@ -161,7 +161,7 @@ func (n node) object() json.RawMessage {
 // length is a string of least to most characters.
 func (n node) length(least, most int) string {
 	return n.text(func(s string) bool { return between(s, least, most) },
-		"a text of "+strconv.Itoa(least)+" to "+strconv.Itoa(most)+" characters")
+		"a string of "+strconv.Itoa(least)+" to "+strconv.Itoa(most)+" characters")
 }
 
 // one is a string of an enumeration.

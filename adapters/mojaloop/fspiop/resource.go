@@ -72,7 +72,7 @@ func SplitPath(path string) (Path, *Error) {
 	segments := strings.Split(strings.TrimPrefix(path, "/"), "/")
 	resource := Resource(segments[0])
 	if !slices.Contains(Resources(), resource) || slices.Contains(segments, "") {
-		return Path{}, NewError(CodeUnknownURI, "the path "+path+" is none of this API")
+		return Path{}, NewError(CodeUnknownURI, "the path "+path+" is not part of this API")
 	}
 	p := Path{Resource: resource, Rest: segments[1:]}
 	if n := len(p.Rest); n > 1 && p.Rest[n-1] == "error" {

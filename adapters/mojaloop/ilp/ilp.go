@@ -107,7 +107,7 @@ func Condition(fulfilment string) (string, error) {
 // a minor unit, more than a packet holds (18446744073709551615).
 func MinorUnits(currency, amount string) (uint64, error) {
 	if !fspiop.IsAmount(amount) {
-		return 0, fmt.Errorf("ILP: %q is no amount", fspiop.Shorten(amount, 40))
+		return 0, fmt.Errorf("ILP: %q is not an amount", fspiop.Shorten(amount, 40))
 	}
 	places, known := fspiop.CurrencyExponent(currency)
 	if !known {

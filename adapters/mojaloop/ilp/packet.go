@@ -139,7 +139,7 @@ func parseV4(c *cursor) (Packet, error) {
 	}
 	expiration, err := time.Parse(timeV4+".000", string(at[:14])+"."+string(at[14:]))
 	if err != nil {
-		return Packet{}, fmt.Errorf("ILP: the packet's expiration is no time")
+		return Packet{}, fmt.Errorf("ILP: the packet's expiration is not a time")
 	}
 	return withDocument(Packet{
 		Version: V4, Amount: binary.BigEndian.Uint64(amount), Address: string(address), Expiration: expiration,

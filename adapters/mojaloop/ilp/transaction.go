@@ -88,7 +88,7 @@ func Verbatim(text []byte) (Transaction, error) {
 	if expiration != "" {
 		at, ok := fspiop.ParseDateTime(expiration)
 		if !ok {
-			return Transaction{}, fmt.Errorf("ILP: the transaction's expiration %q is no time such as 2016-05-24T08:38:08.699Z", fspiop.Shorten(expiration, 40))
+			return Transaction{}, fmt.Errorf("ILP: the transaction's expiration %q is not a time such as 2016-05-24T08:38:08.699Z", fspiop.Shorten(expiration, 40))
 		}
 		tx.expiration = at
 	}

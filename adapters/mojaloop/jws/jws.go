@@ -219,7 +219,7 @@ func read(h http.Header) (compact string, p protected, err error) {
 		return "", p, refuse(Malformed, "the protected header is not base64url")
 	}
 	if err := json.Unmarshal(head, &p); err != nil {
-		return "", p, refuse(Malformed, "the protected header is no JSON object of texts")
+		return "", p, refuse(Malformed, "the protected header is not a JSON object of strings")
 	}
 	signature, err := base64.RawURLEncoding.DecodeString(w.Signature)
 	if err != nil || len(signature) == 0 {

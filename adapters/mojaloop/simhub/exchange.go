@@ -131,7 +131,7 @@ func (h *Hub) concludeExchange(now time.Time, in incoming) *fspiop.Error {
 		return problem
 	}
 	if err := ilp.VerifyFulfilment(x.condition, body.Fulfilment); err != nil || body.ConversionState != fspiop.StateReserved {
-		return fspiop.NewError(fspiop.CodeValidation, "an exchange is answered with RESERVED and the fulfilment of its condition")
+		return fspiop.NewError(fspiop.CodeValidation, "the response to an exchange must have RESERVED and the fulfilment of its condition")
 	}
 	x.state, x.fulfilment = fspiop.StateReserved, body.Fulfilment
 	h.send(now, x.payer, in.Message)

@@ -29,7 +29,7 @@ func (r PeerRate) check() error {
 	_, err := money.ParseCurrency(r.Source)
 	_, err2 := money.ParseCurrency(r.Target)
 	if !ok || rate.Sign() <= 0 || err != nil || err2 != nil {
-		return fmt.Errorf("%+v is no rate such as {source: USD, target: KES, rate: \"129.5\"}", r)
+		return fmt.Errorf("%+v is not a rate such as {source: USD, target: KES, rate: \"129.5\"}", r)
 	}
 	return nil
 }

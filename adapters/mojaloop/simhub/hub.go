@@ -174,7 +174,7 @@ func (h *Hub) parse(m Message) (incoming, *fspiop.Error) {
 		return in, problem
 	}
 	if !shaped(m.Method, in.path) {
-		return in, fspiop.NewError(fspiop.CodeUnknownURI, "the path "+m.Path+" is none of this API")
+		return in, fspiop.NewError(fspiop.CodeUnknownURI, "the path "+m.Path+" is not part of this API")
 	}
 	if m.Method == http.MethodPost && len(in.path.Rest) == 0 && newIDOf(in.path.Resource, m.Body) == "" {
 		return in, idMissing(in)

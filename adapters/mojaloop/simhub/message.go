@@ -100,7 +100,7 @@ func compose(now time.Time, method, path string, version fspiop.Version, from, t
 	if body != nil {
 		text, err := fspiop.Encode(body)
 		if err != nil {
-			panic(fmt.Sprintf("simhub: a body that is no JSON: %v", err)) // our own structs
+			panic(fmt.Sprintf("simhub: a body that is not JSON: %v", err)) // our own structs
 		}
 		m.Body = text
 	}

@@ -111,7 +111,7 @@ func (p *Peer) giveUp(now time.Time, pay *Payment) {
 	step := pay.steps
 	p.hub.at(now.Add(p.patience), func(time.Time) {
 		if pay.steps == step && (pay.State == PaymentLookup || pay.State == PaymentQuoting) {
-			pay.fail(fspiop.NewError(fspiop.CodeServerTimedOut, "no answer"))
+			pay.fail(fspiop.NewError(fspiop.CodeServerTimedOut, "no response"))
 		}
 	})
 }

@@ -128,7 +128,7 @@ func (h *Hub) hand(now time.Time, to string, m Message) {
 	}
 	p, known := h.book.participant(to)
 	if !known || p.URL == "" {
-		h.trace.Add(now, h.addressed("failed", to, m, fspiop.NewError(fspiop.CodeDestinationFSP, "nobody is there")))
+		h.trace.Add(now, h.addressed("failed", to, m, fspiop.NewError(fspiop.CodeDestinationFSP, "the participant is unknown or has no URL")))
 		return
 	}
 	h.outbox = append(h.outbox, outgoing{to: p, message: m})

@@ -144,7 +144,7 @@ func (h *Hub) conclude(now time.Time, in incoming) *fspiop.Error {
 		return problem
 	}
 	if body.TransferState != fspiop.StateCommitted && body.TransferState != fspiop.StateReserved {
-		return fspiop.NewError(fspiop.CodeValidation, "transferState: a payee answers COMMITTED or RESERVED, or an error")
+		return fspiop.NewError(fspiop.CodeValidation, "transferState: a payee must respond with COMMITTED, RESERVED or an error")
 	}
 	if t.final() {
 		h.late(now, in, t, body)

@@ -103,7 +103,7 @@ func crediting(jobType, flag string, systems jobs.Systems, tenant, number func(c
 			}
 			return then(account(ctx, system, number(c), c.to()), func(payee ams.Account) ams.Outcome[ams.Receipt] {
 				if _, loan := payee.Loan(); loan && !system.Capabilities().Loans {
-					return ams.Rejected[ams.Receipt](ams.CodeUnsupported, "the payee's account is a loan, and loans cannot be paid back here")
+					return ams.Rejected[ams.Receipt](ams.CodeUnsupported, "the payee's account is a loan, and loan repayments cannot be refunded here")
 				}
 				return system.Credit(ctx, ams.CreditRequest{Reference: ams.Reference(c.key()), Account: payee, Amount: sum})
 			})

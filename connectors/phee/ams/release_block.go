@@ -20,7 +20,7 @@ func ReleaseBlock(systems jobs.Systems, became Became) sdk.Handler {
 	refuse := func(credit contract.Result) shape.Variables {
 		reason := "the transfer's outcome is not known: the hold stays until it is"
 		if credit.Outcome == contract.Done {
-			reason = "the transfer went through: the hold must be booked"
+			reason = "the transfer was committed: the hold must be booked"
 		}
 		return shape.Variables{
 			shape.VarReleaseFailed: true, contract.VarCredit: credit,

@@ -86,7 +86,7 @@ func (k known) open() (string, contract.Result) {
 	case k.Quote.Outcome == "":
 		late.Reason = "no quote came in time"
 	default:
-		late.Reason = "the flow gave the payment up before anything was held"
+		late.Reason = "the flow aborted the payment before anything was held"
 		late.Code, late.Source = contract.CodeOther, ""
 	}
 	return contract.VarQuote, late

@@ -89,7 +89,7 @@ func (c Connector) tell(ctx context.Context, tenant, transactionID string, answe
 }
 
 // ErrNotOver means that a callback came about a transfer that the provider itself is not done with, or cannot be asked for.
-var ErrNotOver = errors.New("the provider does not confirm yet what it called back about")
+var ErrNotOver = errors.New("the provider has not yet confirmed its callback")
 
 // Take takes a provider's callback: the provider is asked what became of the transfer, and that is told to the flow. What the
 // callback claims is not believed.

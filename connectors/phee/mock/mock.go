@@ -27,7 +27,7 @@ type input struct {
 // played is a result that only a mock gives.
 func played(failed bool) contract.Result {
 	if failed {
-		return contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Source: shape.SourceMock, Reason: "the mock was told to fail"}
+		return contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Source: shape.SourceMock, Reason: "the mock is configured to fail"}
 	}
 	return contract.Result{Outcome: contract.Done, Source: shape.SourceMock}
 }

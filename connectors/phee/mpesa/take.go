@@ -8,7 +8,7 @@ import (
 )
 
 // ErrNotOver means that a callback came about a push that M-PESA itself is not done with, or cannot be asked for.
-var ErrNotOver = errors.New("M-PESA does not confirm yet what it called back about")
+var ErrNotOver = errors.New("M-PESA has not yet confirmed its callback")
 
 // Take takes a callback of M-PESA: it must come by the URL that was given for the payment and be about its push; then M-PESA is asked
 // what became of that, and this is told to the flow. What the callback claims is not believed. Nothing of it is in this

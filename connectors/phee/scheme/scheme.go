@@ -147,7 +147,7 @@ func (s *Scheme) AnswerQuote(ctx context.Context, a mojaloop.QuoteAnswer) (said 
 	}
 	var request fspiop.QuotesPost
 	if err := json.Unmarshal(a.Request, &request); err != nil {
-		return said, fmt.Errorf("quoteSwitchRequest is no body of POST /quotes: %w", err)
+		return said, fmt.Errorf("quoteSwitchRequest is not a body of POST /quotes: %w", err)
 	}
 	to := request.Payer.PartyIDInfo.FSPID
 	if a.Error != nil {
@@ -192,7 +192,7 @@ func (s *Scheme) AnswerTransfer(ctx context.Context, a mojaloop.TransferAnswer) 
 	}
 	var request fspiop.TransfersPost
 	if err := json.Unmarshal(a.Request, &request); err != nil {
-		return fmt.Errorf("switchTransferRequest is no body of POST /transfers: %w", err)
+		return fmt.Errorf("switchTransferRequest is not a body of POST /transfers: %w", err)
 	}
 	if a.Error != nil {
 		return settled(p.SayError(ctx, fspiop.Transfers, "/"+request.TransferID, request.PayerFSP, a.Version, a.Error.ErrorInformation.Code))

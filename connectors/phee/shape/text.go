@@ -25,7 +25,7 @@ func (t *Text[T]) UnmarshalJSON(data []byte) error {
 		return nil
 	}
 	if err := json.Unmarshal(data, &t.Value); err != nil {
-		return fmt.Errorf("the JSON text of a %T cannot be read: it is no JSON object with its fields", t.Value)
+		return fmt.Errorf("the JSON text of a %T cannot be read: it is not a JSON object with its fields", t.Value)
 	}
 	t.Set = true
 	return nil

@@ -109,7 +109,7 @@ func (r *recorder) keep(e Exchange) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !utf8.ValidString(e.Body) || !utf8.ValidString(e.Response.Body) {
-		return fmt.Errorf("cassette: %s %s has a body that is no text", e.Method, e.Path)
+		return fmt.Errorf("cassette: %s %s has a body that is not text", e.Method, e.Path)
 	}
 	r.tape.Exchanges = append(r.tape.Exchanges, e)
 	text, err := json.MarshalIndent(r.tape, "", "  ")
@@ -150,7 +150,7 @@ func Play(file string) (http.RoundTripper, error) {
 	}
 	p := &player{}
 	if err := json.Unmarshal(text, &p.tape); err != nil || p.tape.Version != 1 {
-		return nil, fmt.Errorf("cassette: %s is no cassette of version 1: %v", file, err)
+		return nil, fmt.Errorf("cassette: %s is not a cassette of version 1: %v", file, err)
 	}
 	return p, nil
 }

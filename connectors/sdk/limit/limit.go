@@ -55,8 +55,8 @@ func Same(l Limits) func(Target) Limits { return func(Target) Limits { return l 
 
 // Why a call may not go out now.
 var (
-	ErrRate     = errors.New("the rate of calls is used up")
-	ErrBulkhead = errors.New("as many calls as may be are under way")
+	ErrRate     = errors.New("the rate limit is reached")
+	ErrBulkhead = errors.New("the bulkhead is full")
 	ErrOpen     = errors.New("the circuit breaker is open")
 )
 

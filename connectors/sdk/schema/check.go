@@ -73,7 +73,7 @@ func (v *Validator) Check(text []byte) (problems Problems) {
 	decoder.UseNumber()
 	var value any
 	if err := decoder.Decode(&value); err != nil {
-		return Problems{{Reason: "is no JSON"}}
+		return Problems{{Reason: "is not JSON"}}
 	}
 	var invalid *jsonschema.ValidationError
 	if !errors.As(v.compiled.Validate(boundNumbers(value)), &invalid) {

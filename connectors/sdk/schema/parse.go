@@ -127,7 +127,7 @@ func parseFields(text json.RawMessage, required []string) ([]Field, error) {
 	}
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	if t, err := decoder.Token(); err != nil || t != json.Delim('{') {
-		return nil, fmt.Errorf("%.20s… is no object of schemas", text)
+		return nil, fmt.Errorf("%.20s… is not an object of schemas", text)
 	}
 	out := []Field{}
 	for decoder.More() {

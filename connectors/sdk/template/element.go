@@ -200,7 +200,7 @@ func headers() []property {
 			ID: "retries", Label: "Retries", Description: "How often the task may be tried", Group: "retries", Type: "String", Value: "3",
 			Feel: "optional", Binding: binding{Type: "zeebe:taskDefinition", Property: "retries"},
 		},
-		header(sdk.HeaderRetryBackoff, "Retry backoff", "ISO-8601 duration between attempts; empty is a growing pause", "retries", "String", ""),
+		header(sdk.HeaderRetryBackoff, "Retry backoff", "ISO-8601 duration between attempts; empty means exponential backoff", "retries", "String", ""),
 	}
 }
 
