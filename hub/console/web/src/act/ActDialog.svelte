@@ -107,7 +107,7 @@
       </div>
       <div class="command">
         <span class="label">{t('act.command')}</span>
-        <div><code class="wrap">{command}</code><button type="button" class="plain small" onclick={async () => { copied = await copy(command); }}>{copied ? t('copied') : t('copy.short')}</button></div>
+        <div><code class="wrap">{#each command.split(/(?<= )/) as word, i (i)}<span>{word}</span>{/each}</code><button type="button" class="plain small" onclick={async () => { copied = await copy(command); }}>{copied ? t('copied') : t('copy.short')}</button></div>
       </div>
     </form>
   {/if}
@@ -122,5 +122,6 @@
   .command { border-top: 1px solid var(--line); padding-top: .75rem; }
   .command div { display: flex; align-items: start; justify-content: space-between; gap: .75rem; }
   .command code { font-size: var(--s); padding-top: .2rem; }
+  .command code span { display: inline-block; white-space: pre-wrap; } /* no line break inside a flag */
   li { padding: .25rem 0; }
 </style>

@@ -26,6 +26,7 @@ interface Canvas {
   viewbox(box?: { x: number; y: number; width: number; height: number }): { outer: { width: number; height: number }; inner: Box } & Box;
   findRoot(shape: Shape): Shape;
   getRootElement(): Shape;
+  getGraphics(shape: Shape): SVGElement;
   addMarker(id: string, marker: string): void;
   removeMarker(id: string, marker: string): void;
   resized(): void;
@@ -57,6 +58,7 @@ export class Drawing {
     const behind = new Set<string>(); // events that an event-based gateway waits for
     for (const shape of this.#registry.getAll()) {
       const { id, $type, name, sourceRef, targetRef, triggeredByEvent } = shape.businessObject;
+      if (shape.type === 'label') this.#raise(shape);
       if (shape.id !== id) continue; // a label, or the plane of a collapsed sub-process
       if (name) model.names.set(id, name);
       if (place.test($type) && !triggeredByEvent) model.places.push(id);
@@ -70,6 +72,12 @@ export class Drawing {
     model.places = model.places.filter(id => !behind.has(id));
     this.#view(readable, this.#registry.getAll().find(s => s.type === 'bpmn:StartEvent'));
     return model;
+  }
+
+  /** Draws a shape last, so that no sequence flow strikes through it. */
+  #raise(shape: Shape) {
+    const group = this.#canvas.getGraphics(shape).parentElement;
+    group?.parentElement?.append(group);
   }
 
   /** The zoom at which the whole diagram is visible, at most 1. */

@@ -23,8 +23,8 @@
       <header class="head">
         <div>
           <p class="small"><a href={to('/reconciliations')}>{t('reconciliations')}</a></p>
-          <h1 tabindex="-1">{r.tenantId}, {r.date}</h1>
-          <p class="row soft"><Badge kind="run" value={r.state} /><span>{r.timeZone}</span><span>{r.by}</span><Time at={r.createdAt} />{#if r.statement?.name}<span>{r.statement.name}</span>{/if}{#if r.dryRun}<span>{t('run.dry')}</span>{/if}</p>
+          <h1 tabindex="-1">{r.tenantId}, {r.date} ({r.timeZone})</h1>
+          <p class="row soft"><Badge kind="run" value={r.state} /><span>{t(r.dryRun ? 'run.by.dry' : 'run.by', { name: r.by })}, <Time at={r.createdAt} />{#if r.statement?.name}, {r.statement.name}{/if}</span></p>
         </div>
         {#if r.result}<a class="button" href={api.report(id)} download="reconciliation.csv">{t('run.report')}</a>{/if}
       </header>

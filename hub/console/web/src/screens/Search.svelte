@@ -14,6 +14,8 @@
   const found = load(s => payhub.search(text, s));
 
   const size = (f: Found) => f.transfers.length + f.transactionRequests.length + f.instances.length + f.incidents.length + f.inbound.length;
+  const most = 10; // the server's limit for each list
+  const cut = (f: Found) => [f.transfers, f.transactionRequests, f.instances, f.incidents, f.inbound].some(list => list.length >= most);
   // What is found alone is what was looked for. A payment comes with its instance; then the payment counts.
   $effect(() => {
     const f = found.data;
@@ -30,6 +32,7 @@
   {#snippet children(f)}
     <div class="stack">
       {#if !size(f)}<section class="card"><Empty title={t('search.none')}>{t('search.none.more')}</Empty></section>{/if}
+      {#if cut(f)}<p class="soft">{t('search.cut', { n: most })}</p>{/if}
       {#if f.transfers.length}<section class="card"><header><h2>{t('payments')}</h2></header><TransferRows transfers={f.transfers} label={t('payments')} /></section>{/if}
       {#if f.transactionRequests.length}<section class="card"><header><h2>{t('requests')}</h2></header><TransferRows transfers={f.transactionRequests} label={t('requests')} /></section>{/if}
       {#if f.inbound.length}<section class="card"><header><h2>{t('inbox')}</h2></header><ul>{#each f.inbound as m (m.processInstanceKey)}<li><Badge kind="inbox" value={m.outcome} /><a href={to('/inbox/' + part(m.key))}>{m.name}</a><span class="soft">{m.source}</span></li>{/each}</ul></section>{/if}

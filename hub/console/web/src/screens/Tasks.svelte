@@ -30,10 +30,11 @@
           <thead><tr><th>{t('payment.state')}</th><th>{t('task')}</th><th>{t('task.assignee')}</th><th class="end">{t('task.priority')}</th><th class="end">{t('task.due')}</th><th class="end">{t('task.created')}</th></tr></thead>
           <tbody>
             {#each found.items as task (task.userTaskKey)}
+              {@const candidates = [...task.candidateGroups, ...task.candidateUsers].join(', ')}
               <tr class="leads">
                 <td><Badge kind="task" value={task.state} /></td>
                 <td class="name"><a data-lead class="cut" href={to('/tasks/' + part(task.userTaskKey))}>{task.name || words(task.elementId)}</a><span class="soft small cut">{task.processName || task.processDefinitionId}</span></td>
-                <td class="wrap">{#if task.assignee}{task.assignee}{:else}<span class="soft">{[...task.candidateGroups, ...task.candidateUsers].join(', ')}</span>{/if}</td>
+                <td class="wrap">{#if task.assignee}{task.assignee}{:else if candidates}<span class="soft">{t('task.offered', { candidates })}</span>{/if}</td>
                 <td class="end">{task.priority}</td>
                 <td class="end">{#if task.dueDate}<Time at={task.dueDate} />{/if}</td>
                 <td class="end soft push"><Time at={task.creationDate} /></td>
