@@ -119,7 +119,7 @@ gateway:
       usernameClaim: preferred_username
       # claim with the groups that roles are assigned to, such as realm_access.roles
       groupsClaim: groups
-      # OAuth client of the console's login; empty is no login
+      # OAuth client of the console's login; empty disables the login
       clientId: ""
       # secret of that client
       clientSecret: ""
@@ -218,7 +218,7 @@ backup:
   interval: 0s
   # how long periodic backups are kept, except the newest complete one; 0s is forever
   retention: 0s
-  # age public keys (age1…) that backups are encrypted for; empty is no encryption
+  # age public keys (age1…) that backups are encrypted for; empty disables encryption
   recipients: []
 
 # what this process does: engine, gateway, hub, connectors

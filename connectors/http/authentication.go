@@ -40,7 +40,7 @@ func (c *caller) authenticate(ctx context.Context, r *nethttp.Request, a Authent
 		r.Header.Set("Authorization", "Bearer "+a.Token)
 	case "apiKey":
 		if a.APIKeyName == "" {
-			return errors.New("authentication.name is missing: what the API key is called")
+			return errors.New("authentication.name is missing: it is the name of the API key's header or parameter")
 		}
 		if a.APIKeyLocation == "query" {
 			query := r.URL.Query()

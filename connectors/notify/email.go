@@ -110,7 +110,7 @@ func (m Mail) compose(job sdk.Job[Email]) (*mail.Msg, error) {
 	}
 	for i, to := range job.Variables.To {
 		if err := message.AddTo(to); err != nil {
-			return nil, fmt.Errorf("address %d is none", i+1)
+			return nil, fmt.Errorf("address %d is invalid", i+1)
 		}
 	}
 	message.Subject(strings.Join(strings.Fields(job.Variables.Subject), " "))

@@ -39,7 +39,7 @@ func (e *execution) run() {
 	e.worker.observer.JobEnded(e.job.Type, v.outcome(), time.Since(began), err)
 	switch {
 	case err != nil:
-		e.log.Warn("the outcome could not be reported; the job comes again after its lease unless it is gone", "outcome", v.outcome(), "error", err)
+		e.log.Warn("the outcome could not be reported; the job is redelivered after its lease if it still exists", "outcome", v.outcome(), "error", err)
 	case v.kind == kindDone:
 		e.log.Debug("job done", "took", time.Since(began))
 	case v.behind != "":

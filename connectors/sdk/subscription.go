@@ -273,7 +273,7 @@ func (s *subscription) handBack(job *gatewaypb.ActivatedJob) bool {
 		JobKey: job.Key, Retries: job.Retries, ErrorMessage: "handed back: the worker is stopping or has no room",
 	})
 	if err != nil {
-		s.log.Warn("a job could not be handed back; it comes again after its lease", "jobKey", job.Key, "error", err)
+		s.log.Warn("a job could not be returned; it is redelivered after its lease", "jobKey", job.Key, "error", err)
 	}
 	return err == nil
 }

@@ -193,7 +193,7 @@ func (c *collected) err() error {
 func download(ctx context.Context, s Store, m *Manifest, f File, dir string) error {
 	local := filepath.FromSlash(f.Name)
 	if !filepath.IsLocal(local) {
-		return &DamagedError{Objects: []string{manifestName(m.ID, m.Partition)}, Reason: fmt.Sprintf("%q is no name of a file", f.Name)}
+		return &DamagedError{Objects: []string{manifestName(m.ID, m.Partition)}, Reason: fmt.Sprintf("%q is not a file name", f.Name)}
 	}
 	path := filepath.Join(dir, local)
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {

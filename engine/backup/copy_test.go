@@ -218,7 +218,7 @@ func TestDamageIsFoundAndNamedAndLeavesNothing(t *testing.T) {
 		}, []string{"7/2/manifest.json", "entry 43"}},
 		{"a file outside of the folder", func(t *testing.T, s backup.Store) {
 			rewrite(t, s, "00000000000000000007/2/manifest.json", `"name":"log-entries"`, `"name":"../../x"`)
-		}, []string{"is no name of a file"}},
+		}, []string{"is not a file name"}},
 		{"newer data", func(t *testing.T, s backup.Store) {
 			rewrite(t, s, "00000000000000000007/2/manifest.json", fmt.Sprintf(`"dataFormat":%d`, dataformat.Known().Newest), `"dataFormat":99`)
 		}, []string{"partition 2 in backup 7", "99"}},

@@ -26,7 +26,7 @@ func (f Folder) String() string { return string(f) }
 func (f Folder) path(name string) (string, error) {
 	local := filepath.FromSlash(name)
 	if !filepath.IsLocal(local) {
-		return "", fmt.Errorf("%q is no name of an object", name)
+		return "", fmt.Errorf("%q is not an object name", name)
 	}
 	return filepath.Join(string(f), local), nil
 }

@@ -199,7 +199,7 @@ func restorePartition(ctx context.Context, s Store, c *Cluster, data string, par
 		return r, err
 	}
 	if info.Index != m.Index || info.Hash != m.Hash {
-		return r, &DamagedError{Objects: []string{manifestName(c.ID, partition)}, Reason: fmt.Sprintf("it says entry %d with hash %s, the files say entry %d with hash %s",
+		return r, &DamagedError{Objects: []string{manifestName(c.ID, partition)}, Reason: fmt.Sprintf("it lists entry %d with hash %s, but the files have entry %d with hash %s",
 			m.Index, m.Hash, info.Index, info.Hash)}
 	}
 	if err := raftlog.Restore(data, uint16(partition), dir); err != nil {

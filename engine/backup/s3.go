@@ -26,7 +26,7 @@ type s3Store struct {
 func openS3(address string, env func(string) string) (Store, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Host == "" || u.User != nil {
-		return nil, fmt.Errorf("%q is no address of a bucket (write s3://bucket/prefix?endpoint=…&region=…, credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY)", address)
+		return nil, fmt.Errorf("%q is not a bucket URL (write s3://bucket/prefix?endpoint=…&region=…, credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY)", address)
 	}
 	q := u.Query()
 	for name := range q {

@@ -41,7 +41,7 @@ func Open(address string, env func(string) string) (Store, error) {
 	case hasScheme && scheme == "s3":
 		return openS3(address, env)
 	case hasScheme:
-		return nil, fmt.Errorf("%q is no store for backups: it is a folder, or s3://bucket/prefix?endpoint=…&region=…", address)
+		return nil, fmt.Errorf("%q is not a backup store: use a folder, or s3://bucket/prefix?endpoint=…&region=…", address)
 	}
 	return Folder(filepath.Clean(address)), nil
 }

@@ -44,8 +44,8 @@ func TestAddressesOfStores(t *testing.T) {
 	}{
 		{"", nil, "is empty"},
 		{"/backups", nil, ""},
-		{"ftp://host/folder", nil, "is no store for backups"},
-		{"s3:///prefix?region=r", credentials, "is no address of a bucket"},
+		{"ftp://host/folder", nil, "is not a backup store"},
+		{"s3:///prefix?region=r", credentials, "is not a bucket URL"},
 		{"s3://id:secret@bucket/prefix", credentials, "credentials come from AWS_ACCESS_KEY_ID"},
 		{"s3://bucket?region=r&endpont=http://host", credentials, "endpont is unknown"},
 		{"s3://bucket", credentials, "has no region"},

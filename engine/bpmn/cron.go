@@ -138,7 +138,7 @@ func (f cronField) number(text string) (int, error) {
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || text[0] == '+' {
-		return 0, fmt.Errorf("%q is no value for the %s", text, f.name)
+		return 0, fmt.Errorf("%q is not a valid %s", text, f.name)
 	}
 	if n < f.min || n > f.max {
 		return 0, fmt.Errorf("Value %d not in range [%d, %d]", n, f.min, f.max)

@@ -54,7 +54,7 @@ func ParseCycle(text string) (Cycle, error) {
 		}
 		ms, err := parseDate(start)
 		if err != nil {
-			return Cycle{}, fmt.Errorf("%q is no date time with an offset, as 2030-01-31T12:00:00Z", start)
+			return Cycle{}, fmt.Errorf("%q is not a date and time with an offset, such as 2030-01-31T12:00:00Z", start)
 		}
 		c.start, c.hasStart, interval = ms, true, rest
 	}

@@ -7,7 +7,7 @@ func checkExclusiveGateway(m *model, n *node) {
 	}
 	flow := m.reference(n, "default", "sequenceFlow")
 	if flow == nil {
-		m.fail(n, "The default flow '%s' is no sequence flow of the model", id)
+		m.fail(n, "The default flow '%s' is not a sequence flow of the model", id)
 		return
 	}
 	if m.byID[local(flow.value("sourceRef"))] != n {

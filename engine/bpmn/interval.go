@@ -47,7 +47,7 @@ func ParseInterval(text string) (Interval, error) {
 }
 
 func intervalError(text, why string) error {
-	return fmt.Errorf("%q is no ISO 8601 duration: %s (write for example PT30S, P1DT12H or P1M)", text, why)
+	return fmt.Errorf("%q is not an ISO 8601 duration: %s (write for example PT30S, P1DT12H or P1M)", text, why)
 }
 
 func cutSign(s string) (rest string, sign int64) {
@@ -69,7 +69,7 @@ func (iv *Interval) parseDate(s string, sign int64) error {
 	return eachField(s, "YMWD", func(number string, unit byte) error {
 		n, err := strconv.ParseInt(number, 10, 32)
 		if err != nil || n > maxCalendar || n < -maxCalendar {
-			return fmt.Errorf("%s%c is no whole number in range", number, unit)
+			return fmt.Errorf("%s%c is not a whole number in range", number, unit)
 		}
 		switch unit {
 		case 'Y':
@@ -106,15 +106,15 @@ func clockMillis(number string, unit byte) (int64, error) {
 	}
 	whole, fraction, hasFraction := strings.Cut(strings.Replace(number, ",", ".", 1), ".")
 	if hasFraction && (unit != 'S' || len(fraction) > 9 || !allDigits(fraction)) {
-		return 0, fmt.Errorf("%s%c is no number this unit allows", number, unit)
+		return 0, fmt.Errorf("%s%c is not a number that this unit allows", number, unit)
 	}
 	n, err := strconv.ParseInt(whole, 10, 64)
 	if err != nil || n > math.MaxInt64/4/scale || n < -math.MaxInt64/4/scale {
-		return 0, fmt.Errorf("%s%c is no number in range", number, unit)
+		return 0, fmt.Errorf("%s%c is not a number in range", number, unit)
 	}
 	ms, err := strconv.ParseInt((fraction + "000")[:3], 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("%s%c is no number", number, unit)
+		return 0, fmt.Errorf("%s%c is not a number", number, unit)
 	}
 	if strings.HasPrefix(whole, "-") {
 		ms = -ms

@@ -117,7 +117,7 @@ func checkListeners(m *model, n *node, name string) []*node {
 	for _, l := range listeners {
 		m.notEmpty(l, "eventType", "type")
 		if event := l.value("eventType"); event != "" && listenerEvents[name][event] == "" {
-			m.fail(l, "Attribute 'eventType' is '%s', which is no event of a zeebe:%s", event, name)
+			m.fail(l, "Attribute 'eventType' is '%s', which is not an event of a zeebe:%s", event, name)
 		}
 	}
 	return listeners

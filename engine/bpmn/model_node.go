@@ -71,7 +71,7 @@ func (m *model) checkSchema(n *node) error {
 	}
 	if id, found := n.attr("id"); found {
 		if !isName(id) {
-			return &syntaxError{n.line, fmt.Sprintf("%q is no id for <%s>: %s", id, n.name, nameRule)}
+			return &syntaxError{n.line, fmt.Sprintf("%q is not a valid id for <%s>: %s", id, n.name, nameRule)}
 		}
 		if first := m.byID[id]; first != n {
 			return &syntaxError{n.line, fmt.Sprintf("id '%s' of <%s> is already that of <%s> in line %d; ids must be unique", id, n.name, first.name, first.line)}
@@ -86,7 +86,7 @@ func (m *model) checkSchema(n *node) error {
 }
 
 // nameRule says what an id is made of: XML Schema's NCName.
-const nameRule = "an id begins with a letter or _ and goes on with letters, digits, '.', '-' and '_'"
+const nameRule = "an id starts with a letter or _, followed by letters, digits, '.', '-' and '_'"
 
 func isName(id string) bool {
 	for i, r := range id {

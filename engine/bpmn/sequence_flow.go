@@ -35,7 +35,7 @@ func (m *model) flowEnd(flow *node, attr string) *node {
 		return nil
 	}
 	if processOf(end) == nil || processOf(end) != processOf(flow) || end.name == "sequenceFlow" || !isScope(end.parent) || silent(end.name) {
-		m.fail(flow, "Attribute '%s' refers to '%s', which is no element of this process that a flow can connect", attr, ref)
+		m.fail(flow, "Attribute '%s' refers to '%s', which is not an element of this process that a flow can connect", attr, ref)
 		return nil
 	}
 	return end

@@ -143,7 +143,7 @@ func parseDate(text string) (ms int64, err error) {
 		}
 	}
 	if zone != "" && strings.Trim(zone, zoneLetters) != "" {
-		return 0, fmt.Errorf("%q is no name of a time zone", zone)
+		return 0, fmt.Errorf("%q is not a time zone name", zone)
 	}
 	var t time.Time
 	for _, layout := range [...]string{

@@ -190,7 +190,7 @@ func (p *xmlParser) located(err error) error {
 	line, _ := p.dec.InputPos()
 	var syntax *xml.SyntaxError
 	if errors.As(err, &syntax) {
-		return &syntaxError{syntax.Line, "this is no well-formed XML: " + syntax.Msg}
+		return &syntaxError{syntax.Line, "this is not well-formed XML: " + syntax.Msg}
 	}
 	return &syntaxError{line, err.Error()}
 }
@@ -224,7 +224,7 @@ func (p *xmlParser) start(t xml.StartElement) error {
 	switch {
 	case p.root == nil:
 		if !n.is(bpmnNamespace, "definitions") {
-			return fmt.Errorf("the document is no BPMN model: its root is <%s> in namespace %q, not <definitions> in %q", n.name, n.space, bpmnNamespace)
+			return fmt.Errorf("the document is not a BPMN model: its root is <%s> in namespace %q, not <definitions> in %q", n.name, n.space, bpmnNamespace)
 		}
 		p.root = n
 	case p.open == nil:

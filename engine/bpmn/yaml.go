@@ -118,7 +118,7 @@ func parseWorkflow(text []byte) (*workflow, error) {
 func parseDocument(text []byte) (file *ast.File, err error) {
 	defer func() {
 		if fault := recover(); fault != nil {
-			file, err = nil, &yamlError{1, 1, fmt.Sprintf("this is no well-formed YAML: %v", fault)}
+			file, err = nil, &yamlError{1, 1, fmt.Sprintf("this is not well-formed YAML: %v", fault)}
 		}
 	}()
 	tokens := lexer.Tokenize(string(text))
@@ -163,9 +163,9 @@ func shallow(text []byte, tokens token.Tokens) error {
 func located(err error) error {
 	var syntax *yamlerrors.SyntaxError
 	if errors.As(err, &syntax) {
-		return yamlErrorAt(syntax.Token, "this is no well-formed YAML: %s", syntax.Message)
+		return yamlErrorAt(syntax.Token, "this is not well-formed YAML: %s", syntax.Message)
 	}
-	return &yamlError{1, 1, "this is no well-formed YAML: " + err.Error()}
+	return &yamlError{1, 1, "this is not well-formed YAML: " + err.Error()}
 }
 
 // resolve checks that every goto leads to a task.
@@ -221,7 +221,7 @@ func yamlEntries(n ast.Node, what string, known ...string) ([]yamlEntry, error) 
 			return nil, yamlErrorAt(v.Key.GetToken(), "unknown key '%s'; %s has: %s", key, what, strings.Join(known, ", "))
 		}
 		if seen[key] {
-			return nil, yamlErrorAt(v.Key.GetToken(), "key '%s' comes twice", key)
+			return nil, yamlErrorAt(v.Key.GetToken(), "key '%s' occurs twice", key)
 		}
 		seen[key] = true
 		entries = append(entries, yamlEntry{key, v.Key.GetToken(), v.Value})

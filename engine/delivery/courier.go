@@ -82,7 +82,7 @@ func (c *Courier) Sent(sends []record.Send) {
 			t.has = sends[i].Sequence - 1
 			t.acknowledged = t.has
 		} else if sends[i].Sequence != t.last+1 {
-			panic(fmt.Sprintf("delivery: partition %d queued command number %d for partition %d after number %d: its receiver would wait for ever",
+			panic(fmt.Sprintf("delivery: partition %d queued command number %d for partition %d after number %d: its receiver would wait forever",
 				c.partition, sends[i].Sequence, t.to, t.last))
 		}
 		t.last = sends[i].Sequence

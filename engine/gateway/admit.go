@@ -22,16 +22,16 @@ func (s *Server) Admit(partition int32, most time.Duration, calls ...string) (do
 	for _, called := range calls {
 		if wait := s.behind.wait(called, now); wait > patience {
 			return nil, status.Errorf(codes.ResourceExhausted, "%q does not keep up: jobs that call it are put back for %d ms, and the request allows %d ms; "+
-				"see whether it is there, or send it less", called, wait.Milliseconds(), most.Milliseconds())
+				"check that it is up, or reduce the load", called, wait.Milliseconds(), most.Milliseconds())
 		}
 	}
 	if wait := s.router.JobWait(partition); wait > patience {
 		s.windows.overloaded(partition, now)
-		return nil, status.Errorf(codes.ResourceExhausted, "work of partition %d waits %d ms for its turn and for a worker, and the request allows %d ms; "+
+		return nil, status.Errorf(codes.ResourceExhausted, "work of partition %d waits %d ms in the queue and for a worker, and the request allows %d ms; "+
 			"send less or more slowly, or add workers", partition, wait.Milliseconds(), most.Milliseconds())
 	}
 	if done = s.windows.enter(partition, now); done == nil {
-		return nil, status.Errorf(codes.ResourceExhausted, "more comes for partition %d than this node's processors can work off; "+
+		return nil, status.Errorf(codes.ResourceExhausted, "partition %d receives more work than this node's CPUs can process; "+
 			"send less or more slowly, or add nodes", partition)
 	}
 	return done, nil

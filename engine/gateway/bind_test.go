@@ -130,7 +130,7 @@ func TestEngineRemembersMessages(t *testing.T) {
 		{"no id", func(ctx context.Context) error {
 			_, err := g.engine.PublishWithOutcome(ctx, &enginepb.PublishWithOutcomeRequest{Name: "n", Memory: 1})
 			return err
-		}, "memory needs a message_id: that is what is remembered"},
+		}, "memory needs a message_id, which is the value that is remembered"},
 		{"negative memory", func(ctx context.Context) error {
 			_, err := g.engine.PublishWithOutcome(ctx, &enginepb.PublishWithOutcomeRequest{Name: "n", MessageId: "m", Memory: -1})
 			return err

@@ -27,7 +27,7 @@ func (s *Server) CreateProcessInstanceWithResult(ctx context.Context, request *g
 	}
 	answer, err := s.submitAnywhere(ctx, command, timeout)
 	if status.Code(err) == codes.DeadlineExceeded {
-		return nil, status.Errorf(codes.DeadlineExceeded, "the process instance did not complete within %v; if it was created, it goes on", timeout)
+		return nil, status.Errorf(codes.DeadlineExceeded, "the process instance did not complete within %v; if it was created, it keeps running", timeout)
 	}
 	if err != nil {
 		return nil, err

@@ -55,7 +55,7 @@ func (s *Server) publishWithMemory(ctx context.Context, request *enginepb.Publis
 	case request.GetMemory() < 0:
 		return nil, status.Errorf(codes.InvalidArgument, "memory is %d ms, expected 0 or more", request.GetMemory())
 	case request.GetMessageId() == "":
-		return nil, status.Error(codes.InvalidArgument, "memory needs a message_id: that is what is remembered")
+		return nil, status.Error(codes.InvalidArgument, "memory needs a message_id, which is the value that is remembered")
 	}
 	partition := s.router.PartitionForCorrelationKey(request.GetCorrelationKey())
 	answer, err := s.submit(ctx, partition, record.NewCommand(-1, record.MessageMemoryPublish, &record.MessageMemory{

@@ -154,7 +154,7 @@ func TestWithResultEndsInTime(t *testing.T) {
 		_, err := g.client.CreateProcessInstanceWithResult(t.Context(), &gatewaypb.CreateProcessInstanceWithResultRequest{
 			Request: &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: "p"}, RequestTimeout: 20,
 		})
-		expectStatus(t, err, codes.DeadlineExceeded, "the process instance did not complete within 20ms; if it was created, it goes on")
+		expectStatus(t, err, codes.DeadlineExceeded, "the process instance did not complete within 20ms; if it was created, it keeps running")
 	})
 }
 

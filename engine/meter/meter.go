@@ -45,16 +45,16 @@ func New(r prometheus.Registerer) (*Engine, error) {
 		return prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: name, Help: help, Buckets: durations}, []string{"partition"})
 	}
 	e := &Engine{
-		jobs:           counter("zeebe_job_events_total", "Jobs by what happened to them.", "action", "type"),
-		elements:       counter("zeebe_element_instance_events_total", "BPMN elements by what happened to them.", "action", "type"),
-		instances:      counter("zeebe_executed_instances_total", "Process instances that no other one called, by what happened to them.", "action", "type"),
-		incidents:      counter("zeebe_incident_events_total", "Incidents by what happened to them.", "action"),
+		jobs:           counter("zeebe_job_events_total", "Job events, by action.", "action", "type"),
+		elements:       counter("zeebe_element_instance_events_total", "BPMN element events, by action.", "action", "type"),
+		instances:      counter("zeebe_executed_instances_total", "Root process instances, by action.", "action", "type"),
+		incidents:      counter("zeebe_incident_events_total", "Incident events, by action.", "action"),
 		records:        counter("zeebe_stream_processor_records_total", "Commands processed and records written.", "action"),
-		committed:      gauge("zeebe_log_appender_last_committed_position", "Position of the last record that is committed, as the last leader here knew."),
-		processed:      gauge("zeebe_stream_processor_last_processed_position", "Position of the last record that is processed: the last committed one."),
-		instanceTime:   times("zeebe_process_instance_execution_time_seconds", "From the begin of a process instance to its end."),
+		committed:      gauge("zeebe_log_appender_last_committed_position", "Position of the last committed record, as of this node's last leadership."),
+		processed:      gauge("zeebe_stream_processor_last_processed_position", "Position of the last processed record, which is the last committed one."),
+		instanceTime:   times("zeebe_process_instance_execution_time_seconds", "From the start of a process instance to its end."),
 		jobTime:        times("zeebe_job_life_time_seconds", "From the creation of a job to its completion."),
-		activationTime: times("zeebe_job_activation_time_seconds", "From the creation of a job until a worker gets it, each time it does."),
+		activationTime: times("zeebe_job_activation_time_seconds", "From the creation of a job to each activation."),
 	}
 	var errs []error
 	for _, c := range []prometheus.Collector{

@@ -46,22 +46,22 @@ func TestADecisionIsCountedUnderZeebesNames(t *testing.T) {
 	}
 	p.Committed(nil)
 	want := `
-# HELP zeebe_job_events_total Jobs by what happened to them.
+# HELP zeebe_job_events_total Job events, by action.
 # TYPE zeebe_job_events_total counter
 zeebe_job_events_total{action="activated",partition="2",type="pay"} 1
 zeebe_job_events_total{action="completed",partition="2",type="pay"} 1
 zeebe_job_events_total{action="created",partition="2",type="pay"} 1
-# HELP zeebe_element_instance_events_total BPMN elements by what happened to them.
+# HELP zeebe_element_instance_events_total BPMN element events, by action.
 # TYPE zeebe_element_instance_events_total counter
 zeebe_element_instance_events_total{action="activated",partition="2",type="PROCESS"} 1
 zeebe_element_instance_events_total{action="activated",partition="2",type="SERVICE_TASK"} 1
 zeebe_element_instance_events_total{action="completed",partition="2",type="PROCESS"} 1
 zeebe_element_instance_events_total{action="completed",partition="2",type="SERVICE_TASK"} 1
-# HELP zeebe_executed_instances_total Process instances that no other one called, by what happened to them.
+# HELP zeebe_executed_instances_total Root process instances, by action.
 # TYPE zeebe_executed_instances_total counter
 zeebe_executed_instances_total{action="activated",partition="2",type="ROOT_PROCESS_INSTANCE"} 1
 zeebe_executed_instances_total{action="completed",partition="2",type="ROOT_PROCESS_INSTANCE"} 1
-# HELP zeebe_incident_events_total Incidents by what happened to them.
+# HELP zeebe_incident_events_total Incident events, by action.
 # TYPE zeebe_incident_events_total counter
 zeebe_incident_events_total{action="created",partition="2"} 1
 zeebe_incident_events_total{action="resolved",partition="2"} 1
@@ -69,7 +69,7 @@ zeebe_incident_events_total{action="resolved",partition="2"} 1
 # TYPE zeebe_stream_processor_records_total counter
 zeebe_stream_processor_records_total{action="processed",partition="2"} 1
 zeebe_stream_processor_records_total{action="written",partition="2"} 10
-# HELP zeebe_log_appender_last_committed_position Position of the last record that is committed, as the last leader here knew.
+# HELP zeebe_log_appender_last_committed_position Position of the last committed record, as of this node's last leadership.
 # TYPE zeebe_log_appender_last_committed_position gauge
 zeebe_log_appender_last_committed_position{partition="2"} 10
 `

@@ -106,7 +106,7 @@ func (n *Node) dropMember(h *Hosted, id raft.ServerID, heirs map[raft.ServerID]b
 
 func (n *Node) report(h *Hosted, what string, id raft.ServerID, err error) error {
 	if err == nil {
-		n.config.Logger.Info("a member of the partition was "+what+", as the configuration says", "partition", h.ID, "member", id)
+		n.config.Logger.Info("a member of the partition was "+what+", as configured", "partition", h.ID, "member", id)
 	}
 	return err
 }

@@ -67,7 +67,7 @@ func (n *Node) openSound() (*raftlog.Node, error) {
 		}
 		found = err.Error()
 	default:
-		return nil, fmt.Errorf("read what was found wrong with this node's data: %w", err)
+		return nil, fmt.Errorf("read this node's corruption marker: %w", err)
 	}
 	if err := n.replaceable(); err != nil {
 		return nil, fmt.Errorf("this node's data is corrupt, so it does not join: %w (%s). Cause: %s", err, cure, found)

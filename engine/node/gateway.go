@@ -147,7 +147,7 @@ func (g *Gateway) Ask(ctx context.Context, id int32, name string, body []byte) (
 	})
 	switch {
 	case len(members) == 0:
-		return nil, refuse(FaultUnavailable, "this gateway sees no node of its cluster now (look at the nodes, and try again)")
+		return nil, refuse(FaultUnavailable, "this gateway sees no node of its cluster now (check the nodes and retry)")
 	case at < 0 && id != AnyNode:
 		return nil, refuse(FaultUnknown, "node %d is not seen by this gateway (there are %v)", id, g.NodeIDs())
 	case at < 0:

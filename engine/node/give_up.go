@@ -29,7 +29,7 @@ func (n *Node) keepRoom(now, last Space) {
 		log.Error("the log kept for an exporter is about to fill the disk, and the exporter could not be disabled; retrying", "error", err)
 		return
 	}
-	log.Error("an exporter was disabled to keep accepting work: the log kept for it was about to fill the disk. Its target lacks what it had not " +
+	log.Error("an exporter was disabled to keep accepting work: the log kept for it was about to fill the disk. Its destination lacks the records that were not " +
 		"delivered, and gets nothing until an operator enables the exporter (see docs/reference/exporters.md)")
 }
 

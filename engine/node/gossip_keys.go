@@ -103,7 +103,7 @@ func (n *Node) ReloadGossipKeys(ctx context.Context, force bool) ([]MemberKeys, 
 func (n *Node) keysOfAll(ctx context.Context, request func(server string) keysRequest) ([]MemberKeys, error) {
 	everyone := n.everyone()
 	if len(everyone) == 0 {
-		return nil, refuse(FaultInvalid, "this node is a cluster of its own, without gossip")
+		return nil, refuse(FaultInvalid, "this node is a single-node cluster without gossip")
 	}
 	ctx, cancel := context.WithTimeout(ctx, manageCall)
 	defer cancel()

@@ -161,7 +161,7 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 // atCoordinator makes a call of management at the coordinator.
 func (n *Node) atCoordinator(ctx context.Context, name string, request any) (a answer, err error) {
 	if n.config.single() {
-		return a, refuse(FaultInvalid, "this node is a cluster of its own that no other can join (start it with engine.clusterSize "+
+		return a, refuse(FaultInvalid, "this node is a single-node cluster that no other node can join (start it with engine.clusterSize "+
 			"above 1 or with engine.initialContactPoints)")
 	}
 	ctx, cancel := context.WithTimeout(ctx, manageCall)

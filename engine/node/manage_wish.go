@@ -92,7 +92,7 @@ func (n *Node) newcomer(now *placement.Configuration, id int32) (placement.Membe
 		}
 		if slices.Contains(now.Abandoned, m.ServerID()) {
 			return placement.Member{}, refuse(FaultConflict, "node %d still has the disk that the cluster was recovered without (start it "+
-				"again: it begins anew)", id)
+				"again: it starts over)", id)
 		}
 		return placement.Member{Node: m.Node, Generation: m.Generation, Zone: m.Zone}, nil
 	}

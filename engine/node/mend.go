@@ -32,7 +32,7 @@ func (n *Node) openWhole(c *placement.Configuration, wanted placement.Hosting) (
 		}
 		found = err.Error()
 	case err != nil:
-		return nil, fmt.Errorf("read what was found wrong with partition %d: %w", id, err)
+		return nil, fmt.Errorf("read the corruption marker of partition %d: %w", id, err)
 	default:
 		found += "; if the data is whole again, remove " + note
 	}

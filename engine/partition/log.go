@@ -34,7 +34,7 @@ var (
 	// ErrUnknownOutcome means that leadership was lost while the command was on its way into the log:
 	// it may have been accepted.
 	ErrUnknownOutcome = errors.New("partition: leadership was lost while the command was written; it may or may not have " +
-		"been accepted (look before sending it again)")
+		"been accepted (check before resending it)")
 	// ErrStopped means that the partition was closed.
 	ErrStopped = errors.New("partition: the partition is stopped")
 )

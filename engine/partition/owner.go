@@ -421,8 +421,8 @@ func (o *owner) standStill(cause any) {
 	if !o.leaves {
 		o.leaves = true
 		if _, still := o.decide(nil); still == nil {
-			o.p.config.Logger.Error("going on with commands that were put off makes the engine fail: they are left lying, and their "+
-				"instances stand still", "partition", o.p.config.ID, "cause", cause)
+			o.p.config.Logger.Error("resuming deferred commands makes the engine fail: they stay unprocessed, and their "+
+				"instances are stalled", "partition", o.p.config.ID, "cause", cause)
 			o.build()
 			return
 		}
@@ -430,7 +430,7 @@ func (o *owner) standStill(cause any) {
 		o.build()
 	}
 	o.held = o.p.config.Now() + holdTime
-	o.p.config.Logger.Error("what is due makes the engine fail: timers stand still", "partition", o.p.config.ID,
+	o.p.config.Logger.Error("processing due work makes the engine fail: timers are stalled", "partition", o.p.config.ID,
 		"for_ms", holdTime, "cause", cause)
 }
 

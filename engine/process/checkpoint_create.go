@@ -11,7 +11,7 @@ func checkpointCreate(s *step.Step, command *record.Record) {
 	newest := s.View.Checkpoint()
 	switch {
 	case v.Number <= newest:
-		s.Reject(command, record.AlreadyExists, "Expected to create checkpoint %d, but checkpoint %d is there already", v.Number, newest)
+		s.Reject(command, record.AlreadyExists, "Expected to create checkpoint %d, but checkpoint %d already exists", v.Number, newest)
 		return
 	case s.CheckpointMade() != 0:
 		s.Reject(command, record.InvalidState, "Expected to create checkpoint %d, but checkpoint %d is being made just now: try again", v.Number, newest)

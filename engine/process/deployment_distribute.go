@@ -24,7 +24,7 @@ func deploymentDistribute(s *step.Step, command *record.Record) {
 		}
 		p, err := distributed(s, v, metadata)
 		if err != nil {
-			s.Reject(command, record.InvalidArgument, "Expected to take deployment %d of partition %d, but %v", v.DeploymentKey, coordinator, err)
+			s.Reject(command, record.InvalidArgument, "Expected to accept deployment %d of partition %d, but %v", v.DeploymentKey, coordinator, err)
 			return
 		}
 		p.metadata.IsDuplicate = false

@@ -46,10 +46,10 @@ func (s span) header() []byte {
 func parseSpan(h []byte) (s span, err error) {
 	if len(h) < entriesHeader || binary.LittleEndian.Uint32(h) != entriesMagic ||
 		binary.LittleEndian.Uint32(h[24:]) != crc32.Checksum(h[:24], castagnoli) {
-		return s, errors.New("it does not begin as a file of entries does")
+		return s, errors.New("it does not have the header of an entries file")
 	}
 	reads := dataformat.Range{Oldest: entriesVersion, Newest: entriesVersion}
-	if err := reads.Check("the file of entries that came with a state", int(binary.LittleEndian.Uint32(h[4:])), ""); err != nil {
+	if err := reads.Check("the log entries of a snapshot", int(binary.LittleEndian.Uint32(h[4:])), ""); err != nil {
 		return s, err
 	}
 	return span{binary.LittleEndian.Uint64(h[8:]), binary.LittleEndian.Uint64(h[16:])}, nil

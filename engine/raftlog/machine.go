@@ -148,7 +148,7 @@ func (m *machine) Restore(from io.ReadCloser) error {
 		return err
 	}
 	if err := adoptEntries(m.store, m.view, dir); err != nil {
-		return m.view.log.fail(fmt.Errorf("take over the entries that came with a state: %w", err))
+		return m.view.log.fail(fmt.Errorf("install the log entries of a snapshot: %w", err))
 	}
 	m.changed.notify()
 	return m.adopt()
@@ -205,17 +205,17 @@ func parseNote(b []byte) (n note, err error) {
 	if len(b) == 0 {
 		return n, nil
 	}
-	if err := (dataformat.Range{Oldest: noteVersion, Newest: noteVersion}).Check("the note of the state", int(b[0]), ""); err != nil {
+	if err := (dataformat.Range{Oldest: noteVersion, Newest: noteVersion}).Check("the state's metadata", int(b[0]), ""); err != nil {
 		return n, err
 	}
 	if len(b) < 17 {
-		return n, errors.New("raftlog: the note of the state is damaged")
+		return n, errors.New("raftlog: the state's metadata is damaged")
 	}
 	n.term, n.confAt = binary.BigEndian.Uint64(b[1:]), binary.BigEndian.Uint64(b[9:])
 	if rest := bytes.Clone(b[17:]); len(rest) > 0 {
 		defer func() {
 			if cause := recover(); cause != nil { // raft's decoder panics
-				err = fmt.Errorf("raftlog: the members in the note of the state are damaged: %v", cause)
+				err = fmt.Errorf("raftlog: the membership in the state's metadata is damaged: %v", cause)
 			}
 		}()
 		n.config = raft.DecodeConfiguration(rest)

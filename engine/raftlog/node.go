@@ -179,7 +179,7 @@ type FullError struct {
 // Error says how much space is left and how much is needed.
 func (e *FullError) Error() string {
 	return fmt.Sprintf("raftlog: the disk of %s is full: %d MiB are free, %d MiB are kept in reserve (make room; "+
-		"writes go on by themselves)", e.Dir, e.Free>>20, e.Min>>20)
+		"writes resume automatically)", e.Dir, e.Free>>20, e.Min>>20)
 }
 
 // spaceInterval is how long a look at the free space is trusted.

@@ -120,7 +120,7 @@ func (l *Log) replay(seg *segment, content []byte) (frames int, err error) {
 	if later := findFrame(content, at, seg.id, l.number); later >= 0 {
 		return 0, &DamagedError{
 			File: seg.name, Offset: int64(at),
-			Reason: fmt.Sprintf("what stands there does not match its checksum, and a later frame at byte %d does", later),
+			Reason: fmt.Sprintf("the frame there does not match its checksum, and a later frame at byte %d does", later),
 		}
 	}
 	if frames > 0 {

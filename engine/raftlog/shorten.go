@@ -36,7 +36,7 @@ func (r *Replica) shortenLog() {
 		case <-r.shorten:
 		}
 		if err := r.Snapshot(); err != nil && r.Err() == nil && !r.closed.Load() {
-			r.node.opts.Logger.Warn("the log could not be shortened; it is tried again", "partition", r.config.Partition, "error", err)
+			r.node.opts.Logger.Warn("log compaction failed; retrying", "partition", r.config.Partition, "error", err)
 		}
 	}
 }

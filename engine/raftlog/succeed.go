@@ -67,7 +67,7 @@ func (r *Replica) succeed(dead raft.ServerID) {
 			if !vacant() {
 				return // their answers took so long that another one has stood: it must not be deposed
 			}
-			r.node.opts.Logger.Info("the leader's process has ended: this node stands for election", "partition", r.config.Partition, "leader", dead)
+			r.node.opts.Logger.Info("the leader's process has ended: this node starts an election", "partition", r.config.Partition, "leader", dead)
 			if err := r.campaign(); err != nil {
 				r.node.opts.Logger.Warn("the election waits for its usual time", "partition", r.config.Partition, "error", err)
 			}

@@ -45,7 +45,7 @@ func ReadEnvelope(text []byte) (r Record, partition int32, err error) {
 	}
 	r.RejectionType = RejectionType(max(0, slices.Index(rejectionNames[:], e.RejectionType)))
 	if err := json.Unmarshal(e.Value, r.Value); err != nil {
-		return r, 0, fmt.Errorf("exported record %d: its value is no %s: %w", e.Position, e.ValueType, err)
+		return r, 0, fmt.Errorf("exported record %d: its value is not a valid %s: %w", e.Position, e.ValueType, err)
 	}
 	return r, e.PartitionID, nil
 }

@@ -55,7 +55,7 @@ func TestWhatIsNoExportedRecordIsRefused(t *testing.T) {
 		{strings.Replace(good, `"JOB"`, `"WORK"`, 1), `no value type "WORK"`},
 		{strings.Replace(good, `"CREATED"`, `"BORN"`, 1), `no intent "BORN"`},
 		{strings.Replace(good, `"EVENT"`, `"RUMOUR"`, 1), `no record type "RUMOUR"`},
-		{strings.Replace(good, `"retries":3`, `"retries":"3"`, 1), "its value is no JOB"},
+		{strings.Replace(good, `"retries":3`, `"retries":"3"`, 1), "its value is not a valid JOB"},
 	} {
 		if _, _, err := ReadEnvelope([]byte(c.text)); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %s", c.text, err, c.want)

@@ -18,7 +18,7 @@ func (h Hash) String() string { return base64.RawURLEncoding.EncodeToString(h[:]
 func ParseHash(text string) (h Hash, err error) {
 	b, err := base64.RawURLEncoding.Strict().DecodeString(text)
 	if err != nil || len(b) != len(h) {
-		return h, fmt.Errorf("audit: %q is no hash of a chain", text)
+		return h, fmt.Errorf("audit: %q is not a chain hash", text)
 	}
 	return Hash(b), nil
 }
@@ -55,7 +55,7 @@ func appendHead(dst []byte, h Head) []byte {
 }
 
 // errMetadata means that an acknowledgement was not written by an audit exporter.
-var errMetadata = errors.New("audit: what was kept with the last acknowledgement is no head of a chain: another kind of exporter had this id; give this one an id of its own")
+var errMetadata = errors.New("audit: the metadata of the last acknowledgement is not a chain head: another kind of exporter had this id; give this one an id of its own")
 
 // ReadHead reads what Exporter keeps in the engine's log with each acknowledgement; nothing is the head of an
 // empty chain.

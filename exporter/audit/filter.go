@@ -82,5 +82,5 @@ func mark(taken []bool, where, name string, in bool) error {
 	if name == usual {
 		return nil
 	}
-	return fmt.Errorf("filter.%s has %q, which is no value type (there are usual, %s)", where, name, strings.Join(names, ", "))
+	return fmt.Errorf("filter.%s has %q, which is not a value type (there are usual, %s)", where, name, strings.Join(names, ", "))
 }

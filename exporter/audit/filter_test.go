@@ -43,7 +43,7 @@ func TestFilters(t *testing.T) {
 		want   string
 	}{
 		{audit.Filter{Records: []string{"events"}}, `filter.records has "events"`},
-		{audit.Filter{Exclude: []string{"JOBS"}}, `filter.exclude has "JOBS", which is no value type (there are usual, JOB, `},
+		{audit.Filter{Exclude: []string{"JOBS"}}, `filter.exclude has "JOBS", which is not a value type (there are usual, JOB, `},
 		{audit.Filter{Exclude: []string{"usual"}}, "filter leaves no value type"},
 	} {
 		if _, err := c.filter.Accept(); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -122,13 +122,13 @@ func readManifest(dir string) (m Manifest, err error) {
 		return m, err
 	}
 	if err := json.Unmarshal(text, &m); err != nil {
-		return m, fmt.Errorf("%s: %w (move the folder away to begin anew)", name, err)
+		return m, fmt.Errorf("%s: %w (move the folder away to start over)", name, err)
 	}
 	for _, f := range m.Files {
 		number := 0
 		_, bad := fmt.Sscanf(f.Name, "%d", &number)
 		if _, err := audit.ParseHash(f.Last.Hash); err != nil || bad != nil || !strings.HasSuffix(f.Name, closedSuffix) || filepath.Base(f.Name) != f.Name {
-			return m, fmt.Errorf("%s: the entry %q was not written by payhub (move the folder away to begin anew)", name, f.Name)
+			return m, fmt.Errorf("%s: the entry %q was not written by payhub (move the folder away to start over)", name, f.Name)
 		}
 	}
 	return m, nil

@@ -91,7 +91,7 @@ func (s *sink) scan(ctx context.Context) error {
 		return err
 	}
 	if end > s.held.Bytes && s.stream.Log != nil {
-		s.stream.Log.Warn("the end of a file was not all written when payhub stopped; it is cut off and comes again", "file", s.current.Name(), "bytes", end-s.held.Bytes)
+		s.stream.Log.Warn("a file ends in a partial write; it is truncated and the records are exported again", "file", s.current.Name(), "bytes", end-s.held.Bytes)
 	}
 	s.dirty = true // the next delivery cuts it and goes on there
 	return nil

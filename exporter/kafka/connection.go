@@ -128,7 +128,7 @@ type tokens struct{ oauth2.TokenSource }
 func (t tokens) Token() (*sarama.AccessToken, error) {
 	token, err := t.TokenSource.Token()
 	if err != nil {
-		return nil, fmt.Errorf("sasl.tokenUrl gives no token: %w", err)
+		return nil, fmt.Errorf("sasl.tokenUrl returned no token: %w", err)
 	}
 	return &sarama.AccessToken{Token: token.AccessToken}, nil
 }

@@ -130,7 +130,7 @@ func (s *Settings) complete() error {
 	for name, topic := range s.Topics {
 		valueType := strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
 		if !slices.ContainsFunc(record.ValueTypes(), func(t record.ValueType) bool { return t.String() == valueType }) {
-			return fmt.Errorf("topics has %q, which is no value type", name)
+			return fmt.Errorf("topics has %q, which is not a value type", name)
 		}
 		if topics == nil {
 			topics = map[string]string{}

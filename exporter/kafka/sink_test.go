@@ -209,7 +209,7 @@ func TestSettingsAreChecked(t *testing.T) {
 	for want, s := range map[string]kafka.Settings{
 		"brokers is empty": {},
 		`profile is "x": there are community, payhub`: {Brokers: brokers, Profile: "x"},
-		`topics has "JOBS", which is no value type`:   {Brokers: brokers, Topics: map[string]string{"JOBS": "a"}},
+		`topics has "JOBS", which is not a value type`:   {Brokers: brokers, Topics: map[string]string{"JOBS": "a"}},
 		`key is "x"`:                                   {Brokers: brokers, Key: "x"},
 		`partitioner is "x"`:                           {Brokers: brokers, Partitioner: "x"},
 		`format is "x"`:                                {Brokers: brokers, Format: "x"},

@@ -50,7 +50,7 @@ func (t *transaction) open() (head audit.Head, err error) {
 // read finds the head that was committed last; there is none before the first.
 func (t *transaction) read() (head audit.Head, err error) {
 	topic := t.sink.settings.Topic
-	err = t.askGroup("read how far it came", func(coordinator *sarama.Broker) (sarama.KError, error) {
+	err = t.askGroup("read the committed position", func(coordinator *sarama.Broker) (sarama.KError, error) {
 		request := &sarama.OffsetFetchRequest{Version: 7, ConsumerGroup: t.id, RequireStable: true}
 		request.AddPartition(topic, 0)
 		answer, err := coordinator.FetchOffset(request)

@@ -159,7 +159,7 @@ func (t *Topics) consume(consumer sarama.Consumer, of ops.TopicPartition, offset
 	}
 	from, err := consumer.ConsumePartition(of.Topic, of.Partition, next)
 	if errors.Is(err, sarama.ErrOffsetOutOfRange) {
-		t.Log.Error("the topic does not go back to where the operations store is: what was deleted there is missing here", "topic", of.Topic, "partition", of.Partition, "offset", next)
+		t.Log.Error("the topic starts after the operations store's position: the deleted records are missing from the store", "topic", of.Topic, "partition", of.Partition, "offset", next)
 		from, err = consumer.ConsumePartition(of.Topic, of.Partition, sarama.OffsetOldest)
 	}
 	return from, err

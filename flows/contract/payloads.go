@@ -32,7 +32,7 @@ type Result struct {
 	Code      Code    `json:"code,omitempty" doc:"rejection code"`
 	Reason    string  `json:"reason,omitempty" doc:"rejection reason, without personal data"`
 	Source    string  `json:"source,omitempty" doc:"operator or timer, if the ledger gave no result"`
-	Charge    Amount  `json:"charge,omitzero" doc:"what the account system debited by itself beside a booking"`
+	Charge    Amount  `json:"charge,omitzero" doc:"the charge that the account system debited in addition to a booking"`
 }
 
 // Sources of a result that no ledger gave.
@@ -67,7 +67,7 @@ type QuoteRequest struct {
 // whole amount, so that both ledgers agree.
 type QuoteResult struct {
 	Result
-	Fee Amount `json:"fee" doc:"what the institution charges its customer"`
+	Fee Amount `json:"fee" doc:"the institution's fee for its customer"`
 }
 
 // HoldRequest reserves Amount on Account. Rejected with CodeInsufficientFunds when the available balance is smaller.

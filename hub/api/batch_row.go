@@ -135,7 +135,7 @@ func (b *batchRows) unique(v *violations, where, name, id string) {
 		return
 	}
 	if first, twice := b.seen[id]; twice {
-		v.add(codeExists, name, "is that of %s: each payment of a file has an id of its own", first)
+		v.add(codeExists, name, "is that of %s: each payment of a file needs a unique id", first)
 		return
 	}
 	b.seen[id] = where

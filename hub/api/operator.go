@@ -140,7 +140,7 @@ func operatorProblem(ctx context.Context, err error, field string) *Problem {
 	case errors.As(err, &refused):
 		return problem(refused.Status(), codeFormat, refused.Error()).at(field)
 	case code == codes.NotFound || errors.Is(err, sdk.ErrNotFound):
-		return problem(http.StatusNotFound, codeIDNotFound, field+" names nothing that the engine knows now: it may be resolved, ended or cancelled").at(field)
+		return problem(http.StatusNotFound, codeIDNotFound, field+" was not found in the engine: it may be resolved, ended or cancelled").at(field)
 	case code == codes.InvalidArgument || code == codes.FailedPrecondition:
 		p := problem(http.StatusConflict, codeFormat, "the engine rejects this for what "+field+" names").at(field)
 		p.cause = err

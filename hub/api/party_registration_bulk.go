@@ -35,7 +35,7 @@ func (r *BulkRegistrationRequest) validate(v *violations) {
 		prefix := fmt.Sprintf("parties[%d].", i)
 		party.validateAt(v, prefix)
 		if key := [2]string{party.IDType, party.IDValue}; known[key] {
-			v.add(codeFormat, prefix+"idValue", "is there twice")
+			v.add(codeFormat, prefix+"idValue", "occurs twice")
 		} else {
 			known[key] = true
 		}

@@ -40,7 +40,7 @@ func (r AuthorizationRequest) validate(v *violations) {
 	case r.Response != passwordEntered && r.OTP != "":
 		v.add(codeFormat, "otp", "is only there with the response %s", passwordEntered)
 	case r.Response == passwordEntered && r.OTP == "":
-		v.add(codeMissing, "otp", "is missing: what the payer has entered")
+		v.add(codeMissing, "otp", "is missing: it is the password that the payer entered")
 	case r.Response == passwordEntered && !oneTimePassword.MatchString(r.OTP):
 		v.add(codeFormat, "otp", "must be a one-time password of 3 to 10 digits")
 	}

@@ -68,7 +68,7 @@ func TestOnlyWhatMakesTheBooksAgreeIsStarted(t *testing.T) {
 		{name: "a collection is credited", steps: asked, facts: contract.Facts{State: "done", Collected: true}, action: compensate, starts: "collection"},
 		{name: "a failure", steps: released, facts: contract.Facts{State: "ERROR 3303"}, action: compensate, refusal: "does not report"},
 		{name: "a failed collection", steps: asked, facts: contract.Facts{State: "rejected", Collected: true}, action: compensate, refusal: "does not report"},
-		{name: "a payer without an account", steps: `"payerLookup":{"outcome":"rejected"}`, facts: success, action: compensate, refusal: "no account"},
+		{name: "a payer without an account", steps: `"payerLookup":{"outcome":"rejected"}`, facts: success, action: compensate, refusal: "no known account"},
 		{name: "a payment that runs", steps: held, runs: true, facts: success, action: refund, refusal: "still runs"},
 		{name: "cancelled with its booking on the way", steps: credited, facts: success, action: refund, refusal: "may have been"},
 		{name: "committed", steps: credited + `,"book":{"outcome":"done"}`, facts: success, action: compensate, refusal: "COMMITTED already"},

@@ -93,7 +93,7 @@ func (v *Verifier) verifyJWS(m Message, text string, now time.Time) error {
 		}
 	}
 	if len(signed) != len(there) {
-		return invalid("it covers a header that is not there, or none of those that are covered")
+		return invalid("it covers a header that is missing, or one that is not signable")
 	}
 	return inWindow(there["date"], now)
 }

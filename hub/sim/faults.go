@@ -210,7 +210,7 @@ func (f *Faults) check(fault Fault) (*planned, error) {
 		return nil, fmt.Errorf("target %q is not %s", fault.Target, f.targets())
 	}
 	if !slices.Contains(kinds, fault.Kind) {
-		return nil, fmt.Errorf("kind %q is none of %s", fault.Kind, strings.Join(kinds, ", "))
+		return nil, fmt.Errorf("kind %q is not one of %s", fault.Kind, strings.Join(kinds, ", "))
 	}
 	if fault.Count < 0 || (fault.Count > 0) == (fault.Share != 0) {
 		return nil, fmt.Errorf("a fault has a share above 0 up to 1, or a count above 0, not both and not neither")

@@ -157,7 +157,7 @@ func (t Tenant) check() error {
 	case t.Scheme != SchemeLocal && t.Scheme != SchemeMojaloop:
 		return fmt.Errorf("tenant %q: scheme %q is not available (use %q or %q)", t.ID, t.Scheme, SchemeLocal, SchemeMojaloop)
 	case t.unknownPurpose() != "":
-		return fmt.Errorf("tenant %q has a flow for %q, which is no purpose (use %s)", t.ID, t.unknownPurpose(), strings.Join(Purposes(), ", "))
+		return fmt.Errorf("tenant %q has a flow for %q, which is not a known purpose (use %s)", t.ID, t.unknownPurpose(), strings.Join(Purposes(), ", "))
 	case t.AccountSystem == "":
 		return fmt.Errorf("tenant %q has no account system", t.ID)
 	case t.ConflictStatus != http.StatusConflict && t.ConflictStatus != http.StatusBadRequest:

@@ -51,7 +51,7 @@ func TestMistakesAreRefused(t *testing.T) {
 		"an id has":         func(t *tenant.Tenant) { t.ID = "a b" },
 		"no flow":           func(t *tenant.Tenant) { t.Flow = "" },
 		"not available":     func(t *tenant.Tenant) { t.Scheme = "swift" },
-		"is no purpose":     func(t *tenant.Tenant) { t.Flows = map[string]string{"transfers": "f"} },
+		"is not a known purpose":     func(t *tenant.Tenant) { t.Flows = map[string]string{"transfers": "f"} },
 		"account system":    func(t *tenant.Tenant) { t.AccountSystem = "" },
 		"is not a tenant":      func(t *tenant.Tenant) { t.DefaultPayee = "x" },
 		"answerTime is -1s": func(t *tenant.Tenant) { t.Times.Answer = contract.Span(-time.Second) },

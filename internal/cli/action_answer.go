@@ -12,7 +12,7 @@ func (a *app) actionAnswerCommand(answer, short string) *cobra.Command {
 	what := "action " + answer
 	c := &cobra.Command{
 		Use: answer + " ID", Short: short, Args: arguments(1, 1, "one action id"),
-		Example: "  payhub action " + answer + " 0c0b1c8e-… --by grace --reason 'asked the customer'",
+		Example: "  payhub action " + answer + " 0c0b1c8e-… --by grace --reason 'confirmed by the customer'",
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.perform(c.Context(), what, "/api/v1/actions/"+url.PathEscape(args[0])+"/"+answer, o, nil)
 		},

@@ -120,7 +120,7 @@ func placeSettings(places []string) (kind string, settings map[string]any, err e
 	}
 	u, err := url.Parse(places[0])
 	if err != nil {
-		return "", nil, fmt.Errorf("%s is no address", places[0])
+		return "", nil, fmt.Errorf("%s is not an address", places[0])
 	}
 	path := strings.Trim(u.Path, "/")
 	switch u.Scheme {
@@ -160,7 +160,7 @@ func (s *auditSource) configured(c *cobra.Command) (auditReader, error) {
 	entry, ok := found[s.exporter]
 	switch {
 	case len(ids) == 0:
-		return nil, usage(s.what, "there is no place to read, and no exporter in the configuration", "name a place, or the configuration with --config")
+		return nil, usage(s.what, "no source was given, and the configuration has no exporter", "name a place, or the configuration with --config")
 	case s.exporter == "":
 		return nil, usage(s.what, "the configuration has several exporters: "+strings.Join(ids, ", "), "name one with --exporter")
 	case !ok:

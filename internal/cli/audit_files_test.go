@@ -101,7 +101,7 @@ func TestAuditVerifyMissesFiles(t *testing.T) {
 		{"the first", "00000001.jsonl.gz", "gap at 1 to 5: missing"},
 		{"one between", "00000002.jsonl.gz", "gap at 6 to 10: missing"},
 		{"the last that was closed", "00000003.jsonl.gz", "gap at 11 to 15: missing"},
-		{"the one that was written to", "00000004.jsonl", "end missing: 16 to 18 was delivered and is not there"},
+		{"the one that was written to", "00000004.jsonl", "end missing: 16 to 18 was delivered and is missing"},
 	} {
 		t.Run(c.what, func(t *testing.T) {
 			r := newRotated(t)

@@ -119,7 +119,7 @@ func TestAuditVerifyFindsWhatWasDoneToTopicsAndIndexes(t *testing.T) {
 	}{
 		{"nothing", sent.items, 0, "partition 1 of exporter main: complete from 1 to 6, 6 known to be delivered"},
 		{"deleted", slices.Delete(slices.Clone(sent.items), 2, 3), 1, "gap at 3: missing"},
-		{"truncated", sent.items[:5], 1, "end missing: 2 to 6 was delivered and is not there"},
+		{"truncated", sent.items[:5], 1, "end missing: 2 to 6 was delivered and is missing"},
 		{"altered", altered, 1, "altered at 2 to 3"},
 		{"swapped", swapped, 1, "swapped at 3"},
 		{"forged", forged.items, 1, "chain rewritten without the key at 1"},

@@ -88,7 +88,7 @@ func TestAuditVerifyNamesWhatIsWrong(t *testing.T) {
 	}{
 		{lines, 0, "partition 1 of exporter file: complete from 1 to 6, 6 known to be delivered"},
 		{append(lines[:2:2], lines[3:]...), 1, "gap at 3: missing"},
-		{lines[:5], 1, "end missing: 2 to 6 was delivered and is not there"},
+		{lines[:5], 1, "end missing: 2 to 6 was delivered and is missing"},
 		{[][]byte{bytes.Replace(text, []byte("10.50"), []byte("90.50"), 1)}, 1, "altered at 2 to 3"},
 		{[][]byte{lines[0], lines[2], lines[1], lines[3], lines[4], lines[5]}, 1, "swapped at 3"},
 	} {

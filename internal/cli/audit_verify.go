@@ -35,7 +35,7 @@ func (a *app) auditVerifyCommand() *cobra.Command {
 	}
 	v.addFlags(c)
 	c.Flags().StringSliceVar(&v.management, "management-address", nil,
-		"management listeners of the nodes, which know what was delivered (default 127.0.0.1:9600, if it responds; PAYHUB_MANAGEMENT_ADDRESS)")
+		"management listeners of the nodes, to query their last deliveries (default 127.0.0.1:9600, if it responds; PAYHUB_MANAGEMENT_ADDRESS)")
 	c.Flags().StringVar(&v.heads, "heads", "", "file with a saved response of GET /actuator/exporters/acknowledged")
 	c.Flags().Int64Var(&v.from, "from", 0, "first sequence to require; default: the oldest retained record")
 	return c
@@ -62,7 +62,7 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 		return failed(v.what, "the stream is incomplete or altered", "docs/guides/integrate/audit.md explains each result")
 	}
 	if len(report.Streams) == 0 {
-		return failed(v.what, "there is no record of an audit stream", "look at the place")
+		return failed(v.what, "there is no record of an audit stream", "check the source")
 	}
 	return nil
 }

@@ -42,7 +42,7 @@ func (b *backupClient) restoreCommand() *cobra.Command {
 	flags.StringVar(&r.from, "from", "", "the store: a folder, or s3://bucket/prefix?endpoint=…&region=…")
 	flags.StringVar(&r.identity, "identity", "", "age identity file with the private key, for an encrypted backup")
 	flags.Int64Var(&r.id, "backup", 0, "number of the backup")
-	flags.StringVar(&r.target.Data, "data", "", "data folder of the node, empty or not there yet (engine.data)")
+	flags.StringVar(&r.target.Data, "data", "", "data folder of the node; must be empty or absent (engine.data)")
 	flags.Int32Var(&r.target.Node, "node-id", 0, "number of the node (engine.nodeId)")
 	flags.IntVar(&r.target.Size, "cluster-size", 1, "number of nodes of the new cluster (engine.clusterSize)")
 	flags.IntVar(&r.target.Factor, "replication-factor", 1, "number of nodes that have each partition (engine.replicationFactor)")

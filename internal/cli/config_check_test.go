@@ -22,7 +22,7 @@ func TestConfigShowRejectsWhatAStartRejects(t *testing.T) {
 		{"hub.peers", "[{name: b, url: nowhere}]", "hub.peers"},
 		{"hub.tenants", "green bank", "an id has 1 to 31"},
 		{"hub.tenants", "[{id: a, defaultPayee: b}]", "default payee"},
-		{"hub.tenants", "[{id: a, flows: {payment: x}}]", "no purpose"},
+		{"hub.tenants", "[{id: a, flows: {payment: x}}]", "not a known purpose"},
 		{"hub.tenants", "[{id: a, accountSystem: {kind: fineract, url: 'http://127.0.0.1:1', timeZone: Nowhere}}]", "timeZone"},
 		{"hub.tenants", "[{id: a, mpesa: {url: 'http://127.0.0.1:1'}}]", "hub.tenants: a"},
 		{"hub.tenants", "[{id: a, signature: {mode: jws, key: " + dir + "/none.pem}}]", "signature.key"},

@@ -32,7 +32,7 @@ func TestConnectorCommandLines(t *testing.T) {
 		{"connector test " + keyless, 2, "target: a protocol needs send and ask"},
 		{"connector new Acme", 2, `"Acme" is no name`},
 		{"connector new acme --dir " + dir, 2, "is not empty"},
-		{"connector new acme --dir " + dir + "/new --replace " + dir, 2, "is no working tree of payhub"},
+		{"connector new acme --dir " + dir + "/new --replace " + dir, 2, "is not a checkout of payhub"},
 		{"connector new acme --language cobol", 2, "use one of go, java, python, typescript"},
 		{"connector new acme --language java --module acme", 2, "for Go only"},
 		{"connector new acme --type a<b", 2, "invalid job type"},

@@ -69,7 +69,7 @@ func completeProject(p *scaffold.Project) (err error) {
 	_, known := scaffold.Toolchains(p.Name)[p.Language]
 	switch {
 	case !connectorName.MatchString(p.Name):
-		return usage("connector new", fmt.Sprintf("%q is no name", p.Name), "use small letters, digits and hyphens, as in acme-bank")
+		return usage("connector new", fmt.Sprintf("%q is not a valid name", p.Name), "use small letters, digits and hyphens, as in acme-bank")
 	case !known:
 		return usage("connector new", fmt.Sprintf("unknown language %q", p.Language), "use one of "+connectorLanguages())
 	case p.Language != "go" && p.Module+p.Replace != "":
@@ -88,7 +88,7 @@ func completeProject(p *scaffold.Project) (err error) {
 			return usage("connector new", err.Error(), "")
 		}
 		if _, err := os.Stat(filepath.Join(p.Replace, "connectors", "sdk")); err != nil {
-			return usage("connector new", p.Replace+" is no working tree of payhub", "name the folder that has connectors/sdk")
+			return usage("connector new", p.Replace+" is not a checkout of payhub", "name the folder that has connectors/sdk")
 		}
 	}
 	if entries, err := os.ReadDir(p.Dir); err == nil && len(entries) > 0 {

@@ -83,7 +83,7 @@ func profileNamed(command, name string) (feel.Profile, error) {
 	case "dmn":
 		return feel.DMN, nil
 	}
-	return 0, usage(command, fmt.Sprintf("%q is no profile", name), "use camunda or dmn")
+	return 0, usage(command, fmt.Sprintf("%q is not a profile", name), "use camunda or dmn")
 }
 
 // readVariables reads a JSON object as a scope.

@@ -55,7 +55,7 @@ func (a *app) withGateway(ctx context.Context, what string, call func(ctx contex
 func parseKey(what, text string) (int64, error) {
 	key, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || key <= 0 {
-		return 0, usage(what, strconv.Quote(text)+" is no key", "a key is a number such as 2251799813685249")
+		return 0, usage(what, strconv.Quote(text)+" is not a key", "a key is a number such as 2251799813685249")
 	}
 	return key, nil
 }

@@ -36,7 +36,7 @@ func TestPublishedFlowsHaveWorkersOrLintNamesTheMissingOnes(t *testing.T) {
 		read, err := bpmn.Read(name, content)
 		switch {
 		case err != nil:
-			fmt.Fprintf(&page, "| %s | – | refused, as Zeebe does | |\n", name)
+			fmt.Fprintf(&page, "| %s | – | rejected, as by Zeebe | |\n", name)
 			continue
 		case len(read.Processes) != 1:
 			t.Fatalf("%s has %d processes", name, len(read.Processes))

@@ -61,7 +61,7 @@ func (r *operationsRebuild) run(c *cobra.Command, places []string) error {
 	}
 	switch {
 	case len(report.Streams) == 0:
-		return failed(r.what, "there is no record of an audit stream", "look at the place")
+		return failed(r.what, "there is no record of an audit stream", "check the source")
 	case !report.Complete:
 		return failed(r.what, "the store was rebuilt, but the stream is incomplete: lists lack the missing records",
 			"docs/guides/integrate/audit.md explains each result")

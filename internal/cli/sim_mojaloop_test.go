@@ -43,7 +43,7 @@ func TestSimMojaloopSaysWhatIsWrong(t *testing.T) {
 		{"--participants [{fspId: x, url: nowhere}]", `url "nowhere" of x`},
 		{"--participants [{fsp: x}]", `unknown field "fsp"`},
 		{"--faults [{kind: sleepy, count: 1}]", `kind "sleepy"`},
-		{"--parties [{partyIdType: MSISDN, partyIdentifier: '1', fspId: nobody}]", "takes no part"},
+		{"--parties [{partyIdType: MSISDN, partyIdentifier: '1', fspId: nobody}]", "is not a participant"},
 		{"--peers {", "--peers"},
 		{"--file " + file, `unknown field "often"`},
 		{"--file " + file + "x", "no such file"},

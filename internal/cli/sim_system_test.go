@@ -152,7 +152,7 @@ func TestSimulatedSystemsSayWhatIsWrong(t *testing.T) {
 		{"gsma", "--faults", "[{kind: lost, often: 1}]", `unknown field "often"`},
 		{"fineract", "--accounts", "[{phone: '1', balance: much, currency: USD}]", "is not like"},
 		{"mpesa", "--accounts", "[{phone: '1', balance: '0.50', currency: KES}]", "whole shillings"},
-		{"blnk", "--accounts", "[{phone: '1', balance: '1', currency: USD}, {phone: '1', balance: '1', currency: USD}]", "there already"},
+		{"blnk", "--accounts", "[{phone: '1', balance: '1', currency: USD}, {phone: '1', balance: '1', currency: USD}]", "already exists"},
 	} {
 		if r := payhub(nil, "sim", c.system, "--listen", "127.0.0.1:0", c.flag, c.value); r.code != exitUsage || !strings.Contains(r.err, c.says) {
 			t.Errorf("%s %s %s: %d %s", c.system, c.flag, c.value, r.code, r.err)

@@ -30,6 +30,6 @@ func (a *app) transferRefundCommand() *cobra.Command {
 	o.flags(c)
 	c.Flags().StringVar(&amount, "amount", "", "amount to refund, such as 4.00; default: all")
 	c.Flags().StringVar(&currency, "currency", "", "currency of the amount")
-	c.Flags().StringVar(&tenant, "tenant", "", "the tenant that was paid, when the payment came over a scheme; the id is then the scheme's of the transfer")
+	c.Flags().StringVar(&tenant, "tenant", "", "the tenant that was paid, when the payment came over a scheme; the id is then the scheme's transfer id")
 	return c
 }

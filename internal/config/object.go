@@ -29,7 +29,7 @@ func Object(settings map[string]any, into any) error {
 		key := read.Unused[0]
 		known := objectKeys("", reflect.TypeOf(into).Elem())
 		if len(known) == 0 {
-			return fmt.Errorf("unknown key %s (there are none here)", key)
+			return fmt.Errorf("unknown key %s (no keys are allowed here)", key)
 		}
 		return fmt.Errorf("unknown key %s (the nearest is %s)", key, nearest(key, known))
 	}

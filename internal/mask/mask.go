@@ -97,7 +97,7 @@ func New(o Options) (*Masker, error) {
 	}
 	for _, name := range fields {
 		if fold(name) == "" {
-			return nil, fmt.Errorf("mask.fields has %q, which is no name", name)
+			return nil, fmt.Errorf("mask.fields has %q, which is not a field name", name)
 		}
 		m.treat(name, hide)
 	}

@@ -65,7 +65,7 @@ var (
 )
 
 func unreadable(cause error) gsma.Answer {
-	return gsma.Answer{Result: contract.Result{Outcome: contract.Unknown, Reason: "the record of what was sent cannot be read: " + cause.Error()}}
+	return gsma.Answer{Result: contract.Result{Outcome: contract.Unknown, Reason: "the intent record cannot be read: " + cause.Error()}}
 }
 
 // Log records the transfer's requests. The provider recognises a repeat by its correlation id, unless it rejected the first at once.

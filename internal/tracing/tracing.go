@@ -32,7 +32,7 @@ type Exporter struct {
 func Open(ctx context.Context, endpoint, version string, log *slog.Logger) (*Exporter, error) {
 	u, err := url.Parse(endpoint)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, fmt.Errorf("%q is no address of a collector (write http://host:4318)", endpoint)
+		return nil, fmt.Errorf("%q is not a collector URL (write http://host:4318)", endpoint)
 	}
 	if u.Path == "" || u.Path == "/" {
 		u.Path = "/v1/traces"
@@ -41,7 +41,7 @@ func Open(ctx context.Context, endpoint, version string, log *slog.Logger) (*Exp
 	if err != nil {
 		return nil, err
 	}
-	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { log.Warn("traces are not delivered; payments go on", "error", err) }))
+	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { log.Warn("traces are not delivered; payments continue", "error", err) }))
 	provider := sdk.NewTracerProvider(
 		sdk.WithBatcher(client, sdk.WithBatchTimeout(time.Second)), sdk.WithIDGenerator(places{}), sdk.WithSampler(sdk.AlwaysSample()),
 		sdk.WithResource(resource.NewSchemaless(attribute.String("service.name", "payhub"), attribute.String("service.version", version))),

@@ -30,7 +30,7 @@ type finding struct{ rule, what string }
 
 // The rules, by the invariant that each is part of.
 const (
-	ruleLost        = "I12: what was acknowledged is there, once"
+	ruleLost        = "I12: acknowledged work exists exactly once"
 	ruleInvented    = "I12: nothing exists that was not requested"
 	ruleKey         = "I7: the same key gets the same response, another body is rejected"
 	ruleEnds        = "I1: every payment ends"

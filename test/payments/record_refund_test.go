@@ -85,7 +85,7 @@ func TestAnAbortedRefundIsNotBookedLateAfterAnotherWasPaid(t *testing.T) {
 		message := lateSuccessAt(t, p, dev.PayeeBank, aborted.Items[0].TransactionID)
 		expectListed(t, p, aborted.Items[0].TransactionID, "IN_DOUBT")
 		a := p.Ask(http.MethodPost, "/api/v1/inbox/"+message+"/compensate", `{"reason":"the scheme says so"}`, "Content-Type: application/json")
-		if !strings.Contains(a.Body, "more would be given back than was paid") {
+		if !strings.Contains(a.Body, "the total would exceed the amount paid") {
 			t.Errorf("booking the first refund: %d %s", a.Status, a.Body)
 		}
 		expectMoney(t, p, money(5000))

@@ -92,7 +92,7 @@ func TestUserTasksOverREST(t *testing.T) {
 		h.expect("PATCH "+task, `{}`, 400, "No update data")
 		h.expect("PATCH "+task, `{"changeset":{"priority":101}}`, 400, "[0,100]")
 		h.expect("PATCH "+task, `{"changeset":{"dueDate":"tomorrow"}}`, 400, "due date 'tomorrow'")
-		h.expect("POST "+task+"/completion", `{"variables":[1]}`, 400, "no JSON object")
+		h.expect("POST "+task+"/completion", `{"variables":[1]}`, 400, "not a JSON object")
 		h.expect("DELETE "+task+"/assignee", "", 204)
 		h.expect("PATCH "+task, `{"changeset":{"priority":90,"dueDate":"","candidateGroups":[],"followUpDate":null}}`, 204)
 		h.await(`{"priority":90,"assignee":{"$exists":false},"dueDate":{"$exists":false},"candidateGroup":{"$exists":false},"followUpDate":{"$exists":true}}`)

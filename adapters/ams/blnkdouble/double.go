@@ -114,7 +114,7 @@ func (s *Server) OpenBalance(id, firstName, lastName, phone, currency string, op
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.byID(id) != nil {
-		return fmt.Errorf("balance %q is there already", id)
+		return fmt.Errorf("balance %q already exists", id)
 	}
 	person := Identity{ID: "idt_" + id, FirstName: firstName, LastName: lastName, PhoneNumber: phone}
 	s.identities = append(s.identities, person)

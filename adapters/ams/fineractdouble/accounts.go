@@ -75,7 +75,7 @@ func (s *Server) OpenAccount(spec Account) error {
 		return fmt.Errorf("no tenant %q", spec.Tenant)
 	}
 	if spec.ExternalID != "" && b.byExternal(spec.ExternalID) != nil {
-		return fmt.Errorf("account %q is there already", spec.ExternalID)
+		return fmt.Errorf("account %q already exists", spec.ExternalID)
 	}
 	b.clients = append(b.clients, spec.Holder)
 	a := b.open(firstClient+int64(len(b.clients))-1, spec.ExternalID, spec.Opening.Currency)
@@ -120,7 +120,7 @@ func (s *Server) addSavings(c *call) answer {
 		return failed(404, "error.msg.client.id.invalid", "The client does not exist", "")
 	}
 	if external != "" && c.bank.byExternal(external) != nil {
-		return failed(403, "error.msg.savingsaccount.duplicate.externalId", "The external id is there already", "externalId")
+		return failed(403, "error.msg.savingsaccount.duplicate.externalId", "The external id already exists", "externalId")
 	}
 	a := c.bank.open(client, external, "USD")
 	a.opened = s.options.Now()

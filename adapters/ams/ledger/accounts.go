@@ -27,7 +27,7 @@ type AccountSpec struct {
 func (l *Ledger) OpenAccount(ctx context.Context, spec AccountSpec) error {
 	id := string(spec.Account)
 	if id == "" || strings.HasPrefix(id, clearing) || strings.HasPrefix(id, opening) {
-		return rejection(ams.CodeInvalidRequest, "account %q: a customer's account needs a name of its own", id)
+		return rejection(ams.CodeInvalidRequest, "account %q: a customer's account needs a name that is not reserved", id)
 	}
 	if _, known := spec.Opening.Currency.Scale(); !known || spec.Opening.Minor < 0 {
 		return rejection(ams.CodeInvalidRequest, "account %q: the opening balance %s is not zero or more of a currency", id, spec.Opening)
@@ -44,7 +44,7 @@ func (b *batch) open(spec AccountSpec) (effect, *ams.Rejection, error) {
 		var owner ams.Account
 		err := b.aliasOwner.QueryRowContext(b.ctx, alias.Type, alias.Identifier, alias.SubID).Scan(&owner)
 		if err == nil {
-			return effect{}, rejection(ams.CodeInvalidRequest, "%s %s stands for account %q already", alias.Type, alias.Identifier, owner), nil
+			return effect{}, rejection(ams.CodeInvalidRequest, "%s %s is already an alias of account %q", alias.Type, alias.Identifier, owner), nil
 		}
 		if !errors.Is(err, sql.ErrNoRows) {
 			return effect{}, nil, fmt.Errorf("read alias %s %s: %w", alias.Type, alias.Identifier, err)
@@ -88,7 +88,7 @@ func (l *Ledger) SetStanding(ctx context.Context, id ams.Account, standing ams.S
 		case standing == ams.StandingClosed && (a.balance.Minor != 0 || a.held.Minor != 0):
 			return ams.Rejected[ams.Party](ams.CodeInvalidRequest, "account %q still has %s, %s of it held: empty it before it is closed", id, a.balance, a.held), nil
 		case standing != ams.StandingOpen && standing != ams.StandingFrozen && standing != ams.StandingClosed:
-			return ams.Rejected[ams.Party](ams.CodeInvalidRequest, "standing %q is none of OPEN, FROZEN, CLOSED", standing), nil
+			return ams.Rejected[ams.Party](ams.CodeInvalidRequest, "standing %q is not one of OPEN, FROZEN, CLOSED", standing), nil
 		}
 		a.standing = standing
 		b.touch(a)

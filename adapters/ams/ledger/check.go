@@ -30,7 +30,7 @@ var rules = []rule{
 		SELECT account || ' after operation ' || operation FROM (
 			SELECT account, operation, balance, sum(amount) OVER (PARTITION BY account ORDER BY operation) AS running FROM entries) AS run
 		WHERE balance <> running`},
-	{"what is held of an account is the sum of its living holds", `
+	{"an account's held amount is the sum of its open holds", `
 		SELECT a.id || ' has ' || a.held || ' held, its holds sum to ' || coalesce(sum(h.amount), 0)
 		FROM accounts a LEFT JOIN holds h ON h.account = a.id AND h.state = 'HELD' GROUP BY a.id HAVING a.held <> coalesce(sum(h.amount), 0)`},
 	{"no customer has less than nothing available", `
@@ -50,7 +50,7 @@ var rules = []rule{
 	{"a hold belongs to an operation that was carried out, and is of its account and amount", `
 		SELECT h.reference FROM holds h LEFT JOIN operations o ON o.reference = h.reference
 		WHERE o.seq IS NULL OR o.operation <> 'hold' OR o.code <> '' OR o.account <> h.account OR o.amount <> h.amount`},
-	{"every hold that was carried out is there", `
+	{"every executed hold has a row", `
 		SELECT o.reference FROM operations o LEFT JOIN holds h ON h.reference = o.reference
 		WHERE o.operation = 'hold' AND o.code = '' AND h.reference IS NULL`},
 	{"a booked hold has exactly its one booking and no release", `
@@ -71,12 +71,12 @@ var rules = []rule{
 // sqliteRules are those about a SQLite file alone.
 var sqliteRules = []rule{
 	{"the file is sound", `SELECT integrity_check FROM pragma_integrity_check WHERE integrity_check <> 'ok'`},
-	{"every row refers to a row that is there", `SELECT "table" || ' refers to a missing ' || parent FROM pragma_foreign_key_check`},
+	{"every reference points to an existing row", `SELECT "table" || ' refers to a missing ' || parent FROM pragma_foreign_key_check`},
 }
 
 // postgresRules are those about PostgreSQL alone: the server itself keeps foreign keys, as long as they are there.
 var postgresRules = []rule{
-	{"every foreign key is there and was checked", `
+	{"every foreign key exists and is validated", `
 		SELECT 'of ' || count(*) || ' foreign keys' FROM pg_constraint
 		WHERE contype = 'f' AND convalidated AND connamespace = current_schema()::regnamespace HAVING count(*) < 5`},
 }

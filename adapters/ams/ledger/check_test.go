@@ -21,18 +21,18 @@ func TestCheckFindsEveryDamage(t *testing.T) {
 		{`UPDATE accounts SET balance = balance + 1 WHERE id = 'alice'`, "all accounts of a currency sum to zero"},
 		{`UPDATE accounts SET balance = balance + 1 WHERE id = 'alice'`, "an account's balance is the sum of its entries"},
 		{`UPDATE entries SET balance = balance + 1 WHERE account = 'alice'`, "the balance on each entry is the one before plus its amount"},
-		{`UPDATE accounts SET held = held + 1 WHERE id = 'alice'`, "what is held of an account is the sum of its living holds"},
+		{`UPDATE accounts SET held = held + 1 WHERE id = 'alice'`, "an account's held amount is the sum of its open holds"},
 		{`PRAGMA ignore_check_constraints = 1; UPDATE accounts SET held = 999999 WHERE id = 'alice'`, "no customer has less than nothing available"},
 		{`UPDATE entries SET balance = -1 WHERE account = 'alice'`, "no customer's balance was ever below zero"},
 		{`DELETE FROM entries WHERE operation = (SELECT seq FROM operations WHERE reference = 't:book')`, "an operation that moves money has two entries of its amount, any other none"},
 		{`DELETE FROM operations WHERE reference = 't:book'`, "every entry belongs to an operation and is of its amount and currency"},
 		{`UPDATE holds SET amount = amount + 1 WHERE state = 'HELD'`, "a hold belongs to an operation that was carried out, and is of its account and amount"},
-		{`DELETE FROM holds WHERE state = 'HELD'`, "every hold that was carried out is there"},
+		{`DELETE FROM holds WHERE state = 'HELD'`, "every executed hold has a row"},
 		{`UPDATE holds SET state = 'BOOKED', booked = amount WHERE state = 'HELD'`, "a booked hold has exactly its one booking and no release"},
 		{`UPDATE holds SET state = 'RELEASED' WHERE state = 'HELD'`, "a released hold has exactly its one release and no booking"},
 		{`UPDATE holds SET state = 'HELD', booked = 0 WHERE state = 'BOOKED'`, "a living hold has no booking and no release"},
 		{`UPDATE operations SET target = 'kept:hold' WHERE operation = 'reverse'`, "a reversal undoes a booking or credit of its amount, once"},
-		{`DELETE FROM accounts WHERE id = 'alice'`, "every row refers to a row that is there"},
+		{`DELETE FROM accounts WHERE id = 'alice'`, "every reference points to an existing row"},
 	} {
 		t.Run(damage.rule, func(t *testing.T) {
 			subject := usedBooks(t)

@@ -168,7 +168,7 @@ func Verify(keys Keys, method, requestURI string, h http.Header, body []byte) er
 		return refuse(UnknownSource, "there is no public key of %q", fspiop.Shorten(p.Source, 32))
 	}
 	if !slices.Contains(algorithms, jose.SignatureAlgorithm(p.Alg)) {
-		return refuse(InvalidAlgorithm, "the algorithm %q is none of RS256, RS384, RS512, ES256", fspiop.Shorten(p.Alg, 16))
+		return refuse(InvalidAlgorithm, "the algorithm %q is not one of RS256, RS384, RS512, ES256", fspiop.Shorten(p.Alg, 16))
 	}
 	candidates = slices.DeleteFunc(slices.Clone(candidates), func(key crypto.PublicKey) bool { return !fits(p.Alg, key) })
 	if len(candidates) == 0 {

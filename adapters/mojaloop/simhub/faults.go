@@ -193,13 +193,13 @@ func (p *Plan) List() []Fault {
 // check reads a fault as it was given.
 func (f *Fault) check() error {
 	if !slices.Contains(Kinds(), f.Kind) {
-		return fmt.Errorf("kind %q is none of %s", f.Kind, strings.Join(Kinds(), ", "))
+		return fmt.Errorf("kind %q is not one of %s", f.Kind, strings.Join(Kinds(), ", "))
 	}
 	if f.Resource != "" && !slices.Contains(fspiop.Resources(), fspiop.Resource(f.Resource)) {
-		return fmt.Errorf("resource %q is none of the API's", f.Resource)
+		return fmt.Errorf("resource %q is not part of the API", f.Resource)
 	}
 	if f.Method != "" && !slices.Contains([]string{"GET", "POST", "PUT", "PATCH", "DELETE"}, f.Method) {
-		return fmt.Errorf("method %q is none of the API's (capitals)", f.Method)
+		return fmt.Errorf("method %q is not part of the API (use upper case)", f.Method)
 	}
 	if f.Count < 0 || (f.Count > 0) == (f.Share != 0) || f.Count == 0 && !(f.Share > 0 && f.Share <= 1) {
 		return fmt.Errorf("a fault has a share above 0 up to 1, or a count above 0, not both and not neither")

@@ -106,7 +106,7 @@ func (h *Hub) AddPeer(o PeerOptions) (*Peer, error) {
 	}
 	if o.Version != "" {
 		if p.version = fspiop.ParseVersion(o.Version); !slices.Contains(fspiop.Versions(), p.version) {
-			return nil, fmt.Errorf("version %q of %s is none of %v", o.Version, o.FSPID, fspiop.Versions())
+			return nil, fmt.Errorf("version %q of %s is not one of %v", o.Version, o.FSPID, fspiop.Versions())
 		}
 	}
 	if err := duration(o.Think, &p.think); err != nil {

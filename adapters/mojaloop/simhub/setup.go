@@ -28,7 +28,7 @@ func (h *Hub) Apply(s Setup) error {
 	}
 	for _, p := range s.Parties {
 		if _, known := h.book.participant(p.FSPID); !known {
-			return fmt.Errorf("party %s %s is held by %q, which takes no part", p.PartyIDType, p.PartyIdentifier, p.FSPID)
+			return fmt.Errorf("party %s %s is held by %q, which is not a participant", p.PartyIDType, p.PartyIdentifier, p.FSPID)
 		}
 		h.RegisterParty(p.PartyIDType, p.PartyIdentifier, p.PartySubIDOrType, p.FSPID)
 	}

@@ -96,7 +96,7 @@ func (s *Schema) parseType(text json.RawMessage) error {
 	}
 	var both []string
 	if err := json.Unmarshal(text, &both); err != nil || len(both) != 2 || both[1] != "null" {
-		return fmt.Errorf("type %s is none that is written here", text)
+		return fmt.Errorf("type %s is not supported", text)
 	}
 	s.Type, s.Nullable = both[0], true
 	return nil

@@ -62,7 +62,7 @@ func TestCheckNamesEveryPlaceAndNoValue(t *testing.T) {
 		{`{` + good + `}`, ""},
 		{`{` + good + `,"count":null,"tags":null,"tree":null,"unknown":[1]}`, ""},
 		{`{` + good + `,"tree":{"name":"a","children":[{"name":"b","children":null}],"by":{"x/y":{"name":"c"}}}}`, ""},
-		{`{`, "the value is no JSON"},
+		{`{`, "the value is not JSON"},
 		{`[]`, "the value must be an object, and is a list"},
 		{`{}`, "/payee: is required"},
 		{`{"payee":{"partyIdType":null,"partyIdentifier":"x y"}}`, "/payee/partyIdType: is required; /payee/partyIdentifier: must match ^[0-9A-Z]+$"},

@@ -98,7 +98,7 @@ func Run(ctx context.Context, c Connector, args []string, env func(string) (stri
 	case len(args) == 2 && args[0] == "compare":
 		return compare(handlers, args[1])
 	case len(args) > 0:
-		return errors.New(`the arguments are none, "describe DIR" or "compare DIR"`)
+		return errors.New(`expected no arguments, "describe DIR" or "compare DIR"`)
 	}
 	client, err := sdk.DialEnvironment(func(name string) string { return e.text(name, "") })
 	if err != nil {

@@ -181,7 +181,7 @@ func (g *Gossip) acceptable(name string, m Member) error {
 	}
 	if accept != nil && holder.ServerID() != g.serverID() {
 		if err := accept(holder); err != nil {
-			g.log.Warn("gossip: a node gives way to another of its id", "node", holder.String(), "to", m.String(), "reason", err)
+			g.log.Warn("gossip: a node yields to another with the same id", "node", holder.String(), "to", m.String(), "reason", err)
 			g.mu.Lock()
 			delete(g.peers, holder.ServerID())
 			g.mu.Unlock()

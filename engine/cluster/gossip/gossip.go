@@ -300,7 +300,7 @@ func (g *Gossip) Update(ctx context.Context, self Member) error {
 	}
 	g.changed()
 	if err := g.list.UpdateNode(remaining(ctx)); err != nil {
-		return fmt.Errorf("gossip: no node has heard the change yet: %w", err)
+		return fmt.Errorf("gossip: no node has received the change yet: %w", err)
 	}
 	return nil
 }
@@ -312,7 +312,7 @@ func (g *Gossip) Leave(ctx context.Context) error {
 	g.leaving = true
 	g.mu.Unlock()
 	if err := g.list.Leave(remaining(ctx)); err != nil {
-		return fmt.Errorf("gossip: no node has heard that this one leaves: %w", err)
+		return fmt.Errorf("gossip: no node has received the leave message: %w", err)
 	}
 	return nil
 }

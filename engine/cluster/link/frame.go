@@ -43,7 +43,7 @@ func (e *foreignError) tls() bool { return e.first[0] == 22 && e.first[1] == 3 }
 
 // Error shows the bytes.
 func (e *foreignError) Error() string {
-	return fmt.Sprintf("what came (%q) is no handshake of payhub", e.first[:])
+	return fmt.Sprintf("the received data (%q) is not a payhub handshake", e.first[:])
 }
 
 // frame is one frame as it was read.

@@ -67,7 +67,7 @@ func (s *session) expect(k kind) (frame, error) {
 			s.peer, f.version, s.link.self.ServerID(), version))
 	}
 	if f.kind != k {
-		return f, fmt.Errorf("frame %d came where %d was due", f.kind, k)
+		return f, fmt.Errorf("received frame %d, expected %d", f.kind, k)
 	}
 	return f, nil
 }

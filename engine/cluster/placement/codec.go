@@ -108,7 +108,7 @@ func checkMembers(members []Member) error {
 		case m.Generation == "":
 			return fmt.Errorf("node %d has no generation", m.Node)
 		case i > 0 && members[i-1].Node == m.Node:
-			return fmt.Errorf("node %d is there twice", m.Node)
+			return fmt.Errorf("node %d occurs twice", m.Node)
 		}
 	}
 	return nil

@@ -99,7 +99,7 @@ func (c *Configuration) Complete(operation int, at int64) (*Configuration, error
 		return c, nil
 	}
 	if operation > c.Change.Done {
-		return nil, fmt.Errorf("operation %d of change %d cannot be completed: it is the turn of operation %d", operation, c.Change.ID, c.Change.Done)
+		return nil, fmt.Errorf("operation %d of change %d cannot be completed: operation %d is next", operation, c.Change.ID, c.Change.Done)
 	}
 	next := c.clone()
 	if err := next.apply(c.Change.Operations[operation]); err != nil {

@@ -278,7 +278,7 @@ func TestCompletingAChange(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.Complete(1, 0); err == nil || err.Error() != "operation 1 of change 2 cannot be completed: it is the turn of operation 0" {
+	if _, err := c.Complete(1, 0); err == nil || err.Error() != "operation 1 of change 2 cannot be completed: operation 0 is next" {
 		t.Errorf("got %v", err)
 	}
 	for i := range len(c.Change.Operations) {

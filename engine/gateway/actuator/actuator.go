@@ -218,7 +218,7 @@ func readBody(r *http.Request, into any) error {
 	in := json.NewDecoder(strings.NewReader(string(text)))
 	in.DisallowUnknownFields()
 	if err := in.Decode(into); err != nil {
-		return badRequest("the body is not what was expected: %v", err)
+		return badRequest("the body is invalid: %v", err)
 	}
 	return nil
 }

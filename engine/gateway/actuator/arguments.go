@@ -33,7 +33,7 @@ func flags(r *http.Request) (dryRun, force bool, err error) {
 func pathNumber(r *http.Request, name string) (int32, error) {
 	n, err := strconv.ParseInt(r.PathValue(name), 10, 32)
 	if err != nil || n < 0 {
-		return 0, badRequest("%q is no number of a %s", r.PathValue(name), name)
+		return 0, badRequest("%q is not a %s number", r.PathValue(name), name)
 	}
 	return int32(n), nil
 }

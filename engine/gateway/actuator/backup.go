@@ -119,7 +119,7 @@ func deleteBackup(b Backups, r *http.Request) (int, any, error) {
 func backupID(text string) (int64, error) {
 	id, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || id < 1 {
-		return 0, backup.Refuse(backup.Invalid, "%q is no id of a backup: it is a number from 1", text)
+		return 0, backup.Refuse(backup.Invalid, "%q is not a backup id: use a positive integer", text)
 	}
 	return id, nil
 }

@@ -25,7 +25,7 @@ func setBrokers(_ *server, c Cluster, r *http.Request) (int, any, error) {
 	scale := &node.Scale{}
 	if text := r.URL.Query().Get("replicationFactor"); text != "" {
 		if scale.ReplicationFactor, err = strconv.Atoi(text); err != nil || scale.ReplicationFactor < 1 {
-			return 0, nil, badRequest("replicationFactor=%s is no number of replicas", text)
+			return 0, nil, badRequest("replicationFactor=%s is not a number of replicas", text)
 		}
 	}
 	s, err := c.Status(r.Context())

@@ -59,7 +59,7 @@ func cancelChange(_ *server, c Cluster, r *http.Request) (int, any, error) {
 func changeID(r *http.Request) (int64, error) {
 	id, err := strconv.ParseInt(r.PathValue("change"), 10, 64)
 	if err != nil || id < 0 {
-		return 0, badRequest("%q is no number of a change", r.PathValue("change"))
+		return 0, badRequest("%q is not a change id", r.PathValue("change"))
 	}
 	return id, nil
 }

@@ -30,7 +30,7 @@ func patchCluster(_ *server, c Cluster, r *http.Request) (int, any, error) {
 		return 0, nil, err
 	}
 	if patch.Partitions.Count < 0 || patch.Partitions.ReplicationFactor < 0 {
-		return 0, nil, badRequest("there are no fewer than 0 partitions or replicas")
+		return 0, nil, badRequest("the numbers of partitions and replicas must not be negative")
 	}
 	if force {
 		if len(patch.Brokers.Add) > 0 || patch.Partitions.Count > 0 || patch.Partitions.ReplicationFactor > 0 {

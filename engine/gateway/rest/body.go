@@ -44,7 +44,7 @@ func decode(text []byte, into any) error {
 	case errors.As(err, &wrong) && wrong.Field != "":
 		return invalid("%s is a %s, which does not fit", wrong.Field, wrong.Value)
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return invalid("the body is no JSON: it ends too early")
+		return invalid("the body is not JSON: it ends too early")
 	}
 	return invalid("the body does not fit: %s", strings.TrimPrefix(err.Error(), "json: "))
 }
@@ -59,7 +59,7 @@ func (k *key) UnmarshalJSON(text []byte) error {
 	}
 	var digits string
 	if json.Unmarshal(text, &digits) != nil {
-		return invalid("%s is no key: a key is a string of digits, such as \"2251799813685249\"", text)
+		return invalid("%s is not a key: a key is a string of digits, such as \"2251799813685249\"", text)
 	}
 	parsed, err := parseKey(digits)
 	*k = key(parsed)
@@ -76,7 +76,7 @@ func (l *long) UnmarshalJSON(text []byte) error {
 	}
 	n, err := strconv.ParseInt(strings.Trim(string(text), `"`), 10, 64)
 	if err != nil {
-		return invalid("%s is no whole number", text)
+		return invalid("%s is not a whole number", text)
 	}
 	*l = long(n)
 	return nil
@@ -95,7 +95,7 @@ func (l *long) reference() *uint64 {
 func parseKey(text string) (int64, error) {
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || n <= 0 {
-		return 0, invalid("%q is no key: a key is a number such as 2251799813685249", text)
+		return 0, invalid("%q is not a key: a key is a number such as 2251799813685249", text)
 	}
 	return n, nil
 }

@@ -122,7 +122,7 @@ func readMoment(raw json.RawMessage) (any, error) {
 			return t.UnixMilli(), nil
 		}
 	}
-	return nil, invalid("%q is no time: write it as 2026-01-31T12:00:00Z", value)
+	return nil, invalid("%q is not a time: write it as 2026-01-31T12:00:00Z", value)
 }
 
 // readSearch reads the body of a search.
@@ -190,14 +190,14 @@ func pageOf(wanted *Page) (Page, error) {
 	case wanted.From < 0:
 		return p, invalid("page.from is %d, expected 0 or more", wanted.From)
 	case limit < 1 || limit > maxLimit:
-		return p, invalid("page.limit is %d, expected 1 to %d: go on with after and the page's endCursor", limit, maxLimit)
+		return p, invalid("page.limit is %d, expected 1 to %d: continue with after and the page's endCursor", limit, maxLimit)
 	}
 	p = *wanted
 	p.Limit = limit
 	for _, cursor := range []*string{&p.After, &p.Before} {
 		text, err := base64.StdEncoding.DecodeString(*cursor)
 		if err != nil {
-			return p, invalid("page: %q is no cursor of a page", *cursor)
+			return p, invalid("page: %q is not a page cursor", *cursor)
 		}
 		*cursor = string(text)
 	}

@@ -120,7 +120,7 @@ func TestWrongSearches(t *testing.T) {
 		`{"page":{"from":1,"after":"x"}}`:                                 "more than one of from, after and before",
 		`{"page":{"limit":1001}}`:                                         "expected 1 to 1000",
 		`{"page":{"from":-1}}`:                                            "page.from is -1",
-		`{"page":{"after":"?"}}`:                                          "is no cursor",
+		`{"page":{"after":"?"}}`:                                          "is not a page cursor",
 		`{"page":{"size":1}}`:                                             `unknown field "size"`,
 		`{"filter":{"processDefinitionVersion":{"$eq":1e99}}}`:            "processDefinitionVersion: ",
 		`{"filter":{"processDefinitionId":{"$eq":"a","$regex":"(a+)+"}}}`: "there is no operator $regex",

@@ -100,7 +100,7 @@ func (a *api) completeUserTask(c *call) (any, error) {
 	task := record.UserTask{Action: body.Action}
 	if len(body.Variables) > 0 {
 		if err := task.Variables.UnmarshalJSON(body.Variables); err != nil {
-			return nil, invalid("variables is no JSON object: %v", err)
+			return nil, invalid("variables is not a JSON object: %v", err)
 		}
 	}
 	return a.submitUserTask(c, key, record.UserTaskComplete, task)

@@ -165,7 +165,7 @@ func describe(r *Record) (what, detail string) {
 	case "INCIDENT CREATED":
 		return "stuck: " + v.ErrorType, v.ErrorMessage
 	case "INCIDENT RESOLVED":
-		return "goes on after " + v.ErrorType, ""
+		return "continues after " + v.ErrorType, ""
 	case "TIMER CREATED":
 		return "waits for a timer", ""
 	case "TIMER TRIGGERED":

@@ -234,7 +234,7 @@ func (s *stream) judgeRow(at, top int, end bool) {
 // whyTwice says why payhub may have sent two texts for one sequence.
 func (s *stream) whyTwice(sequence int64) string {
 	if s.restored.mark != nil && sequence >= s.restored.at.Sequence {
-		return "one of its texts is of the history before payhub was restored from a backup"
+		return "one of its versions is from the history before payhub was restored from a backup"
 	}
 	return "sent again in other words, as after an upgrade; or payhub was restored from a backup, and has another history since"
 }

@@ -204,7 +204,7 @@ func (s *stream) insert(item *Item, run int32) {
 	sequence := item.Link.Sequence
 	sum, whole := item.sum(s.options.Keys)
 	if !whole {
-		s.answer.find(Finding{Kind: Altered, From: sequence, To: sequence, Detail: "what is left of a shortened record is not signed by payhub"})
+		s.answer.find(Finding{Kind: Altered, From: sequence, To: sequence, Detail: "the remainder of a truncated record is not signed by payhub"})
 	}
 	at, place := int(sequence-s.low), s.places[item.Track]
 	n := node{hash: item.Link.Hash, sum: sum, run: run, track: item.Track, first: place, last: place}

@@ -48,7 +48,7 @@ func Conserved(whose string, b Books, say Say) {
 		delete(entries, a.ID)
 	}
 	for id, sum := range entries {
-		say("the %s books move %d on %s, which is no account", whose, sum, id)
+		say("the %s books move %d on %s, which is not an account", whose, sum, id)
 	}
 	for currency, sum := range trial {
 		if sum != 0 {
@@ -77,7 +77,7 @@ func Cleared(say Say, all ...Books) {
 	}
 	for currency, sum := range sums {
 		if sum != 0 {
-			say("between the ledgers %d of %s are on the way for ever", sum, currency)
+			say("between the ledgers %d of %s remain in transit", sum, currency)
 		}
 	}
 }

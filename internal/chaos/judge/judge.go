@@ -34,11 +34,11 @@ const (
 
 // The rules.
 const (
-	RuleLost      = "I12: what was acknowledged is there, once"
+	RuleLost      = "I12: acknowledged work exists exactly once"
 	RuleInvented  = "I12: nothing exists that was not requested"
 	RuleKey       = "I7: the same key gets the same response, another body is rejected"
 	RuleNotNow    = "I7: a retry gets 200 or a retryable status (429, 503, 504)"
-	RuleEnds      = "I1: what was acknowledged ends within 60 s of the last fault"
+	RuleEnds      = "I1: acknowledged work ends within 60 s of the last fault"
 	RuleOutcome   = "I1: a payment ends as it can"
 	RuleFinal     = "I4: a final state never changes"
 	RuleMoved     = "I3: one debit and one credit of the amount, or nothing"

@@ -12,7 +12,7 @@ import (
 )
 
 // ErrOverRefund means that a refund, together with the others of its payment, is more than was paid.
-var ErrOverRefund = errors.New("with the payment's other refunds, more would be given back than was paid")
+var ErrOverRefund = errors.New("with the payment's other refunds, the total would exceed the amount paid")
 
 // RefundStatus is the status of a refund that is in a payment's journal: that of its transfer, or RECEIVED before that starts.
 func RefundStatus(ctx context.Context, engine Engine, r payment.Refund) (contract.Status, error) {

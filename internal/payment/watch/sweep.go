@@ -118,7 +118,7 @@ func (s *paymentSweep) visit(ctx context.Context, t *ops.Transfer, now time.Time
 		_, _, err = s.client.AppendJournal(ctx, sdk.Append{
 			Instance: view.Key, Name: payment.EntryStalled, Sequence: int32(n + 1),
 			Incident: fmt.Sprintf("The payment has made no progress for %s (hub.stallTimeout). Check that its job has a worker. "+
-				"This incident is resolved when the payment goes on.", s.stall),
+				"This incident is resolved when the payment continues.", s.stall),
 		})
 	}
 	return err
