@@ -16,7 +16,7 @@ type Tenant struct {
 	ID string `koanf:"id"`
 	// Clients are the common names allowed to call the payment API for this tenant under mtls. Empty allows any certificate.
 	Clients []string `koanf:"clients"`
-	// Scheme is how it reaches other institutions: local (the default) or mojaloop.
+	// Scheme selects how payments reach other institutions: local (the default) or mojaloop.
 	Scheme string `koanf:"scheme"`
 	// Flows maps purposes to process ids, e.g. payment-transfer: PayerFundTransfer-{dfspid}. Other purposes use the scheme's built-in flows.
 	Flows map[string]string `koanf:"flows"`
@@ -28,24 +28,24 @@ type Tenant struct {
 	ConflictStatus int `koanf:"conflictStatus"`
 	// LatePolicy handles a success that arrives after its payment ended: book, reverse or operator (the default).
 	LatePolicy string `koanf:"latePolicy"`
-	// DuplicateBatches says what happens to a batch with the same payments as one of the same or the previous day: report (the default: it is
+	// DuplicateBatches handles a batch with the same payments as one of the same or the previous day: report (the default: it is
 	// paid, and the response names the other batch) or hold (it waits for an operator's approval).
 	DuplicateBatches string `koanf:"duplicateBatches"`
-	// PartialRefunds lets it give a payment back in several refunds, up to the amount. By default a payment has one refund.
+	// PartialRefunds allows several refunds of a payment, up to its amount. By default a payment has one refund.
 	PartialRefunds bool `koanf:"partialRefunds"`
 	// Times overrides the flows' timeouts for all payments of the tenant.
 	Times Times `koanf:"times"`
-	// AccountSystem is where its customers' accounts are.
+	// AccountSystem holds the accounts of the tenant's customers.
 	AccountSystem AccountSystem `koanf:"accountSystem"`
-	// Mojaloop is how it takes part in a Mojaloop scheme.
+	// Mojaloop configures the tenant as a DFSP in a Mojaloop scheme.
 	Mojaloop Mojaloop `koanf:"mojaloop"`
-	// GSMA is its mobile money provider, for flows that pay through one.
+	// GSMA is the tenant's mobile money provider.
 	GSMA GSMA `koanf:"gsma"`
-	// MPESA is its business at M-PESA, for flows that collect from customers' phones.
+	// MPESA is the tenant's M-PESA business account, for collections.
 	MPESA MPESA `koanf:"mpesa"`
-	// Signature says how its callers sign requests.
+	// Signature configures the signing of requests and callbacks.
 	Signature Signature `koanf:"signature"`
-	// Callbacks says where its callers may be called back.
+	// Callbacks restricts the callback URLs of the tenant's clients.
 	Callbacks Callbacks `koanf:"callbacks"`
 	// Reconciliation sets the time zone of its days and its daily run.
 	Reconciliation Reconciliation `koanf:"reconciliation"`
@@ -134,11 +134,11 @@ type AccountSystem struct {
 	// Kind is ledger (the default: payhub's own books), fineract, blnk, http (an adapter of the REST contract), or a kind that a custom
 	// binary registers, which defines its own keys.
 	Kind string `koanf:"kind"`
-	// URL is where it is: http://…, https://…, for a ledger postgres://… or empty for a file in engine.data.
+	// URL is the system's http:// or https:// address. For a ledger it is postgres://…, or empty for a file in engine.data.
 	URL string `koanf:"url"`
-	// Tenant is its own name for the tenant, if it has several (Fineract-Platform-TenantId).
+	// Tenant is the tenant's id at Fineract (Fineract-Platform-TenantId).
 	Tenant string `koanf:"tenant"`
-	// TimeZone is that of a Fineract's tenant, such as Africa/Nairobi: repayments of loans are dated in it; UTC.
+	// TimeZone is the Fineract tenant's time zone, such as Africa/Nairobi, in which loan repayments are dated; the default is UTC.
 	TimeZone string `koanf:"timeZone"`
 	// Precision is for the kind blnk: that of all its balances, such as 10000. 0 is each currency's minor unit.
 	Precision int `koanf:"precision"`
@@ -172,7 +172,7 @@ type Mojaloop struct {
 	Hub string `koanf:"hub"`
 	// HubIDs are the FSPIOP-Source names of the switch and its proxies, which may report on any payment; default switch and Hub.
 	HubIDs []string `koanf:"hubIds"`
-	// Version is the FSPIOP version that is spoken: 1.0, 1.1 (the default) or 2.0.
+	// Version is the FSPIOP version of outgoing requests: 1.0, 1.1 (the default) or 2.0.
 	Version string `koanf:"version"`
 	// Flows selects the flows that receive the scheme's messages: payhub or phee (Payment Hub EE's). The default is phee if the payment-transfer flow's id
 	// starts with PayerFundTransfer or payer-fund-transfer.
@@ -195,7 +195,7 @@ type Mojaloop struct {
 	Reserve bool `koanf:"reserve"`
 	// MaxFeePercent is the highest fee that a payee's DFSP may add to a RECEIVE amount, in percent of it; 0 is 10.
 	MaxFeePercent int `koanf:"maxFeePercent"`
-	// Expiry is how long a transfer that is sent may take (expirySeconds); 0 is 30 s.
+	// Expiry is the time until an outgoing transfer expires (expirySeconds); 0 is 30 s.
 	Expiry time.Duration `koanf:"expiry"`
 	// Passwords is the webhook that delivers one-time passwords to payers, signed with connectors.webhook.key; empty disables them.
 	Passwords string `koanf:"passwords"`

@@ -31,7 +31,7 @@ func checkDependencies(h *House) (found []Offence) {
 		if m != nil && !known[m[1]] {
 			found = append(found, Offence{
 				Where: fmt.Sprintf("go.mod:%d", i+1), Name: m[1],
-				What: fmt.Sprintf("%s is not in %s: say what it is for, why this one, and what is lost without it", m[1], dependencyTable),
+				What: fmt.Sprintf("%s is not in %s: add its purpose and the reason for the choice", m[1], dependencyTable),
 			})
 		}
 	}
