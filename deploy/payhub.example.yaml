@@ -214,7 +214,7 @@ operations:
 backup:
   # where backups go: a folder that all nodes share, or s3://bucket/prefix?endpoint=…&region=…; empty is off
   store: ""
-  # time between two periodic backups; 0s makes none
+  # interval of scheduled backups; 0s is off
   interval: 0s
   # how long periodic backups are kept, except the newest complete one; 0s is forever
   retention: 0s

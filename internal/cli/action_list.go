@@ -11,7 +11,7 @@ func (a *app) actionListCommand() *cobra.Command {
 		path: "/api/v1/actions",
 		filters: map[string]filter{
 			"state": {"state", "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED or EXPIRED"},
-			"kind":  {"kind", "retry, resolve, cancel, set-variables, move, decide or refund"},
+			"kind":  {"kind", "kind of action, such as retry, decide or refund"},
 			"by":    {"by", "only this operator's actions"},
 		},
 		heading: []string{"ACTION", "KIND", "STATE", "BY", "AT", "TOUCHES", "REASON"},

@@ -67,14 +67,14 @@ type auditSource struct {
 }
 
 // placesHelp says what a PLACE is.
-const placesHelp = "PLACE is a folder of a file exporter (several: one of each node), kafka://HOST:PORT/TOPIC, or " +
-	" http(s)://HOST:PORT/PREFIX of Elasticsearch or OpenSearch. Without one, it is what --exporter of the configuration writes to, " +
-	"with its passwords and certificates."
+const placesHelp = "PLACE is a file exporter's folder (list one per node), kafka://HOST:PORT/TOPIC, or " +
+	" http(s)://HOST:PORT/PREFIX of Elasticsearch or OpenSearch. The default is the destination of the configured --exporter, " +
+	"with its credentials."
 
 func (s *auditSource) addFlags(c *cobra.Command) {
 	c.Long = c.Short + ". " + placesHelp
-	c.Flags().StringVar(&s.config, "config", "", "configuration file, for the exporter's place and the audit key (PAYHUB_CONFIG)")
-	c.Flags().StringVar(&s.exporter, "exporter", "", "id of the exporter; needed where there are several")
+	c.Flags().StringVar(&s.config, "config", "", "configuration file, for the exporter's destination and the audit key (PAYHUB_CONFIG)")
+	c.Flags().StringVar(&s.exporter, "exporter", "", "id of the exporter; required if there are several")
 	c.Flags().StringArrayVar(&s.keys, "public-key", nil, "public keys that payhub audit key prints, or a file with them; may be repeated; default: the keys of the configured node")
 }
 

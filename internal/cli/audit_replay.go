@@ -40,7 +40,7 @@ func (a *app) auditReplayCommand() *cobra.Command {
 		RunE:    r.run,
 	}
 	r.addFlags(c)
-	c.Flags().StringVar(&r.payment, "payment", "", "transaction id of the payment, or the key of a process instance (needed)")
+	c.Flags().StringVar(&r.payment, "payment", "", "transaction id of the payment, or the key of a process instance (required)")
 	c.Flags().IntVar(&r.step, "step", 0, "print all variables as they were at this step")
 	return c
 }

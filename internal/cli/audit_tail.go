@@ -32,12 +32,12 @@ func (a *app) auditTailCommand() *cobra.Command {
 	t := auditTail{auditSource: auditSource{a: a, what: "audit tail"}}
 	c := &cobra.Command{
 		Use: "tail [PLACE…]", Short: "print records as they arrive",
-		Example: "  payhub audit tail kafka://broker:9092/zeebe --type JOB,INCIDENT\n  payhub audit tail ./audit --last 0 --follow=false -o json",
+		Example: "  payhub audit tail kafka://broker:9092/payhub-records --type JOB,INCIDENT\n  payhub audit tail ./audit --last 0 --follow=false -o json",
 		RunE:    t.run,
 	}
 	t.addFlags(c)
 	c.Flags().Int64Var(&t.reading.Last, "last", 10, "start about this many records from the end of each partition; 0 starts at the first")
-	c.Flags().BoolVar(&t.reading.Follow, "follow", true, "wait for new ones until Ctrl-C")
+	c.Flags().BoolVar(&t.reading.Follow, "follow", true, "wait for new records until Ctrl-C")
 	c.Flags().StringVar(&t.payment, "payment", "", "only this payment: its transaction id, or the key of a process instance")
 	c.Flags().StringSliceVar(&t.types, "type", nil, "only these value types, such as JOB")
 	c.Flags().StringVar(&t.element, "element", "", "only this element of a model, by its id")

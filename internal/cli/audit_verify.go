@@ -29,7 +29,7 @@ func (a *app) auditVerifyCommand() *cobra.Command {
 	v := auditVerify{auditSource: auditSource{a: a, what: "audit verify"}}
 	c := &cobra.Command{
 		Use: "verify [PLACE…]", Short: "verify that an audit stream is complete and unaltered",
-		Example: "  payhub audit verify /var/lib/payhub/audit\n  payhub audit verify kafka://broker:9092/zeebe --public-key audit.pub -o json\n" +
+		Example: "  payhub audit verify /var/lib/payhub/audit\n  payhub audit verify kafka://broker:9092/payhub-records --public-key audit.pub -o json\n" +
 			"  payhub audit verify --config payhub.yaml --exporter elasticsearch",
 		RunE: v.run,
 	}

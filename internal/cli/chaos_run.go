@@ -74,7 +74,7 @@ func (a *app) chaosRunCommand() *cobra.Command {
 	c.Flags().DurationVar(&p.every, "every", 30*time.Second, "time between the end of a fault and the next one")
 	c.Flags().DurationVar(&p.duration, "for", 2*time.Minute, "how long to generate load")
 	c.Flags().Float64Var(&p.rate, "rate", 10, "instances started per second")
-	c.Flags().StringVar(&p.record, "record", "", "file for the record (default: one in the system's folder for temporary files)")
+	c.Flags().StringVar(&p.record, "record", "", "file for the run's history (default: a temporary file)")
 	return c
 }
 

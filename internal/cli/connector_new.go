@@ -56,7 +56,7 @@ func (a *app) connectorNewCommand() *cobra.Command {
 	c.Flags().StringVar(&p.Dir, "dir", "", "folder to write to (default ./NAME); it must be empty or absent")
 	c.Flags().StringVar(&p.Module, "module", "", "path of the Go module (default NAME)")
 	c.Flags().StringVar(&p.JobType, "type", "", "job type (default NAME.pay)")
-	c.Flags().StringVar(&p.Replace, "replace", "", "working tree of payhub that a Go project uses in place of a copy of the SDK")
+	c.Flags().StringVar(&p.Replace, "replace", "", "checkout of payhub that a Go project uses in place of a copy of the SDK")
 	return c
 }
 

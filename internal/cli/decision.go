@@ -13,7 +13,7 @@ import (
 const decisionExample = `  payhub decision evaluate fee --vars '{"amount": 120}'`
 
 func (a *app) decisionCommand() *cobra.Command {
-	return group("decision", "deployed decisions", decisionExample, a.decisionEvaluateCommand())
+	return group("decision", "evaluate deployed decisions", decisionExample, a.decisionEvaluateCommand())
 }
 
 // decisionResult is the answer of decision evaluate.

@@ -13,10 +13,10 @@ func (a *app) devCommand() *cobra.Command {
 	var temporary bool
 	scheme := simMojaloop{command: "dev", prefix: "mojaloop-"}
 	c := &cobra.Command{
-		Use: "dev", Short: "everything in one process on loopback, with two tenants and their ledgers", Args: noArguments,
+		Use: "dev", Short: "run everything in one process on loopback, with two tenants and their ledgers", Args: noArguments,
 		Long: "Runs engine, gateway, payment API, connectors, the tenants greenbank (pays) and bluebank (is paid) with ledgers, " +
-			"their simulated faults under /sim, and the operations store. Tenants of the scheme mojaloop that name no hub take part in " +
-			"a simulated one: the flags --mojaloop-* are those of payhub sim mojaloop, and its state is under /sim/mojaloop.",
+			"their simulated faults under /sim, and the operations store. Mojaloop tenants without a mojaloop.hub join " +
+			"a simulated scheme: the flags --mojaloop-* are those of payhub sim mojaloop, and its state is under /sim/mojaloop.",
 		Example: "  payhub dev                 # keeps its data in ./payhub-data\n  payhub dev --temporary     # a folder that is deleted at the end\n" +
 			"  payhub dev --temporary --hub.tenants '[{id: greenbank, scheme: mojaloop}, {id: bluebank, scheme: mojaloop}]'",
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -19,7 +19,7 @@ func (a *app) healthCommand() *cobra.Command {
 		Use: "health", Short: "check a node's health", Args: noArguments,
 		Long: "Exits with 0 if the node is healthy, 1 with the reasons if it is not, and 3 if it is unreachable.",
 		Example: "  payhub health\n  payhub health --live --management-address 10.0.0.5:9600\n" +
-			"  payhub health --cert tls.crt --key tls.key --ca ca.crt   # where payhub asks for certificates",
+			"  payhub health --cert tls.crt --key tls.key --ca ca.crt   # with mTLS",
 		RunE: func(c *cobra.Command, _ []string) error {
 			path := "/health/ready"
 			switch {

@@ -14,7 +14,7 @@ func (a *app) inboxListCommand() *cobra.Command {
 		filters: map[string]filter{
 			"outcome": {"outcome", "correlated, started, buffered, forwarded, duplicate, late or orphaned"},
 			"tenant":  {"tenant", "only this tenant's messages"},
-			"open":    {"open", "true: those that wait for an operator; --open=false lists the others"},
+			"open":    {"open", "true: only messages that wait for an operator; --open=false lists the others"},
 			"age":     {"age", "minimum age, such as 10m"},
 		},
 		heading: []string{"KEY", "OUTCOME", "OPEN", "TENANT", "CHANNEL", "FROM", "MESSAGE", "AMOUNT", "RECEIVED", "REASON"},

@@ -16,7 +16,7 @@ func (a *app) instanceMoveCommand() *cobra.Command {
 	var o act
 	c := &cobra.Command{
 		Use: "move KEY --to ELEMENT --reason WHY", Short: "move a token of an instance to another element", Args: arguments(1, 1, "one key"),
-		Example: "  payhub instance move 2251799813685251 --to hold_money --reason 'the ledger was restored' --dry-run   # what it means for money\n" +
+		Example: "  payhub instance move 2251799813685251 --to hold_money --reason 'the ledger was restored' --dry-run   # preview the effect on funds\n" +
 			"  payhub instance move 2251799813685251 --to hold_money --reason 'the ledger was restored'",
 		RunE: func(c *cobra.Command, args []string) error {
 			key, err := parseKey(what, args[0])
@@ -36,8 +36,8 @@ func (a *app) instanceMoveCommand() *cobra.Command {
 			return a.perform(c.Context(), what, fmt.Sprintf("/api/v1/instances/%d/move", key), o, body)
 		},
 	}
-	c.Flags().StringVar(&to, "to", "", "the element that it goes to, by its id in the model")
-	c.Flags().Int64Var(&token, "token", 0, "the token, by the key of the element instance that it is in; needed where there are several")
+	c.Flags().StringVar(&to, "to", "", "id of the target element")
+	c.Flags().Int64Var(&token, "token", 0, "key of the token's element instance; required if there are several")
 	c.Flags().BoolVar(&settled, "settled", false, "confirm that you checked the skipped steps in the ledgers")
 	o.flags(c)
 	return c

@@ -45,7 +45,7 @@ func (a *app) messagePublishCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&request.CorrelationKey, "correlation-key", "", "correlation key")
-	c.Flags().StringVar(&request.MessageId, "id", "", "message id: at most once while it is kept")
+	c.Flags().StringVar(&request.MessageId, "id", "", "message id; a duplicate is rejected while the message is buffered")
 	c.Flags().StringVar(&request.Variables, "vars", "{}", "variables, a JSON object")
 	c.Flags().DurationVar(&ttl, "ttl", 0, "how long the message is buffered")
 	return c

@@ -16,7 +16,7 @@ import (
 )
 
 func (a *app) operationsCommand() *cobra.Command {
-	return group("operations", "the operations store, which lists and the console read",
+	return group("operations", "manage the operations store behind lists and the console",
 		"  payhub operations rebuild /var/lib/payhub/audit --store operations.db", a.operationsRebuildCommand())
 }
 

@@ -9,7 +9,7 @@ import (
 
 func (a *app) resourceCommand() *cobra.Command {
 	const example = "  payhub resource delete 2251799813685249"
-	return group("resource", "deployed processes, DMN resources and forms", example,
+	return group("resource", "delete deployed processes, DMN resources and forms", example,
 		a.keyCommand("resource delete", "delete KEY", "delete a process definition, a DMN resource or a form", example,
 			func(ctx context.Context, g gatewayClient, key int64) error {
 				_, err := g.DeleteResource(ctx, &gatewaypb.DeleteResourceRequest{ResourceKey: key})

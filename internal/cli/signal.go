@@ -12,7 +12,7 @@ import (
 const signalExample = `  payhub signal broadcast cut-off --vars '{"day": "2030-01-31"}'`
 
 func (a *app) signalCommand() *cobra.Command {
-	return group("signal", "signals", signalExample, a.signalBroadcastCommand())
+	return group("signal", "broadcast signals", signalExample, a.signalBroadcastCommand())
 }
 
 // signalResult is the output of signal broadcast.

@@ -28,11 +28,11 @@ func (a *app) simMojaloopCommand() *cobra.Command {
 	s := simMojaloop{command: "sim mojaloop"}
 	var addressesFile string
 	c := &cobra.Command{
-		Use: "mojaloop", Short: "a Mojaloop scheme: its switch, its oracle, its books, and DFSPs of its own", Args: noArguments,
+		Use: "mojaloop", Short: "a Mojaloop scheme: a switch, an oracle and simulated DFSPs", Args: noArguments,
 		Long: "Serves FSPIOP 1.0, 1.1 and 2.0 as a switch does, to the configured participants, and DFSPs that it simulates itself " +
-			"(without --peers: payerpeer and payeepeer). It signs with a key of its own and checks the signatures of those whose public key " +
+			"(without --peers: payerpeer and payeepeer). It signs its messages and verifies those of participants whose public key " +
 			"it has. Under /sim/mojaloop it shows participants and their public keys, parties, transfers, positions, faults and a trace, " +
-			"injects faults, and lets its DFSPs pay and request to pay. Nothing is kept after its end. For staging and tests, on loopback.",
+			"injects faults, and lets its DFSPs pay and request to pay. State is kept in memory only. For staging and tests, on loopback.",
 		Example: "  payhub sim mojaloop --listen 127.0.0.1:4100 \\\n" +
 			"    --participants '[{fspId: greenbank, url: \"http://127.0.0.1:4000\"}]' \\\n" +
 			"    --parties '[{partyIdType: MSISDN, partyIdentifier: \"27710101999\", fspId: greenbank}]' \\\n" +
@@ -48,7 +48,7 @@ func (a *app) simMojaloopCommand() *cobra.Command {
 func (s *simMojaloop) addFlags(flags *pflag.FlagSet, listen string) {
 	flags.StringVar(&s.listen, s.prefix+"listen", listen, "address to serve the simulated scheme at; port 0 picks a free one")
 	flags.StringVar(&s.file, s.prefix+"file", "", "YAML file with participants, peers, parties and faults")
-	flags.StringVar(&s.lists[0], s.prefix+"participants", "", "DFSPs outside, YAML: [{fspId, url, publicKey}]")
+	flags.StringVar(&s.lists[0], s.prefix+"participants", "", "external DFSPs, YAML: [{fspId, url, publicKey}]")
 	flags.StringVar(&s.lists[1], s.prefix+"peers", "", "simulated DFSPs, YAML: [{fspId, accounts, reserve, fee, think, rejects}]; [] is none")
 	flags.StringVar(&s.lists[2], s.prefix+"parties", "", "registered parties, YAML: [{partyIdType, partyIdentifier, fspId}]")
 	flags.StringVar(&s.lists[3], s.prefix+"faults", "", "faults to inject, YAML: [{kind, method, resource, share or count, delay}]")

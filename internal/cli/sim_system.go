@@ -18,8 +18,8 @@ func (a *app) simSystemCommand(s simulator.System, long string) *cobra.Command {
 	var seed uint64
 	c := &cobra.Command{
 		Use: s.Name, Short: s.Short, Args: noArguments,
-		Long: long + " At startup it prints the settings for payhub's configuration. /sim/faults injects faults, and /sim/trace shows the requests, " +
-			"what it sent, and what went wrong. Nothing is kept after its end. For staging and tests, on loopback.",
+		Long: long + " At startup it prints the settings for payhub's configuration. /sim/faults injects faults, and /sim/trace lists requests, " +
+			"callbacks and faults. State is kept in memory only. For staging and tests, on loopback.",
 		Example: fmt.Sprintf("  payhub sim %s --faults '[{kind: slow, target: %s/*, share: 0.1, delay: 3s}]' --seed 7", s.Name, s.Name),
 		RunE: func(c *cobra.Command, _ []string) error {
 			faults, accounts := sim.NewFaults(nil, nil, s.System), s.Accounts

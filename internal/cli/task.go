@@ -14,7 +14,7 @@ import (
 )
 
 func (a *app) taskCommand() *cobra.Command {
-	return group("task", "user tasks", "  payhub task list --group reviewers\n  payhub task complete 2251799813685260 --vars '{\"approved\": true}'",
+	return group("task", "list, assign and complete user tasks", "  payhub task list --group reviewers\n  payhub task complete 2251799813685260 --vars '{\"approved\": true}'",
 		a.taskListCommand(), a.taskShowCommand(), a.taskAssignCommand(), a.taskUnassignCommand(), a.taskCompleteCommand())
 }
 

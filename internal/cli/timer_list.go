@@ -8,7 +8,7 @@ import (
 )
 
 func (a *app) timerCommand() *cobra.Command {
-	return group("timer", "pending timers", "  payhub timer list", a.timerListCommand())
+	return group("timer", "list pending timers", "  payhub timer list", a.timerListCommand())
 }
 
 func (a *app) timerListCommand() *cobra.Command {

@@ -14,7 +14,7 @@ func (a *app) transferListCommand() *cobra.Command {
 			"requests":   {"requests", "true: requests to pay and refunds instead, in the states RECEIVED, PENDING, ACCEPTED and REJECTED"},
 			"tenant":     {"tenant", "the payer's tenant"},
 			"client-ref": {"clientRefId", "the caller's own reference"},
-			"error":      {"error", "the code that it was rejected with, or a part of the reason"},
+			"error":      {"error", "error code, or part of the reason"},
 		},
 		heading: []string{"TRANSFER", "STATE", "AMOUNT", "TENANT", "PAYER", "PAYEE TENANT", "PAYEE", "STARTED", "REASON"},
 		row: func(t *ops.Transfer) []string {

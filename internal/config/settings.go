@@ -120,7 +120,7 @@ var settings = []Setting{
 	{"operations.fourEyes", "actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine; any entry includes fund, and engine too where roles are configured", texts, []string{}},
 	{"operations.approvalTime", "how long an action waits for approval before it expires", duration, "24h"},
 	{"backup.store", "where backups go: a folder that all nodes share, or s3://bucket/prefix?endpoint=…&region=…; empty is off", text, ""},
-	{"backup.interval", "time between two periodic backups; 0s makes none", duration, "0s"},
+	{"backup.interval", "interval of scheduled backups; 0s is off", duration, "0s"},
 	{"backup.retention", "how long periodic backups are kept, except the newest complete one; 0s is forever", duration, "0s"},
 	{"backup.recipients", "age public keys (age1…) that backups are encrypted for; empty disables encryption", texts, []string{}},
 	{"roles", "what this process does: engine, gateway, hub, connectors", texts, []string{"engine", "gateway", "hub", "connectors"}},
