@@ -62,7 +62,7 @@ func Upload(ctx context.Context, s Store, m Manifest, dir string, now func() int
 	if there, err := s.List(ctx, partitionFolder(m.ID, m.Partition)); err != nil {
 		return err
 	} else if len(there) > 0 {
-		return fmt.Errorf("backup %d has something of partition %d already (%s)", m.ID, m.Partition, there[0])
+		return fmt.Errorf("backup %d already has files of partition %d (%s)", m.ID, m.Partition, there[0])
 	}
 	size := int64(partSize)
 	m.Format, m.Encrypted = format, len(keysOf(s).recipients) > 0

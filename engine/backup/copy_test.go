@@ -273,7 +273,7 @@ func TestWhatDoesNotFitIsNotRestored(t *testing.T) {
 	}{
 		{8, backup.Target{Size: 1, Factor: 1}, "backup 8 in"},
 		{7, backup.Target{Data: full, Size: 1, Factor: 1}, "is not empty: there is node.json"},
-		{7, backup.Target{Size: 1, Factor: 1, Partitions: 4}, "has 3 partitions, and the new cluster shall have 4"},
+		{7, backup.Target{Size: 1, Factor: 1, Partitions: 4}, "has 3 partitions, and the new cluster would have 4"},
 		{7, backup.Target{Size: 3, Factor: 3, Node: 3}, "numbered 0 to 2"},
 		{7, backup.Target{Size: 1, Factor: 2}, "larger than the cluster"},
 		{7, backup.Target{Size: 3, Factor: 1, Zones: []string{"a"}}, "1 zones are named for 3 nodes"},

@@ -109,7 +109,7 @@ func Restore(ctx context.Context, s Store, id int64, t Target, now int64) (Note,
 // own lists the partitions that the new cluster will have on the node.
 func (t Target) own(c *Cluster) (own []int32, err error) {
 	if t.Partitions != 0 && t.Partitions != c.Partitions {
-		return nil, fmt.Errorf("backup %d has %d partitions, and the new cluster shall have %d: the number must be the same (add partitions "+
+		return nil, fmt.Errorf("backup %d has %d partitions, and the new cluster would have %d: the number must be the same (add partitions "+
 			"afterwards with payhub cluster scale --partitions)", c.ID, c.Partitions, t.Partitions)
 	}
 	if t.Node < 0 || int(t.Node) >= t.Size {

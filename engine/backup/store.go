@@ -37,7 +37,7 @@ func Open(address string, env func(string) string) (Store, error) {
 	scheme, _, hasScheme := strings.Cut(address, "://")
 	switch {
 	case address == "":
-		return nil, errors.New("the address of the backups' store is empty (name a folder, or s3://bucket/prefix?endpoint=…&region=…)")
+		return nil, errors.New("the backup store's address is empty (name a folder, or s3://bucket/prefix?endpoint=…&region=…)")
 	case hasScheme && scheme == "s3":
 		return openS3(address, env)
 	case hasScheme:

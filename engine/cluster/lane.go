@@ -142,10 +142,10 @@ func (l *lane) room() error {
 	case l.ended != nil:
 		return fmt.Errorf("%w: %w", ErrUnavailable, l.ended)
 	case len(l.under) >= limits.MaxUnderWay:
-		return fmt.Errorf("%w: %d commands are under way from node %s to node %s; send less or more slowly",
+		return fmt.Errorf("%w: %d commands are under way from node %s to node %s; reduce the load",
 			ErrOverloaded, len(l.under), l.r.config.ServerID, l.server)
 	case len(l.pending) >= limits.MaxUnwritten:
-		return fmt.Errorf("%w: %d bytes of commands wait for the connection from node %s to node %s; send less or more slowly",
+		return fmt.Errorf("%w: %d bytes of commands wait for the connection from node %s to node %s; reduce the load",
 			ErrOverloaded, len(l.pending), l.r.config.ServerID, l.server)
 	}
 	return nil

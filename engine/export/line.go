@@ -249,7 +249,7 @@ func (l *line) retry(ctx context.Context, what string, do func() error) bool {
 		if errors.Is(err, errGap) {
 			level = slog.LevelError
 		}
-		l.log.Log(ctx, level, "exporter does not get on; it tries again", "doing", what, "error", err, "in", backOff)
+		l.log.Log(ctx, level, "exporter failed; retrying", "doing", what, "error", err, "in", backOff)
 		select {
 		case <-ctx.Done():
 			return false

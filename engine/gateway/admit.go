@@ -28,11 +28,11 @@ func (s *Server) Admit(partition int32, most time.Duration, calls ...string) (do
 	if wait := s.router.JobWait(partition); wait > patience {
 		s.windows.overloaded(partition, now)
 		return nil, status.Errorf(codes.ResourceExhausted, "work of partition %d waits %d ms in the queue and for a worker, and the request allows %d ms; "+
-			"send less or more slowly, or add workers", partition, wait.Milliseconds(), most.Milliseconds())
+			"reduce the load, or add workers", partition, wait.Milliseconds(), most.Milliseconds())
 	}
 	if done = s.windows.enter(partition, now); done == nil {
 		return nil, status.Errorf(codes.ResourceExhausted, "partition %d receives more work than this node's CPUs can process; "+
-			"send less or more slowly, or add nodes", partition)
+			"reduce the load, or add nodes", partition)
 	}
 	return done, nil
 }

@@ -177,6 +177,6 @@ func (b *Backups) fail(id int64, partition int32, reason string) {
 	defer cancel()
 	f := backup.Failure{Reason: reason, Node: b.n.config.ID, At: time.Now().UnixMilli()}
 	if err := backup.Fail(ctx, b.config.Store, id, partition, f); err != nil {
-		b.n.config.Logger.Error("that the backup has failed cannot be noted; it stays incomplete", "backup", id, "partition", partition, "error", err)
+		b.n.config.Logger.Error("the backup's failure cannot be recorded; it stays incomplete", "backup", id, "partition", partition, "error", err)
 	}
 }

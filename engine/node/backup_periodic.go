@@ -29,7 +29,7 @@ func (b *Backups) run() {
 		}
 		ctx, cancel := context.WithTimeout(b.end, periodCall)
 		if err := b.turn(ctx, time.Now()); err != nil && b.end.Err() == nil {
-			b.n.config.Logger.Error("no periodic backup is made; this is tried again", "error", err)
+			b.n.config.Logger.Error("the scheduled backup failed; retrying", "error", err)
 		}
 		cancel()
 	}

@@ -78,7 +78,7 @@ func (n *Node) compare() {
 			n.compareMembers(h)
 			if round%scanEvery == 0 {
 				if _, err := h.Replica.Scan(); err != nil {
-					h.log.Info("the rows of the partition are not compared this time", "error", err)
+					h.log.Info("this comparison of the partition's state is skipped", "error", err)
 				}
 			}
 		}

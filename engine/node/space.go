@@ -42,7 +42,7 @@ func (s Space) held() string {
 	}
 	otherwise := fmt.Sprintf("payhub does it below %d MiB", nearlyFull*s.Watermark>>20)
 	if s.Required {
-		otherwise = "it is required: payhub does not do it"
+		otherwise = "it is required, so payhub does not drop it"
 	}
 	return fmt.Sprintf("; %d MiB of the log are kept for the exporter %s: repair its target, or discard its backlog with payhub exporter disable %s (%s)",
 		s.Held>>20, s.Exporter, s.Exporter, otherwise)

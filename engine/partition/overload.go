@@ -105,11 +105,11 @@ func (p *Partition) admit(command *record.Record, now int64) error {
 		limit *= lenience
 	}
 	if queued >= max(room, 1) {
-		return fmt.Errorf("%w: the command queue of partition %d is full (%d commands wait); send less or more slowly",
+		return fmt.Errorf("%w: the command queue of partition %d is full (%d commands wait); reduce the load",
 			ErrOverloaded, p.config.ID, queued)
 	}
 	if wait := p.overload.waiting(queued, p.config.MaxCommands, now); wait > limit {
-		return fmt.Errorf("%w: commands wait %d ms in partition %d, more than %d ms; send less or more slowly",
+		return fmt.Errorf("%w: commands wait %d ms in partition %d, more than %d ms; reduce the load",
 			ErrOverloaded, wait.Milliseconds(), p.config.ID, limit.Milliseconds())
 	}
 	return nil

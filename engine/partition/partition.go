@@ -218,7 +218,7 @@ func (p *Partition) Submit(ctx context.Context, command record.Record) (record.R
 	default:
 		p.requests.Put(r)
 		p.counts.refused.Add(1)
-		return record.Record{}, fmt.Errorf("%w: the command queue of partition %d is full; send less or more slowly",
+		return record.Record{}, fmt.Errorf("%w: the command queue of partition %d is full; reduce the load",
 			ErrOverloaded, p.config.ID)
 	}
 	select {

@@ -76,7 +76,7 @@ func (r *Replica) paceElections() {
 		if c := rf.ReloadableConfig(); c.ElectionTimeout != wanted {
 			c.HeartbeatTimeout, c.ElectionTimeout = wanted, wanted
 			if err := rf.ReloadConfig(c); err != nil {
-				r.node.opts.Logger.Error("the time for an election stays as it is", "partition", r.config.Partition, "error", err)
+				r.node.opts.Logger.Error("the election timeout is unchanged", "partition", r.config.Partition, "error", err)
 			}
 		}
 	}

@@ -41,7 +41,7 @@ func (r *Replica) succeed(dead raft.ServerID) {
 		return
 	}
 	if err := r.forgetLeader(term); err != nil {
-		r.node.opts.Logger.Warn("the dead leader is not forgotten before its time", "partition", r.config.Partition, "leader", dead, "error", err)
+		r.node.opts.Logger.Warn("the failed leader could not be cleared before the heartbeat timeout", "partition", r.config.Partition, "leader", dead, "error", err)
 		return
 	}
 	others, place := r.heirs(dead)

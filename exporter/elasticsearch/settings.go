@@ -91,7 +91,7 @@ var prefixForm = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]*$`)
 
 func (s *Settings) check() error {
 	if s.URL == "" {
-		return errors.New("url is missing: write where the API is, such as https://search.example.com:9200")
+		return errors.New("url is missing: set the API's address, such as https://search.example.com:9200")
 	}
 	for _, one := range strings.Split(s.URL, ",") {
 		u, err := url.Parse(strings.TrimSpace(one))
@@ -104,11 +104,11 @@ func (s *Settings) check() error {
 	}
 	switch {
 	case !prefixForm.MatchString(s.Prefix):
-		return fmt.Errorf("prefix %q must be of small letters, digits, dots and hyphens", s.Prefix)
+		return fmt.Errorf("prefix %q must consist of lower-case letters, digits, dots and hyphens", s.Prefix)
 	case (s.User == "") != (s.Password == ""):
 		return errors.New("user and password go together")
 	case s.User != "" && s.APIKey != "":
-		return errors.New("there is user and apiKey: use one of them")
+		return errors.New("user and apiKey are both set: use one of them")
 	case (s.Cert == "") != (s.Key == ""):
 		return errors.New("cert and key go together")
 	case s.Shards < 0 || s.Replicas < 0 || s.BulkItems < 0 || s.BulkBytes < 0 || s.Timeout < 0:

@@ -45,7 +45,7 @@ func Sources(dirs []string, exporter string, reading verify.Reading) ([]verify.S
 	case len(exporters) > 1:
 		return nil, fmt.Errorf("there are several exporters: %s; name one", strings.Join(slices.Sorted(maps.Keys(exporters)), ", "))
 	case len(sources) == 0:
-		return nil, fmt.Errorf("%s holds no folder of a stream, such as file-1: name what an exporter has as dir", strings.Join(dirs, ", "))
+		return nil, fmt.Errorf("%s holds no folder of a stream, such as file-1: name an exporter's dir", strings.Join(dirs, ", "))
 	}
 	return sources, nil
 }

@@ -302,7 +302,7 @@ func (f *filling) skip(partition int32, c *chain) {
 	after, begins := c.sequence, c.position == 0
 	ready, missing := c.skip(time.Now())
 	if begins {
-		f.Log.Warn("the topics do not go back to the first record; the operations store begins later", "partition", partition, "missing", missing)
+		f.Log.Warn("the topics no longer have the first record; the operations store starts later", "partition", partition, "missing", missing)
 	} else {
 		f.progress.Missing[partition] += missing
 		f.Log.Error("records are missing in the topics; the operations store skips them", "partition", partition, "after", after, "missing", missing)

@@ -254,7 +254,7 @@ func (s *Source) SameNames(c *x509.Certificate) bool {
 func (s *Source) CheckMutual() error {
 	m := s.current.Load()
 	if m.leaf == nil || m.roots == nil {
-		return errors.New("certificate: both sides prove who they are here: name a certificate, its key and the authorities")
+		return errors.New("certificate: mutual TLS is required here: name a certificate, its key and the authorities")
 	}
 	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
 		if err := verify(m.chain, m.roots, usage, "", s.now()); err != nil {

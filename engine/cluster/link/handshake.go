@@ -211,7 +211,7 @@ func (s *session) receive(h hello) (*stream, error) {
 		reason = fmt.Sprintf("dialled %s but reached %s", h.target, s.link.self)
 	}
 	if reason == "" && h.from.Gateway() && h.route.purpose == purposeRaft {
-		reason = fmt.Sprintf("%s is a gateway alone: it has no part in Raft", h.from.ServerID())
+		reason = fmt.Sprintf("%s is a standalone gateway and not a Raft member", h.from.ServerID())
 	}
 	if reason == "" {
 		reason = s.link.admit(h.from.Identity)

@@ -16,7 +16,7 @@ func setBrokers(_ *server, c Cluster, r *http.Request) (int, any, error) {
 		return 0, nil, err
 	}
 	if len(ids) == 0 {
-		return 0, nil, badRequest("the body lists all brokers that there shall be, as in [0, 1, 2]")
+		return 0, nil, badRequest("the body lists all brokers of the new membership, as in [0, 1, 2]")
 	}
 	dryRun, force, err := flags(r)
 	if err != nil {

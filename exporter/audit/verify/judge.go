@@ -236,7 +236,7 @@ func (s *stream) whyTwice(sequence int64) string {
 	if s.restored.mark != nil && sequence >= s.restored.at.Sequence {
 		return "one of its versions is from the history before payhub was restored from a backup"
 	}
-	return "sent again in other words, as after an upgrade; or payhub was restored from a backup, and has another history since"
+	return "resent with different content, as after an upgrade; or payhub was restored from a backup, and has a new history"
 }
 
 // judgeNode looks at an item on the path: does it follow from the one before, stand in its place, and is it what

@@ -175,7 +175,7 @@ func (s *stream) within(item *Item, sealed bool) bool {
 		return false
 	case back:
 		s.judge(len(s.rows), true)
-		s.answer.find(Finding{Kind: Continued, From: sequence, To: high, Detail: "payhub went back a long way, as after a restore"})
+		s.answer.find(Finding{Kind: Continued, From: sequence, To: high, Detail: "the sequence went far back, as after a restore"})
 	default:
 		s.judge(len(s.rows), true)
 		s.answer.find(Finding{Kind: Gap, From: high + 1, To: sequence - 1})
