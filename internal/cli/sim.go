@@ -18,5 +18,5 @@ func (a *app) simGSMACommand() *cobra.Command {
 }
 
 func (a *app) simMPESACommand() *cobra.Command {
-	return a.simSystemCommand(simulator.MPESA(), "Serves what M-PESA's Daraja API has for collections: tokens, pushes to customers' phones, callbacks and queries.")
+	return a.simSystemCommand(simulator.MPESA(), "Serves the collection endpoints of M-PESA's Daraja API: tokens, pushes to customers' phones, callbacks and queries.")
 }

@@ -53,7 +53,7 @@ func TestEntriesOfExportersAreReadStrictly(t *testing.T) {
 
 func TestTheStoreIsFilledFromKafkaOnlyWithAllThatItNeeds(t *testing.T) {
 	for _, c := range []struct{ exporters, want string }{
-		{`[]`, "exporters has no entry of that kind"},
+		{`[]`, "exporters has no Kafka exporter"},
 		{`[{kind: kafka, brokers: ['a:1']}]`, "leaves out events of JOB_BATCH"},
 		{`[{kind: kafka, brokers: ['a:1'], filter: {records: [command], include: [usual, job_batch]}}]`, "leaves out events of JOB"},
 		{`[{kind: file, dir: x}, {kind: kafka, brokers: ['a:1'], filter: {include: [usual, job_batch]}}]`, ""},

@@ -97,7 +97,7 @@ func bindScheme(n *node, l *listeners) error {
 func onlyNamed(setting string, names []string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.TLS == nil || len(r.TLS.VerifiedChains) == 0 || !slices.Contains(names, r.TLS.VerifiedChains[0][0].Subject.CommonName) {
-			httpguard.Reject(w, http.StatusForbidden, "the common name of the client certificate is none of "+setting)
+			httpguard.Reject(w, http.StatusForbidden, "the common name of the client certificate is not listed in "+setting)
 			return
 		}
 		next.ServeHTTP(w, r)

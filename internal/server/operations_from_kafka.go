@@ -47,7 +47,7 @@ func kafkaExporter(ctx context.Context, c *config.Loaded) (s kafka.Settings, err
 		}
 		return s, config.Object(entry.Settings(), &s)
 	}
-	return s, fmt.Errorf("exporters has no entry of that kind, which writes what is to be read")
+	return s, fmt.Errorf("exporters has no Kafka exporter to read from")
 }
 
 // checkStoreFilter rejects a filter that drops records which the operations store needs.

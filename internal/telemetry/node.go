@@ -38,7 +38,7 @@ func logMetrics(engine *enginenode.Node, data string) prometheus.Collector {
 // backupMetric is reported by the node that takes the periodic backups.
 func backupMetric(engine *enginenode.Node) prometheus.Collector {
 	return newCollector("", nil, []metric{{
-		"payhub_backup_newest_timestamp_seconds", "When the newest good backup was begun, in seconds since 1970; at the leader of partition 1 with backup.interval.",
+		"payhub_backup_newest_timestamp_seconds", "Start of the newest complete backup, in Unix seconds; at the leader of partition 1 with backup.interval.",
 		prometheus.GaugeValue,
 	}}, func() []sample {
 		if at := engine.Backups().Newest(); !at.IsZero() {

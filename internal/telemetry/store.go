@@ -52,12 +52,12 @@ type storeMetrics struct {
 func newStoreMetrics(store *ops.Store, warn func(error)) *storeMetrics {
 	return &storeMetrics{
 		store: store, warn: warn,
-		open:      prometheus.NewDesc("payhub_payments_open", "Payments whose state is not final, as the operations store knows.", []string{"tenant", "state"}, nil),
+		open:      prometheus.NewDesc("payhub_payments_open", "Payments that are not final, from the operations store.", []string{"tenant", "state"}, nil),
 		oldest:    prometheus.NewDesc("payhub_payments_open_oldest_seconds", "Age of the oldest of them.", []string{"tenant", "state"}, nil),
 		incidents: prometheus.NewDesc("zeebe_pending_incidents_total", "Open incidents, from the operations store.", []string{"partition"}, nil),
 		up:        prometheus.NewDesc("payhub_operations_store_up", "1 while the operations store is reachable.", nil, nil),
 		missing: prometheus.NewDesc("payhub_operations_missing_records",
-			"Records that the operations store went on without: Kafka had lost or deleted them. With operations.source kafka.", []string{"partition"}, nil),
+			"Records that the operations store skipped: Kafka had lost or deleted them. With operations.source kafka.", []string{"partition"}, nil),
 	}
 }
 

@@ -15,7 +15,7 @@ func zeebeMetrics(h *enginenode.Hosted) prometheus.Collector {
 	const count, gauge = prometheus.CounterValue, prometheus.GaugeValue
 	return newCollector("", partitionLabel(h.ID), []metric{
 		{"atomix_role", "This node's role in the partition: 1 follower, 2 candidate, 3 leader.", gauge},
-		{"zeebe_health", "1 while the partition works here, 0 while it has no leader, -1 when its disk or its state has failed.", gauge},
+		{"zeebe_health", "1 while the replica is healthy, 0 while it has no leader, -1 when its disk or its state has failed.", gauge},
 		{"zeebe_received_request_count_total", "Commands received, including rejected ones.", count},
 		{"zeebe_dropped_request_count_total", "The same as payhub_partition_refused_total.", count},
 		{"zeebe_backpressure_inflight_requests_count", "The same as payhub_partition_queue_commands.", gauge},

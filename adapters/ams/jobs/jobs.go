@@ -110,7 +110,7 @@ func (m movement[In]) handler(systems Systems) sdk.Handler {
 		},
 		OnRejected: func(r sdk.Rejection) resultAnswer { return resultAnswer{Result: rejected(r)} },
 		OnUnknown: func(error) resultAnswer {
-			return resultAnswer{Result: contract.Result{Outcome: contract.Unknown, Reason: "the account system gave no valid response, nor to the status query"}}
+			return resultAnswer{Result: contract.Result{Outcome: contract.Unknown, Reason: "the account system gave no valid response to the request or to the status query"}}
 		},
 	}, sdk.Lease(lease), sdk.Urgent())
 	h.Input().Properties = h.Input().Properties[:1] // a model sets the request only, so templates show nothing else

@@ -84,7 +84,7 @@
   .drawing :global(.stuck.djs-shape .djs-visual > :is(rect, circle, polygon):first-child) { stroke: var(--bad) !important; stroke-width: 3px !important; fill: var(--bad-back) !important; }
   .drawing :global(.chosen.djs-shape .djs-outline) { visibility: visible !important; stroke: var(--link) !important; stroke-width: 2px; }
   .drawing :global(.djs-element.selected .djs-outline) { visibility: hidden; }
-  .drawing :global([data-element-id$='_label'] .djs-label) { paint-order: stroke; stroke: var(--card); stroke-width: 5px; stroke-linejoin: round; }
+  .drawing :global([data-element-id$='_label'] .djs-label) { paint-order: stroke; stroke: var(--card); stroke-width: 3px; stroke-linejoin: round; }
   .drawing :global(.djs-shape) { cursor: pointer; }
   .drawing :global(.sign) { display: block; height: 20px; border-radius: 10px; font: 600 12px/18px system-ui, sans-serif; text-align: center; white-space: nowrap; color: var(--text); background: var(--sunk); border: 1px solid var(--edge); }
   .drawing :global(.sign.bad) { color: #fff; background: #b3261e; border-color: #b3261e; }

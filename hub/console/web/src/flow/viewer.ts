@@ -18,6 +18,7 @@ interface Shape extends Box {
   type: string;
   parent?: Shape;
   children?: Shape[];
+  label?: Box;
   waypoints?: unknown[];
   businessObject: { id: string; $type: string; name?: string; triggeredByEvent?: boolean; sourceRef?: { id: string; $type: string }; targetRef?: { id: string; $type: string } };
 }
@@ -149,7 +150,9 @@ export class Drawing {
     const start = (from: number, visible: number, at: number, size: number) => (at >= from && at + size + margin <= from + visible
       ? from
       : Math.min(Math.max(from, at + size + 1.5 * margin - visible), at - 1.5 * margin));
-    this.#canvas.viewbox({ x: start(x, width, shape.x, shape.width), y: start(y, height, shape.y, shape.height), width, height });
+    const label = shape.label ?? shape;
+    const left = Math.min(shape.x, label.x), right = Math.max(shape.x + shape.width, label.x + label.width);
+    this.#canvas.viewbox({ x: start(x, width, left, right - left), y: start(y, height, shape.y, shape.height), width, height });
   }
 
   end() { this.#viewer.destroy(); }

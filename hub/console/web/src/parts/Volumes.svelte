@@ -49,7 +49,7 @@
 </section>
 
 <style>
-  select { max-width: 11rem; }
+  select { width: auto; }
   .two { display: grid; grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); }
   .rate { padding: .8rem 1rem .4rem; }
   .rate strong { font-size: var(--xl); }

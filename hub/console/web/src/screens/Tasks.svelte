@@ -49,7 +49,7 @@
 </section>
 
 <style>
-  select { max-width: 14rem; }
+  select { width: auto; }
   .name { max-width: 24rem; }
   .name a, .name span { display: block; }
 </style>
