@@ -50,7 +50,7 @@ func TestTheSimSurface(t *testing.T) {
 		{"DELETE", "/sim/faults", "", 204, ""},
 		{"GET", "/sim/faults", "", 200, `{"faults":[]}`},
 
-		{"POST", "/sim/faults", `{"kind":"bang","target":"a/hold","count":1}`, 400, "…is none of stall, error-5xx, answer-lost-after-commit"},
+		{"POST", "/sim/faults", `{"kind":"bang","target":"a/hold","count":1}`, 400, "…is not one of stall, error-5xx, answer-lost-after-commit"},
 		{"POST", "/sim/faults", `{"kind":"stall","target":"a/dance","count":1}`, 400, "…is not TENANT/OPERATION"},
 		{"POST", "/sim/faults", `{"kind":"stall","target":"hold","count":1}`, 400, "…is not TENANT/OPERATION"},
 		{"POST", "/sim/faults", `{"kind":"stall","target":"a/hold"}`, 400, "…a share above 0 up to 1, or a count"},

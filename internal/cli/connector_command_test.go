@@ -30,7 +30,7 @@ func TestConnectorCommandLines(t *testing.T) {
 		want string
 	}{
 		{"connector test " + keyless, 2, "target: a protocol needs send and ask"},
-		{"connector new Acme", 2, `"Acme" is no name`},
+		{"connector new Acme", 2, `"Acme" is not a valid name`},
 		{"connector new acme --dir " + dir, 2, "is not empty"},
 		{"connector new acme --dir " + dir + "/new --replace " + dir, 2, "is not a checkout of payhub"},
 		{"connector new acme --language cobol", 2, "use one of go, java, python, typescript"},

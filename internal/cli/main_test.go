@@ -97,7 +97,7 @@ func TestCommandsAgainstAGateway(t *testing.T) {
 		{"topology -o json", 0, `"partitionId": 1`},
 		{"job complete 5", 0, "job complete 5: done"},
 		{"job complete 6", 1, "payhub: job complete: no such job was found"},
-		{"job complete x", 2, `payhub: job complete: "x" is no key (a key is a number such as`},
+		{"job complete x", 2, `payhub: job complete: "x" is not a key (a key is a number such as`},
 		{"job complete 5 --vars []", 2, "the variables are not a JSON object"},
 		{"job fail 5", 1, "payhub: job fail: not available in this version"},
 		{"signal broadcast go --vars []", 2, "the variables are not a JSON object"},

@@ -55,7 +55,7 @@ func TestCommandLinesThatAreRefused(t *testing.T) {
 		{"", "convert FOLDER/bad.bpmn", 1, []string{"bad.bpmn", "line 1, column 1"}},
 		{"", "feel 1+", 2, []string{"1+", "column"}},
 		{"", "transfer show x --http-address 127.0.0.1:1", 3, []string{"127.0.0.1:1 is not reachable", "--http-address"}},
-		{"", "job complete seven", 2, []string{`"seven" is no key`}},
+		{"", "job complete seven", 2, []string{`"seven" is not a key`}},
 		{"", "audit verify", 2, []string{"no source was given"}},
 		{"", "nonsense", 2, []string{`no command "nonsense"`}},
 	} {

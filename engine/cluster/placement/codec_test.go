@@ -61,7 +61,7 @@ func TestRefusedDocuments(t *testing.T) {
 		{written + "{}", "configuration of the cluster: invalid character '{' after top-level value"},
 		{replace(`"format":1`, `"format":1,"new":true`), `configuration of the cluster: json: unknown field "new"`},
 		{replace(`"id":1,"replicas"`, `"id":2,"replicas"`), "configuration of the cluster: partition 2 is where partition 1 belongs"},
-		{replace(`{"node":1,"generation":"g1"}`, `{"node":0,"generation":"g1"}`), "configuration of the cluster: node 0 is there twice"},
+		{replace(`{"node":1,"generation":"g1"}`, `{"node":0,"generation":"g1"}`), "configuration of the cluster: node 0 occurs twice"},
 		{replace(`[{"node":0,"generation":"g0","priority":1}]`, `[]`), "configuration of the cluster: partition 1: it has no replica"},
 		{replace(`[{"node":0,"generation":"g0","priority":1}]`, `[{"node":5,"generation":"g0","priority":1}]`), "configuration of the cluster: partition 1: node 5 is not a member of the cluster"},
 		{replace(`"priority":1}]`, `"priority":0}]`), `configuration of the cluster: partition 1: the replica on node 0 has generation "g0" and priority 0`},

@@ -222,7 +222,7 @@ func TestFormRefuses(t *testing.T) {
 		{nodes(3), 9000, 1, "9000 partitions: there are 1 to 8191"},
 		{nodes(3), 1, 0, "replication factor 0: it is at least 1"},
 		{nodes(3), 1, 4, "replication factor 4 is larger than the cluster of 3 nodes: add nodes or lower the factor"},
-		{twice, 1, 1, "node 1 is there twice"},
+		{twice, 1, 1, "node 1 occurs twice"},
 		{[]Member{{Node: 1}}, 1, 1, "node 1 has no generation"},
 		{[]Member{{Node: -1, Generation: "g"}}, 1, 1, "node -1: a node id is 0 to 2147483646"},
 		{[]Member{{Node: 1, Generation: "\xff"}}, 1, 1, `node 1: generation "\xff" and zone "" are not both UTF-8`},

@@ -65,8 +65,8 @@ func TestWrongRequests(t *testing.T) {
 	router := &gatewaytest.Router{}
 	handler := serve(t, router, nil)
 	for _, c := range []struct{ request, body, says string }{
-		{"POST /v2/jobs/x/completion", "", `"x" is no key`},
-		{"POST /v2/jobs/-5/completion", "", `"-5" is no key`},
+		{"POST /v2/jobs/x/completion", "", `"x" is not a key`},
+		{"POST /v2/jobs/-5/completion", "", `"-5" is not a key`},
 		{"POST /v2/jobs/5/completion", `{"variables":`, "ends too early"},
 		{"POST /v2/jobs/5/completion", `{"variables":{}} x`, "more than one JSON value"},
 		{"POST /v2/jobs/5/completion", `{"varaibles":{}}`, `unknown field "varaibles"`},
