@@ -40,7 +40,7 @@ func TestRequestsThatAreRefused(t *testing.T) {
 		{"GET", "/api/v1/instances/seven", "", 400, "not the key of an instance"},
 		{"GET", "/api/v1/instances/7", "", 404, ""},
 		{"POST", "/sim/faults", "{", 400, "cannot be read"},
-		{"POST", "/sim/faults", `{"kind":"meteor","target":"*/*","count":1}`, 400, "none of"},
+		{"POST", "/sim/faults", `{"kind":"meteor","target":"*/*","count":1}`, 400, "not one of"},
 		{"POST", "/sim/faults", `{"kind":"stall","target":"greenbank","count":1}`, 400, "TENANT/OPERATION"},
 		{"POST", "/sim/faults", `{"kind":"stall","target":"*/*"}`, 400, "not both and not neither"},
 		{"POST", "/sim/faults", `{"kind":"stall","target":"*/*","share":2}`, 400, "not above 0 up to 1"},
