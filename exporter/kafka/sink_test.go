@@ -208,8 +208,8 @@ func TestSettingsAreChecked(t *testing.T) {
 	brokers := []string{"127.0.0.1:1"}
 	for want, s := range map[string]kafka.Settings{
 		"brokers is empty": {},
-		`profile is "x": there are community, payhub`: {Brokers: brokers, Profile: "x"},
-		`topics has "JOBS", which is not a value type`:   {Brokers: brokers, Topics: map[string]string{"JOBS": "a"}},
+		`profile is "x": there are community, payhub`:  {Brokers: brokers, Profile: "x"},
+		`topics has "JOBS", which is not a value type`: {Brokers: brokers, Topics: map[string]string{"JOBS": "a"}},
 		`key is "x"`:                                   {Brokers: brokers, Key: "x"},
 		`partitioner is "x"`:                           {Brokers: brokers, Partitioner: "x"},
 		`format is "x"`:                                {Brokers: brokers, Format: "x"},

@@ -48,14 +48,14 @@ func TestOneOfManyHasToNameThePayeesInstitution(t *testing.T) {
 func TestMistakesAreRefused(t *testing.T) {
 	good := tenant.Tenant{ID: "a", Flow: "f", Scheme: tenant.SchemeLocal, AccountSystem: "ledger"}
 	for want, change := range map[string]func(*tenant.Tenant){
-		"an id has":         func(t *tenant.Tenant) { t.ID = "a b" },
-		"no flow":           func(t *tenant.Tenant) { t.Flow = "" },
-		"not available":     func(t *tenant.Tenant) { t.Scheme = "swift" },
-		"is not a known purpose":     func(t *tenant.Tenant) { t.Flows = map[string]string{"transfers": "f"} },
-		"account system":    func(t *tenant.Tenant) { t.AccountSystem = "" },
-		"is not a tenant":      func(t *tenant.Tenant) { t.DefaultPayee = "x" },
-		"answerTime is -1s": func(t *tenant.Tenant) { t.Times.Answer = contract.Span(-time.Second) },
-		"neither 409 nor ":  func(t *tenant.Tenant) { t.ConflictStatus = 500 },
+		"an id has":              func(t *tenant.Tenant) { t.ID = "a b" },
+		"no flow":                func(t *tenant.Tenant) { t.Flow = "" },
+		"not available":          func(t *tenant.Tenant) { t.Scheme = "swift" },
+		"is not a known purpose": func(t *tenant.Tenant) { t.Flows = map[string]string{"transfers": "f"} },
+		"account system":         func(t *tenant.Tenant) { t.AccountSystem = "" },
+		"is not a tenant":        func(t *tenant.Tenant) { t.DefaultPayee = "x" },
+		"answerTime is -1s":      func(t *tenant.Tenant) { t.Times.Answer = contract.Span(-time.Second) },
+		"neither 409 nor ":       func(t *tenant.Tenant) { t.ConflictStatus = 500 },
 	} {
 		bad := good
 		change(&bad)
