@@ -101,7 +101,7 @@ func (l *loader) loadImports(m *Model, root *element, qualifier string) error {
 		case len(l.models) > maxImports || len(m.imports) == maxImports:
 			return e.errorf("more than %d models are imported", maxImports)
 		case l.options.Import == nil:
-			return e.errorf("imports are not available here")
+			return e.errorf("imports are not supported here")
 		case !seen:
 			resource, data, err := l.options.Import(namespace, e.attr("locationURI"))
 			if err != nil {
@@ -203,7 +203,7 @@ func (m *Model) link(n *node, e *element) error {
 		r := m.resolve(ref.attr("href"))
 		switch {
 		case r.node == nil || !slices.Contains(referenceKinds[ref.name], r.kind):
-			return ref.errorf("'%.200s' refers to no element of the required kind", ref.attr("href"))
+			return ref.errorf("'%.200s' does not refer to an element of the required kind", ref.attr("href"))
 		case ref.name == "outputDecision":
 			n.outputs = append(n.outputs, r)
 		default:

@@ -122,7 +122,7 @@ func (c *compiler) output(t *table, e *element, only bool) column {
 	if values != nil && (t.hitPolicy == "PRIORITY" || t.hitPolicy == "OUTPUT ORDER") {
 		var err error
 		if o.priorities, err = feel.Parse("["+values.childText("text")+"\n]", feel.DMN); err != nil {
-			c.fail(values, "the output values give no order of priority: %w", err)
+			c.fail(values, "the output values must be a list of values in priority order: %w", err)
 		}
 	}
 	return o

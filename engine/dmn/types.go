@@ -37,7 +37,7 @@ func (m *Model) typeNamed(e *element, name string) (*feel.Type, error) {
 	}
 	t, err := feel.Parser{Profile: feel.DMN, Types: m.types}.ParseType(name)
 	if err != nil {
-		return nil, e.errorf("there is no type '%.200s'", name)
+		return nil, e.errorf("unknown type '%.200s'", name)
 	}
 	return t, nil
 }
@@ -65,7 +65,7 @@ func (m *Model) defineTypes(root *element) error {
 	for i, e := range items {
 		for t, n := m.types[i], 0; t != nil; t, n = t.Base, n+1 {
 			if n > maxRequirementDepth {
-				return e.errorf("the type is defined by itself")
+				return e.errorf("the type definition is circular")
 			}
 		}
 	}

@@ -127,7 +127,7 @@ func readXML(resource string, data []byte) (*element, error) {
 		}
 		if err != nil {
 			if errors.Is(err, io.EOF) {
-				err = errors.New("there is no definitions element")
+				err = errors.New("the definitions element is missing")
 			}
 			open.line, open.column = d.InputPos()
 			return nil, open.errorf("%w", err)

@@ -70,7 +70,7 @@ func (e *Env) AppendWarnings(message string) string {
 }
 
 // ErrBudget is returned by an evaluation that needs more steps, more memory or a deeper stack than it may.
-var ErrBudget = errors.New("the expression needs too much")
+var ErrBudget = errors.New("the expression exceeds a resource limit")
 
 // Program is a parsed and compiled FEEL text. It is immutable and may be used by many evaluations at a time, each with
 // an Env of its own.

@@ -89,7 +89,7 @@ func putAtPath(m *machine, v Value, keys []Value, value Value) Value {
 		inner, found := m.get(v, key)
 		if inner.kind != KindContext {
 			if found && m.frame.standard {
-				return m.refuse("context put", "the entry '"+clip(key)+"' is no context")
+				return m.refuse("context put", "the entry '"+clip(key)+"' is not a context")
 			}
 			inner = NewContext()
 		}

@@ -145,7 +145,7 @@ func listReplace(m *machine, args []Value) Value {
 	items := args[0].items()
 	at, ok := place(args[1], len(items))
 	if !ok || at < 0 || at >= int64(len(items)) {
-		return m.refuse("list replace", "there is no item at position "+args[1].String())
+		return m.refuse("list replace", "position "+args[1].String()+" is out of range")
 	}
 	return newList(m, items[:at], args[2:3], items[at+1:])
 }

@@ -30,7 +30,7 @@ var numericFunctions = []builtin{
 	}),
 	def("log", "number n", func(m *machine, args []Value) Value {
 		if args[0].sign() <= 0 {
-			return m.hard("log of a number that is not positive")
+			return m.hard("log: the argument must be positive")
 		}
 		return unary(m, args[0], (*apd.Context).Ln)
 	}),
@@ -125,7 +125,7 @@ func abs(_ *machine, args []Value) Value {
 func modulo(m *machine, args []Value) Value {
 	a, b := args[0], args[1]
 	if b.sign() == 0 {
-		return m.hard("modulo divides by zero")
+		return m.hard("modulo: division by zero")
 	}
 	if isInt(a) && isInt(b) && b.n != -1 {
 		r := a.n % b.n

@@ -123,13 +123,13 @@ func toRange(m *machine, args []Value) Value {
 	}
 	e, isRange := tree.(*rangeLiteral)
 	if !isRange {
-		return m.refuse("range", "'"+clip(args[0].str())+"' is no range")
+		return m.refuse("range", "'"+clip(args[0].str())+"' is not a range")
 	}
 	low, ok1 := literalValue(e.low)
 	high, ok2 := literalValue(e.high)
 	o, ordered := order(low, high)
 	if !ok1 || !ok2 || !ordered || o > 0 {
-		return m.refuse("range", "'"+clip(args[0].str())+"' does not run from one literal to another")
+		return m.refuse("range", "'"+clip(args[0].str())+"' must have literals as endpoints")
 	}
 	return NewRange(Range{Low: low, High: high, LowClosed: e.lowClosed, HighClosed: e.highClosed})
 }

@@ -45,7 +45,7 @@ func positioned(name string, call func(m *machine, args []Value) Value) func(m *
 	return func(m *machine, args []Value) Value {
 		n := len(args[0].items())
 		if at, ok := place(args[1], n); !ok || at < 0 || at >= int64(n) {
-			return m.refuse(name, "there is no item at position "+args[1].String())
+			return m.refuse(name, "position "+args[1].String()+" is out of range")
 		}
 		return call(m, args)
 	}

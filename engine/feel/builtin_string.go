@@ -81,7 +81,7 @@ func substring(m *machine, args []Value) Value {
 		length = min(length, given)
 	}
 	if start < 0 || start > n || length < 0 {
-		return m.hard("substring: there is no such part in " + excerptOf(args[0], maxExcerpt) + "; check start position and length")
+		return m.hard("substring: start position or length is out of range for " + excerptOf(args[0], maxExcerpt))
 	}
 	from := runeOffset(text, start)
 	return String(text[from : from+runeOffset(text[from:], length)])

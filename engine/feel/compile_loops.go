@@ -75,7 +75,7 @@ func domainOf(m *machine, t *turn) (d domain, ok bool) {
 	case isRange && t.ranges:
 		from, to = r.Low, r.High
 		if o, ok := order(from, to); !ok || o > 0 {
-			m.warn(InvalidType, "Expected a range that runs upwards but found '%'", "", NewRange(*r))
+			m.warn(InvalidType, "Expected an ascending range but found '%'", "", NewRange(*r))
 			return d, false
 		}
 		from, to = closedEnd(from, r.LowClosed, 1), closedEnd(to, r.HighClosed, -1)

@@ -68,7 +68,7 @@ func compileLambda(c *compiler, e *lambda) node {
 // invoke calls a function with positional arguments that it takes.
 func (m *machine) invoke(f *function, args []Value) (v Value) {
 	if m.depth == maxCallDepth {
-		return m.fail(fmt.Errorf("%w: functions call each other more than %d levels deep", ErrBudget, maxCallDepth))
+		return m.fail(fmt.Errorf("%w: function calls are nested more than %d levels deep", ErrBudget, maxCallDepth))
 	}
 	if !m.step(max(f.cost, 1)) || !descend(m, f.height) {
 		return Null

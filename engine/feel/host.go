@@ -58,7 +58,7 @@ func (p Parser) ParseType(src string) (*Type, error) {
 	case problem != nil:
 		return nil, problem
 	case reader.unknownType != "":
-		return nil, reader.problemAt(0, "there is no type '"+reader.unknownType+"'")
+		return nil, reader.problemAt(0, "unknown type '"+reader.unknownType+"'")
 	}
 	return tree.(*Type), nil
 }

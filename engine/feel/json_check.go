@@ -28,7 +28,7 @@ func (s *jsonChecker) byteAt(i int) byte {
 // value checks the value that starts at i and returns its end.
 func (s *jsonChecker) value(i, depth int) int {
 	if depth > MaxJSONDepth {
-		return s.fail(i, "nested too deep")
+		return s.fail(i, "nested too deeply")
 	}
 	switch c := s.byteAt(i); {
 	case i >= len(s.raw):

@@ -73,7 +73,7 @@ func TestInvalidJSONSaysWhere(t *testing.T) {
 		`nul`:                       "byte 0: expected a value",
 		"\"\xff\"":                  "byte 0: string is not UTF-8",
 		`1e99999`:                   "byte 0: number is out of range",
-		strings.Repeat("[", 100000): "nested too deep",
+		strings.Repeat("[", 100000): "nested too deeply",
 	} {
 		if _, err := FromJSON([]byte(in)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.30q: %v, want %s", in, err, want)

@@ -104,7 +104,7 @@ func (m *machine) step(n int) bool {
 func (m *machine) grow(n int) bool {
 	m.size -= n
 	if n < 0 || m.size < 0 {
-		m.fail(fmt.Errorf("%w: more than %d bytes of results; make them smaller", ErrBudget, m.limit(m.env.MaxSize, DefaultMaxSize)))
+		m.fail(fmt.Errorf("%w: more than %d bytes of results; reduce their size", ErrBudget, m.limit(m.env.MaxSize, DefaultMaxSize)))
 	}
 	return m.err == nil
 }

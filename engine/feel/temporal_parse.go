@@ -21,7 +21,7 @@ type Duration struct {
 func ParseDuration(text string) (Duration, error) {
 	d, _, err := parseDuration(text)
 	if err != nil {
-		return Duration{}, fmt.Errorf("'%s' is no ISO-8601 duration: %w", text, err)
+		return Duration{}, fmt.Errorf("'%s' is not an ISO 8601 duration: %w", text, err)
 	}
 	return d, nil
 }
@@ -57,14 +57,14 @@ func parseDuration(text string) (d Duration, parts durationParts, err error) {
 		}
 		at := designator(tail[0], inTime)
 		if at < next {
-			return d, 0, fmt.Errorf("'%c' is not expected here", tail[0])
+			return d, 0, fmt.Errorf("unexpected '%c'", tail[0])
 		}
 		if n.fraction && designators[at] != 's' {
 			return d, 0, errors.New("only seconds can have a fraction")
 		}
 		parts |= 1 << at
 		if !d.add(designators[at], n) {
-			return d, 0, errors.New("it is too long")
+			return d, 0, errors.New("it is out of range")
 		}
 		next, rest, fresh = at+1, tail[1:], false
 	}
@@ -104,7 +104,7 @@ func parseAmount(text string) (n amount, tail string, err error) {
 	start := i
 	for ; i < len(text) && isDigit(text[i]); i++ {
 		if i-start == 18 {
-			return n, "", errors.New("a number is too long")
+			return n, "", errors.New("a number has too many digits")
 		}
 		n.whole = n.whole*10 + int64(text[i]-'0')
 	}
