@@ -27,7 +27,11 @@ func openUserTask(s *step.Step, command *record.Record, key int64, verb string) 
 	case task == nil || !element.Waits(s, task.Task.ElementInstanceKey):
 		s.Reject(command, record.NotFound, noUserTask, verb, key)
 	default:
-		return &task.Task
+		why := whyForbidden(command, &task.Task)
+		if why == "" {
+			return &task.Task
+		}
+		s.Reject(command, record.Forbidden, "Expected to %s user task with key '%d', but %s", verb, key, why)
 	}
 	return nil
 }

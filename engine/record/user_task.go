@@ -102,6 +102,8 @@ type TaskRequest struct {
 	// DocumentKey is set if the command updates variables, and Local is then its update semantics.
 	DocumentKey int64
 	Local       bool
+	// User is set in a command that only the task's assignee or a candidate may send. Events never have it.
+	User string
 }
 
 // ValueType implements Value.
@@ -134,6 +136,7 @@ func (v *UserTask) Fields(c *Codec) {
 	c.Uint(&v.Request.ID)
 	c.Int(&v.Request.DocumentKey)
 	c.Bool(&v.Request.Local)
+	c.String(&v.Request.User)
 }
 
 // With returns the task with the named attributes of another. Its ChangedAttributes are those whose value differed.

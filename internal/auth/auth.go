@@ -102,12 +102,15 @@ func (s *Subject) DirectJobTypes(a Action) (patterns []string) {
 
 // Masked reports whether personal data must be masked in the response to an action. One response is masked as a whole, so that is
 // the case unless the subject may see the personal data of every tenant that the action covers.
-func (s *Subject) Masked(a Action) bool {
-	tenants, limited := s.Tenants(a)
+func (s *Subject) Masked(a Action) bool { return !s.mayWherever(Unmask, a) }
+
+// mayWherever reports whether the subject may perform an action for every tenant for which it may perform another.
+func (s *Subject) mayWherever(a, other Action) bool {
+	tenants, limited := s.Tenants(other)
 	if !limited {
-		return !s.May(Unmask, Resource{})
+		return s.May(a, Resource{})
 	}
-	return slices.ContainsFunc(tenants, func(t string) bool { return !s.May(Unmask, Resource{Tenant: t}) })
+	return !slices.ContainsFunc(tenants, func(t string) bool { return !s.May(a, Resource{Tenant: t}) })
 }
 
 // Access is an admitted request: its caller, and the action that its route needs.
@@ -142,4 +145,14 @@ func CheckTenant(ctx context.Context, tenant string) error {
 func Masked(ctx context.Context) bool {
 	a, ok := FromContext(ctx)
 	return ok && a.Masked(a.Action)
+}
+
+// TaskUser returns the user to whom a user task's assignment applies. It is "" for a program, on a listener without authentication,
+// and for an operator who assigns or updates a task.
+func TaskUser(ctx context.Context, completes bool) string {
+	a, ok := FromContext(ctx)
+	if !ok || !a.Supervised(Tasks, Resource{}) || !completes && a.mayWherever(Repair, Tasks) {
+		return ""
+	}
+	return a.Name
 }

@@ -63,5 +63,6 @@ func (o ownTasks) SubmitUserTask(ctx context.Context, key int64, intent record.I
 			return err
 		}
 	}
+	task.Request.User = auth.TaskUser(ctx, intent == record.UserTaskComplete)
 	return o.next.SubmitUserTask(ctx, key, intent, task)
 }
