@@ -113,7 +113,7 @@ func TestPayloadsHaveTheirFields(t *testing.T) {
 	variables[contract.VarRefundCheck] = reflect.TypeFor[contract.RefundCheckResult]()
 	variables[contract.VarTransfer] = reflect.TypeFor[contract.TransferStartResult]()
 	variables[contract.VarAction] = reflect.TypeFor[contract.OperatorAction]()
-	variables[contract.VarApproval] = reflect.TypeFor[contract.Approval]()
+	variables[contract.VarApproval], variables[contract.VarActionResult] = reflect.TypeFor[contract.Approval](), reflect.TypeFor[contract.ActionResult]()
 	variables[contract.VarConsent] = reflect.TypeFor[struct { // the payer's message, and what the flow made of it
 		contract.Consent
 		contract.Result

@@ -41,7 +41,7 @@ var appliers = [own + 12][24]applier{
 		record.JobTimeoutUpdated:       jobTimeoutUpdated,
 		record.JobMigrated:             jobMigrated,
 	},
-	record.ResourceValue: {record.ResourceCreated: resourceCreated},
+	record.ResourceValue: {record.ResourceCreated: resourceCreated, record.ResourceDeleted: resourceDeleted},
 	record.UserTaskValue: {
 		record.UserTaskCreating:         userTaskCreating,
 		record.UserTaskAssigning:        userTaskChanging,

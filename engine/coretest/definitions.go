@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Delete deletes a version of a process, or the latest DMN resource or form with a file name.
+// Delete deletes a version of a process, or the latest DMN resource, form or linked resource with a file name.
 type Delete struct {
 	Resource string
 	Version  int32 // 0: the latest
@@ -102,7 +102,7 @@ func (r *Runner) resourceKey(name string, version int32) (key int64, err error) 
 		switch x := &records[i]; {
 		case x.Intent != "CREATED":
 		case x.Event("PROCESS") && x.Text("bpmnProcessId") == name && (version == 0 || x.Int("version") == int64(r.Model.EngineVersion(name, version))),
-			(x.Event("DECISION_REQUIREMENTS") || x.Event("FORM")) && x.Text("resourceName") == name:
+			(x.Event("DECISION_REQUIREMENTS") || x.Event("FORM") || x.Event("RESOURCE")) && x.Text("resourceName") == name:
 			key = x.Key
 		}
 	}

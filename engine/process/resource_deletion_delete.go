@@ -6,9 +6,9 @@ import (
 	"github.com/payhub/payhub/engine/step"
 )
 
-// resourceDeletionDelete deletes a process definition, a DMN resource with its decisions, or a form. Partition 1 decides and
-// distributes the command under the deletion's key. A client's command at another partition is a dry run, which the gateway
-// uses to find running instances there.
+// resourceDeletionDelete deletes a process definition, a DMN resource with its decisions, a form or a linked resource.
+// Partition 1 decides and distributes the command under the deletion's key. A client's command at another partition is a dry run,
+// which the gateway uses to find running instances there.
 func resourceDeletionDelete(s *step.Step, command *record.Record) {
 	v := command.Value.(*record.ResourceDeletion)
 	remove := remover(s, v.ResourceKey)
@@ -48,6 +48,9 @@ func remover(s *step.Step, key int64) func() {
 	}
 	if form := s.View.FormByKey(key); form != nil {
 		return func() { s.Emit(s.NextKey(), record.FormDeleted, form) }
+	}
+	if linked := s.View.ResourceByKey(key); linked != nil {
+		return func() { s.Emit(s.NextKey(), record.ResourceDeleted, linked) }
 	}
 	return nil
 }

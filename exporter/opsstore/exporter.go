@@ -65,7 +65,7 @@ func Accept(r *record.Record) bool {
 		return r.Intent != record.SequenceFlowTaken
 	case record.JobValue, record.JobBatchValue, record.IncidentValue, record.MessageValue, record.VariablesValue, record.VariableValue,
 		record.ProcessMessageSubscriptionValue, record.TimerValue, record.ProcessValue, record.UserTaskValue, record.FormValue,
-		record.DecisionValue, record.DecisionRequirementsValue, record.DecisionEvaluationValue:
+		record.DecisionValue, record.DecisionRequirementsValue, record.DecisionEvaluationValue, record.ResourceValue:
 		return true
 	}
 	return false

@@ -7,7 +7,7 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 )
 
-// model projects decisions, their evaluations and deleted processes, and reports whether r is one of these.
+// model projects decisions, their evaluations, linked resources and deleted processes, and reports whether r is one of these.
 func (p projection) model(r *record.Record) bool {
 	// Every partition records a resource. Only the one that made its key writes it.
 	changed := func(key int64, deleted bool, created func()) {
@@ -35,6 +35,12 @@ func (p projection) model(r *record.Record) bool {
 			p.Models.Decisions = append(p.Models.Decisions, ops.Decision{
 				Key: v.DecisionKey, ID: v.DecisionID, Name: v.DecisionName, Version: v.Version,
 				RequirementsKey: v.DecisionRequirementsKey, RequirementsID: v.DecisionRequirementsID,
+			})
+		})
+	case *record.Resource:
+		changed(v.ResourceKey, r.Intent == record.ResourceDeleted, func() {
+			p.Models.Resources = append(p.Models.Resources, ops.Resource{
+				Key: v.ResourceKey, ID: v.ResourceID, Version: v.Version, VersionTag: v.VersionTag, Name: v.ResourceName, Content: v.Content,
 			})
 		})
 	case *record.DecisionEvaluation:

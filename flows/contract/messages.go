@@ -17,7 +17,7 @@ func OperatorMessages() []string {
 
 // Messages lists every message name of the vocabulary.
 func Messages() []string {
-	return slices.Concat([]string{MessageOperatorDecision, MessagePayerConsent, MessageOperatorApproval}, mojaloopMessages(), mobileMessages(), inboxMessages())
+	return slices.Concat([]string{MessageOperatorDecision, MessagePayerConsent, MessageOperatorApproval, MessageOperatorContinue}, mojaloopMessages(), mobileMessages(), inboxMessages())
 }
 
 // Decision is what an operator found out, or wants.

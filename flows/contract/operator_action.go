@@ -15,11 +15,18 @@ const JobOperatorAct = "operator.act"
 // [OperatorAction.ID], its variables are an [ApprovalMessage].
 const MessageOperatorApproval = "operator-approval"
 
+// MessageOperatorContinue makes a suspended action check its [Intervention]s again. Its correlation key is [OperatorAction.ID].
+const MessageOperatorContinue = "operator-continue"
+
 // The variables of OperatorActionFlow.
 const (
 	VarAction       = "action"       // OperatorAction
 	VarApproval     = "approval"     // Approval, from MessageOperatorApproval
 	VarActionResult = "actionResult" // ActionResult
+
+	// These two are set by the operations API and read only by JobOperatorAct.
+	VarActionSuspension   = "actionSuspension"   // Intervention
+	VarActionCancellation = "actionCancellation" // Intervention
 )
 
 func operatorVariables() []string { return []string{VarAction, VarApproval, VarActionResult} }
@@ -112,6 +119,14 @@ type Approval struct {
 	At      time.Time `json:"at"`
 }
 
+// Intervention is an operator's request to suspend or cancel a batch operation.
+type Intervention struct {
+	By     string    `json:"by"`
+	Reason string    `json:"reason"`
+	At     time.Time `json:"at"`
+	Lifted bool      `json:"lifted,omitempty"` // the request ends a suspension
+}
+
 // ActionOutcome is what came of an action as a whole.
 type ActionOutcome string
 
@@ -121,6 +136,9 @@ const (
 	ActionPartly  ActionOutcome = "partly"  // some targets could not be acted on
 	ActionFailed  ActionOutcome = "failed"  // none could
 	ActionExpired ActionOutcome = "expired" // nobody agreed in time; nothing was done
+
+	ActionSuspended ActionOutcome = "suspended" // the targets after the last item wait for a resumption
+	ActionCancelled ActionOutcome = "cancelled" // the targets after the last item were left alone
 )
 
 // ActionResult is what came of an action, target by target.
@@ -141,7 +159,7 @@ type ActionItem struct {
 // ActionState is where an action stands.
 type ActionState string
 
-// The states of an action. All but the first two are final.
+// The states of an action. See [ActionState.Final].
 const (
 	ActionStateWaiting ActionState = "WAITING" // for a second person
 	ActionStateRunning ActionState = "RUNNING"
@@ -150,12 +168,21 @@ const (
 	ActionStateFailed  ActionState = "FAILED"  // nothing was done: actionResult says why, or the instance was cancelled
 	ActionStateRefused ActionState = "REFUSED" // the second person said no
 	ActionStateExpired ActionState = "EXPIRED" // nobody agreed in time
+
+	ActionStateSuspended ActionState = "SUSPENDED"
+	ActionStateCancelled ActionState = "CANCELLED" // actionResult has what was done before
 )
+
+// Final reports whether an action in this state has ended.
+func (s ActionState) Final() bool {
+	return s != ActionStateWaiting && s != ActionStateRunning && s != ActionStateSuspended
+}
 
 // ActionStates lists every state.
 func ActionStates() []ActionState {
 	return []ActionState{
 		ActionStateWaiting, ActionStateRunning, ActionStateDone, ActionStatePartly, ActionStateFailed, ActionStateRefused, ActionStateExpired,
+		ActionStateSuspended, ActionStateCancelled,
 	}
 }
 
@@ -164,7 +191,13 @@ type ActionRecord struct {
 	Action   OperatorAction `json:"action"`
 	Approval *Approval      `json:"approval,omitempty"`
 	Result   *ActionResult  `json:"actionResult,omitempty"`
+
+	Suspension   *Intervention `json:"actionSuspension,omitempty"`
+	Cancellation *Intervention `json:"actionCancellation,omitempty"`
 }
+
+// Suspended reports whether a suspension is requested. The action may not have stopped yet.
+func (r ActionRecord) Suspended() bool { return r.Suspension != nil && !r.Suspension.Lifted }
 
 // Agreed says whether a second person agreed. The person who wants an action is no second one.
 func (r ActionRecord) Agreed() bool {
@@ -174,8 +207,21 @@ func (r ActionRecord) Agreed() bool {
 // State says where the action stands, from what was answered alone; ended is whether its instance has ended. One that was
 // cancelled did nothing.
 func (r ActionRecord) State(ended bool) ActionState {
+	if r.Cancellation != nil && r.Action.Approval && !r.Agreed() {
+		return ActionStateCancelled
+	}
 	if r.Result != nil {
 		switch r.Result.Outcome {
+		case ActionSuspended:
+			switch {
+			case ended:
+				return ActionStateCancelled
+			case r.Suspended():
+				return ActionStateSuspended
+			}
+			return ActionStateRunning // resumed
+		case ActionCancelled:
+			return ActionStateCancelled
 		case ActionDone:
 			return ActionStateDone
 		case ActionPartly:

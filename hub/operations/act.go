@@ -27,22 +27,26 @@ func (a *API) act(ctx context.Context, job sdk.Job[contract.ActionRecord]) sdk.O
 	if record.Action.Approval && !record.Agreed() {
 		return sdk.Fatal[acted](errors.New("the action has not been approved by a second operator"))
 	}
-	result, err := a.carryOut(ctx, record.Action)
+	result, err := a.carryOut(ctx, record)
 	if err != nil {
 		return sdk.Retryable[acted](err, 0) // what is done already is found done
 	}
 	return sdk.Done(acted{result})
 }
 
-// carryOut does an action, target by target. After an error, which is one of the moment, it may be done again.
-func (a *API) carryOut(ctx context.Context, action contract.OperatorAction) (result contract.ActionResult, err error) {
-	done := 0
-	for _, target := range action.Targets {
+// carryOut does an action, target by target, from where it was suspended. After an error, which is transient, it may be done again.
+func (a *API) carryOut(ctx context.Context, record contract.ActionRecord) (result contract.ActionResult, err error) {
+	action := record.Action
+	if record.Result != nil {
+		result.Items = record.Result.Items[:min(len(record.Result.Items), len(action.Targets))]
+	}
+	for i, target := range action.Targets[len(result.Items):] {
+		if result.Outcome, err = a.interruption(ctx, record, i); result.Outcome != "" || err != nil {
+			return result, err
+		}
 		item, err := a.actOn(ctx, action, target)
 		item.ActionTarget = target
 		switch {
-		case err == nil && item.Done:
-			done++
 		case err == nil:
 		case passing(err):
 			return result, err
@@ -50,6 +54,12 @@ func (a *API) carryOut(ctx context.Context, action contract.OperatorAction) (res
 			item.Detail = "rejected: " + status.Convert(err).Message()
 		}
 		result.Items = append(result.Items, item)
+	}
+	done := 0
+	for _, item := range result.Items {
+		if item.Done {
+			done++
+		}
 	}
 	switch done {
 	case len(action.Targets):

@@ -68,8 +68,7 @@ func (a *API) startBatchOperation(request *http.Request, b BatchOperation) (stri
 			return "", wrong("this batch operation has more than %d items: narrow the filter", maxTargets)
 		}
 	}
-	_, err = a.start(r.Context(), action, b.Request)
-	return action.ID, err
+	return action.ID, a.submit(r.Context(), action, b.Request)
 }
 
 // targetsIn lists what a batch operation acts on in one instance. It leaves the instances of actions alone, because moving or

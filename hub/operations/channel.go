@@ -34,7 +34,7 @@ func (a *API) Act(ctx context.Context, action contract.OperatorAction) (contract
 	now, err := a.start(ctx, action, nil)
 	if errors.Is(err, sdk.ErrNotSupported) && !slices.Contains(a.fourEyes, action.Kind) {
 		a.log.Warn("operator action; Zeebe does not record it, so this line is the only audit record", "action", action.Kind, "id", action.ID, "by", action.By)
-		result, err := a.carryOut(ctx, action)
+		result, err := a.carryOut(ctx, contract.ActionRecord{Action: action})
 		return contract.ActionRecord{Action: action, Result: &result}, err
 	}
 	return now.ActionRecord, err

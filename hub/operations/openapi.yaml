@@ -529,7 +529,7 @@ paths:
       tags: [lists]
       summary: "Operator actions and pending approvals"
       parameters:
-        - {name: state, in: query, schema: {type: string}, description: "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED or EXPIRED"}
+        - {name: state, in: query, schema: {type: string}, description: "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED, EXPIRED, SUSPENDED or CANCELLED"}
         - {name: kind, in: query, schema: {type: string}, description: "a value of the schema Kind, such as refund or decide"}
         - {name: by, in: query, schema: {type: string}, description: "the operator"}
         - {name: target, in: query, schema: {type: string}, description: "a transaction id, or the key of an instance, incident or message"}
@@ -1485,11 +1485,17 @@ components:
       additionalProperties: false
       properties:
         processInstanceKey: {$ref: "#/components/schemas/Key"}
-        state: {type: string, enum: [WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED, EXPIRED]}
+        state: {type: string, enum: [WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED, EXPIRED, SUSPENDED, CANCELLED]}
         changedAt: {$ref: "#/components/schemas/Time"}
         action: {$ref: "#/components/schemas/Order"}
         approval: {type: object, properties: {approve: {type: boolean}, by: {type: string}, reason: {type: string}, at: {type: string, format: date-time}}}
-        actionResult: {type: object, required: [outcome], properties: {outcome: {type: string, enum: [done, partly, failed, expired]}, items: {type: array, items: {$ref: "#/components/schemas/ActionItem"}}}}
+        actionResult: {type: object, required: [outcome], properties: {outcome: {type: string, enum: [done, partly, failed, expired, suspended, cancelled]}, items: {type: array, items: {$ref: "#/components/schemas/ActionItem"}}}}
+        actionSuspension: {$ref: "#/components/schemas/Intervention"}
+        actionCancellation: {$ref: "#/components/schemas/Intervention"}
+    Intervention:
+      type: object
+      description: a request to suspend, resume or cancel a batch operation
+      properties: {by: {type: string}, reason: {type: string}, at: {type: string, format: date-time}, lifted: {type: boolean, description: it was resumed}}
     Order:
       type: object
       required: [id, kind, by, reason, at, targets, approval]

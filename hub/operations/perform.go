@@ -127,16 +127,24 @@ func (r *request) actionID() (string, error) {
 	return uuid.NewSHA1(uuid.Nil, []byte(apiAction+"\x00"+r.actor+"\x00"+own)).String(), nil
 }
 
-// start writes an action into the log, as an instance, and waits for what comes of it, or until a second person is needed. This is the one
-// place by which operators act. request is what asked for it: another one with the same id is refused.
+// start submits an action and waits for its result, or until it needs approval.
 func (a *API) start(ctx context.Context, action contract.OperatorAction, request []byte) (ops.Action, error) {
-	if err := a.assignTenant(ctx, &action); err != nil {
+	if err := a.submit(ctx, action, request); err != nil {
 		return ops.Action{}, err
+	}
+	return a.follow(ctx, action.ID, func(s contract.ActionState) bool { return s != contract.ActionStateRunning })
+}
+
+// submit writes an action into the log, as an instance. Every operator action passes through it. A different request with the same
+// id is rejected.
+func (a *API) submit(ctx context.Context, action contract.OperatorAction, request []byte) error {
+	if err := a.assignTenant(ctx, &action); err != nil {
+		return err
 	}
 	action.At = a.now().UTC().Truncate(time.Millisecond)
 	if action.Approval = slices.Contains(a.fourEyes, action.Kind); action.Approval {
 		if err := a.alone(ctx, action); err != nil {
-			return ops.Action{}, err
+			return err
 		}
 		action.Until = a.now().UTC().Add(a.approvalTime).Truncate(time.Second)
 	}
@@ -151,18 +159,18 @@ func (a *API) start(ctx context.Context, action contract.OperatorAction, request
 		}
 	}
 	if errors.Is(err, sdk.ErrKeyReused) {
-		return ops.Action{}, refuse(http.StatusConflict, "use a new one", "%s was already used for a different action", headerCorrelation)
+		return refuse(http.StatusConflict, "use a new one", "%s was already used for a different action", headerCorrelation)
 	}
 	if err != nil {
-		return ops.Action{}, err
+		return err
 	}
 	a.log.Info("operator action", "action", action.Kind, "id", action.ID, "by", action.By, "targets", len(action.Targets), "approval", action.Approval)
-	return a.follow(ctx, action.ID, func(s contract.ActionState) bool { return s != contract.ActionStateRunning })
+	return nil
 }
 
 // standing is the answer about an action: with status 202 while it is not over.
 func standing(now ops.Action) any {
-	if now.State == contract.ActionStateRunning || now.State == contract.ActionStateWaiting {
+	if !now.State.Final() {
 		return accepted{now}
 	}
 	return now

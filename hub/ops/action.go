@@ -33,7 +33,9 @@ type ActionChange struct {
 
 // IsActionVariable tells whether a root variable of ActionProcess is part of its record.
 func IsActionVariable(name string) bool {
-	return name == contract.VarAction || name == contract.VarApproval || name == contract.VarActionResult
+	return slices.Contains([]string{
+		contract.VarAction, contract.VarApproval, contract.VarActionResult, contract.VarActionSuspension, contract.VarActionCancellation,
+	}, name)
 }
 
 // actions brings the rows of actions to what is known now.

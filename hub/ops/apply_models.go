@@ -6,12 +6,13 @@ import "encoding/json"
 type ModelChanges struct {
 	Requirements []DecisionRequirements
 	Decisions    []Decision
+	Resources    []Resource
 	Evaluations  []DecisionInstance
 	Deletions    []Deletion
 	Migrations   []Migration
 }
 
-// Deletion is a deleted process definition, DMN resource or decision.
+// Deletion is a deleted process definition, DMN resource, decision or linked resource.
 type Deletion struct{ Key, At int64 }
 
 // Migration moves a process instance, or something that is open in it, to another definition.
@@ -47,6 +48,10 @@ func (t *transaction) models(c *ModelChanges) {
 		t.exec("INSERT INTO decisions (key, id, name, version, requirements_key, requirements_id) VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
 			d.Key, d.ID, d.Name, d.Version, d.RequirementsKey, d.RequirementsID)
 	}
+	for _, r := range c.Resources {
+		t.exec("INSERT INTO resources (key, id, version, version_tag, resource_name, content) VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
+			r.Key, r.ID, r.Version, r.VersionTag, r.Name, r.Content)
+	}
 	for i := range c.Evaluations {
 		e := &c.Evaluations[i]
 		trace, _ := json.Marshal(e.Trace) // strings and numbers always marshal
@@ -56,7 +61,7 @@ func (t *transaction) models(c *ModelChanges) {
 			e.DefinitionKey, e.InstanceKey, e.ElementKey, e.EvaluatedAt, e.Failure, e.Result, string(trace))
 	}
 	for _, d := range c.Deletions {
-		for _, table := range []string{"definitions", "decision_requirements", "decisions"} {
+		for _, table := range []string{"definitions", "decision_requirements", "decisions", "resources"} {
 			t.exec("UPDATE "+table+" SET deleted_at = ? WHERE key = ?", d.At, d.Key)
 		}
 	}

@@ -18,6 +18,7 @@ var batchOperationStates = map[contract.ActionState]string{
 	contract.ActionStateWaiting: "CREATED", contract.ActionStateRunning: "ACTIVE", contract.ActionStateDone: "COMPLETED",
 	contract.ActionStatePartly: "PARTIALLY_COMPLETED", contract.ActionStateFailed: "FAILED",
 	contract.ActionStateRefused: "CANCELED", contract.ActionStateExpired: "CANCELED",
+	contract.ActionStateSuspended: "SUSPENDED", contract.ActionStateCancelled: "CANCELED",
 }
 
 // BatchOperation is an action in the terms of the engine's REST API.
@@ -65,7 +66,7 @@ func (f Finder) BatchOperations(ctx context.Context, t Terms, p Page) (List[Batc
 func batchOperation(a *Action) BatchOperation {
 	b := BatchOperation{ID: a.Action.ID, Type: batchOperationTypes[a.Action.Kind], State: batchOperationStates[a.State], StartedAt: a.Action.At.UnixMilli()}
 	unprocessed := "ACTIVE"
-	if a.State != contract.ActionStateWaiting && a.State != contract.ActionStateRunning {
+	if a.State.Final() {
 		b.EndedAt, unprocessed = a.ChangedAt, "CANCELED"
 	}
 	for i, t := range a.Action.Targets {

@@ -21,7 +21,7 @@ func TestEveryTableIsFilteredByTenantOrKnownToBeShared(t *testing.T) {
 	}
 	defer d.write.Close()
 	defer d.read.Close()
-	known := []string{"rates", "definitions", "decisions", "decision_requirements", "forms", "chains", "topics", "goose_db_version", "sqlite_sequence"}
+	known := []string{"rates", "definitions", "decisions", "decision_requirements", "forms", "resources", "chains", "topics", "goose_db_version", "sqlite_sequence"}
 	for _, v := range tenantViews {
 		known = append(known, v.table)
 	}

@@ -155,11 +155,11 @@ var HTTPRules = map[string]Rule{
 	"POST /v2/process-instances/incident-resolution":                byTenant(Repair),
 	"POST /v2/process-instances/migration":                          byTenant(Repair),
 	"POST /v2/process-instances/modification":                       byTenant(Repair),
+	"POST /v2/batch-operations/{key}/cancellation":                  byTenant(Repair),
+	"POST /v2/batch-operations/{key}/suspension":                    byTenant(Repair),
+	"POST /v2/batch-operations/{key}/resumption":                    byTenant(Repair),
 
 	// Operations of /v2 that respond with 501.
-	"POST /v2/batch-operations/{key}/cancellation":     shared(Connect),
-	"POST /v2/batch-operations/{key}/suspension":       shared(Connect),
-	"POST /v2/batch-operations/{key}/resumption":       shared(Connect),
 	"GET /v2/process-instances/{key}/sequence-flows":   shared(Connect),
 	"POST /v2/correlated-message-subscriptions/search": shared(Connect),
 	"GET /v2/system/usage-metrics":                     shared(Connect),

@@ -87,7 +87,7 @@ func (a *app) perform(ctx context.Context, what, path string, o act, body map[st
 	if err := a.print(done, func(w io.Writer) { printAction(w, done) }); err != nil {
 		return err
 	}
-	if done.State == contract.ActionStateFailed || done.State == contract.ActionStatePartly {
+	if done.State == contract.ActionStateFailed || done.State == contract.ActionStatePartly || done.State == contract.ActionStateCancelled {
 		return failed(what, "not everything was done", "see payhub action show "+done.Action.ID)
 	}
 	return nil
@@ -95,7 +95,7 @@ func (a *app) perform(ctx context.Context, what, path string, o act, body map[st
 
 // open tells whether an action is not over.
 func open(s contract.ActionState) bool {
-	return s == contract.ActionStateWaiting || s == contract.ActionStateRunning
+	return !s.Final()
 }
 
 // printAction writes what is known of an action.

@@ -10,7 +10,7 @@ func (a *app) actionListCommand() *cobra.Command {
 		what: "action list", short: "list operator actions, newest first", example: "  payhub action list --state WAITING -o json",
 		path: "/api/v1/actions",
 		filters: map[string]filter{
-			"state": {"state", "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED or EXPIRED"},
+			"state": {"state", "WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED, EXPIRED, SUSPENDED or CANCELLED"},
 			"kind":  {"kind", "kind of action, such as retry, decide or refund"},
 			"by":    {"by", "only this operator's actions"},
 		},

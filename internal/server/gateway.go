@@ -4,20 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gateway/rest"
 	enginenode "github.com/payhub/payhub/engine/node"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/ops/enginequery"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 )
 
 // gatewayVersion is reported to clients. They compare it with Zeebe's versions, so it is the version whose API is served.
@@ -70,7 +66,7 @@ func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store
 	publishAccessRecords(n, l.access, server.PublishMessage)
 
 	g := &ownGateway{Server: server}
-	c := rest.Config{Ending: l.draining, StartBatch: g.startBatch}
+	c := rest.Config{Ending: l.draining, StartBatch: g.startBatch, ControlBatch: g.controlBatch}
 	if clock != nil {
 		c.Clock = clockControl{clock, server, n.Engine.Partitions}
 	}
@@ -89,32 +85,4 @@ func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store
 // admit applies the gateway's backpressure to a new payment.
 func (g *ownGateway) admit(o sdk.Once) (func(), error) {
 	return g.Admit(g.IdempotencyPartition(o.Tenant, o.API, o.Key), o.MaxJobWait, o.Calls...)
-}
-
-var batchKinds = map[string]contract.ActionKind{
-	rest.CancelBatch: contract.ActionCancel, rest.ResolveBatch: contract.ActionRetry, rest.MigrateBatch: contract.ActionMigrate, rest.ModifyBatch: contract.ActionMove,
-}
-
-var problemCodes = map[int]codes.Code{
-	http.StatusBadRequest: codes.InvalidArgument, http.StatusForbidden: codes.PermissionDenied, http.StatusNotFound: codes.NotFound,
-	http.StatusConflict: codes.FailedPrecondition, http.StatusNotImplemented: codes.Unimplemented,
-}
-
-// startBatch hands a batch operation of the REST API to the operations API, which checks permissions and approval.
-func (g *ownGateway) startBatch(r *http.Request, b rest.BatchRequest) (string, error) {
-	if g.operations == nil {
-		return "", status.Error(codes.Unimplemented, "batch operations need a node with the role hub")
-	}
-	id, err := g.operations.StartBatchOperation(r, operations.BatchOperation{
-		Kind: batchKinds[b.Type], Instances: b.Instances, Target: b.Target, Elements: b.Elements, Request: append([]byte(b.Type), b.Body...),
-	})
-	var p *operations.Problem
-	if !errors.As(err, &p) {
-		return id, err
-	}
-	code, known := problemCodes[p.Status()]
-	if !known {
-		code = codes.Aborted // the action may have been recorded, so clients must not simply repeat the request
-	}
-	return "", status.Errorf(code, "%s (%s)", p.What, p.Cure)
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -162,6 +163,58 @@ func TestBatchOperations(t *testing.T) {
 		v.shows("GET /v2/batch-operations/"+batch("cancellation", "none", ""), "", `"state":"COMPLETED"`, `"operationsTotalCount":0`)
 		v.shows("POST /v2/batch-operations/search", `{"filter":{"operationType":"CANCEL_PROCESS_INSTANCE"}}`, `"totalItems":2`)
 		v.must(http.StatusBadRequest, "POST /v2/process-instances/cancellation", `{}`)
+	})
+}
+
+func TestBatchOperationsAreSuspendedResumedAndCancelled(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		v := startV2(t, "migration_incidents.bpmn", "--operations.fourEyes", "[cancel]")
+		instance := v.create("input", "")
+		start := func() string {
+			return v.must(http.StatusOK, "POST /v2/process-instances/cancellation", `{"filter":{"processDefinitionId":"input"}}`)["batchOperationKey"].(string)
+		}
+		control := func(status int, key, change string) {
+			t.Helper()
+			v.must(status, "POST /v2/batch-operations/"+key+"/"+change, "")
+		}
+		suspended := func() string { // the approval holds the operation back until the suspension is in place
+			key := start()
+			control(http.StatusConflict, key, "resumption")
+			control(http.StatusNoContent, key, "suspension")
+			control(http.StatusConflict, key, "suspension")
+			v.must(http.StatusAccepted, "POST /api/v1/actions/"+key+"/approve", `{"reason":"checked"}`, "X-Operator: second")
+			v.shows("GET /v2/batch-operations/"+key, "", `"state":"SUSPENDED"`, `"operationsCompletedCount":0`)
+			return key
+		}
+		for _, begin := range []func() string{start, suspended} {
+			key := begin()
+			control(http.StatusNoContent, key, "cancellation")
+			v.shows("GET /v2/batch-operations/"+key, "", `"state":"CANCELED"`)
+			v.shows("POST /v2/batch-operation-items/search", `{"filter":{"batchOperationKey":"`+key+`"}}`, `"state":"CANCELED"`)
+			control(http.StatusConflict, key, "resumption")
+			v.must(http.StatusConflict, "POST /api/v1/actions/"+key+"/approve", `{"reason":"checked"}`, "X-Operator: second")
+		}
+		key := suspended()
+		v.shows("GET /v2/process-instances/"+instance, "", `"state":"ACTIVE"`)
+		control(http.StatusNoContent, key, "resumption")
+		v.shows("GET /v2/batch-operations/"+key, "", `"state":"COMPLETED"`, `"operationsCompletedCount":1`)
+		v.shows("GET /v2/process-instances/"+instance, "", `"state":"TERMINATED"`)
+		control(http.StatusConflict, key, "cancellation")
+		control(http.StatusNotFound, "unknown", "cancellation")
+	})
+}
+
+func TestLinkedResourcesOverREST(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		v := startV2(t, "linked.bpmn robot.rpa", "--engine.partitions", "2")
+		v.create("linked", "")
+		jobs := v.ask("POST /v2/jobs/activation", `{"type":"work","timeout":1000,"maxJobsToActivate":1}`).Body
+		resource := " /v2/resources/" + regexp.MustCompile(`resourceKey\D+(\d+)`).FindStringSubmatch(jobs)[1]
+		v.shows("GET"+resource, "", `"resourceId":"robot","resourceName":"robot.rpa","version":1,"versionTag":"v1"`)
+		v.shows("GET"+resource+"/content", "", `{"id":"robot","versionTag":"v1","script":"log"}`)
+		v.must(http.StatusOK, "POST"+resource+"/deletion", "")
+		v.must(http.StatusNotFound, "POST"+resource+"/deletion", "")
+		v.shows("GET"+resource+"/content", "", "NOT_FOUND")
 	})
 }
 

@@ -64,6 +64,9 @@ func (a *api) batchOperations() []served {
 		{"POST", "/process-instances/incident-resolution", a.startBatch(ResolveBatch)},
 		{"POST", "/process-instances/migration", a.startBatch(MigrateBatch)},
 		{"POST", "/process-instances/modification", a.startBatch(ModifyBatch)},
+		{"POST", "/batch-operations/{batchOperationKey}/cancellation", a.controlBatch("cancellation")},
+		{"POST", "/batch-operations/{batchOperationKey}/suspension", a.controlBatch("suspension")},
+		{"POST", "/batch-operations/{batchOperationKey}/resumption", a.controlBatch("resumption")},
 		{"POST", "/batch-operations/search", search(a, fields{"batchOperationKey": text, "operationType": text, "state": text, "startDate": moment}, operations)},
 		{"GET", "/batch-operations/{batchOperationKey}", func(c *call) (any, error) {
 			queries, err := a.asked(c)
@@ -92,7 +95,7 @@ func (a *api) startBatch(kind string) operation {
 			return nil, err
 		}
 		if a.StartBatch == nil {
-			return nil, &problem{Status: http.StatusNotImplemented, Title: "UNIMPLEMENTED", Detail: "batch operations need a node with the role hub"}
+			return nil, noBatches()
 		}
 		var body batchBody
 		if err := c.read(&body); err != nil {
@@ -109,6 +112,19 @@ func (a *api) startBatch(kind string) operation {
 		key, err := a.StartBatch(c.Request, request)
 		return map[string]string{"batchOperationKey": key, "batchOperationType": kind}, err
 	}
+}
+
+func (a *api) controlBatch(control string) operation {
+	return func(c *call) (any, error) {
+		if a.ControlBatch == nil {
+			return nil, noBatches()
+		}
+		return nil, a.ControlBatch(c.Request, c.PathValue("batchOperationKey"), control)
+	}
+}
+
+func noBatches() error {
+	return &problem{Status: http.StatusNotImplemented, Title: "UNIMPLEMENTED", Detail: "batch operations need a node with the role hub"}
 }
 
 func (b *batchBody) request(kind string) (BatchRequest, error) {

@@ -116,7 +116,7 @@ func (a *api) shown(c *call, found any) (any, error) {
 		return nil, nil
 	}
 	switch found.(type) {
-	case xmlText, *Form:
+	case xmlText, jsonText, *Form:
 		return found, nil
 	}
 	if a.Hide == nil && a.HideFrom == nil {

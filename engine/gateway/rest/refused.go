@@ -11,9 +11,6 @@ type refusal struct {
 
 // refused lists them; docs/reference/rest-v2.md shows the same list.
 var refused = []refusal{
-	{"POST", "/batch-operations/{batchOperationKey}/cancellation", noPause},
-	{"POST", "/batch-operations/{batchOperationKey}/suspension", noPause},
-	{"POST", "/batch-operations/{batchOperationKey}/resumption", noPause},
 	{"GET", "/process-instances/{processInstanceKey}/sequence-flows", "the element instances show the path of an instance"},
 	{"POST", "/correlated-message-subscriptions/search", "only elements that wait now are kept: /v2/message-subscriptions/search"},
 	{"", "/documents", "the engine keeps no documents: put a reference to them into a variable"},
@@ -27,11 +24,8 @@ var refused = []refusal{
 	{"", "/users", noUsers},
 }
 
-// Reasons that several operations have.
-const (
-	noPause = "a batch operation runs to its end; reject one that waits for approval at /api/v1/actions"
-	noUsers = "the engine has no user database: gateway.security controls access"
-)
+// noUsers is the reason of several operations.
+const noUsers = "the engine has no user database: gateway.security controls access"
 
 // patterns are those of the requests that are refused.
 func (r refusal) patterns() []string {

@@ -44,6 +44,8 @@ type Config struct {
 	CurrentUser http.Handler
 	// StartBatch authorizes and starts a batch operation, and returns its key; nil if this node cannot. Its errors are statuses.
 	StartBatch func(*http.Request, BatchRequest) (key string, err error)
+	// ControlBatch authorizes and applies the "cancellation", "suspension" or "resumption" of a batch operation. It is set with StartBatch.
+	ControlBatch func(r *http.Request, key, control string) error
 	// Clock controls the time of the engine; nil everywhere but in development.
 	Clock Clock
 	// Ending ends when the listener does: calls that wait for jobs then answer that there are none.
@@ -103,6 +105,9 @@ func unknown(c *call) (any, error) {
 // xmlText is an answer that is written as it is, as XML.
 type xmlText string
 
+// jsonText is a response that is written as it is, as JSON.
+type jsonText string
+
 // serve makes an operation a handler.
 func (a *api) serve(do operation) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
@@ -124,6 +129,9 @@ func (a *api) serve(do operation) http.HandlerFunc {
 		case emptyOK:
 		case xmlText:
 			w.Header().Set("Content-Type", "text/xml; charset=utf-8")
+			_, _ = io.WriteString(w, string(answer)) // the caller is gone when this fails
+		case jsonText:
+			w.Header().Set("Content-Type", "application/json")
 			_, _ = io.WriteString(w, string(answer)) // the caller is gone when this fails
 		default:
 			write(w, "application/json", http.StatusOK, answer)

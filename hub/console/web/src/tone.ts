@@ -5,7 +5,7 @@ const tones: Record<string, Record<string, Tone>> = {
   payment: { RECEIVED: 'busy', RESERVED: 'busy', COMMITTED: 'good', IN_DOUBT: 'wait', ABORTED: 'calm' },
   request: { RECEIVED: 'busy', PENDING: 'busy', ACCEPTED: 'good', REJECTED: 'calm' },
   instance: { ACTIVE: 'busy', COMPLETED: 'good', INCIDENT: 'bad', TERMINATED: 'calm' },
-  action: { WAITING: 'wait', RUNNING: 'busy', DONE: 'good', PARTLY: 'wait', FAILED: 'bad', REFUSED: 'calm', EXPIRED: 'calm' },
+  action: { WAITING: 'wait', RUNNING: 'busy', DONE: 'good', PARTLY: 'wait', FAILED: 'bad', REFUSED: 'calm', EXPIRED: 'calm', SUSPENDED: 'wait', CANCELLED: 'calm' },
   inbox: { orphaned: 'wait', late: 'wait', buffered: 'busy', correlated: 'good', started: 'good', forwarded: 'good', duplicate: 'calm' },
   batch: { IN_PROGRESS: 'busy', COMPLETED: 'good', CANCELLED: 'calm' },
   task: { CREATED: 'wait', CREATING: 'busy', ASSIGNING: 'busy', UPDATING: 'busy', COMPLETING: 'busy', CANCELING: 'busy', COMPLETED: 'good' },

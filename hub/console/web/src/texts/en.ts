@@ -440,6 +440,8 @@ export const en = {
   'action.WAITING': 'Pending approval',
   'action.RUNNING': 'In progress',
   'action.DONE': 'Completed',
+  'action.SUSPENDED': 'Suspended',
+  'action.CANCELLED': 'Cancelled',
   'action.PARTLY': 'Partially completed',
   'action.FAILED': 'Failed',
   'action.REFUSED': 'Rejected',

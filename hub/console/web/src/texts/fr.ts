@@ -442,6 +442,8 @@ export const fr: Texts = {
   'action.WAITING': 'En attente d’approbation',
   'action.RUNNING': 'En cours',
   'action.DONE': 'Terminée',
+  'action.SUSPENDED': 'Suspendue',
+  'action.CANCELLED': 'Annulée',
   'action.PARTLY': 'Partiellement terminée',
   'action.FAILED': 'En échec',
   'action.REFUSED': 'Rejetée',
