@@ -71,7 +71,7 @@ func TestRuntimeInstructions(t *testing.T) {
 		"in a terminating scope": {"start steps at inner until inner" + key + "; advance 90m", "terminated", "last#"},
 		"after all iterations":   {"start mixed at loop until loop" + items + "; complete looped; complete looped", "terminated", "after#"},
 		"after a gateway":        {"start mixed until g" + key + "; advance 2h", "terminated", "g_timer#"},
-		"after the last element": {"start steps at last until last; complete last", "terminated", "first#"},
+		"after the last element": {"start steps at last until last; complete last", "completed", "first#"},
 		"by a modification":      {"start steps until first" + key + "; modify steps activate last terminate first", "terminated", "sub#"},
 		"element never reached":  {"start steps at last until first; complete last", "completed", "first#"},
 		"instance is canceled":   {"start steps until first; cancel steps", "terminated", "sub#"},

@@ -101,9 +101,11 @@ func (x *Execution) call(called *state.Definition) {
 		BpmnEventType: bpmn.EventUnspecified.String(), ParentProcessInstanceKey: x.Value.ProcessInstanceKey,
 		ParentElementInstanceKey: x.Key, TenantID: x.Value.TenantID, Tags: x.Value.Tags, BusinessID: x.Value.BusinessID,
 	}
-	variables := x.View.Variables(x.Key)
+	var variables record.Document
 	if x.Element.Called.PropagateAllParentVariables {
 		variables = x.View.VisibleVariables(x.Key)
+	} else if len(x.Element.Inputs) > 0 { // as in Zeebe, other local variables are only passed along with those
+		variables = x.View.Variables(x.Key)
 	}
 	SetLocal(x.Step, v, key, variables)
 	x.FollowUp(key, record.ActivateElement, v)

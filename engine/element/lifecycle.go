@@ -150,18 +150,18 @@ func (x *Execution) completed(flows []*bpmn.SequenceFlow) {
 		return
 	}
 	x.emitCompleted()
-	if x.terminateIfInstructed() {
-		return
-	}
-	defer x.retryJoins()
-	for _, flow := range flows {
-		x.take(flow)
-	}
-	if len(flows) == 0 {
+	if len(flows) == 0 { // first, so that an instance whose last element has a runtime instruction completes, as in Zeebe
 		if scope := x.scope(); scope != nil {
 			behaviours[scope.Element.Type].(container).childCompleted(scope)
 		}
 	}
+	if x.terminateIfInstructed() {
+		return
+	}
+	for _, flow := range flows {
+		x.take(flow)
+	}
+	x.retryJoins()
 }
 
 // take sends a token along a flow.

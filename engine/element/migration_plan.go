@@ -132,6 +132,14 @@ func (m *migration) targetOf(from *Execution) (*bpmn.Element, *Rejection) {
 	if !slices.Contains(migratableElements, source.Type) {
 		return nil, invalidState("active element with id '%s' has an unsupported type. The migration of a %s is not supported.", source.ID, source.Type)
 	}
+	if len(source.Incoming) > 0 && source.Incoming[0].Source.Type == bpmn.EventBasedGateway {
+		return nil, invalidState("active element with id '%s' is an intermediate catch event attached to an event-based gateway. "+
+			"Migrating active events attached to an event-based gateway is not possible yet.", source.ID)
+	}
+	if source.Type == bpmn.IntermediateCatchEvent && source.Event == bpmn.EventLink {
+		return nil, invalidState("active element with id '%s' is intermediate catch event of type '%s'. "+
+			"Migrating active intermediate catch event of this type is not possible yet.", source.ID, source.Event)
+	}
 	if id == "" {
 		return nil, invalidState("no mapping instruction defined for active element with id '%s'. Elements cannot be migrated without a mapping.", source.ID)
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // Placement is a token that a modification puts on an element. Sub-processes around it that are
-// not there are made, without their input mappings, but with their boundary events. First comes
+// not there are made, without their input mappings, but with their subscriptions. First comes
 // Prepare, which changes nothing, then Enter and Activate.
 type Placement struct {
 	Element *bpmn.Element
@@ -22,7 +22,7 @@ type Placement struct {
 	// Variables are given to the scopes around the element and to the element itself.
 	Variables []ScopeVariables
 
-	openings [][]opening // of the boundary events of Missing
+	openings [][]opening // of the catch events of Missing
 }
 
 // ScopeVariables are variables for the instance of an element.
@@ -31,7 +31,7 @@ type ScopeVariables struct {
 	Variables record.Document
 }
 
-// Prepare evaluates what the missing sub-processes' boundary events wait for. The failure says
+// Prepare evaluates what the missing sub-processes' catch events wait for. The failure says
 // which of them cannot be made, and why.
 func (p *Placement) Prepare(s *step.Step) (at *bpmn.Element, failure *Failure) {
 	scope := execution(s, s.View.ElementInstance(p.Scope))
@@ -40,7 +40,7 @@ func (p *Placement) Prepare(s *step.Step) (at *bpmn.Element, failure *Failure) {
 		inside := around.with(p.Variables, missing)
 		x := &Execution{Step: s, Definition: scope.Definition, Element: missing, Key: p.Scope, Value: scope.inScope(missing, p.Scope)}
 		var openings []opening
-		for _, event := range catchEvents(missing) {
+		for _, event := range subscribable(missing) {
 			x.ahead = around
 			if event.Timer != nil { // it is read inside, see evaluate
 				x.ahead = inside

@@ -31,6 +31,7 @@ func (x *Execution) startingEvent() *state.ProcessEvent {
 
 func (p process) complete(x *Execution) *Failure {
 	x.unsubscribe()
+	x.dropCompensations()
 	if x.awaitEndListeners() {
 		return nil
 	}
@@ -38,7 +39,6 @@ func (p process) complete(x *Execution) *Failure {
 }
 
 func (process) finish(x *Execution) *Failure {
-	x.dropCompensations()
 	last := x.last()
 	x.Emit(x.Key, record.ElementCompleted, x.Value)
 	x.ended(record.InstanceCompleted, last)

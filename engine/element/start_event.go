@@ -11,10 +11,11 @@ import (
 type startEvent struct{}
 
 func (startEvent) activate(x *Execution) *Failure {
-	if x.Element.StartsEventSubProcess() { // its event has waited at the event sub-process
-		event := x.View.ProcessEvent(x.Value.FlowScopeKey)
-		x.Emit(event.Key, record.ProcessEventTriggered, &event.ProcessEvent)
-		x.triggering(x.Element.ID, event.Variables)
+	if x.Element.StartsEventSubProcess() { // its event has waited at the event sub-process, unless an instruction activated that
+		if event := x.View.ProcessEvent(x.Value.FlowScopeKey); event != nil {
+			x.Emit(event.Key, record.ProcessEventTriggered, &event.ProcessEvent)
+			x.triggering(x.Element.ID, event.Variables)
+		}
 	}
 	x.activated()
 	x.requestCompletion()

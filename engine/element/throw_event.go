@@ -50,6 +50,9 @@ func (throwEvent) finish(x *Execution) *Failure {
 		return nil
 	}
 	x.Emit(x.Key, record.ElementCompleted, x.Value)
+	if x.terminateIfInstructed() {
+		return nil
+	}
 	// No sequence flow keeps the scope alive, so the catch event is activated at once.
 	target := x.inScope(x.Element.Link, x.Value.FlowScopeKey)
 	target.Origin = record.Placed

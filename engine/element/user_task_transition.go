@@ -40,17 +40,20 @@ func BeginTransition(s *step.Step, begin record.Intent, pending *record.UserTask
 
 func (x *Execution) beginTransition(begin record.Intent, pending *record.UserTask) {
 	x.Emit(pending.UserTaskKey, begin, pending)
-	x.continueTransition()
+	x.continueTransition(false)
 }
 
 // ResumeTransition continues the transition of an instance's user task after an incident.
-func ResumeTransition(s *step.Step, e *state.ElementInstance) { execution(s, e).continueTransition() }
+func ResumeTransition(s *step.Step, e *state.ElementInstance) {
+	execution(s, e).continueTransition(true)
+}
 
 // continueTransition runs the next task listener or, when none is left, finishes the transition.
-func (x *Execution) continueTransition() {
+func (x *Execution) continueTransition(resumed bool) {
 	task := x.userTask()
 	t, pending := transitions[task.State], task.Pending
-	if x.listenersDone() > 0 {
+	// After an incident the listeners start again, but their corrections stay.
+	if x.listenersDone() > 0 || resumed && Deniable(task) && len(pending.ChangedAttributes) > 0 {
 		pending.ChangedAttributes = task.Task.With(&pending, append(record.CorrectableAttributes(), record.TaskVariables)...).ChangedAttributes
 	}
 	if x.awaitListener(record.JobKindTaskListener, t.listeners, listenerHeaders(pending)) {
@@ -105,7 +108,7 @@ func CompleteTaskListener(s *step.Step, e *state.ElementInstance, result *record
 			x.Emit(e.UserTaskKey, record.UserTaskCorrected, corrected)
 		}
 	}
-	x.continueTransition()
+	x.continueTransition(false)
 }
 
 // Deniable reports whether listeners may deny the current transition of a task.

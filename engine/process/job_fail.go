@@ -39,6 +39,8 @@ func jobFail(s *step.Step, command *record.Record) {
 			kind = record.ErrorTypeExecutionListenerNoRetries
 		case job.Kind == record.JobKindTaskListener:
 			kind = record.ErrorTypeTaskListenerNoRetries
+		case job.Kind == record.JobKindAdHocSubProcess:
+			kind = record.ErrorTypeAdHocSubProcessNoRetries
 		}
 		element.RaiseJobIncident(s, job.Key, e, &element.Failure{Type: kind, Message: message})
 	}

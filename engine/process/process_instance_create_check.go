@@ -38,11 +38,25 @@ func checkInstructions(s *step.Step, d *state.Definition, v *record.ProcessInsta
 	return nil, nil
 }
 
+func inMultiInstance(e *bpmn.Element) bool {
+	return e.Parent != nil && (e.Parent.Loop != nil || inMultiInstance(e.Parent))
+}
+
+func inAdHoc(e *bpmn.Element) bool {
+	return e.Parent != nil && (e.Parent.AdHoc != nil || inAdHoc(e.Parent))
+}
+
 func whyNotStartable(graph *bpmn.Process, id string) string {
 	e, kind := graph.Element(id), element.TypeOf(graph, id)
 	switch {
 	case kind == bpmn.Unspecified:
 		return fmt.Sprintf("no element found with id '%s'.", id)
+	case e != nil && inMultiInstance(e):
+		return fmt.Sprintf("the element with id '%s' is inside a multi-instance subprocess. "+
+			"The creation of elements inside a multi-instance subprocess is not supported.", id)
+	case e != nil && inAdHoc(e):
+		return fmt.Sprintf("the element with id '%s' is inside an ad-hoc subprocess. "+
+			"The creation of elements inside an ad-hoc subprocess is not supported.", id)
 	case !slices.Contains(activatable, kind):
 		var supported list
 		for _, t := range activatable {
@@ -52,15 +66,6 @@ func whyNotStartable(graph *bpmn.Process, id string) string {
 	case len(e.Incoming) > 0 && e.Incoming[0].Source.Type == bpmn.EventBasedGateway:
 		return fmt.Sprintf("the element with id '%s' belongs to an event-based gateway. "+
 			"The creation of elements belonging to an event-based gateway is not supported.", id)
-	}
-	for scope := e.Parent; scope.Parent != nil; scope = scope.Parent {
-		switch {
-		case scope.Loop != nil:
-			return fmt.Sprintf("the element with id '%s' is inside a multi-instance subprocess. "+
-				"The creation of elements inside a multi-instance subprocess is not supported.", id)
-		case scope.Type != bpmn.SubProcess && scope.Type != bpmn.EventSubProcess:
-			return fmt.Sprintf("the element with id '%s' is inside a %s, which is not supported.", id, scope.Type)
-		}
 	}
 	return ""
 }

@@ -47,7 +47,7 @@ var activatable = []bpmn.ElementType{
 	bpmn.SubProcess, bpmn.IntermediateCatchEvent, bpmn.EndEvent, bpmn.ServiceTask, bpmn.ReceiveTask, bpmn.ManualTask,
 	bpmn.Task, bpmn.ExclusiveGateway, bpmn.ParallelGateway, bpmn.EventBasedGateway, bpmn.CallActivity,
 	bpmn.SendTask, bpmn.ScriptTask, bpmn.BusinessRuleTask, bpmn.UserTask, bpmn.IntermediateThrowEvent,
-	bpmn.MultiInstanceBody, bpmn.InclusiveGateway, bpmn.AdHocSubProcess,
+	bpmn.MultiInstanceBody, bpmn.InclusiveGateway, bpmn.AdHocSubProcess, bpmn.EventSubProcess,
 }
 
 func (m *modification) checkElements() string {
@@ -182,11 +182,14 @@ func (m *modification) checkScopes() string {
 	return ""
 }
 
-// checkMissing rejects an activation that would have to create a scope that only a collection or an event can start.
+// checkMissing rejects an activation that would have to create a scope that only a collection can start.
 func (m *modification) checkMissing() string {
 	for _, p := range m.placements {
-		if m.View.ElementInstance(p.Scope).Interrupted {
+		switch scope := m.View.ElementInstance(p.Scope); {
+		case scope.Interrupted:
 			return fmt.Sprintf("it would activate element '%s' in the element instance '%d', which an event has interrupted.", p.Element.ID, p.Scope)
+		case !scope.Active():
+			return fmt.Sprintf("it would activate element '%s' in the element instance '%d', which is still starting or already ending.", p.Element.ID, p.Scope)
 		}
 		for _, e := range p.Missing {
 			switch {
@@ -195,19 +198,17 @@ func (m *modification) checkMissing() string {
 					"multi-instance element '%s', which is currently unsupported.", e.ID)
 			case e.AdHoc != nil:
 				return fmt.Sprintf("it would have to activate the ad-hoc sub-process '%s'. This is currently unsupported.", e.ID)
-			case e.Type == bpmn.EventSubProcess || len(e.EventSubProcesses) > 0:
-				return fmt.Sprintf("it would have to activate '%s', which is or contains an event sub-process. This is currently unsupported.", e.ID)
 			}
 		}
 	}
 	return ""
 }
 
-// instances are the active instances of an element in some scopes.
+// instances are those of an element in some scopes. One that runs its listeners or is interrupted counts, so that no second one is created.
 func (m *modification) instances(scopes []int64, of *bpmn.Element) (found []int64) {
 	for _, scope := range scopes {
 		m.View.Children(scope, func(child *state.ElementInstance) bool {
-			if int(child.ElementIndex) == of.Index && child.Open() {
+			if int(child.ElementIndex) == of.Index && !child.Terminating() {
 				found = append(found, child.Key)
 			}
 			return true

@@ -15,7 +15,7 @@ import (
 func processInstanceModificationModify(s *step.Step, command *record.Record) {
 	v := command.Value.(*record.ProcessInstanceModification)
 	root := s.View.ElementInstance(v.ProcessInstanceKey)
-	if root == nil || root.FlowScopeKey >= 0 || !root.Active() {
+	if root == nil || root.FlowScopeKey >= 0 || root.Terminating() {
 		s.Reject(command, record.NotFound, "Expected to modify process instance but no process instance found with key '%d'", v.ProcessInstanceKey)
 		return
 	}
@@ -75,11 +75,17 @@ func (m *modification) end(key int64) {
 	for key >= 0 && !m.ends(key) {
 		m.ending = append(m.ending, key)
 		scope := m.View.ElementInstance(m.View.ParentScope(key))
-		if scope == nil || scope.Flows > 0 || m.awaited(scope.Key) || m.goesOn(scope.Key) {
+		if scope == nil || m.hasTokens(scope) || m.awaited(scope.Key) || m.goesOn(scope.Key) {
 			return
 		}
 		key = scope.Key
 	}
+}
+
+// hasTokens reports whether a token is under way in a scope. As in Zeebe, the remaining iterations of a sequential loop do not count.
+func (m *modification) hasTokens(scope *state.ElementInstance) bool {
+	_, e := m.View.Element(scope)
+	return scope.Flows > 0 && (e.Loop == nil || !e.Loop.Sequential)
 }
 
 // awaited tells whether something is activated in a scope.

@@ -26,6 +26,7 @@ const (
 
 	ErrorTypeExecutionListenerNoRetries = "EXECUTION_LISTENER_NO_RETRIES"
 	ErrorTypeTaskListenerNoRetries      = "TASK_LISTENER_NO_RETRIES"
+	ErrorTypeAdHocSubProcessNoRetries   = "AD_HOC_SUB_PROCESS_NO_RETRIES"
 )
 
 // Incident is a step that cannot go on until somebody mends its cause and resolves it. The
