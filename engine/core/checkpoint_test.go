@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -79,7 +81,8 @@ func TestACheckpointIsAConsistentCut(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		pick := picker(t)
 		path := filepath.Join(folder, "random.bpmn")
-		if err := os.WriteFile(path, []byte(coretest.Generate(pick)), 0o600); err != nil {
+		model := strings.ReplaceAll(coretest.Generate(pick), `"canceling"`, `"completing"`) // the restored cluster has no worker
+		if err := os.WriteFile(path, []byte(model), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		w := newWorld(int32(2+pick(3)), uint64(pick(1<<20)), faults{lose: 15 * pick(3), repeat: 15 * pick(3), crash: 3 * pick(3)})
@@ -157,7 +160,8 @@ func (w *world) ends(deployed []map[string]string, roots []int64) error {
 	if err := w.settle(); err != nil {
 		return err
 	}
-	for _, key := range append(roots, w.roots()...) {
+	for i := 0; i < len(roots)+len(w.roots()); i++ { // after a cancellation, a buffered message may start one more
+		key := slices.Concat(roots, w.roots())[i]
 		cancel := record.NewCommand(key, record.ProcessInstanceCancel, &record.ProcessInstance{})
 		if _, err := w.ask(record.PartitionOf(key), cancel); err != nil {
 			return err

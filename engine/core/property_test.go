@@ -71,12 +71,8 @@ func finish(r *coretest.Runner) error {
 	if err := r.Step(&coretest.Advance{By: 1e6}); err != nil { // what was put off
 		return err
 	}
-	for _, e := range slices.Clone(r.Model.Instances()) {
-		if e.Type == "PROCESS" && e.Active && e.Process == "random" {
-			if err := r.Step(&coretest.Cancel{Instance: e.Name}); err != nil {
-				return err
-			}
-		}
+	if err := coretest.CancelAll(r); err != nil {
+		return err
 	}
 	return r.Step(&coretest.Advance{By: 100 * 3600e9})
 }

@@ -1,7 +1,6 @@
 package core_test
 
 import (
-	"flag"
 	"os"
 	"path/filepath"
 	"strings"
@@ -27,9 +26,7 @@ func TestFlows(t *testing.T) {
 }
 
 // TestRandom runs random processes with the random commands that Zeebe was given, and compares with what it did.
-func TestRandom(t *testing.T) { compareFolder(t, *randomFolder) }
-
-var randomFolder = flag.String("folder", filepath.Join(testdata, "random"), "where test/oracle has recorded random processes")
+func TestRandom(t *testing.T) { compareFolder(t, filepath.Join(testdata, "random")) }
 
 func compareFolder(t *testing.T, folder string) {
 	paths, err := filepath.Glob(filepath.Join(folder, "*.scn"))

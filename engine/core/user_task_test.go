@@ -1,6 +1,7 @@
 package core_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"strings"
@@ -20,11 +21,17 @@ func taskCommand(key int64, c *coretest.Task) (record.Record, error) {
 		var v struct {
 			Result struct {
 				record.JobResult
-				CorrectedAttributes []string
+				CorrectedAttributes                                        []string
+				ActivateElements                                           []record.AdHocElement
+				IsCompletionConditionFulfilled, IsCancelRemainingInstances bool
 			}
 		}
-		err = errors.Join(err, json.Unmarshal([]byte(c.Value), &v))
+		err = errors.Join(err, json.Unmarshal([]byte(cmp.Or(c.Value, "{}")), &v))
 		v.Result.Corrections.ChangedAttributes = v.Result.CorrectedAttributes
+		v.Result.AdHoc = record.AdHocSubProcessInstruction{
+			ActivateElements: v.Result.ActivateElements, CompletionConditionFulfilled: v.Result.IsCompletionConditionFulfilled,
+			CancelRemainingInstances: v.Result.IsCancelRemainingInstances,
+		}
 		job.Result = &v.Result.JobResult
 	}
 	if err != nil {

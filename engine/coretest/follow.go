@@ -1,6 +1,7 @@
 package coretest
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -30,6 +31,8 @@ func (m *Model) Follow(records []Record) {
 var followers = map[string]func(*Model, *Record){
 	"DEPLOYMENT":                       (*Model).deployment,
 	"PROCESS":                          (*Model).process,
+	"FORM":                             (*Model).resource,
+	"RESOURCE":                         (*Model).resource,
 	"PROCESS_INSTANCE":                 (*Model).element,
 	"JOB":                              (*Model).job,
 	"USER_TASK":                        (*Model).userTask,
@@ -50,7 +53,14 @@ var followers = map[string]func(*Model, *Record){
 
 func (m *Model) process(r *Record) {
 	m.names[r.Int("processDefinitionKey")] = "process " + r.Text("bpmnProcessId")
+	if r.Text("bpmnProcessId") == "moved" {
+		xml, _ := base64.StdEncoding.DecodeString(r.Text("resource")) // without it nothing is migrated
+		m.moved = string(xml)
+	}
 }
+
+// resource names a form or a linked resource after its file.
+func (m *Model) resource(r *Record) { m.names[r.Key] = r.Text("resourceName") }
 
 func (m *Model) deployment(r *Record) {
 	if r.Intent != "CREATED" {
@@ -78,6 +88,7 @@ func (m *Model) element(r *Record) {
 		return
 	}
 	e := m.byKey[r.Key]
+	e.current = id
 	head := e.Name + " " + e.Type
 	switch parent := r.Int("parentElementInstanceKey"); {
 	case scope != "-":
@@ -102,7 +113,7 @@ func (m *Model) appear(r *Record) {
 	m.counts[id]++
 	e := &ElementInstance{
 		Key: r.Key, Name: fmt.Sprintf("%s#%d", id, m.counts[id]), Element: id,
-		Type: r.Text("bpmnElementType"), Process: r.Text("bpmnProcessId"), Active: true,
+		Type: r.Text("bpmnElementType"), Process: r.Text("bpmnProcessId"), Active: true, current: id, root: r.Int("processInstanceKey"),
 	}
 	m.byKey[r.Key], m.names[r.Key] = e, e.Name
 	m.instances = append(m.instances, e)
@@ -125,7 +136,7 @@ func find[T any](all []T, match func(T) bool) (found T) {
 func (m *Model) job(r *Record) {
 	j := find(m.jobs, func(j *Job) bool { return j.Key == r.Key })
 	if j == nil {
-		j = &Job{Key: r.Key, Type: r.Text("type"), Instance: m.instance(r)}
+		j = &Job{Key: r.Key, Type: r.Text("type"), Instance: m.instance(r), kind: r.Text("jobKind")}
 		m.jobs = append(m.jobs, j)
 		m.names[r.Key] = "job of " + j.Instance.Name
 	}

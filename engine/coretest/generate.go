@@ -2,6 +2,7 @@ package coretest
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -10,17 +11,33 @@ import (
 type Choice func(n int) int
 
 // Generate makes a random process that ends if its jobs, messages and timers let it: blocks of tasks, gateways, events
-// and sub-processes in each other, with boundary events, event sub-processes, compensation, mappings and loops. The model has the process "random" and
-// what it may call. Conditions and keys use the variables a (number), b (boolean), c (text), key and again (boolean).
-func Generate(pick Choice) (model string) {
-	g := &generator{pick: pick}
-	child := g.process("called", 1)
+// and sub-processes in each other, with boundary events, event sub-processes, compensation, listeners, mappings and loops. The model has
+// the process "random", what it may call and, sometimes, "moved" to migrate to. Conditions and keys use the variables a (number),
+// b (boolean), c (string), key and again (boolean).
+func Generate(pick Choice) (model string) { return generate(pick, false) }
+
+const definitionsTag = `<?xml version="1.0" encoding="UTF-8"?>
+<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" targetNamespace="http://payhub.example/random">
+`
+
+func generate(pick Choice, linked bool) string {
+	g := &generator{pick: pick, linked: linked, listens: pick(3) == 2}
+	others := g.process("called", 1)
 	g.calls = true // only now: a process that calls itself without end would be one more kind of random
 	main := g.process("random", 3)
+	if !strings.Contains(main, `"called"`) {
+		others = ""
+	}
+	if pick(3) == 2 {
+		others += moved(main)
+	}
+	if pick(10) == 9 {
+		s := &scope{}
+		g.add(s, "startEvent", "", g.timerEvent("timeCycle", "R1/PT1H")).listeners = ""
+		others += fmt.Sprintf("  <bpmn:process id=\"timed\" isExecutable=\"true\">\n%s  </bpmn:process>\n", s)
+	}
 	var b strings.Builder
-	b.WriteString(`<?xml version="1.0" encoding="UTF-8"?>
-<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" targetNamespace="http://payhub.example/random">
-`)
+	b.WriteString(definitionsTag + `  <bpmn:message id="begin" name="begin"/><bpmn:signal id="begun" name="begun"/>` + "\n")
 	for i := range messageNames {
 		fmt.Fprintf(&b, `  <bpmn:message id="m%d" name="%s"><bpmn:extensionElements><zeebe:subscription correlationKey="=key"/></bpmn:extensionElements></bpmn:message>
 `, i, messageNames[i])
@@ -30,13 +47,23 @@ func Generate(pick Choice) (model string) {
 	}
 	b.WriteString(eventDeclarations())
 	b.WriteString(main)
-	b.WriteString(child)
+	b.WriteString(others)
 	b.WriteString("</bpmn:definitions>\n")
 	return b.String()
 }
 
 var (
-	messageNames = []string{"paid", "refused", "asked"}
+	numberedID = regexp.MustCompile(`\b([a-zA-Z]+_\d+)`)
+	movedID    = regexp.MustCompile(` id="([a-z]+_\d+)m(-\d)?"`)
+)
+
+// moved is the target of a migration: the process with other ids, job types and timeouts.
+func moved(process string) string {
+	return strings.NewReplacer(`"random"`, `"moved"`, `messageRef="begin"`, `messageRef="m3"`, `type="check"`, `type="verify"`, "PT2H", "PT4H").Replace(numberedID.ReplaceAllString(process, "${1}m"))
+}
+
+var (
+	messageNames = []string{"paid", "refused", "asked", "amended"}
 	errorCodes   = []string{"REJECTED", "TIMED_OUT"}
 	conditions   = []string{"=a &gt; 1", "=b", `=c = "x"`, "=a &lt;= 1 and b", "=not(b) or a = 3"}
 	timers       = []string{"PT1H", "PT2H", "PT3H", "=wait"}
@@ -47,7 +74,13 @@ type generator struct {
 	count    int
 	calls    bool // whether call activities may be made
 	handling int  // how many event sub-processes lie around what is being made
+	linked   bool // whether decisions, forms and scripts are deployed with the model
+	listens  bool // whether elements may have execution listeners
 }
+
+func (g *generator) one(of ...string) string { return g.pick.one(of...) }
+
+func (pick Choice) one(of ...string) string { return of[pick(len(of))] }
 
 // scope is what lies in one process or sub-process.
 type scope struct {
@@ -58,19 +91,27 @@ type scope struct {
 
 // element is one flow node under construction.
 type element struct {
-	kind, id, attributes, extensions, body string
-	in, out                                []string
+	kind, id, attributes, extensions, listeners, body string
+	in, out                                           []string
 }
 
 func (g *generator) process(id string, depth int) string {
 	s := &scope{}
-	g.fill(s, depth)
-	return fmt.Sprintf("  <bpmn:process id=\"%s\" isExecutable=\"true\">\n%s  </bpmn:process>\n", id, s)
+	g.fill(s, depth, id == "random" && g.pick(6) == 5)
+	return fmt.Sprintf(`  <bpmn:process id="%s" isExecutable="true"><bpmn:extensionElements><zeebe:versionTag value="first"/>%s</bpmn:extensionElements>`+
+		"\n%s  </bpmn:process>\n", id, g.executionListeners("process", ""), s)
 }
 
-// fill puts a start event, a block and an end event into a scope.
-func (g *generator) fill(s *scope, depth int) {
+// fill puts a start event, a block and an end event into a scope. With events, a message and a signal can start it too.
+func (g *generator) fill(s *scope, depth int, events bool) {
 	start := g.add(s, "startEvent", "", "")
+	if events {
+		merge := g.add(s, "exclusiveGateway", "", "")
+		g.flow(s, start, merge, "")
+		g.flow(s, g.add(s, "startEvent", "", `<bpmn:messageEventDefinition messageRef="begin"/>`), merge, "")
+		g.flow(s, g.add(s, "startEvent", "", `<bpmn:signalEventDefinition signalRef="begun"/>`), merge, "")
+		start = merge
+	}
 	first, last := g.block(s, depth)
 	g.flow(s, start, first, "")
 	g.flow(s, last, g.end(s), "")
@@ -86,6 +127,10 @@ func (g *generator) end(s *scope) *element {
 		body = `<bpmn:terminateEventDefinition/>`
 	case 7, 8, 9:
 		body = g.thrown()
+	case 6:
+		e := g.add(s, "endEvent", "", "<bpmn:messageEventDefinition/>")
+		e.extensions = `<zeebe:taskDefinition type="work"/>`
+		return e
 	}
 	return g.add(s, "endEvent", "", body)
 }
@@ -93,6 +138,7 @@ func (g *generator) end(s *scope) *element {
 func (g *generator) add(s *scope, kind, attributes, body string) *element {
 	g.count++
 	e := &element{kind: kind, id: fmt.Sprintf("%s_%d", strings.ToLower(kind[:4]), g.count), attributes: attributes, body: body}
+	e.listeners = g.executionListeners(kind, body)
 	s.nodes = append(s.nodes, e)
 	return e
 }
@@ -111,7 +157,10 @@ func (g *generator) flow(s *scope, from, to *element, condition string) string {
 
 // block adds a part with one way in and one way out.
 func (g *generator) block(s *scope, depth int) (first, last *element) {
-	simple := []func(*scope) *element{g.service, g.service, g.undefined, g.receive, g.catchMessage, g.catchTimer, g.catchSignal, g.throw, g.compensable, g.script}
+	simple := []func(*scope) *element{
+		g.service, g.service, g.undefined, g.receive, g.catchMessage, g.catchTimer, g.catchSignal, g.throw, g.compensable, g.script,
+		g.job, g.decision, g.userTask, g.userTask,
+	}
 	if depth <= 0 {
 		e := simple[g.pick(len(simple))](s)
 		return e, e
@@ -160,7 +209,8 @@ func (g *generator) block(s *scope, depth int) (first, last *element) {
 
 func (g *generator) service(s *scope) *element {
 	e := g.add(s, "serviceTask", "", "")
-	e.extensions = fmt.Sprintf(`<zeebe:taskDefinition type="%s"/>`, []string{"work", "check", `=c + &quot;-job&quot;`}[g.pick(5)%3]) + g.mapping()
+	e.extensions = fmt.Sprintf(`<zeebe:taskDefinition type="%s"/>`, []string{"work", "check", `=c + &quot;-job&quot;`}[g.pick(5)%3]) +
+		g.headers() + g.linkedResource() + g.mapping()
 	g.boundaries(s, e, true)
 	return e
 }
@@ -193,6 +243,9 @@ func (g *generator) catchMessage(s *scope) *element {
 }
 
 func (g *generator) catchTimer(s *scope) *element {
+	if g.pick(5) == 4 {
+		return g.add(s, "intermediateCatchEvent", "", g.timerEvent("timeDate", `=now() + duration("PT2H")`))
+	}
 	return g.add(s, "intermediateCatchEvent", "", g.timerEvent("timeDuration", timers[g.pick(len(timers))]))
 }
 
@@ -265,7 +318,7 @@ func (g *generator) loop(s *scope, depth int) (first, last *element) {
 
 func (g *generator) subProcess(s *scope, depth int) *element {
 	inner := &scope{}
-	g.fill(inner, depth-1)
+	g.fill(inner, depth-1, false)
 	e := g.add(s, "subProcess", "", inner.String())
 	e.extensions = g.mapping()
 	g.boundaries(s, e, true)
@@ -274,8 +327,9 @@ func (g *generator) subProcess(s *scope, depth int) *element {
 
 func (g *generator) call(s *scope) *element {
 	e := g.add(s, "callActivity", "", "")
-	e.extensions = fmt.Sprintf(`<zeebe:calledElement processId="%s" propagateAllChildVariables="%v"/>`,
-		[]string{"called", "called", "called", "nowhere"}[g.pick(4)], g.pick(2) == 0)
+	called := g.one(`"called"`+g.binding(), `"called"`+g.binding(), `"called" bindingType="deployment"`, `"nowhere"`)
+	e.extensions = fmt.Sprintf(`<zeebe:calledElement processId=%s propagateAllChildVariables="%v" propagateAllParentVariables="%v"/>`,
+		called, g.pick(2) == 0, g.pick(5) < 4) + g.mapping()
 	g.boundaries(s, e, true)
 	return e
 }
@@ -286,7 +340,7 @@ func (g *generator) boundaries(s *scope, host *element, errors bool) {
 		g.timerEvent("timeDuration", "PT2H"), g.timerEvent("timeCycle", "R2/PT1H"), g.messageEvent(2), signalEvent(2),
 		fmt.Sprintf(`<bpmn:errorEventDefinition errorRef="e%d"/>`, g.pick(len(errorCodes))), `<bpmn:errorEventDefinition/>`,
 	}
-	if host.kind != "serviceTask" && errors {
+	if !strings.HasSuffix(host.kind, "Task") {
 		bodies = append(bodies, escalationEvent(g.pick(len(escalationCodes))), `<bpmn:escalationEventDefinition/>`)
 	}
 	for range g.pick(3) {
@@ -311,8 +365,8 @@ func (s *scope) String() string {
 	var b strings.Builder
 	for _, e := range s.nodes {
 		fmt.Fprintf(&b, `    <bpmn:%s id="%s"%s>`, e.kind, e.id, e.attributes)
-		if e.extensions != "" {
-			fmt.Fprintf(&b, "<bpmn:extensionElements>%s</bpmn:extensionElements>", e.extensions)
+		if extensions := e.extensions + e.listeners; extensions != "" {
+			fmt.Fprintf(&b, "<bpmn:extensionElements>%s</bpmn:extensionElements>", extensions)
 		}
 		for _, id := range e.in {
 			fmt.Fprintf(&b, "<bpmn:incoming>%s</bpmn:incoming>", id)

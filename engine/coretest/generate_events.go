@@ -48,7 +48,7 @@ func (g *generator) thrown() string {
 }
 
 func (g *generator) throw(s *scope) *element {
-	e := g.add(s, "intermediateThrowEvent", "", g.thrown())
+	e := g.add(s, "intermediateThrowEvent", "", when(g.pick(6) < 5, "%s", g.thrown()))
 	e.extensions = g.mapping()
 	return e
 }
@@ -66,7 +66,7 @@ func (g *generator) script(s *scope) *element {
 }
 
 func (g *generator) link(s *scope) (first, last *element) {
-	body := fmt.Sprintf(`<bpmn:linkEventDefinition id="%%s_%d" name="l%[1]d"/>`, g.count)
+	body := fmt.Sprintf(`<bpmn:linkEventDefinition id="%%s_%d" name="l_%[1]d"/>`, g.count)
 	return g.add(s, "intermediateThrowEvent", "", fmt.Sprintf(body, "from")), g.add(s, "intermediateCatchEvent", "", fmt.Sprintf(body, "to"))
 }
 
@@ -80,6 +80,7 @@ func (g *generator) compensable(s *scope) *element {
 func (g *generator) handler(s *scope, activity *element) {
 	boundary := g.add(s, "boundaryEvent", fmt.Sprintf(` attachedToRef="%s"`, activity.id), g.compensationEvent(""))
 	handler := g.add(s, "serviceTask", ` isForCompensation="true"`, "")
+	handler.id = fmt.Sprint("undo_", g.count)
 	handler.extensions = `<zeebe:taskDefinition type="undo"/>`
 	s.associations = append(s.associations, fmt.Sprintf(`<bpmn:association id="a_%d" sourceRef="%s" targetRef="%s"/>`, g.count, boundary.id, handler.id))
 }
@@ -114,8 +115,13 @@ func (g *generator) escalating(s *scope, depth int) *element {
 }
 
 func (g *generator) activity(s *scope, depth int) *element {
-	if g.pick(2) == 0 {
+	switch n := g.pick(6); {
+	case n < 2:
 		return g.service(s)
+	case n == 2:
+		return g.userTask(s)
+	case n == 3 && g.calls:
+		return g.call(s)
 	}
 	return g.subProcess(s, depth)
 }
@@ -134,9 +140,12 @@ func (g *generator) multiInstance(s *scope, depth int) *element {
 
 func (g *generator) adHoc(s *scope, depth int) *element {
 	inner := &scope{}
+	e := g.add(s, "adHocSubProcess", "", "")
 	var active []string
-	for range 1 + g.pick(2) {
-		first := g.service(inner)
+	for i := range 1 + g.pick(2) {
+		first := g.add(inner, "serviceTask", "", "")
+		first.id, first.extensions = fmt.Sprintf("%s-%d", e.id, i), `<zeebe:taskDefinition type="work"/>`+g.mapping()
+		g.boundaries(inner, first, true)
 		if g.pick(2) == 0 {
 			next, _ := g.block(inner, depth-1)
 			g.flow(inner, first, next, "")
@@ -148,10 +157,13 @@ func (g *generator) adHoc(s *scope, depth int) *element {
 			e.kind = "intermediateThrowEvent"
 		}
 	}
-	e := g.add(s, "adHocSubProcess", when(g.pick(3) == 0, ` cancelRemainingInstances="false"`),
-		inner.String()+when(g.pick(2) == 0, "<bpmn:completionCondition>=b</bpmn:completionCondition>"))
-	e.extensions = fmt.Sprintf(`<zeebe:adHoc activeElementsCollection="=[%s]"%s/>`, strings.Join(active, ", "),
-		when(g.pick(2) == 0, ` outputCollection="outputs" outputElement="=own"`))
+	output := when(g.pick(2) == 0, ` outputCollection="outputs" outputElement="=own"`)
+	e.body, e.extensions = inner.String(), `<zeebe:taskDefinition type="agent"/><zeebe:adHoc`+output+"/>"
+	if g.pick(3) < 2 {
+		e.attributes = when(g.pick(3) == 0, ` cancelRemainingInstances="false"`)
+		e.body += when(g.pick(2) == 0, "<bpmn:completionCondition>=b</bpmn:completionCondition>")
+		e.extensions = fmt.Sprintf(`<zeebe:adHoc activeElementsCollection="=[%s]"%s/>`, strings.Join(active, ", "), output)
+	}
 	g.boundaries(s, e, true)
 	return e
 }
@@ -163,7 +175,7 @@ func (g *generator) eventSubProcesses(s *scope, depth int) {
 	}
 	bodies := []string{
 		fmt.Sprintf(`<bpmn:errorEventDefinition errorRef="e%d"/>`, g.pick(len(errorCodes))), g.timerEvent("timeDuration", "PT3H"),
-		signalEvent(3), escalationEvent(g.pick(len(escalationCodes))),
+		signalEvent(3), g.messageEvent(3), escalationEvent(g.pick(len(escalationCodes))),
 	}
 	g.handling++
 	for i, body := range bodies {

@@ -21,6 +21,7 @@ type Model struct {
 	order     []*entry
 	firsts    map[string]int64 // per process id: the engine's version number that the scenario calls 1
 	deployed  []string         // what the last deployment brought: "process v1"
+	moved     string           // the XML that has the process "moved" of a generated model
 }
 
 // NewModel returns a model that has seen nothing.
@@ -40,6 +41,8 @@ type ElementInstance struct {
 	Process string // the process id
 	Active  bool   // neither completed nor terminated
 
+	current  string // the element's id after migrations
+	root     int64  // the key of its process instance
 	userTask int64
 	lastTask *Record
 }
@@ -52,6 +55,8 @@ type Job struct {
 	Open      bool // it can still be completed
 	Ended     bool // completed or canceled
 	Activated bool // a worker has it
+
+	kind string
 }
 
 // Incident is one incident.
@@ -79,6 +84,7 @@ type entry struct {
 	section string
 	head    string
 	history []string
+	shown   int // how much of the history changes has returned
 }
 
 func (m *Model) entry(section string, key any, head string) *entry {

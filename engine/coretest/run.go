@@ -14,6 +14,9 @@ type Runner struct {
 	Folder  string // that file names of deploy steps are relative to
 	Corpus  string // folder of the files that a deploy step names with CorpusPrefix
 	Model   *Model // what is known so far
+	// Stepwise makes the runner add to Changes what each step did, as a trace named "step-N".
+	Stepwise bool
+	Changes  []*Trace
 
 	seen    int // records taken into account
 	answers []string
@@ -102,8 +105,9 @@ func (r *Runner) Step(c Command) error {
 		if err := r.Backend.Advance(a.By); err != nil {
 			return err
 		}
+		err := r.follow()
 		r.note(c, "ok")
-		return r.follow()
+		return err
 	}
 	request, err := r.request(c)
 	if err != nil {
@@ -131,6 +135,13 @@ func (r *Runner) Step(c Command) error {
 func (r *Runner) note(c Command, answer string) {
 	r.last = answer
 	r.answers = append(r.answers, FormatCommand(c)+" -> "+answer)
+	if r.Stepwise {
+		t := &Trace{Scenario: fmt.Sprint("step-", len(r.answers)), Answers: r.answers[len(r.answers)-1:], Sections: map[string][]string{}}
+		for _, section := range traced {
+			t.Sections[section] = r.Model.changes(section)
+		}
+		r.Changes = append(r.Changes, t)
+	}
 }
 
 func (r *Runner) follow() error {

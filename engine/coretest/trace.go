@@ -16,6 +16,18 @@ type Trace struct {
 // Section returns the lines of one section as they are now: each says what it is about and then, after a colon, what
 // happened to it in order.
 func (m *Model) Section(section string) []string {
+	return m.lines(section, func(e *entry) []string { return e.history })
+}
+
+// changes returns the lines of one section that have grown since the last call, each with only what is new.
+func (m *Model) changes(section string) []string {
+	return m.lines(section, func(e *entry) (added []string) {
+		added, e.shown = e.history[e.shown:], len(e.history)
+		return added
+	})
+}
+
+func (m *Model) lines(section string, history func(*entry) []string) []string {
 	var out []string
 	for _, e := range m.order {
 		if e.section != section {
@@ -25,7 +37,9 @@ func (m *Model) Section(section string) []string {
 		if section == "elements" {
 			separator = " "
 		}
-		out = append(out, e.head+": "+strings.Join(e.history, separator))
+		if items := history(e); len(items) > 0 {
+			out = append(out, e.head+": "+strings.Join(items, separator))
+		}
 	}
 	if section == "variables" {
 		slices.Sort(out) // the order of variables in a scope says nothing

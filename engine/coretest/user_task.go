@@ -8,12 +8,13 @@ import (
 	"strings"
 )
 
-// Task is a command around a user task. Target is an element instance or, for "result", a job. The command counts as accepted
+// Task is a command around a user task or an ad-hoc sub-process. Target is an element instance or, for "result", a job. The command counts as accepted
 // when it is not rejected at once: task listeners delay the response, and the records show the outcome.
 //
 //	task assign|claim|update|complete INSTANCE [{members of a USER_TASK record}]
 //	task set INSTANCE {members of a VARIABLE_DOCUMENT record}
 //	task result JOB {members of a JOB record}
+//	task activate INSTANCE {members of an AD_HOC_SUB_PROCESS_INSTRUCTION record}
 type Task struct{ Verb, Target, Value string }
 
 func (*Task) verb() string { return "task" }
@@ -30,6 +31,9 @@ func (t *Task) Record(key int64) (valueType, intent string, value map[string]any
 	switch t.Verb {
 	case "result":
 		return "JOB", "COMPLETE", value
+	case "activate":
+		value["adHocSubProcessInstanceKey"] = key
+		return "AD_HOC_SUB_PROCESS_INSTRUCTION", "ACTIVATE", value
 	case "set":
 		value["scopeKey"] = key
 		return "VARIABLE_DOCUMENT", "UPDATE", value
@@ -43,10 +47,15 @@ func (r *Runner) taskKey(t *Task) (int64, error) {
 		return r.worker(t.Target)
 	}
 	key, err := r.Model.InstanceKey(t.Target)
-	if e := r.Model.byKey[key]; e != nil && t.Verb != "set" {
+	if e := r.Model.byKey[key]; e != nil && t.Verb != "set" && t.Verb != "activate" {
 		key = cmp.Or(e.userTask, unknownKey)
 	}
 	return key, err
+}
+
+// taskIsOpen reports whether the instance's native user task is in no transition.
+func (e *ElementInstance) taskIsOpen() bool {
+	return !strings.HasSuffix(e.lastTask.Intent, "ING") && e.lastTask.Intent != "CORRECTED"
 }
 
 var unset = []string{`""`, "[]", "{}", "-1", "null"}

@@ -21,10 +21,12 @@ import (
 
 // Backend runs scenarios against a Zeebe through its gateway.
 type Backend struct {
-	server  *Server
-	conn    *grpc.ClientConn
-	gateway gatewaypb.GatewayClient
-	base    int // records written before the scenario
+	server   *Server
+	conn     *grpc.ClientConn
+	gateway  gatewaypb.GatewayClient
+	base     int  // records written before the scenario
+	read     int  // records of the scenario that were returned
+	extended bool // the oracle has POST /reset and POST /command
 }
 
 // NewBackend connects to a running engine.
@@ -39,9 +41,27 @@ func NewBackend(s *Server) (*Backend, error) {
 // Close ends the connection.
 func (b *Backend) Close() error { return b.conn.Close() }
 
-// Reset ends what earlier scenarios left: it cancels their instances, deletes their processes (so that no start event
-// reacts any more) and lets their messages expire.
+// Reset gets an empty engine from an extended oracle. On any other it cleans up.
 func (b *Backend) Reset() error {
+	err := b.server.post("/reset", 0)
+	if errors.Is(err, errNotExtended) {
+		return b.cleanUp()
+	}
+	if err != nil {
+		return err
+	}
+	_ = b.conn.Close() // its server has stopped
+	fresh, err := NewBackend(b.server)
+	if err == nil {
+		*b = *fresh
+		b.extended = true
+	}
+	return err
+}
+
+// cleanUp ends what earlier scenarios left: it cancels their instances, deletes their processes (so that no start event
+// reacts any more) and lets their messages expire.
+func (b *Backend) cleanUp() error {
 	records, err := b.server.Records(b.base)
 	if err != nil {
 		return err
@@ -68,7 +88,7 @@ func (b *Backend) Reset() error {
 		return err
 	}
 	records, err = b.server.Records(b.base)
-	b.base += len(records)
+	b.base, b.read = b.base+len(records), 0
 	return err
 }
 
@@ -112,18 +132,39 @@ func leftovers(records []coretest.Record) (instances, definitions []int64, buffe
 	return open, definitions, buffered
 }
 
-// Advance moves the clock.
-func (b *Backend) Advance(d time.Duration) error { return b.server.Advance(d) }
+// Advance moves the clock. A cycle that has fallen behind creates timers that are due at once, and Zeebe triggers those only at its
+// next check, 100 ms later.
+func (b *Backend) Advance(d time.Duration) error {
+	for overdue := true; overdue; d = 100 * time.Millisecond {
+		if err := b.server.Advance(d); err != nil {
+			return err
+		}
+		records, err := b.Records(b.read)
+		if err != nil {
+			return err
+		}
+		overdue = slices.ContainsFunc(records, func(r coretest.Record) bool {
+			return r.Event("TIMER") && r.Intent == "CREATED" && r.Int("dueDate") <= r.Timestamp
+		})
+	}
+	return nil
+}
 
 // Records returns the scenario's records.
 func (b *Backend) Records(from int) ([]coretest.Record, error) {
-	return b.server.Records(b.base + from)
+	records, err := b.server.Records(b.base + from)
+	b.read = from + len(records)
+	return records, err
 }
 
 // Send makes one call and waits until the engine is idle.
 func (b *Backend) Send(r coretest.Request) (coretest.Answer, error) {
 	if t, ok := r.Command.(*coretest.Task); ok {
-		return b.task(r.Key, t)
+		valueType, intent, value := t.Record(r.Key)
+		return b.command(r.Key, valueType, intent, value)
+	}
+	if s, ok := r.Command.(*coretest.Start); ok && len(s.Until) > 0 {
+		return b.command(-1, "PROCESS_INSTANCE_CREATION", "CREATE", creation(s))
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()

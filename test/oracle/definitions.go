@@ -1,7 +1,9 @@
 package oracle
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"time"
 
@@ -52,13 +54,20 @@ func (b *Backend) start(ctx context.Context, c *coretest.Start) error {
 	for _, id := range c.At {
 		request.StartInstructions = append(request.StartInstructions, &gatewaypb.ProcessInstanceCreationStartInstruction{ElementId: id})
 	}
-	for _, id := range c.Until {
-		request.RuntimeInstructions = append(request.RuntimeInstructions, &gatewaypb.ProcessInstanceCreationRuntimeInstruction{
-			Instruction: &gatewaypb.ProcessInstanceCreationRuntimeInstruction_Terminate{
-				Terminate: &gatewaypb.TerminateProcessInstanceInstruction{AfterElementId: id},
-			},
-		})
-	}
 	_, err := b.gateway.CreateProcessInstance(ctx, request)
 	return err
+}
+
+// creation is the record of a Start. The test kit's gateway would drop its runtime instructions.
+func creation(c *coretest.Start) map[string]any {
+	at, until := []any{}, []any{}
+	for _, id := range c.At {
+		at = append(at, map[string]string{"elementId": id})
+	}
+	for _, id := range c.Until {
+		until = append(until, map[string]string{"type": "TERMINATE_PROCESS_INSTANCE", "afterElementId": id})
+	}
+	return map[string]any{
+		"bpmnProcessId": c.Process, "variables": json.RawMessage(cmp.Or(c.Variables, "{}")), "startInstructions": at, "runtimeInstructions": until,
+	}
 }

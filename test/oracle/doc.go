@@ -5,4 +5,8 @@
 // (GET /records?from=N, POST /clock?ms=N, POST /idle?ms=N) on another is started from the path in the environment
 // variable PAYHUB_ORACLE, by default ../shared/oracle/run beside the repository. Without it the tests of this package
 // are skipped and say so.
+//
+// An extended oracle also has POST /reset, which replaces the engine by an empty one on the same port, and POST /command,
+// which writes {"key", "valueType", "intent", "value", "variables"} to its log as a command. Scenarios that need it are
+// skipped on other oracles.
 package oracle

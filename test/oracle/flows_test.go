@@ -169,7 +169,7 @@ func replayFile(t *testing.T, b *Backend, path string) {
 		}
 		r.Corpus = corpus
 		mismatches, err := r.Run(s, *updateFlag)
-		if errors.Is(err, errNoCommands) {
+		if errors.Is(err, errNotExtended) {
 			t.Skip(err)
 		}
 		if err != nil {

@@ -1,10 +1,14 @@
 package oracle
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/engine/coretest"
@@ -12,7 +16,7 @@ import (
 
 var (
 	seedFlag   = flag.Uint64("seed", 1, "the first seed of random processes")
-	folderFlag = flag.String("folder", filepath.Join(root, "engine", "testdata", "random"), "where random processes are recorded")
+	folderFlag = flag.String("folder", filepath.Join(root, "engine", "testdata", "differential"), "where random processes are recorded")
 	randomFlag = flag.Int("random", 0, "how many random processes to record")
 )
 
@@ -36,27 +40,46 @@ func TestRecordRandom(t *testing.T) {
 	})
 }
 
+var needsCommands = regexp.MustCompile("<zeebe:userTask/>|adHocSubProcess")
+
 func recordRandom(t *testing.T, b *Backend, seed uint64) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	name := fmt.Sprintf("seed-%d", seed)
-	model := coretest.Generate(random.IntN)
-	write(t, filepath.Join(*folderFlag, name+".bpmn"), model)
+	deployments, err := coretest.WriteRandom(*folderFlag, name, random.IntN)
+	if err != nil {
+		t.Fatal(err)
+	}
 	r, err := coretest.NewRunner(b, *folderFlag)
 	if err != nil {
 		t.Fatal(err)
 	}
-	deploy := &coretest.Deploy{Files: []string{name + ".bpmn"}}
-	if err := r.Step(deploy); err != nil {
-		t.Fatal(err)
+	if model, _ := os.ReadFile(filepath.Join(*folderFlag, name+".bpmn")); !b.extended && needsCommands.Match(model) {
+		t.Skip(errNotExtended)
 	}
-	steps, err := coretest.Drive(r, random.IntN, 30)
+	r.Stepwise = true
+	for _, deploy := range deployments {
+		if err := r.Step(deploy.Command); err != nil {
+			t.Fatal(err)
+		}
+		if response := r.Section("answer")[0]; !strings.HasPrefix(response, "ok") {
+			t.Fatal(response)
+		}
+	}
+	steps, err := coretest.Drive(r, random.IntN, 40)
+	if errors.Is(err, errNotExtended) {
+		t.Skip(err)
+	}
 	if err != nil {
 		t.Error(err)
 	}
+	var trace strings.Builder
+	for _, step := range r.Changes {
+		trace.WriteString(step.String())
+	}
 	script := &coretest.Script{
 		Head:      []string{"# A random process driven by random commands on Zeebe (test/oracle, -random)."},
-		Scenarios: []*coretest.Scenario{{Name: name, Steps: append([]*coretest.Step{{Command: deploy}}, steps...)}},
+		Scenarios: []*coretest.Scenario{{Name: name, Steps: append(deployments, steps...)[:len(r.Changes)]}},
 	}
 	write(t, filepath.Join(*folderFlag, name+".scn"), coretest.Format(script))
-	write(t, filepath.Join(*folderFlag, name+".trace"), r.Trace(name).String())
+	write(t, filepath.Join(*folderFlag, name+".trace"), trace.String())
 }

@@ -22,6 +22,8 @@ import (
 // ErrAbsent is returned by Start where no Zeebe is there to compare with.
 var ErrAbsent = errors.New("no Zeebe to compare with: set PAYHUB_ORACLE to the program that runs it")
 
+var errNotExtended = errors.New("this oracle has no POST /command, which user task steps need")
+
 // Server is a running Zeebe engine.
 type Server struct {
 	GRPC    string // address of the gateway
@@ -119,6 +121,9 @@ func (s *Server) post(path string, n int64) error {
 		return err
 	}
 	defer func() { _ = answer.Body.Close() }()
+	if answer.StatusCode == http.StatusNotFound {
+		return errNotExtended
+	}
 	if answer.StatusCode != http.StatusOK {
 		text, _ := io.ReadAll(answer.Body)
 		return fmt.Errorf("%s: %s: %s", path, answer.Status, text)

@@ -3,7 +3,6 @@ package oracle
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -11,15 +10,10 @@ import (
 	"github.com/payhub/payhub/engine/coretest"
 )
 
-var errNoCommands = errors.New("this oracle has no POST /command, which user task steps need")
-
-// task writes a command straight to the engine's log (POST /command), because Zeebe's gRPC API has no calls for user tasks.
-func (b *Backend) task(key int64, t *coretest.Task) (answer coretest.Answer, err error) {
-	before, err := b.Records(0)
-	if err != nil {
-		return answer, err
-	}
-	valueType, intent, value := t.Record(key)
+// command writes straight to the engine's log (POST /command), for what the gateway lacks: user tasks, job results, ad-hoc
+// activations and runtime instructions.
+func (b *Backend) command(key int64, valueType, intent string, value map[string]any) (answer coretest.Answer, err error) {
+	before := b.read
 	command := map[string]any{"key": key, "valueType": valueType, "intent": intent, "value": value, "variables": map[string]any{}}
 	if variables, ok := value["variables"]; ok {
 		command["variables"] = variables
@@ -32,7 +26,7 @@ func (b *Backend) task(key int64, t *coretest.Task) (answer coretest.Answer, err
 	}
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode == http.StatusNotFound {
-		return answer, errNoCommands
+		return answer, errNotExtended
 	}
 	if text, _ := io.ReadAll(response.Body); response.StatusCode != http.StatusOK {
 		return answer, fmt.Errorf("/command: %s: %s", response.Status, text)
@@ -40,7 +34,7 @@ func (b *Backend) task(key int64, t *coretest.Task) (answer coretest.Answer, err
 	if err := b.server.Idle(); err != nil {
 		return answer, err
 	}
-	records, err := b.Records(len(before))
+	records, err := b.Records(before)
 	for _, r := range records {
 		if r.RecordType == "COMMAND_REJECTION" && r.ValueType == valueType && r.Intent == intent {
 			answer.Rejection, answer.Reason = r.RejectionType, r.RejectionReason
