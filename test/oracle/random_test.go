@@ -72,14 +72,14 @@ func recordRandom(t *testing.T, b *Backend, seed uint64) {
 	if err != nil {
 		t.Error(err)
 	}
-	var trace strings.Builder
+	var traces []string
 	for _, step := range r.Changes {
-		trace.WriteString(step.String())
+		traces = append(traces, step.String())
 	}
 	script := &coretest.Script{
 		Head:      []string{"# A random process driven by random commands on Zeebe (test/oracle, -random)."},
 		Scenarios: []*coretest.Scenario{{Name: name, Steps: append(deployments, steps...)[:len(r.Changes)]}},
 	}
 	write(t, filepath.Join(*folderFlag, name+".scn"), coretest.Format(script))
-	write(t, filepath.Join(*folderFlag, name+".trace"), trace.String())
+	write(t, filepath.Join(*folderFlag, name+".trace"), strings.Join(traces, "\n"))
 }
