@@ -26,9 +26,9 @@ const (
 	// FaultError: the request is carried out and answered with an error of the server.
 	FaultError Fault = "5xx after the effect"
 	// FaultSlow: the request is carried out and answered after the caller has given up.
-	FaultSlow Fault = "response past the deadline"
+	FaultSlow Fault = "answer past the deadline"
 	// FaultLate: the request is on its way when its connection is lost, and arrives after what was sent behind it.
-	FaultLate Fault = "overtaken by a later request"
+	FaultLate Fault = "overtaken by what came later"
 )
 
 // errCut is what a caller sees of a broken connection.
