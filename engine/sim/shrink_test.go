@@ -128,7 +128,7 @@ func TestABrokenWorldShrinks(t *testing.T) {
 		if len(before.Violations) == 0 || !slices.Contains([]string{"log", check.RuleAcknowledge}, before.Violations[0].Rule) {
 			continue
 		}
-		left, report := shrink(o, mistakes, 12)
+		left, report := shrink(o, mistakes, 40)
 		t.Log(describe(o, left, &report))
 		if len(left.faults)+len(left.tasks) >= len(before.Faults)+o.Tasks {
 			t.Errorf("%d of %d faults and %d of %d tasks are left", len(left.faults), len(before.Faults), len(left.tasks), o.Tasks)

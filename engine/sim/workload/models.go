@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"bytes"
 	"embed"
 	"fmt"
 	"io/fs"
@@ -10,7 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 )
 
-//go:embed models/*.bpmn
+//go:embed models
 var models embed.FS
 
 // The processes of models, by file.
@@ -24,6 +25,9 @@ const (
 	waitsProcess     = "sim-waits"
 	sagaProcess      = "sim-saga"
 	resultProcess    = "sim-result"
+	reviewProcess    = "sim-review"
+	// reviewCopy is the target of migrations.
+	reviewCopy = "sim-review-copy"
 )
 
 // deployment is everything that the tasks need. A version from 1 on makes new versions of the processes that may change
@@ -51,6 +55,10 @@ func deployment(version int) *record.Deployment {
 			content = append(content[:len(content):len(content)], fmt.Sprintf("<!-- version %d -->\n", version)...)
 		}
 		d.Resources = append(d.Resources, record.DeploymentResource{ResourceName: entry.Name(), Resource: content})
+		if version == 0 && entry.Name() == "review.bpmn" {
+			content = bytes.Replace(content, []byte(reviewProcess), []byte(reviewCopy), 1)
+			d.Resources = append(d.Resources, record.DeploymentResource{ResourceName: "review_copy.bpmn", Resource: content})
+		}
 	}
 	return d
 }

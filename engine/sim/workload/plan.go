@@ -29,6 +29,7 @@ const (
 	Shared       Kind = "shared key"    // several instances wait with one correlation key, and each takes a message
 	Contested    Kind = "contested"     // a message comes just as the instance that should have it stops waiting
 	Saga         Kind = "saga"          // multi-instance and ad-hoc work, a signal and a condition, or an escalation and compensation
+	Review       Kind = "review"        // a decision, an inclusive gateway, listeners, a user task, an event sub-process and a migration
 )
 
 // weights says how often each kind is drawn.
@@ -53,6 +54,7 @@ var weights = []struct {
 	{Shared, 4},
 	{Contested, 5},
 	{Saga, 4},
+	{Review, 5},
 }
 
 // Task is one thing that a user does. Everything it chooses follows from its Seed, so that leaving other tasks out does not

@@ -42,6 +42,10 @@ type Users struct {
 	payments []*payment
 	mended   map[int64]bool // incidents that the operator works on
 	pending  int            // what ledgers do later
+
+	userTasks       map[int64]int64 // by process instance
+	migrationTarget int64
+	migrated        int
 }
 
 var _ Client = (*Users)(nil)
@@ -49,7 +53,7 @@ var _ Client = (*Users)(nil)
 // New makes the users who carry out a plan.
 func New(plan Plan, desk Desk) *Users {
 	return &Users{
-		plan: plan, desk: desk, bank: newBank(), mended: map[int64]bool{},
+		plan: plan, desk: desk, bank: newBank(), mended: map[int64]bool{}, userTasks: map[int64]int64{},
 		requests: map[uint64]func(record.Record, error){}, reads: map[uint64]func(check.Found, error){},
 	}
 }
@@ -66,7 +70,7 @@ var scripts = map[Kind]func(u *Users, t *task){
 	Payment: (*Users).pay, Timers: (*Users).timers, TwoMessages: (*Users).twoMessages, MessageFirst: (*Users).messageFirst,
 	NoBuffer: (*Users).noBuffer, MessageStart: (*Users).messageStart, Race: (*Users).race, Gateways: (*Users).gateways,
 	Incidents: (*Users).incidents, Cancel: (*Users).cancel, Result: (*Users).result, Plain: (*Users).plain, Deploy: (*Users).deploy,
-	Expire: (*Users).expire, Shared: (*Users).shared, Contested: (*Users).contested, Saga: (*Users).saga,
+	Expire: (*Users).expire, Shared: (*Users).shared, Contested: (*Users).contested, Saga: (*Users).saga, Review: (*Users).review,
 }
 
 // Start implements Client: the processes are deployed before anything else is done.
@@ -79,6 +83,11 @@ func (u *Users) Start(w World) {
 			return
 		}
 		u.deployed = true
+		for _, p := range answer.Value.(*record.Deployment).ProcessesMetadata {
+			if p.BpmnProcessID == reviewCopy {
+				u.migrationTarget = p.ProcessDefinitionKey
+			}
+		}
 	})
 }
 

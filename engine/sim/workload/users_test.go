@@ -28,6 +28,7 @@ func TestTheSamePlanIsPlayedTheSameWay(t *testing.T) {
 // TestEverythingEndsAndNothingIsBlamedInAPerfectWorld: what workers and ledgers do wrong is theirs to do; the engine keeps
 // its promises.
 func TestEverythingEndsAndNothingIsBlamedInAPerfectWorld(t *testing.T) {
+	migrated := 0
 	for seed := range uint64(8) {
 		users, judge := play(seed, 150, 60_000)
 		for _, v := range judge.Violations() {
@@ -37,5 +38,9 @@ func TestEverythingEndsAndNothingIsBlamedInAPerfectWorld(t *testing.T) {
 			t.Errorf("seed %d: %d tasks were begun", seed, users.Begun())
 		}
 		t.Logf("seed %d: %+v", seed, judge.Counts())
+		migrated += users.migrated
+	}
+	if migrated == 0 {
+		t.Error("no instance was migrated")
 	}
 }

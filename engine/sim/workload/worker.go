@@ -17,11 +17,12 @@ type worker struct {
 
 // The job types of our own models; sim.nobody has no worker.
 const (
-	workJob    = "sim.work"
-	riskyJob   = "sim.risky"
-	fragileJob = "sim.fragile"
-	doubleJob  = "sim.double"
-	polledJob  = "sim.polled"
+	workJob     = "sim.work"
+	riskyJob    = "sim.risky"
+	fragileJob  = "sim.fragile"
+	doubleJob   = "sim.double"
+	polledJob   = "sim.polled"
+	listenerJob = "sim.listener"
 )
 
 // capacity is how many jobs a worker takes at once.
@@ -29,7 +30,7 @@ const capacity = 16
 
 // hire opens two workers for each job type, at different gateways, and one that polls.
 func (u *Users) hire() {
-	for _, jobType := range append(contract.JobTypes(), workJob, riskyJob, fragileJob, doubleJob) {
+	for _, jobType := range append(contract.JobTypes(), workJob, riskyJob, fragileJob, doubleJob, listenerJob) {
 		for range 2 {
 			n := len(u.workers)
 			w := &worker{jobType: jobType, gateway: n % u.w.Gateways()}
@@ -126,6 +127,9 @@ func (u *Users) serve(job *record.Job) record.Document {
 			panic(fmt.Sprintf("workload: job %s without a number: %v", job.Type, err))
 		}
 		return document(map[string]any{"answer": 2 * n})
+	case listenerJob:
+		u.listen(job)
+		return nil
 	case polledJob:
 		return document(map[string]any{"answer": "polled"})
 	}
