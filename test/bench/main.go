@@ -37,6 +37,7 @@ var groups = []group{
 	{"lists", "how far lists are behind at 50 payments/s, filled by the engine and through a real Kafka", measureLists},
 	{"exporters", "records/s to a real Kafka, and what exporting costs", measureExporters},
 	{"payments", "payments/s over HTTP with both ledgers", measurePayments},
+	{"runaway", "payments/s beside a faulty model that never ends", measureRunaway},
 	{"replicated", "payments/s with three copies of everything, beside one node", measureReplicatedPayments},
 	{"scheme", "payments/s through a simulated Mojaloop scheme, every message signed and checked", measureScheme},
 	{"mojaloop", "the protocol of one Mojaloop payment per side, signed and checked, beside raw RSA", measureMojaloop},
