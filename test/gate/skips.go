@@ -10,7 +10,7 @@ var (
 	// allowedSkips are tests that have nothing to check in CI.
 	allowedSkips = anyOf(
 		// Rows of a conformance kit that do not apply to their subject.
-		`the system does not declare|the system under test cannot|the subject names no fault|the handler accepts any variables|not applicable`,
+		`the system does not declare|the system under test cannot|the subject lists no fault|the handler accepts any variables|not applicable`,
 		// Runs against a system that the developer names.
 		`(BLNK|FINERACT)_URL names no|named with -zeebe`,
 		// Scenarios whose traces were recorded on an oracle that can write commands to its log.
