@@ -35,32 +35,45 @@ type server struct {
 // ask sends a request as a user would, and gives the answer.
 func (s server) ask(method, path, body string) map[string]any {
 	s.t.Helper()
-	request, err := http.NewRequest(method, s.url+path, strings.NewReader(body))
+	response, err := s.send(method, path, body)
 	if err != nil {
 		s.t.Fatal(err)
+	}
+	return response
+}
+
+func (s server) send(method, path, body string) (decoded map[string]any, err error) {
+	request, err := http.NewRequest(method, s.url+path, strings.NewReader(body))
+	if err != nil {
+		return nil, err
 	}
 	request.Header.Set("Content-Type", "application/json")
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		s.t.Fatal(err)
+		return nil, err
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
+	if err == nil {
+		err = json.Unmarshal(text, &decoded)
+	}
 	if err != nil || response.StatusCode/100 != 2 {
-		s.t.Fatalf("%s %s: %d, %v: %s", method, path, response.StatusCode, err, text)
+		return nil, fmt.Errorf("%s %s: %d, %v: %s", method, path, response.StatusCode, err, text)
 	}
-	var answer map[string]any
-	if err := json.Unmarshal(text, &answer); err != nil {
-		s.t.Fatalf("%s %s: %v: %s", method, path, err, text)
-	}
-	return answer
+	return decoded, nil
 }
 
-// count gives how many documents of an alias a query finds.
+// count returns how many documents of an alias a query finds. It retries, because a new index responds 503 until its shard has started.
 func (s server) count(alias, query string) int {
 	s.t.Helper()
-	s.ask("POST", "/_refresh", "")
-	return int(s.ask("POST", "/"+alias+"/_count", `{"query":`+query+`}`)["count"].(float64))
+	var response map[string]any
+	testkit.Succeeds(s.t, "the count of "+alias, func() (err error) {
+		if _, err = s.send("POST", "/_refresh", ""); err == nil {
+			response, err = s.send("POST", "/"+alias+"/_count", `{"query":`+query+`}`)
+		}
+		return err
+	})
+	return int(response["count"].(float64))
 }
 
 const everything = `{"match_all":{}}`

@@ -86,8 +86,12 @@ func TestANodeIsReadyWhenItsPartsAreAndEndsThemInReverse(t *testing.T) {
 func TestASlowCallerDoesNotHoldUpTheEnd(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
+	reading := make(chan struct{})
 	addresses, done := runNode(t, ctx, func(_ context.Context, n process) error {
-		n.listeners.serve(listenHTTP, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { _, _ = io.ReadAll(r.Body) }))
+		n.listeners.serve(listenHTTP, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			close(reading)
+			_, _ = io.ReadAll(r.Body)
+		}))
 		return nil
 	})
 	caller, err := net.Dial("tcp", addresses[listenHTTP])
@@ -98,7 +102,7 @@ func TestASlowCallerDoesNotHoldUpTheEnd(t *testing.T) {
 	if _, err := io.WriteString(caller, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 10\r\n\r\n{"); err != nil {
 		t.Fatal(err)
 	}
-	time.Sleep(50 * time.Millisecond) // the request is under way
+	testkit.Receive(t, "the request", reading)
 	asked := time.Now()
 	cancel()
 	if err := <-done; err != nil {
