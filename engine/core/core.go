@@ -98,6 +98,8 @@ type Input struct {
 	// LeavePutOff leaves what earlier decisions put off where it is: because going on with it
 	// makes the engine fail.
 	LeavePutOff bool
+	// Yield gives deferred commands only a small share of the decision.
+	Yield bool
 }
 
 // Output is what a decision comes to. Nothing of it may leave the partition before the batch is
@@ -111,6 +113,8 @@ type Output struct {
 	// Checkpoint, unless 0, is the number under which the state is to be kept for a backup: after
 	// this batch is committed and before the next decision.
 	Checkpoint int64
+	// DeferredSends reports that sends, such as those that correlate a message, now wait behind deferred commands.
+	DeferredSends bool
 }
 
 // Decide processes the commands and what is due. The state stays as it is until the batch has
@@ -125,7 +129,7 @@ func (c *Core) Decide(in Input) Output {
 	c.step.Begin(in.Now, in.Seed, raised, in.Streams)
 	due := c.collectDue(&c.decided)
 	if c.leaving = in.LeavePutOff; !c.leaving {
-		c.resume(len(in.Commands) > 0)
+		c.resume(&in)
 	}
 	c.decideDue(due)
 	for i := range in.Commands {
@@ -138,7 +142,7 @@ func (c *Core) Decide(in Input) Output {
 	}
 	c.decided.followUps = c.decided.followUps || c.step.HasPutOff()
 	result := c.step.Finish(c.overlay, c.hash)
-	out := Output{Batch: result.Batch, Responses: result.Responses, Pushes: result.Pushes, Checkpoint: result.Checkpoint}
+	out := Output{Batch: result.Batch, Responses: result.Responses, Pushes: result.Pushes, Checkpoint: result.Checkpoint, DeferredSends: c.step.DeferredSends()}
 	if out.Batch == nil {
 		c.cursors = c.decided
 		return out
@@ -179,18 +183,22 @@ func (c *Core) followUpUntil(records, bytes int) {
 // resumed is how many commands that were put off one decision takes up again.
 const resumed = 100
 
-// resume goes on with what earlier decisions put off. While commands wait it takes a tenth of the decision only.
-func (c *Core) resume(busy bool) {
+// resume goes on with what earlier decisions put off. While commands wait it takes a tenth of the decision only, and a
+// hundredth if it yields.
+func (c *Core) resume(in *Input) {
 	if !c.cursors.followUps {
 		return
 	}
 	n := c.step.Resume(resumed)
 	c.decided.followUps = n == resumed
-	if busy {
+	switch {
+	case in.Yield:
+		c.followUpUntil(c.limits.MaxRecords/100+1, c.limits.MaxBytes/100+1)
+	case len(in.Commands) > 0:
 		c.followUpUntil(c.limits.MaxRecords/10+1, c.limits.MaxBytes/10+1)
-		return
+	default:
+		c.followUp()
 	}
-	c.followUp()
 }
 
 // Committed takes note that a decision's batch has been committed and applied.

@@ -84,3 +84,22 @@ func TestRunawayModelsEndInAnIncidentAndDelayNoOtherInstance(t *testing.T) {
 		}
 	}
 }
+
+func TestYieldingWorkGetsASmallShareAndReportsTheSendsBehindIt(t *testing.T) {
+	b, _ := deployed(t, 1, `<message id="m" name="m"><extensionElements><z:subscription correlationKey="=1"/></extensionElements></message>
+		<process id="loop" isExecutable="true"><startEvent id="s"/><exclusiveGateway id="a"/><exclusiveGateway id="b"/>
+			<sequenceFlow id="f1" sourceRef="s" targetRef="a"/><sequenceFlow id="f2" sourceRef="a" targetRef="b"/>
+			<sequenceFlow id="f3" sourceRef="b" targetRef="a"/></process>
+		<process id="wait" isExecutable="true"><startEvent id="ws"/><receiveTask id="r" messageRef="m"/>
+			<sequenceFlow id="f4" sourceRef="ws" targetRef="r"/></process>`)
+	loop, _ := createCommand(&coretest.Create{Process: "loop"})
+	wait, _ := createCommand(&coretest.Create{Process: "wait"})
+	submit(t, b, loop)
+	full, yielding := b.core.Decide(core.Input{Now: b.now, Format: 1}), b.core.Decide(core.Input{Now: b.now, Format: 1, Yield: true})
+	if n, of := len(yielding.Batch.Records), len(full.Batch.Records); 50*n > of || yielding.DeferredSends {
+		t.Errorf("a yielding decision has %d records and a full one %d; deferred sends: %v", n, of, yielding.DeferredSends)
+	}
+	if !b.core.Decide(core.Input{Now: b.now, Format: 1, Yield: true, Commands: []core.Command{{Record: wait}}}).DeferredSends {
+		t.Error("the deferred subscription is not reported")
+	}
+}

@@ -37,6 +37,7 @@ type owner struct {
 	timer *time.Timer
 	again bool // something is due already
 	idle  bool // the last decision came to nothing
+	pacer pacer
 }
 
 const (
@@ -238,6 +239,7 @@ func (o *owner) look() {
 func (o *owner) turn() {
 	out, cause := o.decide(o.commands)
 	if cause == nil {
+		o.pacer.observe(clock(), len(o.taken) > 0, out.DeferredSends)
 		o.commit(out)
 	} else {
 		o.isolate(cause)
@@ -262,6 +264,7 @@ func (o *owner) decide(commands []core.Command) (out core.Output, cause any) {
 	o.p.config.Reading.Lock()
 	defer o.p.config.Reading.Unlock()
 	in := core.Input{Now: o.at, Seed: o.p.config.Seed(), Format: o.p.config.Format(), Commands: commands, LeavePutOff: o.leaves}
+	in.Yield = o.pacer.yields(clock())
 	if !o.p.Paused() {
 		in.Streams = &o.p.streams
 	}
@@ -454,7 +457,12 @@ func (o *owner) finishTurn() {
 	}
 	now := o.time(wall)
 	due, next := o.machine.Due(now)
-	if due || o.p.streams.hungry() && !o.p.Paused() {
+	hungry := o.p.streams.hungry() && !o.p.Paused()
+	if due && next > now && !hungry && o.pacer.yields(clock()) { // only deferred commands are due
+		o.timer.Reset(yieldInterval)
+		return
+	}
+	if due || hungry {
 		if o.again = !o.idle; o.idle { // it should not be due still; never spin
 			o.timer.Reset(restTime)
 		}

@@ -8,6 +8,7 @@ type Inbox struct {
 	mail       []record.Record // each is taken when those before it are through
 	taken      int             // how many of mail are
 	behind     bool            // commands wait for a later decision, and no send may overtake them
+	heldBack   bool            // a send was deferred for that reason
 	checkpoint int64           // made by this decision, 0 if none
 }
 
@@ -17,6 +18,9 @@ func (i *Inbox) Checkpointed(number int64) { i.checkpoint = number }
 // CheckpointMade is the number of the checkpoint that this decision made, 0 if none: what may be
 // done after it only must wait for the next decision.
 func (i *Inbox) CheckpointMade() int64 { return i.checkpoint }
+
+// DeferredSends reports whether this decision has queued a send behind deferred commands.
+func (i *Inbox) DeferredSends() bool { return i.heldBack }
 
 // waiting are the commands that have not been taken.
 func (i *Inbox) waiting() []record.Record { return i.mail[i.taken:] }
@@ -36,6 +40,7 @@ func (s *Step) Receive(commands []record.Record) {
 		return
 	}
 	for i := range commands {
+		s.heldBack = true
 		s.Defer(commands[i])
 	}
 }

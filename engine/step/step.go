@@ -93,7 +93,7 @@ func (s *Step) Begin(now int64, seed uint64, format int, streams Streams) {
 	s.forgetFollowUps()
 	s.resumed, s.putOff = nil, false
 	s.Inbox.forget()
-	s.behind, s.checkpoint = false, 0
+	s.behind, s.heldBack, s.checkpoint = false, false, 0
 	s.source, s.requestID, s.reference = -1, 0, 0
 	if format != 0 {
 		s.tables.PutFormat(format)
@@ -168,6 +168,7 @@ func (s *Step) caused(key int64, intent record.Intent, value record.Value) recor
 func (s *Step) Send(partition int32, key int64, intent record.Intent, value record.Value) {
 	if partition == s.partition {
 		if s.behind { // an earlier send may be among what was put off
+			s.heldBack = true
 			s.Defer(s.caused(key, intent, value))
 		} else {
 			s.FollowUp(key, intent, value)
