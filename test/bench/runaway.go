@@ -3,8 +3,8 @@ package main
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"strings"
-	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 )
@@ -49,7 +49,7 @@ func (b *bench) payBeside(ctx context.Context, elements string) (paid, error) {
 	defer stop()
 	failed := make(chan error, 1)
 	if elements != "" {
-		go func() { failed <- keepRunning(running, s.addresses["grpc"], elements) }()
+		go func() { failed <- keepRunning(running, s, elements) }()
 	}
 	p, err := b.payInALoop(ctx, nodes{s}, "runaway", "27713803912")
 	select {
@@ -60,8 +60,8 @@ func (b *bench) payBeside(ctx context.Context, elements string) (paid, error) {
 }
 
 // keepRunning replaces the instance each time a limit stops it, so that the whole window has the load. It returns only with an error.
-func keepRunning(ctx context.Context, gateway, elements string) error {
-	client, err := sdk.Dial(gateway)
+func keepRunning(ctx context.Context, s *payhub, elements string) error {
+	client, err := sdk.Dial(s.addresses["grpc"])
 	if err != nil {
 		return err
 	}
@@ -71,17 +71,33 @@ func keepRunning(ctx context.Context, gateway, elements string) error {
 	if _, err := client.Deploy(ctx, sdk.Resource{Name: "runaway.bpmn", Content: []byte(model)}); err != nil {
 		return err
 	}
-	for {
+	for n := 1; ; n++ {
+		s.bench.say("runaway instance %d starts", n)
 		instance, err := client.Create(ctx, "runaway", map[string]any{"next": "runaway", "list": []string{}, "item": strings.Repeat("x", 100)})
-		for view := (sdk.InstanceView{}); err == nil && !view.Stuck; {
-			if err = pause(ctx, 100*time.Millisecond); err == nil {
-				view, err = client.LookupInstance(ctx, instance.Key)
-			}
+		if err == nil {
+			err = awaitIncidents(ctx, s, true)
 		}
 		if err == nil {
 			err = client.Cancel(ctx, instance.Key)
 		}
+		if err == nil {
+			err = awaitIncidents(ctx, s, false)
+		}
 		if err != nil {
+			return err
+		}
+	}
+}
+
+// awaitIncidents polls the operators' list until it has open incidents, or none. Lookup would walk the whole tree of instances.
+func awaitIncidents(ctx context.Context, s *payhub, open bool) error {
+	caller := &payer{http: http.DefaultClient}
+	for {
+		var list struct{ Items []struct{} }
+		if err := caller.call(ctx, http.MethodGet, "http://"+s.addresses["http"]+"/api/v1/incidents?state=OPEN&limit=1", "", "", &list); err != nil || (len(list.Items) > 0) == open {
+			return err
+		}
+		if err := pause(ctx, lookAgain); err != nil {
 			return err
 		}
 	}
