@@ -24,6 +24,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -71,7 +72,7 @@ func newHub(t testing.TB, options ...api.Option) *hub {
 		t.Fatal(err)
 	}
 	h := &hub{TB: t, engine: e, mux: http.NewServeMux(), log: &bytes.Buffer{}}
-	options = append([]api.Option{api.Logger(slog.New(slog.NewTextHandler(h, nil))), api.Patience(2 * time.Second)}, options...)
+	options = append([]api.Option{api.Logger(slog.New(slog.NewTextHandler(h, nil))), api.Patience(testkit.Timeout)}, options...)
 	api.New(client, tenants, options...).Register(h.mux)
 	return h
 }
