@@ -14,7 +14,7 @@ import (
 // clientFiles are the files with which a command calls a gateway: --cert, --key and --ca.
 type clientFiles struct{ cert, key, ca string }
 
-// on tells whether calls are made with TLS.
+// on reports whether calls are made with TLS.
 func (f clientFiles) on() bool { return f != clientFiles{} }
 
 // open reads the files for calls of host; it is called only where TLS is on. A command is over long before a file is

@@ -31,10 +31,10 @@ func (s simServer) serve(ctx context.Context, a *app, handler http.Handler, besi
 	ending.Go(func() { beside(running) })
 	ending.Go(func() {
 		<-running.Done()
-		patience, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+		deadline, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()
-		if web.Shutdown(patience) != nil {
-			_ = web.Close() // whoever still waits is not waited for
+		if web.Shutdown(deadline) != nil {
+			_ = web.Close() // drops the requests that are still open
 		}
 	})
 	defer ending.Wait()
