@@ -104,6 +104,8 @@ type core struct {
 	tokens  oauth2.TokenSource
 	locks   accountLocks
 	guard   *guard.Guard // around this core
+
+	indexEnds indexEnds
 }
 
 var (

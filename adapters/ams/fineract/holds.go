@@ -8,48 +8,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
 )
-
-// Fineract shows the amount and day of a hold, but not its transfer code. So the notes have an index from account, amount and day
-// to references, and a hold is confirmed by replaying its command.
-
-func indexNote(account ams.Account, total int64, day time.Time, n int) string {
-	return "held:" + uuid.NewSHA1(namespace, fmt.Appendf(nil, "%s|%d|%s|%d", account, total, day.Format(time.DateOnly), n)).String()
-}
-
-// index adds a hold to the index before it is placed.
-func (c *core) index(ctx context.Context, m guard.Move, total int64) error {
-	today := c.options.Now().UTC()
-	name := func(n int) string { return indexNote(m.Account, total, today, n) }
-	n, err := c.firstNote(ctx, name, func(note []byte) bool { return note == nil })
-	for there := []byte(nil); err == nil && string(there) != string(m.Reference); n++ {
-		there, _, err = c.options.Notes.Once(ctx, name(n), []byte(m.Reference))
-	}
-	return err
-}
-
-// indexed lists the references of the indexed holds that an open hold may be. Fineract's day is that of the tenant's time zone.
-func (c *core) indexed(ctx context.Context, open ams.HeldAmount) (found []ams.Reference, err error) {
-	for offset := -1; offset <= 1; offset++ {
-		for n := 0; ; n++ {
-			reference, err := c.options.Notes.Read(ctx, indexNote(open.Account, open.Amount.Minor, open.Placed.AddDate(0, 0, offset), n))
-			if err != nil {
-				return nil, err
-			}
-			if reference == nil {
-				break
-			}
-			found = append(found, ams.Reference(reference))
-		}
-	}
-	return found, nil
-}
 
 // holdSearch is one run of HeldBefore.
 type holdSearch struct {

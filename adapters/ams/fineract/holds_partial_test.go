@@ -61,9 +61,9 @@ func (u unindexed) Once(ctx context.Context, name string, value []byte) (there [
 
 func TestHoldsOfTheFirstReleaseAreFound(t *testing.T) {
 	var upgraded, denied atomic.Bool
-	var days atomic.Int64
+	var days, minutes atomic.Int64
 	var double http.Handler
-	now := func() time.Time { return time.Date(2026, 1, 1+int(days.Load()), 12, 0, 0, 0, time.UTC) }
+	now := func() time.Time { return time.Date(2026, 1, 1+int(days.Load()), 12, int(minutes.Load()), 0, 0, time.UTC) }
 	options := mifos
 	options.Now = now
 	system := bank(t, options, func(h http.Handler) http.Handler {
@@ -86,6 +86,7 @@ func TestHoldsOfTheFirstReleaseAreFound(t *testing.T) {
 	}
 	must(t, holdOf(t, system, "old", 100).Err())
 	upgraded.Store(true)
+	minutes.Add(1) // drops the adapter's cache, as the restart of an upgrade does
 	must(t, holdOf(t, system, "new", 100).Err())
 	prepare(t, double, "alice", "another-program", "2", "")
 	prepare(t, double, "alice", "elsewhere:hold", "3", "hold elsewhere:hold")

@@ -98,7 +98,11 @@ func Call(ctx context.Context, client *http.Client, request Request) (Reply, err
 // read reads the body of an answer: all of it, or it fails.
 func (r Request) read(answer *http.Response) ([]byte, error) {
 	if r.Stream != nil && answer.StatusCode == http.StatusOK {
-		return nil, r.Stream(answer.Body)
+		if err := r.Stream(answer.Body); err != nil {
+			return nil, err
+		}
+		_, _ = io.CopyN(io.Discard, answer.Body, 512) // a decoder stops before the end, and only a drained connection is reused
+		return nil, nil
 	}
 	text, err := io.ReadAll(io.LimitReader(answer.Body, mostBytes+1))
 	if len(text) > mostBytes {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -28,7 +29,7 @@ type Tenant struct {
 // long as it does. Payments are looked up under the tenants and APIs given. Notes about anything else, and about payments without a
 // journal, go to [guard.EngineNotes].
 func InJournals(engine *sdk.Client, tenant string, tenants []Tenant, apis []string) guard.Notes {
-	return &journalNotes{engine: engine, outside: guard.EngineNotes(engine, tenant), tenant: tenant, tenants: tenants, apis: apis, owners: map[owned]int64{}}
+	return &journalNotes{engine: engine, outside: guard.EngineNotes(engine, tenant), tenant: tenant, tenants: tenants, apis: apis, owners: map[owned]home{}}
 }
 
 // These three are the stored forms of package guard, which never change.
@@ -55,13 +56,19 @@ type journalNotes struct {
 	apis    []string
 
 	mu     sync.Mutex
-	owners map[owned]int64 // a cache of instance keys
+	owners map[owned]home // a cache
 }
 
 // owned names one side of a payment.
 type owned struct {
 	transactionID string
 	payee         bool
+}
+
+// home is the instance of one side of a payment.
+type home struct {
+	instance  int64
+	journaled bool // its notes are in its journal
 }
 
 const maxCachedOwners = 10_000
@@ -71,6 +78,11 @@ var reference = regexp.MustCompile(`(?:^|:)([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}
 
 // Once writes a register unless it has been written.
 func (n *journalNotes) Once(ctx context.Context, name string, value []byte) (there []byte, written bool, err error) {
+	if known := n.cached(name); known.journaled {
+		if there, written, err = n.onceIn(ctx, known.instance, name, value); !errors.Is(err, sdk.ErrNotFound) {
+			return there, written, err
+		}
+	}
 	owner, err := n.owner(ctx, name)
 	switch {
 	case err != nil:
@@ -78,7 +90,11 @@ func (n *journalNotes) Once(ctx context.Context, name string, value []byte) (the
 	case len(owner.Journal) == 0:
 		return n.onceOutside(ctx, name, value)
 	}
-	text, written, err := n.engine.AppendJournal(ctx, sdk.Append{Instance: owner.Key, Name: n.entryName(name), Variables: note{string(value)}, Unique: true})
+	return n.onceIn(ctx, owner.Key, name, value)
+}
+
+func (n *journalNotes) onceIn(ctx context.Context, instance int64, name string, value []byte) (there []byte, written bool, err error) {
+	text, written, err := n.engine.AppendJournal(ctx, sdk.Append{Instance: instance, Name: n.entryName(name), Variables: note{string(value)}, Unique: true})
 	if err != nil {
 		return nil, false, err
 	}
@@ -125,6 +141,9 @@ func (n *journalNotes) Read(ctx context.Context, name string) ([]byte, error) {
 // recovered rebuilds the intent of a hold that the payment knows to be done, if its note is gone. The guard then queries the account
 // system instead of assuming that nothing is held.
 func (n *journalNotes) recovered(name string, view sdk.InstanceView) ([]byte, error) {
+	if !strings.HasPrefix(name, intentPrefix) { // most misses are fences, which need not fold the journal
+		return nil, nil
+	}
 	p := payment.Of(view)
 	hold := ams.Reference(contract.Key(p.Terms.TransactionID, contract.OpHold))
 	account, sum := p.Reported.PayerLookup.Account, p.Terms.Amount
@@ -143,37 +162,42 @@ func (n *journalNotes) entryName(name string) string { return "note " + n.tenant
 // owner reads the payment that a name is about; the zero view if there is none. A flow that starts with the quote is found by its
 // transfer only after the credit, so its notes stay outside the journal.
 func (n *journalNotes) owner(ctx context.Context, name string) (sdk.InstanceView, error) {
-	view, err := n.find(ctx, name)
-	if len(view.Journal) > 0 && payment.Of(sdk.InstanceView{Journal: view.Journal[:1]}).Terms.FromQuote {
-		view.Journal = nil
-	}
-	return view, err
-}
-
-func (n *journalNotes) find(ctx context.Context, name string) (sdk.InstanceView, error) {
-	m := reference.FindStringSubmatch(name)
-	if m == nil {
+	side, ok := sideOf(name)
+	if !ok {
 		return sdk.InstanceView{}, nil
 	}
-	side := owned{m[1], m[2] == string(contract.OpCredit) || m[2] == string(contract.OpReverse)}
-	n.mu.Lock()
-	instance := n.owners[side]
-	n.mu.Unlock()
-	if instance != 0 {
-		if view, err := n.engine.LookupInstance(ctx, instance); !errors.Is(err, sdk.ErrNotFound) {
+	if known := n.cached(name); known.instance != 0 {
+		if view, err := n.engine.LookupInstance(ctx, known.instance); !errors.Is(err, sdk.ErrNotFound) {
+			if !known.journaled {
+				view.Journal = nil
+			}
 			return view, err
 		}
 	}
 	for _, key := range n.candidates(side, payment.TenantHint(ctx)) {
 		view, err := n.engine.Lookup(ctx, key)
-		if err == nil {
-			n.remember(side, view.Key)
+		if errors.Is(err, sdk.ErrNotFound) {
+			continue
 		}
-		if !errors.Is(err, sdk.ErrNotFound) {
+		if err != nil {
 			return view, err
 		}
+		if len(view.Journal) > 0 && payment.Of(sdk.InstanceView{Journal: view.Journal[:1]}).Terms.FromQuote {
+			view.Journal = nil
+		}
+		n.remember(side, home{view.Key, len(view.Journal) > 0})
+		return view, nil
 	}
 	return sdk.InstanceView{}, nil
+}
+
+// sideOf returns the side of the payment that a name is about, if any.
+func sideOf(name string) (side owned, ok bool) {
+	m := reference.FindStringSubmatch(name)
+	if m == nil {
+		return side, false
+	}
+	return owned{m[1], m[2] == string(contract.OpCredit) || m[2] == string(contract.OpReverse)}, true
 }
 
 // candidates are the keys that a payment may have. At most one of them ever exists, so that a register has one home: a transfer over a
@@ -196,11 +220,19 @@ func (n *journalNotes) candidates(side owned, likely string) (keys []sdk.OnceKey
 	return keys
 }
 
-func (n *journalNotes) remember(side owned, instance int64) {
+// cached returns the zero home if the name's is not known.
+func (n *journalNotes) cached(name string) home {
+	side, _ := sideOf(name)
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.owners[side]
+}
+
+func (n *journalNotes) remember(side owned, at home) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if len(n.owners) >= maxCachedOwners {
 		clear(n.owners)
 	}
-	n.owners[side] = instance
+	n.owners[side] = at
 }
