@@ -125,12 +125,13 @@ func openFineract(t Tenant, a config.AccountSystem) (ams.System, error) {
 		return nil, fmt.Errorf("timeZone: %w (name one such as Africa/Nairobi)", err)
 	}
 	return fineract.New(fineract.Options{
-		URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, OAuth: clientCredentials(a), Zone: zone, Notes: t.Notes, HTTP: limitedClient(t.ID, a.Limits),
+		URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, OAuth: clientCredentials(a), Zone: zone, Notes: t.Notes,
+		HTTP: t.node.limitedClient(t.ID, a.Limits, nil),
 	})
 }
 
 func openBlnk(t Tenant, a config.AccountSystem) (ams.System, error) {
-	return blnk.New(blnk.Options{URL: a.URL, Key: a.Password, Precision: int64(a.Precision), Notes: t.Notes, HTTP: limitedClient(t.ID, a.Limits)})
+	return blnk.New(blnk.Options{URL: a.URL, Key: a.Password, Precision: int64(a.Precision), Notes: t.Notes, HTTP: t.node.limitedClient(t.ID, a.Limits, nil)})
 }
 
 func openHTTPAdapter(t Tenant, a config.AccountSystem) (ams.System, error) {
@@ -165,9 +166,7 @@ func (t Tenant) adapterClient(address string, files config.Certificates, limits 
 	if err != nil {
 		return nil, fmt.Errorf("tls: %w", err)
 	}
-	transport := PooledTransport(security)
-	t.node.onClose(transport.CloseIdleConnections)
-	return limitedClientOn(transport, t.ID, limits), nil
+	return t.node.limitedClient(t.ID, limits, security), nil
 }
 
 // clientCredentials returns nil without a token URL.

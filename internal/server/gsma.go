@@ -48,17 +48,17 @@ func openWallets(h *Host) (pheegsma.Providers, error) {
 		if t.GSMA.URL == "" && h.dev {
 			t.GSMA.URL, t.GSMA.CallbackURL = simulated, "http://"+h.listeners.address(listenHTTP)
 		}
-		return openWallet(t.ID, t.GSMA)
+		return openWallet(h, t.ID, t.GSMA)
 	})
 }
 
-func openWallet(tenant string, s config.GSMA) (pheegsma.Provider, error) {
+func openWallet(h *Host, tenant string, s config.GSMA) (pheegsma.Provider, error) {
 	if s.URL == "" {
 		return nil, nil
 	}
 	c := gsma.Config{
 		BaseURL: s.URL, CallbackURL: callbackURL(s.CallbackURL, gsmaCallbacks), Tenant: tenant, APIKey: s.APIKey, ClientID: s.ClientID,
-		HTTP: limitedClient(tenant, s.Limits),
+		HTTP: h.limitedClient(tenant, s.Limits, nil),
 	}
 	if o := s.OAuth; o.TokenURL != "" {
 		tokens := (&clientcredentials.Config{TokenURL: o.TokenURL, ClientID: o.ClientID, ClientSecret: o.ClientSecret}).TokenSource(context.Background())

@@ -14,12 +14,9 @@ func limits(c config.Limits) limit.Limits {
 }
 
 // limitedClient calls one system of one tenant. It follows no redirect: credentials and payment orders are only for the configured address.
-func limitedClient(tenant string, c config.Limits) *http.Client {
-	return limitedClientOn(nil, tenant, c)
-}
-
-// limitedClientOn is limitedClient on a transport of its own.
-func limitedClientOn(base http.RoundTripper, tenant string, c config.Limits) *http.Client {
+func (l *lifecycle) limitedClient(tenant string, c config.Limits, security *tls.Config) *http.Client {
+	base := PooledTransport(security)
+	l.onClose(base.CloseIdleConnections)
 	return &http.Client{
 		Transport:     limit.TenantTransport(tenant, limit.New(limit.Same(limits(c))), base),
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },

@@ -50,16 +50,16 @@ func openBusinesses(h *Host) (pheempesa.Providers, error) {
 				Shortcode: "174379", Passkey: "dev", ConsumerKey: "dev", ConsumerSecret: "dev",
 			}
 		}
-		return openBusiness(t.ID, t.MPESA)
+		return openBusiness(h, t.ID, t.MPESA)
 	})
 }
 
-func openBusiness(tenant string, s config.MPESA) (pheempesa.Provider, error) {
+func openBusiness(h *Host, tenant string, s config.MPESA) (pheempesa.Provider, error) {
 	if s.URL == "" {
 		return nil, nil
 	}
 	return mpesa.New(mpesa.Config{
 		BaseURL: s.URL, CallbackURL: callbackURL(s.CallbackURL, mpesaCallbacks), Tenant: tenant, Shortcode: s.Shortcode, Passkey: s.Passkey, Till: s.Till,
-		ConsumerKey: s.ConsumerKey, ConsumerSecret: s.ConsumerSecret, HTTP: limitedClient(tenant, s.Limits),
+		ConsumerKey: s.ConsumerKey, ConsumerSecret: s.ConsumerSecret, HTTP: h.limitedClient(tenant, s.Limits, nil),
 	})
 }
