@@ -98,19 +98,26 @@ type labels struct {
 
 // readFacts reads the facts of a payment, a JSON object.
 func readFacts(text []byte) (f facts) {
-	readLenient(text, &f)
+	f.read(text)
 	if f.TransactionID == "" {
 		known := map[string]json.RawMessage{}
 		readLenient(text, &known)
 		contract.NameIncoming(known)
 		if named, err := json.Marshal(known); err == nil {
-			f = facts{}
+			f = facts{Movements: f.Movements, Labels: f.Labels}
 			readLenient(named, &f)
 		}
 	}
-	readLenient(text, &f.Movements)
-	readLenient(text, &f.Labels)
 	return f
+}
+
+// read fills all parts of the facts in one pass.
+func (f *facts) read(text []byte) {
+	readLenient(text, &struct {
+		*facts
+		*movedMoney
+		*labels
+	}{f, &f.Movements, &f.Labels})
 }
 
 // readLenient fills the fields of a struct from an object. When a member has another shape than its field, the others are read

@@ -14,10 +14,15 @@ func (m *Masker) JSON(text []byte) []byte {
 	if !p.value(patterns) || len(bytes.TrimSpace(text[p.at:])) > 0 {
 		return p.broken()
 	}
+	return p.result()
+}
+
+// result is the text with its replacements.
+func (p *pass) result() []byte {
 	if p.out == nil {
-		return text
+		return p.in
 	}
-	return append(p.out, text[p.copied:]...)
+	return append(p.out, p.in[p.copied:]...)
 }
 
 // pass is one way through a text. Up to copied, in is in out.
@@ -48,7 +53,7 @@ func (p *pass) replace(start int, by []byte) {
 }
 
 func (p *pass) space() {
-	for p.at < len(p.in) && (p.in[p.at] == ' ' || p.in[p.at] == '\n' || p.in[p.at] == '\t' || p.in[p.at] == '\r') {
+	for p.at < len(p.in) && isSpace(p.in[p.at]) {
 		p.at++
 	}
 }
@@ -88,7 +93,7 @@ func (p *pass) value(t treatment) bool {
 		}
 		return ok
 	default:
-		for p.at < len(p.in) && bytes.IndexByte([]byte(",]} \n\r\t"), p.in[p.at]) < 0 {
+		for p.at < len(p.in) && !endsWord(p.in[p.at]) {
 			p.at++
 		}
 		word := p.in[start:p.at]
@@ -98,6 +103,11 @@ func (p *pass) value(t treatment) bool {
 		return len(word) > 0
 	}
 }
+
+// endsWord reports whether a character ends a number, true, false or null.
+func endsWord(c byte) bool { return c == ',' || c == '}' || c == ']' || isSpace(c) }
+
+func isSpace(c byte) bool { return c <= ' ' && (c == ' ' || c == '\n' || c == '\t' || c == '\r') }
 
 func (p *pass) list(t treatment) bool {
 	if p.next(']') {
@@ -238,7 +248,7 @@ func (p *pass) variable(t treatment) bool {
 	if !inner.value(t) { // nested too deeply
 		p.replace(start, quote(inner.broken()))
 	} else if inner.out != nil {
-		p.replace(start, quote(append(inner.out, text[inner.copied:]...)))
+		p.replace(start, quote(inner.result()))
 	}
 	return true
 }

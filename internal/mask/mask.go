@@ -64,13 +64,14 @@ const (
 
 // Masker hides what its options say. It is safe for use by many goroutines.
 type Masker struct {
-	fields   map[string]treatment // by folded name
-	endings  []ending
-	typed    bool // values of variables are JSON, not texts of JSON
-	parties  bool // payer and payee are hidden where they are strings
-	patterns map[string]bool
-	hashes   sync.Pool
-	seen     atomic.Pointer[map[string]treatment] // names as they were met; a map is never changed
+	fields     map[string]treatment // by folded name
+	endings    []ending
+	typed      bool // values of variables are JSON, not texts of JSON
+	parties    bool // payer and payee are hidden where they are strings
+	inEnvelope bool // a field of a record's envelope is hidden
+	patterns   map[string]bool
+	hashes     sync.Pool
+	seen       atomic.Pointer[map[string]treatment] // names as they were met; a map is never changed
 }
 
 // ending is what happens to all fields whose folded names end so.
@@ -107,6 +108,7 @@ func New(o Options) (*Masker, error) {
 		}
 		m.patterns[name] = true
 	}
+	m.inEnvelope = m.hidesEnvelope()
 	m.seen.Store(&map[string]treatment{})
 	m.hashes.New = func() any { return hmac.New(sha256.New, o.Key) }
 	return m, nil
