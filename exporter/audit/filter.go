@@ -11,7 +11,7 @@ import (
 // Filter says which records a sink gets. The zero value is what Zeebe's exporters take when nothing is set: events of
 // all its value types but JOB_BATCH and PROCESS_EVENT.
 type Filter struct {
-	// Records are the kinds of records: event, command, rejection. Empty is event.
+	// Records are the kinds of records: event, command, rejection. Empty is event; "none" is for a stream of payment events alone.
 	Records []string `koanf:"records"`
 	// Include are the only value types, by Zeebe's names, in place of the usual ones; "usual" among them stands for
 	// those. payhub's own value types (EXPORTER, CREATED_ONCE …) come only if they are named here.
@@ -31,9 +31,12 @@ func (f Filter) Accept() (func(*record.Record) bool, error) {
 	var kinds [3]bool
 	kinds[record.Event] = len(f.Records) == 0
 	for _, name := range f.Records {
+		if len(f.Records) == 1 && strings.EqualFold(name, "none") {
+			break
+		}
 		kind := slices.Index([]string{"event", "command", "rejection"}, strings.ToLower(name))
 		if kind < 0 {
-			return nil, fmt.Errorf("filter.records has %q: there are event, command and rejection", name)
+			return nil, fmt.Errorf("filter.records has %q: there are event, command and rejection, or none alone", name)
 		}
 		kinds[kind] = true
 	}

@@ -25,6 +25,7 @@ func TestFilters(t *testing.T) {
 		{audit.Filter{Include: []string{"usual", "job-batch", "CREATED_ONCE"}}, "y..yyy"},
 		{audit.Filter{Include: []string{"VARIABLE"}}, "....y."},
 		{audit.Filter{Exclude: []string{"variable"}}, "y....."},
+		{audit.Filter{Records: []string{"none"}}, "......"},
 	} {
 		accept, err := c.filter.Accept()
 		if err != nil {
@@ -43,6 +44,7 @@ func TestFilters(t *testing.T) {
 		want   string
 	}{
 		{audit.Filter{Records: []string{"events"}}, `filter.records has "events"`},
+		{audit.Filter{Records: []string{"none", "event"}}, "or none alone"},
 		{audit.Filter{Exclude: []string{"JOBS"}}, `filter.exclude has "JOBS", which is not a value type (there are usual, JOB, `},
 		{audit.Filter{Exclude: []string{"usual"}}, "filter leaves no value type"},
 	} {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/ed25519"
+	"errors"
 	"fmt"
 	"maps"
 	"strings"
@@ -94,6 +95,9 @@ func readExporter(ctx context.Context, c *config.Loaded, settings map[string]any
 	if one.accept, err = entry.Filter.Accept(); err != nil {
 		return one, err
 	}
+	if kinds := entry.Filter.Records; len(kinds) == 1 && strings.EqualFold(kinds[0], "none") && !entry.Payments {
+		return one, errors.New("filter.records is none, which leaves nothing to export: set payments: true")
+	}
 	if one.masks = c.Mask.Mode == "on"; entry.Mask != nil {
 		one.masks = *entry.Mask
 	}
@@ -119,7 +123,7 @@ func auditExporters(n *node, keys *auditKeys, list []configuredExporter) ([]engi
 				if err != nil {
 					return nil, err
 				}
-				options.Mask = masker.JSON
+				options.Mask = masker.Record
 			}
 			return audit.New(one.sink(), options), nil
 		}

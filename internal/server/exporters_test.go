@@ -39,6 +39,7 @@ func TestEntriesOfExportersAreReadStrictly(t *testing.T) {
 	for exporters, want := range map[string]string{
 		`[{kind: tried}, {kind: tried}]`:                         "exporters: entry 2 (tried): the id tried is in use",
 		`[{kind: tried, id: operations-store}]`:                  "the id operations-store is in use",
+		`[{kind: tried, filter: {records: [none]}}]`:             "set payments: true",
 		`[{kind: trie}]`:                                         `no exporter of the kind "trie"`,
 		`[{kind: tried, wheer: x}]`:                              "unknown key wheer (the nearest is where)",
 		`[{kind: tried, filter: {exclude: [JOBS]}}]`:             `filter.exclude has "JOBS"`,

@@ -69,6 +69,25 @@ func TestPaymentEventsAcrossARestartAndALateBooking(t *testing.T) {
 	})
 }
 
+func TestPaymentEventsCanBeExportedAlone(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		p := dev.Start(t, "", "--exporters", fmt.Sprintf("[{kind: file, dir: %q, payments: true, filter: {records: [none]}}]", dir))
+		p.AwaitEnd(p.Begin("alone", dev.TransferBody("10.50", "USD")))
+		testkit.Contains(t, "RECEIVED RESERVED COMMITTED", func() string {
+			states, _ := exportedStates(dir)
+			return strings.Join(states, " ")
+		})
+		if _, text := exportedStates(dir); bytes.Contains(text, []byte(`"valueType"`)) {
+			t.Errorf("the stream has records: %s", text)
+		}
+		key := strings.TrimSpace(dev.Run(t, nil, "audit", "key", "--data", p.Data).Out)
+		if r := dev.Run(t, nil, "audit", "verify", dir, "--exporter", "file", "--public-key", key, "--management-address", p.Addresses.Management); r.Code != 0 {
+			t.Errorf("audit verify: %+v", r)
+		}
+	})
+}
+
 func TestAPaymentWithoutProgressGetsAnIncident(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "credit_payee", "--hub.stallTimeout", "5s")
