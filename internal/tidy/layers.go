@@ -97,6 +97,7 @@ var layers = []layer{
 	{"internal/hooks", []string{"connectors/sdk", "engine/gatewaypb", "flows", "hub/tenant", "internal/payment"}},
 	{"internal/httpguard", nil},
 	{"internal/libcrypto", nil},
+	{"internal/timerslack", nil},
 	{"internal/mask", nil},
 	{"internal/network", nil},
 	{"internal/mobile", []string{"connectors/sdk", "connectors/gsma", "connectors/mpesa", "connectors/phee/sendings", "connectors/phee/shape", "flows/contract", "internal/payment"}},
@@ -171,8 +172,8 @@ func (l layer) permits(target string) bool {
 	})
 }
 
-// cgoHomes are the only packages that may call C: the state, and RSA signatures, which can do without (docs/adr/0032).
-var cgoHomes = []string{"engine/storage", "internal/libcrypto"}
+// cgoHomes are the only packages that may call C: the state, RSA signatures, which can do without (docs/adr/0032), and one prctl.
+var cgoHomes = []string{"engine/storage", "internal/libcrypto", "internal/timerslack"}
 
 // checkCgo refuses C elsewhere: everything but the state builds and runs without a compiler.
 func checkCgo(h *House) (found []Offence) {

@@ -53,7 +53,7 @@ const (
 	probeTimeout   = 150 * time.Millisecond
 	suspicion      = 3
 	suspicionMax   = 2
-	gossipInterval = 20 * time.Millisecond
+	gossipInterval = 100 * time.Millisecond
 	gossipNodes    = 3
 	// retransmits is how often a node passes a message on, in packets to gossipNodes others each. With 4
 	// (the library's default), one in 200 misses one of five nodes until the next exchange.
