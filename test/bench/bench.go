@@ -13,9 +13,10 @@ import (
 
 // options are the flags.
 type options struct {
-	only, binary, data             string
-	quick, noZeebe, alone, profile bool
-	runs                           int
+	only, binary, releaseBinary, data string
+	quick, noZeebe, alone, profile    bool
+	runs, waiting                     int
+	soak                              time.Duration
 }
 
 // bench is one run: what is measured, with what, and the results so far.
@@ -24,11 +25,8 @@ type bench struct {
 	root   string // of the repository
 	folder string // everything this run writes; deleted at the end
 	load   loader
-	oracle string // the oracle's start script; empty without it
+	shared string // the folder with the baselines and their load generator; empty without it
 	table  table
-	// zeebePaced is what Zeebe showed at a rate it can do, for the latencies.
-	zeebePaced result
-	core       *coreResult // once measured
 }
 
 // newBench builds what is measured and measures the disk.
@@ -65,20 +63,16 @@ func (b *bench) prepare(ctx context.Context) error {
 			return err
 		}
 	}
+	b.load = ownLoad{}
 	shared := filepath.Join(b.root, "..", "shared")
-	if _, err := os.Stat(filepath.Join(shared, "load", "main.go")); err == nil && !b.alone {
-		if b.load, err = b.buildLoad(ctx, filepath.Join(shared, "load")); err != nil {
+	if _, err := os.Stat(filepath.Join(shared, "load", "main.go")); err != nil || b.alone {
+		b.say("../shared is absent or not wanted: payhub is measured with this program's generator, without Zeebe and the spike")
+	} else {
+		generator, err := b.buildCopy(ctx, filepath.Join(shared, "load"))
+		if err != nil {
 			return err
 		}
-	} else {
-		b.say("../shared/load is absent or not wanted: payhub is measured with the generator of this program")
-		b.load = ownLoad{}
-	}
-	script := filepath.Join(shared, "oracle", "run")
-	if _, err := os.Stat(script); err == nil && !b.noZeebe && !b.alone {
-		b.oracle = script
-	} else {
-		b.say("../shared/oracle is absent or not wanted: the baseline is the core alone, not Zeebe")
+		b.shared, b.load = shared, sharedLoad{generator, b.say}
 	}
 	return b.measureDisk()
 }
@@ -109,12 +103,12 @@ func (b *bench) window(d time.Duration) time.Duration {
 	return d
 }
 
-// waiting is how many instances wait in the figures about them.
-func (b *bench) waiting() int {
+// size makes a count ten times smaller in a quick run.
+func (b *bench) size(n int) int {
 	if b.quick {
-		return 100_000
+		return n / 10
 	}
-	return 1_000_000
+	return n
 }
 
 // machine says what else runs: figures of a busy machine are worth less.

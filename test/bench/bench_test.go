@@ -26,12 +26,12 @@ func TestVerdicts(t *testing.T) {
 		figure figure
 		want   string
 	}{
-		"less is better, aim":          {figure{value: 0.1, now: 0.4, aim: 0.1}, "aim reached"},
-		"less is better, now":          {figure{value: 0.3, now: 0.4, aim: 0.1}, "reached"},
-		"less is better, missed":       {figure{value: 0.5, now: 0.4, aim: 0.1}, "MISSED"},
-		"more is better, missed":       {figure{value: 99, now: 100, aim: 300, higher: true}, "MISSED"},
-		"a ratio counts, not the rate": {figure{value: 4000, baseline: 400, byRatio: true, higher: true, now: 10, aim: 25}, "reached"},
-		"a ratio without a baseline":   {figure{value: 4000, byRatio: true, higher: true, now: 10, aim: 25}, "no baseline"},
+		"an upper bound is met":        {figure{value: 0.4, target: atMost(0.4)}, "met"},
+		"an upper bound is missed":     {figure{value: 0.5, target: atMost(0.4)}, "MISSED"},
+		"a lower bound is missed":      {figure{value: 99, target: atLeast(100)}, "MISSED"},
+		"a ratio counts, not the rate": {figure{value: 4000, baseline: 500, target: ratioAtLeast(10)}, "MISSED"},
+		"a ratio is value by baseline": {figure{value: 2, baseline: 4, target: ratioAtMost(0.5)}, "met"},
+		"a ratio without a baseline":   {figure{value: 4000, target: ratioAtLeast(10)}, "no baseline"},
 		"no target":                    {figure{value: 1}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -44,16 +44,16 @@ func TestVerdicts(t *testing.T) {
 
 func TestTheTableIsMarkdown(t *testing.T) {
 	var out strings.Builder
-	(&table{[]figure{{name: "rate", unit: "/s", value: 12345, higher: true, now: 100, baseline: 10, against: "Zeebe"}}}).print(&out)
-	const want = "| rate   | 12345 /s | ≥ 100        | –   | 10 (Zeebe) | 1234  | reached |"
+	(&table{[]figure{{name: "rate", unit: "/s", value: 12345, target: ratioAtLeast(100), baseline: 10, against: "Zeebe"}}}).print(&out)
+	const want = "| rate   | 12345 /s | 10 (Zeebe) | 1234× | ≥ 100× | met |"
 	if lines := strings.Split(out.String(), "\n"); len(lines) < 3 || lines[2] != want {
 		t.Errorf("got\n%s\nwant a line\n%s", out.String(), want)
 	}
 }
 
 func TestOnlyNamedGroupsAreChosen(t *testing.T) {
-	chosen, err := choose("core,latency")
-	if err != nil || len(chosen) != 2 || chosen[0].name != "core" || chosen[1].name != "latency" {
+	chosen, err := choose("core,batch")
+	if err != nil || len(chosen) != 2 || chosen[0].name != "core" || chosen[1].name != "batch" {
 		t.Errorf("%v %v", chosen, err)
 	}
 	if _, err := choose("speed"); err == nil || !strings.Contains(err.Error(), "-list") {
@@ -68,5 +68,29 @@ func TestThePayloadHasThirtyVariables(t *testing.T) {
 	}
 	if n := len(payload); n < 700 || n > 1000 {
 		t.Errorf("%d bytes", n)
+	}
+}
+
+// rates is a variant that returns the given rates one after the other.
+func rates(perSecond ...float64) variant {
+	return func() (result, error) {
+		r := result{perSecond: perSecond[0]}
+		perSecond = perSecond[1:]
+		return r, nil
+	}
+}
+
+func TestTurnsCancelADriftOfTheHost(t *testing.T) {
+	slowing := rates(100, 90, 80, 70)
+	r, err := (&bench{}).inTurns(slowing, slowing)
+	if err != nil || r[0].perSecond != 85 || r[1].perSecond != 85 {
+		t.Errorf("got %+v, %v; want 85/s for both", r, err)
+	}
+}
+
+func TestWarmingGoesOnAfterOneFlatWindow(t *testing.T) {
+	r, err := warmed(rates(100, 200, 190, 400, 410, 380))
+	if err != nil || r.perSecond != 410 {
+		t.Errorf("got %+v, %v; want the best window, 410/s", r, err)
 	}
 }

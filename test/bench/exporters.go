@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+	"github.com/payhub/payhub/internal/chaos/bank"
 	"github.com/payhub/payhub/test/kafka"
 )
 
-// measureExporters writes to a real Kafka on the same machine: first what has gathered while Kafka was down, then instances as
-// they come, beside the same load without an exporter.
+// measureExporters compares throughput with and without an exporter to a real Kafka on the same cores.
 func measureExporters(ctx context.Context, b *bench) error {
 	m, err := b.oneTask("benchmark")
 	if err != nil {
@@ -21,53 +21,65 @@ func measureExporters(ctx context.Context, b *bench) error {
 		return err
 	}
 	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
-	if err := b.measureBacklog(ctx, m, broker); err != nil {
+	topics := 0
+	export := func(settings string) []string {
+		topics++
+		return []string{"--exporters", kafkaExporter(broker.Address, fmt.Sprint("run-", topics), settings)}
+	}
+	exportInstances := func() (result, error) { return b.onCluster(ctx, "exported", 1, 1, b.closedLoop(m), export("")...) }
+	if _, err := exportInstances(); err != nil { // warms the broker's JVM
 		return err
 	}
-	var rates, cpu [2]float64
-	var lag float64
-	for i, exporters := range []string{"[]", kafkaExporter(broker.Address, "live")} {
-		s, err := b.startPayhub(ctx, "server", "--exporters", exporters)
-		if err != nil {
-			return err
-		}
-		w := work{address: s.addresses["grpc"], servers: []*process{s.process}, model: m, inFlight: 64, warm: 3 * time.Second, window: b.window(20 * time.Second)}
-		r, behind, err := s.withLag(ctx, w)
-		s.end()
-		if err != nil {
-			return err
-		}
-		rates[i], cpu[i], lag = r.perSecond, r.cpu, behind
-	}
-	s, err := b.startPayhub(ctx, "server", "--exporters", kafkaExporter(broker.Address, "paced"))
+	instances, err := b.inTurns(func() (result, error) { return b.onCluster(ctx, "unexported", 1, 1, b.closedLoop(m)) }, exportInstances)
 	if err != nil {
 		return err
 	}
-	defer s.end()
-	kept, _, err := s.keepsUp(ctx, m, exporterRates)
-	if err != nil {
-		return err
-	}
-	b.table.add(
-		figure{name: "rate at which the exporter to Kafka lags < 2 s", unit: "/s", value: kept, higher: true},
-		figure{name: "instances/s while they are written to Kafka", unit: "/s", value: rates[1], higher: true, baseline: rates[0], against: "no exporter"},
-		figure{name: "server CPU per instance with Kafka", unit: "ms", value: cpu[1], baseline: cpu[0], against: "no exporter"},
-		figure{name: "largest lag of the exporter at that load", unit: "s", value: lag},
+	payments, err := b.inTurns(
+		func() (result, error) { return b.payOnDev(ctx, "payments-unexported", to(bank.PayeePhone)) },
+		func() (result, error) {
+			return b.payOnDev(ctx, "payments-exported", to(bank.PayeePhone), export("payments: true")...)
+		},
+		func() (result, error) {
+			return b.payOnDev(ctx, "payment-events", to(bank.PayeePhone), export("payments: true, filter: {records: [none]}")...)
+		},
 	)
+	if err != nil {
+		return err
+	}
+	for _, c := range []struct {
+		name          string
+		with, without result
+		kept          float64
+	}{
+		{"one task, all records to Kafka", instances[1], instances[0], 0.75},
+		{"local payment, all records to Kafka", payments[1], payments[0], 0.75},
+		{"local payment, only payment events to Kafka", payments[2], payments[0], 0.95},
+	} {
+		b.table.add(
+			figure{name: c.name + ": rate", unit: "/s", value: c.with.perSecond, baseline: c.without.perSecond, against: "no exporter", target: ratioAtLeast(c.kept)},
+			figure{name: c.name + ": CPU", unit: "ms", value: c.with.cpu, baseline: c.without.cpu, against: "no exporter"},
+		)
+	}
 	return nil
 }
 
-// exporterRates are tried in this order until the exporter falls behind.
-var exporterRates = []int{250, 500, 750, 1000, 1250, 1500, 2000}
-
-func kafkaExporter(address, topic string) string {
-	return fmt.Sprintf(`[{kind: kafka, brokers: ["%s"], topic: %s}]`, address, topic)
+func kafkaExporter(address, topic, settings string) string {
+	return fmt.Sprintf(`[{kind: kafka, brokers: ["%s"], topic: %s, %s}]`, address, topic, settings)
 }
 
-// measureBacklog lets records gather while Kafka is down, and looks how fast they are written when it is back.
-func (b *bench) measureBacklog(ctx context.Context, m model, broker *kafka.Broker) error {
+// measureBacklog lets records gather while Kafka is down, and measures how fast they are written when it is back.
+func measureBacklog(ctx context.Context, b *bench) error {
+	m, err := b.oneTask("benchmark")
+	if err != nil {
+		return err
+	}
+	broker, err := kafka.Start(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
 	broker.Kill()
-	s, err := b.startPayhub(ctx, "server", "--exporters", kafkaExporter(broker.Address, "backlog"))
+	s, err := b.startPayhub(ctx, "server", "--exporters", kafkaExporter(broker.Address, "backlog", ""))
 	if err != nil {
 		return err
 	}
@@ -107,7 +119,7 @@ func (b *bench) measureBacklog(ctx context.Context, m model, broker *kafka.Broke
 	count, took := float64(last.records-first.records), last.at.Sub(first.at).Seconds()
 	b.say("%d records in the topic, %.0f of them in %.1f s", last.records, count, took)
 	b.table.add(
-		figure{name: "records/s to Kafka from a backlog", unit: "/s", value: count / took, higher: true, now: 50_000},
+		figure{name: "records/s to Kafka from a backlog", unit: "/s", value: count / took, target: atLeast(50_000)},
 		figure{name: "payhub CPU per record", unit: "µs", value: (last.cpu - first.cpu).Seconds() * 1e6 / count},
 		figure{name: "Kafka CPU per record", unit: "µs", value: (last.kafka - first.kafka).Seconds() * 1e6 / count},
 	)

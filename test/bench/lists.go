@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/payhub/payhub/internal/chaos/bank"
 	"github.com/payhub/payhub/test/kafka"
 )
 
@@ -41,7 +42,7 @@ func measureLists(ctx context.Context, b *bench) error {
 		name := fmt.Sprintf("a COMMITTED payment until lists show it at %d/s, filled by %s", steadyRate, source.name)
 		b.table.add(
 			figure{name: name + ", p50", unit: "ms", value: milliseconds(behind[len(behind)/2])},
-			figure{name: name + ", longest", unit: "ms", value: milliseconds(behind[len(behind)-1]), now: lagLimit * 1000},
+			figure{name: name + ", longest", unit: "ms", value: milliseconds(behind[len(behind)-1]), target: atMost(lagLimit * 1000)},
 		)
 	}
 	return nil
@@ -53,12 +54,14 @@ func (b *bench) listsBehind(ctx context.Context, s *payhub) (behind []time.Durat
 	if b.profile {
 		go s.keepProfile("lists", b.window(20*time.Second))
 	}
-	paid := make(chan error, 1)
+	c, paid := nodes{s}.newPayer(to(bank.PayeePhone)), make(chan error, 1)
+	w := work{rate: steadyRate, warm: 2 * time.Second, window: b.window(20 * time.Second)}
+	from := time.Now().Add(w.warm)
 	go func() {
-		_, err := b.paySteadily(ctx, s)
+		_, err := callAtARate(ctx, w, c.next(ctx))
 		paid <- err
 	}()
-	for c, i := s.newPayer(), 0; ; i++ {
+	for i := 0; ; i++ {
 		select {
 		case err := <-paid:
 			if err == nil && len(behind) == 0 {
@@ -70,14 +73,14 @@ func (b *bench) listsBehind(ctx context.Context, s *payhub) (behind []time.Durat
 		default:
 		}
 		id := fmt.Sprintf("listed-%d", i)
-		if err := c.one(ctx, c.bases[0], id); err != nil {
+		if err := c.one(ctx, 0, id); err != nil {
 			return nil, errors.Join(err, <-paid)
 		}
 		committed := time.Now()
 		if err := c.listed(ctx, id); err != nil {
 			return nil, errors.Join(err, <-paid)
 		}
-		if committed.After(c.from) {
+		if committed.After(from) {
 			behind = append(behind, time.Since(committed))
 		}
 	}

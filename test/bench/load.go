@@ -26,14 +26,6 @@ type work struct {
 	poll bool
 }
 
-// result is what a generator saw in its window.
-type result struct {
-	perSecond       float64
-	cpu             float64 // of the server, ms per instance
-	p50, p99        float64 // create to completed, ms
-	refused, failed int
-}
-
 // loader drives a gateway.
 type loader interface {
 	// deploy deploys a model and does no more.
@@ -68,16 +60,6 @@ func (b *bench) oneTask(id string) (model, error) {
 type sharedLoad struct {
 	binary string
 	say    func(string, ...any)
-}
-
-// buildLoad copies the generator, whose folder may not be written to, and builds it.
-func (b *bench) buildLoad(ctx context.Context, source string) (loader, error) {
-	folder := filepath.Join(b.folder, "load")
-	if err := os.CopyFS(folder, os.DirFS(source)); err != nil {
-		return nil, err
-	}
-	binary := filepath.Join(folder, "load")
-	return sharedLoad{binary, b.say}, b.build(ctx, folder, binary, ".")
 }
 
 func (l sharedLoad) run(ctx context.Context, w work) (result, error) {

@@ -1,10 +1,9 @@
-// Bench measures payhub end to end and prints one table: each figure with its target, the baseline of the same run on the same
-// machine and the ratio between them. The baseline is the real Zeebe when the load generator and the oracle lie beside the
-// repository (../shared); without them payhub is measured alone with a small generator of its own, beside the core's benchmark.
+// Bench measures payhub end to end and prints one table: each figure with a baseline of the same run, their ratio and its target.
+// The baselines are the first release, other configurations of this tree and, where ../shared has them, Zeebe and the spike.
 //
 //	go run ./test/bench                      every figure
 //	go run ./test/bench -only throughput     one group: see -list
-//	go run ./test/bench -quick               short windows, 100,000 waiting instances
+//	go run ./test/bench -quick               short windows and small sizes
 package main
 
 import (
@@ -17,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // group is a set of figures that are measured together, on the same servers.
@@ -26,29 +26,36 @@ type group struct {
 }
 
 var groups = []group{
-	{"throughput", "instances/s and CPU per instance, closed loop, against Zeebe", measureThroughput},
-	{"latency", "create to completed at 500 instances/s", measureLatency},
-	{"cluster", "three nodes, replication factor 3, 3 partitions, against three Zeebe brokers", measureCluster},
+	{"throughput", "one node against the spike", measureThroughput},
+	{"zeebe", "one node against a warm Zeebe: one task, ten tasks, latency", measureZeebe},
+	{"cluster", "three nodes with 3 replicas of 3 partitions: against one node, against the first release, and idle", measureCluster},
 	{"followers", "CPU of followers against their leader, replication factor 3, 1 partition", measureFollowers},
 	{"partitions", "one node with 8 partitions against one with 1, at the same load", measurePartitions},
 	{"waiting", "throughput, and the restart, with instances waiting", measureWaiting},
 	{"memory", "memory of payhub dev, idle and with instances waiting", measureMemory},
 	{"operations", "the highest rate the operations store keeps up with", measureOperations},
 	{"lists", "how far lists are behind at 50 payments/s, filled by the engine and through a real Kafka", measureLists},
-	{"exporters", "records/s to a real Kafka, and what exporting costs", measureExporters},
-	{"payments", "payments/s over HTTP with both ledgers", measurePayments},
+	{"exporters", "throughput that is kept with an exporter to a real Kafka", measureExporters},
+	{"backlog", "records/s to a real Kafka after an outage", measureBacklog},
+	{"payments", "payments over HTTP on the built-in ledgers, against the first release", measurePayments},
+	{"guard", "payments through the guard on a simulated Fineract, against the first release", measureGuard},
+	{"batch", "CPU per row of a batch of 100,000 against one of 1,000", measureBatch},
 	{"runaway", "payments/s beside a faulty model that never ends", measureRunaway},
 	{"replicated", "payments/s with three copies of everything, beside one node", measureReplicatedPayments},
 	{"scheme", "payments/s through a simulated Mojaloop scheme, every message signed and checked", measureScheme},
 	{"mojaloop", "the protocol of one Mojaloop payment per side, signed and checked, beside raw RSA", measureMojaloop},
 	{"core", "the pure core alone, without log, state and network", measureCore},
+	{"soak", "three nodes with an exporter at half their capacity: memory, disk and latency over time", measureSoak},
 }
 
 func main() {
 	var o options
 	flag.StringVar(&o.only, "only", "", "groups to measure, comma separated (default: all)")
-	flag.BoolVar(&o.quick, "quick", false, "shorter windows and 100,000 waiting instances")
-	flag.IntVar(&o.runs, "runs", 1, "windows per figure of the cluster groups; the best counts (partitions: the mean), for a machine that others use too")
+	flag.BoolVar(&o.quick, "quick", false, "shorter windows and a tenth of the sizes")
+	flag.IntVar(&o.runs, "runs", 1, "how often each comparison runs its A B B A")
+	flag.IntVar(&o.waiting, "waiting", 10_000_000, "number of waiting instances")
+	flag.DurationVar(&o.soak, "soak", time.Hour, "duration of the soak")
+	flag.StringVar(&o.releaseBinary, "release", "", "binary of the first release (default: built from commit "+releaseCommit+")")
 	flag.BoolVar(&o.noZeebe, "no-zeebe", false, "leave the real Zeebe out")
 	flag.BoolVar(&o.alone, "alone", false, "measure payhub alone, as if ../shared were absent")
 	flag.StringVar(&o.binary, "payhub", "", "binary to measure (default: built from this tree)")

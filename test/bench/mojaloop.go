@@ -32,7 +32,7 @@ func measureMojaloop(ctx context.Context, b *bench) error {
 			return fmt.Errorf("no result of the %s in the benchmark's output:\n%s", side, out)
 		}
 		b.table.add(figure{
-			name: "mojaloop: protocol of one payment, " + side, unit: "ms CPU", value: milliseconds[side], now: mostP2P,
+			name: "mojaloop: protocol of one payment, " + side, unit: "ms CPU", value: milliseconds[side], target: atMost(mostP2P),
 			baseline: milliseconds[side+"_raw_RSA"], against: "raw RSA",
 		})
 	}

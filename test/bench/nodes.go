@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
 	"os/exec"
 	"regexp"
 	"strconv"
@@ -56,6 +57,9 @@ func (n nodes) settle(ctx context.Context, partitions int) error {
 			return err
 		}
 	}
+	if err := n[0].rebalance(ctx); err != nil {
+		return err
+	}
 	most := (partitions + len(n) - 1) / len(n)
 	return n[0].until(ctx, time.Minute, "leader of each partition, spread over the nodes", func() bool {
 		all := 0
@@ -68,6 +72,19 @@ func (n nodes) settle(ctx context.Context, partitions int) error {
 		}
 		return all == partitions
 	})
+}
+
+// rebalance spreads the leaders now; the nodes would do it only after some 20 s.
+func (s *payhub) rebalance(ctx context.Context) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+s.addresses["management"]+"/actuator/rebalance", nil)
+	if err != nil {
+		return err
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	return response.Body.Close() // a refusal only costs that time
 }
 
 // leads is how many partitions a node leads now.
@@ -152,4 +169,22 @@ func (n nodes) wire(ctx context.Context) (sum float64, err error) {
 		sum += bytes
 	}
 	return sum, nil
+}
+
+// spent is what nodes have written to their logs and been told to do so far.
+type spent struct{ logged, commands float64 }
+
+func (n nodes) spent(ctx context.Context) (s spent, err error) {
+	if s.logged, err = n.sum(ctx, "payhub_log_bytes_total"); err == nil {
+		s.commands, err = n.sum(ctx, "payhub_partition_commands_total")
+	}
+	return s, err
+}
+
+// paymentAPIs are where the nodes take payments.
+func (n nodes) paymentAPIs() (bases []string) {
+	for _, s := range n {
+		bases = append(bases, "http://"+s.addresses["http"])
+	}
+	return bases
 }

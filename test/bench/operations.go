@@ -29,7 +29,7 @@ func measureOperations(ctx context.Context, b *bench) error {
 		return err
 	}
 	b.table.add(
-		figure{name: "rate at which the operations store lags < 2 s", unit: "/s", value: best, higher: true, now: 500, aim: 3000},
+		figure{name: "rate at which the operations store lags < 2 s", unit: "/s", value: best, target: atLeast(500)},
 		figure{name: "CPU per instance of payhub dev, store included, at that rate", unit: "ms", value: cpu},
 	)
 	return s.measureShrinking(ctx)

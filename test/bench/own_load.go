@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"os"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -240,10 +238,7 @@ func (f *flight) result(cpu, window time.Duration) (result, error) {
 	if len(f.took) == 0 {
 		return result{}, fmt.Errorf("no instance completed, %d calls failed", f.failed)
 	}
-	slices.Sort(f.took)
-	n := float64(len(f.took))
-	return result{
-		perSecond: n / window.Seconds(), cpu: math.Round(milliseconds(cpu)/n*1e4) / 1e4,
-		p50: milliseconds(f.took[len(f.took)/2]), p99: milliseconds(f.took[len(f.took)*99/100]), failed: f.failed,
-	}, nil
+	r := resultOf(f.took, cpu, window)
+	r.failed = f.failed
+	return r, nil
 }

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -122,6 +123,23 @@ func (s *payhub) metrics(ctx context.Context) (map[string]float64, error) {
 		}
 	}
 	return figures, nil
+}
+
+// measured runs a load of one-task instances, and profiles this server if -profile is set.
+func (s *payhub) measured(ctx context.Context, name string, w work) (result, error) {
+	defer s.profile(ctx, name, w)()
+	return s.bench.load.run(ctx, w)
+}
+
+// profile records the window of a load that starts now, if -profile is set. The returned function waits for the file.
+func (s *payhub) profile(ctx context.Context, name string, w work) (wait func()) {
+	var profiled sync.WaitGroup
+	profiled.Go(func() {
+		if s.bench.profile && pause(ctx, w.warm) == nil {
+			s.keepProfile(name, w.window)
+		}
+	})
+	return profiled.Wait
 }
 
 // keepProfile writes a CPU profile of the next seconds into the current folder.

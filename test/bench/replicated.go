@@ -20,22 +20,15 @@ func measureReplicatedPayments(ctx context.Context, b *bench) error {
 	return b.compareSizes(ctx, "Mojaloop", b.payThroughScheme)
 }
 
-// compareSizes runs one node, three, three and one, and takes means: a machine that gets faster or slower meanwhile favours neither.
-func (b *bench) compareSizes(ctx context.Context, kind string, pay func(ctx context.Context, size int) (paid, error)) error {
-	mean := map[int]*paid{1: {}, 3: {}}
-	for _, size := range []int{1, 3, 3, 1} {
-		p, err := pay(ctx, size)
-		if err != nil {
-			return fmt.Errorf("%s payments at %d nodes: %w", kind, size, err)
-		}
-		m := mean[size]
-		m.rate, m.p50, m.cpu = m.rate+p.rate/2, m.p50+p.p50/2, m.cpu+p.cpu/2
+// compareSizes compares payments on three nodes with those on one.
+func (b *bench) compareSizes(ctx context.Context, kind string, pay func(ctx context.Context, size int) (result, error)) error {
+	r, err := b.inTurns(func() (result, error) { return pay(ctx, 3) }, func() (result, error) { return pay(ctx, 1) })
+	if err != nil {
+		return fmt.Errorf("%s payments: %w", kind, err)
 	}
-	one, three := mean[1], mean[3]
 	b.table.add(
-		figure{name: "RF=3, " + kind + ": payments/s", unit: "/s", value: three.rate, higher: true, baseline: one.rate, against: "1 node", byRatio: true, now: 0.6},
-		figure{name: "RF=3, " + kind + ": until COMMITTED is seen, p50", unit: "ms", value: three.p50, baseline: one.p50, against: "1 node"},
-		figure{name: "RF=3, " + kind + ": CPU of all nodes per payment, without ledgers", unit: "ms", value: three.cpu, baseline: one.cpu, against: "1 node"},
+		figure{name: "RF=3, " + kind + " payment: rate", unit: "/s", value: r[0].perSecond, baseline: r[1].perSecond, against: "1 node", target: ratioAtLeast(0.75)},
+		figure{name: "RF=3, " + kind + " payment: CPU of all nodes, without ledgers", unit: "ms", value: r[0].cpu, baseline: r[1].cpu, against: "1 node"},
 	)
 	return nil
 }
@@ -45,36 +38,42 @@ func (b *bench) startHubs(ctx context.Context, size int, settings ...string) (no
 	return b.startCluster(ctx, size, 1, size, append(settings, "--roles", "[engine, gateway, hub]")...)
 }
 
+const bothTenants = "[" + bank.PayerTenant + ", " + bank.PayeeTenant + "]"
+
 // payLocally makes payments between two tenants of a cluster.
-func (b *bench) payLocally(ctx context.Context, size int) (paid, error) {
-	n, err := b.startHubs(ctx, size, "--hub.tenants", fmt.Sprintf("[%s, %s]", bank.PayerTenant, bank.PayeeTenant))
+func (b *bench) payLocally(ctx context.Context, size int) (result, error) {
+	n, err := b.startHubs(ctx, size, "--hub.tenants", bothTenants)
 	if err != nil {
-		return paid{}, err
+		return result{}, err
 	}
 	defer n.end()
-	return b.payWithLedgers(ctx, n, fmt.Sprintf("replicated-%d", size), bank.PayeePhone)
+	return b.withLedgers(ctx, n, func() (result, error) {
+		return b.payInALoop(ctx, n, fmt.Sprintf("replicated-%d", size), to(bank.PayeePhone))
+	})
 }
 
 // payThroughScheme makes signed payments from a cluster through a simulated scheme, which calls its first node back.
-func (b *bench) payThroughScheme(ctx context.Context, size int) (paid, error) {
+func (b *bench) payThroughScheme(ctx context.Context, size int) (result, error) {
 	hub, err := b.startScheme(ctx)
 	if err != nil {
-		return paid{}, err
+		return result{}, err
 	}
 	defer hub.end()
 	n, err := b.startHubs(ctx, size, hub.settings()...)
 	if err != nil {
-		return paid{}, err
+		return result{}, err
 	}
 	defer n.end()
 	if err := hub.admit(ctx, n[0]); err != nil {
-		return paid{}, err
+		return result{}, err
 	}
-	return b.payWithLedgers(ctx, n, fmt.Sprintf("replicated-scheme-%d", size), payeeOfScheme)
+	return b.withLedgers(ctx, n, func() (result, error) {
+		return b.payInALoop(ctx, n, fmt.Sprintf("replicated-scheme-%d", size), to(payeeOfScheme))
+	})
 }
 
-// payWithLedgers makes payments at nodes and serves the jobs of their account systems.
-func (b *bench) payWithLedgers(ctx context.Context, n nodes, name, payee string) (p paid, err error) {
+// withLedgers runs a load while this process serves the jobs of the nodes' account systems.
+func (b *bench) withLedgers(ctx context.Context, n nodes, load variant) (p result, err error) {
 	folder, err := os.MkdirTemp(b.folder, "bank-")
 	if err != nil {
 		return p, err
@@ -95,5 +94,5 @@ func (b *bench) payWithLedgers(ctx context.Context, n nodes, name, payee string)
 	}
 	defer func() { err = errors.Join(err, ledgers.Close()) }()
 	ledgers.Serve(gateways, slog.New(slog.DiscardHandler))
-	return b.payInALoop(ctx, n, name, payee)
+	return load()
 }

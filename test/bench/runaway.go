@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/chaos/bank"
 )
 
 // runaways are processes that never end by themselves.
@@ -33,16 +34,16 @@ func measureRunaway(ctx context.Context, b *bench) error {
 		if err != nil {
 			return fmt.Errorf("beside %s: %w", r.name, err)
 		}
-		b.table.add(figure{name: "payments/s beside " + r.name, unit: "/s", value: p.rate, higher: true, byRatio: true, now: 0.5, baseline: alone.rate, against: "alone"})
+		b.table.add(figure{name: "payments/s beside " + r.name, unit: "/s", value: p.perSecond, baseline: alone.perSecond, against: "alone", target: ratioAtLeast(0.5)})
 	}
 	return nil
 }
 
 // payBeside makes payments on a new hub while a process of these elements runs, if there are any.
-func (b *bench) payBeside(ctx context.Context, elements string) (paid, error) {
+func (b *bench) payBeside(ctx context.Context, elements string) (result, error) {
 	s, err := b.startPayhub(ctx, "dev")
 	if err != nil {
-		return paid{}, err
+		return result{}, err
 	}
 	defer s.end()
 	running, stop := context.WithCancel(ctx)
@@ -51,7 +52,7 @@ func (b *bench) payBeside(ctx context.Context, elements string) (paid, error) {
 	if elements != "" {
 		go func() { failed <- keepRunning(running, s, elements) }()
 	}
-	p, err := b.payInALoop(ctx, nodes{s}, "runaway", "27713803912")
+	p, err := b.payInALoop(ctx, nodes{s}, "runaway", to(bank.PayeePhone))
 	select {
 	case err = <-failed:
 	default:

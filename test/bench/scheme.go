@@ -19,37 +19,32 @@ import (
 // payeeOfScheme is a customer of the scheme simulator's own DFSP.
 const payeeOfScheme = "27820000002"
 
-// measureScheme makes payments through a simulated Mojaloop scheme in a process of its own, every message signed and checked:
-// payhub is the payer's DFSP, the simulator is switch and payee.
+// measureScheme compares payments through a Mojaloop scheme with those of the first release.
 func measureScheme(ctx context.Context, b *bench) error {
+	now, released, err := b.againstRelease(ctx, func(b *bench) (result, error) { return b.payThroughSimulator(ctx) })
+	if err == nil {
+		b.table.add(paymentFigures("Mojaloop payment", now, released, ratioAtMost(0.6), target{})...)
+	}
+	return err
+}
+
+// payThroughSimulator makes payments in which every message is signed and verified. payhub is the payer's DFSP; a simulator in a
+// process of its own is switch and payee.
+func (b *bench) payThroughSimulator(ctx context.Context) (result, error) {
 	hub, err := b.startScheme(ctx)
 	if err != nil {
-		return err
+		return result{}, err
 	}
 	defer hub.end()
 	s, err := b.startPayhub(ctx, append([]string{"dev"}, hub.settings()...)...)
 	if err != nil {
-		return err
+		return result{}, err
 	}
 	defer s.end()
 	if err := hub.admit(ctx, s); err != nil {
-		return err
+		return result{}, err
 	}
-	theirs := hub.cpu()
-	p, err := b.payInALoop(ctx, nodes{s}, "scheme", payeeOfScheme)
-	if err != nil {
-		return err
-	}
-	b.say("the simulator of switch and payee took %.1f ms CPU per payment", milliseconds(hub.cpu()-theirs)/float64(p.made))
-	b.table.add(
-		figure{name: "payments/s through a Mojaloop scheme, JWS on", unit: "/s", value: p.rate, higher: true, now: 100, aim: 100},
-		figure{name: "such a payment until COMMITTED is seen, p50", unit: "ms", value: p.p50},
-		figure{name: "such a payment until COMMITTED is seen, p99", unit: "ms", value: p.p99},
-		figure{name: "CPU of payhub dev per such payment", unit: "ms", value: p.cpu},
-		figure{name: "log per such payment", unit: "KB", value: p.logKB},
-		figure{name: "commands per such payment", value: p.commands},
-	)
-	return nil
+	return b.payInALoop(ctx, nodes{s}, "scheme", to(payeeOfScheme))
 }
 
 // scheme is the simulator, and the keys with which greenbank takes part in it.

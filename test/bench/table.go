@@ -9,20 +9,54 @@ import (
 
 // figure is one line of the table.
 type figure struct {
-	name string
-	// unit of value, baseline and targets.
-	unit  string
-	value float64
-	// now and aim are what is asked for at least and in the end; 0: nothing is.
-	now, aim float64
-	// higher is better; otherwise lower.
-	higher bool
-	// byRatio judges value/baseline instead of value; targets are ratios then.
-	byRatio bool
-	// baseline is what it is compared with, measured in the same run; 0: nothing.
+	name, unit string
+	value      float64
+	// baseline was measured in the same run, and against names it. Zero means none.
 	baseline float64
-	// against names the baseline.
-	against string
+	against  string
+	target   target
+}
+
+// target is a bound on a figure's value, or on its ratio to the baseline. The zero value is no target.
+type target struct {
+	limit          float64
+	lower, ofRatio bool
+}
+
+func atMost(limit float64) target       { return target{limit: limit} }
+func atLeast(limit float64) target      { return target{limit: limit, lower: true} }
+func ratioAtMost(limit float64) target  { return target{limit: limit, ofRatio: true} }
+func ratioAtLeast(limit float64) target { return target{limit: limit, lower: true, ofRatio: true} }
+
+func (t target) String() string {
+	if t.limit == 0 {
+		return ""
+	}
+	text := "≤ "
+	if t.lower {
+		text = "≥ "
+	}
+	if text += short(t.limit); t.ofRatio {
+		text += "×"
+	}
+	return text
+}
+
+// verdict compares the figure with its target.
+func (f figure) verdict() string {
+	v := f.value
+	if f.target.ofRatio {
+		v /= f.baseline
+	}
+	switch {
+	case f.target.limit == 0:
+		return ""
+	case f.target.ofRatio && f.baseline == 0:
+		return "no baseline"
+	case f.target.lower && v >= f.target.limit, !f.target.lower && v <= f.target.limit:
+		return "met"
+	}
+	return "MISSED"
 }
 
 // table gathers figures in the order in which they were measured.
@@ -30,80 +64,25 @@ type table struct{ figures []figure }
 
 func (t *table) add(f ...figure) { t.figures = append(t.figures, f...) }
 
-// ratio of value to baseline, so that more is better in both directions.
-func (f figure) ratio() float64 {
-	if f.higher {
-		return f.value / f.baseline
-	}
-	return f.baseline / f.value
-}
-
-// verdict compares with the targets.
-func (f figure) verdict() string {
-	v := f.value
-	if f.byRatio {
-		if f.baseline == 0 {
-			return "no baseline"
-		}
-		v = f.ratio()
-	}
-	reached := func(target float64) bool {
-		if f.higher || f.byRatio {
-			return v >= target
-		}
-		return v <= target
-	}
-	switch {
-	case f.now == 0 && f.aim == 0:
-		return ""
-	case f.aim != 0 && reached(f.aim):
-		return "aim reached"
-	case reached(f.now):
-		return "reached"
-	}
-	return "MISSED"
-}
-
-// target shows one target.
-func (f figure) target(v float64) string {
-	sign := "≤ "
-	if f.higher || f.byRatio {
-		sign = "≥ "
-	}
-	switch {
-	case v == 0:
-		return "–"
-	case f.byRatio:
-		return sign + short(v) + "×"
-	}
-	return sign + short(v)
-}
-
 // print writes the table in Markdown, aligned for a terminal.
 func (t *table) print(out io.Writer) {
 	w := tabwriter.NewWriter(out, 0, 0, 1, ' ', 0)
-	fmt.Fprintln(w, "| Figure\t| Value\t| At least now\t| Aim\t| Baseline\t| Ratio\t| \t|")
-	fmt.Fprintln(w, "|---\t|---\t|---\t|---\t|---\t|---\t|---\t|")
+	fmt.Fprintln(w, "| Figure\t| Value\t| Baseline\t| Ratio\t| Target\t| \t|")
+	fmt.Fprintln(w, "|---\t|---\t|---\t|---\t|---\t|---\t|")
 	for _, f := range t.figures {
-		baseline, ratio := "–", "–"
+		var baseline, ratio string
 		if f.baseline != 0 {
-			baseline, ratio = short(f.baseline)+" ("+f.against+")", short(f.ratio())
+			baseline, ratio = short(f.baseline)+" ("+f.against+")", short(f.value/f.baseline)+"×"
 		}
-		fmt.Fprintf(w, "| %s\t| %s %s\t| %s\t| %s\t| %s\t| %s\t| %s\t|\n",
-			f.name, short(f.value), f.unit, f.target(f.now), f.target(f.aim), baseline, ratio, f.verdict())
+		fmt.Fprintf(w, "| %s\t| %s %s\t| %s\t| %s\t| %s\t| %s\t|\n", f.name, short(f.value), f.unit, baseline, ratio, f.target, f.verdict())
 	}
 	w.Flush()
 }
 
 // short writes three significant digits, and whole numbers from 100 on.
 func short(v float64) string {
-	switch a := math.Abs(v); {
-	case math.IsNaN(v):
-		return "?"
-	case a >= 100:
+	if math.Abs(v) >= 100 {
 		return fmt.Sprintf("%.0f", v)
-	case a >= 10:
-		return fmt.Sprintf("%.3g", v)
 	}
-	return fmt.Sprintf("%.2g", v)
+	return fmt.Sprintf("%.3g", v)
 }

@@ -7,108 +7,67 @@ import (
 	"time"
 )
 
-// measureThroughput runs closed loops against `payhub server` without exporters, and against Zeebe on the same machine.
+// inFlight is the concurrency of closed loops of instances.
+const inFlight = 128
+
+// closedLoop and openLoop are loads of the one-task process that still lack their servers.
+func (b *bench) closedLoop(m model) work {
+	return work{model: m, inFlight: inFlight, warm: 3 * time.Second, window: b.window(10 * time.Second)}
+}
+
+func (b *bench) openLoop(m model, rate int) work {
+	return work{model: m, rate: rate, warm: 3 * time.Second, window: b.window(10 * time.Second)}
+}
+
+// onCluster runs a load on a new cluster in which every node has a replica of every partition.
+func (b *bench) onCluster(ctx context.Context, name string, size, partitions int, w work, settings ...string) (result, error) {
+	n, err := b.startCluster(ctx, size, partitions, size, settings...)
+	if err != nil {
+		return result{}, err
+	}
+	defer n.end()
+	w.address, w.servers = n.gateways(), n.processes()
+	r, err := n.exported(ctx, func() (result, error) { return n[0].measured(ctx, name, w) })
+	if err != nil {
+		return r, err
+	}
+	total, err := n.spent(ctx)
+	r.logKB = total.logged / 1024 / float64(size) / (total.commands / 2) // an instance is created and completed
+	return r, err
+}
+
+// measureThroughput compares one node without exporters with the spike.
 func measureThroughput(ctx context.Context, b *bench) error {
 	m, err := b.oneTask("benchmark")
 	if err != nil {
 		return err
 	}
-	loops := []int{64, 128}
-	ours, err := b.closedLoops(ctx, m, loops)
+	variants := []variant{func() (result, error) { return b.onCluster(ctx, "one-node", 1, 1, b.closedLoop(m)) }}
+	if b.shared != "" {
+		spike, err := b.spike(ctx, b.closedLoop(m))
+		if err != nil {
+			return err
+		}
+		variants = append(variants, spike)
+	}
+	r, err := b.inTurns(variants...)
 	if err != nil {
 		return err
 	}
-	var theirs []result
-	against, now, aim := "Zeebe", 10.0, 25.0
-	if b.oracle != "" {
-		theirs, err = b.zeebeLoops(ctx, m, loops)
-	} else {
-		theirs, err = b.coreLoops(ctx, loops)
-		against, now, aim = "core alone", 0, 0
-	}
-	if err != nil {
-		return err
-	}
-	for i, c := range loops {
-		b.table.add(
-			figure{
-				name: fmt.Sprintf("instances/s, %d in flight", c), unit: "/s", value: ours[i].perSecond, higher: true,
-				baseline: theirs[i].perSecond, against: against, byRatio: true, now: now, aim: aim,
-			},
-			figure{
-				name: fmt.Sprintf("server CPU per instance, %d in flight", c), unit: "ms", value: ours[i].cpu, now: 0.40, aim: 0.10,
-				baseline: theirs[i].cpu, against: against,
-			},
-		)
-	}
+	r = append(r, result{}) // in place of a spike that is absent
+	b.table.add(
+		figure{name: "one task: instances", unit: "/s", value: r[0].perSecond, baseline: r[1].perSecond, against: "spike"},
+		figure{name: "one task: CPU per instance", unit: "ms", value: r[0].cpu, baseline: r[1].cpu, against: "spike", target: ratioAtMost(1.25)},
+		figure{name: "one task: log per instance", unit: "KB", value: r[0].logKB},
+	)
 	return nil
 }
 
-func (b *bench) closedLoops(ctx context.Context, m model, loops []int) ([]result, error) {
-	s, err := b.startPayhub(ctx, "server")
-	if err != nil {
-		return nil, err
-	}
-	defer s.end()
-	var results []result
-	for _, c := range loops {
-		w := work{address: s.addresses["grpc"], servers: []*process{s.process}, model: m, inFlight: c, warm: 5 * time.Second, window: b.window(20 * time.Second)}
-		r, err := s.measured(ctx, fmt.Sprintf("c%d", c), w)
-		if err != nil {
-			return nil, err
-		}
-		results = append(results, r)
-	}
-	figures, err := s.metrics(ctx)
-	if err == nil && figures["payhub_partition_commands_total"] > 0 {
-		b.table.add(figure{
-			name: "log per instance", unit: "KB", baseline: 0,
-			value: figures["payhub_log_bytes_total"] / figures["payhub_partition_commands_total"] * 2 / 1024,
-		})
-	}
-	return results, err
-}
-
-// coreLoops is the baseline without Zeebe: what the pure core does on one CPU, on this machine and in this run.
-func (b *bench) coreLoops(ctx context.Context, loops []int) ([]result, error) {
-	c, err := b.runCore(ctx)
-	if err != nil {
-		return nil, err
-	}
-	results := make([]result, len(loops))
-	for i := range results {
-		results[i] = result{perSecond: 1e9 / c.nanoseconds, cpu: c.nanoseconds / 1e6}
-	}
-	return results, nil
-}
-
-// zeebeLoops warms the JVM for a minute before it measures.
-func (b *bench) zeebeLoops(ctx context.Context, m model, loops []int) ([]result, error) {
-	z, address, err := b.startZeebe(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer z.stop(syscall.SIGTERM)
-	var results []result
-	warm := b.window(60 * time.Second)
-	for _, c := range loops {
-		r, err := b.load.run(ctx, work{address: address, servers: []*process{z}, model: m, inFlight: c, warm: warm, window: b.window(20 * time.Second), poll: true})
-		if err != nil {
-			return nil, err
-		}
-		results, warm = append(results, r), 5*time.Second
-	}
-	r, err := b.load.run(ctx, work{address: address, servers: []*process{z}, model: m, rate: zeebeRate, warm: 5 * time.Second, window: b.window(20 * time.Second), poll: true})
-	b.zeebePaced = r
-	return results, err
-}
-
-// zeebeRate is far enough below what Zeebe can do for its latency to mean something.
+// zeebeRate is far enough below Zeebe's capacity for its latency to mean something.
 const zeebeRate = 100
 
-// measureLatency runs an open loop at 500 instances a second. Zeebe cannot do that on two cores, so it is asked for
-// 100 a second.
-func measureLatency(ctx context.Context, b *bench) error {
+// measureZeebe compares one node with one warm Zeebe broker. Each load runs on payhub right after Zeebe's last window of it.
+func measureZeebe(ctx context.Context, b *bench) error {
 	m, err := b.oneTask("benchmark")
 	if err != nil {
 		return err
@@ -118,30 +77,54 @@ func measureLatency(ctx context.Context, b *bench) error {
 		return err
 	}
 	defer s.end()
-	r, err := s.measured(ctx, "latency", work{
-		address: s.addresses["grpc"], servers: []*process{s.process}, model: m, rate: 500, warm: 5 * time.Second, window: b.window(30 * time.Second),
-	})
-	if err != nil {
+	var zeebe *process
+	var address string
+	if b.shared != "" && !b.noZeebe {
+		if zeebe, address, err = b.startZeebe(ctx, m); err != nil {
+			return err
+		}
+		defer zeebe.stop(syscall.SIGTERM)
+	}
+	compare := func(w work, run func(context.Context, work) (result, error), repeat func(variant) (result, error)) (ours, theirs result, err error) {
+		if zeebe != nil {
+			z := w
+			z.address, z.servers, z.poll, z.window = address, []*process{zeebe}, true, 2*w.window
+			if theirs, err = repeat(func() (result, error) { return run(ctx, z) }); err != nil {
+				return ours, theirs, fmt.Errorf("zeebe: %w", err)
+			}
+		}
+		w.address, w.servers = s.addresses["grpc"], []*process{s.process}
+		ours, err = run(ctx, w)
+		return ours, theirs, err
+	}
+	for _, load := range []struct {
+		name string
+		run  func(context.Context, work) (result, error)
+	}{{"one task", b.load.run}, {"ten tasks", runTenTasks}} {
+		ours, theirs, err := compare(b.closedLoop(m), load.run, warmed)
+		if err != nil {
+			return err
+		}
+		b.table.add(
+			figure{name: load.name + ": instances", unit: "/s", value: ours.perSecond, baseline: theirs.perSecond, against: "Zeebe", target: ratioAtLeast(10)},
+			figure{name: load.name + ": CPU per instance", unit: "ms", value: ours.cpu, baseline: theirs.cpu, against: "Zeebe"},
+		)
+	}
+	// A process of its own, because the jobs that closed loops left leased would count as slow instances.
+	if m, err = b.oneTask("paced"); err != nil {
 		return err
 	}
-	against := fmt.Sprintf("Zeebe at %d/s", zeebeRate)
-	b.table.add(
-		figure{name: "create to completed at 500/s, p50", unit: "ms", value: r.p50, now: 3, aim: 0.6, baseline: b.zeebePaced.p50, against: against},
-		figure{name: "create to completed at 500/s, p99", unit: "ms", value: r.p99, now: 15, aim: 2, baseline: b.zeebePaced.p99, against: against},
-	)
-	return nil
+	ours, theirs, err := compare(b.openLoop(m, zeebeRate), b.load.run, func(once variant) (result, error) { return once() })
+	if err == nil {
+		b.table.add(latencies(fmt.Sprintf("one task at %d/s", zeebeRate), ours, theirs, "Zeebe", target{})...)
+	}
+	return err
 }
 
-// measured runs a load against this server, with a profile of it if asked for.
-func (s *payhub) measured(ctx context.Context, name string, w work) (result, error) {
-	profiled := make(chan struct{})
-	go func() {
-		defer close(profiled)
-		if s.bench.profile && pause(ctx, w.warm) == nil {
-			s.keepProfile(name, w.window)
-		}
-	}()
-	r, err := s.bench.load.run(ctx, w)
-	<-profiled
-	return r, err
+// latencies are the figures for p50 and p99.
+func latencies(name string, r, baseline result, against string, t target) []figure {
+	return []figure{
+		{name: name + ": p50", unit: "ms", value: r.p50, baseline: baseline.p50, against: against, target: t},
+		{name: name + ": p99", unit: "ms", value: r.p99, baseline: baseline.p99, against: against, target: t},
+	}
 }

@@ -10,8 +10,8 @@ import (
 // parkers is how many calls create waiting instances at a time.
 const parkers = 256
 
-// measureWaiting compares a server's throughput with a million instances waiting with that of the same server when it was
-// empty, kills it, and takes the time until it is ready again.
+// measureWaiting compares the throughput of a server that has many waiting instances with that of an empty one. Then it takes the
+// time of a restart.
 func measureWaiting(ctx context.Context, b *bench) error {
 	m, err := b.oneTask("benchmark")
 	if err != nil {
@@ -26,26 +26,27 @@ func measureWaiting(ctx context.Context, b *bench) error {
 		return err
 	}
 	defer func() { s.end() }()
-	w := work{address: s.addresses["grpc"], servers: []*process{s.process}, model: m, inFlight: 64, warm: 5 * time.Second, window: b.window(20 * time.Second)}
-	empty, err := s.measured(ctx, "empty", w)
+	w := b.closedLoop(m)
+	w.address, w.servers = s.addresses["grpc"], []*process{s.process}
+	if err := b.load.park(ctx, work{address: w.address, servers: w.servers, model: parked, inFlight: parkers}, b.size(b.waiting)); err != nil {
+		return err
+	}
+	r, err := b.inTurns(
+		func() (result, error) { return b.onCluster(ctx, "empty", 1, 1, b.closedLoop(m)) },
+		func() (result, error) { return s.measured(ctx, "waiting", w) },
+	)
 	if err != nil {
 		return err
 	}
-	if err := b.load.park(ctx, work{address: w.address, servers: []*process{s.process}, model: parked, inFlight: parkers}, b.waiting()); err != nil {
-		return err
-	}
-	full, err := s.measured(ctx, "waiting", w)
-	if err != nil {
-		return err
-	}
-	n := thousands(b.waiting())
+	empty, full := r[0], r[1]
+	n := thousands(b.size(b.waiting))
 	b.table.add(
 		figure{
-			name: "instances/s with " + n + " waiting", unit: "/s", value: full.perSecond, higher: true, byRatio: true,
-			now: 0.8, aim: 0.95, baseline: empty.perSecond, against: "empty",
+			name: "instances/s with " + n + " waiting", unit: "/s", value: full.perSecond,
+			baseline: empty.perSecond, against: "empty", target: ratioAtLeast(0.9),
 		},
 		figure{name: "server CPU per instance with " + n + " waiting", unit: "ms", value: full.cpu, baseline: empty.cpu, against: "empty"},
-		figure{name: "memory of payhub server with " + n + " waiting", unit: "MB", value: s.status("VmRSS")},
+		figure{name: "memory of payhub server with " + n + " waiting", unit: "MB", value: s.status("VmRSS"), target: atMost(1024)},
 		figure{name: "disk of payhub server with " + n + " waiting", unit: "MB", value: folderSize(s.data)},
 	)
 	for _, how := range []struct {
@@ -57,7 +58,7 @@ func measureWaiting(ctx context.Context, b *bench) error {
 		if err != nil {
 			return err
 		}
-		b.table.add(figure{name: fmt.Sprintf("restart with %s waiting after %s", n, how.name), unit: "s", value: took.Seconds(), now: 10, aim: 2})
+		b.table.add(figure{name: fmt.Sprintf("restart with %s waiting after %s", n, how.name), unit: "s", value: took.Seconds(), target: atMost(10)})
 	}
 	return nil
 }
@@ -69,7 +70,7 @@ func thousands(n int) string {
 	return fmt.Sprintf("%d k", n/1000)
 }
 
-// measureMemory reads the resident memory of `payhub dev` when it has just started and with a million instances waiting.
+// measureMemory reads the resident memory of `payhub dev` when it has just started and with many instances waiting.
 func measureMemory(ctx context.Context, b *bench) error {
 	parked, err := b.oneTask("parked")
 	if err != nil {
@@ -84,16 +85,16 @@ func measureMemory(ctx context.Context, b *bench) error {
 		return err
 	}
 	idle := s.status("VmRSS")
-	if err := b.load.park(ctx, work{address: s.addresses["grpc"], servers: []*process{s.process}, model: parked, inFlight: parkers}, b.waiting()); err != nil {
+	if err := b.load.park(ctx, work{address: s.addresses["grpc"], servers: []*process{s.process}, model: parked, inFlight: parkers}, b.size(b.waiting)); err != nil {
 		return err
 	}
 	if err := pause(ctx, 10*time.Second); err != nil {
 		return err
 	}
-	n := thousands(b.waiting())
+	n := thousands(b.size(b.waiting))
 	b.table.add(
-		figure{name: "memory of payhub dev, idle", unit: "MB", value: idle, now: 150, aim: 80},
-		figure{name: "memory of payhub dev, " + n + " waiting", unit: "MB", value: s.status("VmRSS"), now: 1024, aim: 400},
+		figure{name: "memory of payhub dev, idle", unit: "MB", value: idle, target: atMost(150)},
+		figure{name: "memory of payhub dev, " + n + " waiting", unit: "MB", value: s.status("VmRSS"), target: atMost(1024)},
 		figure{name: "its highest memory meanwhile", unit: "MB", value: s.status("VmHWM")},
 	)
 	figures, err := s.metrics(ctx)

@@ -6,80 +6,58 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"syscall"
 	"time"
 )
 
-var zeebeReady = regexp.MustCompile(`READY grpc=\d+`)
-
-// startZeebe starts one durable Zeebe broker with one partition and gives it with its address.
-func (b *bench) startZeebe(ctx context.Context) (*process, string, error) {
-	brokers, address, err := b.startBrokers(ctx, 1, 1)
+// startZeebe starts one durable Zeebe broker with one partition, and returns it with its address.
+func (b *bench) startZeebe(ctx context.Context, m model) (*process, string, error) {
+	base, err := freePorts(4)
 	if err != nil {
 		return nil, "", err
 	}
-	return brokers[0], address, nil
-}
-
-// startBrokers starts the durable Zeebe brokers beside the repository, each partition replicated to all of them, and gives them
-// with the addresses of their gateways, comma separated.
-func (b *bench) startBrokers(ctx context.Context, size, partitions int) (brokers []*process, addresses string, err error) {
-	defer func() {
-		if err != nil {
-			stopAll(brokers, syscall.SIGKILL)
-			err = fmt.Errorf("zeebe: %w", err)
-		}
-	}()
-	var bases []int
-	var contacts, gateways []string
-	for range size {
-		base, err := freePorts(4)
-		if err != nil {
-			return nil, "", err
-		}
-		bases = append(bases, base)
-		contacts = append(contacts, fmt.Sprintf("127.0.0.1:%d", base+2))
-		gateways = append(gateways, fmt.Sprintf("127.0.0.1:%d", base))
-	}
-	for i, base := range bases {
-		data, err := os.MkdirTemp(b.folder, "zeebe-")
-		if err != nil {
-			return brokers, "", err
-		}
-		p, err := b.start(b.oracle, filepath.Join(data, "log"), []string{
-			"DIR=" + data, fmt.Sprintf("BASE=%d", base), fmt.Sprintf("NODE=%d", i), fmt.Sprintf("SIZE=%d", size),
-			fmt.Sprintf("RF=%d", size), fmt.Sprintf("PARTS=%d", partitions), "CONTACT=" + strings.Join(contacts, ","),
-		}, "broker")
-		if err != nil {
-			return brokers, "", err
-		}
-		brokers = append(brokers, p)
-	}
-	for _, p := range brokers {
-		if err := p.until(ctx, 5*time.Minute, "READY of Zeebe", func() bool {
-			text, _ := os.ReadFile(p.log) // not written yet: not ready
-			return zeebeReady.Match(text)
-		}); err != nil {
-			return brokers, "", err
-		}
-	}
-	// READY comes before its partitions have leaders: the first deployment that is taken says that they have.
-	m, err := b.oneTask("benchmark")
+	data, err := os.MkdirTemp(b.folder, "zeebe-")
 	if err != nil {
-		return brokers, "", err
+		return nil, "", err
 	}
-	return brokers, strings.Join(gateways, ","), brokers[0].until(ctx, 2*time.Minute, "leaders of Zeebe's partitions", func() bool {
-		return b.load.deploy(ctx, gateways[0], m) == nil
+	p, err := b.start(filepath.Join(b.shared, "oracle", "run"), filepath.Join(data, "log"), []string{"DIR=" + data, fmt.Sprintf("BASE=%d", base)}, "broker")
+	if err != nil {
+		return nil, "", err
+	}
+	address := fmt.Sprintf("127.0.0.1:%d", base)
+	// READY comes before the partition has a leader; the first accepted deployment proves that it has one.
+	err = p.until(ctx, 5*time.Minute, "deployment to Zeebe", func() bool {
+		text, _ := os.ReadFile(p.log) // not written yet means not ready
+		return strings.Contains(string(text), "READY grpc=") && b.load.deploy(ctx, address, m) == nil
 	})
+	if err != nil {
+		p.stop(syscall.SIGKILL)
+		return nil, "", err
+	}
+	return p, address, nil
 }
 
-// stopAll stops servers one after the other.
-func stopAll(servers []*process, signal syscall.Signal) {
-	for _, p := range servers {
-		p.stop(signal)
+// warmed repeats a load until the JVM has compiled it: until two windows in a row do not beat the best rate by 5 %. It returns the
+// best window.
+func warmed(load variant) (best result, err error) {
+	const mostWindows = 30
+	for windows, flat := 0, 0; flat < 2; windows++ {
+		if windows == mostWindows {
+			return best, fmt.Errorf("the rate of Zeebe still rises after %d windows", windows)
+		}
+		r, err := load()
+		if err != nil {
+			return best, err
+		}
+		if flat++; r.perSecond > 1.05*best.perSecond {
+			flat = 0
+		}
+		if r.perSecond > best.perSecond {
+			best = r
+		}
 	}
+	return best, nil
 }
 
 // freePorts finds consecutive ports that are free on loopback and gives the first.

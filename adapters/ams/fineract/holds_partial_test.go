@@ -63,7 +63,9 @@ func TestHoldsOfTheFirstReleaseAreFound(t *testing.T) {
 	var upgraded, denied atomic.Bool
 	var days, minutes atomic.Int64
 	var double http.Handler
-	now := func() time.Time { return time.Date(2026, 1, 1+int(days.Load()), 12, int(minutes.Load()), 0, 0, time.UTC) }
+	now := func() time.Time {
+		return time.Date(2026, 1, 1+int(days.Load()), 12, int(minutes.Load()), 0, 0, time.UTC)
+	}
 	options := mifos
 	options.Now = now
 	system := bank(t, options, func(h http.Handler) http.Handler {

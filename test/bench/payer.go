@@ -1,0 +1,105 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"sync/atomic"
+	"time"
+
+	"github.com/payhub/payhub/internal/chaos/bank"
+)
+
+// payers is how many callers make payments at a time.
+const payers = 64
+
+// lookAgain is how long a caller waits before it calls again: it prefers to wait for the end, which not every server and moment allows.
+const lookAgain = 50 * time.Millisecond
+
+// parties returns the phone numbers between which a caller pays.
+type parties func(caller int) (payer, payee string)
+
+// to has all callers pay from the demo payer's account.
+func to(payee string) parties {
+	return func(int) (string, string) { return bank.PayerPhone, payee }
+}
+
+// payer is a client of the payment API.
+type payer struct {
+	bases   []string
+	parties parties
+	http    *http.Client
+	made    atomic.Int64 // payments, those of warm-ups included
+}
+
+func (n nodes) newPayer(between parties) *payer {
+	return &payer{bases: n.paymentAPIs(), parties: between, http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: payers}}}
+}
+
+// next returns the function with which a loop makes its payments.
+func (c *payer) next(ctx context.Context) func(caller, n int) error {
+	return func(caller, _ int) error { return c.one(ctx, caller, fmt.Sprint("bench-", c.made.Add(1))) }
+}
+
+// one makes a payment of a cent and waits until it is COMMITTED. Each caller keeps to one node.
+func (c *payer) one(ctx context.Context, caller int, id string) error {
+	base := c.bases[caller%len(c.bases)]
+	payer, payee := c.parties(caller)
+	body := `{"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"` + payer + `"}},` +
+		`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"` + payee + `"}},` +
+		`"amount":{"amount":"0.01","currency":"USD"}}`
+	var created struct{ TransactionID string }
+	if err := c.call(ctx, http.MethodPost, base+"/channel/transfer", id, body, &created); err != nil {
+		return err
+	}
+	for {
+		var shown struct{ TransferState string }
+		if err := c.call(ctx, http.MethodGet, base+"/channel/transfer/"+created.TransactionID, id, "", &shown); err != nil {
+			return err
+		}
+		switch shown.TransferState {
+		case "COMMITTED":
+			return nil
+		case "RECEIVED", "RESERVED", "": // on its way
+		default:
+			return fmt.Errorf("payment %s is %s", created.TransactionID, shown.TransferState)
+		}
+		if err := pause(ctx, lookAgain); err != nil {
+			return err
+		}
+	}
+}
+
+func (c *payer) call(ctx context.Context, method, url, id, body string, into any) error {
+	request, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader([]byte(body)))
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("Platform-TenantId", bank.PayerTenant)
+	request.Header.Set("X-CorrelationID", id)
+	request.Header.Set("Type", "raw") // of a batch
+	request.Header.Set("Prefer", "wait=8")
+	answer, err := c.http.Do(request)
+	if err != nil {
+		return err
+	}
+	defer answer.Body.Close()
+	text, err := io.ReadAll(answer.Body)
+	if err != nil {
+		return err
+	}
+	if answer.StatusCode == http.StatusTooManyRequests { // as a caller should: the same again, later
+		if err := pause(ctx, lookAgain); err != nil {
+			return err
+		}
+		return c.call(ctx, method, url, id, body, into)
+	}
+	if answer.StatusCode >= http.StatusMultipleChoices {
+		return fmt.Errorf("%s %s: %s: %s", method, url, answer.Status, text)
+	}
+	return json.Unmarshal(text, into)
+}
