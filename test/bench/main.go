@@ -42,6 +42,7 @@ var groups = []group{
 	{"batch", "CPU per row of a batch of 100,000 against one of 1,000", measureBatch},
 	{"runaway", "payments/s beside a faulty model that never ends", measureRunaway},
 	{"replicated", "payments/s with three copies of everything, beside one node", measureReplicatedPayments},
+	{"production", "Fineract payments on three nodes with an exporter, at capacity and at half of it: the basis of sizing", measureProduction},
 	{"scheme", "payments/s through a simulated Mojaloop scheme, every message signed and checked", measureScheme},
 	{"mojaloop", "the protocol of one Mojaloop payment per side, signed and checked, beside raw RSA", measureMojaloop},
 	{"core", "the pure core alone, without log, state and network", measureCore},

@@ -3,12 +3,8 @@ package main
 import (
 	"context"
 	"fmt"
-	"net/http/httptest"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/chaos/bank"
 )
 
@@ -52,28 +48,13 @@ func paymentFigures(name string, now, released result, cpu, log target) []figure
 	}
 }
 
-// payOnFineract gives each caller its own accounts, because Fineract takes one command per account at a time.
 func (b *bench) payOnFineract(ctx context.Context) (result, error) {
-	core := fineractdouble.New(fineractdouble.Options{Tenants: []string{bank.PayerTenant, bank.PayeeTenant}, User: "hub", Password: "hub"})
-	server := httptest.NewServer(core)
-	defer server.Close()
-	banks := [2]string{bank.PayerTenant, bank.PayeeTenant}
-	phone := func(side, caller int) string { return fmt.Sprintf("277%d%07d", side, caller) }
-	var tenants string
-	for side, tenant := range banks {
-		for caller := range payers {
-			err := core.OpenAccount(fineractdouble.Account{
-				Tenant: tenant, ExternalID: fmt.Sprint(tenant, "-", caller), Holder: "Ada", Opening: money.Amount{Minor: bank.Opening, Currency: "USD"},
-				Aliases: []ams.PartyID{{Type: "MSISDN", Identifier: phone(side, caller)}},
-			})
-			if err != nil {
-				return result{}, err
-			}
-		}
-		tenants += fmt.Sprintf("{id: %s, defaultPayee: %s, accountSystem: {kind: fineract, url: %q, tenant: %[1]s, user: hub, password: hub}},",
-			tenant, banks[1-side], server.URL+fineractdouble.Root)
+	core, err := startFineract()
+	if err != nil {
+		return result{}, err
 	}
-	return b.payOnDev(ctx, "guard", func(caller int) (string, string) { return phone(0, caller), phone(1, caller) }, "--hub.tenants", "["+tenants+"]")
+	defer core.Close()
+	return b.payOnDev(ctx, "guard", ownAccounts, "--hub.tenants", core.tenants())
 }
 
 // payOnDev makes local payments on a new `payhub dev`, which has an operations store.

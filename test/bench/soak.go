@@ -27,8 +27,7 @@ func measureSoak(ctx context.Context, b *bench) error {
 	}
 	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
 	window := max(b.window(b.soak)/soakWindows, time.Second).Round(time.Second)
-	n, err := b.startCluster(ctx, 3, 3, 3, "--roles", "[engine, gateway, hub]", "--hub.tenants", bothTenants,
-		"--exporters", kafkaExporter(broker.Address, "soak", "payments: true"),
+	n, err := b.startProduction(ctx, broker.Address, "--roles", "[engine, gateway, hub]", "--hub.tenants", bothTenants,
 		"--engine.idempotency.retention", window.String(), "--engine.snapshot.interval", window.String())
 	if err != nil {
 		return err
@@ -37,9 +36,8 @@ func measureSoak(ctx context.Context, b *bench) error {
 	var samples []sample
 	capacity, err := b.withLedgers(ctx, n, func() (capacity result, err error) {
 		c := n.newPayer(to(bank.PayeePhone))
-		w := work{servers: n.processes(), inFlight: payers, warm: b.window(20 * time.Second), window: b.window(20 * time.Second)}
-		if capacity, err = n.exported(ctx, func() (result, error) { return callInALoop(ctx, w, c.next(ctx)) }); err == nil {
-			samples, err = b.sampleSoak(ctx, n, c, work{servers: w.servers, rate: int(capacity.perSecond / 2), window: window})
+		if capacity, err = b.capacity(ctx, n, c); err == nil {
+			samples, err = b.sampleSoak(ctx, n, c, work{servers: n.processes(), rate: int(capacity.perSecond / 2), window: window})
 		}
 		return capacity, err
 	})
@@ -50,6 +48,7 @@ func measureSoak(ctx context.Context, b *bench) error {
 	middle, last := meanSample(samples[soakWindows/3:2*soakWindows/3]), meanSample(samples[2*soakWindows/3:])
 	b.table.add(
 		figure{name: fmt.Sprintf("soak of %v: payments", soakWindows*window), unit: "/s", value: last.perSecond, baseline: capacity.perSecond, against: "capacity"},
+		figure{name: "soak, last third: CPU of all nodes", unit: "ms", value: last.cpu, baseline: middle.cpu, against: against},
 		figure{name: "soak, last third: memory of all nodes", unit: "MB", value: last.memory, baseline: middle.memory, against: against, target: ratioAtMost(1.1)},
 		figure{name: "soak, last third: disk of all nodes", unit: "MB", value: last.disk, baseline: middle.disk, against: against, target: ratioAtMost(1.1)},
 	)
