@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -19,6 +20,9 @@ const payers = 64
 // lookAgain is how long a caller waits before it calls again: it prefers to wait for the end, which not every server and moment allows.
 const lookAgain = 50 * time.Millisecond
 
+// maxDropped is how many dropped requests a client retries before it fails the run.
+const maxDropped = 20
+
 // parties returns the phone numbers between which a caller pays.
 type parties func(caller int) (payer, payee string)
 
@@ -33,10 +37,13 @@ type payer struct {
 	parties parties
 	http    *http.Client
 	made    atomic.Int64 // payments, those of warm-ups included
+	dropped atomic.Int64 // requests whose connection closed without a response
 }
 
 func (n nodes) newPayer(between parties) *payer {
-	return &payer{bases: n.paymentAPIs(), parties: between, http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: payers}}}
+	// The client closes an idle connection before the server does, so that no request races with that.
+	transport := &http.Transport{MaxIdleConnsPerHost: payers, IdleConnTimeout: 5 * time.Second}
+	return &payer{bases: n.paymentAPIs(), parties: between, http: &http.Client{Transport: transport}}
 }
 
 // next returns the function with which a loop makes its payments.
@@ -84,6 +91,9 @@ func (c *payer) call(ctx context.Context, method, url, id, body string, into any
 	request.Header.Set("Type", "raw") // of a batch
 	request.Header.Set("Prefer", "wait=8")
 	answer, err := c.http.Do(request)
+	if errors.Is(err, io.EOF) && c.dropped.Add(1) <= maxDropped { // the idempotency key makes the retry safe
+		return c.call(ctx, method, url, id, body, into)
+	}
 	if err != nil {
 		return err
 	}

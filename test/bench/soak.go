@@ -34,8 +34,8 @@ func measureSoak(ctx context.Context, b *bench) error {
 	}
 	defer n.end()
 	var samples []sample
+	c := n.newPayer(to(bank.PayeePhone))
 	capacity, err := b.withLedgers(ctx, n, func() (capacity result, err error) {
-		c := n.newPayer(to(bank.PayeePhone))
 		if capacity, err = b.capacity(ctx, n, c); err == nil {
 			samples, err = b.sampleSoak(ctx, n, c, work{servers: n.processes(), rate: int(capacity.perSecond / 2), window: window})
 		}
@@ -48,6 +48,7 @@ func measureSoak(ctx context.Context, b *bench) error {
 	middle, last := meanSample(samples[soakWindows/3:2*soakWindows/3]), meanSample(samples[2*soakWindows/3:])
 	b.table.add(
 		figure{name: fmt.Sprintf("soak of %v: payments", soakWindows*window), unit: "/s", value: last.perSecond, baseline: capacity.perSecond, against: "capacity"},
+		figure{name: "soak: dropped requests", value: float64(c.dropped.Load()), baseline: float64(c.made.Load()), against: "payments"},
 		figure{name: "soak, last third: CPU of all nodes", unit: "ms", value: last.cpu, baseline: middle.cpu, against: against},
 		figure{name: "soak, last third: memory of all nodes", unit: "MB", value: last.memory, baseline: middle.memory, against: against, target: ratioAtMost(1.1)},
 		figure{name: "soak, last third: disk of all nodes", unit: "MB", value: last.disk, baseline: middle.disk, against: against, target: ratioAtMost(1.1)},
