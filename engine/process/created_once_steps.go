@@ -1,8 +1,6 @@
 package process
 
 import (
-	"strings"
-
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/step"
@@ -32,33 +30,8 @@ func whyNoSteps(view *state.View, v *record.CreatedOnce) string {
 		definition = view.DefinitionVersion(record.DefaultTenant, v.BpmnProcessID, v.Version)
 	}
 	prefix := v.Extras.Rules.Steps.JobTypePrefix
-	if definition != nil && !hasSteps(view, definition, prefix, map[string]bool{}) {
+	if definition != nil && len(step.StepTypes(view, definition, prefix)) == 0 {
 		return "Expected process '" + v.BpmnProcessID + "' to have a task of a type '" + prefix + "*', but it has none"
 	}
 	return ""
-}
-
-// hasSteps searches a model, and the latest versions of the processes that it calls by a static id.
-func hasSteps(view *state.View, definition *state.Definition, prefix string, visited map[string]bool) bool {
-	visited[definition.BpmnProcessID] = true
-	for _, e := range definition.Graph.Elements {
-		if e.Task != nil && e.Task.Type != nil {
-			jobType, _ := e.Task.Type.Static().AsString()
-			if strings.HasPrefix(jobType, prefix) {
-				return true
-			}
-		}
-		if e.Called == nil || e.Called.ProcessID == nil {
-			continue
-		}
-		id, _ := e.Called.ProcessID.Static().AsString()
-		if visited[id] {
-			continue
-		}
-		called := view.LatestDefinition(record.DefaultTenant, id)
-		if called != nil && hasSteps(view, called, prefix, visited) {
-			return true
-		}
-	}
-	return false
 }

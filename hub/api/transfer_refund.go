@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 
@@ -23,6 +24,8 @@ type RefundRequest struct {
 	// ReturnFees also returns the payment's fee legs, in full. One refund of a payment can do so.
 	ReturnFees bool `json:"returnFees,omitempty"`
 }
+
+var nearReturnFees = regexp.MustCompile(`(?i)^(return|refund)[-_ ]?fees?$`)
 
 // refunding is what a refund begins with.
 type refunding struct {
@@ -49,9 +52,8 @@ func (a *API) refundTransfer(r *http.Request) reply {
 	if decode(in.body, &request, v) {
 		if request.Amount != nil {
 			validateAmount(v, "amount", *request.Amount)
-		} else {
-			rejectUnknownFields(in.body, v)
 		}
+		rejectUnknownFields(in.body, request.Amount != nil, v)
 		text(v, "reason", request.Reason, 256)
 	}
 	if p := v.problem(); p != nil {
@@ -64,13 +66,16 @@ func (a *API) refundTransfer(r *http.Request) reply {
 	return a.startRefund(r.Context(), in, original, request)
 }
 
-// rejectUnknownFields validates a refund without an amount. A field that is not known may be a misnamed amount, and ignoring it would
-// refund everything.
-func rejectUnknownFields(body []byte, v *violations) {
+// rejectUnknownFields rejects a field that may be a misnamed amount, because ignoring it would refund everything. Beside an amount,
+// released callers may send fields of their own, so only a misspelt returnFees is rejected there.
+func rejectUnknownFields(body []byte, hasAmount bool, v *violations) {
 	var fields map[string]json.RawMessage
 	_ = json.Unmarshal(body, &fields) // it was decoded before
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		if name == "amount" || name == "reason" || name == "returnFees" {
+			continue
+		}
+		if hasAmount && !nearReturnFees.MatchString(name) {
 			continue
 		}
 		if !printable(name, 64) {

@@ -30,6 +30,9 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 		if found == nil {
 			continue
 		}
+		if p.NeedsRecordedLegs(*found) {
+			return d.awaitRecovery(), nil
+		}
 		if err := d.assume(payment.Report{Results: []payment.Result{*found}}); err != nil {
 			return Verdict{}, err
 		}
@@ -40,6 +43,9 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 // audit queries one candidate. It returns nil if that never ran, and an obstacle if the place has not said so with authority.
 func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *payment.Result, obstacle string) {
 	p, at := d.payment, d.placeOf(o)
+	if o.Kind == payment.Transfer && o.State == "" && !d.transfers(p.PlaceOf(o)) {
+		return nil, ""
+	}
 	answer := at.query(ctx, o)
 	switch answer.State {
 	case rail.Done:
@@ -84,4 +90,14 @@ func (d *delivery) awaitAudit(report payment.Report, obstacle string) Verdict {
 		return d.wait(nil, pause, reason)
 	}
 	return d.wait(&report, pause, reason)
+}
+
+// awaitRecovery waits for the signal of a recovery or of an operator, and puts the payment in doubt if that lasts.
+func (d *delivery) awaitRecovery() Verdict {
+	since := max(d.payment.Restore.At, d.payment.History.AcceptedAt)
+	pause := payment.PollBackoff(since, d.Now)
+	if d.expired(since) {
+		return d.block(payment.Report{}, pause, payment.BlockedByOpenLegs)
+	}
+	return d.wait(nil, pause, payment.BlockedByOpenLegs)
 }

@@ -86,7 +86,13 @@ func lookupStep(l payment.Leg, quoting bool) string {
 // atomic reports whether all legs are at one account system that can transfer.
 func (d *delivery) atomic() bool {
 	at := d.payment.Legs[0].Place
-	if at.OnRail() || slices.ContainsFunc(d.payment.Legs, func(l payment.Leg) bool { return l.Place != at }) {
+	elsewhere := func(l payment.Leg) bool { return l.Place != at }
+	return !slices.ContainsFunc(d.payment.Legs, elsewhere) && d.transfers(at)
+}
+
+// transfers reports whether a place is an account system that can transfer.
+func (d *delivery) transfers(at payment.Place) bool {
+	if at.OnRail() {
 		return false
 	}
 	system, known := d.Systems(at.Tenant)

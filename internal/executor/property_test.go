@@ -60,6 +60,8 @@ type trial struct {
 	backup []record.Row
 	// before is the payment at the backup; nil if it had not started.
 	before *payment.Payment
+	// lost is the payment as it was before the restore, until the recovery has run.
+	lost *payment.Payment
 	// misled is true once the hub was told something false, or has lost its memory. Until it has found out, its status may be wrong.
 	misled bool
 	// confirmed is true once the caller has accepted the payment.
@@ -137,6 +139,9 @@ func (c *trial) drawTerms(exchanges bool) payment.Terms {
 
 func (c *trial) act() {
 	c.actOnControls()
+	if c.lost != nil && c.chance(3) {
+		c.recoverLost()
+	}
 	switch n := c.IntN(100); {
 	case n < 28:
 		c.jobs = append(c.jobs, c.activate()...)
@@ -249,28 +254,35 @@ func (c *trial) stepProvider() {
 // restoreBackup loses everything since the backup. The caller repeats a payment that is lost whole.
 func (c *trial) restoreBackup() {
 	c.seen["restore"]++
-	lost := c.payment()
+	c.recoverLost()
+	c.lost = c.payment()
 	c.misled, c.jobs = true, nil
 	c.restore(c.backup)
 	c.start(c.flow, c.terms)
-	// The places can be asked only about legs that the journal has, and about attempts that they remember.
-	derivable := c.before != nil && c.before.History.Final == "" && sameLegs(c.before, lost) || c.before == nil && len(lost.Legs) == 2
-	retried := slices.ContainsFunc(lost.Operations, func(o *payment.Operation) bool { return strings.Contains(o.Reference, "-") })
-	if !derivable || retried || lost.Draft.Version == 0 && len(c.models) > 0 && c.mayStillEdit() || c.chance(20) {
-		c.seen["recovery"]++
-		c.signal(payment.SignalRecovered, payment.Signal{Recovered: lost})
+	// An audit cannot find attempts that the places have forgotten, and a payment that was final at the backup gets none.
+	retried := slices.ContainsFunc(c.lost.Operations, func(o *payment.Operation) bool { return strings.Contains(o.Reference, "-") })
+	wasFinal := c.before != nil && c.before.History.Final != ""
+	diverted := slices.ContainsFunc(c.lost.Legs, func(l payment.Leg) bool { return l.Role == payment.RoleSuspense })
+	addsLegs := strings.Contains(strings.Join(c.models, ""), `target="request"`)
+	if retried || wasFinal || diverted || c.chance(20) {
+		c.recoverLost()
+	} else if !addsLegs { // the audit alone must find everything
+		c.lost = nil
 	}
 	c.backup, c.before = nil, nil
 }
 
-// mayStillEdit reports whether the flow can add a leg that it did not add before the restore.
-func (c *trial) mayStillEdit() bool {
-	all := strings.Join(c.models, "")
-	return len(c.payment().Operations) <= 1 && strings.Contains(all, `target="request"`)
-}
-
-func sameLegs(a, b *payment.Payment) bool {
-	return slices.EqualFunc(a.Legs, b.Legs, func(x, y payment.Leg) bool { return x.Amount == y.Amount && x.Role == y.Role })
+// recoverLost brings the record from before the restore, however long the payment has run since.
+func (c *trial) recoverLost() {
+	if c.lost == nil {
+		return
+	}
+	c.seen["recovery"]++
+	if c.payment().Blocked == payment.BlockedByOpenLegs {
+		c.seen["awaited recovery"]++
+	}
+	c.signal(payment.SignalRecovered, payment.Signal{Recovered: c.lost})
+	c.lost = nil
 }
 
 // checkMeanwhile holds what must be true at every moment.
@@ -310,6 +322,10 @@ func (c *trial) heal() {
 		c.report(j)
 	}
 	c.provider.first = rail.Done
+	if c.lost != nil {
+		c.run(time.Hour)
+		c.recoverLost()
+	}
 	for round := 0; round < 2 || round < 6 && !c.payment().Status().State.Final(); round++ {
 		c.land()
 		for _, r := range c.provider.requests {

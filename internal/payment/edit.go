@@ -20,26 +20,27 @@ const (
 	boughtLeg      = "bought"
 )
 
+// edits are the steps by which a flow adds legs.
+var edits = map[contract.Step]func(draft *Payment, request []byte) error{
+	contract.StepFee:      (*Payment).addFee,
+	contract.StepSplit:    (*Payment).addSplit,
+	contract.StepExchange: (*Payment).addExchange,
+}
+
 // Edit applies a step that changes the legs, with the variables of its entry. It does nothing for any other step. Adding a leg that
 // the payment already has changes nothing, so a job may be delivered any number of times.
 func (p *Payment) Edit(step contract.Step, variables []byte) *Rejection {
-	var input contract.Request[json.RawMessage]
-	var edit func(draft *Payment, request []byte) error
-	switch step {
-	case contract.StepHooks:
+	if step == contract.StepHooks {
 		return p.applyHooks(variables)
-	case contract.StepFee:
-		edit = (*Payment).addFee
-	case contract.StepSplit:
-		edit = (*Payment).addSplit
-	case contract.StepExchange:
-		edit = (*Payment).addExchange
-	default:
+	}
+	edit := edits[step]
+	if edit == nil {
 		return nil
 	}
 	if p.Terms.Refund != nil { // it runs in the flow of ordinary payments, and its legs already reverse what that flow added
 		return nil
 	}
+	var input contract.Request[json.RawMessage]
 	err := json.Unmarshal(variables, &input)
 	if err == nil {
 		err = p.change(func(draft *Payment) error { return edit(draft, input.Request) })
@@ -67,6 +68,9 @@ func (p *Payment) change(edit func(draft *Payment) error) error {
 	}
 	p.Legs = draft.Legs
 	p.Draft = Draft{Version: p.Draft.Version + 1, Screened: p.Draft.Screened}
+	if p.Restore != nil {
+		p.Restore.LegsOpen = true
+	}
 	return nil
 }
 

@@ -196,6 +196,7 @@ func (p *Payment) applySignal(e Entry) error {
 		for _, o := range p.allUnresolved() {
 			o.Disputed = false
 		}
+		p.acceptLegs()
 		return nil
 	}
 	if s.Confirmation != nil {

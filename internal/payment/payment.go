@@ -79,6 +79,9 @@ type History struct {
 type Restore struct {
 	Entry int32 `json:"entry"`
 	At    int64 `json:"at"`
+	// LegsOpen is true if the legs may have changed after the backup. A reference does not say what amount it was sent with, so an
+	// operation that an audit finds may then belong to other legs.
+	LegsOpen bool `json:"legsOpen,omitempty"`
 }
 
 // Rejection says why a step cannot be done. It becomes a BPMN error.

@@ -3,6 +3,7 @@ package payment
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -19,6 +20,9 @@ func (p *Payment) applyReport(r Report, now int64) error {
 		p.applyLookup(r.Lookup)
 	}
 	auditing := p.Restore != nil && r.Step > p.Restore.Entry
+	if auditing && slices.ContainsFunc(r.Results, p.NeedsRecordedLegs) {
+		return nil // a parallel branch has changed the legs during the audit
+	}
 	for _, result := range r.Results {
 		o := p.Operation(result.Reference)
 		if o == nil && auditing {

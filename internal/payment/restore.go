@@ -1,10 +1,17 @@
 package payment
 
 import (
+	"encoding/json"
 	"errors"
 	"slices"
 	"strconv"
+
+	"github.com/payhub/payhub/flows/contract"
 )
+
+// BlockedByOpenLegs is why a payment waits whose audit has found an operation while [Restore.LegsOpen] is set.
+const BlockedByOpenLegs = "the hub was restored from a backup, and money moved before the restore with fees or splits that the backup " +
+	"may lack. Run payhub backup recover. If that does not have the payment, compare its legs with the books, and decide retry if they agree"
 
 func (p *Payment) applyRestore(e Entry) error {
 	if p.History.Final != "" {
@@ -14,8 +21,40 @@ func (p *Payment) applyRestore(e Entry) error {
 	if err != nil {
 		return err
 	}
+	var model struct {
+		Steps []contract.Step `json:"steps"`
+	}
+	if err := json.Unmarshal(e.Variables, &model); err != nil {
+		return err
+	}
+	stillOpen := p.Restore != nil && p.Restore.LegsOpen
 	p.requireAudit(e, at)
+	p.Restore.LegsOpen = stillOpen || p.mayChangeLegs(model.Steps)
 	return nil
+}
+
+// mayChangeLegs reports whether a fee hook, or one of the steps of the flow, can still add a leg.
+func (p *Payment) mayChangeLegs(steps []contract.Step) bool {
+	if p.started() {
+		return false
+	}
+	if p.Terms.FeeHooks && !p.Draft.Screened {
+		return true
+	}
+	addsLeg := func(s contract.Step) bool { return edits[s] != nil }
+	return p.Terms.Refund == nil && slices.ContainsFunc(steps, addsLeg)
+}
+
+// NeedsRecordedLegs reports whether the finding of an audit must wait, because it is not known for which legs the money has moved.
+func (p *Payment) NeedsRecordedLegs(found Result) bool {
+	return p.Restore != nil && p.Restore.LegsOpen && found.Finding != FoundRejected
+}
+
+// acceptLegs takes an operator's word that the journal has the legs of the operations which ran before the restore.
+func (p *Payment) acceptLegs() {
+	if p.Restore != nil && p.Blocked == BlockedByOpenLegs {
+		p.Restore.LegsOpen = false
+	}
 }
 
 // requireAudit withdraws every proof that an operation was not sent, and starts the deadlines again.
@@ -48,8 +87,12 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 	if !recorded.started() || slices.ContainsFunc(p.Operations, own) {
 		return nil
 	}
+	sameAmount := func(a, b Leg) bool { return a.ID == b.ID && a.Amount == b.Amount }
+	if p.started() && !slices.EqualFunc(p.Legs, recorded.Legs, sameAmount) { // its references were used again, for other legs
+		return nil
+	}
 	p.Legs, p.Operations, p.Failure, p.Closing = recorded.Legs, recorded.Operations, recorded.Failure, recorded.Closing
-	p.Draft = recorded.Draft
+	p.Draft, p.Blocked = recorded.Draft, ""
 	p.requireAudit(e, e.At)
 	return nil
 }
@@ -69,7 +112,7 @@ func (p *Payment) Candidates() []*Operation {
 		candidates = append(payouts, p.unwinding()...)
 	case p.covered() && p.first(payee) == nil:
 		candidates = append([]*Operation{p.propose(payee, payee.firstKind(), nil)}, p.unwinding()...)
-	case !p.started() && p.Draft.Atomic:
+	case !p.started() && p.mayHaveTransferred():
 		candidates = append(p.untriedDebits(), p.propose(nil, Transfer, nil))
 	default:
 		candidates = append(p.untriedDebits(), p.unwinding()...)
@@ -78,6 +121,12 @@ func (p *Payment) Candidates() []*Operation {
 	return slices.DeleteFunc(candidates, func(o *Operation) bool {
 		return o.Kind != Transfer && o.Account == "" && !p.Leg(o.Leg).OnRail()
 	})
+}
+
+// mayHaveTransferred reports whether one transfer may have executed the legs, as they are now or as they were before the restore.
+func (p *Payment) mayHaveTransferred() bool {
+	onePlace := p.Leg(PayerLeg).Place == p.Leg(PayeeLeg).Place
+	return p.Draft.Atomic || onePlace && p.Restore != nil && p.Restore.LegsOpen
 }
 
 // discover adds an operation that ran before a restore. It returns nil if no step could have admitted it.

@@ -32,6 +32,8 @@ type Terms struct {
 	Legs []Leg `json:"legs,omitempty"`
 	// Hooks is true if the payment must pass screening or fee hooks before money moves.
 	Hooks bool `json:"hooks,omitempty"`
+	// FeeHooks is true if one of those hooks can add a fee.
+	FeeHooks bool `json:"feeHooks,omitempty"`
 	// TimeoutMillis is the deadline of a lookup or an operation; 0 means DefaultTimeout.
 	TimeoutMillis int64 `json:"timeoutMillis,omitempty"`
 	// FeeAccount and Rounding are the owner's rules for a fee that the flow adds.

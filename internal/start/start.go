@@ -127,6 +127,7 @@ func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk
 	}
 	calls := hooks.Bind(&once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true})
 	terms.Hooks = len(calls) > 0
+	terms.FeeHooks = slices.ContainsFunc(calls, func(c contract.HookCall) bool { return c.Hook == contract.HookFees })
 	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
 	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.Amount.Currency), owner.Fees.Rounding
 	if terms.PayerRail != "" || terms.PayeeRail != "" {
