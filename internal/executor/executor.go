@@ -36,6 +36,8 @@ type Executor struct {
 	Limits func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error)
 	// Reopened tells those who have learned a payment's final state that it has changed. It must be idempotent.
 	Reopened func(ctx context.Context, p *payment.Payment) error
+	// Recount counts a refund again that has succeeded late, and reports whether its original's refunds now exceed the amount paid.
+	Recount func(ctx context.Context, refund payment.Terms) (exceeds bool, err error)
 	// Retention is how long the engine keeps idempotency keys. A much older receipt belongs to an earlier payment with the same id.
 	Retention time.Duration
 	// Clock ends a request to a rail at its deadline; nil is time.Now.

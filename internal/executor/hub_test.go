@@ -44,6 +44,7 @@ type hub struct {
 	owner    int64
 	terms    payment.Terms
 	flow     string
+	folded   *payment.Payment
 	// announced counts the calls of Executor.Reopened.
 	announced int
 }
@@ -105,6 +106,7 @@ func (noNotes) AppendJournal(context.Context, sdk.Append) ([]byte, bool, error) 
 func (h *hub) open(rows []record.Row) {
 	h.rows, h.store = slices.Clone(rows), state.NewMemory()
 	h.store.Apply(rows)
+	h.folded = nil
 	h.core = core.New(1, 1, h.store, core.Limits{IdempotencyRetention: retention.Milliseconds()})
 }
 
@@ -112,6 +114,7 @@ func (h *hub) decide(commands ...core.Command) []core.Response {
 	out := h.core.Decide(core.Input{Now: h.clock, Seed: 1, Format: 3, RestoredAt: h.restored, Commands: commands})
 	if out.Batch != nil {
 		h.store.Apply(out.Batch.Rows)
+		h.folded = nil
 		h.rows = append(h.rows, out.Batch.Rows...)
 		h.core.Committed(out.Batch)
 	}
@@ -167,7 +170,13 @@ func (h *hub) entries() (entries []payment.Entry) {
 	return entries
 }
 
-func (h *hub) payment() *payment.Payment { return payment.Fold(h.entries()) }
+// payment folds the journal again only if the engine has written since. Callers must not change the result.
+func (h *hub) payment() *payment.Payment {
+	if h.folded == nil {
+		h.folded = payment.Fold(h.entries())
+	}
+	return h.folded
+}
 
 func (h *hub) signal(name string, s payment.Signal) {
 	h.must(h.owner, record.JournalAppend, &record.Journal{Kind: record.JournalSignal, Name: name, Variables: h.document(s)})

@@ -20,21 +20,25 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 )
 
-// No flow creates or loses money, and each status agrees with the books. LEGS_CASES sets the number of cases, and LEGS_CASE runs one.
+// No flow creates or loses money, and each status agrees with the books. LEGS_CASES sets the number of cases.
+// LEGS_CASE names the first one, and runs only that one unless LEGS_CASES is set too.
 func TestRandomFlowsKeepTheBooks(t *testing.T) {
 	first, cases := 0, 400
 	if os.Getenv("PAYHUB_TORTURE") != "" {
 		cases = 10_000
 	}
-	if n, err := strconv.Atoi(os.Getenv("LEGS_CASES")); err == nil {
-		cases = n
-	}
 	if n, err := strconv.Atoi(os.Getenv("LEGS_CASE")); err == nil {
 		first, cases = n, 1
 	}
+	if n, err := strconv.Atoi(os.Getenv("LEGS_CASES")); err == nil {
+		cases = n
+	}
 	seed, seen := testkit.Seed(t), map[string]int{}
-	for n := first; n < first+cases; n++ {
-		runCase(t, seed, n, seen)
+	const maxFailures = 5
+	for n, failures := first, 0; n < first+cases && failures < maxFailures; n++ {
+		if !t.Run(strconv.Itoa(n), func(t *testing.T) { runCase(t, seed, n, seen) }) {
+			failures++
+		}
 	}
 	t.Logf("%d cases: %v", cases, seen)
 	for _, event := range []string{

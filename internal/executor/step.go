@@ -9,9 +9,20 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
+const recountBackoff = 15 * time.Second
+
 // run does what the plan of the step asks for, and plans again with the outcome.
 func (d *delivery) run(ctx context.Context) (Verdict, error) {
 	p := d.payment
+	if d.Recount != nil && p.IsLateRefund() && !p.ExcessAccepted {
+		exceeds, err := d.Recount(ctx, p.Terms)
+		if err != nil {
+			return d.wait(nil, recountBackoff, "the refunds of the original payment cannot be counted: "+err.Error()), nil
+		}
+		if exceeds {
+			return d.block(payment.Report{}, time.Hour, payment.BlockedByExcess), nil
+		}
+	}
 	version := p.Draft.Version
 	if rejection := p.Edit(d.step, d.input()); rejection != nil {
 		return d.end(payment.Report{}, rejection), nil

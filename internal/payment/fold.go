@@ -197,6 +197,7 @@ func (p *Payment) applySignal(e Entry) error {
 			o.Disputed = false
 		}
 		p.acceptLegs()
+		p.ExcessAccepted = p.ExcessAccepted || p.Blocked == BlockedByExcess
 		return nil
 	}
 	if s.Confirmation != nil {

@@ -24,6 +24,8 @@ type Payment struct {
 	Restore *Restore `json:"restore,omitempty"`
 	// Blocked is why the executor cannot continue without an operator.
 	Blocked string `json:"blocked,omitempty"`
+	// ExcessAccepted is true once an operator has allowed a refund to complete although it exceeds its original.
+	ExcessAccepted bool `json:"excessAccepted,omitempty"`
 	// Unreadable is why an entry could not be applied. Nothing is admitted after that.
 	Unreadable string `json:"unreadable,omitempty"`
 	// Signals counts the callbacks and decisions.

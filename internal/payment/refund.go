@@ -24,6 +24,27 @@ type Refund struct {
 	Parts map[string]int64 `json:"parts,omitempty"`
 }
 
+// BlockedByExcess is why a refund waits that was ABORTED, made room for another one, and was then paid out by its rail.
+const BlockedByExcess = "the rail rejected this refund and executed it later. With the payment's other refunds, the payer has got back " +
+	"more than was paid. Recover or write off the excess, then decide retry to debit the account that refunds"
+
+// IsLateRefund reports whether a refund that was ABORTED has paid its payee, and has yet to debit its payer.
+func (p *Payment) IsLateRefund() bool {
+	return p.Terms.Refund != nil && p.History.Reopened > 0 && p.MustComplete() && !p.covered()
+}
+
+// Exceeds reports whether some refunds together return more than the payment's amount, or return its fees twice.
+func Exceeds(p *Payment, refunds []Refund) bool {
+	paid, err := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency)
+	withFees := 0
+	for _, r := range refunds {
+		if r.Fees {
+			withFees++
+		}
+	}
+	return err != nil || sumOf(refunds).Amount.Minor > paid.Minor || withFees > 1
+}
+
 func refundRejection(code contract.Code, format string, args ...any) *Rejection {
 	return &Rejection{Code: code, Reason: fmt.Sprintf(format, args...)}
 }

@@ -2,6 +2,7 @@ package refund
 
 import (
 	"context"
+	"errors"
 
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -9,8 +10,7 @@ import (
 // Restore reserves a refund again whose transfer was recorded before a restore. There is no limit, because its money may have moved.
 // It returns false if the journal already has the reservation.
 func (s *Service) Restore(ctx context.Context, transfer payment.Terms) (appended bool, err error) {
-	r := *transfer.Refund
-	b, err := s.find(ctx, r.Tenant, transfer.RefundOf, []string{transfer.PayeeTenant})
+	b, err := s.originalOf(ctx, transfer)
 	if err != nil {
 		return false, err
 	}
@@ -21,12 +21,39 @@ func (s *Service) Restore(ctx context.Context, transfer payment.Terms) (appended
 		}
 	}
 	err = b.retry(ctx, func() error {
-		own := b.find(r.TransactionID)
-		appended = own == nil || own.freed || !own.Amount.IsPositive()
-		if !appended {
-			return nil
-		}
-		return b.put(ctx, entryReserved, r)
+		appended, err = b.reserveAgain(ctx, *transfer.Refund)
+		return err
 	})
 	return appended, err
+}
+
+// Recount reserves a refund again that has succeeded late. It reports whether the payment's refunds now exceed what was paid.
+func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (exceeds bool, err error) {
+	b, err := s.originalOf(ctx, transfer)
+	if errors.Is(err, ErrNoLegs) { // the original has expired, so nothing proves that the refund fits
+		return true, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	err = b.update(ctx, func() error {
+		if _, err := b.reserveAgain(ctx, *transfer.Refund); err != nil {
+			return err
+		}
+		_, err := b.freeAborted(ctx, transfer.Refund.TransactionID)
+		return err
+	})
+	return payment.Exceeds(b.Original, b.others("")), err
+}
+
+func (s *Service) originalOf(ctx context.Context, transfer payment.Terms) (*Book, error) {
+	return s.find(ctx, transfer.Refund.Tenant, transfer.RefundOf, []string{transfer.PayeeTenant})
+}
+
+func (b *Book) reserveAgain(ctx context.Context, r payment.Refund) (appended bool, err error) {
+	own := b.find(r.TransactionID)
+	if own != nil && !own.freed && own.Amount.IsPositive() {
+		return false, nil
+	}
+	return true, b.put(ctx, entryReserved, r)
 }

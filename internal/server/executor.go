@@ -2,12 +2,14 @@ package server
 
 import (
 	"context"
+	"time"
 
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/executor"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/refund"
 )
 
 // newExecutor returns the executor of the money tasks of all tenants.
@@ -19,6 +21,8 @@ func newExecutor(h *Host, systems jobs.Systems) *executor.Executor {
 	return &executor.Executor{
 		Systems: systems, Journals: h.Client, Retention: h.Engine.Idempotency.Retention, Log: h.log,
 		Suspense: func(tenant string, currency money.Currency) string { return suspense[tenant][string(currency)] },
+		// A connector has no operations store, so the late refund of an expired payment always needs an operator.
+		Recount: refund.New(h.Client, nil, nil, time.Now).Recount,
 		Reopened: func(ctx context.Context, p *payment.Payment) error {
 			t := p.Terms
 			ended := contract.EndedPayment{TransactionID: t.TransactionID, Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, CorrelationID: t.CorrelationID}

@@ -1,0 +1,56 @@
+package rails
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+// refundAndRevoke has a rail reject the refund of a collection, and execute it after meanwhile has run.
+func refundAndRevoke(t *testing.T, meanwhile func(h *hub, refund func() string)) (h *hub, late string) {
+	h = start(t, setup{rail: ", pollEvery: 1s"})
+	h.adapter.respond(done, done)
+	paid := h.collect("acme", "green-shop", "25")
+	h.await(paid, "COMMITTED")
+	refund := func() string {
+		return h.accepted(h.Ask(http.MethodPost, "/channel/transfer/"+paid+"/refund", "{}", asJSON, asGreenbank, "X-CorrelationID: "+h.nextID()))
+	}
+	h.adapter.respond(rejected, rejected)
+	late = refund()
+	h.await(late, "ABORTED")
+	h.expectBooks("green-1 1000.00, green-shop 25.00")
+	orders, _ := h.adapter.seen()
+
+	h.adapter.respond(done, done)
+	meanwhile(h, refund)
+	h.callBack(orders[1].CallbackURL)
+	return h, late
+}
+
+func TestALateRefundThatFitsIsBooked(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h, late := refundAndRevoke(t, func(*hub, func() string) {})
+		h.await(late, "COMMITTED")
+		h.expectBooks("green-1 1000.00")
+	})
+}
+
+func TestALateRefundAfterAnotherNeedsAnOperator(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h, late := refundAndRevoke(t, func(h *hub, refund func() string) { h.await(refund(), "COMMITTED") })
+		time.Sleep(time.Minute)
+		got := h.Show(late)
+		if got.Code() != "IN_DOUBT" || !strings.Contains(got.ErrorInformation.ErrorDescription, "more than was paid") {
+			t.Fatalf("the late refund is %s %+v", got.TransferState, got.ErrorInformation)
+		}
+		h.await(h.collect("acme", "green-shop", "30"), "COMMITTED") // so that the shop can afford it
+		time.Sleep(time.Minute)
+		h.expectBooks("green-1 1000.00, green-shop 30.00")
+		h.run("transfer", "decide", got.TransferID, "retry", "--reason", "written off")
+		h.await(late, "COMMITTED")
+		h.expectBooks("green-1 1000.00, green-shop 5.00")
+	})
+}
