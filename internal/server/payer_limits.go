@@ -24,7 +24,7 @@ func payerLimits(h *Host) (func(context.Context, *payment.Payment, string) (*pay
 		if err != nil {
 			return nil, tenantFailure(t.ID, err)
 		}
-		limits := velocity.Limits{Engine: h.Client, Zone: zone}
+		limits := velocity.Limits{Engine: h.Client, Zone: zone, Heads: &velocity.Heads{}}
 		for i, written := range t.PayerLimits {
 			limit, err := payerLimit(written, h.Engine.Idempotency.Retention)
 			if err != nil {

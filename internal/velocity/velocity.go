@@ -3,12 +3,14 @@
 // Each account has a register for each period. A payment appends its claim and then reads the register. Whether a claim fits depends
 // only on the entries before it, so concurrent payments need no lock and all nodes agree. A claim counts until an entry frees it, which
 // happens when a later payment does not fit and finds the earlier one ABORTED.
+//
+// A register is a chain of short segments. Each begins with the totals of those before it, so the cost of a claim depends on the number
+// of payments in flight, and not on the number in the period.
 package velocity
 
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -59,6 +61,7 @@ type Limits struct {
 	Engine register.Engine
 	Zone   *time.Location
 	List   []Limit
+	Heads  *Heads
 }
 
 // Claim counts a payment once, in the periods in which it was accepted, or returns why it does not fit.
@@ -74,7 +77,8 @@ func (l Limits) Claim(ctx context.Context, p *payment.Payment, account string) (
 			continue
 		}
 		name := fmt.Sprintf("%s %x", period.name(time.UnixMilli(p.History.AcceptedAt).In(l.Zone)), sha256.Sum256([]byte(account)))
-		fits, err := c.enter(ctx, register.Register{Engine: l.Engine, Key: sdk.OnceKey{Tenant: p.Terms.Owner(), API: "payer.limits", Key: name}})
+		key := sdk.OnceKey{Tenant: p.Terms.Owner(), API: "payer.limits", Key: name}
+		fits, err := chain{engine: l.Engine, key: key, heads: l.Heads, outcome: l.outcome}.enter(ctx, c)
 		if err != nil {
 			return nil, err
 		}
@@ -86,133 +90,15 @@ func (l Limits) Claim(ctx context.Context, p *payment.Payment, account string) (
 	return nil, nil
 }
 
-// The names of the entries.
-const (
-	entryClaim    = "claim"
-	entryOutcomes = "outcomes"
-)
-
-// claim has its own limits, so that a change of the settings does not change which earlier claims count.
-type claim struct {
-	Payment sdk.OnceKey  `json:"payment"`
-	Amount  money.Amount `json:"amount"`
-	Limits  []Limit      `json:"limits"`
-}
-
-// outcomes are payments that were found to be final. The aborted ones no longer count, and none is looked up again.
-type outcomes struct {
-	Aborted   []sdk.OnceKey `json:"aborted,omitempty"`
-	Committed []sdk.OnceKey `json:"committed,omitempty"`
-}
-
-// enter returns whether the claim counts. One that cannot fit is not appended, so rejections do not grow the register.
-func (c claim) enter(ctx context.Context, r register.Register) (bool, error) {
-	for {
-		t, err := read(ctx, r)
-		if _, counts := t.counted[c.Payment]; counts || err != nil {
-			return counts, err
-		}
-		if t.fits(c) {
-			err = r.Append(ctx, sdk.Append{Name: entryClaim, Variables: c})
-		} else if freed, err := t.freeAborted(ctx, r); !freed || err != nil {
-			return false, err
-		}
-		if err != nil {
-			return false, err
-		}
+// outcome returns the final state of a payment, or nothing if that may still change.
+func (l Limits) outcome(ctx context.Context, key sdk.OnceKey) (contract.State, error) {
+	view, err := l.Engine.Lookup(ctx, key)
+	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
+		return "", err
 	}
-}
-
-// tally is the fold of a register.
-type tally struct {
-	counted   map[sdk.OnceKey]money.Amount
-	committed map[sdk.OnceKey]bool
-	counts    map[money.Currency]int
-	sums      map[money.Currency]int64
-}
-
-func read(ctx context.Context, r register.Register) (tally, error) {
-	t := tally{map[sdk.OnceKey]money.Amount{}, map[sdk.OnceKey]bool{}, map[money.Currency]int{}, map[money.Currency]int64{}}
-	entries, err := r.Read(ctx)
-	for _, e := range entries {
-		var c claim
-		var final outcomes
-		switch e.Name {
-		case entryClaim:
-			err = errors.Join(err, json.Unmarshal(e.Variables, &c))
-			t.add(c)
-		case entryOutcomes:
-			err = errors.Join(err, json.Unmarshal(e.Variables, &final))
-			t.settle(final)
-		}
+	p := journal.WithLegs(view)
+	if p == nil || !p.Closed() { // a rejection that its place has not confirmed may still turn into a success
+		return "", nil
 	}
-	return t, err
-}
-
-func (t tally) fits(c claim) bool {
-	return !slices.ContainsFunc(c.Limits, func(l Limit) bool {
-		count := len(t.counted)
-		if l.Currency != "" {
-			count = t.counts[l.Currency]
-		}
-		tooMany := l.Count > 0 && count >= l.Count
-		tooMuch := l.Minor > 0 && c.Amount.Minor > l.Minor-t.sums[l.Currency]
-		return l.covers(c.Amount) && (tooMany || tooMuch)
-	})
-}
-
-func (t tally) add(c claim) {
-	if _, counts := t.counted[c.Payment]; !counts && t.fits(c) {
-		t.counted[c.Payment] = c.Amount
-		t.counts[c.Amount.Currency]++
-		t.sums[c.Amount.Currency] += c.Amount.Minor
-	}
-}
-
-func (t tally) settle(final outcomes) {
-	for _, key := range final.Committed {
-		t.committed[key] = true
-	}
-	for _, key := range final.Aborted {
-		if amount, counts := t.counted[key]; counts {
-			delete(t.counted, key)
-			t.counts[amount.Currency]--
-			t.sums[amount.Currency] -= amount.Minor
-		}
-	}
-}
-
-// maxOutcomes bounds the size of an entry.
-const maxOutcomes = 100
-
-// freeAborted looks up the payments whose outcome the register lacks, and reports whether it has freed any.
-func (t tally) freeAborted(ctx context.Context, r register.Register) (freed bool, err error) {
-	var final []sdk.Append
-	var found *outcomes
-	for key := range t.counted {
-		if t.committed[key] {
-			continue
-		}
-		view, err := r.Engine.Lookup(ctx, key)
-		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
-			return false, err
-		}
-		p := journal.WithLegs(view)
-		if p == nil || p.History.Final == "" || !p.Closed() { // a rejection that its place has not confirmed may still turn into a success
-			continue
-		}
-		if found == nil || len(found.Aborted)+len(found.Committed) == maxOutcomes {
-			found = &outcomes{}
-			final = append(final, sdk.Append{Name: entryOutcomes, Variables: found})
-		}
-		if p.History.Final == contract.Aborted {
-			found.Aborted, freed = append(found.Aborted, key), true
-		} else {
-			found.Committed = append(found.Committed, key)
-		}
-	}
-	if len(final) == 0 {
-		return false, nil
-	}
-	return freed, r.Append(ctx, final...)
+	return p.History.Final, nil
 }
