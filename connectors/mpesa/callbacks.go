@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"strings"
 )
 
 // Notification is a callback of M-PESA: it is about a push for a payment of a tenant. Code is what its URL ends with, see
@@ -20,6 +21,8 @@ type Notification struct {
 	CheckoutRequestID           string
 	// Receipt is the MpesaReceiptNumber, which customers quote and no query returns; empty if the callback has none.
 	Receipt string
+	// Amount is in shillings, as the callback has it; empty if it has none. No query returns it.
+	Amount string
 }
 
 // ErrForeign means that a callback is none of ours: nobody but M-PESA is told the URLs, and each is for one payment.
@@ -64,7 +67,9 @@ func Callbacks(prefix string, take func(context.Context, Notification) error) ht
 			answer(w, http.StatusBadRequest, 1, "the callback is about no push")
 			return
 		}
-		switch err := take(r.Context(), Notification{r.PathValue("tenant"), r.PathValue("transactionId"), r.PathValue("code"), id, body.Body.Callback.CallbackMetadata.receipt()}); {
+		items := body.Body.Callback.CallbackMetadata
+		n := Notification{r.PathValue("tenant"), r.PathValue("transactionId"), r.PathValue("code"), id, items.receipt(), items.amount()}
+		switch err := take(r.Context(), n); {
 		case errors.Is(err, ErrForeign):
 			answer(w, http.StatusForbidden, 1, "the callback belongs to no push")
 		case err != nil:
@@ -80,7 +85,7 @@ func Callbacks(prefix string, take func(context.Context, Notification) error) ht
 type metadata struct {
 	Item []struct {
 		Name  string
-		Value any
+		Value json.RawMessage
 	}
 }
 
@@ -88,8 +93,19 @@ var receiptNumber = regexp.MustCompile(`^\w{1,32}$`)
 
 func (m metadata) receipt() string {
 	for _, item := range m.Item {
-		if number, _ := item.Value.(string); item.Name == "MpesaReceiptNumber" && receiptNumber.MatchString(number) {
+		var number string
+		_ = json.Unmarshal(item.Value, &number) // it then is no receipt number
+		if item.Name == "MpesaReceiptNumber" && receiptNumber.MatchString(number) {
 			return number
+		}
+	}
+	return ""
+}
+
+func (m metadata) amount() string {
+	for _, item := range m.Item {
+		if item.Name == "Amount" && string(item.Value) != "null" {
+			return strings.Trim(string(item.Value), `"`)
 		}
 	}
 	return ""

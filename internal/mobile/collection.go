@@ -43,6 +43,7 @@ type callback struct {
 type Collection struct {
 	Provider              MPESA
 	Engine                sendings.Engine
+	Inbox                 Inbox
 	Tenant, TransactionID string
 }
 
@@ -115,7 +116,7 @@ func (c Collection) Query(ctx context.Context, checkoutRequestID string) (mpesa.
 }
 
 // Confirm checks that a callback is about this payment's push, and queries M-PESA: what the callback claims is not believed. known is
-// true if the payment has the success already, so that the callback only adds the receipt number.
+// true if the payment has the success already, so that the callback only adds the receipt number, or if the callback is an exception.
 func (c Collection) Confirm(ctx context.Context, n mpesa.Notification) (answer mpesa.Answer, known bool, err error) {
 	if !c.Provider.Told(n.TransactionID, n.Code) {
 		return answer, false, mpesa.ErrForeign
@@ -133,6 +134,9 @@ func (c Collection) Confirm(ctx context.Context, n mpesa.Notification) (answer m
 	if err != nil {
 		return answer, false, err
 	}
+	if differs, err := c.checkAmount(ctx, sender, n); differs || err != nil {
+		return answer, differs, err
+	}
 	received := callback{n.CheckoutRequestID, n.Receipt}
 	if answer, err = c.resolve(ctx, sender.Key, received); err == nil && !Final(answer.Result) {
 		err = c.record(ctx, sender.Key, entryCallback, received)
@@ -143,6 +147,11 @@ func (c Collection) Confirm(ctx context.Context, n mpesa.Notification) (answer m
 // resolve queries a push, and keeps the receipt number of a paid one with the payment.
 func (c Collection) resolve(ctx context.Context, instance int64, push callback) (mpesa.Answer, error) {
 	answer := c.Provider.Query(ctx, push.CheckoutRequestID)
+	if answer.Outcome == contract.Done {
+		if doubt, differs, err := c.amountInDoubt(ctx, push); differs || err != nil {
+			return doubt, err
+		}
+	}
 	if answer.Outcome != contract.Done || push.Receipt == "" {
 		return answer, nil
 	}

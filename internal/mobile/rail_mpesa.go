@@ -15,7 +15,7 @@ func (r Rails) collection(tenant, transactionID string) (Collection, error) {
 	if !ok {
 		return Collection{}, fmt.Errorf("tenant %q has no M-PESA settings (set mpesa in hub.tenants)", tenant)
 	}
-	return Collection{Provider: provider, Engine: r.Engine, Tenant: tenant, TransactionID: transactionID}, nil
+	return Collection{Provider: provider, Engine: r.Engine, Inbox: r.Inbox, Tenant: tenant, TransactionID: transactionID}, nil
 }
 
 // collecting is the rail of contract.JobCollect.

@@ -2,6 +2,7 @@ package mobile
 
 import (
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -27,6 +28,8 @@ type shop struct {
 	provider    *mpesasim.Provider
 	books       *fineracttest.Subject
 	queriesFail atomic.Bool
+	// takesLess makes M-PESA take 9 shillings in place of 10.
+	takesLess atomic.Bool
 }
 
 func startShop(t *testing.T) *shop {
@@ -48,6 +51,10 @@ func startShop(t *testing.T) *shop {
 		if s.queriesFail.Load() && strings.HasSuffix(r.URL.Path, "/query") {
 			w.WriteHeader(http.StatusBadGateway)
 			return
+		}
+		if s.takesLess.Load() {
+			body, _ := io.ReadAll(r.Body) // the simulator rejects a part of it
+			r.Body = io.NopCloser(strings.NewReader(strings.Replace(string(body), `"Amount":"10"`, `"Amount":"9"`, 1)))
 		}
 		s.provider.ServeHTTP(w, r)
 	})
@@ -112,6 +119,22 @@ func TestACustomerPaysOnceWhateverMPESADoes(t *testing.T) {
 		}
 		s.expectNoException()
 		s.ExpectReconciled(dev.PayerBank, "")
+	})
+}
+
+func TestACallbackWithAnotherAmountIsAnException(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := startShop(t)
+		s.takesLess.Store(true)
+		id := s.collect("4711")
+		time.Sleep(5 * time.Minute)
+		s.await(id, "IN_DOUBT")
+		testkit.Contains(t, "mpesa.other-amount", func() string { return s.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").Body })
+		s.decide(id, "rejected")
+		s.await(id, "ABORTED")
+		if balance, _ := s.books.System().Balance(t.Context(), "shop").Value(); balance.Ledger.Minor != 0 {
+			t.Errorf("the shop has %s", balance.Ledger)
+		}
 	})
 }
 

@@ -58,7 +58,7 @@ func (c Connector) provider(tenant string) (Provider, error) {
 }
 
 func (c Connector) collection(p Provider, tenant, transactionID string) mobile.Collection {
-	return mobile.Collection{Provider: p, Engine: c.Engine, Tenant: tenant, TransactionID: transactionID}
+	return mobile.Collection{Provider: p, Engine: c.Engine, Inbox: c.Inbox, Tenant: tenant, TransactionID: transactionID}
 }
 
 // collected is what an answer says of the payment. The customer's money comes to the business at once, so paid is held and
