@@ -77,13 +77,16 @@ type Answer struct {
 	// Declined says that this one request was refused, and that the provider shows no trace of it (Rejected) or could not be asked for one
 	// (Unknown). A repeat may be taken.
 	Declined bool
+	// Moved is the amount of a completed transaction, as the provider reports it.
+	Moved contract.Amount
 }
 
 // judge says what a transaction's status means.
 func judge(t Transaction) Answer {
 	switch t.Status {
 	case Completed:
-		return Answer{Result: contract.Result{Outcome: contract.Done, Reference: t.Reference, Source: "scheme"}}
+		done := contract.Result{Outcome: contract.Done, Reference: t.Reference, Source: "scheme"}
+		return Answer{Result: done, Moved: contract.Amount{Value: t.Amount, Currency: t.Currency}}
 	case Failed, "reversed", "declined":
 		return Answer{Result: contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Source: "scheme", Reason: "the provider has the transaction as " + t.Status}}
 	}

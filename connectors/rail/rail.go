@@ -10,11 +10,12 @@
 // Unknown for silence, a timeout and every code that is not listed.
 //
 // A Rail is safe for concurrent use, and keeps no state about operations. It may also be a [PartyFinder], a [CallbackReader], a
-// [BalanceReader], a [Listener], a [Recoverer] and a [Registrar].
+// [BalanceReader], a [StatementReader], a [Listener], a [Recoverer] and a [Registrar].
 package rail
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -40,6 +41,8 @@ type Capabilities struct {
 	// NeverNone is true if the provider cannot say that it has no such operation. After a restore, a payout that may have been sent is
 	// then put in doubt, so that a callback or an operator can settle it.
 	NeverNone bool
+	// Statement is true if the rail is a [StatementReader], and this provider serves statements.
+	Statement bool
 	// PollEvery is the time between the first queries of a pending operation. payhub lengthens it as the operation gets older.
 	// Zero means 5 seconds.
 	PollEvery time.Duration
@@ -131,4 +134,18 @@ type Result struct {
 	Halted bool
 	// Busy goes with NotSent if a rate limit is the cause. A payout then waits for its turn beyond its deadline.
 	Busy bool
+}
+
+// Executed is the result of an operation that the provider reports as executed for an amount: Done, or Mismatch if that is not the
+// operation's. Pass the zero value for an amount that cannot be read.
+func Executed(op Operation, providerReference string, moved money.Amount) Result {
+	if moved == op.Amount {
+		return Result{State: Done, ProviderReference: providerReference}
+	}
+	reported := moved.String()
+	if moved.Currency == "" {
+		reported = "an invalid amount"
+	}
+	reason := fmt.Sprintf("the provider reports %s, and the payment is for %s", reported, op.Amount)
+	return Result{State: Mismatch, Reason: reason, ProviderReference: providerReference}
 }

@@ -116,12 +116,21 @@ def outcome(response: Json) -> Json | None:
     transaction = (response.get("data") or {}).get("transaction") or {}
     status, code = transaction.get("status"), response_code(response)
     if status == "TS" or status is None and code in PAID:
-        return {"state": "done", "providerReference": transaction.get("airtel_money_id")}
+        return paid(transaction)
     if status in ("TF", "TE"):
         return REFUSALS.get(code, rejected("OTHER", "the transaction has failed or expired at Airtel"))
     if status in ("TIP", "TA") or code in OPEN:  # an accepted prompt says SUCCESS, with the code for "in process"
         return {"state": "pending"}
     return None
+
+
+def paid(transaction: Json) -> Json:
+    """payhub compares the amount with the payment's. Not every response of Airtel has one."""
+    result = {"state": "done", "providerReference": transaction.get("airtel_money_id")}
+    if transaction.get("amount") is not None:
+        amount = str(transaction["amount"]).replace(",", "")
+        result["amount"] = {"amount": amount, "currency": transaction.get("currency") or provider.CURRENCY}
+    return result
 
 
 def unlisted(response: Json) -> Json:

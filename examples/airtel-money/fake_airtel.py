@@ -13,15 +13,15 @@ from urllib.parse import urlsplit
 
 Json = dict[str, Any]
 
-# The phone number and the time of each transaction, by its id.
-transactions: dict[str, tuple[str, float]] = {}
+# The phone number, the amount and the time of each transaction, by its id.
+transactions: dict[str, tuple[str, str, float]] = {}
 
 
 def report(key: str, is_payout: bool) -> Json:
     prefix = "DP009000010" if is_payout else "DP008000010"
     if key not in transactions:
         return {"status": {"response_code": prefix + ("15" if is_payout else "25"), "success": False}}
-    phone, began = transactions[key]
+    phone, amount, began = transactions[key]
     if phone.endswith("0005"):
         return {"status": {"response_code": prefix + ("14" if is_payout else "24"), "success": False}}
     status, code = "TS", "01"
@@ -29,20 +29,20 @@ def report(key: str, is_payout: bool) -> Json:
         status, code = "TF", "03"
     if phone.endswith("0003") and time.monotonic() < began + 1:
         status, code = "TIP", "06"
-    transaction = {"id": key, "status": status, "airtel_money_id": "MP" + key[:10].upper()}
+    transaction = {"id": key, "status": status, "amount": amount, "airtel_money_id": "MP" + key[:10].upper()}
     return {"data": {"transaction": transaction}, "status": {"response_code": prefix + code, "success": True}}
 
 
 class Handler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
-        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])), parse_float=str)
         if self.path == "/auth/oauth2/token":
             return self.respond({"access_token": "fake", "expires_in": "180"})
         is_payout, key = "payee" in body, body["transaction"]["id"]
         phone = body["payee" if is_payout else "subscriber"]["msisdn"]
         if key in transactions:
             return self.respond({"status": {"response_code": "DP00900001011", "success": False}})
-        transactions[key] = (phone, time.monotonic())
+        transactions[key] = (phone, str(body["transaction"]["amount"]), time.monotonic())
         if not phone.endswith("0004"):
             self.respond(report(key, is_payout))
 

@@ -50,6 +50,7 @@ type batchRows struct {
 
 	rows     batch.Rows
 	sums     map[string]money.Amount
+	onRails  map[railCurrency]int64
 	seen     map[string]string // where each request id is
 	mistakes violations
 	count    int // of mistakes, the listed ones included
@@ -57,7 +58,8 @@ type batchRows struct {
 }
 
 func newBatchRows(tenants *tenant.Directory, caller tenant.Tenant, payee string) *batchRows {
-	return &batchRows{tenants: tenants, caller: caller, payee: payee, sums: map[string]money.Amount{}, seen: map[string]string{}}
+	return &batchRows{tenants: tenants, caller: caller, payee: payee, sums: map[string]money.Amount{}, seen: map[string]string{},
+		onRails: map[railCurrency]int64{}}
 }
 
 func (b *batchRows) add(code, field, format string, args ...any) {
@@ -131,6 +133,7 @@ func (b *batchRows) row(where string, names *batchFields, f batchFields) {
 		b.addAll(where, v)
 		return
 	}
+	b.countOnRail(institution.ID, amount)
 	if b.count == 0 { // else nothing of the file is paid
 		b.rows.Add(contract.BatchRow{RequestID: f.RequestID, Payer: payer, Payee: payee, PayeeTenant: institution.ID, Amount: amount, Note: f.Note})
 	}

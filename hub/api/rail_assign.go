@@ -42,7 +42,7 @@ func (a *API) Assign(ctx context.Context, tenantID, paymentID, key, account stri
 		party := contract.Party{Type: "ACCOUNT_ID", ID: account}
 		return payment.Leg{ID: id, Side: side, Role: role, Amount: held.Amount, Place: held.Place, Party: party, Account: account}
 	}
-	from := leg(payment.PayerLeg, payment.Debit, payment.RolePayer, held.Account)
+	from := leg(payment.PayerLeg, payment.Debit, payment.RoleSuspense, held.Account)
 	to := leg(payment.PayeeLeg, payment.Credit, payment.RolePayee, account)
 	terms := payment.Terms{
 		TransactionID: id, Tenant: tenantID, PayeeTenant: tenantID, Payer: from.Party, Payee: to.Party, Amount: payment.Wire(held.Amount),

@@ -24,6 +24,7 @@ const IncomingPath = "/rails/incoming/"
 // RegisterIncoming adds the route for incoming payments to a mux. It needs one of a rail's keys. A client of the payment API has no
 // such key, because a report credits an account without debiting one.
 func (a *API) RegisterIncoming(mux *http.ServeMux, all rails.Set) {
+	a.rails = all
 	mux.Handle(http.MethodPost+" "+IncomingPath+"{tenant}/{rail}", a.serve(func(r *http.Request) reply {
 		on := all.Find(r.PathValue("tenant"), r.PathValue("rail"))
 		scheme, key, _ := strings.Cut(r.Header.Get("Authorization"), " ")

@@ -2515,7 +2515,7 @@ components:
       type: object
       additionalProperties: false
       properties:
-        content: {type: string, writeOnly: true, description: "the CSV, xlsx, camt or MT940 file in base64, at most 32 MiB before encoding; required in a request"}
+        content: {type: string, writeOnly: true, description: "the CSV, xlsx, camt or MT940 file in base64, at most 32 MiB before encoding; without it, the statement is read from the rail"}
         name: {type: string}
         columns: {type: object, additionalProperties: {type: string}, description: "the file's headings for columns such as id, amount and status"}
         currency: {type: string, description: "the currency of rows that name none"}
@@ -2603,7 +2603,7 @@ components:
       description: "rows is the sum of matched, carried, reported and the counts of explained"
       additionalProperties: false
       properties:
-        format: {type: string, enum: [table, mpesa, mojaloop, camt, mt940]}
+        format: {type: string, enum: [table, mpesa, mojaloop, camt, mt940, rail]}
         layout: {type: string, description: "the saved layout that was used"}
         window: {type: string}
         places: {type: array, items: {type: string}, description: "the places whose payments must be on it"}

@@ -22,6 +22,9 @@ type ReconcilerOptions = reconcile.Options
 // ReconciledTenant is a tenant whose books a Reconciler can read.
 type ReconciledTenant = reconcile.Tenant
 
+// StatementRail is a rail whose statement a Reconciler can read.
+type StatementRail = reconcile.StatementRail
+
 // NewReconciler returns a Reconciler that keeps its reports in a store.
 func NewReconciler(store *ops.Store, options ReconcilerOptions) *Reconciler {
 	return reconcile.New(store, options)
@@ -43,7 +46,7 @@ type ReconciliationRequest struct {
 // StatementFile is the statement of a scheme, provider or bank.
 type StatementFile struct {
 	ops.StatementOptions
-	// Content is base64 in JSON.
+	// Content is base64 in JSON. Without it the statement is read from Rail.
 	Content []byte `json:"content"`
 }
 
@@ -74,8 +77,8 @@ func (a *API) startReconciliation(r *request) (any, error) {
 	var content []byte
 	if s := body.Statement; s != nil {
 		unprintable := func(text string) bool { return !printable(text, maxParameter) }
-		if len(s.Content) == 0 || slices.ContainsFunc([]string{s.Name, s.Rail, s.Window, s.SaveAs}, unprintable) {
-			return nil, wrong("a statement needs content; its name, rail, window and saveAs have at most %d printable bytes", maxParameter)
+		if len(s.Content) == 0 && s.Rail == "" || slices.ContainsFunc([]string{s.Name, s.Rail, s.Window, s.SaveAs}, unprintable) {
+			return nil, wrong("a statement needs content or a rail; its name, rail, window and saveAs have at most %d printable bytes", maxParameter)
 		}
 		run.Statement, content = &s.StatementOptions, s.Content
 	}

@@ -82,6 +82,7 @@ func (a *app) railTestCommand() *cobra.Command {
 	c.Flags().StringVar(&partyType, "party-type", "MSISDN", "the type of the parties' identifiers")
 	c.Flags().StringVar(&amount, "amount", "1", "the amount of each operation")
 	c.Flags().StringVar(&currency, "currency", "USD", "the currency of each operation")
+	c.Flags().BoolVar(&subject.WithoutAmounts, "without-amounts", false, "the provider never reports the amount that it has moved")
 	c.Flags().DurationVar(&subject.Timeout, "timeout", railtest.DefaultTimeout, "timeout of one check, with all its polling")
 	c.Flags().StringVar(&only, "run", "", "run only the checks with this text in their name")
 	hub.flags(c)

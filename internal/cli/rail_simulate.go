@@ -32,11 +32,11 @@ func (a *app) railSimulateCommand() *cobra.Command {
 			case args[0] == "mtn":
 				provider := mtnsim.New(balance)
 				defer provider.Close()
-				handler = provider
+				handler = withTopUp(provider, currency, provider.TopUp)
 			case args[0] == "mpesa" && currency == "KES":
 				provider := darajasim.New(balance.Minor / 100)
 				defer provider.Close()
-				handler = withPayBill(provider)
+				handler = withTopUp(withPayBill(provider), currency, func(minor int64) { provider.TopUp(minor / 100) })
 			default:
 				return usage(server.command, fmt.Sprintf("there is no simulator of %q in %s", args[0], currency), "use mtn, or mpesa with KES")
 			}
@@ -63,6 +63,22 @@ func withPayBill(provider *darajasim.Simulator) http.Handler {
 		}
 		receipt := provider.PayBill(r.FormValue("phone"), r.FormValue("account"), shillings, r.FormValue("validate") == "true")
 		_ = json.NewEncoder(w).Encode(map[string]any{"paid": receipt != "", "receipt": receipt}) // the caller is gone if this fails
+	})
+	return mux
+}
+
+// withTopUp adds the route on which a user adds to the float.
+func withTopUp(provider http.Handler, currency string, topUp func(minor int64)) http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("/", provider)
+	mux.HandleFunc("POST /sim/float", func(w http.ResponseWriter, r *http.Request) {
+		amount, err := money.Parse(r.FormValue("amount"), currency)
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+		topUp(amount.Minor)
+		w.WriteHeader(http.StatusNoContent)
 	})
 	return mux
 }

@@ -63,7 +63,7 @@ func (a *app) reconcileCommand() *cobra.Command {
 		"NAME=HEADING: the statement's heading for a column such as id, amount or status; may be repeated")
 	flags.StringVar(&f.statement.Currency, "currency", "", "currency of statement rows that name none")
 	flags.StringSliceVar(&f.statement.Covers, "covers", nil, "the payments that must be on the statement: incoming or outgoing, external; all by default")
-	flags.StringVar(&f.statement.Rail, "rail", "", "the rail that the statement is about; by default, those of the payments on it")
+	flags.StringVar(&f.statement.Rail, "rail", "", "the rail that the statement is about; without --statement, it is read from that rail")
 	flags.StringVar(&f.statement.Window, "window", "", "read only the rows of this settlement window")
 	flags.StringVar(&f.statement.SaveAs, "save-layout", "",
 		"save --column, --currency, --covers and --rail under a name, for later files like this one")
@@ -78,9 +78,13 @@ func (a *app) reconcileCommand() *cobra.Command {
 // readStatement adds the statement file to the request.
 func (f *reconcileFlags) readStatement() error {
 	if f.file == "" {
-		if len(f.columns)+len(f.statement.Covers) > 0 || f.statement.Currency+f.statement.Rail+f.statement.Window+f.statement.SaveAs != "" {
-			const what = "--column, --currency, --covers, --rail, --window and --save-layout describe a statement"
+		if len(f.columns)+len(f.statement.Covers) > 0 || f.statement.Currency+f.statement.Window+f.statement.SaveAs != "" {
+			const what = "--column, --currency, --covers, --window and --save-layout describe a statement"
 			return usage("reconcile", what, "name its file with --statement")
+		}
+		if f.statement.Rail != "" {
+			f.statement.Name = f.statement.Rail
+			f.request.Statement = &operations.StatementFile{StatementOptions: f.statement}
 		}
 		return nil
 	}

@@ -131,6 +131,7 @@ func (d *delivery) sendFirst(ctx context.Context, at place, o *payment.Operation
 // judge turns what a place has said about an unresolved operation into news.
 func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.Capabilities) *payment.Result {
 	age := payment.Age(o.Since, d.Now)
+	newReceipt := answer.ProviderReference != "" && shorten(answer.ProviderReference) != o.ProviderReference
 	switch {
 	case answer.State == rail.Done:
 		return result(o, payment.FoundDone, answer)
@@ -144,10 +145,10 @@ func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.C
 	case o.Decision != nil:
 		decided := payment.DecisionResult(o)
 		return &decided
+	case answer.State == rail.Mismatch && (!o.Overdue || newReceipt):
+		return result(o, payment.FoundOverdue, answer)
 	case o.Overdue:
 		return nil
-	case answer.State == rail.Mismatch:
-		return result(o, payment.FoundOverdue, answer)
 	}
 	limit := d.payment.Terms.Timeout()
 	if o.State == payment.Pending && answer.State != rail.None { // a failed query does not cast doubt on what the place has accepted

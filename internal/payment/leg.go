@@ -75,7 +75,7 @@ const (
 	RoleFee      Role = "fee"
 	RoleSplit    Role = "split"
 	RoleExchange Role = "exchange" // a position account of a currency exchange
-	RoleSuspense Role = "suspense" // a credit that its own account could not take
+	RoleSuspense Role = "suspense" // a credit that its own account could not take, or the debit that takes that money out again
 	RoleCharge   Role = "charge"   // taken by a place itself; see [Payment.Statement]
 )
 

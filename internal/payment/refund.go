@@ -149,6 +149,9 @@ func RefundTerms(p *Payment, r Refund) Terms {
 	}
 	from, to := payee.reversed(PayerLeg, r), payer.reversed(PayeeLeg, r)
 	from.Role, to.Role, to.Returns = RolePayer, RolePayee, p.receipt()
+	if payee.Role == RoleSuspense {
+		from.Role = RoleSuspense
+	}
 	t.Legs = []Leg{from, to}
 	for i, l := range p.Legs {
 		if l.ID != PayerLeg && l.ID != PayeeLeg && r.Parts[l.ID] > 0 {

@@ -124,6 +124,7 @@ func (p *Payment) progress(o *Operation, r Result, delivery int32, now int64) {
 		o.ProviderReference = cmp.Or(r.ProviderReference, o.ProviderReference)
 	case FoundOverdue:
 		o.Overdue, o.Reason = true, r.Reason
+		o.ProviderReference = cmp.Or(r.ProviderReference, o.ProviderReference) // the receipt of a mismatch
 	case FoundNotSent:
 		if o.FirstSentBy(delivery) && p.MayVoid(o) {
 			o.State, o.Deliveries = Unsent, nil

@@ -58,7 +58,7 @@ func (p *Payment) reserved() bool {
 
 func (p *Payment) committed() contract.Status {
 	s := contract.Status{State: contract.Committed, Step: contract.VarBook}
-	if i := slices.IndexFunc(p.Legs, func(l Leg) bool { return l.Role == RoleSuspense }); i >= 0 {
+	if i := slices.IndexFunc(p.Legs, func(l Leg) bool { return l.Role == RoleSuspense && l.Side == Credit }); i >= 0 {
 		s.Reason = "leg " + p.Legs[i].ID + " could not be credited, and its money is in the suspense account"
 	}
 	return s

@@ -158,3 +158,14 @@ func (m *meter) summary() Health {
 	}
 	return h
 }
+
+// Float reads the float, and returns the last one that this node has seen. It is the zero value if there is none.
+func (c *Configured) Float(ctx context.Context) money.Amount {
+	c.ReadBalance(ctx)
+	balance := c.balance.Load()
+	if balance == nil {
+		return money.Amount{}
+	}
+	available, _ := money.ParseSigned(balance.Available.Value, balance.Available.Currency) // it was an amount
+	return available
+}

@@ -77,7 +77,7 @@ func TestMPESAPassesTheKit(t *testing.T) {
 			URL: serve(t, provider), ConsumerKey: "k", ConsumerSecret: "s", Shortcode: "600000", Passkey: "p", Initiator: "i",
 			SecurityCredential: "c", C2B: true,
 		}, &http.Client{})
-	}, "executed once", "never sent", "can be paid is found")
+	}, "executed once", "never sent", "can be paid is found", "statement")
 }
 
 func TestMTNPassesTheKit(t *testing.T) {
@@ -87,7 +87,7 @@ func TestMTNPassesTheKit(t *testing.T) {
 		c := mtn.Credentials{SubscriptionKey: "s", APIUser: "u", APIKey: "k"}
 		settings := mtn.Settings{URL: serve(t, provider), Environment: "sandbox", Collection: c, Disbursement: c, NameLookup: true}
 		return mtn.New(settings, &http.Client{})
-	}, "incoming")
+	}, "incoming", "statement")
 }
 
 func TestGSMAPassesTheKit(t *testing.T) {
@@ -109,6 +109,6 @@ func TestGSMAPassesTheKit(t *testing.T) {
 			}
 			provider.ServeHTTP(w, r)
 		})
-		return gsma.New(gsma.Settings{URL: serve(t, byPhone), Account: "float"}, &http.Client{})
+		return gsma.New(gsma.Settings{URL: serve(t, byPhone), Account: "float", Statement: true}, &http.Client{})
 	}, "incoming")
 }

@@ -3,9 +3,7 @@ package server
 import (
 	"cmp"
 	"context"
-	"maps"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
@@ -20,7 +18,7 @@ import (
 func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operations.Reconciler, error) {
 	n, client := h.node, h.Client
 	tenants := map[string]operations.ReconciledTenant{}
-	rails, suspense := map[string][]string{}, map[string][]string{}
+	rails := map[string][]string{}
 	systems, err := h.accountSystems()
 	if err != nil {
 		return nil, err
@@ -39,14 +37,14 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 			continue
 		}
 		system, _ := systems(t.ID)
-		tenants[t.ID] = operations.ReconciledTenant{System: system, Zone: zone, Daily: t.Reconciliation.Daily}
-		rails[t.ID], suspense[t.ID] = railIDs(t), slices.Collect(maps.Values(t.SuspenseAccounts))
+		tenants[t.ID] = operations.ReconciledTenant{System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID)}
+		rails[t.ID] = railIDs(t)
 	}
 	if len(tenants) == 0 {
 		return nil, nil
 	}
 	r := operations.NewReconciler(store, operations.ReconcilerOptions{
-		Tenants: tenants, Rails: rails, SuspenseAccounts: suspense, Engine: client, Receive: box.Receive, Decide: box.Decide,
+		Tenants: tenants, Rails: rails, Engine: client, Receive: box.Receive, Decide: box.Decide,
 		PaymentAPIs: append(api.TransferAPIs(), contract.APISchemeTransfers),
 		Folder:      filepath.Join(n.Engine.Data, "reconciliation.tmp"), Retention: n.Operations.Retention, Log: n.log, Now: time.Now,
 		Partitions: func(ctx context.Context) (int, error) {
@@ -57,4 +55,15 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 	n.background(r.Serve)
 	n.telemetry.WatchReconciliation(r)
 	return r, nil
+}
+
+func statementRails(h *Host, tenant string) map[string]operations.StatementRail {
+	all, _ := h.rails() // the payments have opened them
+	found := map[string]operations.StatementRail{}
+	for _, c := range all {
+		if reader, reads := c.Rail.(operations.StatementRail); reads && c.Place.Tenant == tenant {
+			found[c.Place.Rail] = reader
+		}
+	}
+	return found
 }

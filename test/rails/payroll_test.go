@@ -72,9 +72,15 @@ func TestAPayrollOverThreeRailsWithFaults(t *testing.T) {
 			file = append(file, fmt.Sprintf(`{"requestId":"%d","debitParty":[{"key":"msisdn","value":%q}],`+
 				`"creditParty":[{"key":"msisdn","value":%q}],"amount":"%d","currency":"KES"}`, row, employer, phone, shillings))
 		}
-		var batch struct{ PollingPath string }
+		var batch struct {
+			PollingPath string
+			Warnings    []string
+		}
 		body := "[" + strings.Join(file, ",") + "]"
 		h.Ask(http.MethodPost, "/batchtransactions", body, asJSON, asGreenbank, "X-CorrelationID: wages").JSON(t, &batch)
+		if len(batch.Warnings) != 1 || !strings.Contains(batch.Warnings[0], "the rail mtn") {
+			t.Errorf("the warnings are %q, want one about MTN's float", batch.Warnings)
+		}
 		h.waitFor(rows, "/api/v1/rails", "NOT_ENOUGH_FUNDS")
 		time.Sleep(time.Minute)
 		mtn.TopUp(100 * funds)
@@ -91,7 +97,7 @@ func TestAPayrollOverThreeRailsWithFaults(t *testing.T) {
 			credit(paid.Receipt, paid.Phone, paid.Shillings)
 		}
 		for _, paid := range mtn.Transactions() {
-			credit(paid.Receipt, paid.Phone, paid.Amount.Minor/100)
+			credit(paid.ExternalID, paid.Phone, paid.Amount.Minor/100)
 		}
 		for phone, reference := range references.Range {
 			if balance := wallets.Balance(phone.(string)); balance.IsPositive() {

@@ -133,7 +133,9 @@ func TestMPESAPayouts(t *testing.T) {
 		h.ExpectReconciled("greenbank", statement, "--currency", "KES")
 
 		unlisted, otherAmount := h.payWage("mpesa", "254700000005", 10), h.payWage("mpesa", "254700000008", 20)
-		h.Await(otherAmount, inDoubt("M-PESA reports 21 KES"))
+		h.Await(otherAmount, inDoubt("the provider reports 21.00 KES"))
+		moved := provider.Transactions()
+		h.expectAt("/api/v1/transfers/"+otherAmount, `"providerReference":"`+moved[len(moved)-1].Receipt)
 		time.Sleep(6 * time.Minute)
 		if got := h.Show(unlisted); got.TransferState != "RESERVED" {
 			t.Errorf("after an unlisted code the payout is %+v", got)

@@ -71,6 +71,7 @@ type request struct {
 	amount                  money.Amount
 	state                   string
 	err                     *gsma.Error
+	finished                time.Time
 }
 
 // Option changes a provider.
@@ -235,6 +236,7 @@ func (p *Provider) finish(r *request, well bool) {
 	if r.err != nil {
 		r.state, r.transaction.Status = gsma.Failed, gsma.Failed
 	}
+	r.finished = p.now()
 	r.transaction.Reference = fmt.Sprintf("REF%06d", slices.Index(p.order, r)+1)
 }
 

@@ -25,6 +25,7 @@ func (p *Provider) routes() {
 		}
 		answer(w, http.StatusOK, map[string]string{"availableBalance": balance.Decimal(), "currency": string(balance.Currency)})
 	})
+	p.mux.HandleFunc("GET /accounts/{type}/{id}/statemententries", p.statement)
 	p.mux.HandleFunc("POST /transactions/type/{type}", p.create)
 	p.mux.HandleFunc("GET /transactions/{reference}", p.transaction)
 	p.mux.HandleFunc("GET /requeststates/{id}", p.requestState)

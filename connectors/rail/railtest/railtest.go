@@ -41,6 +41,8 @@ type Subject struct {
 	// Notify makes the provider notify the rail of an incoming payment, the same one each time, and reports whether the rail
 	// acknowledged it.
 	Notify func(ctx context.Context) (acknowledged bool, err error)
+	// WithoutAmounts is true if the provider never says which amount it has moved.
+	WithoutAmounts bool
 	// Remote is true if Rail only forwards operations to an adapter, which must then observe their deadlines by itself.
 	Remote bool
 	// Timeout bounds one check, including its wait for a pending operation. Zero means DefaultTimeout.
@@ -80,7 +82,7 @@ func Checks() []Check {
 		checks = append(checks, Check{Name: r.name, rule: r})
 	}
 	for _, kind := range []rail.Kind{rail.Payout, rail.Collect} {
-		for _, r := range slices.Concat(operationRules, callbackRules) {
+		for _, r := range slices.Concat(operationRules, amountRules, callbackRules) {
 			checks = append(checks, Check{Name: string(kind) + ": " + r.name, rule: r, kind: kind})
 		}
 	}

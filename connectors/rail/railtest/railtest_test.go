@@ -7,6 +7,7 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/railtest"
@@ -22,13 +23,28 @@ type fake struct {
 	mu      sync.Mutex
 	sends   int
 	results map[string]rail.Result
+	moved   []rail.Operation
 }
 
 func (f *fake) Capabilities(context.Context) (rail.Capabilities, error) {
 	if f.bug == "lists nothing" {
 		return rail.Capabilities{}, nil
 	}
-	return rail.Capabilities{Operations: []rail.Kind{rail.Payout}, Idempotent: f.idempotent}, nil
+	return rail.Capabilities{Operations: []rail.Kind{rail.Payout}, Idempotent: f.idempotent, Statement: true}, nil
+}
+
+func (f *fake) Statement(_ context.Context, from, to time.Time) (s rail.Statement, err error) {
+	for _, op := range f.moved {
+		m := rail.Movement{Kind: rail.MovementPayment, Reference: op.Reference, Amount: op.Amount.Neg()}
+		if f.bug == "lists no signs" {
+			m.Amount = op.Amount
+		}
+		within := !op.SentAt.Before(from) && op.SentAt.Before(to)
+		if within && f.bug != "lists no movement" || f.bug == "ignores the period" {
+			s.Movements = append(s.Movements, m)
+		}
+	}
+	return s, nil
 }
 
 func (f *fake) FindParty(context.Context, contract.Party) (string, rail.Result) {
@@ -53,6 +69,7 @@ func (f *fake) Send(ctx context.Context, op rail.Operation) rail.Result {
 		return f.unless("rejects a duplicate", first, rail.Rejected)
 	}
 	f.sends++
+	f.moved = append(f.moved, op)
 	done := rail.Result{State: rail.Done, ProviderReference: fmt.Sprint("R", f.sends)}
 	stored, response := done, done
 	switch op.Party.ID {
@@ -79,13 +96,21 @@ func (f *fake) Query(_ context.Context, op rail.Operation) rail.Result {
 		return f.unless("rejects what it does not know", rail.Result{State: rail.None}, rail.Rejected)
 	case op.Party.ID != "paid":
 		return result
+	case op.Amount != amount && f.bug == "drops the receipt of a mismatch":
+		return rail.Executed(op, "", amount)
+	case op.Amount != amount:
+		return f.unless("ignores the amount", rail.Executed(op, result.ProviderReference, amount), rail.Done)
 	case op.ProviderReference == "":
 		return f.unless("finds only by receipt", result, rail.None)
 	}
 	return f.unless("forgets a receipt", result, rail.None)
 }
 
+var amount = money.Amount{Minor: 100, Currency: "USD"}
+
 func TestEachCheckFindsItsBug(t *testing.T) {
+	mismatch := []string{"payout: an operation that the provider has for another amount is a mismatch"}
+	statement := []string{"payout: an operation is on the statement once"}
 	copies := []string{"payout: a repeated operation is executed once", "payout: concurrent copies are executed once"}
 	for _, c := range []struct {
 		bug        string
@@ -106,11 +131,16 @@ func TestEachCheckFindsItsBug(t *testing.T) {
 		{"reports a failure as done", true, []string{"payout: a rejected operation stays rejected"}},
 		{"forgets a pending operation", true, []string{"payout: a pending operation ends"}},
 		{"rejects on a timeout", true, []string{"payout: a lost response of the provider is not a rejection"}},
+		{"ignores the amount", true, mismatch},
+		{"drops the receipt of a mismatch", true, mismatch},
+		{"lists no signs", true, statement},
+		{"lists no movement", true, statement},
+		{"ignores the period", true, statement},
 		{"rejects by default", true, []string{"payout: an unlisted code is unknown"}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			subject := railtest.Subject{
-				Rail: &fake{bug: c.bug, idempotent: c.idempotent, results: map[string]rail.Result{}}, Amount: money.Amount{Minor: 100, Currency: "USD"},
+				Rail: &fake{bug: c.bug, idempotent: c.idempotent, results: map[string]rail.Result{}}, Amount: amount,
 				Paid: contract.Party{ID: "paid"}, Rejected: contract.Party{ID: "rejected"}, Pending: contract.Party{ID: "pending"},
 				Lost: contract.Party{ID: "lost"}, Unlisted: contract.Party{ID: "unlisted"},
 			}

@@ -72,8 +72,6 @@ type rules struct {
 	tenant string
 	date   string
 	day    period
-	// suspense are the tenant's suspense accounts.
-	suspense []string
 	// began is when the run began. What changed later may be ahead of the books that were read.
 	began time.Time
 	// statements are the stored ones, and last the run's own, which is current too. signed is as in [survey.signed].

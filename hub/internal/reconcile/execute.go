@@ -103,10 +103,13 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 		return nil, err
 	}
 	r := &run{
-		rules: rules{tenant: request.Tenant, date: request.Date, day: day, began: e.Now(), suspense: e.SuspenseAccounts[request.Tenant]},
+		rules: rules{tenant: request.Tenant, date: request.Date, day: day, began: e.Now()},
 		id:    request.ID, options: request.Statement, recorder: e,
 		payments: ops.NewPaymentRecords(e.store), history: storedHistory{ops.NewStatements(e.store), ops.NewBreakCases(e.store)},
 		system: tenant.System, catchUp: e.catchUp,
+	}
+	if request.Statement != nil && len(statement) == 0 {
+		r.rail = tenant.Statements[request.Statement.Rail]
 	}
 	if e.Retention > 0 {
 		r.expired = r.began.Add(-e.Retention)

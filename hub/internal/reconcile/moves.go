@@ -30,18 +30,12 @@ type transit struct {
 	Incoming bool   `json:",omitempty"`
 }
 
-// signedLegs gives the role suspense to a payer or payee that is one of the tenant's suspense accounts. A refund or an assignment takes
-// money out of such an account by its payer's leg. Its other legs, such as a returned fee, keep the roles that they reverse.
-func signedLegs(source *model.Payment, tenant string, suspense []string) (legs []signedLeg) {
+// signedLegs keeps the recorded roles, so that a later configuration changes no past day.
+func signedLegs(source *model.Payment) (legs []signedLeg) {
 	for _, line := range source.Statement() {
 		l := signedLeg{line.Place, line.Role, parseAmount(line.Amount.Value, line.Amount.Currency)}
 		if line.Side == model.Debit {
 			l.amount.Minor = -l.amount.Minor
-		}
-		principal := line.Role == model.RolePayer || line.Role == model.RolePayee
-		inBooks := line.Tenant == tenant && !line.OnRail()
-		if principal && inBooks && slices.Contains(suspense, line.Account) {
-			l.role = model.RoleSuspense
 		}
 		legs = append(legs, l)
 	}

@@ -86,7 +86,7 @@ func (r *rules) paymentOf(t *ops.PaymentRecord) payment {
 	}
 	if t.Payment != nil {
 		p.addLegs(t.Payment)
-		p.addMoves(r.tenant, signedLegs(t.Payment, r.tenant, r.suspense), t.Details.Original != "")
+		p.addMoves(r.tenant, signedLegs(t.Payment), t.Details.Original != "")
 	} else {
 		p.addResults(t)
 		p.addMoves(r.tenant, p.releasedLegs(t), t.Details.Original != "")

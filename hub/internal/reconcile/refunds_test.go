@@ -48,7 +48,7 @@ func TestMoneyThatLeavesTheSuspenseAccountCountsAsSuspense(t *testing.T) {
 	original.Legs[0].Rail = "acme"
 	refund := model.RefundTerms(original, model.Refund{Parts: map[string]int64{"payer": 1000, "payee": 900, "levy": 100}})
 	assignment := []model.Leg{
-		leg("payer", model.Debit, model.RolePayer, "suspense", 900), leg("payee", model.Credit, model.RolePayee, "a", 900),
+		leg("payer", model.Debit, model.RoleSuspense, "suspense", 900), leg("payee", model.Credit, model.RolePayee, "a", 900),
 	}
 	for want, legs := range map[string][]model.Leg{
 		"books fees -1.00, books suspense -9.00, rail:acme refunds -10.00": refund.Legs,

@@ -53,8 +53,10 @@ type recorder interface {
 type run struct {
 	rules
 	recorder
-	id       string
-	options  *ops.StatementOptions
+	id      string
+	options *ops.StatementOptions
+	// rail is set if the statement is read from there.
+	rail     StatementRail
 	payments Payments
 	history  history
 	system   ams.System

@@ -176,7 +176,7 @@ func (w *world) try(t *testing.T, statement string) (*run, error) {
 	day, _ := dayOf("2026-05-31", nairobi)
 	w.found = nil
 	r := &run{
-		rules: rules{tenant: "green", date: "2026-05-31", day: day, began: at("720h"), suspense: []string{"suspense"}}, id: "run", recorder: w,
+		rules: rules{tenant: "green", date: "2026-05-31", day: day, began: at("720h")}, id: "run", recorder: w,
 		payments: w, history: noHistory{},
 		system: w, catchUp: func(context.Context) error { return nil },
 	}

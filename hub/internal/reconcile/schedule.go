@@ -23,7 +23,7 @@ const (
 func (s *Service) schedule(ctx context.Context) (err error) {
 	for _, id := range slices.Sorted(maps.Keys(s.Tenants)) {
 		if s.Tenants[id].Daily != "" {
-			err = errors.Join(err, s.scheduleTenant(ctx, id))
+			err = errors.Join(err, s.scheduleRuns(ctx, id, ""), s.scheduleRails(ctx, id))
 		}
 	}
 	return err
@@ -39,12 +39,17 @@ func (t Tenant) dueDay(now time.Time) time.Time {
 	return day
 }
 
-// scheduleTenant queues the due day, and the days that were missed since the schedule last ran. A new schedule starts with the due day.
-func (s *Service) scheduleTenant(ctx context.Context, tenant string) error {
+// scheduleRuns queues the due day, and the days that were missed since the schedule last ran. A new schedule starts with the due day.
+// With a rail, the runs read its statement.
+func (s *Service) scheduleRuns(ctx context.Context, tenant, rail string) error {
+	series, options := tenant, (*ops.StatementOptions)(nil)
+	if rail != "" {
+		series, options = tenant+"@"+rail, &ops.StatementOptions{Name: rail, Rail: rail}
+	}
 	due, active := s.Tenants[tenant].dueDay(s.Now()), false
 	for back := catchUpDays; back >= 0; back-- {
 		date := due.AddDate(0, 0, -back).Format(time.DateOnly)
-		last, tries, err := s.lastScheduled(ctx, tenant, date)
+		last, tries, err := s.lastScheduled(ctx, series, date)
 		if err != nil {
 			return err
 		}
@@ -53,7 +58,8 @@ func (s *Service) scheduleTenant(ctx context.Context, tenant string) error {
 		if !active || tries > 0 && !retry {
 			continue
 		}
-		_, err = s.Start(ctx, ops.Reconciliation{ID: scheduledID(tenant, date, tries+1), Tenant: tenant, Date: date, By: "schedule"}, nil)
+		run := ops.Reconciliation{ID: scheduledID(series, date, tries+1), Tenant: tenant, Date: date, By: "schedule", Statement: options}
+		_, err = s.Start(ctx, run, nil)
 		if err != nil && (back == 0 || !errors.As(err, new(InvalidError))) { // an earlier day may be past the retention
 			return err
 		}
@@ -61,14 +67,15 @@ func (s *Service) scheduleTenant(ctx context.Context, tenant string) error {
 	return nil
 }
 
-func scheduledID(tenant, date string, try int) string {
-	return fmt.Sprintf("daily-%s-%s-%d", tenant, date, try)
+// scheduledID names a run of a series: that of a tenant's books, or of one of its rails.
+func scheduledID(series, date string, try int) string {
+	return fmt.Sprintf("daily-%s-%s-%d", series, date, try)
 }
 
 // lastScheduled returns the last scheduled run of a day, and how many there are.
-func (s *Service) lastScheduled(ctx context.Context, tenant, date string) (last ops.Reconciliation, tries int, err error) {
+func (s *Service) lastScheduled(ctx context.Context, series, date string) (last ops.Reconciliation, tries int, err error) {
 	for tries == 0 || last.State == ops.ReconciliationFailed {
-		run, err := s.runs.Get(ctx, scheduledID(tenant, date, tries+1))
+		run, err := s.runs.Get(ctx, scheduledID(series, date, tries+1))
 		if errors.Is(err, ops.ErrNotFound) {
 			break
 		}
@@ -106,6 +113,13 @@ func (s *Service) Health(ctx context.Context) (all []Health, err error) {
 			h.Overdue = !slices.ContainsFunc(runs.Items, func(r ops.Reconciliation) bool {
 				return r.Result != nil && !r.DryRun && r.CreatedAt >= day.to.UnixMilli()
 			})
+			for rail := range s.Tenants[id].Statements {
+				last, _, err := s.lastScheduled(ctx, id+"@"+rail, date)
+				if err != nil {
+					return nil, err
+				}
+				h.Overdue = h.Overdue || last.State == ops.ReconciliationFailed
+			}
 		}
 		all = append(all, h)
 	}

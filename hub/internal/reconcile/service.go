@@ -24,6 +24,8 @@ type Tenant struct {
 	Zone *time.Location
 	// Daily is the time of day, such as 02:00, at which the previous day is reconciled. Empty turns the schedule off.
 	Daily string
+	// Statements has the rails that may offer a statement, by their ids.
+	Statements map[string]StatementRail
 }
 
 // Engine is what the service needs of the engine. An *sdk.Client implements it.
@@ -32,11 +34,11 @@ type Engine interface {
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
 }
 
-// Options configure a Service. All but Rails, SuspenseAccounts, Retention and Decide are required.
+// Options configure a Service. All but Rails, Retention and Decide are required.
 type Options struct {
 	Tenants map[string]Tenant
-	// Rails has the ids of each tenant's rails, and SuspenseAccounts its suspense accounts.
-	Rails, SuspenseAccounts map[string][]string
+	// Rails has the ids of each tenant's rails.
+	Rails map[string][]string
 
 	Engine Engine
 	// Partitions returns the engine's number of partitions.
@@ -75,8 +77,9 @@ func New(store *ops.Store, options Options) *Service {
 type InvalidError struct{ error }
 
 // Start validates and queues a run with the request's ID, Tenant, Date, By, DryRun and Statement. It is idempotent by the ID.
+// A Statement without content is read from its rail.
 func (s *Service) Start(ctx context.Context, request ops.Reconciliation, statement []byte) (ops.Reconciliation, error) {
-	if err := s.validate(request); err != nil {
+	if err := s.validate(request, statement); err != nil {
 		return request, InvalidError{err}
 	}
 	request.State, request.Phase, request.CreatedAt = ops.ReconciliationRunning, phaseWaiting, s.Now().UnixMilli()
@@ -91,7 +94,7 @@ func (s *Service) Start(ctx context.Context, request ops.Reconciliation, stateme
 	return s.runs.Get(ctx, request.ID)
 }
 
-func (s *Service) validate(request ops.Reconciliation) error {
+func (s *Service) validate(request ops.Reconciliation, statement []byte) error {
 	tenant, ok := s.Tenants[request.Tenant]
 	if !ok {
 		return fmt.Errorf("tenant %.64q is not one whose books this node can read (%s)", request.Tenant, strings.Join(slices.Sorted(maps.Keys(s.Tenants)), ", "))
@@ -104,6 +107,8 @@ func (s *Service) validate(request ops.Reconciliation) error {
 		return fmt.Errorf("%s has not begun in the tenant's time zone %s", request.Date, tenant.Zone)
 	case s.Retention > 0 && day.from.Before(s.Now().Add(-s.Retention)):
 		return fmt.Errorf("the payments of %s are no longer all in the operations store: operations.retention is %s", request.Date, s.Retention)
+	case request.Statement != nil && len(statement) == 0 && tenant.Statements[request.Statement.Rail] == nil:
+		return fmt.Errorf("the tenant has no rail %.64q that offers a statement: give the statement as a file", request.Statement.Rail)
 	case request.Statement != nil:
 		if err := checkRail(request.Statement.Rail, s.Rails[request.Tenant]); err != nil {
 			return err

@@ -73,6 +73,7 @@ const (
 	Mojaloop Format = "mojaloop"
 	Camt     Format = "camt"
 	MT940    Format = "mt940"
+	Rail     Format = "rail" // read from the rail, and not from a file
 )
 
 // Summary is what a statement says beside its rows.

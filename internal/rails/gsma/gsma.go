@@ -1,10 +1,11 @@
-// Package gsma is the rail of a provider with the GSMA Mobile Money API 1.2: disbursements, merchant payments, the status of a wallet
-// and the balance. The messages and the table of codes are those of package connectors/gsma, and gsmasim is its simulator.
+// Package gsma is the rail of a provider with the GSMA Mobile Money API 1.2: disbursements, merchant payments, the status of a wallet,
+// the balance and the statement. The messages and the table of codes are those of package connectors/gsma, and gsmasim is its simulator.
 //
 // X-CorrelationID is the idempotency key. A callback is unsigned, so it only causes a query.
 package gsma
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -37,12 +38,15 @@ type Settings struct {
 		ClientID     string `koanf:"clientId"`
 		ClientSecret string `koanf:"clientSecret"`
 	} `koanf:"oauth"`
+	// Statement says that the provider serves the statement entries of Account.
+	Statement bool `koanf:"statement"`
 }
 
 // Rail is one provider.
 type Rail struct {
-	client *api.Client
-	own    contract.Party
+	client    *api.Client
+	own       contract.Party
+	statement bool
 }
 
 // New validates the settings. It sends no request.
@@ -64,12 +68,12 @@ func New(s Settings, client *http.Client) (*Rail, error) {
 		}
 	}
 	c, err := api.New(config)
-	return &Rail{client: c, own: contract.Party{Type: "ACCOUNT_ID", ID: s.Account}}, err
+	return &Rail{client: c, own: contract.Party{Type: "ACCOUNT_ID", ID: s.Account}, statement: s.Statement}, err
 }
 
 // Capabilities implements rail.Rail.
-func (*Rail) Capabilities(context.Context) (rail.Capabilities, error) {
-	return rail.Capabilities{Operations: []rail.Kind{rail.Payout, rail.Collect}, Idempotent: true}, nil
+func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
+	return rail.Capabilities{Operations: []rail.Kind{rail.Payout, rail.Collect}, Idempotent: true, Statement: r.statement}, nil
 }
 
 func correlationID(op rail.Operation) string {
@@ -112,6 +116,9 @@ func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
 
 func result(op rail.Operation, a api.Answer) rail.Result {
 	switch {
+	case a.Outcome == contract.Done && a.Moved.Value != "":
+		moved, _ := wire.Amount(json.Number(a.Moved.Value), cmp.Or(a.Moved.Currency, string(op.Amount.Currency))) // an invalid one is a mismatch
+		return rail.Executed(op, a.Reference, moved)
 	case a.Outcome == contract.Done:
 		return rail.Result{State: rail.Done, ProviderReference: a.Reference}
 	case a.Outcome == contract.Rejected && op.Kind == rail.Payout && a.Code == contract.CodeInsufficientFunds:

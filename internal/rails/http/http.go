@@ -77,7 +77,7 @@ func New(o Options) (*Rail, error) {
 // Capabilities implements rail.Rail.
 func (r *Rail) Capabilities(ctx context.Context) (rail.Capabilities, error) {
 	can, err := r.capabilities.Get(ctx, r.readCapabilities)
-	return rail.Capabilities{Operations: can.Operations, Idempotent: can.Idempotent}, err
+	return rail.Capabilities{Operations: can.Operations, Idempotent: can.Idempotent, Statement: can.Statement}, err
 }
 
 func (r *Rail) readCapabilities(ctx context.Context) (capabilities, error) {
@@ -97,7 +97,7 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 	failed := r.call(ctx, "PUT /operations", wire.Request{Method: http.MethodPut, URL: pathOf(op), Body: orderOf(op)}, &response)
 	switch {
 	case failed == nil:
-		return response.result()
+		return response.resultOf(op)
 	case failed.notSent:
 		return rail.Result{State: rail.NotSent, Reason: failed.reason, Busy: failed.busy}
 	}
@@ -115,7 +115,7 @@ func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
 	if failed := r.call(ctx, "GET /operations", request, &response); failed != nil {
 		return rail.Result{Reason: failed.reason}
 	}
-	return response.result()
+	return response.resultOf(op)
 }
 
 // FindParty implements rail.PartyFinder. An adapter without a lookup accepts every party.
@@ -151,7 +151,7 @@ func (r *Rail) Balance(ctx context.Context) (money.Amount, rail.Result) {
 	if failed := r.call(ctx, "GET /balance", wire.Request{Method: http.MethodGet, URL: "/balance"}, &response); failed != nil {
 		return money.Amount{}, rail.Result{Reason: failed.reason}
 	}
-	available, err := wire.Amount(response.Amount, response.Currency)
+	available, err := response.parse()
 	if err != nil {
 		return money.Amount{}, rail.Result{Reason: "GET /balance returned no amount of a currency"}
 	}

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -17,6 +16,7 @@ type capabilities struct {
 	Idempotent  bool        `json:"idempotent"`
 	PartyLookup bool        `json:"partyLookup"`
 	Balance     bool        `json:"balance"`
+	Statement   bool        `json:"statement"`
 }
 
 // order is the contract's Operation.
@@ -63,6 +63,7 @@ type outcome struct {
 	Halted            bool        `json:"halted"`
 	Busy              bool        `json:"busy"`
 	Charge            *decimal    `json:"charge"`
+	Amount            *decimal    `json:"amount"`
 }
 
 // decimal is the contract's Amount in a response, where it may be zero.
@@ -75,6 +76,19 @@ var states = map[string]rail.State{
 	"done": rail.Done, "rejected": rail.Rejected, "pending": rail.Pending, "none": rail.None, "notSent": rail.NotSent, "mismatch": rail.Mismatch,
 }
 
+// resultOf compares the amounts, because an adapter without a database does not know that of the operation when it is queried.
+func (o outcome) resultOf(op rail.Operation) rail.Result {
+	result := o.result()
+	if result.State != rail.Done || o.Amount == nil {
+		return result
+	}
+	moved, _ := o.Amount.parse() // an invalid one is a mismatch
+	if moved == op.Amount {
+		return result
+	}
+	return rail.Executed(op, result.ProviderReference, moved)
+}
+
 func (o outcome) result() rail.Result {
 	state, listed := states[o.State]
 	if !listed {
@@ -85,7 +99,7 @@ func (o outcome) result() rail.Result {
 	if o.Charge == nil || state != rail.Done {
 		return result
 	}
-	charge, err := wire.Amount(o.Charge.Amount, o.Charge.Currency)
+	charge, err := o.Charge.parse()
 	if err != nil || charge.Minor < 0 {
 		return rail.Result{Reason: "the adapter returned a charge that is not zero or more of a currency"}
 	}

@@ -91,6 +91,28 @@ paths:
               schema: {$ref: "#/components/schemas/Amount"}
               example: {amount: "250000.00", currency: USD}
         default: {description: The balance is not known.}
+  /statement:
+    get:
+      operationId: statement
+      summary: List the movements of the tenant's account at the provider
+      description: A reconciliation calls this, and only if the capabilities have statement.
+      parameters:
+        - {name: from, in: query, required: true, description: The period includes it., schema: {type: string, format: date-time}}
+        - {name: to, in: query, required: true, description: The period excludes it., schema: {type: string, format: date-time}}
+        - {name: after, in: query, description: The next of the previous page., schema: {type: string}}
+      responses:
+        "200":
+          description: One page, of at most 1,000 movements.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Statement"}
+              example:
+                movements:
+                  - {kind: payment, providerReference: RKTQDM7W6S, amount: {amount: "-10.50", currency: USD}}
+                  - {kind: charge, original: RKTQDM7W6S, amount: {amount: "-0.20", currency: USD}}
+                opening: {amount: "100.00", currency: USD}
+                closing: {amount: "89.30", currency: USD}
+        default: {description: The reconciliation fails.}
   /rails/incoming/{tenant}/{rail}:
     description: payhub serves this path, and the adapter calls it.
     servers: [{url: "https://hub.bank.example"}]
@@ -135,7 +157,7 @@ components:
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Result"}
-          example: {state: done, providerReference: RKTQDM7W6S}
+          example: {state: done, providerReference: RKTQDM7W6S, amount: {amount: "10.50", currency: USD}}
   schemas:
     Kind: {type: string, enum: [payout, collect]}
     Capabilities:
@@ -146,6 +168,7 @@ components:
         idempotent: {type: boolean, description: "The provider executes a reference at most once, however often it is sent."}
         partyLookup: {type: boolean, description: The adapter serves GET /parties.}
         balance: {type: boolean, description: The adapter serves GET /balance.}
+        statement: {type: boolean, description: The adapter serves GET /statement.}
     Party:
       type: object
       required: [partyIdType, partyIdentifier]
@@ -200,7 +223,38 @@ components:
         code: {type: string, description: "Why it was rejected, such as PARTY_NOT_FOUND, INSUFFICIENT_FUNDS or LIMIT_EXCEEDED."}
         reason: {type: string, description: "A sentence for callers and operators, without personal data."}
         providerReference: {type: string, description: "The provider's name for the operation, such as a receipt number."}
+        amount:
+          $ref: "#/components/schemas/Amount"
+          description: "With done: what the provider says that it has moved. If that is not the operation's amount, the result is a mismatch."
         charge: {$ref: "#/components/schemas/Amount"}
+    SignedAmount:
+      type: object
+      required: [amount, currency]
+      properties:
+        amount: {type: string, pattern: '^-?(0|[1-9][0-9]*)(\.[0-9]+)?$'}
+        currency: {type: string, pattern: "^[A-Z]{3}$"}
+    Statement:
+      type: object
+      description: The balances are optional, and go together. The first opening and the last closing of all pages count.
+      required: [movements]
+      properties:
+        movements: {type: array, items: {$ref: "#/components/schemas/Movement"}}
+        opening: {$ref: "#/components/schemas/SignedAmount"}
+        closing: {$ref: "#/components/schemas/SignedAmount"}
+        next: {type: string, description: The cursor of the next page. The last page has none.}
+    Movement:
+      type: object
+      description: Money that has moved. The amount is negative if it has left the account. Failed and pending attempts are left out.
+      required: [kind, amount]
+      properties:
+        kind:
+          type: string
+          enum: [payment, reversal, charge, interest, transfer]
+          description: A transfer is between the tenant's own accounts, such as a top-up of the float.
+        reference: {type: string, description: That of the operation. A payment needs this or providerReference.}
+        providerReference: {type: string}
+        original: {type: string, description: "Either reference of the payment that a reversal undoes, or that a charge is for."}
+        amount: {$ref: "#/components/schemas/SignedAmount"}
     PartyResult:
       type: object
       required: [state]

@@ -77,10 +77,9 @@ var (
 
 // paid is the result of an operation that M-PESA reports as executed. amount may be empty.
 func paid(op rail.Operation, receipt, amount string) rail.Result {
-	moved, err := shillings(amount)
-	if amount != "" && (err != nil || moved != op.Amount) {
-		reason := fmt.Sprintf("M-PESA reports %.20s KES with the receipt %.32s, and the payment is for %s", amount, receipt, op.Amount)
-		return rail.Result{State: rail.Mismatch, Reason: reason, ProviderReference: receipt}
+	if amount == "" {
+		return rail.Result{State: rail.Done, ProviderReference: receipt}
 	}
-	return rail.Result{State: rail.Done, ProviderReference: receipt}
+	moved, _ := shillings(amount) // an invalid one is a mismatch
+	return rail.Executed(op, receipt, moved)
 }

@@ -112,10 +112,11 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 		return notAPhone
 	}
 	product, path := r.resource(op)
-	id := referenceID(op.Reference)
-	// A firewall rejects most punctuation in the notes, so they have no text of the caller's.
+	// A firewall rejects most punctuation in the notes, so they have no text of the caller's. MTN's reports show the externalId, and a
+	// reconciliation finds the payment by it.
 	body := map[string]any{
-		"amount": op.Amount.Decimal(), "currency": op.Amount.Currency, "externalId": id, "payerMessage": "Payment", "payeeNote": "Payment",
+		"amount": op.Amount.Decimal(), "currency": op.Amount.Currency, "externalId": op.Reference,
+		"payerMessage": "Payment", "payeeNote": "Payment",
 	}
 	party := map[string]string{"partyIdType": "MSISDN", "partyId": strings.TrimPrefix(op.Party.ID, "+")}
 	switch path {
@@ -126,7 +127,7 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 	default:
 		body["payee"] = party
 	}
-	header := http.Header{"X-Reference-Id": {id}}
+	header := http.Header{"X-Reference-Id": {referenceID(op.Reference)}}
 	if op.CallbackURL != "" {
 		header.Set("X-Callback-Url", op.CallbackURL)
 	}
@@ -194,12 +195,12 @@ type transaction struct {
 }
 
 func (t transaction) paid(op rail.Operation) rail.Result {
-	moved, err := wire.Amount(json.Number(t.Amount), cmp.Or(t.Currency, string(op.Amount.Currency)))
-	if t.Amount != "" && (err != nil || moved != op.Amount) {
-		found := fmt.Sprintf("MTN reports %.20s %.3s, and the payment is for %s", t.Amount, t.Currency, op.Amount)
-		return rail.Result{State: rail.Mismatch, Reason: found}
+	receipt := cmp.Or(string(t.FinancialTransactionID), referenceID(op.Reference))
+	if t.Amount == "" {
+		return rail.Result{State: rail.Done, ProviderReference: receipt}
 	}
-	return rail.Result{State: rail.Done, ProviderReference: cmp.Or(string(t.FinancialTransactionID), referenceID(op.Reference))}
+	moved, _ := wire.Amount(json.Number(t.Amount), cmp.Or(t.Currency, string(op.Amount.Currency))) // an invalid one is a mismatch
+	return rail.Executed(op, receipt, moved)
 }
 
 // FindParty implements rail.PartyFinder.

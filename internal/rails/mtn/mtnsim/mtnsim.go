@@ -29,8 +29,9 @@ type Transaction struct {
 	// Kind is requesttopay, transfer or refund.
 	Kind, Receipt, Phone, Status, Reason string
 	Amount                               money.Amount
+	ExternalID                           string
 
-	externalID, callback string
+	callback string
 }
 
 // Simulator is an http.Handler. Close it.
@@ -132,7 +133,7 @@ func (s *Simulator) create(r *http.Request) (int, any) {
 	t := &Transaction{
 		Kind: r.URL.Path[strings.LastIndex(r.URL.Path, "/")+1:], Phone: cmp.Or(body.Payer.PartyID, body.Payee.PartyID), Status: "PENDING",
 		Receipt: strconv.Itoa(1_000_000 + len(s.transactions)), Amount: amount,
-		externalID: body.ExternalID, callback: r.Header.Get("X-Callback-Url"),
+		ExternalID: body.ExternalID, callback: r.Header.Get("X-Callback-Url"),
 	}
 	original, repeated := s.byID[body.ReferenceIDToRefund], s.tried[id]
 	s.tried[id] = true
@@ -204,7 +205,7 @@ func (t *Transaction) resource() object {
 		party = "payer"
 	}
 	body := object{
-		"amount": t.Amount.Decimal(), "currency": t.Amount.Currency, "externalId": t.externalID, "status": t.Status,
+		"amount": t.Amount.Decimal(), "currency": t.Amount.Currency, "externalId": t.ExternalID, "status": t.Status,
 		party: object{"partyIdType": "MSISDN", "partyId": t.Phone},
 	}
 	if t.Status == "SUCCESSFUL" {

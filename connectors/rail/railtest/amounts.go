@@ -1,0 +1,95 @@
+package railtest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+)
+
+var amountRules = []rule{
+	{
+		"an operation that the provider has for another amount is a mismatch",
+		"return the provider's amount with done (in Go, use rail.Executed). If the provider reports none, pass --without-amounts", otherAmount,
+	},
+	{
+		"an operation is on the statement once",
+		"list each movement with its providerReference or reference, and money that has left the account as negative", onStatement,
+	},
+}
+
+// otherAmount needs no faulty provider: it pays one amount, and then claims that the operation was for another.
+func otherAmount(ctx context.Context, t trial) error {
+	if t.WithoutAmounts {
+		return skip("the provider reports no amounts, so only a reconciliation can find a wrong one")
+	}
+	op, done, err := t.pay(ctx)
+	if err != nil {
+		return err
+	}
+	other := op
+	other.Amount.Minor, other.ProviderReference = 2*op.Amount.Minor, done.ProviderReference
+	var result rail.Result
+	if _, reads := t.Rail.(rail.CallbackReader); reads && t.Hub != nil {
+		first, err := t.awaitCallback(ctx, op, true)
+		if err == nil {
+			result = t.deliver(ctx, other, first)
+		}
+	}
+	if result.State == rail.Unknown {
+		result = t.Rail.Query(ctx, other)
+	}
+	if err := expect(fmt.Sprintf("an operation for %s that was executed for %s", other.Amount, op.Amount), result, rail.Mismatch); err != nil {
+		return err
+	}
+	if result.ProviderReference == "" && done.ProviderReference != "" {
+		return fmt.Errorf("the mismatch lacks the provider's reference %s, by which an operator finds the money", done.ProviderReference)
+	}
+	return nil
+}
+
+// clockSkew is how far the provider's clock may be from the kit's.
+const clockSkew = time.Minute
+
+func onStatement(ctx context.Context, t trial) error {
+	reader, reads := t.Rail.(rail.StatementReader)
+	if !reads || !t.can.Statement {
+		return skip("the rail has no statement, so it is reconciled with files")
+	}
+	op, done, err := t.pay(ctx)
+	if err != nil {
+		return err
+	}
+	want := op.Amount
+	if op.Kind == rail.Payout {
+		want = want.Neg()
+	}
+	listed := func(from, to time.Time) (count int, err error) {
+		statement, err := reader.Statement(ctx, from, to)
+		for _, m := range statement.Movements {
+			named := m.Reference == op.Reference || m.ProviderReference != "" && m.ProviderReference == done.ProviderReference
+			if !named || m.Kind != rail.MovementPayment {
+				continue
+			}
+			count++
+			if m.Amount != want {
+				return count, fmt.Errorf("the statement has the operation as %s, expected %s", m.Amount, want)
+			}
+		}
+		return count, err
+	}
+	from := op.SentAt.Add(-clockSkew)
+	during, err := listed(from, time.Now().Add(clockSkew))
+	before, earlierErr := listed(from.Add(-time.Hour), from)
+	switch {
+	case err != nil || earlierErr != nil:
+		return cmp.Or(err, earlierErr)
+	case during != 1:
+		return fmt.Errorf("the statement has the operation %d times", during)
+	case before > 0:
+		return fmt.Errorf("the statement of the hour before %s has the operation too", from.UTC().Format(time.RFC3339))
+	}
+	return nil
+}

@@ -1,0 +1,45 @@
+package rail
+
+import (
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// StatementReader is a Rail that lists the movements of the tenant's account at the provider. It must also set [Capabilities.Statement].
+// The daily reconciliation then compares the rail's payments with them.
+type StatementReader interface {
+	// Statement returns the movements of a period, which includes from and excludes to. It returns an error unless it has them all.
+	Statement(ctx context.Context, from, to time.Time) (Statement, error)
+}
+
+// Statement is what has moved in a period.
+type Statement struct {
+	Movements []Movement
+	// Opening and Closing are the balances before and after the movements. Both are zero values if the provider gives none.
+	Opening, Closing money.Amount
+}
+
+// Movement is money that has moved. Failed and pending attempts are not movements.
+type Movement struct {
+	Kind MovementKind
+	// Reference is [Operation.Reference], and ProviderReference is that of the operation's result. A payment needs one of them.
+	Reference, ProviderReference string
+	// Original is either reference of the payment that a reversal undoes, or that a charge is for.
+	Original string
+	// Amount is negative for money that has left the account.
+	Amount money.Amount
+}
+
+// MovementKind says why money has moved.
+type MovementKind string
+
+// The kinds of movement.
+const (
+	MovementPayment  MovementKind = "payment" // a payout, a collection or an incoming payment
+	MovementReversal MovementKind = "reversal"
+	MovementCharge   MovementKind = "charge"
+	MovementInterest MovementKind = "interest"
+	MovementTransfer MovementKind = "transfer" // from or to another account of the tenant, such as a top-up of the float
+)

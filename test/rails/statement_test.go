@@ -1,0 +1,35 @@
+package rails
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+func TestAStatementIsReadFromItsRail(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		a := &adapter{onSend: done, capabilities: `{"operations":["payout"],"statement":true}`}
+		server := hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.URL.Path != "/statement":
+				a.ServeHTTP(w, r)
+			case r.FormValue("after") == "":
+				fmt.Fprint(w, `{"movements":[{"kind":"payment","providerReference":"R-1","amount":{"amount":"-10","currency":"USD"}}],"next":"2"}`)
+			default:
+				fmt.Fprint(w, `{"movements":[{"kind":"charge","original":"R-1","amount":{"amount":"-0.20","currency":"USD"}}]}`)
+			}
+		}))
+		const tenants = `[{id: greenbank, reconciliation: {daily: "02:00"}, rails: [{id: acme, kind: http, url: %q}]}, bluebank]`
+		h := startDev(t, "--hub.tenants", fmt.Sprintf(tenants, server.URL))
+		h.await(h.payOut("10"), "COMMITTED")
+		out := h.run("reconcile", "--tenant", "greenbank", "--date", time.Now().UTC().Format(time.DateOnly), "--rail", "acme", "-o", "json")
+		if !strings.Contains(out, "CLEAN") || !strings.Contains(out, "-0.20") {
+			t.Errorf("the report is %s", out)
+		}
+		h.expectAt("/api/v1/reconciliations", "daily-greenbank@acme-")
+	})
+}
