@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // paymentRecord is the response of GET /api/v1/transfers/{id}/record.
@@ -143,6 +144,11 @@ func (r *paymentRecord) sumRefunds(t ops.Transfer) {
 		return
 	}
 	refunded, allowed := money.Amount{Currency: left.Currency}, t.State == string(contract.Committed)
+	for _, l := range t.Details.Legs {
+		if l.ID == payment.PayeeLeg && l.OnRail() { // the hub cannot take a payout back
+			allowed = false
+		}
+	}
 	for _, refund := range r.Refunds {
 		if refund.State == contract.Aborted {
 			continue

@@ -25,10 +25,14 @@ func TestAStatementIsReadFromItsRail(t *testing.T) {
 		}))
 		const tenants = `[{id: greenbank, reconciliation: {daily: "02:00"}, rails: [{id: acme, kind: http, url: %q}]}, bluebank]`
 		h := startDev(t, "--hub.tenants", fmt.Sprintf(tenants, server.URL))
-		h.await(h.payOut("10"), "COMMITTED")
+		id := h.payOut("10")
+		h.await(id, "COMMITTED")
 		out := h.run("reconcile", "--tenant", "greenbank", "--date", time.Now().UTC().Format(time.DateOnly), "--rail", "acme", "-o", "json")
 		if !strings.Contains(out, "CLEAN") || !strings.Contains(out, "-0.20") {
 			t.Errorf("the report is %s", out)
+		}
+		if a := h.Ask(http.MethodGet, "/api/v1/transfers/"+id+"/record", ""); a.Status != http.StatusOK || strings.Contains(a.Body, `"refundable"`) {
+			t.Errorf("the record of a payout is %d %s", a.Status, a.Body)
 		}
 		h.expectAt("/api/v1/reconciliations", "daily-greenbank@acme-")
 	})
