@@ -104,7 +104,7 @@ func (a *API) beginBatch(r *http.Request, in intake, order contract.BatchOrder, 
 		Tenant: in.caller.ID, Order: order, Rows: &rows.rows, Hash: hash, HoldDuplicate: in.caller.HoldDuplicateBatches,
 	})
 	if err == nil && receipt.Created { // the float of a repeat has paid some of the rows already
-		a.warnOfFloats(r.Context(), order.ID, rows)
+		rows.warnOfFloats(r.Context(), a.rails, a.log.With("batchId", order.ID))
 	}
 	answer := reply{status: http.StatusAccepted, body: batchAccepted{
 		BatchCreated{"/batch/Summary/" + order.ID, "120"}, receipt.DuplicateOf, receipt.Held, rows.warnings,

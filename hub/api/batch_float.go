@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/rails"
 )
 
 type railCurrency struct {
@@ -29,21 +31,21 @@ func (b *batchRows) countOnRail(institution string, a contract.Amount) {
 const floatTimeout = 3 * time.Second
 
 // warnOfFloats adds a warning for each rail that cannot pay its rows.
-func (a *API) warnOfFloats(ctx context.Context, batchID string, rows *batchRows) {
+func (b *batchRows) warnOfFloats(ctx context.Context, all rails.Set, log *slog.Logger) {
 	ctx, cancel := context.WithTimeout(ctx, floatTimeout)
 	defer cancel()
 	byRail := func(x, y railCurrency) int { return cmp.Compare(x.rail, y.rail) }
-	for _, on := range slices.SortedFunc(maps.Keys(rows.onRails), byRail) {
-		configured := a.rails.Find(rows.caller.ID, on.rail)
+	for _, on := range slices.SortedFunc(maps.Keys(b.onRails), byRail) {
+		configured := all.Find(b.caller.ID, on.rail)
 		if configured == nil {
 			continue
 		}
-		float, needed := configured.Float(ctx), money.Amount{Minor: rows.onRails[on], Currency: on.currency}
+		float, needed := configured.Float(ctx), money.Amount{Minor: b.onRails[on], Currency: on.currency}
 		if float.Currency != needed.Currency || float.Minor >= needed.Minor {
 			continue
 		}
-		rows.warn(fmt.Sprintf("the rows for the rail %s add up to %s, and its float is %s. When that is used up, the rail pauses, "+
+		b.warn(fmt.Sprintf("the rows for the rail %s add up to %s, and its float is %s. When that is used up, the rail pauses, "+
 			"and the other rows wait or take their next rail: top it up, then resume it", on.rail, needed, float))
-		a.log.Warn("a batch is larger than a rail's float", "batchId", batchID, "rail", on.rail)
+		log.Warn("a batch is larger than a rail's float", "rail", on.rail)
 	}
 }

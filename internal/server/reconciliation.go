@@ -37,7 +37,9 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 			continue
 		}
 		system, _ := systems(t.ID)
-		tenants[t.ID] = operations.ReconciledTenant{System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID)}
+		tenants[t.ID] = operations.ReconciledTenant{
+			System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID),
+		}
 		rails[t.ID] = railIDs(t)
 	}
 	if len(tenants) == 0 {

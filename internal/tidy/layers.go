@@ -77,7 +77,10 @@ var layers = []layer{
 	{"hub/batch", []string{"internal/journal", "internal/payment", "connectors/sdk", "engine/enginepb", "flows", "internal/legacy"}},
 	{"hub/callback", []string{"hub/signature", "connectors/sdk", "flows/contract", "internal/network"}},
 	{"hub/inbox", []string{"connectors/sdk", "flows/contract", "internal/legacy"}},
-	{"hub/internal/reconcile", []string{"internal/journal", "internal/payment", "hub/ops", "hub/internal/statement", "adapters/ams", "connectors/rail", "connectors/sdk", "flows/contract"}},
+	{"hub/internal/reconcile", []string{
+		"internal/journal", "internal/payment", "hub/ops", "hub/internal/statement", "adapters/ams",
+		"connectors/rail", "connectors/sdk", "flows/contract",
+	}},
 	{"hub/internal/statement", []string{"hub/internal/sheet", "connectors/rail", "flows/contract", "internal/xmltext"}},
 	{"hub/internal/dayclose", []string{"hub/ops", "flows/contract"}},
 	{"hub/operations", []string{"internal/rails", "internal/journal", "internal/payment", "adapters/ams", "hub/ops", "hub/batch", "hub/internal/reconcile", "hub/internal/dayclose", "hub/callback", "connectors/sdk", "flows", "internal/auth", "internal/mask", "internal/legacy"}},

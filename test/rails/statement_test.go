@@ -31,8 +31,9 @@ func TestAStatementIsReadFromItsRail(t *testing.T) {
 		if !strings.Contains(out, "CLEAN") || !strings.Contains(out, "-0.20") {
 			t.Errorf("the report is %s", out)
 		}
-		if a := h.Ask(http.MethodGet, "/api/v1/transfers/"+id+"/record", ""); a.Status != http.StatusOK || strings.Contains(a.Body, `"refundable"`) {
-			t.Errorf("the record of a payout is %d %s", a.Status, a.Body)
+		record := h.Ask(http.MethodGet, "/api/v1/transfers/"+id+"/record", "")
+		if record.Status != http.StatusOK || strings.Contains(record.Body, `"refundable"`) {
+			t.Errorf("the record of a payout is %d %s", record.Status, record.Body)
 		}
 		h.expectAt("/api/v1/reconciliations", "daily-greenbank@acme-")
 	})

@@ -47,7 +47,9 @@ func (s *Service) scheduleRails(ctx context.Context, tenant string) error {
 }
 
 // readStatement visits the rows of the run's file, or else those of its rail.
-func (r *run) readStatement(ctx context.Context, file []byte, o statement.Options, visit func(statement.Row) error) (statement.Summary, error) {
+func readStatement(
+	ctx context.Context, r *run, file []byte, o statement.Options, visit func(statement.Row) error,
+) (statement.Summary, error) {
 	if r.rail == nil {
 		return statement.Read(file, o, visit)
 	}

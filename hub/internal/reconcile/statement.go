@@ -106,7 +106,7 @@ func (r *run) loadStatement(ctx context.Context, content []byte) error {
 	}
 	s := &survey{places: map[string]int64{}, settled: map[string]int64{}}
 	var batch []statement.Row
-	summary, err := r.readStatement(ctx, content, options, func(row statement.Row) error {
+	summary, err := readStatement(ctx, r, content, options, func(row statement.Row) error {
 		r.progress(phaseStatement)
 		if batch = append(batch, row); len(batch) < batchSize {
 			return nil
