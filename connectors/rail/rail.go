@@ -10,7 +10,7 @@
 // Unknown for silence, a timeout and every code that is not listed.
 //
 // A Rail is safe for concurrent use, and keeps no state about operations. It may also be a [PartyFinder], a [CallbackReader], a
-// [BalanceReader], a [StatementReader], a [Listener], a [Recoverer] and a [Registrar].
+// [BalanceReader], a [StatementReader], a [Listener], an [Issuer], a [Recoverer] and a [Registrar].
 package rail
 
 import (

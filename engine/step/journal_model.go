@@ -38,7 +38,7 @@ func StepTypes(view *state.View, definition *state.Definition, prefix string) []
 }
 
 // possibleSteps returns the variables of a RESTORED entry. An owner that has ended runs no more steps of its own.
-func (j *Journal) possibleSteps() record.Document {
+func possibleSteps(j *Journal) record.Document {
 	view := j.step.View
 	owner := view.ElementInstance(j.owner)
 	if owner == nil {

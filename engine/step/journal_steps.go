@@ -222,7 +222,7 @@ func (j *Journal) MarkRestore() {
 			return
 		}
 	}
-	j.Append(record.JournalRestored, name, 0, j.possibleSteps())
+	j.Append(record.JournalRestored, name, 0, possibleSteps(j))
 }
 
 // NoteRestore stores the time at which the partition was restored from a backup, unless it knows of a later restore.

@@ -133,7 +133,7 @@ func (a *API) receive(ctx context.Context, on *rails.Configured, report incoming
 	amount, _ := money.Parse(report.Amount.Value, report.Amount.Currency) // it was validated
 	if report.Account != nil {
 		in := rail.Incoming{ProviderReference: report.ProviderReference, Payer: report.Payer, Account: *report.Account, Amount: amount}
-		own := sdk.OnceKey{Tenant: receiver.ID, API: apiCollection, Key: report.id(receiver.ID, on.Place.Rail)}
+		own := sdk.OnceKey{Tenant: receiver.ID, API: apiCollection, Key: report.id(on)}
 		collection, err := rails.Collections{Engine: on.Engine, WithLegs: journal.WithLegs}.Claim(ctx, on.Place, in, own)
 		if err != nil {
 			return refuse(engineProblem(ctx, err, flow))
@@ -147,7 +147,7 @@ func (a *API) receive(ctx context.Context, on *rails.Configured, report incoming
 			report.Payee = &party
 		}
 	}
-	terms := report.terms(receiver.ID, on.Place.Rail, amount)
+	terms := report.terms(on, amount)
 	// The key shares the namespace of collections, which status reads search. No caller's id can derive it. Only the amount tells two
 	// reports apart: a confirmation and a statement may spell the same parties differently.
 	answer, old := a.repeatOfExpired(ctx, terms)
@@ -181,13 +181,18 @@ func (a *API) repeatOfExpired(ctx context.Context, terms payment.Terms) (answer 
 	return answer, true
 }
 
-func (in incomingReport) id(tenantID, rail string) string {
-	return transactionID(tenantID, "incoming/"+rail, in.ProviderReference)
+func (in incomingReport) id(on *rails.Configured) string {
+	namespace := "incoming/" + on.Place.Rail
+	if issuer, ok := on.Rail.(rail.Issuer); ok {
+		namespace = "issued by " + issuer.Issuer()
+	}
+	return transactionID(on.Place.Tenant, namespace, in.ProviderReference)
 }
 
-func (in incomingReport) terms(tenantID, rail string, amount money.Amount) payment.Terms {
+func (in incomingReport) terms(on *rails.Configured, amount money.Amount) payment.Terms {
+	tenantID, rail := on.Place.Tenant, on.Place.Rail
 	t := payment.Terms{
-		TransactionID: in.id(tenantID, rail), PayeeTenant: tenantID,
+		TransactionID: in.id(on), PayeeTenant: tenantID,
 		Payer: reportedParty(in.Payer), Amount: payment.Wire(amount), PayerRail: rail, Received: in.ProviderReference,
 	}
 	if in.Payee != nil {

@@ -53,6 +53,9 @@ func (a *API) decideTransfer(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if t, err = transferOfRefund(r.Context(), a.store, t); err != nil {
+		return nil, err
+	}
 	now, view, err := a.payment(r.Context(), t.InstanceKey)
 	if p := journal.WithLegs(view); p != nil {
 		planned, err := planDecision(t, p, d)

@@ -18,6 +18,21 @@ type journals interface {
 	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
 }
 
+// transferOfRefund returns the payment with legs that makes a refund, because callers know only the refund's id. It returns any other
+// row as it is. The payment of a request to pay may be another tenant's.
+func transferOfRefund(ctx context.Context, store *ops.Store, t ops.Transfer) (ops.Transfer, error) {
+	if !t.Request || t.Details.TransferID == "" {
+		return t, nil
+	}
+	found, err := ops.TransfersByID(ctx, store, t.Details.TransferID)
+	for _, transfer := range found {
+		if transfer.Payment != nil && transfer.Payment.Terms.Refund != nil && transfer.Tenant == t.Tenant {
+			t = transfer
+		}
+	}
+	return t, err
+}
+
 // planDecision checks a decision about a payment with legs. The plan names the operation, so that a decision which waits for approval
 // cannot apply to another one.
 func planDecision(t ops.Transfer, p *payment.Payment, d decision) (plan, error) {

@@ -30,8 +30,8 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 		if found == nil {
 			continue
 		}
-		if p.NeedsRecordedLegs(*found) {
-			return d.awaitRecovery(), nil
+		if payment.NeedsRecordedLegs(p, *found) {
+			return awaitRecovery(d), nil
 		}
 		if err := d.assume(payment.Report{Results: []payment.Result{*found}}); err != nil {
 			return Verdict{}, err
@@ -43,7 +43,7 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 // audit queries one candidate. It returns nil if that never ran, and an obstacle if the place has not said so with authority.
 func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *payment.Result, obstacle string) {
 	p, at := d.payment, d.placeOf(o)
-	if o.Kind == payment.Transfer && o.State == "" && !d.transfers(p.PlaceOf(o)) {
+	if o.Kind == payment.Transfer && o.State == "" && !transfers(d, p.PlaceOf(o)) {
 		return nil, ""
 	}
 	answer := at.query(ctx, o)
@@ -93,7 +93,7 @@ func (d *delivery) awaitAudit(report payment.Report, obstacle string) Verdict {
 }
 
 // awaitRecovery waits for the signal of a recovery or of an operator, and puts the payment in doubt if that lasts.
-func (d *delivery) awaitRecovery() Verdict {
+func awaitRecovery(d *delivery) Verdict {
 	since := max(d.payment.Restore.At, d.payment.History.AcceptedAt)
 	pause := payment.PollBackoff(since, d.Now)
 	if d.expired(since) {

@@ -261,3 +261,18 @@ func TestAPaymentHasAHundredLegs(t *testing.T) {
 		t.Errorf("%d accounts have changed, and the payee got %s", len(h.moved), h.moved["blue/payee"])
 	}
 }
+
+func TestASlowWorkerDoesNotApplyADecisionThatWasReplaced(t *testing.T) {
+	h := startPayout(t, rail.Pending)
+	h.run(26 * time.Hour)
+	decide := func(d contract.Decision) {
+		h.signal(payment.SignalDecision+string(d), payment.Signal{Reference: "p:payout", Decision: &payment.Decision{Decision: d}})
+	}
+	decide(contract.DecideDone)
+	slow := h.activate()[0]
+	h.execute(slow)
+	decide(contract.DecideRejected)
+	h.report(slow)
+	h.work()
+	h.expect(contract.Aborted, "an operator rejected it")
+}

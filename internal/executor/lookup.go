@@ -87,11 +87,11 @@ func lookupStep(l payment.Leg, quoting bool) string {
 func (d *delivery) atomic() bool {
 	at := d.payment.Legs[0].Place
 	elsewhere := func(l payment.Leg) bool { return l.Place != at }
-	return !slices.ContainsFunc(d.payment.Legs, elsewhere) && d.transfers(at)
+	return !slices.ContainsFunc(d.payment.Legs, elsewhere) && transfers(d, at)
 }
 
 // transfers reports whether a place is an account system that can transfer.
-func (d *delivery) transfers(at payment.Place) bool {
+func transfers(d *delivery, at payment.Place) bool {
 	if at.OnRail() {
 		return false
 	}

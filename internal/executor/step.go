@@ -14,7 +14,7 @@ const recountBackoff = 15 * time.Second
 // run does what the plan of the step asks for, and plans again with the outcome.
 func (d *delivery) run(ctx context.Context) (Verdict, error) {
 	p := d.payment
-	if d.Recount != nil && p.IsLateRefund() && !p.ExcessAccepted {
+	if d.Recount != nil && payment.IsLateRefund(p) && !p.ExcessAccepted {
 		exceeds, err := d.Recount(ctx, p.Terms)
 		if err != nil {
 			return d.wait(nil, recountBackoff, "the refunds of the original payment cannot be counted: "+err.Error()), nil

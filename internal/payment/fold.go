@@ -196,7 +196,7 @@ func (p *Payment) applySignal(e Entry) error {
 		for _, o := range p.allUnresolved() {
 			o.Disputed = false
 		}
-		p.acceptLegs()
+		acceptLegs(p)
 		p.ExcessAccepted = p.ExcessAccepted || p.Blocked == BlockedByExcess
 		return nil
 	}

@@ -29,7 +29,7 @@ const BlockedByExcess = "the rail rejected this refund and executed it later. Wi
 	"more than was paid. Recover or write off the excess, then decide retry to debit the account that refunds"
 
 // IsLateRefund reports whether a refund that was ABORTED has paid its payee, and has yet to debit its payer.
-func (p *Payment) IsLateRefund() bool {
+func IsLateRefund(p *Payment) bool {
 	return p.Terms.Refund != nil && p.History.Reopened > 0 && p.MustComplete() && !p.covered()
 }
 

@@ -20,7 +20,8 @@ func (p *Payment) applyReport(r Report, now int64) error {
 		p.applyLookup(r.Lookup)
 	}
 	auditing := p.Restore != nil && r.Step > p.Restore.Entry
-	if auditing && slices.ContainsFunc(r.Results, p.NeedsRecordedLegs) {
+	premature := func(found Result) bool { return NeedsRecordedLegs(p, found) }
+	if auditing && slices.ContainsFunc(r.Results, premature) {
 		return nil // a parallel branch has changed the legs during the audit
 	}
 	for _, result := range r.Results {
@@ -85,7 +86,8 @@ func (p *Payment) applyResult(o *Operation, r Result, delivery int32, auditing b
 	if r.Finding == FoundResumed || !o.ClaimedBy(delivery) && !(auditing && o.Unresolved()) {
 		return nil
 	}
-	if r.ByOperator && o.Decision == nil {
+	// The operator may have decided otherwise since this delivery began.
+	if r.ByOperator && (o.Decision == nil || DecisionResult(o).Finding != r.Finding) {
 		return nil
 	}
 	switch r.Finding {

@@ -29,12 +29,12 @@ func (p *Payment) applyRestore(e Entry) error {
 	}
 	stillOpen := p.Restore != nil && p.Restore.LegsOpen
 	p.requireAudit(e, at)
-	p.Restore.LegsOpen = stillOpen || p.mayChangeLegs(model.Steps)
+	p.Restore.LegsOpen = stillOpen || mayChangeLegs(p, model.Steps)
 	return nil
 }
 
 // mayChangeLegs reports whether a fee hook, or one of the steps of the flow, can still add a leg.
-func (p *Payment) mayChangeLegs(steps []contract.Step) bool {
+func mayChangeLegs(p *Payment, steps []contract.Step) bool {
 	if p.started() {
 		return false
 	}
@@ -46,12 +46,12 @@ func (p *Payment) mayChangeLegs(steps []contract.Step) bool {
 }
 
 // NeedsRecordedLegs reports whether the finding of an audit must wait, because it is not known for which legs the money has moved.
-func (p *Payment) NeedsRecordedLegs(found Result) bool {
+func NeedsRecordedLegs(p *Payment, found Result) bool {
 	return p.Restore != nil && p.Restore.LegsOpen && found.Finding != FoundRejected
 }
 
 // acceptLegs takes an operator's word that the journal has the legs of the operations which ran before the restore.
-func (p *Payment) acceptLegs() {
+func acceptLegs(p *Payment) {
 	if p.Restore != nil && p.Blocked == BlockedByOpenLegs {
 		p.Restore.LegsOpen = false
 	}
@@ -115,7 +115,7 @@ func (p *Payment) Candidates() []*Operation {
 		candidates = append(payouts, p.unwinding()...)
 	case p.covered() && p.first(payee) == nil:
 		candidates = append([]*Operation{p.propose(payee, payee.firstKind(), nil)}, p.unwinding()...)
-	case !p.started() && p.mayHaveTransferred():
+	case !p.started() && mayHaveTransferred(p):
 		candidates = append(p.untriedDebits(), p.propose(nil, Transfer, nil))
 	default:
 		candidates = append(p.untriedDebits(), p.unwinding()...)
@@ -127,7 +127,7 @@ func (p *Payment) Candidates() []*Operation {
 }
 
 // mayHaveTransferred reports whether one transfer may have executed the legs, as they are now or as they were before the restore.
-func (p *Payment) mayHaveTransferred() bool {
+func mayHaveTransferred(p *Payment) bool {
 	onePlace := p.Leg(PayerLeg).Place == p.Leg(PayeeLeg).Place
 	return p.Draft.Atomic || onePlace && p.Restore != nil && p.Restore.LegsOpen
 }

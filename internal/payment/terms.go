@@ -30,10 +30,7 @@ type Terms struct {
 	Received string `json:"received,omitempty"`
 	// Legs replace the two legs that the parties and the amount give. A refund has the reversed legs of its original.
 	Legs []Leg `json:"legs,omitempty"`
-	// Hooks is true if the payment must pass screening or fee hooks before money moves.
-	Hooks bool `json:"hooks,omitempty"`
-	// FeeHooks is true if one of those hooks can add a fee.
-	FeeHooks bool `json:"feeHooks,omitempty"`
+	Checks
 	// TimeoutMillis is the deadline of a lookup or an operation; 0 means DefaultTimeout.
 	TimeoutMillis int64 `json:"timeoutMillis,omitempty"`
 	// FeeAccount and Rounding are the owner's rules for a fee that the flow adds.
@@ -46,6 +43,14 @@ type Terms struct {
 	// Key lets a payment that a restore has lost be recreated as its caller knows it.
 	Key Key `json:"key,omitzero"`
 	Controls
+}
+
+// Checks say which hooks are bound.
+type Checks struct {
+	// Hooks is true if the payment must pass screening or fee hooks before money moves.
+	Hooks bool `json:"hooks,omitempty"`
+	// FeeHooks is true if one of those hooks can add a fee.
+	FeeHooks bool `json:"feeHooks,omitempty"`
 }
 
 // Key is the idempotency key of a payment, with the hash of its request. Tenant and ID are empty if they are the payment's own.

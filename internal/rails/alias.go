@@ -35,7 +35,11 @@ func (c Collections) Find(ctx context.Context, at payment.Place, in rail.Incomin
 		return nil, nil, nil
 	}
 	for _, o := range p.Operations {
-		if o.Kind == payment.Collect && p.PlaceOf(o) == at && p.Leg(o.Leg).Amount == in.Amount {
+		if o.Kind != payment.Collect || p.Leg(o.Leg).Amount != in.Amount {
+			continue
+		}
+		renamed := p.PlaceOf(o).Tenant == at.Tenant && o.ProviderReference == in.ProviderReference
+		if p.PlaceOf(o) == at || renamed {
 			return p, o, nil
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -281,5 +282,26 @@ func TestMTN(t *testing.T) {
 		if moved := provider.Transactions(); len(moved) != 7 || moved[6].Kind != "refund" {
 			t.Errorf("MTN has %+v", moved)
 		}
+	})
+}
+
+func TestARenamedMPESARailCreditsNoReceiptAgain(t *testing.T) {
+	testkit.Integration(t)
+	hubtest.Test(t, func(t *testing.T) {
+		provider, rail := mpesaRail(t, 0, loanRule)
+		h := startKenya(t, 0, rail, "")
+		h.onRail("register", "mpesa")
+		h.await(h.collectLoan("mpesa", "254700000000", 100), "COMMITTED")
+		provider.PayBill("254700000000", "L7", 20, false)
+		time.Sleep(11 * time.Minute)
+		h.expectBooks("green-1 1000.00, loan-7 120.00")
+
+		h.End(syscall.SIGTERM)
+		renamed := strings.Replace(rail, "id: mpesa", "id: safaricom", 1)
+		tenants := fmt.Sprintf("[{id: greenbank, suspenseAccounts: {KES: suspense}, rails: [%s]}, bluebank]", renamed)
+		h.Process = dev.StartCommand(t, h.Data, "dev", "--data", h.Data, "--hub.tenants", tenants)
+		provider.PayBill("254700000006", "L7", 3, false) // only a pull finds it
+		time.Sleep(11 * time.Minute)
+		h.expectBooks("green-1 1000.00, loan-7 123.00")
 	})
 }

@@ -49,7 +49,7 @@ func TestALateRefundAfterAnotherNeedsAnOperator(t *testing.T) {
 		h.await(h.collect("acme", "green-shop", "30"), "COMMITTED") // so that the shop can afford it
 		time.Sleep(time.Minute)
 		h.expectBooks("green-1 1000.00, green-shop 30.00")
-		h.run("transfer", "decide", got.TransferID, "retry", "--reason", "written off")
+		h.run("transfer", "decide", late, "retry", "--reason", "written off")
 		h.await(late, "COMMITTED")
 		h.expectBooks("green-1 1000.00, green-shop 5.00")
 	})

@@ -34,6 +34,12 @@ func (a camtAmount) signed(indicator string) (money.Amount, error) {
 	return amount, fmt.Errorf("CdtDbtInd is %.20q, and must be CRDT or DBIT", indicator)
 }
 
+// balanceTypes has ISO's codes. Available and interim balances have no label, because they do not follow from the entries.
+var balanceTypes = map[string]label{
+	"OPBD": openingLabel, "PRCD": openingLabel, "CLBD": closingLabel,
+	"OPAV": noLabel, "CLAV": noLabel, "FWAV": noLabel, "ITAV": noLabel, "ITBD": noLabel, "INFO": noLabel, "XPCD": noLabel,
+}
+
 type camtBalance struct {
 	Type      string     `xml:"Tp>CdOrPrtry>Cd"`
 	Amount    camtAmount `xml:"Amt"`
@@ -146,8 +152,12 @@ func (c *camtReader) readElement(start xml.StartElement, line int) error {
 			return err
 		}
 		c.summary.Skipped++
-		l := map[string]label{"OPBD": openingLabel, "PRCD": openingLabel, "CLBD": closingLabel}[strings.TrimSpace(b.Type)]
-		if l == noLabel { // available and interim balances do not follow from the entries
+		l, listed := balanceTypes[strings.ToUpper(strings.TrimSpace(b.Type))]
+		if !listed {
+			warning := fmt.Sprintf("line %d: the balance of the unknown type %.16q was not checked", line, b.Type)
+			c.summary.Warnings = append(c.summary.Warnings, warning)
+		}
+		if l == noLabel {
 			return nil
 		}
 		amount, err := b.Amount.signed(b.Indicator)
