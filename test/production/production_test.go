@@ -49,7 +49,7 @@ func (s *site) restoreNodes(steps procedure, variables string) {
 // checkRestored follows the guide's last step, and then checks that the payments exist once, in the lists and in the books.
 func (s *site) checkRestored(steps procedure, doctor string, payments map[string]string) {
 	s.t.Helper()
-	var want, addresses []string
+	var want []string
 	for key, id := range payments {
 		testkit.Eventually(s.t, key+" is listed before any retry", func() bool { return slices.Contains(s.committed(), id) })
 		if again := s.pay(key); again != id {
@@ -62,12 +62,10 @@ func (s *site) checkRestored(steps procedure, doctor string, payments map[string
 	if got := s.committed(); !slices.Equal(got, want) {
 		s.t.Errorf("the store lists %q, want %q", got, want)
 	}
-	for id := range s.nodes {
-		addresses = append(addresses, s.management(id))
-	}
 	check := strings.Replace(steps.check, "payhub doctor", doctor, 1)
 	for _, tenant := range []string{"greenbank", "bluebank"} {
-		variables := fmt.Sprintf("TENANT=%s DAY=%s STREAMS=streams MANAGEMENT=%s\n", tenant, time.Now().UTC().Format(time.DateOnly), strings.Join(addresses, ","))
+		variables := fmt.Sprintf("TENANT=%s DAY=%s STREAMS=streams MANAGEMENT=%s\n",
+			tenant, time.Now().UTC().Format(time.DateOnly), strings.Join(s.management, ","))
 		s.until("", variables+check, "CLEAN")
 	}
 	for tenant, balance := range map[string]int{"greenbank": 100 - 10*len(want), "bluebank": 10 * len(want)} {

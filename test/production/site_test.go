@@ -30,10 +30,13 @@ func must(t *testing.T, err error) {
 
 // site is an installation that payhub init has written for this machine.
 type site struct {
-	t         *testing.T
-	dir, bin  string
-	firstPort int
-	nodes     []*exec.Cmd
+	t        *testing.T
+	dir, bin string
+	nodes    []*exec.Cmd
+	// management has the address of each node's management listener.
+	management []string
+	// enter precedes every command line, to run it in another network namespace.
+	enter []string
 }
 
 const portsPerNode = 5
@@ -51,7 +54,17 @@ func consecutivePorts(t *testing.T, count int) (first int) {
 }
 
 func initSite(t *testing.T, nodes int, flags string) *site {
-	s := &site{t: t, dir: t.TempDir(), bin: t.TempDir(), firstPort: consecutivePorts(t, portsPerNode*nodes), nodes: make([]*exec.Cmd, nodes)}
+	s, firstPort := newSite(t, nodes), consecutivePorts(t, portsPerNode*nodes)
+	for id := range nodes {
+		s.management = append(s.management, fmt.Sprint("127.0.0.1:", firstPort+portsPerNode*id+2))
+	}
+	s.sh("", fmt.Sprintf("payhub init . --nodes %d --first-port %d --tenants greenbank,bluebank %s", nodes, firstPort, flags))
+	return s
+}
+
+// newSite returns a site whose folder is still empty.
+func newSite(t *testing.T, nodes int) *site {
+	s := &site{t: t, dir: t.TempDir(), bin: t.TempDir(), nodes: make([]*exec.Cmd, nodes)}
 	must(t, os.Symlink(dev.Binary(t), filepath.Join(s.bin, "payhub")))
 	t.Cleanup(func() {
 		s.killAll()
@@ -61,20 +74,16 @@ func initSite(t *testing.T, nodes int, flags string) *site {
 			}
 		}
 	})
-	s.sh("", fmt.Sprintf("payhub init . --nodes %d --first-port %d --tenants greenbank,bluebank %s", nodes, s.firstPort, flags))
 	return s
 }
 
 func (s *site) log(node int) string { return filepath.Join(s.bin, fmt.Sprint(node, ".log")) }
 
-func (s *site) management(node int) string {
-	return fmt.Sprint("127.0.0.1:", s.firstPort+portsPerNode*node+2)
-}
-
 func (s *site) command(program string, args ...string) *exec.Cmd {
-	c := exec.Command(program, args...)
+	line := slices.Concat(s.enter, []string{program}, args)
+	c := exec.Command(line[0], line[1:]...)
 	c.Dir, c.SysProcAttr = s.dir, fleet.DieWithParent()
-	c.Env = append(fleet.Environment(), "PATH="+s.bin+":"+os.Getenv("PATH"), "no_proxy=127.0.0.1")
+	c.Env = append(fleet.Environment(), "PATH="+s.bin+":"+os.Getenv("PATH"), "no_proxy=*", "NO_PROXY=*")
 	return c
 }
 
@@ -126,7 +135,7 @@ func (s *site) start() {
 		must(s.t, errors.Join(s.nodes[id].Start(), log.Close()))
 	}
 	for id := range s.nodes {
-		s.until("users/admin", "payhub health --management-address "+s.management(id), "UP")
+		s.until("users/admin", "payhub health --management-address "+s.management[id], "UP")
 	}
 }
 
