@@ -5,6 +5,8 @@ GO ?= go
 TOOL := $(GO) tool -modfile=tools.mod
 BIN := bin/payhub
 STAY ?= 1
+# The time of make torture. PARTS names some of its parts; the default is all.
+BUDGET ?= 75m
 DIST ?= dist
 # Property tests draw from this seed, so that a run can be repeated; make torture draws a new one.
 SEED ?= 1
@@ -25,7 +27,7 @@ endif
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 TEST_ENV := SEED=$(SEED) RAPID_SEED=$(SEED) PAYHUB_BIN='$(CURDIR)/$(BIN)'
 
-.PHONY: console help run build dist test test-storage test-integration check format lint vet mod tidy generated compat shellcheck console-check generate bench torture setup setup-test clean
+.PHONY: console help run build dist test test-race test-storage test-integration check format lint vet mod tidy generated compat shellcheck console-check generate bench torture setup setup-test clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -49,13 +51,15 @@ setup-test: ## install what is missing to build and test
 test: setup-test build ## unit, scenario and property tests; whole hubs in process on a fake clock
 	$(TEST_ENV) $(GO) run ./test/gate test
 
+test-race: setup-test build ## a selection of whole-hub scenarios under the race detector
+	$(TEST_ENV) $(GO) run ./test/gate test-race
+
 test-storage: ## the tests of the RocksDB store alone, to try another version with ROCKSDB_PREFIX
 	$(GO) test -short -count=1 ./engine/storage
 
 test-integration: setup-test build ## real processes and servers: cluster, crash, upgrade, Kafka, PostgreSQL, clients, browser
 	$(TEST_ENV) $(GO) run ./test/gate test-integration
 	$(GO) -C deploy/dist test .
-	@.ci/test-modules
 
 check: setup-test format vet lint mod tidy generated compat shellcheck console-check ## every static check
 
@@ -110,8 +114,8 @@ console: ## build the console for operators from its sources (needs Node.js 20.1
 bench: setup ## benchmarks; each figure with its ratio to a baseline of the same run
 	@.ci/bench
 
-torture: setup-test build ## chaos, thousands of seeds and payments, fuzzing, latency marks; draws a new seed
-	@.ci/torture
+torture: setup-test build ## chaos, thousands of seeds and payments, fuzzing, latency marks, within BUDGET (75m); draws a new seed
+	PAYHUB_BIN='$(CURDIR)/$(BIN)' $(GO) run ./test/gate torture '$(BUDGET)' $(PARTS)
 
 clean:
 	rm -rf bin dist .cache

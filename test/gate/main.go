@@ -1,45 +1,60 @@
-// Command gate runs the Go tests of one tier and reports failures, skipped tests and the slowest packages. The Makefile calls it:
+// Command gate runs the tests of one tier, and reports failures, skipped tests and the slowest packages and tests. The Makefile calls it:
 //
-//	go run ./test/gate test|test-integration
+//	go run ./test/gate test|test-race|test-integration
+//	go run ./test/gate torture BUDGET [PART...]
 //
-// With CI=true a skip that skips.go does not list is a failure.
+// With CI=true a skip that skips.txt does not list is a failure.
 package main
 
 import (
 	"fmt"
 	"os"
 	"os/exec"
+	"sync"
 )
 
 func main() {
-	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage: gate test|test-integration")
+	var err error
+	switch args := os.Args[1:]; {
+	case len(args) >= 2 && args[0] == "torture":
+		err = torture(args[1], args[2:])
+	case len(args) == 1:
+		err = run(args[0])
+	default:
+		fmt.Fprintln(os.Stderr, "usage: gate test|test-race|test-integration, or gate torture BUDGET [PART...]")
 		os.Exit(2)
 	}
-	if err := run(os.Args[1]); err != nil {
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "gate:", err)
 		os.Exit(1)
 	}
 }
 
 func run(tier string) error {
-	runs, err := plan(tier)
+	stages, err := plan(tier)
 	if err != nil {
 		return err
 	}
+	// By default each test binary sleeps for a second at exit under the race detector, and small heaps are collected constantly.
+	environment := append(os.Environ(), "GORACE=atexit_sleep_ms=0")
+	if tier != "test-integration" {
+		environment = append(environment, "GOGC=400")
+	}
 	r := newReport(os.Stdout)
-	for _, args := range runs {
-		// Results are never cached: the cache does not know which binary or server a test has used.
-		test := exec.Command("go", append([]string{"test", "-json", "-count=1", "-vet=off", "-timeout=15m"}, args...)...)
-		// By default each test binary sleeps for a second at exit under the race detector, and small heaps are collected constantly.
-		test.Env = append(os.Environ(), "GORACE=atexit_sleep_ms=0")
-		if tier == "test" {
-			test.Env = append(test.Env, "GOGC=400")
+	for _, lines := range stages {
+		var running sync.WaitGroup
+		for _, line := range lines {
+			command := exec.Command(line[0], line[1:]...)
+			command.Env, command.Stdout, command.Stderr = environment, &stream{report: r}, os.Stderr
+			running.Go(func() {
+				if err := command.Run(); err != nil {
+					r.mu.Lock()
+					defer r.mu.Unlock()
+					r.failures = append(r.failures, fmt.Sprintf("%.60s: %v", command, err))
+				}
+			})
 		}
-		test.Stdout, test.Stderr = r, os.Stderr
-		if err := test.Run(); err != nil {
-			r.failures = append(r.failures, "go test: "+err.Error())
-		}
+		running.Wait()
 	}
 	_, err = os.Stat("../shared")
 	return r.summarize(os.Getenv("CI") == "true", err == nil)

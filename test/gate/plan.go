@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,17 +16,42 @@ const module = "github.com/payhub/payhub/"
 // A package that no pattern matches is a unit test: `make test` runs it with the race detector.
 var (
 	// elsewhere is run by `make check` or `make torture`.
-	elsewhere = regexp.MustCompile(`^(internal/tidy|test/chaos)$`)
-	// withoutRace has no goroutines, or is a whole hub, which the race detector slows tenfold. `make torture` runs the hubs with it.
-	// The kit amstest runs with it in the tests of each adapter.
-	withoutRace = regexp.MustCompile(`^(adapters/ams/amstest|engine/(record|feel|bpmn|dmn|state|core|delivery|steady|sim|sim/workload)|internal/executor|test/(payments|inbox|mobile|phee|phee/live))$`)
+	elsewhere = anyPackage(`internal/tidy`, `test/chaos`)
+	// sequential gains nothing from the race detector: it has no goroutines, or tests another process. The kit amstest runs with the
+	// race detector in the tests of the adapters.
+	sequential = anyPackage(`adapters/ams/amstest`, `engine/(record|feel|bpmn|dmn|state|core|delivery|steady|sim|sim/workload)`,
+		`test/(bench|clients|dist|docs|gate|keycloak|node|production)`)
+	// slowUnderRace starts whole hubs or their stores, which the race detector slows about tenfold. `make test-race` runs a selection of
+	// scenarios through the same code, and `make torture` runs these packages with the race detector.
+	slowUnderRace = anyPackage(`adapters/ams/fineract`, `exporter/opsstore`, `hub/(api|operations|ops|internal/reconcile)`,
+		`internal/(cli|executor|scenario)`, `test/(payments|shipped)`)
 	// processes starts real programs and servers.
-	processes = regexp.MustCompile(`^internal/chaos/.*$|^test/(badinput|camunda|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)$`)
+	processes = anyPackage(`internal/chaos/.*`, `test/(badinput|camunda|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)`)
 	// longScenarios are whole hubs too, and together would take `make test` past its eight minutes.
-	longScenarios = regexp.MustCompile(`^test/(access|mojaloop|rails)$`)
-	// clusters runs Raft over real sockets and timers, and so gets the machine for itself.
-	clusters = regexp.MustCompile(`^(engine/node|test/cluster)$`)
+	longScenarios = anyPackage(`test/(access|inbox|mobile|mojaloop|phee|phee/live|rails)`)
+	// clusters runs Raft over real sockets and timers, and so has priority over everything that runs beside it.
+	clusters = anyPackage(`engine/node`, `test/cluster`)
 )
+
+// longest are started first, in this order, so that no core idles while a long package ends alone.
+var longest = []string{
+	"./test/connectors", "./test/docs", "./test/keycloak", "./test/payments", "./test/mojaloop", "./engine/core", "./internal/cli",
+	"./exporter/elasticsearch", "./test/access", "./test/kafka", "./engine/sim", "./engine/raftlog", "./exporter/kafka",
+	"./connectors/sdktest", "./test/production", "./test/dist", "./test/oracle", "./test/rails", "./internal/executor",
+}
+
+// raceScenarios are the tests of `make test-race`, by package. They send concurrent requests through the API, the executor, a rail,
+// batches, refunds and the operations store.
+var raceScenarios = map[string][]string{
+	"./test/payments": {
+		"TestAHundredAtOnce", "TestOneOfConcurrentRefundsOfLegsIsAccepted", "TestTheCallerOfABatchIsCalledBack", "TestTheOperationsListsAgree",
+	},
+	"./test/rails": {"TestPendingPayoutEndsAtItsCallback", "TestIncomingPaymentIsCreditedOnce"},
+}
+
+func anyPackage(patterns ...string) *regexp.Regexp {
+	return regexp.MustCompile(`^\./(` + strings.Join(patterns, "|") + `)$`)
+}
 
 // race leaves out SQLite, which is C translated to Go and would take two thirds of the time of tests with ledgers.
 var race = []string{"-race", "-gcflags=modernc.org/sqlite/lib=-race=false"}
@@ -33,33 +59,101 @@ var race = []string{"-race", "-gcflags=modernc.org/sqlite/lib=-race=false"}
 // integrationTest matches a test of a unit package that begins with testkit.Integration.
 var integrationTest = regexp.MustCompile(`(?m)^func (Test\w+)\(t \*testing\.T\) \{\n\ttestkit\.Integration\(t\)`)
 
-// plan returns the arguments of each `go test` of a tier.
-func plan(tier string) ([][]string, error) {
+// A stage is a list of command lines that run at the same time.
+type stage [][]string
+
+// goTest never uses cached results, because the cache does not know which binary or server a test has used.
+func goTest(arguments ...[]string) []string {
+	return append([]string{"go", "test", "-json", "-count=1", "-vet=off", "-timeout=25m"}, slices.Concat(arguments...)...)
+}
+
+// testedPackages lists the packages that have tests, the longest first.
+func testedPackages() ([]string, error) {
 	list, err := exec.Command("go", "list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}", "./...").Output()
 	if err != nil {
 		return nil, fmt.Errorf("go list: %w", err)
 	}
-	packages := strings.Fields(strings.ReplaceAll(string(list), module, ""))
-	take := func(pattern *regexp.Regexp) (taken []string) {
-		packages = slices.DeleteFunc(packages, func(p string) bool {
-			if pattern.MatchString(p) {
-				taken = append(taken, "./"+p)
-			}
-			return pattern.MatchString(p)
-		})
-		return taken
+	rank := func(p string) int {
+		if i := slices.Index(longest, p); i >= 0 {
+			return i
+		}
+		return len(longest)
 	}
-	take(elsewhere)
-	plain, real, alone := take(withoutRace), slices.Concat(take(processes), take(longScenarios)), take(clusters)
-	units := take(regexp.MustCompile(``))
+	packages := strings.Fields(strings.ReplaceAll(string(list), module, "./"))
+	slices.SortStableFunc(packages, func(a, b string) int { return rank(a) - rank(b) })
+	return packages, nil
+}
+
+// plan returns the stages of a tier.
+func plan(tier string) ([]stage, error) {
+	packages, err := testedPackages()
+	if err != nil {
+		return nil, err
+	}
+	var plain, units, fast, servers, alone []string
+	for _, p := range packages {
+		switch {
+		case elsewhere.MatchString(p):
+		case processes.MatchString(p), longScenarios.MatchString(p):
+			servers = append(servers, p)
+		case clusters.MatchString(p):
+			alone = append(alone, p)
+		case sequential.MatchString(p), slowUnderRace.MatchString(p):
+			plain, fast = append(plain, p), append(fast, p)
+		default:
+			units, fast = append(units, p), append(fast, p)
+		}
+	}
 	switch tier {
 	case "test":
-		return [][]string{slices.Concat([]string{"-short", "-p=3"}, plain), slices.Concat([]string{"-short", "-p=4"}, race, units)}, nil
+		return []stage{{goTest([]string{"-short", "-p=2"}, plain), goTest([]string{"-short", "-p=3"}, race, units)}}, nil
+	case "test-race":
+		selected, err := raceSelection()
+		return []stage{{goTest([]string{"-short", "-p=2"}, race, selected)}}, err
 	case "test-integration":
-		mixed, err := integrationTests(slices.Concat(plain, units))
-		return [][]string{slices.Concat([]string{"-p=3"}, real), slices.Concat([]string{"-p=3"}, mixed), slices.Concat([]string{"-p=1"}, race, alone)}, err
+		mixed, err := integrationTests(fast)
+		return []stage{
+			{goTest([]string{"-p=2"}, servers), goTest([]string{"-p=2"}, mixed)},
+			// Both spend most of their time waiting.
+			{goTest([]string{"-p=1"}, race, alone), {"nice", "-n", "10", ".ci/test-modules"}},
+		}, err
 	}
 	return nil, fmt.Errorf("unknown tier %q", tier)
+}
+
+var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(t \*testing\.T\)`)
+
+// testSource returns the text of all test files of a package.
+func testSource(pkg string) (string, error) {
+	var text strings.Builder
+	files, _ := filepath.Glob(pkg + "/*_test.go") // the pattern is well-formed
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			return "", err
+		}
+		text.Write(source)
+	}
+	return text.String(), nil
+}
+
+// raceSelection returns the arguments that run raceScenarios. go test would silently ignore a name that no longer exists.
+func raceSelection() ([]string, error) {
+	var names []string
+	packages := slices.Sorted(maps.Keys(raceScenarios))
+	for _, p := range packages {
+		source, err := testSource(p)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range raceScenarios[p] {
+			if !strings.Contains(source, "func "+name+"(") {
+				return nil, fmt.Errorf("%s has no %s: correct raceScenarios in test/gate/plan.go", p, name)
+			}
+			names = append(names, name)
+		}
+	}
+	return append([]string{"-run=^(" + strings.Join(names, "|") + ")$"}, packages...), nil
 }
 
 // integrationTests returns the arguments that run what `make test` skips in these packages.

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/payhub/payhub/internal/testkit"
 )
@@ -22,24 +23,38 @@ type event struct {
 
 type testID struct{ pkg, test string }
 
+func (id testID) String() string { return id.pkg + " " + id.test }
+
 // report consumes the output of `go test -json`.
 type report struct {
-	out     io.Writer
-	partial []byte
-	output  map[testID][]string // of what is still running
-	seconds map[string]float64  // by package
+	mu          sync.Mutex
+	out         io.Writer
+	output      map[testID][]string // of what is still running
+	seconds     map[string]float64  // by package
+	testSeconds map[string]float64  // by package and top-level test
 
 	passed, otherTier int
 	failures          []string
-	skips             map[string][]string // tests by package and reason
+	skips             map[testID]string // with the reason
 }
 
 func newReport(out io.Writer) *report {
-	return &report{out: out, output: map[testID][]string{}, seconds: map[string]float64{}, skips: map[string][]string{}}
+	return &report{
+		out: out, output: map[testID][]string{}, skips: map[testID]string{},
+		seconds: map[string]float64{}, testSeconds: map[string]float64{},
+	}
+}
+
+// stream passes the output of one command to a report, in whole lines.
+type stream struct {
+	*report
+	partial []byte
 }
 
 // Write implements io.Writer.
-func (r *report) Write(p []byte) (int, error) {
+func (r *stream) Write(p []byte) (int, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	r.partial = append(r.partial, p...)
 	for {
 		line, rest, complete := bytes.Cut(r.partial, []byte("\n"))
@@ -48,7 +63,7 @@ func (r *report) Write(p []byte) (int, error) {
 		}
 		r.partial = rest
 		var e event
-		if json.Unmarshal(line, &e) != nil {
+		if json.Unmarshal(line, &e) != nil || e.Action == "" {
 			e = event{Action: "build-output", Output: string(line) + "\n"}
 		}
 		r.add(e)
@@ -68,19 +83,22 @@ func (r *report) add(e event) {
 		if e.Test == "" {
 			r.packageEnded(id.pkg, e)
 		} else {
-			r.testEnded(id, e.Action)
+			r.testEnded(id, e)
 		}
 		delete(r.output, id)
 	}
 }
 
-func (r *report) testEnded(id testID, action string) {
+func (r *report) testEnded(id testID, e event) {
+	if !strings.Contains(id.test, "/") {
+		r.testSeconds[id.String()] = e.Elapsed
+	}
 	lines := r.output[id]
-	switch action {
+	switch e.Action {
 	case "pass":
 		r.passed++
 	case "fail":
-		r.failures = append(r.failures, id.pkg+" "+id.test)
+		r.failures = append(r.failures, id.String())
 		fmt.Fprint(r.out, strings.Join(lines, ""))
 	case "skip":
 		var reason string
@@ -91,8 +109,7 @@ func (r *report) testEnded(id testID, action string) {
 			r.otherTier++
 			return
 		}
-		key := id.pkg + ": " + reason
-		r.skips[key] = append(r.skips[key], id.test)
+		r.skips[id] = reason
 	}
 }
 
@@ -114,21 +131,15 @@ func (r *report) packageEnded(pkg string, e event) {
 // summarize prints the end of the report, and returns an error if the tier has failed.
 func (r *report) summarize(strict, haveShared bool) error {
 	fmt.Fprintf(r.out, "\nSkipped (and %d tests that another tier runs):\n", r.otherTier)
-	skipped := 0
-	for _, key := range slices.Sorted(maps.Keys(r.skips)) {
-		tests := r.skips[key]
-		skipped += len(tests)
-		fmt.Fprintf(r.out, "  %s [%s, %d in all]\n", key, tests[0], len(tests))
-		if strict && !skipAllowed(key, haveShared) {
-			r.failures = append(r.failures, "skip that test/gate/skips.go does not list: "+key)
+	for _, id := range slices.SortedFunc(maps.Keys(r.skips), func(a, b testID) int { return cmp.Compare(a.String(), b.String()) }) {
+		fmt.Fprintf(r.out, "  %s: %s\n", id, r.skips[id])
+		if strict && !skipAllowed(id, r.skips[id], haveShared) {
+			r.failures = append(r.failures, "skip that test/gate/skips.txt does not list: "+id.String())
 		}
 	}
-	fmt.Fprintln(r.out, "\nSlowest packages:")
-	slowest := slices.SortedFunc(maps.Keys(r.seconds), func(a, b string) int { return cmp.Compare(r.seconds[b], r.seconds[a]) })
-	for _, pkg := range slowest[:min(10, len(slowest))] {
-		fmt.Fprintf(r.out, "  %6.1fs  %s\n", r.seconds[pkg], pkg)
-	}
-	fmt.Fprintf(r.out, "\n%d passed, %d failed, %d skipped\n", r.passed, len(r.failures), skipped)
+	r.printSlowest("packages", r.seconds)
+	r.printSlowest("tests", r.testSeconds)
+	fmt.Fprintf(r.out, "\n%d passed, %d failed, %d skipped\n", r.passed, len(r.failures), len(r.skips))
 	switch {
 	case len(r.failures) > 0:
 		return errors.New("failed:\n  " + strings.Join(r.failures, "\n  "))
@@ -136,4 +147,12 @@ func (r *report) summarize(strict, haveShared bool) error {
 		return errors.New("no test ran")
 	}
 	return nil
+}
+
+func (r *report) printSlowest(what string, seconds map[string]float64) {
+	fmt.Fprintf(r.out, "\nSlowest %s:\n", what)
+	slowest := slices.SortedFunc(maps.Keys(seconds), func(a, b string) int { return cmp.Compare(seconds[b], seconds[a]) })
+	for _, name := range slowest[:min(10, len(slowest))] {
+		fmt.Fprintf(r.out, "  %6.1fs  %s\n", seconds[name], name)
+	}
 }

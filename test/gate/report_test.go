@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"strings"
 	"testing"
@@ -14,6 +15,8 @@ func TestVerdict(t *testing.T) {
 			event{Action: "output", Test: "TestB", Output: "--- SKIP: TestB (0.00s)\n"},
 			event{Action: "skip", Test: "TestB"})
 	}
+	panicked := append(pass[:1:1], event{Action: "output", Test: "TestB", Output: "panic: boom\n"}, event{Action: "fail"})
+	listed := append(pass[:1:1], event{Action: "skip", Package: "engine/sim", Test: "TestSeed"})
 	for name, c := range map[string]struct {
 		events             []event
 		strict, haveShared bool
@@ -22,10 +25,12 @@ func TestVerdict(t *testing.T) {
 	}{
 		"a pass":                     {pass, true, true, true, "1 passed, 0 failed"},
 		"no test":                    {nil, true, true, false, "0 passed"},
-		"a panic":                    {append(pass[:1:1], event{Action: "output", Test: "TestB", Output: "panic: boom\n"}, event{Action: "fail"}), false, true, false, "panic: boom"},
-		"an unlisted skip":           {skip("kcat is missing"), false, true, true, "p: kcat is missing"},
-		"an unlisted skip in CI":     {skip("kcat is missing"), true, true, false, "p: kcat is missing"},
-		"a listed skip in CI":        {skip("no Zeebe was named with -zeebe"), true, true, true, "1 skipped"},
+		"a panic":                    {panicked, false, true, false, "panic: boom"},
+		"an unlisted skip":           {skip("kcat is missing"), false, true, true, "p TestB: kcat is missing"},
+		"an unlisted skip in CI":     {skip("kcat is missing"), true, true, false, "p TestB: kcat is missing"},
+		"a listed skip in CI":        {listed, true, true, true, "engine/sim TestSeed"},
+		"a rule that does not apply": {skip("not applicable"), true, true, false, "p TestB: not applicable"},
+		"the slowest tests":          {[]event{{Action: "pass", Test: "TestA", Elapsed: 2}}, true, true, true, "tests:\n     2.0s  p TestA"},
 		"another tier":               {skip("runs in make torture"), true, true, true, "1 tests that another tier runs"},
 		"shared data that is absent": {skip("../shared/x is absent"), true, false, true, "1 skipped"},
 		"shared data that is there":  {skip("../shared/x is absent"), true, true, false, "1 skipped"},
@@ -33,8 +38,8 @@ func TestVerdict(t *testing.T) {
 		var out strings.Builder
 		r := newReport(&out)
 		for _, e := range c.events {
-			e.Package = module + "p"
-			if err := json.NewEncoder(r).Encode(e); err != nil {
+			e.Package = module + cmp.Or(e.Package, "p")
+			if err := json.NewEncoder(&stream{report: r}).Encode(e); err != nil {
 				t.Fatal(err)
 			}
 		}

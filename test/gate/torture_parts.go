@@ -1,0 +1,113 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+const verboseTest = "go test -v -count=1 -vet=off -timeout=0 "
+
+var (
+	fuzzFunction = regexp.MustCompile(`(?m)^func (Fuzz\w+)\(`)
+	// longForm matches tests that have a latency mark, or that do more in `make torture`.
+	longForm = regexp.MustCompile(`testkit\.(Torture|Torturing|Scale|TooSlow|Within)\(`)
+	// binaryScenarios can run against the binary in real time.
+	binaryScenarios = anyPackage(`test/(payments|inbox|mobile|mojaloop|phee)`)
+)
+
+// tortureSteps are the steps that follow from the sources, by the name of their part.
+type tortureSteps map[string][]step
+
+func (s tortureSteps) add(part, name, command string) { s[part] = append(s[part], step{name, command}) }
+
+func (s tortureSteps) addPackage(p, source string) {
+	if p == "./test/chaos" {
+		for _, test := range testFunction.FindAllStringSubmatch(source, -1) {
+			s.add("chaos", test[1], "CHAOS_ROUNDS=${CHAOS_ROUNDS:-4} CHAOS_FLOOD=${CHAOS_FLOOD:-30} CHAOS_RUN='^"+test[1]+"$' test/chaos/torture")
+		}
+		return
+	}
+	if longForm.MatchString(source) {
+		// CI runs the SDKs unchanged, and the executor's planted bugs are a part of their own.
+		s.add("marks", p, verboseTest+"-skip='^(TestSDKs|TestPlantedBugsAreCaught)$' "+p)
+	}
+	if strings.Contains(source, `"pgregory.net/rapid"`) {
+		s.add("properties", p, verboseTest+"-short "+p+" -rapid.checks=500") // rapid runs a fifth under -short
+	}
+	if slowUnderRace.MatchString(p) || longScenarios.MatchString(p) {
+		s.add("race", p, "PAYHUB_TORTURE= "+verboseTest+"-short "+strings.Join(race, " ")+" "+p)
+	}
+	if binaryScenarios.MatchString(p) {
+		s.add("binary", p, "HUBTEST=binary "+verboseTest+"-short "+p)
+	}
+	for _, target := range fuzzFunction.FindAllStringSubmatch(source, -1) {
+		// Building takes the other half of the slice.
+		s.add("fuzz", p+" "+target[1], fmt.Sprintf("go test -vet=off -run='^$' -fuzz='^%s$' -fuzztime=$((SLICE / 2 + 1))s %s", target[1], p))
+	}
+}
+
+// tortureParts returns the parts in their order. The seed shuffles the steps, so that runs differ in what does not fit.
+func tortureParts(seed int64) ([]part, error) {
+	packages, err := testedPackages()
+	if err != nil {
+		return nil, err
+	}
+	s := tortureSteps{}
+	for _, p := range packages {
+		source, err := testSource(p)
+		if err != nil {
+			return nil, err
+		}
+		s.addPackage(p, source)
+	}
+	patches, _ := filepath.Glob("test/planted/patches/*.patch") // the patterns are well-formed
+	for _, patch := range patches {
+		number, _, _ := strings.Cut(filepath.Base(patch), "-")
+		s.add("planted", "bug "+number, "PLANTED_ONLY="+number+" test/planted/torture")
+	}
+	s.add("planted-legs", "internal/executor", verboseTest+"-run=TestPlantedBugsAreCaught ./internal/executor")
+	s.add("console", "first page", "test/console/torture")
+	s.add("oracle", "recorded scenarios", "test/oracle/torture")
+	s.add("kafka", "outage of a minute", "KAFKA_OUTAGE=${KAFKA_OUTAGE:-1m} test/kafka/torture")
+	s.add("crash", "12 kills, 200 power losses", "CRASH_KILLS=12 POWERLOSS_ROUNDS=200 test/crash/torture")
+	s.add("mojaloop", "50 payments each way", "MOJALOOP_PAYMENTS=50 MOJALOOP_SEED=$SEED test/mojaloop/torture")
+	s.add("payments", "200 payments twice", "TRUTH_PAYMENTS=200 TRUTH_SEED=$SEED test/payments/torture")
+	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
+	parts := []part{
+		{name: "console", weight: 1, least: 30 * time.Second},
+		{name: "planted-legs", weight: 3},
+		{name: "kafka", weight: 3, least: 150 * time.Second},
+		{name: "oracle", weight: 2, least: time.Minute},
+		{name: "planted", weight: 10},
+		{name: "marks", weight: 8},
+		{name: "properties", weight: 4},
+		{name: "race", weight: 8},
+		{name: "binary", weight: 4},
+		{name: "chaos", weight: 14},
+		{name: "fuzz", weight: 6},
+		{name: "crash", weight: 2, least: time.Minute, repeats: true},
+		{name: "mojaloop", weight: 3, least: time.Minute, repeats: true},
+		{name: "payments", weight: 3, least: time.Minute, repeats: true},
+		{name: "sim", weight: 4, repeats: true},
+	}
+	// The script of a new suite runs without being listed here.
+	scripts, _ := filepath.Glob("test/*/torture")
+	for _, script := range scripts {
+		if name := filepath.Base(filepath.Dir(script)); s[name] == nil {
+			s.add(name, script, script)
+			parts = slices.Insert(parts, 0, part{name: name, weight: 2})
+		}
+	}
+	random := rand.New(rand.NewPCG(uint64(seed), 0))
+	for i := range parts {
+		steps := s[parts[i].name]
+		random.Shuffle(len(steps), func(a, b int) { steps[a], steps[b] = steps[b], steps[a] })
+		parts[i].steps = steps
+	}
+	return parts, nil
+}

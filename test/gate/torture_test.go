@@ -1,0 +1,40 @@
+package main
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestTortureReportsWhatRanAndWhatDidNotFit(t *testing.T) {
+	var out strings.Builder
+	parts := []part{
+		{name: "large", weight: 1, least: 2 * time.Hour, steps: []step{{"never", "false"}}},
+		{name: "quick", weight: 1, steps: []step{{"one", "echo '--- PASS: TestA'; echo '--- SKIP: TestB'"}}},
+		{name: "rounds", weight: 1, repeats: true, steps: []step{{"draw", `[ "$SEED" -lt 2000 ]`}}},
+	}
+	err := torturer{out: &out, logs: t.TempDir(), seed: 7}.run(t.Context(), parts, time.Now().Add(time.Hour))
+	if err == nil || !strings.Contains(err.Error(), "draw (seed 2007)") {
+		t.Errorf("the error is %v", err)
+	}
+	for _, want := range []string{
+		"large: DID NOT FIT", "quick: 1 steps and 1 tests passed", "skipped tests: TestB", "passed: draw (seed 7), draw (seed 1007)",
+	} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the output lacks %q:\n%s", want, &out)
+		}
+	}
+}
+
+func TestAPartEndsWithItsShare(t *testing.T) {
+	var out strings.Builder
+	endless := part{name: "endless", steps: []step{{"first", "sleep 3600; true"}, {"second", "true"}}}
+	o := torturer{out: &out, logs: t.TempDir()}.runPart(t.Context(), endless, time.Now().Add(200*time.Millisecond))
+	if len(o.passed)+len(o.failed) > 0 || len(o.stopped)+len(o.notStarted) != 2 {
+		t.Errorf("the outcome is %+v", o)
+	}
+	if verdict := o.add("late", "--- FAIL: TestA", errors.New("killed"), true); verdict != "FAIL" {
+		t.Errorf("a stopped step with a failed test has the verdict %s", verdict)
+	}
+}
