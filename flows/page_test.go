@@ -45,7 +45,8 @@ and error events.
 func TestThePagesShowEveryFlow(t *testing.T) {
 	payments, mojaloop, others := &strings.Builder{}, &strings.Builder{}, &strings.Builder{}
 	pages := map[string]*strings.Builder{
-		"../docs/reference/payment-flows.md": payments, "../docs/reference/mojaloop-flow-diagrams.md": mojaloop, "../docs/reference/flows.md": others,
+		"../docs/reference/payment-flows.md": payments, "../docs/reference/mojaloop-flow-diagrams.md": mojaloop,
+		"../docs/reference/flows.md": others,
 	}
 	payments.WriteString(paymentPageHead)
 	mojaloop.WriteString(mojaloopPageHead)

@@ -22,7 +22,8 @@ func TestStaticInputsAreConverted(t *testing.T) {
 		`"idempotent":"yes"`:            "/idempotent: must be true or false",
 		`"headers":{"X-Own":[1]}`:       "/headers/X-Own: must be a string",
 	} {
-		if end := call(t, http.Options{}, `{"url":"`+s.URL+`",`+input+`}`); end.Code != "InvalidInput" || !strings.Contains(end.Message, problem) {
+		if end := call(t, http.Options{}, `{"url":"`+s.URL+`",`+input+`}`); end.Code != "InvalidInput" ||
+			!strings.Contains(end.Message, problem) {
 			t.Errorf("%s: %+v, want %s", input, end, problem)
 		}
 	}

@@ -29,17 +29,19 @@ func TestWarnings(t *testing.T) {
 			flow("a", "j") + flow("b", "j") + flow("j", "z") + more + `</adHocSubProcess>`
 	}
 	script := func(expression string) string {
-		return `<scriptTask id="t"><extensionElements><zeebe:script expression="=` + expression + `" resultVariable="r"/></extensionElements></scriptTask>`
+		return `<scriptTask id="t"><extensionElements><zeebe:script expression="=` +
+			expression + `" resultVariable="r"/></extensionElements></scriptTask>`
 	}
 	for name, c := range map[string]struct {
 		elements string
 		want     []string
 	}{
-		"compensation without a loop":   {compensated("", "") + throw + failing("pay"), nil},
-		"a handler that is a loop":      {compensated(loop, loop) + throw, nil},
-		"an interrupted loop":           {compensated(loop, loop) + throw + failing("pay"), []string{"pay: if failed interrupts this loop"}},
-		"a handler of a loop":           {compensated(loop, "") + throw, []string{"pay: its compensation handler undo sees neither the item"}},
-		"both traps in a sub-process":   {inLoop + throw + failing("each"), []string{"each: if failed interrupts", "pay: its compensation handler"}},
+		"compensation without a loop": {compensated("", "") + throw + failing("pay"), nil},
+		"a handler that is a loop":    {compensated(loop, loop) + throw, nil},
+		"an interrupted loop":         {compensated(loop, loop) + throw + failing("pay"), []string{"pay: if failed interrupts this loop"}},
+		"a handler of a loop":         {compensated(loop, "") + throw, []string{"pay: its compensation handler undo sees neither the item"}},
+		"both traps in a sub-process": {inLoop + throw +
+			failing("each"), []string{"each: if failed interrupts", "pay: its compensation handler"}},
 		"a join of separate activities": {adHoc(""), []string{"j: this join waits for ever"}},
 		"a join behind a fork":          {adHoc(`<parallelGateway id="fork"/>` + flow("fork", "a") + flow("fork", "b")), nil},
 		"an unknown function":           {script("startswith(a, b)"), []string{"t: the FEEL function 'startswith' is unknown"}},

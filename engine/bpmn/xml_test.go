@@ -23,7 +23,8 @@ func TestDocumentsThatAreNoModels(t *testing.T) {
 		{"an entity", modelHead + "&bomb;</definitions>", "'m.bpmn': line 1: this is not well-formed XML: invalid character entity &bomb;"},
 		{"deep nesting", deep, "'m.bpmn': line 1: elements are nested more than 200 deep"},
 		{"too many bytes", strings.Repeat(" ", 9<<20), "'m.bpmn': line 1: the document has 9437184 bytes, the limit is 8388608"},
-		{"another encoding", `<?xml version="1.0" encoding="EBCDIC"?>` + modelHead + "</definitions>", "'m.bpmn': line 1: xml: opening charset \"EBCDIC\": the encoding EBCDIC is not supported; save the model as UTF-8"},
+		{"another encoding", `<?xml version="1.0" encoding="EBCDIC"?>` + modelHead +
+			"</definitions>", "'m.bpmn': line 1: xml: opening charset \"EBCDIC\": the encoding EBCDIC is not supported; save the model as UTF-8"},
 		{"the same id twice", modelHead + "\n<process id=\"a\"/>\n<message id=\"a\"/></definitions>", "'m.bpmn': line 3: id 'a' of <message> is already that of <process> in line 2; ids must be unique"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -308,7 +308,9 @@ func TestALoopContinuesWhenTheFormatIsRaised(t *testing.T) {
 func TestStaleCopiesOfTheOutputCollectionLoseNoResult(t *testing.T) {
 	const payout = `<process id="payout" isExecutable="true"><startEvent id="ps"/><sequenceFlow id="pf" sourceRef="ps" targetRef="pay"/>
 		<serviceTask id="pay"><extensionElements>` + payTask + `</extensionElements></serviceTask></process>`
-	calls := itemLoop{kind: "callActivity", extension: `<z:calledElement processId="payout" propagateAllChildVariables="true"/>`, output: collects}
+	calls := itemLoop{
+		kind: "callActivity", extension: `<z:calledElement processId="payout" propagateAllChildVariables="true"/>`, output: collects,
+	}
 	for name, model := range map[string]string{"called processes": calls.String() + payout, "workers that return all": payLoop.String()} {
 		t.Run(name, func(t *testing.T) {
 			e := newLoopEngine(t, newestFormat, model)

@@ -28,7 +28,8 @@ func TestAMissingACLIsNamedAtTheStart(t *testing.T) {
 		if want != "" {
 			granted = slices.Delete(granted, lacks, lacks+1)
 		}
-		cluster := newFake(t, kfake.EnableSASL(), kfake.EnableACLs(), kfake.User("PLAIN", "payhub", "secret", granted...), kfake.SeedTopics(1, "payhub-records"))
+		cluster := newFake(t, kfake.EnableSASL(), kfake.EnableACLs(),
+			kfake.User("PLAIN", "payhub", "secret", granted...), kfake.SeedTopics(1, "payhub-records"))
 		sinks, err := kafka.Sinks(kafka.Settings{
 			Brokers: []string{cluster.address}, Delivery: "exactly-once", SASL: &kafka.SASL{Mechanism: "PLAIN", User: "payhub", Password: "secret"},
 		})
@@ -55,11 +56,13 @@ func TestOnlyPaymentEventsHaveTheContentTypeOfCloudEvents(t *testing.T) {
 	if err := sink.Deliver(t.Context(), items); err != nil {
 		t.Fatal(err)
 	}
-	records, events := slices.Concat(read(t, cluster.address, "payhub-records")...), slices.Concat(read(t, cluster.address, "payhub-payments")...)
+	records, events := slices.Concat(read(t, cluster.address,
+		"payhub-records")...), slices.Concat(read(t, cluster.address, "payhub-payments")...)
 	if len(records) != 1 || len(events) != 1 {
 		t.Fatalf("%d records and %d events", len(records), len(events))
 	}
-	if got := header(events[0], "content-type"); !strings.HasPrefix(got, "application/cloudevents+json") || header(events[0], kafka.HeaderSeal) == "" {
+	if got := header(events[0], "content-type"); !strings.HasPrefix(got, "application/cloudevents+json") ||
+		header(events[0], kafka.HeaderSeal) == "" {
 		t.Errorf("the event's headers: %v", events[0].Headers)
 	}
 	if got := header(records[0], "content-type"); got != "" {

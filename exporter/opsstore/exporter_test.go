@@ -300,7 +300,9 @@ func TestAModelInAnotherEncodingIsStoredAsUTF8(t *testing.T) {
 	const model = `<?xml version="1.0" encoding="%s"?><definitions><process id="p" name="%s"/></definitions>`
 	key := record.Key(1, 7)
 	s := &stream{now: 1000}
-	s.event(key, record.ProcessCreated, &record.Process{BpmnProcessID: "p", Resource: fmt.Appendf(nil, model, "windows-1252", "Geb\xfchr \x80")})
+	s.event(key, record.ProcessCreated, &record.Process{
+		BpmnProcessID: "p", Resource: fmt.Appendf(nil, model, "windows-1252", "Geb\xfchr \x80"),
+	})
 	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
 	defer store.Close()
 	send(t, store, s.records, atEnd(s.records))

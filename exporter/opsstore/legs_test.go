@@ -74,7 +74,8 @@ func rejectedPayout() *legStream {
 	s.entry(record.JournalEnd, record.InstanceCompleted, 0, `{}`)
 	s.end(paymentInstance, record.ElementCompleted)
 	s.event(settlementInstance, record.ElementActivating, &record.ProcessInstance{
-		BpmnProcessID: contract.PaymentSettlement, ProcessInstanceKey: settlementInstance, BpmnElementType: "PROCESS", ParentProcessInstanceKey: -1,
+		BpmnProcessID: contract.PaymentSettlement, ProcessInstanceKey: settlementInstance,
+		BpmnElementType: "PROCESS", ParentProcessInstanceKey: -1,
 	})
 	return s
 }
@@ -124,7 +125,8 @@ func TestALateSuccessMovesAPaymentWithLegsInEveryView(t *testing.T) {
 		t.Helper()
 		store, row := stored(t, s.records)
 		volumes, err := store.Volumes(t.Context(), "1h", time.UnixMilli(s.now))
-		if err != nil || row.State != state || row.EndedAt != endedAt || volumes.Total.Committed != committed || volumes.Total.Aborted != aborted {
+		if err != nil || row.State != state || row.EndedAt != endedAt ||
+			volumes.Total.Committed != committed || volumes.Total.Aborted != aborted {
 			t.Fatalf("want %s at %d; the row is %+v, and the volumes are %+v (%v)", state, endedAt, row, volumes.Total, err)
 		}
 		return store, row
@@ -138,7 +140,8 @@ func TestALateSuccessMovesAPaymentWithLegsInEveryView(t *testing.T) {
 	s.step(contract.StepSettle, `"results":[{"reference":"t-1:book","finding":"done"},{"reference":"t-1:fee:credit","finding":"done"}]`)
 	store, row := check("COMMITTED", s.now-1, 1, 0)
 	d := row.Details
-	if row.Late == nil || row.Late.EndedAs != "ABORTED" || d.Debit.Value != "10.50" || d.Payer.Fee != "0.50" || len(d.Legs) != 3 || d.Payee.FSP != "acme" {
+	if row.Late == nil || row.Late.EndedAs != "ABORTED" || d.Debit.Value != "10.50" ||
+		d.Payer.Fee != "0.50" || len(d.Legs) != 3 || d.Payee.FSP != "acme" {
 		t.Errorf("the committed row is %+v", row)
 	}
 	if list, err := store.Transfers(t.Context(), ops.TransferFilter{Reference: "R-77"}, ops.Page{}); err != nil || len(list.Items) != 1 {
@@ -200,7 +203,8 @@ func TestAReleasedFlowsRowShowsItsHooksFee(t *testing.T) {
 	if d := row.Details; d.Payer.Fee != "0.50" || d.Debit.Value != "43.49" {
 		t.Errorf("the details are %+v", d)
 	}
-	if p, _, err := ops.ReadPayment(t.Context(), store, "green", "t-1"); err != nil || p.Inferred == nil || payment.DebitOf(p).Value != "43.49" {
+	if p, _, err := ops.ReadPayment(t.Context(), store, "green", "t-1"); err != nil ||
+		p.Inferred == nil || payment.DebitOf(p).Value != "43.49" {
 		t.Errorf("ReadPayment gives %+v (%v)", p, err)
 	}
 }

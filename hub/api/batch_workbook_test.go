@@ -59,7 +59,8 @@ func TestWhatAWorkbookShowsIsWhatIsPaid(t *testing.T) {
 		"struck part of a cell": {twoPayments(t, func(f *excelize.File) error {
 			return f.SetCellRichText("Sheet1", "E5", []excelize.RichTextRun{{Text: "12", Font: struck}, {Text: "34"}})
 		}), "!line 5 is struck through"},
-		"rows on a second sheet": {withSheet(t, "Page 2", true, 3, "msisdn", 27710101999, "msisdn", 27713803914, 3, "USD"), `!worksheet "Page 2", line 1`},
+		"rows on a second sheet": {withSheet(t, "Page 2", true, 3, "msisdn", 27710101999,
+			"msisdn", 27713803914, 3, "USD"), `!worksheet "Page 2", line 1`},
 		"three decimals": {
 			workbook(t, func(_ *excelize.File, set func(string, any, string)) { set("F4", 12.396, "0.00") }),
 			"!line 4, amount shows 12.40 but holds 12.396",

@@ -52,7 +52,9 @@ type RefundState struct {
 }
 
 func (a *API) details(ctx context.Context, p *payment.Payment, refunds []legacy.Refund) (*TransferDetails, error) {
-	d := &TransferDetails{Amount: p.Terms.Amount, Payer: PartyRef{p.Terms.Payer}, Payee: PartyRef{p.Terms.Payee}, References: p.ProviderReferences()}
+	d := &TransferDetails{
+		Amount: p.Terms.Amount, Payer: PartyRef{p.Terms.Payer}, Payee: PartyRef{p.Terms.Payee}, References: p.ProviderReferences(),
+	}
 	var lines []payment.Line
 	if p.Inferred == nil { // the callers of released flows keep their response, and get no legs that were only inferred
 		lines = p.Statement()

@@ -94,7 +94,9 @@ func (a *API) oldRequest(ctx context.Context, tenantID, id string) (Transfer, er
 		return Transfer{}, err
 	case request.State == string(contract.RequestRejected):
 		t := Transfer{TransactionID: id, TransferID: id, ClientRefID: request.ClientRef, CompletedAt: timestamp(request.EndedAt)}
-		t.State, t.Error = channelState(contract.Status{State: contract.Aborted, Code: contract.Code(request.Details.Code), Reason: request.Reason})
+		t.State, t.Error = channelState(contract.Status{
+			State: contract.Aborted, Code: contract.Code(request.Details.Code), Reason: request.Reason,
+		})
 		return t, nil
 	case request.Details.TransferID != "":
 		payer, transferID = request.Tenant, request.Details.TransferID
@@ -105,7 +107,9 @@ func (a *API) oldRequest(ctx context.Context, tenantID, id string) (Transfer, er
 		t, err = a.oldPayment(ctx, payer, transferID)
 	}
 	// The details of the transfer are its payer's, who may be another tenant.
-	return Transfer{TransactionID: id, TransferID: id, ClientRefID: request.ClientRef, CompletedAt: t.CompletedAt, State: t.State, Error: t.Error}, err
+	return Transfer{
+		TransactionID: id, TransferID: id, ClientRefID: request.ClientRef, CompletedAt: t.CompletedAt, State: t.State, Error: t.Error,
+	}, err
 }
 
 func timestamp(millis int64) *string {

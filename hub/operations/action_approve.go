@@ -14,7 +14,8 @@ import (
 // permissionFor is what an action of a kind needs.
 func permissionFor(kind contract.ActionKind) Permission {
 	switch kind {
-	case contract.ActionRefund, contract.ActionDecide, contract.ActionSettle, contract.ActionFund, contract.ActionMigrate, contract.ActionApproveBatch,
+	case contract.ActionRefund, contract.ActionDecide, contract.ActionSettle,
+		contract.ActionFund, contract.ActionMigrate, contract.ActionApproveBatch,
 		contract.ActionAssign:
 		return Money
 	case contract.ActionSignDay:

@@ -52,7 +52,7 @@ type accepted struct{ body any }
 // serve makes a handler of an endpoint: who may, the time it may take, its answer as JSON, and a 500 in the place of a panic.
 func (a *API) serve(rt route) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		ctx, cancel := context.WithTimeout(r.Context(), a.patience)
+		ctx, cancel := context.WithTimeout(r.Context(), a.timeout)
 		defer cancel()
 		r = r.WithContext(ctx)
 		entered, err := a.enter(r, rt.needs)
@@ -129,7 +129,7 @@ func (a *API) problem(r *http.Request, err error) *Problem {
 	case errors.Is(err, sdk.ErrNotSupported):
 		p = refuse(http.StatusNotImplemented, "use payhub's own engine", "this hub runs on Zeebe, which does not support this operation")
 	case errors.Is(err, context.DeadlineExceeded), r.Context().Err() != nil, code == codes.DeadlineExceeded:
-		p = refuse(http.StatusServiceUnavailable, "filter by state, tenant or time, or retry", "the request timed out after %v", a.patience)
+		p = refuse(http.StatusServiceUnavailable, "filter by state, tenant or time, or retry", "the request timed out after %v", a.timeout)
 	case code == codes.Unavailable, code == codes.ResourceExhausted, code == codes.Aborted:
 		p = refuse(http.StatusServiceUnavailable, "retry; see payhub's log and /health/ready for the cause", "the engine is unavailable or overloaded")
 	default:

@@ -162,7 +162,7 @@ func fittingActions(c ops.BreakCase) string {
 
 // dismissBreak closes a break, and its entry in the exception queue if that is still there. The store closes it when it gets the result.
 func (a *API) dismissBreak(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
-	if t.Message != "" && a.desk != nil {
+	if t.Message != "" && a.exceptions != nil {
 		item, err := a.settle(ctx, action, t)
 		if err != nil || !item.Done && !item.Gone {
 			return item, err

@@ -75,7 +75,8 @@ func TestNobodyChangesAnAction(t *testing.T) {
 		"incidents/40/resolve":    `{"reason":"r","variables":{"action":{"by":"ada"}},"elementInstanceKey":400}`,
 	} {
 		id := d.acts(202, "/api/v1/"+target, body).Action.ID
-		if a := d.acts(200, "/api/v1/actions/"+id+"/approve", because, "X-Operator: ada"); a.State != contract.ActionStateFailed || len(d.engine.done()) != 0 {
+		if a := d.acts(200, "/api/v1/actions/"+id+"/approve", because, "X-Operator: ada"); a.State != contract.ActionStateFailed ||
+			len(d.engine.done()) != 0 {
 			t.Errorf("%s %s: %+v, did %q", target, body, a, d.engine.done())
 		}
 	}

@@ -50,7 +50,7 @@ type Desk interface {
 }
 
 // Inbox lets operators decide about messages from outside.
-func Inbox(d Desk) Option { return func(a *API) { a.desk = d } }
+func Inbox(d Desk) Option { return func(a *API) { a.exceptions = d } }
 
 // gone says whether the engine does not know, or knows no more, what it was asked about.
 func gone(err error) bool {

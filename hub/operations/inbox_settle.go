@@ -23,7 +23,7 @@ var settleEffects = map[contract.InboxAction]string{
 
 // settleMessage serves POST /api/v1/inbox/{key}/{action}: a person decides about a message that nobody waited for.
 func (a *API) settleMessage(r *request) (any, error) {
-	if a.desk == nil {
+	if a.exceptions == nil {
 		return nil, refuse(http.StatusNotImplemented, "configure hub.tenants", "this hub has no tenants, so it has no exception queue")
 	}
 	key, err := r.text("key")
@@ -64,14 +64,14 @@ func (a *API) paymentOfMessage(ctx context.Context, key string) int64 {
 
 // settle carries out what was decided about a message.
 func (a *API) settle(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
-	if a.desk == nil {
+	if a.exceptions == nil {
 		return failed("this hub has no tenants, so it has no exception queue"), nil
 	}
 	d := contract.InboxDecision{Action: action.Settle, By: action.By, Note: action.Reason, ActionID: action.ID}
 	if action.Attach != nil {
 		d.Attachment = *action.Attach
 	}
-	got, settled, err := a.desk.Decide(ctx, t.Message, d)
+	got, settled, err := a.exceptions.Decide(ctx, t.Message, d)
 	switch {
 	case gone(err):
 		return absent(failed("message %s is not in the exception queue; it may have been resolved", t.Message)), nil

@@ -22,20 +22,20 @@ import (
 
 // API serves the endpoints. Make one with New.
 type API struct {
-	store    *ops.Store
-	engine   Engine
-	refunds  Refunds
-	desk     Desk
-	ledgers  map[string]*ledger.Ledger
-	rails    rails.Set
-	cluster  func(context.Context) Cluster
-	doctor   func(context.Context, *Cluster) Diagnosis
-	gate     Gate
-	log      *slog.Logger
-	secrets  *mask.Masker
-	personal *mask.Masker
-	now      func() time.Time
-	patience time.Duration
+	store      *ops.Store
+	engine     Engine
+	refunds    Refunds
+	exceptions Desk
+	ledgers    map[string]*ledger.Ledger
+	rails      rails.Set
+	cluster    func(context.Context) Cluster
+	doctor     func(context.Context, *Cluster) Diagnosis
+	gate       Gate
+	log        *slog.Logger
+	secrets    *mask.Masker
+	personal   *mask.Masker
+	now        func() time.Time
+	timeout    time.Duration
 
 	reconciler *Reconciler
 	tenants    []string
@@ -57,7 +57,7 @@ func Logger(log *slog.Logger) Option { return func(a *API) { a.log = log } }
 func Clock(now func() time.Time) Option { return func(a *API) { a.now = now } }
 
 // Patience is how long a request may take; default 10 s. A search that takes longer is given up.
-func Patience(d time.Duration) Option { return func(a *API) { a.patience = d } }
+func Patience(d time.Duration) Option { return func(a *API) { a.timeout = d } }
 
 // FourEyes names the kinds of actions that a second person has to agree to, and how long that person has. With any kind,
 // funding an account and every action that sets variables, moves a token or migrates an instance need an approval too.
@@ -69,7 +69,7 @@ func FourEyes(within time.Duration, kinds ...contract.ActionKind) Option {
 // are no lists, and operators act all the same.
 func New(store *ops.Store, options ...Option) *API {
 	a := &API{
-		store: store, gate: ReadOnly, secrets: mask.Secrets(true), log: slog.Default(), now: time.Now, patience: 12 * time.Second,
+		store: store, gate: ReadOnly, secrets: mask.Secrets(true), log: slog.Default(), now: time.Now, timeout: 12 * time.Second,
 		makerChecker: makerChecker{approvalTime: 24 * time.Hour},
 		listeners:    make(chan struct{}, maxListeners), ending: make(chan struct{}),
 	}

@@ -31,7 +31,8 @@ func (a *API) decideEnded(ctx context.Context, action contract.OperatorAction, v
 	terms := p.Terms
 	decision := contract.OperatorDecision{Decision: action.Decision, Reference: action.Reference, Reason: action.Reason, By: action.By}
 	if decision.Decision != contract.DecideRetry {
-		_, _, err := journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: legacy.EntryDecision + action.ID, Variables: decision, Unique: true})
+		_, _, err := journals.AppendJournal(ctx,
+			sdk.Append{Instance: view.Key, Name: legacy.EntryDecision + action.ID, Variables: decision, Unique: true})
 		if err == nil {
 			err = current.Record(ctx, journals, view.Key)
 		}

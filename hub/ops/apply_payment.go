@@ -43,13 +43,14 @@ func (t *transaction) payments(c *Changes) (ended []int64) {
 // storedPayments reads the rows of the instances that have one.
 func (t *transaction) storedPayments(keys []int64) map[int64]*storedPayment {
 	stored := map[int64]*storedPayment{}
-	t.keyed("SELECT instance_key, kind, state, facts, failures, started_at, ended_at FROM payments WHERE instance_key", keys, func(r row) error {
-		var key int64
-		var p storedPayment
-		err := r.Scan(&key, &p.kind, &p.state, &p.facts, &p.failures, &p.startedAt, &p.endedAt)
-		stored[key] = &p
-		return err
-	})
+	t.keyed("SELECT instance_key, kind, state, facts, failures, started_at, ended_at FROM payments WHERE instance_key",
+		keys, func(r row) error {
+			var key int64
+			var p storedPayment
+			err := r.Scan(&key, &p.kind, &p.state, &p.facts, &p.failures, &p.startedAt, &p.endedAt)
+			stored[key] = &p
+			return err
+		})
 	return stored
 }
 

@@ -58,7 +58,8 @@ func (d database) sql(text string) string {
 // openSQLite opens a file with one writer.
 func openSQLite(ctx context.Context, file string) (d database, err error) {
 	// secure_delete overwrites what retention deletes, which is personal data.
-	if d.write, err = openFile(file, 1, "synchronous(FULL)", "secure_delete(ON)", "wal_autocheckpoint(4000)", "journal_size_limit(67108864)"); err != nil {
+	if d.write, err = openFile(file, 1, "synchronous(FULL)", "secure_delete(ON)",
+		"wal_autocheckpoint(4000)", "journal_size_limit(67108864)"); err != nil {
 		return d, err
 	}
 	if err = d.migrate(ctx); err == nil {

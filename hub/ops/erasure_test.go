@@ -30,7 +30,9 @@ func TestWhatRetentionDeletesIsGoneFromTheFiles(t *testing.T) {
 	c.Progress.Position = 1
 	for key, repeats := range map[int64]int{10: 1, 20: 2000} { // within a page, and in overflow pages
 		c.Instances[key] = &InstanceChange{New: &Instance{Key: key}, State: Completed, EndedAt: 1000}
-		c.Instances[key].Add(key, Event{Kind: Set, Key: key + 1, ScopeKey: key, Name: "holder", Value: json.RawMessage(`"` + strings.Repeat(name, repeats) + `"`)})
+		c.Instances[key].Add(key, Event{
+			Kind: Set, Key: key + 1, ScopeKey: key, Name: "holder", Value: json.RawMessage(`"` + strings.Repeat(name, repeats) + `"`),
+		})
 	}
 	if err := s.Apply(t.Context(), c); err != nil || !inFiles() {
 		t.Fatalf("the name was not stored: %v", err)

@@ -149,7 +149,8 @@ func (f Finder) tenantOfInstance(ctx context.Context, instance int64) (tenant st
 			return tenant, err
 		}
 		var payeeHook bool
-		query := "SELECT parent_key, EXISTS (" + strings.ReplaceAll(payeeHooks, "@", "") + " AND hook.key = t.key) FROM instances AS t WHERE key = ?"
+		query := "SELECT parent_key, EXISTS (" + strings.ReplaceAll(payeeHooks, "@", "") +
+			" AND hook.key = t.key) FROM instances AS t WHERE key = ?"
 		if err := f.store.one(ctx, query, []any{instance}, func(r row) error { return r.Scan(&instance, &payeeHook) }); err != nil {
 			return "", err
 		}

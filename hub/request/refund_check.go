@@ -39,7 +39,8 @@ func (s starter) checkRefund(ctx context.Context, job sdk.Job[refundInput]) sdk.
 	original, err := s.original(ctx, asked)
 	switch {
 	case errors.Is(err, sdk.ErrNotFound):
-		return rejectCheck(contract.CodeOriginalNotFound, "%q was paid by no such payment of this hub, nor by a transfer of its scheme", asked.Tenant)
+		return rejectCheck(contract.CodeOriginalNotFound,
+			"%q was paid by no such payment of this hub, nor by a transfer of its scheme", asked.Tenant)
 	case err != nil:
 		return sdk.NotSent[refundAnswer](err)
 	case original.status.State != contract.Committed && original.running && job.Retries > 1:
@@ -66,7 +67,8 @@ func (s starter) checkRefund(ctx context.Context, job sdk.Job[refundInput]) sdk.
 		return outcome
 	}
 	id := job.Variables.TransactionID
-	err = current.ReserveRefund(ctx, s.engine, original.key, legacy.Refund{TransactionID: id, TransferID: TransferID(asked.Tenant, id), Tenant: asked.Tenant, Amount: amount})
+	err = current.ReserveRefund(ctx, s.engine, original.key,
+		legacy.Refund{TransactionID: id, TransferID: TransferID(asked.Tenant, id), Tenant: asked.Tenant, Amount: amount})
 	switch unjournaled := errors.Is(err, sdk.ErrNotFound); {
 	case errors.Is(err, current.ErrOverRefund):
 		return rejectCheck(contract.CodeLimitExceeded, "%s", err)

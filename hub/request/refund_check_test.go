@@ -34,7 +34,9 @@ func TestWhatMayBeGivenBack(t *testing.T) {
 		{Tenant: "greenbank", API: "transfer", Key: "half"}: transfer(map[string]any{"hold": done, "credit": done}),
 	}}
 	payout := map[string]string{"outcome": "done", "source": "scheme"}
-	l.started[sdk.OnceKey{Tenant: "greenbank", API: "transfer", Key: "payout"}] = transfer(map[string]any{"hold": done, "credit": payout, "book": done})
+	l.started[sdk.OnceKey{
+		Tenant: "greenbank", API: "transfer", Key: "payout",
+	}] = transfer(map[string]any{"hold": done, "credit": payout, "book": done})
 	// One that was given up, and booked when its success came.
 	l.started[sdk.OnceKey{Tenant: "greenbank", API: "transfer", Key: "late"}] = transfer(map[string]any{"hold": done, "release": done})
 	l.started[sdk.OnceKey{Tenant: "greenbank", API: contract.APILate, Key: "late"}] = sdk.Once{Variables: map[string]any{"inbound": map[string]any{}}}

@@ -118,5 +118,6 @@ func (a *app) runChecks(c *cobra.Command, command string, checks []func() amskit
 	}); err != nil || count[amskit.Failed] == 0 {
 		return err
 	}
-	return failed(command, fmt.Sprintf("%d of %d checks failed", count[amskit.Failed], len(results)), "fix the first one first; --run TEXT repeats it")
+	return failed(command, fmt.Sprintf("%d of %d checks failed", count[amskit.Failed], len(results)),
+		"fix the first one first; --run TEXT repeats it")
 }

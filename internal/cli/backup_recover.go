@@ -101,7 +101,8 @@ func openOldStore(ctx context.Context, address string) (*ops.Store, error) {
 }
 
 func printRecovery(w io.Writer, r recovery.Report) {
-	fmt.Fprintf(w, "payments: %d recreated, %d updated, %d unchanged; refunds reserved again: %d\n", r.Recreated, r.Updated, r.Unchanged, r.Reservations)
+	fmt.Fprintf(w, "payments: %d recreated, %d updated, %d unchanged; refunds reserved again: %d\n",
+		r.Recreated, r.Updated, r.Unchanged, r.Reservations)
 	var rows [][]string
 	add := func(i recovery.Item, cause string) {
 		rows = append(rows, []string{i.TransactionID, i.Tenant, i.CorrelationID, i.Amount + " " + i.Currency, i.State, cause})

@@ -144,7 +144,9 @@ func TestTheChartsConfigurationIsAccepted(t *testing.T) {
 func TestTheChartRejectsALedgerForEachReplica(t *testing.T) {
 	testkit.Integration(t)
 	renderChart(t, `{"replicas":1,"config":{"engine":{"replicationFactor":1},"hub":{"tenants":["greenbank"]}}}`)
-	for _, tenant := range []string{`"greenbank"`, `{"id":"greenbank"}`, `{"id":"greenbank","accountSystem":{"kind":"ledger","singleNode":true}}`} {
+	for _, tenant := range []string{
+		`"greenbank"`, `{"id":"greenbank"}`, `{"id":"greenbank","accountSystem":{"kind":"ledger","singleNode":true}}`,
+	} {
 		values := `{"config":{"hub":{"tenants":[` + tenant + `]}}}`
 		out, _ := exec.Command("../../test/helm/render", "../../deploy/helm/payhub", values).CombinedOutput()
 		if !strings.Contains(string(out), "its own ledger of greenbank") {

@@ -22,7 +22,8 @@ func TestEscapeCodesInForeignTextAreNotPrinted(t *testing.T) {
 	addresses := []string{"--http-address", strings.TrimPrefix(hub.URL, "http://"), "--address", startGateway(t)}
 	for _, command := range []string{"incident list", "job list"} {
 		r := payhub(nil, append(strings.Fields(command), addresses...)...)
-		if got := r.out + r.err; strings.ContainsAny(got, "\x1b\r\u009b\a") || !strings.Contains(got, `paid\u001b[2K`) || !strings.Contains(got, "é") {
+		if got := r.out + r.err; strings.ContainsAny(got, "\x1b\r\u009b\a") ||
+			!strings.Contains(got, `paid\u001b[2K`) || !strings.Contains(got, "é") {
 			t.Errorf("%s printed %q", command, got)
 		}
 	}

@@ -17,7 +17,8 @@ const initDatabase = "--postgres postgres://payhub:canary@db.invalid/payhub"
 func initInto(t *testing.T, flags string) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "hub")
-	if r := payhub(nil, append([]string{"init", dir, "--tenants", "a,b,c"}, strings.Fields(flags)...)...); r.code != 0 || strings.Contains(r.out, "canary") {
+	if r := payhub(nil, append([]string{"init", dir, "--tenants", "a,b,c"}, strings.Fields(flags)...)...); r.code != 0 ||
+		strings.Contains(r.out, "canary") {
 		t.Fatalf("%+v", r)
 	}
 	return dir
@@ -99,7 +100,9 @@ func TestInitAsksForWhatIsMissing(t *testing.T) {
 	if r.code != 0 {
 		t.Fatalf("%+v", r)
 	}
-	for _, want := range []string{`defaultPayee: "bluebank"`, `{role: operator, certificates: ["ada"]}`, `"a.invalid:26501"`, "[usual, unlisted]"} {
+	for _, want := range []string{
+		`defaultPayee: "bluebank"`, `{role: operator, certificates: ["ada"]}`, `"a.invalid:26501"`, "[usual, unlisted]",
+	} {
 		if text := readInitFile(t, dir, "node-0/payhub.yaml"); !strings.Contains(text, want) {
 			t.Errorf("no %s in\n%s", want, text)
 		}

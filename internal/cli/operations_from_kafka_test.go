@@ -20,7 +20,9 @@ func TestAStoreThatIsFilledFromKafkaSaysWhenItIsNot(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := startDev(t, map[string]any{"operations.source": "kafka", "exporters": []any{
-		map[string]any{"kind": "kafka", "brokers": []any{address}, "mask": false, "filter": map[string]any{"include": []any{"usual", "job_batch", "journal"}}},
+		map[string]any{
+			"kind": "kafka", "brokers": []any{address}, "mask": false, "filter": map[string]any{"include": []any{"usual", "job_batch", "journal"}},
+		},
 	}})
 	paid := []string{n.pay(t)}
 	n.says(t, opsstore.ID, "it is not filled from Kafka")

@@ -13,7 +13,8 @@ import (
 type Rail struct {
 	// ID is what callers name the rail by. It must not be the id of a tenant.
 	ID string `koanf:"id"`
-	// Kind is http (an adapter of the rail contract), mpesa, mtn, gsma, or one that a custom binary registers. All but http define their own keys.
+	// Kind is http (an adapter of the rail contract), mpesa, mtn, gsma, or one that a custom binary registers.
+	// All but http define their own keys.
 	Kind string `koanf:"kind"`
 	// PollEvery is the time between the first queries of a pending operation; the default is 5 s.
 	PollEvery time.Duration `koanf:"pollEvery"`

@@ -7,7 +7,9 @@ import (
 )
 
 func TestARoleOfAnUnknownTenantIsRejected(t *testing.T) {
-	environ := []string{"PAYHUB_GATEWAY_SECURITY_MODE=oidc", "PAYHUB_GATEWAY_SECURITY_ROLES=[{role: viewer, groups: [g], tenants: [grenbank]}]"}
+	environ := []string{
+		"PAYHUB_GATEWAY_SECURITY_MODE=oidc", "PAYHUB_GATEWAY_SECURITY_ROLES=[{role: viewer, groups: [g], tenants: [grenbank]}]",
+	}
 	if _, err := Load(Sources{Environ: environ}); err != nil {
 		t.Errorf("a gateway without tenants: %v", err)
 	}
@@ -31,7 +33,9 @@ func TestAnImplicitDefaultPayeeIsReportedBeforeAndAfterAThirdTenant(t *testing.T
 }
 
 func TestPinsAreSplitFromFlows(t *testing.T) {
-	flows, pins, err := Tenant{ID: "a", Flows: map[string]string{"payout": "out-{dfspid}@3", "refund": "back@v1.2", "collection": "in"}}.BoundFlows()
+	flows, pins, err := Tenant{
+		ID: "a", Flows: map[string]string{"payout": "out-{dfspid}@3", "refund": "back@v1.2", "collection": "in"},
+	}.BoundFlows()
 	wantFlows := map[string]string{"payout": "out-{dfspid}", "refund": "back", "collection": "in"}
 	if err != nil || !maps.Equal(flows, wantFlows) || !maps.Equal(pins, map[string]string{"out-a": "3", "back": "v1.2"}) {
 		t.Errorf("got %v, %v, %v", flows, pins, err)

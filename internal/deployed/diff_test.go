@@ -27,7 +27,9 @@ func TestDiffNamesEachChangeOfBehaviour(t *testing.T) {
 		"a mapping":   {[]string{`"=1"`, `"=2"`}, `~ serviceTask fee|- input source="=1" target="x"|+ input source="=2" target="x"`},
 		"a message":   {[]string{"paid", "sent"}, `~ message m|- name="paid"|+ name="sent"`},
 		"an element":  {[]string{`<endEvent id="end"/>`, `<userTask id="end" name="Look"/>`}, `+ userTask end|+ name="Look"|- endEvent end`},
-		"a marker":    {[]string{`<endEvent id="end"/>`, `<endEvent id="end"><terminateEventDefinition/></endEvent>`}, `~ endEvent end|+ terminateEventDefinition`},
+		"a marker": {[]string{
+			`<endEvent id="end"/>`, `<endEvent id="end"><terminateEventDefinition/></endEvent>`,
+		}, `~ endEvent end|+ terminateEventDefinition`},
 		"the order of a gateway's flows": {
 			[]string{b, "", `<sequenceFlow id="a"`, b + `<sequenceFlow id="a"`}, `~ exclusiveGateway g|- order of flows: a b|+ order of flows: b a`,
 		},

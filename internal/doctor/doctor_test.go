@@ -21,7 +21,9 @@ func healthy() Facts {
 		Backup:     config.Backup{Store: "/backups", Interval: time.Hour, Recipients: []string{"age1"}},
 		Mask:       config.Mask{Mode: "on", Fields: []string{"usual", "unlisted"}},
 		Connectors: config.Connectors{HTTP: config.REST{Hosts: []string{"api.example"}}},
-		Hub:        config.Hub{Tenants: []config.Tenant{{ID: "a", DefaultPayee: "b", Reconciliation: daily}, {ID: "b", DefaultPayee: "a", Reconciliation: daily}}},
+		Hub: config.Hub{
+			Tenants: []config.Tenant{{ID: "a", DefaultPayee: "b", Reconciliation: daily}, {ID: "b", DefaultPayee: "a", Reconciliation: daily}},
+		},
 	}
 	return Facts{
 		Config: c, Now: now, Replicas: 3, DataFormat: 3, NewestFormat: 3,
@@ -79,7 +81,8 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		f := healthy()
 		harm(&f)
 		found := Examine(f)
-		if len(found) != 1 || found[0].Fix == "" || !strings.HasPrefix(fmt.Sprintf("%s %s: %s", found[0].Level, found[0].Check, found[0].Problem), want) {
+		if len(found) != 1 || found[0].Fix == "" ||
+			!strings.HasPrefix(fmt.Sprintf("%s %s: %s", found[0].Level, found[0].Check, found[0].Problem), want) {
 			t.Errorf("want %q, got %v", want, found)
 		}
 	}

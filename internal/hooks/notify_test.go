@@ -54,7 +54,9 @@ func TestALateSuccessIsNotifiedAfterTheAbort(t *testing.T) {
 		return n
 	}
 	put(legacy.APITransfer, `{"transactionId":"p","hold":{"outcome":"done"},"credit":{"outcome":"rejected"},"release":{"outcome":"done"}}`)
-	first := notify(contract.Notification{Process: "sms", Role: contract.RolePayer, Owner: "green", API: legacy.APITransfer, TransactionID: "p"})
+	first := notify(contract.Notification{
+		Process: "sms", Role: contract.RolePayer, Owner: "green", API: legacy.APITransfer, TransactionID: "p",
+	})
 	if _, _, err := e.CreateOnce(t.Context(), watcher(first)); err != nil || !first.Final {
 		t.Fatalf("%+v, %v", first, err)
 	}

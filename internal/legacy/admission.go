@@ -43,7 +43,8 @@ func Admit(journal Carried, op contract.Operation, key string) (admission Admiss
 	a := admitter{&Payment{}, map[string]verdict{}}
 	for _, carried := range journal.Entries {
 		e := sdk.JournalEntry{
-			Sequence: carried.Sequence, At: time.UnixMilli(carried.At), Kind: carried.Kind, Name: carried.Name, Ref: carried.Ref, Variables: carried.Variables,
+			Sequence: carried.Sequence, At: time.UnixMilli(carried.At), Kind: carried.Kind,
+			Name: carried.Name, Ref: carried.Ref, Variables: carried.Variables,
 		}
 		if e.Sequence == 1 && !Opens(e) {
 			return admission, false

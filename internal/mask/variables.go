@@ -11,9 +11,11 @@ const (
 
 // harmlessFields are the hub's own fields that hold states, codes, times and the ids of institutions, models and payments.
 var harmlessFields = []string{
-	"state", "status", "outcome", "transferState", "code", "schemeCode", "errorCode", "decision", "operation", "kind", "settle", "role", "hook",
+	"state", "status", "outcome", "transferState", "code", "schemeCode", "errorCode",
+	"decision", "operation", "kind", "settle", "role", "hook",
 	"currency", "payerCurrency", "amountType", "bearer", "partyIdType", "scenario", "initiator", "initiatorType", "latePolicy", "notified",
-	"tenant", "tenantId", "payeeTenant", "payeeTenantId", "fspId", "payerFsp", "payeeFsp", "initiatorFspId", "destinationFspId", "source", "channel",
+	"tenant", "tenantId", "payeeTenant", "payeeTenantId", "fspId", "payerFsp",
+	"payeeFsp", "initiatorFspId", "destinationFspId", "source", "channel",
 	"id", "actionId", "refundId", "refundOf", "incomingTransferId", "holdKey", "releaseKey", "incidentKey", "inboxKey",
 	"process", "bpmnProcessId", "elementId", "method", "api", "at", "until", "expiration", "originDate", "takenAt",
 	// Payments with legs, in their variables and journals.

@@ -92,7 +92,8 @@ func TestARefundThatFitsLooksUpNoEarlierOne(t *testing.T) {
 		}
 	}
 	// The engine knows none of their transfers, and a refund that it has forgotten still counts.
-	if _, rejection, err := stale.Reserve(t.Context(), dollar("late")); err != nil || rejection == nil || rejection.Code != contract.CodeLimitExceeded {
+	if _, rejection, err := stale.Reserve(t.Context(), dollar("late")); err != nil ||
+		rejection == nil || rejection.Code != contract.CodeLimitExceeded {
 		t.Errorf("a refund that read the journal before the others: %+v, %v", rejection, err)
 	}
 }
@@ -115,6 +116,6 @@ func TestAClaimWhoseRefundNeverStartsExpires(t *testing.T) {
 		t.Fatalf("the claim of %s has not expired", other.TransactionID)
 	}
 	if _, rejection, err := find(t, s).Reserve(t.Context(), dollar("first")); rejection == nil || err != nil {
-		t.Errorf("the first refund started after all, and was reserved beside the second: %v", err)
+		t.Errorf("the first refund started late, and was reserved beside the second: %v", err)
 	}
 }

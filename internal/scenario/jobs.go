@@ -95,7 +95,8 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 	case with.Fault == faultUnreachable || with.Fault == faultPending:
 		return fmt.Errorf("the fault %s applies to operations only, such as payee.payout, and %s is a job", with.Fault, w.element)
 	case (with.Reject != "" || with.Fault != "") && !serves(w.jobType) && (with.Fault != faultNone || !w.builtIn()):
-		return fmt.Errorf("reject and every fault but timeout apply to operations and ams.* jobs only, and %s is of type %s", w.element, w.jobType)
+		return fmt.Errorf("reject and every fault but timeout apply to operations and ams.* jobs only, and %s is of type %s",
+			w.element, w.jobType)
 	}
 	if err := r.activate(w); err != nil {
 		return err

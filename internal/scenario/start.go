@@ -124,7 +124,8 @@ func (r *run) withoutLegs(once sdk.Once, t payment.Terms) sdk.Once {
 	}
 	terms.PayerCurrency, _ = r.Setup.Variables["payerCurrency"].(string)
 	variables := object{
-		contract.VarTransactionID: transactionID, contract.VarTenant: t.Tenant, contract.VarPayeeTenant: t.PayeeTenant, contract.VarAmount: t.Amount,
+		contract.VarTransactionID: transactionID, contract.VarTenant: t.Tenant,
+		contract.VarPayeeTenant: t.PayeeTenant, contract.VarAmount: t.Amount,
 	}
 	if r.Setup.Payment.Incoming {
 		terms.Tenant, terms.Incoming = "", true

@@ -21,7 +21,9 @@ func newExecutor(h *Host, systems jobs.Systems) *executor.Executor {
 		Suspense: func(tenant string, currency money.Currency) string { return suspense[tenant][string(currency)] },
 		Reopened: func(ctx context.Context, p *payment.Payment) error {
 			t := p.Terms
-			ended := contract.EndedPayment{TransactionID: t.TransactionID, Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, CorrelationID: t.CorrelationID}
+			ended := contract.EndedPayment{
+				TransactionID: t.TransactionID, Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, CorrelationID: t.CorrelationID,
+			}
 			// A caller is called back once for each change, and each reopening is one.
 			return paymentChanged(ctx, h.Client, ended, contract.Change(p.History.Reopened))
 		},

@@ -46,7 +46,8 @@ func newPaymentMetrics(t *Telemetry) (*paymentMetrics, error) {
 			Name: "payhub_payments_accepted_total", Help: "Payments that were accepted.",
 		}, []string{"tenant"}),
 		took: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "payhub_payment_duration_seconds", Help: "From the acceptance of a payment to its final state. A released flow counts at its end, by its state then.",
+			Name:    "payhub_payment_duration_seconds",
+			Help:    "From the acceptance of a payment to its final state. A released flow counts at its end, by its state then.",
 			Buckets: []float64{0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600},
 		}, []string{"tenant", "state"}),
 		tenants: map[string]bool{}, running: map[int64]*journal.Follower{}, record: t.Record, log: t.Log, ends: make(chan paymentEnd, 256),

@@ -17,7 +17,8 @@ const (
 	methodsBaseline = "internal/tidy/baseline/methods.txt"
 )
 
-// WriteBaselines exempts the code as it is now, and drops the exemptions that are no longer needed.
+// WriteBaselines records the oversized types as they are now, and drops the exemptions of wide lines that are gone. It never exempts
+// another wide line.
 func WriteBaselines(h *House) error {
 	var oversized []string
 	for _, t := range h.sizedTypes() {
@@ -29,8 +30,11 @@ func WriteBaselines(h *House) error {
 		return err
 	}
 	fingerprints := map[string]bool{}
+	exempt := strings.Fields(h.read(wideLinesBaseline))
 	for _, line := range h.wideLines() {
-		fingerprints[line.fingerprint] = true
+		if slices.Contains(exempt, line.fingerprint) {
+			fingerprints[line.fingerprint] = true
+		}
 	}
 	return h.writeBaseline(wideLinesBaseline, slices.Collect(maps.Keys(fingerprints)))
 }

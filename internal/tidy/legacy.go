@@ -9,7 +9,9 @@ import (
 
 var (
 	// legPackages admit and execute the operations of payments with legs (docs/adr/0040).
-	legPackages = []string{"connectors/rail", "internal/admitted", "internal/amscall", "internal/executor", "internal/payment", "internal/rails"}
+	legPackages = []string{
+		"connectors/rail", "internal/admitted", "internal/amscall", "internal/executor", "internal/payment", "internal/rails",
+	}
 	// inferringPackages read a status from variables, or keep notes, attempt keys or late instances.
 	inferringPackages = []string{
 		"adapters/ams/guard", "adapters/ams/jobs", "adapters/ams/reaper", "connectors/phee", "flows/late", "internal/legacy", "internal/mobile",

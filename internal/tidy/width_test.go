@@ -20,13 +20,15 @@ func TestOnlyNewAndChangedLinesMustBeNarrow(t *testing.T) {
 		}
 	}
 	long := strings.Repeat("x", maxColumns)
-	write("a.go", "old: "+long)
-	if err := WriteBaselines(house); err != nil {
+	if err := house.writeBaseline(wideLinesBaseline, []string{fingerprint("old: " + long)}); err != nil {
 		t.Fatal(err)
 	}
 
 	write("a.go", "old: "+long, "changed: "+long, long, strings.Repeat("é", maxColumns), "\t"+long)
 	write("a_test.go", "\t\told:    "+long, "new: "+long)
+	if err := WriteBaselines(house); err != nil { // an update must exempt no further line
+		t.Fatal(err)
+	}
 	var got []string
 	for _, offence := range checkWidth(house) {
 		got = append(got, offence.Where)

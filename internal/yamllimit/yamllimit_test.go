@@ -35,7 +35,8 @@ func TestSmallDocumentsThatWouldExhaustTheMemoryAreRejected(t *testing.T) {
 }
 
 func TestOrdinaryAliasesAreAccepted(t *testing.T) {
-	text := "base: &base {amount: 1 USD, payer: a, payee: b}\nempty: &empty\ncases:\n" + strings.Repeat("  - {<<: *base, more: *empty}\n", 2_000)
+	text := "base: &base {amount: 1 USD, payer: a, payee: b}\nempty: &empty\ncases:\n" +
+		strings.Repeat("  - {<<: *base, more: *empty}\n", 2_000)
 	if _, err := yamllimit.Parse([]byte(text), 256<<10); err != nil {
 		t.Error(err)
 	}

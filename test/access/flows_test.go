@@ -51,7 +51,8 @@ func TestWorkerCannotStartAWrapperOfAPaymentFlow(t *testing.T) {
 			`{"name":"go-by-message","correlationKey":""}`: "messages/correlation",
 			`{"signalName":"go-by-signal"}`:                "signals/broadcast",
 		} {
-			if got := h.as("worker", "POST /v2/"+path, body); got.status != http.StatusForbidden || !strings.Contains(got.body, "can make a payment") {
+			if got := h.as("worker", "POST /v2/"+path, body); got.status != http.StatusForbidden ||
+				!strings.Contains(got.body, "can make a payment") {
 				t.Errorf("%s: %d %s", body, got.status, got.body)
 			}
 		}
@@ -59,12 +60,14 @@ func TestWorkerCannotStartAWrapperOfAPaymentFlow(t *testing.T) {
 			OnceKey: sdk.OnceKey{Key: "a"}, BodyHash: []byte{1}, ProcessID: contract.PaymentBetweenAccounts,
 			Journal: &sdk.Journal{Name: "terms", Variables: map[string]string{"tenantId": "greenbank"}},
 		}
-		if _, _, err := h.dial(sdk.WithToken(h.idp.Token("worker"))).CreateOnce(t.Context(), forged); err == nil || !strings.Contains(err.Error(), "payment API") {
+		if _, _, err := h.dial(sdk.WithToken(h.idp.Token("worker"))).CreateOnce(t.Context(), forged); err == nil ||
+			!strings.Contains(err.Error(), "payment API") {
 			t.Errorf("a start with terms of its own: %v", err)
 		}
 
 		// A harmless process starts, even before the store has it.
-		_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(t.Context(), sdk.Resource{Name: "g.bpmn", Content: []byte(caller("harmless", "receipt", ""))})
+		_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(t.Context(),
+			sdk.Resource{Name: "g.bpmn", Content: []byte(caller("harmless", "receipt", ""))})
 		h.must(err)
 		h.want(http.StatusOK, h.as("worker", "POST /v2/process-instances", `{"processDefinitionId":"harmless"}`))
 		h.want(http.StatusOK, h.as("worker", "POST /v2/messages/publication", `{"name":"other","correlationKey":"k"}`))
@@ -88,7 +91,8 @@ func TestABindingIsPinnedAndAFlowIsRolledBackWithAnApproval(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "payhub.yaml")
 		bind := func(flow string) {
-			if err := os.WriteFile(file, []byte("hub: {tenants: [{id: greenbank, flows: {payment-transfer: "+flow+"}}, bluebank, redbank]}"), 0o600); err != nil {
+			if err := os.WriteFile(file, []byte("hub: {tenants: [{id: greenbank, flows: {payment-transfer: "+flow+"}}, bluebank, redbank]}"),
+				0o600); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Second)
@@ -112,11 +116,14 @@ func TestABindingIsPinnedAndAFlowIsRolledBackWithAnApproval(t *testing.T) {
 		deployer := []string{"PAYHUB_TOKEN=" + h.idp.Token("dan", "deployer", "viewer")}
 		for _, missing := range []string{"mine@9", "mine@winter"} {
 			bind(missing)
-			got := h.as("green-client", "POST /channel/transfer", transferBody, "Platform-TenantId", "greenbank", "X-CorrelationID", missing, "X-PayeeDFSP-ID", "bluebank")
-			if out, _ := h.command(deployer, "doctor", "--accept", "bindings"); got.status == http.StatusOK || !strings.Contains(out, "findings to fix") {
+			got := h.as("green-client", "POST /channel/transfer", transferBody, "Platform-TenantId",
+				"greenbank", "X-CorrelationID", missing, "X-PayeeDFSP-ID", "bluebank")
+			if out, _ := h.command(deployer, "doctor", "--accept", "bindings"); got.status == http.StatusOK ||
+				!strings.Contains(out, "findings to fix") {
 				t.Errorf("%s: %d %s; doctor: %s", missing, got.status, got.body, out)
 			}
-			if found := h.as("viewer", "GET /api/v1/doctor", "").body; !strings.Contains(found, strings.Replace(missing, "@", " has no version or tag ", 1)) {
+			if found := h.as("viewer", "GET /api/v1/doctor", "").body; !strings.Contains(found,
+				strings.Replace(missing, "@", " has no version or tag ", 1)) {
 				t.Errorf("the findings: %s", found)
 			}
 		}

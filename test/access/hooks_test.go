@@ -142,7 +142,8 @@ func TestPayerCannotSkipThePayeesHook(t *testing.T) {
 		task, _ := h.openTask("")
 		h.want(http.StatusNoContent, h.complete("green-operator", task, `{"allowed":true}`))
 		h.openTask(task)
-		h.want(http.StatusOK, h.as("operator", "POST /api/v1/instances/"+h.instance("payment-hooks")+"/move", `{"reason":"test","to":"evaluate"}`))
+		h.want(http.StatusOK, h.as("operator", "POST /api/v1/instances/"+h.instance("payment-hooks")+"/move",
+			`{"reason":"test","to":"evaluate"}`))
 		time.Sleep(5 * time.Second)
 		if state := h.as("operator", "GET /api/v1/transfers/"+transaction, "").field("state"); state != "ABORTED" {
 			t.Errorf("the payment is %s", state)

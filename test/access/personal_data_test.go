@@ -28,7 +28,8 @@ func (h *hub) plant() (transaction, batch string) {
 	review := regexp.MustCompile(`(?s)<serviceTask.*</serviceTask>`).ReplaceAllLiteralString(model, copyingTask)
 	_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(h.t.Context(), sdk.Resource{Name: "review.bpmn", Content: []byte(review)})
 	h.must(err)
-	h.want(http.StatusOK, h.as("operator", "POST /api/v1/ledgers/bluebank/accounts", `{"reason":"test","account":"4471902","displayName":"Zqholder",
+	h.want(http.StatusOK, h.as("operator", "POST /api/v1/ledgers/bluebank/accounts",
+		`{"reason":"test","account":"4471902","displayName":"Zqholder",
 		"currency":"USD","aliases":[{"partyIdType":"MSISDN","partyIdentifier":"27719990001"}]}`))
 	body := strings.NewReplacer(bluePhone, "27719990001", `"amount":{`, `"note":"Zqnote","customData":[{"key":"nickname","value":"Zqcustom"}],
 		"extensionList":{"extension":[{"key":"zqkey","value":"Zqextension"}]},"amount":{`).Replace(transferBody)
@@ -48,7 +49,8 @@ func (h *hub) plant() (transaction, batch string) {
 
 	blue := "Bearer " + h.idp.Token("payment-client")
 	post := func(path, key, body string) {
-		h.want(http.StatusOK, h.send(http.DefaultClient, h.HTTP, "POST "+path, body, "Authorization", blue, "Platform-TenantId", "bluebank", "X-CorrelationID", key))
+		h.want(http.StatusOK, h.send(http.DefaultClient, h.HTTP, "POST "+path, body,
+			"Authorization", blue, "Platform-TenantId", "bluebank", "X-CorrelationID", key))
 	}
 	post("/channel/transfer/"+transaction+"/refund", "refund", `{"reason":"Zqreason"}`)
 	named := strings.NewReplacer("Zqnote", "Zqrequest", `"payer":{"partyIdInfo":{`,
@@ -84,10 +86,13 @@ func TestPlantedPersonalDataStaysInside(t *testing.T) {
 			outside[request] = h.read("viewer", request).body
 		}
 		for _, key := range instances {
-			for _, request := range []string{"GET /api/v1/instances/" + key, "GET /api/v1/instances/" + key + "/history", "GET /api/v1/transfer/" + key} {
+			for _, request := range []string{
+				"GET /api/v1/instances/" + key, "GET /api/v1/instances/" + key + "/history", "GET /api/v1/transfer/" + key,
+			} {
 				outside[request] = h.read("viewer", request).body
 			}
-			outside["variables of "+key] = h.want(http.StatusOK, h.as("viewer", "POST /v2/variables/search", `{"filter":{"processInstanceKey":"`+key+`"}}`)).body
+			outside["variables of "+key] = h.want(http.StatusOK,
+				h.as("viewer", "POST /v2/variables/search", `{"filter":{"processInstanceKey":"`+key+`"}}`)).body
 		}
 		for where, text := range outside {
 			for _, leak := range planted.FindAllString(withoutRandomText(text), 3) {

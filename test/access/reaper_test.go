@@ -25,7 +25,8 @@ func TestCancelledReaperRestarts(t *testing.T) {
 				t.Fatalf("three tenants have the reapers %v after %s was cancelled", now, cancelled)
 			}
 		}
-		h.want(http.StatusNoContent, h.as("worker", "PUT /v2/element-instances/"+h.instance("hold-reaper")+"/variables", `{"variables":{"every":null}}`))
+		h.want(http.StatusNoContent, h.as("worker", "PUT /v2/element-instances/"+h.instance("hold-reaper")+"/variables",
+			`{"variables":{"every":null}}`))
 		time.Sleep(12 * time.Minute)
 		health := h.send(http.DefaultClient, h.Management, "GET /health/ready", "").body
 		if !strings.Contains(health, "hold-reaper") {

@@ -54,10 +54,13 @@ func TestAuditStreamHasWhoDidWhat(t *testing.T) {
 			return h.send(http.DefaultClient, h.HTTP, request, body, "Authorization", "Bearer "+h.idp.Token(name, group))
 		}
 		transaction, _ := h.pay("first")
-		refund := h.want(http.StatusAccepted, user("ada@bank.example", "operator", "POST /api/v1/transfers/"+transaction+"/refund", `{"reason":"test"}`))
-		h.want(http.StatusOK, user("4000123456", "approver", "POST /api/v1/actions/"+refund.field("action", "id")+"/approve", `{"reason":"test"}`))
+		refund := h.want(http.StatusAccepted, user("ada@bank.example", "operator",
+			"POST /api/v1/transfers/"+transaction+"/refund", `{"reason":"test"}`))
+		h.want(http.StatusOK, user("4000123456", "approver",
+			"POST /api/v1/actions/"+refund.field("action", "id")+"/approve", `{"reason":"test"}`))
 		h.want(http.StatusOK, user("ada@bank.example", "operator", "GET /api/v1/transfers.csv", ""))
-		h.want(http.StatusOK, h.as("worker", "POST /v2/process-instances", `{"processDefinitionId":"local-transfer","variables":{"tenantId":"greenbank"}}`))
+		h.want(http.StatusOK, h.as("worker", "POST /v2/process-instances",
+			`{"processDefinitionId":"local-transfer","variables":{"tenantId":"greenbank"}}`))
 		key := h.apikey("create", "remote", "--role", "hub")
 		_, err := h.dial(sdk.WithToken(key)).Deploy(t.Context(), sdk.Resource{Name: "letter.bpmn", Content: []byte(model)})
 		h.must(err)
@@ -96,7 +99,8 @@ func TestDisablingAnExporterIsApprovedAndIsItsLastRecord(t *testing.T) {
 			dir := t.TempDir()
 			h := start(t, newProvider(t), "--exporters", "[{kind: file, dir: "+dir+"}]", "--operations.fourEyes", fourEyes)
 			disable := func() response {
-				return h.send(http.DefaultClient, h.Management, "POST /actuator/exporters/file/disable", "", "Authorization", "Bearer "+h.idp.Token("administrator"))
+				return h.send(http.DefaultClient, h.Management, "POST /actuator/exporters/file/disable",
+					"", "Authorization", "Bearer "+h.idp.Token("administrator"))
 			}
 			if fourEyes != "[]" {
 				h.approve(h.held(h.want(http.StatusConflict, disable()).body))
@@ -112,7 +116,8 @@ func TestWorkerCannotStartAPaymentPastTheHooks(t *testing.T) {
 		h := startReviewed(t)
 		var definitions []string
 		testkit.Eventually(t, "the flow is listed", func() bool {
-			definitions = h.as("viewer", "POST /v2/process-definitions/search", `{"filter":{"processDefinitionId":"local-transfer"}}`).values("processDefinitionKey")
+			definitions = h.as("viewer", "POST /v2/process-definitions/search",
+				`{"filter":{"processDefinitionId":"local-transfer"}}`).values("processDefinitionKey")
 			return len(definitions) > 0
 		})
 		for _, body := range []string{
@@ -135,7 +140,8 @@ func TestWorkerCannotStartAPaymentPastTheHooks(t *testing.T) {
 				t.Errorf("CreateOnce of %s: %v", once.ProcessID, err)
 			}
 		}
-		h.want(http.StatusOK, h.as("worker", "POST /v2/process-instances", `{"processDefinitionId":"receipt","variables":{"tenantId":"greenbank"}}`))
+		h.want(http.StatusOK, h.as("worker", "POST /v2/process-instances",
+			`{"processDefinitionId":"receipt","variables":{"tenantId":"greenbank"}}`))
 	})
 }
 
@@ -143,14 +149,16 @@ func TestEachRoleCanDoItsJob(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, newProvider(t), "--operations.fourEyes", "refund")
 		transaction, _ := h.pay("first")
-		if out, _ := h.command([]string{"PAYHUB_TOKEN=" + h.idp.Token("operator")}, "transfer", "show", transaction); !strings.Contains(out, ": COMMITTED") {
+		if out, _ := h.command([]string{"PAYHUB_TOKEN=" + h.idp.Token("operator")},
+			"transfer", "show", transaction); !strings.Contains(out, ": COMMITTED") {
 			t.Errorf("an operator's transfer show: %s", out)
 		}
 		const reason, deletion = `{"reason":"test"}`, "POST /v2/resources/1/deletion"
 		other := h.want(http.StatusAccepted, h.as("operator", "POST /api/v1/transfers/"+transaction+"/refund", reason)).field("action", "id")
 		own := h.held(h.as("deployer", deletion, "{}").body)
 		time.Sleep(2 * time.Second)
-		if listed := h.want(http.StatusOK, h.as("deployer", "GET /api/v1/actions", "")).body; !strings.Contains(listed, own) || strings.Contains(listed, other) {
+		if listed := h.want(http.StatusOK, h.as("deployer", "GET /api/v1/actions", "")).body; !strings.Contains(listed, own) ||
+			strings.Contains(listed, other) {
 			t.Errorf("a deployer lists %s", listed)
 		}
 		h.want(http.StatusOK, h.as("deployer", "GET /api/v1/actions/"+own, ""))
@@ -166,7 +174,8 @@ func TestOwnerCannotApproveTheirKey(t *testing.T) {
 		h.apikey("create", "by-subject", "--role", "deployer", "--owner", "id-ada")
 		for _, key := range []string{h.apikey("create", "by-name", "--role", "deployer", "--owner", "ada"), h.apikey("rotate", "by-subject")} {
 			id := h.held(h.send(http.DefaultClient, h.HTTP, "POST /v2/resources/1/deletion", "{}", "Authorization", "Bearer "+key).body)
-			h.want(http.StatusConflict, h.withToken("ada", map[string]any{"groups": "approver"}, "POST /api/v1/actions/"+id+"/approve", `{"reason":"mine"}`))
+			h.want(http.StatusConflict, h.withToken("ada", map[string]any{"groups": "approver"},
+				"POST /api/v1/actions/"+id+"/approve", `{"reason":"mine"}`))
 			h.approve(id)
 		}
 	})

@@ -117,6 +117,7 @@ func TestUserIsOnePersonUnderEveryName(t *testing.T) {
 		h.held(h.withToken("operator", namesake, command, `{"signalName":"s"}`).body)
 		h.want(http.StatusOK, h.as("operator", command, `{"signalName":"s"}`))
 		h.want(http.StatusForbidden, h.withToken("operator", namesake, "POST /api/v1/actions/"+refund+"/refuse", reason))
-		h.want(http.StatusOK, h.withToken("operator", map[string]any{"preferred_username": nil}, "POST /api/v1/actions/"+refund+"/refuse", reason))
+		h.want(http.StatusOK, h.withToken("operator", map[string]any{"preferred_username": nil},
+			"POST /api/v1/actions/"+refund+"/refuse", reason))
 	})
 }

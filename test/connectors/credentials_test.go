@@ -36,7 +36,9 @@ func checkCertificateAndKey(t *testing.T, dir string, command []string) {
 		return ctx, nil
 	}
 	security := grpc.Creds(credentials.NewTLS(source.Server(tls.RequireAndVerifyClientCert, "h2")))
-	environ := []string{"ZEEBE_CA_CERTIFICATE_PATH=" + files.CA, "PAYHUB_CERT=" + files.Cert, "PAYHUB_KEY=" + files.Key, "PAYHUB_TOKEN=" + apiKey}
+	environ := []string{
+		"ZEEBE_CA_CERTIFICATE_PATH=" + files.CA, "PAYHUB_CERT=" + files.Cert, "PAYHUB_KEY=" + files.Key, "PAYHUB_TOKEN=" + apiKey,
+	}
 	p, err := startProbe(t, dir, command, environ, sdktest.WithServerOptions(security, grpc.InTapHandle(authorize)))
 	if err != nil {
 		t.Fatal(err)

@@ -145,7 +145,8 @@ func mendAndCancel(t *testing.T, p *dev.Process) {
 		incident = open.Items[0].IncidentKey
 		return incident
 	}
-	r := dev.Run(t, nil, "incident", "resolve", fail(take().Key), "--reason", "it is here now", "--vars", `{"mended":true}`, "--http-address", p.Addresses.HTTP, "-o", "json")
+	r := dev.Run(t, nil, "incident", "resolve", fail(take().Key), "--reason", "it is here now",
+		"--vars", `{"mended":true}`, "--http-address", p.Addresses.HTTP, "-o", "json")
 	approveRequested(t, p, r.Out)
 	job := take()
 	if !strings.Contains(job.Variables, `"mended":true`) || job.Retries != 3 {

@@ -11,7 +11,8 @@ import (
 
 func TestAHeldBatchNeedsASecondOperatorIfConfigured(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithLegs(t, "", "--operations.fourEyes", "[approve-batch]", "--hub.tenants", "[{id: greenbank, duplicateBatches: hold}, bluebank]")
+		p := dev.StartWithLegs(t, "", "--operations.fourEyes", "[approve-batch]",
+			"--hub.tenants", "[{id: greenbank, duplicateBatches: hold}, bluebank]")
 		file, _ := wages(1)
 		is := func(batch, status string) {
 			t.Helper()

@@ -90,7 +90,8 @@ func TestHooksAddFeesAsLegs(t *testing.T) {
 }
 
 func TestAFlowDecidesOnlyWhetherAndWhen(t *testing.T) {
-	prepare, reserve, deliver, book, release := step("prepare", ""), step("reserve", ""), step("deliver", ""), step("book", ""), step("release", "")
+	prepare, reserve, deliver, book, release := step("prepare", ""), step("reserve",
+		""), step("deliver", ""), step("book", ""), step("release", "")
 	const idle = ", payer 10.50 idle, payee 10.50 idle"
 	cases := []struct {
 		name, want string

@@ -32,7 +32,8 @@ func TestARefundIsNotChargedOrSplitAgain(t *testing.T) {
 			openAccount(t, h.Process, "fees", tenant, "USD")
 			openAccount(t, h.Process, "partner", tenant, "USD")
 		}
-		h.deployModels(process("own", onRejection, step("fee", `{amount: 1}`), step("split", `{amount: 2, account: "partner"}`), step("transfer", "")))
+		h.deployModels(process("own", onRejection, step("fee", `{amount: 1}`),
+			step("split", `{amount: 2, account: "partner"}`), step("transfer", "")))
 		id := payWithLegs(t, h.Process, "original", "10.00")
 		expectMoney(t, h.Process, "green 989.00 (held 0.00), blue 8.00")
 		expectRefund(t, h.Process, id, "back", "10.00", "COMMITTED")

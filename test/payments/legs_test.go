@@ -34,7 +34,8 @@ const paidLegs = "COMMITTED, payer 10.50 done, payee 10.50 done"
 
 func openAccount(t *testing.T, p *dev.Process, account, tenant, currency string) {
 	t.Helper()
-	args := fmt.Sprintf("account open %s --tenant %s --holder Holder --currency %s --alias ACCOUNT_ID:%[1]s --reason test", account, tenant, currency)
+	args := fmt.Sprintf("account open %s --tenant %s --holder Holder --currency %s --alias ACCOUNT_ID:%[1]s --reason test",
+		account, tenant, currency)
 	if code, out, errs := p.Command(strings.Fields(args)...); code != 0 {
 		t.Fatal(out, errs)
 	}
@@ -81,7 +82,9 @@ func TestLegsAreExecutedOnceUnderFaults(t *testing.T) {
 			paid := 0
 			for _, target := range []string{"greenbank/hold", "bluebank/credit", "greenbank/book"} {
 				for _, kind := range []string{"answer-lost-after-commit", "error-5xx", "stall", "wrong-id", "duplicate-answer"} {
-					faults := []dev.Fault{{Kind: kind, Target: target, Count: 2}, {Kind: "error-5xx", Target: strings.Split(target, "/")[0] + "/status", Count: 1}}
+					faults := []dev.Fault{
+						{Kind: kind, Target: target, Count: 2}, {Kind: "error-5xx", Target: strings.Split(target, "/")[0] + "/status", Count: 1},
+					}
 					if kind == "stall" {
 						faults[0].Delay = "15s"
 					}

@@ -88,7 +88,8 @@ func TestAKeyThatIsReusedAfterTheRetentionNamesANewPayment(t *testing.T) {
 			if retried := p.Begin("rent", dev.TransferBody("20.00", "USD")); retried != second {
 				t.Errorf("without the store, the retry names %s, want %s", retried, second)
 			}
-			if a := p.Ask(http.MethodGet, "/channel/transfer/"+first, "", "Platform-TenantId: "+dev.PayerBank); a.Status != http.StatusServiceUnavailable {
+			if a := p.Ask(http.MethodGet, "/channel/transfer/"+first, "",
+				"Platform-TenantId: "+dev.PayerBank); a.Status != http.StatusServiceUnavailable {
 				t.Errorf("without the store, the first payment gives %d %s", a.Status, a.Body)
 			}
 			expectMoney(t, p, money(3100))

@@ -33,7 +33,8 @@ func TestAHoldIsKeptAfterAJobThatMayHavePaid(t *testing.T) {
 			if got := h.Show(id); got.Code() != "IN_DOUBT" || !strings.Contains(got.ErrorInformation.ErrorDescription, customJob) {
 				t.Errorf("payment %d is %s %+v", i, got.TransferState, got.ErrorInformation)
 			}
-			act(t, h.Process, "transfers/"+id+"/decide", `{"decision":"`+[]string{"done", "rejected"}[i%2]+`","reason":"seen at the provider"}`, "grace")
+			act(t, h.Process, "transfers/"+id+"/decide",
+				`{"decision":"`+[]string{"done", "rejected"}[i%2]+`","reason":"seen at the provider"}`, "grace")
 			expectListed(t, h.Process, id, []string{"COMMITTED", "ABORTED"}[i%2])
 		}
 		if got := h.Money(); got != "green 980.00 (held 0.00), blue 0.00" {
@@ -50,7 +51,8 @@ func TestADecisionCannotContradictConfirmedPostings(t *testing.T) {
 		id, job := h.pay("during the fee")
 		h.cancel(job)
 		expectListed(t, h.Process, id, "IN_DOUBT")
-		a := h.Ask(http.MethodPost, "/api/v1/transfers/"+id+"/decide", `{"decision":"rejected","reason":"a guess"}`, "Content-Type: application/json")
+		a := h.Ask(http.MethodPost, "/api/v1/transfers/"+id+"/decide",
+			`{"decision":"rejected","reason":"a guess"}`, "Content-Type: application/json")
 		if a.Status != http.StatusConflict || !strings.Contains(a.Body, "confirmed") {
 			t.Errorf("the decision: %d %s", a.Status, a.Body)
 		}

@@ -86,7 +86,8 @@ func TestARestoreDuringAPayrollLosesNoRowAndNoRefund(t *testing.T) {
 		if end, states := p.AwaitEnd(late); end.TransferState != "COMMITTED" {
 			t.Errorf("the recovered payment went through %v", states)
 		}
-		if a := p.Post("after the backup", dev.TransferBody("100.00", "USD")); a.Header.Get("X-Idempotency-Replayed") != "true" || !strings.Contains(a.Body, late) {
+		if a := p.Post("after the backup", dev.TransferBody("100.00", "USD")); a.Header.Get("X-Idempotency-Replayed") != "true" ||
+			!strings.Contains(a.Body, late) {
 			t.Errorf("the caller's retry: %d %s", a.Status, a.Body)
 		}
 		if a := p.Post("after the backup", dev.TransferBody("1.00", "USD")); a.Status != http.StatusConflict {

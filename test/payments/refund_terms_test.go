@@ -87,7 +87,8 @@ func TestAMisnamedAmountRefundsNothing(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.Start(t, "")
 		id := paid(p, "original")
-		if a := postRefund(p, id, "back", `{"refundAmount":1.00}`); a.Status != http.StatusBadRequest || !strings.Contains(a.Body, "refundAmount") {
+		if a := postRefund(p, id, "back", `{"refundAmount":1.00}`); a.Status != http.StatusBadRequest ||
+			!strings.Contains(a.Body, "refundAmount") {
 			t.Errorf("%d %s", a.Status, a.Body)
 		}
 		if a := postRefund(p, id, "back", `{"amount":{"amount":"1.00","currency":"USD"},"ticket":7}`); a.Status != http.StatusOK {
@@ -131,7 +132,8 @@ func TestAPaidRefundIsNotCountedAsInDoubt(t *testing.T) {
 		if !strings.Contains(metrics, `payhub_payment_duration_seconds_count{state="COMMITTED",tenant="bluebank"} 1`) {
 			t.Error("the refund's payment is not counted")
 		}
-		if strings.Contains(metrics, `payhub_payment_duration_seconds_count{state="IN_DOUBT"`) || strings.Contains(p.Log(), "without being committed") {
+		if strings.Contains(metrics, `payhub_payment_duration_seconds_count{state="IN_DOUBT"`) ||
+			strings.Contains(p.Log(), "without being committed") {
 			t.Error("the refund is counted or logged as IN_DOUBT")
 		}
 	})

@@ -29,7 +29,8 @@ func TestAMistakeInAReleasedFlowMovesNoMoney(t *testing.T) {
 		book     = job("book", "book", `{tenant: tenantId, key: transactionId + ":book", holdKey: transactionId + ":hold", amount: amount}`)
 		fee      = job("extra", "credit", creditOf(`transactionId + ":fee"`, `{amount: "1.00", currency: "USD"}`))
 		constant = job("credit", "credit", creditOf(`"credit"`, "amount"))
-		twice    = strings.Replace(job("credit", "credit", creditOf(`transactionId + ":credit:" + string(loopCounter)`, "amount")), "</serviceTask>",
+		twice    = strings.Replace(job("credit", "credit", creditOf(`transactionId + ":credit:" + string(loopCounter)`, "amount")),
+			"</serviceTask>",
 			`<multiInstanceLoopCharacteristics><extensionElements><z:loopCharacteristics inputCollection="=[1, 2]"/></extensionElements>`+
 				`</multiInstanceLoopCharacteristics></serviceTask>`, 1)
 		undoCredit = job("undo", "reverse", `{tenant: payeeTenantId, key: transactionId + ":undo", originalKey: transactionId + ":credit"}`)
@@ -80,7 +81,8 @@ func TestAMistakeInAReleasedFlowMovesNoMoney(t *testing.T) {
 		kyc := `<serviceTask id="kyc"><extensionElements><z:taskDefinition type="initiate-kyc"/></extensionElements></serviceTask>`
 		h.deployModels(process("own", onRejection, kyc, hold, credit, book))
 		id := h.Begin("screened", dev.TransferBody("10.00", "USD"))
-		if _, err := h.client.Gateway().ThrowError(t.Context(), &gatewaypb.ThrowErrorRequest{JobKey: h.nextJob("initiate-kyc").Key, ErrorCode: "KYC"}); err != nil {
+		if _, err := h.client.Gateway().ThrowError(t.Context(),
+			&gatewaypb.ThrowErrorRequest{JobKey: h.nextJob("initiate-kyc").Key, ErrorCode: "KYC"}); err != nil {
 			t.Fatal(err)
 		}
 		h.expectEnd(id, "ABORTED KYC")

@@ -75,7 +75,8 @@ func (p *postgres) run(program string, args ...string) {
 
 // start serves one of the data folders.
 func (p *postgres) start(data string) {
-	p.server = p.command(p.bin+"/postgres", "-D", data, "-h", "127.0.0.1", "-p", strconv.Itoa(p.port), "-k", p.dir, "-c", "shared_buffers=32MB")
+	p.server = p.command(p.bin+"/postgres", "-D", data, "-h", "127.0.0.1", "-p",
+		strconv.Itoa(p.port), "-k", p.dir, "-c", "shared_buffers=32MB")
 	must(p.t, p.server.Start())
 	testkit.Succeeds(p.t, "PostgreSQL accepts connections", func() error { return p.exec("SELECT 1") })
 }

@@ -118,7 +118,8 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 
 	s.restoreNodes(steps, variables)
 	s.sh("", "mv data/node-0/ledger-bluebank.db .")
-	if _, err := s.try("", "timeout 120 ./start.sh 0"); err == nil || !strings.Contains(err.Error(), "lacks "+s.dir+"/data/node-0/ledger-bluebank.db") {
+	if _, err := s.try("", "timeout 120 ./start.sh 0"); err == nil ||
+		!strings.Contains(err.Error(), "lacks "+s.dir+"/data/node-0/ledger-bluebank.db") {
 		t.Fatalf("a start without a ledger: %v", err)
 	}
 	s.sh("", "mv ledger-bluebank.db data/node-0")

@@ -11,7 +11,7 @@ import (
 )
 
 // admitted returns the move of a request that the hub has admitted from a payment's journal. Such a move needs no registers.
-// A wrapper around the guard may have changed the request, or the one before it, and then the registers are used after all.
+// A wrapper around the guard may have changed the request, or the one before it, and the registers are then used.
 func (g *Guard) admitted(ctx context.Context, request Move) (Move, bool) {
 	o, ok := admitted.From(ctx)
 	if !ok || o.Reference != request.Reference {
@@ -61,7 +61,9 @@ func (g *Guard) receipt(ctx context.Context, m Move, at time.Time) ams.Outcome[a
 	if at.IsZero() {
 		at = g.now()
 	}
-	r := ams.Receipt{Reference: m.Reference, Operation: m.Operation, Account: m.Account, Amount: m.Amount, At: at.UTC().Truncate(time.Millisecond)}
+	r := ams.Receipt{
+		Reference: m.Reference, Operation: m.Operation, Account: m.Account, Amount: m.Amount, At: at.UTC().Truncate(time.Millisecond),
+	}
 	charger, charges := g.core.(Charger)
 	if !charges || !m.debits() {
 		return ams.Done(r)
@@ -87,7 +89,9 @@ func (g *Guard) trace(ctx context.Context, m Move) ams.Outcome[ams.Status] {
 			return ams.Done(ams.Status{Reference: m.Reference, State: ams.StateNone})
 		}
 		return then(g.receipt(ctx, m, time.Time{}), func(r ams.Receipt) ams.Outcome[ams.Status] {
-			return ams.Done(ams.Status{Reference: m.Reference, State: cmp.Or(states[m.Operation], ams.StateBooked), Operation: m.Operation, Receipt: r})
+			return ams.Done(ams.Status{
+				Reference: m.Reference, State: cmp.Or(states[m.Operation], ams.StateBooked), Operation: m.Operation, Receipt: r,
+			})
 		})
 	})
 }

@@ -49,7 +49,8 @@ func admit(ctx context.Context, systems Systems, system ams.System, carried json
 // Credit sends a credit that is covered.
 func (a admitting) Credit(ctx context.Context, request ams.CreditRequest) ams.Outcome[ams.Receipt] {
 	for _, first := range a.Payment.Intents { // the verdict is about the first request under this key
-		if first.Operation == contract.OpCredit && first.Key == string(request.Reference) && !first.Matches(string(request.Account), request.Amount) {
+		if first.Operation == contract.OpCredit && first.Key == string(request.Reference) &&
+			!first.Matches(string(request.Account), request.Amount) {
 			return ams.Rejected[ams.Receipt](ams.CodeReferenceConflict, "the payment has another credit with this key")
 		}
 	}

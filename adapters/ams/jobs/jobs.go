@@ -95,10 +95,11 @@ func (m movement[In]) handler(systems Systems) sdk.Handler {
 				// No refusal: an earlier delivery may have sent it, before the tenant lost its system.
 				return sdk.Unknown[resultAnswer](errNoSystem)
 			}
-			outcome := call(legacy.WithTenantHint(ctx, job.Institution), systems, tenant, func(ctx context.Context, system ams.System) ams.Outcome[ams.Receipt] {
-				ctx, system, key := admit(ctx, systems, system, job.Variables.Journal, m.operation, job.IdempotencyKey)
-				return trust(m.do(ctx, system, job.Variables.Request), ams.Reference(key))
-			})
+			outcome := call(legacy.WithTenantHint(ctx, job.Institution), systems, tenant,
+				func(ctx context.Context, system ams.System) ams.Outcome[ams.Receipt] {
+					ctx, system, key := admit(ctx, systems, system, job.Variables.Journal, m.operation, job.IdempotencyKey)
+					return trust(m.do(ctx, system, job.Variables.Request), ams.Reference(key))
+				})
 			if outcome.Kind() == ams.KindNotSent && last(job.JobInfo) && !sdk.IsBusy(outcome.Err()) {
 				return sdk.Unknown[resultAnswer](outcome.Err()) // an earlier delivery may have been sent
 			}

@@ -37,7 +37,9 @@ func (l *Ledger) Transfer(ctx context.Context, request ams.TransferRequest) ams.
 	if no := balanced(entries); no != nil {
 		return refused(*no)
 	}
-	op := operation{reference: request.Reference, operation: ams.OperationTransfer, body: fmt.Sprintf("from %q to %q", request.Debits, request.Credits)}
+	op := operation{
+		reference: request.Reference, operation: ams.OperationTransfer, body: fmt.Sprintf("from %q to %q", request.Debits, request.Credits),
+	}
 	return l.once(ctx, op, func(b *batch) (effect, *ams.Rejection, error) {
 		movements, no, err := b.checkTransfer(entries)
 		if no != nil || err != nil {

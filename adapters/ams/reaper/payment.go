@@ -57,7 +57,8 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 		return unknown("the payment is still running: " + string(status.State))
 	case !status.State.Final() && p.UnknownPayout() != "" && p.Decided() == "" && !p.CreditedLocally():
 		return unknown("the job " + p.UnknownPayout() + " may have paid the payee: an operator must decide")
-	case sent.Destination != "" && !paid, overdue, p.HoldOpen() && (p.CreditedLocally() || p.Decided() != ""): // what the payment does not know, its scheme is asked
+	// what the payment does not know, its scheme is asked
+	case sent.Destination != "" && !paid, overdue, p.HoldOpen() && (p.CreditedLocally() || p.Decided() != ""):
 		return contract.HoldPaymentResult{
 			Result:      contract.Result{Outcome: contract.Rejected, Reason: "the payment has ended as " + string(status.State) + ", and its scheme has the transfer's outcome"},
 			PayeeTenant: root.PayeeTenant, AtProvider: overdue, SentTransfer: sent,

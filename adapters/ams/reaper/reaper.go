@@ -156,7 +156,8 @@ func Recorded(engine Engine, apis ...string) Scheme {
 			if err != nil {
 				return contract.Result{}, err
 			}
-			if credit := legacy.Of(view).Steps().Credit; credit.Outcome == contract.Done || credit.Outcome == contract.Rejected && credit.Source != contract.SourceOperator {
+			if credit := legacy.Of(view).Steps().Credit; credit.Outcome == contract.Done ||
+				credit.Outcome == contract.Rejected && credit.Source != contract.SourceOperator {
 				return credit, nil
 			}
 		}

@@ -36,7 +36,8 @@ func (g *Guard) AuditKeys(ctx context.Context) {
 // recordKeyChanges runs before a reloaded file takes effect.
 func (t *Trail) recordKeyChanges(before, after keyIndex) {
 	record := func(k Key, change string) {
-		details := fmt.Sprintf("role %s, tenants %v, job types %v, owner %q, expires %s", k.Role, k.Tenants, k.JobTypes, k.Owner, k.Expires.Format(time.RFC3339))
+		details := fmt.Sprintf("role %s, tenants %v, job types %v, owner %q, expires %s",
+			k.Role, k.Tenants, k.JobTypes, k.Owner, k.Expires.Format(time.RFC3339))
 		t.RecordSetting(fmt.Sprintf("API key %s of %s %s", k.ID, k.Name, change), details)
 	}
 	for _, hash := range slices.Sorted(maps.Keys(before)) {

@@ -79,7 +79,8 @@ func ReserveRefund(ctx context.Context, engine Engine, original sdk.OnceKey, ref
 		if err := fits(ctx, engine, p, refund); err != nil {
 			return err
 		}
-		_, _, err = journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: legacy.EntryRefund, Variables: refund, Sequence: p.Length + 1})
+		_, _, err = journals.AppendJournal(ctx,
+			sdk.Append{Instance: view.Key, Name: legacy.EntryRefund, Variables: refund, Sequence: p.Length + 1})
 		if !errors.Is(err, sdk.ErrJournalMoved) {
 			return err
 		}

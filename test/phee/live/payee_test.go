@@ -192,18 +192,18 @@ func TestThePayeeGetsWhatTheSchemeSettles(t *testing.T) {
 		id := p.transfer(p.quote(ann), time.Minute, "COMMITTED")
 		p.over()
 		p.say(http.MethodPut, "switch", "transfers", "/"+id+"/error", `{"errorInformation":{"errorCode":"3303","errorDescription":"expired"}}`)
-		var desk struct {
+		var queue struct {
 			Items []struct{ Key, Outcome string }
 		}
 		testkit.Contains(p.t, "late", func() string {
-			p.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").JSON(t, &desk)
-			return fmt.Sprint(desk)
+			p.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").JSON(t, &queue)
+			return fmt.Sprint(queue)
 		})
 		shown := func() string { return p.Ask(http.MethodGet, "/api/v1/transfers/"+p.id, "").Body }
 		testkit.Contains(p.t, `"state":"IN_DOUBT"`, shown)
 		p.queries.Clear()
 		var refund sync.WaitGroup
-		refund.Go(func() { p.order("/inbox/" + desk.Items[0].Key + "/refund") })
+		refund.Go(func() { p.order("/inbox/" + queue.Items[0].Key + "/refund") })
 		testkit.Eventually(t, "the switch is queried", func() bool {
 			_, queried := p.queries.Load("/transfers/" + id)
 			return queried
