@@ -732,7 +732,7 @@ export const en = {
   'breaks.dismiss': 'Dismiss',
   'breaks.dismiss.title': 'Dismiss without moving money',
   'breaks.compensate': 'Debit the payer',
-  'breaks.compensate.title': 'Debit the payer after all',
+  'breaks.compensate.title': 'Post the missing debit to the payer',
   'breaks.refund': 'Reverse the credit',
   'breaks.refund.title': 'Reverse the payee’s credit',
   'breaks.waiting': 'Waiting for approval',
