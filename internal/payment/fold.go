@@ -196,6 +196,8 @@ func (p *Payment) applySignal(e Entry) error {
 		for _, o := range p.allUnresolved() {
 			o.Disputed = false
 		}
+		p.acceptLegs()
+		p.ExcessAccepted = p.ExcessAccepted || p.Blocked == BlockedByExcess
 		return nil
 	}
 	if s.Confirmation != nil {

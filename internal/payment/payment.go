@@ -24,6 +24,8 @@ type Payment struct {
 	Restore *Restore `json:"restore,omitempty"`
 	// Blocked is why the executor cannot continue without an operator.
 	Blocked string `json:"blocked,omitempty"`
+	// ExcessAccepted is true once an operator has allowed a refund to complete although it exceeds its original.
+	ExcessAccepted bool `json:"excessAccepted,omitempty"`
 	// Unreadable is why an entry could not be applied. Nothing is admitted after that.
 	Unreadable string `json:"unreadable,omitempty"`
 	// Signals counts the callbacks and decisions.
@@ -79,6 +81,9 @@ type History struct {
 type Restore struct {
 	Entry int32 `json:"entry"`
 	At    int64 `json:"at"`
+	// LegsOpen is true if the legs may have changed after the backup. A reference does not say what amount it was sent with, so an
+	// operation that an audit finds may then belong to other legs.
+	LegsOpen bool `json:"legsOpen,omitempty"`
 }
 
 // Rejection says why a step cannot be done. It becomes a BPMN error.
