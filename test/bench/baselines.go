@@ -12,10 +12,10 @@ import (
 	"time"
 )
 
-// releaseCommit is the first release.
-const releaseCommit = "fda1414"
+// releaseCommit is the last release.
+const releaseCommit = "8fbb2f5e"
 
-// release returns a bench that measures the first release in place of this tree. Its figures are not printed.
+// release returns a bench that measures the last release in place of this tree. Its figures are not printed.
 func (b *bench) release(ctx context.Context) (*bench, error) {
 	if b.releaseBinary == "" {
 		source := filepath.Join(b.folder, "release")
@@ -35,7 +35,7 @@ func (b *bench) release(ctx context.Context) (*bench, error) {
 	return &other, nil
 }
 
-// againstRelease measures this tree and the first release in turns.
+// againstRelease measures this tree and the last release in turns.
 func (b *bench) againstRelease(ctx context.Context, measure func(*bench) (result, error)) (now, released result, err error) {
 	release, err := b.release(ctx)
 	if err != nil {

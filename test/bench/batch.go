@@ -10,34 +10,31 @@ import (
 	"github.com/payhub/payhub/internal/chaos/bank"
 )
 
-// measureBatch compares a large batch with small ones before and after it, each on a new hub.
+// measureBatch compares a payroll with the same one on the last release, each on a new hub.
 func measureBatch(ctx context.Context, b *bench) error {
-	const small = 1000
-	large := b.size(100_000)
-	var r []result
-	for _, rows := range []int{small, large, small} {
-		one, err := b.payBatch(ctx, rows)
+	rows := b.size(b.rows)
+	now, released, err := b.againstRelease(ctx, func(b *bench) (result, error) {
+		s, err := b.startPayhub(ctx, "dev")
 		if err != nil {
-			return fmt.Errorf("a batch of %d: %w", rows, err)
+			return result{}, err
 		}
-		r = append(r, one)
+		defer s.end()
+		return b.payBatch(ctx, s, "payroll", rows)
+	})
+	if err != nil {
+		return err
 	}
-	name, against, baseline := "batch of "+thousands(large), "batch of "+thousands(small), mean([]result{r[0], r[2]})
+	name := "payroll of " + thousands(rows)
 	b.table.add(
-		figure{name: name + ": rows", unit: "/s", value: r[1].perSecond, baseline: baseline.perSecond, against: against},
-		figure{name: name + ": CPU per row", unit: "ms", value: r[1].cpu, baseline: baseline.cpu, against: against, target: ratioAtMost(1.1)},
+		figure{name: name + ": rows", unit: "/s", value: now.perSecond, baseline: released.perSecond, against: "release", target: ratioAtLeast(4)},
+		figure{name: name + ": CPU per row", unit: "ms", value: now.cpu, baseline: released.cpu, against: "release"},
 	)
 	return nil
 }
 
 // payBatch uploads a batch and waits until all its rows are paid and exported.
-func (b *bench) payBatch(ctx context.Context, rows int) (result, error) {
-	s, err := b.startPayhub(ctx, "dev")
-	if err != nil {
-		return result{}, err
-	}
-	defer s.end()
-	body, err := batchOf(rows)
+func (b *bench) payBatch(ctx context.Context, s *payhub, id string, rows int) (result, error) {
+	body, err := batchOf(id, rows)
 	if err != nil {
 		return result{}, err
 	}
@@ -45,12 +42,12 @@ func (b *bench) payBatch(ctx context.Context, rows int) (result, error) {
 	return nodes{s}.exported(ctx, func() (result, error) {
 		began, cpu := time.Now(), s.cpu()
 		var created struct{ PollingPath string }
-		if err := c.call(ctx, http.MethodPost, c.bases[0]+"/batchtransactions", "batch", string(body), &created); err != nil {
+		if err := c.call(ctx, http.MethodPost, c.bases[0]+"/batchtransactions", id, string(body), &created); err != nil {
 			return result{}, err
 		}
 		for {
 			var summary struct{ Successful, Ongoing int }
-			if err := c.call(ctx, http.MethodGet, c.bases[0]+created.PollingPath, "batch", "", &summary); err != nil {
+			if err := c.call(ctx, http.MethodGet, c.bases[0]+created.PollingPath, id, "", &summary); err != nil {
 				return result{}, err
 			}
 			if summary.Successful == rows {
@@ -68,12 +65,12 @@ func (b *bench) payBatch(ctx context.Context, rows int) (result, error) {
 }
 
 // batchOf returns a batch of payments of a cent, as JSON.
-func batchOf(rows int) ([]byte, error) {
+func batchOf(id string, rows int) ([]byte, error) {
 	party := func(phone string) []map[string]string { return []map[string]string{{"key": "msisdn", "value": phone}} }
 	all := make([]map[string]any, rows)
 	for i := range all {
 		all[i] = map[string]any{
-			"requestId": fmt.Sprint("row-", i), "debitParty": party(bank.PayerPhone), "creditParty": party(bank.PayeePhone), "amount": "0.01", "currency": "USD",
+			"requestId": fmt.Sprint(id, "-", i), "debitParty": party(bank.PayerPhone), "creditParty": party(bank.PayeePhone), "amount": "0.01", "currency": "USD",
 		}
 	}
 	return json.Marshal(all)

@@ -15,8 +15,8 @@ import (
 type options struct {
 	only, binary, releaseBinary, data string
 	quick, noZeebe, alone, profile    bool
-	runs, waiting                     int
-	soak                              time.Duration
+	runs, waiting, rows, finished     int
+	soak, usualWindow                 time.Duration
 }
 
 // bench is one run: what is measured, with what, and the results so far.
@@ -95,8 +95,12 @@ func (b *bench) say(format string, args ...any) {
 	fmt.Fprintf(os.Stderr, time.Now().Format("15:04:05 ")+format+"\n", args...)
 }
 
-// window shortens a duration in a quick run.
+// defaultWindow is the duration of a usual measurement.
+const defaultWindow = 10 * time.Second
+
+// window scales a duration by -window, and shortens it in a quick run. Load generators count in whole seconds.
 func (b *bench) window(d time.Duration) time.Duration {
+	d = max(time.Duration(float64(d)*float64(b.usualWindow)/float64(defaultWindow)).Round(time.Second), time.Second)
 	if b.quick {
 		return max(d/4, 3*time.Second)
 	}

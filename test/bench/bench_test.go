@@ -82,7 +82,7 @@ func rates(perSecond ...float64) variant {
 
 func TestTurnsCancelADriftOfTheHost(t *testing.T) {
 	slowing := rates(100, 90, 80, 70)
-	r, err := (&bench{}).inTurns(slowing, slowing)
+	r, err := (&bench{options: options{runs: 1}}).inTurns(slowing, slowing)
 	if err != nil || r[0].perSecond != 85 || r[1].perSecond != 85 {
 		t.Errorf("got %+v, %v; want 85/s for both", r, err)
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -10,31 +11,41 @@ import (
 	"github.com/payhub/payhub/test/kafka"
 )
 
-// measureExporters compares throughput with and without an exporter to a real Kafka on the same cores.
-func measureExporters(ctx context.Context, b *bench) error {
+// startWarmKafka starts a broker and sends it records until its JVM has compiled their path.
+func (b *bench) startWarmKafka(ctx context.Context) (*kafka.Broker, error) {
 	m, err := b.oneTask("benchmark")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	broker, err := kafka.Start(ctx)
+	if err != nil {
+		return nil, err
+	}
+	w := b.openLoop(m, pacedRate)
+	if _, err := b.onCluster(ctx, "warm-up", 1, 1, w, "--exporters", kafkaExporter(broker.Address, "warm-up", "")); err != nil {
+		return nil, errors.Join(err, broker.Stop())
+	}
+	return broker, nil
+}
+
+// exportTo returns a function that gives each server a topic of its own.
+func exportTo(broker *kafka.Broker) func(settings string) []string {
+	topics := 0
+	return func(settings string) []string {
+		topics++
+		return []string{"--exporters", kafkaExporter(broker.Address, fmt.Sprint("run-", topics), settings)}
+	}
+}
+
+// measureExporters compares payments with and without an exporter to a real Kafka on the same cores.
+func measureExporters(ctx context.Context, b *bench) error {
+	broker, err := b.startWarmKafka(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
-	topics := 0
-	export := func(settings string) []string {
-		topics++
-		return []string{"--exporters", kafkaExporter(broker.Address, fmt.Sprint("run-", topics), settings)}
-	}
-	exportInstances := func() (result, error) { return b.onCluster(ctx, "exported", 1, 1, b.closedLoop(m), export("")...) }
-	if _, err := exportInstances(); err != nil { // warms the broker's JVM
-		return err
-	}
-	instances, err := b.inTurns(func() (result, error) { return b.onCluster(ctx, "unexported", 1, 1, b.closedLoop(m)) }, exportInstances)
-	if err != nil {
-		return err
-	}
-	payments, err := b.inTurns(
+	export := exportTo(broker)
+	r, err := b.inTurns(
 		func() (result, error) { return b.payOnDev(ctx, "payments-unexported", to(bank.PayeePhone)) },
 		func() (result, error) {
 			return b.payOnDev(ctx, "payments-exported", to(bank.PayeePhone), export("payments: true")...)
@@ -46,21 +57,39 @@ func measureExporters(ctx context.Context, b *bench) error {
 	if err != nil {
 		return err
 	}
-	for _, c := range []struct {
-		name          string
-		with, without result
-		kept          float64
-	}{
-		{"one task, all records to Kafka", instances[1], instances[0], 0.75},
-		{"local payment, all records to Kafka", payments[1], payments[0], 0.75},
-		{"local payment, only payment events to Kafka", payments[2], payments[0], 0.95},
-	} {
-		b.table.add(
-			figure{name: c.name + ": rate", unit: "/s", value: c.with.perSecond, baseline: c.without.perSecond, against: "no exporter", target: ratioAtLeast(c.kept)},
-			figure{name: c.name + ": CPU", unit: "ms", value: c.with.cpu, baseline: c.without.cpu, against: "no exporter"},
-		)
-	}
+	b.table.add(keptFigures("local payment, all records to Kafka", r[1], r[0], "no exporter", 0.8)...)
+	b.table.add(keptFigures("local payment, only payment events to Kafka", r[2], r[0], "no exporter", 0.95)...)
 	return nil
+}
+
+// measureExportedTasks does the same with one-task instances.
+func measureExportedTasks(ctx context.Context, b *bench) error {
+	m, err := b.oneTask("benchmark")
+	if err != nil {
+		return err
+	}
+	broker, err := b.startWarmKafka(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
+	export := exportTo(broker)
+	r, err := b.inTurns(
+		func() (result, error) { return b.onCluster(ctx, "unexported", 1, 1, b.closedLoop(m)) },
+		func() (result, error) { return b.onCluster(ctx, "exported", 1, 1, b.closedLoop(m), export("")...) },
+	)
+	if err == nil {
+		b.table.add(keptFigures("one task, all records to Kafka", r[1], r[0], "no exporter", 0.75)...)
+	}
+	return err
+}
+
+// keptFigures show what share of the rate remains under a burden.
+func keptFigures(name string, with, without result, against string, share float64) []figure {
+	return []figure{
+		{name: name + ": rate", unit: "/s", value: with.perSecond, baseline: without.perSecond, against: against, target: ratioAtLeast(share)},
+		{name: name + ": CPU", unit: "ms", value: with.cpu, baseline: without.cpu, against: against},
+	}
 }
 
 func kafkaExporter(address, topic, settings string) string {

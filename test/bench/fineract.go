@@ -2,7 +2,9 @@ package main
 
 import (
 	"fmt"
+	"net/http"
 	"net/http/httptest"
+	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
@@ -14,13 +16,17 @@ import (
 var banks = [2]string{bank.PayerTenant, bank.PayeeTenant}
 
 // fineract is the simulated account system of both banks. It runs in this process.
-type fineract struct{ *httptest.Server }
+type fineract struct {
+	*httptest.Server
+	callers int
+}
 
-// startFineract gives each caller its own accounts, because Fineract takes one command per account at a time.
-func startFineract() (fineract, error) {
+// startFineract gives each caller its own accounts, because Fineract takes one command per account at a time. Each call waits for
+// the latency first.
+func startFineract(callers int, latency time.Duration) (fineract, error) {
 	core := fineractdouble.New(fineractdouble.Options{Tenants: banks[:], User: "hub", Password: "hub"})
 	for side, tenant := range banks {
-		for caller := range payers {
+		for caller := range callers {
 			err := core.OpenAccount(fineractdouble.Account{
 				Tenant: tenant, ExternalID: fmt.Sprint(tenant, "-", caller), Holder: "Ada", Opening: money.Amount{Minor: bank.Opening, Currency: "USD"},
 				Aliases: []ams.PartyID{{Type: "MSISDN", Identifier: phone(side, caller)}},
@@ -30,7 +36,10 @@ func startFineract() (fineract, error) {
 			}
 		}
 	}
-	return fineract{httptest.NewServer(core)}, nil
+	return fineract{callers: callers, Server: httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		time.Sleep(latency)
+		core.ServeHTTP(w, r)
+	}))}, nil
 }
 
 // tenants returns the value of the setting hub.tenants.
@@ -44,8 +53,8 @@ func (f fineract) tenants() string {
 }
 
 // ownAccounts has each caller pay between its accounts at the two banks.
-func ownAccounts(caller int) (payer, payee string) {
-	return phone(0, caller%payers), phone(1, caller%payers)
+func (f fineract) ownAccounts(caller int) (payer, payee string) {
+	return phone(0, caller%f.callers), phone(1, caller%f.callers)
 }
 
 func phone(side, caller int) string { return fmt.Sprintf("277%d%07d", side, caller) }

@@ -1,8 +1,9 @@
 // Bench measures payhub end to end and prints one table: each figure with a baseline of the same run, their ratio and its target.
-// The baselines are the first release, other configurations of this tree and, where ../shared has them, Zeebe and the spike.
+// The baselines are the last release, other configurations of this tree and, where ../shared has them, Zeebe and the spike.
 //
 //	go run ./test/bench                      every figure
 //	go run ./test/bench -only throughput     one group: see -list
+//	go run ./test/bench -summary             the figures of payments, within 15 minutes
 //	go run ./test/bench -quick               short windows and small sizes
 package main
 
@@ -28,20 +29,23 @@ type group struct {
 var groups = []group{
 	{"throughput", "one node against the spike", measureThroughput},
 	{"zeebe", "one node against a warm Zeebe: one task, ten tasks, latency", measureZeebe},
-	{"cluster", "three nodes with 3 replicas of 3 partitions: against one node, against the first release, and idle", measureCluster},
+	{"cluster", "three nodes with 3 replicas of 3 partitions: against one node, against the last release, and idle", measureCluster},
 	{"followers", "CPU of followers against their leader, replication factor 3, 1 partition", measureFollowers},
 	{"partitions", "one node with 8 partitions against one with 1, at the same load", measurePartitions},
 	{"waiting", "throughput, and the restart, with instances waiting", measureWaiting},
 	{"memory", "memory of payhub dev, idle and with instances waiting", measureMemory},
 	{"operations", "the highest rate the operations store keeps up with", measureOperations},
 	{"lists", "how far lists are behind at 50 payments/s, filled by the engine and through a real Kafka", measureLists},
-	{"exporters", "throughput that is kept with an exporter to a real Kafka", measureExporters},
+	{"exporters", "payments/s that are kept with an exporter to a real Kafka", measureExporters},
+	{"exported-tasks", "one-task instances/s that are kept with an exporter to a real Kafka", measureExportedTasks},
 	{"backlog", "records/s to a real Kafka after an outage", measureBacklog},
-	{"payments", "payments over HTTP on the built-in ledgers, against the first release", measurePayments},
-	{"guard", "payments through the guard on a simulated Fineract, against the first release", measureGuard},
-	{"batch", "CPU per row of a batch of 100,000 against one of 1,000", measureBatch},
+	{"payments", "payments over HTTP on the built-in ledgers, against the last release and a bare process", measurePayments},
+	{"guard", "payments on a simulated Fineract, against the last release", measureGuard},
+	{"slow", "payments/s with a Fineract that takes 200 ms a call, against an instant one", measureSlowSystems},
+	{"history", "payments/s with many finished payments in the engine and the store, against none", measureHistory},
+	{"batch", "rows/s of a payroll on the built-in ledgers, against the last release", measureBatch},
 	{"runaway", "payments/s beside a faulty model that never ends", measureRunaway},
-	{"replicated", "payments/s with three copies of everything, beside one node", measureReplicatedPayments},
+	{"replicated", "Fineract payments/s with three replicas, against one node", measureReplicatedPayments},
 	{"production", "Fineract payments on three nodes with an exporter, at capacity and at half of it: the basis of sizing", measureProduction},
 	{"scheme", "payments/s through a simulated Mojaloop scheme, every message signed and checked", measureScheme},
 	{"mojaloop", "the protocol of one Mojaloop payment per side, signed and checked, beside raw RSA", measureMojaloop},
@@ -49,14 +53,30 @@ var groups = []group{
 	{"soak", "three nodes with an exporter at half their capacity: memory, disk and latency over time", measureSoak},
 }
 
+// summary sets the flags that -summary stands for. Its sizes fit into 15 minutes on two cores.
+var summary = map[string]string{
+	"only":   "payments,guard,scheme,production,replicated,exporters,slow,batch,history,throughput",
+	"window": "7s", "rows": "10000", "finished": "30000",
+}
+
 func main() {
 	var o options
+	flag.BoolFunc("summary", "measure the figures of payments at small sizes; flags after it override its groups and sizes", func(string) error {
+		var errs []error
+		for name, value := range summary {
+			errs = append(errs, flag.Set(name, value))
+		}
+		return errors.Join(errs...)
+	})
 	flag.StringVar(&o.only, "only", "", "groups to measure, comma separated (default: all)")
 	flag.BoolVar(&o.quick, "quick", false, "shorter windows and a tenth of the sizes")
-	flag.IntVar(&o.runs, "runs", 1, "how often each comparison runs its A B B A")
+	flag.IntVar(&o.runs, "runs", 1, "how often each comparison runs its A B B A; 0 runs only A B")
+	flag.DurationVar(&o.usualWindow, "window", defaultWindow, "duration of a usual measurement; the longer ones scale with it")
+	flag.IntVar(&o.rows, "rows", 100_000, "number of rows of the payroll")
+	flag.IntVar(&o.finished, "finished", 1_000_000, "number of finished payments in the group history")
 	flag.IntVar(&o.waiting, "waiting", 10_000_000, "number of waiting instances")
 	flag.DurationVar(&o.soak, "soak", time.Hour, "duration of the soak")
-	flag.StringVar(&o.releaseBinary, "release", "", "binary of the first release (default: built from commit "+releaseCommit+")")
+	flag.StringVar(&o.releaseBinary, "release", "", "binary of the last release (default: built from commit "+releaseCommit+")")
 	flag.BoolVar(&o.noZeebe, "no-zeebe", false, "leave the real Zeebe out")
 	flag.BoolVar(&o.alone, "alone", false, "measure payhub alone, as if ../shared were absent")
 	flag.StringVar(&o.binary, "payhub", "", "binary to measure (default: built from this tree)")
@@ -66,7 +86,7 @@ func main() {
 	flag.Parse()
 	if *list {
 		for _, g := range groups {
-			fmt.Printf("%-12s %s\n", g.name, g.about)
+			fmt.Printf("%-15s %s\n", g.name, g.about)
 		}
 		return
 	}

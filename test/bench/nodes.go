@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/freeport"
 )
 
@@ -172,13 +173,22 @@ func (n nodes) wire(ctx context.Context) (sum float64, err error) {
 }
 
 // spent is what nodes have written to their logs and been told to do so far.
-type spent struct{ logged, commands float64 }
+type spent struct {
+	logged, commands float64
+	prepared         float64 // payments with legs
+}
 
 func (n nodes) spent(ctx context.Context) (s spent, err error) {
-	if s.logged, err = n.sum(ctx, "payhub_log_bytes_total"); err == nil {
-		s.commands, err = n.sum(ctx, "payhub_partition_commands_total")
+	for _, server := range n {
+		figures, err := server.metrics(ctx)
+		if err != nil {
+			return s, err
+		}
+		s.logged += figures["payhub_log_bytes_total"]
+		s.commands += figures["payhub_partition_commands_total"]
+		s.prepared += figures[`payhub_connector_job_duration_seconds_count{outcome="done",type="`+string(contract.StepPrepare)+`"}`]
 	}
-	return s, err
+	return s, nil
 }
 
 // paymentAPIs are where the nodes take payments.

@@ -36,19 +36,20 @@ type payer struct {
 	bases   []string
 	parties parties
 	http    *http.Client
+	run     int64        // keeps the keys apart from those of other clients of the same servers
 	made    atomic.Int64 // payments, those of warm-ups included
 	dropped atomic.Int64 // requests whose connection closed without a response
 }
 
 func (n nodes) newPayer(between parties) *payer {
 	// The client closes an idle connection before the server does, so that no request races with that.
-	transport := &http.Transport{MaxIdleConnsPerHost: payers, IdleConnTimeout: 5 * time.Second}
-	return &payer{bases: n.paymentAPIs(), parties: between, http: &http.Client{Transport: transport}}
+	transport := &http.Transport{MaxIdleConnsPerHost: slowPayers, IdleConnTimeout: 5 * time.Second}
+	return &payer{bases: n.paymentAPIs(), parties: between, run: time.Now().UnixNano(), http: &http.Client{Transport: transport}}
 }
 
 // next returns the function with which a loop makes its payments.
 func (c *payer) next(ctx context.Context) func(caller, n int) error {
-	return func(caller, _ int) error { return c.one(ctx, caller, fmt.Sprint("bench-", c.made.Add(1))) }
+	return func(caller, _ int) error { return c.one(ctx, caller, fmt.Sprint("bench-", c.run, "-", c.made.Add(1))) }
 }
 
 // one makes a payment of a cent and waits until it is COMMITTED. Each caller keeps to one node.

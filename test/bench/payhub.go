@@ -100,7 +100,7 @@ func (s *payhub) end() {
 	os.RemoveAll(s.data)
 }
 
-// metrics reads every figure of the management listener, labels left off and their values summed.
+// metrics reads every figure of the management listener: by its name and labels, and summed by its name alone.
 func (s *payhub) metrics(ctx context.Context) (map[string]float64, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+s.addresses["management"]+"/metrics", nil)
 	if err != nil {
@@ -120,6 +120,9 @@ func (s *payhub) metrics(ctx context.Context) (map[string]float64, error) {
 		name, _, _ := strings.Cut(fields[0], "{")
 		if v, err := strconv.ParseFloat(fields[len(fields)-1], 64); err == nil {
 			figures[name] += v
+			if fields[0] != name {
+				figures[fields[0]] = v
+			}
 		}
 	}
 	return figures, nil

@@ -11,66 +11,39 @@ import (
 	"github.com/payhub/payhub/internal/chaos/bank"
 )
 
-// measureReplicatedPayments makes payments on three nodes that keep three copies of one partition, and on one node. Both have the
-// ledgers outside, in this process: the copies are what differs.
+// measureReplicatedPayments makes Fineract payments on three nodes with three replicas of three partitions, and on one node with three
+// partitions.
 func measureReplicatedPayments(ctx context.Context, b *bench) error {
-	if err := b.compareSizes(ctx, "local", b.payLocally); err != nil {
+	r, err := b.inTurns(func() (result, error) { return b.payOnCluster(ctx, 3) }, func() (result, error) { return b.payOnCluster(ctx, 1) })
+	if err != nil {
 		return err
 	}
-	return b.compareSizes(ctx, "Mojaloop", b.payThroughScheme)
-}
-
-// compareSizes compares payments on three nodes with those on one.
-func (b *bench) compareSizes(ctx context.Context, kind string, pay func(ctx context.Context, size int) (result, error)) error {
-	r, err := b.inTurns(func() (result, error) { return pay(ctx, 3) }, func() (result, error) { return pay(ctx, 1) })
-	if err != nil {
-		return fmt.Errorf("%s payments: %w", kind, err)
-	}
+	const name, against = "RF=3, Fineract payment", "1 node"
 	b.table.add(
-		figure{name: "RF=3, " + kind + " payment: rate", unit: "/s", value: r[0].perSecond, baseline: r[1].perSecond, against: "1 node", target: ratioAtLeast(0.75)},
-		figure{name: "RF=3, " + kind + " payment: CPU of all nodes, without ledgers", unit: "ms", value: r[0].cpu, baseline: r[1].cpu, against: "1 node"},
+		figure{name: name + ": rate", unit: "/s", value: r[0].perSecond, baseline: r[1].perSecond, against: against, target: ratioAtLeast(0.75)},
+		figure{name: name + ": CPU of all nodes", unit: "ms", value: r[0].cpu, baseline: r[1].cpu, against: against},
 	)
 	return nil
 }
 
-// startHubs starts a cluster of hubs with one partition and as many copies of it as nodes.
-func (b *bench) startHubs(ctx context.Context, size int, settings ...string) (nodes, error) {
-	return b.startCluster(ctx, size, 1, size, append(settings, "--roles", "[engine, gateway, hub]")...)
-}
-
-const bothTenants = "[" + bank.PayerTenant + ", " + bank.PayeeTenant + "]"
-
-// payLocally makes payments between two tenants of a cluster.
-func (b *bench) payLocally(ctx context.Context, size int) (result, error) {
-	n, err := b.startHubs(ctx, size, "--hub.tenants", bothTenants)
+func (b *bench) payOnCluster(ctx context.Context, size int) (result, error) {
+	core, err := startFineract(payers, 0)
+	if err != nil {
+		return result{}, err
+	}
+	defer core.Close()
+	n, err := b.startCluster(ctx, size, 3, size, "--roles", allRoles, "--hub.tenants", core.tenants())
 	if err != nil {
 		return result{}, err
 	}
 	defer n.end()
-	return b.withLedgers(ctx, n, func() (result, error) {
-		return b.payInALoop(ctx, n, fmt.Sprintf("replicated-%d", size), to(bank.PayeePhone))
-	})
+	return b.payInALoop(ctx, n, fmt.Sprintf("replicated-%d", size), core.ownAccounts)
 }
 
-// payThroughScheme makes signed payments from a cluster through a simulated scheme, which calls its first node back.
-func (b *bench) payThroughScheme(ctx context.Context, size int) (result, error) {
-	hub, err := b.startScheme(ctx)
-	if err != nil {
-		return result{}, err
-	}
-	defer hub.end()
-	n, err := b.startHubs(ctx, size, hub.settings()...)
-	if err != nil {
-		return result{}, err
-	}
-	defer n.end()
-	if err := hub.admit(ctx, n[0]); err != nil {
-		return result{}, err
-	}
-	return b.withLedgers(ctx, n, func() (result, error) {
-		return b.payInALoop(ctx, n, fmt.Sprintf("replicated-scheme-%d", size), to(payeeOfScheme))
-	})
-}
+const (
+	allRoles    = "[engine, gateway, hub, connectors]"
+	bothTenants = "[" + bank.PayerTenant + ", " + bank.PayeeTenant + "]"
+)
 
 // withLedgers runs a load while this process serves the jobs of the nodes' account systems.
 func (b *bench) withLedgers(ctx context.Context, n nodes, load variant) (p result, err error) {

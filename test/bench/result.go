@@ -12,6 +12,7 @@ type result struct {
 	cpu             float64 // of the servers, ms per unit
 	p50, p99        float64 // ms from start to end
 	logKB, commands float64 // per unit
+	withLegs        float64 // share of the payments
 	refused, failed int
 }
 
@@ -31,7 +32,8 @@ func mean(results []result) (m result) {
 	for _, r := range results {
 		m = result{
 			perSecond: m.perSecond + r.perSecond/n, cpu: m.cpu + r.cpu/n, p50: m.p50 + r.p50/n, p99: m.p99 + r.p99/n,
-			logKB: m.logKB + r.logKB/n, commands: m.commands + r.commands/n, refused: m.refused + r.refused, failed: m.failed + r.failed,
+			logKB: m.logKB + r.logKB/n, commands: m.commands + r.commands/n, withLegs: m.withLegs + r.withLegs/n,
+			refused: m.refused + r.refused, failed: m.failed + r.failed,
 		}
 	}
 	return m
@@ -44,7 +46,7 @@ type variant func() (result, error)
 // mean of each.
 func (b *bench) inTurns(variants ...variant) ([]result, error) {
 	runs := make([][]result, len(variants))
-	for round := range 2 * max(b.runs, 1) {
+	for round := range max(2*b.runs, 1) {
 		for i := range variants {
 			if round%2 == 1 {
 				i = len(variants) - 1 - i

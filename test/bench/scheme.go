@@ -19,7 +19,7 @@ import (
 // payeeOfScheme is a customer of the scheme simulator's own DFSP.
 const payeeOfScheme = "27820000002"
 
-// measureScheme compares payments through a Mojaloop scheme with those of the first release.
+// measureScheme compares payments through a Mojaloop scheme with those of the last release.
 func measureScheme(ctx context.Context, b *bench) error {
 	now, released, err := b.againstRelease(ctx, func(b *bench) (result, error) { return b.payThroughSimulator(ctx) })
 	if err == nil {

@@ -27,7 +27,7 @@ func measureSoak(ctx context.Context, b *bench) error {
 	}
 	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
 	window := max(b.window(b.soak)/soakWindows, time.Second).Round(time.Second)
-	n, err := b.startProduction(ctx, broker.Address, "--roles", "[engine, gateway, hub]", "--hub.tenants", bothTenants,
+	n, err := b.startProduction(ctx, broker.Address, "soak", "--roles", "[engine, gateway, hub]", "--hub.tenants", bothTenants,
 		"--engine.idempotency.retention", window.String(), "--engine.snapshot.interval", window.String())
 	if err != nil {
 		return err

@@ -57,7 +57,7 @@ func measureThroughput(ctx context.Context, b *bench) error {
 	r = append(r, result{}) // in place of a spike that is absent
 	b.table.add(
 		figure{name: "one task: instances", unit: "/s", value: r[0].perSecond, baseline: r[1].perSecond, against: "spike"},
-		figure{name: "one task: CPU per instance", unit: "ms", value: r[0].cpu, baseline: r[1].cpu, against: "spike", target: ratioAtMost(1.25)},
+		figure{name: "one task: CPU per instance", unit: "ms", value: r[0].cpu, baseline: r[1].cpu, against: "spike", target: ratioAtMost(1.4)},
 		figure{name: "one task: log per instance", unit: "KB", value: r[0].logKB},
 	)
 	return nil

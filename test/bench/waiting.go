@@ -67,7 +67,7 @@ func thousands(n int) string {
 	if n >= 1_000_000 {
 		return fmt.Sprintf("%d M", n/1_000_000)
 	}
-	return fmt.Sprintf("%d k", n/1000)
+	return fmt.Sprintf("%g k", float64(n)/1000)
 }
 
 // measureMemory reads the resident memory of `payhub dev` when it has just started and with many instances waiting.
