@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/internal/httpguard"
 	"github.com/payhub/payhub/internal/network"
 	"golang.org/x/net/netutil"
+	"google.golang.org/grpc"
 )
 
 // The names of listeners, as in the addresses file.
@@ -50,6 +51,8 @@ type listeners struct {
 	bound  map[string]net.Listener
 	gossip *gossip.Sockets
 	access *access.Control // set by secure
+	// inProcess spares the node's own gateway client the socket. It is set by startGateway.
+	inProcess grpc.DialOption
 	// routes are those of the HTTP listener. Parts add theirs before serveRoutes.
 	routes *http.ServeMux
 	// draining ends when the first listener stops, so that long polls return.
@@ -59,6 +62,7 @@ type listeners struct {
 
 func newListeners(n *node) *listeners {
 	l := &listeners{node: n, bound: map[string]net.Listener{}, access: &access.Control{}, routes: http.NewServeMux()}
+	l.inProcess = grpc.EmptyDialOption{}
 	l.draining, l.drain = context.WithCancel(context.Background())
 	return l
 }

@@ -41,17 +41,20 @@ func newCallMetrics(r prometheus.Registerer) *callMetrics {
 // GRPCOptions make a gRPC server count its calls. Counters are cached, so a call allocates nothing.
 func (t *Telemetry) GRPCOptions() []grpc.ServerOption {
 	return []grpc.ServerOption{
-		grpc.ChainUnaryInterceptor(func(ctx context.Context, request any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (any, error) {
-			response, err := handler(ctx, request)
-			t.calls.ended(info.FullMethod, err)
-			return response, err
-		}),
+		grpc.ChainUnaryInterceptor(t.CountCall),
 		grpc.ChainStreamInterceptor(func(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) error {
 			err := handler(service, stream)
 			t.calls.ended(info.FullMethod, err)
 			return err
 		}),
 	}
+}
+
+// CountCall is the unary interceptor of GRPCOptions.
+func (t *Telemetry) CountCall(ctx context.Context, request any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (any, error) {
+	response, err := handler(ctx, request)
+	t.calls.ended(info.FullMethod, err)
+	return response, err
 }
 
 func (m *callMetrics) ended(method string, err error) {

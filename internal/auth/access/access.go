@@ -2,7 +2,9 @@
 package access
 
 import (
+	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -20,6 +22,8 @@ import (
 	"github.com/payhub/payhub/internal/httpguard"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
 )
 
 // Options are what Open needs beside the configuration.
@@ -149,6 +153,21 @@ func (a *Control) GRPCOptions() (options []grpc.ServerOption) {
 		options = append(options, a.Guard.ServerOptions()...)
 	}
 	return options
+}
+
+// GuardOwnCall guards a call that reaches the gateway in process. It presents what a connection with OwnCredentials would.
+func (a *Control) GuardOwnCall(ctx context.Context, request any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (any, error) {
+	if a.Guard == nil {
+		return handler(ctx, request)
+	}
+	if a.config.Gateway.Security.Mode == "oidc" {
+		sent, _ := metadata.FromIncomingContext(ctx)
+		ctx = metadata.NewIncomingContext(ctx, metadata.Join(sent, metadata.Pairs("authorization", "Bearer "+a.Guard.ProcessToken())))
+	} else if a.Certificates != nil {
+		state := tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{a.Certificates.Chain()}} // by OwnCredentials
+		ctx = peer.NewContext(ctx, &peer.Peer{AuthInfo: credentials.TLSInfo{State: state}})
+	}
+	return a.Guard.Unary(ctx, request, info, handler)
 }
 
 // OwnCredentials are those with which the hub and the connectors call the gateway of their own process. Under oidc that is a token

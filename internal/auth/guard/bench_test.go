@@ -22,7 +22,7 @@ func BenchmarkCachedToken(b *testing.B) {
 	info, request := &grpc.UnaryServerInfo{FullMethod: gatewaypb.Gateway_CompleteJob_FullMethodName}, &gatewaypb.CompleteJobRequest{}
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, err := g.unary(ctx, request, info, func(context.Context, any) (any, error) { return nil, nil }); err != nil {
+		if _, err := g.Unary(ctx, request, info, func(context.Context, any) (any, error) { return nil, nil }); err != nil {
 			b.Fatal(err)
 		}
 	}

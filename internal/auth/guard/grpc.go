@@ -49,10 +49,11 @@ func remote(ctx context.Context) string {
 
 // ServerOptions guard a gRPC server.
 func (g *Guard) ServerOptions() []grpc.ServerOption {
-	return []grpc.ServerOption{grpc.ChainUnaryInterceptor(g.unary), grpc.ChainStreamInterceptor(g.stream)}
+	return []grpc.ServerOption{grpc.ChainUnaryInterceptor(g.Unary), grpc.ChainStreamInterceptor(g.stream)}
 }
 
-func (g *Guard) unary(ctx context.Context, request any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (any, error) {
+// Unary is the unary interceptor of ServerOptions.
+func (g *Guard) Unary(ctx context.Context, request any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (any, error) {
 	if rule, ok := auth.RPCRules[info.FullMethod]; ok && rule.Public() {
 		return handler(ctx, request)
 	}
