@@ -2,12 +2,14 @@ package ops
 
 import (
 	"context"
+	"encoding/json"
+	"slices"
 	"strings"
 )
 
 // TransfersByID returns the payments and requests that have one of some transaction ids, oldest first and without their steps.
 func TransfersByID(ctx context.Context, s *Store, ids ...string) ([]Transfer, error) {
-	if len(ids) == 0 {
+	if len(ids) == 0 || s.lacksNames(ctx, ids) {
 		return nil, nil
 	}
 	var args []any
@@ -17,6 +19,20 @@ func TransfersByID(ctx context.Context, s *Store, ids ...string) ([]Transfer, er
 	among := "IN (?" + strings.Repeat(", ?", len(ids)-1) + ")"
 	condition := "instance_key IN (SELECT instance_key FROM payment_names WHERE name " + among + ") AND transaction_id " + among
 	return s.transfersWhere(ctx, condition+" ORDER BY started_at, instance_key", append(args, args...))
+}
+
+const anyNamed = "SELECT EXISTS (SELECT 1 FROM json_each(?) AS wanted JOIN payment_names ON name = wanted.value)"
+
+// lacksNames reports whether a SQLite store certainly has no payment under these names. Each new payment asks for ids that are almost
+// never there, and parsing the whole query would cost four times as much as running it. PostgreSQL's driver caches statements itself.
+func (s *Store) lacksNames(ctx context.Context, names []string) bool {
+	if s.anyNamed == nil || slices.ContainsFunc(names, func(name string) bool { return storable(name) != name }) {
+		return false
+	}
+	list, _ := json.Marshal(names) // strings only
+	var found bool
+	err := s.anyNamed.QueryRowContext(ctx, string(list)).Scan(&found)
+	return err == nil && !found // after an error, the whole query reports the cause
 }
 
 // RefundsOf returns the payments with legs that refund a payment, oldest first and without their steps.

@@ -41,6 +41,7 @@ type Store struct {
 	texts      map[string]string
 
 	outlines outlineCache
+	anyNamed *sql.Stmt // see lacksNames; nil at a server
 
 	migrating chan struct{} // holds one while somebody does
 	migrated  atomic.Bool
@@ -78,6 +79,9 @@ func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err 
 	} else {
 		if s.database, err = openSQLite(ctx, address); err != nil {
 			return nil, fmt.Errorf("operations store %s: %w", address, err)
+		}
+		if s.anyNamed, err = s.read.PrepareContext(ctx, anyNamed); err != nil {
+			return nil, errors.Join(fmt.Errorf("operations store %s: %w", address, err), s.read.Close(), s.write.Close())
 		}
 		s.migrated.Store(true)
 	}
