@@ -135,8 +135,26 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 	})
 }
 
+// awaiter is an engine that responds as soon as an instance ends.
+type awaiter interface {
+	Await(ctx context.Context, key sdk.OnceKey, atMost time.Duration) (sdk.InstanceView, error)
+}
+
+// promptEnd is how long a row waits at the engine before it starts to poll.
+const promptEnd = 500 * time.Millisecond
+
 // await looks at a payment until it has ended, for some five seconds: the next steps look at it then.
 func (p payer) await(ctx context.Context, key sdk.OnceKey) (seen rowPayment, err error) {
+	if engine, able := p.engine.(awaiter); able {
+		// Most flows end at once. One that does not is polled, because its payment may be final or stuck before its end.
+		view, err := engine.Await(ctx, key, promptEnd)
+		if err != nil {
+			return seen, err
+		}
+		if seen, err = rowOf(key, view); err != nil || seen.ended || seen.stuck {
+			return seen, err
+		}
+	}
 	for pause := 20 * time.Millisecond; pause < 3*time.Second; pause *= 2 {
 		if !wait(ctx, pause) {
 			return seen, ctx.Err()
@@ -162,6 +180,10 @@ func look(ctx context.Context, engine Engine, key sdk.OnceKey) (rowPayment, erro
 	if err != nil {
 		return rowPayment{}, err
 	}
+	return rowOf(key, view)
+}
+
+func rowOf(key sdk.OnceKey, view sdk.InstanceView) (rowPayment, error) {
 	var v struct {
 		Amount money.Amount `json:"amount"`
 	}
