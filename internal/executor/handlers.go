@@ -2,7 +2,6 @@ package executor
 
 import (
 	"context"
-	"encoding/json"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -24,8 +23,8 @@ type carried struct {
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
-func (c *carried) UnmarshalJSON(text []byte) error {
-	if err := json.Unmarshal(text, &c.journal); err != nil {
+func (c *carried) UnmarshalJSON(text []byte) (err error) {
+	if c.journal, err = payment.Decode[Journal](text); err != nil {
 		return err
 	}
 	c.payment = payment.Fold(c.journal.Entries)

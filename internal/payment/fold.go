@@ -41,8 +41,8 @@ func (p *Payment) apply(e Entry) error {
 	case record.JournalStep:
 		p.applyStep(e)
 	case record.JournalReport:
-		var report Report
-		if err := json.Unmarshal(e.Variables, &report); err != nil {
+		report, err := Decode[Report](e.Variables)
+		if err != nil {
 			return err
 		}
 		return p.applyReport(report, e.At)
@@ -59,7 +59,7 @@ func (p *Payment) apply(e Entry) error {
 
 func (p *Payment) open(e Entry) (err error) {
 	p.History.AcceptedAt = e.At
-	if err := json.Unmarshal(e.Variables, &p.Terms); err != nil {
+	if p.Terms, err = Decode[Terms](e.Variables); err != nil {
 		return err
 	}
 	legs, err := p.Terms.firstLegs()
