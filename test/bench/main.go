@@ -46,7 +46,7 @@ var groups = []group{
 	{"batch", "rows/s of a payroll on the built-in ledgers, against the last release", measureBatch},
 	{"runaway", "payments/s beside a faulty model that never ends", measureRunaway},
 	{"replicated", "Fineract payments/s with three replicas, against one node", measureReplicatedPayments},
-	{"production", "Fineract payments on three nodes with an exporter, at capacity and at half of it: the basis of sizing", measureProduction},
+	{"production", "Fineract payments on three nodes with an exporter, against the last release: the basis of sizing", measureProduction},
 	{"scheme", "payments/s through a simulated Mojaloop scheme, every message signed and checked", measureScheme},
 	{"mojaloop", "the protocol of one Mojaloop payment per side, signed and checked, beside raw RSA", measureMojaloop},
 	{"core", "the pure core alone, without log, state and network", measureCore},
@@ -56,7 +56,7 @@ var groups = []group{
 // summary sets the flags that -summary stands for. Its sizes fit into 15 minutes on two cores.
 var summary = map[string]string{
 	"only":   "payments,guard,scheme,production,replicated,exporters,slow,batch,history,throughput",
-	"window": "7s", "rows": "10000", "finished": "30000",
+	"window": "7s", "rows": "10000", "finished": "20000",
 }
 
 func main() {
