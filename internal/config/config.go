@@ -177,6 +177,8 @@ type Hub struct {
 	Key string `koanf:"key"`
 	// JobWait is how long payments that were taken may wait for workers before new ones are refused; 0 is any time.
 	JobWait time.Duration `koanf:"jobWait"`
+	// MaxJobs is how many jobs of one money task a node runs at a time for one account system or rail.
+	MaxJobs int `koanf:"maxJobs"`
 	// DefaultFlows selects the flow of a tenant that binds none: legs (payment-between-accounts) or released (local-transfer). Empty
 	// selects legs, unless local-transfer was replaced by a copy or outside workers may serve the tenants' account systems.
 	DefaultFlows string `koanf:"defaultFlows"`

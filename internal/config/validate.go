@@ -57,6 +57,9 @@ func (l *Loaded) validate() error {
 	if e.Flush.Interval <= 0 {
 		refuse("engine.flush.interval", "is %s: must be more than 0", e.Flush)
 	}
+	if l.Hub.MaxJobs < 1 || l.Hub.MaxJobs > 10_000 {
+		refuse("hub.maxJobs", "is %d: must be from 1 to 10000", l.Hub.MaxJobs)
+	}
 	if l.Hub.JobWait < 0 {
 		refuse("hub.jobWait", "is %s: must not be negative", l.Hub.JobWait)
 	}

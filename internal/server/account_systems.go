@@ -127,6 +127,9 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 		return nil, err
 	}
 	steps := executor.Handlers()
+	for i, step := range steps {
+		steps[i] = step.With(sdk.MaxJobs(h.Hub.MaxJobs))
+	}
 	systems = fenced(h, systems)
 	handlers := jobs.Handlers(systems)
 	for i, handler := range handlers {

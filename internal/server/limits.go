@@ -23,9 +23,13 @@ func (l *lifecycle) limitedClient(tenant string, c config.Limits, security *tls.
 	}
 }
 
+// maxIdleConns covers the concurrent calls to a slow system. A transport keeps only connections that it has needed.
+const maxIdleConns = 1024
+
 // PooledTransport keeps enough idle connections for concurrent jobs; the default keeps two.
 func PooledTransport(security *tls.Config) *http.Transport {
 	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.TLSClientConfig, transport.MaxIdleConnsPerHost = security, 64
+	transport.TLSClientConfig = security
+	transport.MaxIdleConns, transport.MaxIdleConnsPerHost = maxIdleConns, maxIdleConns
 	return transport
 }

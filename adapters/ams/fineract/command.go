@@ -149,9 +149,11 @@ func failed(err error) ams.Outcome[wire.Reply] {
 }
 
 // accountLocks serialise this process's writes to an account. Of concurrent ones, all but one lose against Fineract's optimistic lock.
-type accountLocks [256]chan struct{}
+// Accounts share a slot by their hash, so there must be many more slots than writes under way to a slow Fineract.
+type accountLocks []chan struct{}
 
-func newAccountLocks() (locks accountLocks) {
+func newAccountLocks() accountLocks {
+	locks := make(accountLocks, 4096)
 	for i := range locks {
 		locks[i] = make(chan struct{}, 1)
 	}
@@ -159,7 +161,7 @@ func newAccountLocks() (locks accountLocks) {
 }
 
 // lock takes its slots in their order, so that two transfers in opposite directions cannot wait for each other.
-func (l *accountLocks) lock(ctx context.Context, accounts []ams.Account) (unlock func(), err error) {
+func (l accountLocks) lock(ctx context.Context, accounts []ams.Account) (unlock func(), err error) {
 	var slots, taken []uint32
 	for _, account := range accounts {
 		slots = append(slots, crc32.ChecksumIEEE([]byte(account))%uint32(len(l)))
