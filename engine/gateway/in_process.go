@@ -14,11 +14,11 @@ import (
 )
 
 // InProcess returns the option with which a client in this process makes its unary calls without the socket. Streams still use the
-// client's connection, which must lead to this gateway.
+// client's connection, which must lead to the same gateway.
 //
 // Config.Options do not apply to such a call. It passes the interceptors instead, with a context that has the caller's deadline and
 // metadata and none of its other values. Messages are encoded as on the wire, so both sides keep their own copies.
-func (s *Server) InProcess(interceptors ...grpc.UnaryServerInterceptor) grpc.DialOption {
+func InProcess(s *Server, interceptors ...grpc.UnaryServerInterceptor) grpc.DialOption {
 	handlers := map[string]grpc.MethodHandler{}
 	for _, service := range []*grpc.ServiceDesc{&gatewaypb.Gateway_ServiceDesc, &enginepb.Engine_ServiceDesc} {
 		for _, method := range service.Methods {
@@ -33,7 +33,7 @@ func (s *Server) InProcess(interceptors ...grpc.UnaryServerInterceptor) grpc.Dia
 		ctx context.Context, method string, request, response any, conn *grpc.ClientConn, remote grpc.UnaryInvoker, options ...grpc.CallOption,
 	) error {
 		handler := handlers[method]
-		if handler == nil || s.hasStopped() {
+		if handler == nil || isClosed(s.stopped) {
 			return remote(ctx, method, request, response, conn, options...)
 		}
 		if err := ctx.Err(); err != nil {
@@ -49,9 +49,9 @@ func (s *Server) InProcess(interceptors ...grpc.UnaryServerInterceptor) grpc.Dia
 	})
 }
 
-func (s *Server) hasStopped() bool {
+func isClosed(c <-chan struct{}) bool {
 	select {
-	case <-s.stopped:
+	case <-c:
 		return true
 	default:
 		return false

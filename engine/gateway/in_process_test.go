@@ -37,7 +37,7 @@ const firstKey = 1 << 51
 func TestACallInProcessEndsAsOneOverTheSocket(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := serve(t, Config{Router: completingRouter(), MaxMessageSize: 100})
-		local := gatewaypb.NewGatewayClient(g.dial(t, g.InProcess()))
+		local := gatewaypb.NewGatewayClient(g.dial(t, InProcess(g.Server)))
 		for want, request := range map[codes.Code]*gatewaypb.CompleteJobRequest{
 			codes.OK:               {JobKey: firstKey + 1},
 			codes.DeadlineExceeded: {JobKey: firstKey + 2},
@@ -72,7 +72,7 @@ func TestACallInProcessPassesItsInterceptorsWithMetadataAlone(t *testing.T) {
 	deny := func(context.Context, any, *grpc.UnaryServerInfo, grpc.UnaryHandler) (any, error) {
 		return nil, status.Error(codes.PermissionDenied, "denied")
 	}
-	local := gatewaypb.NewGatewayClient(g.dial(t, g.InProcess(observe, deny)))
+	local := gatewaypb.NewGatewayClient(g.dial(t, InProcess(g.Server, observe, deny)))
 	ctx := metadata.AppendToOutgoingContext(context.WithValue(t.Context(), callerKey{}, "operator"), "sent", "value")
 
 	_, err := local.CompleteJob(ctx, &gatewaypb.CompleteJobRequest{JobKey: firstKey + 1})
@@ -83,6 +83,9 @@ func TestACallInProcessPassesItsInterceptorsWithMetadataAlone(t *testing.T) {
 		t.Errorf("the interceptor saw %q, want %q", seen, want)
 	}
 
+	if _, err := g.client.CompleteJob(ctx, &gatewaypb.CompleteJobRequest{JobKey: firstKey + 1}); err != nil {
+		t.Errorf("over the socket, which has other interceptors: %v", err)
+	}
 	g.Stop(t.Context())
 	if _, err := local.CompleteJob(ctx, &gatewaypb.CompleteJobRequest{JobKey: firstKey + 1}); status.Code(err) != codes.Unavailable {
 		t.Errorf("after the gateway has stopped: %v", err)

@@ -9,7 +9,7 @@ import (
 
 // TransfersByID returns the payments and requests that have one of some transaction ids, oldest first and without their steps.
 func TransfersByID(ctx context.Context, s *Store, ids ...string) ([]Transfer, error) {
-	if len(ids) == 0 || s.lacksNames(ctx, ids) {
+	if len(ids) == 0 || lacksNames(ctx, s, ids) {
 		return nil, nil
 	}
 	var args []any
@@ -25,7 +25,7 @@ const anyNamed = "SELECT EXISTS (SELECT 1 FROM json_each(?) AS wanted JOIN payme
 
 // lacksNames reports whether a SQLite store certainly has no payment under these names. Each new payment asks for ids that are almost
 // never there, and parsing the whole query would cost four times as much as running it. PostgreSQL's driver caches statements itself.
-func (s *Store) lacksNames(ctx context.Context, names []string) bool {
+func lacksNames(ctx context.Context, s *Store, names []string) bool {
 	if s.anyNamed == nil || slices.ContainsFunc(names, func(name string) bool { return storable(name) != name }) {
 		return false
 	}

@@ -24,10 +24,10 @@ func measureBatch(ctx context.Context, b *bench) error {
 	if err != nil {
 		return err
 	}
-	name := "payroll of " + thousands(rows)
+	name, against := "payroll of "+thousands(rows), "release"
 	b.table.add(
-		figure{name: name + ": rows", unit: "/s", value: now.perSecond, baseline: released.perSecond, against: "release", target: ratioAtLeast(4)},
-		figure{name: name + ": CPU per row", unit: "ms", value: now.cpu, baseline: released.cpu, against: "release"},
+		figure{name: name + ": rows", unit: "/s", value: now.perSecond, baseline: released.perSecond, against: against, target: ratioAtLeast(4)},
+		figure{name: name + ": CPU per row", unit: "ms", value: now.cpu, baseline: released.cpu, against: against},
 	)
 	return nil
 }
@@ -70,7 +70,8 @@ func batchOf(id string, rows int) ([]byte, error) {
 	all := make([]map[string]any, rows)
 	for i := range all {
 		all[i] = map[string]any{
-			"requestId": fmt.Sprint(id, "-", i), "debitParty": party(bank.PayerPhone), "creditParty": party(bank.PayeePhone), "amount": "0.01", "currency": "USD",
+			"requestId": fmt.Sprint(id, "-", i), "debitParty": party(bank.PayerPhone), "creditParty": party(bank.PayeePhone),
+			"amount": "0.01", "currency": "USD",
 		}
 	}
 	return json.Marshal(all)

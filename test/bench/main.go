@@ -61,7 +61,7 @@ var summary = map[string]string{
 
 func main() {
 	var o options
-	flag.BoolFunc("summary", "measure the figures of payments at small sizes; flags after it override its groups and sizes", func(string) error {
+	flag.BoolFunc("summary", "measure payments at small sizes; flags after it override its groups and sizes", func(string) error {
 		var errs []error
 		for name, value := range summary {
 			errs = append(errs, flag.Set(name, value))

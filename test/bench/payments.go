@@ -27,7 +27,9 @@ func measurePayments(ctx context.Context, b *bench) error {
 		return err
 	}
 	b.table.add(paymentFigures("local payment", r[0], r[1], ratioAtMost(0.4), atMost(12))...)
-	b.table.add(figure{name: "local payment: CPU", unit: "ms", value: r[0].cpu, baseline: r[2].cpu, against: "four tasks", target: ratioAtMost(3)})
+	b.table.add(figure{
+		name: "local payment: CPU", unit: "ms", value: r[0].cpu, baseline: r[2].cpu, against: "four tasks", target: ratioAtMost(3),
+	})
 	s, err := b.startPayhub(ctx, "dev")
 	if err != nil {
 		return err
