@@ -18,6 +18,9 @@ func (s *Server) postBulkTransfer(r *request) *fspiop.Error {
 	if problem := differ(ids, "individualTransfers", "transferId"); problem != nil {
 		return problem
 	}
+	if FromHub(s.HubIDs, r.Source) { // Mojaloop's switch forwards a bulk under its own name, and the response goes to the payer
+		r.Source = body.PayerFSP
+	}
 	var quote bulk
 	_, found, problem := s.find(r, contract.APISchemeBulkQuotes, body.BulkQuoteID, &quote)
 	if problem != nil {

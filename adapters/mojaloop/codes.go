@@ -43,9 +43,18 @@ func contractCode(code string) contract.Code {
 		return contract.CodePayerRejected
 	case fspiop.CodeExpired, fspiop.CodeQuoteExpired, fspiop.CodeTransferExpired, fspiop.CodeServerTimedOut:
 		return contract.CodeTimeout
+	case fspiop.CodeCommunicationError, fspiop.CodeDestinationCommunication:
+		return contract.CodePayeeUnreachable
+	case fspiop.CodeInvalidSignature:
+		return contract.CodeInvalidSignature
 	}
-	if len(code) == 4 && code[1] == '2' && (code[0] == '4' || code[0] == '5') {
+	switch {
+	case len(code) != 4:
+		return contract.CodeOther
+	case code[:2] == "42", code[:2] == "52":
 		return contract.CodeLimitExceeded
+	case code[0] == '5':
+		return contract.CodePayeeRejected
 	}
 	return contract.CodeOther
 }
@@ -61,6 +70,22 @@ func rejection(code string) contract.SchemeResult {
 		Result:     contract.Result{Outcome: contract.Rejected, Code: contractCode(code), Reason: reasonOf(code), Source: contract.SourceScheme},
 		SchemeCode: code,
 	}
+}
+
+// rejectionIn is rejection for an error callback, whose meaning also depends on its resource and sender. It counts those that report
+// the tenant's net debit cap.
+func (p *Participant) rejectionIn(resource fspiop.Resource, source, code string) contract.SchemeResult {
+	why := rejection(code)
+	reserves := resource == fspiop.Transfers || resource == fspiop.FXTransfers
+	position := code == fspiop.CodePayerLimit || code == fspiop.CodePayerLiquidity
+	if reserves && position && FromHub(p.HubIDs, source) {
+		why.Code = contract.CodeDebitCapReached
+		why.Reason = "the scheme responded with error " + code + ": this institution's net debit cap or liquidity at the scheme is used up"
+		if p.DebitCapReached != nil {
+			p.DebitCapReached()
+		}
+	}
+	return why
 }
 
 // final says whether an error ends a transfer whichever request it answers: expired, or refused by payer or payee.

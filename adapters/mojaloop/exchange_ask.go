@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"slices"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -12,9 +14,27 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
+// FXProvider is a participant that converts currencies.
+type FXProvider struct {
+	FSPID string
+	// Currencies are those that it converts between; empty is all.
+	Currencies []string
+}
+
+// FXProviderFor returns the fspId of the first configured provider that converts between two currencies, or "" if there is none.
+func (p *Participant) FXProviderFor(source, target string) string {
+	for _, provider := range p.FXProviders {
+		both := slices.Contains(provider.Currencies, source) && slices.Contains(provider.Currencies, target)
+		if both || len(provider.Currencies) == 0 {
+			return provider.FSPID
+		}
+	}
+	return ""
+}
+
 // exchangeAsk serves contract.JobExchangeAsk: ask who exchanges two currencies, then that institution what the payment costs. The ids
 // derive from the transaction: a repeat sends the same bytes.
-func exchangeAsk(all Participants, engine Keys) sdk.Handler {
+func exchangeAsk(all Participants, engine JobEngine) sdk.Handler {
 	return serve(all, contract.JobExchangeAsk, func(r contract.ExchangeAsk) string { return r.Tenant },
 		func(ctx context.Context, t task[contract.ExchangeAsk]) sdk.Outcome[answer] {
 			r := t.request
@@ -24,10 +44,7 @@ func exchangeAsk(all Participants, engine Keys) sdk.Handler {
 			}
 			result := contract.SchemeResult{QuoteID: ids.request}
 			if r.Provider == "" {
-				return t.deliver(ctx, message{
-					method: http.MethodGet, resource: fspiop.Services, version: fspiop.V2_0,
-					path: "/FXP/" + url.PathEscape(r.PayerCurrency) + "/" + url.PathEscape(r.Amount.Currency),
-				}, result)
+				return findProvider(ctx, t, engine, result)
 			}
 			until, err := pointInTime(r.Until)
 			if err != nil {
@@ -46,6 +63,36 @@ func exchangeAsk(all Participants, engine Keys) sdk.Handler {
 			}, result)
 		})
 }
+
+// findProvider queries the scheme for a provider, unless one is configured. The flow waits for the scheme's callback in both cases, so a
+// configured provider is published as that message.
+func findProvider(ctx context.Context, t task[contract.ExchangeAsk], engine JobEngine, result contract.SchemeResult) sdk.Outcome[answer] {
+	source, target := t.request.PayerCurrency, t.request.Amount.Currency
+	path := "FXP/" + url.PathEscape(source) + "/" + url.PathEscape(target)
+	provider := t.FXProviderFor(source, target)
+	if provider == "" {
+		what, err := t.send(ctx, message{method: http.MethodGet, resource: fspiop.Services, version: fspiop.V2_0, path: "/" + path})
+		if what == refused {
+			result.Result = contract.Result{
+				Outcome: contract.Rejected, Code: contract.CodeCurrencyMismatch, Source: contract.SourceScheme,
+				Reason: "the switch does not list currency providers, and mojaloop.fxProviders has none for " + source + " and " + target,
+			}
+			return sdk.Done(answer{Result: result})
+		}
+		return t.said(what, err, result)
+	}
+	err := engine.Publish(ctx, sdk.Message{
+		Name: contract.MessageServices, CorrelationKey: contract.SchemeKey(t.Tenant, path), TimeToLive: providerTTL,
+		Variables: map[string]contract.SchemeAnswer{contract.VarAnswer: {Outcome: contract.Done, FSP: provider}},
+	})
+	if err != nil {
+		return sdk.NotSent[answer](err)
+	}
+	return t.said(accepted, nil, result)
+}
+
+// providerTTL is how long a configured provider's message is kept for the flow, which subscribes when the job ends.
+const providerTTL = 5 * time.Second
 
 // exchangeID are the ids of an exchange of currencies: of the question for its rate, and its own.
 type exchangeID struct{ request, conversion string }

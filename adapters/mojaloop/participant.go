@@ -52,6 +52,11 @@ type Options struct {
 	// also to those that want a password. An error says that it may not have been sent.
 	SendPassword func(context.Context, Password) error
 
+	// FXProviders are used before the scheme is queried for one.
+	FXProviders []FXProvider
+	// DebitCapReached is called for each transfer that the switch rejects for the tenant's net debit cap or liquidity. It may be nil.
+	DebitCapReached func()
+
 	Flows Flows
 	Times contract.Times   // limits that what the scheme starts begins with
 	Log   *slog.Logger     // nil is slog.Default()

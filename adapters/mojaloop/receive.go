@@ -124,7 +124,11 @@ func (s *Server) putError(r *request) *fspiop.Error {
 		return problem
 	}
 	code := body.ErrorInformation.ErrorCode
-	why := rejection(code)
+	if s.unverifiable(r.Request, r.Path) {
+		s.Log.Warn("the switch sent an unsigned error about a request to pay; the flow will query the payer's DFSP", "id", r.ids[0], "code", code)
+		return nil
+	}
+	why := s.rejectionIn(r.Resource, r.Source, code)
 	read := r.Resource == fspiop.Parties || len(r.ids) > 1
 	notFound := code == fspiop.CodeTransferNotFound || code == fspiop.CodeBulkTransferNotFound
 	return s.receive(r, callback{

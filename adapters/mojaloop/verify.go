@@ -8,9 +8,9 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 )
 
-// verify checks a request's signature, with the two deviations of Mojaloop's own software.
+// verify checks a request's signature, with the deviations of Mojaloop's own software.
 func (s *Server) verify(r *http.Request, uri string, path fspiop.Path, body []byte) error {
-	if s.VerifyKeys == nil || !jws.MustSign(r.Method) {
+	if s.VerifyKeys == nil || !jws.MustSign(r.Method) || s.unverifiable(r, path) {
 		return nil
 	}
 	// The reference SDK does not sign PUT /parties by default. A signature that is there is still verified.
@@ -18,16 +18,34 @@ func (s *Server) verify(r *http.Request, uri string, path fspiop.Path, body []by
 		return nil
 	}
 	err := jws.Verify(s.VerifyKeys, r.Method, uri, r.Header, body)
-	if err == nil || path.Resource != fspiop.Participants || !FromHub(s.HubIDs, r.Header.Get(fspiop.HeaderSource)) {
+	if err == nil || !FromHub(s.HubIDs, r.Header.Get(fspiop.HeaderSource)) {
 		return err
 	}
-	// The account lookup service signs its callback with the URI of the request that it responds to.
-	requested := strings.TrimSuffix(uri, "/error")
-	if len(path.Rest) == 1 {
-		requested = "/" + string(fspiop.Participants)
-	}
-	if jws.Verify(s.VerifyKeys, r.Method, requested, r.Header, body) == nil {
+	if jws.Verify(s.VerifyKeys, r.Method, switchURI(r, uri, path), r.Header, body) == nil {
 		return nil
 	}
 	return err
+}
+
+// switchURI is the URI with which Mojaloop's services sign a callback to uri. The bulk adapter includes the path of our endpoint. The
+// lookup service leaves out a part, and none of its callbacks can move money.
+func switchURI(r *http.Request, uri string, path fspiop.Path) string {
+	switch {
+	case path.Resource == fspiop.BulkTransfers && strings.HasSuffix(r.Header.Get(fspiop.HeaderURI), uri):
+		return r.Header.Get(fspiop.HeaderURI)
+	case path.Resource == fspiop.Participants && len(path.Rest) == 1:
+		return "/" + string(fspiop.Participants)
+	case path.Resource == fspiop.Participants:
+		return strings.TrimSuffix(uri, "/error")
+	case path.Resource == fspiop.Parties && path.IsError && len(path.Rest) == 3:
+		return strings.TrimSuffix(uri, path.Rest[2]+"/error") + "/error" // the sub-id is empty
+	}
+	return uri
+}
+
+// unverifiable reports whether a request is the switch's error about a request to pay, which Mojaloop's service does not sign. Such an
+// error is acknowledged and decides nothing: the flow queries the payer's DFSP, whose response is signed.
+func (s *Server) unverifiable(r *http.Request, path fspiop.Path) bool {
+	return s.VerifyKeys != nil && path.Resource == fspiop.TransactionRequests && path.IsError &&
+		r.Header.Get(fspiop.HeaderSignature) == "" && FromHub(s.HubIDs, r.Header.Get(fspiop.HeaderSource))
 }

@@ -36,6 +36,22 @@ tests:
               description: Automatic queries have not resolved these payments for ten minutes. An operator must decide.
               runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentsindoubt
 
+  - name: the first rejection for the net debit cap fires at once
+    interval: 1m
+    input_series:
+      - {series: 'payhub_mojaloop_debit_cap_rejections_total{tenant="greenbank", instance="a"}', values: '0x10 1x30'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: DebitCapReached}
+      - eval_time: 12m
+        alertname: DebitCapReached
+        exp_alerts:
+          - exp_labels: {tenant: greenbank, severity: critical}
+            exp_annotations:
+              summary: greenbank has reached its net debit cap at the Mojaloop scheme
+              description: The switch rejects outgoing payments until the position is settled or funded.
+              runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#debitcapreached
+      - {eval_time: 30m, alertname: DebitCapReached}
+
   - name: a partition is without a leader only when no node leads it
     interval: 1m
     input_series:

@@ -93,6 +93,14 @@ groups:
           summary: 'The rail {{ $labels.rail }} of {{ $labels.tenant }} is low on float'
           description: 'Its payouts stop when the float is empty.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#railbalancelow
+      - alert: DebitCapReached
+        expr: 'sum by (tenant) (increase(payhub_mojaloop_debit_cap_rejections_total[10m])) > 0'
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.tenant }} has reached its net debit cap at the Mojaloop scheme'
+          description: 'The switch rejects outgoing payments until the position is settled or funded.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#debitcapreached
   - name: payhub-engine
     rules:
       - alert: IncidentsOpen

@@ -29,12 +29,20 @@ const (
 	CodeOther             Code = "OTHER"              // see Reason
 )
 
-// Codes lists every code.
+// The codes of a payment that a scheme rejected for a cause outside the two accounts.
+const (
+	CodePayeeUnreachable Code = "PAYEE_UNREACHABLE" // the scheme could not reach the payee's institution
+	CodeInvalidSignature Code = "INVALID_SIGNATURE" // the switch or the other institution rejected our signature
+	CodeDebitCapReached  Code = "DEBIT_CAP_REACHED" // the tenant's own net debit cap or liquidity at the scheme is used up
+)
+
+// Codes lists every code. The operations API numbers them by their position, so new ones go at the end.
 func Codes() []Code {
 	return []Code{
 		CodePartyNotFound, CodeAccountNotFound, CodeAccountClosed, CodeAccountFrozen, CodeCurrencyMismatch,
 		CodeInsufficientFunds, CodeHoldNotFound, CodeHoldBooked, CodeHoldReleased, CodeAmountOverHold,
 		CodeOriginalNotFound, CodeAlreadyReversed, CodeNotReversible, CodeReferenceConflict, CodeInvalidRequest,
 		CodeLimitExceeded, CodeUnsupported, CodeUnknownTenant, CodeTimeout, CodePayerRejected, CodeOther,
+		CodePayeeUnreachable, CodeInvalidSignature, CodeDebitCapReached,
 	}
 }

@@ -31,7 +31,7 @@ const SourceHook = "hook"
 const (
 	CodeScreeningRejected Code = "SCREENING_REJECTED"
 	CodeOverLimit         Code = "OVER_LIMIT"
-	CodePayeeRejected     Code = "PAYEE_REJECTED" // by a hook of the payee's tenant, whose reason the payer does not learn
+	CodePayeeRejected     Code = "PAYEE_REJECTED" // by the payee's institution or its hook, whose reason the payer does not learn
 	CodeHookFailed        Code = "HOOK_FAILED"    // a hook returned no valid result
 )
 

@@ -53,6 +53,8 @@ type LookupResult struct {
 	Result
 	Account string `json:"account,omitempty" doc:"the account system's id of the account"`
 	Name    string `json:"name,omitempty" doc:"the holder's name (personal data)"`
+	// Currency is left out if the request named one, because the account then has that currency.
+	Currency string `json:"currency,omitempty" doc:"the account's currency, if the request named none"`
 }
 
 // QuoteRequest asks the payee's account system whether an amount may arrive and what it charges its customer for it.

@@ -8,7 +8,7 @@ const (
 	categorySystem     = "System"
 )
 
-// Codes of problems: those of Payment Hub EE's PaymentHubError that this API answers with, and one of our own (Forbidden);
+// Codes of problems: those of Payment Hub EE's PaymentHubError that this API answers with, and two of our own;
 // codes of reasons why a payment was aborted are in the same table.
 const (
 	codeMissing      = "MandatoryValueNotSupplied"
@@ -33,6 +33,7 @@ const (
 	codeForbidden    = "Forbidden"
 	codePayerUnknown = "PayerNotFound"
 	codePayeeUnknown = "PayeeNotFound"
+	codeDebitCap     = "PayerFspDebitCapReached"
 )
 
 // categories is the one table of codes. A code that is not in it is a mistake of the program, which a test finds.
@@ -53,6 +54,7 @@ var categories = map[string]string{
 	"GenericPayerError": categoryInterop, "PayerFSPTransactionTypeInvalid": categoryInterop,
 	"PayerInsufficientBalance": categoryInterop, "PayeeCurrencyInvalid": categoryInterop, "PayeeUnauthorized": categoryInterop,
 	"PayeeFSPTransactionTypeInvalid": categoryInterop, codePayerFSP: categoryInterop, codePayeeFSP: categoryInterop,
+	codeDebitCap: categoryInterop,
 
 	"JWSVerificationServerError": categorySystem, codeForbidden: categorySystem,
 }

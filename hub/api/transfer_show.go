@@ -240,6 +240,14 @@ func errorCode(s contract.Status) string {
 		return "ServiceDenied"
 	case contract.CodeTimeout:
 		return "TimeOut"
+	case contract.CodePayeeRejected:
+		return string(contract.CodePayeeRejected) // the same as from a hook of a payee on this hub
+	case contract.CodePayeeUnreachable:
+		return "DestinationCommunicationError"
+	case contract.CodeInvalidSignature:
+		return codeSignature
+	case contract.CodeDebitCapReached:
+		return codeDebitCap
 	}
 	return side("GenericPayerError", "ExtGenericServerError")
 }

@@ -41,6 +41,9 @@ var errorTexts = map[contract.Code]struct {
 	contract.CodeUnknownTenant:     {"no account system is configured for this tenant", false},
 	contract.CodeTimeout:           {"the operation timed out and can no longer take effect", true},
 	contract.CodePayerRejected:     {"the payer declined", false},
+	contract.CodePayeeUnreachable:  {"the scheme could not reach the payee's institution", true},
+	contract.CodeInvalidSignature:  {"the scheme or the other institution rejected the tenant's signature", true},
+	contract.CodeDebitCapReached:   {"the tenant's net debit cap or liquidity at the scheme is used up", true},
 	contract.CodeOther:             {"see the payment's reason", false},
 }
 

@@ -225,10 +225,20 @@ type Mojaloop struct {
 	Reserve bool `koanf:"reserve"`
 	// MaxFeePercent is the highest fee that a payee's DFSP may add to a RECEIVE amount, in percent of it; 0 is 10.
 	MaxFeePercent int `koanf:"maxFeePercent"`
+	// FXProviders are the participants that convert currencies, in order of preference; without a match the switch is queried for one.
+	FXProviders []FXProvider `koanf:"fxProviders"`
 	// Expiry is the time until an outgoing transfer expires (expirySeconds); 0 is 30 s.
 	Expiry time.Duration `koanf:"expiry"`
 	// Passwords is the webhook that delivers one-time passwords to payers, signed with connectors.webhook.key; empty disables them.
 	Passwords string `koanf:"passwords"`
+}
+
+// FXProvider is a participant of a Mojaloop scheme that converts currencies.
+type FXProvider struct {
+	// FSPID is the provider's name in the scheme.
+	FSPID string `koanf:"fspId"`
+	// Currencies are those that it converts between; empty is all.
+	Currencies []string `koanf:"currencies"`
 }
 
 // GSMA is a mobile money provider with the GSMA Mobile Money API.
@@ -308,6 +318,11 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("mojaloop.version", t.Mojaloop.Version, "1.0", "1.1", "2.0")
 		choice("mojaloop.flows", t.Mojaloop.Flows, "payhub", "phee")
 		choice("mojaloop.ilp", t.Mojaloop.ILP, "v1", "v4")
+		for _, provider := range t.Mojaloop.FXProviders {
+			if provider.FSPID == "" || len(provider.Currencies) == 1 {
+				refuse("hub.tenants", "has a tenant %q with an invalid entry in mojaloop.fxProviders: each needs an fspId, and no or at least two currencies", t.ID)
+			}
+		}
 		choice("callbacks.method", t.Callbacks.Method, "POST", "PUT")
 		choice("signature.mode", t.Signature.Mode, "off", "phee-v1", "jws")
 		t.Reconciliation.validate(t.ID, refuse)

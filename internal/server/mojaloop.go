@@ -117,6 +117,12 @@ func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
 			PasswordEntry: flows.MojaloopPasswordEntry, Bulk: flows.MojaloopBulk,
 		},
 	}
+	if n.telemetry != nil { // a check of the configuration has none
+		o.DebitCapReached = n.telemetry.DebitCapRejections(t.ID)
+	}
+	for _, provider := range m.FXProviders {
+		o.FXProviders = append(o.FXProviders, mojaloop.FXProvider(provider))
+	}
 	if m.ILP == "v4" {
 		o.ILP = ilp.V4
 	}

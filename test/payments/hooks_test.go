@@ -210,7 +210,7 @@ func TestAFlowThatSkipsTheHooksMovesNoMoney(t *testing.T) {
 }
 
 func TestThePayeesScreeningHookDecides(t *testing.T) {
-	for scheme, rejected := range map[string]string{"local": "ABORTED PAYEE_REJECTED", "mojaloop": "ABORTED ExtGenericServerError"} {
+	for scheme, rejected := range map[string]string{"local": "ABORTED PAYEE_REJECTED", "mojaloop": "ABORTED PAYEE_REJECTED"} {
 		hubtest.Run(t, scheme, func(t *testing.T) {
 			h := startHooks(t, "scheme: "+scheme, "scheme: "+scheme+", hooks: {payee: {screening: {process: screen}}}")
 			h.deployWorkerHook("screen")

@@ -26,9 +26,11 @@ func Lookup(systems Systems) sdk.Handler {
 			return reportRead(call(ctx, systems, request.Tenant, func(ctx context.Context, system ams.System) ams.Outcome[ams.Party] {
 				return lookUp(ctx, system, request)
 			}), func(party ams.Party) answer {
-				return answer{Result: contract.LookupResult{
-					Result: contract.Result{Outcome: contract.Done}, Account: string(party.Account), Name: party.Name,
-				}}
+				found := contract.LookupResult{Result: contract.Result{Outcome: contract.Done}, Account: string(party.Account), Name: party.Name}
+				if request.Currency == "" {
+					found.Currency = string(party.Currency)
+				}
+				return answer{Result: found}
 			})
 		},
 		OnRejected: func(r sdk.Rejection) answer { return answer{Result: contract.LookupResult{Result: rejected(r)}} },
