@@ -85,7 +85,8 @@ func (h *Hub) prepareBulk(now time.Time, in incoming) *fspiop.Error {
 		h.order = append(h.order, t.ID)
 	}
 	h.at(expiration.Add(h.options.Grace), func(now time.Time) { h.expireBulk(now, b) })
-	h.send(now, b.payee, in.Message)
+	// Mojaloop's switch forwards a bulk under its own name.
+	h.send(now, b.payee, h.own(now, http.MethodPost, in.Path, in.headers.Version, b.payee, body))
 	return nil
 }
 
@@ -96,7 +97,7 @@ func (h *Hub) reserve(t *Transfer) *fspiop.Error {
 		return fspiop.NewError(fspiop.CodeValidation, "transferAmount: "+err.Error())
 	}
 	if !h.positions.affords(t.debtor(), t.value) {
-		return fspiop.NewError(fspiop.CodePayerLiquidity, "")
+		return fspiop.NewError(fspiop.CodePayerLimit, "")
 	}
 	if err := h.positions.reserve(t.debtor(), t.value); err != nil {
 		return fspiop.NewError(fspiop.CodePayerLiquidity, err.Error())

@@ -92,7 +92,7 @@ func (h *Hub) prepareExchange(now time.Time, in incoming) *fspiop.Error {
 	case !expiration.After(now):
 		problem = fspiop.NewError(fspiop.CodeTransferExpired, "")
 	case !h.positions.affords(in.from(), source), h.positions.reserve(in.from(), source) != nil:
-		problem = fspiop.NewError(fspiop.CodePayerLiquidity, "")
+		problem = fspiop.NewError(fspiop.CodePayerLimit, "")
 	}
 	if problem != nil {
 		h.refuse(now, in, uri, problem)

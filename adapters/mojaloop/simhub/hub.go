@@ -37,6 +37,8 @@ type Options struct {
 	Key crypto.Signer
 	// Grace is how long after a transfer's expiration the hub still waits; default 0.
 	Grace time.Duration
+	// CoreOnly responds with 404 to /services and /transactions, which none of Mojaloop's core services has.
+	CoreOnly bool
 }
 
 // Hub is a simulated scheme. It is safe for concurrent use.
@@ -64,6 +66,7 @@ type Hub struct {
 type outgoing struct {
 	to      Participant
 	message Message
+	then    func(now time.Time) // runs under the lock if the participant accepts the message; may be nil
 }
 
 // New sets up a scheme without participants. The error says why no key could be made.

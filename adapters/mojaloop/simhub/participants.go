@@ -31,7 +31,12 @@ func (h *Hub) participants(now time.Time, in incoming) *fspiop.Error {
 			return fspiop.NewError(fspiop.CodeAddPartyInformation, "fspId is not the fspiop-source: an FSP registers its own parties")
 		}
 		h.book.bind(key, body.FSPID)
-		holder, known = body.FSPID, true
+		parts := strings.SplitN(key, "/", 3)
+		party := fspiop.PartyIDInfo{PartyIDType: parts[0], PartyIdentifier: parts[1], PartySubIDOrType: parts[2], FSPID: body.FSPID}
+		// Mojaloop's lookup service responds with a list that no version of the API defines.
+		list := map[string][]fspiop.PartyIDInfo{"partyList": {party}}
+		h.send(now, in.from(), h.own(now, http.MethodPut, in.uri(), in.headers.Accept, in.from(), list))
+		return nil
 	case http.MethodDelete:
 		if known && holder == in.from() {
 			h.book.unbind(key)

@@ -84,7 +84,7 @@ func (p positions) after(payer, payee string, amount money.Amount) (less, more m
 	return less, more, err
 }
 
-// SetNetDebitCap limits what an FSP may owe in a currency; transfers beyond it are refused with 4001.
+// SetNetDebitCap limits what an FSP may owe in a currency; transfers beyond it are rejected with 4200.
 func (h *Hub) SetNetDebitCap(fspID string, most money.Amount) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -10,6 +10,9 @@ import (
 
 // route does with a message what its resource wants. The problem is the synchronous answer. The lock is held.
 func (h *Hub) route(now time.Time, in incoming) *fspiop.Error {
+	if h.options.CoreOnly && (in.path.Resource == fspiop.Services || in.path.Resource == fspiop.Transactions) {
+		return fspiop.NewError(fspiop.CodeUnknownURI, "")
+	}
 	switch in.path.Resource {
 	case fspiop.Parties:
 		return h.parties(now, in)

@@ -67,7 +67,7 @@ func TestNobodyOwesMoreThanItMay(t *testing.T) {
 	first, second, third := w.pay("10"), w.pay("10"), w.pay("5")
 	w.settle()
 	for id, state := range map[string]string{first: PaymentCommitted, second: PaymentFailed, third: PaymentCommitted} {
-		if p := w.payment(id); p.State != state || state == PaymentFailed && p.Error.ErrorCode != fspiop.CodePayerLiquidity {
+		if p := w.payment(id); p.State != state || state == PaymentFailed && p.Error.ErrorCode != fspiop.CodePayerLimit {
 			t.Errorf("%+v", p)
 		}
 	}

@@ -13,9 +13,42 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 )
 
-// own is a message of the hub itself, signed by it.
+// own is a message of the hub itself, signed as Mojaloop's services sign it. Simulated DFSPs get a regular signature.
 func (h *Hub) own(now time.Time, method, path string, version fspiop.Version, to string, body any) Message {
-	return compose(now, method, path, version, h.options.ID, to, body, h.signer())
+	m := compose(now, method, path, version, h.options.ID, to, body, nil)
+	signed := m // it shares the headers
+	if h.peers[to] == nil {
+		signed.Path = signedURI(path)
+	}
+	if signed.Path != "" {
+		signed.sign(h.signer())
+	}
+	return m
+}
+
+// signedURI is the URI with which Mojaloop's services sign a callback of their own, or "" if they do not sign it.
+func signedURI(uri string) string {
+	path, _ := fspiop.SplitPath(uri) // compose has checked it
+	switch {
+	case path.Resource == fspiop.TransactionRequests && path.IsError:
+		return ""
+	case path.Resource == fspiop.Participants && len(path.Rest) == 1 && !path.IsError:
+		return "/participants"
+	case path.Resource == fspiop.Parties && path.IsError && len(path.Rest) == 3:
+		return "/parties/" + path.Rest[0] + "/" + path.Rest[1] + "//error"
+	}
+	return uri
+}
+
+// sendBoth sends the payer's notice and then the payee's. The switch skips the second one if the payer's endpoint fails.
+func (h *Hub) sendBoth(now time.Time, payer string, m Message, tellPayee func(now time.Time)) {
+	queued := len(h.outbox)
+	h.send(now, payer, m)
+	if len(h.outbox) == queued { // a simulated payer, or a fault on the way
+		tellPayee(now)
+		return
+	}
+	h.outbox[queued].then = tellPayee
 }
 
 func (h *Hub) signer() crypto.Signer {
@@ -122,7 +155,7 @@ func (h *Hub) hand(now time.Time, to string, m Message) {
 		problem := peer.take(now, m)
 		h.trace.Add(now, h.addressed("delivered", to, m, problem))
 		if problem != nil {
-			h.undelivered(now, m)
+			h.undelivered(now, m, problem)
 		}
 		return
 	}
@@ -150,10 +183,13 @@ func (h *Hub) deliver(ctx context.Context, out outgoing) {
 	now := h.options.Now()
 	if problem == nil {
 		h.trace.Add(now, h.addressed("delivered", out.to.FSPID, out.message, nil))
+		if out.then != nil {
+			out.then(now)
+		}
 		return
 	}
 	h.trace.Add(now, h.addressed("failed", out.to.FSPID, out.message, problem))
-	h.undelivered(now, out.message)
+	h.undelivered(now, out.message, problem)
 	h.wakeUp()
 }
 
@@ -184,8 +220,8 @@ func (h *Hub) post(ctx context.Context, out outgoing) *fspiop.Error {
 }
 
 // undelivered tells the sender of a request that its destination could not be reached. Nobody is told that a callback came to nothing,
-// and a transfer's end is what its expiration decides: it may have been taken.
-func (h *Hub) undelivered(now time.Time, m Message) {
+// and a transfer's end is what its expiration decides: it may have been taken. A rejected signature is passed on as such.
+func (h *Hub) undelivered(now time.Time, m Message, cause *fspiop.Error) {
 	path, problem := fspiop.SplitPath(m.Path)
 	from := m.Header.Get(fspiop.HeaderSource)
 	if problem != nil || from == h.options.ID || m.Method == http.MethodPut || m.Method == http.MethodPatch || path.Resource == fspiop.Transfers || path.Resource == fspiop.BulkTransfers {
@@ -197,6 +233,9 @@ func (h *Hub) undelivered(now time.Time, m Message) {
 	}
 	version, _ := fspiop.ParseContentType(m.Header.Get("Content-Type"), path.Resource, fspiop.Versions())
 	information := fspiop.NewError(fspiop.CodeDestinationCommunication, "").Information()
+	if cause.Code == fspiop.CodeInvalidSignature {
+		information = cause.Information()
+	}
 	h.send(now, from, h.own(now, http.MethodPut, uri+"/error", version, from, fspiop.ErrorBody{ErrorInformation: information}))
 }
 

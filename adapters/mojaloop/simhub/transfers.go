@@ -171,14 +171,14 @@ func (h *Hub) conclude(now time.Time, in incoming) *fspiop.Error {
 		return nil
 	}
 	if body.TransferState == fspiop.StateReserved {
-		h.tellPayer(now, t)
-		h.notify(now, t, in.headers.Version)
+		h.sendBoth(now, t.Payer, h.payerNotice(now, t), func(now time.Time) { h.notify(now, t, in.headers.Version) })
 		return nil
 	}
-	h.send(now, t.Payer, in.Message)
-	if _, simulated := h.peers[t.Payee]; !simulated { // as Mojaloop's switch does by default
-		h.send(now, t.Payee, h.own(now, http.MethodPut, in.uri(), in.headers.Version, t.Payee, t.body()))
-	}
+	h.sendBoth(now, t.Payer, in.Message, func(now time.Time) {
+		if _, simulated := h.peers[t.Payee]; !simulated { // as Mojaloop's switch does by default
+			h.send(now, t.Payee, h.own(now, http.MethodPut, in.uri(), in.headers.Version, t.Payee, t.body()))
+		}
+	})
 	return nil
 }
 
@@ -219,8 +219,10 @@ func (h *Hub) late(now time.Time, in incoming, t *Transfer, body fspiop.Transfer
 	switch {
 	case body.TransferState == fspiop.StateReserved:
 		h.notify(now, t, in.headers.Version)
-	case t.State == fspiop.StateAborted:
+	case t.State == fspiop.StateAborted && h.peers[t.Payee] != nil: // it got no notice of the abort, and needs a final error
 		h.refuse(now, in, in.uri(), t.Error.Err())
+	case t.State == fspiop.StateAborted:
+		h.refuse(now, in, in.uri(), fspiop.NewError(fspiop.CodeValidation, "non-RESERVED transfer state"))
 	}
 }
 
@@ -247,20 +249,23 @@ func (h *Hub) expire(now time.Time, id string) {
 	}
 	t.TimedOut = true
 	h.abort(now, t, fspiop.NewError(fspiop.CodeTransferExpired, ""))
-	h.tellPayer(now, t)
-	if _, simulated := h.peers[t.Payee]; !simulated { // as Mojaloop's switch does
-		h.send(now, t.Payee, h.own(now, http.MethodPut, "/transfers/"+t.ID+"/error", t.version, t.Payee, fspiop.ErrorBody{ErrorInformation: *t.Error}))
-	}
+	h.sendBoth(now, t.Payer, h.payerNotice(now, t), func(now time.Time) {
+		if _, simulated := h.peers[t.Payee]; !simulated { // as Mojaloop's switch does
+			body := fspiop.ErrorBody{ErrorInformation: *t.Error}
+			h.send(now, t.Payee, h.own(now, http.MethodPut, "/transfers/"+t.ID+"/error", t.version, t.Payee, body))
+		}
+	})
 }
 
 // tellPayer says the end of a transfer in the hub's own words.
-func (h *Hub) tellPayer(now time.Time, t *Transfer) {
+func (h *Hub) tellPayer(now time.Time, t *Transfer) { h.send(now, t.Payer, h.payerNotice(now, t)) }
+
+func (h *Hub) payerNotice(now time.Time, t *Transfer) Message {
 	uri := "/transfers/" + t.ID
 	if t.State == fspiop.StateAborted {
-		h.send(now, t.Payer, h.own(now, http.MethodPut, uri+"/error", t.version, t.Payer, fspiop.ErrorBody{ErrorInformation: *t.Error}))
-		return
+		return h.own(now, http.MethodPut, uri+"/error", t.version, t.Payer, fspiop.ErrorBody{ErrorInformation: *t.Error})
 	}
-	h.send(now, t.Payer, h.own(now, http.MethodPut, uri, t.version, t.Payer, t.body()))
+	return h.own(now, http.MethodPut, uri, t.version, t.Payer, t.body())
 }
 
 // body is what PUT /transfers says of it.
@@ -277,8 +282,11 @@ func (h *Hub) notify(now time.Time, t *Transfer, version fspiop.Version) {
 	if !version.AtLeast(fspiop.V1_1) {
 		version = fspiop.V1_1
 	}
-	h.send(now, t.Payee, h.own(now, http.MethodPatch, "/transfers/"+t.ID, version, t.Payee,
-		fspiop.TransfersPatch{TransferState: t.State, CompletedTimestamp: fspiop.FormatDateTime(t.Completed)}))
+	body := fspiop.TransfersPatch{TransferState: t.State, CompletedTimestamp: fspiop.FormatDateTime(t.Completed)}
+	if t.State == fspiop.StateAborted { // Mojaloop's switch passes on its database's format
+		body.CompletedTimestamp = t.Completed.UTC().Format("2006-01-02 15:04:05.000")
+	}
+	h.send(now, t.Payee, h.own(now, http.MethodPatch, "/transfers/"+t.ID, version, t.Payee, body))
 }
 
 // tellTransfer answers GET /transfers/{ID}: whoever is in the transfer learns its state, others that there is none.
@@ -288,7 +296,11 @@ func (h *Hub) tellTransfer(now time.Time, in incoming) *fspiop.Error {
 		h.refuse(now, in, in.uri(), fspiop.NewError(fspiop.CodeTransferNotFound, ""))
 		return nil
 	}
-	h.send(now, in.from(), h.own(now, http.MethodPut, in.uri(), in.headers.Accept, in.from(), t.body()))
+	body := t.body()
+	if !t.final() { // Mojaloop's switch has a completedTimestamp in every state
+		body.CompletedTimestamp = fspiop.FormatDateTime(now)
+	}
+	h.send(now, in.from(), h.own(now, http.MethodPut, in.uri(), in.headers.Accept, in.from(), body))
 	return nil
 }
 
