@@ -35,6 +35,7 @@ type Payments interface {
 type payer struct {
 	engine   Engine
 	payments Payments
+	windows  *sync.Map // *window by tenant
 }
 
 type (
@@ -44,7 +45,7 @@ type (
 
 // Handler serves contract.JobBatchPay. Whatever a step does, it does once, however often it comes.
 func Handler(engine Engine, payments Payments) sdk.Handler {
-	p := payer{engine, payments}
+	p := payer{engine, payments, &sync.Map{}}
 	return sdk.Handle(contract.JobBatchPay, p.step, sdk.MaxJobs(batchesAtOnce), sdk.Lease(10*time.Second))
 }
 
@@ -113,7 +114,13 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 	if err != nil {
 		return 0, err
 	}
+	stored, _ := p.windows.LoadOrStore(s.Tenant, newWindow())
+	slots, _ := stored.(*window)
 	return len(rows), each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
+		if err := slots.enter(ctx); err != nil {
+			return err
+		}
+		defer slots.leave()
 		if i%paymentsAtOnce == 0 { // a part takes seconds: whoever cancels does not want the rest of it
 			batch, err := p.engine.LookupInstance(ctx, instance)
 			if err == nil && batch.Ended {
@@ -131,8 +138,32 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 			return err
 		}
 		seen, err := p.await(ctx, once.OnceKey)
+		if seen.atScheme {
+			slots.shrink()
+			seen, err = p.awaitScheme(ctx, once.OnceKey)
+		} else {
+			slots.grow()
+		}
 		return found.add(rows[i].Row, seen, err)
 	})
+}
+
+// maxSchemeWait is longer than a payment waits for its lookup and its quote with the default timeouts.
+const maxSchemeWait = 90 * time.Second
+
+// awaitScheme polls a payment for as long as it waits for a scheme.
+func (p payer) awaitScheme(ctx context.Context, key sdk.OnceKey) (seen rowPayment, err error) {
+	const interval = 500 * time.Millisecond
+	for range maxSchemeWait / interval {
+		if !wait(ctx, interval) {
+			return seen, ctx.Err()
+		}
+		seen, err = look(ctx, p.engine, key)
+		if err != nil || !seen.atScheme {
+			break
+		}
+	}
+	return seen, err
 }
 
 // await looks at a payment until it has ended, for some five seconds: the next steps look at it then.
@@ -151,6 +182,7 @@ func (p payer) await(ctx context.Context, key sdk.OnceKey) (seen rowPayment, err
 // payment is the payment of a row as it is now.
 type rowPayment struct {
 	ended, stuck bool
+	atScheme     bool // it waits for a scheme's response
 	state        contract.State
 	amount       money.Amount
 	view         sdk.InstanceView
@@ -177,7 +209,26 @@ func look(ctx context.Context, engine Engine, key sdk.OnceKey) (rowPayment, erro
 	p := legacy.Of(view)
 	p.Decision = contract.OperatorDecision{} // a row is counted as it ended; withChanges adds what came later
 	now := p.Status()
-	return rowPayment{ended: view.Ended || now.State.Final(), stuck: view.Stuck, state: now.State, amount: v.Amount, view: view}, nil
+	seen := rowPayment{ended: view.Ended || now.State.Final(), stuck: view.Stuck, state: now.State, amount: v.Amount, view: view}
+	seen.atScheme = !seen.ended && !seen.stuck && waitsForScheme(view.Variables)
+	return seen, nil
+}
+
+// waitsForScheme reports whether an instance of mojaloop-transfer, or of a copy, waits for the response to its lookup, quote or transfer.
+func waitsForScheme(variables []byte) bool {
+	var v struct {
+		contract.Steps
+		PartyTimeout float64 `json:"partyTimeout"`
+		QuoteID      string  `json:"quoteId"`
+	}
+	_ = json.Unmarshal(variables, &v) // another flow may use these names for something else
+	switch {
+	case v.QuoteID == "":
+		return v.PartyTimeout > 0 && v.PayerLookup.Outcome == contract.Done && v.PayeeLookup.Outcome == ""
+	case v.Hold.Outcome == "":
+		return v.Quote.Outcome == ""
+	}
+	return v.Hold.Outcome == contract.Done && v.Credit.Outcome == ""
 }
 
 // findings are what became of rows.

@@ -1,0 +1,64 @@
+package batch
+
+import (
+	"context"
+	"sync"
+)
+
+// initialWindow is small enough for a scheme that serves one request a second.
+const initialWindow = 4
+
+// window limits the rows of one tenant that are in flight, over all of its batches on this node. Like TCP's congestion window it grows
+// with each row that the scheme serves in time, and is halved by each one that it does not. A payment's timeouts start with the payment,
+// so rows must queue here and not at the scheme. It is safe for concurrent use.
+type window struct {
+	mutex    sync.Mutex
+	size     int
+	inFlight int
+	freed    chan struct{} // closed and replaced when a row leaves
+}
+
+func newWindow() *window { return &window{size: initialWindow, freed: make(chan struct{})} }
+
+// enter waits for a slot.
+func (w *window) enter(ctx context.Context) error {
+	for {
+		w.mutex.Lock()
+		admitted, freed := w.inFlight < w.size, w.freed
+		if admitted {
+			w.inFlight++
+		}
+		w.mutex.Unlock()
+		if admitted {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-freed:
+		}
+	}
+}
+
+// leave frees a slot.
+func (w *window) leave() {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	w.inFlight--
+	close(w.freed)
+	w.freed = make(chan struct{})
+}
+
+func (w *window) grow() {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	if w.inFlight >= w.size { // a window that is not full says nothing about a larger one
+		w.size++
+	}
+}
+
+func (w *window) shrink() {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	w.size = max(w.size/2, 1)
+}
