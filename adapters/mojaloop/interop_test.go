@@ -49,7 +49,8 @@ func TestAConfirmationThatAgreesOpensNoException(t *testing.T) {
 		inInbox                  int
 	}{{"COMMITTED", "done", condition, 0}, {"ABORTED", "done", condition, 1}, {"COMMITTED", "unknown", condition, 1}, {"COMMITTED", "done", "other", 1}} {
 		b := newBench(t, nil)
-		b.engine = withTransfer{b.engine, `{"credit":{"outcome":"` + c.credit + `"},"body":{"condition":"` + c.condition + `"}}`}
+		variables := `{"transferState":"COMMITTED","credit":{"outcome":"` + c.credit + `"},"body":{"condition":"` + c.condition + `"}}`
+		b.engine = withTransfer{b.engine, variables}
 		w := b.ask("PUT", "/transfers/"+anID, `{"transferState":"`+c.state+`","fulfilment":"`+fulfilment+`"}`, func(h http.Header) { h.Set(fspiop.HeaderSource, "Hub") })
 		if w.Code != http.StatusOK || len(b.log.received) != c.inInbox {
 			t.Errorf("%+v: %d, %d messages in the inbox", c, w.Code, len(b.log.received))

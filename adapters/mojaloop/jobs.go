@@ -43,7 +43,7 @@ func Handlers(all Participants, engine JobEngine) []sdk.Handler {
 	handlers := []sdk.Handler{
 		partyRequest(all, engine), partyRegister(all), partyRemove(all), partyHolder(all), partiesRegister(all),
 		quoteRequest(all, engine), transferPrepare(all), transferQuery(all), partyAnswer(all), quoteAnswer(all),
-		transferCheck(all, engine), transferAnswer(all), requestAnswer(all), errorAnswer(all), requestSend(all), requestQuery(all),
+		transferCheck(all, engine), transferAnswer(all, engine), requestAnswer(all), errorAnswer(all), requestSend(all), requestQuery(all),
 		bulkAnswer(all, engine), bulkQuery(all), bulkTell(all, engine), exchangeAsk(all, engine), exchangeReserve(all, engine),
 		otpSend(all, engine), authorizationAsk(all), authorizationAnswer(all), transactionQuery(all, engine),
 	}
@@ -53,7 +53,12 @@ func Handlers(all Participants, engine JobEngine) []sdk.Handler {
 	return handlers
 }
 
-type answer = contract.Answer[contract.SchemeResult]
+// answer is what the jobs write.
+type answer struct {
+	Result contract.SchemeResult `json:"result"`
+	// Credit replaces the flow's own variable; see fulfilAndConfirm.
+	Credit *contract.Result `json:"credit,omitempty"`
+}
 
 // task is one job of one participant.
 type task[In any] struct {

@@ -19,16 +19,23 @@ import (
 // switch's causes rejections that pass.
 const lastingRejection = 10 * time.Second
 
-// fulfilling is what the job of a fulfilment reads: its request, and the result of the previous attempt.
+// fulfilling is what the job of a fulfilment reads: its request, the result of the previous attempt, and the flow's state.
 type fulfilling struct {
 	Request  contract.TransferReply `json:"request"`
 	Answered json.RawMessage        `json:"answered"`
+	State    json.RawMessage        `json:"transferState"`
+}
+
+// endsOnCompletion reports whether the flow takes the job's completion for the commit, as copies of earlier releases do. A flow that
+// waits for the switch itself says so with the state RECEIVED.
+func (f fulfilling) endsOnCompletion() bool {
+	return f.Request.State == fspiop.StateCommitted && string(f.State) != `"`+fspiop.StateReceived+`"`
 }
 
 // transferAnswer serves contract.JobTransferAnswer: RESERVED or COMMITTED with the fulfilment (API §6.7.4.1).
 //
 // Every attempt has the timestamp of the first, also in flows that pass a new one: the switch responds 3106 to a changed body.
-func transferAnswer(all Participants) sdk.Handler {
+func transferAnswer(all Participants, engine Lookup) sdk.Handler {
 	read := func(v fulfilling) fulfilling { return v }
 	return serveReading(all, contract.JobTransferAnswer, read, func(v fulfilling) string { return v.Request.Tenant },
 		func(ctx context.Context, t task[fulfilling]) sdk.Outcome[answer] {
@@ -46,6 +53,9 @@ func transferAnswer(all Participants) sdk.Handler {
 			}
 			if m.destination == "" {
 				return t.reply(ctx, m, result)
+			}
+			if t.request.endsOnCompletion() {
+				return fulfilAndConfirm(ctx, t, engine, m, at)
 			}
 			what, err := t.send(ctx, m)
 			if what == refused {

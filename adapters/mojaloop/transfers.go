@@ -101,7 +101,7 @@ func (s *Server) putTransfer(r *request) *fspiop.Error {
 }
 
 // confirmsCredit reports whether a callback only confirms an incoming transfer that we credited, and nothing waits for it: it is a
-// repeat, or the flow does not wait for the switch. Anything that disagrees, or that cannot be checked now, goes to the inbox.
+// repeat. Anything that disagrees, or that cannot be checked now, goes to the inbox.
 func (s *Server) confirmsCredit(r *request, id string, answer contract.SchemeAnswer) bool {
 	if answer.State != fspiop.StateCommitted || answer.Condition == "" || !FromHub(s.HubIDs, r.Source) {
 		return false
@@ -115,8 +115,7 @@ func (s *Server) confirmsCredit(r *request, id string, answer contract.SchemeAns
 	if err != nil || json.Unmarshal(view.Variables, &t) != nil {
 		return false
 	}
-	undecidedOrAborted := t.State == fspiop.StateReceived || t.State == fspiop.StateAborted
-	if undecidedOrAborted || t.Credit.Outcome != contract.Done || t.Body.Condition != answer.Condition {
+	if t.State != fspiop.StateCommitted || t.Credit.Outcome != contract.Done || t.Body.Condition != answer.Condition {
 		return false
 	}
 	_, err = s.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeQueries, Key: id})

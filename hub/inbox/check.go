@@ -62,6 +62,15 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 		w.s.Instance = owner.key
 		return w.settle(contract.InboxDuplicate, "it confirms a payment that is COMMITTED")
 	}
+	harmless, err := w.harmless(ctx, owner)
+	if err != nil {
+		return again(err)
+	}
+	if harmless != "" {
+		w.s.Instance = owner.key
+		w.note("closed without an operator", harmless)
+		return w.settle(contract.InboxLate, harmless)
+	}
 	w.s.Next, w.s.Desk = contract.InboxDesk, w.now().UTC()
 	if owner == nil {
 		w.s.Outcome, w.s.Reason = contract.InboxOrphaned, "no hub has a payment that matches it"

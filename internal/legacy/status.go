@@ -72,6 +72,9 @@ func (p *Payment) byResults() contract.Status {
 	case p.Terms.Incoming:
 		r := p.Reported
 		r.Credit = steps.Credit
+		if r.SchemeState == "" && !p.Ended { // a copy of an earlier flow, whose fulfilment the switch has not confirmed yet
+			r.SchemeState = string(contract.Received)
+		}
 		text, _ := json.Marshal(r) // strings only
 		s = contract.IncomingState(text)
 	case s.Step == contract.VarQuote && steps.Quote.Source == contract.SourceHook:

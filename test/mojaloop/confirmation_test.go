@@ -22,13 +22,15 @@ func (s *scheme) loseNotices(t *testing.T, count int) {
 	s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodPut, Resource: "transfers", To: dev.PayeeBank, Count: count})
 }
 
-// deployReleasedPayeeFlow deploys the second release's mojaloop-incoming-transfer, which ends when the switch has queued the fulfilment.
-func (s *scheme) deployReleasedPayeeFlow(t *testing.T) {
+// deployReleasedPayeeFlow deploys the second release's mojaloop-incoming-transfer, which ends with the job of the fulfilment. edits are
+// pairs of old and new text.
+func (s *scheme) deployReleasedPayeeFlow(t *testing.T, edits ...string) {
 	t.Helper()
 	model, err := os.ReadFile("testdata/incoming-transfer-release-2.bpmn")
 	if err != nil {
 		t.Fatal(err)
 	}
+	model = []byte(strings.NewReplacer(edits...).Replace(string(model)))
 	if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "incoming-transfer.bpmn", Content: model}); err != nil {
 		t.Fatal(err)
 	}
@@ -44,9 +46,17 @@ func (s *scheme) expectSameFulfilments(t *testing.T) {
 
 // HTTP 200 only means that the switch has queued the fulfilment. Here it never processes it.
 func TestAQueuedFulfilmentIsNoCommit(t *testing.T) {
-	for name, restart := range map[string]bool{"the expiry notice arrives": false, "the expiry notice is lost during a restart": true} {
+	for name, c := range map[string]struct{ restart, copied bool }{
+		"the expiry notice arrives":                       {},
+		"the expiry notice is lost during a restart":      {restart: true},
+		"a copy of the released flow gets the notice":     {copied: true},
+		"a copy of the released flow restarts without it": {restart: true, copied: true},
+	} {
 		hubtest.Run(t, name, func(t *testing.T) {
-			s := newScheme(t, false)
+			s, restart := newScheme(t, false), c.restart
+			if c.copied {
+				s.deployReleasedPayeeFlow(t)
+			}
 			s.front.status.Store(http.StatusOK)
 			id := s.payFromOutside(t, "20s")
 			awaitMoney(t, s, credited)

@@ -75,11 +75,11 @@ func TestRefundKeepsACreditThatTheSwitchHasCommitted(t *testing.T) {
 	}
 }
 
-// A copy of the released flow has ended when the expiry notice comes.
+// This copy of the released flow keeps its credit whatever the job of the fulfilment reports, and ends.
 func TestRefundReversesACreditOnlyOnTheSwitchsResponse(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, false)
-		s.deployReleasedPayeeFlow(t)
+		s.deployReleasedPayeeFlow(t, `else credit' target="credit"`, `else credit' target="unused"`)
 		s.front.status.Store(http.StatusOK)
 		id := s.payFromOutside(t, "20s")
 		item := s.awaitException(t)
@@ -106,9 +106,6 @@ func TestCompensateDoesNotDebitThePayerOfAnAbortedTransfer(t *testing.T) {
 		id := s.Begin("one", dev.TransferBody("10.50", "USD"))
 		time.Sleep(2 * time.Minute)
 		s.awaitShown(t, id, "ABORTED")
-		for _, item := range s.exceptions(t) {
-			s.decideMessage(t, item.Key, "dismiss")
-		}
 		s.expectExceptions(t, 0)
 		s.inject(t, dev.PayerBank, "transfer", id, "COMMITTED", `{"outcome":"done","state":"COMMITTED"}`)
 		if got := s.decideMessage(t, s.awaitException(t).Key, "compensate"); !strings.Contains(got, "the scheme has aborted the transfer") {
@@ -116,5 +113,23 @@ func TestCompensateDoesNotDebitThePayerOfAnAbortedTransfer(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		awaitMoney(t, s, unpaid)
+	})
+}
+
+func TestLateQuotesAndErrorsOfAnAbortedPaymentCloseThemselves(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, true)
+		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Resource: "quotes", Delay: "40s", Count: 3})
+		id := s.Begin("one", dev.TransferBody("10.50", "USD"))
+		time.Sleep(time.Minute)
+		s.awaitShown(t, id, "ABORTED")
+		s.inject(t, dev.PayerBank, "transfer", id, "ERROR 3303", `{"outcome":"rejected","schemeCode":"3303","final":true}`)
+		s.expectExceptions(t, 0)
+		listed := s.Ask(http.MethodGet, "/api/v1/inbox", "").Body
+		for _, reason := range []string{"a late response to a quote request", "a failure of a payment that is ABORTED"} {
+			if !strings.Contains(listed, reason) {
+				t.Errorf("no message was closed with %q: %s", reason, listed)
+			}
+		}
 	})
 }

@@ -16,10 +16,14 @@ const abroad = "27810000002" // a payee whose account is in shillings
 
 // Payments in another currency than the payer's account has: the rate and both amounts are shown, nothing moves before the payer agrees,
 // and then the exchange and the transfer are committed together or not at all, whatever the scheme does to the messages about them.
-func TestPaymentsInAnotherCurrency(t *testing.T) { hubtest.Test(t, testPaymentsInAnotherCurrency) }
+func TestPaymentsInAnotherCurrency(t *testing.T) {
+	configured := []map[string]any{{"fspId": "eurobank", "currencies": []string{"USD", "EUR"}}, {"fspId": "fxbank"}}
+	for name, settings := range map[string]map[string]any{"the switch lists providers": nil, "providers are configured": {"fxProviders": configured}} {
+		hubtest.Run(t, name, func(t *testing.T) { testPaymentsInAnotherCurrency(t, newSchemeWith(t, settings)) })
+	}
+}
 
-func testPaymentsInAnotherCurrency(t *testing.T) {
-	s := newScheme(t, false)
+func testPaymentsInAnotherCurrency(t *testing.T, s *scheme) {
 	kes := func(minor int64) money.Amount { return money.Amount{Minor: minor, Currency: "KES"} }
 	for _, peer := range []simhub.PeerOptions{
 		{FSPID: "pinkbank", Accounts: []simhub.PeerAccount{{PartyIDType: "MSISDN", PartyIdentifier: abroad, Balance: kes(0)}}, Rejects: []simhub.Rejection{{Resource: "transfers", Amount: "13", Code: "5104"}}},

@@ -42,7 +42,7 @@ func newScheme(t *testing.T, reserve bool) *scheme {
 	return newSchemeWith(t, map[string]any{"reserve": reserve})
 }
 
-// newSchemeWith is newScheme with settings of both tenants' part in it, and flags.
+// newSchemeWith is newScheme with settings of both tenants' part in it, and flags. With fxProviders the switch lists none.
 func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *scheme {
 	t.Helper()
 	folder := t.TempDir()
@@ -53,7 +53,7 @@ func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *sche
 		}
 	}
 	front := &front{}
-	hub, err := simhub.New(simhub.Options{Seed: 1, Key: key, Now: front.now})
+	hub, err := simhub.New(simhub.Options{Seed: 1, Key: key, Now: front.now, CoreOnly: settings["fxProviders"] != nil})
 	if err != nil {
 		t.Fatal(err)
 	}
