@@ -106,6 +106,9 @@ func TestCompensateDoesNotDebitThePayerOfAnAbortedTransfer(t *testing.T) {
 		id := s.Begin("one", dev.TransferBody("10.50", "USD"))
 		time.Sleep(2 * time.Minute)
 		s.awaitShown(t, id, "ABORTED")
+		for _, item := range s.exceptions(t) {
+			s.decideMessage(t, item.Key, "dismiss")
+		}
 		s.expectExceptions(t, 0)
 		s.inject(t, dev.PayerBank, "transfer", id, "COMMITTED", `{"outcome":"done","state":"COMMITTED"}`)
 		if got := s.decideMessage(t, s.awaitException(t).Key, "compensate"); !strings.Contains(got, "the scheme has aborted the transfer") {

@@ -2,8 +2,10 @@ package mojaloop
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync"
@@ -16,14 +18,23 @@ type front struct {
 	behind atomic.Int64 // how far the switch's clock is behind ours, a time.Duration
 	status atomic.Int64 // if set, the HTTP status of every fulfilment, none of which reaches the switch
 
-	mu   sync.Mutex
-	sent []string
+	quoteInterval atomic.Int64 // if set, quote requests queue, and the switch gets one in each such time.Duration
+	quotes        atomic.Int64 // the requests that have queued
+
+	mu        sync.Mutex
+	sent      []string
+	nextQuote time.Time
 }
 
 func (f *front) now() time.Time { return time.Now().Add(-time.Duration(f.behind.Load())) }
 
 func (f *front) handler(hub http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost && r.URL.Path == "/quotes" && f.quoteInterval.Load() > 0 {
+			f.queueQuote(hub, r)
+			w.WriteHeader(http.StatusAccepted)
+			return
+		}
 		aboutTransfers := strings.HasPrefix(r.URL.Path, "/transfers/") || strings.HasPrefix(r.URL.Path, "/bulkTransfers/")
 		fulfilment := r.Method == http.MethodPut && aboutTransfers && !strings.HasSuffix(r.URL.Path, "/error")
 		if !fulfilment {
@@ -41,6 +52,18 @@ func (f *front) handler(hub http.Handler) http.Handler {
 		r.Body = io.NopCloser(bytes.NewReader(body))
 		hub.ServeHTTP(w, r)
 	})
+}
+
+func (f *front) queueQuote(hub http.Handler, r *http.Request) {
+	body, _ := io.ReadAll(r.Body) // the switch rejects an incomplete body
+	queued := r.Clone(context.Background())
+	queued.Body = io.NopCloser(bytes.NewReader(body))
+	f.quotes.Add(1)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	wait := max(time.Until(f.nextQuote), 0) + time.Duration(f.quoteInterval.Load())
+	f.nextQuote = time.Now().Add(wait)
+	time.AfterFunc(wait, func() { hub.ServeHTTP(httptest.NewRecorder(), queued) })
 }
 
 // fulfilments returns the bodies that payhub has sent.
