@@ -72,17 +72,25 @@ func rejection(code string) contract.SchemeResult {
 	}
 }
 
+// rejections interprets a participant's error callbacks.
+type rejections struct {
+	hubIDs []string
+	// DebitCapReached is called for each transfer that the switch rejects for the tenant's net debit cap or liquidity. It may be nil.
+	// Set it before the participant is used.
+	DebitCapReached func()
+}
+
 // rejectionIn is rejection for an error callback, whose meaning also depends on its resource and sender. It counts those that report
 // the tenant's net debit cap.
-func (p *Participant) rejectionIn(resource fspiop.Resource, source, code string) contract.SchemeResult {
+func (r *rejections) rejectionIn(resource fspiop.Resource, source, code string) contract.SchemeResult {
 	why := rejection(code)
 	reserves := resource == fspiop.Transfers || resource == fspiop.FXTransfers
 	position := code == fspiop.CodePayerLimit || code == fspiop.CodePayerLiquidity
-	if reserves && position && FromHub(p.HubIDs, source) {
+	if reserves && position && FromHub(r.hubIDs, source) {
 		why.Code = contract.CodeDebitCapReached
 		why.Reason = "the scheme responded with error " + code + ": this institution's net debit cap or liquidity at the scheme is used up"
-		if p.DebitCapReached != nil {
-			p.DebitCapReached()
+		if r.DebitCapReached != nil {
+			r.DebitCapReached()
 		}
 	}
 	return why

@@ -21,9 +21,9 @@ type FXProvider struct {
 	Currencies []string
 }
 
-// FXProviderFor returns the fspId of the first configured provider that converts between two currencies, or "" if there is none.
-func (p *Participant) FXProviderFor(source, target string) string {
-	for _, provider := range p.FXProviders {
+// fxProviderFor returns the fspId of the first configured provider that converts between two currencies, or "" if there is none.
+func fxProviderFor(providers []FXProvider, source, target string) string {
+	for _, provider := range providers {
 		both := slices.Contains(provider.Currencies, source) && slices.Contains(provider.Currencies, target)
 		if both || len(provider.Currencies) == 0 {
 			return provider.FSPID
@@ -69,7 +69,7 @@ func exchangeAsk(all Participants, engine JobEngine) sdk.Handler {
 func findProvider(ctx context.Context, t task[contract.ExchangeAsk], engine JobEngine, result contract.SchemeResult) sdk.Outcome[answer] {
 	source, target := t.request.PayerCurrency, t.request.Amount.Currency
 	path := "FXP/" + url.PathEscape(source) + "/" + url.PathEscape(target)
-	provider := t.FXProviderFor(source, target)
+	provider := fxProviderFor(t.FXProviders, source, target)
 	if provider == "" {
 		what, err := t.send(ctx, message{method: http.MethodGet, resource: fspiop.Services, version: fspiop.V2_0, path: "/" + path})
 		if what == refused {

@@ -52,11 +52,6 @@ type Options struct {
 	// also to those that want a password. An error says that it may not have been sent.
 	SendPassword func(context.Context, Password) error
 
-	// FXProviders are used before the scheme is queried for one.
-	FXProviders []FXProvider
-	// DebitCapReached is called for each transfer that the switch rejects for the tenant's net debit cap or liquidity. It may be nil.
-	DebitCapReached func()
-
 	Flows Flows
 	Times contract.Times   // limits that what the scheme starts begins with
 	Log   *slog.Logger     // nil is slog.Default()
@@ -80,6 +75,10 @@ type Flows struct {
 // Participant is a tenant as a DFSP of a scheme. It is safe for concurrent use.
 type Participant struct {
 	Options
+	// FXProviders are used before the scheme is queried for one. Set them before the participant is used.
+	FXProviders []FXProvider
+	rejections
+
 	client *http.Client
 	tokens *tokens
 	hub    string
@@ -123,6 +122,7 @@ func NewParticipant(o Options) (*Participant, error) {
 		// A redirect is never followed (API Table 4): the request was for the hub.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
+	p.rejections.hubIDs = o.HubIDs
 	p.room = make(chan struct{}, mostSaidAgain)
 	p.life, p.end = context.WithCancel(context.Background())
 	p.tokens = newTokens(o.OAuth, p.client, o.Now)

@@ -124,8 +124,8 @@ func (s *Server) putError(r *request) *fspiop.Error {
 		return problem
 	}
 	code := body.ErrorInformation.ErrorCode
-	if s.unverifiable(r.Request, r.Path) {
-		s.Log.Warn("the switch sent an unsigned error about a request to pay; the flow will query the payer's DFSP", "id", r.ids[0], "code", code)
+	if unverifiable(s, r.Request, r.Path) {
+		s.Log.Warn("unsigned error about a request to pay; the flow will query the payer's DFSP", "id", r.ids[0], "code", code)
 		return nil
 	}
 	why := s.rejectionIn(r.Resource, r.Source, code)

@@ -96,7 +96,8 @@ func TestAnUnsignedErrorAboutARequestToPayDecidesNothing(t *testing.T) {
 
 func TestEachCauseOfARejectionHasItsOwnCode(t *testing.T) {
 	counted := 0
-	p := newParticipant(t, newHub(t), func(o *Options) { o.DebitCapReached = func() { counted++ } })
+	p := newParticipant(t, newHub(t), nil)
+	p.DebitCapReached = func() { counted++ }
 	for _, c := range []struct {
 		resource     fspiop.Resource
 		source, code string

@@ -31,7 +31,9 @@ func fulfilAndConfirm(ctx context.Context, t task[fulfilling], engine Lookup, fu
 	if err != nil {
 		return sdk.Fatal[answer](err)
 	}
-	verdict := func() (string, error) { return t.unclaimedState(ctx, engine, reply.TransferID, sealed.Condition) }
+	verdict := func() (string, error) {
+		return unclaimedState(ctx, engine, t.Tenant, reply.TransferID, sealed.Condition)
+	}
 	state, err := verdict()
 	if err == nil && state == "" {
 		if what, err := t.send(ctx, fulfilment); what != accepted {
@@ -68,12 +70,12 @@ func awaitState(ctx context.Context, read func() (string, error)) (state string,
 }
 
 // unclaimedState returns the final state of a transfer that the inbox has and no flow waited for, or "". A commit outranks an abort.
-func (p *Participant) unclaimedState(ctx context.Context, engine Lookup, transferID, condition string) (string, error) {
+func unclaimedState(ctx context.Context, engine Lookup, tenant, transferID, condition string) (string, error) {
 	for _, final := range []struct{ state, key string }{
 		{fspiop.StateCommitted, contract.CommittedKey(transferID, condition)},
 		{fspiop.StateAborted, contract.AbortedKey(transferID)},
 	} {
-		_, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: contract.APIUnclaimed, Key: final.key})
+		_, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: contract.APIUnclaimed, Key: final.key})
 		if err == nil {
 			return final.state, nil
 		}

@@ -10,7 +10,7 @@ import (
 
 // verify checks a request's signature, with the deviations of Mojaloop's own software.
 func (s *Server) verify(r *http.Request, uri string, path fspiop.Path, body []byte) error {
-	if s.VerifyKeys == nil || !jws.MustSign(r.Method) || s.unverifiable(r, path) {
+	if s.VerifyKeys == nil || !jws.MustSign(r.Method) || unverifiable(s, r, path) {
 		return nil
 	}
 	// The reference SDK does not sign PUT /parties by default. A signature that is there is still verified.
@@ -45,7 +45,7 @@ func switchURI(r *http.Request, uri string, path fspiop.Path) string {
 
 // unverifiable reports whether a request is the switch's error about a request to pay, which Mojaloop's service does not sign. Such an
 // error is acknowledged and decides nothing: the flow queries the payer's DFSP, whose response is signed.
-func (s *Server) unverifiable(r *http.Request, path fspiop.Path) bool {
+func unverifiable(s *Server, r *http.Request, path fspiop.Path) bool {
 	return s.VerifyKeys != nil && path.Resource == fspiop.TransactionRequests && path.IsError &&
 		r.Header.Get(fspiop.HeaderSignature) == "" && FromHub(s.HubIDs, r.Header.Get(fspiop.HeaderSource))
 }

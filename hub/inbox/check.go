@@ -62,14 +62,17 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 		w.s.Instance = owner.key
 		return w.settle(contract.InboxDuplicate, "it confirms a payment that is COMMITTED")
 	}
-	harmless, err := w.harmless(ctx, owner)
+	reason, err := harmless(ctx, w, owner)
 	if err != nil {
 		return again(err)
 	}
-	if harmless != "" {
+	if reason != "" {
+		w.note("closed without an operator", reason)
+		if owner == nil {
+			return w.settle(contract.InboxOrphaned, reason)
+		}
 		w.s.Instance = owner.key
-		w.note("closed without an operator", harmless)
-		return w.settle(contract.InboxLate, harmless)
+		return w.settle(contract.InboxLate, reason)
 	}
 	w.s.Next, w.s.Desk = contract.InboxDesk, w.now().UTC()
 	if owner == nil {

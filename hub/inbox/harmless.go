@@ -11,8 +11,14 @@ import (
 )
 
 // harmless returns why a late Mojaloop callback needs no operator, or "" if it may need one. owner may be nil.
-func (w *work) harmless(ctx context.Context, owner *owner) (string, error) {
-	if owner == nil || w.m.Channel != contract.ChannelMojaloop {
+func harmless(ctx context.Context, w *work, owner *owner) (string, error) {
+	if w.m.Channel != contract.ChannelMojaloop {
+		return "", nil
+	}
+	if w.m.Name == contract.MessageParties { // it names no payment, so it never has an owner
+		return "a late response to a party lookup moves no money", nil
+	}
+	if owner == nil {
 		return "", nil
 	}
 	switch w.m.Name {
@@ -21,13 +27,13 @@ func (w *work) harmless(ctx context.Context, owner *owner) (string, error) {
 	case contract.MessageFXTransfers:
 		return "the switch commits or aborts a conversion together with its transfer", nil
 	case contract.MessageTransfers:
-		return w.agreesWithPayment(ctx, owner)
+		return agreesWithPayment(ctx, w, owner)
 	}
 	return "", nil
 }
 
 // agreesWithPayment is harmless for a callback about a transfer.
-func (w *work) agreesWithPayment(ctx context.Context, owner *owner) (string, error) {
+func agreesWithPayment(ctx context.Context, w *work, owner *owner) (string, error) {
 	var said struct {
 		Answer contract.SchemeAnswer `json:"answer"`
 	}

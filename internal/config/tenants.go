@@ -320,7 +320,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("mojaloop.ilp", t.Mojaloop.ILP, "v1", "v4")
 		for _, provider := range t.Mojaloop.FXProviders {
 			if provider.FSPID == "" || len(provider.Currencies) == 1 {
-				refuse("hub.tenants", "has a tenant %q with an invalid entry in mojaloop.fxProviders: each needs an fspId, and no or at least two currencies", t.ID)
+				refuse("hub.tenants", "has a tenant %q with an entry in mojaloop.fxProviders that has no fspId, or only one currency", t.ID)
 			}
 		}
 		choice("callbacks.method", t.Callbacks.Method, "POST", "PUT")

@@ -117,12 +117,6 @@ func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
 			PasswordEntry: flows.MojaloopPasswordEntry, Bulk: flows.MojaloopBulk,
 		},
 	}
-	if n.telemetry != nil { // a check of the configuration has none
-		o.DebitCapReached = n.telemetry.DebitCapRejections(t.ID)
-	}
-	for _, provider := range m.FXProviders {
-		o.FXProviders = append(o.FXProviders, mojaloop.FXProvider(provider))
-	}
 	if m.ILP == "v4" {
 		o.ILP = ilp.V4
 	}
@@ -158,10 +152,17 @@ func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
 		return nil, fmt.Errorf("mojaloop.tls: %w", err)
 	}
 	p, err := mojaloop.NewParticipant(o)
-	if err == nil {
-		n.onClose(p.Close)
+	if err != nil {
+		return nil, err
 	}
-	return p, err
+	n.onClose(p.Close)
+	if n.telemetry != nil { // a check of the configuration has none
+		p.DebitCapReached = n.telemetry.DebitCapRejections(t.ID)
+	}
+	for _, provider := range m.FXProviders {
+		p.FXProviders = append(p.FXProviders, mojaloop.FXProvider(provider))
+	}
+	return p, nil
 }
 
 // fulfilmentSecret returns the configured secret, or else one that the first start generates in the data folder. It must never change,

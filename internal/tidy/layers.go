@@ -76,7 +76,7 @@ var layers = []layer{
 	{"hub/api", []string{"connectors/rail", "internal/rails", "internal/archive", "internal/refund", "internal/journal", "internal/payment", "hub", "flows", "connectors/sdk", "internal/auth", "internal/hooks", "internal/legacy"}},
 	{"hub/batch", []string{"internal/journal", "internal/payment", "connectors/sdk", "engine/enginepb", "flows", "internal/legacy"}},
 	{"hub/callback", []string{"hub/signature", "connectors/sdk", "flows/contract", "internal/network"}},
-	{"hub/inbox", []string{"connectors/sdk", "flows/contract", "internal/legacy"}},
+	{"hub/inbox", []string{"internal/journal", "connectors/sdk", "flows/contract", "internal/legacy"}},
 	{"hub/internal/reconcile", []string{"internal/journal", "internal/payment", "hub/ops", "hub/internal/statement", "adapters/ams", "connectors/sdk", "flows/contract"}},
 	{"hub/internal/statement", []string{"hub/internal/sheet", "flows/contract", "internal/xmltext"}},
 	{"hub/internal/dayclose", []string{"hub/ops", "flows/contract"}},

@@ -68,8 +68,8 @@ func testN14_AnswerToAFinishedBatch(t *testing.T) {
 	s.money(untouched)
 }
 
-// N14 with a batch that pays over a scheme: the answers to its rows' quotes come when it has ended without them. They are late, a
-// person sees whose they are, and they set nothing going again.
+// N14 with a batch that pays over a scheme: the answers to its rows' quotes come when it has ended without them. They are late,
+// are listed with their payments, need no operator, and set nothing going again.
 func TestN14_AnswerToAFinishedBatchOnMojaloop(t *testing.T) {
 	hubtest.Test(t, testN14_AnswerToAFinishedBatchOnMojaloop)
 }
@@ -93,18 +93,20 @@ func testN14_AnswerToAFinishedBatchOnMojaloop(t *testing.T) {
 		return body, strings.Contains(body, `"COMPLETED"`) && strings.Contains(body, `"failed":2`)
 	})
 	ended := summary()
-	green.eventually("both answers are late, and at the desk", func() (string, bool) {
+	green.eventually("both answers are late, and closed", func() (string, bool) {
 		kept.Range(func(path, later any) bool {
 			kept.Delete(path)
 			green.fromScheme(httptest.NewRecorder(), later.(*http.Request))
 			return true
 		})
 		var desk struct{ Items []item }
-		a := green.Ask(http.MethodGet, "/api/v1/inbox?open=true&outcome=late", "")
+		a := green.Ask(http.MethodGet, "/api/v1/inbox?outcome=late", "")
 		a.JSON(t, &desk)
 		payments := map[int64]bool{}
 		for _, i := range desk.Items {
-			payments[green.listed(i.Key).Status.Instance] = true
+			if !i.Open {
+				payments[i.Status.Instance] = true
+			}
 		}
 		return a.Body, len(payments) == 2 && !payments[0]
 	})

@@ -122,6 +122,7 @@ func TestCompensateDoesNotDebitThePayerOfAnAbortedTransfer(t *testing.T) {
 func TestLateQuotesAndErrorsOfAnAbortedPaymentCloseThemselves(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, true)
+		s.fault(t, simhub.Fault{Kind: simhub.Double, Method: http.MethodPut, Resource: "parties", Delay: "20s"})
 		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Resource: "quotes", Delay: "40s", Count: 3})
 		id := s.Begin("one", dev.TransferBody("10.50", "USD"))
 		time.Sleep(time.Minute)
@@ -129,7 +130,7 @@ func TestLateQuotesAndErrorsOfAnAbortedPaymentCloseThemselves(t *testing.T) {
 		s.inject(t, dev.PayerBank, "transfer", id, "ERROR 3303", `{"outcome":"rejected","schemeCode":"3303","final":true}`)
 		s.expectExceptions(t, 0)
 		listed := s.Ask(http.MethodGet, "/api/v1/inbox", "").Body
-		for _, reason := range []string{"a late response to a quote request", "a failure of a payment that is ABORTED"} {
+		for _, reason := range []string{"to a party lookup", "to a quote request", "a failure of a payment that is ABORTED"} {
 			if !strings.Contains(listed, reason) {
 				t.Errorf("no message was closed with %q: %s", reason, listed)
 			}

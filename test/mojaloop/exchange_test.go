@@ -18,7 +18,10 @@ const abroad = "27810000002" // a payee whose account is in shillings
 // and then the exchange and the transfer are committed together or not at all, whatever the scheme does to the messages about them.
 func TestPaymentsInAnotherCurrency(t *testing.T) {
 	configured := []map[string]any{{"fspId": "eurobank", "currencies": []string{"USD", "EUR"}}, {"fspId": "fxbank"}}
-	for name, settings := range map[string]map[string]any{"the switch lists providers": nil, "providers are configured": {"fxProviders": configured}} {
+	for name, settings := range map[string]map[string]any{
+		"the switch lists providers": nil,
+		"providers are configured":   {"fxProviders": configured},
+	} {
 		hubtest.Run(t, name, func(t *testing.T) { testPaymentsInAnotherCurrency(t, newSchemeWith(t, settings)) })
 	}
 }

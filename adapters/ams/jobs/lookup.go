@@ -26,7 +26,8 @@ func Lookup(systems Systems) sdk.Handler {
 			return reportRead(call(ctx, systems, request.Tenant, func(ctx context.Context, system ams.System) ams.Outcome[ams.Party] {
 				return lookUp(ctx, system, request)
 			}), func(party ams.Party) answer {
-				found := contract.LookupResult{Result: contract.Result{Outcome: contract.Done}, Account: string(party.Account), Name: party.Name}
+				found := contract.LookupResult{Account: string(party.Account), Name: party.Name}
+				found.Outcome = contract.Done
 				if request.Currency == "" {
 					found.Currency = string(party.Currency)
 				}

@@ -41,7 +41,7 @@ func signedURI(uri string) string {
 }
 
 // sendBoth sends the payer's notice and then the payee's. The switch skips the second one if the payer's endpoint fails.
-func (h *Hub) sendBoth(now time.Time, payer string, m Message, tellPayee func(now time.Time)) {
+func sendBoth(h *Hub, now time.Time, payer string, m Message, tellPayee func(now time.Time)) {
 	queued := len(h.outbox)
 	h.send(now, payer, m)
 	if len(h.outbox) == queued { // a simulated payer, or a fault on the way

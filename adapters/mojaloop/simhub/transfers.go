@@ -171,10 +171,10 @@ func (h *Hub) conclude(now time.Time, in incoming) *fspiop.Error {
 		return nil
 	}
 	if body.TransferState == fspiop.StateReserved {
-		h.sendBoth(now, t.Payer, h.payerNotice(now, t), func(now time.Time) { h.notify(now, t, in.headers.Version) })
+		sendBoth(h, now, t.Payer, payerNotice(h, now, t), func(now time.Time) { h.notify(now, t, in.headers.Version) })
 		return nil
 	}
-	h.sendBoth(now, t.Payer, in.Message, func(now time.Time) {
+	sendBoth(h, now, t.Payer, in.Message, func(now time.Time) {
 		if _, simulated := h.peers[t.Payee]; !simulated { // as Mojaloop's switch does by default
 			h.send(now, t.Payee, h.own(now, http.MethodPut, in.uri(), in.headers.Version, t.Payee, t.body()))
 		}
@@ -249,7 +249,7 @@ func (h *Hub) expire(now time.Time, id string) {
 	}
 	t.TimedOut = true
 	h.abort(now, t, fspiop.NewError(fspiop.CodeTransferExpired, ""))
-	h.sendBoth(now, t.Payer, h.payerNotice(now, t), func(now time.Time) {
+	sendBoth(h, now, t.Payer, payerNotice(h, now, t), func(now time.Time) {
 		if _, simulated := h.peers[t.Payee]; !simulated { // as Mojaloop's switch does
 			body := fspiop.ErrorBody{ErrorInformation: *t.Error}
 			h.send(now, t.Payee, h.own(now, http.MethodPut, "/transfers/"+t.ID+"/error", t.version, t.Payee, body))
@@ -258,9 +258,9 @@ func (h *Hub) expire(now time.Time, id string) {
 }
 
 // tellPayer says the end of a transfer in the hub's own words.
-func (h *Hub) tellPayer(now time.Time, t *Transfer) { h.send(now, t.Payer, h.payerNotice(now, t)) }
+func (h *Hub) tellPayer(now time.Time, t *Transfer) { h.send(now, t.Payer, payerNotice(h, now, t)) }
 
-func (h *Hub) payerNotice(now time.Time, t *Transfer) Message {
+func payerNotice(h *Hub, now time.Time, t *Transfer) Message {
 	uri := "/transfers/" + t.ID
 	if t.State == fspiop.StateAborted {
 		return h.own(now, http.MethodPut, uri+"/error", t.version, t.Payer, fspiop.ErrorBody{ErrorInformation: *t.Error})
