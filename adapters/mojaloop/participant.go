@@ -75,6 +75,10 @@ type Flows struct {
 // Participant is a tenant as a DFSP of a scheme. It is safe for concurrent use.
 type Participant struct {
 	Options
+	// FXProviders are used before the scheme is queried for one. Set them before the participant is used.
+	FXProviders []FXProvider
+	rejections
+
 	client *http.Client
 	tokens *tokens
 	hub    string
@@ -118,6 +122,7 @@ func NewParticipant(o Options) (*Participant, error) {
 		// A redirect is never followed (API Table 4): the request was for the hub.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
+	p.rejections.hubIDs = o.HubIDs
 	p.room = make(chan struct{}, mostSaidAgain)
 	p.life, p.end = context.WithCancel(context.Background())
 	p.tokens = newTokens(o.OAuth, p.client, o.Now)
