@@ -36,8 +36,12 @@ func exchangeAsk(all Participants, engine Keys) sdk.Handler {
 			if err := t.leadsHere(ctx, engine, ids.request); err != nil {
 				return sdk.NotSent[answer](err)
 			}
+			created, err := t.startOf(ctx, engine, ids.request)
+			if err != nil {
+				return sdk.NotSent[answer](err)
+			}
 			return t.deliver(ctx, message{
-				method: http.MethodPost, resource: fspiop.FXQuotes, version: fspiop.V2_0, destination: r.Provider,
+				method: http.MethodPost, resource: fspiop.FXQuotes, version: fspiop.V2_0, destination: r.Provider, created: created,
 				body: fspiop.FXQuotesPost{ConversionRequestID: ids.request, ConversionTerms: fspiop.FXTerms{
 					ConversionID: ids.conversion, DeterminingTransferID: r.TransactionID, InitiatingFSP: t.FSPID, CounterPartyFSP: r.Provider,
 					AmountType: "RECEIVE", SourceAmount: fspiop.FXMoney{Currency: r.PayerCurrency}, TargetAmount: fxMoney(r.Amount),

@@ -21,6 +21,7 @@ type start struct {
 	Body    any    `json:"body"`
 	Reserve bool   `json:"reserve,omitempty"`
 	parties
+	echoed
 	contract.Times
 	ConsentTime contract.Span `json:"consentTime,omitempty"` // of a request to pay
 }
@@ -32,7 +33,10 @@ type parties struct {
 }
 
 func (s *Server) start(r *request, body any) start {
-	return start{Tenant: s.Tenant, Source: r.Source, Version: r.answerVersion(), Body: body, parties: partiesOf(body), Times: s.Times}
+	return start{
+		Tenant: s.Tenant, Source: r.Source, Version: r.answerVersion(), Body: body, parties: partiesOf(body), Times: s.Times,
+		echoed: echoed{r.echo},
+	}
 }
 
 // partiesOf reads the parties of a transfer from its packet, which the flow compares with the one that was quoted. Other requests, and
@@ -121,9 +125,9 @@ func (s *Server) find(r *request, api, id string, into any) (view sdk.InstanceVi
 func (r *request) hash() []byte {
 	h := sha256.New()
 	h.Write([]byte(r.Source + "\x00"))
-	text, err := canonical.JSON(r.body)
+	text, err := canonical.JSON(r.content)
 	if err != nil {
-		text = r.body // it was read by a decoder before: cannot happen, and would only tell apart what is the same
+		text = r.content // it was read by a decoder before: cannot happen, and would only tell apart what is the same
 	}
 	h.Write(text)
 	return h.Sum(nil)

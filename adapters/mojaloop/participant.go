@@ -31,12 +31,16 @@ type Options struct {
 	HubIDs  []string       // the names that the hub itself sends under; empty takes those of Mojaloop's own, see FromHub
 	Version fspiop.Version // that is spoken when we begin; zero is 1.1. Answers are in the version that was asked for
 	ILP     ilp.Version    // of the packets in quotes that we give; zero is 1
+	// ISO20022 selects that message format instead of FSPIOP. It implies version 2.0 and ILP v4.
+	ISO20022 bool
 
 	// Secret is what fulfilments are made with: at least 32 bytes that never change, else quotes given before cannot be fulfilled.
 	Secret []byte
 	// SignKey signs what is sent; nil signs nothing. VerifyKeys are the others' keys; nil verifies nothing.
 	SignKey    crypto.Signer
 	VerifyKeys jws.Keys
+	// CurrentSignKey replaces SignKey with a key that rotates. It is called for every message.
+	CurrentSignKey func() crypto.Signer
 	// TLS is for connections to the hub; nil is the system's default.
 	TLS *tls.Config
 	// OAuth gets a bearer token for the hub's gateway; zero sends none.
@@ -79,6 +83,9 @@ type Participant struct {
 	tokens *tokens
 	hub    string
 
+	versions negotiation
+	omitted  sync.Map // the fields that ISO 20022 could not carry, which are logged once each
+
 	// background are callbacks that are said again: at most so many at a time as fit into room, until life ends.
 	background sync.WaitGroup
 	room       chan struct{}
@@ -91,6 +98,9 @@ const mostSaidAgain = 64
 
 // NewParticipant checks the options. Close it at the end.
 func NewParticipant(o Options) (*Participant, error) {
+	if err := o.applyFormat(); err != nil {
+		return nil, err
+	}
 	o.FSPID = cmp.Or(o.FSPID, o.Tenant)
 	o.Version = cmp.Or(o.Version, fspiop.V1_1)
 	o.ILP = cmp.Or(o.ILP, ilp.V1)

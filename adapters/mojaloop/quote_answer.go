@@ -2,6 +2,7 @@ package mojaloop
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"net/url"
 	"time"
@@ -20,12 +21,24 @@ type quoteReply struct {
 	Now         string            `json:"now"`
 	Destination string            `json:"destination"`
 	Version     string            `json:"version"`
+	echoed      echoed
+}
+
+// quoteAnswering is what the job reads.
+type quoteAnswering struct {
+	Request quoteReply      `json:"request" required:"handler"`
+	Echo    json.RawMessage `json:"iso20022"`
+}
+
+func (v quoteAnswering) reply() quoteReply {
+	v.Request.echoed = echoed{v.Echo}
+	return v.Request
 }
 
 // quoteAnswer serves contract.JobQuoteAnswer: the terms of a transfer (API §6.5.4.1). They follow from the request and the time of the
 // quote alone, so that an attempt after a crash answers the same.
 func quoteAnswer(all Participants) sdk.Handler {
-	return serve(all, contract.JobQuoteAnswer, func(r quoteReply) string { return r.Tenant },
+	return serveReading(all, contract.JobQuoteAnswer, quoteAnswering.reply, func(r quoteReply) string { return r.Tenant },
 		func(ctx context.Context, t task[quoteReply]) sdk.Outcome[answer] {
 			at, err := pointInTime(t.request.Now)
 			if err != nil {
@@ -38,7 +51,8 @@ func quoteAnswer(all Participants) sdk.Handler {
 			if err != nil {
 				return t.deliverError(ctx, fspiop.Quotes, "/"+t.request.Body.QuoteID, t.request.Version, t.request.Destination, fspiop.CodeValidation)
 			}
-			return t.reply(ctx, t.quoteMessage(t.request.Body.QuoteID, terms, t.request.Version, t.request.Destination), contract.SchemeResult{Terms: &terms})
+			m := t.quoteMessage(t.request.Body.QuoteID, terms, t.request.Version, t.request.Destination)
+			return t.reply(ctx, m.repeating(t.request.echoed), contract.SchemeResult{Terms: &terms})
 		})
 }
 

@@ -62,6 +62,11 @@ func quoteRequest(all Participants, engine Keys) sdk.Handler {
 				body.TransactionType.Scenario, body.TransactionType.RefundInfo = "REFUND", &fspiop.RefundInfo{OriginalTransactionID: r.RefundOf}
 			}
 			m := message{method: http.MethodPost, resource: fspiop.Quotes, version: t.Version, destination: r.PayeeFSP, body: body}
+			created, err := t.startOf(ctx, engine, id)
+			if err != nil {
+				return sdk.NotSent[answer](err)
+			}
+			m.created = created
 			return t.deliver(ctx, m, contract.SchemeResult{QuoteID: id})
 		})
 }

@@ -45,7 +45,7 @@ func (s *Server) getQuote(r *request) *fspiop.Error {
 func (s *Server) sayQuote(r *request, id string, q quoted) {
 	switch {
 	case q.Terms != nil:
-		s.sayAgain(s.quoteMessage(id, *q.Terms, r.answerVersion(), r.Source))
+		s.sayAgain(s.quoteMessage(id, *q.Terms, r.answerVersion(), r.Source).repeating(q.echoed))
 	case q.Refusal.SchemeCode != "":
 		s.sayError(r, "/"+id, q.Refusal.SchemeCode)
 	}

@@ -41,14 +41,19 @@ func (s *Server) receive(r *request, c callback) *fspiop.Error {
 	if c.answer.Outcome == "" {
 		c.answer.Outcome = contract.Done
 	}
-	variables, err := json.Marshal(map[string]contract.SchemeCallback{contract.VarAnswer: {SchemeAnswer: c.answer, QuoteCharges: c.charges}})
+	variables, err := json.Marshal(map[string]any{contract.VarAnswer: struct {
+		contract.SchemeCallback
+		echoed
+	}{contract.SchemeCallback{SchemeAnswer: c.answer, QuoteCharges: c.charges}, echoed{r.echo}}})
 	if err != nil {
 		return s.failed(string(r.Resource), err)
 	}
 	in := contract.Inbound{
 		Tenant: s.Tenant, Channel: contract.ChannelMojaloop, Source: r.Source, PatienceSeconds: patience,
 		Name: "mojaloop." + string(r.Resource), Key: contract.SchemeKey(s.Tenant, c.key), Variables: variables, Facts: c.facts,
-		Raw: contract.RawMessage{Method: r.Method, Path: r.URL.EscapedPath(), Headers: map[string]string{}, Body: string(r.body), ReceivedAt: s.Now().UTC()},
+		Raw: contract.RawMessage{
+			Method: r.Method, Path: r.URL.EscapedPath(), Headers: map[string]string{}, Body: string(r.original), ReceivedAt: s.Now().UTC(),
+		},
 	}
 	if r.Resource == fspiop.Parties {
 		in.PatienceSeconds = int(contract.UnclaimedPartyTTL / time.Second)
@@ -64,9 +69,9 @@ func (s *Server) receive(r *request, c callback) *fspiop.Error {
 	if c.unique {
 		// The date is part of it: the same body with a later date is the answer to a later GET, which must not be taken for the answer
 		// that came when nobody waited. A repeat by the network, or a replay of what was signed, has the date of the first.
-		sum := sha256.Sum256(r.body)
+		sum := sha256.Sum256(r.content)
 		if c.secret {
-			sum = s.keyed(r.body)
+			sum = s.keyed(r.content)
 		}
 		in.ID = strings.Join([]string{
 			r.Method, string(r.Resource), c.key, errorPart(r), r.Source, r.Date.UTC().Format(time.RFC3339), hex.EncodeToString(sum[:16]),

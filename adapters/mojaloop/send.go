@@ -3,12 +3,16 @@ package mojaloop
 import (
 	"bytes"
 	"context"
+	"crypto"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptrace"
+	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +20,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/internal/iso20022"
 )
 
 // message is what is sent to the hub.
@@ -26,6 +31,10 @@ type message struct {
 	version     fspiop.Version
 	destination string // fspId, "" when it is not known
 	body        any    // nil for GET
+
+	// Only ISO 20022 uses these, and both are optional.
+	echo    json.RawMessage // request.echo of the quote's request for its response, and of that response for the transfer
+	created time.Time       // the same for every attempt
 }
 
 // delivery is what became of sending.
@@ -46,31 +55,51 @@ func (e errRefused) Error() string { return e.problem.Error() }
 
 // send sends a message once. err is nil only when it was accepted, and an errRefused when it was refused.
 func (p *Participant) send(ctx context.Context, m message) (delivery, error) {
-	body := []byte(nil)
-	if m.body != nil {
-		var err error
-		if body, err = fspiop.Encode(m.body); err != nil {
-			return notSent, err
+	uri, body, err := p.encode(m)
+	if errors.As(err, new(errRefused)) {
+		return refused, err
+	}
+	if err != nil {
+		return notSent, err
+	}
+	candidates := p.candidateVersions(m)
+	m.version, _ = p.versions.choose(m.resource, candidates, p.Now())
+	for {
+		d, err := p.sendOnce(ctx, m, uri, body)
+		if errors.Is(err, errUnauthorized) { // the token may have ended before its time
+			d, err = p.sendOnce(ctx, m, uri, body)
 		}
+		var unacceptable errUnacceptable
+		if !errors.As(err, &unacceptable) {
+			return d, err
+		}
+		p.versions.reject(m.resource, m.version, unacceptable.supported, p.Now())
+		candidates = slices.DeleteFunc(candidates, func(v fspiop.Version) bool { return v == m.version })
+		if len(candidates) == 0 {
+			return d, err
+		}
+		next, found := p.versions.choose(m.resource, candidates, p.Now())
+		if !found {
+			return d, err
+		}
+		p.Log.Info("the switch rejects an API version; using another", "resource", m.resource, "rejected", m.version, "version", next)
+		m.version = next
 	}
-	d, err := p.sendOnce(ctx, m, body)
-	if errors.Is(err, errUnauthorized) { // the token may have ended before its time
-		d, err = p.sendOnce(ctx, m, body)
-	}
-	return d, err
 }
 
 var errUnauthorized = errors.New("the hub does not accept our credentials (401)")
 
-func (p *Participant) sendOnce(ctx context.Context, m message, body []byte) (delivery, error) {
+func (p *Participant) sendOnce(ctx context.Context, m message, uri string, body []byte) (delivery, error) {
 	var written atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { written.Store(true) }})
-	uri := "/" + string(m.resource) + m.path
 	r, err := http.NewRequestWithContext(ctx, m.method, p.hub+uri, bytes.NewReader(body))
 	if err != nil {
 		return notSent, err
 	}
 	fspiop.SetHeaders(r.Header, m.method, m.resource, m.version, p.FSPID, m.destination, p.Now())
+	if p.speaksISO(m.resource) {
+		iso20022.EncodeHeaders(r.Header)
+	}
 	token, err := p.tokens.token(ctx)
 	if err != nil {
 		return notSent, err
@@ -78,8 +107,9 @@ func (p *Participant) sendOnce(ctx context.Context, m message, body []byte) (del
 	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
-	if p.SignKey != nil && jws.MustSign(m.method) {
-		if err := jws.Sign(p.SignKey, m.method, fspiop.ResourceURI(uri), r.Header, body); err != nil {
+	if key := p.signKey(); key != nil && jws.MustSign(m.method) {
+		path, _, _ := strings.Cut(uri, "?")
+		if err := jws.Sign(key, m.method, path, r.Header, body); err != nil {
 			return notSent, err
 		}
 	}
@@ -100,6 +130,13 @@ func (p *Participant) sendOnce(ctx context.Context, m message, body []byte) (del
 	return judge(m, answer, text)
 }
 
+func (p *Participant) signKey() crypto.Signer {
+	if p.CurrentSignKey != nil {
+		return p.CurrentSignKey()
+	}
+	return p.SignKey
+}
+
 // judge says what the hub's status means (API Table 4).
 func judge(m message, answer *http.Response, text []byte) (delivery, error) {
 	status := answer.StatusCode
@@ -116,6 +153,10 @@ func judge(m message, answer *http.Response, text []byte) (delivery, error) {
 	problem := fspiop.NewError(fspiop.CodeClientError, what)
 	if e, wrong := fspiop.DecodeError(m.version, text); wrong == nil {
 		problem.Code = e.ErrorInformation.ErrorCode
+	}
+	if status == http.StatusNotAcceptable {
+		problem.Code = fspiop.CodeUnacceptableVersion
+		return refused, errUnacceptable{errRefused{problem}, supportedVersions(text)}
 	}
 	return refused, errRefused{problem}
 }

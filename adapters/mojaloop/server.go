@@ -2,6 +2,7 @@ package mojaloop
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
@@ -48,7 +49,11 @@ type request struct {
 	fspiop.Headers
 	fspiop.Path
 	ids  []string // the segments behind the resource, unescaped
-	body []byte
+	body []byte   // in FSPIOP
+
+	original []byte          // the body as it was received
+	content  []byte          // the part of original that is equal in duplicates
+	echo     json.RawMessage // of a quote in ISO 20022: what the next message repeats, see message.echo
 }
 
 // handle serves a request; nil means that it is in the log.
@@ -102,11 +107,7 @@ var routes = map[route]handle{
 
 // ServeHTTP answers 202 (or 200 to a callback) when what came is in the log, and the API's error body otherwise.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	received, do, problem := s.read(r)
-	if problem == nil {
-		problem = do(s, received)
-	}
-	if problem != nil {
+	if problem := s.handleRequest(r); problem != nil {
 		s.refuse(w, r, problem)
 		return
 	}
@@ -115,6 +116,17 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.WriteHeader(http.StatusAccepted)
+}
+
+func (s *Server) handleRequest(r *http.Request) *fspiop.Error {
+	if fspiop.ResourceURI(r.URL.EscapedPath()) == "" && strings.HasSuffix(r.URL.Path, "/"+string(ping)) {
+		return s.postPing(r)
+	}
+	received, do, problem := s.read(r)
+	if problem != nil {
+		return problem
+	}
+	return do(s, received)
 }
 
 // refuse answers a request that has had no effect.
@@ -147,7 +159,11 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 	if defaultType(r.Header.Get("Content-Type")) {
 		return nil, nil, fspiop.NewError(fspiop.CodeMissingElement, "the header content-type (of the body) is missing: the sender's HTTP library filled in its own")
 	}
-	headers, problem := fspiop.CheckHeaders(r.Method, path.Resource, r.Header, fspiop.Versions())
+	header, problem := s.fspiopHeaders(r)
+	if problem != nil {
+		return nil, nil, problem
+	}
+	headers, problem := fspiop.CheckHeaders(r.Method, path.Resource, header, fspiop.Versions())
 	if problem != nil {
 		return nil, nil, problem
 	}
@@ -168,8 +184,11 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 	if err := s.verify(r, uri, path, body); err != nil {
 		return nil, nil, jws.AsProblem(err)
 	}
-	received := &request{Request: r, Headers: headers, Path: path, body: body}
-	for _, segment := range path.Rest {
+	received := &request{Request: r, Headers: headers, Path: path, body: body, original: body, content: body}
+	if problem := s.decode(received); problem != nil {
+		return nil, nil, problem
+	}
+	for _, segment := range received.Rest {
 		id, err := url.PathUnescape(segment)
 		if err != nil {
 			return nil, nil, fspiop.NewError(fspiop.CodeUnknownURI, "the path has a broken escape")

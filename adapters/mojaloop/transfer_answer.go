@@ -68,8 +68,9 @@ func (p *Participant) transferMessage(r contract.TransferReply, completed string
 	if r.State == fspiop.StateCommitted {
 		body.CompletedTimestamp = completed
 	}
+	created, _ := fspiop.ParseDateTime(completed)
 	return message{
 		method: http.MethodPut, resource: fspiop.Transfers, path: "/" + url.PathEscape(r.TransferID), version: p.version(r.Version),
-		destination: r.Destination, body: body,
+		destination: r.Destination, body: body, created: created,
 	}, nil
 }

@@ -29,6 +29,7 @@ type quoted struct {
 	PayeeLookup contract.LookupResult `json:"payeeLookup"`
 	Terms       *contract.Terms       `json:"terms"`
 	Refusal     contract.SchemeResult `json:"refusal"`
+	echoed
 }
 
 // errNoTerms is the state of a quote whose answer is on its way: the payer may be faster than our own log.

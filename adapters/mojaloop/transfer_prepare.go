@@ -2,6 +2,7 @@ package mojaloop
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
@@ -9,19 +10,28 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
+// preparing is what the job reads. A custom flow may use the name terms for something else.
+type preparing struct {
+	Request contract.TransferPrepare `json:"request" required:"handler"`
+	Terms   json.RawMessage          `json:"terms"`
+}
+
 // transferPrepare serves contract.JobTransferPrepare: send the transfer (API §6.7.3.2). What is not known to have arrived is answered
 // as unknown, for the flow to ask (§6.7.2.4): the payer's money stays held. So it is when the hub refuses it: what it refuses may be a
 // repeat, of a worker that died or whose answer got lost, while the first one goes through.
 func transferPrepare(all Participants) sdk.Handler {
-	return serve(all, contract.JobTransferPrepare, func(r contract.TransferPrepare) string { return r.Tenant },
-		func(ctx context.Context, t task[contract.TransferPrepare]) sdk.Outcome[answer] {
-			r := t.request
+	read := func(v preparing) preparing { return v }
+	return serveReading(all, contract.JobTransferPrepare, read, func(v preparing) string { return v.Request.Tenant },
+		func(ctx context.Context, t task[preparing]) sdk.Outcome[answer] {
+			r := t.request.Request
+			var quote echoed
+			_ = json.Unmarshal(t.request.Terms, &quote) // without it, the parties come from the ILP packet
 			expires, err := pointInTime(r.Expiration)
 			if err != nil {
 				return sdk.Fatal[answer](err)
 			}
 			what, err := t.send(ctx, message{
-				method: http.MethodPost, resource: fspiop.Transfers, version: t.Version, destination: r.PayeeFSP,
+				method: http.MethodPost, resource: fspiop.Transfers, version: t.Version, destination: r.PayeeFSP, echo: quote.Echo,
 				body: fspiop.TransfersPost{
 					TransferID: r.TransferID, PayerFSP: t.FSPID, PayeeFSP: r.PayeeFSP, Amount: amountOf(r.Amount),
 					ILPPacket: r.ILPPacket, Condition: r.Condition, Expiration: fspiop.FormatDateTime(expires),

@@ -22,7 +22,7 @@ type simMojaloop struct {
 	listen, file, key string
 	lists             [4]string // participants, peers, parties, faults
 	seed              uint64
-	unsigned          bool
+	unsigned, iso     bool
 }
 
 func (a *app) simMojaloopCommand() *cobra.Command {
@@ -55,6 +55,7 @@ func (s *simMojaloop) addFlags(flags *pflag.FlagSet, listen string) {
 	flags.StringVar(&s.lists[3], s.prefix+"faults", "", "faults to inject, YAML: [{kind, method, resource, share or count, delay}]")
 	flags.Uint64Var(&s.seed, s.prefix+"seed", 0, "seed that selects the faults")
 	flags.BoolVar(&s.unsigned, s.prefix+"unsigned", false, "sign nothing and check no signatures")
+	flags.BoolVar(&s.iso, s.prefix+"iso20022", false, "use ISO 20022 messages instead of FSPIOP")
 	flags.StringVar(&s.key, s.prefix+"key", "", "PEM file of the private key to sign with (default: a new one)")
 }
 
@@ -77,7 +78,7 @@ func (s *simMojaloop) hub(anyway simhub.Setup) (*simhub.Hub, error) {
 	if err != nil {
 		return nil, usage(s.command, err.Error(), help)
 	}
-	options := simhub.Options{Seed: s.seed, Unsigned: s.unsigned}
+	options := simhub.Options{Seed: s.seed, Unsigned: s.unsigned, ISO20022: s.iso}
 	if s.key != "" {
 		text, err := os.ReadFile(s.key)
 		if err != nil {

@@ -202,7 +202,9 @@ type Mojaloop struct {
 	Hub string `koanf:"hub"`
 	// HubIDs are the FSPIOP-Source names of the switch and its proxies, which may report on any payment; default switch and Hub.
 	HubIDs []string `koanf:"hubIds"`
-	// Version is the FSPIOP version of outgoing requests: 1.0, 1.1 (the default) or 2.0.
+	// Format is the scheme's message format: fspiop (the default) or iso20022, which implies version 2.0 and ILP v4.
+	Format string `koanf:"format"`
+	// Version is the preferred FSPIOP version: 1.0, 1.1 (the default) or 2.0. If the switch rejects it for a resource, another is used.
 	Version string `koanf:"version"`
 	// Flows selects the flows that receive the scheme's messages: payhub or phee (Payment Hub EE's). The default is phee if the payment-transfer flow's id
 	// starts with PayerFundTransfer or payer-fund-transfer.
@@ -211,7 +213,7 @@ type Mojaloop struct {
 	ILP string `koanf:"ilp"`
 	// Secret derives fulfilments and needs at least 32 bytes; if empty, one is generated in the data folder.
 	Secret string `koanf:"secret"`
-	// SignKey is the file of the private key that requests are signed with; empty signs none.
+	// SignKey is the file of the private key that requests are signed with, reread every ten seconds; empty signs none.
 	SignKey string `koanf:"signKey"`
 	// VerifyKeys is the folder of the other participants' public keys, NAME.pem each; empty verifies nothing.
 	VerifyKeys string `koanf:"verifyKeys"`
@@ -306,6 +308,8 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("accountSystem.kind", t.AccountSystem.Kind, l.accountSystemKinds()...)
 		choice("accountSystem.holds", t.AccountSystem.Holds, "native", "debit")
 		choice("mojaloop.version", t.Mojaloop.Version, "1.0", "1.1", "2.0")
+		choice("mojaloop.format", t.Mojaloop.Format, "fspiop", "iso20022")
+		t.Mojaloop.validateFormat(t.ID, refuse)
 		choice("mojaloop.flows", t.Mojaloop.Flows, "payhub", "phee")
 		choice("mojaloop.ilp", t.Mojaloop.ILP, "v1", "v4")
 		choice("callbacks.method", t.Callbacks.Method, "POST", "PUT")

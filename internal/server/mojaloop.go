@@ -27,7 +27,7 @@ import (
 	"github.com/payhub/payhub/internal/httpguard"
 )
 
-// keyFolderPoll is how often the folder of the other participants' keys is read.
+// keyFolderPoll is how often the signing key and the folder of the other participants' keys are read.
 const keyFolderPoll = 10 * time.Second
 
 // openMojaloop serves the tenants of the scheme mojaloop. The switch calls them at scheme.listen, below /fspiop/{tenant}/, and also at
@@ -108,8 +108,8 @@ func onlyNamed(setting string, names []string, next http.Handler) http.Handler {
 func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
 	m := t.Mojaloop
 	o := mojaloop.Options{
-		Tenant: t.ID, FSPID: m.FSPID, Hub: m.Hub, HubIDs: m.HubIDs, Version: fspiop.ParseVersion(cmp.Or(m.Version, "1.1")),
-		Reserve: m.Reserve, Times: timesOf(t), Log: n.log,
+		Tenant: t.ID, FSPID: m.FSPID, Hub: m.Hub, HubIDs: m.HubIDs, Version: fspiop.ParseVersion(m.Version),
+		Reserve: m.Reserve, Times: timesOf(t), Log: n.log, ISO20022: m.Format == config.FormatISO20022,
 		Tolerance: mojaloop.Tolerance{UnsignedParties: m.UnsignedParties, MaxFeePercent: m.MaxFeePercent},
 		OAuth:     mojaloop.OAuth{TokenURL: m.OAuth.TokenURL, ClientID: m.OAuth.ClientID, ClientSecret: m.OAuth.ClientSecret},
 		Flows: mojaloop.Flows{
@@ -131,13 +131,11 @@ func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
 		return nil, err
 	}
 	if m.SignKey != "" {
-		text, err := os.ReadFile(m.SignKey)
+		file, err := jws.OpenKeyFile(m.SignKey, keyFolderPoll, time.Now, n.log.With("tenant", t.ID))
 		if err != nil {
 			return nil, fmt.Errorf("mojaloop.signKey: %w", err)
 		}
-		if o.SignKey, err = jws.ParsePrivateKey(text); err != nil {
-			return nil, fmt.Errorf("mojaloop.signKey %s: %w", m.SignKey, err)
-		}
+		o.CurrentSignKey = file.Key
 	}
 	if m.VerifyKeys != "" {
 		if o.VerifyKeys, err = jws.OpenFolder(m.VerifyKeys, keyFolderPoll, time.Now); err != nil {

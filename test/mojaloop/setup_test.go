@@ -53,7 +53,7 @@ func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *sche
 		}
 	}
 	front := &front{}
-	hub, err := simhub.New(simhub.Options{Seed: 1, Key: key, Now: front.now})
+	hub, err := simhub.New(simhub.Options{Seed: 1, Key: key, Now: front.now, ISO20022: settings["format"] == "iso20022"})
 	if err != nil {
 		t.Fatal(err)
 	}

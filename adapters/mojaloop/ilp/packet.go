@@ -155,3 +155,19 @@ func withDocument(p Packet, data []byte) (Packet, error) {
 	p.Document = text
 	return p, nil
 }
+
+// PrepareCondition returns the condition in a packet of version 4. Unlike Parse it accepts any data, which is the payee's own affair.
+func PrepareCondition(text string) (string, error) {
+	raw, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(text, "="))
+	if err != nil || len(raw) == 0 || raw[0] != typeV4 {
+		return "", fmt.Errorf("ILP: the packet is not a prepare of version 4 in base64url")
+	}
+	outer := cursor{rest: raw[1:]}
+	body := cursor{rest: outer.octets()}
+	body.take(8 + 17) // amount and expiration
+	condition := body.take(32)
+	if body.broken {
+		return "", fmt.Errorf("ILP: the packet of version 4 is cut short")
+	}
+	return base64.RawURLEncoding.EncodeToString(condition), nil
+}

@@ -37,6 +37,8 @@ type Options struct {
 	Key crypto.Signer
 	// Grace is how long after a transfer's expiration the hub still waits; default 0.
 	Grace time.Duration
+	// ISO20022 makes the scheme use that format instead of FSPIOP with participants outside.
+	ISO20022 bool
 }
 
 // Hub is a simulated scheme. It is safe for concurrent use.
@@ -46,6 +48,7 @@ type Hub struct {
 	faults  *Plan
 	trace   *Trace
 	wake    chan struct{}
+	iso     isoState
 
 	mu        sync.Mutex
 	queue     queue
@@ -129,7 +132,7 @@ func (h *Hub) Keys() jws.Keys { return h.book }
 
 // Receive takes a message of a participant. The error is the synchronous answer to it; nil is 202, or 200 to a callback.
 func (h *Hub) Receive(m Message) *fspiop.Error {
-	in, problem := h.accept(m)
+	in, problem := h.acceptWire(m)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	defer h.wakeUp()

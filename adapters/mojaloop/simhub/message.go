@@ -19,6 +19,8 @@ type Message struct {
 	Query        string
 	Header       http.Header
 	Body         []byte
+
+	received *received
 }
 
 // incoming is a message whose path and headers were read.

@@ -159,6 +159,11 @@ func (h *Hub) deliver(ctx context.Context, out outgoing) {
 
 // post makes one HTTP request; the problem is a code of the API that says why it came to nothing.
 func (h *Hub) post(ctx context.Context, out outgoing) *fspiop.Error {
+	wire, problem := h.toWire(out.message)
+	if problem != nil {
+		return problem
+	}
+	out.message = wire
 	address := out.to.URL + out.message.Path
 	if out.message.Query != "" {
 		address += "?" + out.message.Query

@@ -1,0 +1,16 @@
+package config
+
+// FormatISO20022 is the value of mojaloop.format for a scheme that uses ISO 20022 messages.
+const FormatISO20022 = "iso20022"
+
+func (m Mojaloop) validateFormat(tenant string, refuse func(key, format string, args ...any)) {
+	if m.Format != FormatISO20022 {
+		return
+	}
+	if m.Version != "" && m.Version != "2.0" {
+		refuse("hub.tenants", "has a tenant %q with mojaloop.version %s, and ISO 20022 needs 2.0: remove the setting", tenant, m.Version)
+	}
+	if m.ILP != "" && m.ILP != "v4" {
+		refuse("hub.tenants", "has a tenant %q with mojaloop.ilp %s, and ISO 20022 needs v4: remove the setting", tenant, m.ILP)
+	}
+}
