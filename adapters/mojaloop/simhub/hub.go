@@ -39,6 +39,8 @@ type Options struct {
 	Grace time.Duration
 	// ISO20022 makes the scheme use that format instead of FSPIOP with participants outside.
 	ISO20022 bool
+	// CoreOnly responds with 404 to /services and /transactions, which none of Mojaloop's core services has.
+	CoreOnly bool
 }
 
 // Hub is a simulated scheme. It is safe for concurrent use.
@@ -67,6 +69,7 @@ type Hub struct {
 type outgoing struct {
 	to      Participant
 	message Message
+	then    func(now time.Time) // runs under the lock if the participant accepts the message; may be nil
 }
 
 // New sets up a scheme without participants. The error says why no key could be made.
