@@ -95,8 +95,8 @@ func (p *Participant) createdAt(m message) time.Time {
 	return time.Time{}
 }
 
-// startOf returns when the instance that sends a quote request was created. Only ISO 20022 needs it, so it is zero otherwise.
-func (p *Participant) startOf(ctx context.Context, engine Lookup, requestID string) (time.Time, error) {
+// instanceCreated returns when the instance that sends a quote request was created. Only ISO 20022 needs it, so it is zero otherwise.
+func (p *Participant) instanceCreated(ctx context.Context, engine Lookup, requestID string) (time.Time, error) {
 	if !p.ISO20022 {
 		return time.Time{}, nil
 	}

@@ -41,6 +41,8 @@ type Options struct {
 	VerifyKeys jws.Keys
 	// CurrentSignKey replaces SignKey with a key that rotates. It is called for every message.
 	CurrentSignKey func() crypto.Signer
+	// RefreshKeys updates VerifyKeys before a signature is rejected. It may be nil.
+	RefreshKeys func(context.Context) error
 	// TLS is for connections to the hub; nil is the system's default.
 	TLS *tls.Config
 	// OAuth gets a bearer token for the hub's gateway; zero sends none.

@@ -36,17 +36,18 @@ func (s *Server) postPing(r *http.Request) *fspiop.Error {
 	pong := message{
 		method: http.MethodPut, resource: ping, path: "/" + body.RequestID, version: fspiop.V2_0, destination: source, body: body,
 	}
+	var problem *fspiop.Error
 	if s.VerifyKeys != nil {
-		err = jws.Verify(s.VerifyKeys, r.Method, "/ping", r.Header, text)
+		problem = s.verifyWithFreshKeys(r.Context(), func() error { return jws.Verify(s.VerifyKeys, r.Method, "/ping", r.Header, text) })
 	}
 	switch {
-	case err == nil:
+	case problem == nil:
 		s.sayAgain(pong)
 	case FromHub(s.HubIDs, source):
-		s.Log.Warn("the signature of the switch's ping is invalid", "error", err)
-		s.sayAgain(s.errorMessage(ping, pong.path, pong.version.String(), source, jws.AsProblem(err)))
+		s.Log.Warn("the signature of the switch's ping is invalid", "error", problem)
+		s.sayAgain(s.errorMessage(ping, pong.path, pong.version.String(), source, problem))
 	default:
-		return jws.AsProblem(err)
+		return problem
 	}
 	return nil
 }

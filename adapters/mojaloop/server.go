@@ -14,7 +14,6 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -181,8 +180,8 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 	case len(body) > fspiop.MaxBodyBytes:
 		return nil, nil, fspiop.NewError(fspiop.CodeTooLargePayload, "the body is larger than 5 MiB")
 	}
-	if err := s.verify(r, uri, path, body); err != nil {
-		return nil, nil, jws.AsProblem(err)
+	if problem := s.verifyWithFreshKeys(r.Context(), func() error { return s.verify(r, uri, path, body) }); problem != nil {
+		return nil, nil, problem
 	}
 	received := &request{Request: r, Headers: headers, Path: path, body: body, original: body, content: body}
 	if problem := s.decode(received); problem != nil {

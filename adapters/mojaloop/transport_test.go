@@ -1,6 +1,7 @@
 package mojaloop
 
 import (
+	"context"
 	"crypto"
 	"crypto/ecdsa"
 	"crypto/elliptic"
@@ -210,5 +211,34 @@ func TestOnlyTheSwitchMaySendFSPIOPInAnISOScheme(t *testing.T) {
 	response := b.ask(http.MethodPatch, path, aborted, isoHeaders("Hub"))
 	if response.Code != http.StatusOK || b.log.received[0].Key != contract.SchemeKey("bluebank", anID) {
 		t.Errorf("the switch got %d, and the inbox %+v", response.Code, b.log.received)
+	}
+}
+
+func TestTheFirstMessageWithARotatedKeyIsAccepted(t *testing.T) {
+	old, _ := ecKey(t)
+	rotated, _ := ecKey(t)
+	keys, outage := jws.Static{"greenbank": {old.Public()}}, errors.New("unreachable")
+	b := newBench(t, func(o *Options) {
+		o.VerifyKeys = keys
+		o.RefreshKeys = func(context.Context) error {
+			if outage == nil {
+				keys["greenbank"] = []crypto.PublicKey{rotated.Public()}
+			}
+			return outage
+		}
+	})
+	post := func(key crypto.Signer) int {
+		body := quoteBody(anID, "10")
+		return b.ask(http.MethodPost, "/quotes", body, func(h http.Header) {
+			if err := jws.Sign(key, http.MethodPost, "/quotes", h, []byte(body)); err != nil {
+				t.Fatal(err)
+			}
+		}).Code
+	}
+	statuses := []int{post(rotated)}
+	outage = nil
+	statuses = append(statuses, post(rotated), post(old))
+	if want := []int{503, 202, 400}; !slices.Equal(statuses, want) {
+		t.Errorf("got %v, want %v", statuses, want)
 	}
 }

@@ -217,6 +217,8 @@ type Mojaloop struct {
 	SignKey string `koanf:"signKey"`
 	// VerifyKeys is the folder of the other participants' public keys, NAME.pem each; empty verifies nothing.
 	VerifyKeys string `koanf:"verifyKeys"`
+	// ConnectionManager provides the other participants' current keys, besides those in VerifyKeys.
+	ConnectionManager ConnectionManager `koanf:"connectionManager"`
 	// UnsignedParties accepts PUT /parties without a signature, as Mojaloop's reference SDK sends it by default.
 	UnsignedParties bool `koanf:"unsignedParties"`
 	// TLS is the client certificate for the switch, and the switch's CA.
@@ -241,6 +243,16 @@ type FXProvider struct {
 	FSPID string `koanf:"fspId"`
 	// Currencies are those that it converts between; empty is all.
 	Currencies []string `koanf:"currencies"`
+}
+
+// ConnectionManager is a Mojaloop scheme's service for keys and certificates.
+type ConnectionManager struct {
+	// URL is its API, e.g. https://mcm.example/api; empty is none.
+	URL string `koanf:"url"`
+	// OAuth gets its token; empty sends none.
+	OAuth OAuth `koanf:"oauth"`
+	// TLS is the client certificate for it, and its CA.
+	TLS Certificates `koanf:"tls"`
 }
 
 // GSMA is a mobile money provider with the GSMA Mobile Money API.

@@ -70,7 +70,9 @@ func infallible(translate func(string) string) func(string) (string, error) {
 	return func(s string) (string, error) { return translate(s), nil }
 }
 
-func field(fspiopPath, isoPath string) part { return mapped(fspiopPath, isoPath, same, infallible(same)) }
+func field(fspiopPath, isoPath string) part {
+	return mapped(fspiopPath, isoPath, same, infallible(same))
+}
 
 // fixed is a member that ISO 20022 requires and that has the same value in every message.
 func fixed(isoPath string, value any) part {

@@ -36,7 +36,9 @@ func TestAgainstMojaloopsLibrary(t *testing.T) {
 	judge := exec.CommandContext(t.Context(), "node", "testdata/judge.cjs", os.Getenv("ISO_MODULES"), os.Getenv("ISO_DEFINITION"), output)
 	invalid := samples[3] // shows that the validator is effective
 	invalid.ISO = bytes.Replace(invalid.ISO, []byte(`"ChrgBr"`), []byte(`"Other"`), 1)
-	judge.Stdin = bytes.NewReader(must(json.Marshal(append(slices.Clone(samples), invalid))))
+	if err := os.WriteFile(output, must(json.Marshal(append(slices.Clone(samples), invalid))), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	if text, err := judge.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}

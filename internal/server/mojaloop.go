@@ -148,6 +148,9 @@ func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
 			return nil, fmt.Errorf("mojaloop.verifyKeys: %w", err)
 		}
 	}
+	if err := followPeerKeys(n, t, &o); err != nil {
+		return nil, err
+	}
 	hub, err := url.Parse(m.Hub)
 	if err != nil {
 		return nil, fmt.Errorf("mojaloop.hub: %w", err)

@@ -158,6 +158,13 @@ func TestAnUnreadableStatementNamesTheLineAndTheCause(t *testing.T) {
 	}
 }
 
+func TestAReportNamesAPaymentByItsULID(t *testing.T) {
+	content := strings.Replace(sample(t, "mojaloop-settlement.csv"), "t1", "7M000000000000000000000000", 1)
+	if got := read(content, Options{}); !strings.HasPrefix(got, "00000000-0000-5000-8000-000000000000 -10.00 USD") {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestOneWindowOfAReportIsSelected(t *testing.T) {
 	content := strings.Replace(sample(t, "mojaloop-reconciliation.csv"), "INVALID,", "COMMITTED,13", 1)
 	if got, want := read(content, Options{Window: "13"}), "t3 5.00 USD undirected; window 13"; got != want {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/sheet"
+	"github.com/payhub/payhub/internal/schemeid"
 )
 
 // table implements sheet.Visitor.
@@ -239,7 +240,7 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 		}
 		r.addReferences(linked)
 	}
-	r.addReferences(id)
+	r.addReferences(schemeid.FromULID(id)) // a scheme that uses ISO 20022 knows our payments by their ULIDs
 	for i, heading := range t.header.Cells[:min(len(row.Cells), len(t.header.Cells))] {
 		if i != t.at["id"] && row.Cells[i] != "" && slices.Contains(furtherReferences, fold(heading)) {
 			r.addReferences(row.Cells[i])

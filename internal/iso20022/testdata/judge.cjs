@@ -1,4 +1,5 @@
-// Converts and validates messages with Mojaloop's own code. Usage: node judge.cjs NODE_MODULES API_DEFINITION OUTPUT < cases.json
+// Converts and validates messages with Mojaloop's own code. Usage: node judge.cjs NODE_MODULES API_DEFINITION FILE
+// The verdicts replace the cases in FILE.
 const fs = require('node:fs');
 const load = require('node:module').createRequire(process.argv[2] + '/');
 const { TransformFacades } = load('@mojaloop/ml-schema-transformer-lib');
@@ -9,7 +10,7 @@ const { OpenAPIValidator } = load('openapi-backend');
   const ajvOpts = { strict: false, logger: false, unicodeRegExp: false };
   const validator = new OpenAPIValidator({ definition, ajvOpts, lazyCompileValidators: true });
   const verdicts = [];
-  for (const c of JSON.parse(fs.readFileSync(0, 'utf8'))) {
+  for (const c of JSON.parse(fs.readFileSync(process.argv[4], 'utf8'))) {
     const operation = c.Method.toLowerCase() + (c.IsError ? 'Error' : '');
     const quote = { CdtTrfTxInf: c.Echo };
     const encoded = await TransformFacades.FSPIOP[c.Resource][operation]({
@@ -25,4 +26,7 @@ const { OpenAPIValidator } = load('openapi-backend');
     verdicts.push({ ISO: encoded.body, FSPIOP: decoded.body, Violations: violations.map((e) => `${e.instancePath} ${e.message}`) });
   }
   fs.writeFileSync(process.argv[4], JSON.stringify(verdicts));
-})();
+})().catch((error) => { // Mojaloop's logger would swallow it
+  fs.writeSync(2, error.stack + '\n');
+  process.exit(1);
+});

@@ -1,0 +1,347 @@
+package mcm
+
+import (
+	"bytes"
+	"context"
+	"crypto"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop/jws"
+)
+
+const (
+	tlsBits = 4096 // the Connection Manager rejects shorter keys by default
+	jwsBits = 2048
+
+	// renewal is how long before its expiry a certificate is replaced.
+	renewal = 30 * 24 * time.Hour
+
+	csrLoaded = "CSR_LOADED"
+)
+
+// Enrolment describes a DFSP that the scheme's operator has already created at the Connection Manager.
+type Enrolment struct {
+	Service
+	FSPID    string
+	Folder   string   // holds the keys and certificates
+	Endpoint *url.URL // where the switch reaches the DFSP
+	Egress   []string // the addresses that the DFSP calls from
+	Replace  bool     // overwrite another CA or JWS key that the Connection Manager has for this DFSP
+	NewKey   func(bits int) (crypto.Signer, error)
+	Now      time.Time
+}
+
+// Step is the state of one part of an enrolment.
+type Step struct {
+	Name    string    `json:"name"`
+	Waiting bool      `json:"waiting"` // for the scheme's operator
+	Expires time.Time `json:"expires,omitzero"`
+}
+
+type enrolment struct {
+	Enrolment
+	client *client
+	base   string // the DFSP's path
+	caKey  crypto.Signer
+	ca     *x509.Certificate
+}
+
+// document has the members of all responses that Enroll reads.
+type document struct {
+	ID                               int64
+	State                            any // a string, which the API definition calls a boolean for outbound enrolments
+	CSR, Certificate, PublicKey      string
+	RootCertificate, ValidationState string
+	IntermediateChain                any
+	Value                            struct{ URL, Address string }
+	Validations                      []struct{ Result, Message string }
+}
+
+// Enroll performs every step that does not wait for the scheme's operator, and renews certificates that expire within 30 days. It is
+// idempotent. After an error it returns the steps before the one that failed.
+func Enroll(ctx context.Context, o Enrolment) ([]Step, error) {
+	if err := os.MkdirAll(o.Folder, 0o700); err != nil {
+		return nil, err
+	}
+	e := &enrolment{Enrolment: o, client: newClient(o.Service, time.Now), base: "/dfsps/" + url.PathEscape(o.FSPID)}
+	var steps []Step
+	for _, part := range []struct {
+		name string
+		run  func(context.Context, *Step) error
+	}{
+		{"our CA", e.authority},
+		{"our JWS key", e.signingKey},
+		{"our server certificate", e.serverCertificate},
+		{"our client certificate", e.clientCertificate},
+		{"the switch's client certificate", e.switchCertificate},
+		{"the scheme's CA", e.schemeAuthority},
+		{"our endpoints", e.endpoints},
+	} {
+		step := Step{Name: part.name}
+		if err := part.run(ctx, &step); err != nil {
+			return steps, fmt.Errorf("%s: %w", part.name, err)
+		}
+		steps = append(steps, step)
+	}
+	return steps, nil
+}
+
+// get leaves result empty if the resource does not exist yet.
+func (e *enrolment) get(ctx context.Context, path string, result any) error {
+	err := e.client.call(ctx, http.MethodGet, path, nil, result)
+	if errors.Is(err, errNotFound) {
+		return nil
+	}
+	return err
+}
+
+// post fails for material that the Connection Manager calls invalid, which it reports with HTTP 200.
+func (e *enrolment) post(ctx context.Context, path string, body map[string]any) error {
+	var result document
+	if err := e.client.call(ctx, http.MethodPost, e.base+path, body, &result); err != nil {
+		return err
+	}
+	if result.ValidationState != "INVALID" {
+		return nil
+	}
+	var reasons []string
+	for _, v := range result.Validations {
+		if v.Result == "INVALID" {
+			reasons = append(reasons, v.Message)
+		}
+	}
+	return fmt.Errorf("the Connection Manager considers it invalid: %s", strings.Join(reasons, "; "))
+}
+
+// publish uploads material that peers rely on. Overwriting other material would cut off whatever runs with it, so that needs Replace.
+func (e *enrolment) publish(ctx context.Context, path string, ours []byte, body map[string]any) error {
+	var known document
+	if err := e.get(ctx, e.base+path, &known); err != nil {
+		return err
+	}
+	theirs := known.RootCertificate + known.PublicKey
+	same := bytes.Equal(fromPEM(theirs), fromPEM(ours))
+	if theirs != "" && !same && !e.Replace {
+		return errors.New("the Connection Manager has another one: use the folder of that enrolment, or replace it with --replace")
+	}
+	if same && known.ValidationState != "INVALID" {
+		return nil
+	}
+	return e.post(ctx, path, body)
+}
+
+func (e *enrolment) authority(ctx context.Context, step *Step) (err error) {
+	e.caKey, err = e.key("ca.key", tlsBits)
+	if err != nil {
+		return err
+	}
+	text, err := e.keep("ca.crt", func() ([]byte, error) {
+		return e.issue(&x509.Certificate{
+			Subject: pkix.Name{CommonName: e.FSPID + " CA", Organization: []string{e.FSPID}},
+			IsCA:    true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign,
+		}, e.caKey.Public(), 10)
+	})
+	if err != nil {
+		return err
+	}
+	e.ca, err = x509.ParseCertificate(fromPEM(text))
+	if err != nil {
+		return fmt.Errorf("ca.crt: %w", err)
+	}
+	step.Expires = e.ca.NotAfter
+	return e.publish(ctx, "/ca", text, map[string]any{"rootCertificate": string(text)})
+}
+
+func (e *enrolment) signingKey(ctx context.Context, _ *Step) error {
+	key, err := e.key("jws.key", jwsBits)
+	if err != nil {
+		return err
+	}
+	public, err := jws.MarshalPublicKey(key.Public())
+	if err != nil {
+		return err
+	}
+	return e.publish(ctx, "/jwscerts", public, map[string]any{"publicKey": string(public), "createdAt": e.Now.Unix()})
+}
+
+func (e *enrolment) serverCertificate(ctx context.Context, step *Step) error {
+	key, err := e.key("server.key", tlsBits)
+	if err != nil {
+		return err
+	}
+	host := e.Endpoint.Hostname()
+	template := &x509.Certificate{
+		Subject:  pkix.Name{CommonName: host, Organization: []string{e.FSPID}},
+		KeyUsage: x509.KeyUsageDigitalSignature | x509.KeyUsageKeyEncipherment, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+		DNSNames: []string{host},
+	}
+	if ip := net.ParseIP(host); ip != nil {
+		template.DNSNames, template.IPAddresses = nil, []net.IP{ip}
+	}
+	fresh, err := e.issue(template, key.Public(), 1)
+	if err != nil {
+		return err
+	}
+	text, err := e.keep("server.crt", func() ([]byte, error) { return fresh, nil })
+	if err != nil {
+		return err
+	}
+	current, err := x509.ParseCertificate(fromPEM(text))
+	if err != nil || current.VerifyHostname(host) != nil || current.NotAfter.Sub(e.Now) < renewal {
+		text = fresh
+	}
+	step.Expires = expiryOf(string(text))
+	body := map[string]any{"rootCertificate": string(toPEM("CERTIFICATE", e.ca.Raw)), "serverCertificate": string(text)}
+	if err := e.post(ctx, "/servercerts", body); err != nil {
+		return err
+	}
+	return e.write("server.crt", text)
+}
+
+// expiryOf is zero for a text that is not a certificate.
+func expiryOf(text string) time.Time {
+	certificate, err := x509.ParseCertificate(fromPEM(text))
+	if err != nil {
+		return time.Time{}
+	}
+	return certificate.NotAfter
+}
+
+// clientCertificate is the inbound enrolment: the scheme signs the certificate with which we call the switch.
+func (e *enrolment) clientCertificate(ctx context.Context, step *Step) error {
+	key, err := e.key("client.key", tlsBits)
+	if err != nil {
+		return err
+	}
+	request, err := e.keep("client.csr", func() ([]byte, error) {
+		subject := pkix.Name{CommonName: e.FSPID, Organization: []string{e.FSPID}}
+		der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: subject}, key)
+		return toPEM("CERTIFICATE REQUEST", der), err
+	})
+	if err != nil {
+		return err
+	}
+	var enrolments []document
+	if err := e.get(ctx, e.base+"/enrollments/inbound", &enrolments); err != nil {
+		return err
+	}
+	newest, requested := "", false
+	for _, known := range enrolments {
+		if !bytes.Equal(fromPEM(known.CSR), fromPEM(request)) {
+			continue
+		}
+		requested = requested || known.State == csrLoaded && known.ValidationState != "INVALID"
+		if expires := expiryOf(known.Certificate); expires.After(step.Expires) {
+			newest, step.Expires = known.Certificate, expires
+		}
+	}
+	if newest != "" {
+		if err := e.write("client.crt", []byte(newest)); err != nil {
+			return err
+		}
+	}
+	step.Waiting = step.Expires.Sub(e.Now) < renewal
+	if !step.Waiting || requested {
+		return nil
+	}
+	return e.post(ctx, "/enrollments/inbound", map[string]any{"clientCSR": string(request)})
+}
+
+// switchCertificate is the outbound enrolment: we sign the certificate with which the switch calls us.
+func (e *enrolment) switchCertificate(ctx context.Context, step *Step) error {
+	var enrolments []document
+	if err := e.get(ctx, e.base+"/enrollments/outbound", &enrolments); err != nil {
+		return err
+	}
+	for _, known := range enrolments {
+		if known.State == csrLoaded {
+			text, err := e.signRequest(known.CSR)
+			if err != nil {
+				return fmt.Errorf("request %d: %w", known.ID, err)
+			}
+			known.Certificate = string(text)
+			path := fmt.Sprintf("/enrollments/outbound/%d/certificate", known.ID)
+			if err := e.post(ctx, path, map[string]any{"certificate": known.Certificate}); err != nil {
+				return err
+			}
+		}
+		if expires := expiryOf(known.Certificate); expires.After(step.Expires) {
+			step.Expires = expires
+		}
+	}
+	step.Waiting = step.Expires.Sub(e.Now) < renewal
+	return nil
+}
+
+// signRequest issues a certificate that is valid only for a TLS client, whatever extensions the request has.
+func (e *enrolment) signRequest(text string) ([]byte, error) {
+	request, err := x509.ParseCertificateRequest(fromPEM(text))
+	if err == nil {
+		err = request.CheckSignature()
+	}
+	if err != nil {
+		return nil, err
+	}
+	subject := request.Subject
+	if len(subject.Names) == 0 { // the Connection Manager's own requests have no subject, which a certificate needs
+		subject = pkix.Name{CommonName: "switch"}
+	}
+	return e.issue(&x509.Certificate{
+		Subject: subject, KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
+	}, request.PublicKey, 1)
+}
+
+// schemeAuthority stores the certificates that the switch's server certificate may chain to.
+func (e *enrolment) schemeAuthority(ctx context.Context, step *Step) error {
+	var chain []string
+	for _, path := range []string{"/hub/ca", "/hub/servercerts"} {
+		var known document
+		if err := e.get(ctx, path, &known); err != nil {
+			return err
+		}
+		intermediates, _ := known.IntermediateChain.(string)
+		for _, text := range []string{known.RootCertificate, intermediates} {
+			if !expiryOf(text).IsZero() && !slices.Contains(chain, text) {
+				chain = append(chain, text)
+			}
+		}
+	}
+	step.Waiting = len(chain) == 0
+	if step.Waiting {
+		return nil
+	}
+	step.Expires = expiryOf(chain[0])
+	return e.write("scheme-ca.crt", []byte(strings.Join(chain, "\n")))
+}
+
+func (e *enrolment) endpoints(ctx context.Context, step *Step) error {
+	register := func(path, address string, value map[string]any) error {
+		var endpoints []document
+		if err := e.get(ctx, e.base+path, &endpoints); err != nil {
+			return err
+		}
+		i := slices.IndexFunc(endpoints, func(d document) bool { return d.Value.URL == address || d.Value.Address == address })
+		step.Waiting = step.Waiting || i < 0 || endpoints[i].State != "CONFIRMED"
+		if i >= 0 {
+			return nil
+		}
+		return e.post(ctx, path, map[string]any{"value": value})
+	}
+	for _, address := range e.Egress {
+		if err := register("/endpoints/egress/ips", address, map[string]any{"address": address, "ports": []string{"443"}}); err != nil {
+			return err
+		}
+	}
+	return register("/endpoints/ingress/urls", e.Endpoint.String(), map[string]any{"url": e.Endpoint.String()})
+}

@@ -1,0 +1,183 @@
+// Package mcm is a client of Mojaloop's Connection Manager. Enroll onboards a DFSP, and Follow tracks the participants' JWS keys.
+//
+// Each node reads the keys itself and stores nothing. A participant signs with a new key as soon as it has uploaded it, so polling alone
+// would reject its first messages. The caller therefore calls Refresh when a signature does not verify, and then verifies once more.
+package mcm
+
+import (
+	"context"
+	"crypto"
+	"log/slog"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop/jws"
+)
+
+const (
+	// maxAge is the age of the list at which its use starts a read in the background. That is how a withdrawn key is noticed.
+	maxAge = time.Minute
+	// overlap is how long a replaced key stays valid, for the messages that the switch still has queued.
+	overlap = 10 * time.Minute
+
+	timeout = 5 * time.Second
+)
+
+// Options say where the keys are.
+type Options struct {
+	Service
+	// Spacing is the least time between two reads. It limits the load that invalid signatures can cause.
+	Spacing time.Duration
+	// Local are keys that are valid besides the Connection Manager's. It may be nil.
+	Local jws.Keys
+	Log   *slog.Logger
+	Now   func() time.Time
+}
+
+// Peers are the participants' public keys. It is safe for concurrent use.
+type Peers struct {
+	options    Options
+	client     *client
+	life       context.Context
+	end        context.CancelFunc
+	background sync.WaitGroup
+
+	mu      sync.Mutex
+	peers   map[string]peer
+	started time.Time // of the last read
+	next    *read     // the read that has not started yet, which callers share
+	last    *read
+}
+
+type peer struct {
+	pem               string
+	current, previous []crypto.PublicKey
+	replaced          time.Time
+}
+
+// read is one request for the list. err is set before done is closed.
+type read struct {
+	done chan struct{}
+	err  error
+}
+
+// Follow returns keys that are read when they are first needed. Close it at the end.
+func Follow(o Options) *Peers {
+	p := &Peers{options: o, client: newClient(o.Service, o.Now)}
+	p.life, p.end = context.WithCancel(context.Background())
+	return p
+}
+
+// Close ends the reads.
+func (p *Peers) Close() {
+	p.mu.Lock()
+	p.end()
+	p.mu.Unlock()
+	p.background.Wait()
+	p.options.Client.CloseIdleConnections()
+}
+
+// Keys returns the keys that are known now, without waiting.
+func (p *Peers) Keys(fspID string) []crypto.PublicKey {
+	var local []crypto.PublicKey
+	if p.options.Local != nil {
+		local = p.options.Local.Keys(fspID)
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	now, known := p.options.Now(), p.peers[fspID]
+	if now.Sub(p.started) >= maxAge {
+		p.schedule()
+	}
+	if now.Sub(known.replaced) >= overlap {
+		known.previous = nil
+	}
+	return slices.Concat(known.current, known.previous, local)
+}
+
+// Refresh waits for a read that starts after the call. After an error the known keys stay valid.
+func (p *Peers) Refresh(ctx context.Context) error {
+	p.mu.Lock()
+	r := p.schedule()
+	p.mu.Unlock()
+	select {
+	case <-r.done:
+		return r.err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// schedule returns the next read. The lock is held.
+func (p *Peers) schedule() *read {
+	if p.next != nil {
+		return p.next
+	}
+	r, preceding := &read{done: make(chan struct{}), err: p.life.Err()}, p.last
+	if r.err != nil {
+		close(r.done)
+		return r
+	}
+	p.next, p.last = r, r
+	p.background.Go(func() {
+		defer close(r.done)
+		if preceding != nil {
+			<-preceding.done
+		}
+		p.awaitTurn()
+		r.err = p.load()
+		if r.err != nil {
+			p.options.Log.Warn("the Connection Manager's keys cannot be read; the known keys stay in use", "error", r.err)
+		}
+	})
+	return r
+}
+
+func (p *Peers) awaitTurn() {
+	p.mu.Lock()
+	wait := min(p.options.Spacing, p.started.Add(p.options.Spacing).Sub(p.options.Now()))
+	p.mu.Unlock()
+	select {
+	case <-time.After(wait):
+	case <-p.life.Done():
+	}
+	p.mu.Lock()
+	p.next, p.started = nil, p.options.Now()
+	p.mu.Unlock()
+}
+
+// entry is an element of GET /dfsps/jwscerts.
+type entry struct {
+	DFSPID    string `json:"dfspId"`
+	PublicKey string `json:"publicKey"`
+}
+
+func (p *Peers) load() error {
+	ctx, cancel := context.WithTimeout(p.life, timeout)
+	defer cancel()
+	var entries []entry
+	if err := p.client.call(ctx, http.MethodGet, "/dfsps/jwscerts", nil, &entries); err != nil {
+		return err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	peers := make(map[string]peer, len(entries))
+	for _, e := range entries {
+		if _, listed := peers[e.DFSPID]; listed { // the scheme's own participants precede those that a proxy has registered
+			continue
+		}
+		known := p.peers[e.DFSPID]
+		if known.pem != e.PublicKey {
+			keys, err := jws.ParsePublicKeys([]byte(e.PublicKey))
+			if err != nil {
+				p.options.Log.Warn("a participant's key at the Connection Manager is unusable", "fspId", e.DFSPID, "error", err)
+			}
+			known = peer{pem: e.PublicKey, current: keys, previous: known.current, replaced: p.options.Now()}
+		}
+		peers[e.DFSPID] = known
+	}
+	p.peers = peers
+	return nil
+}
