@@ -35,6 +35,8 @@ type Server struct {
 	*Participant
 	engine Engine
 	inbox  Inbox
+	rail   *Rail // nil unless payments with legs are served
+	starts Starter
 }
 
 // NewServer serves a participant. Paths begin with the resource: strip what is before it.
@@ -104,7 +106,7 @@ var routes = map[route]handle{
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	received, do, problem := s.read(r)
 	if problem == nil {
-		problem = do(s, received)
+		problem = s.dispatch(received, do)
 	}
 	if problem != nil {
 		s.refuse(w, r, problem)

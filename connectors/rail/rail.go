@@ -10,7 +10,7 @@
 // Unknown for silence, a timeout and every code that is not listed.
 //
 // A Rail is safe for concurrent use, and keeps no state about operations. It may also be a [PartyFinder], a [CallbackReader], a
-// [BalanceReader], a [Listener], a [Recoverer] and a [Registrar].
+// [BalanceReader], a [Listener], a [Recoverer], a [Registrar] and a [Quoter].
 package rail
 
 import (
@@ -40,6 +40,8 @@ type Capabilities struct {
 	// NeverNone is true if the provider cannot say that it has no such operation. After a restore, a payout that may have been sent is
 	// then put in doubt, so that a callback or an operator can settle it.
 	NeverNone bool
+	// Quotes is true if the rail is a [Quoter].
+	Quotes bool
 	// PollEvery is the time between the first queries of a pending operation. payhub lengthens it as the operation gets older.
 	// Zero means 5 seconds.
 	PollEvery time.Duration
@@ -77,6 +79,8 @@ type Operation struct {
 	Alias string
 	// Refunds is set in a payout that returns money which arrived on this rail. A rail may use its provider's refund for it.
 	Refunds *Original
+	// Payment is set for a [Quoter].
+	Payment *Payment
 }
 
 // Original is a collection or an incoming payment. An incoming payment has no Reference.

@@ -66,6 +66,9 @@ func Claim(ctx context.Context, engine Engine, transaction sdk.OnceKey, transfer
 }
 
 func attemptOf(ctx context.Context, engine Engine, tenant string, view sdk.InstanceView) (Attempt, error) {
+	if p := legacy.WithLegs(view); p != nil {
+		return Attempt{p.Status(), contract.Due{Payee: p.Terms.Payee, Amount: p.Terms.Amount}, view.Key}, nil
+	}
 	var v struct {
 		Payee contract.Party `json:"payee"`
 		Body  struct {

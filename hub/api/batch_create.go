@@ -147,7 +147,7 @@ func (a *API) BatchPayment(tenantID string, order contract.BatchOrder, row contr
 	// The rows never change, so their name is hash enough; the variables may look different in the next version.
 	hash, err := hex.DecodeString(order.File)
 	once := sdk.Once{OnceKey: key, BodyHash: hash, ProcessID: caller.Flow, Variables: s, Journal: s.terms().Journal()}
-	if row.Payee.FSP != "" || caller.HasRail(row.PayeeTenant) {
+	if row.Payee.FSP != "" || caller.MayRouteTo(row.PayeeTenant) {
 		route, routed := caller.RouteFor(row.Payee, row.Amount.Currency)
 		if !routed || row.Payee.FSP != "" {
 			route = tenant.Route{Rails: []string{row.PayeeTenant}}

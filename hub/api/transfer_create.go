@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/tenant"
 )
@@ -41,8 +42,8 @@ func (a *API) createTransfer(r *http.Request) reply {
 		return a.createPayout(r, in, request, route, "")
 	case in.caller.HasRail(payee.ID):
 		return a.createPayout(r, in, request, tenant.Route{Rails: []string{payee.ID}}, payee.ID)
-	case request.Confirm && in.caller.Scheme != tenant.SchemeLocal:
-		in.mistakes.add(codeFormat, "confirm", "must be absent: a transfer over a Mojaloop scheme cannot stop for a confirmation")
+	case request.Confirm && (in.caller.Flow == flows.MojaloopTransfer || payerCurrency != ""):
+		in.mistakes.add(codeFormat, "confirm", "must be absent: the flow mojaloop-transfer cannot stop for a confirmation")
 		return refuse(in.mistakes.problem())
 	}
 	if payee.ID == in.caller.ID && sameParty(request.Payer.PartyIDInfo, request.Payee.PartyIDInfo) {
@@ -64,6 +65,9 @@ func (a *API) createTransfer(r *http.Request) reply {
 	if request.Confirm { // a flow without legs would not stop, so it must not start
 		terms := s.railTerms()
 		terms.PayeeTenant, terms.ConfirmMillis = payee.ID, request.confirmMillis(in.caller)
+		if in.caller.Scheme == tenant.SchemeMojaloop {
+			terms.PayeeTenant, terms.PayeeRail = "", tenant.SchemeMojaloop
+		}
 		w.terms = &terms
 	}
 	return a.begin(r.Context(), in, w)

@@ -55,7 +55,7 @@ func partyOf(l *payment.Leg, institution string) foundParty {
 	if l == nil {
 		return foundParty{FSP: institution}
 	}
-	return foundParty{Account: l.Account, FSP: institution, Name: l.Name}
+	return foundParty{Account: l.Account, FSP: cmp.Or(l.Institution, institution), Name: l.Name}
 }
 
 // payeeRail is the rail that a payout has got to on its route.

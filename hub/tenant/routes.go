@@ -40,7 +40,7 @@ func (t Tenant) CheckRoute(rails []string) error {
 		return fmt.Errorf("a route has 1 to %d rails", maxRoute)
 	}
 	for i, id := range rails {
-		if !t.HasRail(id) || slices.Contains(rails[:i], id) {
+		if !t.MayRouteTo(id) || slices.Contains(rails[:i], id) {
 			return fmt.Errorf("%.32q is no rail of tenant %s, or occurs twice", id, t.ID)
 		}
 	}

@@ -40,6 +40,7 @@ const (
 	PurposePayout             = "payout"                  // POST /channel/transfer to a party on a rail
 	PurposeRailCollection     = "rail-collection"         // POST /channel/collection through a rail
 	PurposeIncoming           = "incoming-payment"        // money that has arrived on a rail
+	PurposeIncomingTransfer   = "incoming-transfer"       // POST /transfers of a Mojaloop scheme, for a flow with legs
 )
 
 // Purposes lists every purpose.
@@ -47,7 +48,7 @@ func Purposes() []string {
 	return []string{
 		PurposeTransfer, PurposeTransactionRequest, PurposeCollection, PurposeGSMATransfer, PurposeGSMADeposit,
 		PurposeGSMATransaction, PurposePartyRegistration, PurposeBulkRegistration, PurposePartyRemoval, PurposePartyHolder,
-		PurposeAccountValidation, PurposeRefund, PurposePayout, PurposeRailCollection, PurposeIncoming,
+		PurposeAccountValidation, PurposeRefund, PurposePayout, PurposeRailCollection, PurposeIncoming, PurposeIncomingTransfer,
 	}
 }
 

@@ -80,6 +80,7 @@ type delivery struct {
 	step    contract.Step
 	payment *payment.Payment
 	memos   *memos
+	put     newMemosOfRails
 }
 
 // Execute does what a delivery of a step may do. An error means that no delivery can, and needs an operator.
@@ -106,6 +107,8 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 	if err != nil {
 		return Verdict{}, fmt.Errorf("payment %s: %w", p.Terms.TransactionID, err)
 	}
+	v = d.withMemos(v)
+	d.decline(ctx, v)
 	if v.Report != nil && slices.ContainsFunc(v.Report.Results, func(r payment.Result) bool { return r.Finding == payment.FoundDone }) {
 		v.Report.Owner = journal.Owner
 	}

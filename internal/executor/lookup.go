@@ -3,6 +3,7 @@ package executor
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
@@ -16,6 +17,8 @@ type lookedUp struct {
 	rail.Result
 	// quoting is true if the party was found and the quote failed.
 	quoting bool
+	// pending is how long to wait for a quote that is on its way.
+	pending time.Duration
 }
 
 // runLookup looks up and quotes the legs that have changed, in parallel.
@@ -41,11 +44,19 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 	// Money that has arrived, or that may have moved before a restore, is not given up because a lookup is slow.
 	mustAnswer := p.MustComplete() || p.Restore != nil
 	if silent >= 0 && (lookup.Rejection == nil || p.Restore != nil) {
+		if pause := answers[silent].pending; pause > 0 {
+			return d.awaitQuote(lookup, legs[silent], pause), nil
+		}
 		waitsFor := "the lookup of leg " + legs[silent].ID + " at " + legs[silent].Place.String() + " got no response"
 		if mustAnswer || payment.Age(p.Draft.Since, d.Now) < p.Terms.Timeout() {
 			return d.wait(nil, payment.PollBackoff(p.Draft.Since, d.Now), waitsFor), nil
 		}
 		lookup.Rejection = &payment.Rejection{Code: contract.CodeTimeout, Reason: waitsFor + " in time", Step: lookupStep(legs[silent], false)}
+	}
+	payee, quoted := lookup.Legs[payment.PayeeLeg]
+	if quoted && lookup.Rejection == nil && payee.Markup != p.Leg(payment.PayeeLeg).Markup { // the legs that change are looked up again
+		lookup.Partial = true
+		return d.again(payment.Report{Lookup: lookup}), nil
 	}
 	if err := d.applyLimits(ctx, lookup); err != nil {
 		return d.wait(nil, payment.PollBackoff(p.Draft.Since, d.Now), "the payer's limits cannot be checked: "+err.Error()), nil

@@ -37,9 +37,9 @@ func (r railPlace) lookUp(ctx context.Context, l *payment.Leg) lookedUp {
 	if r.payment.State(l) == payment.LegDone { // its money has arrived
 		return lookedUp{Result: rail.Result{State: rail.Done}}
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	call, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	can, err := r.rail.Capabilities(ctx)
+	can, err := r.rail.Capabilities(call)
 	if err != nil {
 		r.warn("the capabilities of a rail cannot be read", "rail", l.Place.String(), "error", err)
 		return lookedUp{}
@@ -48,18 +48,27 @@ func (r railPlace) lookUp(ctx context.Context, l *payment.Leg) lookedUp {
 		reason := "the rail " + l.Rail + " does not support the operation " + string(railKind(l))
 		return lookedUp{Result: rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}}
 	}
+	if quoter, quotes := r.rail.(rail.Quoter); quotes && can.Quotes {
+		ctx, cancel := context.WithTimeout(ctx, r.payment.Terms.Timeout())
+		defer cancel()
+		return r.quote(ctx, quoter, l)
+	}
 	finder, finds := r.rail.(rail.PartyFinder)
 	if !finds {
 		return lookedUp{Result: rail.Result{State: rail.Done}}
 	}
-	name, answer := finder.FindParty(ctx, l.Party)
+	name, answer := finder.FindParty(call, l.Party)
 	answer.Code = cmp.Or(answer.Code, contract.CodePartyNotFound)
 	return lookedUp{LookedUpLeg: payment.LookedUpLeg{Name: shorten(name)}, Result: answer}
 }
 
-func (r railPlace) operation(o *payment.Operation, deadline time.Time) rail.Operation {
+func (r railPlace) operation(ctx context.Context, o *payment.Operation, deadline time.Time) rail.Operation {
 	op := RailOperation(r.Owner, r.payment, o)
 	op.Deadline = deadline
+	if r.traits(ctx).Quotes {
+		op.Payment = r.describePayment(r.payment.PlaceOf(o).Rail, r.stageOf(o))
+		op.Payment.Attempt = o.Attempt
+	}
 	if r.CallbackURL != nil {
 		op.CallbackURL = r.CallbackURL(r.Owner, r.payment, o)
 	}
@@ -83,7 +92,7 @@ func (r railPlace) send(ctx context.Context, o *payment.Operation, deadline time
 	if can, err := r.rail.Capabilities(ctx); o.Attempt > 0 && (err != nil || !can.Supports(rail.Payout)) { // no lookup has checked this rail
 		return rail.Result{State: rail.NotSent, Reason: "the rail " + o.Rail + " is not known to support payouts"}
 	}
-	answer := r.rail.Send(ctx, r.operation(o, deadline))
+	answer := r.rail.Send(ctx, r.operation(ctx, o, deadline))
 	if answer.State == rail.None { // only a query can say that
 		answer.State = rail.Unknown
 	}
@@ -99,5 +108,5 @@ func (r railPlace) query(ctx context.Context, o *payment.Operation) rail.Result 
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	return r.rail.Query(ctx, r.operation(o, r.deadline(cmp.Or(o.SentAt, r.Now))))
+	return r.rail.Query(ctx, r.operation(ctx, o, r.deadline(cmp.Or(o.SentAt, r.Now))))
 }

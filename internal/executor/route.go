@@ -18,7 +18,7 @@ func (d *delivery) lookUp(ctx context.Context, l payment.Leg) lookedUp {
 	silent := false
 	for _, l.Rail = range d.payment.Terms.Route {
 		answer = d.placeAt(l.Place).lookUp(ctx, &l)
-		if answer.State == rail.Done {
+		if answer.State == rail.Done || answer.pending > 0 {
 			answer.Rail = l.Rail
 			return answer
 		}

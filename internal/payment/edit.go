@@ -122,7 +122,7 @@ func (p *Payment) addFeeLeg(r contract.FeeRequest) error {
 	if r.Account == "" {
 		return fmt.Errorf("the tenant has no fee account for %s, and request.account is empty", amount.Currency)
 	}
-	if from.ID == PayerLeg && p.Terms.Received != "" {
+	if from.ID == PayerLeg && p.Terms.Tenant == "" {
 		return errors.New("the payer's money has already arrived, so only the payee can bear a fee")
 	}
 	return p.add(from, Leg{
@@ -228,6 +228,7 @@ func (p *Payment) applyHooks(variables []byte) *Rejection {
 		return p.Failure
 	}
 	p.Draft.Screened = true
+	p.resumeLookup()
 	return nil
 }
 

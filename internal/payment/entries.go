@@ -48,6 +48,7 @@ type Report struct {
 	Suspense map[string]string `json:"suspense,omitempty"`
 	// Blocked is why the executor cannot continue without an operator.
 	Blocked string `json:"blocked,omitempty"`
+	Memos   []Memo `json:"memos,omitempty"`
 }
 
 // Lookup is what the places have said about the legs of one version of the draft.
@@ -56,6 +57,8 @@ type Lookup struct {
 	Legs      map[string]LookedUpLeg `json:"legs,omitempty"`
 	Atomic    bool                   `json:"atomic,omitempty"`
 	Rejection *Rejection             `json:"rejection,omitempty"`
+	// Partial is true if the lookup continues with the other legs.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // LookedUpLeg is what a place has said about one leg. A leg that is rejected has an account if its party was found.
@@ -67,6 +70,10 @@ type LookedUpLeg struct {
 	Rejected bool         `json:"rejected,omitempty"`
 	// Rail is the first one of a route that has found the party.
 	Rail string `json:"rail,omitempty"`
+	// Institution and Markup are as in [Leg]. Deferred is true if the quote follows the hooks.
+	Institution string       `json:"institution,omitempty"`
+	Markup      money.Amount `json:"markup,omitzero"`
+	Deferred    bool         `json:"deferred,omitempty"`
 }
 
 // Result is news about one operation.
@@ -118,6 +125,8 @@ type Signal struct {
 	Confirmation *Confirmation `json:"confirmation,omitempty"`
 	// Recovered is the payment as it was last seen before a restore.
 	Recovered *Payment `json:"recovered,omitempty"`
+	// Memos are what a callback has said to a rail that interprets it in its next call.
+	Memos []Memo `json:"memos,omitempty"`
 }
 
 // Decision is an operator's word about an operation whose outcome is unknown.

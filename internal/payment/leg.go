@@ -24,6 +24,10 @@ type Leg struct {
 	Bearer Bearer `json:"bearer,omitempty"`
 	// Quoted is what the place expects to charge by itself for this leg.
 	Quoted money.Amount `json:"quoted,omitzero"`
+	// Markup is the part of Amount that a rail's quote has added. It is negative for a commission.
+	Markup money.Amount `json:"markup,omitzero"`
+	// Institution is where a party on a scheme has its account.
+	Institution string `json:"institution,omitempty"`
 	// Route is how the place's adapter has chosen to execute the leg. Only that adapter reads it. It may name the account, so its key is
 	// one that exports mask.
 	Route string `json:"routeWithAccountNumber,omitempty"`

@@ -58,9 +58,16 @@ func (p *Payment) applyLookup(found *Lookup) {
 		l := &p.Legs[i]
 		if leg, ok := found.Legs[l.ID]; ok {
 			l.Account, l.Name = cmp.Or(l.Account, leg.Account), cmp.Or(leg.Name, l.Name)
-			l.Quoted, l.Checked = leg.Quoted, !leg.Rejected
+			l.Quoted, l.Checked = leg.Quoted, !leg.Rejected && !leg.Deferred
+			l.Institution = cmp.Or(leg.Institution, l.Institution)
 			l.Route, l.Rail = leg.Route, cmp.Or(leg.Rail, l.Rail)
 		}
+	}
+	if payee, ok := found.Legs[PayeeLeg]; ok && !payee.Rejected {
+		p.Failure = cmp.Or(p.Failure, p.applyMarkup(payee.Markup))
+	}
+	if found.Partial {
+		return
 	}
 	p.Draft.LookedUp, p.Draft.Rejection, p.Draft.Atomic, p.Draft.Since = true, found.Rejection, found.Atomic, 0
 }

@@ -87,6 +87,9 @@ func (p *Payment) Fees() []Fee {
 	if quoted := p.Leg(PayeeLeg).Quoted; quoted.Currency != "" {
 		fees = append(fees, Fee{string(PayeeBears), Wire(quoted)})
 	}
+	if markup := p.Leg(PayeeLeg).Markup; markup.IsPositive() {
+		fees = append(fees, Fee{string(PayerBears), Wire(markup)})
+	}
 	if charge := p.charge(p.Leg(PayerLeg)); charge.IsPositive() {
 		fees = append(fees, Fee{string(PayerBears), Wire(charge)})
 	}
@@ -159,7 +162,7 @@ func (p *Payment) Event(instance int64) Event {
 	t, s := p.Terms, p.Status()
 	return Event{
 		TransactionID: t.TransactionID, Sequence: p.History.Length, InstanceKey: instance, CorrelationID: t.CorrelationID,
-		Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, Incoming: t.Received != "" || p.Inferred != nil && p.Inferred.Incoming,
+		Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, Incoming: t.Tenant == "" && t.PayerRail != "" || p.Inferred != nil && p.Inferred.Incoming,
 		Payer: t.Payer, Payee: t.Payee, Amount: t.Amount, Fees: p.Fees(), RefundOf: t.RefundOf,
 		State: s.State, Code: s.Code, Reason: s.Reason, References: p.References(), Legs: p.Statement(),
 	}

@@ -41,6 +41,9 @@ func openMojaloop(h *Host, tenants []config.Tenant) (Scheme, error) {
 	for _, t := range tenants {
 		if p := all[t.ID]; p != nil {
 			server := schemeServer(t, p, h.starter, h.Inbox)
+			if err := serveSchemeRail(h, t, server); err != nil {
+				return Scheme{}, err
+			}
 			mux.Handle("/fspiop/"+t.ID+"/", http.StripPrefix("/fspiop/"+t.ID, server))
 			if len(all) == 1 {
 				mux.Handle("/", server)

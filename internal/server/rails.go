@@ -56,6 +56,9 @@ func openRails(h *Host) (rails.Set, error) {
 			}
 			opened = append(opened, c)
 		}
+		if scheme := schemeRail(h, t); scheme != nil {
+			opened = append(opened, scheme)
+		}
 	}
 	return opened, nil
 }

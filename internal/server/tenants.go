@@ -73,11 +73,16 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeBulkRegistration, flows.MojaloopRegistrations)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyRemoval, flows.MojaloopRemoval)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyHolder, flows.MojaloopHolder)
+			if legsOverScheme(n, t, pins, flows.MojaloopIncomingTransfer) {
+				list[i].Flows = withStandard(list[i].Flows, tenant.PurposeIncomingTransfer, contract.PaymentCollection)
+			}
 		}
 		if bindsTransfer {
 			list[i].Flow = tenant.Expand(named, t.ID)
 		} else if legs && scheme == tenant.SchemeLocal {
 			list[i].Flow, list[i].FallbackFlow = contract.PaymentBetweenAccounts, flows.LocalTransfer
+		} else if legsOverScheme(n, t, pins, flows.MojaloopTransfer) {
+			list[i].Flow, list[i].FallbackFlow = contract.PaymentPayout, flows.MojaloopTransfer
 		}
 	}
 	if len(list) == 2 && list[0].Scheme == tenant.SchemeLocal && list[1].Scheme == tenant.SchemeLocal {
@@ -96,8 +101,13 @@ func legsByDefault(n *node, configured []config.Tenant) bool {
 	if !n.dev && !n.HasRole("connectors") && slices.ContainsFunc(configured, unserved) {
 		return false
 	}
+	return unchanged(n, flows.LocalTransfer)
+}
+
+// unchanged reports whether the node deploys a released flow as it is built in.
+func unchanged(n *node, flow string) bool {
 	models, err := startupFlows(n)
-	released, _ := flows.Find(flows.LocalTransfer)
+	released, _ := flows.Find(flow)
 	return err != nil || slices.ContainsFunc(models, func(r sdk.Resource) bool { return bytes.Equal(r.Content, released.BPMN()) })
 }
 

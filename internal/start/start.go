@@ -32,7 +32,7 @@ type Starter struct {
 	deploy func(context.Context) error
 	// FallbackReplaced reports whether a changed copy of the released default flow was deployed. Tenants that bind no flow then keep
 	// that one. It may be nil.
-	FallbackReplaced func(context.Context) bool
+	FallbackReplaced func(ctx context.Context, flow string) bool
 }
 
 // New wraps a client.
@@ -47,10 +47,14 @@ func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, 
 	}
 	terms, released, ok := journal.TermsOf(once)
 	owner, _ := s.tenants.Get(terms.Owner())
-	if released && s.FallbackReplaced != nil && s.FallbackReplaced(ctx) {
+	if released && s.replaced(ctx, owner.FallbackFlow) {
 		once.ProcessID = fallback(owner, once.ProcessID)
 	}
-	if ok && (!released || owner.Scheme == tenant.SchemeLocal) {
+	if released && owner.Scheme == tenant.SchemeMojaloop {
+		terms, ok = journal.TermsOverScheme(once, tenant.SchemeMojaloop)
+		ok = ok && once.ProcessID != flows.MojaloopTransfer
+	}
+	if ok {
 		instance, created, err := s.withLegs(ctx, once, terms)
 		if !errors.Is(err, sdk.ErrNoSteps) {
 			return instance, created, err
@@ -75,10 +79,17 @@ func (s *Starter) Create(ctx context.Context, processID string, variables any) (
 		reason := fmt.Sprintf("the flow %q is pinned to a version, which needs payhub's own engine", processID)
 		return sdk.Instance{}, &hooks.BindingError{Reason: reason}
 	}
-	if processID == contract.PaymentBetweenAccounts {
-		processID = flows.LocalTransfer
-	}
+	processID = cmp.Or(releasedDefaults[processID], processID)
 	return s.Starter.Create(ctx, processID, variables)
+}
+
+// releasedDefaults are the released flows that take the place of the default flows with legs.
+var releasedDefaults = map[string]string{
+	contract.PaymentBetweenAccounts: flows.LocalTransfer, contract.PaymentPayout: flows.MojaloopTransfer,
+}
+
+func (s *Starter) replaced(ctx context.Context, flow string) bool {
+	return flow != "" && s.FallbackReplaced != nil && s.FallbackReplaced(ctx, flow)
 }
 
 func fallback(t tenant.Tenant, flow string) string {
@@ -98,6 +109,7 @@ func (s *Starter) withLegs(ctx context.Context, once sdk.Once, terms payment.Ter
 			return sdk.Instance{}, false, err
 		}
 	}
+	terms = withDetails(terms, once.Variables)
 	once, calls, err := Prepare(s.tenants, once, terms)
 	if err == nil {
 		err = s.CheckDeployed(ctx, calls)

@@ -72,7 +72,7 @@ var layers = []layer{
 	{"flows/contract", nil},
 	{"flows/late", []string{"connectors/sdk", "flows/contract", "internal/legacy"}},
 	{"flows", []string{"flows/contract"}},
-	{"adapters", []string{"internal/admitted", "internal/amscall", "internal/payment", "connectors/sdk", "flows/contract", "flows/late", "internal/freeport", "internal/libcrypto", "internal/network", "internal/oauth", "internal/legacy"}},
+	{"adapters", []string{"connectors/rail", "internal/admitted", "internal/amscall", "internal/payment", "connectors/sdk", "flows/contract", "flows/late", "internal/freeport", "internal/libcrypto", "internal/network", "internal/oauth", "internal/legacy"}},
 	{"hub/api", []string{"connectors/rail", "internal/rails", "internal/archive", "internal/refund", "internal/journal", "internal/payment", "hub", "flows", "connectors/sdk", "internal/auth", "internal/hooks", "internal/legacy"}},
 	{"hub/batch", []string{"internal/journal", "internal/payment", "connectors/sdk", "engine/enginepb", "flows", "internal/legacy"}},
 	{"hub/callback", []string{"hub/signature", "connectors/sdk", "flows/contract", "internal/network"}},

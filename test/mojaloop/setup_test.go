@@ -45,6 +45,12 @@ func newScheme(t *testing.T, reserve bool) *scheme {
 // newSchemeWith is newScheme with settings of both tenants' part in it, and flags.
 func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *scheme {
 	t.Helper()
+	return startScheme(t, dev.Start, settings, nil, flags...)
+}
+
+// startScheme is newSchemeWith for either kind of default flows, with further settings of both tenants.
+func startScheme(t *testing.T, start func(testing.TB, string, ...string) *dev.Process, settings, more map[string]any, flags ...string) *scheme {
+	t.Helper()
 	folder := t.TempDir()
 	key := writeKey(t, folder, "switch")
 	for _, simulated := range []string{"pinkbank", "fxbank"} { // they sign with the hub's key
@@ -78,14 +84,16 @@ func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *sche
 			"hub": server.URL, "version": "1.1", "signKey": filepath.Join(folder, bank+".key"), "verifyKeys": filepath.Join(folder, "trusted"),
 		}
 		maps.Copy(part, settings)
-		tenants = append(tenants, map[string]any{"id": bank, "scheme": "mojaloop", "mojaloop": part})
+		tenant := map[string]any{"id": bank, "scheme": "mojaloop", "mojaloop": part}
+		maps.Copy(tenant, more)
+		tenants = append(tenants, tenant)
 	}
 	text, err := json.Marshal(tenants)
 	if err != nil {
 		t.Fatal(err)
 	}
 	flags = append(flags, "--hub.tenants", string(text), "--scheme-listen", address)
-	return &scheme{Process: dev.Start(t, "", flags...), hub: hub, key: key, address: address, flags: flags, front: front}
+	return &scheme{Process: start(t, "", flags...), hub: hub, key: key, address: address, flags: flags, front: front}
 }
 
 // restart ends payhub with a signal and starts it again.

@@ -1,0 +1,223 @@
+package mojaloop
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/adapters/mojaloop/ilp"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+const (
+	// maxSignals bounds the memos that decide nothing, because every job carries its payment's journal.
+	maxSignals   = 100
+	storeTimeout = 10 * time.Second
+)
+
+// sender is the institution that has sent a callback, and empty for the switch.
+func (s *Server) sender(r *request) string {
+	if FromHub(s.HubIDs, r.Source) {
+		return ""
+	}
+	return r.Source
+}
+
+// errorCode returns the code of a callback to …/error.
+func (r *request) errorCode() (string, error) {
+	body, problem := fspiop.DecodeError(r.Headers.Version, r.body)
+	if problem != nil {
+		return "", errPass
+	}
+	return body.ErrorInformation.ErrorCode, nil
+}
+
+// receiveParty gives PUT /parties to a lookup of this node. An institution responds for its own customers only.
+func (s *Server) receiveParty(r *request) (err error) {
+	response := contract.SchemeAnswer{Outcome: contract.Rejected}
+	if r.IsError {
+		response.SchemeCode, err = r.errorCode()
+	} else {
+		body, problem := fspiop.DecodePartiesPut(r.Headers.Version, r.body)
+		response = contract.SchemeAnswer{Outcome: contract.Done, FSP: cmp.Or(body.Party.PartyIDInfo.FSPID, s.sender(r)), Name: nameOf(body.Party)}
+		if problem != nil || s.sender(r) != "" && response.FSP != r.Source {
+			err = errPass
+		}
+	}
+	if err != nil || !s.rail.parties.give(strings.Join(r.ids, "/"), response) {
+		return errPass
+	}
+	return nil
+}
+
+// receiveQuote stores the first response to a quote. One that comes after its payment's end needs nobody, and is dropped.
+func (s *Server) receiveQuote(r *request) (err error) {
+	var response quoteResponse
+	if r.IsError {
+		response.Error, err = r.errorCode()
+	} else if terms, problem := fspiop.DecodeQuotesPut(r.Headers.Version, r.body); problem == nil {
+		response.Terms = &terms
+	}
+	if err != nil || response.Terms == nil && response.Error == "" {
+		return errPass
+	}
+	id, sender := r.ids[0], s.sender(r)
+	name := responseMemo(id, sender)
+	if open, known := s.rail.quotes.take(id, sender); known {
+		s.rail.quotes.answered(open.sentAt, s.Now())
+		return s.storeMemo(r.Context(), open.journal, "", name, response, true)
+	}
+	j, err := s.journalAt(r.Context(), s.key(apiTransfer, quoteIDOf(id, 0)), s.key(contract.APISchemeQuotesSent, id))
+	if err != nil {
+		return err
+	}
+	if peer := j.peer(); sender != "" && peer != "" && sender != peer {
+		return errPass
+	}
+	_, repeated := responseTo(j.memos, id, cmp.Or(sender, j.peer()))
+	if repeated || j.History.Final != "" || j.Signals >= maxSignals {
+		return nil
+	}
+	if sentAt, sent := j.memos.Get(requestMemo(id), nil); sent {
+		s.rail.quotes.answered(sentAt, s.Now())
+	}
+	return s.storeMemo(r.Context(), j.key, "", name, response, true)
+}
+
+// storeMemo appends a memo and wakes the payment. reference names the operation that it concerns, if the journal has one.
+func (s *Server) storeMemo(ctx context.Context, journal int64, reference, name string, value any, unique bool) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout) // the switch sends each notice once
+	defer cancel()
+	signal := payment.Signal{Reference: reference, Memos: []payment.Memo{{Rail: railID, Name: name, Value: text}}}
+	_, _, err = s.rail.engine.AppendJournal(ctx, sdk.Append{Instance: journal, Name: name, Variables: signal, Signal: true, Unique: unique})
+	return err
+}
+
+// report is what a callback says about a transfer: a state or the code of an error.
+type report struct {
+	id, sender              string
+	state, fulfilment, code string
+}
+
+// receiveNotice stores what PUT, PATCH or an error says about a transfer.
+func (s *Server) receiveNotice(r *request) (err error) {
+	said := report{id: r.ids[0], sender: s.sender(r)}
+	keys := []sdk.OnceKey{s.key(apiTransfer, said.id), s.key(contract.APISchemeTransfers, said.id), s.key(contract.APISchemeQuotesSent, said.id)}
+	var problem *fspiop.Error
+	switch {
+	case r.IsError:
+		said.code, err = r.errorCode()
+	case r.Method == http.MethodPatch:
+		var body fspiop.TransfersPatch
+		body, problem = fspiop.DecodeTransfersPatch(r.Headers.Version, r.body)
+		said.state, keys = body.TransferState, keys[1:2]
+	default:
+		var body fspiop.TransfersPut
+		body, problem = fspiop.DecodeTransfersPut(r.Headers.Version, r.body)
+		said.state, said.fulfilment = body.TransferState, body.Fulfilment
+	}
+	if err != nil || problem != nil {
+		return errPass
+	}
+	j, err := s.journalAt(r.Context(), keys...)
+	if err != nil {
+		return err
+	}
+	err = s.storeNotice(r.Context(), j, said)
+	if err != nil || j.Terms.PayerRail != "" || j.peer() != s.FSPID || said.sender != "" {
+		return err
+	}
+	// Both parties are our customers, so the transfer is two payments.
+	if j, err = s.journalAt(r.Context(), s.key(contract.APISchemeTransfers, said.id)); err == nil {
+		err = s.storeNotice(r.Context(), j, said)
+	}
+	if errors.Is(err, errPass) {
+		return nil
+	}
+	return err
+}
+
+func (s *Server) storeNotice(ctx context.Context, j *journal, said report) error {
+	incoming := j.Terms.PayerRail != ""
+	if said.sender != "" && (incoming || said.sender != j.peer()) { // only the switch speaks to a payee, and the payee too to a payer
+		return errPass
+	}
+	o := j.operationOf(said.id)
+	kind := j.classify(said)
+	_, committed := j.memos.Get(noticeCommitted.memo(said.id), nil)
+	_, repeated := j.memos.Get(kind.memo(said.id), nil)
+	commits := kind == noticeCommitted || kind == noticeUnproved
+	failed := j.History.Final == contract.Aborted && (o == nil || !o.ByOperator && !o.Unverified)
+	switch {
+	case committed && kind == noticeAborted && said.sender == "", commits && o == nil && !j.restored, failed && kind == noticeUnproved:
+		return errPass // it contradicts our books, and no query can mend that
+	case kind == "", committed, repeated && kind != noticeAbsent, failed && !commits:
+		return nil
+	case kind == noticeAbsent && j.Signals >= maxSignals:
+		return nil
+	}
+	reference := ""
+	if o != nil {
+		reference = o.Reference
+	}
+	return s.storeMemo(ctx, j.key, reference, kind.memo(said.id), said.code, kind != noticeAbsent)
+}
+
+// operationOf returns the operation of a transfer; nil if the journal has none.
+func (j *journal) operationOf(transferID string) *payment.Operation {
+	for _, o := range j.Operations {
+		payout := o.Kind == payment.Payout && transferIDOf(j.Terms.TransactionID, o.Attempt) == transferID
+		if j.PlaceOf(o).Rail == railID && (payout || o.Kind == payment.Collect) {
+			return o
+		}
+	}
+	return nil
+}
+
+// classify returns what a callback proves; empty if it says nothing new.
+func (j *journal) classify(said report) notice {
+	switch {
+	case said.state == fspiop.StateCommitted && j.proves(said):
+		return noticeCommitted
+	case said.state == fspiop.StateCommitted:
+		return noticeUnproved
+	case said.state == fspiop.StateAborted:
+		return noticeAborted
+	case said.code == "", said.code == fspiop.CodeModifiedRequest: // 3106 is about a repeat, also of a committed transfer
+		return ""
+	case said.code == fspiop.CodeTransferNotFound && said.sender == "":
+		return noticeAbsent
+	case final(said.code):
+		return noticeAborted
+	}
+	return noticeError
+}
+
+// proves reports whether a COMMITTED is about the terms of the payment.
+func (j *journal) proves(said report) bool {
+	if o, incoming := offerOf(j.Terms.Details); incoming { // a PATCH has no fulfilment
+		return said.fulfilment == "" || ilp.VerifyFulfilment(o.Body.Condition, said.fulfilment) == nil
+	}
+	for round := range maxRounds {
+		response, _ := responseTo(j.memos, quoteIDOf(said.id, round), j.peer())
+		if response.Terms != nil && ilp.VerifyFulfilment(response.Terms.Condition, said.fulfilment) == nil {
+			return true
+		}
+	}
+	// A restore may have lost the quote. The switch has checked the fulfilment itself.
+	_, sent := j.memos.Get(sentMemo(said.id), nil)
+	o := j.operationOf(said.id)
+	lost := j.restored && !sent && (o == nil || j.Restore != nil)
+	return lost && said.sender == ""
+}

@@ -1,0 +1,116 @@
+package mojaloop
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract"
+)
+
+const defaultExpiry = 30 * time.Second
+
+// sentPayout is the memo of a transfer that was sent.
+type sentPayout struct {
+	Expiration time.Time `json:"expiration"`
+}
+
+func sentMemo(transferID string) string { return "transfer " + transferID }
+
+// sendTransfer sends a payout for the first time. It gets a new quote first if the payment has waited beyond its quote's expiry, or
+// if this is a further attempt.
+func (r *Rail) sendTransfer(ctx context.Context, op rail.Operation) rail.Result {
+	p := op.Payment
+	id := transferIDOf(p.ID, p.Attempt)
+	party, result := r.findParty(ctx, op)
+	n := r.negotiationOf(op, party.FSP)
+	var response quoteResponse
+	if result.State == rail.Done {
+		response, _, result = n.run(ctx)
+	}
+	switch {
+	case result.State == rail.Rejected:
+		return result
+	case result.State != rail.Done:
+		return rail.Result{State: rail.NotSent, Busy: result.State == rail.Pending || result.Busy, Reason: "the transfer has no quote yet"}
+	case !fitsLegs(op, *response.Terms):
+		return rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: "the new quote has another amount than the payment"}
+	}
+	if err := r.bindID(ctx, p, id); err != nil {
+		return rail.Result{State: rail.NotSent, Reason: "the transfer's id cannot be stored"}
+	}
+	what, err := r.postTransfer(ctx, op, party.FSP, response)
+	// No other request has had this id, unless a restore has lost its record.
+	if code := codeOf(err); what == refused && p.RestoredAt.IsZero() && code != fspiop.CodeModifiedRequest {
+		return r.abortedBy(op, id, code)
+	}
+	return resultOf(what, err, id)
+}
+
+func agreedTo(op rail.Operation) agreed {
+	amounts := agreed{Asked: op.Amount, Transfer: op.Amount}
+	op.Payment.Memos.Get(memoAgreed, &amounts)
+	return amounts
+}
+
+func (r *Rail) negotiationOf(op rail.Operation, fsp string) negotiation {
+	return negotiation{Rail: r, op: op, fsp: fsp, asked: agreedTo(op).Asked, validAt: op.SentAt}
+}
+
+// fitsLegs reports whether terms transfer what was agreed, and no more than the payer has covered.
+func fitsLegs(op rail.Operation, terms fspiop.QuotesPut) bool {
+	transfer := agreedTo(op).Transfer
+	return terms.TransferAmount == amountOf(wire(transfer)) && transfer.Currency == op.Amount.Currency && transfer.Minor <= op.Amount.Minor
+}
+
+// postTransfer sends POST /transfers. The body follows from the journal, so a resend has the same bytes.
+func (r *Rail) postTransfer(ctx context.Context, op rail.Operation, fsp string, quote quoteResponse) (delivery, error) {
+	p := op.Payment
+	id, expiration := transferIDOf(p.ID, p.Attempt), r.expirationOf(op)
+	what, err := r.send(ctx, message{
+		method: http.MethodPost, resource: fspiop.Transfers, version: r.Version, destination: fsp,
+		body: fspiop.TransfersPost{
+			TransferID: id, PayerFSP: r.FSPID, PayeeFSP: fsp, Amount: quote.Terms.TransferAmount,
+			ILPPacket: quote.Terms.ILPPacket, Condition: quote.Terms.Condition, Expiration: fspiop.FormatDateTime(expiration),
+		},
+	})
+	if _, known := p.Memos.Get(sentMemo(id), nil); !known && what != notSent {
+		p.Memos.Put(sentMemo(id), sentPayout{expiration})
+	}
+	return what, err
+}
+
+// expirationOf is when a payout expires. The memo keeps that across a change of the setting. For a payout that an audit looks for, it is
+// the time after which none can have been sent.
+func (r *Rail) expirationOf(op rail.Operation) time.Time {
+	p := op.Payment
+	sent := sentPayout{op.SentAt.Add(orDefault(r.Times.Expiry, defaultExpiry))}
+	if _, known := p.Memos.Get(sentMemo(transferIDOf(p.ID, p.Attempt)), &sent); !known && op.SentAt.UnixMilli() == 0 {
+		return p.RestoredAt
+	}
+	return sent.Expiration
+}
+
+func (r *Rail) queryOutgoing(ctx context.Context, op rail.Operation) rail.Result {
+	p := op.Payment
+	var party foundParty
+	p.Memos.Get(memoParty, &party) // a restore may have lost it, and the switch needs no destination
+	t := transfer{Rail: r, op: op, id: transferIDOf(p.ID, p.Attempt), peer: party.FSP, expiration: r.expirationOf(op)}
+	if result, known := t.outcome(p.Memos); known {
+		return result
+	}
+	if err := r.bindID(ctx, p, t.id); err != nil {
+		return rail.Result{Reason: "the transfer's id cannot be stored"}
+	}
+	if p.Stage == rail.StageSending && p.Now.Before(t.expiration) {
+		_, quote := r.negotiationOf(op, party.FSP).current()
+		if quote.Terms != nil && fitsLegs(op, *quote.Terms) {
+			if what, _ := r.postTransfer(ctx, op, party.FSP, quote); what == accepted {
+				return rail.Result{State: rail.Pending, ProviderReference: t.id}
+			}
+		}
+	}
+	return t.query(ctx)
+}

@@ -1,0 +1,256 @@
+package mojaloop
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+const (
+	// maxRounds bounds the quotes of one transfer. A new one replaces a quote that has expired, or whose amount a fee has changed.
+	maxRounds = 8
+	// maxQuoteRequests is how often the request for one quote is sent.
+	maxQuoteRequests    = 3
+	defaultQuoteTimeout = 10 * time.Second
+	// minValidity is what a quote must have left for its transfer to arrive in time.
+	minValidity = time.Second
+
+	memoAgreed = "agreed"
+)
+
+// agreed are the amounts that the payment's legs were made for. A later quote must have the same.
+type agreed struct {
+	Asked    money.Amount `json:"asked"`
+	Transfer money.Amount `json:"transfer"`
+}
+
+// requestedQuote is the memo of a request, under [requestMemo].
+type requestedQuote struct {
+	Amount money.Amount `json:"amount"`
+	Sent   int          `json:"sent"`
+}
+
+// quoteResponse is the memo of a response, under [responseMemo]. It has terms or the code of an error.
+type quoteResponse struct {
+	Terms *fspiop.QuotesPut `json:"terms,omitempty"`
+	Error string            `json:"error,omitempty"`
+}
+
+func requestMemo(quoteID string) string { return "quote " + quoteID }
+
+// responseMemo names the sender, which is empty for the switch. A response may be stored before the payee's institution is known.
+func responseMemo(quoteID, sender string) string { return "quote " + quoteID + " from " + sender }
+
+// memoReader is the part of rail.Memos that a journal has too.
+type memoReader interface {
+	Get(name string, into any) (at time.Time, found bool)
+}
+
+func responseTo(memos memoReader, quoteID, fsp string) (response quoteResponse, found bool) {
+	if _, found = memos.Get(responseMemo(quoteID, fsp), &response); !found {
+		_, found = memos.Get(responseMemo(quoteID, ""), &response)
+	}
+	return response, found
+}
+
+// payoutDetails are the details of a payout.
+type payoutDetails struct {
+	fspiop.QuoteDetails
+	TransactionRequestID string `json:"transactionRequestId"`
+}
+
+func detailsOf(op rail.Operation) (d payoutDetails) {
+	_ = json.Unmarshal(op.Payment.Details, &d) // members of another shape stay empty
+	return d
+}
+
+// quotePayout finds the payee, and the terms on which its institution takes the payout.
+func (r *Rail) quotePayout(ctx context.Context, op rail.Operation) (rail.Quote, rail.Result) {
+	party, result := r.findParty(ctx, op)
+	quote := rail.Quote{Name: party.Name, Institution: party.FSP}
+	if result.State != rail.Done || op.Payment.Stage == rail.StageScreening {
+		return quote, result
+	}
+	n := negotiation{Rail: r, op: op, fsp: party.FSP, asked: op.Amount, validAt: op.Payment.Now}
+	response, wait, result := n.run(ctx)
+	if result.State != rail.Done {
+		quote.Wait = wait
+		return quote, result
+	}
+	terms, feesOnTop := *response.Terms, detailsOf(op).AmountType == receive
+	transfer, err := money.Parse(terms.TransferAmount.Amount, terms.TransferAmount.Currency)
+	debit, tooHigh := payerDebit(wire(op.Amount), feesOnTop, terms, cmp.Or(r.MaxFeePercent, defaultMaxFeePercent))
+	if tooHigh != nil {
+		return quote, rail.Result{State: rail.Rejected, Code: contract.CodeLimitExceeded, Reason: tooHigh.Error()}
+	}
+	if err != nil || transfer != op.Amount && debit.Value == "" {
+		return quote, rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: "the quote is about another amount"}
+	}
+	quote.Amount = transfer
+	if fee := terms.PayeeFSPFee; fee != nil && !feesOnTop {
+		quote.Fee, _ = money.Parse(fee.Amount, fee.Currency) // it is only shown
+	}
+	op.Payment.Memos.Put(memoAgreed, agreed{Asked: op.Amount, Transfer: transfer})
+	return quote, result
+}
+
+func wire(a money.Amount) contract.Amount {
+	return contract.Amount{Value: a.Decimal(), Currency: string(a.Currency)}
+}
+
+// negotiation gets the quote of one transfer.
+type negotiation struct {
+	*Rail
+	op      rail.Operation
+	fsp     string
+	asked   money.Amount
+	validAt time.Time
+}
+
+// current returns the first quote for the amount that has not expired. The response is empty if it has not arrived, and the id if no
+// round is left. A round begins only after the one before has ended, so every delivery picks the same quote.
+func (n negotiation) current() (id string, response quoteResponse) {
+	p := n.op.Payment
+	for round := range maxRounds {
+		id = quoteIDOf(transferIDOf(p.ID, p.Attempt), round)
+		var request requestedQuote
+		if _, sent := p.Memos.Get(requestMemo(id), &request); sent && request.Amount != n.asked {
+			continue
+		}
+		response, _ = responseTo(p.Memos, id, n.fsp)
+		if response.Terms == nil {
+			return id, response
+		}
+		if ends, _ := fspiop.ParseDateTime(response.Terms.Expiration); ends.Sub(n.validAt) >= minValidity {
+			return id, response
+		}
+	}
+	return "", quoteResponse{}
+}
+
+// run returns the terms with Done, and requests them if that is due. wait goes with Pending.
+func (n negotiation) run(ctx context.Context) (response quoteResponse, wait time.Duration, result rail.Result) {
+	p := n.op.Payment
+	id, response := n.current()
+	request := requestedQuote{Amount: n.asked}
+	sentAt, sent := p.Memos.Get(requestMemo(id), &request)
+	patience := n.quotes.patience(orDefault(n.Times.Quote, defaultQuoteTimeout), n.Now())
+	switch left := patience - p.Now.Sub(sentAt); {
+	case id == "":
+		return response, 0, rail.Result{State: rail.Rejected, Code: contract.CodeTimeout, Reason: "the quote has expired"}
+	case response.Error != "":
+		return response, 0, rejectedWith(response.Error)
+	case response.Terms != nil:
+		if !sent { // a crash has lost the memo of the request
+			p.Memos.Put(requestMemo(id), request)
+		}
+		return response, 0, rail.Result{State: rail.Done}
+	case sent && left > 0:
+		return response, left, rail.Result{State: rail.Pending}
+	case request.Sent >= maxQuoteRequests:
+		return response, 0, rail.Result{State: rail.Rejected, Code: contract.CodeTimeout, Reason: "no quote came in time"}
+	}
+	what, err := n.request(ctx, id)
+	var busy *sdk.Busy
+	switch {
+	case what == refused:
+		return response, 0, rejectedWith(codeOf(err))
+	case errors.As(err, &busy):
+		return response, busy.After, rail.Result{State: rail.Pending}
+	case what == notSent:
+		return response, 0, resultOf(what, err, "")
+	}
+	request.Sent++
+	p.Memos.Put(requestMemo(id), request)
+	return response, patience, rail.Result{State: rail.Pending}
+}
+
+// request sends POST /quotes. The body has no time, so the other side takes a repeat for a resend.
+func (n negotiation) request(ctx context.Context, id string) (delivery, error) {
+	p, details := n.op.Payment, detailsOf(n.op)
+	if err := n.bindID(ctx, p, id); err != nil {
+		return notSent, err
+	}
+	body := fspiop.QuotesPost{
+		QuoteID: id, TransactionID: transferIDOf(p.ID, p.Attempt), TransactionRequestID: details.TransactionRequestID,
+		AmountType: "SEND", Amount: amountOf(wire(n.asked)),
+		Payer:           fspiop.Party{PartyIDInfo: partyID(p.Payer, n.FSPID)},
+		Payee:           fspiop.Party{PartyIDInfo: partyID(n.op.Party, n.fsp)},
+		TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "CONSUMER"},
+	}
+	body.Describe(details.QuoteDetails)
+	if details.TransactionRequestID != "" {
+		body.TransactionType.Initiator = "PAYEE"
+	}
+	if p.RefundOf != "" {
+		body.TransactionType.Scenario, body.TransactionType.RefundInfo = "REFUND", &fspiop.RefundInfo{OriginalTransactionID: p.RefundOf}
+	}
+	n.quotes.open(id, openQuote{journal: p.Journal, fsp: n.fsp, sentAt: n.Now()})
+	return n.send(ctx, message{method: http.MethodPost, resource: fspiop.Quotes, version: n.Version, destination: n.fsp, body: body})
+}
+
+// openQuotes are the quotes that this node has requested, and the pace at which the scheme responds. Losing them costs a read for each
+// response. The zero value has none.
+type openQuotes struct {
+	mu         sync.Mutex
+	byID       map[string]openQuote
+	latency    time.Duration
+	answeredAt time.Time
+}
+
+type openQuote struct {
+	journal int64
+	fsp     string
+	sentAt  time.Time
+}
+
+const maxOpenQuotes = 10_000
+
+func (q *openQuotes) open(id string, quote openQuote) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.byID == nil || len(q.byID) >= maxOpenQuotes {
+		q.byID = map[string]openQuote{}
+	}
+	q.byID[id] = quote
+}
+
+// take returns an open quote once, if the sender may respond to it.
+func (q *openQuotes) take(id, sender string) (openQuote, bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	quote, open := q.byID[id]
+	if !open || sender != "" && sender != quote.fsp {
+		return openQuote{}, false
+	}
+	delete(q.byID, id)
+	return quote, true
+}
+
+func (q *openQuotes) answered(sentAt, now time.Time) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	// A fast institution must not hide a slow one, so the slowest response fades with time.
+	q.latency, q.answeredAt = max(now.Sub(sentAt), q.latency-now.Sub(q.answeredAt)), now
+}
+
+// patience is how long a request may be unanswered before it is sent again. While the scheme works through a queue, a repeat would
+// only lengthen that.
+func (q *openQuotes) patience(timeout time.Duration, now time.Time) time.Duration {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if now.Sub(q.answeredAt) > timeout {
+		return timeout
+	}
+	return max(timeout, 2*q.latency)
+}

@@ -1,0 +1,197 @@
+package mojaloop
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Starter starts the payment of a transfer that the switch offers. It returns sdk.ErrNoSteps if the released flow has to take it.
+type Starter interface {
+	StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error)
+}
+
+// ServeRail makes the server give a rail the messages about payments with legs. Call it before the first request.
+func (s *Server) ServeRail(r *Rail, starts Starter) { s.rail, s.starts = r, starts }
+
+// errPass is returned for a message that concerns no payment with legs, or that an operator has to see.
+var errPass = errors.New("the message is not for the rail")
+
+// dispatch offers a request to the rail first. The released handler also words the rejection of every request that is invalid.
+func (s *Server) dispatch(r *request, released handle) *fspiop.Error {
+	if s.rail == nil {
+		return released(s, r)
+	}
+	err := errPass
+	callback := r.Method == http.MethodPut || r.Method == http.MethodPatch
+	switch {
+	case r.Resource == fspiop.Parties && callback:
+		err = s.receiveParty(r)
+	case r.Resource == fspiop.Quotes && callback:
+		err = s.receiveQuote(r)
+	case r.Resource == fspiop.Transfers && callback:
+		err = s.receiveNotice(r)
+	case r.Resource == fspiop.Transfers && r.Method == http.MethodPost:
+		err = s.receiveOffer(r)
+	case r.Resource == fspiop.Transfers:
+		err = s.repeatResponse(r, r.ids[0])
+	case r.Resource == fspiop.Transactions && !callback:
+		err = s.reportTransaction(r)
+	}
+	if errors.Is(err, errPass) {
+		return released(s, r)
+	}
+	if err != nil {
+		return s.failed(string(r.Resource), err)
+	}
+	return nil
+}
+
+// journal is a payment with legs as the engine has it.
+type journal struct {
+	*payment.Payment
+	key      int64
+	memos    payment.Memos
+	restored bool
+}
+
+// journalWithLegs returns nil for any other instance.
+func journalWithLegs(view sdk.InstanceView) *journal {
+	entries := make([]payment.Entry, len(view.Journal))
+	for i, e := range view.Journal {
+		entries[i] = payment.Entry{Sequence: e.Sequence, At: e.At.UnixMilli(), Kind: e.Kind, Name: e.Name, Ref: e.Ref, Variables: e.Variables}
+	}
+	if len(entries) == 0 || !entries[0].Opens() {
+		return nil
+	}
+	return &journal{
+		Payment: payment.Fold(entries), key: view.Key, memos: payment.MemosOf(entries, railID), restored: !payment.RestoredAt(entries).IsZero(),
+	}
+}
+
+// journalAt returns the payment under the first of some keys that the engine knows, and errPass unless that has legs.
+func (s *Server) journalAt(ctx context.Context, keys ...sdk.OnceKey) (*journal, error) {
+	for _, key := range keys {
+		if key.Key == "" {
+			continue
+		}
+		view, err := s.engine.Lookup(ctx, key)
+		if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		if j := journalWithLegs(view); j != nil {
+			return j, nil
+		}
+		break
+	}
+	return nil, errPass
+}
+
+func (s *Server) key(api, id string) sdk.OnceKey { return sdk.OnceKey{Tenant: s.Tenant, API: api, Key: id} }
+
+// peer is the other institution of a payment; empty while it is not known.
+func (j *journal) peer() string {
+	if o, ok := offerOf(j.Terms.Details); ok {
+		return o.Source
+	}
+	var party foundParty
+	j.memos.Get(memoParty, &party)
+	return party.FSP
+}
+
+// receiveOffer serves POST /transfers. The payment's first step validates what the packet says about the parties.
+func (s *Server) receiveOffer(r *request) error {
+	body, problem := fspiop.DecodeTransfersPost(r.Headers.Version, r.body)
+	if problem != nil {
+		return errPass
+	}
+	named := partiesOf(body)
+	amount, err := money.Parse(body.Amount.Amount, body.Amount.Currency)
+	if err != nil || named.Payer == nil || named.Payee == nil {
+		return errPass
+	}
+	details, err := json.Marshal(offer{Source: r.Source, Version: r.answerVersion(), Body: body})
+	if err != nil {
+		return err
+	}
+	terms := payment.Terms{
+		TransactionID: body.TransferID, PayeeTenant: s.Tenant, PayerRail: railID,
+		Payer: *named.Payer, Payee: *named.Payee, Amount: wire(amount), Details: details,
+	}
+	once := sdk.Once{OnceKey: s.key(contract.APISchemeTransfers, body.TransferID), BodyHash: r.hash()}
+	created, err := s.starts.StartIncoming(r.Context(), once, terms)
+	if errors.Is(err, sdk.ErrKeyReused) {
+		return errPass
+	}
+	if created || err != nil && !errors.Is(err, sdk.ErrNoSteps) {
+		return err
+	}
+	if err != nil { // the released handler starts it, or finds that it is a repeat
+		return errPass
+	}
+	return s.repeatResponse(r, body.TransferID)
+}
+
+// repeatResponse serves GET /transfers and a repeated POST. A transfer that has no response yet will get one.
+func (s *Server) repeatResponse(r *request, id string) error {
+	j, err := s.journalAt(r.Context(), s.key(contract.APISchemeTransfers, id))
+	if err != nil {
+		return err
+	}
+	o, _ := offerOf(j.Terms.Details)
+	if o.Source != r.Source {
+		return errPass
+	}
+	if r.Method == http.MethodGet {
+		o.Version = r.answerVersion()
+	}
+	status := j.Status()
+	if status.State == contract.Aborted {
+		s.sayAgain(s.rail.declining(o, j.memos, status.Code))
+		return nil
+	}
+	if j.Uncollected() || j.Operations[0].State == payment.Unsent { // that operation may still be given up
+		return nil
+	}
+	m, err := s.rail.fulfilling(o, time.UnixMilli(j.History.AcceptedAt))
+	if err == nil {
+		s.sayAgain(m)
+	}
+	return err
+}
+
+// reportTransaction serves GET /transactions for the other institution of a payment.
+func (s *Server) reportTransaction(r *request) error {
+	id := r.ids[0]
+	j, err := s.journalAt(r.Context(), s.key(contract.APISchemeTransfers, id), s.key(apiTransfer, id))
+	if err != nil {
+		return err
+	}
+	if j.peer() != r.Source && !FromHub(s.HubIDs, r.Source) {
+		return errPass
+	}
+	body := fspiop.TransactionsPut{TransactionState: fspiop.StatePending}
+	switch j.History.Final {
+	case contract.Committed:
+		body.TransactionState, body.CompletedTimestamp = fspiop.StateCompleted, fspiop.FormatDateTime(time.UnixMilli(j.History.ChangedAt))
+	case contract.Aborted:
+		body.TransactionState = fspiop.StateRejected
+	}
+	s.sayAgain(message{
+		method: http.MethodPut, resource: fspiop.Transactions, path: "/" + url.PathEscape(id),
+		version: s.version(r.answerVersion()), destination: r.Source, body: body,
+	})
+	return nil
+}

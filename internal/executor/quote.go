@@ -1,0 +1,141 @@
+package executor
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// quote looks up a leg at a rail that agrees on terms.
+func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg) lookedUp {
+	p := r.payment
+	op := rail.Operation{Kind: railKind(l), Party: l.Party, Amount: l.Amount, Payment: r.describePayment(l.Rail, rail.StageQuoting)}
+	op.Amount.Minor -= l.Markup.Minor
+	op.Payment.Attempt = max(slices.Index(p.Terms.Route, l.Rail), 0)
+	// Screening comes before the payee's institution learns of the payment, and a review may outlast a quote.
+	deferred := op.Kind == rail.Payout && p.AwaitsHooks()
+	if deferred {
+		op.Payment.Stage = rail.StageScreening
+	}
+	quote, answer := quoter.Quote(ctx, op)
+	found := lookedUp{Result: answer, quoting: quote.Institution != ""}
+	found.Name, found.Institution, found.Deferred = shorten(quote.Name), shorten(quote.Institution), deferred
+	found.Quoted, found.Markup = quote.Fee, l.Markup
+	if answer.State == rail.Pending && payment.Age(p.Draft.Since, r.Now) < r.traits(ctx).MaxPending {
+		found.pending = cmp.Or(quote.Wait, time.Second)
+	}
+	if answer.State != rail.Done || deferred {
+		return found
+	}
+	markup, fits := p.Markup(op.Amount, cmp.Or(quote.Amount, op.Amount))
+	if !fits {
+		reason := "the payee's institution adds a fee, which a payment with several rails or with an exchange cannot pay"
+		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}
+		return found
+	}
+	found.Markup = markup
+	return found
+}
+
+// stageOf says why an operation is sent or queried.
+func (d *delivery) stageOf(o *payment.Operation) rail.Stage {
+	switch {
+	case !o.Unresolved() || o.Disputed || d.payment.Restore != nil:
+		return rail.StageVerifying
+	case o.Decision != nil:
+		return rail.StageDeciding
+	case o.State == payment.Pending:
+		return rail.StageAccepted
+	}
+	return rail.StageSending
+}
+
+func (d *delivery) describePayment(railID string, stage rail.Stage) *rail.Payment {
+	p := d.payment
+	return &rail.Payment{
+		ID: p.Terms.TransactionID, Journal: d.Owner, Payer: p.Terms.Payer, RefundOf: p.Terms.RefundOf, Details: p.Terms.Details, Stage: stage,
+		Now: time.UnixMilli(d.Now), AcceptedAt: time.UnixMilli(p.History.AcceptedAt), RestoredAt: payment.RestoredAt(d.Entries),
+		Memos: &railMemos{Memos: payment.MemosOf(d.Entries, railID), rail: railID, delivery: d},
+	}
+}
+
+// decline tells the payer's rail that the payment has failed before its collection.
+func (d *delivery) decline(ctx context.Context, v Verdict) {
+	p := d.payment
+	failed := v.Rejection != nil || d.step == contract.StepSettle && v.Wait == nil
+	if !failed || d.Rails == nil || !p.Uncollected() || !p.Closed() {
+		return
+	}
+	payer := p.Leg(payment.PayerLeg)
+	r, _ := d.Rails(payer.Place)
+	quoter, quotes := r.(rail.Quoter)
+	if !quotes {
+		return
+	}
+	why := p.Status().Code
+	if v.Rejection != nil {
+		why = v.Rejection.Code
+	}
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	defer contained{delivery: d}.recover(new(rail.Result))
+	op := rail.Operation{Kind: rail.Collect, Party: payer.Party, Amount: payer.Amount, Payment: d.describePayment(payer.Rail, rail.StageVerifying)}
+	quoter.Decline(ctx, op, why)
+}
+
+// newMemosOfRails are the memos that the rails have put during one delivery.
+type newMemosOfRails struct {
+	mu   sync.Mutex
+	list []payment.Memo
+}
+
+// railMemos implements rail.Memos for one call.
+type railMemos struct {
+	payment.Memos
+	rail     string
+	delivery *delivery
+}
+
+// Put implements rail.Memos.
+func (m *railMemos) Put(name string, value any) {
+	text, err := json.Marshal(value)
+	if err != nil {
+		m.delivery.warn("a rail's memo cannot be encoded", "memo", name, "error", err)
+		return
+	}
+	memo := payment.Memo{Rail: m.rail, Name: name, Value: text, At: time.UnixMilli(m.delivery.Now)}
+	m.Memos[name] = memo
+	put := &m.delivery.put
+	put.mu.Lock()
+	defer put.mu.Unlock()
+	put.list = append(put.list, memo)
+}
+
+// withMemos adds the memos of the delivery to its report.
+func (d *delivery) withMemos(v Verdict) Verdict {
+	if len(d.put.list) == 0 {
+		return v
+	}
+	if v.Report == nil {
+		v.Report = &payment.Report{Step: d.Step, Blocked: d.payment.Blocked}
+	}
+	v.Report.Memos = d.put.list
+	return v
+}
+
+// awaitQuote waits for a rail's terms. The report keeps what the other places have said, so that they are not asked again.
+func (d *delivery) awaitQuote(lookup *payment.Lookup, l payment.Leg, pause time.Duration) Verdict {
+	waitsFor := "waiting for the quote of leg " + l.ID + " at " + l.Place.String()
+	if len(lookup.Legs) == 0 {
+		return d.wait(nil, pause, waitsFor)
+	}
+	lookup.Partial = true
+	return d.wait(&payment.Report{Lookup: lookup}, pause, waitsFor)
+}

@@ -1,0 +1,68 @@
+package payment
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// commissionLeg has what the payee's institution leaves to the tenant.
+const commissionLeg = "commission"
+
+// Markup returns by how much the payee's leg must change if its rail transfers another amount than the one that was asked for. It is
+// false if the legs cannot cover an increase. A commission that the legs cannot take stays in the tenant's clearing account.
+func (p *Payment) Markup(asked, transferred money.Amount) (money.Amount, bool) {
+	markup, err := transferred.Sub(asked)
+	if err != nil || markup.Minor == 0 {
+		return money.Amount{}, err == nil
+	}
+	// The next rail of a route would pay the changed amount, and an exchange has fixed its own.
+	fixed := len(p.Terms.Route) > 1 || p.Leg(PayerLeg).Amount.Currency != markup.Currency
+	if markup.IsPositive() {
+		return markup, !fixed
+	}
+	if fixed || p.Terms.FeeAccount == "" {
+		return money.Amount{}, true
+	}
+	return markup, true
+}
+
+// applyMarkup replaces the markup of the payee's leg. The payer pays an increase, and a decrease goes to the fee account.
+func (p *Payment) applyMarkup(markup money.Amount) *Rejection {
+	before := p.Leg(PayeeLeg).Markup
+	if markup == before {
+		return nil
+	}
+	draft := &Payment{Legs: slices.DeleteFunc(slices.Clone(p.Legs), func(l Leg) bool { return before.Minor < 0 && l.ID == commissionLeg })}
+	payer, payee := draft.Leg(PayerLeg), draft.Leg(PayeeLeg)
+	var errs [2]error
+	payee.Amount, errs[0] = payee.Amount.Add(money.Amount{Minor: markup.Minor - before.Minor, Currency: payee.Amount.Currency})
+	payer.Amount, errs[1] = payer.Amount.Add(money.Amount{Minor: max(markup.Minor, 0) - max(before.Minor, 0), Currency: payer.Amount.Currency})
+	payee.Markup, payer.Checked = markup, false
+	if markup.Minor < 0 {
+		draft.Legs = append(draft.Legs, Leg{
+			ID: commissionLeg, Side: Credit, Role: RoleFee, Amount: markup.Neg(), Place: Place{Tenant: p.Terms.Owner()}, Account: p.Terms.FeeAccount,
+		})
+	}
+	if err := errors.Join(errs[0], errs[1], validateLegs(draft.Legs)); err != nil {
+		return &Rejection{Code: contract.CodeInvalidLeg, Reason: "the quote does not fit the legs: " + err.Error(), Step: contract.VarQuote}
+	}
+	p.Legs = draft.Legs
+	return nil
+}
+
+// resumeLookup follows the hooks of a payment whose quote has waited for them.
+func (p *Payment) resumeLookup() {
+	if p.Prepared() && !p.Leg(PayeeLeg).Checked {
+		p.Draft.LookedUp = false
+	}
+}
+
+// Uncollected reports whether the payer is on a rail, and its collection was never sent.
+func (p *Payment) Uncollected() bool {
+	payer := p.Leg(PayerLeg)
+	collection := p.first(payer)
+	return payer.OnRail() && (collection == nil || collection.State == Void)
+}

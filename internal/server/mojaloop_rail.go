@@ -1,0 +1,53 @@
+package server
+
+import (
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/config"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/rails"
+)
+
+// legsOverScheme reports whether a flow with legs replaces one of a tenant's released Mojaloop flows. Without hub.defaultFlows it does
+// not where that would break an installation: the released flow is changed or pinned, or the executor runs on other nodes, which the
+// released flows did not need to give the scheme's keys.
+func legsOverScheme(n *node, t config.Tenant, pins map[string]string, released string) bool {
+	if t.Scheme != tenant.SchemeMojaloop || usesPheeFlows(t) {
+		return false
+	}
+	if n.Hub.DefaultFlows != "" {
+		return n.Hub.DefaultFlows == "legs"
+	}
+	return n.HasRole("connectors") && pins[released] == "" && unchanged(n, released)
+}
+
+// schemeRail returns a tenant's Mojaloop scheme as a rail; nil if it has none. The role hub reports settings that cannot be used.
+func schemeRail(h *Host, t config.Tenant) *rails.Configured {
+	if t.Scheme != tenant.SchemeMojaloop || usesPheeFlows(t) {
+		return nil
+	}
+	log := h.log.With("tenant", t.ID, "rail", tenant.SchemeMojaloop)
+	p, err := h.participants[t.ID]()
+	if err != nil {
+		log.Warn("this node cannot make payments over the tenant's Mojaloop scheme", "error", err)
+		return nil
+	}
+	alone := !h.Clustered() && h.Hub.Gateway == "" && h.HasRole("hub")
+	return &rails.Configured{
+		Rail: mojaloop.NewRail(p, h.Client, alone), Place: payment.Place{Tenant: t.ID, Rail: tenant.SchemeMojaloop}, Kind: tenant.SchemeMojaloop,
+		Engine: h.Client, Now: time.Now, Log: log,
+	}
+}
+
+// serveSchemeRail gives the rail the switch's messages about payments with legs. Such payments may be in flight whatever the default is.
+func serveSchemeRail(h *Host, t config.Tenant, server *mojaloop.Server) error {
+	all, err := h.rails()
+	if on := all.Find(t.ID, tenant.SchemeMojaloop); on != nil {
+		if scheme, ok := on.Rail.(*mojaloop.Rail); ok {
+			server.ServeRail(scheme, h.starter)
+		}
+	}
+	return err
+}

@@ -1,0 +1,130 @@
+package mojaloop
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+// newSchemeWithLegs is newSchemeWith on payhub's own default flows.
+func newSchemeWithLegs(t *testing.T, settings map[string]any, flags ...string) *scheme {
+	t.Helper()
+	return startScheme(t, dev.StartWithLegs, settings, nil, flags...)
+}
+
+// expectTheSwitchsBooks waits until both ledgers show what the switch has committed, which is one transfer of 10.50 or none.
+func (s *scheme) expectTheSwitchsBooks(t *testing.T, want string) {
+	t.Helper()
+	for until := time.Now().Add(3 * time.Minute); s.Money() != want && time.Now().Before(until); {
+		sleep()
+	}
+	awaitMoney(t, s, want)
+	s.CheckBooks()
+	committed := 0
+	for _, transfer := range s.hub.Transfers() {
+		if transfer.State == fspiop.StateCommitted {
+			committed++
+		}
+	}
+	if books := map[int]string{0: unpaid, 1: paid}[committed]; books != want {
+		t.Errorf("the switch has committed %d transfers, and the ledgers have %s", committed, want)
+	}
+}
+
+func TestLegsFollowTheSwitch(t *testing.T) {
+	to := func(bank, method, resource, kind, delay string) simhub.Fault {
+		return simhub.Fault{Kind: kind, Delay: delay, Method: method, Resource: resource, To: bank, Error: new(bool)}
+	}
+	from := func(bank, method, kind string) simhub.Fault {
+		return simhub.Fault{Kind: kind, Method: method, Resource: "transfers", From: bank}
+	}
+	const put, post, patch = http.MethodPut, http.MethodPost, http.MethodPatch
+	for _, c := range []struct {
+		name, version string
+		fault         simhub.Fault
+		books         string
+	}{
+		{"version 1.0 has no PATCH", "1.0", to(dev.PayeeBank, put, "transfers", simhub.Late, "1s"), paid},
+		{"the party is lost", "1.1", to(dev.PayerBank, put, "parties", simhub.Lost, ""), paid},
+		{"the quote is lost", "1.1", to(dev.PayerBank, put, "quotes", simhub.Lost, ""), paid},
+		{"the quote comes twice", "1.1", to(dev.PayerBank, put, "quotes", simhub.Double, "2s"), paid},
+		{"the transfer comes twice", "1.1", to(dev.PayeeBank, post, "transfers", simhub.Double, ""), paid},
+		{"the transfer is lost", "1.1", to(dev.PayeeBank, post, "transfers", simhub.Lost, ""), unpaid},
+		{"the payer's notice is lost", "1.1", to(dev.PayerBank, put, "transfers", simhub.Lost, ""), paid},
+		{"the payer's notice is contradicted", "1.1", to(dev.PayerBank, put, "transfers", simhub.Contradictory, "1s"), paid},
+		{"the payer's notice has a wrong fulfilment", "1.1", to(dev.PayerBank, put, "transfers", simhub.WrongFulfilment, ""), paid},
+		{"the PATCH is lost", "1.1", to(dev.PayeeBank, patch, "transfers", simhub.Lost, ""), paid},
+		{"the PATCH comes twice", "1.1", to(dev.PayeeBank, patch, "transfers", simhub.Double, "1s"), paid},
+		{"the switch does not respond to the transfer", "1.1", from(dev.PayerBank, post, simhub.Unanswered), paid},
+		{"the switch does not take the fulfilment", "1.1", from(dev.PayeeBank, put, simhub.Unavailable), paid},
+	} {
+		hubtest.Run(t, c.name, func(t *testing.T) {
+			s := newSchemeWithLegs(t, map[string]any{"version": c.version})
+			s.fault(t, c.fault)
+			end, states := s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
+			if want := map[string]string{paid: "COMMITTED", unpaid: "ABORTED"}[c.books]; end.TransferState != want {
+				t.Errorf("went %v and ended %+v, want %s", states, end.ErrorInformation, want)
+			}
+			s.expectTheSwitchsBooks(t, c.books)
+			if s.hub.Faults().List()[0].Hit == 0 {
+				t.Error("the fault hit nothing")
+			}
+		})
+	}
+}
+
+func TestBothSidesOfAPaymentHaveLegs(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSchemeWithLegs(t, nil)
+		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"})
+		s.ExpectInstances("mojaloop-party:1 mojaloop-quote:1 payment-collection:1 payment-payout:1", func() {
+			s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
+		})
+		s.expectTheSwitchsBooks(t, paid)
+	})
+}
+
+func TestLegsKeepTheirBudgetAsPayer(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		export := t.TempDir()
+		s := newSchemeWithLegs(t, nil, dev.ExportTo(export)...)
+		s.pinkbank(t)
+		body := strings.Replace(dev.TransferBody("10.50", "USD"), dev.Payee, pinkCustomer, 1)
+		s.ExpectBudget(export, dev.Budget{Commands: 9, Reads: 1, Records: 110}, func(n int) int {
+			s.Begin(fmt.Sprint(n), body)
+			return 0
+		})
+		awaitMoney(t, s, "green 968.50 (held 0.00), blue 0.00")
+	})
+}
+
+func TestAWrongFulfilmentBooksNoLeg(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSchemeWithLegs(t, nil)
+		s.fault(t, simhub.Fault{Kind: simhub.WrongFulfilment, To: dev.PayerBank, Share: 1})
+		s.Await(s.Begin("wrong", dev.TransferBody("10.50", "USD")), func(now dev.Transfer) bool { return now.ErrorInformation != nil })
+		awaitMoney(t, s, doubt)
+	})
+}
+
+func TestLegsSurviveAKill(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSchemeWithLegs(t, nil)
+		s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank})
+		id := s.Begin("killed", dev.TransferBody("10.50", "USD"))
+		awaitMoney(t, s, doubt)
+		s.restart(t, syscall.SIGKILL)
+		if end, states := s.AwaitEnd(id); end.TransferState != "COMMITTED" {
+			t.Errorf("went %v and ended %+v", states, end)
+		}
+		s.expectTheSwitchsBooks(t, paid)
+	})
+}
