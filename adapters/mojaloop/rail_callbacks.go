@@ -46,7 +46,7 @@ func (s *Server) receiveParty(r *request) (err error) {
 		response.SchemeCode, err = r.errorCode()
 	} else {
 		body, problem := fspiop.DecodePartiesPut(r.Headers.Version, r.body)
-		response = contract.SchemeAnswer{Outcome: contract.Done, FSP: cmp.Or(body.Party.PartyIDInfo.FSPID, s.sender(r)), Name: nameOf(body.Party)}
+		response.Outcome, response.FSP, response.Name = contract.Done, cmp.Or(body.Party.PartyIDInfo.FSPID, s.sender(r)), nameOf(body.Party)
 		if problem != nil || s.sender(r) != "" && response.FSP != r.Source {
 			err = errPass
 		}
@@ -106,14 +106,16 @@ func (s *Server) storeMemo(ctx context.Context, journal int64, reference, name s
 
 // report is what a callback says about a transfer: a state or the code of an error.
 type report struct {
-	id, sender              string
+	id, source, sender      string
 	state, fulfilment, code string
 }
 
 // receiveNotice stores what PUT, PATCH or an error says about a transfer.
 func (s *Server) receiveNotice(r *request) (err error) {
-	said := report{id: r.ids[0], sender: s.sender(r)}
-	keys := []sdk.OnceKey{s.key(apiTransfer, said.id), s.key(contract.APISchemeTransfers, said.id), s.key(contract.APISchemeQuotesSent, said.id)}
+	said := report{id: r.ids[0], source: r.Source, sender: s.sender(r)}
+	keys := []sdk.OnceKey{
+		s.key(apiTransfer, said.id), s.key(contract.APISchemeTransfers, said.id), s.key(contract.APISchemeQuotesSent, said.id),
+	}
 	var problem *fspiop.Error
 	switch {
 	case r.IsError:
@@ -171,7 +173,11 @@ func (s *Server) storeNotice(ctx context.Context, j *journal, said report) error
 	if o != nil {
 		reference = o.Reference
 	}
-	return s.storeMemo(ctx, j.key, reference, kind.memo(said.id), said.code, kind != noticeAbsent)
+	var why contract.SchemeResult
+	if said.code != "" {
+		why = s.rejectionIn(fspiop.Transfers, said.source, said.code)
+	}
+	return s.storeMemo(ctx, j.key, reference, kind.memo(said.id), why, kind != noticeAbsent)
 }
 
 // operationOf returns the operation of a transfer; nil if the journal has none.

@@ -100,7 +100,9 @@ func (r *Rail) fulfilling(o offer, acceptedAt time.Time) (message, error) {
 	if r.version(o.Version).AtLeast(fspiop.V1_1) {
 		state = fspiop.StateReserved
 	}
-	reply := contract.TransferReply{TransferID: o.Body.TransferID, ILPPacket: o.Body.ILPPacket, State: state, Destination: o.Source, Version: o.Version}
+	reply := contract.TransferReply{
+		TransferID: o.Body.TransferID, ILPPacket: o.Body.ILPPacket, State: state, Destination: o.Source, Version: o.Version,
+	}
 	return r.transferMessage(reply, fspiop.FormatDateTime(acceptedAt))
 }
 

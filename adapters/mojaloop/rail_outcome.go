@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// notice is a kind of memo about a transfer. The value of one is the code of its error, if it has any.
+// notice is a kind of memo about a transfer. The value of one is the rejection that its error gives, if it has any.
 type notice string
 
 const (
@@ -47,13 +47,13 @@ func (t transfer) outcome(memos memoReader) (result rail.Result, known bool) {
 	if _, unproved := memos.Get(noticeUnproved.memo(t.id), nil); unproved {
 		return result, false
 	}
-	var code, cause string
-	memos.Get(noticeError.memo(t.id), &cause)
-	if _, aborted := memos.Get(noticeAborted.memo(t.id), &code); aborted {
-		if code == fspiop.CodeTransferExpired { // an earlier error says why it has expired
-			code = cmp.Or(cause, code)
+	var why, cause contract.SchemeResult
+	_, explained := memos.Get(noticeError.memo(t.id), &cause)
+	if _, aborted := memos.Get(noticeAborted.memo(t.id), &why); aborted {
+		if explained && (why.SchemeCode == "" || why.SchemeCode == fspiop.CodeTransferExpired) { // the earlier error says more
+			why = cause
 		}
-		return t.abortedBy(t.op, t.id, cmp.Or(code, cause)), true
+		return abortedBy(t.op, t.id, why), true
 	}
 	if at, absent := memos.Get(noticeAbsent.memo(t.id), nil); !absent || at.Before(t.absentFrom()) {
 		return result, false
@@ -61,21 +61,18 @@ func (t transfer) outcome(memos memoReader) (result rail.Result, known bool) {
 	if stage := t.op.Payment.Stage; stage == rail.StageVerifying || stage == rail.StageDeciding {
 		return rail.Result{State: rail.None}, true
 	}
-	if cause != "" {
-		return t.abortedBy(t.op, t.id, cause), true
+	if explained {
+		return abortedBy(t.op, t.id, cause), true
 	}
-	return rail.Result{State: rail.Rejected, Code: contract.CodeTimeout, Reason: "the transfer has expired, and never reached the switch"}, true
+	return rail.Result{State: rail.Rejected, Code: contract.CodeTimeout, Reason: "the transfer never reached the switch"}, true
 }
 
-// abortedBy is the result of a transfer that the switch has aborted. code may be empty.
-func (r *Rail) abortedBy(op rail.Operation, id, code string) rail.Result {
-	result := rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: "the scheme aborted the transfer"}
-	if code != "" {
-		result = rejectedWith(code)
+// abortedBy is the result of a transfer that the switch has aborted. why may be empty. The net debit cap is the tenant's float.
+func abortedBy(op rail.Operation, id string, why contract.SchemeResult) rail.Result {
+	return rail.Result{
+		State: rail.Rejected, Code: cmp.Or(why.Code, contract.CodeOther), Reason: cmp.Or(why.Reason, "the scheme aborted the transfer"),
+		ProviderReference: id, Halted: op.Kind == rail.Payout && why.Code == contract.CodeDebitCapReached,
 	}
-	result.ProviderReference = id
-	result.Halted = op.Kind == rail.Payout && (code == fspiop.CodePayerLimit || code == "4001")
-	return result
 }
 
 // query sends GET /transfers. The response comes as a notice, which wakes the job.

@@ -52,7 +52,7 @@ func (r *Rail) findParty(ctx context.Context, op rail.Operation) (foundParty, ra
 	case response.Outcome == contract.Rejected:
 		return party, rejectedWith(response.SchemeCode)
 	case response.FSP == "":
-		return party, rail.Result{State: rail.Rejected, Code: contract.CodePartyNotFound, Reason: "the scheme names no institution for the payee"}
+		return party, rail.Result{State: rail.Rejected, Code: contract.CodePartyNotFound, Reason: "the payee has no institution"}
 	}
 	party = foundParty{FSP: response.FSP, Name: response.Name}
 	op.Payment.Memos.Put(memoParty, party)
@@ -67,7 +67,9 @@ func partyKey(party contract.Party) string {
 }
 
 // awaitParty waits for a response at this node, and polls for one that another node has put into the inbox.
-func (r *Rail) awaitParty(ctx context.Context, key string, responses <-chan contract.SchemeAnswer, since time.Time) (contract.SchemeAnswer, bool) {
+func (r *Rail) awaitParty(
+	ctx context.Context, key string, responses <-chan contract.SchemeAnswer, since time.Time,
+) (contract.SchemeAnswer, bool) {
 	for pause := r.relayAfter; ; pause = min(2*pause, time.Second) {
 		select {
 		case response := <-responses:
@@ -85,7 +87,8 @@ func (r *Rail) awaitParty(ctx context.Context, key string, responses <-chan cont
 // relayedParty returns the latest response about a party that the inbox has received since a time.
 func (r *Rail) relayedParty(ctx context.Context, key string, since time.Time) (contract.SchemeAnswer, bool) {
 	about := contract.SchemeKey(r.Tenant, key)
-	for _, unclaimed := range slices.Compact([]string{contract.UnclaimedPartyKey(about, r.Now()), contract.UnclaimedPartyKey(about, since)}) {
+	keys := []string{contract.UnclaimedPartyKey(about, r.Now()), contract.UnclaimedPartyKey(about, since)}
+	for _, unclaimed := range slices.Compact(keys) {
 		view, err := r.engine.Lookup(ctx, sdk.OnceKey{Tenant: r.Tenant, API: contract.APIUnclaimed, Key: unclaimed})
 		if err != nil || view.CreatedAt.Before(since) {
 			continue

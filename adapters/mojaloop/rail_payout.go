@@ -44,7 +44,7 @@ func (r *Rail) sendTransfer(ctx context.Context, op rail.Operation) rail.Result 
 	what, err := r.postTransfer(ctx, op, party.FSP, response)
 	// No other request has had this id, unless a restore has lost its record.
 	if code := codeOf(err); what == refused && p.RestoredAt.IsZero() && code != fspiop.CodeModifiedRequest {
-		return r.abortedBy(op, id, code)
+		return abortedBy(op, id, rejection(code))
 	}
 	return resultOf(what, err, id)
 }

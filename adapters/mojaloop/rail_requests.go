@@ -99,7 +99,9 @@ func (s *Server) journalAt(ctx context.Context, keys ...sdk.OnceKey) (*journal, 
 	return nil, errPass
 }
 
-func (s *Server) key(api, id string) sdk.OnceKey { return sdk.OnceKey{Tenant: s.Tenant, API: api, Key: id} }
+func (s *Server) key(api, id string) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: s.Tenant, API: api, Key: id}
+}
 
 // peer is the other institution of a payment; empty while it is not known.
 func (j *journal) peer() string {

@@ -204,6 +204,7 @@ func look(ctx context.Context, engine Engine, key sdk.OnceKey) (rowPayment, erro
 		now := p.Status().State
 		return rowPayment{
 			ended: p.History.First != "", stuck: now == contract.InDoubt, state: cmp.Or(p.History.First, now), amount: v.Amount, view: view,
+			atScheme: now == contract.Received && p.Terms.PayeeRail == "mojaloop" && !p.Draft.LookedUp,
 		}, nil
 	}
 	p := legacy.Of(view)

@@ -18,7 +18,9 @@ var railFlows = map[string]string{
 func (t Tenant) HasRail(id string) bool { return slices.Contains(t.Rails, id) }
 
 // MayRouteTo reports whether a route can name a rail. A tenant's Mojaloop scheme is one, under the scheme's name.
-func (t Tenant) MayRouteTo(id string) bool { return t.HasRail(id) || t.Scheme == SchemeMojaloop && id == SchemeMojaloop }
+func (t Tenant) MayRouteTo(id string) bool {
+	return t.HasRail(id) || t.Scheme == SchemeMojaloop && id == SchemeMojaloop
+}
 
 // checkRails makes sure that an fspId names either a rail or a tenant.
 func (t Tenant) checkRails(tenants map[string]Tenant) error {

@@ -178,7 +178,8 @@ type Hub struct {
 	// JobWait is how long payments that were taken may wait for workers before new ones are refused; 0 is any time.
 	JobWait time.Duration `koanf:"jobWait"`
 	// DefaultFlows selects the flow of a tenant that binds none: legs (payment-between-accounts) or released (local-transfer). Empty
-	// selects legs, unless local-transfer was replaced by a copy or outside workers may serve the tenants' account systems.
+	// selects legs, unless local-transfer was replaced by a copy or outside workers may serve the tenants' account systems. Only an
+	// explicit legs also gives Mojaloop tenants payment-payout and payment-collection.
 	DefaultFlows string `koanf:"defaultFlows"`
 	// StallTimeout is how long a running payment may make no progress before it gets an incident; 0 is any time.
 	StallTimeout time.Duration `koanf:"stallTimeout"`

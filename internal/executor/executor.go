@@ -80,7 +80,7 @@ type delivery struct {
 	step    contract.Step
 	payment *payment.Payment
 	memos   *memos
-	put     newMemosOfRails
+	put     putMemos
 }
 
 // Execute does what a delivery of a step may do. An error means that no delivery can, and needs an operator.

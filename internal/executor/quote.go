@@ -86,12 +86,13 @@ func (d *delivery) decline(ctx context.Context, v Verdict) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	defer contained{delivery: d}.recover(new(rail.Result))
-	op := rail.Operation{Kind: rail.Collect, Party: payer.Party, Amount: payer.Amount, Payment: d.describePayment(payer.Rail, rail.StageVerifying)}
+	op := rail.Operation{Kind: rail.Collect, Party: payer.Party, Amount: payer.Amount}
+	op.Payment = d.describePayment(payer.Rail, rail.StageVerifying)
 	quoter.Decline(ctx, op, why)
 }
 
-// newMemosOfRails are the memos that the rails have put during one delivery.
-type newMemosOfRails struct {
+// putMemos are the memos that the rails have put during one delivery.
+type putMemos struct {
 	mu   sync.Mutex
 	list []payment.Memo
 }

@@ -39,11 +39,13 @@ func (p *Payment) applyMarkup(markup money.Amount) *Rejection {
 	payer, payee := draft.Leg(PayerLeg), draft.Leg(PayeeLeg)
 	var errs [2]error
 	payee.Amount, errs[0] = payee.Amount.Add(money.Amount{Minor: markup.Minor - before.Minor, Currency: payee.Amount.Currency})
-	payer.Amount, errs[1] = payer.Amount.Add(money.Amount{Minor: max(markup.Minor, 0) - max(before.Minor, 0), Currency: payer.Amount.Currency})
+	increase := max(markup.Minor, 0) - max(before.Minor, 0)
+	payer.Amount, errs[1] = payer.Amount.Add(money.Amount{Minor: increase, Currency: payer.Amount.Currency})
 	payee.Markup, payer.Checked = markup, false
 	if markup.Minor < 0 {
 		draft.Legs = append(draft.Legs, Leg{
-			ID: commissionLeg, Side: Credit, Role: RoleFee, Amount: markup.Neg(), Place: Place{Tenant: p.Terms.Owner()}, Account: p.Terms.FeeAccount,
+			ID: commissionLeg, Side: Credit, Role: RoleFee, Amount: markup.Neg(),
+			Place: Place{Tenant: p.Terms.Owner()}, Account: p.Terms.FeeAccount,
 		})
 	}
 	if err := errors.Join(errs[0], errs[1], validateLegs(draft.Legs)); err != nil {

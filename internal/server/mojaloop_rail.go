@@ -10,17 +10,10 @@ import (
 	"github.com/payhub/payhub/internal/rails"
 )
 
-// legsOverScheme reports whether a flow with legs replaces one of a tenant's released Mojaloop flows. Without hub.defaultFlows it does
-// not where that would break an installation: the released flow is changed or pinned, or the executor runs on other nodes, which the
-// released flows did not need to give the scheme's keys.
-func legsOverScheme(n *node, t config.Tenant, pins map[string]string, released string) bool {
-	if t.Scheme != tenant.SchemeMojaloop || usesPheeFlows(t) {
-		return false
-	}
-	if n.Hub.DefaultFlows != "" {
-		return n.Hub.DefaultFlows == "legs"
-	}
-	return n.HasRole("connectors") && pins[released] == "" && unchanged(n, released)
+// legsOverScheme reports whether flows with legs replace a tenant's released Mojaloop flows. That needs the setting, because the nodes
+// with the role connectors must then have the scheme's keys.
+func legsOverScheme(n *node, t config.Tenant) bool {
+	return t.Scheme == tenant.SchemeMojaloop && !usesPheeFlows(t) && n.Hub.DefaultFlows == "legs"
 }
 
 // schemeRail returns a tenant's Mojaloop scheme as a rail; nil if it has none. The role hub reports settings that cannot be used.
@@ -36,8 +29,8 @@ func schemeRail(h *Host, t config.Tenant) *rails.Configured {
 	}
 	alone := !h.Clustered() && h.Hub.Gateway == "" && h.HasRole("hub")
 	return &rails.Configured{
-		Rail: mojaloop.NewRail(p, h.Client, alone), Place: payment.Place{Tenant: t.ID, Rail: tenant.SchemeMojaloop}, Kind: tenant.SchemeMojaloop,
-		Engine: h.Client, Now: time.Now, Log: log,
+		Rail: mojaloop.NewRail(p, h.Client, alone), Place: payment.Place{Tenant: t.ID, Rail: tenant.SchemeMojaloop},
+		Kind: tenant.SchemeMojaloop, Engine: h.Client, Now: time.Now, Log: log,
 	}
 }
 

@@ -15,12 +15,11 @@ const (
 	replacedFlowTimeout  = 500 * time.Millisecond
 )
 
-// replacedFlow notices that a changed copy of a released default flow was deployed. An installation that does so relies on its payments running
+// replacedFlow notices that a changed copy of local-transfer was deployed. An installation that does so relies on its payments running
 // that copy, whose checks the default flow with legs would skip.
 type replacedFlow struct {
 	node  *node
 	store *ops.Store
-	id    string
 
 	mu       sync.Mutex
 	readAt   time.Time
@@ -29,15 +28,11 @@ type replacedFlow struct {
 }
 
 // watchReplacedFlow returns nil if the configuration has chosen the default flows, or there is no store to ask.
-func watchReplacedFlow(n *node, store *ops.Store) func(context.Context, string) bool {
+func watchReplacedFlow(n *node, store *ops.Store) func(context.Context) bool {
 	if n.Hub.DefaultFlows != "" || store == nil {
 		return nil
 	}
-	watched := map[string]*replacedFlow{}
-	for _, id := range []string{flows.LocalTransfer, flows.MojaloopTransfer, flows.MojaloopIncomingTransfer} {
-		watched[id] = &replacedFlow{node: n, store: store, id: id}
-	}
-	return func(ctx context.Context, id string) bool { return watched[id] != nil && watched[id].isReplaced(ctx) }
+	return (&replacedFlow{node: n, store: store}).isReplaced
 }
 
 // isReplaced keeps its last answer while the store is down.
@@ -50,14 +45,14 @@ func (r *replacedFlow) isReplaced(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, replacedFlowTimeout)
 	defer cancel()
 	if err := r.read(ctx); err != nil {
-		r.node.log.Debug("the latest version of a flow cannot be read", "flow", r.id, "error", err)
+		r.node.log.Debug("the latest version of local-transfer cannot be read", "error", err)
 	}
 	r.readAt = time.Now()
 	return r.replaced
 }
 
 func (r *replacedFlow) read(ctx context.Context) error {
-	found, err := r.store.Definitions(ctx, ops.DefinitionFilter{ProcessID: r.id, Latest: true}, ops.Page{Limit: 1})
+	found, err := r.store.Definitions(ctx, ops.DefinitionFilter{ProcessID: flows.LocalTransfer, Latest: true}, ops.Page{Limit: 1})
 	if err != nil || len(found.Items) == 0 || found.Items[0].Key == r.latest {
 		return err
 	}
@@ -65,10 +60,10 @@ func (r *replacedFlow) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	builtIn, _ := flows.Find(r.id)
+	builtIn, _ := flows.Find(flows.LocalTransfer)
 	r.latest, r.replaced = definition.Key, definition.XML != string(builtIn.BPMN())
 	if r.replaced {
-		r.node.log.Info("tenants that bind no flow pay with the deployed copy of "+r.id, "version", definition.Version)
+		r.node.log.Info("tenants that bind no flow pay with the deployed copy of local-transfer", "version", definition.Version)
 	}
 	return nil
 }

@@ -73,7 +73,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeBulkRegistration, flows.MojaloopRegistrations)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyRemoval, flows.MojaloopRemoval)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyHolder, flows.MojaloopHolder)
-			if legsOverScheme(n, t, pins, flows.MojaloopIncomingTransfer) {
+			if legsOverScheme(n, t) {
 				list[i].Flows = withStandard(list[i].Flows, tenant.PurposeIncomingTransfer, contract.PaymentCollection)
 			}
 		}
@@ -81,7 +81,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			list[i].Flow = tenant.Expand(named, t.ID)
 		} else if legs && scheme == tenant.SchemeLocal {
 			list[i].Flow, list[i].FallbackFlow = contract.PaymentBetweenAccounts, flows.LocalTransfer
-		} else if legsOverScheme(n, t, pins, flows.MojaloopTransfer) {
+		} else if legsOverScheme(n, t) {
 			list[i].Flow, list[i].FallbackFlow = contract.PaymentPayout, flows.MojaloopTransfer
 		}
 	}
@@ -101,13 +101,8 @@ func legsByDefault(n *node, configured []config.Tenant) bool {
 	if !n.dev && !n.HasRole("connectors") && slices.ContainsFunc(configured, unserved) {
 		return false
 	}
-	return unchanged(n, flows.LocalTransfer)
-}
-
-// unchanged reports whether the node deploys a released flow as it is built in.
-func unchanged(n *node, flow string) bool {
 	models, err := startupFlows(n)
-	released, _ := flows.Find(flow)
+	released, _ := flows.Find(flows.LocalTransfer)
 	return err != nil || slices.ContainsFunc(models, func(r sdk.Resource) bool { return bytes.Equal(r.Content, released.BPMN()) })
 }
 

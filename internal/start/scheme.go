@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
@@ -17,7 +16,7 @@ import (
 func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error) {
 	owner, _ := s.tenants.Get(terms.Owner())
 	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
-	if !bound || flow == contract.PaymentCollection && s.replaced(ctx, flows.MojaloopIncomingTransfer) {
+	if !bound {
 		return false, sdk.ErrNoSteps
 	}
 	once.ProcessID = flow

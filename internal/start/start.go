@@ -32,7 +32,7 @@ type Starter struct {
 	deploy func(context.Context) error
 	// FallbackReplaced reports whether a changed copy of the released default flow was deployed. Tenants that bind no flow then keep
 	// that one. It may be nil.
-	FallbackReplaced func(ctx context.Context, flow string) bool
+	FallbackReplaced func(context.Context) bool
 }
 
 // New wraps a client.
@@ -47,12 +47,12 @@ func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, 
 	}
 	terms, released, ok := journal.TermsOf(once)
 	owner, _ := s.tenants.Get(terms.Owner())
-	if released && s.replaced(ctx, owner.FallbackFlow) {
+	if released && s.FallbackReplaced != nil && s.FallbackReplaced(ctx) {
 		once.ProcessID = fallback(owner, once.ProcessID)
 	}
 	if released && owner.Scheme == tenant.SchemeMojaloop {
 		terms, ok = journal.TermsOverScheme(once, tenant.SchemeMojaloop)
-		ok = ok && once.ProcessID != flows.MojaloopTransfer
+		ok = ok && once.ProcessID != flows.MojaloopTransfer && once.ProcessID != contract.PaymentBetweenAccounts
 	}
 	if ok {
 		instance, created, err := s.withLegs(ctx, once, terms)
@@ -86,10 +86,6 @@ func (s *Starter) Create(ctx context.Context, processID string, variables any) (
 // releasedDefaults are the released flows that take the place of the default flows with legs.
 var releasedDefaults = map[string]string{
 	contract.PaymentBetweenAccounts: flows.LocalTransfer, contract.PaymentPayout: flows.MojaloopTransfer,
-}
-
-func (s *Starter) replaced(ctx context.Context, flow string) bool {
-	return flow != "" && s.FallbackReplaced != nil && s.FallbackReplaced(ctx, flow)
 }
 
 func fallback(t tenant.Tenant, flow string) string {

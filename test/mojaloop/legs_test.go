@@ -10,14 +10,15 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// newSchemeWithLegs is newSchemeWith on payhub's own default flows.
-func newSchemeWithLegs(t *testing.T, settings map[string]any, flags ...string) *scheme {
+// newSchemeWithLegs is newSchemeWith with the flows that have legs.
+func newSchemeWithLegs(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
 	t.Helper()
-	return startScheme(t, dev.StartWithLegs, settings, nil, flags...)
+	return startScheme(t, settings, more, append(flags, "--hub.defaultFlows", "legs")...)
 }
 
 // expectTheSwitchsBooks waits until both ledgers show what the switch has committed, which is one transfer of 10.50 or none.
@@ -67,7 +68,7 @@ func TestLegsFollowTheSwitch(t *testing.T) {
 		{"the switch does not take the fulfilment", "1.1", from(dev.PayeeBank, put, simhub.Unavailable), paid},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
-			s := newSchemeWithLegs(t, map[string]any{"version": c.version})
+			s := newSchemeWithLegs(t, map[string]any{"version": c.version}, nil)
 			s.fault(t, c.fault)
 			end, states := s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
 			if want := map[string]string{paid: "COMMITTED", unpaid: "ABORTED"}[c.books]; end.TransferState != want {
@@ -83,7 +84,7 @@ func TestLegsFollowTheSwitch(t *testing.T) {
 
 func TestBothSidesOfAPaymentHaveLegs(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil)
+		s := newSchemeWithLegs(t, nil, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"})
 		s.ExpectInstances("mojaloop-party:1 mojaloop-quote:1 payment-collection:1 payment-payout:1", func() {
 			s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
@@ -95,9 +96,9 @@ func TestBothSidesOfAPaymentHaveLegs(t *testing.T) {
 func TestLegsKeepTheirBudgetAsPayer(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		export := t.TempDir()
-		s := newSchemeWithLegs(t, nil, dev.ExportTo(export)...)
-		s.pinkbank(t)
-		body := strings.Replace(dev.TransferBody("10.50", "USD"), dev.Payee, pinkCustomer, 1)
+		s := newSchemeWithLegs(t, nil, nil, dev.ExportTo(export)...)
+		s.addPayee(t, simhub.PeerOptions{})
+		body := strings.Replace(dev.TransferBody("10.50", "USD"), dev.Payee, abroad, 1)
 		s.ExpectBudget(export, dev.Budget{Commands: 9, Reads: 1, Records: 110}, func(n int) int {
 			s.Begin(fmt.Sprint(n), body)
 			return 0
@@ -108,7 +109,7 @@ func TestLegsKeepTheirBudgetAsPayer(t *testing.T) {
 
 func TestAWrongFulfilmentBooksNoLeg(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil)
+		s := newSchemeWithLegs(t, nil, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.WrongFulfilment, To: dev.PayerBank, Share: 1})
 		s.Await(s.Begin("wrong", dev.TransferBody("10.50", "USD")), func(now dev.Transfer) bool { return now.ErrorInformation != nil })
 		awaitMoney(t, s, doubt)
@@ -117,13 +118,98 @@ func TestAWrongFulfilmentBooksNoLeg(t *testing.T) {
 
 func TestLegsSurviveAKill(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil)
+		s := newSchemeWithLegs(t, nil, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank})
 		id := s.Begin("killed", dev.TransferBody("10.50", "USD"))
 		awaitMoney(t, s, doubt)
 		s.restart(t, syscall.SIGKILL)
 		if end, states := s.AwaitEnd(id); end.TransferState != "COMMITTED" {
 			t.Errorf("went %v and ended %+v", states, end)
+		}
+		s.expectTheSwitchsBooks(t, paid)
+	})
+}
+
+// addPayee adds a simulated institution with one customer.
+func (s *scheme) addPayee(t *testing.T, o simhub.PeerOptions) {
+	t.Helper()
+	o.FSPID = "pinkbank"
+	o.Accounts = []simhub.PeerAccount{{PartyIDType: "MSISDN", PartyIdentifier: abroad, Balance: money.Amount{Currency: "USD"}}}
+	if _, err := s.hub.AddPeer(o); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The payee takes a fee of 2 and pays a commission of 1. The legs on the rail must equal the switch's transfers.
+func TestFeesAndCommissionsAreLegs(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSchemeWithLegs(t, nil, nil)
+		s.addPayee(t, simhub.PeerOptions{Fee: "2", Commission: "1"})
+		statement := "Transfer ID,Amount,Currency\n"
+		for _, c := range []struct{ amountType, amount, want string }{
+			{"SEND", "100.00", "COMMITTED, transfer 99, green 900.00 (held 0.00)"},
+			{"RECEIVE", "100.00", "COMMITTED, transfer 101, green 799.00 (held 0.00)"},
+			{"RECEIVE", "5.00", "ABORTED, transfer , green 799.00 (held 0.00)"}, // the fee is above the limit
+		} {
+			body := strings.TrimSuffix(strings.TrimSpace(strings.Replace(dev.TransferBody(c.amount, "USD"), dev.Payee, abroad, 1)), "}")
+			id := s.Begin(c.amountType+c.amount, body+`,"amountType":"`+c.amountType+`"}`)
+			end, _ := s.AwaitEnd(id)
+			transfer, _ := s.hub.Transfer(id)
+			if got := fmt.Sprintf("%s, transfer %s, %s", end.TransferState, transfer.Amount.Amount, s.Money()); !strings.HasPrefix(got, c.want) {
+				t.Errorf("%s %s: %s (%+v)\nwant %s", c.amountType, c.amount, got, end.ErrorInformation, c.want)
+			}
+			if end.TransferState == "COMMITTED" {
+				statement += id + "," + transfer.Amount.Amount + ",USD\n"
+			}
+		}
+		s.ExpectReconciled(dev.PayerBank, statement)
+	})
+}
+
+func TestRejectedLegsTakeNothing(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSchemeWithLegs(t, nil, nil)
+		for code, body := range map[string]string{
+			"PayeeNotFound":            strings.Replace(dev.TransferBody("10.50", "USD"), dev.Payee, "27999999999", 1),
+			"PayerInsufficientBalance": dev.TransferBody("1000.01", "USD"),
+		} {
+			if end, _ := s.AwaitEnd(s.Begin(code, body)); end.TransferState != "ABORTED" || end.Code() != code {
+				t.Errorf("the payment is %s with %+v, want %s", end.TransferState, end.ErrorInformation, code)
+			}
+		}
+		s.expectTheSwitchsBooks(t, unpaid)
+	})
+}
+
+// The quote expires while the payer thinks, so the transfer needs a second one.
+func TestLegsGetANewQuoteAfterALateConfirmation(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSchemeWithLegs(t, nil, map[string]any{"times": map[string]any{"agreeTime": "1h", "consentTime": "1h"}})
+		id := s.Begin("confirmed", `{"confirm":true,`+dev.TransferBody("10.50", "USD")[1:])
+		time.Sleep(6 * time.Minute)
+		s.expectTheSwitchsBooks(t, unpaid)
+		a := s.Ask(http.MethodPost, "/channel/transfer/"+id+"/consent", `{"accept":true}`,
+			"Platform-TenantId: "+dev.PayerBank, "Content-Type: application/json")
+		if a.Status/100 != 2 {
+			t.Fatalf("the confirmation: %d %s", a.Status, a.Body)
+		}
+		s.expectTheSwitchsBooks(t, paid)
+	})
+}
+
+func TestTheDebitCapPausesTheLegs(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSchemeWithLegs(t, nil, nil)
+		s.hub.SetNetDebitCap(dev.PayerBank, money.Amount{Minor: 10_00, Currency: "USD"})
+		s.Begin("one", dev.TransferBody("10.50", "USD"))
+		s.awaitMetric(t, `payhub_mojaloop_debit_cap_rejections_total{tenant="greenbank"} 1`)
+		time.Sleep(time.Minute)
+		awaitMoney(t, s, "green 1000.00 (held 10.50), blue 0.00")
+		s.hub.SetNetDebitCap(dev.PayerBank, money.Amount{Minor: 100_00, Currency: "USD"})
+		a := s.Ask(http.MethodPost, "/api/v1/rails/greenbank/mojaloop/resume", `{"reason":"the cap is raised"}`,
+			"Content-Type: application/json", "X-Operator: grace")
+		if a.Status/100 != 2 {
+			t.Fatalf("resuming the rail: %d %s", a.Status, a.Body)
 		}
 		s.expectTheSwitchsBooks(t, paid)
 	})

@@ -10,10 +10,15 @@ import (
 )
 
 // What came over the scheme goes back over it: by the institution that was paid, once, and at most what came.
-func TestARefundOverTheScheme(t *testing.T) { hubtest.Test(t, testARefundOverTheScheme) }
+func TestARefundOverTheScheme(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) { testARefundOverTheScheme(t, newScheme(t, false)) })
+}
 
-func testARefundOverTheScheme(t *testing.T) {
-	s := newScheme(t, false)
+func TestARefundOverTheSchemeWithLegs(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) { testARefundOverTheScheme(t, newSchemeWithLegs(t, nil, nil)) })
+}
+
+func testARefundOverTheScheme(t *testing.T, s *scheme) {
 	refund := func(id, body string) dev.Answer {
 		return s.Ask(http.MethodPost, "/channel/transfer/"+id+"/refund", body, "Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: back-"+id, "Content-Type: application/json")
 	}

@@ -14,10 +14,15 @@ import (
 
 // A payee elsewhere asks our customer for money: with the payer's consent a payment starts, without it none does, and the scheme is
 // told either.
-func TestARequestToPay(t *testing.T) { hubtest.Test(t, testARequestToPay) }
+func TestARequestToPay(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) { testARequestToPay(t, newScheme(t, false)) })
+}
 
-func testARequestToPay(t *testing.T) {
-	s := newScheme(t, false)
+func TestARequestToPayWithLegs(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) { testARequestToPay(t, newSchemeWithLegs(t, nil, nil)) })
+}
+
+func testARequestToPay(t *testing.T, s *scheme) {
 	if _, err := s.hub.AddPeer(simhub.PeerOptions{FSPID: "pinkbank", Accounts: []simhub.PeerAccount{{
 		PartyIDType: "MSISDN", PartyIdentifier: "27810000001", Balance: money.Amount{Currency: "USD"},
 	}}}); err != nil {

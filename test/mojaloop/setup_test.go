@@ -45,11 +45,11 @@ func newScheme(t *testing.T, reserve bool) *scheme {
 // newSchemeWith is newScheme with settings of both tenants' part in it, and flags. With fxProviders the switch lists none.
 func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *scheme {
 	t.Helper()
-	return startScheme(t, dev.Start, settings, nil, flags...)
+	return startScheme(t, settings, nil, flags...)
 }
 
-// startScheme is newSchemeWith for either kind of default flows, with further settings of both tenants.
-func startScheme(t *testing.T, start func(testing.TB, string, ...string) *dev.Process, settings, more map[string]any, flags ...string) *scheme {
+// startScheme is newSchemeWith with further settings of both tenants.
+func startScheme(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
 	t.Helper()
 	folder := t.TempDir()
 	key := writeKey(t, folder, "switch")
@@ -93,7 +93,7 @@ func startScheme(t *testing.T, start func(testing.TB, string, ...string) *dev.Pr
 		t.Fatal(err)
 	}
 	flags = append(flags, "--hub.tenants", string(text), "--scheme-listen", address)
-	return &scheme{Process: start(t, "", flags...), hub: hub, key: key, address: address, flags: flags, front: front}
+	return &scheme{Process: dev.Start(t, "", flags...), hub: hub, key: key, address: address, flags: flags, front: front}
 }
 
 // restart ends payhub with a signal and starts it again.
