@@ -184,7 +184,7 @@ func TestRejectedLegsTakeNothing(t *testing.T) {
 // The quote expires while the payer thinks, so the transfer needs a second one.
 func TestLegsGetANewQuoteAfterALateConfirmation(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, map[string]any{"times": map[string]any{"agreeTime": "1h", "consentTime": "1h"}})
+		s := newSchemeWithLegs(t, nil, map[string]any{"times": map[string]any{"consentTime": "1h"}})
 		id := s.Begin("confirmed", `{"confirm":true,`+dev.TransferBody("10.50", "USD")[1:])
 		time.Sleep(6 * time.Minute)
 		s.expectTheSwitchsBooks(t, unpaid)
@@ -210,6 +210,36 @@ func TestTheDebitCapPausesTheLegs(t *testing.T) {
 			"Content-Type: application/json", "X-Operator: grace")
 		if a.Status/100 != 2 {
 			t.Fatalf("resuming the rail: %d %s", a.Status, a.Body)
+		}
+		s.expectTheSwitchsBooks(t, paid)
+	})
+}
+
+// The backup has neither the quote nor the hold nor the transfer, and the switch commits before the restore.
+func TestLegsFindTheirTransferAfterARestore(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		store, data := t.TempDir(), t.TempDir()
+		s := newSchemeWithLegs(t, nil, nil, "--backup.store", store)
+		run := func(args ...string) {
+			if r := dev.Run(t, nil, args...); r.Code != 0 {
+				t.Fatalf("%+v", r)
+			}
+		}
+		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPost, Resource: "quotes", Delay: "8s"})
+		id := s.Begin("one", dev.TransferBody("10.50", "USD"))
+		time.Sleep(time.Second)
+		run("backup", "create", "--backup", "7", "--management-address", s.Addresses.Management)
+		if len(s.hub.Transfers()) > 0 {
+			t.Fatal("the backup is not from before the transfer")
+		}
+		s.expectTheSwitchsBooks(t, paid)
+		s.End(syscall.SIGTERM)
+		run("backup", "restore", "--from", store, "--backup", "7", "--data", data, "--old-data", s.Data)
+		s.Process = dev.Start(t, data, s.flags...)
+		for until := time.Now().Add(3 * time.Minute); s.Show(id).TransferState != "COMMITTED"; time.Sleep(time.Second) {
+			if time.Now().After(until) {
+				t.Fatalf("the payment is %+v", s.Show(id).ErrorInformation)
+			}
 		}
 		s.expectTheSwitchsBooks(t, paid)
 	})
