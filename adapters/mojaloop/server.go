@@ -35,6 +35,8 @@ type Server struct {
 	*Participant
 	engine Engine
 	inbox  Inbox
+	rail   *Rail // nil unless payments with legs are served
+	starts Starter
 }
 
 // NewServer serves a participant. Paths begin with the resource: strip what is before it.
@@ -125,7 +127,7 @@ func (s *Server) handleRequest(r *http.Request) *fspiop.Error {
 	if problem != nil {
 		return problem
 	}
-	return do(s, received)
+	return s.dispatch(received, do)
 }
 
 // refuse answers a request that has had no effect.

@@ -226,6 +226,7 @@ func rowOf(key sdk.OnceKey, view sdk.InstanceView) (rowPayment, error) {
 		now := p.Status().State
 		return rowPayment{
 			ended: p.History.First != "", stuck: now == contract.InDoubt, state: cmp.Or(p.History.First, now), amount: v.Amount, view: view,
+			atScheme: now == contract.Received && p.Terms.PayeeRail == "mojaloop" && !p.Draft.LookedUp,
 		}, nil
 	}
 	p := legacy.Of(view)

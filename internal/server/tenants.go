@@ -73,11 +73,16 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeBulkRegistration, flows.MojaloopRegistrations)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyRemoval, flows.MojaloopRemoval)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyHolder, flows.MojaloopHolder)
+			if legsOverScheme(n, t) {
+				list[i].Flows = withStandard(list[i].Flows, tenant.PurposeIncomingTransfer, contract.PaymentCollection)
+			}
 		}
 		if bindsTransfer {
 			list[i].Flow = tenant.Expand(named, t.ID)
 		} else if legs && scheme == tenant.SchemeLocal {
 			list[i].Flow, list[i].FallbackFlow = contract.PaymentBetweenAccounts, flows.LocalTransfer
+		} else if legsOverScheme(n, t) {
+			list[i].Flow, list[i].FallbackFlow = contract.PaymentPayout, flows.MojaloopTransfer
 		}
 	}
 	if len(list) == 2 && list[0].Scheme == tenant.SchemeLocal && list[1].Scheme == tenant.SchemeLocal {

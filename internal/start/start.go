@@ -50,7 +50,11 @@ func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, 
 	if released && s.FallbackReplaced != nil && s.FallbackReplaced(ctx) {
 		once.ProcessID = fallback(owner, once.ProcessID)
 	}
-	if ok && (!released || owner.Scheme == tenant.SchemeLocal) {
+	if released && owner.Scheme == tenant.SchemeMojaloop {
+		terms, ok = journal.TermsOverScheme(once, tenant.SchemeMojaloop)
+		ok = ok && once.ProcessID != flows.MojaloopTransfer && once.ProcessID != contract.PaymentBetweenAccounts
+	}
+	if ok {
 		instance, created, err := s.withLegs(ctx, once, terms)
 		if !errors.Is(err, sdk.ErrNoSteps) {
 			return instance, created, err
@@ -75,10 +79,13 @@ func (s *Starter) Create(ctx context.Context, processID string, variables any) (
 		reason := fmt.Sprintf("the flow %q is pinned to a version, which needs payhub's own engine", processID)
 		return sdk.Instance{}, &hooks.BindingError{Reason: reason}
 	}
-	if processID == contract.PaymentBetweenAccounts {
-		processID = flows.LocalTransfer
-	}
+	processID = cmp.Or(releasedDefaults[processID], processID)
 	return s.Starter.Create(ctx, processID, variables)
+}
+
+// releasedDefaults are the released flows that take the place of the default flows with legs.
+var releasedDefaults = map[string]string{
+	contract.PaymentBetweenAccounts: flows.LocalTransfer, contract.PaymentPayout: flows.MojaloopTransfer,
 }
 
 func fallback(t tenant.Tenant, flow string) string {
@@ -98,6 +105,7 @@ func (s *Starter) withLegs(ctx context.Context, once sdk.Once, terms payment.Ter
 			return sdk.Instance{}, false, err
 		}
 	}
+	terms = withDetails(terms, once.Variables)
 	once, calls, err := Prepare(s.tenants, once, terms)
 	if err == nil {
 		err = s.CheckDeployed(ctx, calls)

@@ -77,6 +77,7 @@ var layers = []layer{
 	{"internal/schemeid", nil},
 	{"adapters", []string{
 		"internal/iso20022", "internal/schemeid", "internal/admitted", "internal/amscall", "internal/payment", "connectors/sdk",
+		"connectors/rail",
 		"flows/contract", "flows/late", "internal/freeport", "internal/libcrypto", "internal/network", "internal/oauth", "internal/legacy",
 	}},
 	{"hub/api", []string{"connectors/rail", "internal/rails", "internal/archive", "internal/refund", "internal/journal", "internal/payment", "hub", "flows", "connectors/sdk", "internal/auth", "internal/hooks", "internal/legacy"}},

@@ -45,6 +45,12 @@ func newScheme(t *testing.T, reserve bool) *scheme {
 // newSchemeWith is newScheme with settings of both tenants' part in it, and flags. With fxProviders the switch lists none.
 func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *scheme {
 	t.Helper()
+	return startScheme(t, settings, nil, flags...)
+}
+
+// startScheme is newSchemeWith with further settings of both tenants.
+func startScheme(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
+	t.Helper()
 	folder := t.TempDir()
 	key := writeKey(t, folder, "switch")
 	for _, simulated := range []string{"pinkbank", "fxbank"} { // they sign with the hub's key
@@ -80,7 +86,9 @@ func newSchemeWith(t *testing.T, settings map[string]any, flags ...string) *sche
 			"hub": server.URL, "version": "1.1", "signKey": filepath.Join(folder, bank+".key"), "verifyKeys": filepath.Join(folder, "trusted"),
 		}
 		maps.Copy(part, settings)
-		tenants = append(tenants, map[string]any{"id": bank, "scheme": "mojaloop", "mojaloop": part})
+		tenant := map[string]any{"id": bank, "scheme": "mojaloop", "mojaloop": part}
+		maps.Copy(tenant, more)
+		tenants = append(tenants, tenant)
 	}
 	text, err := json.Marshal(tenants)
 	if err != nil {
