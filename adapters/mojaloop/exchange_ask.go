@@ -53,7 +53,7 @@ func exchangeAsk(all Participants, engine JobEngine) sdk.Handler {
 			if err := t.leadsHere(ctx, engine, ids.request); err != nil {
 				return sdk.NotSent[answer](err)
 			}
-			created, err := t.instanceCreated(ctx, engine, ids.request)
+			created, err := instanceCreated(ctx, t.Participant, engine, ids.request)
 			if err != nil {
 				return sdk.NotSent[answer](err)
 			}

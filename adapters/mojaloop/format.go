@@ -32,17 +32,17 @@ func (o *Options) applyFormat() error {
 	return nil
 }
 
-func (p *Participant) speaksISO(resource fspiop.Resource) bool {
+func speaksISO(p *Participant, resource fspiop.Resource) bool {
 	return p.ISO20022 && iso20022.Covers(resource)
 }
 
-// encode returns a message's path and body as they are sent.
-func (p *Participant) encode(m message) (uri string, body []byte, err error) {
+// encodeMessage returns a message's path and body as they are sent.
+func encodeMessage(p *Participant, m message) (uri string, body []byte, err error) {
 	uri = "/" + string(m.resource) + m.path
 	if m.body != nil {
 		body, err = fspiop.Encode(m.body)
 	}
-	if err != nil || !p.speaksISO(m.resource) {
+	if err != nil || !speaksISO(p, m.resource) {
 		return uri, body, err
 	}
 	path, problem := fspiop.SplitPath(uri)
@@ -53,7 +53,7 @@ func (p *Participant) encode(m message) (uri string, body []byte, err error) {
 	if !envelope.Converts() {
 		return iso20022.EncodePath(uri), body, nil
 	}
-	envelope.Source, envelope.Destination, envelope.Echo, envelope.Created = p.FSPID, m.destination, m.echo, p.createdAt(m)
+	envelope.Source, envelope.Destination, envelope.Echo, envelope.Created = p.FSPID, m.destination, m.echo, createdAt(p, m)
 	body, omitted, err := iso20022.Encode(envelope, body)
 	if err != nil {
 		p.Log.Error("a message cannot be written in ISO 20022", "method", m.method, "resource", m.resource, "error", err)
@@ -68,7 +68,7 @@ func (p *Participant) encode(m message) (uri string, body []byte, err error) {
 }
 
 // createdAt is a message's creation time, derived so that every attempt has the same. It is zero if the message implies none.
-func (p *Participant) createdAt(m message) time.Time {
+func createdAt(p *Participant, m message) time.Time {
 	before := func(expiration string, validity time.Duration) time.Time {
 		if at, valid := fspiop.ParseDateTime(expiration); valid {
 			return at.Add(-validity)
@@ -96,7 +96,7 @@ func (p *Participant) createdAt(m message) time.Time {
 }
 
 // instanceCreated returns when the instance that sends a quote request was created. Only ISO 20022 needs it, so it is zero otherwise.
-func (p *Participant) instanceCreated(ctx context.Context, engine Lookup, requestID string) (time.Time, error) {
+func instanceCreated(ctx context.Context, p *Participant, engine Lookup, requestID string) (time.Time, error) {
 	if !p.ISO20022 {
 		return time.Time{}, nil
 	}
@@ -119,7 +119,7 @@ func (m message) repeating(e echoed) message {
 }
 
 // fspiopHeaders returns a request's headers with FSPIOP's media types.
-func (s *Server) fspiopHeaders(r *http.Request) (http.Header, *fspiop.Error) {
+func fspiopHeaders(s *Server, r *http.Request) (http.Header, *fspiop.Error) {
 	if s.ISO20022 {
 		return iso20022.DecodeHeaders(r.Header), nil
 	}
@@ -130,9 +130,9 @@ func (s *Server) fspiopHeaders(r *http.Request) (http.Header, *fspiop.Error) {
 	return r.Header, nil
 }
 
-// decode converts the path and body of a verified request to FSPIOP.
-func (s *Server) decode(r *request) *fspiop.Error {
-	if !s.speaksISO(r.Resource) {
+// decodeRequest converts the path and body of a verified request to FSPIOP.
+func decodeRequest(s *Server, r *request) *fspiop.Error {
+	if !speaksISO(s.Participant, r.Resource) {
 		return nil
 	}
 	path, problem := fspiop.SplitPath(iso20022.DecodePath(fspiop.ResourceURI(r.URL.EscapedPath())))

@@ -39,8 +39,8 @@ func supportedVersions(body []byte) (versions []fspiop.Version) {
 	return versions
 }
 
-// negotiation remembers which versions the switch has rejected for each resource. It is safe for concurrent use.
-type negotiation struct {
+// rejectedVersions remembers which versions the switch has rejected for each resource. It is safe for concurrent use.
+type rejectedVersions struct {
 	mu       sync.Mutex
 	rejected map[resourceVersion]time.Time
 }
@@ -51,7 +51,7 @@ type resourceVersion struct {
 }
 
 // choose returns the first candidate that the switch has not rejected recently.
-func (n *negotiation) choose(resource fspiop.Resource, candidates []fspiop.Version, now time.Time) (fspiop.Version, bool) {
+func (n *rejectedVersions) choose(resource fspiop.Resource, candidates []fspiop.Version, now time.Time) (fspiop.Version, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, version := range candidates {
@@ -64,7 +64,7 @@ func (n *negotiation) choose(resource fspiop.Resource, candidates []fspiop.Versi
 }
 
 // reject records a 406 for the version that was sent, and for every version that the response does not list.
-func (n *negotiation) reject(resource fspiop.Resource, sent fspiop.Version, supported []fspiop.Version, now time.Time) {
+func (n *rejectedVersions) reject(resource fspiop.Resource, sent fspiop.Version, supported []fspiop.Version, now time.Time) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.rejected == nil {
@@ -81,12 +81,12 @@ func (n *negotiation) reject(resource fspiop.Resource, sent fspiop.Version, supp
 }
 
 // candidateVersions returns the versions that can express a message: its own, and then the others from the newest to the oldest.
-func (p *Participant) candidateVersions(m message) []fspiop.Version {
+func candidateVersions(p *Participant, m message) []fspiop.Version {
 	oldest := fspiop.V1_0
 	if put, isPut := m.body.(fspiop.TransfersPut); isPut && put.TransferState == fspiop.StateReserved {
 		oldest = fspiop.V1_1 // 1.0 has no PATCH to end the reservation
 	}
-	if p.speaksISO(m.resource) || slices.Contains([]fspiop.Resource{fspiop.Services, fspiop.FXQuotes, fspiop.FXTransfers}, m.resource) {
+	if speaksISO(p, m.resource) || slices.Contains([]fspiop.Resource{fspiop.Services, fspiop.FXQuotes, fspiop.FXTransfers}, m.resource) {
 		oldest = fspiop.V2_0
 	}
 	candidates := []fspiop.Version{m.version}

@@ -89,7 +89,7 @@ type Participant struct {
 	tokens *tokens
 	hub    string
 
-	versions negotiation
+	versions rejectedVersions
 	omitted  sync.Map // the fields that ISO 20022 could not carry, which are logged once each
 
 	// background are callbacks that are said again: at most so many at a time as fit into room, until life ends.

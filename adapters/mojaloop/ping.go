@@ -20,7 +20,7 @@ type pingBody struct {
 
 // postPing serves POST /ping. The switch learns of a signature that we cannot verify from an error callback, which is the result of its
 // test. Any other sender with such a signature is rejected at once.
-func (s *Server) postPing(r *http.Request) *fspiop.Error {
+func postPing(s *Server, r *http.Request) *fspiop.Error {
 	if r.Method != http.MethodPost {
 		return fspiop.MethodNotAllowed(r.Method, ping)
 	}
@@ -38,7 +38,7 @@ func (s *Server) postPing(r *http.Request) *fspiop.Error {
 	}
 	var problem *fspiop.Error
 	if s.VerifyKeys != nil {
-		problem = s.verifyWithFreshKeys(r.Context(), func() error { return jws.Verify(s.VerifyKeys, r.Method, "/ping", r.Header, text) })
+		problem = verifyWithFreshKeys(r.Context(), s, func() error { return jws.Verify(s.VerifyKeys, r.Method, "/ping", r.Header, text) })
 	}
 	switch {
 	case problem == nil:

@@ -62,7 +62,7 @@ func quoteRequest(all Participants, engine Keys) sdk.Handler {
 				body.TransactionType.Scenario, body.TransactionType.RefundInfo = "REFUND", &fspiop.RefundInfo{OriginalTransactionID: r.RefundOf}
 			}
 			m := message{method: http.MethodPost, resource: fspiop.Quotes, version: t.Version, destination: r.PayeeFSP, body: body}
-			created, err := t.instanceCreated(ctx, engine, id)
+			created, err := instanceCreated(ctx, t.Participant, engine, id)
 			if err != nil {
 				return sdk.NotSent[answer](err)
 			}

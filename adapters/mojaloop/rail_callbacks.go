@@ -23,7 +23,7 @@ const (
 )
 
 // sender is the institution that has sent a callback, and empty for the switch.
-func (s *Server) sender(r *request) string {
+func (s *railServer) sender(r *request) string {
 	if FromHub(s.HubIDs, r.Source) {
 		return ""
 	}
@@ -40,7 +40,7 @@ func (r *request) errorCode() (string, error) {
 }
 
 // receiveParty gives PUT /parties to a lookup of this node. An institution responds for its own customers only.
-func (s *Server) receiveParty(r *request) (err error) {
+func (s *railServer) receiveParty(r *request) (err error) {
 	response := contract.SchemeAnswer{Outcome: contract.Rejected}
 	if r.IsError {
 		response.SchemeCode, err = r.errorCode()
@@ -58,7 +58,7 @@ func (s *Server) receiveParty(r *request) (err error) {
 }
 
 // receiveQuote stores the first response to a quote. One that comes after its payment's end needs nobody, and is dropped.
-func (s *Server) receiveQuote(r *request) (err error) {
+func (s *railServer) receiveQuote(r *request) (err error) {
 	var response quoteResponse
 	if r.IsError {
 		response.Error, err = r.errorCode()
@@ -92,7 +92,7 @@ func (s *Server) receiveQuote(r *request) (err error) {
 }
 
 // storeMemo appends a memo and wakes the payment. reference names the operation that it concerns, if the journal has one.
-func (s *Server) storeMemo(ctx context.Context, journal int64, reference, name string, value any, unique bool) error {
+func (s *railServer) storeMemo(ctx context.Context, journal int64, reference, name string, value any, unique bool) error {
 	text, err := json.Marshal(value)
 	if err != nil {
 		return err
@@ -111,7 +111,7 @@ type report struct {
 }
 
 // receiveNotice stores what PUT, PATCH or an error says about a transfer.
-func (s *Server) receiveNotice(r *request) (err error) {
+func (s *railServer) receiveNotice(r *request) (err error) {
 	said := report{id: r.ids[0], source: r.Source, sender: s.sender(r)}
 	keys := []sdk.OnceKey{
 		s.key(apiTransfer, said.id), s.key(contract.APISchemeTransfers, said.id), s.key(contract.APISchemeQuotesSent, said.id),
@@ -150,7 +150,7 @@ func (s *Server) receiveNotice(r *request) (err error) {
 	return err
 }
 
-func (s *Server) storeNotice(ctx context.Context, j *journal, said report) error {
+func (s *railServer) storeNotice(ctx context.Context, j *journal, said report) error {
 	incoming := j.Terms.PayerRail != ""
 	if said.sender != "" && (incoming || said.sender != j.peer()) { // only the switch speaks to a payee, and the payee too to a payer
 		return errPass

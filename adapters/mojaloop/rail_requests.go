@@ -20,17 +20,23 @@ type Starter interface {
 	StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error)
 }
 
-// ServeRail makes the server give a rail the messages about payments with legs. Call it before the first request.
-func (s *Server) ServeRail(r *Rail, starts Starter) { s.rail, s.starts = r, starts }
+// railServer serves the messages about payments with legs.
+type railServer struct {
+	*Server
+	rail   *Rail
+	starts Starter
+}
+
+// Serve makes a server give the rail the messages about payments with legs. Call it before the first request.
+func (r *Rail) Serve(s *Server, starts Starter) {
+	s.legs = &railServer{Server: s, rail: r, starts: starts}
+}
 
 // errPass is returned for a message that concerns no payment with legs, or that an operator has to see.
 var errPass = errors.New("the message is not for the rail")
 
 // dispatch offers a request to the rail first. The released handler also words the rejection of every request that is invalid.
-func (s *Server) dispatch(r *request, released handle) *fspiop.Error {
-	if s.rail == nil {
-		return released(s, r)
-	}
+func (s *railServer) dispatch(r *request, released handle) *fspiop.Error {
 	err := errPass
 	callback := r.Method == http.MethodPut || r.Method == http.MethodPatch
 	switch {
@@ -48,7 +54,7 @@ func (s *Server) dispatch(r *request, released handle) *fspiop.Error {
 		err = s.reportTransaction(r)
 	}
 	if errors.Is(err, errPass) {
-		return released(s, r)
+		return released(s.Server, r)
 	}
 	if err != nil {
 		return s.failed(string(r.Resource), err)
@@ -79,7 +85,7 @@ func journalWithLegs(view sdk.InstanceView) *journal {
 }
 
 // journalAt returns the payment under the first of some keys that the engine knows, and errPass unless that has legs.
-func (s *Server) journalAt(ctx context.Context, keys ...sdk.OnceKey) (*journal, error) {
+func (s *railServer) journalAt(ctx context.Context, keys ...sdk.OnceKey) (*journal, error) {
 	for _, key := range keys {
 		if key.Key == "" {
 			continue
@@ -99,7 +105,7 @@ func (s *Server) journalAt(ctx context.Context, keys ...sdk.OnceKey) (*journal, 
 	return nil, errPass
 }
 
-func (s *Server) key(api, id string) sdk.OnceKey {
+func (s *railServer) key(api, id string) sdk.OnceKey {
 	return sdk.OnceKey{Tenant: s.Tenant, API: api, Key: id}
 }
 
@@ -114,7 +120,7 @@ func (j *journal) peer() string {
 }
 
 // receiveOffer serves POST /transfers. The payment's first step validates what the packet says about the parties.
-func (s *Server) receiveOffer(r *request) error {
+func (s *railServer) receiveOffer(r *request) error {
 	body, problem := fspiop.DecodeTransfersPost(r.Headers.Version, r.body)
 	if problem != nil {
 		return errPass
@@ -130,7 +136,7 @@ func (s *Server) receiveOffer(r *request) error {
 	}
 	terms := payment.Terms{
 		TransactionID: body.TransferID, PayeeTenant: s.Tenant, PayerRail: railID,
-		Payer: *named.Payer, Payee: *named.Payee, Amount: wire(amount), Details: details,
+		Payer: *named.Payer, Payee: *named.Payee, Amount: wire(amount), Controls: payment.Controls{Details: details},
 	}
 	once := sdk.Once{OnceKey: s.key(contract.APISchemeTransfers, body.TransferID), BodyHash: r.hash()}
 	created, err := s.starts.StartIncoming(r.Context(), once, terms)
@@ -147,7 +153,7 @@ func (s *Server) receiveOffer(r *request) error {
 }
 
 // repeatResponse serves GET /transfers and a repeated POST. A transfer that has no response yet will get one.
-func (s *Server) repeatResponse(r *request, id string) error {
+func (s *railServer) repeatResponse(r *request, id string) error {
 	j, err := s.journalAt(r.Context(), s.key(contract.APISchemeTransfers, id))
 	if err != nil {
 		return err
@@ -164,7 +170,7 @@ func (s *Server) repeatResponse(r *request, id string) error {
 		s.sayAgain(s.rail.declining(o, j.memos, status.Code))
 		return nil
 	}
-	if j.Uncollected() || j.Operations[0].State == payment.Unsent { // that operation may still be given up
+	if payment.Uncollected(j.Payment) || j.Operations[0].State == payment.Unsent { // that operation may still be given up
 		return nil
 	}
 	m, err := s.rail.fulfilling(o, time.UnixMilli(j.History.AcceptedAt))
@@ -175,7 +181,7 @@ func (s *Server) repeatResponse(r *request, id string) error {
 }
 
 // reportTransaction serves GET /transactions for the other institution of a payment.
-func (s *Server) reportTransaction(r *request) error {
+func (s *railServer) reportTransaction(r *request) error {
 	id := r.ids[0]
 	j, err := s.journalAt(r.Context(), s.key(contract.APISchemeTransfers, id), s.key(apiTransfer, id))
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 var staleKeyReasons = []jws.Reason{jws.UnknownSource, jws.InvalidAlgorithm, jws.InvalidSignature}
 
 // verifyWithFreshKeys calls verify, and once more with refreshed keys if the sender may have rotated its key.
-func (s *Server) verifyWithFreshKeys(ctx context.Context, verify func() error) *fspiop.Error {
+func verifyWithFreshKeys(ctx context.Context, s *Server, verify func() error) *fspiop.Error {
 	err := verify()
 	var failure *jws.Error
 	if s.RefreshKeys != nil && errors.As(err, &failure) && slices.Contains(staleKeyReasons, failure.Reason) {

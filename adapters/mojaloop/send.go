@@ -55,14 +55,14 @@ func (e errRefused) Error() string { return e.problem.Error() }
 
 // send sends a message once. err is nil only when it was accepted, and an errRefused when it was refused.
 func (p *Participant) send(ctx context.Context, m message) (delivery, error) {
-	uri, body, err := p.encode(m)
+	uri, body, err := encodeMessage(p, m)
 	if errors.As(err, new(errRefused)) {
 		return refused, err
 	}
 	if err != nil {
 		return notSent, err
 	}
-	candidates := p.candidateVersions(m)
+	candidates := candidateVersions(p, m)
 	m.version, _ = p.versions.choose(m.resource, candidates, p.Now())
 	for {
 		d, err := p.sendOnce(ctx, m, uri, body)
@@ -97,7 +97,7 @@ func (p *Participant) sendOnce(ctx context.Context, m message, uri string, body 
 		return notSent, err
 	}
 	fspiop.SetHeaders(r.Header, m.method, m.resource, m.version, p.FSPID, m.destination, p.Now())
-	if p.speaksISO(m.resource) {
+	if speaksISO(p, m.resource) {
 		iso20022.EncodeHeaders(r.Header)
 	}
 	token, err := p.tokens.token(ctx)
@@ -107,7 +107,7 @@ func (p *Participant) sendOnce(ctx context.Context, m message, uri string, body 
 	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
-	if key := p.signKey(); key != nil && jws.MustSign(m.method) {
+	if key := signKey(p); key != nil && jws.MustSign(m.method) {
 		path, _, _ := strings.Cut(uri, "?")
 		if err := jws.Sign(key, m.method, path, r.Header, body); err != nil {
 			return notSent, err
@@ -130,7 +130,7 @@ func (p *Participant) sendOnce(ctx context.Context, m message, uri string, body 
 	return judge(m, answer, text)
 }
 
-func (p *Participant) signKey() crypto.Signer {
+func signKey(p *Participant) crypto.Signer {
 	if p.CurrentSignKey != nil {
 		return p.CurrentSignKey()
 	}

@@ -35,8 +35,7 @@ type Server struct {
 	*Participant
 	engine Engine
 	inbox  Inbox
-	rail   *Rail // nil unless payments with legs are served
-	starts Starter
+	legs   *railServer // nil unless payments with legs are served
 }
 
 // NewServer serves a participant. Paths begin with the resource: strip what is before it.
@@ -108,7 +107,7 @@ var routes = map[route]handle{
 
 // ServeHTTP answers 202 (or 200 to a callback) when what came is in the log, and the API's error body otherwise.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if problem := s.handleRequest(r); problem != nil {
+	if problem := handleRequest(s, r); problem != nil {
 		s.refuse(w, r, problem)
 		return
 	}
@@ -119,15 +118,18 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusAccepted)
 }
 
-func (s *Server) handleRequest(r *http.Request) *fspiop.Error {
+func handleRequest(s *Server, r *http.Request) *fspiop.Error {
 	if fspiop.ResourceURI(r.URL.EscapedPath()) == "" && strings.HasSuffix(r.URL.Path, "/"+string(ping)) {
-		return s.postPing(r)
+		return postPing(s, r)
 	}
 	received, do, problem := s.read(r)
 	if problem != nil {
 		return problem
 	}
-	return s.dispatch(received, do)
+	if s.legs != nil {
+		return s.legs.dispatch(received, do)
+	}
+	return do(s, received)
 }
 
 // refuse answers a request that has had no effect.
@@ -160,7 +162,7 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 	if defaultType(r.Header.Get("Content-Type")) {
 		return nil, nil, fspiop.NewError(fspiop.CodeMissingElement, "the header content-type (of the body) is missing: the sender's HTTP library filled in its own")
 	}
-	header, problem := s.fspiopHeaders(r)
+	header, problem := fspiopHeaders(s, r)
 	if problem != nil {
 		return nil, nil, problem
 	}
@@ -182,11 +184,11 @@ func (s *Server) read(r *http.Request) (*request, handle, *fspiop.Error) {
 	case len(body) > fspiop.MaxBodyBytes:
 		return nil, nil, fspiop.NewError(fspiop.CodeTooLargePayload, "the body is larger than 5 MiB")
 	}
-	if problem := s.verifyWithFreshKeys(r.Context(), func() error { return s.verify(r, uri, path, body) }); problem != nil {
+	if problem := verifyWithFreshKeys(r.Context(), s, func() error { return s.verify(r, uri, path, body) }); problem != nil {
 		return nil, nil, problem
 	}
 	received := &request{Request: r, Headers: headers, Path: path, body: body, original: body, content: body}
-	if problem := s.decode(received); problem != nil {
+	if problem := decodeRequest(s, received); problem != nil {
 		return nil, nil, problem
 	}
 	for _, segment := range received.Rest {

@@ -14,14 +14,14 @@ import (
 	"github.com/payhub/payhub/internal/mcm"
 )
 
-func (a *app) mojaloopCommand() *cobra.Command {
-	return group("mojaloop", "join a Mojaloop scheme", enrollExample, a.mojaloopEnrollCommand())
+func mojaloopCommand(a *app) *cobra.Command {
+	return group("mojaloop", "join a Mojaloop scheme", enrollExample, mojaloopEnrollCommand(a))
 }
 
 const enrollExample = "  payhub mojaloop enroll https://mcm.example/api --fsp-id greenbank --folder /etc/payhub/mojaloop \\\n" +
 	"    --endpoint https://greenbank.example:4000/fspiop/greenbank"
 
-func (a *app) mojaloopEnrollCommand() *cobra.Command {
+func mojaloopEnrollCommand(a *app) *cobra.Command {
 	const what, help = "mojaloop enroll", "see payhub mojaloop enroll --help"
 	var e mcm.Enrolment
 	var endpoint string

@@ -107,7 +107,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(a.loginCommand(), a.logoutCommand(), a.apiKeyCommand())
 	root.AddCommand(a.healthCommand(), a.manCommand())
 	root.AddCommand(a.amsCommand(), a.railCommand(), a.accountCommand(), a.batchCommand(), a.flowCommand())
-	root.AddCommand(a.signalCommand(), a.mojaloopCommand())
+	root.AddCommand(a.signalCommand(), mojaloopCommand(a))
 	root.AddCommand(a.initCommand(), a.doctorCommand())
 	return root
 }

@@ -109,8 +109,8 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 	if err != nil {
 		return Verdict{}, fmt.Errorf("payment %s: %w", p.Terms.TransactionID, err)
 	}
-	v = d.withMemos(v)
-	d.decline(ctx, v)
+	v = withMemos(d, v)
+	decline(ctx, d, v)
 	if v.Report != nil && slices.ContainsFunc(v.Report.Results, func(r payment.Result) bool { return r.Finding == payment.FoundDone }) {
 		v.Report.Owner = journal.Owner
 	}

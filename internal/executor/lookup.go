@@ -45,7 +45,7 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 	mustAnswer := p.MustComplete() || p.Restore != nil
 	if silent >= 0 && (lookup.Rejection == nil || p.Restore != nil) {
 		if pause := answers[silent].pending; pause > 0 {
-			return d.awaitQuote(lookup, legs[silent], pause), nil
+			return awaitQuote(d, lookup, legs[silent], pause), nil
 		}
 		waitsFor := "the lookup of leg " + legs[silent].ID + " at " + legs[silent].Place.String() + " got no response"
 		if mustAnswer || payment.Age(p.Draft.Since, d.Now) < p.Terms.Timeout() {

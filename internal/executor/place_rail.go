@@ -66,7 +66,7 @@ func (r railPlace) operation(ctx context.Context, o *payment.Operation, deadline
 	op := RailOperation(r.Owner, r.payment, o)
 	op.Deadline = deadline
 	if r.traits(ctx).Quotes {
-		op.Payment = r.describePayment(r.payment.PlaceOf(o).Rail, r.stageOf(o))
+		op.Payment = describePayment(r.delivery, r.payment.PlaceOf(o).Rail, stageOf(r.delivery, o))
 		op.Payment.Attempt = o.Attempt
 	}
 	if r.CallbackURL != nil {

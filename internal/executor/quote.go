@@ -16,7 +16,7 @@ import (
 // quote looks up a leg at a rail that agrees on terms.
 func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg) lookedUp {
 	p := r.payment
-	op := rail.Operation{Kind: railKind(l), Party: l.Party, Amount: l.Amount, Payment: r.describePayment(l.Rail, rail.StageQuoting)}
+	op := rail.Operation{Kind: railKind(l), Party: l.Party, Amount: l.Amount, Payment: describePayment(r.delivery, l.Rail, rail.StageQuoting)}
 	op.Amount.Minor -= l.Markup.Minor
 	op.Payment.Attempt = max(slices.Index(p.Terms.Route, l.Rail), 0)
 	// Screening comes before the payee's institution learns of the payment, and a review may outlast a quote.
@@ -34,7 +34,7 @@ func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg
 	if answer.State != rail.Done || deferred {
 		return found
 	}
-	markup, fits := p.Markup(op.Amount, cmp.Or(quote.Amount, op.Amount))
+	markup, fits := payment.MarkupFor(p, op.Amount, cmp.Or(quote.Amount, op.Amount))
 	if !fits {
 		reason := "the payee's institution adds a fee, which a payment with several rails or with an exchange cannot pay"
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}
@@ -45,7 +45,7 @@ func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg
 }
 
 // stageOf says why an operation is sent or queried.
-func (d *delivery) stageOf(o *payment.Operation) rail.Stage {
+func stageOf(d *delivery, o *payment.Operation) rail.Stage {
 	switch {
 	case !o.Unresolved() || o.Disputed || d.payment.Restore != nil:
 		return rail.StageVerifying
@@ -57,7 +57,7 @@ func (d *delivery) stageOf(o *payment.Operation) rail.Stage {
 	return rail.StageSending
 }
 
-func (d *delivery) describePayment(railID string, stage rail.Stage) *rail.Payment {
+func describePayment(d *delivery, railID string, stage rail.Stage) *rail.Payment {
 	p := d.payment
 	return &rail.Payment{
 		ID: p.Terms.TransactionID, Journal: d.Owner, Payer: p.Terms.Payer, RefundOf: p.Terms.RefundOf, Details: p.Terms.Details, Stage: stage,
@@ -67,10 +67,10 @@ func (d *delivery) describePayment(railID string, stage rail.Stage) *rail.Paymen
 }
 
 // decline tells the payer's rail that the payment has failed before its collection.
-func (d *delivery) decline(ctx context.Context, v Verdict) {
+func decline(ctx context.Context, d *delivery, v Verdict) {
 	p := d.payment
 	failed := v.Rejection != nil || d.step == contract.StepSettle && v.Wait == nil
-	if !failed || d.Rails == nil || !p.Uncollected() || !p.Closed() {
+	if !failed || d.Rails == nil || !payment.Uncollected(p) || !p.Closed() {
 		return
 	}
 	payer := p.Leg(payment.PayerLeg)
@@ -87,7 +87,7 @@ func (d *delivery) decline(ctx context.Context, v Verdict) {
 	defer cancel()
 	defer contained{delivery: d}.recover(new(rail.Result))
 	op := rail.Operation{Kind: rail.Collect, Party: payer.Party, Amount: payer.Amount}
-	op.Payment = d.describePayment(payer.Rail, rail.StageVerifying)
+	op.Payment = describePayment(d, payer.Rail, rail.StageVerifying)
 	quoter.Decline(ctx, op, why)
 }
 
@@ -120,7 +120,7 @@ func (m *railMemos) Put(name string, value any) {
 }
 
 // withMemos adds the memos of the delivery to its report.
-func (d *delivery) withMemos(v Verdict) Verdict {
+func withMemos(d *delivery, v Verdict) Verdict {
 	if len(d.put.list) == 0 {
 		return v
 	}
@@ -132,7 +132,7 @@ func (d *delivery) withMemos(v Verdict) Verdict {
 }
 
 // awaitQuote waits for a rail's terms. The report keeps what the other places have said, so that they are not asked again.
-func (d *delivery) awaitQuote(lookup *payment.Lookup, l payment.Leg, pause time.Duration) Verdict {
+func awaitQuote(d *delivery, lookup *payment.Lookup, l payment.Leg, pause time.Duration) Verdict {
 	waitsFor := "waiting for the quote of leg " + l.ID + " at " + l.Place.String()
 	if len(lookup.Legs) == 0 {
 		return d.wait(nil, pause, waitsFor)

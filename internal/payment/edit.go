@@ -232,7 +232,7 @@ func (p *Payment) applyHooks(variables []byte) *Rejection {
 		return p.Failure
 	}
 	p.Draft.Screened = true
-	p.resumeLookup()
+	resumeLookup(p)
 	return nil
 }
 

@@ -11,9 +11,9 @@ import (
 // commissionLeg has what the payee's institution leaves to the tenant.
 const commissionLeg = "commission"
 
-// Markup returns by how much the payee's leg must change if its rail transfers another amount than the one that was asked for. It is
+// MarkupFor returns by how much the payee's leg must change if its rail transfers another amount than the one that was asked for. It is
 // false if the legs cannot cover an increase. A commission that the legs cannot take stays in the tenant's clearing account.
-func (p *Payment) Markup(asked, transferred money.Amount) (money.Amount, bool) {
+func MarkupFor(p *Payment, asked, transferred money.Amount) (money.Amount, bool) {
 	markup, err := transferred.Sub(asked)
 	if err != nil || markup.Minor == 0 {
 		return money.Amount{}, err == nil
@@ -30,7 +30,7 @@ func (p *Payment) Markup(asked, transferred money.Amount) (money.Amount, bool) {
 }
 
 // applyMarkup replaces the markup of the payee's leg. The payer pays an increase, and a decrease goes to the fee account.
-func (p *Payment) applyMarkup(markup money.Amount) *Rejection {
+func applyMarkup(p *Payment, markup money.Amount) *Rejection {
 	before := p.Leg(PayeeLeg).Markup
 	if markup == before {
 		return nil
@@ -59,14 +59,14 @@ func (p *Payment) applyMarkup(markup money.Amount) *Rejection {
 }
 
 // resumeLookup follows the hooks of a payment whose quote has waited for them.
-func (p *Payment) resumeLookup() {
+func resumeLookup(p *Payment) {
 	if p.Prepared() && !p.Leg(PayeeLeg).Checked {
 		p.Draft.LookedUp = false
 	}
 }
 
 // Uncollected reports whether the payer is on a rail, and its collection was never sent.
-func (p *Payment) Uncollected() bool {
+func Uncollected(p *Payment) bool {
 	payer := p.Leg(PayerLeg)
 	collection := p.first(payer)
 	return payer.OnRail() && (collection == nil || collection.State == Void)

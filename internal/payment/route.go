@@ -2,10 +2,11 @@ package payment
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
 )
 
-// Controls are the optional parts of the terms that decide where and when a payment is sent.
+// Controls are the optional parts of the terms that decide where, when and how a payment is sent.
 type Controls struct {
 	// Route lists the rails that a payout tries, in order. If it is empty, the payee's rail is the only one.
 	Route []string `json:"route,omitempty"`
@@ -13,6 +14,8 @@ type Controls struct {
 	RoutedBy string `json:"routedBy,omitempty"`
 	// ConfirmMillis is how long the caller has to confirm the payment after its lookup; 0 needs no confirmation.
 	ConfirmMillis int64 `json:"confirmMillis,omitempty"`
+	// Details are for the rail, such as the purpose of a payout or the transfer that a scheme offers.
+	Details json.RawMessage `json:"details,omitempty"`
 }
 
 // maxHalts is how often a payout is tried again on its last rail after the tenant's own account there has stopped it.

@@ -3,7 +3,6 @@ package payment
 import (
 	"cmp"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -29,8 +28,6 @@ type Terms struct {
 	PayeeRail string `json:"payeeRail,omitempty"`
 	// Received is the rail's reference of money that arrived before the payment started.
 	Received string `json:"received,omitempty"`
-	// Details are for the rail, such as the purpose of a payout or the transfer that a scheme offers.
-	Details json.RawMessage `json:"details,omitempty"`
 	// Legs replace the two legs that the parties and the amount give. A refund has the reversed legs of its original.
 	Legs []Leg `json:"legs,omitempty"`
 	Checks

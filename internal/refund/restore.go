@@ -21,7 +21,7 @@ func (s *Service) Restore(ctx context.Context, transfer payment.Terms) (appended
 		}
 	}
 	err = b.retry(ctx, func() error {
-		appended, err = b.reserveAgain(ctx, *transfer.Refund)
+		appended, err = reserveAgain(ctx, b, *transfer.Refund)
 		return err
 	})
 	return appended, err
@@ -37,7 +37,7 @@ func (s *Service) Recount(ctx context.Context, transfer payment.Terms) (exceeds 
 		return false, err
 	}
 	err = b.update(ctx, func() error {
-		if _, err := b.reserveAgain(ctx, *transfer.Refund); err != nil {
+		if _, err := reserveAgain(ctx, b, *transfer.Refund); err != nil {
 			return err
 		}
 		_, err := b.freeAborted(ctx, transfer.Refund.TransactionID)
@@ -50,7 +50,7 @@ func (s *Service) originalOf(ctx context.Context, transfer payment.Terms) (*Book
 	return s.find(ctx, transfer.Refund.Tenant, transfer.RefundOf, []string{transfer.PayeeTenant})
 }
 
-func (b *Book) reserveAgain(ctx context.Context, r payment.Refund) (appended bool, err error) {
+func reserveAgain(ctx context.Context, b *Book, r payment.Refund) (appended bool, err error) {
 	own := b.find(r.TransactionID)
 	if own != nil && !own.freed && own.Amount.IsPositive() {
 		return false, nil

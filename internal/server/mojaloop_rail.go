@@ -39,7 +39,7 @@ func serveSchemeRail(h *Host, t config.Tenant, server *mojaloop.Server) error {
 	all, err := h.rails()
 	if on := all.Find(t.ID, tenant.SchemeMojaloop); on != nil {
 		if scheme, ok := on.Rail.(*mojaloop.Rail); ok {
-			server.ServeRail(scheme, h.starter)
+			scheme.Serve(server, h.starter)
 		}
 	}
 	return err

@@ -135,7 +135,7 @@ func (h *Hub) Keys() jws.Keys { return h.book }
 
 // Receive takes a message of a participant. The error is the synchronous answer to it; nil is 202, or 200 to a callback.
 func (h *Hub) Receive(m Message) *fspiop.Error {
-	in, problem := h.acceptWire(m)
+	in, problem := acceptWire(h, m)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	defer h.wakeUp()

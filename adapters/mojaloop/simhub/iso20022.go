@@ -21,7 +21,7 @@ type isoState struct{ echoes sync.Map }
 // received is the ISO 20022 body of a participant's message. It is forwarded unchanged, so that its signature stays valid.
 type received struct{ iso, converted []byte }
 
-func (h *Hub) ilpVersion() ilp.Version {
+func ilpVersion(h *Hub) ilp.Version {
 	if h.options.ISO20022 {
 		return ilp.V4
 	}
@@ -29,7 +29,7 @@ func (h *Hub) ilpVersion() ilp.Version {
 }
 
 // acceptWire is accept for a message as a participant sent it.
-func (h *Hub) acceptWire(m Message) (incoming, *fspiop.Error) {
+func acceptWire(h *Hub, m Message) (incoming, *fspiop.Error) {
 	path, problem := fspiop.SplitPath(iso20022.DecodePath(m.Path))
 	if problem != nil || !h.options.ISO20022 || !iso20022.Covers(path.Resource) {
 		return h.accept(m)
@@ -70,7 +70,7 @@ func echoKey(method string, resource fspiop.Resource, body []byte) string {
 }
 
 // toWire returns a message as it is sent to a participant. The lock is not held.
-func (h *Hub) toWire(m Message) (Message, *fspiop.Error) {
+func toWire(h *Hub, m Message) (Message, *fspiop.Error) {
 	path, problem := fspiop.SplitPath(m.Path)
 	if problem != nil || !h.options.ISO20022 || !iso20022.Covers(path.Resource) {
 		return m, nil
@@ -102,13 +102,13 @@ func (h *Hub) toWire(m Message) (Message, *fspiop.Error) {
 	wire.Body = body
 	// An injected fault may have spoilt the signature, which then stays invalid.
 	if m.Header.Get(fspiop.HeaderSignature) != "" && jws.Verify(h.book, m.Method, m.Path, m.Header, m.Body) == nil {
-		wire.sign(h.signerOf(envelope.Source))
+		wire.sign(signerOf(h, envelope.Source))
 	}
 	return wire, nil
 }
 
 // signerOf returns the key of the switch or of a simulated DFSP, and nil for other participants.
-func (h *Hub) signerOf(fspID string) crypto.Signer {
+func signerOf(h *Hub, fspID string) crypto.Signer {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if peer := h.peers[fspID]; peer != nil {

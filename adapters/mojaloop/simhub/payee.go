@@ -133,7 +133,7 @@ func (p *Peer) terms(now time.Time, body fspiop.QuotesPost) (*offer, *fspiop.Err
 	if err != nil {
 		return nil, fspiop.NewError(fspiop.CodePayeeFSPRejectedQuote, err.Error())
 	}
-	sealed, err := ilp.Build(p.hub.ilpVersion(), p.secret, tx)
+	sealed, err := ilp.Build(ilpVersion(p.hub), p.secret, tx)
 	if err != nil {
 		return nil, fspiop.NewError(fspiop.CodePayeeFSPRejectedQuote, err.Error())
 	}

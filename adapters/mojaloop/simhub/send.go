@@ -195,7 +195,7 @@ func (h *Hub) deliver(ctx context.Context, out outgoing) {
 
 // post makes one HTTP request; the problem is a code of the API that says why it came to nothing.
 func (h *Hub) post(ctx context.Context, out outgoing) *fspiop.Error {
-	wire, problem := h.toWire(out.message)
+	wire, problem := toWire(h, out.message)
 	if problem != nil {
 		return problem
 	}
