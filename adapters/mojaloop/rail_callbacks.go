@@ -63,7 +63,7 @@ func (s *railServer) receiveQuote(r *request) (err error) {
 	if r.IsError {
 		response.Error, err = r.errorCode()
 	} else if terms, problem := fspiop.DecodeQuotesPut(r.Headers.Version, r.body); problem == nil {
-		response.Terms = &terms
+		response.Terms, response.Echo = &terms, r.echo
 	}
 	if err != nil || response.Terms == nil && response.Error == "" {
 		return errPass

@@ -68,7 +68,7 @@ func (r *Rail) postTransfer(ctx context.Context, op rail.Operation, fsp string, 
 	p := op.Payment
 	id, expiration := transferIDOf(p.ID, p.Attempt), r.expirationOf(op)
 	what, err := r.send(ctx, message{
-		method: http.MethodPost, resource: fspiop.Transfers, version: r.Version, destination: fsp,
+		method: http.MethodPost, resource: fspiop.Transfers, version: r.Version, destination: fsp, echo: quote.Echo, created: op.SentAt,
 		body: fspiop.TransfersPost{
 			TransferID: id, PayerFSP: r.FSPID, PayeeFSP: fsp, Amount: quote.Terms.TransferAmount,
 			ILPPacket: quote.Terms.ILPPacket, Condition: quote.Terms.Condition, Expiration: fspiop.FormatDateTime(expiration),

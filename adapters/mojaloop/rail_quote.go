@@ -44,6 +44,7 @@ type requestedQuote struct {
 type quoteResponse struct {
 	Terms *fspiop.QuotesPut `json:"terms,omitempty"`
 	Error string            `json:"error,omitempty"`
+	echoed
 }
 
 func requestMemo(quoteID string) string { return "quote " + quoteID }
@@ -196,7 +197,9 @@ func (n negotiation) request(ctx context.Context, id string) (delivery, error) {
 		body.TransactionType.Scenario, body.TransactionType.RefundInfo = "REFUND", &fspiop.RefundInfo{OriginalTransactionID: p.RefundOf}
 	}
 	n.quotes.open(id, openQuote{journal: p.Journal, fsp: n.fsp, sentAt: n.Now()})
-	return n.send(ctx, message{method: http.MethodPost, resource: fspiop.Quotes, version: n.Version, destination: n.fsp, body: body})
+	return n.send(ctx, message{
+		method: http.MethodPost, resource: fspiop.Quotes, version: n.Version, destination: n.fsp, body: body, created: p.AcceptedAt,
+	})
 }
 
 // openQuotes are the quotes that this node has requested, and the pace at which the scheme responds. Losing them costs a read for each

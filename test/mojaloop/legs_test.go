@@ -3,6 +3,7 @@ package mojaloop
 import (
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -41,6 +43,7 @@ func (s *scheme) expectTheSwitchsBooks(t *testing.T, want string) {
 }
 
 func TestLegsFollowTheSwitch(t *testing.T) {
+	testkit.Integration(t)
 	to := func(bank, method, resource, kind, delay string) simhub.Fault {
 		return simhub.Fault{Kind: kind, Delay: delay, Method: method, Resource: resource, To: bank, Error: new(bool)}
 	}
@@ -108,6 +111,7 @@ func TestLegsKeepTheirBudgetAsPayer(t *testing.T) {
 }
 
 func TestAWrongFulfilmentBooksNoLeg(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSchemeWithLegs(t, nil, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.WrongFulfilment, To: dev.PayerBank, Share: 1})
@@ -117,6 +121,7 @@ func TestAWrongFulfilmentBooksNoLeg(t *testing.T) {
 }
 
 func TestLegsSurviveAKill(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSchemeWithLegs(t, nil, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Lost, Method: http.MethodPut, Resource: "transfers", To: dev.PayerBank})
@@ -183,6 +188,7 @@ func TestRejectedLegsTakeNothing(t *testing.T) {
 
 // The quote expires while the payer thinks, so the transfer needs a second one.
 func TestLegsGetANewQuoteAfterALateConfirmation(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSchemeWithLegs(t, nil, map[string]any{"times": map[string]any{"consentTime": "1h"}})
 		id := s.Begin("confirmed", `{"confirm":true,`+dev.TransferBody("10.50", "USD")[1:])
@@ -198,6 +204,7 @@ func TestLegsGetANewQuoteAfterALateConfirmation(t *testing.T) {
 }
 
 func TestTheDebitCapPausesTheLegs(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSchemeWithLegs(t, nil, nil)
 		s.hub.SetNetDebitCap(dev.PayerBank, money.Amount{Minor: 10_00, Currency: "USD"})
@@ -215,32 +222,72 @@ func TestTheDebitCapPausesTheLegs(t *testing.T) {
 	})
 }
 
-// The backup has neither the quote nor the hold nor the transfer, and the switch commits before the restore.
-func TestLegsFindTheirTransferAfterARestore(t *testing.T) {
+func TestLegsInISO20022(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		store, data := t.TempDir(), t.TempDir()
-		s := newSchemeWithLegs(t, nil, nil, "--backup.store", store)
-		run := func(args ...string) {
-			if r := dev.Run(t, nil, args...); r.Code != 0 {
-				t.Fatalf("%+v", r)
-			}
-		}
-		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPost, Resource: "quotes", Delay: "8s"})
-		id := s.Begin("one", dev.TransferBody("10.50", "USD"))
-		time.Sleep(time.Second)
-		run("backup", "create", "--backup", "7", "--management-address", s.Addresses.Management)
-		if len(s.hub.Transfers()) > 0 {
-			t.Fatal("the backup is not from before the transfer")
-		}
-		s.expectTheSwitchsBooks(t, paid)
-		s.End(syscall.SIGTERM)
-		run("backup", "restore", "--from", store, "--backup", "7", "--data", data, "--old-data", s.Data)
-		s.Process = dev.Start(t, data, s.flags...)
-		for until := time.Now().Add(3 * time.Minute); s.Show(id).TransferState != "COMMITTED"; time.Sleep(time.Second) {
-			if time.Now().After(until) {
-				t.Fatalf("the payment is %+v", s.Show(id).ErrorInformation)
-			}
-		}
+		s := newSchemeWithLegs(t, map[string]any{"format": "iso20022", "version": "2.0"}, nil)
+		s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD")))
 		s.expectTheSwitchsBooks(t, paid)
 	})
+}
+
+func TestLegsDeclineATransferWhoseQuoteHasExpired(t *testing.T) {
+	testkit.Integration(t)
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSchemeWithLegs(t, map[string]any{"expiry": "10m"}, nil)
+		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPost, Resource: "transfers", Delay: "301s"})
+		id := s.Begin("one", dev.TransferBody("10.50", "USD"))
+		time.Sleep(305 * time.Second)
+		if transfer, _ := s.hub.Transfer(id); transfer.Error == nil || transfer.Error.ErrorCode != fspiop.CodeQuoteExpired {
+			t.Errorf("the transfer is %s with %+v", transfer.State, transfer.Error)
+		}
+		s.expectTheSwitchsBooks(t, unpaid)
+	})
+}
+
+// The backup has neither the quote nor the hold nor the transfer, and the switch commits before the restore. If the quote has changed
+// the legs, the payment needs the recorded ones.
+func TestLegsFindTheirTransferAfterARestore(t *testing.T) {
+	testkit.Integration(t)
+	for fee, books := range map[string]string{"": "green 900.00 (held 0.00), blue 0.00", "2": "green 898.00 (held 0.00), blue 0.00"} {
+		hubtest.Run(t, "fee "+fee, func(t *testing.T) {
+			store, data, since := t.TempDir(), t.TempDir(), time.Now().Format(time.RFC3339)
+			s := newSchemeWithLegs(t, nil, nil, "--backup.store", store)
+			s.addPayee(t, simhub.PeerOptions{Fee: fee})
+			run := func(args ...string) {
+				if r := dev.Run(t, nil, args...); r.Code != 0 {
+					t.Fatalf("%+v", r)
+				}
+			}
+			s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Resource: "quotes", Delay: "8s"})
+			id := s.Begin("one", `{"amountType":"RECEIVE",`+strings.Replace(dev.TransferBody("100.00", "USD"), dev.Payee, abroad, 1)[1:])
+			time.Sleep(time.Second)
+			run("backup", "create", "--backup", "7", "--management-address", s.Addresses.Management)
+			if len(s.hub.Transfers()) > 0 {
+				t.Fatal("the backup is not from before the transfer")
+			}
+			s.AwaitEnd(id)
+			time.Sleep(time.Second) // the operations store catches up
+			s.End(syscall.SIGTERM)
+			old := s.Data
+			run("backup", "restore", "--from", store, "--backup", "7", "--data", data, "--old-data", old)
+			s.Process = dev.Start(t, data, s.flags...)
+			if fee != "" {
+				time.Sleep(time.Minute)
+				if now := s.Show(id); now.CompletedTimestamp != nil {
+					t.Fatalf("without its recorded legs the payment is %s", now.TransferState)
+				}
+				run("backup", "recover", "--store", filepath.Join(old, "operations.db"), "--since", since, "--address", s.Addresses.GRPC)
+			}
+			for until := time.Now().Add(3 * time.Minute); s.Show(id).TransferState != "COMMITTED"; time.Sleep(time.Second) {
+				if time.Now().After(until) {
+					t.Fatalf("the payment is %+v", s.Show(id).ErrorInformation)
+				}
+			}
+			awaitMoney(t, s, books)
+			s.CheckBooks()
+			if n := len(s.hub.Transfers()); n != 1 {
+				t.Errorf("the switch has %d transfers", n)
+			}
+		})
+	}
 }
