@@ -58,8 +58,10 @@ type batchRows struct {
 }
 
 func newBatchRows(tenants *tenant.Directory, caller tenant.Tenant, payee string) *batchRows {
-	return &batchRows{tenants: tenants, caller: caller, payee: payee, sums: map[string]money.Amount{}, seen: map[string]string{},
-		onRails: map[railCurrency]int64{}}
+	return &batchRows{
+		tenants: tenants, caller: caller, payee: payee, sums: map[string]money.Amount{}, seen: map[string]string{},
+		onRails: map[railCurrency]int64{},
+	}
 }
 
 func (b *batchRows) add(code, field, format string, args ...any) {

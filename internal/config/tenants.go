@@ -334,11 +334,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		t.Mojaloop.validateFormat(t.ID, refuse)
 		choice("mojaloop.flows", t.Mojaloop.Flows, "payhub", "phee")
 		choice("mojaloop.ilp", t.Mojaloop.ILP, "v1", "v4")
-		for _, provider := range t.Mojaloop.FXProviders {
-			if provider.FSPID == "" || len(provider.Currencies) == 1 {
-				refuse("hub.tenants", "has a tenant %q with an entry in mojaloop.fxProviders that has no fspId, or only one currency", t.ID)
-			}
-		}
+		t.Mojaloop.validateProviders(t.ID, refuse)
 		choice("callbacks.method", t.Callbacks.Method, "POST", "PUT")
 		choice("signature.mode", t.Signature.Mode, "off", "phee-v1", "jws")
 		t.Reconciliation.validate(t.ID, refuse)

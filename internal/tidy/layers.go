@@ -154,6 +154,7 @@ var layers = []layer{
 	{"internal/sdksource", nil},
 	{"internal/server", []string{
 		"internal/archive", "internal/deployed", "internal/doctor", "internal/moneytask", "internal/amscall", "internal/velocity", "internal/mcm",
+		"internal/refund",
 		"internal/admitted", "internal/executor", "internal/journal", "internal/payment", "internal/start", "adapters", "connectors", "engine", "exporter", "flows", "hub", "internal/atomicfile", "internal/auth", "internal/certificate", "internal/config",
 		"internal/rails", "internal/hooks", "internal/httpguard", "internal/mask", "internal/mobile", "internal/network", "internal/oauth", "internal/legacy", "internal/scenario", "internal/telemetry",
 	}},

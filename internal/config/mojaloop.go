@@ -14,3 +14,11 @@ func (m Mojaloop) validateFormat(tenant string, refuse func(key, format string, 
 		refuse("hub.tenants", "has a tenant %q with mojaloop.ilp %s, and ISO 20022 needs v4: remove the setting", tenant, m.ILP)
 	}
 }
+
+func (m Mojaloop) validateProviders(tenant string, refuse func(key, format string, args ...any)) {
+	for _, provider := range m.FXProviders {
+		if provider.FSPID == "" || len(provider.Currencies) == 1 {
+			refuse("hub.tenants", "has a tenant %q with an entry in mojaloop.fxProviders that has no fspId, or only one currency", tenant)
+		}
+	}
+}
