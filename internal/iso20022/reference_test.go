@@ -19,7 +19,8 @@ import (
 var deviations = map[string][]string{
 	"encoded": {"MsgId", "CreDtTm", "OrgnlId"},
 	// It writes an organisation's identifier under PrvtId, and has no place for a note or a refund's reason.
-	"encoded quotes POST": {"OrgId.Othr.Id", "PrvtId.Othr.Id", "InstrInf"},
+	// It writes InstrId for a refund only, and so loses a request to pay.
+	"encoded quotes POST": {"OrgId.Othr.Id", "PrvtId.Othr.Id", "InstrInf", "InstrId"},
 	"encoded parties PUT": {"OrgId.Othr.Id", "PrvtId.Othr.Id"},
 	// It reads InstrId as both a request to pay and a refund, and calls every initiator a business.
 	"decoded quotes POST": {"note", "transactionRequestId", "originalTransactionId", "eason", "initiator", "initiatorType"},
@@ -27,7 +28,7 @@ var deviations = map[string][]string{
 	"decoded fxQuotes POST": {"Amount.amount=0"},
 	"decoded parties PUT":   {"errorDescription"},
 	// The library's message lacks these, as above.
-	"read quotes POST": {"note", "refundReason", "initiatorType"},
+	"read quotes POST": {"note", "refundReason", "transactionRequestId", "initiator", "initiatorType"},
 }
 
 // TestAgainstMojaloopsLibrary runs with test/ttk/run, which installs the library and the API definition.
