@@ -123,7 +123,7 @@ var (
 
 // paths lists the variables that an expression reads, each with the fields behind it.
 func paths(expression string) (found []string) {
-	expression = strings.ReplaceAll(expression, "date and time(", "time(")
+	expression = strings.NewReplacer("date and time(", "time(", "context merge(", "merge(").Replace(expression)
 	bare := contextKey.ReplaceAllString(stringLiteral.ReplaceAllString(expression, `""`), "$1")
 	for _, p := range path.FindAllString(bare, -1) {
 		if !slices.Contains(keywords, p) && !strings.HasSuffix(p, "(") {

@@ -38,7 +38,11 @@ func mojaloopVariables() map[string]reflect.Type {
 		contract.VarAuthorization: reflect.TypeFor[contract.Authorization](), contract.VarEntry: reflect.TypeFor[contract.PasswordEntry](),
 		contract.VarExchange:     reflect.TypeFor[contract.Exchange](),
 		contract.VarRegistration: reflect.TypeFor[contract.SchemeResult](), contract.VarPayee: reflect.TypeFor[contract.Party](),
-		contract.VarAnswer: reflect.TypeFor[contract.SchemeCallback](), contract.VarTerms: reflect.TypeFor[contract.Terms](),
+		contract.VarAnswer: reflect.TypeFor[struct {
+			contract.SchemeCallback
+			Echo any `json:"iso20022"` // the adapter adds it in that format
+		}](),
+		contract.VarTerms: reflect.TypeFor[contract.Terms](),
 		contract.VarParty: reflect.TypeFor[contract.Party](), contract.VarCheck: reflect.TypeFor[contract.SchemeResult](),
 		contract.VarRefusal: reflect.TypeFor[contract.SchemeResult](), contract.VarAnswered: reflect.TypeFor[contract.SchemeResult](),
 		contract.VarBody: reflect.TypeFor[struct {

@@ -21,6 +21,9 @@ func schemeRail(h *Host, t config.Tenant) *rails.Configured {
 	if t.Scheme != tenant.SchemeMojaloop || usesPheeFlows(t) {
 		return nil
 	}
+	if h.Client == nil { // a check of the configuration must not write the participant's secret
+		return nil
+	}
 	log := h.log.With("tenant", t.ID, "rail", tenant.SchemeMojaloop)
 	p, err := h.participants[t.ID]()
 	if err != nil {
