@@ -59,10 +59,18 @@ func stageOf(d *delivery, o *payment.Operation) rail.Stage {
 
 func describePayment(d *delivery, railID string, stage rail.Stage) *rail.Payment {
 	p := d.payment
+	memos := payment.MemosOf(d.Entries, railID)
+	d.put.mu.Lock()
+	defer d.put.mu.Unlock()
+	for _, memo := range d.put.list { // an earlier call of this delivery has put them, so the journal lacks them
+		if memo.Rail == railID {
+			memos[memo.Name] = memo
+		}
+	}
 	return &rail.Payment{
 		ID: p.Terms.TransactionID, Journal: d.Owner, Payer: p.Terms.Payer, RefundOf: p.Terms.RefundOf, Details: p.Terms.Details, Stage: stage,
 		Now: time.UnixMilli(d.Now), AcceptedAt: time.UnixMilli(p.History.AcceptedAt), RestoredAt: payment.RestoredAt(d.Entries),
-		Memos: &railMemos{Memos: payment.MemosOf(d.Entries, railID), rail: railID, delivery: d},
+		Memos: &railMemos{Memos: memos, rail: railID, delivery: d},
 	}
 }
 

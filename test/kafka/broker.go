@@ -120,7 +120,7 @@ func (b *Broker) Restart(ctx context.Context) error {
 		_ = server.Wait() // that it ended is what counts; its log says why
 		close(ended)
 	}()
-	for deadline := time.After(3 * time.Minute); ; {
+	for deadline := time.After(8 * time.Minute); ; {
 		text, err := os.ReadFile(b.log())
 		if err != nil || bytes.Contains(text, []byte(started)) {
 			return err
@@ -131,7 +131,7 @@ func (b *Broker) Restart(ctx context.Context) error {
 		case <-ended:
 			return fmt.Errorf("kafka ended before it served:\n%s", text)
 		case <-deadline:
-			return fmt.Errorf("kafka does not serve after 3 minutes:\n%s", text)
+			return fmt.Errorf("kafka does not serve after 8 minutes:\n%s", text)
 		case <-time.After(50 * time.Millisecond):
 		}
 	}

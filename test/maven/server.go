@@ -20,7 +20,7 @@ type Server struct {
 }
 
 // patience is how long a server may take until it serves.
-const patience = 4 * time.Minute
+const patience = 10 * time.Minute
 
 // Serve starts a server and returns when its address answers 200. prepare fills the folder that it gets and gives the command and the address.
 func Serve(ctx context.Context, name string, prepare func(folder string) (command *exec.Cmd, url string, err error)) (*Server, error) {

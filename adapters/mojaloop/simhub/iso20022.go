@@ -19,7 +19,18 @@ import (
 type isoState struct{ echoes sync.Map }
 
 // received is the ISO 20022 body of a participant's message. It is forwarded unchanged, so that its signature stays valid.
-type received struct{ iso, converted []byte }
+type received struct {
+	path           string
+	iso, converted []byte
+}
+
+// signed returns the path and the body that a message's sender has signed.
+func (m Message) signed() (path string, body []byte) {
+	if m.received != nil && bytes.Equal(m.Body, m.received.converted) {
+		return m.received.path, m.received.iso
+	}
+	return m.Path, m.Body
+}
 
 func ilpVersion(h *Hub) ilp.Version {
 	if h.options.ISO20022 {
@@ -44,7 +55,7 @@ func acceptWire(h *Hub, m Message) (incoming, *fspiop.Error) {
 		if problem != nil {
 			return incoming{Message: m}, problem
 		}
-		converted.Body, converted.received = decoded.Body, &received{iso: m.Body, converted: decoded.Body}
+		converted.Body, converted.received = decoded.Body, &received{path: m.Path, iso: m.Body, converted: decoded.Body}
 		if decoded.Echo != nil {
 			h.iso.echoes.Store(echoKey(m.Method, path.Resource, decoded.Body), decoded.Echo)
 		}

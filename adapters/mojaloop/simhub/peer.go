@@ -211,7 +211,8 @@ func (p *Peer) take(now time.Time, m Message) *fspiop.Error {
 		return problem
 	}
 	if jws.MustSign(m.Method) && len(p.hub.book.Keys(in.from())) > 0 {
-		if err := jws.Verify(p.hub.book, m.Method, m.Path, m.Header, m.Body); err != nil {
+		path, body := m.signed()
+		if err := jws.Verify(p.hub.book, m.Method, path, m.Header, body); err != nil {
 			return jws.AsProblem(err)
 		}
 	}
