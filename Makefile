@@ -1,4 +1,4 @@
-# payhub: `make run` makes a first payment, `make test` runs the fast tests, `make help` lists the rest.
+# payhub: `make run` makes a first payment, `make test` runs the unit and payment tests, `make help` lists the rest.
 
 SHELL := /bin/sh
 GO ?= go

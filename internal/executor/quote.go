@@ -36,7 +36,8 @@ func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg
 	}
 	markup, fits := payment.MarkupFor(p, op.Amount, cmp.Or(quote.Amount, op.Amount))
 	if !fits {
-		reason := "the payee's institution adds a fee, which a payment with several rails or with an exchange cannot pay"
+		reason := "the quote has a fee or a commission, which a payment with several rails or with an exchange cannot have. " +
+			"A commission also needs a fee account"
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}
 		return found
 	}

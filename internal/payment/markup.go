@@ -12,7 +12,7 @@ import (
 const commissionLeg = "commission"
 
 // MarkupFor returns by how much the payee's leg must change if its rail transfers another amount than the one that was asked for. It is
-// false if the legs cannot cover an increase. A commission that the legs cannot take stays in the tenant's clearing account.
+// false if the legs cannot take the change, because the payee's leg would then not be what the rail moves.
 func MarkupFor(p *Payment, asked, transferred money.Amount) (money.Amount, bool) {
 	markup, err := transferred.Sub(asked)
 	if err != nil || markup.Minor == 0 {
@@ -20,13 +20,7 @@ func MarkupFor(p *Payment, asked, transferred money.Amount) (money.Amount, bool)
 	}
 	// The next rail of a route would pay the changed amount, and an exchange has fixed its own.
 	fixed := len(p.Terms.Route) > 1 || p.Leg(PayerLeg).Amount.Currency != markup.Currency
-	if markup.IsPositive() {
-		return markup, !fixed
-	}
-	if fixed || p.Terms.FeeAccount == "" {
-		return money.Amount{}, true
-	}
-	return markup, true
+	return markup, !fixed && (markup.IsPositive() || p.Terms.FeeAccount != "")
 }
 
 // applyMarkup replaces the markup of the payee's leg. The payer pays an increase, and a decrease goes to the fee account.

@@ -91,6 +91,10 @@ func TestAMisnamedAmountRefundsNothing(t *testing.T) {
 			!strings.Contains(a.Body, "refundAmount") {
 			t.Errorf("%d %s", a.Status, a.Body)
 		}
+		misspelt := `{"amount":{"amount":"1.00","currency":"USD"},"returnFee":true}`
+		if a := postRefund(p, id, "back", misspelt); a.Status != http.StatusBadRequest {
+			t.Errorf("a misspelt returnFees: %d %s", a.Status, a.Body)
+		}
 		if a := postRefund(p, id, "back", `{"amount":{"amount":"1.00","currency":"USD"},"ticket":7}`); a.Status != http.StatusOK {
 			t.Errorf("an unknown field beside an amount: %d %s", a.Status, a.Body)
 		}
