@@ -66,6 +66,9 @@ func (c Collection) Push(ctx context.Context, instance int64, r mpesa.PushReques
 	case err != nil:
 		return mpesa.Answer{}, err
 	}
+	if _, err := c.Engine.Claim(ctx, c.pushedKey(r.Amount.Value), instance); err != nil {
+		log.Warn("the push's amount was not recorded; its callback is compared with the payment's", "error", err)
+	}
 	answer, err := c.Provider.Push(ctx, r)
 	if err != nil {
 		return mpesa.Answer{}, errors.Join(err, pushes.Void(ctx, number, instance))

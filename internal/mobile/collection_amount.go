@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/mpesa"
@@ -21,6 +22,11 @@ func (c Collection) otherAmountKey() sdk.OnceKey {
 	return sdk.OnceKey{Tenant: c.Tenant, API: messageOtherAmount, Key: c.TransactionID}
 }
 
+// pushedKey records that an amount was pushed. A flow may push another one than that of its variable amount.
+func (c Collection) pushedKey(amount string) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: c.Tenant, API: "mpesa.pushed", Key: fmt.Sprintf("%s %.32s", c.TransactionID, withoutZeroCents(amount))}
+}
+
 func withoutZeroCents(decimal string) string {
 	whole, cents, _ := strings.Cut(decimal, ".")
 	return strings.TrimSuffix(whole+"."+strings.TrimRight(cents, "0"), ".")
@@ -31,6 +37,9 @@ func (c Collection) checkAmount(ctx context.Context, sender sdk.InstanceView, n 
 	asked := legacy.Of(sender).Terms.Amount.Value
 	if n.Amount == "" || asked == "" || withoutZeroCents(n.Amount) == withoutZeroCents(asked) {
 		return false, nil
+	}
+	if _, err := c.Engine.Lookup(ctx, c.pushedKey(n.Amount)); !errors.Is(err, sdk.ErrNotFound) {
+		return false, err
 	}
 	key := c.otherAmountKey()
 	if _, err := c.Engine.Claim(ctx, key, sender.Key); err != nil {
