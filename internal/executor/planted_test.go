@@ -67,7 +67,8 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			out, _ := exec.Command("go", "test", "-vet=off", "-overlay", overlay, "-run", "^TestRandomFlowsKeepTheBooks$", ".").CombinedOutput()
+			property := exec.Command("go", "test", "-vet=off", "-failfast", "-overlay", overlay, "-run", "^TestRandomFlowsKeepTheBooks$", ".")
+			out, _ := property.CombinedOutput()
 			found := failedCase.Find(out)
 			if found == nil {
 				t.Fatalf("it was not caught:\n%s", out)
