@@ -22,7 +22,7 @@ var planted = []struct{ name, file, old, new string }{
 	},
 	{"release while the payee may be paid", "../payment/plan.go", "return !p.MustComplete() && (paying == nil ||", "return true || (paying == nil ||"},
 	{"legs change after money has moved", "../payment/edit.go", "\tif p.started() {\n", "\tif false {\n"},
-	{"a restore needs no audit", "../payment/restore.go", "\tp.Restore = &Restore{Entry: e.Sequence, At: restoredAt}\n", "\t_ = restoredAt\n"},
+	{"a restore needs no audit", "../payment/restore.go", "\tif p.History.Final != \"\" {\n", "\tif true {\n"},
 	{"an audit trusts legs that may have changed", "../payment/restore.go", "stillOpen || mayChangeLegs(p, model.Steps)", "stillOpen"},
 	{"not sent counts although another delivery may have sent", "../payment/report.go", "if o.FirstSentBy(delivery) && p.MayVoid(o) {", "if p.MayVoid(o) {"},
 	{"a decision is never verified", "../payment/report.go", "o.Unverified = outcome.ByOperator || calledBack", "o.Unverified = calledBack"},
