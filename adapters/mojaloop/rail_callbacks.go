@@ -163,7 +163,7 @@ func (s *railServer) storeNotice(ctx context.Context, j *journal, said report) e
 	failed := j.History.Final == contract.Aborted && (o == nil || !o.ByOperator && !o.Unverified)
 	switch {
 	case committed && kind == noticeAborted && said.sender == "", commits && o == nil && !j.restored, failed && kind == noticeUnproved:
-		return errPass // it contradicts our books, and no query can mend that
+		return errPass // it contradicts our books, and no query can resolve that
 	case kind == "", committed, repeated && kind != noticeAbsent, failed && !commits:
 		return nil
 	case kind == noticeAbsent && j.Signals >= maxSignals:

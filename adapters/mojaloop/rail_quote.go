@@ -145,8 +145,8 @@ func (n negotiation) run(ctx context.Context) (response quoteResponse, wait time
 	id, response := n.current()
 	request := requestedQuote{Amount: n.asked}
 	sentAt, sent := p.Memos.Get(requestMemo(id), &request)
-	patience := n.quotes.patience(orDefault(n.Times.Quote, defaultQuoteTimeout), n.Now())
-	switch left := patience - p.Now.Sub(sentAt); {
+	resendAfter := n.quotes.resendAfter(orDefault(n.Times.Quote, defaultQuoteTimeout), n.Now())
+	switch left := resendAfter - p.Now.Sub(sentAt); {
 	case id == "":
 		return response, 0, rail.Result{State: rail.Rejected, Code: contract.CodeTimeout, Reason: "the quote has expired"}
 	case response.Error != "":
@@ -173,7 +173,7 @@ func (n negotiation) run(ctx context.Context) (response quoteResponse, wait time
 	}
 	request.Sent++
 	p.Memos.Put(requestMemo(id), request)
-	return response, patience, rail.Result{State: rail.Pending}
+	return response, resendAfter, rail.Result{State: rail.Pending}
 }
 
 // request sends POST /quotes. The body has no time, so the other side takes a repeat for a resend.
@@ -247,9 +247,9 @@ func (q *openQuotes) answered(sentAt, now time.Time) {
 	q.latency, q.answeredAt = max(now.Sub(sentAt), q.latency-now.Sub(q.answeredAt)), now
 }
 
-// patience is how long a request may be unanswered before it is sent again. While the scheme works through a queue, a repeat would
+// resendAfter is how long a request may be unanswered before it is sent again. While the scheme works through a queue, a repeat would
 // only lengthen that.
-func (q *openQuotes) patience(timeout time.Duration, now time.Time) time.Duration {
+func (q *openQuotes) resendAfter(timeout time.Duration, now time.Time) time.Duration {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if now.Sub(q.answeredAt) > timeout {

@@ -19,8 +19,8 @@ type Server struct {
 	ended   chan struct{} // closed when the process has ended
 }
 
-// patience is how long a server may take until it serves.
-const patience = 10 * time.Minute
+// startTimeout is how long a server may take until it serves.
+const startTimeout = 10 * time.Minute
 
 // Serve starts a server and returns when its address answers 200. prepare fills the folder that it gets and gives the command and the address.
 func Serve(ctx context.Context, name string, prepare func(folder string) (command *exec.Cmd, url string, err error)) (*Server, error) {
@@ -66,7 +66,7 @@ func (s *Server) run(command *exec.Cmd) error {
 
 // wait returns when the server answers.
 func (s *Server) wait(ctx context.Context, url string) error {
-	for deadline := time.After(patience); ; {
+	for deadline := time.After(startTimeout); ; {
 		if answer, err := http.Get(url); err == nil {
 			answer.Body.Close()
 			if answer.StatusCode == http.StatusOK {
@@ -80,7 +80,7 @@ func (s *Server) wait(ctx context.Context, url string) error {
 		case <-s.ended:
 			why = "it ended before it served"
 		case <-deadline:
-			why = fmt.Sprintf("it does not serve after %v", patience)
+			why = fmt.Sprintf("it does not serve after %v", startTimeout)
 		case <-time.After(100 * time.Millisecond):
 			continue
 		}
