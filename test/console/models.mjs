@@ -45,6 +45,8 @@ export function models() {
     assert.deepEqual((await s.page.evaluate(measure)).covered, []);
     await s.page.locator('.bjs-drilldown').click();
     await s.page.locator('.went[data-element-id="screen_start"]').waitFor();
+    // The sub-process stays open when the page polls. The first response is on the screen by the time of the second.
+    for (let poll = 0; poll < 2; poll++) await s.page.waitForResponse(/\/history/);
     await s.page.locator('.bjs-breadcrumbs').getByText('Payout to several recipients').click();
     await s.page.locator('.here[data-element-id="notify"]').waitFor();
     await s.done();

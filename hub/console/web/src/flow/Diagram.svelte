@@ -23,6 +23,8 @@
   let drawn = $state('');
   let problem = $state.raw<Problem>();
   let turn = $state(0);
+  // The property is renewed with each poll. Drawing the model again would reset the user's zoom, position and open sub-process.
+  const wanted = $derived(definition);
 
   onMount(() => {
     let gone = false;
@@ -36,7 +38,7 @@
   });
 
   $effect(() => {
-    const d = drawing, key = definition;
+    const d = drawing, key = wanted;
     void turn;
     if (!d) return;
     let stale = false;

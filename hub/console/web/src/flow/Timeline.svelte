@@ -37,8 +37,9 @@
   });
   const current = $derived(lines.findLast(l => l.n <= at)?.n);
   let list = $state<HTMLElement>();
+  // A poll that brings no new step must not scroll the list back while the user reads it.
   $effect(() => {
-    void lines; // names come later than the history, and make lines longer
+    void names; // they come later than the history, and make lines longer
     const chosen = current && list?.querySelector<HTMLElement>(`[data-n="${current}"]`);
     if (chosen && list) {
       const box = chosen.getBoundingClientRect(), around = list.getBoundingClientRect();
