@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -181,12 +180,13 @@ func (s *Store) countBy(ctx context.Context, query string, args ...any) (map[str
 }
 
 // putCase opens a break that a run has found. One that was cleared opens again, and one that an operator has closed stays closed.
-func (t *transaction) putCase(run Reconciliation, b Break, record string) {
+// seq orders the breaks that were opened at the same time.
+func (t *transaction) putCase(run Reconciliation, b Break, seq int64, record string) {
 	t.exec(`INSERT INTO break_cases (id, seq, tenant, day, run, kind, source, place, transaction_id, state, owner, inbox_key, opened_at,
 		closed_at, closed_by, record) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, 'OPEN', '', ?, ?, 0, '', ?)
 		ON CONFLICT (id) DO UPDATE SET run = excluded.run, place = excluded.place, record = excluded.record, inbox_key = excluded.inbox_key,
 		state = 'OPEN', closed_at = 0, closed_by = '' WHERE break_cases.state <> 'CLOSED'`,
-		b.Fingerprint, rand.Int64(), run.Tenant, run.Date, run.ID, string(b.Kind), b.Source, b.Place, b.TransactionID, b.InboxKey,
+		b.Fingerprint, seq, run.Tenant, run.Date, run.ID, string(b.Kind), b.Source, b.Place, b.TransactionID, b.InboxKey,
 		run.CreatedAt, record)
 }
 

@@ -54,9 +54,17 @@ func (r Reconciliations) Add(ctx context.Context, run Reconciliation, statement 
 		return err
 	}
 	return r.store.update(ctx, func(t *transaction) {
-		t.exec(`INSERT INTO reconciliations (id, seq, tenant, day, state, created_at, attempt, lease_until, report, statement)
-			VALUES (?, ?, ?, ?, ?, ?, 0, 0, ?, ?) ON CONFLICT DO NOTHING`,
-			run.ID, rand.Int64(), run.Tenant, run.Date, string(run.State), run.CreatedAt, string(report), statement)
+		added := false
+		t.each(`INSERT INTO reconciliations (id, seq, tenant, day, state, created_at, attempt, lease_until, report)
+			VALUES (?, ?, ?, ?, ?, ?, 0, 0, ?) ON CONFLICT DO NOTHING RETURNING id`,
+			[]any{run.ID, rand.Int64(), run.Tenant, run.Date, string(run.State), run.CreatedAt, string(report)},
+			func(row) error {
+				added = true
+				return nil
+			})
+		if added && len(statement) > 0 {
+			t.exec("INSERT INTO reconciliation_files (run, content) VALUES (?, ?)", run.ID, statement)
+		}
 	})
 }
 
@@ -66,7 +74,8 @@ func (r Reconciliations) Claim(ctx context.Context, tenants []string, now, until
 	var c condition
 	c.where("state = 'RUNNING' AND lease_until <= ?", now.UnixMilli())
 	c.among("tenant", tenants)
-	err = r.store.one(ctx, "SELECT id, attempt + 1, statement FROM reconciliations"+c.sql()+" ORDER BY created_at, seq LIMIT 1", c.args, func(r row) error {
+	const query = "SELECT id, attempt + 1, coalesce(content, statement) FROM reconciliations LEFT JOIN reconciliation_files ON run = id"
+	err = r.store.one(ctx, query+c.sql()+" ORDER BY created_at, seq LIMIT 1", c.args, func(r row) error {
 		return r.Scan(&lease.ID, &lease.Attempt, &statement)
 	})
 	if err != nil {
@@ -102,13 +111,16 @@ func (t *transaction) saveRun(lease Lease, until time.Time, run Reconciliation, 
 		string(run.State), until.UnixMilli(), t.encode(run), lease.ID, lease.Attempt)
 	if run.State != ReconciliationRunning {
 		t.exec("UPDATE reconciliations SET statement = NULL WHERE id = ?", lease.ID)
+		t.exec("DELETE FROM reconciliation_files WHERE run = ?", lease.ID)
 	}
-	for _, b := range breaks {
+	// Consecutive numbers keep the breaks together in the indexes. A random one for each would write a page for each.
+	first := rand.Int64N(1 << 62)
+	for i, b := range breaks {
 		record := t.encode(b)
 		t.exec("INSERT INTO breaks (run, number, kind, fingerprint, inbox_key, record) VALUES (?, ?, ?, ?, ?, ?)",
 			lease.ID, b.Number, string(b.Kind), b.Fingerprint, b.InboxKey, record)
 		if !run.DryRun {
-			t.putCase(run, b, record)
+			t.putCase(run, b, first+int64(i), record)
 		}
 	}
 }
@@ -121,7 +133,7 @@ func (r Reconciliations) Forget(ctx context.Context, before time.Time) error {
 		return err
 	}
 	return r.store.update(ctx, func(t *transaction) {
-		for _, table := range []string{"breaks", "statements", "statement_rows"} {
+		for _, table := range []string{"breaks", "statements", "statement_rows", "reconciliation_files"} {
 			t.exec("DELETE FROM "+table+" WHERE run IN (SELECT id"+old+")", args...)
 		}
 		const closed = " FROM break_cases WHERE state <> 'OPEN' AND closed_at < ? AND opened_at < ?"

@@ -73,6 +73,7 @@ var tenantViews = []struct{ table, condition string }{
 	{"break_notes", "EXISTS (SELECT 1 FROM break_cases AS own WHERE own.id = t.break_id)"},
 	{"statements", ofTenant},
 	{"statement_rows", noRows},
+	{"reconciliation_files", noRows},
 	{"statement_layouts", ofTenant},
 	{"day_figures", ofTenant},
 	{"day_signatures", ofTenant},

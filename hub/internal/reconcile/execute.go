@@ -17,7 +17,7 @@ const (
 	leaseTime = time.Minute
 	saveEvery = time.Second
 	// mostUnsaved is how many breaks are kept in memory.
-	mostUnsaved = 500
+	mostUnsaved = 2500
 	// mostAttempts keeps a run that crashes its node from doing so for ever.
 	mostAttempts = 5
 )

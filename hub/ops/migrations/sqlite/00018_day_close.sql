@@ -40,6 +40,13 @@ CREATE TABLE break_notes (
 	PRIMARY KEY (break_id, action_id)
 );
 
+-- The uploaded file of a run, until the run ends. SQLite rewrites a whole row on each update, and a run updates its own every second.
+-- reconciliations.statement has the file only if an earlier version has queued the run.
+CREATE TABLE reconciliation_files (
+	run     TEXT NOT NULL PRIMARY KEY,
+	content BLOB NOT NULL
+);
+
 -- The statements that were compared and that no later one has replaced, and their rows by the key of their payment.
 CREATE TABLE statements (
 	run    TEXT    NOT NULL PRIMARY KEY,
@@ -86,6 +93,7 @@ DROP TABLE day_signatures;
 DROP TABLE day_figures;
 DROP TABLE statement_layouts;
 DROP TABLE statement_rows;
+DROP TABLE reconciliation_files;
 DROP TABLE statements;
 DROP TABLE break_notes;
 CREATE INDEX breaks_raised ON breaks (fingerprint) WHERE inbox_key <> '';
