@@ -76,7 +76,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	}
 	models := deployed.New(store)
 	h.starter = start.New(h.Client, tenants, models, func(ctx context.Context) error { return deployAll(ctx, h.node, h.Client) })
-	h.starter.FallbackReplaced = watchReplacedFlow(h.node, store)
+	h.starter.FallbackReplaced = watchReplacedFlows(h.node, store)
 	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
 	checkDirectStarts(h.listeners.access, tenants, models)
 	shareLogouts(h.listeners.access, h.Client)

@@ -10,12 +10,6 @@ import (
 	"github.com/payhub/payhub/internal/rails"
 )
 
-// legsOverScheme reports whether flows with legs replace a tenant's released Mojaloop flows. That needs the setting, because the nodes
-// with the role connectors must then have the scheme's keys.
-func legsOverScheme(n *node, t config.Tenant) bool {
-	return t.Scheme == tenant.SchemeMojaloop && !usesPheeFlows(t) && n.Hub.DefaultFlows == "legs"
-}
-
 // schemeRail returns a tenant's Mojaloop scheme as a rail; nil if it has none. The role hub reports settings that cannot be used.
 func schemeRail(h *Host, t config.Tenant) *rails.Configured {
 	if t.Scheme != tenant.SchemeMojaloop || usesPheeFlows(t) {

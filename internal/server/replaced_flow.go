@@ -2,11 +2,13 @@ package server
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/hub/tenant"
 )
 
 const (
@@ -15,11 +17,18 @@ const (
 	replacedFlowTimeout  = 500 * time.Millisecond
 )
 
-// replacedFlow notices that a changed copy of local-transfer was deployed. An installation that does so relies on its payments running
+// supersededFlows are the released flows that a tenant of each scheme stops running when flows with legs become its default.
+var supersededFlows = map[string][]string{
+	tenant.SchemeLocal:    {flows.LocalTransfer},
+	tenant.SchemeMojaloop: {flows.MojaloopTransfer, flows.MojaloopPartyLookup, flows.MojaloopIncomingTransfer},
+}
+
+// replacedFlow notices that a changed copy of a superseded flow was deployed. An installation that does so relies on its payments running
 // that copy, whose checks the default flow with legs would skip.
 type replacedFlow struct {
-	node  *node
-	store *ops.Store
+	node      *node
+	store     *ops.Store
+	processID string
 
 	mu       sync.Mutex
 	readAt   time.Time
@@ -27,12 +36,20 @@ type replacedFlow struct {
 	replaced bool
 }
 
-// watchReplacedFlow returns nil if the configuration has chosen the default flows, or there is no store to ask.
-func watchReplacedFlow(n *node, store *ops.Store) func(context.Context) bool {
+// watchReplacedFlows returns nil if the configuration has chosen the default flows, or there is no store to ask.
+func watchReplacedFlows(n *node, store *ops.Store) func(ctx context.Context, scheme string) bool {
 	if n.Hub.DefaultFlows != "" || store == nil {
 		return nil
 	}
-	return (&replacedFlow{node: n, store: store}).isReplaced
+	watched := map[string][]*replacedFlow{}
+	for scheme, ids := range supersededFlows {
+		for _, id := range ids {
+			watched[scheme] = append(watched[scheme], &replacedFlow{node: n, store: store, processID: id})
+		}
+	}
+	return func(ctx context.Context, scheme string) bool {
+		return slices.ContainsFunc(watched[scheme], func(r *replacedFlow) bool { return r.isReplaced(ctx) })
+	}
 }
 
 // isReplaced keeps its last answer while the store is down.
@@ -45,14 +62,14 @@ func (r *replacedFlow) isReplaced(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, replacedFlowTimeout)
 	defer cancel()
 	if err := r.read(ctx); err != nil {
-		r.node.log.Debug("the latest version of local-transfer cannot be read", "error", err)
+		r.node.log.Debug("the latest version of a flow cannot be read", "flow", r.processID, "error", err)
 	}
 	r.readAt = time.Now()
 	return r.replaced
 }
 
 func (r *replacedFlow) read(ctx context.Context) error {
-	found, err := r.store.Definitions(ctx, ops.DefinitionFilter{ProcessID: flows.LocalTransfer, Latest: true}, ops.Page{Limit: 1})
+	found, err := r.store.Definitions(ctx, ops.DefinitionFilter{ProcessID: r.processID, Latest: true}, ops.Page{Limit: 1})
 	if err != nil || len(found.Items) == 0 || found.Items[0].Key == r.latest {
 		return err
 	}
@@ -60,10 +77,10 @@ func (r *replacedFlow) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	builtIn, _ := flows.Find(flows.LocalTransfer)
+	builtIn, _ := flows.Find(r.processID)
 	r.latest, r.replaced = definition.Key, definition.XML != string(builtIn.BPMN())
 	if r.replaced {
-		r.node.log.Info("tenants that bind no flow pay with the deployed copy of local-transfer", "version", definition.Version)
+		r.node.log.Info("tenants that bind no flow pay with the deployed copy of "+r.processID, "version", definition.Version)
 	}
 	return nil
 }

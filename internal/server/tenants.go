@@ -27,7 +27,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 	if !slices.Contains([]string{"", "legs", "released"}, n.Hub.DefaultFlows) {
 		return nil, fmt.Errorf("hub.defaultFlows is %q: use legs or released", n.Hub.DefaultFlows)
 	}
-	dev, legs := n.dev, legsByDefault(n, configured)
+	dev, legsAtScheme := n.dev, legsByDefault(n, configured)
 	list := make([]tenant.Tenant, len(configured))
 	for i, t := range configured {
 		bound, err := hooksOf(t)
@@ -41,6 +41,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 		named, bindsTransfer := own[tenant.PurposeTransfer]
 		delete(own, tenant.PurposeTransfer)
 		scheme := cmp.Or(t.Scheme, tenant.SchemeLocal)
+		legs := legsAtScheme[scheme] && (scheme == tenant.SchemeLocal || !usesPheeFlows(t))
 		list[i] = tenant.Tenant{
 			ID: t.ID, Clients: t.Clients, Scheme: scheme, Flow: schemeFlows[scheme], Flows: own, DefaultPayee: t.DefaultPayee,
 			AccountSystem: cmp.Or(t.AccountSystem.Kind, "ledger"), ConflictStatus: t.ConflictStatus, LatePolicy: contract.LatePolicy(t.LatePolicy),
@@ -73,7 +74,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeBulkRegistration, flows.MojaloopRegistrations)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyRemoval, flows.MojaloopRemoval)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyHolder, flows.MojaloopHolder)
-			if legsOverScheme(n, t) {
+			if legs {
 				list[i].Flows = withStandard(list[i].Flows, tenant.PurposeIncomingTransfer, contract.PaymentCollection)
 			}
 		}
@@ -81,7 +82,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			list[i].Flow = tenant.Expand(named, t.ID)
 		} else if legs && scheme == tenant.SchemeLocal {
 			list[i].Flow, list[i].FallbackFlow = contract.PaymentBetweenAccounts, flows.LocalTransfer
-		} else if legsOverScheme(n, t) {
+		} else if legs {
 			list[i].Flow, list[i].FallbackFlow = contract.PaymentPayout, flows.MojaloopTransfer
 		}
 	}
@@ -91,19 +92,28 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 	return tenant.New(list...)
 }
 
-// legsByDefault reports whether a tenant that binds no flow gets the one with legs. Without the setting it keeps the released flow
-// where the change would break its installation: the released flow was replaced by a changed copy, or outside workers may serve its jobs.
-func legsByDefault(n *node, configured []config.Tenant) bool {
+// legsByDefault reports, for each scheme, whether a tenant that binds no flow gets those with legs. Without the setting it keeps the
+// released flows where the change would break its installation.
+func legsByDefault(n *node, configured []config.Tenant) map[string]bool {
 	if n.Hub.DefaultFlows != "" {
-		return n.Hub.DefaultFlows == "legs"
+		legs := n.Hub.DefaultFlows == "legs"
+		return map[string]bool{tenant.SchemeLocal: legs, tenant.SchemeMojaloop: legs}
 	}
+	executes := n.dev || n.HasRole("connectors")
 	unserved := func(t config.Tenant) bool { return t.AccountSystem.Kind == "" && t.AccountSystem.URL == "" }
-	if !n.dev && !n.HasRole("connectors") && slices.ContainsFunc(configured, unserved) {
-		return false
+	if !executes && slices.ContainsFunc(configured, unserved) { // outside workers may serve the released flows' jobs
+		return nil
 	}
 	models, err := startupFlows(n)
-	released, _ := flows.Find(flows.LocalTransfer)
-	return err != nil || slices.ContainsFunc(models, func(r sdk.Resource) bool { return bytes.Equal(r.Content, released.BPMN()) })
+	replaced := func(processID string) bool {
+		released, _ := flows.Find(processID)
+		return err == nil && !slices.ContainsFunc(models, func(r sdk.Resource) bool { return bytes.Equal(r.Content, released.BPMN()) })
+	}
+	return map[string]bool{
+		tenant.SchemeLocal: !slices.ContainsFunc(supersededFlows[tenant.SchemeLocal], replaced),
+		// With the released flows only the role hub calls the switch, so separate connectors may lack the scheme's keys.
+		tenant.SchemeMojaloop: executes && !slices.ContainsFunc(supersededFlows[tenant.SchemeMojaloop], replaced),
+	}
 }
 
 // timesOf returns a tenant's timeouts.

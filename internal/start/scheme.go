@@ -16,7 +16,7 @@ import (
 func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error) {
 	owner, _ := s.tenants.Get(terms.Owner())
 	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
-	if !bound {
+	if !bound || flow == contract.PaymentCollection && s.keepsReleasedFlows(ctx, owner) {
 		return false, sdk.ErrNoSteps
 	}
 	once.ProcessID = flow

@@ -30,9 +30,9 @@ type Starter struct {
 	models  *deployed.Models
 	// deploy deploys the built-in flows. A cluster on data format 1 has rejected those with legs, and its format may be raised at any time.
 	deploy func(context.Context) error
-	// FallbackReplaced reports whether a changed copy of the released default flow was deployed. Tenants that bind no flow then keep
-	// that one. It may be nil.
-	FallbackReplaced func(context.Context) bool
+	// FallbackReplaced reports whether a changed copy of one of a scheme's released default flows was deployed. Tenants that bind no flow
+	// then keep those. It may be nil.
+	FallbackReplaced func(ctx context.Context, scheme string) bool
 }
 
 // New wraps a client.
@@ -47,7 +47,7 @@ func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, 
 	}
 	terms, released, ok := journal.TermsOf(once)
 	owner, _ := s.tenants.Get(terms.Owner())
-	if released && s.FallbackReplaced != nil && s.FallbackReplaced(ctx) {
+	if released && s.keepsReleasedFlows(ctx, owner) {
 		once.ProcessID = fallback(owner, once.ProcessID)
 	}
 	if released && owner.Scheme == tenant.SchemeMojaloop {
@@ -86,6 +86,10 @@ func (s *Starter) Create(ctx context.Context, processID string, variables any) (
 // releasedDefaults are the released flows that take the place of the default flows with legs.
 var releasedDefaults = map[string]string{
 	contract.PaymentBetweenAccounts: flows.LocalTransfer, contract.PaymentPayout: flows.MojaloopTransfer,
+}
+
+func (s *Starter) keepsReleasedFlows(ctx context.Context, t tenant.Tenant) bool {
+	return s.FallbackReplaced != nil && s.FallbackReplaced(ctx, t.Scheme)
 }
 
 func fallback(t tenant.Tenant, flow string) string {

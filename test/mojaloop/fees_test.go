@@ -51,27 +51,35 @@ func TestFeesAndCommissions(t *testing.T) {
 }
 
 func TestTheCallersDetailsReachThePayeesDFSP(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, false)
-		details := []string{
-			`"amountType":"RECEIVE"`, `"note":"rent"`, `"geoCode":{"latitude":"-1.28","longitude":"36.82"}`,
-			`"extensionList":{"extension":[{"key":"invoice","value":"7"}]}`,
-			`"transactionType":{"scenario":"PAYMENT","subScenario":"RENT","initiator":"PAYER","initiatorType":"AGENT"}`,
-		}
-		id := s.Begin("details", strings.TrimSuffix(strings.TrimSpace(dev.TransferBody("10.50", "USD")), "}")+","+strings.Join(details, ",")+"}")
-		s.AwaitEnd(id)
-		awaitMoney(t, s, paid)
-		client, err := hubtest.Dial(s.Addresses.GRPC)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer client.Close()
-		quoteID := uuid.NewSHA1(uuid.MustParse(id), []byte("quote")).String()
-		quote, err := client.Lookup(t.Context(), sdk.OnceKey{Tenant: dev.PayeeBank, API: contract.APISchemeQuotes, Key: quoteID})
-		for _, detail := range details {
-			if !strings.Contains(string(quote.Variables), detail) {
-				t.Errorf("the quote has no %s: %s (%v)", detail, quote.Variables, err)
-			}
-		}
+	hubtest.Run(t, "with legs", func(t *testing.T) {
+		expectDetailsInQuote(t, newSchemeWithLegs(t, nil, nil), func(payment uuid.UUID) uuid.UUID {
+			payment[15] ^= 1
+			return payment
+		})
 	})
+	hubtest.Run(t, "without legs", func(t *testing.T) {
+		expectDetailsInQuote(t, newScheme(t, false), func(payment uuid.UUID) uuid.UUID { return uuid.NewSHA1(payment, []byte("quote")) })
+	})
+}
+
+func expectDetailsInQuote(t *testing.T, s *scheme, quoteID func(payment uuid.UUID) uuid.UUID) {
+	details := []string{
+		`"amountType":"RECEIVE"`, `"note":"rent"`, `"geoCode":{"latitude":"-1.28","longitude":"36.82"}`,
+		`"extensionList":{"extension":[{"key":"invoice","value":"7"}]}`,
+		`"transactionType":{"scenario":"PAYMENT","subScenario":"RENT","initiator":"PAYER","initiatorType":"AGENT"}`,
+	}
+	id := s.Begin("details", strings.TrimSuffix(strings.TrimSpace(dev.TransferBody("10.50", "USD")), "}")+","+strings.Join(details, ",")+"}")
+	s.AwaitEnd(id)
+	awaitMoney(t, s, paid)
+	client, err := hubtest.Dial(s.Addresses.GRPC)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	quote, err := client.Lookup(t.Context(), sdk.OnceKey{Tenant: dev.PayeeBank, API: contract.APISchemeQuotes, Key: quoteID(uuid.MustParse(id)).String()})
+	for _, detail := range details {
+		if !strings.Contains(string(quote.Variables), detail) {
+			t.Errorf("the quote has no %s: %s (%v)", detail, quote.Variables, err)
+		}
+	}
 }

@@ -17,10 +17,10 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// newSchemeWithLegs is newSchemeWith with the flows that have legs.
+// newSchemeWithLegs is newSchemeWith with the default flows, which have legs.
 func newSchemeWithLegs(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
 	t.Helper()
-	return startScheme(t, settings, more, append(flags, "--hub.defaultFlows", "legs")...)
+	return startScheme(t, settings, more, append(flags, "--hub.defaultFlows", "")...)
 }
 
 // expectTheSwitchsBooks waits until both ledgers show what the switch has committed, which is one transfer of 10.50 or none.

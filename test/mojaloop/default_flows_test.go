@@ -1,0 +1,67 @@
+package mojaloop
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+// A changed copy may have checks that the flows with legs would skip.
+func TestADeployedCopyKeepsTheReleasedFlows(t *testing.T) {
+	testkit.Integration(t)
+	const released = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1"
+	for _, processID := range []string{flows.MojaloopTransfer, flows.MojaloopIncomingTransfer} {
+		hubtest.Run(t, processID, func(t *testing.T) {
+			s := newSchemeWithLegs(t, nil, nil)
+			flow, _ := flows.Find(processID)
+			changed := strings.Replace(string(flow.BPMN()), "</bpmn:process>", "<!-- changed --></bpmn:process>", 1)
+			if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(changed)}); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(2 * time.Second) // on the fake clock; the hub reads the deployed versions once a second
+			s.ExpectInstances(released, func() { s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD"))) })
+			s.expectTheSwitchsBooks(t, paid)
+		})
+	}
+}
+
+func TestAConversionRunsBesideTheLegs(t *testing.T) {
+	testkit.Integration(t)
+	hubtest.Test(t, func(t *testing.T) { testPaymentsInAnotherCurrency(t, newSchemeWithLegs(t, nil, nil)) })
+}
+
+func TestHooksLimitsAndRoutesApplyToTheScheme(t *testing.T) {
+	testkit.Integration(t)
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSchemeWithLegs(t, nil, map[string]any{
+			"hooks":       map[string]any{"payer": map[string]any{"fees": map[string]any{"decision": "fees-and-limits"}}},
+			"fees":        map[string]any{"accounts": map[string]any{"USD": "fees"}},
+			"payerLimits": []map[string]any{{"period": "day", "amount": "50", "currency": "USD"}},
+			"routes":      []map[string]any{{"prefix": "2771", "rails": []string{"mojaloop"}}},
+		}, "--flows", filepath.Join(dev.Root(), "examples", "fees-and-limits"))
+		open := "account open fees --tenant greenbank --holder Fees --currency USD --alias ACCOUNT_ID:fees --reason test"
+		if code, out, errs := s.Command(strings.Fields(open)...); code != 0 {
+			t.Fatal(out, errs)
+		}
+		for _, c := range []struct{ name, amount, state string }{
+			{"the tariff rejects it", "101.00", "ABORTED"},
+			{"the tariff charges 1.5 %", "40.00", "COMMITTED"},
+			{"the day's limit rejects it", "20.00", "ABORTED"},
+		} {
+			if end, _ := s.AwaitEnd(s.Begin(c.name, dev.TransferBody(c.amount, "USD"))); end.TransferState != c.state {
+				t.Errorf("%s: the payment is %s with %+v, want %s", c.name, end.TransferState, end.ErrorInformation, c.state)
+			}
+		}
+		awaitMoney(t, s, "green 959.40 (held 0.00), blue 40.00")
+		if transfers := s.hub.Transfers(); len(transfers) != 1 || transfers[0].Amount.Amount != "40" {
+			t.Errorf("the switch has %+v, want one transfer of 40", transfers)
+		}
+	})
+}
