@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/dmn"
+	"github.com/payhub/payhub/internal/hooks"
 	"github.com/payhub/payhub/internal/moneytask"
 	"github.com/spf13/cobra"
 )
@@ -118,7 +119,11 @@ func (file *linted) read(r resource, dfsp string) error {
 		if err != nil {
 			return err
 		}
-		file.Warnings = append(file.Warnings, model.Warnings...)
+		unknownFields, err := hooks.LintDecisions(r.content)
+		if err != nil {
+			unknownFields = []string{"the fields of payment were not checked: " + err.Error()}
+		}
+		file.Warnings = append(append(file.Warnings, model.Warnings...), unknownFields...)
 		for _, d := range model.Decisions {
 			file.Decisions = append(file.Decisions, d.ID)
 		}
