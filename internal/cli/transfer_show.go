@@ -57,6 +57,9 @@ func (a *app) transferShowCommand() *cobra.Command {
 			shown := shownTransfer{Details: a.transferDetails(c.Context(), args[0])}
 			if d := shown.Details; d != nil && (d.Tenant == "" || d.Request) { // the payment API knows only what was sent to it as a transfer
 				shown.TransactionID, shown.TransferState = d.TransactionID, d.State
+				if d.Request && d.Details.TransferID != "" { // an accepted request has the state of its payment, as in the payment API
+					shown.TransferState = cmp.Or(a.transferDetails(c.Context(), d.Details.TransferID), d).State
+				}
 				return a.print(shown, shown.text)
 			}
 			if shown.Details != nil && !c.Flags().Changed("tenant") {

@@ -2,6 +2,7 @@ package payments_test
 
 import (
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -19,6 +20,21 @@ func TestTransferShowFindsAPaymentOfAnyTenant(t *testing.T) {
 		p.Ask(http.MethodPost, "/channel/transfer", back, "Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: back", "Content-Type: application/json").JSON(t, &created)
 		testkit.Contains(t, "COMMITTED", func() string {
 			_, out, errs := p.Command("transfer", "show", created.TransactionID)
+			return out + errs
+		})
+	})
+}
+
+func TestTransferShowGivesARefundTheStateOfItsPayment(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.StartWithLegs(t, "")
+		_, out, errs := p.Command("transfer", "refund", payWithLegs(t, p, "original", "2.00"), "--reason", "returned", "--watch")
+		refund := regexp.MustCompile(`the refund (\S+) is`).FindStringSubmatch(out)
+		if refund == nil {
+			t.Fatal(out, errs)
+		}
+		testkit.Contains(t, refund[1]+": COMMITTED", func() string {
+			_, out, errs := p.Command("transfer", "show", refund[1])
 			return out + errs
 		})
 	})
