@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -96,6 +97,16 @@ func testPaymentsInAnotherCurrency(t *testing.T, s *scheme) {
 	}
 	s.CheckBooks()
 	s.ExpectReconciled(dev.PayerBank, "Transfer ID,Amount,Currency\n"+strings.Join(ids[:4], ",100,KES\n")+",100,KES\n")
+}
+
+// A payer's DFSP converts only for a payee that lists its currencies.
+func TestAPayeeListsItsCurrency(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := newPlayed(t, "")
+		p.version = fspiop.V2_0
+		p.say(http.MethodGet, "pinkbank", fspiop.Parties, "/MSISDN/"+dev.Payee, "")
+		p.hears("/parties/MSISDN/"+dev.Payee, `"supportedCurrencies":["USD"]`)
+	})
 }
 
 type shownExchange struct {

@@ -21,14 +21,15 @@ import (
 // played is bluebank on a scheme whose hub, and whose payers' institution pinkbank, the test plays.
 type played struct {
 	*dev.Process
-	t     *testing.T
-	heard sync.Map // path without /error → body
+	t       *testing.T
+	version fspiop.Version
+	heard   sync.Map // path without /error → body
 }
 
 // newPlayed starts payhub; more are further settings of bluebank.
 func newPlayed(t *testing.T, more string) *played {
 	t.Helper()
-	p := &played{t: t}
+	p := &played{t: t, version: fspiop.V1_1}
 	hub := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // what is cut short is not what the test waits for
 		p.heard.Store(strings.TrimSuffix(r.URL.Path, "/error"), string(body))
@@ -44,7 +45,7 @@ func (p *played) say(method, from string, resource fspiop.Resource, path, body s
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	fspiop.SetHeaders(r.Header, method, resource, fspiop.V1_1, from, dev.PayeeBank, time.Now())
+	fspiop.SetHeaders(r.Header, method, resource, p.version, from, dev.PayeeBank, time.Now())
 	a, err := http.DefaultClient.Do(r)
 	if err != nil {
 		p.t.Fatal(err)
