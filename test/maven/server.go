@@ -89,9 +89,6 @@ func (s *Server) wait(ctx context.Context, url string) error {
 	}
 }
 
-// Signal sends the server a signal.
-func (s *Server) Signal(signal os.Signal) error { return s.process.Signal(signal) }
-
 // Stop ends the server and deletes its folder.
 func (s *Server) Stop() error {
 	if s.process != nil {

@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"syscall"
 
 	"github.com/payhub/payhub/internal/freeport"
 	"github.com/payhub/payhub/test/maven"
@@ -60,9 +59,3 @@ func Start(ctx context.Context) (*Server, error) {
 }
 
 func port(address string) string { return address[len("127.0.0.1:"):] }
-
-// Freeze stops the server from doing anything while its connections stay open; Thaw lets it go on.
-func (s *Server) Freeze() error { return s.Signal(syscall.SIGSTOP) }
-
-// Thaw ends Freeze.
-func (s *Server) Thaw() error { return s.Signal(syscall.SIGCONT) }

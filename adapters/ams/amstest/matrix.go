@@ -2,7 +2,6 @@ package amstest
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/payhub/payhub/adapters/ams"
 )
@@ -198,6 +197,3 @@ func (p *payment) bookedOnce(account ams.Account) {
 		}
 	}
 }
-
-// String names the cell.
-func (p *payment) String() string { return fmt.Sprintf("column %s", p.column) }
