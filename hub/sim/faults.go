@@ -213,10 +213,10 @@ func (f *Faults) check(fault Fault) (*planned, error) {
 		return nil, fmt.Errorf("kind %q is not one of %s", fault.Kind, strings.Join(kinds, ", "))
 	}
 	if fault.Count < 0 || (fault.Count > 0) == (fault.Share != 0) {
-		return nil, fmt.Errorf("a fault has a share above 0 up to 1, or a count above 0, not both and not neither")
+		return nil, fmt.Errorf("a fault needs either a count above 0, or a share above 0 and at most 1")
 	}
 	if fault.Count == 0 && !(fault.Share > 0 && fault.Share <= 1) {
-		return nil, fmt.Errorf("share %v is not above 0 up to 1", fault.Share)
+		return nil, fmt.Errorf("share %v must be above 0 and at most 1", fault.Share)
 	}
 	delay := defaultDelay
 	if fault.Delay != "" {

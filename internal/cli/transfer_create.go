@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -13,9 +14,9 @@ import (
 
 // transferOrder is what transfer create was asked for.
 type transferOrder struct {
-	tenant, payeeTenant, payer, payee, partyType, amount, currency, id string
-	watch                                                              bool
-	wait                                                               time.Duration
+	tenant, payeeTenant, payeeFSP, payer, payee, partyType, amount, currency, id string
+	watch                                                                        bool
+	wait                                                                         time.Duration
 }
 
 func (a *app) transferCreateCommand() *cobra.Command {
@@ -23,7 +24,8 @@ func (a *app) transferCreateCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "create", Short: "make a payment", Args: noArguments,
 		Example: `  payhub transfer create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD
-  payhub transfer create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD --watch   # follows it`,
+  payhub transfer create --payer 27710101999 --payee 27713803912 --amount 10.50 --currency USD --watch   # follows it
+  payhub transfer create --payer 27710101999 --payee 27710100001 --payee-fsp greenbank --amount 5 --currency USD   # within greenbank`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			for flag, value := range map[string]string{"payer": o.payer, "payee": o.payee, "amount": o.amount, "currency": o.currency} {
 				if value == "" {
@@ -38,7 +40,8 @@ func (a *app) transferCreateCommand() *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&o.tenant, "tenant", "greenbank", "the payer's tenant")
-	f.StringVar(&o.payeeTenant, "payee-tenant", "", "the payee's tenant, to show its ledger with --watch")
+	f.StringVar(&o.payeeFSP, "payee-fsp", "", "the payee's tenant, rail or DFSP; default: the payer tenant's route or defaultPayee")
+	f.StringVar(&o.payeeTenant, "payee-tenant", "", "the tenant whose ledger --watch shows for the payee; only --payee-fsp routes the payment")
 	f.StringVar(&o.payer, "payer", "", "the payer's identifier")
 	f.StringVar(&o.payee, "payee", "", "the payee's identifier")
 	f.StringVar(&o.partyType, "party-type", "MSISDN", "identifier type of both parties: MSISDN, EMAIL, ACCOUNT_ID …")
@@ -51,12 +54,17 @@ func (a *app) transferCreateCommand() *cobra.Command {
 }
 
 func (a *app) createTransfer(ctx context.Context, o transferOrder) error {
+	o.payeeTenant = cmp.Or(o.payeeTenant, o.payeeFSP)
 	watch := transferWatch{app: a, order: o}
 	if o.watch {
 		watch.ledgers(ctx, "before")
 	}
-	party := func(id string) map[string]any {
-		return map[string]any{"partyIdInfo": map[string]string{"partyIdType": o.partyType, "partyIdentifier": id}}
+	party := func(id, fsp string) map[string]any {
+		info := map[string]string{"partyIdType": o.partyType, "partyIdentifier": id}
+		if fsp != "" {
+			info["fspId"] = fsp
+		}
+		return map[string]any{"partyIdInfo": info}
 	}
 	var created struct {
 		TransactionID string `json:"transactionId"`
@@ -65,7 +73,7 @@ func (a *app) createTransfer(ctx context.Context, o transferOrder) error {
 		method: http.MethodPost, path: "/channel/transfer",
 		header: map[string]string{"Platform-TenantId": o.tenant, "X-CorrelationID": o.id},
 		body: map[string]any{
-			"payer": party(o.payer), "payee": party(o.payee),
+			"payer": party(o.payer, ""), "payee": party(o.payee, o.payeeFSP),
 			"amount": map[string]string{"amount": o.amount, "currency": o.currency},
 		},
 	}, &created)

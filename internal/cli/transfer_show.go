@@ -66,7 +66,8 @@ func (a *app) transferShowCommand() *cobra.Command {
 			shown.channelTransfer, err = a.transferState(c.Context(), "transfer show", tenant, args[0])
 			if err != nil && shown.Details == nil && !c.Flags().Changed("tenant") && asFailure(err).code == exitFailed {
 				if shown.Details = a.awaitDetails(c.Context(), args[0]); shown.Details == nil {
-					return failed("transfer show", "the payment is not in the operations store, and as "+tenant+": "+asFailure(err).why, "name the payer's tenant with --tenant")
+					return failed("transfer show", "the payment is not in the operations store, and as "+tenant+": "+asFailure(err).why,
+						"pass the transaction id that payhub returned, not your own --id; or name the payer's tenant with --tenant")
 				}
 				shown.channelTransfer, err = a.transferState(c.Context(), "transfer show", shown.Details.Tenant, args[0])
 			}

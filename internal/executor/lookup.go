@@ -75,6 +75,9 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 
 func lookupRejection(l payment.Leg, answer lookedUp) *payment.Rejection {
 	r := &payment.Rejection{Code: answer.Code, Reason: shorten(answer.Reason), Step: lookupStep(l, answer.quoting)}
+	if r.Code == contract.CodePartyNotFound && !l.OnRail() { // a request that names no tenant goes to the default one
+		r.Reason += " at " + l.Tenant
+	}
 	if l.ID != payment.PayerLeg && l.ID != payment.PayeeLeg { // the caller must not take it for an error of its own parties
 		r.Code, r.Reason = contract.CodeInvalidLeg, "leg "+l.ID+": "+r.Reason
 	}

@@ -168,3 +168,14 @@ func TestABatchInACurrencyWithoutDecimalsNeedsAccountsInIt(t *testing.T) {
 		}
 	})
 }
+
+func TestAPaymentWithinOneTenantNamesThatTenant(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		run := shell(t, dev.StartWithLegs(t, ""))
+		run(strings.Replace(openAda, "bluebank", "greenbank", 1), 0, "DONE")
+		pay := "transfer create --payer " + dev.Payer + " --payee 27710100001 --amount 1.00 --currency USD --watch"
+		run(pay, 1, "no party has this identifier at bluebank")
+		run(pay+" --payee-fsp greenbank --id rent", 0, "greenbank after 27710100001: 1.00 USD")
+		run("transfer show rent", 1, "not your own --id")
+	})
+}
