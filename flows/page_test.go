@@ -17,16 +17,20 @@ var updatePage = flag.Bool("update", false, "write the pages of docs that show t
 const paymentPageHead = `# Payment flows
 
 Generated from the models in ` + "`flows/payment`" + `. These flows are made of [money tasks](money-tasks.md), so the hub executes their
-[legs](../concepts/payment-lifecycle.md). They need data format 3. A box is an event sub-process, which interrupts its flow when a task throws an error.
+[legs](../concepts/payment-lifecycle.md). They need data format 3.
+A box is an event sub-process, which interrupts its flow when a task throws an error.
 
-For screening, fees and notifications, bind a [hook](hooks.md). The [tutorial](../tutorials/change-a-flow.md) shows how to call one of these flows from
+For screening, fees and notifications, bind a [hook](hooks.md).
+The [tutorial](../tutorials/change-a-flow.md) shows how to call one of these flows from
 your own, and how to export a copy.
 `
 
 const pageHead = `# Other built-in flows
 
-Generated from the models in ` + "`flows/`" + `. These are the supporting flows, and the payment [flows without legs](../concepts/flows-without-legs.md).
-The [payment flows with legs](payment-flows.md) and the [Mojaloop flows](mojaloop-flows.md) have their own pages. Dotted lines lead to timeout and error events.
+Generated from the models in ` + "`flows/`" + `.
+These are the supporting flows, and the payment [flows without legs](../concepts/flows-without-legs.md).
+The [payment flows with legs](payment-flows.md) and the [Mojaloop flows](mojaloop-flows.md) have their own pages.
+Dotted lines lead to timeout and error events.
 
 For screening, fees and notifications, bind a [hook](hooks.md). To change a flow, edit a copy in any BPMN modeler, deploy it, and name it in the tenant's ` + "`flows`" + ` (` + "`{payment-transfer: my-transfer}`" + `). A flow that
 pays another tenant can call ` + "`local-transfer`" + ` with ` + "`transactionId`" + `, ` + "`tenantId`" + `, ` + "`payeeTenantId`" + `, ` + "`payer`" + `, ` + "`payee`" + ` and ` + "`amount`" + `, or start it without

@@ -30,7 +30,8 @@ func TestTheTableHasTheNewestStateOfEachPayment(t *testing.T) {
 		sequence  int
 	}{{"a", "RECEIVED", 1}, {"a", "COMMITTED", 9}, {"a", "RECEIVED", 1}, {"b", "ABORTED", 3}} {
 		items = append(items, audit.Item{ValueType: audit.PaymentEvent, PaymentID: e.id, Link: audit.Link{Sequence: int64(i + 1)}, JSON: fmt.Appendf(nil,
-			`{"data":{"transactionId":%q,"processInstanceKey":%[1]q,"sequence":%d,"state":%q,"tenantId":"green","amount":{"amount":"1.00","currency":"USD"},
+			`{"data":{"transactionId":%q,"processInstanceKey":%[1]q,"sequence":%d,"state":%q,"tenantId":"green",
+			"amount":{"amount":"1.00","currency":"USD"},
 			"legs":[{"id":"payer","side":"debit","tenant":"green","state":"idle","amount":{"amount":"1.50","currency":"USD"}}]}}`,
 			e.id, e.sequence, e.state)})
 	}

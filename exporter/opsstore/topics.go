@@ -242,7 +242,8 @@ func (f *filling) fill(ctx context.Context, arrivals <-chan arrival, anew func()
 		case <-ctx.Done():
 			return ctx.Err()
 		case a := <-arrivals:
-			if err = f.take(ctx, a); err == nil && (f.count >= topicsRecord || f.bytes >= topicsBytes) {
+			err = f.take(ctx, a)
+			if err == nil && (f.count >= topicsRecord || f.bytes >= topicsBytes) {
 				err = f.write(ctx)
 			}
 		case <-flush.C:

@@ -130,5 +130,8 @@ func hookJobTypes() []string { return []string{JobHooksRun, JobHooksNotify} }
 
 // hookVariables include the inputs and outputs of a hook process.
 func hookVariables() []string {
-	return []string{VarPaymentHooks, VarHookFee, VarHookRun, VarHookOutput, VarNotification, "role", "allowed", "fee", "feeBearer", "errorCode", "errorMessage"}
+	return []string{
+		VarPaymentHooks, VarHookFee, VarHookRun, VarHookOutput, VarNotification, "role", "allowed", "fee", "feeBearer", "errorCode",
+		"errorMessage",
+	}
 }

@@ -41,7 +41,8 @@ func (t *batchTable) signature(where string, row sheet.Row) bool {
 	if _, isCurrency := money.Currency(strings.ToUpper(t.text(row, csvNames.Currency))).Scale(); isCurrency {
 		return false
 	}
-	if t.signatures++; t.signatures <= maxSignatureWarnings {
+	t.signatures++
+	if t.signatures <= maxSignatureWarnings {
 		t.rows.warn(where + " is a signature, and was not read")
 	} else {
 		t.rows.warn("further signatures were not read")

@@ -204,12 +204,18 @@ func (t *batchTable) cell(row sheet.Row, i int) (string, error) {
 	return text, nil
 }
 
+// hidesDecimals reports whether a cell of a workbook shows less than the value that it holds.
+func hidesDecimals(row sheet.Row, column int, decimal, fraction string) bool {
+	return row.Shown != nil && !strings.Contains(row.Shown[column], "."+fraction) && decimal != row.Shown[column]
+}
+
 func (t *batchTable) amount(row sheet.Row, currency string) (string, error) {
 	scale, known := money.Currency(strings.ToUpper(currency)).Scale() // an unknown currency is reported with the row
 	i := slices.Index(t.columns, csvNames.Amount)
 	decimal, err := row.Decimal(i, t.format, scale)
 	_, fraction, _ := strings.Cut(decimal, ".")
-	if known && len(fraction) > scale && row.Shown != nil && !strings.Contains(row.Shown[i], "."+fraction) && decimal != row.Shown[i] {
+	tooPrecise := known && len(fraction) > scale
+	if tooPrecise && hidesDecimals(row, i, decimal, fraction) {
 		return "", fmt.Errorf("shows %.40s but holds %.40s, which has more decimal places than the currency: round it, for example with ROUND",
 			row.Shown[i], decimal)
 	}

@@ -48,7 +48,8 @@ func (a *API) take(r *http.Request, api string, tenantHeaders ...string) (in int
 	if p := a.overloaded(r.Context(), in, api); p != nil {
 		return in, p
 	}
-	if in.body, p = canonical(raw); p != nil {
+	in.body, p = canonical(raw)
+	if p != nil {
 		return in, p
 	}
 	p = a.identify(r.Context(), &in, api)

@@ -31,7 +31,8 @@ func (a *API) createTransfer(r *http.Request) reply {
 		return refuse(p)
 	}
 	route, routed := in.caller.RouteFor(request.Payee.PartyIDInfo, request.Amount.Currency)
-	if routed = routed && named == "" && request.Payee.PartyIDInfo.FSP == ""; routed {
+	routed = routed && named == "" && request.Payee.PartyIDInfo.FSP == ""
+	if routed {
 		named = route.Rails[0]
 	}
 	payee, p := a.institutions(request, in.caller, named)
@@ -61,7 +62,9 @@ func (a *API) createTransfer(r *http.Request) reply {
 	s.PayeeTenant, s.DestinationFSP = payee.ID, payee.ID
 	s.PartyIDType, s.PartyID = request.Payee.PartyIDInfo.Type, request.Payee.PartyIDInfo.ID
 	expires, _ := request.expires() // it was validated
-	w := work{api: apiTransfer, flow: flow, id: id, hash: in.hash(payee.ID), variables: s, answer: Created{id}, with: payee.ID, expires: expires}
+	w := work{
+		api: apiTransfer, flow: flow, id: id, hash: in.hash(payee.ID), variables: s, answer: Created{id}, with: payee.ID, expires: expires,
+	}
 	if request.Confirm { // a flow without legs would not stop, so it must not start
 		terms := s.railTerms()
 		terms.PayeeTenant, terms.ConfirmMillis = payee.ID, request.confirmMillis(in.caller)

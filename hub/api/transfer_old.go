@@ -72,7 +72,8 @@ func (a *API) oldPayment(ctx context.Context, tenantID, id string) (Transfer, er
 	p := old.Payment
 	t := Transfer{TransactionID: id, TransferID: id, ClientRefID: old.ClientRef, CompletedAt: timestamp(old.CompletedAt())}
 	t.State, t.Error = channelState(p.Status())
-	if t.TransferDetails, err = a.details(ctx, p, nil); err != nil || p.Inferred != nil {
+	t.TransferDetails, err = a.details(ctx, p, nil)
+	if err != nil || p.Inferred != nil {
 		return t, err
 	}
 	book, err := a.refunds().OfRecorded(ctx, p)

@@ -182,7 +182,8 @@ func (p payer) await(ctx context.Context, key sdk.OnceKey) (seen rowPayment, err
 		if err != nil {
 			return seen, err
 		}
-		if seen, err = rowOf(key, view); err != nil || seen.ended || seen.stuck {
+		seen, err = rowOf(key, view)
+		if err != nil || seen.ended || seen.stuck {
 			return seen, err
 		}
 	}

@@ -112,7 +112,8 @@ func (a *API) dayClose(r *request) (d DayClose, err error) {
 		return d, err
 	}
 	found := false
-	if d.Close, found = calendar.Close(date, open); !found {
+	d.Close, found = calendar.Close(date, open)
+	if !found {
 		return d, refuse(http.StatusNotFound, "reconcile the day first", "the day %q of %q is not reconciled", short(date), short(tenant))
 	}
 	d.State = daySigned

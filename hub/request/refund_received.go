@@ -48,7 +48,8 @@ func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckReque
 	}
 	now, err := current.Status(ctx, s.engine, asked.Tenant, asked.Original, view)
 	r := received{key: key, status: now.Status, running: !view.Ended, amount: transfer.Body.Amount}
-	if r.credited = legacy.Of(view).PayeeAccount(); len(view.Journal) == 0 {
+	r.credited = legacy.Of(view).PayeeAccount()
+	if len(view.Journal) == 0 {
 		r.credited.Account = transfer.Account
 	}
 	if err != nil || r.status.State != contract.Committed {

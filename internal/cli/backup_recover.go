@@ -22,7 +22,8 @@ func (b *backupClient) recoverCommand() *cobra.Command {
 	var store, since string
 	c := &cobra.Command{
 		Use: "recover", Short: "bring the payments made since a backup into the restored cluster", Args: noArguments,
-		Long: "recover reads an operations store from before the restore. It recreates each payment with legs that the restored cluster lacks,\n" +
+		Long: "recover reads an operations store from before the restore. It recreates each payment with legs " +
+			"that the restored cluster lacks,\n" +
 			"updates those that were in flight, and reserves their refunds again. Run it before callers reach the cluster. It can be repeated.",
 		Example: "  payhub backup recover --store ./old-data/operations.db --since 2026-03-01T04:00:00Z",
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -65,7 +65,8 @@ func (a *app) askInitOptions(c *cobra.Command, o *install.Options) error {
 	for _, name := range []string{"target", "tenants", "hosts", "image", "postgres", "backups", "operators", "approvers", "administrators"} {
 		flag := c.Flags().Lookup(name)
 		inContainers := o.Target == install.Compose || o.Target == install.Helm
-		if flag.Changed || name == "hosts" && o.Target != install.Systemd || name == "image" && !inContainers {
+		unused := name == "hosts" && o.Target != install.Systemd || name == "image" && !inContainers
+		if flag.Changed || unused {
 			continue
 		}
 		fmt.Fprintf(a.Err, "%s\n  --%s [%s]: ", flag.Usage, name, strings.Trim(flag.DefValue, "[]"))

@@ -30,7 +30,8 @@ func TestLintWarnsOfUnknownFunctionsAndRejectsWhatIsTooLargeToDeploy(t *testing.
 		return resource{"a.dmn", []byte(`<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="g" name="g" namespace="n">
 			<decision id="d" name="d"><literalExpression><text>` + expression + `</text></literalExpression></decision></definitions>`)}
 	}
-	process := resource{"a.bpmn", []byte(`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0">
+	process := resource{"a.bpmn", []byte(`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
+		xmlns:z="http://camunda.org/schema/zeebe/1.0">
 		<process id="p" isExecutable="true"><startEvent id="s"/><scriptTask id="t"><extensionElements>
 		<z:script expression="=startsWith(a, b)" resultVariable="r"/></extensionElements></scriptTask></process></definitions>`)}
 	for _, r := range []resource{decision("startsWith(a, b)"), process} {

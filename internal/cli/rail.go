@@ -93,7 +93,8 @@ func (a *app) railTestCommand() *cobra.Command {
 type kitHub struct{ listen, publicURL, notify, notification string }
 
 func (k *kitHub) flags(c *cobra.Command) {
-	c.Flags().StringVar(&k.listen, "listen", "127.0.0.1:0", "address on which the kit takes callbacks and incoming payments; empty skips their checks")
+	c.Flags().StringVar(&k.listen, "listen", "127.0.0.1:0",
+		"address on which the kit takes callbacks and incoming payments; empty skips their checks")
 	c.Flags().StringVar(&k.publicURL, "callback-url", "", "URL at which the provider reaches --listen (default http://ADDRESS)")
 	c.Flags().StringVar(&k.notify, "notify", "", "the adapter's URL for the provider's notification of an incoming payment")
 	c.Flags().StringVar(&k.notification, "notification", "", "file with such a notification in JSON; the adapter must report it to --listen")

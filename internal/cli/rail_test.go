@@ -30,7 +30,9 @@ func TestRailTestExplainsAFailure(t *testing.T) {
 		t.Errorf("without a token: %+v", r)
 	}
 	r := payhub([]string{"RAIL_TOKEN=t"}, "rail", "test", adapter.URL, "--run", "never sent")
-	for _, want := range []string{"the query is rejected, expected none", "hint:  return none", "SKIP  collect", "0 passed, 1 failed, 1 skipped"} {
+	for _, want := range []string{
+		"the query is rejected, expected none", "hint:  return none", "SKIP  collect", "0 passed, 1 failed, 1 skipped",
+	} {
 		if r.code != 1 || !strings.Contains(r.out, want) {
 			t.Errorf("%+v lacks %q", r, want)
 		}
@@ -42,7 +44,8 @@ func startAdapter(t *testing.T, dir, command string, environment ...string) stri
 	log, ended := &lines{}, make(chan struct{})
 	adapter := exec.Command("sh", "-c", command)
 	adapter.Dir, adapter.Stdout, adapter.Stderr = dir, log, log
-	adapter.Env = slices.Concat(os.Environ(), environment, []string{"LISTEN=127.0.0.1:0", "npm_config_audit=false", "PYTHONDONTWRITEBYTECODE=1"})
+	adapter.Env = slices.Concat(os.Environ(), environment,
+		[]string{"LISTEN=127.0.0.1:0", "npm_config_audit=false", "PYTHONDONTWRITEBYTECODE=1"})
 	adapter.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := adapter.Start(); err != nil {
 		t.Fatal(err)
@@ -100,7 +103,8 @@ func TestTheAirtelExampleHasTheScaffoldsServer(t *testing.T) {
 func TestTheAirtelExamplePassesTheKit(t *testing.T) {
 	testkit.Integration(t)
 	adapter := startAdapter(t, airtelExample, "python3 server.py", "AIRTEL_URL="+startAdapter(t, airtelExample, "python3 fake_airtel.py"),
-		"AIRTEL_COUNTRY=ZM", "AIRTEL_CURRENCY=ZMW", "AIRTEL_DIAL_CODE=999", "AIRTEL_CLIENT_ID=i", "AIRTEL_CLIENT_SECRET=s", "AIRTEL_ENCRYPTED_PIN=p")
+		"AIRTEL_COUNTRY=ZM", "AIRTEL_CURRENCY=ZMW", "AIRTEL_DIAL_CODE=999",
+		"AIRTEL_CLIENT_ID=i", "AIRTEL_CLIENT_SECRET=s", "AIRTEL_ENCRYPTED_PIN=p")
 	// It is only polled, is not idempotent and takes no incoming payments.
 	r := payhub(nil, "rail", "test", adapter, "--currency", "ZMW", "--timeout", "2m", "--listen", "")
 	if r.code != 0 || !strings.Contains(r.out, "20 passed, 0 failed, 16 skipped") {

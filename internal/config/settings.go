@@ -64,7 +64,10 @@ var settings = []Setting{
 	{"scheme.security.ca", "file of the CAs that sign the switch's certificate", text, ""},
 	{"scheme.security.names", "common names allowed on the scheme listener; empty allows any that scheme.security.ca signed", texts, []string{}},
 	{"callbacks.listen", "address for callbacks from providers and peer hubs, without client certificates; empty is off", text, ""},
-	{"callbacks.url", "public address of callbacks.listen or http.listen, for the callbacks of rails; empty only polls, except in payhub dev", text, ""},
+	{
+		"callbacks.url",
+		"public address of callbacks.listen or http.listen, for the callbacks of rails; empty only polls, except in payhub dev", text, "",
+	},
 	{"callbacks.security.cert", "certificate file (PEM) of the callback listener", text, ""},
 	{"callbacks.security.key", "private key file of that certificate", text, ""},
 	{"gateway.security.mode", "client authentication: none (loopback only), mtls or oidc", text, "none"},
@@ -99,7 +102,10 @@ var settings = []Setting{
 	{"hub.key", "file of the Ed25519 key that this hub signs with; empty is hub.key in engine.data, made at the first start", text, ""},
 	{"hub.jobWait", "backpressure: new payments get 429 while jobs wait longer than this for a worker; 0s is off", duration, "1s"},
 	{"hub.maxJobs", "jobs of one money task that a node runs at a time for one account system or rail; raise it for slow ones", number, 32},
-	{"hub.defaultFlows", "flows of a tenant that binds none: legs or released; empty is legs unless the tenant depends on a released flow", text, ""},
+	{
+		"hub.defaultFlows",
+		"flows of a tenant that binds none: legs or released; empty is legs unless the tenant depends on a released flow", text, "",
+	},
 	{"hub.stallTimeout", "time without progress after which a running payment gets an incident; 0s raises none", duration, "1h"},
 	{"hub.callbackProxy", "proxy for client callbacks, http(s)://[user:password@]host:port; empty is none", text, ""},
 	{"hub.peers", "hubs that unmatched messages are forwarded to: a list of {name, url, publicKey, ca}", objects, []any{}},
@@ -120,7 +126,14 @@ var settings = []Setting{
 	{"operations.source", "source of the operations store: engine, or kafka for the Kafka exporter's topics", text, "engine"},
 	{"operations.retention", "how long finished instances stay in the operations store; 0s is forever", duration, "0s"},
 	{"operations.operators", "common names of operators under mtls", texts, []string{}},
-	{"operations.fourEyes", "actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine; any entry includes fund, set-variables, resolve, move and migrate, and engine too where roles are configured", texts, []string{}},
+	{
+		"operations.fourEyes",
+		"actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, " +
+			"pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine; " +
+			"any entry includes fund, set-variables, resolve, move and migrate, and engine too where roles are configured",
+		texts,
+		[]string{},
+	},
 	{"operations.approvalTime", "how long an action waits for approval before it expires", duration, "24h"},
 	{"backup.store", "where backups go: a folder that all nodes share, or s3://bucket/prefix?endpoint=…&region=…; empty is off", text, ""},
 	{"backup.interval", "interval of scheduled backups; 0s is off", duration, "0s"},
@@ -132,7 +145,12 @@ var settings = []Setting{
 	{"tracing.endpoint", "address of an OpenTelemetry collector that gets traces (OTLP/HTTP), such as http://localhost:4318; empty is none", text, ""},
 	{"tracing.percent", "percentage of requests without a traceparent that start a trace", number, 10},
 	{"mask.mode", "whether exporters mask personal data by default: on or off; logs are always masked", text, "on"},
-	{"mask.fields", "names of fields to mask; *name matches a suffix, usual is the default list, unlisted masks every variable that is not known to be harmless, and clear:name exempts one", texts, mask.Fields},
+	{
+		"mask.fields",
+		"names of fields to mask; *name matches a suffix, usual is the default list, " +
+			"unlisted masks every variable that is not known to be harmless, and clear:name exempts one",
+		texts, mask.Fields,
+	},
 	{"mask.patterns", "patterns to mask in exported strings: pan, iban, msisdn, email, token", texts, mask.Patterns},
 	{"log.level", "minimum log level: debug, info, warn or error", text, "info"},
 	{"log.format", "log format: text or json", text, "text"},

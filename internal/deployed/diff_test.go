@@ -10,7 +10,8 @@ const flow = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" x
 <process id="pay"><exclusiveGateway id="g"><outgoing>a</outgoing></exclusiveGateway>
 <sequenceFlow id="a" sourceRef="g" targetRef="fee"><conditionExpression>=amount &gt; 100</conditionExpression></sequenceFlow>
 <sequenceFlow id="b" sourceRef="g" targetRef="end"/>
-<serviceTask id="fee"><extensionElements><zeebe:input source="=1" target="x"/><zeebe:input source="=x" target="y"/></extensionElements></serviceTask>
+<serviceTask id="fee"><extensionElements>
+<zeebe:input source="=1" target="x"/><zeebe:input source="=x" target="y"/></extensionElements></serviceTask>
 <endEvent id="end"/></process>
 <process id="other"><task id="unrelated"/></process>
 <di:BPMNDiagram id="picture" x="1"/></definitions>`
@@ -35,7 +36,8 @@ func TestDiffNamesEachChangeOfBehaviour(t *testing.T) {
 		},
 		"the order of mappings": {
 			[]string{x + y, y + x},
-			`~ serviceTask fee|- input source="=1" target="x"|- input source="=x" target="y"|+ input source="=x" target="y"|+ input source="=1" target="x"`,
+			`~ serviceTask fee|- input source="=1" target="x"|- input source="=x" target="y"` +
+				`|+ input source="=x" target="y"|+ input source="=1" target="x"`,
 		},
 	} {
 		last, err := parse([]byte(flow))

@@ -237,7 +237,9 @@ func TestAJobCannotForgeItsJournal(t *testing.T) {
 
 func TestAnUnreadableEntryPutsThePaymentInDoubt(t *testing.T) {
 	h := startReady(t, contract.PaymentBetweenAccounts, terms())
-	h.must(h.owner, record.JournalAppend, &record.Journal{Kind: record.JournalSignal, Name: "x", Variables: h.document(map[string]int{"reference": 1})})
+	h.must(h.owner, record.JournalAppend, &record.Journal{
+		Kind: record.JournalSignal, Name: "x", Variables: h.document(map[string]int{"reference": 1}),
+	})
 	h.expect(contract.InDoubt, "entry 2")
 	j := h.activate()[0]
 	if _, err := h.executor.Execute(t.Context(), j.step, j.journal); err == nil {
@@ -246,13 +248,16 @@ func TestAnUnreadableEntryPutsThePaymentInDoubt(t *testing.T) {
 }
 
 func TestAPaymentHasAHundredLegs(t *testing.T) {
-	const splits = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0" targetNamespace="t">
+	const splits = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
+xmlns:z="http://camunda.org/schema/zeebe/1.0" targetNamespace="t">
 <process id="own" isExecutable="true"><startEvent id="s"/><sequenceFlow id="f" sourceRef="s" targetRef="split"/>
 <serviceTask id="split"><extensionElements><z:taskDefinition type="payhub.payment.split"/><z:ioMapping>
-<z:input source='={amount: 0.1, id: "s" + string(loopCounter), account: "a" + string(loopCounter)}' target="request"/></z:ioMapping></extensionElements>
+<z:input source='={amount: 0.1, id: "s" + string(loopCounter), account: "a" + string(loopCounter)}' target="request"/>
+</z:ioMapping></extensionElements>
 <multiInstanceLoopCharacteristics><extensionElements><z:loopCharacteristics inputCollection="=for i in 1..98 return i"/></extensionElements>
 </multiInstanceLoopCharacteristics></serviceTask><sequenceFlow id="g" sourceRef="split" targetRef="pay"/>
-<serviceTask id="pay"><extensionElements><z:taskDefinition type="payhub.payment.transfer"/></extensionElements></serviceTask></process></definitions>`
+<serviceTask id="pay"><extensionElements><z:taskDefinition type="payhub.payment.transfer"/></extensionElements></serviceTask>
+</process></definitions>`
 	h := newHub(t, 1, splits)
 	h.start("own", terms())
 	h.work()

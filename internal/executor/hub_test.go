@@ -78,7 +78,8 @@ func newHub(t failer, seed uint64, models ...string) *hub {
 	h.open(nil)
 	deployment := &record.Deployment{TenantID: record.DefaultTenant}
 	for i, model := range append(models, readyFlow(contract.PaymentSettlement)) {
-		deployment.Resources = append(deployment.Resources, record.DeploymentResource{ResourceName: fmt.Sprint(i, ".bpmn"), Resource: []byte(model)})
+		deployment.Resources = append(deployment.Resources,
+			record.DeploymentResource{ResourceName: fmt.Sprint(i, ".bpmn"), Resource: []byte(model)})
 	}
 	h.must(-1, record.DeploymentCreate, deployment)
 	return h
@@ -205,7 +206,8 @@ type job struct {
 func (h *hub) activate() (jobs []*job) {
 	for _, step := range contract.PaymentSteps() {
 		batch := h.must(-1, record.JobBatchActivate, &record.JobBatch{
-			Type: string(step), Worker: "test", Timeout: lease.Milliseconds(), MaxJobsToActivate: 100, FetchVariables: []string{record.JournalVariable},
+			Type: string(step), Worker: "test", Timeout: lease.Milliseconds(), MaxJobsToActivate: 100,
+			FetchVariables: []string{record.JournalVariable},
 		}).(*record.JobBatch)
 		for i, key := range batch.JobKeys {
 			j := &job{key: key, step: step}
@@ -249,7 +251,8 @@ func (h *hub) work() (served int) {
 			h.execute(j)
 			h.report(j)
 		}
-		if served += len(jobs); served > 500 {
+		served += len(jobs)
+		if served > 500 {
 			h.t.Fatalf("jobs are delivered again and again without a pause")
 		}
 	}

@@ -102,7 +102,8 @@ func (d *delivery) work(ctx context.Context, o *payment.Operation) *payment.Resu
 	}
 	traits := at.traits(ctx)
 	// A rail that forgets what it has accepted gets the request again only under an idempotency key.
-	mayResend := answer.State == rail.None && (o.State == payment.Open || traits.Idempotent) && o.Decision == nil && !o.Disputed
+	lost := answer.State == rail.None && (o.State == payment.Open || traits.Idempotent)
+	mayResend := lost && o.Decision == nil && !o.Disputed
 	if mayResend && traits.Idempotent {
 		answer = at.send(ctx, o, d.deadline(d.Now))
 	} else if mayResend && d.expired(o.SentAt) {

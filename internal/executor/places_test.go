@@ -43,7 +43,8 @@ type heldMoney struct {
 
 func newWorld(seed uint64, now func() time.Time) *world {
 	return &world{
-		seed: seed, now: now, calls: map[string]int{}, moved: map[string]money.Amount{}, holds: map[string]heldMoney{}, blocked: map[string]bool{},
+		seed: seed, now: now, calls: map[string]int{}, moved: map[string]money.Amount{},
+		holds: map[string]heldMoney{}, blocked: map[string]bool{},
 	}
 }
 

@@ -20,20 +20,32 @@ var planted = []struct{ name, file, old, new string }{
 		"book before the payee is paid", "../payment/plan.go",
 		"if p.State(p.Leg(PayeeLeg)) != LegDone || !p.MustComplete() {", "if !p.covered() {",
 	},
-	{"release while the payee may be paid", "../payment/plan.go", "return !p.MustComplete() && (paying == nil ||", "return true || (paying == nil ||"},
+	{
+		"release while the payee may be paid", "../payment/plan.go", "return !p.MustComplete() && (paying == nil ||",
+		"return true || (paying == nil ||",
+	},
 	{"legs change after money has moved", "../payment/edit.go", "\tif p.started() {\n", "\tif false {\n"},
 	{"a restore needs no audit", "../payment/restore.go", "\tif p.History.Final != \"\" {\n", "\tif true {\n"},
 	{"an audit trusts legs that may have changed", "../payment/restore.go", "stillOpen || mayChangeLegs(p, model.Steps)", "stillOpen"},
-	{"not sent counts although another delivery may have sent", "../payment/report.go", "if o.FirstSentBy(delivery) && p.MayVoid(o) {", "if p.MayVoid(o) {"},
+	{
+		"not sent counts although another delivery may have sent", "../payment/report.go", "if o.FirstSentBy(delivery) && p.MayVoid(o) {",
+		"if p.MayVoid(o) {",
+	},
 	{"a decision is never verified", "../payment/report.go", "o.Unverified = outcome.ByOperator || calledBack", "o.Unverified = calledBack"},
 	{"a wrong done stands", "operations.go", "\tcase decidedDone && denies(answer, o):\n", "\tcase decidedDone && false:\n"},
 	{"a callback does not reopen", "../payment/fold.go", "\to.Unverified = true\n", ""},
-	{"the settlement forgets open operations", "../payment/settle.go", "\toperations := p.allUnresolved()\n", "\tvar operations []*Operation\n"},
+	{
+		"the settlement forgets open operations", "../payment/settle.go", "\toperations := p.allUnresolved()\n",
+		"\tvar operations []*Operation\n",
+	},
 	{"the settlement leaves a hold", "../payment/settle.go", "\t\t\t\toperations = append(operations, p.ending(l, standing, Release))\n", ""},
 	{"a late success does not debit the payer", "../payment/settle.go", "\tif !p.covered() { //", "\tif false { //"},
 	{"a later delivery sends without a query", "operations.go", "\tif o.FirstSentBy(d.Step) {\n", "\tif true {\n"},
 	{"a request is lost before its deadline", "operations.go", "} else if mayResend && d.expired(o.SentAt) {", "} else if mayResend {"},
-	{"silence is a rejection", "operations.go", "\tcase o.Overdue:\n\t\treturn nil\n", "\tcase o.Overdue:\n\t\treturn result(o, payment.FoundRejected, answer)\n"},
+	{
+		"silence is a rejection", "operations.go", "\tcase o.Overdue:\n\t\treturn nil\n",
+		"\tcase o.Overdue:\n\t\treturn result(o, payment.FoundRejected, answer)\n",
+	},
 }
 
 func TestPlantedBugsStillApply(t *testing.T) {

@@ -64,7 +64,8 @@ func (d *drawer) task(step contract.Step, attributes string) fragment {
 	if choices := requests[step]; choices != nil {
 		mapping = fmt.Sprintf(`<z:ioMapping><z:input source='=%s' target="request"/></z:ioMapping>`, choices[d.IntN(len(choices))])
 	}
-	return d.node("serviceTask", attributes, fmt.Sprintf(`<extensionElements><z:taskDefinition type=%q/>%s</extensionElements>`, step, mapping))
+	return d.node("serviceTask", attributes,
+		fmt.Sprintf(`<extensionElements><z:taskDefinition type=%q/>%s</extensionElements>`, step, mapping))
 }
 
 func (d *drawer) anyStep() contract.Step {
@@ -136,7 +137,8 @@ func (d *drawer) construct(steps []contract.Step, depth int) fragment {
 		id := d.id("called")
 		model := d.model(id, d.scope(d.block(steps, depth)))
 		d.called = append(d.called, model)
-		return d.withBoundaries(d.node("callActivity", "", fmt.Sprintf(`<extensionElements><z:calledElement processId=%q/></extensionElements>`, id)))
+		called := fmt.Sprintf(`<extensionElements><z:calledElement processId=%q/></extensionElements>`, id)
+		return d.withBoundaries(d.node("callActivity", "", called))
 	case 3:
 		return d.loop(d.block(steps, depth))
 	case 4:
@@ -167,7 +169,8 @@ func (d *drawer) compensated(activity fragment) fragment {
 	boundary := d.node("boundaryEvent", fmt.Sprintf("attachedToRef=%q", activity.in), "<compensateEventDefinition/>")
 	handler := d.task(contract.StepRelease, `isForCompensation="true"`)
 	activity.xml += boundary.xml + handler.xml
-	activity.xml += fmt.Sprintf(`<association id=%q associationDirection="One" sourceRef=%q targetRef=%q/>`, d.id("a"), boundary.out, handler.in)
+	activity.xml += fmt.Sprintf(`<association id=%q associationDirection="One" sourceRef=%q targetRef=%q/>`,
+		d.id("a"), boundary.out, handler.in)
 	return d.sequence(activity, d.node("intermediateThrowEvent", "", "<compensateEventDefinition/>"))
 }
 

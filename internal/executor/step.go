@@ -123,5 +123,7 @@ func prepared(p *payment.Payment) *contract.Prepared {
 		l := p.Leg(id)
 		return contract.PreparedParty{Account: l.Account, Name: l.Name, Amount: payment.Wire(l.Amount)}
 	}
-	return &contract.Prepared{AwaitsHooks: p.AwaitsHooks(), Atomic: p.Draft.Atomic, Payer: party(payment.PayerLeg), Payee: party(payment.PayeeLeg)}
+	return &contract.Prepared{
+		AwaitsHooks: p.AwaitsHooks(), Atomic: p.Draft.Atomic, Payer: party(payment.PayerLeg), Payee: party(payment.PayeeLeg),
+	}
 }

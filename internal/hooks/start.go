@@ -149,9 +149,11 @@ func Bind(once *sdk.Once, parties Parties) (calls []contract.HookCall) {
 // RunsHooks reports whether a flow runs screening and fee hooks: it is built in and does so, or one of the tenants says that it does.
 // If that is wrong, the account system's worker rejects the hold or credit.
 func RunsHooks(flow string, tenants ...tenant.Tenant) bool {
-	return flow == flows.LocalTransfer || flow == flows.MojaloopTransfer || flow == flows.MojaloopIncomingTransfer ||
-		flow == contract.PaymentBetweenAccounts ||
-		slices.ContainsFunc(tenants, func(t tenant.Tenant) bool { return slices.Contains(t.Hooks.Flows, flow) })
+	switch flow {
+	case flows.LocalTransfer, flows.MojaloopTransfer, flows.MojaloopIncomingTransfer, contract.PaymentBetweenAccounts:
+		return true
+	}
+	return slices.ContainsFunc(tenants, func(t tenant.Tenant) bool { return slices.Contains(t.Hooks.Flows, flow) })
 }
 
 // protectInputs makes the engine reject a client's change to what the payment's hooks and their reviewers see.

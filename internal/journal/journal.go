@@ -64,7 +64,9 @@ var rules = func() *enginepb.JournalRules {
 	r := payment.Rules()
 	return &enginepb.JournalRules{
 		JobVariables: r.JobVariables, Watched: r.Watched, Protected: r.Protected, Constant: r.Constant,
-		Steps: &enginepb.StepRules{JobTypePrefix: r.Steps.JobTypePrefix, SettlementProcessId: r.Steps.Settlement, ForbiddenJobTypes: r.Steps.Forbidden},
+		Steps: &enginepb.StepRules{
+			JobTypePrefix: r.Steps.JobTypePrefix, SettlementProcessId: r.Steps.Settlement, ForbiddenJobTypes: r.Steps.Forbidden,
+		},
 	}
 }()
 

@@ -35,7 +35,10 @@ func TestWhatIsHiddenInRecords(t *testing.T) {
 		// fields, wherever they are
 		{`{"partyIdentifier":"a","party_identifier":"","payer-msisdn":27710101999,"x":true}`, `{"partyIdentifier":"<>","party_identifier":"","payer-msisdn":"<>","x":true}`},
 		{`{"complexName":{"a":["Ann",null,{"b":"Lee"}]},"transactionId":"27710101999"}`, `{"complexName":{"a":["<>",null,{"b":"<>"}]},"transactionId":"27710101999"}`},
-		{`{"pairs":[{"key":"firstName","value":"Ann"},{"key":"colour","value":"red"}]}`, `{"pairs":[{"key":"firstName","value":"<>"},{"key":"colour","value":"red"}]}`},
+		{
+			`{"pairs":[{"key":"firstName","value":"Ann"},{"key":"colour","value":"red"}]}`,
+			`{"pairs":[{"key":"firstName","value":"<>"},{"key":"colour","value":"red"}]}`,
+		},
 		{`{"inputName":"PIN","inputValue":"1234"}`, `{"inputName":"PIN","inputValue":"<>"}`},
 		// variables: JSON in a string
 		{`{"value":{"name":"msisdn","scopeKey":7,"value":"27710101999"}}`, `{"value":{"name":"msisdn","scopeKey":7,"value":"\"<>\""}}`},

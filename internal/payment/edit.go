@@ -243,5 +243,7 @@ func (p *Payment) addHookFee(id string, fee contract.HookFee) error {
 	if Bearer(fee.Bearer) == PayeeBears && string(p.Leg(PayeeLeg).Amount.Currency) != fee.Fee.Currency {
 		return fmt.Errorf("the fee is in %s, and the payee is paid in %s", fee.Fee.Currency, p.Leg(PayeeLeg).Amount.Currency)
 	}
-	return p.addFeeLeg(contract.FeeRequest{ID: id, Amount: json.Number(fee.Fee.Value), Bearer: fee.Bearer, Tenant: fee.Tenant, Account: fee.Account})
+	return p.addFeeLeg(contract.FeeRequest{
+		ID: id, Amount: json.Number(fee.Fee.Value), Bearer: fee.Bearer, Tenant: fee.Tenant, Account: fee.Account,
+	})
 }

@@ -24,7 +24,9 @@ type Plan struct {
 
 // Empty reports whether the step is complete.
 func (p Plan) Empty() bool {
-	return p.Rejection == nil && !p.Lookup && !p.Audit && !p.Confirm && len(p.Suspense) == 0 && len(p.Operations) == 0
+	waits := p.Lookup || p.Audit || p.Confirm
+	moves := len(p.Suspense) > 0 || len(p.Operations) > 0
+	return p.Rejection == nil && !waits && !moves
 }
 
 func notAdmitted(reason string) Plan {
@@ -83,7 +85,8 @@ func (p *Payment) obstacle() Plan {
 	case p.AwaitsHooks():
 		return Plan{Rejection: &Rejection{
 			Code: contract.CodeHookFailed, Step: StepFlow,
-			Reason: "the flow did not run the payment's hooks: call the process " + contract.PaymentChecks + " after " + string(contract.StepPrepare),
+			Reason: "the flow did not run the payment's hooks: call the process " + contract.PaymentChecks +
+				" after " + string(contract.StepPrepare),
 		}}
 	case p.needsConfirmation():
 		return Plan{Confirm: true}

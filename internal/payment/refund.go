@@ -119,8 +119,9 @@ func (p *Payment) refundParts(r, before Refund, paid money.Amount) map[string]in
 	exchanged := sold != nil && bought != nil && bought.Side == Debit
 	for _, l := range p.side(Credit) {
 		// A leg that went to suspense has lost its role, so the role cannot tell the kinds apart.
+		keptFee := l.Bearer != "" && !r.Fees
 		switch {
-		case l.ID == PayeeLeg, exchanged && l == sold, l.Bearer != "" && !r.Fees:
+		case l.ID == PayeeLeg, exchanged && l == sold, keptFee:
 		case l.Bearer == PayerBears:
 			parts[l.ID] = l.Amount.Minor
 			parts[PayerLeg] += l.Amount.Minor

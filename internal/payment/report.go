@@ -162,7 +162,8 @@ func (p *Payment) resolve(o *Operation, state State, outcome Outcome, now int64)
 	// A callback that came during this delivery may contradict a failure.
 	calledBack := o.Unresolved() && o.Unverified && state != Done
 	// So may a request of another delivery that is still on its way, at a place that does not remember its rejections.
-	contested := o.Unresolved() && len(o.Deliveries) > 1 && state == Rejected && o.Kind != Book && o.Kind != Release
+	endsHold := o.Kind == Book || o.Kind == Release
+	contested := o.Unresolved() && len(o.Deliveries) > 1 && state == Rejected && !endsHold
 	outcome.ProviderReference = cmp.Or(outcome.ProviderReference, o.ProviderReference)
 	o.State, o.Outcome, o.Since = state, outcome, now
 	o.Deliveries, o.Overdue, o.Decision = nil, false, nil
@@ -173,7 +174,7 @@ func (p *Payment) resolve(o *Operation, state State, outcome Outcome, now int64)
 	if state == Done || p.mayPayAgain(o) {
 		return
 	}
-	if o.Kind == Book || o.Kind == Release {
+	if endsHold {
 		o.Rejections++
 	}
 	decides := o.Kind == Transfer || o.Leg == PayeeLeg || p.Leg(o.Leg).Side == Debit

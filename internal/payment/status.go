@@ -66,7 +66,9 @@ func (p *Payment) committed() contract.Status {
 
 func (p *Payment) aborted() contract.Status {
 	if r := cmp.Or(p.Failure, p.Draft.Rejection); r != nil {
-		return contract.Status{State: contract.Aborted, Step: r.Step, Code: cmp.Or(r.Code, contract.CodeOther), Reason: cmp.Or(r.Reason, string(r.Code))}
+		return contract.Status{
+			State: contract.Aborted, Step: r.Step, Code: cmp.Or(r.Code, contract.CodeOther), Reason: cmp.Or(r.Reason, string(r.Code)),
+		}
 	}
 	code, reason := CodeRejectedByFlow, "the flow did not complete the payment, and no money moved"
 	if p.Flow.Cancelled {

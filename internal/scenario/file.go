@@ -266,7 +266,8 @@ func (e *expectation) empty() bool {
 
 func (r response) validate() error {
 	if count(r.Complete != nil, r.Response != nil, r.Error != "", r.Fail != "", r.Reject != "", r.Fault != "") != 1 {
-		return errors.New("a response must have exactly one of complete, response, error, fail, reject and fault; write complete: {} for no variables")
+		return errors.New("a response must have exactly one of complete, response, error, fail, reject and fault; " +
+			"write complete: {} for no variables")
 	}
 	faults := []string{faultTimeout, faultLostRequest, faultLostResponse, faultUnreachable, faultPending, faultNone}
 	if r.Fault != "" && !slices.Contains(faults, r.Fault) {

@@ -119,7 +119,10 @@ func TestAFailingCaseSaysWhy(t *testing.T) {
 		{legs + `steps: [decide: done], expect: {state: COMMITTED}`, "nothing to decide"},
 		{legs + `variables: {rate: 2}, expect: {state: COMMITTED}`, "without the variable rate"},
 		{`payment: {payeeRail: acme}, flow: local-transfer, expect: {state: COMMITTED}`, "has no money tasks"},
-		{`flow: marketplace, mocks: {rates: {complete: {body: {}}}}, expect: {state: COMMITTED}`, "complete bypasses the result mapping of rates"},
+		{
+			`flow: marketplace, mocks: {rates: {complete: {body: {}}}}, expect: {state: COMMITTED}`,
+			"complete bypasses the result mapping of rates",
+		},
 	}
 	source := "payment: {amount: 10 USD}\ncases:\n"
 	for _, c := range cases {

@@ -73,7 +73,8 @@ func configureRail(n *node, c *rails.Configured, r config.Rail, settings map[str
 			return errors.New(`lowBalance must be an amount with its currency, such as "50000 KES"`)
 		}
 	}
-	if c.References, err = referencesOf(r.References); err != nil || !n.HasRole("hub") {
+	c.References, err = referencesOf(r.References)
+	if err != nil || !n.HasRole("hub") {
 		return err
 	}
 	_, listens := c.Rail.(rail.Listener)

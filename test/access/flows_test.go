@@ -25,10 +25,12 @@ func (h *hub) deploy(name, content string) {
 
 // caller is a process that calls another.
 func caller(id, called, startEvent string) string {
-	return fmt.Sprintf(`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" id="d" targetNamespace="t">
+	return fmt.Sprintf(`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
+xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" id="d" targetNamespace="t">
 <message id="m" name="go-%[1]s"/><signal id="g" name="go-%[1]s"/>
 <process id="%[1]s" isExecutable="true"><startEvent id="s">%[3]s</startEvent><sequenceFlow id="f" sourceRef="s" targetRef="c"/>
-<callActivity id="c"><extensionElements><zeebe:calledElement processId="%[2]s"/></extensionElements></callActivity></process></definitions>`, id, called, startEvent)
+<callActivity id="c"><extensionElements><zeebe:calledElement processId="%[2]s"/></extensionElements></callActivity>
+</process></definitions>`, id, called, startEvent)
 }
 
 func TestWorkerCannotStartAWrapperOfAPaymentFlow(t *testing.T) {
@@ -83,7 +85,8 @@ func taggedPayment(t *testing.T, tag string) string {
 		t.Fatal("the flow has no process element")
 	}
 	end := process + strings.Index(text[process:], ">") + 1
-	const extension = `<extensionElements xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"><zeebe:versionTag value="%s"/></extensionElements>`
+	const extension = `<extensionElements xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL">` +
+		`<zeebe:versionTag value="%s"/></extensionElements>`
 	return text[:end] + fmt.Sprintf(extension, tag) + text[end:]
 }
 

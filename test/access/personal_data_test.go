@@ -39,7 +39,8 @@ func (h *hub) plant() (transaction, batch string) {
 	h.want(http.StatusNoContent, h.complete("approver", task, `{"allowed":true,"remark":"called Zqrelative"}`))
 	h.awaitState(transaction, "COMMITTED")
 
-	rows := "id,request_id,payment_mode,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,amount,currency,note,payee_dfsp_id\r\n" +
+	rows := "id,request_id,payment_mode,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier," +
+		"amount,currency,note,payee_dfsp_id\r\n" +
 		"1,r1,closedloop,MSISDN," + greenPhone + ",MSISDN,27719990001,1.00,USD,Zqrow,bluebank\r\n"
 	form := "--b\r\nContent-Disposition: form-data; name=\"data\"; filename=\"rows.csv\"\r\n\r\n" + rows + "\r\n--b--\r\n"
 	created := h.want(http.StatusAccepted, h.as("green-client", "POST /batchtransactions", form,
@@ -69,7 +70,8 @@ func TestPlantedPersonalDataStaysInside(t *testing.T) {
 				masked, unmasked, "filter: {records: [event, command, rejection], include: [usual, job_batch, journal, message_memory]}"))
 		transaction, batch := h.plant()
 		plain := h.exported(unmasked)
-		for _, mark := range strings.Fields("Zqholder ZQHOLDER Zqnote Zqcustom Zqextension Zqrelative Zqrow Zqsuspect Zqreason Zqrequest Zqname 4471902") {
+		const marks = "Zqholder ZQHOLDER Zqnote Zqcustom Zqextension Zqrelative Zqrow Zqsuspect Zqreason Zqrequest Zqname 4471902"
+		for _, mark := range strings.Fields(marks) {
 			if !strings.Contains(plain, mark) {
 				t.Errorf("%s did not reach the log", mark)
 			}

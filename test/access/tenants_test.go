@@ -48,7 +48,8 @@ func (h *hub) read(user, request string) response {
 // activity gives greenbank a payment, a batch and an action.
 func (h *hub) activity() (transaction, instance, batch, action string) {
 	transaction, instance = h.pay("first")
-	rows := "id,request_id,payment_mode,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,amount,currency,note,payee_dfsp_id\r\n" +
+	rows := "id,request_id,payment_mode,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier," +
+		"amount,currency,note,payee_dfsp_id\r\n" +
 		"1,r1,closedloop,MSISDN," + greenPhone + ",MSISDN," + bluePhone + ",1.00,USD,rent,bluebank\r\n"
 	form := "--b\r\nContent-Disposition: form-data; name=\"data\"; filename=\"rows.csv\"\r\n\r\n" + rows + "\r\n--b--\r\n"
 	created := h.as("green-client", "POST /batchtransactions", form,

@@ -55,7 +55,8 @@ func TestEveryChangeOfVariablesNeedsAnApproval(t *testing.T) {
 func TestNobodyEditsTheInputsOfHooksAndBatches(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startReviewed(t)
-		rows := "id,request_id,payment_mode,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,amount,currency,payee_dfsp_id\r\n" +
+		rows := "id,request_id,payment_mode,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier," +
+			"amount,currency,payee_dfsp_id\r\n" +
 			"1,r1,closedloop,MSISDN," + greenPhone + ",MSISDN," + bluePhone + ",800.00,USD,bluebank\r\n"
 		form := "--b\r\nContent-Disposition: form-data; name=\"data\"; filename=\"rows.csv\"\r\n\r\n" + rows + "\r\n--b--\r\n"
 		h.want(http.StatusAccepted, h.as("green-client", "POST /batchtransactions", form,

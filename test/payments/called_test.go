@@ -46,7 +46,8 @@ func testAFlowOfSomebodyElsePaysBetweenTenants(t *testing.T) {
 func expectListedPayments(t *testing.T, p *dev.Process, want int) {
 	t.Helper()
 	var list struct{ Items []struct{ State string } }
-	if p.Ask(http.MethodGet, "/api/v1/transfers", "").JSON(t, &list); len(list.Items) != want {
+	p.Ask(http.MethodGet, "/api/v1/transfers", "").JSON(t, &list)
+	if len(list.Items) != want {
 		t.Errorf("the list has %v, want %d payments", list.Items, want)
 	}
 }
@@ -61,7 +62,8 @@ func TestAPaymentWhoseFlowCallsLocalTransferCountsOnce(t *testing.T) {
 		awaitBatch(t, p, path, func(s batchSummary) bool { return s.Status == "COMPLETED" })
 		time.Sleep(2 * time.Second)
 		expectListedPayments(t, p, 5)
-		if got := awaitBatch(t, p, path, func(batchSummary) bool { return true }); got != (batchSummary{"COMPLETED", 5, 5, 0, 0, 0, "0.15", "0.00"}) {
+		got := awaitBatch(t, p, path, func(batchSummary) bool { return true })
+		if got != (batchSummary{"COMPLETED", 5, 5, 0, 0, 0, "0.15", "0.00"}) {
 			t.Errorf("the batch is %+v", got)
 		}
 		if r := p.ExpectReconciled(dev.PayerBank, ""); r.Result.Payments != 5 {

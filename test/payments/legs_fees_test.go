@@ -25,7 +25,8 @@ func process(id, more string, nodes ...string) sdk.Resource {
 		before = nodeID
 	}
 	return sdk.Resource{Name: id + ".bpmn", Content: fmt.Appendf(nil, `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" `+
-		`xmlns:z="http://camunda.org/schema/zeebe/1.0" targetNamespace="t"><process id=%q isExecutable="true">%s%s</process></definitions>`, id, xml, more)}
+		`xmlns:z="http://camunda.org/schema/zeebe/1.0" targetNamespace="t"><process id=%q isExecutable="true">%s%s</process></definitions>`,
+		id, xml, more)}
 }
 
 // step is a money task, with a request unless that is empty.
@@ -33,17 +34,20 @@ func step(name, request string) string {
 	if request != "" {
 		request = fmt.Sprintf(`<z:ioMapping><z:input source='=%s' target="request"/></z:ioMapping>`, request)
 	}
-	return fmt.Sprintf(`<serviceTask id=%q><extensionElements><z:taskDefinition type="payhub.payment.%[1]s"/>%s</extensionElements></serviceTask>`,
+	return fmt.Sprintf(`<serviceTask id=%q><extensionElements><z:taskDefinition type="payhub.payment.%[1]s"/>`+
+		`%s</extensionElements></serviceTask>`,
 		name, request)
 }
 
 const (
 	onRejection = `<subProcess id="on" triggeredByEvent="true"><startEvent id="rejected"><errorEventDefinition/></startEvent></subProcess>`
-	checks      = `<callActivity id="checks"><extensionElements><z:calledElement processId="payment-checks"/></extensionElements></callActivity>`
+	checks      = `<callActivity id="checks"><extensionElements><z:calledElement processId="payment-checks"/>` +
+		`</extensionElements></callActivity>`
 )
 
 func script(variable, expression string) string {
-	return fmt.Sprintf(`<scriptTask id="set_%s"><extensionElements><z:script expression='=%s' resultVariable=%[1]q/></extensionElements></scriptTask>`,
+	return fmt.Sprintf(`<scriptTask id="set_%s"><extensionElements><z:script expression='=%s' resultVariable=%[1]q/>`+
+		`</extensionElements></scriptTask>`,
 		variable, expression)
 }
 

@@ -31,7 +31,8 @@ func expectByKey(t *testing.T, p *dev.Process, tenant, key, id, state string) {
 	t.Helper()
 	var got dev.Transfer
 	a := p.Ask(http.MethodGet, "/channel/txnState/"+key, "", "Platform-TenantId: "+tenant)
-	if a.JSON(t, &got); got.TransferState != state || id != "" && got.TransactionID != id {
+	a.JSON(t, &got)
+	if got.TransferState != state || id != "" && got.TransactionID != id {
 		t.Errorf("the key %s gives %d %s, want %s %s", key, a.Status, a.Body, id, state)
 	}
 }

@@ -37,7 +37,8 @@ func TestAPayoutByAFlowsOwnTaskReconcilesAndItsCallbackIsNoException(t *testing.
 		}
 		time.Sleep(5 * time.Second)
 		var queue ops.List[ops.Inbound]
-		if p.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").JSON(t, &queue); len(queue.Items) != 1 || queue.Items[0].Name != "paid-11" {
+		p.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").JSON(t, &queue)
+		if len(queue.Items) != 1 || queue.Items[0].Name != "paid-11" {
 			t.Errorf("the exception queue has %+v", queue.Items)
 		}
 	})

@@ -13,8 +13,10 @@ import (
 
 // job is a released account-system task whose result goes to the variable with the task's id.
 func job(id, operation, request string) string {
-	return fmt.Sprintf(`<serviceTask id=%q><extensionElements><z:taskDefinition type="ams.%s"/><z:ioMapping><z:input source='=%s' target="request"/>`+
-		`<z:output source="=result" target=%q/></z:ioMapping></extensionElements></serviceTask>`, id, operation, request, strings.TrimSuffix(id, "2"))
+	return fmt.Sprintf(`<serviceTask id=%q><extensionElements><z:taskDefinition type="ams.%s"/>`+
+		`<z:ioMapping><z:input source='=%s' target="request"/>`+
+		`<z:output source="=result" target=%q/></z:ioMapping></extensionElements></serviceTask>`,
+		id, operation, request, strings.TrimSuffix(id, "2"))
 }
 
 func creditOf(key, amount string) string {
@@ -35,7 +37,8 @@ func TestAMistakeInAReleasedFlowMovesNoMoney(t *testing.T) {
 				`</multiInstanceLoopCharacteristics></serviceTask>`, 1)
 		undoCredit = job("undo", "reverse", `{tenant: payeeTenantId, key: transactionId + ":undo", originalKey: transactionId + ":credit"}`)
 		undoBook   = job("unbook", "reverse", `{tenant: tenantId, key: transactionId + ":unbook", originalKey: transactionId + ":book"}`)
-		timer      = `<boundaryEvent id="late" attachedToRef="credit"><timerEventDefinition><timeDuration>PT2S</timeDuration></timerEventDefinition>` +
+		timer      = `<boundaryEvent id="late" attachedToRef="credit">` +
+			`<timerEventDefinition><timeDuration>PT2S</timeDuration></timerEventDefinition>` +
 			`</boundaryEvent>` + job("credit2", "credit", creditOf(`transactionId + ":credit:2"`, "amount")) +
 			`<sequenceFlow id="again" sourceRef="late" targetRef="credit2"/><sequenceFlow id="on" sourceRef="credit2" targetRef="book"/>`
 	)

@@ -113,7 +113,8 @@ func (s *site) sh(as, script string) string {
 func (s *site) until(as, script, want string) (out string) {
 	s.t.Helper()
 	testkit.Succeeds(s.t, script, func() (err error) {
-		if out, err = s.try(as, script); err == nil && !strings.Contains(out, want) {
+		out, err = s.try(as, script)
+		if err == nil && !strings.Contains(out, want) {
 			err = fmt.Errorf("the output lacks %q:\n%s", want, out)
 		}
 		return err

@@ -59,7 +59,8 @@ func TestACollectionUnderAForgottenKeyIsNotCreditedAgain(t *testing.T) {
 		collect := func() string {
 			body := `{"payer":[{"key":"MSISDN","value":"` + wallet + `"},{"key":"ACCOUNTID","value":"green-shop"}],` +
 				`"amount":{"amount":"25","currency":"USD"}}`
-			return h.accepted(h.Ask(http.MethodPost, "/channel/collection", body, asJSON, asGreenbank, "X-CorrelationID: may", "X-Payment-Scheme: acme"))
+			return h.accepted(h.Ask(http.MethodPost, "/channel/collection", body, asJSON, asGreenbank,
+				"X-CorrelationID: may", "X-Payment-Scheme: acme"))
 		}
 		time.Sleep(time.Second) // a receipt of a full minute would count as one that has only a date
 		h.await(collect(), "COMMITTED")
@@ -173,7 +174,9 @@ func TestOnlyTheRailsAdapterReportsIncomingPayments(t *testing.T) {
 
 func TestTheCallbackListenerServesRails(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, setup{rail: ", pollEvery: 1h", args: []string{"--callbacks-listen", "127.0.0.1:0", "--callbacks.url", "https://hub.example/"}})
+		h := start(t, setup{
+			rail: ", pollEvery: 1h", args: []string{"--callbacks-listen", "127.0.0.1:0", "--callbacks.url", "https://hub.example/"},
+		})
 		h.adapter.respond(pending, done)
 		id := h.payOut("10")
 		path, isPublic := strings.CutPrefix(h.awaitOrder().CallbackURL, "https://hub.example")
@@ -193,7 +196,9 @@ func TestTheCallbackListenerServesRails(t *testing.T) {
 func TestDevHasASimulatedRail(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startDev(t)
-		for phone, state := range map[string]string{wallet: "COMMITTED", "254700000001": "ABORTED", "254700000002": "ABORTED", "254700000003": "COMMITTED"} {
+		for phone, state := range map[string]string{
+			wallet: "COMMITTED", "254700000001": "ABORTED", "254700000002": "ABORTED", "254700000003": "COMMITTED",
+		} {
 			h.await(h.Begin(h.nextID(), payoutBody("simrail", phone, "10")), state)
 		}
 		h.await(h.collect("simrail", "green-shop", "25"), "COMMITTED")

@@ -76,7 +76,9 @@ func TestPendingPayoutEndsAtItsCallback(t *testing.T) {
 		address := h.awaitOrder().CallbackURL
 		time.Sleep(5 * time.Second)
 
-		for _, wrong := range []string{address + "X", strings.Replace(address, ":payout", ":hold", 1), strings.Replace(address, "/callbacks/", "/callbacks/x", 1)} {
+		for _, wrong := range []string{
+			address + "X", strings.Replace(address, ":payout", ":hold", 1), strings.Replace(address, "/callbacks/", "/callbacks/x", 1),
+		} {
 			if status := h.callBack(wrong); status != http.StatusNotFound {
 				t.Errorf("%s gives %d", wrong, status)
 			}
@@ -213,7 +215,8 @@ func TestPayoutRunsHooks(t *testing.T) {
 func TestPayoutFlowCanBeBound(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{tenant: ", flows: {payout: our-payout}"})
-		if a := h.Post("p1", payoutBody("acme", wallet, "1")); a.Status != http.StatusServiceUnavailable || !strings.Contains(a.Body, "our-payout") {
+		a := h.Post("p1", payoutBody("acme", wallet, "1"))
+		if a.Status != http.StatusServiceUnavailable || !strings.Contains(a.Body, "our-payout") {
 			t.Errorf("a payout by a flow that is not deployed gives %d %s", a.Status, a.Body)
 		}
 	})
@@ -233,7 +236,8 @@ func TestBatchRowsNameARail(t *testing.T) {
 			t.Errorf("a row that names a tenant and a rail gives %d %s", a.Status, a.Body)
 		}
 		var batch struct{ PollingPath string }
-		submit(row("a", wallet, "1", `,"payeeDfspId":"acme"`), row("b", wallet, "2", `,"paymentMode":"acme"`), row("c", dev.Payee, "4", "")).JSON(t, &batch)
+		submit(row("a", wallet, "1", `,"payeeDfspId":"acme"`), row("b", wallet, "2", `,"paymentMode":"acme"`),
+			row("c", dev.Payee, "4", "")).JSON(t, &batch)
 		h.expectBooks("green-1 993.00")
 		h.expectSends(2)
 		testkit.Contains(t, `"successful":3`, func() string { return h.Ask(http.MethodGet, batch.PollingPath, "", asGreenbank).Body })

@@ -229,7 +229,8 @@ func TestSuspenseIsAssignedOrReturnedOnce(t *testing.T) {
 			if a.Status == http.StatusConflict {
 				return "FAILED"
 			}
-			if a.JSON(t, &asked); a.Status != http.StatusAccepted {
+			a.JSON(t, &asked)
+			if a.Status != http.StatusAccepted {
 				t.Fatalf("%s does not wait for an approval: %d %s", verb, a.Status, a.Body)
 			}
 			var done struct{ State string }

@@ -40,7 +40,8 @@ func TestInvalidRailsAreRejected(t *testing.T) {
 			`{id: a, incomingKeys: [` + incomingKey + `], ` + paybill + `}, {id: b, ` + paybill + `}`: "the same shortcode",
 			`{id: a, limits: {concurrent: -1}, ` + adapter + `}`:                                      "negative number",
 		} {
-			got := dev.Run(t, nil, "config", "show", "--callbacks.url", "https://hub.example", "--hub.tenants", "[{id: greenbank, rails: ["+rails+"]}, bluebank]")
+			got := dev.Run(t, nil, "config", "show", "--callbacks.url", "https://hub.example",
+				"--hub.tenants", "[{id: greenbank, rails: ["+rails+"]}, bluebank]")
 			if got.Code == 0 || !strings.Contains(got.Err, want) {
 				t.Errorf("%s gives %d %s, want %q", rails, got.Code, got.Err, want)
 			}
@@ -84,7 +85,8 @@ func TestARailInGo(t *testing.T) {
 		if a := h.Ask("GET", "/channel/transfer/"+id, "", asGreenbank); !strings.Contains(a.Body, `"acme":"V-1"`) {
 			t.Errorf("the payment is %s", a.Body)
 		}
-		if got := h.await(h.collect("acme", "green-shop", "5"), "ABORTED"); !strings.Contains(got.ErrorInformation.ErrorDescription, "does not support") {
+		got := h.await(h.collect("acme", "green-shop", "5"), "ABORTED")
+		if !strings.Contains(got.ErrorInformation.ErrorDescription, "does not support") {
 			t.Errorf("a collection gives %+v", got.ErrorInformation)
 		}
 	})

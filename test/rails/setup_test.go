@@ -99,7 +99,9 @@ type setup struct {
 }
 
 func start(t *testing.T, s setup) *hub {
-	a := &adapter{onSend: done, onQuery: none, capabilities: fmt.Sprintf(`{"operations":["payout","collect"],"idempotent":%t}`, !s.notIdempotent)}
+	a := &adapter{
+		onSend: done, onQuery: none, capabilities: fmt.Sprintf(`{"operations":["payout","collect"],"idempotent":%t}`, !s.notIdempotent),
+	}
 	tenants := fmt.Sprintf("[{id: greenbank, rails: [{id: acme, kind: http, url: %q, incomingKeys: [%q]%s}]%s}, bluebank]",
 		hubtest.NewServer(t, a).URL, incomingKey, s.rail, s.tenant)
 	h := startDev(t, append(s.args, "--hub.tenants", tenants)...)
@@ -139,7 +141,8 @@ func (h *hub) collect(rail, account, amount string) (transactionID string) {
 	h.t.Helper()
 	body := fmt.Sprintf(`{"payer":[{"key":"MSISDN","value":%q},{"key":"ACCOUNTID","value":%q}],"amount":{"amount":%q,"currency":"USD"}}`,
 		wallet, account, amount)
-	return h.accepted(h.Ask(http.MethodPost, "/channel/collection", body, asJSON, asGreenbank, "X-CorrelationID: "+h.nextID(), "X-Payment-Scheme: "+rail))
+	return h.accepted(h.Ask(http.MethodPost, "/channel/collection", body, asJSON, asGreenbank,
+		"X-CorrelationID: "+h.nextID(), "X-Payment-Scheme: "+rail))
 }
 
 func incomingBody(receipt, payee, amount string) string {
@@ -150,7 +153,8 @@ func incomingBody(receipt, payee, amount string) string {
 // report reports an incoming payment. payee is the member payee or account.
 func (h *hub) report(receipt, payee, amount string) dev.Answer {
 	h.t.Helper()
-	return h.Ask(http.MethodPost, "/rails/incoming/greenbank/acme", incomingBody(receipt, payee, amount), asJSON, "Authorization: Bearer "+incomingKey)
+	return h.Ask(http.MethodPost, "/rails/incoming/greenbank/acme", incomingBody(receipt, payee, amount), asJSON,
+		"Authorization: Bearer "+incomingKey)
 }
 
 // awaitOrder waits until the payment's operation is at the adapter, and the hub is idle.

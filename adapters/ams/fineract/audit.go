@@ -113,7 +113,9 @@ func (c *core) trailCovers(ctx context.Context, from time.Time) error {
 	}
 	for i, a := range oldest {
 		gapless := a.ID == int64(i+1)
-		if gapless && (a.processed() || i == len(oldest)-1) || a.processed() && a.at().Before(from) {
+		neverPurged := gapless && (a.processed() || i == len(oldest)-1)
+		reachesBack := a.processed() && a.at().Before(from)
+		if neverPurged || reachesBack {
 			return nil
 		}
 	}

@@ -233,5 +233,8 @@ func executed(reply wire.Reply) bool {
 		Entry      string `json:"transactionId"`
 		RolledBack bool   `json:"rollbackTransaction"`
 	}
-	return json.Unmarshal(reply.Body, &result) == nil && (result.Account != 0 || result.Loan != 0 || result.Entry != "") && !result.RolledBack
+	if json.Unmarshal(reply.Body, &result) != nil || result.RolledBack {
+		return false
+	}
+	return result.Account != 0 || result.Loan != 0 || result.Entry != ""
 }

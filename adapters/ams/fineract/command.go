@@ -60,17 +60,19 @@ func (c *core) firstNote(ctx context.Context, name func(int) string, match func(
 func verdict(s step, reply wire.Reply) string {
 	stored := stored(reply)
 	_, rejected := refusal(reply)
+	conflict := reply.Status == http.StatusConflict && (stored || len(codes(reply)) > 0)
+	storedFailure := stored && (reply.Status >= 500 || rejected)
 	switch {
 	case rejected && !s.halfway:
 		return keyRejected
-	case reply.Status == http.StatusConflict && (stored || len(codes(reply)) > 0), reply.Status >= 500 && stored, rejected && stored:
+	case conflict, storedFailure:
 		return keySpent
 	}
 	return ""
 }
 
-// keyAge returns for how long a key that responds 425 has been in use. The first key of a move is as old as the move. Any other, and that of
-// a journal entry, which has no transfer code to stop a second effect, counts from its first 425.
+// keyAge returns for how long a key that responds 425 has been in use. The first key of a move is as old as the move.
+// Any other, and that of a journal entry, which has no transfer code to stop a second effect, counts from its first 425.
 func (c *core) keyAge(ctx context.Context, s step, key int) (time.Duration, error) {
 	now := c.options.Now()
 	if key == 0 && s.action != actionJournal {

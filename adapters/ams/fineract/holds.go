@@ -110,7 +110,8 @@ func (h *holdSearch) account(ctx context.Context, s savings) error {
 	for _, alike := range slices.SortedFunc(maps.Keys(groups), func(a, b ams.HeldAmount) int { return cmp.Compare(groups[a][0], groups[b][0]) }) {
 		var unmatched error
 		for _, lag := range []int{0, longestLag} {
-			if unmatched = h.identify(ctx, s, alike, groups[alike], lag); unmatched == nil {
+			unmatched = h.identify(ctx, s, alike, groups[alike], lag)
+			if unmatched == nil {
 				break
 			}
 		}

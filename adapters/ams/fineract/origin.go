@@ -23,8 +23,8 @@ func (t transaction) origin(note string) (ams.Operation, ams.Reference) {
 	}
 	operation, reference := remarked(note)
 	payment, _, _ := strings.Cut(string(reference), ":")
-	ofItsHold := operation == ams.OperationBook && t.Type.ID == typeWithdrawal && routed &&
-		(strings.HasPrefix(code, payment+":") || !strings.Contains(code, ":"))
+	booking := operation == ams.OperationBook && t.Type.ID == typeWithdrawal && routed
+	ofItsHold := booking && (strings.HasPrefix(code, payment+":") || !strings.Contains(code, ":"))
 	switch {
 	case reference != "" && transferCode(reference) == code, ofItsHold:
 		return operation, reference

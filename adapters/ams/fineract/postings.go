@@ -205,7 +205,8 @@ func (l postingList) ofAccount(ctx context.Context, s savings, codes commanded) 
 
 func (l postingList) visitTransaction(s savings, t transaction, note string, at time.Time) (err error) {
 	p := ams.Posting{ID: strconv.FormatInt(t.ID, 10), Account: s.name(), At: at}
-	if p.Operation, p.Reference = t.origin(note); p.Reference == "" {
+	p.Operation, p.Reference = t.origin(note)
+	if p.Reference == "" {
 		return nil
 	}
 	if p.Amount, err = wire.Amount(t.Amount, s.Currency.Code); err != nil {

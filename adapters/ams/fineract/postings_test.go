@@ -22,7 +22,8 @@ func (f *fixture) expectPostings(day time.Time, want ...string) {
 		return nil
 	}))
 	slices.Sort(got)
-	if slices.Sort(want); !slices.Equal(got, want) {
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
 		f.Errorf("the postings of %s are %q, expected %q", day.Format(time.DateOnly), got, want)
 	}
 }
@@ -161,7 +162,8 @@ func (f *fixture) expectHolds(want ...ams.Reference) {
 	for _, h := range holds {
 		got = append(got, h.Reference)
 	}
-	if slices.Sort(got); err != nil || !slices.Equal(got, want) {
+	slices.Sort(got)
+	if err != nil || !slices.Equal(got, want) {
 		f.Errorf("the holds are %v, expected %v: %v", got, want, err)
 	}
 }

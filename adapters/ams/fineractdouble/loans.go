@@ -116,7 +116,8 @@ func (s *Server) loanTransaction(c *call, l *loan, least int64) (r repayment, no
 	if r.amount, err = (wireAmount{Amount: amount, Currency: string(l.outstanding.Currency)}).parse(); err != nil || r.amount.Minor < least {
 		return r, new(failed(400, "validation.msg.loan.transaction.transactionAmount.not.greater.than.zero", "The amount is invalid", "transactionAmount"))
 	}
-	if r.day, no = s.dated(c.bank, day, format, "error.msg.loan.transaction.cannot.be.a.future.date"); no != nil {
+	r.day, no = s.dated(c.bank, day, format, "error.msg.loan.transaction.cannot.be.a.future.date")
+	if no != nil {
 		return r, no
 	}
 	c.bank.sequence++

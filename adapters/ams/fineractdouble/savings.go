@@ -194,7 +194,8 @@ func (s *Server) commandTransaction(c *call) answer {
 	}
 	if day != "" {
 		var no *answer
-		if l.at, no = s.dated(c.bank, day, format, "error.msg.savingsaccount.transaction.in.the.future"); no != nil {
+		l.at, no = s.dated(c.bank, day, format, "error.msg.savingsaccount.transaction.in.the.future")
+		if no != nil {
 			return *no
 		}
 	}

@@ -50,6 +50,8 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 	// An operator may know more than the scheme, and a scheme that once said COMMITTED is believed in nothing else: a person decides.
 	paid := root.Credit.Outcome == contract.Done || root.Credit.Outcome == contract.Unknown && root.Credit.Source == contract.SourceScheme
 	overdue := root.AtProvider != "" && root.Credit.Outcome == contract.Unknown && root.Book.Outcome == ""
+	awaitsScheme := sent.Destination != "" && !paid
+	holdCanEnd := p.HoldOpen() && (p.CreditedLocally() || p.Decided() != "")
 	switch {
 	case status.State == contract.Committed:
 		return contract.HoldPaymentResult{Result: contract.Result{Outcome: contract.Done}, PayeeTenant: root.PayeeTenant}
@@ -58,7 +60,7 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 	case !status.State.Final() && p.UnknownPayout() != "" && p.Decided() == "" && !p.CreditedLocally():
 		return unknown("the job " + p.UnknownPayout() + " may have paid the payee: an operator must decide")
 	// what the payment does not know, its scheme is asked
-	case sent.Destination != "" && !paid, overdue, p.HoldOpen() && (p.CreditedLocally() || p.Decided() != ""):
+	case awaitsScheme, overdue, holdCanEnd:
 		return contract.HoldPaymentResult{
 			Result:      contract.Result{Outcome: contract.Rejected, Reason: "the payment has ended as " + string(status.State) + ", and its scheme has the transfer's outcome"},
 			PayeeTenant: root.PayeeTenant, AtProvider: overdue, SentTransfer: sent,

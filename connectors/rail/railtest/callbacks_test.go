@@ -98,7 +98,8 @@ func TestEachCheckOfCallbacksAndIncomingPaymentsFindsItsBug(t *testing.T) {
 			}
 			var failures []string
 			for _, check := range railtest.Checks() {
-				applies := strings.Contains(check.Name, "callback") && !strings.HasPrefix(check.Name, "collect") || strings.Contains(check.Name, "incoming")
+				applies := strings.Contains(check.Name, "callback") && !strings.HasPrefix(check.Name, "collect") ||
+					strings.Contains(check.Name, "incoming")
 				if applies && check.Run(t.Context(), subject).State != railtest.Passed {
 					failures = append(failures, check.Name)
 				}

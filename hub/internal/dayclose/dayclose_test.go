@@ -54,7 +54,8 @@ func (d *diary) expect(date, want string) {
 			got += fmt.Sprintf("; changed %s, booked on %q", change.Amount, change.BookedOn)
 		}
 	}
-	if got = strings.TrimSuffix(got+"; "+c.Obstacle, "; "); got != want {
+	got = strings.TrimSuffix(got+"; "+c.Obstacle, "; ")
+	if got != want {
 		d.t.Errorf("%s is %s, want %s", date, got, want)
 	}
 }

@@ -131,10 +131,11 @@ func formatOf(cells []string) Format {
 	has := func(heading string) bool {
 		return slices.ContainsFunc(cells, func(cell string) bool { return fold(cell) == heading })
 	}
+	hasSchemeColumn := has("sentamount") || has("fundsin") || has("payerfspid")
 	switch {
 	case has("receiptno") && has("paidin") && has("withdrawn"):
 		return MPESA
-	case has("hubtxnid"), has("transferid") && (has("sentamount") || has("fundsin") || has("payerfspid")):
+	case has("hubtxnid"), has("transferid") && hasSchemeColumn:
 		return Mojaloop
 	}
 	return Table
@@ -184,7 +185,7 @@ func kindOf(format Format, text string, amount money.Amount) Kind {
 		return Payment
 	case reversalWord.MatchString(text):
 		return Reversal
-	case mayBeDebit && bankCharge.MatchString(text), mayBeDebit && format == MPESA && mpesaCharge.MatchString(text):
+	case mayBeDebit && (bankCharge.MatchString(text) || format == MPESA && mpesaCharge.MatchString(text)):
 		return Charge
 	case bankInterest.MatchString(text):
 		return Interest

@@ -207,7 +207,8 @@ func parseDecimal(text, currency string) (money.Amount, error) {
 	if whole+fraction == "" || strings.Trim(whole+fraction, "0123456789") != "" {
 		return money.Amount{}, fmt.Errorf("the amount %.40q is not a number", text)
 	}
-	if whole = strings.TrimLeft(whole, "0"); whole == "" {
+	whole = strings.TrimLeft(whole, "0")
+	if whole == "" {
 		whole = "0"
 	}
 	return money.ParseSigned(strings.TrimSuffix(whole+"."+strings.TrimRight(fraction, "0"), "."), strings.TrimSpace(currency))

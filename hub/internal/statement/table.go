@@ -246,7 +246,8 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 			r.addReferences(row.Cells[i])
 		}
 	}
-	if r.Text = description; t.summary.Format == Table { // providers have a column for the reference, and quote the payer in the text
+	r.Text = description
+	if t.summary.Format == Table { // providers have a column for the reference, and quote the payer in the text
 		r.addText(description)
 	}
 	return r, nil

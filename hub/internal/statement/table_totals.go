@@ -47,8 +47,13 @@ func (t *table) labelOf(row sheet.Row) (label, int) {
 		return labelIn(id), t.at["id"]
 	}
 	for i, cell := range row.Cells {
+		l := labelIn(cell)
+		if l == noLabel {
+			continue
+		}
 		// A number in the id column is the value of a label only if it directly follows that label, at the start of the line.
-		if l := labelIn(cell); l != noLabel && (t.cell(row, "id") == "" || i == 0 && t.at["id"] == 1 && len(filledCells(row)) == 2) {
+		idIsValue := i == 0 && t.at["id"] == 1 && len(filledCells(row)) == 2
+		if t.cell(row, "id") == "" || idIsValue {
 			return l, i
 		}
 	}
@@ -106,7 +111,9 @@ func (t *table) readFigure(row sheet.Row, l label, at int) error {
 	filled := slices.DeleteFunc([]string{"balance", "amount", "debit", "credit", "fee"}, func(name string) bool {
 		return t.cell(row, name) == "" || t.at[name] == at || l == totalLabel && name == "balance"
 	})
-	if len(filled) == 0 || l == totalLabel && columnOfTotal(row.Cells[at]) != "" && len(filled) == 1 && !t.has(columnOfTotal(row.Cells[at])) {
+	column := columnOfTotal(row.Cells[at])
+	totalOfAbsentColumn := l == totalLabel && column != "" && !t.has(column)
+	if len(filled) == 0 || totalOfAbsentColumn && len(filled) == 1 {
 		t.readLabels(row)
 		return nil
 	}

@@ -44,7 +44,8 @@ func Record(ctx context.Context, engine Journals, instance int64) error {
 		default:
 			return nil
 		}
-		if _, _, err = engine.AppendJournal(ctx, entry); err != nil && !errors.Is(err, sdk.ErrJournalMoved) {
+		_, _, err = engine.AppendJournal(ctx, entry)
+		if err != nil && !errors.Is(err, sdk.ErrJournalMoved) {
 			return err
 		}
 	}

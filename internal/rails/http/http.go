@@ -132,7 +132,8 @@ func (r *Rail) FindParty(ctx context.Context, p contract.Party) (string, rail.Re
 		query.Set("subId", p.SubID)
 	}
 	var response outcome
-	if failed := r.call(ctx, "GET /parties", wire.Request{Method: http.MethodGet, URL: "/parties?" + query.Encode()}, &response); failed != nil {
+	request := wire.Request{Method: http.MethodGet, URL: "/parties?" + query.Encode()}
+	if failed := r.call(ctx, "GET /parties", request, &response); failed != nil {
 		return "", rail.Result{Reason: failed.reason}
 	}
 	return response.Name, response.result()

@@ -45,9 +45,18 @@ func TestOnlyAListedStateInA200Counts(t *testing.T) {
 		body   string
 		want   rail.Result
 	}{
-		{200, `{"state":"done","providerReference":12345678901234567890}`, rail.Result{State: rail.Done, ProviderReference: "12345678901234567890"}},
-		{200, `{"state":"done","charge":{"amount":"0.2","currency":"USD"}}`, rail.Result{State: rail.Done, Charge: money.Amount{Minor: 20, Currency: "USD"}}},
-		{200, `{"state":"rejected","code":2040,"reason":"no wallet","more":1}`, rail.Result{State: rail.Rejected, Code: "2040", Reason: "no wallet"}},
+		{
+			200, `{"state":"done","providerReference":12345678901234567890}`,
+			rail.Result{State: rail.Done, ProviderReference: "12345678901234567890"},
+		},
+		{
+			200, `{"state":"done","charge":{"amount":"0.2","currency":"USD"}}`,
+			rail.Result{State: rail.Done, Charge: money.Amount{Minor: 20, Currency: "USD"}},
+		},
+		{
+			200, `{"state":"rejected","code":2040,"reason":"no wallet","more":1}`,
+			rail.Result{State: rail.Rejected, Code: "2040", Reason: "no wallet"},
+		},
 		{200, `{"state":"pending","code":null}`, rail.Result{State: rail.Pending}},
 		{200, `{"state":"none"}`, rail.Result{State: rail.None}},
 		{200, `{"state":"done","charge":{"amount":"-1","currency":"USD"}}`, rail.Result{}},
@@ -134,7 +143,9 @@ func TestRequestsFollowTheOpenAPIDocument(t *testing.T) {
 	r := open(t, railhttp.Options{URL: serve(t, func(w http.ResponseWriter, r *http.Request) {
 		route, parameters, err := router.FindRoute(r)
 		if err == nil {
-			err = openapi3filter.ValidateRequest(r.Context(), &openapi3filter.RequestValidationInput{Request: r, PathParams: parameters, Route: route})
+			err = openapi3filter.ValidateRequest(r.Context(), &openapi3filter.RequestValidationInput{
+				Request: r, PathParams: parameters, Route: route,
+			})
 		}
 		if err != nil {
 			t.Errorf("%s %s: %v", r.Method, r.URL, err)

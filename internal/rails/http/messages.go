@@ -73,7 +73,8 @@ type decimal struct {
 }
 
 var states = map[string]rail.State{
-	"done": rail.Done, "rejected": rail.Rejected, "pending": rail.Pending, "none": rail.None, "notSent": rail.NotSent, "mismatch": rail.Mismatch,
+	"done": rail.Done, "rejected": rail.Rejected, "pending": rail.Pending,
+	"none": rail.None, "notSent": rail.NotSent, "mismatch": rail.Mismatch,
 }
 
 // resultOf compares the amounts, because an adapter without a database does not know that of the operation when it is queried.

@@ -54,7 +54,8 @@ func (r *Rail) readPrompt(ctx context.Context, op rail.Operation, body []byte) r
 	id, items := message.Body.StkCallback.CheckoutRequestID, message.Body.StkCallback.CallbackMetadata.Item
 	receipt := items["MpesaReceiptNumber"]
 	known := op.ProviderReference
-	if err != nil || id == "" || known != "" && known != id && known != receipt {
+	otherPrompt := known != "" && known != id && known != receipt
+	if err != nil || id == "" || otherPrompt {
 		return rail.Result{Reason: "the callback is not about this prompt"}
 	}
 	confirmed := r.queryPrompt(ctx, id)

@@ -79,7 +79,8 @@ func credentialCode(f fields) string {
 func (s *Simulator) payOut(f fields) (int, any) {
 	shillings, ok := shillingsOf(f)
 	key := f.text("OriginatorConversationID")
-	if !ok || key == "" || f.text("ResultURL") == "" || len(f.text("PartyB")) != 12 || len(f.text("Remarks")) < 2 {
+	complete := key != "" && f.text("ResultURL") != "" && len(f.text("Remarks")) >= 2
+	if !ok || !complete || len(f.text("PartyB")) != 12 {
 		return badRequest()
 	}
 	if s.byID[key] != nil {
