@@ -2,7 +2,6 @@ package tidy
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,32 +10,33 @@ import (
 
 // A baseline exempts the code that is older than its rule. Baselines are files, so the rules need no git history.
 const (
-	// wideLinesBaseline has the fingerprint of each exempt line.
+	// wideLinesBaseline has the fingerprint of each exempt line. An entry exempts one line, so a new copy of an old line is not exempt.
 	wideLinesBaseline = "internal/tidy/baseline/wide-lines.txt"
 	// methodsBaseline has the name of each oversized type, and its number of methods.
 	methodsBaseline = "internal/tidy/baseline/methods.txt"
 )
 
-// WriteBaselines records the oversized types as they are now, and drops the exemptions of wide lines that are gone. It never exempts
-// another wide line.
+// WriteBaselines lowers the limits of the types that have shrunk, and drops the exemptions of wide lines that are gone. It never raises
+// a limit, and never exempts another type or line.
 func WriteBaselines(h *House) error {
 	var oversized []string
+	limits := h.methodLimits()
 	for _, t := range h.sizedTypes() {
-		if t.NumMethods() > maxMethods {
-			oversized = append(oversized, fmt.Sprint(t.name, " ", t.NumMethods()))
+		limit := min(t.NumMethods(), limits[t.name])
+		if limit > maxMethods {
+			oversized = append(oversized, fmt.Sprint(t.name, " ", limit))
 		}
 	}
 	if err := h.writeBaseline(methodsBaseline, oversized); err != nil {
 		return err
 	}
-	fingerprints := map[string]bool{}
-	exempt := strings.Fields(h.read(wideLinesBaseline))
+	var fingerprints []string
 	for _, line := range h.wideLines() {
-		if slices.Contains(exempt, line.fingerprint) {
-			fingerprints[line.fingerprint] = true
+		if line.exempt {
+			fingerprints = append(fingerprints, line.fingerprint)
 		}
 	}
-	return h.writeBaseline(wideLinesBaseline, slices.Collect(maps.Keys(fingerprints)))
+	return h.writeBaseline(wideLinesBaseline, fingerprints)
 }
 
 func (h *House) writeBaseline(file string, entries []string) error {

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "record the sizes of oversized types, and drop the exemptions of wide lines that are gone")
+var update = flag.Bool("update", false, "lower the limits of types that have shrunk, and drop the exemptions of wide lines that are gone")
 
 // TestHouse runs every rule over the whole module.
 func TestHouse(t *testing.T) {

@@ -9,11 +9,7 @@ import (
 
 // checkMethods reports types with too many methods, exported or not. A type in the baseline may keep its size, but not grow.
 func checkMethods(h *House) (found []Offence) {
-	baseline := map[string]int{}
-	for line := range strings.Lines(h.read(methodsBaseline)) {
-		name, count, _ := strings.Cut(strings.TrimSpace(line), " ")
-		baseline[name], _ = strconv.Atoi(count) // an unreadable count exempts nothing
-	}
+	baseline := h.methodLimits()
 	for _, t := range h.sizedTypes() {
 		allowed := max(maxMethods, baseline[t.name])
 		if t.NumMethods() <= allowed {
@@ -25,6 +21,16 @@ func checkMethods(h *House) (found []Offence) {
 		})
 	}
 	return found
+}
+
+// methodLimits returns how many methods each type of the baseline may have.
+func (h *House) methodLimits() map[string]int {
+	limits := map[string]int{}
+	for line := range strings.Lines(h.read(methodsBaseline)) {
+		name, count, _ := strings.Cut(strings.TrimSpace(line), " ")
+		limits[name], _ = strconv.Atoi(count) // an unreadable count exempts nothing
+	}
+	return limits
 }
 
 // sizedType is a type that the size rules apply to. Its name has the package's path, as in hub/api.API.

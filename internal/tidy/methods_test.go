@@ -27,11 +27,24 @@ func TestAnOversizedTypeMayNotGrow(t *testing.T) {
 		}
 	}
 
+	update := func() {
+		t.Helper()
+		if err := WriteBaselines(house); err != nil {
+			t.Fatal(err)
+		}
+	}
+
 	expect(maxMethods, 0)
 	expect(maxMethods+1, 1)
-	if err := WriteBaselines(house); err != nil {
+	update() // exempts no further type
+	expect(maxMethods+1, 1)
+
+	if err := house.writeBaseline(methodsBaseline, []string{fmt.Sprint("a.big ", maxMethods+3)}); err != nil {
 		t.Fatal(err)
 	}
-	expect(maxMethods+1, 0)
-	expect(maxMethods+2, 1)
+	expect(maxMethods+2, 0)
+	update() // lowers the limit to the type's size
+	expect(maxMethods+3, 1)
+	update() // does not raise it again
+	expect(maxMethods+3, 1)
 }

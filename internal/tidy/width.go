@@ -16,16 +16,13 @@ type wideLine struct {
 	file            string
 	number, columns int
 	fingerprint     string
+	exempt          bool
 }
 
 // checkWidth reports the wide lines that the baseline does not have, which are those that were added or changed since it was written.
 func checkWidth(h *House) (found []Offence) {
-	exempt := map[string]bool{}
-	for _, entry := range strings.Fields(h.read(wideLinesBaseline)) {
-		exempt[entry] = true
-	}
 	for _, line := range h.wideLines() {
-		if exempt[line.fingerprint] {
+		if line.exempt {
 			continue
 		}
 		found = append(found, Offence{
@@ -38,6 +35,10 @@ func checkWidth(h *House) (found []Offence) {
 
 // wideLines lists the wide lines of all Go files that are not generated, tests included.
 func (h *House) wideLines() (wide []wideLine) {
+	exemptions := map[string]int{}
+	for _, entry := range strings.Fields(h.read(wideLinesBaseline)) {
+		exemptions[entry]++
+	}
 	files := slices.Clone(h.Tests)
 	for _, p := range h.Packages {
 		files = append(files, p.Files...)
@@ -45,9 +46,12 @@ func (h *House) wideLines() (wide []wideLine) {
 	for _, f := range files {
 		for i, line := range strings.Split(h.read(f.Path), "\n") {
 			columns := utf8.RuneCountInString(line)
-			if columns > maxColumns {
-				wide = append(wide, wideLine{file: f.Path, number: i + 1, columns: columns, fingerprint: fingerprint(line)})
+			if columns <= maxColumns {
+				continue
 			}
+			key := fingerprint(line)
+			wide = append(wide, wideLine{file: f.Path, number: i + 1, columns: columns, fingerprint: key, exempt: exemptions[key] > 0})
+			exemptions[key]--
 		}
 	}
 	return wide

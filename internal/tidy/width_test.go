@@ -25,15 +25,15 @@ func TestOnlyNewAndChangedLinesMustBeNarrow(t *testing.T) {
 	}
 
 	write("a.go", "old: "+long, "changed: "+long, long, strings.Repeat("é", maxColumns), "\t"+long)
-	write("a_test.go", "\t\told:    "+long, "new: "+long)
-	if err := WriteBaselines(house); err != nil { // an update must exempt no further line
+	write("a_test.go", "\t\told:    "+long, "new: "+long) // the old line has moved here, so the one in a.go is a copy
+	if err := WriteBaselines(house); err != nil {         // an update must exempt no further line
 		t.Fatal(err)
 	}
 	var got []string
 	for _, offence := range checkWidth(house) {
 		got = append(got, offence.Where)
 	}
-	if diff := cmp.Diff([]string{"a_test.go:2", "a.go:2", "a.go:5"}, got); diff != "" {
+	if diff := cmp.Diff([]string{"a_test.go:2", "a.go:1", "a.go:2", "a.go:5"}, got); diff != "" {
 		t.Error(diff)
 	}
 }
