@@ -43,7 +43,7 @@ func TestRequestsThatAreRefused(t *testing.T) {
 		{"POST", "/sim/faults", `{"kind":"meteor","target":"*/*","count":1}`, 400, "not one of"},
 		{"POST", "/sim/faults", `{"kind":"stall","target":"greenbank","count":1}`, 400, "TENANT/OPERATION"},
 		{"POST", "/sim/faults", `{"kind":"stall","target":"*/*"}`, 400, "needs either a count"},
-		{"POST", "/sim/faults", `{"kind":"stall","target":"*/*","share":2}`, 400, "not above 0 up to 1"},
+		{"POST", "/sim/faults", `{"kind":"stall","target":"*/*","share":2}`, 400, "must be above 0 and at most 1"},
 		{"POST", "/sim/faults", `{"kind":"stall","target":"*/*","count":1,"delay":"soon"}`, 400, "not a duration"},
 		{"POST", "/sim/faults", `{"kind":"` + strings.Repeat("x", 100<<10) + `"}`, 400, "too large"},
 		{"GET", "/sim/ledgers/redbank/accounts", "", 404, "bluebank, greenbank"},
