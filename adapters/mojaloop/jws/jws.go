@@ -17,6 +17,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/go-jose/go-jose/v4"
 	"github.com/go-jose/go-jose/v4/cryptosigner"
@@ -218,7 +219,7 @@ func read(h http.Header) (compact string, p protected, err error) {
 	if err != nil {
 		return "", p, refuse(Malformed, "the protected header is not base64url")
 	}
-	if err := json.Unmarshal(head, &p); err != nil {
+	if err := json.Unmarshal([]byte(decodeLatin1(string(head))), &p); err != nil {
 		return "", p, refuse(Malformed, "the protected header is not a JSON object of strings")
 	}
 	signature, err := base64.RawURLEncoding.DecodeString(w.Signature)
@@ -228,9 +229,22 @@ func read(h http.Header) (compact string, p protected, err error) {
 	return w.ProtectedHeader + ".." + w.Signature, p, nil
 }
 
+// decodeLatin1 returns a text that is not UTF-8 as the Latin-1 that it is. The reference library writes the protected header and the
+// HTTP headers so, and the lookup service does not escape a party's id in FSPIOP-URI.
+func decodeLatin1(text string) string {
+	if utf8.ValidString(text) {
+		return text
+	}
+	runes := make([]rune, len(text))
+	for i := range runes {
+		runes[i] = rune(text[i])
+	}
+	return string(runes)
+}
+
 // compare holds what was signed against what was sent, headers and request line alike.
 func compare(p protected, method, requestURI string, h http.Header) error {
-	uri, verb := h.Get(fspiop.HeaderURI), h.Get(fspiop.HeaderMethod)
+	uri, verb := decodeLatin1(h.Get(fspiop.HeaderURI)), h.Get(fspiop.HeaderMethod)
 	switch {
 	case p.URI == "" || p.URI != uri:
 		return refuse(OtherURI, "fspiop-uri is not the one that was signed")
