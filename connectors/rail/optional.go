@@ -70,13 +70,6 @@ type Recoverer interface {
 	Received(ctx context.Context, from, to time.Time) ([]Incoming, error)
 }
 
-// Issuer is a [Listener] whose provider never gives two payments the same reference, whichever account they are paid to. A payment is
-// then credited once even if its rail is renamed, or if two rails report it.
-type Issuer interface {
-	// Issuer names the provider. The name is part of the idempotency key of every incoming payment, so it must never change.
-	Issuer() string
-}
-
 // Registrar is a [Listener] whose address must be registered with the provider. payhub calls it only on an operator's command.
 type Registrar interface {
 	Register(ctx context.Context) error

@@ -10,7 +10,7 @@
 // Unknown for silence, a timeout and every code that is not listed.
 //
 // A Rail is safe for concurrent use, and keeps no state about operations. It may also be a [PartyFinder], a [CallbackReader], a
-// [BalanceReader], a [StatementReader], a [Listener], an [Issuer], a [Recoverer], a [Registrar] and a [Quoter].
+// [BalanceReader], a [StatementReader], a [Listener], a [Recoverer], a [Registrar] and a [Quoter].
 package rail
 
 import (
@@ -45,6 +45,10 @@ type Capabilities struct {
 	Statement bool
 	// Quotes is true if the rail is a [Quoter].
 	Quotes bool
+	// Issuer names whoever gives incoming payments their references, such as "mpesa". A rail that reports such payments needs one.
+	// A tenant is credited once for each issuer and reference, whatever its rails are called, so the name must never change. If the
+	// provider's references are unique only within one account, include that account.
+	Issuer string
 	// PollEvery is the time between the first queries of a pending operation. payhub lengthens it as the operation gets older.
 	// Zero means 5 seconds.
 	PollEvery time.Duration

@@ -16,7 +16,13 @@ PIN = os.environ["AIRTEL_ENCRYPTED_PIN"]
 PAYOUTS = f"/standard/{os.environ.get('AIRTEL_PAYOUT_VERSION', 'v2')}/disbursements/"
 
 # What Airtel does with a repeated collection is not documented, so the adapter is not idempotent.
-CAPABILITIES: Json = {"operations": ["payout", "collect"], "idempotent": False, "partyLookup": True, "balance": True}
+CAPABILITIES: Json = {
+    "operations": ["payout", "collect"],
+    "idempotent": False,
+    "partyLookup": True,
+    "balance": True,
+    "issuer": "airtel-money",
+}
 
 
 def rejected(code: str, reason: str) -> Json:

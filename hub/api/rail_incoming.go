@@ -130,10 +130,14 @@ func (a *API) receive(ctx context.Context, on *rails.Configured, report incoming
 	if p != nil {
 		return refuse(p)
 	}
+	id, p := incomingID(ctx, on, report.ProviderReference)
+	if p != nil {
+		return refuse(p)
+	}
 	amount, _ := money.Parse(report.Amount.Value, report.Amount.Currency) // it was validated
 	if report.Account != nil {
 		in := rail.Incoming{ProviderReference: report.ProviderReference, Payer: report.Payer, Account: *report.Account, Amount: amount}
-		own := sdk.OnceKey{Tenant: receiver.ID, API: apiCollection, Key: report.id(on)}
+		own := sdk.OnceKey{Tenant: receiver.ID, API: apiCollection, Key: id}
 		collection, err := rails.Collections{Engine: on.Engine, WithLegs: journal.WithLegs}.Claim(ctx, on.Place, in, own)
 		if err != nil {
 			return refuse(engineProblem(ctx, err, flow))
@@ -147,7 +151,7 @@ func (a *API) receive(ctx context.Context, on *rails.Configured, report incoming
 			report.Payee = &party
 		}
 	}
-	terms := report.terms(on, amount)
+	terms := report.terms(on, id, amount)
 	// The key shares the namespace of collections, which status reads search. No caller's id can derive it. Only the amount tells two
 	// reports apart: a confirmation and a statement may spell the same parties differently.
 	answer, old := a.repeatOfExpired(ctx, terms)
@@ -181,18 +185,23 @@ func (a *API) repeatOfExpired(ctx context.Context, terms payment.Terms) (answer 
 	return answer, true
 }
 
-func (in incomingReport) id(on *rails.Configured) string {
-	namespace := "incoming/" + on.Place.Rail
-	if issuer, ok := on.Rail.(rail.Issuer); ok {
-		namespace = "issued by " + issuer.Issuer()
+// incomingID derives the id of an incoming payment. The rail's own id has no part in it, because an operator may change that.
+func incomingID(ctx context.Context, on *rails.Configured, providerReference string) (string, *Problem) {
+	can, err := on.Capabilities(ctx)
+	if err != nil {
+		return "", problem(http.StatusServiceUnavailable, codeUnreachable, "the rail's capabilities cannot be read; repeat the report")
 	}
-	return transactionID(on.Place.Tenant, namespace, in.ProviderReference)
+	if can.Issuer == "" {
+		return "", problem(http.StatusServiceUnavailable, codeNotThere,
+			"the rail's capabilities name no issuer: add one, restart payhub, and repeat the report")
+	}
+	return transactionID(on.Place.Tenant, "issued by "+can.Issuer, providerReference), nil
 }
 
-func (in incomingReport) terms(on *rails.Configured, amount money.Amount) payment.Terms {
+func (in incomingReport) terms(on *rails.Configured, id string, amount money.Amount) payment.Terms {
 	tenantID, rail := on.Place.Tenant, on.Place.Rail
 	t := payment.Terms{
-		TransactionID: in.id(on), PayeeTenant: tenantID,
+		TransactionID: id, PayeeTenant: tenantID,
 		Payer: reportedParty(in.Payer), Amount: payment.Wire(amount), PayerRail: rail, Received: in.ProviderReference,
 	}
 	if in.Payee != nil {

@@ -95,11 +95,16 @@ type hub struct {
 type setup struct {
 	rail, tenant  string
 	notIdempotent bool
+	noIssuer      bool
 	args          []string
 }
 
 func start(t *testing.T, s setup) *hub {
-	a := &adapter{onSend: done, onQuery: none, capabilities: fmt.Sprintf(`{"operations":["payout","collect"],"idempotent":%t}`, !s.notIdempotent)}
+	a := &adapter{onSend: done, onQuery: none}
+	a.capabilities = fmt.Sprintf(`{"operations":["payout","collect"],"idempotent":%t,"issuer":"acme"}`, !s.notIdempotent)
+	if s.noIssuer {
+		a.capabilities = `{"operations":[]}`
+	}
 	tenants := fmt.Sprintf("[{id: greenbank, rails: [{id: acme, kind: http, url: %q, incomingKeys: [%q]%s}]%s}, bluebank]",
 		hubtest.NewServer(t, a).URL, incomingKey, s.rail, s.tenant)
 	h := startDev(t, append(s.args, "--hub.tenants", tenants)...)

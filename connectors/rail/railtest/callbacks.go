@@ -24,7 +24,7 @@ var callbackRules = []rule{
 var incomingRules = []rule{
 	{
 		"an incoming payment is reported under one reference",
-		"report the provider's receipt as providerReference, with the payer's type and the amount", reportsIncoming,
+		"report the provider's receipt as providerReference, with the payer's type and the amount, and declare an issuer", reportsIncoming,
 	},
 	{
 		"an incoming payment that the hub has not stored is not acknowledged",
@@ -197,6 +197,8 @@ func reportsIncoming(ctx context.Context, t trial) error {
 		}
 		in := reported[0]
 		switch {
+		case t.can.Issuer == "":
+			return errors.New("the capabilities name no issuer, so payhub would reject the report")
 		case !acknowledged:
 			return errors.New("the hub stored the payment, and the provider got an error")
 		case in.ProviderReference == "" || in.Payer.Type == "" || !in.Amount.IsPositive():

@@ -30,8 +30,11 @@ func (c *callingBack) post(address, body string) int {
 	return response.Code
 }
 
-func (*callingBack) Capabilities(context.Context) (rail.Capabilities, error) {
-	return rail.Capabilities{Operations: []rail.Kind{rail.Payout}}, nil
+func (c *callingBack) Capabilities(context.Context) (rail.Capabilities, error) {
+	if c.bug == "names no issuer" {
+		return rail.Capabilities{Operations: []rail.Kind{rail.Payout}}, nil
+	}
+	return rail.Capabilities{Operations: []rail.Kind{rail.Payout}, Issuer: "test"}, nil
 }
 
 func (c *callingBack) Send(_ context.Context, op rail.Operation) rail.Result {
@@ -86,6 +89,7 @@ func TestEachCheckOfCallbacksAndIncomingPaymentsFindsItsBug(t *testing.T) {
 		"numbers its callbacks":    {"payout: a late or repeated callback changes nothing"},
 		"believes any callback":    {"payout: a callback that contradicts the provider is not believed"},
 		"numbers its payments":     {"an incoming payment is reported under one reference"},
+		"names no issuer":          {"an incoming payment is reported under one reference"},
 		"acknowledges everything":  {"an incoming payment that the hub has not stored is not acknowledged"},
 	} {
 		synctest.Test(t, func(t *testing.T) {

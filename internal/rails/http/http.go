@@ -77,7 +77,7 @@ func New(o Options) (*Rail, error) {
 // Capabilities implements rail.Rail.
 func (r *Rail) Capabilities(ctx context.Context) (rail.Capabilities, error) {
 	can, err := r.capabilities.Get(ctx, r.readCapabilities)
-	return rail.Capabilities{Operations: can.Operations, Idempotent: can.Idempotent, Statement: can.Statement}, err
+	return rail.Capabilities{Operations: can.Operations, Idempotent: can.Idempotent, Statement: can.Statement, Issuer: can.Issuer}, err
 }
 
 func (r *Rail) readCapabilities(ctx context.Context) (capabilities, error) {

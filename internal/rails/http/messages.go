@@ -17,6 +17,7 @@ type capabilities struct {
 	PartyLookup bool        `json:"partyLookup"`
 	Balance     bool        `json:"balance"`
 	Statement   bool        `json:"statement"`
+	Issuer      string      `json:"issuer"`
 }
 
 // order is the contract's Operation.

@@ -169,6 +169,11 @@ components:
         partyLookup: {type: boolean, description: The adapter serves GET /parties.}
         balance: {type: boolean, description: The adapter serves GET /balance.}
         statement: {type: boolean, description: The adapter serves GET /statement.}
+        issuer:
+          type: string
+          description: >-
+            Names whoever gives incoming payments their references; required to report any. A tenant is credited once for each issuer
+            and reference, so the name must never change. Include the account if references are unique only within one.
     Party:
       type: object
       required: [partyIdType, partyIdentifier]

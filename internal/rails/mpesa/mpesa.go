@@ -107,7 +107,7 @@ func (s Settings) validate() error {
 
 // Capabilities implements rail.Rail. A prompt has no idempotency key, and how long Daraja remembers that of a payout is not documented.
 func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
-	can := rail.Capabilities{NeverNone: true, PollEvery: 30 * time.Second}
+	can := rail.Capabilities{NeverNone: true, PollEvery: 30 * time.Second, Issuer: "mpesa"} // receipts are unique across shortcodes
 	if r.settings.Initiator != "" {
 		can.Operations = append(can.Operations, rail.Payout)
 	}

@@ -59,9 +59,6 @@ func incoming(receipt, phone, account, amount scalar.Text) (rail.Incoming, error
 	return rail.Incoming{ProviderReference: string(receipt), Payer: payer, Account: string(account), Amount: arrived}, nil
 }
 
-// Issuer implements rail.Issuer: a receipt number is unique across all shortcodes.
-func (*Rail) Issuer() string { return "mpesa" }
-
 func readIncoming(request *http.Request) (rail.Incoming, error) {
 	var m struct{ TransID, MSISDN, BillRefNumber, TransAmount scalar.Text }
 	if err := json.NewDecoder(request.Body).Decode(&m); err != nil {

@@ -23,7 +23,7 @@ type Rail struct{}
 
 // Capabilities implements rail.Rail.
 func (Rail) Capabilities(context.Context) (rail.Capabilities, error) {
-	return rail.Capabilities{Operations: []rail.Kind{rail.Payout, rail.Collect}, Idempotent: true}, nil
+	return rail.Capabilities{Operations: []rail.Kind{rail.Payout, rail.Collect}, Idempotent: true, Issuer: "simulated"}, nil
 }
 
 // FindParty implements rail.PartyFinder.
