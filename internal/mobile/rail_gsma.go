@@ -14,7 +14,7 @@ func (r Rails) transfer(tenant, transactionID string) (Transfer, error) {
 	if !ok {
 		return Transfer{}, fmt.Errorf("tenant %q has no GSMA provider (set gsma.url in hub.tenants)", tenant)
 	}
-	return Transfer{Provider: provider, Engine: r.Engine, Tenant: tenant, TransactionID: transactionID}, nil
+	return Transfer{Provider: provider, Engine: r.Engine, Inbox: r.Inbox, Tenant: tenant, TransactionID: transactionID}, nil
 }
 
 // checkWallet serves contract.JobWalletCheck.
@@ -73,5 +73,5 @@ func (r Rails) WalletCallback(ctx context.Context, n gsma.Notification) error {
 	if err != nil {
 		return err
 	}
-	return r.deliver(ctx, t.Log(), contract.MessageWalletResult, t.Provider.Became(ctx, CorrelationID(n.TransactionID), "").Result)
+	return r.deliver(ctx, t.Log(), contract.MessageWalletResult, t.Became(ctx, "").Result)
 }

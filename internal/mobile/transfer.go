@@ -54,6 +54,7 @@ func CorrelationID(transactionID string) string { return shape.ID(transactionID,
 type Transfer struct {
 	Provider              Wallets
 	Engine                sendings.Engine
+	Inbox                 Inbox // nil opens no exception for another amount
 	Tenant, TransactionID string
 }
 
@@ -85,12 +86,13 @@ func (t Transfer) Send(ctx context.Context, instance int64, r gsma.TransferReque
 		return gsma.Answer{}, err
 	}
 	r.TransactionID, r.CorrelationID = t.TransactionID, CorrelationID(t.TransactionID)
+	_, _ = t.Engine.Claim(ctx, t.sentKey(r.Amount), instance) // without it, the result is compared with the payment's amount
 	answer, err := t.Provider.Transfer(ctx, r)
 	if err != nil {
 		return gsma.Answer{}, errors.Join(err, log.Void(ctx, number, instance))
 	}
 	if !answer.Declined {
-		return answer, nil
+		return t.checkAmount(ctx, answer), nil
 	}
 	if err := log.Refused(ctx, number, instance); err != nil {
 		return unreadable(err), nil
@@ -98,9 +100,14 @@ func (t Transfer) Send(ctx context.Context, instance int64, r gsma.TransferReque
 	return t.ifAllVoid(ctx, answer), nil
 }
 
+// Became returns what the provider says about the transfer. A success with another amount is an unknown outcome.
+func (t Transfer) Became(ctx context.Context, serverCorrelationID string) gsma.Answer {
+	return t.checkAmount(ctx, t.Provider.Became(ctx, CorrelationID(t.TransactionID), serverCorrelationID))
+}
+
 // Query returns the provider's result, or a rejection that the provider does not remember. None means that the transfer may be sent.
 func (t Transfer) Query(ctx context.Context, serverCorrelationID string) gsma.Answer {
-	answer := t.Provider.Became(ctx, CorrelationID(t.TransactionID), serverCorrelationID)
+	answer := t.Became(ctx, serverCorrelationID)
 	if answer.Outcome != contract.None {
 		return answer
 	}

@@ -215,6 +215,7 @@ func (p *Payment) applySignal(e Entry) error {
 	}
 	o.note(s.Notice)
 	if o.done() && !o.ByOperator {
+		reopenMismatch(o, e.At)
 		return nil
 	}
 	o.Unverified = true

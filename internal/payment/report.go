@@ -85,6 +85,7 @@ func (p *Payment) applyResult(o *Operation, r Result, delivery int32, auditing b
 	}
 	if r.Finding == FoundDone && !r.ByOperator {
 		p.resolve(o, Done, r.Outcome, now)
+		reopenMismatch(o, now) // the callback may have come during the query
 		return nil
 	}
 	if r.Finding == FoundResumed && o.Waiting() {
@@ -127,6 +128,16 @@ func dispute(o *Operation, now int64) {
 	o.Overdue, o.Disputed, o.Unverified, o.Decision, o.ByOperator = true, true, false, nil, false
 	o.Reason = "an operator decided done, but there is no trace of it there. " +
 		"Decide retry to send it, rejected to give it up, or done again if it was posted by hand"
+}
+
+// reopenMismatch puts an operation that a query has found done in doubt, if a callback has proved something else, such as another
+// amount. It becomes Pending and not Open, so that it is never sent again.
+func reopenMismatch(o *Operation, now int64) {
+	if o.Notice == nil || o.Notice.Finding != FoundOverdue {
+		return
+	}
+	o.State, o.Since, o.Overdue, o.Reason = Pending, now, true, o.Notice.Reason
+	o.ProviderReference = cmp.Or(o.Notice.ProviderReference, o.ProviderReference)
 }
 
 // progress applies news that does not resolve an operation.

@@ -3,6 +3,7 @@ package rails
 import (
 	"context"
 	"crypto/subtle"
+	"encoding/json"
 	"errors"
 	"io"
 	"log/slog"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/executor"
 	"github.com/payhub/payhub/internal/httpguard"
 	"github.com/payhub/payhub/internal/payment"
@@ -50,8 +52,10 @@ type Callbacks struct {
 	Engine Engine
 	// WithLegs returns the payment of an instance whose legs the hub executes, and nil for any other instance.
 	WithLegs func(sdk.InstanceView) *payment.Payment
-	Rails    Set
-	Log      *slog.Logger
+	// Receive stores a message in the inbox.
+	Receive func(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
+	Rails   Set
+	Log     *slog.Logger
 }
 
 // Register adds the route to a mux. Some providers call back with PUT.
@@ -109,10 +113,15 @@ func (c Callbacks) signal(ctx context.Context, r *http.Request) error {
 	}
 	notice := executor.Notice(o, proven)
 	isNews := o.IsNews(notice) && (proven.State != rail.Pending || o.ProviderReference == "" && proven.ProviderReference != "")
+	confirmed := o.State == payment.Done && !o.ByOperator
 	switch {
 	case notice != nil && !isNews:
 		return nil
-	case o.State == payment.Done && !o.ByOperator && proven.State != rail.Done:
+	case confirmed && proven.State == rail.Mismatch:
+		if err := c.openException(ctx, p, o, proven); err != nil {
+			return err
+		}
+	case confirmed && proven.State != rail.Done:
 		return nil
 	case isNews: // an operation has at most four notices
 	case o.Unresolved() && p.Signals >= maxSignalsWhilePolled:
@@ -122,6 +131,20 @@ func (c Callbacks) signal(ctx context.Context, r *http.Request) error {
 		return errTooManySignals
 	}
 	return appendSignal(ctx, c.Engine, owner, o, notice)
+}
+
+// messageOtherAmount is the name of a message that no flow waits for, so it goes to the exception queue.
+const messageOtherAmount = "rail.other-amount"
+
+// openException reports a callback that contradicts an operation for which money may have been posted already.
+func (c Callbacks) openException(ctx context.Context, p *payment.Payment, o *payment.Operation, proven rail.Result) error {
+	at := p.PlaceOf(o)
+	variables, _ := json.Marshal(map[string]string{"reason": proven.Reason, "providerReference": proven.ProviderReference}) // strings
+	_, err := c.Receive(ctx, contract.Inbound{
+		Tenant: at.Tenant, Channel: "rail", Source: at.Rail, Name: messageOtherAmount, Key: p.Terms.TransactionID,
+		ID: messageOtherAmount + " " + o.Reference, Variables: variables, Facts: contract.Facts{State: "another amount"},
+	})
+	return err
 }
 
 const maxCallbackBytes = 64 << 10

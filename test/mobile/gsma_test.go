@@ -2,11 +2,15 @@ package mobile
 
 import (
 	"fmt"
+	"io"
+	"net/http"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/connectors/gsma/gsmasim"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -89,6 +93,35 @@ func TestAPendingTransferKeepsItsHold(t *testing.T) {
 		w.await(id, "COMMITTED")
 		w.expect(1, 0)
 	})
+}
+
+func TestATransferOfAnotherAmountIsInDoubt(t *testing.T) {
+	for name, faults := range map[string][]gsmasim.Fault{"at once": nil, "later": {gsmasim.Pending}} {
+		hubtest.Run(t, name, func(t *testing.T) {
+			provider := gsmasim.New()
+			t.Cleanup(provider.Close)
+			provider.Open(dev.Payee, money.Amount{Currency: "USD"})
+			paysLess := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				body, _ := io.ReadAll(r.Body) // the simulator rejects a part of it
+				r.Body = io.NopCloser(strings.NewReader(strings.Replace(string(body), `"amount":"10`, `"amount":"9`, 1)))
+				provider.ServeHTTP(w, r)
+			})
+			w := wallets{start(t, paysLess, `gsma: {url: %q, callbackUrl: %q}`), provider}
+			id := w.pay(dev.Payee, faults...)
+			time.Sleep(20 * time.Second)
+			provider.Settle()
+			time.Sleep(5 * time.Minute)
+			if told := w.Show(id); told.Code() != "IN_DOUBT" {
+				t.Fatalf("the caller sees %s, and the wallet has %s", told.TransferState, provider.Balance(dev.Payee))
+			}
+			testkit.Contains(t, "gsma.other-amount", func() string { return w.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").Body })
+			w.decide(id, "done")
+			w.await(id, "COMMITTED")
+			if got := w.Money() + ", wallet " + provider.Balance(dev.Payee).Decimal(); got != "green 990.00 (held 0.00), blue 0.00, wallet 9.00" {
+				t.Error(got)
+			}
+		})
+	}
 }
 
 func TestAnOperatorEndsATransferThatTheProviderNeverGot(t *testing.T) {

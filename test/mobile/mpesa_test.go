@@ -138,6 +138,30 @@ func TestACallbackWithAnotherAmountIsAnException(t *testing.T) {
 	})
 }
 
+func TestAnOperatorMayAcceptAnotherAmount(t *testing.T) {
+	for name, delay := range map[string]time.Duration{"the callback is first": 0, "a poll has credited the payment": 3 * time.Minute} {
+		hubtest.Run(t, name, func(t *testing.T) {
+			s := startShop(t)
+			s.takesLess.Store(true)
+			s.callbackDelay.Store(int64(delay))
+			id := s.collect("4711")
+			if delay > 0 {
+				s.await(id, "COMMITTED")
+			}
+			time.Sleep(5 * time.Minute)
+			testkit.Contains(t, "mpesa.other-amount", func() string { return s.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").Body })
+			if told := s.Show(id); told.Code() != "IN_DOUBT" {
+				t.Fatalf("the caller sees %s", told.TransferState)
+			}
+			s.decide(id, "done")
+			s.await(id, "COMMITTED")
+			if balance, _ := s.books.System().Balance(t.Context(), "shop").Value(); balance.Ledger.Minor != 10_00 {
+				t.Errorf("the shop has %s", balance.Ledger)
+			}
+		})
+	}
+}
+
 // M-PESA does not repeat a callback, and here nothing else has the push's id.
 func TestACallbackThatCannotBeConfirmedAtOnceIsKept(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {

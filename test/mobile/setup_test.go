@@ -1,9 +1,12 @@
 package mobile
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
+	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"strings"
@@ -23,18 +26,30 @@ type hub struct {
 	*dev.Process
 	t        *testing.T
 	payments int
+	// callbackDelay is how long callbacks take to reach the hub.
+	callbackDelay atomic.Int64
 }
 
 // start runs a hub. settings has the verbs for the provider's URL and the callback URL.
 func start(t *testing.T, provider http.Handler, settings string) *hub {
 	var inside atomic.Pointer[url.URL] // the hub's port is not known when the provider is configured
+	h := &hub{t: t}
 	callbacks := hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		httputil.NewSingleHostReverseProxy(inside.Load()).ServeHTTP(w, r)
+		proxy := httputil.NewSingleHostReverseProxy(inside.Load())
+		delay := time.Duration(h.callbackDelay.Load())
+		if delay == 0 {
+			proxy.ServeHTTP(w, r)
+			return
+		}
+		body, _ := io.ReadAll(r.Body) // the hub rejects a part of it
+		late := r.Clone(t.Context())
+		late.Body = io.NopCloser(bytes.NewReader(body))
+		time.AfterFunc(delay, func() { proxy.ServeHTTP(httptest.NewRecorder(), late) })
 	}))
 	api := hubtest.NewServer(t, provider)
 	t.Cleanup(callbacks.Close)
 	t.Cleanup(api.Close)
-	h := &hub{t: t, Process: dev.Start(t, "", "--hub.tenants", "[{id: greenbank, "+fmt.Sprintf(settings, api.URL, callbacks.URL)+"}, bluebank]")}
+	h.Process = dev.Start(t, "", "--hub.tenants", "[{id: greenbank, "+fmt.Sprintf(settings, api.URL, callbacks.URL)+"}, bluebank]")
 	inside.Store(&url.URL{Scheme: "http", Host: h.Addresses.HTTP})
 	return h
 }

@@ -60,7 +60,7 @@ func (c Connector) Became(ctx context.Context, tenant, transactionID string) con
 }
 
 func (c Connector) transfer(p Provider, tenant, transactionID string) mobile.Transfer {
-	return mobile.Transfer{Provider: p, Engine: c.Engine, Tenant: tenant, TransactionID: transactionID}
+	return mobile.Transfer{Provider: p, Engine: c.Engine, Inbox: c.Inbox, Tenant: tenant, TransactionID: transactionID}
 }
 
 // tell publishes transferResponse when an answer is final; done says that it was.
@@ -98,7 +98,7 @@ func (c Connector) Take(ctx context.Context, n gsma.Notification) error {
 	if err != nil {
 		return err
 	}
-	done, err := c.tell(ctx, n.Tenant, n.TransactionID, p.Became(ctx, CorrelationID(n.TransactionID), ""))
+	done, err := c.tell(ctx, n.Tenant, n.TransactionID, c.transfer(p, n.Tenant, n.TransactionID).Became(ctx, ""))
 	if err == nil && !done {
 		err = ErrNotOver
 	}
