@@ -109,7 +109,7 @@ func (t task[In]) said(what delivery, err error, result contract.SchemeResult) s
 		result.Result, result.SchemeCode = why.Result, why.SchemeCode
 		return sdk.Done(answer{Result: result})
 	}
-	if t.job.Retries > 1 {
+	if t.job.Retries > 1 || sdk.IsBusy(err) {
 		return sdk.NotSent[answer](err)
 	}
 	// An earlier attempt may have arrived, whatever became of this one.

@@ -39,8 +39,8 @@ type Options struct {
 	// SignKey signs what is sent; nil signs nothing. VerifyKeys are the others' keys; nil verifies nothing.
 	SignKey    crypto.Signer
 	VerifyKeys jws.Keys
-	// CurrentSignKey replaces SignKey with a key that rotates. It is called for every message.
-	CurrentSignKey func() crypto.Signer
+	// Signing replaces SignKey with a key that rotates. It is called for every message.
+	Signing func() jws.Signing
 	// RefreshKeys updates VerifyKeys before a signature is rejected. It may be nil.
 	RefreshKeys func(context.Context) error
 	// TLS is for connections to the hub; nil is the system's default.

@@ -158,7 +158,7 @@ func (n negotiation) run(ctx context.Context) (response quoteResponse, wait time
 		return response, 0, rail.Result{State: rail.Done}
 	case sent && left > 0:
 		return response, left, rail.Result{State: rail.Pending}
-	case request.Sent >= maxQuoteRequests:
+	case request.Sent >= maxQuoteRequests && !signingOf(n.Participant).Recent:
 		return response, 0, rail.Result{State: rail.Rejected, Code: contract.CodeTimeout, Reason: "no quote came in time"}
 	}
 	what, err := n.request(ctx, id)

@@ -65,9 +65,9 @@ func (p *Participant) send(ctx context.Context, m message) (delivery, error) {
 	candidates := candidateVersions(p, m)
 	m.version, _ = p.versions.choose(m.resource, candidates, p.Now())
 	for {
-		d, err := p.sendOnce(ctx, m, uri, body)
+		d, err := sendSigned(ctx, p, m, uri, body)
 		if errors.Is(err, errUnauthorized) { // the token may have ended before its time
-			d, err = p.sendOnce(ctx, m, uri, body)
+			d, err = sendSigned(ctx, p, m, uri, body)
 		}
 		var unacceptable errUnacceptable
 		if !errors.As(err, &unacceptable) {
@@ -89,7 +89,7 @@ func (p *Participant) send(ctx context.Context, m message) (delivery, error) {
 
 var errUnauthorized = errors.New("the hub does not accept our credentials (401)")
 
-func (p *Participant) sendOnce(ctx context.Context, m message, uri string, body []byte) (delivery, error) {
+func (p *Participant) sendOnce(ctx context.Context, m message, uri string, body []byte, key crypto.Signer) (delivery, error) {
 	var written atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { written.Store(true) }})
 	r, err := http.NewRequestWithContext(ctx, m.method, p.hub+uri, bytes.NewReader(body))
@@ -107,7 +107,7 @@ func (p *Participant) sendOnce(ctx context.Context, m message, uri string, body 
 	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
-	if key := signKey(p); key != nil && jws.MustSign(m.method) {
+	if key != nil {
 		path, _, _ := strings.Cut(uri, "?")
 		if err := jws.Sign(key, m.method, path, r.Header, body); err != nil {
 			return notSent, err
@@ -128,13 +128,6 @@ func (p *Participant) sendOnce(ctx context.Context, m message, uri string, body 
 		return notSent, errUnauthorized
 	}
 	return judge(m, answer, text)
-}
-
-func signKey(p *Participant) crypto.Signer {
-	if p.CurrentSignKey != nil {
-		return p.CurrentSignKey()
-	}
-	return p.SignKey
 }
 
 // judge says what the hub's status means (API Table 4).

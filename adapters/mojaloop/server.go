@@ -126,6 +126,10 @@ func handleRequest(s *Server, r *http.Request) *fspiop.Error {
 	if problem != nil {
 		return problem
 	}
+	if rejectsNewKey(s, received) {
+		s.Log.Info("a peer does not have our new signing key yet", "resource", received.Resource)
+		return nil
+	}
 	if s.legs != nil {
 		return s.legs.dispatch(received, do)
 	}

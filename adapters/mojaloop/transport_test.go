@@ -54,7 +54,7 @@ func TestTheSigningKeyRotates(t *testing.T) {
 		t.Fatal(err)
 	}
 	h := newHub(t)
-	p := newParticipant(t, h, func(o *Options) { o.CurrentSignKey = file.Key })
+	p := newParticipant(t, h, func(o *Options) { o.Signing = file.Signing })
 	for i, step := range []struct {
 		text []byte
 		want crypto.Signer

@@ -52,6 +52,21 @@ tests:
               runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#debitcapreached
       - {eval_time: 30m, alertname: DebitCapReached}
 
+  - name: a signing key that cannot be checked fires after fifteen minutes
+    interval: 1m
+    input_series:
+      - {series: 'payhub_mojaloop_signing_key_failing{tenant="greenbank", instance="a"}', values: '0x5 1x30'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: SigningKeyFails}
+      - eval_time: 25m
+        alertname: SigningKeyFails
+        exp_alerts:
+          - exp_labels: {tenant: greenbank, instance: a, severity: warning}
+            exp_annotations:
+              summary: a cannot check or rotate the JWS key of greenbank
+              description: If the scheme has another key than the node, peers reject its messages.
+              runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#signingkeyfails
+
   - name: a partition is without a leader only when no node leads it
     interval: 1m
     input_series:

@@ -101,6 +101,15 @@ groups:
           summary: '{{ $labels.tenant }} has reached its net debit cap at the Mojaloop scheme'
           description: 'The switch rejects outgoing payments until the position is settled or funded.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#debitcapreached
+      - alert: SigningKeyFails
+        expr: 'payhub_mojaloop_signing_key_failing > 0'
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} cannot check or rotate the JWS key of {{ $labels.tenant }}'
+          description: 'If the scheme has another key than the node, peers reject its messages.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#signingkeyfails
   - name: payhub-engine
     rules:
       - alert: IncidentsOpen

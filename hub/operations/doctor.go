@@ -10,6 +10,20 @@ type Diagnosis struct {
 	NodeID int `json:"nodeId"`
 	// Findings has the errors first. It is empty if the installation is fit for production.
 	Findings []DoctorFinding `json:"findings"`
+	// Expiries are the certificates and keys that the node knows, the first to expire first.
+	Expiries []Expiry `json:"expiries,omitempty"`
+}
+
+// Expiry is the lifetime of a certificate or a key. Times are in ms since the epoch, and 0 if there is none.
+type Expiry struct {
+	// Kind is certificate, peerCertificate, apiKey, signingKey or peerKey.
+	Kind      string `json:"kind"`
+	Name      string `json:"name"`
+	CreatedAt int64  `json:"createdAt,omitempty"`
+	// ExpiresAt is the next rotation for a signingKey.
+	ExpiresAt int64 `json:"expiresAt,omitempty"`
+	// Failing is true if the key cannot be checked or rotated. A finding has the cause.
+	Failing bool `json:"failing,omitempty"`
 }
 
 // DoctorFinding is one problem with its fix.

@@ -2393,6 +2393,18 @@ components:
       properties:
         nodeId: {type: integer, description: "the node whose configuration and files were checked"}
         findings: {type: array, description: "errors first", items: {type: object, required: [check, level, problem, fix], properties: {check: {type: string}, level: {type: string, enum: [error, warning]}, problem: {type: string}, fix: {type: string}}}}
+        expiries:
+          type: array
+          description: "certificates and keys, the first to expire first; a signingKey expires at its next rotation"
+          items:
+            type: object
+            required: [kind, name]
+            properties:
+              kind: {type: string, enum: [certificate, peerCertificate, apiKey, signingKey, peerKey]}
+              name: {type: string}
+              createdAt: {$ref: "#/components/schemas/Time"}
+              expiresAt: {$ref: "#/components/schemas/Time"}
+              failing: {type: boolean, description: "the key cannot be checked or rotated"}
     JobType: {type: object, required: [type, open, leased, failed, workers], properties: {type: {type: string}, open: {type: integer}, leased: {type: integer}, failed: {type: integer}, oldestAt: {type: integer}, workers: {type: array, items: {type: object}}}}
     Incident:
       type: object

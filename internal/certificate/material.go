@@ -15,6 +15,8 @@ type material struct {
 	chain []*x509.Certificate
 	leaf  *x509.Certificate // nil without a certificate of one's own
 	roots *x509.CertPool    // nil without a file of authorities
+	// rootsEnd is the earliest expiry in that file.
+	rootsEnd time.Time
 }
 
 // describe gives attributes for a line of the log.
@@ -74,6 +76,9 @@ func (s *Source) parseAuthorities(m *material, file []byte) error {
 	usable, now := false, s.now()
 	for _, a := range authorities {
 		m.roots.AddCert(a)
+		if m.rootsEnd.IsZero() || a.NotAfter.Before(m.rootsEnd) {
+			m.rootsEnd = a.NotAfter
+		}
 		usable = usable || a.IsCA && now.Before(a.NotAfter) && now.After(a.NotBefore)
 	}
 	if !usable {

@@ -213,6 +213,8 @@ type Status struct {
 	Subject, Serial string
 	// NotAfter is when the certificate in force expires; zero when the source has none.
 	NotAfter time.Time
+	// AuthorityNotAfter is when the first of its authorities expires; zero when it has none.
+	AuthorityNotAfter time.Time
 	// Loaded is when the files in force were read.
 	Loaded time.Time
 	// Reloads counts how often new files were taken since Open.
@@ -228,6 +230,7 @@ func (s *Source) Status() Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	status := Status{File: s.cert, Loaded: s.loaded, Reloads: s.reloads, Refused: s.refused, Problem: s.problem}
+	status.AuthorityNotAfter = s.current.Load().rootsEnd
 	if leaf := s.current.Load().leaf; leaf != nil {
 		status.Subject, status.Serial, status.NotAfter = leaf.Subject.String(), leaf.SerialNumber.Text(16), leaf.NotAfter
 	}

@@ -1,5 +1,7 @@
 package config
 
+import "time"
+
 // FormatISO20022 is the value of mojaloop.format for a scheme that uses ISO 20022 messages.
 const FormatISO20022 = "iso20022"
 
@@ -12,6 +14,23 @@ func (m Mojaloop) validateFormat(tenant string, refuse func(key, format string, 
 	}
 	if m.ILP != "" && m.ILP != "v4" {
 		refuse("hub.tenants", "has a tenant %q with mojaloop.ilp %s, and ISO 20022 needs v4: remove the setting", tenant, m.ILP)
+	}
+}
+
+func (m Mojaloop) validateRotation(tenant string, refuse func(key, format string, args ...any)) {
+	const maxDays = 3650
+	c := m.ConnectionManager
+	if c.RotateDays < 0 || c.RotateDays > maxDays {
+		refuse("hub.tenants", "has a tenant %q whose mojaloop.connectionManager.rotateDays is not from 0 to %d", tenant, maxDays)
+	}
+	if c.RotateDays > 0 && (c.URL == "" || m.SignKey == "") {
+		refuse("hub.tenants", "has a tenant %q that rotates its key without mojaloop.signKey or mojaloop.connectionManager.url", tenant)
+	}
+	if c.RotateAt < 0 || c.RotateAt >= 24*time.Hour || c.RotateAt%time.Second != 0 {
+		refuse("hub.tenants", "has a tenant %q whose mojaloop.connectionManager.rotateAt is not whole seconds below 24h", tenant)
+	}
+	if c.Propagation < 0 || c.Propagation > time.Hour {
+		refuse("hub.tenants", "has a tenant %q whose mojaloop.connectionManager.propagation is not from 0 to 1h", tenant)
 	}
 }
 

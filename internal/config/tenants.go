@@ -253,6 +253,12 @@ type ConnectionManager struct {
 	OAuth OAuth `koanf:"oauth"`
 	// TLS is the client certificate for it, and its CA.
 	TLS Certificates `koanf:"tls"`
+	// RotateDays is the age in days at which the hub replaces its signing key with one derived from signKey; 0 is never.
+	RotateDays int `koanf:"rotateDays"`
+	// RotateAt is the time of day of a rotation, after midnight UTC, e.g. 2h30m. Outgoing payments wait for about two minutes then.
+	RotateAt time.Duration `koanf:"rotateAt"`
+	// Propagation is the time that the other participants need to learn a new key; 0 is 90 s.
+	Propagation time.Duration `koanf:"propagation"`
 }
 
 // GSMA is a mobile money provider with the GSMA Mobile Money API.
@@ -335,6 +341,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("mojaloop.flows", t.Mojaloop.Flows, "payhub", "phee")
 		choice("mojaloop.ilp", t.Mojaloop.ILP, "v1", "v4")
 		t.Mojaloop.validateProviders(t.ID, refuse)
+		t.Mojaloop.validateRotation(t.ID, refuse)
 		choice("callbacks.method", t.Callbacks.Method, "POST", "PUT")
 		choice("signature.mode", t.Signature.Mode, "off", "phee-v1", "jws")
 		t.Reconciliation.validate(t.ID, refuse)

@@ -43,6 +43,8 @@ type Facts struct {
 	Certificates []Certificate
 	Keys         []Key
 	Ledgers      []Ledger
+	// Learned are the certificates and keys that are in no file of the node.
+	Learned []Expiry
 	// Backup is nil if this node has not listed the backups.
 	Backup          *Backup
 	Reconciliations []Reconciliation
@@ -100,7 +102,7 @@ func (e *examination) find(check, level, fix, format string, args ...any) {
 func Examine(f Facts) []Finding {
 	e := &examination{Facts: f, findings: slices.Clone(f.Reported)}
 	for _, check := range []func(){
-		e.access, e.approvals, e.keys, e.certificates, e.masking, e.outbound,
+		e.access, e.approvals, e.keys, e.certificates, e.learned, e.masking, e.outbound,
 		e.cluster, e.exporters, e.backups, e.ledgers, e.tenants, e.reconciliations,
 	} {
 		check()

@@ -11,6 +11,8 @@ import (
 const (
 	certificateNotice = 30 * 24 * time.Hour
 	keyNotice         = 14 * 24 * time.Hour
+	// peerNotice is shorter, because automatic renewals happen 30 days before the expiry.
+	peerNotice = 14 * 24 * time.Hour
 )
 
 func (e *examination) access() {

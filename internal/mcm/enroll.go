@@ -168,6 +168,15 @@ func (e *enrolment) signingKey(ctx context.Context, _ *Step) error {
 	if err != nil {
 		return err
 	}
+	var published entry
+	if err := e.get(ctx, e.base+"/jwscerts", &published); err != nil {
+		return err
+	}
+	if published.PublicKey != "" && !published.isOf(key) {
+		if _, err := privateKeyOf(published, key, e.FSPID); err == nil { // a running hub has rotated it
+			return nil
+		}
+	}
 	public, err := jws.MarshalPublicKey(key.Public())
 	if err != nil {
 		return err

@@ -1,4 +1,5 @@
-// Package mcm is a client of Mojaloop's Connection Manager. Enroll onboards a DFSP, and Follow tracks the participants' JWS keys.
+// Package mcm is a client of Mojaloop's Connection Manager. Enroll onboards a DFSP, Follow tracks the participants' JWS keys,
+// and [OwnKey] rotates the DFSP's own.
 //
 // Each node reads the keys itself and stores nothing. A participant signs with a new key as soon as it has uploaded it, so polling alone
 // would reject its first messages. The caller therefore calls Refresh when a signature does not verify, and then verifies once more.
@@ -8,6 +9,7 @@ import (
 	"context"
 	"crypto"
 	"log/slog"
+	"maps"
 	"net/http"
 	"slices"
 	"sync"
@@ -54,7 +56,7 @@ type Peers struct {
 type peer struct {
 	pem               string
 	current, previous []crypto.PublicKey
-	replaced          time.Time
+	created, replaced time.Time
 }
 
 // read is one request for the list. err is set before done is closed.
@@ -148,10 +150,45 @@ func (p *Peers) awaitTurn() {
 	p.mu.Unlock()
 }
 
-// entry is an element of GET /dfsps/jwscerts.
+// entry is a participant's JWS key at the Connection Manager.
 type entry struct {
-	DFSPID    string `json:"dfspId"`
+	DFSPID    string `json:"dfspId,omitempty"`
 	PublicKey string `json:"publicKey"`
+	// CreatedAt is in seconds since 1970. The Connection Manager returns whatever a participant has uploaded.
+	CreatedAt any `json:"createdAt,omitempty"`
+}
+
+// created is the start of 1970 for an entry without a valid time.
+func (e entry) created() time.Time {
+	const year9999 = 253370764800
+	seconds, _ := e.CreatedAt.(float64)
+	if seconds < 0 || seconds > year9999 {
+		seconds = 0
+	}
+	return time.Unix(int64(seconds), 0).UTC()
+}
+
+// PeerKey describes a participant's key.
+type PeerKey struct {
+	FSPID string
+	// Created is zero if the participant has not given it. Expires is zero unless the key is in a certificate.
+	Created, Expires time.Time
+}
+
+// List returns the keys of the last read, in the order of their participants' names.
+func (p *Peers) List() []PeerKey {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	var list []PeerKey
+	for _, id := range slices.Sorted(maps.Keys(p.peers)) {
+		known := p.peers[id]
+		key := PeerKey{FSPID: id, Expires: expiryOf(known.pem)}
+		if known.created.Unix() > 0 {
+			key.Created = known.created
+		}
+		list = append(list, key)
+	}
+	return list
 }
 
 func (p *Peers) load() error {
@@ -176,6 +213,7 @@ func (p *Peers) load() error {
 			}
 			known = peer{pem: e.PublicKey, current: keys, previous: known.current, replaced: p.options.Now()}
 		}
+		known.created = e.created()
 		peers[e.DFSPID] = known
 	}
 	p.peers = peers

@@ -61,10 +61,10 @@ func TestPeersFollowTheConnectionManager(t *testing.T) {
 		after time.Duration
 		want  []crypto.PublicKey
 	}{
-		{"another's key is unusable", &[]entry{{"pink", "text"}, {"green", firstText}}, 0, []crypto.PublicKey{first}},
+		{"another's key is unusable", &[]entry{{"pink", "text", "yesterday"}, {"green", firstText, 1}}, 0, []crypto.PublicKey{first}},
 		{"an outage", nil, 0, []crypto.PublicKey{first}},
-		{"a rotation", &[]entry{{"green", secondText}}, 0, []crypto.PublicKey{second, first}},
-		{"the end of the overlap", &[]entry{{"green", secondText}, {"green", firstText}}, overlap, []crypto.PublicKey{second}},
+		{"a rotation", &[]entry{{"green", secondText, 2}}, 0, []crypto.PublicKey{second, first}},
+		{"the end of the overlap", &[]entry{{"green", secondText, 2}, {"green", firstText, 1}}, overlap, []crypto.PublicKey{second}},
 		{"a removal", &[]entry{}, 0, nil},
 	} {
 		list.Store(step.list)

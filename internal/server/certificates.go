@@ -2,6 +2,7 @@ package server
 
 import (
 	"crypto/tls"
+	"time"
 
 	"github.com/payhub/payhub/internal/certificate"
 	"github.com/payhub/payhub/internal/config"
@@ -23,7 +24,7 @@ func openCertificates(n *node, key string, files config.Certificates) (*certific
 	if err != nil {
 		return nil, failed("start", key+".security: "+err.Error(), "")
 	}
-	n.telemetry.Metrics.MustRegister(telemetry.CertificateMetric(source, key))
+	reportCertificates(n, key, source)
 	return source, nil
 }
 
@@ -37,10 +38,26 @@ func clientTLS(n *node, use, host string, files config.Certificates) (*tls.Confi
 	if err != nil {
 		return nil, err
 	}
-	if files.Cert != "" {
-		_ = n.telemetry.Metrics.Register(telemetry.CertificateMetric(source, use)) // a duplicate if two parts call the same host
+	reportCertificates(n, use, source)
+	security := source.HTTP(host)
+	verify, saw := security.VerifyConnection, watchPeerCertificate(n, use)
+	security.VerifyConnection = func(state tls.ConnectionState) error {
+		err := verify(state)
+		if err == nil {
+			saw(&state)
+		}
+		return err
 	}
-	return source.HTTP(host), nil
+	return security, nil
+}
+
+// reportCertificates registers the metrics of a source's certificate and CA. They are duplicates if two parts call the same host.
+func reportCertificates(n *node, use string, source *certificate.Source) {
+	if n.telemetry == nil { // a check of the configuration has none
+		return
+	}
+	_ = n.telemetry.Metrics.Register(telemetry.ExpiryMetric(use, func() time.Time { return source.Status().NotAfter }))
+	_ = n.telemetry.Metrics.Register(telemetry.ExpiryMetric("CA of "+use, func() time.Time { return source.Status().AuthorityNotAfter }))
 }
 
 // thirdPartyTLS configures a listener for schemes and providers, many of which have nothing newer than TLS 1.2.

@@ -21,6 +21,7 @@ import (
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth/guard"
+	"github.com/payhub/payhub/internal/config"
 	"github.com/payhub/payhub/internal/doctor"
 )
 
@@ -54,7 +55,7 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	// Each reader sets fields of its own.
 	readers := map[string]func(context.Context, *doctor.Facts) error{
 		"exporters": x.readExporters, "certificates": x.readCertificates, "api-keys": x.readKeys, "backup": x.readBackups,
-		"ledger": x.readLedgers, "reconciliation": x.readReconciliations,
+		"ledger": x.readLedgers, "reconciliation": x.readReconciliations, "scheme-keys": x.readLearned,
 	}
 	checks := slices.Sorted(maps.Keys(readers))
 	errs := make([]error, len(checks))
@@ -75,7 +76,17 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	for _, finding := range doctor.Examine(f) {
 		diagnosis.Findings = append(diagnosis.Findings, operations.DoctorFinding(finding))
 	}
+	for _, e := range doctor.Expiries(f) {
+		diagnosis.Expiries = append(diagnosis.Expiries, operations.Expiry{
+			Kind: e.Kind, Name: e.Name, CreatedAt: max(e.Created.UnixMilli(), 0), ExpiresAt: max(e.Expires.UnixMilli(), 0), Failing: e.Problem != nil,
+		})
+	}
 	return diagnosis
+}
+
+func (x examiner) readLearned(ctx context.Context, f *doctor.Facts) error {
+	f.Learned = x.expiries.read(ctx)
+	return nil
 }
 
 // readNode adds what the cluster and this node report about themselves.
@@ -136,7 +147,12 @@ func (x examiner) readCertificates(_ context.Context, f *doctor.Facts) error {
 		"gateway.security.cert": x.Gateway.Security.Cert, "gateway.security.ca": x.Gateway.Security.CA,
 		"node.security.cert": x.Node.Security.Cert, "node.security.ca": x.Node.Security.CA,
 		"hub.security.cert": x.Hub.Security.Cert, "scheme.security.cert": x.Scheme.Security.Cert,
-		"callbacks.security.cert": x.Callbacks.Security.Cert,
+		"callbacks.security.cert": x.Callbacks.Security.Cert, "scheme.security.ca": x.Scheme.Security.CA,
+	}
+	for _, t := range x.Hub.Tenants {
+		for key, tls := range map[string]config.Certificates{"tls": t.Mojaloop.TLS, "connectionManager.tls": t.Mojaloop.ConnectionManager.TLS} {
+			files["mojaloop."+key+".cert of "+t.ID], files["mojaloop."+key+".ca of "+t.ID] = tls.Cert, tls.CA
+		}
 	}
 	for _, setting := range slices.Sorted(maps.Keys(files)) {
 		if files[setting] == "" {

@@ -14,21 +14,16 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
-	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/config"
 	"github.com/payhub/payhub/internal/httpguard"
 )
-
-// keyFolderPoll is how often the signing key and the folder of the other participants' keys are read.
-const keyFolderPoll = 10 * time.Second
 
 // openMojaloop serves the tenants of the scheme mojaloop. The switch calls them at scheme.listen, below /fspiop/{tenant}/, and also at
 // the root if there is only one.
@@ -76,6 +71,11 @@ func serveScheme(n *node, l *listeners, handler http.Handler) error {
 			return err
 		}
 		security = thirdPartyTLS(source, tls.RequireAndVerifyClientCert)
+		served, saw := handler, watchPeerCertificate(n, "caller of scheme.listen")
+		handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			saw(r.TLS)
+			served.ServeHTTP(w, r)
+		})
 		if len(s.Names) > 0 {
 			handler = onlyNamed("scheme.security.names", s.Names, handler)
 		}
@@ -133,19 +133,7 @@ func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
 	if o.Secret, err = fulfilmentSecret(n, t.ID, m.Secret); err != nil {
 		return nil, err
 	}
-	if m.SignKey != "" {
-		file, err := jws.OpenKeyFile(m.SignKey, keyFolderPoll, time.Now, n.log.With("tenant", t.ID))
-		if err != nil {
-			return nil, fmt.Errorf("mojaloop.signKey: %w", err)
-		}
-		o.CurrentSignKey = file.Key
-	}
-	if m.VerifyKeys != "" {
-		if o.VerifyKeys, err = jws.OpenFolder(m.VerifyKeys, keyFolderPoll, time.Now); err != nil {
-			return nil, fmt.Errorf("mojaloop.verifyKeys: %w", err)
-		}
-	}
-	if err := followPeerKeys(n, t, &o); err != nil {
+	if err := openKeys(n, t, &o); err != nil {
 		return nil, err
 	}
 	hub, err := url.Parse(m.Hub)

@@ -56,6 +56,9 @@ func TestAHubThatWantsACertificateGetsTheTenants(t *testing.T) {
 	}
 	authority.Issue(t, certificatetest.Options{Name: "greenbank 2027"}).Write(t, folder, authority)
 	testkit.Contains(t, "greenbank 2027", called)
+	if seen := h.expiries.read(t.Context()); len(seen) != 1 || !seen[0].Expires.Equal(shown.Leaf.NotAfter) {
+		t.Errorf("the switch's certificate is listed as %+v", seen)
+	}
 
 	greenbank.Mojaloop.TLS.CA = filepath.Join(folder, "somebody.crt")
 	certificatetest.Replace(t, greenbank.Mojaloop.TLS.CA, certificatetest.NewAuthority(t, "somebody").PEM())

@@ -55,6 +55,7 @@ type node struct {
 	telemetry *telemetry.Telemetry
 	// devActuator is nil outside `payhub dev`.
 	devActuator *devActuator
+	expiries    expiries
 }
 
 // process has the parts that exist before those of the roles start, because the management listener reports on them.

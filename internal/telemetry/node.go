@@ -7,7 +7,6 @@ import (
 	"github.com/payhub/payhub/engine/export"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/raftlog"
-	"github.com/payhub/payhub/internal/certificate"
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -48,12 +47,16 @@ func backupMetric(engine *enginenode.Node) prometheus.Collector {
 	})
 }
 
-// CertificateMetric reports when the current certificate of a source expires.
-func CertificateMetric(source *certificate.Source, use string) prometheus.Collector {
-	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "payhub_certificate_expiry_timestamp_seconds", Help: "When a certificate in force expires, in seconds since 1970.",
-		ConstLabels: prometheus.Labels{"use": use},
-	}, func() float64 { return float64(source.Status().NotAfter.Unix()) })
+// ExpiryMetric reports when a certificate expires. It has no sample while notAfter returns zero.
+func ExpiryMetric(use string, notAfter func() time.Time) prometheus.Collector {
+	return newCollector("", prometheus.Labels{"use": use}, []metric{{
+		"payhub_certificate_expiry_timestamp_seconds", "When a certificate in force expires, in seconds since 1970.", prometheus.GaugeValue,
+	}}, func() []sample {
+		if at := notAfter(); !at.IsZero() {
+			return []sample{{"", []float64{float64(at.Unix())}}}
+		}
+		return nil
+	})
 }
 
 // exporterLag is the age of the oldest unacknowledged record, in seconds.

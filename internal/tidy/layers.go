@@ -73,7 +73,7 @@ var layers = []layer{
 	{"flows/late", []string{"connectors/sdk", "flows/contract", "internal/legacy"}},
 	{"flows", []string{"flows/contract"}},
 	{"internal/iso20022", []string{"adapters/mojaloop/fspiop", "adapters/mojaloop/ilp", "internal/schemeid"}},
-	{"internal/mcm", []string{"adapters/mojaloop/jws", "internal/atomicfile", "internal/oauth"}},
+	{"internal/mcm", []string{"adapters/mojaloop/jws", "internal/atomicfile", "internal/libcrypto", "internal/oauth"}},
 	{"internal/schemeid", nil},
 	{"adapters", []string{
 		"internal/iso20022", "internal/schemeid", "internal/admitted", "internal/amscall", "internal/payment", "connectors/sdk",

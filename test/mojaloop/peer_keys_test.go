@@ -20,7 +20,11 @@ func TestKeysComeFromTheConnectionManager(t *testing.T) {
 
 func testKeysComeFromTheConnectionManager(t *testing.T) {
 	var current atomic.Pointer[scheme]
-	manager := hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	manager := hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/dfsps/jwscerts" {
+			http.NotFound(w, r)
+			return
+		}
 		var list []map[string]string
 		for _, id := range []string{"switch", dev.PayerBank, dev.PayeeBank} {
 			text, _ := jws.MarshalPublicKey(current.Load().hub.Keys().Keys(id)[0])

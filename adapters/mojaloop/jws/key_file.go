@@ -55,6 +55,9 @@ func (f *KeyFile) Key() crypto.Signer {
 	return f.key
 }
 
+// Signing signs with the current key alone.
+func (f *KeyFile) Signing() Signing { return Signing{Key: f.Key()} }
+
 func (f *KeyFile) read() (changed bool, err error) {
 	text, err := os.ReadFile(f.path)
 	if err != nil {

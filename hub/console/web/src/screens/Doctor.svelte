@@ -3,6 +3,7 @@
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Empty from '../parts/Empty.svelte';
+  import Expiries from '../parts/Expiries.svelte';
   import { t } from '../texts/index.svelte';
 
   const found = load(diagnosis, () => false, 60_000);
@@ -24,6 +25,7 @@
           <Empty title={t('doctor.none')} />
         {/each}
       </section>
+      {#if d.expiries}<Expiries list={d.expiries} />{/if}
       <p class="soft small">{t('payment.command')} <code>payhub doctor</code></p>
     </div>
   {/snippet}
