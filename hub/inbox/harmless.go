@@ -19,7 +19,7 @@ func harmless(ctx context.Context, w *work, owner *owner) (string, error) {
 		return "a late response to a party lookup moves no money", nil
 	}
 	if owner == nil {
-		return "", nil
+		return expiredUnseen(w), nil
 	}
 	switch w.m.Name {
 	case contract.MessageQuotes, contract.MessageFXQuotes:
@@ -32,12 +32,32 @@ func harmless(ctx context.Context, w *work, owner *owner) (string, error) {
 	return "", nil
 }
 
-// agreesWithPayment is harmless for a callback about a transfer.
-func agreesWithPayment(ctx context.Context, w *work, owner *owner) (string, error) {
+// expiredUnseen is harmless for a callback without a payment. The switch offers a transfer only once, and reports its expiry also to
+// a payee that was unreachable then.
+func expiredUnseen(w *work) string {
+	const transferExpired = "3303"
+	answer, readable := schemeAnswer(w)
+	if !readable || w.m.Name != contract.MessageTransfers || answer.SchemeCode != transferExpired {
+		return ""
+	}
+	if len(w.s.Silent) > 0 { // a peer that has not responded may have the payment
+		return ""
+	}
+	return "it reports the expiry of a transfer that never arrived"
+}
+
+func schemeAnswer(w *work) (answer contract.SchemeAnswer, readable bool) {
 	var said struct {
 		Answer contract.SchemeAnswer `json:"answer"`
 	}
-	if json.Unmarshal(w.m.Variables, &said) != nil {
+	err := json.Unmarshal(w.m.Variables, &said)
+	return said.Answer, err == nil
+}
+
+// agreesWithPayment is harmless for a callback about a transfer.
+func agreesWithPayment(ctx context.Context, w *work, owner *owner) (string, error) {
+	answer, readable := schemeAnswer(w)
+	if !readable {
 		return "", nil
 	}
 	view, err := w.engine.LookupInstance(ctx, owner.key)
@@ -47,7 +67,7 @@ func agreesWithPayment(ctx context.Context, w *work, owner *owner) (string, erro
 	if err != nil {
 		return "", err
 	}
-	state, answer := journal.Read(view).Status().State, said.Answer
+	state := journal.Read(view).Status().State
 	undecided := answer.State == string(contract.Received) || answer.State == string(contract.Reserved)
 	switch {
 	case state.Final() && undecided:
