@@ -48,7 +48,11 @@ func (t transfer) outcome(memos memoReader) (result rail.Result, known bool) {
 		return result, false
 	}
 	var why, cause contract.SchemeResult
-	_, explained := memos.Get(noticeError.memo(t.id), &cause)
+	failedAt, explained := memos.Get(noticeError.memo(t.id), &cause)
+	if cause.SchemeCode == fspiop.CodeValidation && !failedAt.Before(t.expiration) {
+		// Mojaloop's switch sends this generic code for a transfer or a fulfilment that it processes after the expiry.
+		cause.Code, cause.Reason = contract.CodeTimeout, "the transfer expired before the switch had processed it"
+	}
 	if _, aborted := memos.Get(noticeAborted.memo(t.id), &why); aborted {
 		if explained && (why.SchemeCode == "" || why.SchemeCode == fspiop.CodeTransferExpired) { // the earlier error says more
 			why = cause

@@ -18,6 +18,8 @@ type front struct {
 	behind atomic.Int64 // how far the switch's clock is behind ours, a time.Duration
 	status atomic.Int64 // if set, the HTTP status of every fulfilment, none of which reaches the switch
 
+	transferDelay atomic.Int64 // if set, a transfer is accepted, and the switch gets it after this time.Duration
+
 	quoteInterval atomic.Int64 // if set, quote requests queue, and the switch gets one in each such time.Duration
 	quotes        atomic.Int64 // the requests that have queued
 
@@ -32,6 +34,11 @@ func (f *front) handler(hub http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPost && r.URL.Path == "/quotes" && f.quoteInterval.Load() > 0 {
 			f.queueQuote(hub, r)
+			w.WriteHeader(http.StatusAccepted)
+			return
+		}
+		if delay := time.Duration(f.transferDelay.Load()); r.Method == http.MethodPost && r.URL.Path == "/transfers" && delay > 0 {
+			serveLater(hub, r, delay)
 			w.WriteHeader(http.StatusAccepted)
 			return
 		}
@@ -54,16 +61,20 @@ func (f *front) handler(hub http.Handler) http.Handler {
 	})
 }
 
-func (f *front) queueQuote(hub http.Handler, r *http.Request) {
+func serveLater(hub http.Handler, r *http.Request, wait time.Duration) {
 	body, _ := io.ReadAll(r.Body) // the switch rejects an incomplete body
 	queued := r.Clone(context.Background())
 	queued.Body = io.NopCloser(bytes.NewReader(body))
+	time.AfterFunc(wait, func() { hub.ServeHTTP(httptest.NewRecorder(), queued) })
+}
+
+func (f *front) queueQuote(hub http.Handler, r *http.Request) {
 	f.quotes.Add(1)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	wait := max(time.Until(f.nextQuote), 0) + time.Duration(f.quoteInterval.Load())
 	f.nextQuote = time.Now().Add(wait)
-	time.AfterFunc(wait, func() { hub.ServeHTTP(httptest.NewRecorder(), queued) })
+	serveLater(hub, r, wait)
 }
 
 // fulfilments returns the bodies that payhub has sent.

@@ -97,8 +97,8 @@ func (h *Hub) prepare(now time.Time, in incoming) *fspiop.Error {
 	}
 	if _, known := h.book.participant(t.Payee); !known {
 		problem = fspiop.NewError(fspiop.CodePayeeFSPNotFound, "")
-	} else if !expiration.After(now) {
-		problem = fspiop.NewError(fspiop.CodeTransferExpired, "")
+	} else if !expiration.After(now) { // Mojaloop's switch has 3303 only for a transfer that it has reserved
+		problem = fspiop.NewError(fspiop.CodeValidation, "the expiration is in the past")
 	} else if x := h.exchangeFor(t.ID); x != nil && x.state != fspiop.StateReserved {
 		problem = fspiop.NewError(fspiop.CodePayerError, "the exchange that the transfer needs is not reserved")
 	} else {
@@ -214,15 +214,19 @@ func (h *Hub) rejected(now time.Time, in incoming, t *Transfer) *fspiop.Error {
 	return nil
 }
 
-// late answers a payee that concludes what has ended: it is told the end, by PATCH when it only reserved, else by an error.
+// late responds to the fulfilment of a transfer that has ended. Mojaloop's switch sends an error if the transfer is aborted, and then
+// a PATCH if the payee has only reserved.
 func (h *Hub) late(now time.Time, in incoming, t *Transfer, body fspiop.TransfersPut) {
+	reserved, simulated := body.TransferState == fspiop.StateReserved, h.peers[t.Payee] != nil
 	switch {
-	case body.TransferState == fspiop.StateReserved:
-		h.notify(now, t, in.headers.Version)
-	case t.State == fspiop.StateAborted && h.peers[t.Payee] != nil: // it got no notice of the abort, and needs a final error
-		h.refuse(now, in, in.uri(), t.Error.Err())
-	case t.State == fspiop.StateAborted:
+	case t.State != fspiop.StateAborted:
+	case !simulated:
 		h.refuse(now, in, in.uri(), fspiop.NewError(fspiop.CodeValidation, "non-RESERVED transfer state"))
+	case !reserved: // it got no notice of the abort, and needs a final error
+		h.refuse(now, in, in.uri(), t.Error.Err())
+	}
+	if reserved {
+		h.notify(now, t, in.headers.Version)
 	}
 }
 
