@@ -45,6 +45,9 @@ func (s *Server) getTransfer(r *request) *fspiop.Error {
 	switch {
 	case problem != nil:
 		return problem
+	case !found && FromHub(s.HubIDs, r.Source):
+		// Mojaloop's switch sends our own query back to us if it is just storing the transfer. It would take an error for a wrongly
+		// addressed rejection, and abort the transfer.
 	case !found:
 		s.sayError(r, "/"+id, fspiop.CodeTransferNotFound)
 	default:
