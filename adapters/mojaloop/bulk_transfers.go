@@ -57,5 +57,7 @@ func (s *Server) putBulkTransfer(r *request) *fspiop.Error {
 			answer.Transfers = append(answer.Transfers, contract.BulkTransferState{TransferID: result.TransferID, State: fspiop.StateCommitted})
 		}
 	}
-	return s.receive(r, callback{key: id, unique: true, answer: answer}) // no facts: it says nothing about one payment alone
+	// A final state does not contradict an earlier one, such as PROCESSING.
+	ended := body.BulkTransferState == fspiop.StateCompleted || body.BulkTransferState == fspiop.StateRejected
+	return s.receive(r, callback{key: id, unique: ended, answer: answer}) // no facts: it says nothing about one payment alone
 }

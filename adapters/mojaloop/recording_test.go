@@ -119,3 +119,25 @@ func TestEachCauseOfARejectionHasItsOwnCode(t *testing.T) {
 		t.Errorf("the debit cap was counted %d times, want 2", counted)
 	}
 }
+
+// An error in response would make the switch abort the transfer.
+func TestTheSwitchsOwnQueryGetsNoError(t *testing.T) {
+	b := newBench(t, nil)
+	w := b.ask(http.MethodGet, "/transfers/"+anID, "", func(h http.Header) { h.Set(fspiop.HeaderSource, "Hub") })
+	if w.Code != http.StatusAccepted || len(b.hub.sent()) > 0 {
+		t.Errorf("%d, and the switch got %v", w.Code, b.hub.sent())
+	}
+}
+
+// The inbox compares messages that have an ID, and reports a difference as a contradiction.
+func TestOnlyTheFinalStateOfABulkIsCompared(t *testing.T) {
+	for state, compared := range map[string]bool{"PROCESSING": false, "COMPLETED": true, "REJECTED": true} {
+		b := newBench(t, nil)
+		b.ask(http.MethodPut, "/bulkTransfers/"+anID, `{"bulkTransferState":"`+state+`"}`, func(h http.Header) {
+			h.Set(fspiop.HeaderSource, "Hub")
+		})
+		if len(b.log.received) != 1 || (b.log.received[0].ID != "") != compared {
+			t.Errorf("%s: the inbox has %+v", state, b.log.received)
+		}
+	}
+}

@@ -15,15 +15,20 @@ func harmless(ctx context.Context, w *work, owner *owner) (string, error) {
 	if w.m.Channel != contract.ChannelMojaloop {
 		return "", nil
 	}
-	if w.m.Name == contract.MessageParties { // it names no payment, so it never has an owner
+	switch w.m.Name {
+	case contract.MessageParties: // it names no payment, so it never has an owner
 		return "a late response to a party lookup moves no money", nil
+	case contract.MessageQuotes, contract.MessageFXQuotes: // the payee gets one without an owner if the payer is unreachable
+		return "a late response to a quote request moves no money", nil
 	}
 	if owner == nil {
 		return expiredUnseen(w), nil
 	}
 	switch w.m.Name {
-	case contract.MessageQuotes, contract.MessageFXQuotes:
-		return "a late response to a quote request moves no money", nil
+	case contract.MessageBulkTransfers:
+		if w.s.Contradicts == 0 {
+			return "each transfer of a bulk queries its own outcome", nil
+		}
 	case contract.MessageFXTransfers:
 		return "the switch commits or aborts a conversion together with its transfer", nil
 	case contract.MessageTransfers:

@@ -20,6 +20,8 @@ type front struct {
 
 	transferDelay atomic.Int64 // if set, a transfer is accepted, and the switch gets it after this time.Duration
 
+	bulk atomic.Pointer[string] // the ID of the latest bulk that was fulfilled
+
 	quoteInterval atomic.Int64 // if set, quote requests queue, and the switch gets one in each such time.Duration
 	quotes        atomic.Int64 // the requests that have queued
 
@@ -47,6 +49,9 @@ func (f *front) handler(hub http.Handler) http.Handler {
 		if !fulfilment {
 			hub.ServeHTTP(w, r)
 			return
+		}
+		if id, isBulk := strings.CutPrefix(r.URL.Path, "/bulkTransfers/"); isBulk {
+			f.bulk.Store(&id)
 		}
 		body, _ := io.ReadAll(r.Body) // the switch rejects an incomplete body
 		f.mu.Lock()
