@@ -258,7 +258,6 @@ func (s *subscription) acquireMore() (n int) {
 func (s *subscription) begin(job *gatewaypb.ActivatedJob) {
 	s.running.Go(func() {
 		defer func() { <-s.slots }()
-		growStack(0)
 		(&execution{subscription: s, job: job, log: s.log.With(
 			"jobKey", job.Key, "processInstanceKey", job.ProcessInstanceKey, "elementId", job.ElementId, "retries", job.Retries,
 		)}).run()
@@ -277,14 +276,4 @@ func (s *subscription) handBack(job *gatewaypb.ActivatedJob) bool {
 		s.log.Warn("a job could not be returned; it is redelivered after its lease", "jobKey", job.Key, "error", err)
 	}
 	return err == nil
-}
-
-// growStack grows the stack of a new goroutine to the size that a job needs, in one step and while it is empty. Otherwise the runtime
-// copies it several times in the middle of the job. The argument and the result only keep the compiler from removing the array.
-//
-//go:noinline
-func growStack(i int) byte {
-	var frame [24 << 10]byte
-	frame[i] = 1
-	return frame[len(frame)-1-i]
 }
