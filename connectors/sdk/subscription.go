@@ -258,7 +258,7 @@ func (s *subscription) acquireMore() (n int) {
 func (s *subscription) begin(job *gatewaypb.ActivatedJob) {
 	s.running.Go(func() {
 		defer func() { <-s.slots }()
-		(&execution{subscription: s, job: job, log: s.log.With(
+		(&execution{subscription: s, job: job, log: withLazily(s.log,
 			"jobKey", job.Key, "processInstanceKey", job.ProcessInstanceKey, "elementId", job.ElementId, "retries", job.Retries,
 		)}).run()
 	})
