@@ -16,7 +16,7 @@ type options struct {
 	only, binary, releaseBinary, data string
 	quick, noZeebe, alone, profile    bool
 	runs, waiting, rows, finished     int
-	soak, usualWindow                 time.Duration
+	soak, usualWindow, timeout        time.Duration
 }
 
 // bench is one run: what is measured, with what, and the results so far.

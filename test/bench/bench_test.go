@@ -1,9 +1,11 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestTheGeneratorsLineIsRead(t *testing.T) {
@@ -58,6 +60,29 @@ func TestOnlyNamedGroupsAreChosen(t *testing.T) {
 	}
 	if _, err := choose("speed"); err == nil || !strings.Contains(err.Error(), "-list") {
 		t.Errorf("error %v", err)
+	}
+}
+
+func TestAGroupThatHangsOrPanicsLosesNoOtherFigures(t *testing.T) {
+	adds := func(name string) group {
+		return group{name: name, run: func(_ context.Context, b *bench) error {
+			b.table.add(figure{name: name, value: 1})
+			return nil
+		}}
+	}
+	hangs := group{name: "hangs", run: func(ctx context.Context, _ *bench) error {
+		<-ctx.Done()
+		return ctx.Err()
+	}}
+	panics := group{name: "panics", run: func(context.Context, *bench) error { panic("a bug") }}
+	var out strings.Builder
+	b := &bench{options: options{timeout: time.Millisecond}}
+	err := b.measureAll(t.Context(), []group{adds("first"), hangs, panics, adds("last")}, &out)
+	if err == nil || !strings.Contains(err.Error(), "hangs: ") || !strings.Contains(err.Error(), "a bug") {
+		t.Errorf("error %v; want both failures", err)
+	}
+	if strings.Count(out.String(), "first") != 1 || strings.Count(out.String(), "last") != 1 {
+		t.Errorf("got\n%s\nwant each figure once", out.String())
 	}
 }
 

@@ -1,9 +1,9 @@
-// Bench measures payhub end to end and prints one table: each figure with a baseline of the same run, their ratio and its target.
+// Bench measures payhub end to end and prints a table for each group: each figure with a baseline of the same run, their ratio and its target.
 // The baselines are the last release, other configurations of this tree and, where ../shared has them, Zeebe and the spike.
 //
 //	go run ./test/bench                      every figure
 //	go run ./test/bench -only throughput     one group: see -list
-//	go run ./test/bench -summary             the figures of payments, within 15 minutes
+//	go run ./test/bench -summary             the figures of payments, within 20 minutes
 //	go run ./test/bench -quick               short windows and small sizes
 package main
 
@@ -12,8 +12,10 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"syscall"
@@ -53,10 +55,10 @@ var groups = []group{
 	{"soak", "three nodes with an exporter at half their capacity: memory, disk and latency over time", measureSoak},
 }
 
-// summary sets the flags that -summary stands for. Its sizes fit into 15 minutes on two cores.
+// summary sets the flags that -summary stands for. Its sizes fit into 20 minutes on two cores.
 var summary = map[string]string{
-	"only":   "payments,guard,scheme,production,replicated,exporters,slow,batch,history,throughput",
-	"window": "7s", "rows": "10000", "finished": "20000",
+	"only":   "payments,guard,scheme,production,replicated,throughput,batch,exporters,slow,history",
+	"window": "7s", "rows": "10000", "finished": "20000", "timeout": "5m",
 }
 
 func main() {
@@ -72,6 +74,7 @@ func main() {
 	flag.BoolVar(&o.quick, "quick", false, "shorter windows and a tenth of the sizes")
 	flag.IntVar(&o.runs, "runs", 1, "how often each comparison runs its A B B A; 0 runs only A B")
 	flag.DurationVar(&o.usualWindow, "window", defaultWindow, "duration of a usual measurement; the longer ones scale with it")
+	flag.DurationVar(&o.timeout, "timeout", 0, "time after which a group fails and the next one starts (default: none)")
 	flag.IntVar(&o.rows, "rows", 100_000, "number of rows of the payroll")
 	flag.IntVar(&o.finished, "finished", 1_000_000, "number of finished payments in the group history")
 	flag.IntVar(&o.waiting, "waiting", 10_000_000, "number of waiting instances")
@@ -99,7 +102,7 @@ func main() {
 	}
 }
 
-// run measures the chosen groups one after the other. A group that fails is reported and does not keep the others from running.
+// run measures the chosen groups one after the other.
 func run(ctx context.Context, o options) error {
 	chosen, err := choose(o.only)
 	if err != nil {
@@ -110,19 +113,43 @@ func run(ctx context.Context, o options) error {
 		return err
 	}
 	defer b.close()
+	return b.measureAll(ctx, chosen, os.Stdout)
+}
+
+// measureAll prints each group's figures as soon as it ends. A group that fails is reported, and does not keep the others from running.
+func (b *bench) measureAll(ctx context.Context, chosen []group, out io.Writer) error {
 	var failures []error
 	for _, g := range chosen {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 		b.say("%s: %s", g.name, g.about)
-		if err := g.run(ctx, b); err != nil {
+		if err := b.measureGroup(ctx, g); err != nil {
 			failures = append(failures, fmt.Errorf("%s: %w", g.name, err))
 			b.say("%s failed: %v", g.name, err)
 		}
+		if len(b.table.figures) > 0 {
+			b.table.print(out)
+			fmt.Fprintln(out)
+			b.table = table{}
+		}
 	}
-	b.table.print(os.Stdout)
 	return errors.Join(failures...)
+}
+
+// measureGroup runs a group within -timeout, and returns its panic as an error.
+func (b *bench) measureGroup(ctx context.Context, g group) (err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
+		}
+	}()
+	if b.timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, b.timeout)
+		defer cancel()
+	}
+	return g.run(ctx, b)
 }
 
 // choose gives the groups named in a list; all for an empty one.

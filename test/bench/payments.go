@@ -104,7 +104,7 @@ func (b *bench) payInALoop(ctx context.Context, servers nodes, name string, betw
 }
 
 func (b *bench) paymentLoop(servers nodes) work {
-	return work{servers: servers.processes(), inFlight: payers, warm: 2 * time.Second, window: b.window(10 * time.Second)}
+	return work{servers: servers.processes(), inFlight: payers, warm: b.window(5 * time.Second), window: b.window(10 * time.Second)}
 }
 
 // pay makes payments in a closed loop: a POST, then a GET that waits until both sides have booked it.
