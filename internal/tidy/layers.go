@@ -155,7 +155,7 @@ var layers = []layer{
 	{"internal/freeport", nil},
 	{"internal/hooks", []string{
 		"internal/deployed", "internal/journal", "internal/payment", "connectors/sdk", "engine/enginepb", "engine/gatewaypb", "flows",
-		"hub/tenant", "internal/legacy",
+		"hub/tenant", "internal/legacy", "internal/xmltext",
 	}},
 	{"internal/httpguard", nil},
 	{"internal/libcrypto", nil},

@@ -76,7 +76,8 @@ func expectDetailsInQuote(t *testing.T, s *scheme, quoteID func(payment uuid.UUI
 		t.Fatal(err)
 	}
 	defer client.Close()
-	quote, err := client.Lookup(t.Context(), sdk.OnceKey{Tenant: dev.PayeeBank, API: contract.APISchemeQuotes, Key: quoteID(uuid.MustParse(id)).String()})
+	quote, err := client.Lookup(t.Context(),
+		sdk.OnceKey{Tenant: dev.PayeeBank, API: contract.APISchemeQuotes, Key: quoteID(uuid.MustParse(id)).String()})
 	for _, detail := range details {
 		if !strings.Contains(string(quote.Variables), detail) {
 			t.Errorf("the quote has no %s: %s (%v)", detail, quote.Variables, err)
