@@ -1,4 +1,4 @@
-// Command custom-binary is payhub with an account system, two connectors, an exporter and flows of its own.
+// Command custom-binary is payhub with an account system, a rail, two connectors, an exporter and flows of its own.
 package main
 
 import (
@@ -13,6 +13,7 @@ var flows embed.FS
 func main() {
 	hub.Main(
 		hub.WithAccountSystem("acme", openAcme),
+		hub.WithRail("sandbox", openSandboxRail),
 		hub.WithConnector("screening", screening),
 		hub.WithScheme("provider", openProvider),
 		hub.WithExporter("stdout", stdoutSinks),
