@@ -161,10 +161,13 @@ func (s *railServer) storeNotice(ctx context.Context, j *journal, said report) e
 	_, repeated := j.memos.Get(kind.memo(said.id), nil)
 	commits := kind == noticeCommitted || kind == noticeUnproved
 	failed := j.History.Final == contract.Aborted && (o == nil || !o.ByOperator && !o.Unverified)
+	abortsACommit := committed && kind == noticeAborted && said.sender == ""
+	commitsNothingSent := commits && o == nil && !j.restored
+	isRepeat := committed || repeated && kind != noticeAbsent
 	switch {
-	case committed && kind == noticeAborted && said.sender == "", commits && o == nil && !j.restored, failed && kind == noticeUnproved:
+	case abortsACommit, commitsNothingSent, failed && kind == noticeUnproved:
 		return errPass // it contradicts our books, and no query can resolve that
-	case kind == "", committed, repeated && kind != noticeAbsent, failed && !commits:
+	case kind == "", isRepeat, failed && !commits:
 		return nil
 	case kind == noticeAbsent && j.Signals >= maxSignals:
 		return nil

@@ -58,7 +58,8 @@ type memoReader interface {
 }
 
 func responseTo(memos memoReader, quoteID, fsp string) (response quoteResponse, found bool) {
-	if _, found = memos.Get(responseMemo(quoteID, fsp), &response); !found {
+	_, found = memos.Get(responseMemo(quoteID, fsp), &response)
+	if !found {
 		_, found = memos.Get(responseMemo(quoteID, ""), &response)
 	}
 	return response, found

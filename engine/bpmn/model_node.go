@@ -37,7 +37,10 @@ type usage struct {
 // newModel indexes the document. The error names the first id or flag that is
 // invalid; the model is complete all the same.
 func newModel(doc *node) (*model, error) {
-	m := &model{doc: doc, format2: doc.encoding.format2, byID: map[string]*node{}, attached: map[*node][]*node{}, used: map[*node]usage{}, lists: map[list][]*node{}}
+	m := &model{
+		doc: doc, format2: doc.encoding.format2,
+		byID: map[string]*node{}, attached: map[*node][]*node{}, used: map[*node]usage{}, lists: map[list][]*node{},
+	}
 	m.handlers = map[*node][]*node{}
 	var err error
 	doc.walk(func(n *node) bool {

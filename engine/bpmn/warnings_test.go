@@ -51,7 +51,8 @@ func TestWarnings(t *testing.T) {
 			<conditionExpression>=isnull(a)</conditionExpression></sequenceFlow>`, []string{"f: the FEEL function 'isnull' is unknown"},
 		},
 	} {
-		r, err := bpmn.Read("m.bpmn", []byte(modelHead+`<process id="p" isExecutable="true"><startEvent id="s"/>`+c.elements+`</process></definitions>`))
+		process := `<process id="p" isExecutable="true"><startEvent id="s"/>` + c.elements + `</process>`
+		r, err := bpmn.Read("m.bpmn", []byte(modelHead+process+`</definitions>`))
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue

@@ -71,14 +71,16 @@ var knownDifferences = map[string]string{
 	"TestScenarios/process_instance_modification/an-element-instance-is-no-process-instance": refusesWhatBreaks,
 	"TestScenarios/process_instance_modification/the-process-activated":                      refusesWhatBreaks,
 	"TestScenarios/process_instance_modification/element-instance-of-another-instance":       refusesWhatBreaks,
+
+	"TestScenarios/multi_instance/counters-sequential": "numberOfInstances counts all items; Zeebe counts the iterations that have begun",
+	"TestScenarios/multi_instance/call-activity": "a called instance's copy of the output collection is not propagated; " +
+		"Zeebe loses results by it",
 	"TestScenarios/deploy/several": "elements that are still to come are refused with our own text, and a condition on a " +
 		"flow from another node than a gateway is not reported beside other errors",
 	"TestScenarios/static_values/nested-outputs-over-a-number": "a nested output replaces a value that is no context; Zeebe loses the output and stores null",
 	"TestScenarios/inclusive_gateway/branch-leaves-last":       "the join continues when the last token that could reach it goes elsewhere; Zeebe waits for ever",
 	"TestScenarios/multi_instance/at-once-with-condition":      "no iteration begins after the completion condition holds; Zeebe leaves one active in a completed body",
 	"TestScenarios/multi_instance/output-collection-replaced":  "an output collection that is no list is reported as one of size 0",
-	"TestScenarios/multi_instance/counters-sequential":         "numberOfInstances counts all items; Zeebe counts the iterations that have begun",
-	"TestScenarios/multi_instance/call-activity":               "a called instance's copy of the output collection is not propagated; Zeebe loses results by it",
 	"TestScenarios/event_sub_process/nested-rethrown":          "a boundary event catches an error from the event sub-process of its activity; Zeebe raises an incident",
 	"TestScenarios/escalation/rethrown":                        "an escalation from an interrupting event sub-process goes outwards; in Zeebe its throw event waits for ever",
 	"TestScenarios/ad_hoc_sub_process/described":               "only the order differs: parallel iterations begin one after the other, Zeebe's all at once",

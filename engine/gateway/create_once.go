@@ -25,7 +25,9 @@ func (s *Server) CreateOnce(ctx context.Context, request *enginepb.CreateOnceReq
 	return s.createOnce(ctx, request, record.StepRules{})
 }
 
-func (s *Server) createOnce(ctx context.Context, request *enginepb.CreateOnceRequest, steps record.StepRules) (*enginepb.CreateOnceResponse, error) {
+func (s *Server) createOnce(
+	ctx context.Context, request *enginepb.CreateOnceRequest, steps record.StepRules,
+) (*enginepb.CreateOnceResponse, error) {
 	if err := checkOnce(request.GetIdempotencyKey(), request.GetBodyHash()); err != nil {
 		return nil, err
 	}

@@ -32,7 +32,8 @@ func createdOnceCreate(s *step.Step, command *record.Record) {
 			return
 		}
 	}
-	if settlement := v.Extras.Rules.Steps.Settlement; settlement != "" && startable(s, command, record.DefaultTenant, -1, settlement, -1) == nil {
+	settlement := v.Extras.Rules.Steps.Settlement
+	if settlement != "" && startable(s, command, record.DefaultTenant, -1, settlement, -1) == nil {
 		return
 	}
 	created := startOnce(s, definition, v)

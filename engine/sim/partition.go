@@ -297,7 +297,8 @@ func (t *owner) decide() (out core.Output, ok bool) {
 	t.at = t.time()
 	t.w().counts.commands += len(t.commands)
 	format := dataformat.Known().Newest
-	return t.machine.Decide(core.Input{Now: t.at, Format: format, Seed: t.w().random.Uint64(), Commands: t.commands, Streams: &t.streams}), true
+	input := core.Input{Now: t.at, Format: format, Seed: t.w().random.Uint64(), Commands: t.commands, Streams: &t.streams}
+	return t.machine.Decide(input), true
 }
 
 // time is the partition's own.

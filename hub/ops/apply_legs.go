@@ -127,7 +127,8 @@ func (t *transaction) noteSettlement(key int64, e sdk.JournalEntry) {
 func (t *transaction) adoptSettlements(c *Changes) {
 	for key, change := range c.Instances {
 		if change.New != nil && change.New.ProcessID == contract.PaymentSettlement && change.New.ParentKey == 0 {
-			t.exec("UPDATE instances SET parent_key = coalesce((SELECT payment_key FROM settlements WHERE instance_key = ?), 0) WHERE key = ?", key, key)
+			t.exec("UPDATE instances SET parent_key = coalesce((SELECT payment_key FROM settlements WHERE instance_key = ?), 0) WHERE key = ?",
+				key, key)
 		}
 	}
 }

@@ -182,7 +182,8 @@ func cutoff(lines []historyLine) int {
 	}
 	kept := 0
 	for past, size := range slices.Backward(sizes) {
-		if kept += size; kept > keptPast {
+		kept += size
+		if kept > keptPast {
 			return past
 		}
 	}

@@ -43,7 +43,8 @@ func factsOf(p *payment.Payment, l labels) facts {
 	t := p.Terms
 	l.CorrelationID = t.CorrelationID
 	return facts{
-		Payment: p, TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
+		Payment: p, TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant,
+		Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
 		Original: t.RefundOf, Labels: l,
 		PayerLookup: partyOf(p.Leg(payment.PayerLeg), railOf(t.PayerRail, t.Payer)),
 		PayeeLookup: partyOf(p.Leg(payment.PayeeLeg), railOf(payeeRail(p), t.Payee)),
@@ -103,7 +104,9 @@ func (p *TransferParty) setFee(fee contract.Amount) { p.Fee, p.FeeCurrency = fee
 
 func movementOf(p *payment.Payment, o *payment.Operation) Movement {
 	place := p.PlaceOf(o)
-	m := Movement{Operation: contract.Operation(o.Kind), Tenant: place.Tenant, Key: o.Reference, Leg: o.Leg, Rail: place.Rail, State: string(o.State)}
+	m := Movement{
+		Operation: contract.Operation(o.Kind), Tenant: place.Tenant, Key: o.Reference, Leg: o.Leg, Rail: place.Rail, State: string(o.State),
+	}
 	m.Result = contract.Result{Outcome: contract.Unknown, Reference: o.ProviderReference, Code: o.Code, Reason: o.Reason}
 	switch o.State {
 	case payment.Done:

@@ -103,7 +103,10 @@ func (s *Store) forget(ctx context.Context, before int64) (int, error) {
 			t.exec("DELETE FROM payment_names WHERE name = ? AND instance_key = ?", name, key)
 		}
 		t.exec("DELETE FROM batch_sums WHERE batch_id IN (SELECT id FROM batches WHERE instance_key = ?)", key)
-		for _, table := range []string{"payments", "inbound", "settlements", "incidents", "histories", "actions", "action_targets", "batches", "decision_instances", "user_tasks", "user_task_candidates", "correlations"} {
+		for _, table := range []string{
+			"payments", "inbound", "settlements", "incidents", "histories", "actions", "action_targets", "batches",
+			"decision_instances", "user_tasks", "user_task_candidates", "correlations",
+		} {
 			t.exec("DELETE FROM "+table+" WHERE instance_key = ?", key)
 		}
 		t.exec("DELETE FROM history_parts WHERE instance_key = ?", key)

@@ -202,7 +202,7 @@ func (f *Fault) check() error {
 		return fmt.Errorf("method %q is not part of the API (use upper case)", f.Method)
 	}
 	if f.Count < 0 || (f.Count > 0) == (f.Share != 0) || f.Count == 0 && !(f.Share > 0 && f.Share <= 1) {
-		return fmt.Errorf("a fault has a share above 0 up to 1, or a count above 0, not both and not neither")
+		return fmt.Errorf("a fault needs either a count above 0, or a share above 0 and at most 1")
 	}
 	f.delay = 5 * time.Second
 	if f.Kind == Double {

@@ -46,7 +46,8 @@ func (r *rules) distinctRows(g *group) (rows []line) {
 		repeats := func(o line) bool {
 			sameSign := o.Amount == l.Amount || o.Directed != l.Directed
 			sameDate := o.Date == l.Date || r.statementOf(o).Summary.Format != r.statementOf(l).Summary.Format
-			return o.Run != l.Run && o.size() == l.size() && o.Status == l.Status && o.Kind == l.Kind && sameSign && sameDate
+			sameRow := o.size() == l.size() && o.Status == l.Status && o.Kind == l.Kind
+			return o.Run != l.Run && sameRow && sameSign && sameDate
 		}
 		if l.Discrepancy == nil && (l.Run == "" || !slices.ContainsFunc(rows, repeats)) {
 			rows = append(rows, l)
@@ -209,7 +210,8 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 	if len(rows) == 0 && r.current != nil && covers(r.current, p) {
 		f.carried = p.Completed+cutoffMargin.Milliseconds() < r.current.From
 	}
-	f.Compensable = !p.HasLegs && p.State == contract.Aborted && len(s.paid) == 1 && p.matches(s.paid[0]) && !p.opposes(s.paid[0])
+	paidOnce := len(s.paid) == 1 && p.matches(s.paid[0]) && !p.opposes(s.paid[0])
+	f.Compensable = !p.HasLegs && p.State == contract.Aborted && paidOnce
 	return f
 }
 
@@ -269,5 +271,6 @@ func (p *payment) matches(l line) bool {
 		want = p.Transferred
 	}
 	difference := got.Minor - want.Minor
-	return want.Currency == "" || want.Currency == got.Currency && (difference == 0 || difference == l.Fee || difference == -l.Fee)
+	explained := difference == 0 || difference == l.Fee || difference == -l.Fee
+	return want.Currency == "" || want.Currency == got.Currency && explained
 }

@@ -49,7 +49,8 @@ func (p *payment) addLegs(source *model.Payment) {
 			l.Side = sideFee
 		}
 		for _, o := range source.Operations {
-			if o.Kind == model.Transfer && !charge || o.Leg == l.ID && (o.Kind == model.Book || o.Kind == model.Post) {
+			postsTheLeg := o.Leg == l.ID && (o.Kind == model.Book || o.Kind == model.Post)
+			if o.Kind == model.Transfer && !charge || postsTheLeg {
 				l.Reference, l.Atomic = o.Reference, o.Kind == model.Transfer
 			}
 		}

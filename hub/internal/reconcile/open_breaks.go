@@ -32,7 +32,8 @@ func (r *run) loadOpenBreaks(ctx context.Context) error {
 			r.lifetimes.include(day.from)
 			r.addAccount(ams.Account(c.Break.Account))
 		}
-		if batch = append(batch, *c); len(batch) < batchSize {
+		batch = append(batch, *c)
+		if len(batch) < batchSize {
 			return nil
 		}
 		err = r.addOpenBreaks(ctx, batch)

@@ -255,7 +255,8 @@ func (r *run) verdictOf(ctx context.Context, g *group) (verdict, error) {
 	unread := slices.ContainsFunc(v.findings, func(f finding) bool {
 		mayBeLoan := f.Side == sideCredit && r.system.Capabilities().Loans // repayments of loans are in no list
 		mayHaveFee := f.Kind == ops.BreakDifferentAmount && f.Side == sideDebit
-		return f.Kind == ops.BreakMissingInBooks && (r.byAccount || mayBeLoan) || r.byAccount && mayHaveFee
+		mayBeUnlisted := f.Kind == ops.BreakMissingInBooks && (r.byAccount || mayBeLoan)
+		return mayBeUnlisted || r.byAccount && mayHaveFee
 	})
 	if unread && !r.unlisted {
 		if err := r.queryPostings(ctx, g, r.unread); err != nil {

@@ -108,7 +108,8 @@ func (r *run) loadStatement(ctx context.Context, content []byte) error {
 	var batch []statement.Row
 	summary, err := readStatement(ctx, r, content, options, func(row statement.Row) error {
 		r.progress(phaseStatement)
-		if batch = append(batch, row); len(batch) < batchSize {
+		batch = append(batch, row)
+		if len(batch) < batchSize {
 			return nil
 		}
 		err := r.addRows(ctx, s, batch)
@@ -261,7 +262,8 @@ func (r *run) choosePlaces(c *ops.StoredStatement, s *survey, rail string) {
 	isTable, latest := c.Summary.Format == string(statement.Table), ""
 	for _, old := range r.statements {
 		alike := old.Summary.Format == c.Summary.Format && old.Summary.Layout == c.Summary.Layout && (!isTable || c.Summary.Layout != "")
-		if alike && rail == "" && len(s.places) == 0 && len(old.Summary.Places) > 0 && old.Date >= latest {
+		unplaced := rail == "" && len(s.places) == 0
+		if alike && unplaced && len(old.Summary.Places) > 0 && old.Date >= latest {
 			places, latest = old.Summary.Places, old.Date
 		}
 	}

@@ -34,7 +34,8 @@ func (r *run) compare(ctx context.Context) error {
 		if err := r.countRows(t, g, &v); err != nil {
 			return err
 		}
-		if t.findings = append(t.findings, v.findings...); len(t.findings) >= batchSize || len(t.rows) >= 4*batchSize {
+		t.findings = append(t.findings, v.findings...)
+		if len(t.findings) >= batchSize || len(t.rows) >= 4*batchSize {
 			return r.flush(ctx, t)
 		}
 		return ctx.Err()
@@ -122,7 +123,8 @@ func (r *run) flush(ctx context.Context, t *tally) error {
 		}
 		for i, f := range batch {
 			c := known[ids[i]]
-			if f.carried && c != nil && c.State != ops.BreakCleared && (c.Date != r.date || f.Source == sourceStatement) {
+			reported := c != nil && c.State != ops.BreakCleared
+			if f.carried && reported && (c.Date != r.date || f.Source == sourceStatement) {
 				continue
 			}
 			r.result.Breaks++
