@@ -52,8 +52,9 @@ type Callbacks struct {
 	Engine Engine
 	// WithLegs returns the payment of an instance whose legs the hub executes, and nil for any other instance.
 	WithLegs func(sdk.InstanceView) *payment.Payment
-	// Receive stores a message in the inbox.
+	// Receive stores a message in the inbox, which looks for its payment under the idempotency namespaces in APIs.
 	Receive func(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
+	APIs    []string
 	Rails   Set
 	Log     *slog.Logger
 }
@@ -140,9 +141,13 @@ const messageOtherAmount = "rail.other-amount"
 func (c Callbacks) openException(ctx context.Context, p *payment.Payment, o *payment.Operation, proven rail.Result) error {
 	at := p.PlaceOf(o)
 	variables, _ := json.Marshal(map[string]string{"reason": proven.Reason, "providerReference": proven.ProviderReference}) // strings
+	var aliases []contract.Alias
+	for _, api := range c.APIs {
+		aliases = append(aliases, contract.Alias{API: api, Key: p.Terms.TransactionID})
+	}
 	_, err := c.Receive(ctx, contract.Inbound{
 		Tenant: at.Tenant, Channel: "rail", Source: at.Rail, Name: messageOtherAmount, Key: p.Terms.TransactionID,
-		ID: messageOtherAmount + " " + o.Reference, Variables: variables, Facts: contract.Facts{State: "another amount"},
+		ID: messageOtherAmount + " " + o.Reference, Variables: variables, Aliases: aliases, Facts: contract.Facts{State: "another amount"},
 	})
 	return err
 }

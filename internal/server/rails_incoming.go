@@ -37,7 +37,9 @@ func serveRails(h *Host, payments *api.API) ([]string, error) {
 	routes := h.listeners.routes
 	payments.RegisterIncoming(routes, all)
 	all.Listen(routes, intake)
-	rails.Callbacks{Engine: h.Client, WithLegs: journal.WithLegs, Receive: h.Inbox.Receive, Rails: all, Log: h.log}.Register(routes)
+	rails.Callbacks{
+		Engine: h.Client, WithLegs: journal.WithLegs, Receive: h.Inbox.Receive, APIs: api.TransferAPIs(), Rails: all, Log: h.log,
+	}.Register(routes)
 	h.telemetry.WatchRails(all)
 	for _, c := range all {
 		if !c.NeedsChecks() {

@@ -96,6 +96,7 @@ func TestAPendingTransferKeepsItsHold(t *testing.T) {
 }
 
 func TestATransferOfAnotherAmountIsInDoubt(t *testing.T) {
+	testkit.Integration(t)
 	for name, faults := range map[string][]gsmasim.Fault{"at once": nil, "later": {gsmasim.Pending}} {
 		hubtest.Run(t, name, func(t *testing.T) {
 			provider := gsmasim.New()
@@ -110,7 +111,7 @@ func TestATransferOfAnotherAmountIsInDoubt(t *testing.T) {
 			id := w.pay(dev.Payee, faults...)
 			time.Sleep(20 * time.Second)
 			provider.Settle()
-			time.Sleep(5 * time.Minute)
+			time.Sleep(time.Minute)
 			if told := w.Show(id); told.Code() != "IN_DOUBT" {
 				t.Fatalf("the caller sees %s, and the wallet has %s", told.TransferState, provider.Balance(dev.Payee))
 			}

@@ -139,7 +139,8 @@ func TestACallbackWithAnotherAmountIsAnException(t *testing.T) {
 }
 
 func TestAnOperatorMayAcceptAnotherAmount(t *testing.T) {
-	for name, delay := range map[string]time.Duration{"the callback is first": 0, "a poll has credited the payment": 3 * time.Minute} {
+	testkit.Integration(t)
+	for name, delay := range map[string]time.Duration{"the callback is first": 0, "a poll has credited the payment": 45 * time.Second} {
 		hubtest.Run(t, name, func(t *testing.T) {
 			s := startShop(t)
 			s.takesLess.Store(true)
@@ -148,7 +149,7 @@ func TestAnOperatorMayAcceptAnotherAmount(t *testing.T) {
 			if delay > 0 {
 				s.await(id, "COMMITTED")
 			}
-			time.Sleep(5 * time.Minute)
+			time.Sleep(time.Minute)
 			testkit.Contains(t, "mpesa.other-amount", func() string { return s.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").Body })
 			if told := s.Show(id); told.Code() != "IN_DOUBT" {
 				t.Fatalf("the caller sees %s", told.TransferState)

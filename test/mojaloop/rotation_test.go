@@ -82,6 +82,9 @@ func (c rotation) start(t *testing.T, at time.Time) (s *scheme, second func() *d
 	for _, tenant := range tenants {
 		if settings := tenant["mojaloop"].(map[string]any); tenant["id"] == dev.PayerBank {
 			peersCopy = filepath.Join(settings["verifyKeys"].(string), dev.PayerBank+".pem")
+			if c.flows == "released" { // their quotes have a deadline, which must outlast the wait
+				tenant["times"] = map[string]any{"quoteTimeout": "50s"}
+			}
 			timeOfDay := at.Sub(at.Truncate(24 * time.Hour))
 			settings["connectionManager"] = map[string]any{"url": service.URL, "rotateDays": 1, "rotateAt": timeOfDay.String()}
 		}

@@ -44,7 +44,7 @@ func TestALateCallbackWithAnotherAmountReopensACollection(t *testing.T) {
 					t.Fatalf("the callback gets %d %s", a.Status, a.Body)
 				}
 			}
-			time.Sleep(5 * time.Minute)
+			time.Sleep(10 * time.Second)
 			if now := h.Show(id); !inDoubt("101.00")(now) {
 				t.Fatalf("the payment is %s: %+v", now.TransferState, now.ErrorInformation)
 			}
@@ -54,7 +54,6 @@ func TestALateCallbackWithAnotherAmountReopensACollection(t *testing.T) {
 			if a := h.Ask(http.MethodPost, "/api/v1/transfers/"+id+"/decide", body, asJSON, "X-Operator: grace"); a.Status/100 != 2 {
 				t.Fatalf("the decision gets %d %s", a.Status, a.Body)
 			}
-			time.Sleep(5 * time.Minute)
 			h.await(id, want.state)
 			h.expectBooks(want.books)
 			if prompts := len(provider.Transactions()); prompts != 1 {
