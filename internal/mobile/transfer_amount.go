@@ -44,15 +44,16 @@ func (t Transfer) checkAmount(ctx context.Context, answer gsma.Answer) gsma.Answ
 	if !errors.Is(err, sdk.ErrNotFound) {
 		return unreadable(err)
 	}
-	reason := fmt.Sprintf("the provider reports %s %.3s, and the payment is for %s %s", moved.Value, moved.Currency, asked.Value, asked.Currency)
+	reason := fmt.Sprintf("the provider reports %s %.3s, and the payment is for %s %s",
+		moved.Value, moved.Currency, asked.Value, asked.Currency)
 	if t.Inbox == nil {
 		return gsma.Answer{Result: unknown(reason)}
 	}
 	variables, _ := json.Marshal(map[string]any{"amount": moved, "reference": answer.Reference}) // strings
 	_, err = t.Inbox.Receive(ctx, contract.Inbound{
 		Tenant: t.Tenant, Channel: contract.ChannelGSMA, Source: "provider", Name: messageOtherTransfer, Key: t.TransactionID,
-		ID: messageOtherTransfer + " " + t.TransactionID, Variables: variables, Aliases: []contract.Alias{{API: senderKey.API, Key: senderKey.Key}},
-		Facts: contract.Facts{Amount: moved, State: "another amount"},
+		ID: messageOtherTransfer + " " + t.TransactionID, Variables: variables, Facts: contract.Facts{Amount: moved, State: "another amount"},
+		Aliases: []contract.Alias{{API: senderKey.API, Key: senderKey.Key}},
 	})
 	if err != nil { // the next query or callback tries again
 		reason += "; the exception could not be stored"

@@ -78,7 +78,8 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	}
 	for _, e := range doctor.Expiries(f) {
 		diagnosis.Expiries = append(diagnosis.Expiries, operations.Expiry{
-			Kind: e.Kind, Name: e.Name, CreatedAt: max(e.Created.UnixMilli(), 0), ExpiresAt: max(e.Expires.UnixMilli(), 0), Failing: e.Problem != nil,
+			Kind: e.Kind, Name: e.Name, Failing: e.Problem != nil,
+			CreatedAt: max(e.Created.UnixMilli(), 0), ExpiresAt: max(e.Expires.UnixMilli(), 0),
 		})
 	}
 	return diagnosis

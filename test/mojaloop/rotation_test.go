@@ -90,7 +90,8 @@ func (c rotation) start(t *testing.T, at time.Time) (s *scheme, second func() *d
 		}
 	}
 	register := func(key string) {
-		if err := s.hub.Register(simhub.Participant{FSPID: dev.PayerBank, URL: "http://" + s.address + "/fspiop/greenbank", PublicKey: key}); err != nil {
+		greenbank := simhub.Participant{FSPID: dev.PayerBank, URL: "http://" + s.address + "/fspiop/greenbank", PublicKey: key}
+		if err := s.hub.Register(greenbank); err != nil {
 			t.Error(err)
 		}
 	}
@@ -157,7 +158,9 @@ func (c rotation) run(t *testing.T) {
 	}
 	var diagnosis operations.Diagnosis
 	s.Ask(http.MethodGet, "/api/v1/doctor", "").JSON(t, &diagnosis)
-	want := operations.Expiry{Kind: "signingKey", Name: dev.PayerBank, CreatedAt: at.UnixMilli(), ExpiresAt: at.Add(24 * time.Hour).UnixMilli()}
+	want := operations.Expiry{
+		Kind: "signingKey", Name: dev.PayerBank, CreatedAt: at.UnixMilli(), ExpiresAt: at.Add(24 * time.Hour).UnixMilli(),
+	}
 	if len(diagnosis.Expiries) != 1 || diagnosis.Expiries[0] != want {
 		t.Errorf("the doctor lists %+v", diagnosis.Expiries)
 	}

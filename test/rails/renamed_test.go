@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -49,6 +50,7 @@ func TestAnAdapterWithoutAnIssuerReportsNothing(t *testing.T) {
 }
 
 func TestTheDoctorReportsARemovedRailWithOpenPayments(t *testing.T) {
+	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{})
 		findings := func() string { return h.Ask(http.MethodGet, "/api/v1/doctor", "").Body }
@@ -61,7 +63,8 @@ func TestTheDoctorReportsARemovedRailWithOpenPayments(t *testing.T) {
 		}
 
 		h.rename("apex")
-		h.expectAt("/api/v1/doctor", `"check":"rails","level":"error","problem":"Tenant greenbank has no rail acme, which has open payments (1)."`)
+		h.expectAt("/api/v1/doctor",
+			`"check":"rails","level":"error","problem":"Tenant greenbank has no rail acme, which has open payments (1)."`)
 
 		h.adapter.respond(done, done)
 		h.rename("acme")
