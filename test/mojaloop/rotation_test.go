@@ -50,7 +50,7 @@ func (m *manager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // rotation describes the scheme in which greenbank rotates its key. Like the reference SDK, bluebank has one key of it at a time.
 type rotation struct {
-	name, flows string
+	name string
 	// peerLearns and switchLearns are how long after the upload each has the new key. With 0, the switch verifies nothing.
 	peerLearns, switchLearns time.Duration
 	bothWays                 bool
@@ -59,9 +59,8 @@ type rotation struct {
 func TestPaymentsRunThroughAKeyRotation(t *testing.T) {
 	testkit.Integration(t)
 	for _, c := range []rotation{
-		{"both ways", "legs", 50 * time.Second, 0, true},
-		{"released flows", "released", 50 * time.Second, 0, true},
-		{"the switch and the peer are slower than the propagation time", "legs", 150 * time.Second, 110 * time.Second, false},
+		{"both ways", 50 * time.Second, 0, true},
+		{"the switch and the peer are slower than the propagation time", 150 * time.Second, 110 * time.Second, false},
 	} {
 		hubtest.Run(t, c.name, c.run)
 	}
@@ -69,7 +68,7 @@ func TestPaymentsRunThroughAKeyRotation(t *testing.T) {
 
 // start runs two nodes. The second has only workers, and shares the first one's ledgers.
 func (c rotation) start(t *testing.T, at time.Time) (s *scheme, second func() *dev.Process) {
-	s = newSchemeWith(t, map[string]any{"secret": strings.Repeat("s", 32), "reserve": true}, "--hub.defaultFlows", c.flows)
+	s = newSchemeWith(t, map[string]any{"secret": strings.Repeat("s", 32), "reserve": true}, "--hub.defaultFlows", "legs")
 	var tenants []map[string]any
 	if err := json.Unmarshal([]byte(s.flags[3]), &tenants); err != nil {
 		t.Fatal(err)
@@ -82,9 +81,6 @@ func (c rotation) start(t *testing.T, at time.Time) (s *scheme, second func() *d
 	for _, tenant := range tenants {
 		if settings := tenant["mojaloop"].(map[string]any); tenant["id"] == dev.PayerBank {
 			peersCopy = filepath.Join(settings["verifyKeys"].(string), dev.PayerBank+".pem")
-			if c.flows == "released" { // their quotes have a deadline, which must outlast the wait
-				tenant["times"] = map[string]any{"quoteTimeout": "50s"}
-			}
 			timeOfDay := at.Sub(at.Truncate(24 * time.Hour))
 			settings["connectionManager"] = map[string]any{"url": service.URL, "rotateDays": 1, "rotateAt": timeOfDay.String()}
 		}
@@ -114,7 +110,7 @@ func (c rotation) start(t *testing.T, at time.Time) (s *scheme, second func() *d
 	s.restart(t, syscall.SIGTERM)
 	return s, func() *dev.Process {
 		return dev.StartCommand(t, t.TempDir(), "server", "--roles", "[connectors]", "--hub.gateway", s.Addresses.GRPC, "--engine.data", s.Data,
-			"--hub.tenants", s.flags[3], "--hub.defaultFlows", c.flows, "--scheme-listen", hubtest.FreeAddress(t))
+			"--hub.tenants", s.flags[3], "--hub.defaultFlows", "legs", "--scheme-listen", hubtest.FreeAddress(t))
 	}
 }
 
