@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/rails"
 )
 
@@ -25,20 +26,24 @@ func (a *API) listRails(r *request) (any, error) {
 	if _, err := r.query("limit"); err != nil { // the list is short, and has one page
 		return nil, err
 	}
+	var open map[payment.Place]ops.OpenCount
+	if a.store != nil {
+		var err error
+		open, err = ops.OpenByRail(r.Context(), a.store)
+		if err != nil {
+			return nil, err
+		}
+	}
 	list := ops.List[Rail]{Items: []Rail{}}
 	for _, c := range a.rails {
 		if checkTenant(r.Context(), c.Place.Tenant) != nil {
 			continue
 		}
 		health, err := c.Health(r.Context())
-		item := Rail{Health: health}
-		if err == nil && a.store != nil {
-			item.Open, item.InDoubt, err = ops.OpenOnRail(r.Context(), a.store, health.Tenant, health.ID)
-		}
 		if err != nil {
 			return nil, err
 		}
-		list.Items = append(list.Items, item)
+		list.Items = append(list.Items, Rail{Health: health, Open: open[c.Place].Open, InDoubt: open[c.Place].InDoubt})
 	}
 	return list, nil
 }

@@ -25,7 +25,7 @@ func (x examiner) missingRails(ctx context.Context) (findings []doctor.Finding) 
 	configured, _ := x.rails()
 	for at, count := range open {
 		if configured.Find(at.Tenant, at.Rail) == nil {
-			report(fmt.Sprintf("Tenant %s has no rail %s, which has open payments (%d).", at.Tenant, at.Rail, count),
+			report(fmt.Sprintf("Tenant %s has no rail %s, which has open payments (%d).", at.Tenant, at.Rail, count.Open),
 				"Configure the rail under that id until they are final.")
 		}
 	}
