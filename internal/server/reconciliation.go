@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/hub/tenant"
 )
 
 // startReconciliation executes the reconciliations of the tenants whose books this node can read. It returns nil without a store or tenants.
@@ -41,6 +42,9 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 			System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID),
 		}
 		rails[t.ID] = railIDs(t)
+		if t.Scheme == tenant.SchemeMojaloop {
+			rails[t.ID] = append(rails[t.ID], tenant.SchemeMojaloop)
+		}
 	}
 	if len(tenants) == 0 {
 		return nil, nil

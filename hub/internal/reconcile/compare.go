@@ -70,6 +70,7 @@ type verdict struct {
 // rules compare a group. They are a pure function of it.
 type rules struct {
 	tenant string
+	rails  []string // the ids of the tenant's
 	date   string
 	day    period
 	// began is when the run began. What changed later may be ahead of the books that were read.

@@ -103,7 +103,7 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 		return nil, err
 	}
 	r := &run{
-		rules: rules{tenant: request.Tenant, date: request.Date, day: day, began: e.Now()},
+		rules: rules{tenant: request.Tenant, rails: e.Rails[request.Tenant], date: request.Date, day: day, began: e.Now()},
 		id:    request.ID, options: request.Statement, recorder: e,
 		payments: ops.NewPaymentRecords(e.store), history: storedHistory{ops.NewStatements(e.store), ops.NewBreakCases(e.store)},
 		system: tenant.System, catchUp: e.catchUp,

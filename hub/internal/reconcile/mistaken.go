@@ -12,7 +12,7 @@ import (
 
 // checkRail rejects a declared rail that is neither one of the tenant's nor one of released flows.
 func checkRail(rail string, configured []string) error {
-	valid := slices.Concat(configured, []string{releasedMPESA, releasedScheme})
+	valid := slices.Concat(configured, []string{releasedMPESA, releasedRail(configured)})
 	if rail == "" || slices.Contains(valid, rail) {
 		return nil
 	}

@@ -46,11 +46,21 @@ func signedLegs(source *model.Payment) (legs []signedLeg) {
 const (
 	releasedScheme = "scheme"
 	releasedMPESA  = "mpesa"
+	mojaloopRail   = "mojaloop"
 )
 
+// releasedRail is the rail of a tenant's released flows, apart from M-PESA's. On Mojaloop they share one position with the payments that
+// have legs.
+func releasedRail(configured []string) string {
+	if slices.Contains(configured, mojaloopRail) {
+		return mojaloopRail
+	}
+	return releasedScheme
+}
+
 // releasedLegs describes the payment of a released flow by legs.
-func (p *payment) releasedLegs(t *ops.PaymentRecord) []signedLeg {
-	outside := model.Place{Tenant: p.Owner, Rail: releasedScheme}
+func (p *payment) releasedLegs(t *ops.PaymentRecord, rail string) []signedLeg {
+	outside := model.Place{Tenant: p.Owner, Rail: rail}
 	if len(t.Providers) > 0 {
 		outside.Rail = releasedMPESA
 	}

@@ -89,7 +89,7 @@ func (r *rules) paymentOf(t *ops.PaymentRecord) payment {
 		p.addMoves(r.tenant, signedLegs(t.Payment), t.Details.Original != "")
 	} else {
 		p.addResults(t)
-		p.addMoves(r.tenant, p.releasedLegs(t), t.Details.Original != "")
+		p.addMoves(r.tenant, p.releasedLegs(t, releasedRail(r.rails)), t.Details.Original != "")
 	}
 	return p
 }
