@@ -83,6 +83,8 @@ type Participant struct {
 	Options
 	// FXProviders are used before the scheme is queried for one. Set them before the participant is used.
 	FXProviders []FXProvider
+	// Paused reports whether the scheme's rail is paused. It may be nil. Set it before the participant is used.
+	Paused func(context.Context) bool
 	rejections
 
 	client *http.Client

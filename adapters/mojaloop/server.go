@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/url"
@@ -138,7 +139,8 @@ func handleRequest(s *Server, r *http.Request) *fspiop.Error {
 
 // refuse answers a request that has had no effect.
 func (s *Server) refuse(w http.ResponseWriter, r *http.Request, problem *fspiop.Error) {
-	s.Log.Info("scheme request rejected", "method", r.Method, "code", problem.Code, "status", problem.Status())
+	s.Log.Info("scheme request rejected", "method", r.Method, "source", fmt.Sprintf("%.32s", r.Header.Get(fspiop.HeaderSource)),
+		"code", problem.Code, "meaning", fspiop.Lookup(problem.Code).Text, "status", problem.Status())
 	resource, _, _ := strings.Cut(strings.TrimPrefix(fspiop.ResourceURI(r.URL.EscapedPath()), "/"), "/")
 	contentType := "application/json"
 	if resource != "" {

@@ -1,7 +1,9 @@
 package mojaloop
 
 import (
+	"crypto"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
@@ -17,7 +19,7 @@ func (s *Server) verify(r *http.Request, uri string, path fspiop.Path, body []by
 	if s.UnsignedParties && path.Resource == fspiop.Parties && r.Header.Get(fspiop.HeaderSignature) == "" {
 		return nil
 	}
-	err := jws.Verify(s.VerifyKeys, r.Method, uri, r.Header, body)
+	err := jws.Verify(withOwnKeys{s.Participant}, r.Method, uri, r.Header, body)
 	if err == nil || !FromHub(s.HubIDs, r.Header.Get(fspiop.HeaderSource)) {
 		return err
 	}
@@ -25,6 +27,24 @@ func (s *Server) verify(r *http.Request, uri string, path fspiop.Path, body []by
 		return nil
 	}
 	return err
+}
+
+// withOwnKeys adds the participant's own keys to those of the others. The switch forwards our messages to us if the payee is our customer.
+type withOwnKeys struct{ *Participant }
+
+// Keys implements jws.Keys.
+func (p withOwnKeys) Keys(fspID string) []crypto.PublicKey {
+	keys := slices.Clip(p.VerifyKeys.Keys(fspID))
+	if fspID != p.FSPID {
+		return keys
+	}
+	signing := signingOf(p.Participant)
+	for _, own := range []crypto.Signer{signing.Key, signing.Other} {
+		if own != nil {
+			keys = append(keys, own.Public())
+		}
+	}
+	return keys
 }
 
 // switchURI is the URI with which Mojaloop's services sign a callback to uri. The bulk adapter includes the path of our endpoint. The

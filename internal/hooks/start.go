@@ -6,6 +6,7 @@
 package hooks
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -102,7 +103,8 @@ func Attach(tenants *tenant.Directory, once sdk.Once) (_ sdk.Once, calls []contr
 	if payer.Scheme != tenant.SchemeMojaloop || once.ProcessID == flows.LocalTransfer {
 		payee, _ = tenants.Get(terms.PayeeTenant)
 	}
-	calls = Bind(&once, Parties{Payer: payer, Payee: payee, Owner: terms.Owner(), Currency: terms.Amount.Currency})
+	currency := cmp.Or(terms.PayerCurrency, terms.Amount.Currency) // the hooks of a conversion see what the payer pays
+	calls = Bind(&once, Parties{Payer: payer, Payee: payee, Owner: terms.Owner(), Currency: currency})
 	if len(calls) == 0 {
 		return once, nil, nil
 	}

@@ -71,6 +71,12 @@ func (c *Configured) Paused(ctx context.Context) bool {
 	return err != nil || state.pause != nil
 }
 
+// KnownToBePaused is like Paused, but false if the pause cannot be read. Engines that run only flows without legs cannot store one.
+func (c *Configured) KnownToBePaused(ctx context.Context) bool {
+	state, err := c.pauseState(ctx)
+	return err == nil && state.pause != nil
+}
+
 // SetPause pauses or resumes the rail on all nodes, once for each action.
 func (c *Configured) SetPause(ctx context.Context, action string, paused bool, why Pause) error {
 	name := entryResumed

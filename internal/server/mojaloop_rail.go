@@ -37,6 +37,7 @@ func serveSchemeRail(h *Host, t config.Tenant, server *mojaloop.Server) error {
 	if on := all.Find(t.ID, tenant.SchemeMojaloop); on != nil {
 		if scheme, ok := on.Rail.(*mojaloop.Rail); ok {
 			scheme.Serve(server, h.starter)
+			scheme.Paused = on.KnownToBePaused
 		}
 	}
 	return err

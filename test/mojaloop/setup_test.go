@@ -28,6 +28,7 @@ type scheme struct {
 	hub     *simhub.Hub
 	key     *rsa.PrivateKey // of the hub, and of pinkbank and fxbank
 	address string          // where the hub reaches its participants
+	trusted string          // the folder of the public keys
 	flags   []string
 	// outside says that the simulated institution is there that payFromOutside pays by.
 	outside bool
@@ -95,7 +96,10 @@ func startScheme(t *testing.T, settings, more map[string]any, flags ...string) *
 		t.Fatal(err)
 	}
 	flags = append(flags, "--hub.tenants", string(text), "--scheme-listen", address)
-	return &scheme{Process: dev.Start(t, "", flags...), hub: hub, key: key, address: address, flags: flags, front: front}
+	return &scheme{
+		Process: dev.Start(t, "", flags...), hub: hub, key: key, address: address, trusted: filepath.Join(folder, "trusted"),
+		flags: flags, front: front,
+	}
 }
 
 // restart ends payhub with a signal and starts it again.
