@@ -28,7 +28,9 @@ func TestTransferShowFindsAPaymentOfAnyTenant(t *testing.T) {
 func TestTransferShowGivesARefundTheStateOfItsPayment(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithLegs(t, "")
-		_, out, errs := p.Command("transfer", "refund", payWithLegs(t, p, "original", "2.00"), "--reason", "returned", "--watch")
+		original := payWithLegs(t, p, "original", "2.00")
+		testkit.Contains(t, `"state":"COMMITTED"`, func() string { return p.Ask(http.MethodGet, "/api/v1/transfers/"+original, "").Body })
+		_, out, errs := p.Command("transfer", "refund", original, "--reason", "returned", "--watch")
 		refund := regexp.MustCompile(`the refund (\S+) is`).FindStringSubmatch(out)
 		if refund == nil {
 			t.Fatal(out, errs)
