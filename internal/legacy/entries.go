@@ -36,9 +36,6 @@ const (
 	EntryUnpin = record.JournalUnpin
 )
 
-// OtherAmount is the kind of reference that has the amount which a provider reports, if that is not the payment's.
-const OtherAmount = "otherAmount"
-
 // Appender appends to journals; *sdk.Client is one.
 type Appender interface {
 	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)

@@ -172,10 +172,6 @@ func (p *Payment) Misdirected(credited string) bool {
 // confirmed returns a final status unless an intent contradicts it: one for another amount or account than the terms, or a further one,
 // such as a custom flow's fee, that has moved money in an aborted payment.
 func (p *Payment) confirmed(s contract.Status) contract.Status {
-	accepted := p.Reported.Hold.Source == contract.SourceOperator
-	if other := p.References[OtherAmount]; other != "" && s.State == contract.Committed && !accepted {
-		return doubt(contract.VarHold, "the payee is credited with the payment's amount, but the provider reports "+other)
-	}
 	switch outstanding := s.State == contract.Committed && p.feeOutstanding(); {
 	case outstanding && p.Ended:
 		return doubt(contract.VarBook, "the payer is debited for a fee that is not credited to the fee account")
