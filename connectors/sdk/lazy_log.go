@@ -18,10 +18,14 @@ type lazyHandler struct {
 func (h lazyHandler) whole() slog.Handler { return h.log.With(h.attributes...).Handler() }
 
 // Enabled implements slog.Handler.
-func (h lazyHandler) Enabled(ctx context.Context, level slog.Level) bool { return h.log.Enabled(ctx, level) }
+func (h lazyHandler) Enabled(ctx context.Context, level slog.Level) bool {
+	return h.log.Enabled(ctx, level)
+}
 
 // Handle implements slog.Handler.
-func (h lazyHandler) Handle(ctx context.Context, r slog.Record) error { return h.whole().Handle(ctx, r) }
+func (h lazyHandler) Handle(ctx context.Context, r slog.Record) error {
+	return h.whole().Handle(ctx, r)
+}
 
 // WithAttrs implements slog.Handler.
 func (h lazyHandler) WithAttrs(more []slog.Attr) slog.Handler { return h.whole().WithAttrs(more) }
