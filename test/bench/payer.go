@@ -103,7 +103,8 @@ func (c *payer) call(ctx context.Context, method, url, id, body string, into any
 	if err != nil {
 		return err
 	}
-	if answer.StatusCode == http.StatusTooManyRequests { // as a caller should: the same again, later
+	overloaded := answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode == http.StatusGatewayTimeout
+	if overloaded { // as a caller should: the same again, later
 		if err := pause(ctx, lookAgain); err != nil {
 			return err
 		}
