@@ -85,6 +85,7 @@ func (p *Payment) applyResult(o *Operation, r Result, delivery int32, auditing b
 	}
 	if r.Finding == FoundDone && !r.ByOperator {
 		p.resolve(o, Done, r.Outcome, now)
+		reopenMismatch(o, now) // the callback may have come during the query
 		return nil
 	}
 	if r.Finding == FoundResumed && o.Waiting() {
@@ -129,6 +130,16 @@ func dispute(o *Operation, now int64) {
 		"Decide retry to send it, rejected to give it up, or done again if it was posted by hand"
 }
 
+// reopenMismatch puts an operation that a query has found done in doubt, if a callback has proved something else, such as another
+// amount. It becomes Pending and not Open, so that it is never sent again.
+func reopenMismatch(o *Operation, now int64) {
+	if o.Notice == nil || o.Notice.Finding != FoundOverdue {
+		return
+	}
+	o.State, o.Since, o.Overdue, o.Reason = Pending, now, true, o.Notice.Reason
+	o.ProviderReference = cmp.Or(o.Notice.ProviderReference, o.ProviderReference)
+}
+
 // progress applies news that does not resolve an operation.
 func (p *Payment) progress(o *Operation, r Result, delivery int32, now int64) {
 	switch r.Finding {
@@ -162,7 +173,8 @@ func (p *Payment) resolve(o *Operation, state State, outcome Outcome, now int64)
 	// A callback that came during this delivery may contradict a failure.
 	calledBack := o.Unresolved() && o.Unverified && state != Done
 	// So may a request of another delivery that is still on its way, at a place that does not remember its rejections.
-	contested := o.Unresolved() && len(o.Deliveries) > 1 && state == Rejected && o.Kind != Book && o.Kind != Release
+	endsHold := o.Kind == Book || o.Kind == Release
+	contested := o.Unresolved() && len(o.Deliveries) > 1 && state == Rejected && !endsHold
 	outcome.ProviderReference = cmp.Or(outcome.ProviderReference, o.ProviderReference)
 	o.State, o.Outcome, o.Since = state, outcome, now
 	o.Deliveries, o.Overdue, o.Decision = nil, false, nil
@@ -173,7 +185,7 @@ func (p *Payment) resolve(o *Operation, state State, outcome Outcome, now int64)
 	if state == Done || p.mayPayAgain(o) {
 		return
 	}
-	if o.Kind == Book || o.Kind == Release {
+	if endsHold {
 		o.Rejections++
 	}
 	decides := o.Kind == Transfer || o.Leg == PayeeLeg || p.Leg(o.Leg).Side == Debit

@@ -77,7 +77,7 @@ func New(o Options) (*Rail, error) {
 // Capabilities implements rail.Rail.
 func (r *Rail) Capabilities(ctx context.Context) (rail.Capabilities, error) {
 	can, err := r.capabilities.Get(ctx, r.readCapabilities)
-	return rail.Capabilities{Operations: can.Operations, Idempotent: can.Idempotent, Statement: can.Statement}, err
+	return rail.Capabilities{Operations: can.Operations, Idempotent: can.Idempotent, Statement: can.Statement, Issuer: can.Issuer}, err
 }
 
 func (r *Rail) readCapabilities(ctx context.Context) (capabilities, error) {
@@ -132,7 +132,8 @@ func (r *Rail) FindParty(ctx context.Context, p contract.Party) (string, rail.Re
 		query.Set("subId", p.SubID)
 	}
 	var response outcome
-	if failed := r.call(ctx, "GET /parties", wire.Request{Method: http.MethodGet, URL: "/parties?" + query.Encode()}, &response); failed != nil {
+	request := wire.Request{Method: http.MethodGet, URL: "/parties?" + query.Encode()}
+	if failed := r.call(ctx, "GET /parties", request, &response); failed != nil {
 		return "", rail.Result{Reason: failed.reason}
 	}
 	return response.Name, response.result()
