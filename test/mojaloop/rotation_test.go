@@ -82,12 +82,16 @@ func (c rotation) start(t *testing.T, at time.Time) (s *scheme, second func() *d
 	for _, tenant := range tenants {
 		if settings := tenant["mojaloop"].(map[string]any); tenant["id"] == dev.PayerBank {
 			peersCopy = filepath.Join(settings["verifyKeys"].(string), dev.PayerBank+".pem")
+			if c.flows == "released" { // their quotes have a deadline, which must outlast the wait
+				tenant["times"] = map[string]any{"quoteTimeout": "50s"}
+			}
 			timeOfDay := at.Sub(at.Truncate(24 * time.Hour))
 			settings["connectionManager"] = map[string]any{"url": service.URL, "rotateDays": 1, "rotateAt": timeOfDay.String()}
 		}
 	}
 	register := func(key string) {
-		if err := s.hub.Register(simhub.Participant{FSPID: dev.PayerBank, URL: "http://" + s.address + "/fspiop/greenbank", PublicKey: key}); err != nil {
+		greenbank := simhub.Participant{FSPID: dev.PayerBank, URL: "http://" + s.address + "/fspiop/greenbank", PublicKey: key}
+		if err := s.hub.Register(greenbank); err != nil {
 			t.Error(err)
 		}
 	}
@@ -154,7 +158,9 @@ func (c rotation) run(t *testing.T) {
 	}
 	var diagnosis operations.Diagnosis
 	s.Ask(http.MethodGet, "/api/v1/doctor", "").JSON(t, &diagnosis)
-	want := operations.Expiry{Kind: "signingKey", Name: dev.PayerBank, CreatedAt: at.UnixMilli(), ExpiresAt: at.Add(24 * time.Hour).UnixMilli()}
+	want := operations.Expiry{
+		Kind: "signingKey", Name: dev.PayerBank, CreatedAt: at.UnixMilli(), ExpiresAt: at.Add(24 * time.Hour).UnixMilli(),
+	}
 	if len(diagnosis.Expiries) != 1 || diagnosis.Expiries[0] != want {
 		t.Errorf("the doctor lists %+v", diagnosis.Expiries)
 	}
