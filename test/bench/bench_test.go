@@ -77,7 +77,7 @@ func TestAGroupThatHangsOrPanicsLosesNoOtherFigures(t *testing.T) {
 	panics := group{name: "panics", run: func(context.Context, *bench) error { panic("a bug") }}
 	var out strings.Builder
 	b := &bench{options: options{timeout: time.Millisecond}}
-	err := b.measureAll(t.Context(), []group{adds("first"), hangs, panics, adds("last")}, &out)
+	err := measureAll(t.Context(), b, []group{adds("first"), hangs, panics, adds("last")}, &out)
 	if err == nil || !strings.Contains(err.Error(), "hangs: ") || !strings.Contains(err.Error(), "a bug") {
 		t.Errorf("error %v; want both failures", err)
 	}

@@ -1,4 +1,4 @@
-// Bench measures payhub end to end and prints a table for each group: each figure with a baseline of the same run, their ratio and its target.
+// Bench measures payhub end to end. Each group prints a table: each figure with a baseline of the same run, their ratio and its target.
 // The baselines are the last release, other configurations of this tree and, where ../shared has them, Zeebe and the spike.
 //
 //	go run ./test/bench                      every figure
@@ -113,18 +113,18 @@ func run(ctx context.Context, o options) error {
 		return err
 	}
 	defer b.close()
-	return b.measureAll(ctx, chosen, os.Stdout)
+	return measureAll(ctx, b, chosen, os.Stdout)
 }
 
 // measureAll prints each group's figures as soon as it ends. A group that fails is reported, and does not keep the others from running.
-func (b *bench) measureAll(ctx context.Context, chosen []group, out io.Writer) error {
+func measureAll(ctx context.Context, b *bench, chosen []group, out io.Writer) error {
 	var failures []error
 	for _, g := range chosen {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 		b.say("%s: %s", g.name, g.about)
-		if err := b.measureGroup(ctx, g); err != nil {
+		if err := measureGroup(ctx, b, g); err != nil {
 			failures = append(failures, fmt.Errorf("%s: %w", g.name, err))
 			b.say("%s failed: %v", g.name, err)
 		}
@@ -138,7 +138,7 @@ func (b *bench) measureAll(ctx context.Context, chosen []group, out io.Writer) e
 }
 
 // measureGroup runs a group within -timeout, and returns its panic as an error.
-func (b *bench) measureGroup(ctx context.Context, g group) (err error) {
+func measureGroup(ctx context.Context, b *bench, g group) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
