@@ -35,9 +35,10 @@ func (s *suite) startPayhub(ctx context.Context, dir string, settings func(tenan
 		return nil, err
 	}
 	addresses := filepath.Join(dir, "addresses.json")
+	// The flows with legs move money only on the switch's word. The toolkit confirms no transfer, and responds to a query at random.
 	p, err := startProcess("payhub", dir, nil, s.payhub, "dev", "--data", filepath.Join(dir, "data"), "--addresses-file", addresses,
 		"--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0", "--scheme-listen", "127.0.0.1:0",
-		"--hub.tenants", string(text))
+		"--hub.tenants", string(text), "--hub.defaultFlows", "released")
 	if err != nil {
 		return nil, err
 	}
