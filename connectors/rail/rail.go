@@ -45,7 +45,7 @@ type Capabilities struct {
 	Statement bool
 	// Quotes is true if the rail is a [Quoter].
 	Quotes bool
-	// Issuer names whoever gives incoming payments their references, such as "mpesa". A rail that reports such payments needs one.
+	// Issuer names the provider that assigns references to incoming payments, such as "mpesa". A rail that reports them needs one.
 	// A tenant is credited once for each issuer and reference, whatever its rails are called, so the name must never change. If the
 	// provider's references are unique only within one account, include that account.
 	Issuer string

@@ -172,7 +172,7 @@ components:
         issuer:
           type: string
           description: >-
-            Names whoever gives incoming payments their references; required to report any. A tenant is credited once for each issuer
+            The provider that assigns references to incoming payments; required to report any. A tenant is credited once for each issuer
             and reference, so the name must never change. Include the account if references are unique only within one.
     Party:
       type: object
