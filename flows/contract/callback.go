@@ -74,4 +74,5 @@ const (
 	ChangeSettlement  Change = 2 // another message than the one that said so led to what is done about it
 	ChangeRelease     Change = 3 // the hold that it left was released
 	ChangeDecision    Change = 4 // an operator decided about it
+	ChangeAmount      Change = 5 // its provider reports another amount
 )

@@ -199,7 +199,8 @@ func foldJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
 	}
 	status := p.Status()
 	known[factStatus], _ = json.Marshal(status) // strings only
-	if !p.Ended || !status.State.Final() || p.Decision.Decision != "" {
+	settled := p.Ended && status.State.Final() && p.Decision.Decision == ""
+	if !settled || p.MayBeDisputed() {
 		known[factJournal], _ = json.Marshal(&p) // strings and numbers only
 	}
 }

@@ -36,6 +36,9 @@ const (
 	EntryUnpin = record.JournalUnpin
 )
 
+// OtherAmount is the kind of reference that has the amount which a provider reports, if that is not the payment's.
+const OtherAmount = "otherAmount"
+
 // Appender appends to journals; *sdk.Client is one.
 type Appender interface {
 	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
@@ -84,6 +87,7 @@ func (p *Payment) applyClient(e sdk.JournalEntry) {
 			p.References = map[string]string{}
 		}
 		p.References[strings.TrimPrefix(e.Name, EntryReference)] = r.Value
+		p.Disputed = p.Disputed || e.Name == EntryReference+OtherAmount
 	case e.Name == EntryStatus:
 		var status LateStatus
 		decode(e.Variables, &status)

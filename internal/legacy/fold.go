@@ -20,6 +20,8 @@ type Payment struct {
 	Refunds  []Refund `json:"refunds,omitempty"`
 	// References are those of providers, by kind.
 	References map[string]string `json:"references,omitempty"`
+	// Disputed is true from a provider's report of another amount until an operator accepts the collection during the flow.
+	Disputed bool `json:"disputed,omitempty"`
 	// Decision is the last one that an operator made after the flow had ended.
 	Decision contract.OperatorDecision `json:"decision,omitzero"`
 	// Recorded is the last state that exporters could read: that of the end, or of a later [LateStatus].
@@ -252,6 +254,9 @@ func (p *Payment) applyVariables(text []byte) {
 		p.OwnJob = ""
 	}
 	replace(set[contract.VarBook], &r.Book)
+	if set[contract.VarBook] != nil && r.Book.Source == contract.SourceOperator {
+		p.Disputed = false
+	}
 	replace(set[contract.VarRelease], &r.Release)
 	replace(set[contract.VarHookFee], &r.HookFee)
 	replace(set[contract.VarCheck], &r.Check)

@@ -172,6 +172,9 @@ func (p *Payment) Misdirected(credited string) bool {
 // confirmed returns a final status unless an intent contradicts it: one for another amount or account than the terms, or a further one,
 // such as a custom flow's fee, that has moved money in an aborted payment.
 func (p *Payment) confirmed(s contract.Status) contract.Status {
+	if s.State == contract.Committed && p.Disputed {
+		return doubt(contract.VarHold, "the payee is credited with the payment's amount, but the provider reports "+p.References[OtherAmount])
+	}
 	switch outstanding := s.State == contract.Committed && p.feeOutstanding(); {
 	case outstanding && p.Ended:
 		return doubt(contract.VarBook, "the payer is debited for a fee that is not credited to the fee account")
@@ -194,6 +197,11 @@ func (p *Payment) confirmed(s contract.Status) contract.Status {
 		}
 	}
 	return s
+}
+
+// MayBeDisputed reports whether a provider has collected the money. Its callback may bring another amount after the flow's end.
+func (p *Payment) MayBeDisputed() bool {
+	return p.Reported.Hold.Source == contract.SourceScheme && p.Reported.Hold.Outcome == contract.Done
 }
 
 // feeOutstanding reports whether a hook has set a fee that is not credited yet.

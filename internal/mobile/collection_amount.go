@@ -33,6 +33,7 @@ func withoutZeroCents(decimal string) string {
 }
 
 // checkAmount makes an exception of a callback whose amount is not the payment's, and keeps later queries from crediting the payment.
+// A payment that a query has credited already is in doubt from then on.
 func (c Collection) checkAmount(ctx context.Context, sender sdk.InstanceView, n mpesa.Notification) (differs bool, err error) {
 	asked := legacy.Of(sender).Terms.Amount.Value
 	if n.Amount == "" || asked == "" || withoutZeroCents(n.Amount) == withoutZeroCents(asked) {
@@ -52,6 +53,8 @@ func (c Collection) checkAmount(ctx context.Context, sender sdk.InstanceView, n 
 		ID: messageOtherAmount + " " + c.TransactionID, Variables: variables, Aliases: []contract.Alias{{API: key.API, Key: key.Key}},
 		Facts: contract.Facts{Amount: reported, State: "another amount"},
 	})
+	other := legacy.ProviderReference{Value: reported.Value + " " + reported.Currency}
+	err = cmp.Or(err, c.record(ctx, sender.Key, legacy.EntryReference+legacy.OtherAmount, other))
 	if n.Receipt != "" {
 		err = cmp.Or(err, c.record(ctx, sender.Key, legacy.EntryReference+ReceiptNumber, legacy.ProviderReference{Value: n.Receipt}))
 	}

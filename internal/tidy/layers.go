@@ -171,7 +171,7 @@ var layers = []layer{
 	{"internal/legacy", []string{"internal/payment", "connectors/sdk", "engine/enginepb", "engine/record", "flows/contract"}},
 	{"internal/legacy/current", []string{"internal/legacy", "connectors/sdk", "flows/contract", "flows/late"}},
 	{"internal/legacy/notes", []string{"internal/legacy", "connectors/sdk", "flows/contract", "adapters/ams"}},
-	{"internal/legacy/watch", []string{"internal/legacy", "connectors/sdk", "flows/contract", "adapters/ams", "hub/ops"}},
+	{"internal/legacy/watch", []string{"internal/legacy", "connectors/sdk", "flows/contract", "adapters/ams", "hub/ops", "hub/callback"}},
 	{"internal/rails", []string{
 		"adapters/ams/wire", "connectors/rail", "connectors/sdk", "flows/contract", "internal/oauth", "internal/httpguard", "internal/payment",
 		"connectors/gsma", "connectors/mpesa", "internal/decision", "internal/executor", "internal/register",

@@ -138,7 +138,7 @@ func TestACallbackWithAnotherAmountIsAnException(t *testing.T) {
 	})
 }
 
-func TestAnotherAmountReachesAnOperatorWheneverItIsReported(t *testing.T) {
+func TestAnOperatorMayAcceptAnotherAmount(t *testing.T) {
 	testkit.Integration(t)
 	for name, delay := range map[string]time.Duration{"the callback is first": 0, "a poll has credited the payment": 45 * time.Second} {
 		hubtest.Run(t, name, func(t *testing.T) {
@@ -151,10 +151,10 @@ func TestAnotherAmountReachesAnOperatorWheneverItIsReported(t *testing.T) {
 			}
 			time.Sleep(time.Minute)
 			testkit.Contains(t, "mpesa.other-amount", func() string { return s.Ask(http.MethodGet, "/api/v1/inbox?open=true", "").Body })
-			if delay == 0 {
-				s.await(id, "IN_DOUBT")
-				s.decide(id, "done")
+			if told := s.Show(id); told.Code() != "IN_DOUBT" {
+				t.Fatalf("the caller sees %s", told.TransferState)
 			}
+			s.decide(id, "done")
 			s.await(id, "COMMITTED")
 			if balance, _ := s.books.System().Balance(t.Context(), "shop").Value(); balance.Ledger.Minor != 10_00 {
 				t.Errorf("the shop has %s", balance.Ledger)

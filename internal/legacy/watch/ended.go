@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/reaper"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
 )
@@ -33,6 +34,18 @@ func checkEnded(ctx context.Context, engine *sdk.Client, view sdk.InstanceView) 
 		_, err = current.StartHoldCheck(ctx, engine, p.Terms.Tenant, id, hold)
 	}
 	return err
+}
+
+// announceDispute calls back the caller of a payment that ended as COMMITTED before its provider reported another amount. It must run
+// before the new status is recorded, so that a failure is repeated.
+func announceDispute(ctx context.Context, engine *sdk.Client, p *legacy.Payment) error {
+	if p.Recorded != contract.Committed || !p.Disputed {
+		return nil
+	}
+	ended := contract.EndedPayment{
+		TransactionID: p.Terms.TransactionID, Tenant: p.Terms.Tenant, PayeeTenant: p.Terms.PayeeTenant, CorrelationID: p.Terms.CorrelationID,
+	}
+	return callback.Again(ctx, engine, ended, contract.ChangeAmount)
 }
 
 // Decided returns a scheme that falls back on an operator's decision about an ended payment when the outcome is unknown, or when a

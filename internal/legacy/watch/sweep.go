@@ -114,6 +114,9 @@ func (s *paymentSweep) visit(ctx context.Context, t *ops.Transfer, now time.Time
 	}
 	if view.Ended {
 		p := legacy.Of(view)
+		if err := announceDispute(ctx, s.client, p); err != nil {
+			return err
+		}
 		if p.Length > 0 && !p.Pinned {
 			err = current.Record(ctx, s.client, view.Key)
 		}
