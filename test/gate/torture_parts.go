@@ -80,7 +80,7 @@ func tortureParts(seed int64) ([]part, error) {
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
 	parts := []part{
 		{name: "console", weight: 1, least: 30 * time.Second},
-		{name: "planted-legs", weight: 3},
+		{name: "planted-legs", weight: 5},
 		{name: "kafka", weight: 3, least: 150 * time.Second},
 		{name: "oracle", weight: 2, least: time.Minute},
 		{name: "planted", weight: 10},
@@ -89,11 +89,11 @@ func tortureParts(seed int64) ([]part, error) {
 		{name: "race", weight: 8},
 		{name: "binary", weight: 4},
 		{name: "chaos", weight: 14},
-		{name: "fuzz", weight: 6},
+		{name: "fuzz", weight: 5},
 		{name: "crash", weight: 2, least: time.Minute, repeats: true},
 		{name: "mojaloop", weight: 3, least: time.Minute, repeats: true},
 		{name: "payments", weight: 3, least: time.Minute, repeats: true},
-		{name: "sim", weight: 4, repeats: true},
+		{name: "sim", weight: 3, repeats: true},
 	}
 	// The script of a new suite runs without being listed here.
 	scripts, _ := filepath.Glob("test/*/torture")
