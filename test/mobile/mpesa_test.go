@@ -1,6 +1,7 @@
 package mobile
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -161,6 +162,42 @@ func TestAnOperatorMayAcceptAnotherAmount(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestTheCallerLearnsOfAnotherAmountAfterACredit(t *testing.T) {
+	testkit.Integration(t)
+	hubtest.Test(t, func(t *testing.T) {
+		states := make(chan string, 16)
+		caller := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			var status dev.Transfer
+			if err := json.NewDecoder(r.Body).Decode(&status); err != nil {
+				t.Error(err)
+			}
+			states <- status.TransferState + " " + status.Code()
+		}))
+		expectCallback := func(want string) {
+			t.Helper()
+			for deadline := time.After(5 * time.Minute); ; {
+				select {
+				case state := <-states:
+					if strings.Contains(state, want) {
+						return
+					}
+				case <-deadline:
+					t.Fatalf("the caller got no callback with %s", want)
+				}
+			}
+		}
+		s := startShop(t)
+		s.headers = []string{"X-CallbackURL: " + caller.URL}
+		s.takesLess.Store(true)
+		s.callbackDelay.Store(int64(90 * time.Second))
+		id := s.collect("4711")
+		expectCallback("COMMITTED")
+		expectCallback("IN_DOUBT")
+		s.decide(id, "done")
+		expectCallback("COMMITTED")
+	})
 }
 
 // M-PESA does not repeat a callback, and here nothing else has the push's id.

@@ -28,6 +28,8 @@ type hub struct {
 	payments int
 	// callbackDelay is how long callbacks take to reach the hub.
 	callbackDelay atomic.Int64
+	// headers are added to each payment's request.
+	headers []string
 }
 
 // start runs a hub. settings has the verbs for the provider's URL and the callback URL.
@@ -58,7 +60,8 @@ func (h *hub) post(path, body string) (transactionID string) {
 	h.t.Helper()
 	h.payments++
 	var created struct{ TransactionID string }
-	a := h.Ask(http.MethodPost, path, body, "Content-Type: application/json", "Platform-TenantId: "+dev.PayerBank, fmt.Sprint("X-CorrelationID: p", h.payments))
+	headers := []string{"Content-Type: application/json", "Platform-TenantId: " + dev.PayerBank, fmt.Sprint("X-CorrelationID: p", h.payments)}
+	a := h.Ask(http.MethodPost, path, body, append(headers, h.headers...)...)
 	if a.JSON(h.t, &created); created.TransactionID == "" {
 		h.t.Fatalf("%s: %d %s", path, a.Status, a.Body)
 	}
