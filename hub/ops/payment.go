@@ -200,7 +200,8 @@ func foldJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
 	status := p.Status()
 	known[factStatus], _ = json.Marshal(status) // strings only
 	settled := p.Ended && status.State.Final() && p.Decision.Decision == ""
-	if !settled || p.MayBeDisputed() {
+	collected := p.Reported.Hold.Source == contract.SourceScheme // the provider's callback may still bring another amount
+	if !settled || collected {
 		known[factJournal], _ = json.Marshal(&p) // strings and numbers only
 	}
 }

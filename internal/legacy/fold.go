@@ -18,10 +18,7 @@ type Payment struct {
 	Intents  []Intent `json:"intents,omitempty"`
 	Reported Reported `json:"reported"`
 	Refunds  []Refund `json:"refunds,omitempty"`
-	// References are those of providers, by kind.
-	References map[string]string `json:"references,omitempty"`
-	// Disputed is true from a provider's report of another amount until an operator accepts the collection during the flow.
-	Disputed bool `json:"disputed,omitempty"`
+	ProviderFacts
 	// Decision is the last one that an operator made after the flow had ended.
 	Decision contract.OperatorDecision `json:"decision,omitzero"`
 	// Recorded is the last state that exporters could read: that of the end, or of a later [LateStatus].
@@ -45,6 +42,14 @@ type Payment struct {
 	Legs *payment.Payment `json:"-"`
 
 	unreadable error // of the variables of a payment without a journal
+}
+
+// ProviderFacts are what providers have reported beside the results of jobs.
+type ProviderFacts struct {
+	// References are those of providers, by kind.
+	References map[string]string `json:"references,omitempty"`
+	// Disputed is true from a provider's report of another amount until an operator accepts the collection during the flow.
+	Disputed bool `json:"disputed,omitempty"`
 }
 
 // ForeignJobs are the jobs that may have paid the payee at a place that the hub does not know.

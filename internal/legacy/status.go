@@ -199,11 +199,6 @@ func (p *Payment) confirmed(s contract.Status) contract.Status {
 	return s
 }
 
-// MayBeDisputed reports whether a provider has collected the money. Its callback may bring another amount after the flow's end.
-func (p *Payment) MayBeDisputed() bool {
-	return p.Reported.Hold.Source == contract.SourceScheme && p.Reported.Hold.Outcome == contract.Done
-}
-
 // feeOutstanding reports whether a hook has set a fee that is not credited yet.
 func (p *Payment) feeOutstanding() bool {
 	fee := p.Reported.HookFee
