@@ -9,7 +9,7 @@ import (
 )
 
 //go:embed LICENSE go.mod go.sum engine/enginepb/*.go engine/feel/*.go engine/feel/zoneinfo.zip engine/gatewaypb/*.go internal/mask/*.go
-//go:embed connectors/sdk/*.go connectors/sdk/*/*.go connectors/sdk/internal/*/*.go connectors/sdktest/*.go
+//go:embed connectors/sdk/*.go connectors/sdk/*/*.go connectors/sdk/internal/*/*.go connectors/sdktest/*.go internal/fastjson/*.go
 //go:embed connectors/sdk/java/pom.xml connectors/sdk/java/src
 //go:embed connectors/sdk/python/pyproject.toml connectors/sdk/python/src/*/*.py connectors/sdk/python/src/*/py.typed
 //go:embed connectors/sdk/typescript/package.json connectors/sdk/typescript/tsconfig.json connectors/sdk/typescript/src

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/fastjson"
 )
 
 // CodeInvalidInput is the BPMN error code of a job whose variables do not fit the handler's input type: a mistake
@@ -141,7 +142,7 @@ func (a attempt) decode(text []byte, into any) error {
 			return invalidInput{problems}
 		}
 	}
-	if err = json.Unmarshal(text, into); err == nil {
+	if err = unmarshal(text, into); err == nil {
 		return nil
 	}
 	if problems := validator.Check(text); len(problems) > 0 {
@@ -155,6 +156,14 @@ func (a attempt) decode(text []byte, into any) error {
 	return invalidInput{schema.Problems{{Reason: "does not fit the handler's input"}}}
 }
 
+// unmarshal is json.Unmarshal for the engine's text, which is valid JSON. An input that decodes itself is spared two passes over it.
+func unmarshal(text []byte, into any) error {
+	if decoder, ok := into.(json.Unmarshaler); ok {
+		return decoder.UnmarshalJSON(text)
+	}
+	return json.Unmarshal(text, into)
+}
+
 // own are the variables that the SDK reads for itself. They are the engine's and its own: what does not fit is as good as
 // absent, since a caller may have variables of the same names.
 type own struct {
@@ -166,14 +175,15 @@ type own struct {
 }
 
 func (a attempt) readOwn(text []byte) (o own) {
-	var raw struct {
+	type variables struct {
 		Marker      json.RawMessage `json:"payhubAttempt"`
 		Loop        json.RawMessage `json:"loopCounter"`
 		Institution json.RawMessage `json:"tenantId"`
 		Parent      json.RawMessage `json:"traceparent"`
 		State       json.RawMessage `json:"tracestate"`
 	}
-	if err := json.Unmarshal(text, &raw); err != nil {
+	raw, err := fastjson.Decode[variables](text)
+	if err != nil {
 		return own{}
 	}
 	for _, field := range []struct {

@@ -4,6 +4,9 @@ import (
 	"encoding/json"
 	"reflect"
 	"strings"
+	"sync"
+
+	"github.com/payhub/payhub/internal/fastjson"
 )
 
 // spelling notes keys that differ from a field's name in case alone. Go's reader would take them for the field, others
@@ -13,28 +16,54 @@ func spelling(body []byte, t reflect.Type, path string, v *violations) {
 	case reflect.Pointer:
 		spelling(body, t.Elem(), path, v)
 	case reflect.Slice:
-		var all []json.RawMessage
-		if t.Elem().Kind() == reflect.Struct && json.Unmarshal(body, &all) == nil {
-			for _, one := range all {
-				spelling(one, t.Elem(), path, v)
-			}
-		}
-	case reflect.Struct:
-		var object map[string]json.RawMessage
-		if json.Unmarshal(body, &object) != nil {
+		if t.Elem().Kind() != reflect.Struct {
 			return
 		}
-		for f := range t.Fields() {
-			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-			if f.Anonymous {
-				spelling(body, f.Type, path, v)
-			} else if inner, ok := object[name]; ok {
-				spelling(inner, f.Type, path+name+".", v)
+		all, _ := fastjson.Decode[[]json.RawMessage](body) // another kind of value has no keys
+		for _, one := range all {
+			spelling(one, t.Elem(), path, v)
+		}
+	case reflect.Struct:
+		object, _ := fastjson.Decode[map[string]json.RawMessage](body)
+		for _, f := range jsonFields(t) {
+			if inner, ok := object[f.name]; ok {
+				spelling(inner, f.of, path+f.name+".", v)
 			} else {
-				misspelt(object, name, path, v)
+				misspelt(object, f.name, path, v)
 			}
 		}
 	}
+}
+
+// jsonField is a field of a request under its name in JSON.
+type jsonField struct {
+	name string
+	of   reflect.Type
+}
+
+var fieldCache sync.Map // []jsonField by reflect.Type
+
+// jsonFields lists the fields of a struct, with those of the structs that it embeds.
+func jsonFields(t reflect.Type) (fields []jsonField) {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t.Kind() != reflect.Struct {
+		return nil
+	}
+	if cached, ok := fieldCache.Load(t); ok {
+		return cached.([]jsonField)
+	}
+	for f := range t.Fields() {
+		if f.Anonymous {
+			fields = append(fields, jsonFields(f.Type)...)
+			continue
+		}
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		fields = append(fields, jsonField{name, f.Type})
+	}
+	fieldCache.Store(t, fields)
+	return fields
 }
 
 // misspelt looks for a field that is not there under a name that differs in case.

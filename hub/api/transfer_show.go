@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/fastjson"
 	"github.com/payhub/payhub/internal/journal"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
@@ -189,15 +189,17 @@ func notFound() *Problem {
 	return problem(http.StatusNotFound, codeNoTransfer, "this tenant has no such transfer")
 }
 
-// callersOwn is what the caller calls a payment; empty when the variables cannot be read: PaymentState says so then.
-func callersOwn(variables []byte) (v struct {
+// paymentNames are the variables that name a payment.
+type paymentNames struct {
 	Reference     string `json:"clientRefId"`
 	ID            string `json:"clientCorrelationId"`
 	TransactionID string `json:"transactionId"`
-},
-) {
-	_ = json.Unmarshal(variables, &v)
-	return v
+}
+
+// callersOwn is what the caller calls a payment; empty when the variables cannot be read: PaymentState says so then.
+func callersOwn(variables []byte) paymentNames {
+	names, _ := fastjson.Decode[paymentNames](variables)
+	return names
 }
 
 // channelState puts a state into the four words of Payment Hub EE: what is in doubt shows as RESERVED, with the reason.

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/fastjson"
 	"github.com/payhub/payhub/internal/journal"
 	"github.com/payhub/payhub/internal/legacy"
 )
@@ -217,10 +218,11 @@ func look(ctx context.Context, engine Engine, key sdk.OnceKey) (rowPayment, erro
 }
 
 func rowOf(key sdk.OnceKey, view sdk.InstanceView) (rowPayment, error) {
-	var v struct {
+	type variables struct {
 		Amount money.Amount `json:"amount"`
 	}
-	if err := json.Unmarshal(view.Variables, &v); err != nil {
+	v, err := fastjson.Decode[variables](view.Variables)
+	if err != nil {
 		return rowPayment{}, fmt.Errorf("payment %s: its amount cannot be read: %w", key.Key, err)
 	}
 	if p := journal.WithLegs(view); p != nil { // a row is counted by its first final state; withChanges adds what came later

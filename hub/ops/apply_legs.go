@@ -20,8 +20,10 @@ type legFacts struct {
 	labels
 }
 
+const legFactsPrefix = `{"$payment":`
+
 // hasLegs reports whether stored facts are legFacts.
-func hasLegs(facts string) bool { return strings.HasPrefix(facts, `{"$payment":`) }
+func hasLegs(facts string) bool { return strings.HasPrefix(facts, legFactsPrefix) }
 
 // opensLegs reports whether the change has the first entry of a payment with legs.
 func (c *PaymentChange) opensLegs() bool {

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"bytes"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/fastjson"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -108,10 +110,13 @@ func readFacts(text []byte) (f facts) {
 	if len(text) == 0 {
 		return f
 	}
-	f.read(text)
-	if f.Payment != nil {
-		return factsOf(f.Payment, f.Labels)
+	if bytes.HasPrefix(text, []byte(legFactsPrefix)) {
+		stored, _ := fastjson.Decode[legFacts](text) // as lenient as readLenient
+		if stored.Payment != nil {
+			return factsOf(stored.Payment, stored.labels)
+		}
 	}
+	f.read(text)
 	if f.TransactionID == "" {
 		known := map[string]json.RawMessage{}
 		readLenient(text, &known)

@@ -6,28 +6,27 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/fastjson"
 	"github.com/payhub/payhub/internal/payment"
 )
 
 // lease is how long a job stays with a worker that has died. The SDK extends it while the worker lives.
 const lease = 8 * time.Second
 
+// input is the journal of a job, folded once for both the bulkhead and the handler.
 type input struct {
-	Journal carried `json:"payhubJournal"`
-}
-
-// carried is the journal of a job, folded once for both the bulkhead and the handler.
-type carried struct {
-	journal Journal
+	Journal Journal `json:"payhubJournal"`
 	payment *payment.Payment
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
-func (c *carried) UnmarshalJSON(text []byte) (err error) {
-	if c.journal, err = payment.Decode[Journal](text); err != nil {
+func (in *input) UnmarshalJSON(text []byte) error {
+	type variables input // without this method
+	read, err := fastjson.Decode[variables](text)
+	if err != nil {
 		return err
 	}
-	c.payment = payment.Fold(c.journal.Entries)
+	in.Journal, in.payment = read.Journal, payment.Fold(read.Journal.Entries)
 	return nil
 }
 
@@ -46,9 +45,9 @@ func (e *Executor) Handlers() []sdk.Handler {
 			options = append(options, sdk.Urgent())
 		}
 		handlers = append(handlers, sdk.HandleWith(string(step), sdk.Handling[input, Output]{
-			Calls: func(in input) string { return calls(in.Journal.payment, step) },
+			Calls: func(in input) string { return calls(in.payment, step) },
 			Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Output] {
-				return outcome(e.execute(ctx, step, job.Variables.Journal.journal, job.Variables.Journal.payment))
+				return outcome(e.execute(ctx, step, job.Variables.Journal, job.Variables.payment))
 			},
 		}, options...))
 	}

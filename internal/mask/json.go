@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"slices"
+
+	"github.com/payhub/payhub/internal/fastjson"
 )
 
 // JSON hides what is in an exported record, in one pass: the values of fields, what looks like a pattern in other texts,
@@ -297,8 +299,8 @@ func (p *pass) plain(start int, raw []byte) []byte {
 	if bytes.IndexByte(raw, '\\') < 0 {
 		return raw
 	}
-	var text string
-	if json.Unmarshal(p.in[start:p.at], &text) != nil {
+	text, err := fastjson.Decode[string](p.in[start:p.at])
+	if err != nil {
 		return raw
 	}
 	return []byte(text)

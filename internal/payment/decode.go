@@ -1,21 +1,71 @@
 package payment
 
 import (
-	"encoding/json"
+	"hash/maphash"
+	"maps"
+	"slices"
+	"sync/atomic"
 
-	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/payhub/payhub/internal/fastjson"
 )
 
-// Decode reads a journal, or the variables of an entry, with the result and the error of encoding/json.
-//
-// Every job and every reader of a payment decodes its journal, so the faster decoder goes first. It accepts only what both read alike:
-// exact and known names, no duplicates and valid UTF-8. Anything else is decoded again by encoding/json.
-func Decode[T any](text []byte) (T, error) {
-	var strict T
-	if jsonv2.Unmarshal(text, &strict, jsonv2.RejectUnknownMembers(true)) == nil {
-		return strict, nil
+// Each job, status read, metric and exporter folds a payment's journal again, so one node reads an entry up to eight times within
+// a second. These caches spare all but the first decoding. They are keyed by the whole text, so they cannot change a result.
+var (
+	recentTerms   decodeCache[Terms]
+	recentReports decodeCache[Report]
+)
+
+// decodeTerms returns terms that share no memory with those of another call.
+func decodeTerms(text []byte) (Terms, error) {
+	t, err := recentTerms.decode(text)
+	t.Legs = slices.Clone(t.Legs)
+	t.Route = slices.Clone(t.Route)
+	t.Details = slices.Clone(t.Details)
+	t.Key.BodyHash = slices.Clone(t.Key.BodyHash)
+	if t.Refund != nil {
+		t.Refund = new(*t.Refund)
+		t.Refund.Parts = maps.Clone(t.Refund.Parts)
 	}
-	var lenient T
-	err := json.Unmarshal(text, &lenient)
-	return lenient, err
+	return t, err
+}
+
+// decodeReport returns a report that must not be changed. Its rejection is a copy, because the payment keeps that pointer.
+func decodeReport(text []byte) (Report, error) {
+	r, err := recentReports.decode(text)
+	if r.Lookup != nil && r.Lookup.Rejection != nil {
+		r.Lookup = new(*r.Lookup)
+		r.Lookup.Rejection = new(*r.Lookup.Rejection)
+	}
+	return r, err
+}
+
+// These bound a cache to 16 MiB of text. With usual entries it holds about 2 MiB.
+const (
+	cacheSlots    = 4096
+	maxCachedText = 4 << 10
+)
+
+var cacheSeed = maphash.MakeSeed()
+
+// decodeCache is a direct-mapped cache of decoded JSON. It is safe for concurrent use.
+type decodeCache[T any] [cacheSlots]atomic.Pointer[decoded[T]]
+
+type decoded[T any] struct {
+	text  string
+	value T
+}
+
+// decode returns a shallow copy of the decoded text.
+func (c *decodeCache[T]) decode(text []byte) (T, error) {
+	slot := &c[maphash.Bytes(cacheSeed, text)%cacheSlots]
+	cached := slot.Load()
+	if cached != nil && cached.text == string(text) {
+		return cached.value, nil
+	}
+	value, err := fastjson.Decode[T](text)
+	if err == nil && len(text) <= maxCachedText {
+		slot.Store(&decoded[T]{text: string(text), value: value})
+	}
+	return value, err
 }

@@ -1,59 +1,75 @@
-package payment_test
+package payment
 
 import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"testing"
-
-	"github.com/payhub/payhub/internal/payment"
 )
 
-const (
-	encodedTerms = `{"transactionId":"0b6f1c1e-6d3b-5f0e-9a55-3f1f0c1d2e3f","tenantId":"greenbank","payeeTenantId":"bluebank",` +
-		`"amount":{"amount":"0.01","currency":"USD"},"clientCorrelationId":"order-1","timeoutMillis":30000,` +
-		`"key":{"api":"transfer","bodyHash":"q83vASNFZ4mrze8BI0VniavN7wEjRWeJq83vASNFZ4k="}}`
-	encodedReport = `{"step":2,"owner":2251799813685249,"results":[{"reference":"a:hold","finding":"done"}],` +
-		`"lookup":{"legs":{"payer":{"account":"green-1","name":"Zoë \u003c","quoted":{"amount":"0.10","currency":"USD"}}}}}`
-)
-
-func decodesAsStandard[T any](t *testing.T, text string) {
-	t.Helper()
-	var want T
-	wantErr := json.Unmarshal([]byte(text), &want)
-	got, err := payment.Decode[T]([]byte(text))
-	if !reflect.DeepEqual(got, want) || fmt.Sprint(err) != fmt.Sprint(wantErr) {
-		t.Errorf("%q: got %+v and %v, want %+v and %v", text, got, err, want, wantErr)
-	}
-}
-
-func FuzzDecodeAgreesWithEncodingJSON(f *testing.F) {
-	for _, text := range []string{
-		encodedTerms, encodedReport, ``, `null`, `[]`, `{"step":1} x`, `{"Step":1}`, `{"step":1,"step":2}`, `{"step":1,"newer":true}`,
-		`{"step":"1"}`, `{"step":1.0}`, `{"step":4294967296}`, `{"blocked":"` + "\xff" + `"}`, `{"blocked":"\ud800"}`, `{"results":[]}`,
-		`{"results":[null],"lookup":null,"suspense":{"a":null}}`, `{"results":[{"charge":null}]}`, `{"key":{"bodyHash":""}}`,
-		`{"key":{"bodyHash":[1,2]}}`, `{"sequence":1,"variables":null}`, `{"sequence":1,"variables":{ "a":1, "a":2 }}`,
-	} {
-		f.Add(text)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		decodesAsStandard[payment.Terms](t, text)
-		decodesAsStandard[payment.Report](t, text)
-		decodesAsStandard[payment.Entry](t, text)
-	})
-}
-
-func BenchmarkDecode(b *testing.B) {
-	for name, decode := range map[string]func([]byte) error{
-		"Decode":        func(text []byte) error { _, err := payment.Decode[payment.Terms](text); return err },
-		"encoding-json": func(text []byte) error { return json.Unmarshal(text, new(payment.Terms)) },
-	} {
-		b.Run(name, func(b *testing.B) {
-			for b.Loop() {
-				if err := decode([]byte(encodedTerms)); err != nil {
-					b.Fatal(err)
-				}
+func TestCacheReturnsTheValueOfEachText(t *testing.T) {
+	var cache decodeCache[Report]
+	var text []byte // reused, as a caller may do
+	for range 2 {
+		for step := range int32(10 * cacheSlots) {
+			text = fmt.Appendf(text[:0], `{"step":%d}`, step)
+			if got, err := cache.decode(text); err != nil || got.Step != step {
+				t.Fatalf("%s gave step %d and %v", text, got.Step, err)
 			}
-		})
+		}
+		if _, err := cache.decode([]byte(`{"step":"1"}`)); err == nil {
+			t.Error("an invalid report was accepted")
+		}
 	}
+}
+
+func TestChangingAPaymentDoesNotChangeTheCache(t *testing.T) {
+	terms := []byte(`{"legs":[{"id":"a"}],"route":["b"],"details":1,"key":{"bodyHash":"AQ=="},"refund":{"parts":{"c":1}}}`)
+	var want Terms
+	if err := json.Unmarshal(terms, &want); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		got, err := decodeTerms(terms)
+		if err != nil || !reflect.DeepEqual(got, want) {
+			t.Fatalf("got %+v and %v, want %+v", got, err, want)
+		}
+		got.Legs[0].ID, got.Route[0], got.Details[0], got.Key.BodyHash[0] = "", "", 0, 0
+		got.Refund.Fees, got.Refund.Parts["c"] = true, 0
+
+		report, err := decodeReport([]byte(`{"lookup":{"rejection":{"reason":"closed"}}}`))
+		if err != nil || report.Lookup.Rejection.Reason != "closed" {
+			t.Fatalf("got %+v and %v", report.Lookup, err)
+		}
+		report.Lookup.Rejection.Reason = ""
+	}
+}
+
+// A new slice, map or pointer would be shared between payments, unless decodeTerms or decodeReport copies it.
+func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
+	for kept, copied := range map[reflect.Type][]string{
+		reflect.TypeFor[Terms]():       {".Legs", ".Refund", ".Refund.Parts", ".Key.BodyHash", ".Controls.Route", ".Controls.Details"},
+		reflect.TypeFor[Result]():      nil,
+		reflect.TypeFor[LookedUpLeg](): nil,
+		reflect.TypeFor[Rejection]():   nil,
+	} {
+		if got := referencesIn(kept, ""); !slices.Equal(got, copied) {
+			t.Errorf("%s has the references %q, and only %q are copied", kept, got, copied)
+		}
+	}
+}
+
+func referencesIn(t reflect.Type, path string) (paths []string) {
+	switch t.Kind() {
+	case reflect.Interface:
+		return []string{path}
+	case reflect.Pointer, reflect.Slice, reflect.Map:
+		return append([]string{path}, referencesIn(t.Elem(), path)...)
+	case reflect.Struct:
+		for f := range t.Fields() {
+			paths = append(paths, referencesIn(f.Type, path+"."+f.Name)...)
+		}
+	}
+	return paths
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/fastjson"
 )
 
 // Fold applies the entries of a journal, from its first one on.
@@ -41,7 +42,7 @@ func (p *Payment) apply(e Entry) error {
 	case record.JournalStep:
 		p.applyStep(e)
 	case record.JournalReport:
-		report, err := Decode[Report](e.Variables)
+		report, err := decodeReport(e.Variables)
 		if err != nil {
 			return err
 		}
@@ -59,7 +60,7 @@ func (p *Payment) apply(e Entry) error {
 
 func (p *Payment) open(e Entry) (err error) {
 	p.History.AcceptedAt = e.At
-	if p.Terms, err = Decode[Terms](e.Variables); err != nil {
+	if p.Terms, err = decodeTerms(e.Variables); err != nil {
 		return err
 	}
 	legs, err := p.Terms.firstLegs()
@@ -184,8 +185,8 @@ func (p *Payment) admit(proposed *Operation, now int64) *Operation {
 }
 
 func (p *Payment) applySignal(e Entry) error {
-	var s Signal
-	if err := json.Unmarshal(e.Variables, &s); err != nil {
+	s, err := fastjson.Decode[Signal](e.Variables)
+	if err != nil {
 		return err
 	}
 	p.Signals++

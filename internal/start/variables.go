@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/fastjson"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -49,6 +50,6 @@ func variablesOf(given any, t payment.Terms, calls []contract.HookCall) (variabl
 	if err != nil {
 		return v, err
 	}
-	err = json.Unmarshal(text, &v.labels)
+	v.labels, err = fastjson.Decode[labels](text)
 	return v, err
 }

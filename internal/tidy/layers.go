@@ -67,7 +67,7 @@ var layers = []layer{
 		"internal/journal", "internal/payment", "engine/export", "engine/record", "flows/contract", "hub/ops", "internal/legacy",
 		"internal/xmltext",
 	}},
-	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel", "internal/mask"}},
+	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel", "internal/fastjson", "internal/mask"}},
 	{"connectors/rail", []string{"flows/contract"}},
 	{"connectors/sdktest", []string{"connectors/sdk", "engine/gatewaypb", "engine/enginepb"}},
 	{"connectors", []string{"connectors/sdk", "flows", "internal/oauth"}},
@@ -83,14 +83,16 @@ var layers = []layer{
 	{"internal/schemeid", nil},
 	{"adapters", []string{
 		"internal/iso20022", "internal/schemeid", "internal/admitted", "internal/amscall", "internal/payment", "connectors/sdk",
-		"connectors/rail",
+		"connectors/rail", "internal/fastjson",
 		"flows/contract", "flows/late", "internal/freeport", "internal/libcrypto", "internal/network", "internal/oauth", "internal/legacy",
 	}},
 	{"hub/api", []string{
 		"connectors/rail", "internal/rails", "internal/archive", "internal/refund", "internal/journal", "internal/payment", "hub", "flows",
-		"connectors/sdk", "internal/auth", "internal/hooks", "internal/legacy",
+		"connectors/sdk", "internal/auth", "internal/fastjson", "internal/hooks", "internal/legacy",
 	}},
-	{"hub/batch", []string{"internal/journal", "internal/payment", "connectors/sdk", "engine/enginepb", "flows", "internal/legacy"}},
+	{"hub/batch", []string{
+		"internal/journal", "internal/payment", "connectors/sdk", "engine/enginepb", "flows", "internal/fastjson", "internal/legacy",
+	}},
 	{"hub/callback", []string{"hub/signature", "connectors/sdk", "flows/contract", "internal/network"}},
 	{"hub/inbox", []string{"internal/journal", "connectors/sdk", "flows/contract", "internal/legacy"}},
 	{"hub/internal/reconcile", []string{
@@ -103,7 +105,9 @@ var layers = []layer{
 		"internal/rails", "internal/journal", "internal/payment", "adapters/ams", "hub/ops", "hub/batch", "hub/internal/reconcile",
 		"hub/internal/dayclose", "hub/callback", "connectors/sdk", "flows", "internal/auth", "internal/mask", "internal/legacy",
 	}},
-	{"hub/ops", []string{"internal/journal", "internal/payment", "engine/record", "connectors/sdk", "flows/contract", "internal/legacy"}},
+	{"hub/ops", []string{
+		"internal/journal", "internal/payment", "engine/record", "connectors/sdk", "flows/contract", "internal/fastjson", "internal/legacy",
+	}},
 	{"hub/ops/enginequery", []string{"hub/ops", "engine/gateway/rest"}},
 	{"hub/request", []string{
 		"internal/archive", "internal/hooks", "internal/refund", "internal/journal", "internal/payment", "hub/tenant", "connectors/sdk",
@@ -130,15 +134,15 @@ var layers = []layer{
 	{"internal/atomicfile", nil},
 	{"internal/executor", []string{
 		"adapters/ams", "connectors/rail", "connectors/sdk", "engine/record", "flows/contract", "internal/admitted", "internal/amscall",
-		"internal/payment",
+		"internal/fastjson", "internal/payment",
 	}},
 	{"internal/journal", []string{
 		"connectors/sdk", "engine/enginepb", "engine/record", "flows/contract", "internal/legacy", "internal/payment",
 	}},
-	{"internal/payment", []string{"engine/record", "flows/contract"}},
+	{"internal/payment", []string{"engine/record", "flows/contract", "internal/fastjson"}},
 	{"internal/start", []string{
 		"internal/decision", "internal/deployed", "connectors/sdk", "flows", "hub/tenant", "internal/hooks", "internal/journal",
-		"internal/payment",
+		"internal/fastjson", "internal/payment",
 	}},
 	{"internal/auth", nil},
 	{"internal/auth/access", []string{
@@ -160,7 +164,8 @@ var layers = []layer{
 	{"internal/httpguard", nil},
 	{"internal/libcrypto", nil},
 	{"internal/timerslack", nil},
-	{"internal/mask", nil},
+	{"internal/fastjson", nil},
+	{"internal/mask", []string{"internal/fastjson"}},
 	{"internal/moneytask", []string{"connectors/sdk", "engine/bpmn", "flows", "internal/payment"}},
 	{"internal/network", nil},
 	{"internal/oauth", nil},

@@ -29,7 +29,6 @@ package fineract
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -44,6 +43,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/internal/admitted"
+	"github.com/payhub/payhub/internal/fastjson"
 	"github.com/payhub/payhub/internal/oauth"
 )
 
@@ -217,8 +217,8 @@ func (c *core) send(ctx context.Context, request wire.Request, key string) (wire
 // ask reads something.
 func ask[T any](ctx context.Context, c *core, path string) ams.Outcome[T] {
 	return then(c.read(ctx, path, nil), func(body []byte) ams.Outcome[T] {
-		var value T
-		if err := json.Unmarshal(body, &value); err != nil {
+		value, err := fastjson.Decode[T](body)
+		if err != nil {
 			return ams.NotSent[T](fmt.Errorf("fineract's response to %s cannot be read: %w", path, err))
 		}
 		return ams.Done(value)
