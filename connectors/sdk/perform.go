@@ -67,6 +67,9 @@ func (p performer[In, Out]) perform(ctx context.Context) verdict {
 	v, cleared := p.outcome(ctx, job, mark)
 	v = mapping.apply(v, p.job.Retries)
 	v.marker.Cleared = cleared // also if the model turns a result into a retry
+	if !job.Trace.Sampled {
+		return v
+	}
 	trace.Record(ctx, trace.Span{
 		Context: job.Trace, Name: job.Type, Kind: trace.Consumer, Start: began, End: time.Now(), Failed: v.kind == kindNotSent || v.kind == kindFatal,
 		Attributes: map[string]string{

@@ -27,6 +27,7 @@ type subscription struct {
 	running *sync.WaitGroup
 	slots   chan struct{} // one entry per job that is being done
 	places  *places       // of the jobs in slots; nil when they are not shared
+	runners runners
 	poke    chan struct{} // asks the poll loop to look now
 	streams atomic.Bool   // job streams are wanted and the gateway has them
 	flowing atomic.Bool   // one is open
@@ -47,6 +48,7 @@ func newSubscription(w *Worker, h Handler, work context.Context, running *sync.W
 }
 
 func (s *subscription) start(ctx context.Context, takers *sync.WaitGroup) {
+	s.runners = runners{idle: make(chan func()), stopped: ctx.Done(), running: s.running}
 	takers.Go(func() { s.poll(ctx) })
 	if s.worker.streaming {
 		takers.Go(func() { s.stream(ctx) })
@@ -256,7 +258,7 @@ func (s *subscription) acquireMore() (n int) {
 
 // begin does a job in the background; its slot is held already and is given back at the end.
 func (s *subscription) begin(job *gatewaypb.ActivatedJob) {
-	s.running.Go(func() {
+	s.runners.run(func() {
 		defer func() { <-s.slots }()
 		(&execution{subscription: s, job: job, log: withLazily(s.log,
 			"jobKey", job.Key, "processInstanceKey", job.ProcessInstanceKey, "elementId", job.ElementId, "retries", job.Retries,

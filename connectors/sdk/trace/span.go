@@ -61,6 +61,9 @@ func Request(r *http.Request) (ended func(*http.Response, error)) {
 	if c.State != "" {
 		r.Header.Set(State, c.State)
 	}
+	if !c.Sampled {
+		return func(*http.Response, error) {}
+	}
 	start := time.Now()
 	return func(answer *http.Response, err error) {
 		s := Span{
