@@ -13,11 +13,11 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 )
 
-// InProcess returns the option with which a client in this process makes its unary calls without the socket. Streams still use the
-// client's connection, which must lead to the same gateway.
+// InProcess returns the option with which a client in this process makes its unary calls without the socket. Streams use
+// [InProcessJobs], or else the client's connection, which must lead to the same gateway.
 //
 // Config.Options do not apply to such a call. It passes the interceptors instead, with a context that has the caller's deadline and
-// metadata and none of its other values. Messages are encoded as on the wire, so both sides keep their own copies.
+// metadata and none of its other values. Both sides keep their own copies of the messages.
 func InProcess(s *Server, interceptors ...grpc.UnaryServerInterceptor) grpc.DialOption {
 	handlers := map[string]grpc.MethodHandler{}
 	for _, service := range []*grpc.ServiceDesc{&gatewaypb.Gateway_ServiceDesc, &enginepb.Engine_ServiceDesc} {
@@ -45,7 +45,8 @@ func InProcess(s *Server, interceptors ...grpc.UnaryServerInterceptor) grpc.Dial
 		if err != nil {
 			return asStatus(err)
 		}
-		return transfer(result, response)
+		copyResponse(result, response)
+		return nil
 	})
 }
 
@@ -74,6 +75,12 @@ func transfer(from, to any) error {
 		return status.Errorf(codes.Internal, "the message cannot be encoded: %v", err)
 	}
 	return nil
+}
+
+// copyResponse copies a message without encoding it. The copy shares only strings with the original.
+func copyResponse(from, to any) {
+	proto.Reset(to.(proto.Message))
+	proto.Merge(to.(proto.Message), from.(proto.Message))
 }
 
 // asStatus converts a handler's error as a gRPC server does.

@@ -61,7 +61,10 @@ func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store
 	if tenants, invalid := tenantsOf(n, n.Hub.Tenants); invalid == nil && len(n.Hub.Tenants) > 0 {
 		checkDirectStarts(l.access, tenants, deployed.New(store))
 	}
-	l.inProcess = gateway.InProcess(server, n.telemetry.CountCall, l.access.GuardOwnCall)
+	l.inProcess = []grpc.DialOption{
+		gateway.InProcess(server, n.telemetry.CountCall, l.access.GuardOwnCall),
+		gateway.InProcessJobs(server, n.telemetry.CountStream, l.access.GuardOwnStream),
+	}
 	listener := l.bound[listenGRPC]
 	go func() {
 		if err := server.Serve(listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {

@@ -52,7 +52,7 @@ type listeners struct {
 	gossip *gossip.Sockets
 	access *access.Control // set by secure
 	// inProcess spares the node's own gateway client the socket. It is set by startGateway.
-	inProcess grpc.DialOption
+	inProcess []grpc.DialOption
 	// routes are those of the HTTP listener. Parts add theirs before serveRoutes.
 	routes *http.ServeMux
 	// draining ends when the first listener stops, so that long polls return.
@@ -62,7 +62,6 @@ type listeners struct {
 
 func newListeners(n *node) *listeners {
 	l := &listeners{node: n, bound: map[string]net.Listener{}, access: &access.Control{}, routes: http.NewServeMux()}
-	l.inProcess = grpc.EmptyDialOption{}
 	l.draining, l.drain = context.WithCancel(context.Background())
 	return l
 }

@@ -77,7 +77,7 @@ func gatewayTarget(p process) (address string, options []sdk.ClientOption, err e
 		return "", nil, failed("start", "hub.gateway is empty and this node has no gateway of its own", "name a gateway, or give the node the role gateway")
 	case address == "":
 		options, err = p.listeners.access.OwnCredentials()
-		return p.listeners.address(listenGRPC), append(options, sdk.WithGRPC(p.listeners.inProcess)), err
+		return p.listeners.address(listenGRPC), append(options, sdk.WithGRPC(p.listeners.inProcess...)), err
 	case !p.Hub.Security.On():
 		return address, nil, nil
 	}

@@ -42,12 +42,15 @@ func newCallMetrics(r prometheus.Registerer) *callMetrics {
 func (t *Telemetry) GRPCOptions() []grpc.ServerOption {
 	return []grpc.ServerOption{
 		grpc.ChainUnaryInterceptor(t.CountCall),
-		grpc.ChainStreamInterceptor(func(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) error {
-			err := handler(service, stream)
-			t.calls.ended(info.FullMethod, err)
-			return err
-		}),
+		grpc.ChainStreamInterceptor(t.CountStream),
 	}
+}
+
+// CountStream is the stream interceptor of GRPCOptions.
+func (t *Telemetry) CountStream(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) error {
+	err := handler(service, stream)
+	t.calls.ended(info.FullMethod, err)
+	return err
 }
 
 // CountCall is the unary interceptor of GRPCOptions.

@@ -160,6 +160,28 @@ func (a *Control) GuardOwnCall(ctx context.Context, request any, info *grpc.Unar
 	if a.Guard == nil {
 		return handler(ctx, request)
 	}
+	return a.Guard.Unary(a.asOwnProcess(ctx), request, info, handler)
+}
+
+// GuardOwnStream is GuardOwnCall for a stream.
+func (a *Control) GuardOwnStream(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) error {
+	if a.Guard == nil {
+		return handler(service, stream)
+	}
+	return a.Guard.Stream(service, ownStream{stream, a.asOwnProcess(stream.Context())}, info, handler)
+}
+
+// ownStream is a stream with the credentials of this process.
+type ownStream struct {
+	grpc.ServerStream
+	ctx context.Context
+}
+
+// Context implements grpc.ServerStream.
+func (s ownStream) Context() context.Context { return s.ctx }
+
+// asOwnProcess adds the credentials of this process to the context of a call.
+func (a *Control) asOwnProcess(ctx context.Context) context.Context {
 	if a.config.Gateway.Security.Mode == "oidc" {
 		sent, _ := metadata.FromIncomingContext(ctx)
 		ctx = metadata.NewIncomingContext(ctx, metadata.Join(sent, metadata.Pairs("authorization", "Bearer "+a.Guard.ProcessToken())))
@@ -167,7 +189,7 @@ func (a *Control) GuardOwnCall(ctx context.Context, request any, info *grpc.Unar
 		state := tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{a.Certificates.Chain()}} // by OwnCredentials
 		ctx = peer.NewContext(ctx, &peer.Peer{AuthInfo: credentials.TLSInfo{State: state}})
 	}
-	return a.Guard.Unary(ctx, request, info, handler)
+	return ctx
 }
 
 // OwnCredentials are those with which the hub and the connectors call the gateway of their own process. Under oidc that is a token

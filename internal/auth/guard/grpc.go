@@ -49,7 +49,7 @@ func remote(ctx context.Context) string {
 
 // ServerOptions guard a gRPC server.
 func (g *Guard) ServerOptions() []grpc.ServerOption {
-	return []grpc.ServerOption{grpc.ChainUnaryInterceptor(g.Unary), grpc.ChainStreamInterceptor(g.stream)}
+	return []grpc.ServerOption{grpc.ChainUnaryInterceptor(g.Unary), grpc.ChainStreamInterceptor(g.Stream)}
 }
 
 // Unary is the unary interceptor of ServerOptions.
@@ -64,7 +64,8 @@ func (g *Guard) Unary(ctx context.Context, request any, info *grpc.UnaryServerIn
 	return g.call(ctx, subject, info.FullMethod, request, handler)
 }
 
-func (g *Guard) stream(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) error {
+// Stream is the stream interceptor of ServerOptions.
+func (g *Guard) Stream(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) error {
 	if rule, ok := auth.RPCRules[info.FullMethod]; ok && rule.Public() {
 		return handler(service, stream)
 	}
