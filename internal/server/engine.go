@@ -27,6 +27,9 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	if len(n.Hub.Tenants) > 0 {
 		addSpareThread()
 	}
+	if ownsProcess {
+		adviseHugePages()
+	}
 	keys := &auditKeys{cluster: p.cluster}
 	c := enginenode.Config{
 		Data: filepath.Clean(n.Engine.Data), ID: int32(n.Engine.NodeID), Zone: n.Engine.Zone, Program: program(n),
