@@ -5,6 +5,7 @@ func (g *gathered) Grant(n int) {
 	g.mu.Lock()
 	g.free += int64(n)
 	g.room += int64(n)
+	g.maxRoom = max(g.maxRoom, g.room)
 	if !g.plenty() {
 		g.lend()
 	}
@@ -20,6 +21,13 @@ func (g *gathered) Grant(n int) {
 		default:
 		}
 	}
+}
+
+// idle returns how many more jobs the worker can start at once. A worker has two credits for each job that it can run.
+func (g *gathered) idle() int64 {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.room - int64(len(g.jobs)) - g.maxRoom/2
 }
 
 // plenty tells whether every source has at least half of an even share, so that a few free credits can

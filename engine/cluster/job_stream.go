@@ -63,6 +63,7 @@ type gathered struct {
 	sources map[int32]*source
 	free    int64 // credits that are lent to nobody
 	room    int64 // jobs that the worker may still receive
+	maxRoom int64 // room while the worker has no job
 	jobs    []arrival
 	rounds  bool // credits go round
 	ended   error
@@ -172,7 +173,7 @@ func (g *gathered) openAt(v *view, id int32) bool {
 		return false
 	case g.r.config.ServerID:
 		near := g.request
-		near.Near = true
+		near.Near, near.Idle = true, g.idle
 		stream, err := v.locals[id].OpenStream(near)
 		if err != nil {
 			return false

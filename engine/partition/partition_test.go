@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -323,10 +324,11 @@ func TestStreamsOfATypeGetJobsInTurnAndNoMoreThanTheirCredits(t *testing.T) {
 	}
 }
 
-func TestANearWorkerGetsJobsFirstUntilHalfOfItsCreditsAreUsed(t *testing.T) {
+func TestANearWorkerGetsJobsFirstWhileItCanStartThem(t *testing.T) {
 	w := open(t, nil)
 	far := w.stream(t, 8)
-	near, err := w.OpenStream(StreamRequest{Type: "work", Worker: "near", Timeout: 1000, Near: true})
+	var idle atomic.Int64
+	near, err := w.OpenStream(StreamRequest{Type: "work", Worker: "near", Timeout: 1000, Near: true, Idle: idle.Load})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -337,6 +339,7 @@ func TestANearWorkerGetsJobsFirstUntilHalfOfItsCreditsAreUsed(t *testing.T) {
 		return err == nil && !asks
 	})
 	for key := range int64(11) {
+		idle.Store(5 - key)
 		if _, err := w.Submit(background, create(key)); err != nil {
 			t.Fatal(err)
 		}

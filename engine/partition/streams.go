@@ -19,6 +19,8 @@ type StreamRequest struct {
 	TenantIDs      []string // none: the default tenant
 	Near           bool     // the worker is connected to the node of the partition's leader; the router knows
 	Urgent         bool     // Stats.JobWait is about these jobs
+	// Idle returns how many more jobs a near worker can start at once, over all partitions. Nil means as many as it has credits.
+	Idle func() int64
 }
 
 // StreamedJob is a job that is leased to the worker of a stream.
@@ -37,7 +39,6 @@ type Stream struct {
 
 	// the owner's
 	reserved int64 // taken in the decision in hand and not used yet
-	most     int64 // credits that it has had
 
 	mu    sync.Mutex
 	jobs  []StreamedJob
@@ -264,18 +265,16 @@ func (s *streams) Acquire(jobType, tenant string) (core.StreamTarget, bool) {
 	return core.StreamTarget{}, false
 }
 
-// room is the stream whose turn it is to get a job, nil if none has a credit. A near one gets it before its turn while it has half of
-// its credits left: a worker that has more to do than others does not keep them idle.
+// room is the stream whose turn it is to get a job, nil if none has a credit. A near one gets it before its turn if it can start it at
+// once. That spares the job and its completion the network, and a busy worker does not keep others idle.
 func (r *ring) room(tenant string) (found *Stream) {
 	at := 0
 	for range r.streams {
 		st := r.turn()
-		credits := st.credits.Load()
-		if credits <= 0 || !st.wants(tenant) {
+		if st.credits.Load() <= 0 || !st.wants(tenant) {
 			continue
 		}
-		st.most = max(st.most, credits)
-		if st.request.Near && 2*credits >= st.most {
+		if st.request.Near && st.startsAtOnce() {
 			return st
 		}
 		if found == nil {
@@ -294,6 +293,11 @@ func (r *ring) turn() *Stream {
 	st := r.streams[r.next]
 	r.next++
 	return st
+}
+
+// startsAtOnce reports whether the worker can start another job beside those that the current decision has given it.
+func (st *Stream) startsAtOnce() bool {
+	return st.request.Idle == nil || st.reserved < st.request.Idle()
 }
 
 func (st *Stream) wants(tenant string) bool {
