@@ -68,6 +68,7 @@ func Start(config Config) (*Director, error) {
 	config.applyDefaults()
 	ctx, cancel := context.WithCancel(context.Background())
 	d := &Director{cancel: cancel}
+	batches := new(decodedBatches)
 	seen := map[string]bool{}
 	for _, entry := range config.Exporters {
 		if entry.ID == "" || seen[entry.ID] {
@@ -84,7 +85,7 @@ func Start(config Config) (*Director, error) {
 			cancel()
 			return nil, fmt.Errorf("exporter %s: %w", entry.ID, err)
 		}
-		d.lines = append(d.lines, newLine(config, entry, log))
+		d.lines = append(d.lines, newLine(config, entry, log, batches))
 	}
 	for _, l := range d.lines {
 		d.done.Add(1)

@@ -19,9 +19,10 @@ var errGap = errors.New("gap")
 
 // line is one exporter at work. Everything but the status belongs to its goroutine.
 type line struct {
-	config Config
-	entry  Entry
-	log    *slog.Logger
+	config  Config
+	entry   Entry
+	log     *slog.Logger
+	batches *decodedBatches // shared with the other lines
 
 	next  uint64    // index of the entry to read
 	taken mark      // the last record that was passed, exported or filtered
@@ -42,10 +43,10 @@ type mark struct {
 	index    uint64
 }
 
-func newLine(config Config, entry Entry, log *slog.Logger) *line {
+func newLine(config Config, entry Entry, log *slog.Logger, batches *decodedBatches) *line {
 	start := mark{entry.Acknowledged.Record, entry.Acknowledged.Index}
 	return &line{
-		config: config, entry: entry, log: log,
+		config: config, entry: entry, log: log, batches: batches,
 		// The entry that was acknowledged last is read again: older versions acknowledged one before all its records were delivered.
 		next: max(1, start.index), taken: start, acked: start,
 		status: Status{ID: entry.ID, Flushed: start.position, Index: start.index},
@@ -90,7 +91,7 @@ func (l *line) readOn(ctx context.Context) error {
 
 // exportEntry exports the records of one log entry, except those taken before.
 func (l *line) exportEntry(ctx context.Context, index uint64, entry []byte) error {
-	batch, err := record.DecodeBatch(entry)
+	batch, err := l.batches.decode(index, entry)
 	if err != nil {
 		return fmt.Errorf("log entry %d: %w", index, err)
 	}
