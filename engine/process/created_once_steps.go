@@ -30,7 +30,7 @@ func whyNoSteps(view *state.View, v *record.CreatedOnce) string {
 		definition = view.DefinitionVersion(record.DefaultTenant, v.BpmnProcessID, v.Version)
 	}
 	prefix := v.Extras.Rules.Steps.JobTypePrefix
-	if definition != nil && len(step.StepTypes(view, definition, prefix)) == 0 {
+	if definition != nil && !step.HasStepTypes(view, definition, prefix) {
 		return "Expected process '" + v.BpmnProcessID + "' to have a task of a type '" + prefix + "*', but it has none"
 	}
 	return ""

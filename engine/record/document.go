@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"unicode/utf8"
 	"unsafe"
 )
@@ -227,7 +228,10 @@ func (d Document) check() error {
 }
 
 // AppendJSON appends the document as a JSON object.
-func (d Document) AppendJSON(dst []byte) []byte { return d.AppendJSONOf(dst, nil) }
+func (d Document) AppendJSON(dst []byte) []byte {
+	size := len(d) + d.Len() + 2 // quotes, colon and comma take at most one byte more than an entry's lengths and key
+	return d.AppendJSONOf(slices.Grow(dst, size), nil)
+}
 
 // Only is the document with none but the named variables; without names it is the whole one.
 func (d Document) Only(names []string) Document {

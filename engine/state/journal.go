@@ -37,8 +37,23 @@ func (v *View) JournalHead(owner int64) *JournalHead {
 }
 
 // HasJournalRules reports whether the partition stores the rules with this id. Journals with equal rules share one row.
-// It bypasses the cache, which may hold the rules of a decision that was never committed.
-func (v *View) HasJournalRules(id string) bool { return v.has(v.key(tableJournalRules).text(id)) }
+// It does not rely on the cache of decoded rules, which may hold those of a decision that was never committed.
+func (v *View) HasJournalRules(id string) bool {
+	if id != "" && id == v.definitions.committedRules {
+		return true
+	}
+	where := v.key(tableJournalRules).text(id)
+	if v.overlay != nil {
+		if _, uncommitted := v.overlay.Own(where); uncommitted {
+			return true
+		}
+	}
+	found := v.has(where)
+	if found {
+		v.definitions.committedRules = strings.Clone(id)
+	}
+	return found
+}
 
 // JournalRules returns the rules of a journal that exists. The result is shared and must not be changed.
 func (v *View) JournalRules(owner int64) *record.JournalRules {

@@ -31,10 +31,17 @@ func NewOverlay(base Reader) *Overlay {
 	return &Overlay{base: base, index: map[string]int{}}
 }
 
+// maxKeptRows bounds the list that decisions reuse, so that one large decision does not keep its memory for good.
+const maxKeptRows = 1 << 14
+
 // Reset forgets all changes.
 func (o *Overlay) Reset() {
 	clear(o.index)
-	o.rows = make([]overlayRow, 0, len(o.rows)+len(o.rows)/4) // decisions resemble each other
+	clear(o.rows)
+	o.rows = o.rows[:0]
+	if cap(o.rows) > maxKeptRows {
+		o.rows = nil
+	}
 	for t := range o.sorted {
 		o.sorted[t] = o.sorted[t][:0]
 	}

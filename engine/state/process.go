@@ -54,6 +54,8 @@ type Definitions struct {
 	models map[string]*dmn.Model
 	// journalRules are decoded rules by their id, which is a hash of them.
 	journalRules map[string]*record.JournalRules
+	// committedRules is the id of the rules that were last found in the committed state. Rules are never deleted.
+	committedRules string
 }
 
 // forget drops the definitions that were made by a decision that has come to nothing: their keys,

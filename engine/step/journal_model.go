@@ -4,9 +4,29 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 )
+
+// HasStepTypes reports whether StepTypes would list any. Most models have such a task themselves, and no other model is read then.
+func HasStepTypes(view *state.View, definition *state.Definition, prefix string) bool {
+	for _, e := range definition.Graph.Elements {
+		if _, isStep := stepType(e, prefix); isStep {
+			return true
+		}
+	}
+	return len(StepTypes(view, definition, prefix)) > 0
+}
+
+// stepType returns the static job type of an element, and reports whether it has the prefix.
+func stepType(e *bpmn.Element, prefix string) (jobType string, isStep bool) {
+	if e.Task == nil || e.Task.Type == nil {
+		return "", false
+	}
+	jobType, _ = e.Task.Type.Static().AsString()
+	return jobType, strings.HasPrefix(jobType, prefix)
+}
 
 // StepTypes lists the job types with a prefix in a model, and in the latest versions of the processes that it calls by a static id.
 func StepTypes(view *state.View, definition *state.Definition, prefix string) []string {
@@ -15,11 +35,9 @@ func StepTypes(view *state.View, definition *state.Definition, prefix string) []
 	visited := []string{definition.BpmnProcessID}
 	for i := 0; i < len(models); i++ {
 		for _, e := range models[i].Graph.Elements {
-			if e.Task != nil && e.Task.Type != nil {
-				jobType, _ := e.Task.Type.Static().AsString()
-				if strings.HasPrefix(jobType, prefix) && !slices.Contains(types, jobType) {
-					types = append(types, jobType)
-				}
+			jobType, isStep := stepType(e, prefix)
+			if isStep && !slices.Contains(types, jobType) {
+				types = append(types, jobType)
 			}
 			if e.Called == nil || e.Called.ProcessID == nil {
 				continue

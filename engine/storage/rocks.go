@@ -192,7 +192,8 @@ const (
 // database fills, the number of operations, then each with its tag and length-prefixed strings.
 // Building it in Go costs one call into C per flush instead of one per row.
 func appendBatch(dst []byte, l *layer) []byte {
-	dst = append(dst[:0], 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)
+	dst = slices.Grow(dst[:0], l.live)
+	dst = append(dst, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)
 	mark := binary.BigEndian.AppendUint64(nil, l.index)
 	dst = appendPut(dst, string(markKey), append(mark, l.note...))
 	for _, key := range slices.Sorted(maps.Keys(l.cells)) { // the memtable looks for a key's place from that of the key before
