@@ -55,8 +55,10 @@ func (t *transaction) exec(text string, args ...any) {
 		t.batch.Queue(t.store.numbered(text), args...)
 		return
 	}
+	// The driver starts a goroutine for each statement that can be cancelled, so the context is checked between statements.
+	t.fail(t.ctx.Err())
 	if prepared := t.statement(text); prepared != nil {
-		_, t.err = prepared.ExecContext(t.ctx, args...)
+		_, t.err = prepared.Exec(args...)
 	}
 }
 
