@@ -19,7 +19,8 @@ func measureBatch(ctx context.Context, b *bench) error {
 			return result{}, err
 		}
 		defer s.end()
-		return b.payBatch(ctx, s, "payroll", rows)
+		defer s.profile(ctx, "batch", work{window: b.window(10 * time.Second)})()
+		return b.payBatch(ctx, s, nodes{s}.newPayer(to(bank.PayeePhone)), "payroll", rows)
 	})
 	if err != nil {
 		return err
@@ -33,12 +34,11 @@ func measureBatch(ctx context.Context, b *bench) error {
 }
 
 // payBatch uploads a batch and waits until all its rows are paid and exported.
-func (b *bench) payBatch(ctx context.Context, s *payhub, id string, rows int) (result, error) {
-	body, err := batchOf(id, rows)
+func (b *bench) payBatch(ctx context.Context, s *payhub, c *payer, id string, rows int) (result, error) {
+	body, err := batchOf(id, rows, c.parties)
 	if err != nil {
 		return result{}, err
 	}
-	c := nodes{s}.newPayer(to(bank.PayeePhone))
 	return nodes{s}.exported(ctx, func() (result, error) {
 		began, cpu := time.Now(), s.cpu()
 		var created struct{ PollingPath string }
@@ -65,12 +65,13 @@ func (b *bench) payBatch(ctx context.Context, s *payhub, id string, rows int) (r
 }
 
 // batchOf returns a batch of payments of a cent, as JSON.
-func batchOf(id string, rows int) ([]byte, error) {
+func batchOf(id string, rows int, between parties) ([]byte, error) {
+	payer, payee := between(0)
 	party := func(phone string) []map[string]string { return []map[string]string{{"key": "msisdn", "value": phone}} }
 	all := make([]map[string]any, rows)
 	for i := range all {
 		all[i] = map[string]any{
-			"requestId": fmt.Sprint(id, "-", i), "debitParty": party(bank.PayerPhone), "creditParty": party(bank.PayeePhone),
+			"requestId": fmt.Sprint(id, "-", i), "debitParty": party(payer), "creditParty": party(payee),
 			"amount": "0.01", "currency": "USD",
 		}
 	}

@@ -14,6 +14,7 @@ import (
 // options are the flags.
 type options struct {
 	only, binary, releaseBinary, data string
+	history                           string
 	quick, noZeebe, alone, profile    bool
 	runs, waiting, rows, finished     int
 	soak, usualWindow, timeout        time.Duration

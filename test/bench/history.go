@@ -1,8 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"os"
+	"syscall"
 
 	"github.com/payhub/payhub/internal/chaos/bank"
 )
@@ -12,16 +15,30 @@ const historyBatch = 50_000
 
 // measureHistory compares a hub that has made many payments with a new one. They stay in its engine, its store and its ledgers.
 func measureHistory(ctx context.Context, b *bench) error {
-	s, err := b.startPayhub(ctx, "dev")
+	s, err := b.newPayhub("dev")
 	if err != nil {
 		return err
 	}
-	defer s.end()
+	s.data = cmp.Or(b.history, s.data)
+	if err := os.MkdirAll(s.data, 0o700); err != nil {
+		return err
+	}
+	if _, err := s.restart(ctx); err != nil {
+		return err
+	}
+	defer s.stop(syscall.SIGTERM)
+	// The demo payer has only 100,000 cents, so every other batch pays them back.
+	forth := nodes{s}.newPayer(to(bank.PayeePhone))
+	back := nodes{s}.newPayer(func(int) (string, string) { return bank.PayeePhone, bank.PayerPhone })
+	back.tenant = bank.PayeeTenant
 	finished := b.size(b.finished)
 	for made := 0; made < finished; made += historyBatch {
-		if _, err := b.payBatch(ctx, s, fmt.Sprint("history-", made), min(historyBatch, finished-made)); err != nil {
+		// A batch is idempotent, so a folder that an earlier run has filled pays only what is missing.
+		rows := min(historyBatch, finished-made)
+		if _, err := b.payBatch(ctx, s, forth, fmt.Sprint("history-", made, "-", rows), rows); err != nil {
 			return err
 		}
+		forth, back = back, forth
 	}
 	r, err := b.inTurns(
 		func() (result, error) { return b.payOnDev(ctx, "no-history", to(bank.PayeePhone)) },

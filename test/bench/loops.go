@@ -18,6 +18,8 @@ func callInALoop(ctx context.Context, w work, call func(caller, n int) error) (r
 	var callers sync.WaitGroup
 	for caller := range w.inFlight {
 		callers.Go(func() {
+			// Callers that start together would move in step, and load the servers in bursts.
+			_ = pause(ctx, w.warm/2*time.Duration(caller)/time.Duration(w.inFlight)) // the loop checks the context
 			for n := 0; ctx.Err() == nil && time.Now().Before(until); n++ {
 				began := time.Now()
 				if err := call(caller, n); err != nil {

@@ -77,6 +77,7 @@ func main() {
 	flag.DurationVar(&o.timeout, "timeout", 0, "time after which a group fails and the next one starts (default: none)")
 	flag.IntVar(&o.rows, "rows", 100_000, "number of rows of the payroll")
 	flag.IntVar(&o.finished, "finished", 1_000_000, "number of finished payments in the group history")
+	flag.StringVar(&o.history, "history", "", "folder in which the group history keeps its payments for the next run (default: none)")
 	flag.IntVar(&o.waiting, "waiting", 10_000_000, "number of waiting instances")
 	flag.DurationVar(&o.soak, "soak", time.Hour, "duration of the soak")
 	flag.StringVar(&o.releaseBinary, "release", "", "binary of the last release (default: built from commit "+releaseCommit+")")

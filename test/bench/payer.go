@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strconv"
 	"sync/atomic"
 	"time"
 
@@ -34,6 +35,7 @@ func to(payee string) parties {
 // payer is a client of the payment API.
 type payer struct {
 	bases   []string
+	tenant  string
 	parties parties
 	http    *http.Client
 	run     int64        // keeps the keys apart from those of other clients of the same servers
@@ -44,7 +46,10 @@ type payer struct {
 func (n nodes) newPayer(between parties) *payer {
 	// The client closes an idle connection before the server does, so that no request races with that.
 	transport := &http.Transport{MaxIdleConnsPerHost: slowPayers, IdleConnTimeout: 5 * time.Second}
-	return &payer{bases: n.paymentAPIs(), parties: between, run: time.Now().UnixNano(), http: &http.Client{Transport: transport}}
+	return &payer{
+		bases: n.paymentAPIs(), tenant: bank.PayerTenant, parties: between, run: time.Now().UnixNano(),
+		http: &http.Client{Transport: transport},
+	}
 }
 
 // next returns the function with which a loop makes its payments.
@@ -87,7 +92,7 @@ func (c *payer) call(ctx context.Context, method, url, id, body string, into any
 		return err
 	}
 	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set("Platform-TenantId", bank.PayerTenant)
+	request.Header.Set("Platform-TenantId", c.tenant)
 	request.Header.Set("X-CorrelationID", id)
 	request.Header.Set("Type", "raw") // of a batch
 	request.Header.Set("Prefer", "wait=8")
@@ -105,7 +110,8 @@ func (c *payer) call(ctx context.Context, method, url, id, body string, into any
 	}
 	overloaded := answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode == http.StatusGatewayTimeout
 	if overloaded { // as a caller should: the same again, later
-		if err := pause(ctx, lookAgain); err != nil {
+		seconds, _ := strconv.Atoi(answer.Header.Get("Retry-After")) // 0 without the header
+		if err := pause(ctx, max(lookAgain, time.Duration(seconds)*time.Second)); err != nil {
 			return err
 		}
 		return c.call(ctx, method, url, id, body, into)

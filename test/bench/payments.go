@@ -84,7 +84,7 @@ func (b *bench) payOnFineract(ctx context.Context, name string, callers int, lat
 	defer s.end()
 	w := b.paymentLoop(nodes{s})
 	w.inFlight = callers
-	w.warm += 30 * latency // until the callers no longer move in step
+	w.warm += 30 * latency // until several payments of each caller have ended
 	return nodes{s}.pay(ctx, name, w, core.ownAccounts)
 }
 

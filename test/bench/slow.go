@@ -9,7 +9,8 @@ const (
 	// slowCall is how long the slow account systems take for a call.
 	slowCall = 200 * time.Millisecond
 	// slowPayers are enough callers to saturate two cores, although each payment waits for several slow calls in sequence.
-	slowPayers = 1536
+	// Many more would overload the hub, and measure its load shedding.
+	slowPayers = 640
 )
 
 // measureSlowSystems compares payments on slow account systems with those on instant ones.
