@@ -57,8 +57,8 @@ var groups = []group{
 
 // summary sets the flags that -summary stands for. Its sizes fit into 20 minutes on two cores.
 var summary = map[string]string{
-	"only":   "payments,guard,scheme,production,replicated,throughput,batch,exporters,slow,history",
-	"window": "7s", "rows": "10000", "finished": "20000", "timeout": "5m",
+	"only":   "payments,guard,scheme,production,replicated,throughput,batch,exporters,slow",
+	"window": "7s", "rows": "10000", "timeout": "5m",
 }
 
 func main() {
