@@ -166,6 +166,8 @@ func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.C
 func (d *delivery) verify(o *payment.Operation, answer rail.Result) *payment.Result {
 	decidedDone := o.ByOperator && o.State == payment.Done && o.Kind != payment.Hold // a missing hold shows at its booking
 	switch {
+	case answer == paidTwice: // the reversal of a payout never reaches a rail, so no query can confirm or contradict the operator
+		return result(o, payment.FoundUnchanged, rail.Result{})
 	case answer.State == rail.Done:
 		return result(o, payment.FoundDone, answer)
 	case answer.State == rail.Rejected:

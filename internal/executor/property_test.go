@@ -347,7 +347,7 @@ func (c *trial) heal() {
 	}
 	c.run(24 * time.Hour)
 	for c.recoverDoublePayout() {
-		c.run(32 * 24 * time.Hour)
+		c.run(24 * time.Hour)
 	}
 }
 

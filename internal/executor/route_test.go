@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -43,5 +44,31 @@ func TestAnAuditFindsThePayoutOnAnyRailOfItsRoute(t *testing.T) {
 				t.Errorf("after %d payouts, want %d and %s:\n%s", len(h.provider.requests), c.payouts, c.want, h.describe())
 			}
 		})
+	}
+}
+
+func TestTheSettlementEndsOnceADoublePayoutIsRecovered(t *testing.T) {
+	payout := terms()
+	payout.PayeeTenant, payout.PayeeRail, payout.Route = "", "acme", []string{"acme", "second"}
+	h := startReady(t, contract.PaymentPayout, payout)
+	h.provider.first = rail.Pending
+	h.work()
+	first := h.provider.requests[0]
+	h.provider.first = rail.Done
+	for _, state := range []rail.State{rail.Rejected, rail.Done} {
+		h.provider.finish(first, state)
+		h.signal(payment.SignalCallback, payment.Signal{Reference: first.Reference})
+		h.run(time.Minute)
+	}
+	h.expect(contract.InDoubt, "paid twice")
+
+	h.add("rail", first.Amount.Neg())
+	h.signal(payment.SignalDecision+"1", payment.Signal{
+		Reference: "p:payee:reverse", Decision: &payment.Decision{Decision: contract.DecideDone},
+	})
+	h.run(time.Minute)
+	h.expect(contract.Committed, "")
+	if h.lookup().Settlement != 0 {
+		t.Errorf("the settlement still runs:\n%s", h.describe())
 	}
 }
