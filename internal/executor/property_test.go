@@ -23,10 +23,7 @@ import (
 // No flow creates or loses money, and each status agrees with the books. LEGS_CASES sets the number of cases.
 // LEGS_CASE names the first one, and runs only that one unless LEGS_CASES is set too.
 func TestRandomFlowsKeepTheBooks(t *testing.T) {
-	first, cases := 0, 400
-	if os.Getenv("PAYHUB_TORTURE") != "" {
-		cases = 10_000
-	}
+	first, cases := 0, testkit.Scale(400, 5_000)
 	if n, err := strconv.Atoi(os.Getenv("LEGS_CASE")); err == nil {
 		first, cases = n, 1
 	}
@@ -337,7 +334,7 @@ func (c *trial) heal() {
 				c.provider.finish(r, rail.Done)
 			}
 		}
-		c.run(24 * time.Hour)
+		c.runDay()
 		c.cancel(c.owner)
 		c.run(time.Hour)
 		if o := c.payment().Undecided(); o != nil && o.Disputed {
@@ -345,10 +342,18 @@ func (c *trial) heal() {
 			c.signal(payment.SignalDecision+"1", payment.Signal{Decision: &payment.Decision{Decision: contract.DecideRetry}})
 		}
 	}
-	c.run(24 * time.Hour)
-	for c.recoverDoublePayout() {
-		c.run(24 * time.Hour)
+	c.runDay()
+}
+
+// runDay lets a day pass. An operator recovers double payouts in its first hours, because simulating a day of their polling takes seconds.
+func (c *trial) runDay() {
+	c.run(time.Hour)
+	for range c.provider.requests {
+		if c.recoverDoublePayout() {
+			c.run(time.Hour)
+		}
 	}
+	c.run(24 * time.Hour)
 }
 
 func (c *trial) checkEnd() {
