@@ -222,6 +222,9 @@ func (h *hub) activate() (jobs []*job) {
 }
 
 func (h *hub) execute(j *job) {
+	if len(j.journal.Entries) > 1000 { // each delivery folds all of it, so the test would seem to hang
+		h.t.Fatalf("the journal grows without end")
+	}
 	verdict, err := h.executor.Execute(context.Background(), j.step, j.journal)
 	if err != nil {
 		h.t.Fatalf("%s: %v", j.step, err)
