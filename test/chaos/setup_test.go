@@ -69,6 +69,9 @@ func onlyLong(t *testing.T) {
 // rounds is how often a fault is made: so often in the short form, so often in the long one, or as CHAOS_ROUNDS says.
 func rounds(t *testing.T, short, many int) int {
 	t.Helper()
+	if os.Getenv("CHAOS_ROUNDS") == "short" {
+		return short
+	}
 	n := short
 	if long() {
 		n = many

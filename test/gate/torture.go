@@ -162,6 +162,7 @@ func (o *outcome) add(name, output string, err error, outOfTime bool) string {
 		}
 	}
 	switch {
+	case strings.Contains(output, "[no tests to run]"): // go test succeeds although -run names a test that no longer exists
 	case err == nil:
 		o.passed = append(o.passed, name)
 		return "ok"

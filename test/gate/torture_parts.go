@@ -16,9 +16,19 @@ var (
 	fuzzFunction = regexp.MustCompile(`(?m)^func (Fuzz\w+)\(`)
 	// longForm matches tests that have a latency mark, or that do more in `make torture`.
 	longForm = regexp.MustCompile(`testkit\.(Torture|Torturing|Scale|TooSlow|Within)\(`)
-	// binaryScenarios can run against the binary in real time.
-	binaryScenarios = anyPackage(`test/(payments|inbox|mobile|mojaloop|phee)`)
+	// ownPart matches packages whose long forms run in a part of their own.
+	ownPart = anyPackage(`internal/executor`, `test/(crash|kafka)`)
 )
+
+// binaryScenarios run against the binary in real time. A whole package cannot: some scenarios sleep for minutes, and one for a day.
+var binaryScenarios = map[string][]string{
+	"./test/payments": {
+		"TestAPaymentGoesThrough", "TestOneIDIsOnePayment", "TestAHundredAtOnce", "TestRefund", "TestRefusals",
+		"TestARefusedCreditReleasesTheHold", "TestOneOfConcurrentRefundsOfLegsIsAccepted", "TestTenantOnHTTPAdapter",
+	},
+	"./test/mojaloop": {"TestDevRunsASchemeOfItsOwn", "TestARefundOverTheSchemeWithLegs"},
+	"./test/inbox":    {"TestN1_WrongEngine", "TestN4_EarlyCallback"},
+}
 
 // tortureSteps are the steps that follow from the sources, by the name of their part.
 type tortureSteps map[string][]step
@@ -28,22 +38,22 @@ func (s tortureSteps) add(part, name, command string) { s[part] = append(s[part]
 func (s tortureSteps) addPackage(p, source string) {
 	if p == "./test/chaos" {
 		for _, test := range testFunction.FindAllStringSubmatch(source, -1) {
-			s.add("chaos", test[1], "CHAOS_ROUNDS=${CHAOS_ROUNDS:-4} CHAOS_FLOOD=${CHAOS_FLOOD:-30} CHAOS_RUN='^"+test[1]+"$' test/chaos/torture")
+			s.add("chaos", test[1],
+				"CHAOS_ROUNDS=${CHAOS_ROUNDS:-short} CHAOS_FLOOD=${CHAOS_FLOOD:-30} CHAOS_RUN='^"+test[1]+"$' test/chaos/torture")
 		}
 		return
 	}
-	if longForm.MatchString(source) {
-		// CI runs the SDKs unchanged, and the executor's planted bugs are a part of their own.
-		s.add("marks", p, verboseTest+"-skip='^(TestSDKs|TestPlantedBugsAreCaught)$' "+p)
+	if longForm.MatchString(source) && !ownPart.MatchString(p) {
+		s.add("marks", p, verboseTest+"-skip='^TestSDKs$' "+p) // CI runs the SDKs unchanged
 	}
 	if strings.Contains(source, `"pgregory.net/rapid"`) {
 		s.add("properties", p, verboseTest+"-short "+p+" -rapid.checks=500") // rapid runs a fifth under -short
 	}
 	if slowUnderRace.MatchString(p) || longScenarios.MatchString(p) {
-		s.add("race", p, "PAYHUB_TORTURE= "+verboseTest+"-short "+strings.Join(race, " ")+" "+p)
+		s.add("race", p, "env -u PAYHUB_TORTURE "+verboseTest+"-short "+strings.Join(race, " ")+" "+p)
 	}
-	if binaryScenarios.MatchString(p) {
-		s.add("binary", p, "HUBTEST=binary "+verboseTest+"-short "+p)
+	for _, name := range binaryScenarios[p] {
+		s.add("binary", name, "HUBTEST=binary "+verboseTest+"-run='^"+name+"$' "+p)
 	}
 	for _, target := range fuzzFunction.FindAllStringSubmatch(source, -1) {
 		// Building takes the other half of the slice.
@@ -70,7 +80,11 @@ func tortureParts(seed int64) ([]part, error) {
 		number, _, _ := strings.Cut(filepath.Base(patch), "-")
 		s.add("planted", "bug "+number, "PLANTED_ONLY="+number+" test/planted/torture")
 	}
-	s.add("planted-legs", "internal/executor", verboseTest+"-run=TestPlantedBugsAreCaught ./internal/executor")
+	// A seed that fails without any bug would count as a catch of every bug.
+	s.add("planted", "no bug", "SIM_FROM=1 SIM_SEEDS=${PLANTED_SEEDS:-50} test/sim/torture")
+	// go test reports a failed subtest only when its parent ends, so without -failfast a stopped step would hide it.
+	s.add("planted-legs", "internal/executor", verboseTest+"-failfast -run=TestPlantedBugsAreCaught ./internal/executor")
+	s.add("legs", "5,000 random flows", verboseTest+"-failfast -run=TestRandomFlowsKeepTheBooks ./internal/executor")
 	s.add("console", "first page", "test/console/torture")
 	s.add("oracle", "recorded scenarios", "test/oracle/torture")
 	s.add("kafka", "outage of a minute", "KAFKA_OUTAGE=${KAFKA_OUTAGE:-1m} test/kafka/torture")
@@ -80,20 +94,21 @@ func tortureParts(seed int64) ([]part, error) {
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
 	parts := []part{
 		{name: "console", weight: 1, least: 30 * time.Second},
-		{name: "planted-legs", weight: 5},
+		{name: "planted-legs", weight: 3},
 		{name: "kafka", weight: 3, least: 150 * time.Second},
 		{name: "oracle", weight: 2, least: time.Minute},
-		{name: "planted", weight: 10},
+		{name: "planted", weight: 14},
 		{name: "marks", weight: 8},
 		{name: "properties", weight: 4},
-		{name: "race", weight: 8},
-		{name: "binary", weight: 4},
+		{name: "race", weight: 6},
+		{name: "binary", weight: 3},
 		{name: "chaos", weight: 14},
 		{name: "fuzz", weight: 5},
 		{name: "crash", weight: 2, least: time.Minute, repeats: true},
 		{name: "mojaloop", weight: 3, least: time.Minute, repeats: true},
 		{name: "payments", weight: 3, least: time.Minute, repeats: true},
-		{name: "sim", weight: 3, repeats: true},
+		{name: "legs", weight: 2, repeats: true},
+		{name: "sim", weight: 2, repeats: true},
 	}
 	// The script of a new suite runs without being listed here.
 	scripts, _ := filepath.Glob("test/*/torture")

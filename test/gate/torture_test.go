@@ -38,3 +38,10 @@ func TestAPartEndsWithItsShare(t *testing.T) {
 		t.Errorf("a stopped step with a failed test has the verdict %s", verdict)
 	}
 }
+
+func TestAStepThatFindsNoTestFails(t *testing.T) {
+	var o outcome
+	if verdict := o.add("renamed", "ok  \tpackage\t0.01s [no tests to run]", nil, false); verdict != "FAIL" {
+		t.Errorf("the verdict is %s", verdict)
+	}
+}
