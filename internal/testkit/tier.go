@@ -12,7 +12,7 @@ import (
 const OtherTier = "runs in make "
 
 // Torturing reports whether the long forms of tests are wanted, as in `make torture`.
-func Torturing() bool { return os.Getenv("PAYHUB_TORTURE") != "" }
+func Torturing() bool { return os.Getenv("TORTURE") != "" }
 
 // Torture skips a test outside `make torture`. Tests with a latency or CPU mark belong there.
 func Torture(t testing.TB) {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-const { PAYHUB_BIN: bin, PAYHUB_TORTURE: _, ...env } = process.env; // payhub refuses variables that it does not know
+const { PAYHUB_BIN: bin, ...env } = process.env; // payhub refuses variables that it does not know
 const work = mkdtempSync(join(tmpdir(), 'payhub-console-'));
 const file = join(work, 'addresses.json');
 

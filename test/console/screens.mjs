@@ -80,7 +80,7 @@ export function screens() {
       await s.done();
     }
     t.diagnostic(`first paint after ${times.join(', ')} ms`);
-    if (process.env.PAYHUB_TORTURE) assert.ok(times.at(-1) < 1000, `first paint after ${times.join(', ')} ms`); // a latency mark
+    if (process.env.TORTURE) assert.ok(times.at(-1) < 1000, `first paint after ${times.join(', ')} ms`); // a latency mark
   });
 
   test('what happens is shown without loading again', async () => {

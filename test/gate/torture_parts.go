@@ -50,7 +50,7 @@ func (s tortureSteps) addPackage(p, source string) {
 		s.add("properties", p, verboseTest+"-short "+p+" -rapid.checks=500") // rapid runs a fifth under -short
 	}
 	if slowUnderRace.MatchString(p) || longScenarios.MatchString(p) {
-		s.add("race", p, "env -u PAYHUB_TORTURE "+verboseTest+"-short "+strings.Join(race, " ")+" "+p)
+		s.add("race", p, "env -u TORTURE "+verboseTest+"-short "+strings.Join(race, " ")+" "+p)
 	}
 	for _, name := range binaryScenarios[p] {
 		s.add("binary", name, "HUBTEST=binary "+verboseTest+"-run='^"+name+"$' "+p)
