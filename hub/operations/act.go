@@ -74,43 +74,44 @@ func (a *API) carryOut(ctx context.Context, record contract.ActionRecord) (resul
 
 // actOn acts on one target. An error is one of the engine; what cannot be done for other reasons is an item that is not done.
 func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+	s := a.subjects()
 	switch action.Kind {
 	case contract.ActionRetry, contract.ActionResolve:
-		return a.mend(ctx, action, t)
+		return s.instanceActions.mend(ctx, action, t)
 	case contract.ActionCancel:
-		return a.cancel(ctx, t)
+		return s.instanceActions.cancel(ctx, t)
 	case contract.ActionSetVariables:
-		return a.setVariables(ctx, action, t)
+		return s.instanceActions.setVariables(ctx, action, t)
 	case contract.ActionMove:
 		if t.Token != 0 {
 			return a.moveInBatch(ctx, action, t)
 		}
-		return a.move(ctx, action, t)
+		return s.instanceActions.move(ctx, action, t)
 	case contract.ActionMigrate:
 		return a.migrate(ctx, action, t)
 	case contract.ActionDecide:
-		return a.decide(ctx, action, t)
+		return s.transferActions.decide(ctx, action, t)
 	case contract.ActionRefund:
-		return a.refund(ctx, action, t)
+		return s.transferActions.refund(ctx, action, t)
 	case contract.ActionOpenAccount, contract.ActionFund, contract.ActionBlockAccount, contract.ActionUnblockAccount:
-		return a.changeAccount(ctx, action, t)
+		return s.ledgers.changeAccount(ctx, action, t)
 	case contract.ActionPauseRail, contract.ActionResumeRail, contract.ActionRegisterRail:
-		return a.changeRail(ctx, action, t)
+		return s.rails.changeRail(ctx, action, t)
 	case contract.ActionAssign:
-		return a.assign(ctx, action, t)
+		return s.transferActions.assign(ctx, action, t)
 	case contract.ActionApproveBatch:
 		return a.approveBatch(ctx, action, t)
 	case contract.ActionEngine:
 		return succeeded("%s may send this command once", action.By), nil
 	case contract.ActionSettle:
 		if t.Break != "" && action.Settle == contract.InboxDismiss {
-			return a.dismissBreak(ctx, action, t)
+			return s.breaks.dismissBreak(ctx, action, t)
 		}
-		return a.settle(ctx, action, t)
+		return s.inbox.settle(ctx, action, t)
 	case contract.ActionAssignBreak, contract.ActionNoteBreak: // the store applies them when it gets the result
 		return succeeded("it is recorded with the break"), nil
 	case contract.ActionSignDay:
-		return a.closeDay(ctx, action, t)
+		return s.dayCloses.closeDay(ctx, action, t)
 	}
 	return failed("unknown action kind %q", action.Kind), nil
 }

@@ -103,11 +103,11 @@ func (a *API) tokensToMove(ctx context.Context, instance ops.Instance, elements 
 		if chosen[step.Key] = true; chosen[step.ScopeKey] { // an iteration moves with its multi-instance body
 			continue
 		}
-		m, err := a.planMove(ctx, instance.Key, json.Number(strconv.FormatInt(step.Key, 10)), to)
+		m, err := a.subjects().instanceActions.planMove(ctx, instance.Key, json.Number(strconv.FormatInt(step.Key, 10)), to)
 		if err != nil {
 			return nil, err
 		}
-		if open := m.open(a.doubtful(ctx, instance.Key)); len(open) > 0 {
+		if open := m.open(a.subjects().instanceActions.doubtful(ctx, instance.Key)); len(open) > 0 {
 			return nil, refuse(http.StatusConflict, "exclude it by the filter, and move it alone with payhub instance move",
 				"in instance %d, the move would leave %s behind, and it is unknown whether money moved there", instance.Key, strings.Join(open, ", "))
 		}

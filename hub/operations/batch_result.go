@@ -24,7 +24,7 @@ var resultColumns = []string{
 const notStarted = "NOT_STARTED"
 
 // batchResult is the file of a batch with the state of each row: the rows from the log, the states from the operations store.
-func (a *API) batchResult(ctx context.Context, b *ops.Batch) (any, error) {
+func (a *batchAPI) batchResult(ctx context.Context, b *ops.Batch) (any, error) {
 	if a.engine == nil {
 		return nil, refuse(http.StatusNotImplemented, "use a node that reaches the engine", "the rows of a batch are in the engine's log")
 	}
@@ -40,7 +40,7 @@ func (a *API) batchResult(ctx context.Context, b *ops.Batch) (any, error) {
 }
 
 // writeResult writes part after part.
-func (a *API) writeResult(ctx context.Context, w io.Writer, b *ops.Batch, rows []contract.BatchRow) error {
+func (a *batchAPI) writeResult(ctx context.Context, w io.Writer, b *ops.Batch, rows []contract.BatchRow) error {
 	out := csv.NewWriter(w)
 	if err := out.Write(resultColumns); err != nil {
 		return err

@@ -81,8 +81,15 @@ type batchPage struct {
 	Next       string       `json:"next,omitempty"`
 }
 
+// batchAPI shows batches of payments and their results.
+type batchAPI struct {
+	maskers
+	store  *ops.Store
+	engine Engine
+}
+
 // listBatches serves GET /api/v1/batches.
-func (a *API) listBatches(r *request) (any, error) {
+func (a *batchAPI) listBatches(r *request) (any, error) {
 	q, err := r.parameters("offset", "dateFrom", "dateTo", "registeringInstitutionId", "payerFsp", "batchId", "clientCorrelationId", "state")
 	if err != nil {
 		return nil, err
@@ -152,7 +159,7 @@ func (r *request) ownBatches(f *ops.BatchFilter) error {
 }
 
 // findBatch reads the batch with an id.
-func (a *API) findBatch(r *request, id string) (*ops.Batch, error) {
+func (a *batchAPI) findBatch(r *request, id string) (*ops.Batch, error) {
 	f := ops.BatchFilter{ID: id}
 	if id == "" || !printable(id, maxParameter) {
 		return nil, wrong("batchId is required")
@@ -171,7 +178,7 @@ func (a *API) findBatch(r *request, id string) (*ops.Batch, error) {
 }
 
 // showBatch serves GET /api/v1/batch, /api/v1/batch/{batchId} and /api/v1/batches/{batchId}.
-func (a *API) showBatch(r *request) (any, error) {
+func (a *batchAPI) showBatch(r *request) (any, error) {
 	q, err := r.query("batchId", "associations") // sub-batches are always there
 	if err != nil {
 		return nil, err
@@ -184,7 +191,7 @@ func (a *API) showBatch(r *request) (any, error) {
 }
 
 // showSubBatch serves GET /api/v1/batches/{batchId}/subBatches/{subBatchId}.
-func (a *API) showSubBatch(r *request) (any, error) {
+func (a *batchAPI) showSubBatch(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
@@ -205,7 +212,7 @@ func (a *API) showSubBatch(r *request) (any, error) {
 }
 
 // batchPayments serves GET /api/v1/batch/detail and /api/v1/batch/transactions: the payments of a batch, or its result as a file.
-func (a *API) batchPayments(r *request) (any, error) {
+func (a *batchAPI) batchPayments(r *request) (any, error) {
 	q, err := r.query("batchId", "status", "pageNo", "pageSize", "offset", "limit", "command")
 	if err != nil {
 		return nil, err
@@ -252,7 +259,7 @@ func (q parameters) batchPage() (size, number int, err error) {
 }
 
 // downloadBatch serves GET /api/v1/batches/{batchId}/result.csv.
-func (a *API) downloadBatch(r *request) (any, error) {
+func (a *batchAPI) downloadBatch(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}

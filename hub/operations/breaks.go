@@ -12,8 +12,17 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 )
 
+// breakAPI lists, annotates and resolves the breaks that reconciliations have found.
+type breakAPI struct {
+	store      *ops.Store
+	exceptions Desk
+	now        func() time.Time
+	perform    performFunc
+	inbox      *inboxAPI
+}
+
 // listBreakCases serves GET /api/v1/breaks.
-func (a *API) listBreakCases(r *request) (any, error) {
+func (a *breakAPI) listBreakCases(r *request) (any, error) {
 	q, err := r.parameters("tenant", "date", "state", "kind", "source", "place", "transactionId", "owner", "unassigned", "age")
 	if err != nil {
 		return nil, err
@@ -36,7 +45,7 @@ func (a *API) listBreakCases(r *request) (any, error) {
 }
 
 // showBreakCase serves GET /api/v1/breaks/{id}.
-func (a *API) showBreakCase(r *request) (any, error) {
+func (a *breakAPI) showBreakCase(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
@@ -57,7 +66,7 @@ type breakSelection struct {
 }
 
 // selected returns the breaks of an action. It fails unless the caller can see all of them.
-func (a *API) selected(ctx context.Context, s breakSelection) ([]ops.BreakCase, error) {
+func (a *breakAPI) selected(ctx context.Context, s breakSelection) ([]ops.BreakCase, error) {
 	ids := slices.Compact(slices.Sorted(slices.Values(s.IDs)))
 	if len(ids) == 0 || len(ids) > maxBreaks {
 		return nil, wrong("ids must name 1 to %d breaks", maxBreaks)
@@ -74,7 +83,7 @@ func (a *API) selected(ctx context.Context, s breakSelection) ([]ops.BreakCase, 
 	return cases, nil
 }
 
-func (a *API) annotate(r *request, s breakSelection, p plan) (any, error) {
+func (a *breakAPI) annotate(r *request, s breakSelection, p plan) (any, error) {
 	cases, err := a.selected(r.Context(), s)
 	if err != nil {
 		return nil, err
@@ -87,7 +96,7 @@ func (a *API) annotate(r *request, s breakSelection, p plan) (any, error) {
 }
 
 // noteBreaks serves POST /api/v1/breaks/note.
-func (a *API) noteBreaks(r *request) (any, error) {
+func (a *breakAPI) noteBreaks(r *request) (any, error) {
 	var body breakSelection
 	if err := r.read(&body); err != nil {
 		return nil, err
@@ -96,7 +105,7 @@ func (a *API) noteBreaks(r *request) (any, error) {
 }
 
 // assignBreaks serves POST /api/v1/breaks/assign.
-func (a *API) assignBreaks(r *request) (any, error) {
+func (a *breakAPI) assignBreaks(r *request) (any, error) {
 	var body struct {
 		breakSelection
 		Assignee string `json:"assignee"`
@@ -123,7 +132,7 @@ var breakEffects = map[contract.InboxAction]string{
 }
 
 // resolveBreaks serves POST /api/v1/breaks/dismiss, …/compensate and …/refund. An action that moves money always needs an approval.
-func (a *API) resolveBreaks(r *request) (any, error) {
+func (a *breakAPI) resolveBreaks(r *request) (any, error) {
 	what := contract.InboxAction(path.Base(r.Pattern))
 	var body breakSelection
 	if err := r.read(&body); err != nil {
@@ -161,9 +170,9 @@ func fittingActions(c ops.BreakCase) string {
 }
 
 // dismissBreak closes a break, and its entry in the exception queue if that is still there. The store closes it when it gets the result.
-func (a *API) dismissBreak(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+func (a *breakAPI) dismissBreak(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	if t.Message != "" && a.exceptions != nil {
-		item, err := a.settle(ctx, action, t)
+		item, err := a.inbox.settle(ctx, action, t)
 		if err != nil || !item.Done && !item.Gone {
 			return item, err
 		}

@@ -25,7 +25,8 @@ func (a *API) Act(ctx context.Context, action contract.OperatorAction) (contract
 	}
 	for i, t := range action.Targets {
 		if t.Incident != 0 && a.store != nil {
-			incident, _ := a.incident(ctx, t.Incident) // the store may be behind, or away: the engine knows the incident
+			// The store may be behind or down. The engine still knows the incident.
+			incident, _ := a.subjects().instanceActions.incident(ctx, t.Incident)
 			action.Targets[i].Instance = incident.InstanceKey
 		}
 	}

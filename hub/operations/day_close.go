@@ -41,7 +41,13 @@ const (
 	daySigned  = "SIGNED"
 )
 
-func (a *API) calendar(ctx context.Context, tenant string) (*dayclose.Calendar, error) {
+// dayCloseAPI shows, exports and signs day closes.
+type dayCloseAPI struct {
+	store   *ops.Store
+	perform performFunc
+}
+
+func (a *dayCloseAPI) calendar(ctx context.Context, tenant string) (*dayclose.Calendar, error) {
 	days, err := ops.NewDays(a.store).Figures(ctx, tenant)
 	if err != nil {
 		return nil, err
@@ -54,7 +60,7 @@ func (a *API) calendar(ctx context.Context, tenant string) (*dayclose.Calendar, 
 }
 
 // pendingSignature returns the action that waits to sign a day of the tenant, or nil.
-func (a *API) pendingSignature(ctx context.Context, tenant string) (*ops.Action, error) {
+func (a *dayCloseAPI) pendingSignature(ctx context.Context, tenant string) (*ops.Action, error) {
 	filter := ops.ActionFilter{State: string(contract.ActionStateWaiting), Kind: string(contract.ActionSignDay)}
 	waiting, err := ops.NewJournal(a.store).Actions(ctx, filter, ops.Page{Limit: 1000})
 	for i, action := range waiting.Items {
@@ -66,7 +72,7 @@ func (a *API) pendingSignature(ctx context.Context, tenant string) (*ops.Action,
 }
 
 // listDayCloses serves GET /api/v1/day-closes/{tenant}: the days that are reconciled or signed, newest first.
-func (a *API) listDayCloses(r *request) (any, error) {
+func (a *dayCloseAPI) listDayCloses(r *request) (any, error) {
 	q, err := r.query("limit", "after")
 	if err != nil {
 		return nil, err
@@ -101,7 +107,7 @@ func (a *API) listDayCloses(r *request) (any, error) {
 }
 
 // dayClose returns the day in the path of a request.
-func (a *API) dayClose(r *request) (d DayClose, err error) {
+func (a *dayCloseAPI) dayClose(r *request) (d DayClose, err error) {
 	ctx, tenant, date := r.Context(), r.PathValue("tenant"), r.PathValue("date")
 	calendar, err := a.calendar(ctx, tenant)
 	if err != nil {
@@ -126,7 +132,7 @@ func (a *API) dayClose(r *request) (d DayClose, err error) {
 }
 
 // addProgress adds what is under way about a day that is not signed.
-func (a *API) addProgress(ctx context.Context, d *DayClose) error {
+func (a *dayCloseAPI) addProgress(ctx context.Context, d *DayClose) error {
 	pending, err := a.pendingSignature(ctx, d.Tenant)
 	if err != nil {
 		return err
@@ -152,7 +158,7 @@ func (a *API) addProgress(ctx context.Context, d *DayClose) error {
 }
 
 // showDayClose serves GET /api/v1/day-closes/{tenant}/{date}.
-func (a *API) showDayClose(r *request) (any, error) {
+func (a *dayCloseAPI) showDayClose(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
@@ -160,7 +166,7 @@ func (a *API) showDayClose(r *request) (any, error) {
 }
 
 // exportDayClose serves one part of a day close as CSV.
-func (a *API) exportDayClose(part func(*dayclose.Close) dayclose.Table) func(*request) (any, error) {
+func (a *dayCloseAPI) exportDayClose(part func(*dayclose.Close) dayclose.Table) func(*request) (any, error) {
 	return func(r *request) (any, error) {
 		if err := r.plain(); err != nil {
 			return nil, err
@@ -182,7 +188,7 @@ func (a *API) exportDayClose(part func(*dayclose.Close) dayclose.Table) func(*re
 }
 
 // exportDayCloseWorkbook serves GET /api/v1/day-closes/{tenant}/{date}/close.xlsx.
-func (a *API) exportDayCloseWorkbook(r *request) (any, error) {
+func (a *dayCloseAPI) exportDayCloseWorkbook(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
@@ -191,7 +197,7 @@ func (a *API) exportDayCloseWorkbook(r *request) (any, error) {
 }
 
 // signDay serves POST /api/v1/day-closes/{tenant}/{date}/sign. The action carries the figures, so the audit stream has what was signed.
-func (a *API) signDay(r *request) (any, error) {
+func (a *dayCloseAPI) signDay(r *request) (any, error) {
 	var body struct {
 		why
 		Run string `json:"reconciliationId"`
@@ -228,7 +234,7 @@ func (a *API) signDay(r *request) (any, error) {
 }
 
 // closeDay checks that an approved day still continues the last signed one. The store keeps the signature when it gets the result.
-func (a *API) closeDay(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+func (a *dayCloseAPI) closeDay(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	var figures dayclose.Figures
 	if json.Unmarshal(action.DayClose, &figures) != nil || !action.Approval {
 		return failed("the action has no figures, or no second signature"), nil

@@ -14,7 +14,7 @@ type DefinitionDetail struct {
 }
 
 // listDefinitions serves GET /api/v1/definitions.
-func (a *API) listDefinitions(r *request) (any, error) {
+func (a *instanceAPI) listDefinitions(r *request) (any, error) {
 	q, err := r.parameters("processDefinitionId", "latest")
 	if err != nil {
 		return nil, err
@@ -27,7 +27,7 @@ func (a *API) listDefinitions(r *request) (any, error) {
 }
 
 // showDefinition serves GET /api/v1/definitions/{key}.
-func (a *API) showDefinition(r *request) (any, error) {
+func (a *instanceAPI) showDefinition(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
@@ -46,7 +46,7 @@ func (a *API) showDefinition(r *request) (any, error) {
 
 // definitionXML serves GET /api/v1/definitions/{key}/xml: the model as it was deployed. It is somebody else's text, so a
 // browser must not take it for a page.
-func (a *API) definitionXML(r *request) (any, error) {
+func (a *instanceAPI) definitionXML(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}

@@ -1,9 +1,18 @@
 package operations
 
-import "github.com/payhub/payhub/hub/ops"
+import (
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// inboxAPI lists and resolves the messages that correlated with no payment.
+type inboxAPI struct {
+	store      *ops.Store
+	exceptions Desk
+	perform    performFunc
+}
 
 // listInbox serves GET /api/v1/inbox: messages from outside.
-func (a *API) listInbox(r *request) (any, error) {
+func (a *inboxAPI) listInbox(r *request) (any, error) {
 	q, err := r.parameters("outcome", "tenant", "open", "age", "withoutBreaks")
 	if err != nil {
 		return nil, err
@@ -16,7 +25,7 @@ func (a *API) listInbox(r *request) (any, error) {
 }
 
 // showInbox serves GET /api/v1/inbox/{key}.
-func (a *API) showInbox(r *request) (any, error) {
+func (a *inboxAPI) showInbox(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}

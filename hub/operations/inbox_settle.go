@@ -22,7 +22,7 @@ var settleEffects = map[contract.InboxAction]string{
 }
 
 // settleMessage serves POST /api/v1/inbox/{key}/{action}: a person decides about a message that nobody waited for.
-func (a *API) settleMessage(r *request) (any, error) {
+func (a *inboxAPI) settleMessage(r *request) (any, error) {
 	if a.exceptions == nil {
 		return nil, refuse(http.StatusNotImplemented, "configure hub.tenants", "this hub has no tenants, so it has no exception queue")
 	}
@@ -51,7 +51,7 @@ func (a *API) settleMessage(r *request) (any, error) {
 }
 
 // paymentOfMessage is the instance of the payment that a message is about, so that the action shows there too; 0 if it is not known.
-func (a *API) paymentOfMessage(ctx context.Context, key string) int64 {
+func (a *inboxAPI) paymentOfMessage(ctx context.Context, key string) int64 {
 	if a.store == nil {
 		return 0
 	}
@@ -63,7 +63,7 @@ func (a *API) paymentOfMessage(ctx context.Context, key string) int64 {
 }
 
 // settle carries out what was decided about a message.
-func (a *API) settle(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+func (a *inboxAPI) settle(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	if a.exceptions == nil {
 		return failed("this hub has no tenants, so it has no exception queue"), nil
 	}

@@ -53,7 +53,7 @@ func (m mending) plan(incidents []ops.Incident) (p plan, err error) {
 
 // resolveIncident serves POST /api/v1/incidents/{key}/resolve: a failed job is tried again, or an instance goes on where an
 // expression failed, after its variables were mended.
-func (a *API) resolveIncident(r *request) (any, error) {
+func (a *instanceActions) resolveIncident(r *request) (any, error) {
 	key, err := r.key("key", "an incident")
 	if err != nil {
 		return nil, err
@@ -77,7 +77,7 @@ func (a *API) resolveIncident(r *request) (any, error) {
 }
 
 // incident reads one incident.
-func (a *API) incident(ctx context.Context, key int64) (ops.Incident, error) {
+func (a *instanceActions) incident(ctx context.Context, key int64) (ops.Incident, error) {
 	found, err := a.store.Incidents(ctx, ops.IncidentFilter{Key: key}, ops.Page{})
 	if err == nil && len(found.Items) == 0 {
 		return ops.Incident{}, refuse(http.StatusNotFound, "the operations store lags slightly: retry in a second, or check the id", "incident %d was not found", key)
@@ -89,7 +89,7 @@ func (a *API) incident(ctx context.Context, key int64) (ops.Incident, error) {
 }
 
 // mend resolves an incident: variables first, then attempts, and at the end the incident. Each step may be repeated.
-func (a *API) mend(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+func (a *instanceActions) mend(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	if action.Kind == contract.ActionResolve {
 		if item, err := a.setVariables(ctx, action, t); err != nil || !item.Done {
 			return item, err

@@ -3,7 +3,7 @@ package operations
 import "github.com/payhub/payhub/hub/ops"
 
 // listIncidents serves GET /api/v1/incidents.
-func (a *API) listIncidents(r *request) (any, error) {
+func (a *instanceAPI) listIncidents(r *request) (any, error) {
 	q, err := r.parameters("state", "processDefinitionId", "processInstanceKey", "elementId", "errorType", "error", "from", "to")
 	if err != nil {
 		return nil, err

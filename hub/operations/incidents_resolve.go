@@ -22,7 +22,7 @@ type incidentFilter struct {
 }
 
 // resolveIncidents serves POST /api/v1/incidents/resolve: many at once, with a result for each.
-func (a *API) resolveIncidents(r *request) (any, error) {
+func (a *instanceActions) resolveIncidents(r *request) (any, error) {
 	var m manyIncidents
 	if err := r.read(&m); err != nil {
 		return nil, err
@@ -41,7 +41,7 @@ func (a *API) resolveIncidents(r *request) (any, error) {
 	return a.perform(r, p)
 }
 
-func (a *API) chosenIncidents(r *request, m manyIncidents) (incidents []ops.Incident, err error) {
+func (a *instanceActions) chosenIncidents(r *request, m manyIncidents) (incidents []ops.Incident, err error) {
 	if m.Filter != nil {
 		found, err := a.store.Incidents(r.Context(), ops.IncidentFilter{
 			State: "OPEN", ProcessID: m.Filter.ProcessID, ElementID: m.Filter.ElementID, ErrorType: m.Filter.ErrorType,

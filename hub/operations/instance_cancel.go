@@ -12,8 +12,17 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 )
 
+// instanceActions cancels and repairs process instances.
+type instanceActions struct {
+	store    *ops.Store
+	engine   Engine
+	gate     Gate
+	fourEyes []contract.ActionKind
+	perform  performFunc
+}
+
 // cancelInstance serves POST /api/v1/instances/{key}/cancel.
-func (a *API) cancelInstance(r *request) (any, error) {
+func (a *instanceActions) cancelInstance(r *request) (any, error) {
 	key, err := r.key("key", "an instance")
 	if err != nil {
 		return nil, err
@@ -36,7 +45,7 @@ type manyInstances struct {
 }
 
 // cancelInstances serves POST /api/v1/instances/cancel: many at once, with a result for each.
-func (a *API) cancelInstances(r *request) (any, error) {
+func (a *instanceActions) cancelInstances(r *request) (any, error) {
 	var body manyInstances
 	if err := r.read(&body); err != nil {
 		return nil, err
@@ -81,8 +90,8 @@ const (
 )
 
 // cancelEffect says what cancelling one instance does, or returns otherwise if the instance is no payment.
-func (a *API) cancelEffect(ctx context.Context, key int64, otherwise string) string {
-	t, err := a.transferOf(ctx, key)
+func (a *instanceActions) cancelEffect(ctx context.Context, key int64, otherwise string) string {
+	t, err := transferOf(ctx, a.store, key)
 	switch {
 	case err != nil:
 		return otherwise
@@ -93,7 +102,7 @@ func (a *API) cancelEffect(ctx context.Context, key int64, otherwise string) str
 }
 
 // cancelAll cancels instances that run, as the engine says. What is started by another instance ends with it alone.
-func (a *API) cancelAll(r *request, reason string, keys []int64) (any, error) {
+func (a *instanceActions) cancelAll(r *request, reason string, keys []int64) (any, error) {
 	effect := "the instances are terminated; " + cancelledWithLegs + "; " + cancelledReleased
 	p := plan{kind: contract.ActionCancel, reason: reason, effect: effect}
 	for _, key := range keys {
@@ -121,7 +130,7 @@ func (a *API) cancelAll(r *request, reason string, keys []int64) (any, error) {
 }
 
 // cancel ends an instance.
-func (a *API) cancel(ctx context.Context, t contract.ActionTarget) (contract.ActionItem, error) {
+func (a *instanceActions) cancel(ctx context.Context, t contract.ActionTarget) (contract.ActionItem, error) {
 	err := a.engine.Cancel(ctx, t.Instance)
 	if err == nil {
 		return succeeded("the instance is cancelled"), nil

@@ -33,7 +33,7 @@ type destination struct {
 }
 
 // moveToken serves POST /api/v1/instances/{key}/move: a token leaves the element where it stands, and begins anew at another one.
-func (a *API) moveToken(r *request) (any, error) {
+func (a *instanceActions) moveToken(r *request) (any, error) {
 	key, err := r.key("key", "an instance")
 	if err != nil {
 		return nil, err
@@ -65,7 +65,7 @@ func (a *API) moveToken(r *request) (any, error) {
 }
 
 // planMove finds the token of an instance that is to go to an element: the one that is named, or the only one there is.
-func (a *API) planMove(ctx context.Context, key int64, named json.Number, to string) (m tokenMove, err error) {
+func (a *instanceActions) planMove(ctx context.Context, key int64, named json.Number, to string) (m tokenMove, err error) {
 	instance, err := a.store.Instance(ctx, key)
 	if err != nil {
 		return m, err
@@ -133,8 +133,8 @@ func tokenOf(events []ops.Event, named json.Number) (ops.Event, error) {
 }
 
 // doubtful is the job type of the operation that a payment is in doubt about, empty if there is none.
-func (a *API) doubtful(ctx context.Context, instance int64) string {
-	now, _, err := a.payment(ctx, instance)
+func (a *instanceActions) doubtful(ctx context.Context, instance int64) string {
+	now, _, err := lookupStatus(ctx, a.engine, instance)
 	if err != nil || now.State != contract.InDoubt {
 		return ""
 	}
@@ -142,7 +142,7 @@ func (a *API) doubtful(ctx context.Context, instance int64) string {
 }
 
 // move has the engine move the token. A repeated job finds it moved; one that went on by itself since the operator looked is looked for.
-func (a *API) move(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+func (a *instanceActions) move(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	from, token := action.From, action.Scope
 	for {
 		refused := a.engine.MoveToken(ctx, t.Instance, token, action.To, map[string]string{movedBy: action.ID})
@@ -179,7 +179,7 @@ func (a *API) move(ctx context.Context, action contract.OperatorAction, t contra
 }
 
 // wentOn finds the token of an instance that has left an element instance. The store may show it a moment later.
-func (a *API) wentOn(ctx context.Context, instance, left int64, to string) (next tokenMove, found bool) {
+func (a *instanceActions) wentOn(ctx context.Context, instance, left int64, to string) (next tokenMove, found bool) {
 	_ = eventually(ctx, storeDelay, func(ctx context.Context) (bool, error) {
 		m, err := a.planMove(ctx, instance, "", to)
 		next, found = m, err == nil && m.token != left

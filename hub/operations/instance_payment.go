@@ -7,7 +7,7 @@ import (
 )
 
 // paymentOfInstance serves GET /api/v1/instances/{key}/payment: the payment that an instance runs or was called for, if there is one.
-func (a *API) paymentOfInstance(r *request) (any, error) {
+func (a *instanceAPI) paymentOfInstance(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}

@@ -20,7 +20,7 @@ type InstanceDetail struct {
 }
 
 // showInstance serves GET /api/v1/instances/{key}.
-func (a *API) showInstance(r *request) (any, error) {
+func (a *instanceAPI) showInstance(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
@@ -36,7 +36,7 @@ func (a *API) showInstance(r *request) (any, error) {
 }
 
 // complete reads what belongs to an instance.
-func (a *API) complete(ctx context.Context, key int64, d *InstanceDetail) error {
+func (a *instanceAPI) complete(ctx context.Context, key int64, d *InstanceDetail) error {
 	all := ops.Page{Limit: 1000}
 	variables, e1 := a.store.Variables(ctx, ops.VariableFilter{InstanceKey: key}, all)
 	incidents, e2 := a.store.Incidents(ctx, ops.IncidentFilter{InstanceKey: key}, all)
@@ -49,7 +49,7 @@ func (a *API) complete(ctx context.Context, key int64, d *InstanceDetail) error 
 }
 
 // showHistory serves GET /api/v1/instances/{key}/history: all that happened, oldest first, for timelines and step sliders.
-func (a *API) showHistory(r *request) (any, error) {
+func (a *instanceAPI) showHistory(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}

@@ -22,7 +22,7 @@ type changed struct {
 }
 
 // changeVariables serves POST /api/v1/instances/{key}/variables.
-func (a *API) changeVariables(r *request) (any, error) {
+func (a *instanceActions) changeVariables(r *request) (any, error) {
 	key, err := r.key("key", "an instance")
 	if err != nil {
 		return nil, err
@@ -54,7 +54,9 @@ func (a *API) changeVariables(r *request) (any, error) {
 }
 
 // setVariables sets variables of an instance, or of an element instance in it.
-func (a *API) setVariables(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+func (a *instanceActions) setVariables(
+	ctx context.Context, action contract.OperatorAction, t contract.ActionTarget,
+) (contract.ActionItem, error) {
 	scope := t.Instance
 	if action.Scope != 0 {
 		scope = action.Scope
@@ -81,7 +83,7 @@ func isInternal(process string) bool {
 }
 
 // changeable is done for a scope whose variables may be set. The store knows the scope's process, and may be a little behind.
-func (a *API) changeable(ctx context.Context, scope int64) (item contract.ActionItem, err error) {
+func (a *instanceActions) changeable(ctx context.Context, scope int64) (item contract.ActionItem, err error) {
 	if a.store == nil {
 		if len(a.fourEyes) > 0 {
 			return failed("without an operations store the variables' owner is unknown, so an approval could be bypassed"), nil

@@ -1,9 +1,16 @@
 package operations
 
-import "github.com/payhub/payhub/hub/ops"
+import (
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// instanceAPI shows process instances with their definitions, jobs, incidents, timers and messages.
+type instanceAPI struct {
+	store *ops.Store
+}
 
 // listInstances serves GET /api/v1/instances.
-func (a *API) listInstances(r *request) (any, error) {
+func (a *instanceAPI) listInstances(r *request) (any, error) {
 	q, err := r.parameters("state", "processDefinitionId", "processDefinitionKey", "parentProcessInstanceKey", "businessId", "from", "to")
 	if err != nil {
 		return nil, err

@@ -3,7 +3,7 @@ package operations
 import "github.com/payhub/payhub/hub/ops"
 
 // listJobs serves GET /api/v1/jobs.
-func (a *API) listJobs(r *request) (any, error) {
+func (a *instanceAPI) listJobs(r *request) (any, error) {
 	q, err := r.parameters("type", "worker", "processDefinitionId", "processInstanceKey", "failed")
 	if err != nil {
 		return nil, err
@@ -19,7 +19,7 @@ func (a *API) listJobs(r *request) (any, error) {
 }
 
 // listJobTypes serves GET /api/v1/job-types: what work there is, and who does it.
-func (a *API) listJobTypes(r *request) (any, error) {
+func (a *instanceAPI) listJobTypes(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}

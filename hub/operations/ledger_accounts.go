@@ -31,8 +31,14 @@ type LedgerAccount struct {
 	Available string       `json:"available"`
 }
 
+// ledgerAPI manages the accounts of the built-in ledgers.
+type ledgerAPI struct {
+	ledgers map[string]*ledger.Ledger
+	perform performFunc
+}
+
 // ledgerOf returns the ledger of the tenant in the path.
-func (a *API) ledgerOf(r *request) (*ledger.Ledger, error) {
+func (a *ledgerAPI) ledgerOf(r *request) (*ledger.Ledger, error) {
 	if books := a.ledgers[r.PathValue("tenant")]; books != nil {
 		return books, nil
 	}
@@ -41,7 +47,7 @@ func (a *API) ledgerOf(r *request) (*ledger.Ledger, error) {
 }
 
 // listAccounts serves GET /api/v1/ledgers/{tenant}/accounts.
-func (a *API) listAccounts(r *request) (any, error) {
+func (a *ledgerAPI) listAccounts(r *request) (any, error) {
 	q, err := r.query("after", "limit")
 	if err != nil {
 		return nil, err
@@ -75,7 +81,7 @@ var (
 )
 
 // openAccount serves POST /api/v1/ledgers/{tenant}/accounts. An account opens empty, so that all money enters by funding.
-func (a *API) openAccount(r *request) (any, error) {
+func (a *ledgerAPI) openAccount(r *request) (any, error) {
 	var body struct {
 		why
 		Account string `json:"account"`
@@ -124,7 +130,7 @@ func checkAliases(ctx context.Context, books *ledger.Ledger, account ams.Account
 }
 
 // fundAccount serves POST /api/v1/ledgers/{tenant}/accounts/{account}/fund.
-func (a *API) fundAccount(r *request) (any, error) {
+func (a *ledgerAPI) fundAccount(r *request) (any, error) {
 	var body struct {
 		why
 		Amount    contract.Amount `json:"amount"`
@@ -149,16 +155,16 @@ func (a *API) fundAccount(r *request) (any, error) {
 }
 
 // blockAccount serves POST /api/v1/ledgers/{tenant}/accounts/{account}/block.
-func (a *API) blockAccount(r *request) (any, error) {
+func (a *ledgerAPI) blockAccount(r *request) (any, error) {
 	return a.changeStatus(r, contract.ActionBlockAccount, "the account rejects new payments; open holds can still be booked or released")
 }
 
 // unblockAccount serves POST /api/v1/ledgers/{tenant}/accounts/{account}/unblock.
-func (a *API) unblockAccount(r *request) (any, error) {
+func (a *ledgerAPI) unblockAccount(r *request) (any, error) {
 	return a.changeStatus(r, contract.ActionUnblockAccount, "the account accepts payments again")
 }
 
-func (a *API) changeStatus(r *request, kind contract.ActionKind, effect string) (any, error) {
+func (a *ledgerAPI) changeStatus(r *request, kind contract.ActionKind, effect string) (any, error) {
 	var body why
 	if err := r.read(&body); err != nil {
 		return nil, err
@@ -167,7 +173,7 @@ func (a *API) changeStatus(r *request, kind contract.ActionKind, effect string) 
 }
 
 // onAccount performs a plan on the account in the path, which must exist.
-func (a *API) onAccount(r *request, p plan) (any, error) {
+func (a *ledgerAPI) onAccount(r *request, p plan) (any, error) {
 	books, err := a.ledgerOf(r)
 	if err != nil {
 		return nil, err
@@ -184,7 +190,9 @@ func (a *API) onAccount(r *request, p plan) (any, error) {
 }
 
 // changeAccount executes an action on an account. Only the ledger's rejection fails it; any other error is retried.
-func (a *API) changeAccount(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+func (a *ledgerAPI) changeAccount(
+	ctx context.Context, action contract.OperatorAction, t contract.ActionTarget,
+) (contract.ActionItem, error) {
 	books, account := a.ledgers[t.Tenant], ams.Account(t.Account)
 	var done string
 	var err error

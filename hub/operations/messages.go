@@ -3,7 +3,7 @@ package operations
 import "github.com/payhub/payhub/hub/ops"
 
 // listMessages serves GET /api/v1/messages: those that are kept for somebody to come.
-func (a *API) listMessages(r *request) (any, error) {
+func (a *instanceAPI) listMessages(r *request) (any, error) {
 	q, err := r.parameters("name", "correlationKey")
 	if err != nil {
 		return nil, err

@@ -32,14 +32,13 @@ type API struct {
 	doctor     func(context.Context, *Cluster) Diagnosis
 	gate       Gate
 	log        *slog.Logger
-	secrets    *mask.Masker
-	personal   *mask.Masker
 	now        func() time.Time
 	timeout    time.Duration
 
 	reconciler *Reconciler
 	tenants    []string
 
+	maskers
 	makerChecker
 
 	listeners chan struct{} // as many as there are listeners to events
@@ -69,7 +68,8 @@ func FourEyes(within time.Duration, kinds ...contract.ActionKind) Option {
 // are no lists, and operators act all the same.
 func New(store *ops.Store, options ...Option) *API {
 	a := &API{
-		store: store, gate: ReadOnly, secrets: mask.Secrets(true), log: slog.Default(), now: time.Now, timeout: 12 * time.Second,
+		store: store, gate: ReadOnly, log: slog.Default(), now: time.Now, timeout: 12 * time.Second,
+		maskers:      maskers{secrets: mask.Secrets(true)},
 		makerChecker: makerChecker{approvalTime: 24 * time.Hour},
 		listeners:    make(chan struct{}, maxListeners), ending: make(chan struct{}),
 	}
@@ -97,49 +97,50 @@ type request struct {
 
 // routes lists all endpoints but the stream of events.
 func (a *API) routes() []route {
+	s := a.subjects()
 	doctor := []route{{"GET", "/api/v1/doctor", Read, a.showDiagnosis}}
 	if a.store == nil {
-		return slices.Concat(doctor, a.recorded())
+		return slices.Concat(doctor, a.recorded(s))
 	}
-	return slices.Concat(doctor, a.lists(), a.actions(), a.recorded(), a.paymentHubEE())
+	return slices.Concat(doctor, a.lists(s), a.actions(s), a.recorded(s), paymentHubEE(s))
 }
 
 // lists are the endpoints that read.
-func (a *API) lists() []route {
+func (a *API) lists(s subjects) []route {
 	return []route{
 		{"GET", "/api/v1/overview", Read, a.overview},
 		{"GET", "/api/v1/search", Read, a.search},
-		{"GET", "/api/v1/transfers", Read, a.listTransfers},
-		{"GET", "/api/v1/transfers.csv", Read, a.exportTransfers},
-		{"GET", "/api/v1/transfers/{id}", Read, a.showTransfer},
-		{"GET", "/api/v1/transfers/{id}/record", Read, a.showRecord},
-		{"GET", "/api/v1/instances", Read, a.listInstances},
-		{"GET", "/api/v1/instances/{key}", Read, a.showInstance},
-		{"GET", "/api/v1/instances/{key}/history", Read, a.showHistory},
-		{"GET", "/api/v1/instances/{key}/payment", Read, a.paymentOfInstance},
-		{"GET", "/api/v1/definitions", Read, a.listDefinitions},
-		{"GET", "/api/v1/definitions/{key}", Read, a.showDefinition},
-		{"GET", "/api/v1/definitions/{key}/xml", Read, a.definitionXML},
+		{"GET", "/api/v1/transfers", Read, s.transfers.listTransfers},
+		{"GET", "/api/v1/transfers.csv", Read, s.transfers.exportTransfers},
+		{"GET", "/api/v1/transfers/{id}", Read, s.transfers.showTransfer},
+		{"GET", "/api/v1/transfers/{id}/record", Read, s.transfers.showRecord},
+		{"GET", "/api/v1/instances", Read, s.instances.listInstances},
+		{"GET", "/api/v1/instances/{key}", Read, s.instances.showInstance},
+		{"GET", "/api/v1/instances/{key}/history", Read, s.instances.showHistory},
+		{"GET", "/api/v1/instances/{key}/payment", Read, s.instances.paymentOfInstance},
+		{"GET", "/api/v1/definitions", Read, s.instances.listDefinitions},
+		{"GET", "/api/v1/definitions/{key}", Read, s.instances.showDefinition},
+		{"GET", "/api/v1/definitions/{key}/xml", Read, s.instances.definitionXML},
 		{"GET", "/api/v1/cluster", Read, a.showCluster},
-		{"GET", "/api/v1/jobs", Read, a.listJobs},
-		{"GET", "/api/v1/job-types", Read, a.listJobTypes},
-		{"GET", "/api/v1/incidents", Read, a.listIncidents},
-		{"GET", "/api/v1/timers", Read, a.listTimers},
-		{"GET", "/api/v1/messages", Read, a.listMessages},
-		{"GET", "/api/v1/inbox", Read, a.listInbox},
-		{"GET", "/api/v1/inbox/{key}", Read, a.showInbox},
+		{"GET", "/api/v1/jobs", Read, s.instances.listJobs},
+		{"GET", "/api/v1/job-types", Read, s.instances.listJobTypes},
+		{"GET", "/api/v1/incidents", Read, s.instances.listIncidents},
+		{"GET", "/api/v1/timers", Read, s.instances.listTimers},
+		{"GET", "/api/v1/messages", Read, s.instances.listMessages},
+		{"GET", "/api/v1/inbox", Read, s.inbox.listInbox},
+		{"GET", "/api/v1/inbox/{key}", Read, s.inbox.showInbox},
 		{"GET", "/api/v1/actions", Read, a.listActions},
-		{"GET", "/api/v1/reconciliations", Read, a.listReconciliations},
-		{"GET", "/api/v1/reconciliations/{id}", Read, a.showReconciliation},
-		{"GET", "/api/v1/reconciliations/{id}/breaks", Read, a.listBreaks},
-		{"GET", "/api/v1/reconciliations/{id}/report.csv", Read, a.exportReconciliation},
-		{"GET", "/api/v1/breaks", Read, a.listBreakCases},
-		{"GET", "/api/v1/breaks/{id}", Read, a.showBreakCase},
-		{"GET", "/api/v1/day-closes/{tenant}", Read, a.listDayCloses},
-		{"GET", "/api/v1/day-closes/{tenant}/{date}", Read, a.showDayClose},
-		{"GET", "/api/v1/day-closes/{tenant}/{date}/positions.csv", Read, a.exportDayClose((*dayclose.Close).PositionTable)},
-		{"GET", "/api/v1/day-closes/{tenant}/{date}/journal.csv", Read, a.exportDayClose((*dayclose.Close).JournalTable)},
-		{"GET", "/api/v1/day-closes/{tenant}/{date}/close.xlsx", Read, a.exportDayCloseWorkbook},
+		{"GET", "/api/v1/reconciliations", Read, s.reconciliations.listReconciliations},
+		{"GET", "/api/v1/reconciliations/{id}", Read, s.reconciliations.showReconciliation},
+		{"GET", "/api/v1/reconciliations/{id}/breaks", Read, s.reconciliations.listBreaks},
+		{"GET", "/api/v1/reconciliations/{id}/report.csv", Read, s.reconciliations.exportReconciliation},
+		{"GET", "/api/v1/breaks", Read, s.breaks.listBreakCases},
+		{"GET", "/api/v1/breaks/{id}", Read, s.breaks.showBreakCase},
+		{"GET", "/api/v1/day-closes/{tenant}", Read, s.dayCloses.listDayCloses},
+		{"GET", "/api/v1/day-closes/{tenant}/{date}", Read, s.dayCloses.showDayClose},
+		{"GET", "/api/v1/day-closes/{tenant}/{date}/positions.csv", Read, s.dayCloses.exportDayClose((*dayclose.Close).PositionTable)},
+		{"GET", "/api/v1/day-closes/{tenant}/{date}/journal.csv", Read, s.dayCloses.exportDayClose((*dayclose.Close).JournalTable)},
+		{"GET", "/api/v1/day-closes/{tenant}/{date}/close.xlsx", Read, s.dayCloses.exportDayCloseWorkbook},
 		{"GET", "/api/v1/tenants", Read, a.listTenants},
 		{"GET", "/api/v1/errorcode", Read, a.listErrorCodes},
 		{"GET", "/api/v1/errorcode/filter", Read, a.listErrorCodes},
@@ -148,46 +149,47 @@ func (a *API) lists() []route {
 }
 
 // actions are the endpoints that act.
-func (a *API) actions() []route {
+func (a *API) actions(s subjects) []route {
 	routes := []route{
-		{"POST", "/api/v1/transfers/{id}/retry", Repair, a.retryTransfer},
-		{"POST", "/api/v1/transfers/{id}/decide", Money, a.decideTransfer},
-		{"POST", "/api/v1/transfers/{id}/refund", Money, a.refundTransfer},
-		{"POST", "/api/v1/transfers/{id}/assign", Money, a.assignTransfer},
-		{"POST", "/api/v1/transfer/{id}/refund", Money, a.refundTransfer},
-		{"POST", "/api/v1/incidents/resolve", Repair, a.resolveIncidents},
-		{"POST", "/api/v1/incidents/{key}/resolve", Repair, a.resolveIncident},
-		{"POST", "/api/v1/instances/cancel", Repair, a.cancelInstances},
-		{"POST", "/api/v1/instances/{key}/cancel", Repair, a.cancelInstance},
-		{"POST", "/api/v1/instances/{key}/variables", Repair, a.changeVariables},
-		{"POST", "/api/v1/instances/{key}/move", Repair, a.moveToken},
-		{"POST", "/api/v1/reconciliations", Repair, a.startReconciliation},
-		{"POST", "/api/v1/breaks/assign", Repair, a.assignBreaks},
-		{"POST", "/api/v1/breaks/note", Repair, a.noteBreaks},
-		{"POST", "/api/v1/breaks/dismiss", Money, a.resolveBreaks},
-		{"POST", "/api/v1/breaks/compensate", Money, a.resolveBreaks},
-		{"POST", "/api/v1/breaks/refund", Money, a.resolveBreaks},
-		{"POST", "/api/v1/day-closes/{tenant}/{date}/sign", Money, a.signDay},
+		{"POST", "/api/v1/transfers/{id}/retry", Repair, s.transferActions.retryTransfer},
+		{"POST", "/api/v1/transfers/{id}/decide", Money, s.transferActions.decideTransfer},
+		{"POST", "/api/v1/transfers/{id}/refund", Money, s.transferActions.refundTransfer},
+		{"POST", "/api/v1/transfers/{id}/assign", Money, s.transferActions.assignTransfer},
+		{"POST", "/api/v1/transfer/{id}/refund", Money, s.transferActions.refundTransfer},
+		{"POST", "/api/v1/incidents/resolve", Repair, s.instanceActions.resolveIncidents},
+		{"POST", "/api/v1/incidents/{key}/resolve", Repair, s.instanceActions.resolveIncident},
+		{"POST", "/api/v1/instances/cancel", Repair, s.instanceActions.cancelInstances},
+		{"POST", "/api/v1/instances/{key}/cancel", Repair, s.instanceActions.cancelInstance},
+		{"POST", "/api/v1/instances/{key}/variables", Repair, s.instanceActions.changeVariables},
+		{"POST", "/api/v1/instances/{key}/move", Repair, s.instanceActions.moveToken},
+		{"POST", "/api/v1/reconciliations", Repair, s.reconciliations.startReconciliation},
+		{"POST", "/api/v1/breaks/assign", Repair, s.breaks.assignBreaks},
+		{"POST", "/api/v1/breaks/note", Repair, s.breaks.noteBreaks},
+		{"POST", "/api/v1/breaks/dismiss", Money, s.breaks.resolveBreaks},
+		{"POST", "/api/v1/breaks/compensate", Money, s.breaks.resolveBreaks},
+		{"POST", "/api/v1/breaks/refund", Money, s.breaks.resolveBreaks},
+		{"POST", "/api/v1/day-closes/{tenant}/{date}/sign", Money, s.dayCloses.signDay},
 	}
 	return a.engineFor(routes)
 }
 
 // recorded are the endpoints about actions that the engine alone has the answer to.
-func (a *API) recorded() []route {
+func (a *API) recorded(s subjects) []route {
 	return a.engineFor([]route{
 		{"GET", "/api/v1/actions/{id}", Read, a.showAction},
 		{"POST", "/api/v1/actions/{id}/approve", Approve, a.approveAction},
 		{"POST", "/api/v1/actions/{id}/refuse", Approve, a.refuseAction},
-		{"POST", "/api/v1/inbox/{key}/{action}", Money, a.settleMessage},
-		{"GET", "/api/v1/ledgers/{tenant}/accounts", Repair, a.listAccounts}, // Read is open to all where no operators are named
-		{"POST", "/api/v1/ledgers/{tenant}/accounts", Repair, a.openAccount},
-		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/fund", Money, a.fundAccount},
-		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/block", Repair, a.blockAccount},
-		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/unblock", Repair, a.unblockAccount},
-		{"GET", "/api/v1/rails", Read, a.listRails},
-		{"POST", "/api/v1/rails/{tenant}/{rail}/pause", Repair, a.railAction(contract.ActionPauseRail)},
-		{"POST", "/api/v1/rails/{tenant}/{rail}/resume", Repair, a.railAction(contract.ActionResumeRail)},
-		{"POST", "/api/v1/rails/{tenant}/{rail}/register", Repair, a.railAction(contract.ActionRegisterRail)},
+		{"POST", "/api/v1/inbox/{key}/{action}", Money, s.inbox.settleMessage},
+		// Read is open to all where no operators are named.
+		{"GET", "/api/v1/ledgers/{tenant}/accounts", Repair, s.ledgers.listAccounts},
+		{"POST", "/api/v1/ledgers/{tenant}/accounts", Repair, s.ledgers.openAccount},
+		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/fund", Money, s.ledgers.fundAccount},
+		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/block", Repair, s.ledgers.blockAccount},
+		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/unblock", Repair, s.ledgers.unblockAccount},
+		{"GET", "/api/v1/rails", Read, s.rails.listRails},
+		{"POST", "/api/v1/rails/{tenant}/{rail}/pause", Repair, s.rails.railAction(contract.ActionPauseRail)},
+		{"POST", "/api/v1/rails/{tenant}/{rail}/resume", Repair, s.rails.railAction(contract.ActionResumeRail)},
+		{"POST", "/api/v1/rails/{tenant}/{rail}/register", Repair, s.rails.railAction(contract.ActionRegisterRail)},
 	})
 }
 
@@ -207,24 +209,24 @@ func noActions(*request) (any, error) {
 }
 
 // paymentHubEE are the endpoints that only Payment Hub EE's operations-app has. GET /api/v1/transfers speaks its form too.
-func (a *API) paymentHubEE() []route {
+func paymentHubEE(s subjects) []route {
 	return []route{
-		{"POST", "/api/v1/transfers", Read, a.checkTransfers},
-		{"GET", "/api/v1/transfer/{workflowInstanceKey}", Read, a.pheeTransferDetail},
-		{"GET", "/api/v1/transactionRequests", Read, a.pheeRequests},
-		{"POST", "/api/v1/transactionRequests", Read, a.exportRequests},
-		{"GET", "/api/v1/transactionRequest/{workflowInstanceKey}", Read, a.pheeRequestDetail},
-		{"GET", "/api/v1/variables", Read, businessKeys(a, a.pheeVariables)},
-		{"GET", "/api/v1/variables/{transactionId}", Read, a.variablesOf},
-		{"GET", "/api/v1/tasks", Read, businessKeys(a, a.pheeTasks)},
-		{"GET", "/api/v1/batches", Read, a.listBatches},
-		{"GET", "/api/v1/batches/{batchId}", Read, a.showBatch},
-		{"GET", "/api/v1/batches/{batchId}/subBatches/{subBatchId}", Read, a.showSubBatch},
-		{"GET", "/api/v1/batches/{batchId}/result.csv", Read, a.downloadBatch},
-		{"GET", "/api/v1/batch", Read, a.showBatch},
-		{"GET", "/api/v1/batch/{batchId}", Read, a.showBatch},
-		{"GET", "/api/v1/batch/detail", Read, a.batchPayments},
-		{"GET", "/api/v1/batch/transactions", Read, a.batchPayments},
+		{"POST", "/api/v1/transfers", Read, s.phee.checkTransfers},
+		{"GET", "/api/v1/transfer/{workflowInstanceKey}", Read, s.phee.pheeTransferDetail},
+		{"GET", "/api/v1/transactionRequests", Read, s.phee.pheeRequests},
+		{"POST", "/api/v1/transactionRequests", Read, s.phee.exportRequests},
+		{"GET", "/api/v1/transactionRequest/{workflowInstanceKey}", Read, s.phee.pheeRequestDetail},
+		{"GET", "/api/v1/variables", Read, businessKeys(s.phee, s.phee.pheeVariables)},
+		{"GET", "/api/v1/variables/{transactionId}", Read, s.phee.variablesOf},
+		{"GET", "/api/v1/tasks", Read, businessKeys(s.phee, s.phee.pheeTasks)},
+		{"GET", "/api/v1/batches", Read, s.batches.listBatches},
+		{"GET", "/api/v1/batches/{batchId}", Read, s.batches.showBatch},
+		{"GET", "/api/v1/batches/{batchId}/subBatches/{subBatchId}", Read, s.batches.showSubBatch},
+		{"GET", "/api/v1/batches/{batchId}/result.csv", Read, s.batches.downloadBatch},
+		{"GET", "/api/v1/batch", Read, s.batches.showBatch},
+		{"GET", "/api/v1/batch/{batchId}", Read, s.batches.showBatch},
+		{"GET", "/api/v1/batch/detail", Read, s.batches.batchPayments},
+		{"GET", "/api/v1/batch/transactions", Read, s.batches.batchPayments},
 	}
 }
 

@@ -54,7 +54,7 @@ func pheeRequestOf(t *ops.Transfer, tenant string) pheeRequest {
 }
 
 // pheeRequests serves GET /api/v1/transactionRequests.
-func (a *API) pheeRequests(r *request) (any, error) {
+func (a *pheeAPI) pheeRequests(r *request) (any, error) {
 	q, err := r.pheeQuery(pheeRequestStates)
 	if err != nil {
 		return nil, err
@@ -69,7 +69,7 @@ func (a *API) pheeRequests(r *request) (any, error) {
 
 // exportRequests serves POST /api/v1/transactionRequests?command=export: requests to pay that fit any of some ids, as CSV. The
 // body names lists of ids by what they are.
-func (a *API) exportRequests(r *request) (any, error) {
+func (a *pheeAPI) exportRequests(r *request) (any, error) {
 	tenant, err := r.tenant()
 	if err != nil {
 		return nil, err
@@ -103,7 +103,7 @@ func (a *API) exportRequests(r *request) (any, error) {
 }
 
 // requestsBy finds requests by the ids of a body.
-func (a *API) requestsBy(r *request, base ops.TransferFilter, body map[string][]string) ([]ops.Transfer, error) {
+func (a *pheeAPI) requestsBy(r *request, base ops.TransferFilter, body map[string][]string) ([]ops.Transfer, error) {
 	var filters []ops.TransferFilter
 	var keys []int64
 	for name, ids := range body {
@@ -148,14 +148,15 @@ func (a *API) requestsBy(r *request, base ops.TransferFilter, body map[string][]
 			return nil, err
 		}
 		var t ops.Transfer
-		if t, err = a.transferOf(r.Context(), key); err == nil && !slices.ContainsFunc(all, func(o ops.Transfer) bool { return o.InstanceKey == key }) {
+		t, err = transferOf(r.Context(), a.store, key)
+		if err == nil && !slices.ContainsFunc(all, func(o ops.Transfer) bool { return o.InstanceKey == key }) {
 			all = append(all, t)
 		}
 	}
 	return all, err
 }
 
-func (a *API) writeRequests(ctx context.Context, w io.Writer, all []ops.Transfer, tenant string) error {
+func (a *pheeAPI) writeRequests(ctx context.Context, w io.Writer, all []ops.Transfer, tenant string) error {
 	out := csv.NewWriter(w)
 	rows := [][]string{{
 		"workflowInstanceKey", "transactionId", "startedAt", "completedAt", "state", "payeeDfspId", "payeePartyId", "payeePartyIdType", "payerDfspId", "payerPartyId",

@@ -37,7 +37,7 @@ type pheeDetail struct {
 }
 
 // pheeTransferDetail serves GET /api/v1/transfer/{workflowInstanceKey}.
-func (a *API) pheeTransferDetail(r *request) (any, error) {
+func (a *pheeAPI) pheeTransferDetail(r *request) (any, error) {
 	t, d, err := a.pheeDetail(r)
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func (a *API) pheeTransferDetail(r *request) (any, error) {
 }
 
 // pheeRequestDetail serves GET /api/v1/transactionRequest/{workflowInstanceKey}.
-func (a *API) pheeRequestDetail(r *request) (any, error) {
+func (a *pheeAPI) pheeRequestDetail(r *request) (any, error) {
 	t, d, err := a.pheeDetail(r)
 	if err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func (a *API) pheeRequestDetail(r *request) (any, error) {
 }
 
 // pheeDetail reads the payment that is an instance.
-func (a *API) pheeDetail(r *request) (t ops.Transfer, d pheeDetail, err error) {
+func (a *pheeAPI) pheeDetail(r *request) (t ops.Transfer, d pheeDetail, err error) {
 	if err := r.plain(); err != nil {
 		return t, d, err
 	}
@@ -67,7 +67,7 @@ func (a *API) pheeDetail(r *request) (t ops.Transfer, d pheeDetail, err error) {
 	if err != nil {
 		return t, d, err
 	}
-	if t, err = a.transferOf(r.Context(), key); err != nil {
+	if t, err = transferOf(r.Context(), a.store, key); err != nil {
 		return t, d, err
 	}
 	if d.Tasks, err = a.pheeTasks(r.Context(), key); err != nil {
@@ -80,7 +80,7 @@ func (a *API) pheeDetail(r *request) (t ops.Transfer, d pheeDetail, err error) {
 // pheeIntents are Zeebe's words for what happened to an element.
 var pheeIntents = map[ops.EventKind]string{ops.Entered: "ELEMENT_ACTIVATED", ops.Left: "ELEMENT_COMPLETED", ops.Destroyed: "ELEMENT_TERMINATED"}
 
-func (a *API) pheeTasks(ctx context.Context, key int64) ([]pheeTask, error) {
+func (a *pheeAPI) pheeTasks(ctx context.Context, key int64) ([]pheeTask, error) {
 	instance, err := a.store.Instance(ctx, key)
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (a *API) pheeTasks(ctx context.Context, key int64) ([]pheeTask, error) {
 	return tasks, err
 }
 
-func (a *API) pheeVariables(ctx context.Context, key int64) ([]pheeVariable, error) {
+func (a *pheeAPI) pheeVariables(ctx context.Context, key int64) ([]pheeVariable, error) {
 	instance, err := a.store.Instance(ctx, key)
 	if err != nil {
 		return nil, err
@@ -109,8 +109,8 @@ func (a *API) pheeVariables(ctx context.Context, key int64) ([]pheeVariable, err
 }
 
 // transferOf finds the payment, or the request for one, that an instance is.
-func (a *API) transferOf(ctx context.Context, instance int64) (ops.Transfer, error) {
-	t, err := a.store.Transfer(ctx, strconv.FormatInt(instance, 10))
+func transferOf(ctx context.Context, store *ops.Store, instance int64) (ops.Transfer, error) {
+	t, err := store.Transfer(ctx, strconv.FormatInt(instance, 10))
 	if err == nil && t.InstanceKey != instance { // a transaction id that is the same number
 		return ops.Transfer{}, ops.ErrNotFound
 	}

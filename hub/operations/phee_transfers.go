@@ -6,8 +6,14 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 )
 
+// pheeAPI serves payments in the form of Payment Hub EE's operations-app.
+type pheeAPI struct {
+	maskers
+	store *ops.Store
+}
+
 // pheeTransfers serves GET /api/v1/transfers in the form of Payment Hub EE's operations-app.
-func (a *API) pheeTransfers(r *request) (any, error) {
+func (a *pheeAPI) pheeTransfers(r *request) (any, error) {
 	q, err := r.pheeQuery(pheeStatuses)
 	if err != nil {
 		return nil, err
@@ -29,7 +35,7 @@ type statusCheck struct {
 const mostChecked = 200
 
 // checkTransfers serves POST /api/v1/transfers: the states of many payments at once, in the form of Payment Hub EE.
-func (a *API) checkTransfers(r *request) (any, error) {
+func (a *pheeAPI) checkTransfers(r *request) (any, error) {
 	tenant, err := r.tenant()
 	if err != nil {
 		return nil, err
@@ -63,7 +69,7 @@ func (a *API) checkTransfers(r *request) (any, error) {
 }
 
 // unite gives what any of some filters finds, each payment once.
-func (a *API) unite(r *request, filters []ops.TransferFilter) (all []ops.Transfer, err error) {
+func (a *pheeAPI) unite(r *request, filters []ops.TransferFilter) (all []ops.Transfer, err error) {
 	seen := map[int64]bool{}
 	for _, f := range filters {
 		found, err := a.store.Transfers(r.Context(), f, ops.Page{Limit: 1000})

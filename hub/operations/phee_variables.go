@@ -8,7 +8,7 @@ import (
 
 // businessKeys serves GET /api/v1/variables and /api/v1/tasks of Payment Hub EE: a list for each instance that a business key,
 // such as a transaction id, leads to.
-func businessKeys[T any](a *API, read func(context.Context, int64) ([]T, error)) func(*request) (any, error) {
+func businessKeys[T any](a *pheeAPI, read func(context.Context, int64) ([]T, error)) func(*request) (any, error) {
 	return func(r *request) (any, error) {
 		q, err := r.query("businessKey", "businessKeyType")
 		if err != nil {
@@ -22,7 +22,7 @@ func businessKeys[T any](a *API, read func(context.Context, int64) ([]T, error))
 }
 
 // variablesOf serves GET /api/v1/variables/{transactionId}.
-func (a *API) variablesOf(r *request) (any, error) {
+func (a *pheeAPI) variablesOf(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func (a *API) variablesOf(r *request) (any, error) {
 }
 
 // each reads something of every payment and request to pay that a reference leads to.
-func each[T any](a *API, r *request, reference string, read func(context.Context, int64) ([]T, error)) ([][]T, error) {
+func each[T any](a *pheeAPI, r *request, reference string, read func(context.Context, int64) ([]T, error)) ([][]T, error) {
 	all := [][]T{}
 	for _, requests := range []bool{false, true} {
 		found, err := a.store.Transfers(r.Context(), ops.TransferFilter{Reference: reference, Requests: requests}, ops.Page{})

@@ -21,8 +21,15 @@ type Rail struct {
 	InDoubt int `json:"inDoubt"`
 }
 
+// railAPI lists, pauses, resumes and registers rails.
+type railAPI struct {
+	store   *ops.Store
+	rails   rails.Set
+	perform performFunc
+}
+
 // listRails serves GET /api/v1/rails.
-func (a *API) listRails(r *request) (any, error) {
+func (a *railAPI) listRails(r *request) (any, error) {
 	if _, err := r.query("limit"); err != nil { // the list is short, and has one page
 		return nil, err
 	}
@@ -55,7 +62,7 @@ var railEffects = map[contract.ActionKind]string{
 }
 
 // railAction serves POST /api/v1/rails/{tenant}/{rail}/pause, /resume and /register.
-func (a *API) railAction(kind contract.ActionKind) func(*request) (any, error) {
+func (a *railAPI) railAction(kind contract.ActionKind) func(*request) (any, error) {
 	return func(r *request) (any, error) {
 		var body why
 		if err := r.read(&body); err != nil {
@@ -69,7 +76,7 @@ func (a *API) railAction(kind contract.ActionKind) func(*request) (any, error) {
 	}
 }
 
-func (a *API) changeRail(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+func (a *railAPI) changeRail(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	c := a.rails.Find(t.Tenant, t.Rail)
 	if c == nil {
 		return failed("tenant %s has no rail %q any more", t.Tenant, t.Rail), nil

@@ -50,8 +50,15 @@ type StatementFile struct {
 	Content []byte `json:"content"`
 }
 
+// reconciliationAPI starts reconciliations and serves their reports.
+type reconciliationAPI struct {
+	maskers
+	store      *ops.Store
+	reconciler *Reconciler
+}
+
 // startReconciliation serves POST /api/v1/reconciliations.
-func (a *API) startReconciliation(r *request) (any, error) {
+func (a *reconciliationAPI) startReconciliation(r *request) (any, error) {
 	if a.reconciler == nil {
 		return nil, refuse(http.StatusNotImplemented, "use a node with the role hub, tenants and an operations store", "this node cannot reconcile")
 	}
@@ -95,7 +102,7 @@ func (a *API) startReconciliation(r *request) (any, error) {
 }
 
 // listReconciliations serves GET /api/v1/reconciliations.
-func (a *API) listReconciliations(r *request) (any, error) {
+func (a *reconciliationAPI) listReconciliations(r *request) (any, error) {
 	q, err := r.parameters("tenant", "date", "state")
 	if err != nil {
 		return nil, err
@@ -104,14 +111,14 @@ func (a *API) listReconciliations(r *request) (any, error) {
 }
 
 // showReconciliation serves GET /api/v1/reconciliations/{id}: the progress of a run, or its result.
-func (a *API) showReconciliation(r *request) (any, error) {
+func (a *reconciliationAPI) showReconciliation(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
 	return a.reconciliation(r)
 }
 
-func (a *API) reconciliation(r *request) (ops.Reconciliation, error) {
+func (a *reconciliationAPI) reconciliation(r *request) (ops.Reconciliation, error) {
 	id, err := r.text("id")
 	if err != nil {
 		return ops.Reconciliation{}, err
@@ -120,7 +127,7 @@ func (a *API) reconciliation(r *request) (ops.Reconciliation, error) {
 }
 
 // listBreaks serves GET /api/v1/reconciliations/{id}/breaks.
-func (a *API) listBreaks(r *request) (any, error) {
+func (a *reconciliationAPI) listBreaks(r *request) (any, error) {
 	q, err := r.parameters("kind")
 	if err != nil {
 		return nil, err
@@ -139,7 +146,7 @@ var reportColumns = []string{
 }
 
 // exportReconciliation serves GET /api/v1/reconciliations/{id}/report.csv: the totals, the warnings and every break.
-func (a *API) exportReconciliation(r *request) (any, error) {
+func (a *reconciliationAPI) exportReconciliation(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
@@ -154,7 +161,7 @@ func (a *API) exportReconciliation(r *request) (any, error) {
 	return document{csvType, func(w io.Writer) error { return a.writeReport(ctx, w, run) }}, nil
 }
 
-func (a *API) writeReport(ctx context.Context, w io.Writer, run ops.Reconciliation) error {
+func (a *reconciliationAPI) writeReport(ctx context.Context, w io.Writer, run ops.Reconciliation) error {
 	out := csv.NewWriter(w)
 	_ = out.Write(reportColumns) // out.Error reports failed writes
 	write := func(cells ...string) {

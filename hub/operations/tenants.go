@@ -26,12 +26,15 @@ func MaskFields(fields []string) Option {
 	return func(a *API) { a.personal = mask.Personal(true, fields) }
 }
 
+// maskers hide what a caller may not see.
+type maskers struct{ secrets, personal *mask.Masker }
+
 // masker returns what hides secrets in the response to a request, and personal data too for a viewer.
-func (a *API) masker(ctx context.Context) *mask.Masker {
+func (m maskers) masker(ctx context.Context) *mask.Masker {
 	if auth.Masked(ctx) {
-		return a.personal
+		return m.personal
 	}
-	return a.secrets
+	return m.secrets
 }
 
 // checkTenant rejects a request for a tenant that the caller may not act for; "" stands for none or several.

@@ -3,7 +3,7 @@ package operations
 import "github.com/payhub/payhub/hub/ops"
 
 // listTimers serves GET /api/v1/timers: those that have not gone off, the next one first.
-func (a *API) listTimers(r *request) (any, error) {
+func (a *instanceAPI) listTimers(r *request) (any, error) {
 	q, err := r.parameters("processInstanceKey")
 	if err != nil {
 		return nil, err

@@ -19,7 +19,7 @@ type assigner interface {
 }
 
 // assignTransfer serves POST /api/v1/transfers/{id}/assign.
-func (a *API) assignTransfer(r *request) (any, error) {
+func (a *transferActions) assignTransfer(r *request) (any, error) {
 	id, err := r.text("id")
 	if err != nil {
 		return nil, err
@@ -53,7 +53,9 @@ func (a *API) assignTransfer(r *request) (any, error) {
 }
 
 // assign starts the transfer and waits for its end. Doing it again finds the first one.
-func (a *API) assign(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+func (a *transferActions) assign(
+	ctx context.Context, action contract.OperatorAction, t contract.ActionTarget,
+) (contract.ActionItem, error) {
 	payments, ok := a.refunds.(assigner)
 	if !ok {
 		return failed("this hub has no tenants, so it cannot assign"), nil

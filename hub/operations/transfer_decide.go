@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/journal"
 	"github.com/payhub/payhub/internal/legacy"
 )
@@ -29,9 +30,17 @@ var decisionEffects = map[contract.Decision]string{
 	contract.DecideRetry:    "the account system is queried again now for the %s",
 }
 
+// transferActions retries, decides, refunds and assigns payments.
+type transferActions struct {
+	store   *ops.Store
+	engine  Engine
+	refunds Refunds
+	perform performFunc
+}
+
 // decideTransfer serves POST /api/v1/transfers/{id}/decide: a person says what became of an operation that no account system
 // gives an answer about.
-func (a *API) decideTransfer(r *request) (any, error) {
+func (a *transferActions) decideTransfer(r *request) (any, error) {
 	id, err := r.text("id")
 	if err != nil {
 		return nil, err
@@ -56,7 +65,7 @@ func (a *API) decideTransfer(r *request) (any, error) {
 	if t, err = transferOfRefund(r.Context(), a.store, t); err != nil {
 		return nil, err
 	}
-	now, view, err := a.payment(r.Context(), t.InstanceKey)
+	now, view, err := lookupStatus(r.Context(), a.engine, t.InstanceKey)
 	if p := journal.WithLegs(view); p != nil {
 		planned, err := planDecision(t, p, d)
 		if err != nil {
@@ -99,9 +108,9 @@ func (a *API) decideTransfer(r *request) (any, error) {
 	})
 }
 
-// payment is the state of a payment, and its instance, as the engine knows them now.
-func (a *API) payment(ctx context.Context, instance int64) (contract.Status, sdk.InstanceView, error) {
-	view, err := a.engine.LookupInstance(ctx, instance)
+// lookupStatus returns the state of a payment, and its instance, as the engine knows them now.
+func lookupStatus(ctx context.Context, engine Engine, instance int64) (contract.Status, sdk.InstanceView, error) {
+	view, err := engine.LookupInstance(ctx, instance)
 	if err != nil {
 		return contract.Status{}, view, err
 	}
@@ -124,7 +133,9 @@ var recoveries = map[contract.Decision]map[string]any{
 
 // decide tells a payment what became of an operation: one of our own flows, or one of Payment Hub EE. With variables it is one of those, that
 // wants them.
-func (a *API) decide(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (item contract.ActionItem, err error) {
+func (a *transferActions) decide(
+	ctx context.Context, action contract.OperatorAction, t contract.ActionTarget,
+) (item contract.ActionItem, err error) {
 	if action.Variables == nil && t.Instance != 0 {
 		view, err := a.engine.LookupInstance(ctx, t.Instance)
 		unnamed := action.Operation == ""

@@ -19,7 +19,9 @@ var endedEffect = map[contract.Decision]string{
 }
 
 // decideEnded writes a decision into the journal of a payment whose flow has ended, and wakes the check of its hold if one waits.
-func (a *API) decideEnded(ctx context.Context, action contract.OperatorAction, view sdk.InstanceView) (contract.ActionItem, error) {
+func (a *transferActions) decideEnded(
+	ctx context.Context, action contract.OperatorAction, view sdk.InstanceView,
+) (contract.ActionItem, error) {
 	journals, ok := a.engine.(current.Journals)
 	if !ok {
 		return failed("this engine keeps no journals"), nil

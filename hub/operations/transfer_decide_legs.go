@@ -89,7 +89,7 @@ func undecided(p *payment.Payment, name contract.Operation) *payment.Operation {
 }
 
 // decideLegs appends a decision to the journal of a payment with legs. The signal wakes the waiting task, or starts the settlement.
-func (a *API) decideLegs(
+func (a *transferActions) decideLegs(
 	ctx context.Context, action contract.OperatorAction, view sdk.InstanceView, p *payment.Payment,
 ) (contract.ActionItem, error) {
 	engine, ok := a.engine.(journals)

@@ -65,7 +65,7 @@ const (
 var errOtherTenant = errors.New("the callbacks belong to another tenant")
 
 // showRecord serves GET /api/v1/transfers/{id}/record. It goes through showTransfer, so that both have the same access rules.
-func (a *API) showRecord(r *request) (any, error) {
+func (a *transferAPI) showRecord(r *request) (any, error) {
 	shown, err := a.showTransfer(r)
 	if err != nil {
 		return nil, err
@@ -111,7 +111,7 @@ func hideHookResults(entries []sdk.JournalEntry) {
 }
 
 // refundsOf lists the refunds of a payment, oldest first. It reads the store, which has them after the engine's retention too.
-func (a *API) refundsOf(ctx context.Context, t ops.Transfer) ([]recordedRefund, error) {
+func (a *transferAPI) refundsOf(ctx context.Context, t ops.Transfer) ([]recordedRefund, error) {
 	requests, err := a.store.Transfers(ctx, ops.TransferFilter{Requests: true, Reference: t.TransactionID}, ops.Page{Limit: maxRefunds, Ascending: true})
 	if err != nil {
 		return nil, err
@@ -169,7 +169,7 @@ func (r *paymentRecord) sumRefunds(t ops.Transfer) {
 }
 
 // callbacksOf lists the callbacks that the caller of a payment or request asked for. After an error it returns those read so far.
-func (a *API) callbacksOf(ctx context.Context, t ops.Transfer) ([]recordedCallback, error) {
+func (a *transferAPI) callbacksOf(ctx context.Context, t ops.Transfer) ([]recordedCallback, error) {
 	caller := t.Tenant
 	if t.Request && t.Details.Original == "" { // a request to pay comes from the payee
 		caller = t.PayeeTenant

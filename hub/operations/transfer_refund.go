@@ -24,7 +24,7 @@ type refunding struct {
 
 // refundTransfer serves POST /api/v1/transfers/{id}/refund, and Payment Hub EE's POST /api/v1/transfer/{id}/refund: the
 // institution that was paid gives the payment back, once, by a transfer of its own.
-func (a *API) refundTransfer(r *request) (any, error) {
+func (a *transferActions) refundTransfer(r *request) (any, error) {
 	id, err := r.text("id")
 	if err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func (a *API) refundTransfer(r *request) (any, error) {
 
 // refundReceived has a tenant give back what came to it over a scheme, by the scheme's id of the transfer. Whether it may is found out by
 // the flow of the refund, which says so in the action's result.
-func (a *API) refundReceived(r *request, transferID string, body refunding) (any, error) {
+func (a *transferActions) refundReceived(r *request, transferID string, body refunding) (any, error) {
 	back := "the full amount is refunded"
 	if body.Amount != nil {
 		if _, err := money.Parse(body.Amount.Value, body.Amount.Currency); err != nil {
@@ -75,11 +75,11 @@ func (a *API) refundReceived(r *request, transferID string, body refunding) (any
 }
 
 // refundable says why a payment cannot be given back, before anything is started. The flow of the refund checks it again.
-func (a *API) refundable(ctx context.Context, t ops.Transfer, amount *contract.Amount) error {
+func (a *transferActions) refundable(ctx context.Context, t ops.Transfer, amount *contract.Amount) error {
 	if a.refunds == nil {
 		return refuse(http.StatusNotImplemented, "configure hub.tenants", "this hub has no tenants, so it cannot refund")
 	}
-	now, _, err := a.payment(ctx, t.InstanceKey)
+	now, _, err := lookupStatus(ctx, a.engine, t.InstanceKey)
 	if t.Late != nil {
 		now.State = contract.State(t.State)
 	}
@@ -118,7 +118,9 @@ func (a *API) refundable(ctx context.Context, t ops.Transfer, amount *contract.A
 const refundTime = 20 * time.Second
 
 // refund has a payment given back and says what came of it. Doing it again finds the first one.
-func (a *API) refund(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+func (a *transferActions) refund(
+	ctx context.Context, action contract.OperatorAction, t contract.ActionTarget,
+) (contract.ActionItem, error) {
 	if a.refunds == nil {
 		return failed("this hub has no tenants, so it cannot refund"), nil
 	}
@@ -143,7 +145,7 @@ func (a *API) refund(ctx context.Context, action contract.OperatorAction, t cont
 }
 
 // refundStatus reads the refund that an action has started. The payment's latest refund may be another one.
-func (a *API) refundStatus(ctx context.Context, t contract.ActionTarget, id string) (contract.Status, error) {
+func (a *transferActions) refundStatus(ctx context.Context, t contract.ActionTarget, id string) (contract.Status, error) {
 	byID, ok := a.refunds.(interface {
 		RefundStatus(ctx context.Context, tenant, id string) (contract.Status, error)
 	})

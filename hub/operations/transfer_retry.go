@@ -9,7 +9,7 @@ import (
 
 // retryTransfer serves POST /api/v1/transfers/{id}/retry: whatever a payment is stuck at is tried again, in the flows that it
 // called too.
-func (a *API) retryTransfer(r *request) (any, error) {
+func (a *transferActions) retryTransfer(r *request) (any, error) {
 	id, err := r.text("id")
 	if err != nil {
 		return nil, err
@@ -22,7 +22,7 @@ func (a *API) retryTransfer(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, incidents, err := a.family(r.Context(), t.InstanceKey)
+	_, incidents, err := familyOf(r.Context(), a.store, t.InstanceKey)
 	if err != nil {
 		return nil, err
 	}

@@ -21,7 +21,7 @@ type TransferDetail struct {
 }
 
 // showTransfer serves GET /api/v1/transfers/{id}.
-func (a *API) showTransfer(r *request) (any, error) {
+func (a *transferAPI) showTransfer(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
@@ -36,7 +36,7 @@ func (a *API) showTransfer(r *request) (any, error) {
 	if err := a.translateLegs(r.Context(), &d.Transfer); err != nil {
 		return nil, err
 	}
-	if d.Instances, d.Incidents, err = a.family(r.Context(), d.InstanceKey); err != nil {
+	if d.Instances, d.Incidents, err = familyOf(r.Context(), a.store, d.InstanceKey); err != nil {
 		return nil, err
 	}
 	d.Actions, err = a.actionsAbout(r.Context(), d.TransactionID, d.Instances)
@@ -44,7 +44,7 @@ func (a *API) showTransfer(r *request) (any, error) {
 }
 
 // translateLegs gives legs to the payment of a released flow, if that flow records what it debits.
-func (a *API) translateLegs(ctx context.Context, t *ops.Transfer) error {
+func (a *transferAPI) translateLegs(ctx context.Context, t *ops.Transfer) error {
 	if t.Payment != nil || t.Request || t.Details.Debit.Value == "" {
 		return nil
 	}
@@ -59,7 +59,7 @@ func (a *API) translateLegs(ctx context.Context, t *ops.Transfer) error {
 }
 
 // actionsAbout gives what was done about a payment, newest first: to itself, and to an instance that works for it.
-func (a *API) actionsAbout(ctx context.Context, id string, instances []ops.Instance) ([]ops.Action, error) {
+func (a *transferAPI) actionsAbout(ctx context.Context, id string, instances []ops.Instance) ([]ops.Action, error) {
 	targets := []string{id}
 	for _, i := range instances {
 		targets = append(targets, strconv.FormatInt(i.Key, 10))
@@ -79,22 +79,23 @@ func (a *API) actionsAbout(ctx context.Context, id string, instances []ops.Insta
 // mostCalled bounds how many instances of one payment are looked at.
 const mostCalled = 100
 
-// family gives an instance and those that it called, however deep, without their steps, with the incidents of all.
-func (a *API) family(ctx context.Context, root int64) (all []ops.Instance, incidents []ops.Incident, err error) {
-	first, err := a.store.Instances(ctx, ops.InstanceFilter{Key: root}, ops.Page{})
+// familyOf gives an instance and those that it called, however deep, without their steps, with the incidents of all.
+func familyOf(ctx context.Context, store *ops.Store, root int64) (all []ops.Instance, incidents []ops.Incident, err error) {
+	first, err := store.Instances(ctx, ops.InstanceFilter{Key: root}, ops.Page{})
 	if err != nil {
 		return nil, nil, err
 	}
 	all, incidents = first.Items, []ops.Incident{}
 	for i := 0; i < len(all); i++ {
 		if len(all) < mostCalled {
-			called, err := a.store.Instances(ctx, ops.InstanceFilter{ParentKey: all[i].Key}, ops.Page{Limit: mostCalled - len(all), Sort: "processInstanceKey", Ascending: true})
+			page := ops.Page{Limit: mostCalled - len(all), Sort: "processInstanceKey", Ascending: true}
+			called, err := store.Instances(ctx, ops.InstanceFilter{ParentKey: all[i].Key}, page)
 			if err != nil {
 				return nil, nil, err
 			}
 			all = append(all, called.Items...)
 		}
-		found, err := a.store.Incidents(ctx, ops.IncidentFilter{InstanceKey: all[i].Key}, ops.Page{})
+		found, err := store.Incidents(ctx, ops.IncidentFilter{InstanceKey: all[i].Key}, ops.Page{})
 		if err != nil {
 			return nil, nil, err
 		}

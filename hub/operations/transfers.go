@@ -1,6 +1,7 @@
 package operations
 
 import (
+	"log/slog"
 	"net/url"
 	"strings"
 	"time"
@@ -14,11 +15,21 @@ var transferParameters = []string{
 	"payer", "payee", "party", "amount", "currency", "error", "from", "to",
 }
 
+// transferAPI lists, shows and exports payments.
+type transferAPI struct {
+	maskers
+	store   *ops.Store
+	engine  Engine
+	refunds Refunds
+	log     *slog.Logger
+	phee    *pheeAPI
+}
+
 // listTransfers serves GET /api/v1/transfers. With page or size among its parameters the caller speaks the form of Payment Hub
 // EE's operations-app, and gets an answer in that form.
-func (a *API) listTransfers(r *request) (any, error) {
+func (a *transferAPI) listTransfers(r *request) (any, error) {
 	if asked, err := url.ParseQuery(r.URL.RawQuery); err == nil && (asked.Has("page") || asked.Has("size")) {
-		return a.pheeTransfers(r)
+		return a.phee.pheeTransfers(r)
 	}
 	q, err := r.parameters(transferParameters...)
 	if err != nil {

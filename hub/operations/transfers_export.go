@@ -40,7 +40,7 @@ func transferRow(t *ops.Transfer) []string {
 }
 
 // exportTransfers serves GET /api/v1/transfers.csv, with the filters of the list.
-func (a *API) exportTransfers(r *request) (any, error) {
+func (a *transferAPI) exportTransfers(r *request) (any, error) {
 	q, err := r.query(transferParameters...)
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ func (a *API) exportTransfers(r *request) (any, error) {
 }
 
 // writeTransfers writes page after page.
-func (a *API) writeTransfers(ctx context.Context, w io.Writer, f ops.TransferFilter, page ops.List[ops.Transfer]) error {
+func (a *transferAPI) writeTransfers(ctx context.Context, w io.Writer, f ops.TransferFilter, page ops.List[ops.Transfer]) error {
 	out := csv.NewWriter(w)
 	if err := out.Write(transferColumns); err != nil {
 		return err
@@ -83,8 +83,8 @@ func (a *API) writeTransfers(ctx context.Context, w io.Writer, f ops.TransferFil
 }
 
 // harmless hides secrets, and makes sure that no spreadsheet takes a cell for a formula: one that begins like a formula gets an apostrophe.
-func (a *API) harmless(ctx context.Context, columns, row []string) []string {
-	masker := a.masker(ctx)
+func (m maskers) harmless(ctx context.Context, columns, row []string) []string {
+	masker := m.masker(ctx)
 	for i := range row {
 		row[i] = asText(masker.Value(columns[i], row[i]))
 	}

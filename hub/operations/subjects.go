@@ -1,0 +1,36 @@
+package operations
+
+// performFunc records an operator's action, which is carried out once it has any approval that it needs.
+type performFunc func(*request, plan) (any, error)
+
+// subjects are the parts of the API. Each has only the dependencies that it needs, and no state of its own.
+type subjects struct {
+	phee            *pheeAPI
+	inbox           *inboxAPI
+	transfers       *transferAPI
+	transferActions *transferActions
+	instances       *instanceAPI
+	instanceActions *instanceActions
+	batches         *batchAPI
+	reconciliations *reconciliationAPI
+	breaks          *breakAPI
+	dayCloses       *dayCloseAPI
+	ledgers         *ledgerAPI
+	rails           *railAPI
+}
+
+func (a *API) subjects() (s subjects) {
+	s.phee = &pheeAPI{store: a.store, maskers: a.maskers}
+	s.inbox = &inboxAPI{store: a.store, exceptions: a.exceptions, perform: a.perform}
+	s.transfers = &transferAPI{store: a.store, engine: a.engine, refunds: a.refunds, log: a.log, maskers: a.maskers, phee: s.phee}
+	s.transferActions = &transferActions{store: a.store, engine: a.engine, refunds: a.refunds, perform: a.perform}
+	s.instances = &instanceAPI{store: a.store}
+	s.instanceActions = &instanceActions{store: a.store, engine: a.engine, gate: a.gate, fourEyes: a.fourEyes, perform: a.perform}
+	s.batches = &batchAPI{store: a.store, engine: a.engine, maskers: a.maskers}
+	s.reconciliations = &reconciliationAPI{store: a.store, reconciler: a.reconciler, maskers: a.maskers}
+	s.breaks = &breakAPI{store: a.store, exceptions: a.exceptions, now: a.now, perform: a.perform, inbox: s.inbox}
+	s.dayCloses = &dayCloseAPI{store: a.store, perform: a.perform}
+	s.ledgers = &ledgerAPI{ledgers: a.ledgers, perform: a.perform}
+	s.rails = &railAPI{store: a.store, rails: a.rails, perform: a.perform}
+	return s
+}
