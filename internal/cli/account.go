@@ -11,14 +11,14 @@ import (
 	"github.com/payhub/payhub/hub/operations"
 )
 
-func (a *app) accountCommand() *cobra.Command {
+func accountCommand(a *app) *cobra.Command {
 	return group("account", "manage the accounts of a tenant's built-in ledger", "  payhub account list --tenant greenbank",
-		a.accountListCommand(), a.accountOpenCommand(), a.accountFundCommand(),
-		a.accountAction("block", "make an account reject new payments", "", nil),
-		a.accountAction("unblock", "let a blocked account pay and be paid again", "", nil))
+		accountListCommand(a), accountOpenCommand(a), accountFundCommand(a),
+		accountAction(a, "block", "make an account reject new payments", "", nil),
+		accountAction(a, "unblock", "let a blocked account pay and be paid again", "", nil))
 }
 
-func (a *app) accountListCommand() *cobra.Command {
+func accountListCommand(a *app) *cobra.Command {
 	c := listCommand(a, listOf[operations.LedgerAccount]{
 		what: "account list", short: "list accounts with their balances", example: "  payhub account list --tenant greenbank",
 		path:    "/api/v1/ledgers/{tenant}/accounts",
@@ -44,7 +44,9 @@ func required(c *cobra.Command, name, description string) *cobra.Command {
 func flagText(c *cobra.Command, name string) string { return c.Flags().Lookup(name).Value.String() }
 
 // accountAction makes a command that posts an operator's action on one account.
-func (a *app) accountAction(verb, short, example string, body func(c *cobra.Command, account string) (map[string]any, error)) *cobra.Command {
+func accountAction(
+	a *app, verb, short, example string, body func(c *cobra.Command, account string) (map[string]any, error),
+) *cobra.Command {
 	var o act
 	c := &cobra.Command{
 		Use: verb + " ACCOUNT", Short: short, Args: arguments(1, 1, "one account"),
@@ -67,9 +69,9 @@ func (a *app) accountAction(verb, short, example string, body func(c *cobra.Comm
 	return required(c, "tenant", "the tenant that keeps the ledger")
 }
 
-func (a *app) accountOpenCommand() *cobra.Command {
+func accountOpenCommand(a *app) *cobra.Command {
 	var written []string
-	c := a.accountAction("open", "open an empty account", "--holder 'Ada Obi' --currency USD --alias MSISDN:27710100001 ",
+	c := accountAction(a, "open", "open an empty account", "--holder 'Ada Obi' --currency USD --alias MSISDN:27710100001 ",
 		func(c *cobra.Command, account string) (map[string]any, error) {
 			var aliases []contract.AccountAlias
 			for _, alias := range written {
@@ -86,8 +88,8 @@ func (a *app) accountOpenCommand() *cobra.Command {
 	return required(c, "currency", "currency, such as USD")
 }
 
-func (a *app) accountFundCommand() *cobra.Command {
-	c := a.accountAction("fund", "add money from outside the hub to an account", "--amount 100.00 --currency USD --reference deposit-17 ",
+func accountFundCommand(a *app) *cobra.Command {
+	c := accountAction(a, "fund", "add money from outside the hub to an account", "--amount 100.00 --currency USD --reference deposit-17 ",
 		func(c *cobra.Command, _ string) (map[string]any, error) {
 			return map[string]any{"amount": contract.Amount{Value: flagText(c, "amount"), Currency: flagText(c, "currency")}, "reference": flagText(c, "reference")}, nil
 		})

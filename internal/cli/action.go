@@ -17,10 +17,11 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) actionCommand() *cobra.Command {
+func actionCommand(a *app) *cobra.Command {
 	return group("action", "list and approve operator actions", "  payhub action list --state WAITING\n  payhub action approve 0c0b1c8e-… --by grace --reason 'seen in the ledger'",
-		a.actionListCommand(), a.actionShowCommand(),
-		a.actionAnswerCommand("approve", "approve another operator's action"), a.actionAnswerCommand("refuse", "reject an action, or withdraw your own"))
+		actionListCommand(a), actionShowCommand(a),
+		actionAnswerCommand(a, "approve", "approve another operator's action"),
+		actionAnswerCommand(a, "refuse", "reject an action, or withdraw your own"))
 }
 
 // act is how every command that repairs something is asked for: who does it and why is written down.

@@ -7,7 +7,7 @@ import (
 )
 
 // actionAnswerCommand makes the command by which a second person agrees or refuses.
-func (a *app) actionAnswerCommand(answer, short string) *cobra.Command {
+func actionAnswerCommand(a *app, answer, short string) *cobra.Command {
 	var o act
 	what := "action " + answer
 	c := &cobra.Command{

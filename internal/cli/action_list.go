@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) actionListCommand() *cobra.Command {
+func actionListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[ops.Action]{
 		what: "action list", short: "list operator actions, newest first", example: "  payhub action list --state WAITING -o json",
 		path: "/api/v1/actions",

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) actionShowCommand() *cobra.Command {
+func actionShowCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "show ID", Short: "print an action with its result per target", Args: arguments(1, 1, "one action id"),
 		Example: "  payhub action show 0c0b1c8e-…",

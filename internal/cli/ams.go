@@ -15,13 +15,13 @@ import (
 	"github.com/payhub/payhub/internal/server"
 )
 
-func (a *app) amsCommand() *cobra.Command {
+func amsCommand(a *app) *cobra.Command {
 	return group("ams", "check an account system, or scaffold and test an adapter for one",
 		"  payhub ams check greenbank --config payhub.yaml\n  payhub ams new acme --language python\n  payhub ams test http://127.0.0.1:9100",
-		a.amsCheckCommand(), a.amsNewCommand(), a.amsTestCommand())
+		amsCheckCommand(a), amsNewCommand(a), amsTestCommand(a))
 }
 
-func (a *app) amsNewCommand() *cobra.Command {
+func amsNewCommand(a *app) *cobra.Command {
 	var name, dir string
 	known := strings.Join(slices.Sorted(maps.Keys(amskit.Languages)), ", ")
 	c := &cobra.Command{
@@ -52,7 +52,7 @@ func (a *app) amsNewCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) amsTestCommand() *cobra.Command {
+func amsTestCommand(a *app) *cobra.Command {
 	var holds, only string
 	var timeout time.Duration
 	c := &cobra.Command{
@@ -78,7 +78,10 @@ func (a *app) amsTestCommand() *cobra.Command {
 					return err
 				}
 			}
-			return a.testAdapter(c, amskit.Target{URL: args[0], Transport: transport, Token: a.env("AMS_TOKEN"), DebitHolds: holds == "debit", Timeout: timeout}, checks)
+			target := amskit.Target{
+				URL: args[0], Transport: transport, Token: a.env("AMS_TOKEN"), DebitHolds: holds == "debit", Timeout: timeout,
+			}
+			return testAdapter(a, c, target, checks)
 		},
 	}
 	c.Flags().StringVar(&holds, "holds", "native", "native, or debit for a core without holds, as in accountSystem.holds")
@@ -87,7 +90,7 @@ func (a *app) amsTestCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) testAdapter(c *cobra.Command, target amskit.Target, checks []amskit.Check) error {
+func testAdapter(a *app, c *cobra.Command, target amskit.Target, checks []amskit.Check) error {
 	if err := target.Ready(c.Context()); err != nil {
 		return unreachable("ams test", "the adapter is not ready: "+err.Error(), "")
 	}
@@ -95,11 +98,11 @@ func (a *app) testAdapter(c *cobra.Command, target amskit.Target, checks []amski
 	for i, check := range checks {
 		runs[i] = func() amskit.Result { return check.Run(target) }
 	}
-	return a.runChecks(c, "ams test", runs)
+	return runChecks(a, c, "ams test", runs)
 }
 
 // runChecks runs the checks of a conformance kit, and prints each failure as it is found.
-func (a *app) runChecks(c *cobra.Command, command string, checks []func() amskit.Result) error {
+func runChecks(a *app, c *cobra.Command, command string, checks []func() amskit.Result) error {
 	var results []amskit.Result
 	count := map[string]int{}
 	for _, check := range checks {

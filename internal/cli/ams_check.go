@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/internal/server"
 )
 
-func (a *app) amsCheckCommand() *cobra.Command {
+func amsCheckCommand(a *app) *cobra.Command {
 	var file string
 	c := &cobra.Command{
 		Use: "check TENANT", Short: "check a tenant's account system, and print a fix for each problem", Args: arguments(1, 1, "one tenant"),

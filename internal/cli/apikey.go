@@ -31,7 +31,7 @@ type keyFile struct {
 	owner string
 }
 
-func (a *app) apiKeyCommand() *cobra.Command {
+func apiKeyCommand(a *app) *cobra.Command {
 	f := &keyFile{app: a}
 	c := group("apikey", "create, list, rotate and revoke API keys in the file that nodes reload",
 		"  payhub apikey create shop --tenant greenbank --file keys.json",

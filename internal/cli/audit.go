@@ -23,10 +23,10 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) auditCommand() *cobra.Command {
+func auditCommand(a *app) *cobra.Command {
 	return group("audit", "tail, verify and replay the audit stream",
 		"  payhub audit verify /var/lib/payhub/audit\n  payhub audit replay --payment 6f2d0c1e-… --config payhub.yaml --exporter kafka",
-		a.auditTailCommand(), a.auditVerifyCommand(), a.auditReplayCommand(), a.auditKeyCommand())
+		auditTailCommand(a), auditVerifyCommand(a), auditReplayCommand(a), auditKeyCommand(a))
 }
 
 // auditReader reads back what a sink was sent.

@@ -23,7 +23,7 @@ func auditPublicKeys(data, file string) ([]ed25519.PublicKey, error) {
 }
 
 // auditKeyCommand prints what others need to verify the audit stream.
-func (a *app) auditKeyCommand() *cobra.Command {
+func auditKeyCommand(a *app) *cobra.Command {
 	var file, data string
 	c := &cobra.Command{
 		Use: "key", Short: "print the public key that verifies the audit stream, then any that signed before", Args: noArguments,

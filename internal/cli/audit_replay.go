@@ -32,7 +32,7 @@ type auditReplay struct {
 	step    int
 }
 
-func (a *app) auditReplayCommand() *cobra.Command {
+func auditReplayCommand(a *app) *cobra.Command {
 	r := auditReplay{auditSource: auditSource{a: a, what: "audit replay"}}
 	c := &cobra.Command{
 		Use: "replay --payment ID [PLACE…]", Short: "reconstruct a payment's steps and variables from the audit stream",

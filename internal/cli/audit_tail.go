@@ -28,7 +28,7 @@ type auditTail struct {
 	instance *replay.Replay // of the payment, once it is known
 }
 
-func (a *app) auditTailCommand() *cobra.Command {
+func auditTailCommand(a *app) *cobra.Command {
 	t := auditTail{auditSource: auditSource{a: a, what: "audit tail"}}
 	c := &cobra.Command{
 		Use: "tail [PLACE…]", Short: "print records as they arrive",

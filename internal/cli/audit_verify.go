@@ -25,7 +25,7 @@ type auditVerify struct {
 	from       int64
 }
 
-func (a *app) auditVerifyCommand() *cobra.Command {
+func auditVerifyCommand(a *app) *cobra.Command {
 	v := auditVerify{auditSource: auditSource{a: a, what: "audit verify"}}
 	c := &cobra.Command{
 		Use: "verify [PLACE…]", Short: "verify that an audit stream is complete and unaltered",

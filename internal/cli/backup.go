@@ -15,7 +15,7 @@ import (
 // backupClient calls what a node serves of backups.
 type backupClient struct{ managementClient }
 
-func (a *app) backupCommand() *cobra.Command {
+func backupCommand(a *app) *cobra.Command {
 	b := &backupClient{managementClient{a: a}}
 	c := group("backup", "take, list and restore backups of the whole cluster",
 		"  payhub backup create\n  payhub backup list -o json\n  payhub backup restore --from /backups --backup 7 --data ./payhub-data",

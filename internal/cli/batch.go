@@ -20,12 +20,12 @@ import (
 	"github.com/payhub/payhub/hub/batch"
 )
 
-func (a *app) batchCommand() *cobra.Command {
+func batchCommand(a *app) *cobra.Command {
 	return group("batch", "pay the rows of a file and follow their progress", "  payhub batch create wages.csv --tenant greenbank --watch",
-		a.batchCreateCommand(), a.batchShowCommand())
+		batchCreateCommand(a), batchShowCommand(a))
 }
 
-func (a *app) batchCreateCommand() *cobra.Command {
+func batchCreateCommand(a *app) *cobra.Command {
 	var id string
 	var watch bool
 	c := &cobra.Command{
@@ -55,7 +55,7 @@ func (a *app) batchCreateCommand() *cobra.Command {
 			if *call.replayed {
 				a.warn("this batch was submitted before and is not paid again; pass a new --id to pay the same file again")
 			}
-			return a.showBatch(c.Context(), "batch create", tenant, path.Base(created.PollingPath), watch)
+			return showBatch(c.Context(), a, "batch create", tenant, path.Base(created.PollingPath), watch)
 		},
 	}
 	c.Flags().StringVar(&id, "id", "", "idempotency key of the batch (default: a hash of the file, so that the same file is paid once)")
@@ -77,13 +77,13 @@ func batchUpload(name string, content []byte) httpCall {
 	return call
 }
 
-func (a *app) batchShowCommand() *cobra.Command {
+func batchShowCommand(a *app) *cobra.Command {
 	var watch bool
 	c := &cobra.Command{
 		Use: "show BATCH-ID", Short: "print the progress of a batch", Args: arguments(1, 1, "one batch id"),
 		Example: "  payhub batch show 5b1e7c0a-… --tenant greenbank --watch",
 		RunE: func(c *cobra.Command, args []string) error {
-			return a.showBatch(c.Context(), "batch show", flagText(c, "tenant"), args[0], watch)
+			return showBatch(c.Context(), a, "batch show", flagText(c, "tenant"), args[0], watch)
 		},
 	}
 	c.Flags().BoolVar(&watch, "watch", false, "print the progress until the batch ends; exit with 1 unless every row was paid")
@@ -91,7 +91,7 @@ func (a *app) batchShowCommand() *cobra.Command {
 }
 
 // showBatch prints a batch. With watch it prints a line at each change, until the batch ends or is held for approval.
-func (a *app) showBatch(ctx context.Context, what, tenant, id string, watch bool) error {
+func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool) error {
 	call := httpCall{method: http.MethodGet, path: "/batch/Summary/" + url.PathEscape(id), header: map[string]string{"Platform-TenantId": tenant}}
 	var s batch.Summary
 	for last := ""; ; {

@@ -14,18 +14,18 @@ import (
 
 const breaksPath = "/api/v1/breaks"
 
-func (a *app) breakCommand() *cobra.Command {
+func breakCommand(a *app) *cobra.Command {
 	return group("break", "inspect and resolve reconciliation breaks", "  payhub break list --state OPEN",
-		a.breakListCommand(), a.breakShowCommand(),
-		a.breakActionCommand("assign", "give breaks an owner", "--to amina --reason 'she has the statement'"),
-		a.breakActionCommand("note", "add the reason to breaks as a note", "--reason 'the provider is looking into it'"),
-		a.breakActionCommand("dismiss", "close breaks without moving money", "--reason 'corrected by the bank'"),
-		a.breakActionCommand("compensate", "debit the payer of an aborted payment that was paid", "--reason 'the payee has the money'"),
-		a.breakActionCommand("refund", "reverse the credit of an aborted payment", "--reason 'it was never paid for'"),
+		breakListCommand(a), breakShowCommand(a),
+		breakActionCommand(a, "assign", "give breaks an owner", "--to amina --reason 'she has the statement'"),
+		breakActionCommand(a, "note", "add the reason to breaks as a note", "--reason 'the provider is looking into it'"),
+		breakActionCommand(a, "dismiss", "close breaks without moving money", "--reason 'corrected by the bank'"),
+		breakActionCommand(a, "compensate", "debit the payer of an aborted payment that was paid", "--reason 'the payee has the money'"),
+		breakActionCommand(a, "refund", "reverse the credit of an aborted payment", "--reason 'it was never paid for'"),
 	)
 }
 
-func (a *app) breakListCommand() *cobra.Command {
+func breakListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[ops.BreakCase]{
 		what: "break list", short: "list breaks, newest first", example: "  payhub break list --tenant greenbank --state OPEN --age 24h",
 		path: breaksPath,
@@ -48,7 +48,7 @@ func (a *app) breakListCommand() *cobra.Command {
 	})
 }
 
-func (a *app) breakShowCommand() *cobra.Command {
+func breakShowCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "show ID", Short: "show a break with its notes", Example: "  payhub break show 3f9a…", Args: arguments(1, 1, "one break id"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -78,7 +78,7 @@ func (a *app) breakShowCommand() *cobra.Command {
 	}
 }
 
-func (a *app) breakActionCommand(action, short, example string) *cobra.Command {
+func breakActionCommand(a *app, action, short, example string) *cobra.Command {
 	var o act
 	var assignee string
 	c := &cobra.Command{

@@ -44,7 +44,7 @@ type chaosReport struct {
 	Record       string   `json:"record"`
 }
 
-func (a *app) chaosRunCommand() *cobra.Command {
+func chaosRunCommand(a *app) *cobra.Command {
 	var p chaosPlan
 	c := &cobra.Command{
 		Use: "run", Short: "generate load, run your fault command repeatedly, and check the results", Args: noArguments,

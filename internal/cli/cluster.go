@@ -18,7 +18,7 @@ type managementClient struct {
 }
 
 // clusterCommand groups what operates the cluster.
-func (a *app) clusterCommand() *cobra.Command {
+func clusterCommand(a *app) *cobra.Command {
 	m := &managementClient{a: a}
 	c := group("cluster", "scale, repair and recover the cluster",
 		"  payhub cluster status\n  payhub cluster scale --add 3 --dry-run\n  payhub cluster recover --lost-zone north",

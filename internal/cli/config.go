@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) configCommand() *cobra.Command {
-	return group("config", "inspect the configuration", "  payhub config show --config payhub.yaml", a.configShowCommand())
+func configCommand(a *app) *cobra.Command {
+	return group("config", "inspect the configuration", "  payhub config show --config payhub.yaml", configShowCommand(a))
 }
 
 // loadConfig reads the configuration of a command that has config.AddFlags.
@@ -37,7 +37,7 @@ func (a *app) warn(text string) { fmt.Fprintln(a.Err, "payhub: warning: "+text) 
 // valueWidth keeps the table of config show within 100 columns.
 const valueWidth = 50
 
-func (a *app) configShowCommand() *cobra.Command {
+func configShowCommand(a *app) *cobra.Command {
 	var file string
 	c := &cobra.Command{
 		Use: "show", Short: "validate the configuration and print each value with its source, secrets masked", Args: noArguments,

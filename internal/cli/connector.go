@@ -2,8 +2,8 @@ package cli
 
 import "github.com/spf13/cobra"
 
-func (a *app) connectorCommand() *cobra.Command {
+func connectorCommand(a *app) *cobra.Command {
 	return group("connector", "write, test and run connectors",
 		"  payhub connector new acme-bank\n  payhub connector test acme-bank\n  payhub connector run ams --hub.tenants '[greenbank]'",
-		a.connectorNewCommand(), a.connectorTestCommand(), a.connectorTryCommand(), a.connectorRunCommand(), a.connectorDescribeCommand())
+		connectorNewCommand(a), connectorTestCommand(a), connectorTryCommand(a), connectorRunCommand(a), connectorDescribeCommand(a))
 }

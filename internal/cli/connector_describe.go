@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) connectorDescribeCommand() *cobra.Command {
+func connectorDescribeCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "describe DIR [NAME…]", Short: "write element templates, pages and schemas of built-in connectors",
 		Args: arguments(1, -1, "a folder and names of connectors"),

@@ -21,7 +21,7 @@ type rowResult struct {
 	Seconds float64 `json:"seconds"`
 }
 
-func (a *app) connectorTestCommand() *cobra.Command {
+func connectorTestCommand(a *app) *cobra.Command {
 	var names []string
 	c := &cobra.Command{
 		Use: "test [DIR]", Short: "run the contract tests against a connector", Args: arguments(0, 1, "at most one folder"),

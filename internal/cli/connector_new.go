@@ -25,7 +25,7 @@ var (
 	needsEscaping = regexp.MustCompile(`["'\\<&[:cntrl:]]`)
 )
 
-func (a *app) connectorNewCommand() *cobra.Command {
+func connectorNewCommand(a *app) *cobra.Command {
 	var p scaffold.Project
 	c := &cobra.Command{
 		Use: "new NAME", Short: "generate a connector project", Args: arguments(1, 1, "one name"),

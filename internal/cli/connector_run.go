@@ -9,14 +9,14 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) connectorRunCommand() *cobra.Command {
+func connectorRunCommand(a *app) *cobra.Command {
 	var addressesFile string
 	c := &cobra.Command{
 		Use: "run NAME…", Short: "serve built-in connectors alone, against a remote gateway", Args: arguments(1, -1, "names of connectors"),
 		Long:    "The connectors are:\n" + describeBuiltins(),
 		Example: "  payhub connector run ams general --address payhub.example.org:26500 --hub.tenants '[greenbank]' --engine.data ./books",
 		RunE: func(c *cobra.Command, args []string) error {
-			o, err := a.builtinNode(c, a.address)
+			o, err := builtinNode(a, c, a.address)
 			if err != nil {
 				return err
 			}
@@ -43,7 +43,7 @@ func addBuiltinFlags(c *cobra.Command) {
 }
 
 // builtinNode configures a node that has only connectors.
-func (a *app) builtinNode(c *cobra.Command, address string) (server.Options, error) {
+func builtinNode(a *app, c *cobra.Command, address string) (server.Options, error) {
 	file, _ := c.Flags().GetString("config")
 	loaded, err := a.loadConfig(c, file, map[string]any{
 		"roles": []string{"connectors"}, "hub.gateway": bareAddress(address), "management.listen": "127.0.0.1:0",

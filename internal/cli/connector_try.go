@@ -42,7 +42,7 @@ type trial struct {
 	wait                              time.Duration
 }
 
-func (a *app) connectorTryCommand() *cobra.Command {
+func connectorTryCommand(a *app) *cobra.Command {
 	var t trial
 	c := &cobra.Command{
 		Use: "try --job FILE", Short: "run one job from JSON, without an engine", Args: noArguments,
@@ -54,7 +54,7 @@ func (a *app) connectorTryCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result, err := a.try(c, t, job)
+			result, err := tryConnector(a, c, t, job)
 			if err != nil {
 				return err
 			}
@@ -101,14 +101,14 @@ func (t trial) read() (job tryJob, err error) {
 	return job, nil
 }
 
-// try plays the gateway to a connector for one job.
-func (a *app) try(c *cobra.Command, t trial, job tryJob) (result tryResult, err error) {
+// tryConnector plays the gateway to a connector for one job.
+func tryConnector(a *app, c *cobra.Command, t trial, job tryJob) (result tryResult, err error) {
 	gateway, err := sdktest.Serve("127.0.0.1:0")
 	if err != nil {
 		return result, failed("connector try", err.Error(), "")
 	}
 	defer gateway.Close()
-	end, err := a.tryStart(c, t, gateway.Address())
+	end, err := tryStart(a, c, t, gateway.Address())
 	if err != nil {
 		return result, err
 	}
@@ -133,9 +133,9 @@ func (a *app) try(c *cobra.Command, t trial, job tryJob) (result tryResult, err 
 }
 
 // tryStart starts the connector against a gateway.
-func (a *app) tryStart(c *cobra.Command, t trial, address string) (end func(), err error) {
+func tryStart(a *app, c *cobra.Command, t trial, address string) (end func(), err error) {
 	if t.handler != "" {
-		return a.tryBuiltin(c, t.handler, address)
+		return tryBuiltin(a, c, t.handler, address)
 	}
 	p, err := readProject("connector try", t.dir)
 	if err != nil {
@@ -163,8 +163,8 @@ func (a *app) tryStart(c *cobra.Command, t trial, address string) (end func(), e
 }
 
 // tryBuiltin serves a built-in connector's handlers in this process.
-func (a *app) tryBuiltin(c *cobra.Command, name, address string) (end func(), err error) {
-	o, err := a.builtinNode(c, address)
+func tryBuiltin(a *app, c *cobra.Command, name, address string) (end func(), err error) {
+	o, err := builtinNode(a, c, address)
 	if err != nil {
 		return nil, err
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) convertCommand() *cobra.Command {
+func convertCommand(a *app) *cobra.Command {
 	var to string
 	c := &cobra.Command{
 		Use: "convert FILE.yaml", Short: "write a YAML workflow as BPMN with a diagram", Args: arguments(1, 1, "one file"),

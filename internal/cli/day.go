@@ -12,9 +12,9 @@ import (
 	"github.com/payhub/payhub/hub/operations"
 )
 
-func (a *app) dayCommand() *cobra.Command {
+func dayCommand(a *app) *cobra.Command {
 	return group("day", "show, sign and export the close of a tenant's day", "  payhub day show --tenant greenbank --date 2026-05-31",
-		a.dayShowCommand(), a.daySignCommand())
+		dayShowCommand(a), daySignCommand(a))
 }
 
 // dayFlags adds the flags that name a day, and returns a function that gives its path.
@@ -26,7 +26,7 @@ func dayFlags(c *cobra.Command) (path func() string) {
 	return func() string { return "/api/v1/day-closes/" + url.PathEscape(*tenant) + "/" + url.PathEscape(*date) }
 }
 
-func (a *app) dayShowCommand() *cobra.Command {
+func dayShowCommand(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "show --tenant TENANT --date DATE", Short: "show the positions of a reconciled day, and export them", Args: noArguments,
 		Example: "  payhub day show --tenant greenbank --date 2026-05-31 --xlsx close.xlsx --journal journal.csv",
@@ -86,7 +86,7 @@ func printDay(w io.Writer, d *operations.DayClose) {
 	}
 }
 
-func (a *app) daySignCommand() *cobra.Command {
+func daySignCommand(a *app) *cobra.Command {
 	var o act
 	c := &cobra.Command{
 		Use: "sign --tenant TENANT --date DATE", Short: "give a day its first signature; a second operator approves the action",

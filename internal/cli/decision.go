@@ -12,8 +12,8 @@ import (
 
 const decisionExample = `  payhub decision evaluate fee --vars '{"amount": 120}'`
 
-func (a *app) decisionCommand() *cobra.Command {
-	return group("decision", "evaluate deployed decisions", decisionExample, a.decisionEvaluateCommand())
+func decisionCommand(a *app) *cobra.Command {
+	return group("decision", "evaluate deployed decisions", decisionExample, decisionEvaluateCommand(a))
 }
 
 // decisionResult is the answer of decision evaluate.
@@ -24,7 +24,7 @@ type decisionResult struct {
 	Output        json.RawMessage `json:"output"`
 }
 
-func (a *app) decisionEvaluateCommand() *cobra.Command {
+func decisionEvaluateCommand(a *app) *cobra.Command {
 	const what = "decision evaluate"
 	request := &gatewaypb.EvaluateDecisionRequest{}
 	c := &cobra.Command{

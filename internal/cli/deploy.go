@@ -30,7 +30,7 @@ type resource struct {
 	content []byte
 }
 
-func (a *app) deployCommand() *cobra.Command {
+func deployCommand(a *app) *cobra.Command {
 	var dfsp string
 	c := &cobra.Command{
 		Use: "deploy FILE|DIR…", Short: "deploy BPMN, DMN, form and YAML files, all or none", Args: arguments(1, -1, "at least one file or folder"),
@@ -41,7 +41,7 @@ func (a *app) deployCommand() *cobra.Command {
 				return err
 			}
 			return a.withGateway(c.Context(), "deploy", func(ctx context.Context, g gatewayClient) error {
-				return a.deploy(ctx, g, resources)
+				return deployResources(ctx, a, g, resources)
 			})
 		},
 	}
@@ -75,7 +75,7 @@ func versionTable(w io.Writer, kind string, versions []deployedVersion) {
 	}
 }
 
-func (a *app) deploy(ctx context.Context, g gatewayClient, resources []resource) error {
+func deployResources(ctx context.Context, a *app, g gatewayClient, resources []resource) error {
 	request := &gatewaypb.DeployResourceRequest{}
 	for _, r := range resources {
 		request.Resources = append(request.Resources, &gatewaypb.Resource{Name: r.name, Content: r.content})

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) devCommand() *cobra.Command {
+func devCommand(a *app) *cobra.Command {
 	var file, data, flowsDir, addressesFile string
 	var temporary bool
 	scheme := simMojaloop{command: "dev", prefix: "mojaloop-"}
@@ -38,7 +38,7 @@ func (a *app) devCommand() *cobra.Command {
 					return failed("dev", err.Error(), "")
 				}
 			}
-			return a.runNode(c, config.Sources{File: file, Defaults: defaults, Simulators: true}, addressesFile, dev)
+			return runNode(a, c, config.Sources{File: file, Defaults: defaults, Simulators: true}, addressesFile, dev)
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) dmnCommand() *cobra.Command {
+func dmnCommand(a *app) *cobra.Command {
 	var decision, vars, profile string
 	c := &cobra.Command{
 		Use: "dmn FILE", Short: "evaluate a decision and print its result as JSON", Args: arguments(1, 1, "one DMN file"),
@@ -32,14 +32,14 @@ func (a *app) dmnCommand() *cobra.Command {
 			}
 			env := currentEnv()
 			result, err := model.Evaluate(env, decision, scope)
-			a.printWarnings(env)
+			printWarnings(a, env)
 			if err != nil {
 				return failed("dmn", err.Error(), "")
 			}
 			if dialect == feel.DMN {
-				return a.printValue(withLiterals(result.Output))
+				return printValue(a, withLiterals(result.Output))
 			}
-			return a.printValue(result.Output)
+			return printValue(a, result.Output)
 		},
 	}
 	c.Flags().StringVar(&decision, "decision", "", "id of the decision or decision service")

@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/operations"
 )
 
-func (a *app) doctorCommand() *cobra.Command {
+func doctorCommand(a *app) *cobra.Command {
 	var accepted []string
 	c := &cobra.Command{
 		Use: "doctor", Short: "check a running installation, and name each unsafe or missing thing with its fix", Args: noArguments,

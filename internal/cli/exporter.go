@@ -12,7 +12,7 @@ import (
 )
 
 // exporterCommand groups what is done to exporters while payhub runs.
-func (a *app) exporterCommand() *cobra.Command {
+func exporterCommand(a *app) *cobra.Command {
 	m := &managementClient{a: a}
 	c := group("exporter", "monitor, pause and disable exporters",
 		"  payhub exporter list\n  payhub exporter pause kafka",

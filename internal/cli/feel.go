@@ -22,7 +22,7 @@ func (v variables) Lookup(name string) (feel.Value, bool) {
 	return value, ok
 }
 
-func (a *app) feelCommand() *cobra.Command {
+func feelCommand(a *app) *cobra.Command {
 	var vars, profile string
 	var unary bool
 	c := &cobra.Command{
@@ -51,8 +51,8 @@ func (a *app) feelCommand() *cobra.Command {
 			if err != nil {
 				return failed("feel", err.Error(), "")
 			}
-			a.printWarnings(env)
-			return a.printValue(value)
+			printWarnings(a, env)
+			return printValue(a, value)
 		},
 	}
 	c.Flags().StringVar(&vars, "vars", "", "variables, a JSON object")
@@ -65,13 +65,13 @@ func currentEnv() *feel.Env {
 	return &feel.Env{Now: time.Now().UnixMilli(), Zone: time.Local, Seed: rand.Uint64()}
 }
 
-func (a *app) printWarnings(env *feel.Env) {
+func printWarnings(a *app, env *feel.Env) {
 	for _, w := range env.Warnings() {
 		fmt.Fprintln(a.Err, "payhub: warning: "+w.String())
 	}
 }
 
-func (a *app) printValue(value feel.Value) error {
+func printValue(a *app, value feel.Value) error {
 	text := json.RawMessage(value.AppendJSON(nil))
 	return a.print(text, func(w io.Writer) { fmt.Fprintln(w, string(text)) })
 }

@@ -21,14 +21,14 @@ import (
 	"github.com/payhub/payhub/internal/moneytask"
 )
 
-func (a *app) flowCommand() *cobra.Command {
+func flowCommand(a *app) *cobra.Command {
 	return group("flow", "list, export, test and roll back flows",
 		"  payhub flow list\n  payhub flow export payment-between-accounts --dir flows\n  payhub flow test flows",
-		a.flowListCommand(), a.flowExportCommand(), a.flowTemplatesCommand(), a.flowTestCommand(),
-		a.flowVersionsCommand(), a.flowRollbackCommand())
+		flowListCommand(a), flowExportCommand(a), flowTemplatesCommand(a), flowTestCommand(a),
+		flowVersionsCommand(a), flowRollbackCommand(a))
 }
 
-func (a *app) flowListCommand() *cobra.Command {
+func flowListCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "list", Short: "list the built-in flows of this binary", Args: noArguments, Example: "  payhub flow list",
 		RunE: func(*cobra.Command, []string) error {
@@ -44,7 +44,7 @@ func (a *app) flowListCommand() *cobra.Command {
 	}
 }
 
-func (a *app) flowExportCommand() *cobra.Command {
+func flowExportCommand(a *app) *cobra.Command {
 	var dir, as string
 	c := &cobra.Command{
 		Use: "export ID", Short: "write a built-in flow, the flows that it calls, its tests and element templates", Args: arguments(1, 1, "one flow id"),
@@ -63,7 +63,7 @@ func (a *app) flowExportCommand() *cobra.Command {
 					return usage("flow export", "--as: "+err.Error(), "")
 				}
 			}
-			return a.writeFlowFiles("flow export", dir, files)
+			return writeFlowFiles(a, "flow export", dir, files)
 		},
 	}
 	c.Flags().StringVar(&dir, "dir", "flows", "folder to write to; a file that you have edited is never overwritten")
@@ -71,7 +71,7 @@ func (a *app) flowExportCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) flowTemplatesCommand() *cobra.Command {
+func flowTemplatesCommand(a *app) *cobra.Command {
 	var dir string
 	c := &cobra.Command{
 		Use: "templates", Short: "write the element templates of the money tasks for Camunda Modeler", Args: noArguments,
@@ -81,7 +81,7 @@ func (a *app) flowTemplatesCommand() *cobra.Command {
 			if err := addMoneyTemplates(files); err != nil {
 				return failed("flow templates", err.Error(), "")
 			}
-			return a.writeFlowFiles("flow templates", dir, files)
+			return writeFlowFiles(a, "flow templates", dir, files)
 		},
 	}
 	c.Flags().StringVar(&dir, "dir", "flows", "folder of your models; the templates go to "+templateDir+" in it")
@@ -89,7 +89,7 @@ func (a *app) flowTemplatesCommand() *cobra.Command {
 }
 
 // writeFlowFiles writes files below dir and lists them. It writes nothing if one of them exists with other content.
-func (a *app) writeFlowFiles(command, dir string, files map[string][]byte) error {
+func writeFlowFiles(a *app, command, dir string, files map[string][]byte) error {
 	names := slices.Sorted(maps.Keys(files))
 	for _, name := range names {
 		if there, err := os.ReadFile(filepath.Join(dir, name)); err == nil && !bytes.Equal(there, files[name]) {

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) flowTestCommand() *cobra.Command {
+func flowTestCommand(a *app) *cobra.Command {
 	var junit string
 	var missed bool
 	c := &cobra.Command{

@@ -17,13 +17,13 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 )
 
-func (a *app) flowVersionsCommand() *cobra.Command {
+func flowVersionsCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "versions [ID]", Short: "list the deployed versions of a flow, or the latest version of each flow",
 		Args:    arguments(0, 1, "at most one flow id"),
 		Example: "  payhub flow versions\n  payhub flow versions my-payment",
 		RunE: func(c *cobra.Command, args []string) error {
-			versions, err := a.deployedVersions(c.Context(), "flow versions", strings.Join(args, ""))
+			versions, err := deployedVersions(c.Context(), a, "flow versions", strings.Join(args, ""))
 			if err != nil {
 				return err
 			}
@@ -40,7 +40,7 @@ func (a *app) flowVersionsCommand() *cobra.Command {
 }
 
 // deployedVersions lists the versions of a process, newest first. Without an id it lists the latest version of each process.
-func (a *app) deployedVersions(ctx context.Context, what, id string) ([]ops.Definition, error) {
+func deployedVersions(ctx context.Context, a *app, what, id string) ([]ops.Definition, error) {
 	query := url.Values{"limit": {"1000"}, "latest": {"true"}}
 	if id != "" {
 		query = url.Values{"limit": {"1000"}, "processDefinitionId": {id}}
@@ -63,7 +63,7 @@ func (a *app) deployedVersions(ctx context.Context, what, id string) ([]ops.Defi
 	return all, nil
 }
 
-func (a *app) flowRollbackCommand() *cobra.Command {
+func flowRollbackCommand(a *app) *cobra.Command {
 	const what = "flow rollback"
 	var to string
 	c := &cobra.Command{
@@ -72,7 +72,7 @@ func (a *app) flowRollbackCommand() *cobra.Command {
 			"their version. It needs the roles viewer and deployer, and an approval where a deployment does.",
 		Example: "  payhub flow rollback my-payment\n  payhub flow rollback my-payment --to 3",
 		RunE: func(c *cobra.Command, args []string) error {
-			versions, err := a.deployedVersions(c.Context(), what, args[0])
+			versions, err := deployedVersions(c.Context(), a, what, args[0])
 			if err != nil {
 				return err
 			}
@@ -90,7 +90,7 @@ func (a *app) flowRollbackCommand() *cobra.Command {
 			}
 			fmt.Fprintf(a.Err, "deploying version %d of %s again\n", target.Version, target.ProcessID)
 			return a.withGateway(c.Context(), what, func(ctx context.Context, g gatewayClient) error {
-				return a.deploy(ctx, g, []resource{{target.ResourceName, model}})
+				return deployResources(ctx, a, g, []resource{{target.ResourceName, model}})
 			})
 		},
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // healthCommand asks a node whether it works. Probes that can show no certificate of their own call it.
-func (a *app) healthCommand() *cobra.Command {
+func healthCommand(a *app) *cobra.Command {
 	m := &managementClient{a: a}
 	var live, started bool
 	c := &cobra.Command{

@@ -13,18 +13,22 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) inboxCommand() *cobra.Command {
+func inboxCommand(a *app) *cobra.Command {
 	return group("inbox", "inspect and resolve inbound messages", "  payhub inbox list --open",
-		a.inboxListCommand(), a.inboxShowCommand(), a.inboxKeyCommand(),
-		a.inboxActionCommand(contract.InboxAttach, "deliver a message to a waiting instance", "  payhub inbox attach 3f9a… --target 6f2d0c1e-… --by grace --reason 'the switch confirms it'"),
-		a.inboxActionCommand(contract.InboxCompensate, "post a late success to the ledger", "  payhub inbox compensate 3f9a… --by grace --reason 'the payee has the money'"),
-		a.inboxActionCommand(contract.InboxRefund, "reverse the credit of a late success", "  payhub inbox refund 3f9a… --by grace --reason 'the payer has paid otherwise'"),
-		a.inboxActionCommand(contract.InboxDismiss, "close a message without further action", "  payhub inbox dismiss 3f9a… --by grace --reason 'a test of the switch'"),
+		inboxListCommand(a), inboxShowCommand(a), inboxKeyCommand(a),
+		inboxActionCommand(a, contract.InboxAttach, "deliver a message to a waiting instance",
+			"  payhub inbox attach 3f9a… --target 6f2d0c1e-… --by grace --reason 'the switch confirms it'"),
+		inboxActionCommand(a, contract.InboxCompensate, "post a late success to the ledger",
+			"  payhub inbox compensate 3f9a… --by grace --reason 'the payee has the money'"),
+		inboxActionCommand(a, contract.InboxRefund, "reverse the credit of a late success",
+			"  payhub inbox refund 3f9a… --by grace --reason 'the payer has paid otherwise'"),
+		inboxActionCommand(a, contract.InboxDismiss, "close a message without further action",
+			"  payhub inbox dismiss 3f9a… --by grace --reason 'a test of the switch'"),
 	)
 }
 
 // inboxActionCommand makes the command that decides about one message.
-func (a *app) inboxActionCommand(action contract.InboxAction, short, example string) *cobra.Command {
+func inboxActionCommand(a *app, action contract.InboxAction, short, example string) *cobra.Command {
 	var o act
 	var to contract.Attachment
 	c := &cobra.Command{
@@ -46,7 +50,7 @@ func (a *app) inboxActionCommand(action contract.InboxAction, short, example str
 }
 
 // inboxKeyCommand prints what peers need to know of this hub.
-func (a *app) inboxKeyCommand() *cobra.Command {
+func inboxKeyCommand(a *app) *cobra.Command {
 	var data string
 	c := &cobra.Command{
 		Use: "key", Short: "print this hub's public key, for hub.peers of other hubs", Args: noArguments,

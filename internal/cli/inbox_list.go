@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) inboxListCommand() *cobra.Command {
+func inboxListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[ops.Inbound]{
 		what: "inbox list", short: "list inbound messages, newest first", example: "  payhub inbox list --open --age 10m",
 		path: "/api/v1/inbox",

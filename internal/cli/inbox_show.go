@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) inboxShowCommand() *cobra.Command {
+func inboxShowCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "show KEY", Short: "print an inbound message with its outcome and candidate payments", Args: arguments(1, 1, "one message key"),
 		Example: "  payhub inbox show 3f9a… -o json",

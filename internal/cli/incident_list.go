@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) incidentListCommand() *cobra.Command {
+func incidentListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[ops.Incident]{
 		what: "incident list", short: "list incidents, newest first", example: "  payhub incident list --state OPEN",
 		path: "/api/v1/incidents",

@@ -8,11 +8,11 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) incidentResolveCommand() *cobra.Command {
+func incidentResolveCommand(a *app) *cobra.Command {
 	const what = "incident resolve"
 	var vars string
 	var retries int32
-	c := a.keyCommand(what, "resolve KEY", "resolve an incident after fixing its cause",
+	c := keyCommand(a, what, "resolve KEY", "resolve an incident after fixing its cause",
 		"  payhub incident resolve 2251799813685270 --reason 'the ledger is back'   # its job is tried again\n"+
 			"  payhub job update-retries 2251799813685260 --retries 1 && payhub incident resolve 2251799813685270",
 		func(ctx context.Context, g gatewayClient, key int64) error {

@@ -2,7 +2,7 @@ package cli
 
 import "github.com/spf13/cobra"
 
-func (a *app) incidentResolveAllCommand() *cobra.Command {
+func incidentResolveAllCommand(a *app) *cobra.Command {
 	const what = "incident resolve-all"
 	var o act
 	var process, element, errorType string

@@ -18,7 +18,7 @@ import (
 	"github.com/payhub/payhub/internal/server"
 )
 
-func (a *app) initCommand() *cobra.Command {
+func initCommand(a *app) *cobra.Command {
 	var o install.Options
 	c := &cobra.Command{
 		Use: "init DIR", Short: "write a production installation: configuration, certificates, keys and start files",
@@ -29,14 +29,14 @@ func (a *app) initCommand() *cobra.Command {
 			"  payhub init hub --target systemd --hosts a.example,b.example,c.example --tenants greenbank --postgres postgres://payhub@db/payhub",
 		RunE: func(c *cobra.Command, args []string) error {
 			if !c.Flags().Changed("tenants") && a.In != nil {
-				if err := a.askInitOptions(c, &o); err != nil {
+				if err := askInitOptions(a, c, &o); err != nil {
 					return err
 				}
 			}
 			if c.Flags().Changed("nodes") && len(o.Hosts) > 0 && o.Nodes != len(o.Hosts) {
 				return usage("init", fmt.Sprintf("--nodes is %d, and --hosts names %d machines", o.Nodes, len(o.Hosts)), "leave --nodes out")
 			}
-			return a.writeInstallation(args[0], o)
+			return writeInstallation(a, args[0], o)
 		},
 	}
 	f := c.Flags()
@@ -60,7 +60,7 @@ func (a *app) initCommand() *cobra.Command {
 }
 
 // askInitOptions asks for the flags that were not given and that the target needs. An empty reply keeps the default.
-func (a *app) askInitOptions(c *cobra.Command, o *install.Options) error {
+func askInitOptions(a *app, c *cobra.Command, o *install.Options) error {
 	replies := bufio.NewScanner(a.In)
 	for _, name := range []string{"target", "tenants", "hosts", "image", "postgres", "backups", "operators", "approvers", "administrators"} {
 		flag := c.Flags().Lookup(name)
@@ -85,7 +85,7 @@ func (a *app) askInitOptions(c *cobra.Command, o *install.Options) error {
 	return nil
 }
 
-func (a *app) writeInstallation(dir string, o install.Options) (err error) {
+func writeInstallation(a *app, dir string, o install.Options) (err error) {
 	if o.Dir, err = filepath.Abs(dir); err != nil {
 		return failed("init", err.Error(), "")
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) instanceCancelCommand() *cobra.Command {
-	c := a.keyCommand("instance cancel", "cancel KEY", "cancel a process instance",
+func instanceCancelCommand(a *app) *cobra.Command {
+	c := keyCommand(a, "instance cancel", "cancel KEY", "cancel a process instance",
 		"  payhub instance cancel 2251799813685251\n  payhub instance cancel 2251799813685251 --reason 'started by mistake'   # recorded with the operator's name",
 		func(ctx context.Context, g gatewayClient, key int64) error {
 			_, err := g.CancelProcessInstance(ctx, &gatewaypb.CancelProcessInstanceRequest{ProcessInstanceKey: key})
@@ -43,7 +43,7 @@ func (a *app) orPerform(c *cobra.Command, what, path string, body func() (map[st
 }
 
 // keyCommand makes a command that does one thing to what a key names.
-func (a *app) keyCommand(what, use, short, example string, do func(ctx context.Context, g gatewayClient, key int64) error) *cobra.Command {
+func keyCommand(a *app, what, use, short, example string, do func(ctx context.Context, g gatewayClient, key int64) error) *cobra.Command {
 	return &cobra.Command{
 		Use: use, Short: short, Example: example, Args: arguments(1, 1, "one key"),
 		RunE: func(c *cobra.Command, args []string) error {

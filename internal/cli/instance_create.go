@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) instanceCreateCommand() *cobra.Command {
+func instanceCreateCommand(a *app) *cobra.Command {
 	var vars string
 	var version int32
 	var wait time.Duration
@@ -26,7 +26,7 @@ func (a *app) instanceCreateCommand() *cobra.Command {
 			request := &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: args[0], Version: version, Variables: vars}
 			return a.withGateway(c.Context(), "instance create", func(ctx context.Context, g gatewayClient) error {
 				if wait > 0 {
-					return a.createWithResult(ctx, g, request, wait)
+					return createWithResult(ctx, a, g, request, wait)
 				}
 				r, err := g.CreateProcessInstance(ctx, request)
 				if err != nil {
@@ -53,7 +53,9 @@ type createdInstance struct {
 	Variables            json.RawMessage `json:"variables,omitempty"`
 }
 
-func (a *app) createWithResult(ctx context.Context, g gatewayClient, request *gatewaypb.CreateProcessInstanceRequest, wait time.Duration) error {
+func createWithResult(
+	ctx context.Context, a *app, g gatewayClient, request *gatewaypb.CreateProcessInstanceRequest, wait time.Duration,
+) error {
 	r, err := g.CreateProcessInstanceWithResult(ctx, &gatewaypb.CreateProcessInstanceWithResultRequest{Request: request, RequestTimeout: wait.Milliseconds()})
 	if err != nil {
 		return err

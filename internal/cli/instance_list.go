@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) instanceListCommand() *cobra.Command {
+func instanceListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[ops.Instance]{
 		what: "instance list", short: "list process instances, newest first", example: "  payhub instance list --state INCIDENT --limit 10",
 		path: "/api/v1/instances",

@@ -10,12 +10,12 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) instanceMigrateCommand() *cobra.Command {
+func instanceMigrateCommand(a *app) *cobra.Command {
 	const what = "instance migrate"
 	var target int64
 	var mappings []string
 	elements := map[string]string{}
-	c := a.keyCommand(what, "migrate KEY", "move a process instance to another process definition",
+	c := keyCommand(a, what, "migrate KEY", "move a process instance to another process definition",
 		"  payhub instance migrate 2251799813685251 --to 2251799813685300 --map review,check=check_twice",
 		func(ctx context.Context, g gatewayClient, key int64) error {
 			_, err := g.MigrateProcessInstance(ctx, server.MigrationRequest(key, target, elements))

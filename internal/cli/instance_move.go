@@ -8,7 +8,7 @@ import (
 
 // instanceMoveCommand moves a token through the operations API alone: the engine, which every worker may ask to move one, does not know
 // what that leaves out.
-func (a *app) instanceMoveCommand() *cobra.Command {
+func instanceMoveCommand(a *app) *cobra.Command {
 	const what = "instance move"
 	var to string
 	var token int64

@@ -8,11 +8,11 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) instanceSetVariablesCommand() *cobra.Command {
+func instanceSetVariablesCommand(a *app) *cobra.Command {
 	var vars string
 	var local bool
 	const what = "instance set-variables"
-	c := a.keyCommand(what, "set-variables KEY", "set variables of an instance or an element instance",
+	c := keyCommand(a, what, "set-variables KEY", "set variables of an instance or an element instance",
 		`  payhub instance set-variables 2251799813685251 --vars '{"approved": true}'`,
 		func(ctx context.Context, g gatewayClient, key int64) error {
 			if err := checkVariables(what, vars); err != nil {

@@ -33,7 +33,7 @@ type shownIncident struct {
 	JobKey       int64  `json:"jobKey,string,omitempty"`
 }
 
-func (a *app) instanceShowCommand() *cobra.Command {
+func instanceShowCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "show KEY", Short: "print an instance's state, variables and incidents, as they are now", Args: arguments(1, 1, "one key"),
 		Example: "  payhub instance show 2251799813685251 -o json",

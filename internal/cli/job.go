@@ -2,7 +2,8 @@ package cli
 
 import "github.com/spf13/cobra"
 
-func (a *app) jobCommand() *cobra.Command {
+func jobCommand(a *app) *cobra.Command {
 	return group("job", "list, activate and finish jobs", "  payhub job activate payment --max 1\n  payhub job complete 2251799813685260 --vars '{}'",
-		a.jobListCommand(), a.jobActivateCommand(), a.jobCompleteCommand(), a.jobFailCommand(), a.jobThrowErrorCommand(), a.jobUpdateRetriesCommand())
+		jobListCommand(a), jobActivateCommand(a), jobCompleteCommand(a), jobFailCommand(a), jobThrowErrorCommand(a),
+		jobUpdateRetriesCommand(a))
 }

@@ -25,7 +25,7 @@ type activatedJob struct {
 	Variables          json.RawMessage `json:"variables"`
 }
 
-func (a *app) jobActivateCommand() *cobra.Command {
+func jobActivateCommand(a *app) *cobra.Command {
 	var most int32
 	var lease, wait time.Duration
 	c := &cobra.Command{

@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) jobCompleteCommand() *cobra.Command {
+func jobCompleteCommand(a *app) *cobra.Command {
 	var vars string
-	c := a.keyCommand("job complete", "complete KEY", "complete a job", `  payhub job complete 2251799813685260 --vars '{"paid": true}'`,
+	c := keyCommand(a, "job complete", "complete KEY", "complete a job", `  payhub job complete 2251799813685260 --vars '{"paid": true}'`,
 		func(ctx context.Context, g gatewayClient, key int64) error {
 			if err := checkVariables("job complete", vars); err != nil {
 				return err

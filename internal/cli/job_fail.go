@@ -8,10 +8,11 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) jobFailCommand() *cobra.Command {
+func jobFailCommand(a *app) *cobra.Command {
 	request := &gatewaypb.FailJobRequest{}
 	var backOff time.Duration
-	c := a.keyCommand("job fail", "fail KEY", "fail a job; with no retries left, an incident is raised", `  payhub job fail 2251799813685260 --retries 2 --back-off 10s --message 'bank is down'`,
+	c := keyCommand(a, "job fail", "fail KEY", "fail a job; with no retries left, an incident is raised",
+		`  payhub job fail 2251799813685260 --retries 2 --back-off 10s --message 'bank is down'`,
 		func(ctx context.Context, g gatewayClient, key int64) error {
 			request.JobKey, request.RetryBackOff = key, backOff.Milliseconds()
 			_, err := g.FailJob(ctx, request)

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) jobListCommand() *cobra.Command {
+func jobListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[ops.Job]{
 		what: "job list", short: "list open jobs, newest first", example: "  payhub job list --type hold-funds",
 		path:    "/api/v1/jobs",

@@ -7,9 +7,10 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) jobThrowErrorCommand() *cobra.Command {
+func jobThrowErrorCommand(a *app) *cobra.Command {
 	request := &gatewaypb.ThrowErrorRequest{}
-	c := a.keyCommand("job throw-error", "throw-error KEY", "end a job with a BPMN error", `  payhub job throw-error 2251799813685260 --code NO_FUNDS`,
+	c := keyCommand(a, "job throw-error", "throw-error KEY", "end a job with a BPMN error",
+		`  payhub job throw-error 2251799813685260 --code NO_FUNDS`,
 		func(ctx context.Context, g gatewayClient, key int64) error {
 			if err := checkVariables("job throw-error", request.Variables); err != nil {
 				return err

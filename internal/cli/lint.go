@@ -31,7 +31,7 @@ type linted struct {
 	models []*bpmn.Process
 }
 
-func (a *app) lintCommand() *cobra.Command {
+func lintCommand(a *app) *cobra.Command {
 	var dfsp string
 	c := &cobra.Command{
 		Use: "lint FILE|DIR…", Short: "check BPMN, DMN, form and YAML files as a deployment would", Args: arguments(1, -1, "at least one file or folder"),

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/oauth2"
 )
 
-func (a *app) loginCommand() *cobra.Command {
+func loginCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "login", Short: "log in at the identity provider, for the commands that follow", Args: noArguments,
 		Long: "Logs in by the OAuth device flow, and saves the tokens for the host of --http-address in ~/.config/payhub. " +
@@ -24,7 +24,7 @@ func (a *app) loginCommand() *cobra.Command {
 			if file == "" {
 				return failed("login", "there is no folder for the tokens", "set HOME or XDG_CONFIG_HOME")
 			}
-			if err := a.logout(); err != nil {
+			if err := logout(a); err != nil {
 				return err
 			}
 			var login savedLogin
@@ -56,15 +56,15 @@ func (a *app) loginCommand() *cobra.Command {
 	}
 }
 
-func (a *app) logoutCommand() *cobra.Command {
+func logoutCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "logout", Short: "delete the tokens that payhub login saved", Args: noArguments,
 		Example: "  payhub logout --http-address https://payhub.example:8080",
-		RunE:    func(*cobra.Command, []string) error { return a.logout() },
+		RunE:    func(*cobra.Command, []string) error { return logout(a) },
 	}
 }
 
-func (a *app) logout() error {
+func logout(a *app) error {
 	if err := os.Remove(a.loginFile(a.httpAddress)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return failed("logout", err.Error(), "")
 	}

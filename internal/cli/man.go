@@ -9,7 +9,7 @@ import (
 )
 
 // manCommand writes the manual pages; packages install them.
-func (a *app) manCommand() *cobra.Command {
+func manCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "man DIR", Short: "write a manual page for each command into a folder", Args: arguments(1, 1, "one folder"), Hidden: true,
 		Example: "  payhub man /usr/local/share/man/man1",

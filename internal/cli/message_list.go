@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) messageListCommand() *cobra.Command {
+func messageListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[ops.Message]{
 		what: "message list", short: "list buffered messages, newest first", example: "  payhub message list --name payment-confirmed",
 		path:    "/api/v1/messages",

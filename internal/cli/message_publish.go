@@ -18,7 +18,7 @@ type publishedMessage struct {
 	ProcessInstanceKeys []string `json:"processInstanceKeys"`
 }
 
-func (a *app) messagePublishCommand() *cobra.Command {
+func messagePublishCommand(a *app) *cobra.Command {
 	request := &enginepb.PublishWithOutcomeRequest{}
 	var ttl time.Duration
 	c := &cobra.Command{

@@ -16,9 +16,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) operationsCommand() *cobra.Command {
+func operationsCommand(a *app) *cobra.Command {
 	return group("operations", "manage the operations store behind lists and the console",
-		"  payhub operations rebuild /var/lib/payhub/audit --store operations.db", a.operationsRebuildCommand())
+		"  payhub operations rebuild /var/lib/payhub/audit --store operations.db", operationsRebuildCommand(a))
 }
 
 // operationsRebuild fills a new operations store from the audit stream.
@@ -30,7 +30,7 @@ type operationsRebuild struct {
 	backup  int64
 }
 
-func (a *app) operationsRebuildCommand() *cobra.Command {
+func operationsRebuildCommand(a *app) *cobra.Command {
 	r := operationsRebuild{auditSource: auditSource{a: a, what: "operations rebuild"}}
 	c := &cobra.Command{
 		Use: "rebuild [PLACE…] --store ADDRESS", Short: "rebuild the operations store from the audit stream",

@@ -22,16 +22,16 @@ import (
 	"github.com/payhub/payhub/internal/server"
 )
 
-func (a *app) railCommand() *cobra.Command {
+func railCommand(a *app) *cobra.Command {
 	return group("rail", "write, test and operate payment rails",
 		"  payhub rail new acme --language python\n  payhub rail test http://127.0.0.1:9200\n  payhub rail list",
-		a.railNewCommand(), a.railTestCommand(), a.railSimulateCommand(), a.railListCommand(),
-		a.railAction("pause", "stop sending on a rail; its payouts wait or take their next rail"),
-		a.railAction("resume", "send on a paused rail again"),
-		a.railAction("register", "give a rail's provider the hub's addresses for incoming payments"))
+		railNewCommand(a), railTestCommand(a), railSimulateCommand(a), railListCommand(a),
+		railAction(a, "pause", "stop sending on a rail; its payouts wait or take their next rail"),
+		railAction(a, "resume", "send on a paused rail again"),
+		railAction(a, "register", "give a rail's provider the hub's addresses for incoming payments"))
 }
 
-func (a *app) railTestCommand() *cobra.Command {
+func railTestCommand(a *app) *cobra.Command {
 	subject := railtest.Subject{Remote: true}
 	var hub kitHub
 	var partyType, amount, currency, only string
@@ -70,7 +70,7 @@ func (a *app) railTestCommand() *cobra.Command {
 				return err
 			}
 			defer stop()
-			return a.testRail(c, subject, only)
+			return testRail(a, c, subject, only)
 		},
 	}
 	// No country has the code 999, so a live provider pays none of these.
@@ -128,7 +128,7 @@ func (k *kitHub) start(subject *railtest.Subject, client *http.Client) (stop fun
 	return func() { _ = web.Close() }, nil
 }
 
-func (a *app) testRail(c *cobra.Command, subject railtest.Subject, only string) error {
+func testRail(a *app, c *cobra.Command, subject railtest.Subject, only string) error {
 	var checks []func() amskit.Result
 	for _, check := range railtest.Checks() {
 		if strings.Contains(check.Name, only) {
@@ -147,7 +147,7 @@ func (a *app) testRail(c *cobra.Command, subject railtest.Subject, only string) 
 	if _, err := subject.Rail.Capabilities(c.Context()); err != nil {
 		return unreachable("rail test", "the adapter is not ready: "+err.Error(), "")
 	}
-	return a.runChecks(c, "rail test", checks)
+	return runChecks(a, c, "rail test", checks)
 }
 
 // withBearer adds a bearer token, unless it is empty, to each request.

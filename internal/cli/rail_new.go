@@ -26,7 +26,7 @@ var railLanguages = map[string]struct{ run, edit string }{
 
 const maxRailID = 31
 
-func (a *app) railNewCommand() *cobra.Command {
+func railNewCommand(a *app) *cobra.Command {
 	var language, dir string
 	c := &cobra.Command{
 		Use: "new NAME", Short: "write an adapter with a fake provider, which passes the conformance kit", Args: arguments(1, 1, "one name"),

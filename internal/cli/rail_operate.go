@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/operations"
 )
 
-func (a *app) railListCommand() *cobra.Command {
+func railListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[operations.Rail]{
 		what: "rail list", short: "list the tenants' rails with their health and float", example: "  payhub rail list", path: "/api/v1/rails",
 		heading: []string{"TENANT", "RAIL", "STATE", "FLOAT", "DONE", "REJECTED", "P50", "OPEN", "IN DOUBT", "PAUSED BECAUSE"},
@@ -34,7 +34,7 @@ func (a *app) railListCommand() *cobra.Command {
 }
 
 // railAction makes a command that posts an operator's action on one rail.
-func (a *app) railAction(verb, short string) *cobra.Command {
+func railAction(a *app, verb, short string) *cobra.Command {
 	var o act
 	c := &cobra.Command{
 		Use: verb + " RAIL", Short: short, Args: arguments(1, 1, "one rail"),
@@ -48,7 +48,7 @@ func (a *app) railAction(verb, short string) *cobra.Command {
 	return required(c, "tenant", "the tenant that has the rail")
 }
 
-func (a *app) transferAssignCommand() *cobra.Command {
+func transferAssignCommand(a *app) *cobra.Command {
 	var o act
 	c := &cobra.Command{
 		Use: "assign TRANSACTION-ID", Short: "move a payment's money from the suspense account to an account",

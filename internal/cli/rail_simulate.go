@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/internal/rails/mtn/mtnsim"
 )
 
-func (a *app) railSimulateCommand() *cobra.Command {
+func railSimulateCommand(a *app) *cobra.Command {
 	server := simServer{command: "rail simulate", name: "provider"}
 	var float, currency string
 	c := &cobra.Command{

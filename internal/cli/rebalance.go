@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) rebalanceCommand() *cobra.Command {
+func rebalanceCommand(a *app) *cobra.Command {
 	m := &managementClient{a: a}
 	c := &cobra.Command{
 		Use: "rebalance", Short: "move leadership to the preferred nodes", Args: noArguments,

@@ -44,7 +44,7 @@ type reconcileOutput struct {
 	Breaks []ops.Break `json:"breaks"`
 }
 
-func (a *app) reconcileCommand() *cobra.Command {
+func reconcileCommand(a *app) *cobra.Command {
 	var f reconcileFlags
 	c := &cobra.Command{
 		Use: "reconcile --tenant TENANT --date DATE", Short: "compare a tenant's payments of a day with its books and with a statement", Args: noArguments,
@@ -53,7 +53,7 @@ func (a *app) reconcileCommand() *cobra.Command {
 		Example: `  payhub reconcile --tenant greenbank --date 2026-05-31
   payhub reconcile --tenant greenbank --date 2026-05-31 --statement camt053.xml --csv report.csv
   payhub reconcile --tenant greenbank --date 2026-05-31 --statement acme.xlsx --column id="Our ref" --save-layout acme`,
-		RunE: func(c *cobra.Command, _ []string) error { return a.reconcile(c.Context(), f) },
+		RunE: func(c *cobra.Command, _ []string) error { return runReconciliation(c.Context(), a, f) },
 	}
 	flags := c.Flags()
 	flags.StringVar(&f.request.Tenant, "tenant", "", "the tenant")
@@ -114,7 +114,7 @@ func (f *reconcileFlags) readStatement() error {
 	return nil
 }
 
-func (a *app) reconcile(ctx context.Context, f reconcileFlags) error {
+func runReconciliation(ctx context.Context, a *app, f reconcileFlags) error {
 	if err := f.readStatement(); err != nil {
 		return err
 	}
@@ -124,7 +124,7 @@ func (a *app) reconcile(ctx context.Context, f reconcileFlags) error {
 		return err
 	}
 	path := reconciliationsPath + "/" + url.PathEscape(out.ID)
-	if err := a.awaitReconciliation(ctx, path, &out.Reconciliation); err != nil {
+	if err := awaitReconciliation(ctx, a, path, &out.Reconciliation); err != nil {
 		return err
 	}
 	if out.Result == nil {
@@ -153,7 +153,7 @@ func (a *app) reconcile(ctx context.Context, f reconcileFlags) error {
 }
 
 // awaitReconciliation polls a run until it ends. It writes the progress to standard error every two seconds.
-func (a *app) awaitReconciliation(ctx context.Context, path string, run *ops.Reconciliation) error {
+func awaitReconciliation(ctx context.Context, a *app, path string, run *ops.Reconciliation) error {
 	const pause, pollsPerLine = 250 * time.Millisecond, 8
 	for polls := 1; run.State == ops.ReconciliationRunning; polls++ {
 		select {

@@ -7,10 +7,10 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) resourceCommand() *cobra.Command {
+func resourceCommand(a *app) *cobra.Command {
 	const example = "  payhub resource delete 2251799813685249"
 	return group("resource", "delete deployed processes, DMN resources and forms", example,
-		a.keyCommand("resource delete", "delete KEY", "delete a process definition, a DMN resource or a form", example,
+		keyCommand(a, "resource delete", "delete KEY", "delete a process definition, a DMN resource or a form", example,
 			func(ctx context.Context, g gatewayClient, key int64) error {
 				_, err := g.DeleteResource(ctx, &gatewaypb.DeleteResourceRequest{ResourceKey: key})
 				return err

@@ -98,17 +98,19 @@ func (a *app) root() *cobra.Command {
 	flags.StringVar(&a.files.key, "key", a.env("PAYHUB_KEY"), "client key file (PAYHUB_KEY)")
 	flags.StringVar(&a.files.ca, "ca", a.or("", "PAYHUB_CA", "ZEEBE_CA_CERTIFICATE_PATH"), "file of the server's CA; any of --cert, --key and --ca enables TLS (PAYHUB_CA, ZEEBE_CA_CERTIFICATE_PATH)")
 	root.AddCommand(
-		a.versionCommand(), a.configCommand(), a.devCommand(), a.serverCommand(),
-		a.feelCommand(), a.dmnCommand(), a.lintCommand(), a.convertCommand(), a.deployCommand(), a.decisionCommand(), a.resourceCommand(),
-		a.transferCommand(), a.topologyCommand(), a.instanceCommand(), a.jobCommand(), a.taskCommand(), a.incidentCommand(), a.messageCommand(), a.inboxCommand(), a.actionCommand(), a.timerCommand(),
-		a.connectorCommand(), a.chaosCommand(), a.simCommand(), a.backupCommand(), a.auditCommand(), a.clusterCommand(), a.rebalanceCommand(), a.exporterCommand(),
-		a.operationsCommand(), a.reconcileCommand(), a.breakCommand(), a.dayCommand(),
+		versionCommand(a), configCommand(a), devCommand(a), serverCommand(a),
+		feelCommand(a), dmnCommand(a), lintCommand(a), convertCommand(a), deployCommand(a), decisionCommand(a), resourceCommand(a),
+		transferCommand(a), topologyCommand(a), instanceCommand(a), jobCommand(a), taskCommand(a), incidentCommand(a),
+		messageCommand(a), inboxCommand(a), actionCommand(a), timerCommand(a),
+		connectorCommand(a), chaosCommand(a), simCommand(a), backupCommand(a), auditCommand(a), clusterCommand(a), rebalanceCommand(a),
+		exporterCommand(a),
+		operationsCommand(a), reconcileCommand(a), breakCommand(a), dayCommand(a),
 	)
-	root.AddCommand(a.loginCommand(), a.logoutCommand(), a.apiKeyCommand())
-	root.AddCommand(a.healthCommand(), a.manCommand())
-	root.AddCommand(a.amsCommand(), a.railCommand(), a.accountCommand(), a.batchCommand(), a.flowCommand())
-	root.AddCommand(a.signalCommand(), mojaloopCommand(a))
-	root.AddCommand(a.initCommand(), a.doctorCommand())
+	root.AddCommand(loginCommand(a), logoutCommand(a), apiKeyCommand(a))
+	root.AddCommand(healthCommand(a), manCommand())
+	root.AddCommand(amsCommand(a), railCommand(a), accountCommand(a), batchCommand(a), flowCommand(a))
+	root.AddCommand(signalCommand(a), mojaloopCommand(a))
+	root.AddCommand(initCommand(a), doctorCommand(a))
 	return root
 }
 

@@ -8,13 +8,13 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) serverCommand() *cobra.Command {
+func serverCommand(a *app) *cobra.Command {
 	var file, addressesFile string
 	c := &cobra.Command{
 		Use: "server", Short: "run a production node", Args: noArguments,
 		Example: "  payhub server --config payhub.yaml\n  payhub server --roles '[engine, gateway]' --engine.data /var/lib/payhub",
 		RunE: func(c *cobra.Command, _ []string) error {
-			return a.runNode(c, config.Sources{File: file}, addressesFile, nil)
+			return runNode(a, c, config.Sources{File: file}, addressesFile, nil)
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")
@@ -24,7 +24,7 @@ func (a *app) serverCommand() *cobra.Command {
 }
 
 // runNode runs the node of `payhub server`, or of `payhub dev` if dev is set.
-func (a *app) runNode(c *cobra.Command, sources config.Sources, addressesFile string, dev *server.Dev) error {
+func runNode(a *app, c *cobra.Command, sources config.Sources, addressesFile string, dev *server.Dev) error {
 	load := func() (*config.Loaded, error) { return a.loadSources(c, sources) }
 	loaded, err := load()
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 
 const signalExample = `  payhub signal broadcast cut-off --vars '{"day": "2030-01-31"}'`
 
-func (a *app) signalCommand() *cobra.Command {
-	return group("signal", "broadcast signals", signalExample, a.signalBroadcastCommand())
+func signalCommand(a *app) *cobra.Command {
+	return group("signal", "broadcast signals", signalExample, signalBroadcastCommand(a))
 }
 
 // signalResult is the output of signal broadcast.
@@ -20,7 +20,7 @@ type signalResult struct {
 	SignalKey int64 `json:"signalKey,string"`
 }
 
-func (a *app) signalBroadcastCommand() *cobra.Command {
+func signalBroadcastCommand(a *app) *cobra.Command {
 	const what = "signal broadcast"
 	request := &gatewaypb.BroadcastSignalRequest{}
 	c := &cobra.Command{

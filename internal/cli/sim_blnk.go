@@ -11,8 +11,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) simBlnkCommand() *cobra.Command {
-	return a.simSystemCommand(blnkSystem(), "Serves the part of Blnk that payhub uses as an account system: balances, identities and transactions.")
+func simBlnkCommand(a *app) *cobra.Command {
+	return simSystemCommand(a, blnkSystem(),
+		"Serves the part of Blnk that payhub uses as an account system: balances, identities and transactions.")
 }
 
 // blnkSystem is a simulated Blnk.

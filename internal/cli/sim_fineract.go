@@ -11,8 +11,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) simFineractCommand() *cobra.Command {
-	return a.simSystemCommand(fineractSystem(), "Serves the part of Apache Fineract that payhub uses as an account system: interoperation, savings and clients.")
+func simFineractCommand(a *app) *cobra.Command {
+	return simSystemCommand(a, fineractSystem(),
+		"Serves the part of Apache Fineract that payhub uses as an account system: interoperation, savings and clients.")
 }
 
 // The tenant and the user that a new Fineract has.

@@ -25,7 +25,7 @@ type simMojaloop struct {
 	unsigned, iso     bool
 }
 
-func (a *app) simMojaloopCommand() *cobra.Command {
+func simMojaloopCommand(a *app) *cobra.Command {
 	s := simMojaloop{command: "sim mojaloop"}
 	var addressesFile string
 	c := &cobra.Command{

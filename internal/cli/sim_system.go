@@ -11,7 +11,7 @@ import (
 )
 
 // simSystemCommand is the command that serves a system alone.
-func (a *app) simSystemCommand(s simulator.System, long string) *cobra.Command {
+func simSystemCommand(a *app, s simulator.System, long string) *cobra.Command {
 	name := "sim " + s.Name
 	server := simServer{command: name, name: s.Name}
 	var accountsText, faultsText string

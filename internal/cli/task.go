@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) taskCommand() *cobra.Command {
+func taskCommand(a *app) *cobra.Command {
 	return group("task", "list, assign and complete user tasks", "  payhub task list --group reviewers\n  payhub task complete 2251799813685260 --vars '{\"approved\": true}'",
-		a.taskListCommand(), a.taskShowCommand(), a.taskAssignCommand(), a.taskUnassignCommand(), a.taskCompleteCommand())
+		taskListCommand(a), taskShowCommand(a), taskAssignCommand(a), taskUnassignCommand(a), taskCompleteCommand(a))
 }
 
 // shownTask is a user task of the REST API, as the task commands print it.
@@ -54,7 +54,7 @@ func searchV2[T any](ctx context.Context, a *app, what, path string, filter map[
 	return found.Items, next, err
 }
 
-func (a *app) taskListCommand() *cobra.Command {
+func taskListCommand(a *app) *cobra.Command {
 	filters := []struct{ flag, field, usage string }{
 		{"assignee", "assignee", "assigned user"},
 		{"group", "candidateGroup", "candidate group"},
@@ -101,7 +101,7 @@ func (a *app) taskListCommand() *cobra.Command {
 	return a.watchable(c)
 }
 
-func (a *app) taskShowCommand() *cobra.Command {
+func taskShowCommand(a *app) *cobra.Command {
 	const what = "task show"
 	return &cobra.Command{
 		Use: "show KEY", Short: "show a user task and its variables", Example: "  payhub task show 2251799813685260", Args: arguments(1, 1, "one key"),
@@ -143,7 +143,7 @@ func (a *app) taskShowCommand() *cobra.Command {
 }
 
 // taskAction makes a command that sends one request about a task; its first argument is the key.
-func (a *app) taskAction(c *cobra.Command, method, path string, body func(args []string) (any, error)) *cobra.Command {
+func taskAction(a *app, c *cobra.Command, method, path string, body func(args []string) (any, error)) *cobra.Command {
 	what := "task " + c.Name()
 	c.RunE = func(c *cobra.Command, args []string) error {
 		key, err := parseKey(what, args[0])
@@ -162,31 +162,31 @@ func (a *app) taskAction(c *cobra.Command, method, path string, body func(args [
 	return c
 }
 
-func (a *app) taskAssignCommand() *cobra.Command {
+func taskAssignCommand(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "assign KEY USER", Short: "assign a user task", Example: "  payhub task assign 2251799813685260 amina --claim", Args: arguments(2, 2, "a key and a user"),
 	}
 	claim := c.Flags().Bool("claim", false, "fail if another user has the task")
-	return a.taskAction(c, http.MethodPost, "/assignment", func(args []string) (any, error) {
+	return taskAction(a, c, http.MethodPost, "/assignment", func(args []string) (any, error) {
 		return map[string]any{"assignee": args[1], "allowOverride": !*claim}, nil
 	})
 }
 
-func (a *app) taskUnassignCommand() *cobra.Command {
+func taskUnassignCommand(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "unassign KEY", Short: "remove the assignee of a user task", Example: "  payhub task unassign 2251799813685260", Args: arguments(1, 1, "one key"),
 	}
-	return a.taskAction(c, http.MethodDelete, "/assignee", func([]string) (any, error) { return nil, nil })
+	return taskAction(a, c, http.MethodDelete, "/assignee", func([]string) (any, error) { return nil, nil })
 }
 
-func (a *app) taskCompleteCommand() *cobra.Command {
+func taskCompleteCommand(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use: "complete KEY", Short: "complete a user task", Args: arguments(1, 1, "one key"),
 		Example: `  payhub task complete 2251799813685260 --vars '{"approved": true}'`,
 	}
 	vars := c.Flags().String("vars", "{}", "variables, a JSON object")
 	action := c.Flags().String("action", "", "a name for the outcome, which listeners and the audit stream get (default complete)")
-	return a.taskAction(c, http.MethodPost, "/completion", func([]string) (any, error) {
+	return taskAction(a, c, http.MethodPost, "/completion", func([]string) (any, error) {
 		return map[string]any{"variables": json.RawMessage(cmp.Or(*vars, "{}")), "action": *action}, checkVariables("task complete", *vars)
 	})
 }

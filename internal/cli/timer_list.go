@@ -7,11 +7,11 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) timerCommand() *cobra.Command {
-	return group("timer", "list pending timers", "  payhub timer list", a.timerListCommand())
+func timerCommand(a *app) *cobra.Command {
+	return group("timer", "list pending timers", "  payhub timer list", timerListCommand(a))
 }
 
-func (a *app) timerListCommand() *cobra.Command {
+func timerListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[ops.Timer]{
 		what: "timer list", short: "list pending timers, earliest first", example: "  payhub timer list --instance 2251799813685251 -o json",
 		path:    "/api/v1/timers",

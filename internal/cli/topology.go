@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) topologyCommand() *cobra.Command {
+func topologyCommand(a *app) *cobra.Command {
 	return a.watchable(&cobra.Command{
 		Use: "topology", Short: "print nodes, partitions and leaders", Args: noArguments,
 		Example: "  payhub topology -o json   # the response of GET /v2/topology",

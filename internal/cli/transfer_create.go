@@ -19,7 +19,7 @@ type transferOrder struct {
 	wait                                                                         time.Duration
 }
 
-func (a *app) transferCreateCommand() *cobra.Command {
+func transferCreateCommand(a *app) *cobra.Command {
 	var o transferOrder
 	c := &cobra.Command{
 		Use: "create", Short: "make a payment", Args: noArguments,
@@ -35,7 +35,7 @@ func (a *app) transferCreateCommand() *cobra.Command {
 			if o.id == "" {
 				o.id = uuid.Must(uuid.NewV7()).String()
 			}
-			return a.createTransfer(c.Context(), o)
+			return createTransfer(c.Context(), a, o)
 		},
 	}
 	f := c.Flags()
@@ -53,7 +53,7 @@ func (a *app) transferCreateCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) createTransfer(ctx context.Context, o transferOrder) error {
+func createTransfer(ctx context.Context, a *app, o transferOrder) error {
 	o.payeeTenant = cmp.Or(o.payeeTenant, o.payeeFSP)
 	watch := transferWatch{app: a, order: o}
 	if o.watch {

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) transferDecideCommand() *cobra.Command {
+func transferDecideCommand(a *app) *cobra.Command {
 	var o act
 	var operation, reference string
 	c := &cobra.Command{

@@ -5,7 +5,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) transferListCommand() *cobra.Command {
+func transferListCommand(a *app) *cobra.Command {
 	return listCommand(a, listOf[ops.Transfer]{
 		what: "transfer list", short: "list payments, newest first", example: "  payhub transfer list --state IN_DOUBT --tenant greenbank -o json",
 		path: "/api/v1/transfers",

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) transferRefundCommand() *cobra.Command {
+func transferRefundCommand(a *app) *cobra.Command {
 	var o act
 	var amount, currency, tenant string
 	c := &cobra.Command{

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) transferRetryCommand() *cobra.Command {
+func transferRetryCommand(a *app) *cobra.Command {
 	var o act
 	c := &cobra.Command{
 		Use: "retry TRANSACTION-ID", Short: "retry a payment's stuck step", Args: arguments(1, 1, "one transaction id"),

@@ -47,18 +47,18 @@ func (t channelTransfer) why() string {
 	return t.ErrorInformation.Code + ": " + t.ErrorInformation.Description
 }
 
-func (a *app) transferShowCommand() *cobra.Command {
+func transferShowCommand(a *app) *cobra.Command {
 	var tenant string
 	c := &cobra.Command{
 		Use: "show TRANSACTION-ID", Short: "print a payment's state, and its legs and steps when the operations store has them",
 		Args:    arguments(1, 1, "one transaction id"),
 		Example: "  payhub transfer show 6f2d0c1e-… -o json",
 		RunE: func(c *cobra.Command, args []string) error {
-			shown := shownTransfer{Details: a.transferDetails(c.Context(), args[0])}
+			shown := shownTransfer{Details: transferDetails(c.Context(), a, args[0])}
 			if d := shown.Details; d != nil && (d.Tenant == "" || d.Request) { // the payment API knows only what was sent to it as a transfer
 				shown.TransactionID, shown.TransferState = d.TransactionID, d.State
 				if d.Request && d.Details.TransferID != "" { // an accepted request has the state of its payment, as in the payment API
-					shown.TransferState = cmp.Or(a.transferDetails(c.Context(), d.Details.TransferID), d).State
+					shown.TransferState = cmp.Or(transferDetails(c.Context(), a, d.Details.TransferID), d).State
 				}
 				return a.print(shown, shown.text)
 			}
@@ -66,13 +66,13 @@ func (a *app) transferShowCommand() *cobra.Command {
 				tenant = shown.Details.Tenant
 			}
 			var err error
-			shown.channelTransfer, err = a.transferState(c.Context(), "transfer show", tenant, args[0])
+			shown.channelTransfer, err = transferState(c.Context(), a, "transfer show", tenant, args[0])
 			if err != nil && shown.Details == nil && !c.Flags().Changed("tenant") && asFailure(err).code == exitFailed {
-				if shown.Details = a.awaitDetails(c.Context(), args[0]); shown.Details == nil {
+				if shown.Details = awaitDetails(c.Context(), a, args[0]); shown.Details == nil {
 					return failed("transfer show", "the payment is not in the operations store, and as "+tenant+": "+asFailure(err).why,
 						"pass the transaction id that payhub returned, not your own --id; or name the payer's tenant with --tenant")
 				}
-				shown.channelTransfer, err = a.transferState(c.Context(), "transfer show", shown.Details.Tenant, args[0])
+				shown.channelTransfer, err = transferState(c.Context(), a, "transfer show", shown.Details.Tenant, args[0])
 			}
 			if err != nil && shown.Details != nil && asFailure(err).httpStatus == http.StatusForbidden { // a user has no role at the payment API
 				shown.TransactionID, shown.TransferState, err = shown.Details.TransactionID, shown.Details.State, nil
@@ -88,7 +88,7 @@ func (a *app) transferShowCommand() *cobra.Command {
 }
 
 // transferState asks the payment API, which reads the engine.
-func (a *app) transferState(ctx context.Context, what, tenant, id string) (t channelTransfer, err error) {
+func transferState(ctx context.Context, a *app, what, tenant, id string) (t channelTransfer, err error) {
 	err = a.callHTTP(ctx, what, httpCall{
 		method: http.MethodGet, path: "/channel/transfer/" + url.PathEscape(id), header: map[string]string{"Platform-TenantId": tenant},
 	}, &t)
@@ -97,7 +97,7 @@ func (a *app) transferState(ctx context.Context, what, tenant, id string) (t cha
 
 // transferDetails asks the operations store; nil when it does not know the payment, yet or at
 // all.
-func (a *app) transferDetails(ctx context.Context, id string) *ops.Transfer {
+func transferDetails(ctx context.Context, a *app, id string) *ops.Transfer {
 	var details ops.Transfer
 	if a.callHTTP(ctx, "transfer", httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(id)}, &details) != nil {
 		return nil
@@ -106,10 +106,10 @@ func (a *app) transferDetails(ctx context.Context, id string) *ops.Transfer {
 }
 
 // awaitDetails gives the operations store, which lags behind the log, a second to learn of a new payment.
-func (a *app) awaitDetails(ctx context.Context, id string) (details *ops.Transfer) {
+func awaitDetails(ctx context.Context, a *app, id string) (details *ops.Transfer) {
 	for try := 0; try < 10 && details == nil && ctx.Err() == nil; try++ {
 		time.Sleep(100 * time.Millisecond)
-		details = a.transferDetails(ctx, id)
+		details = transferDetails(ctx, a, id)
 	}
 	return details
 }

@@ -38,7 +38,7 @@ func (t transferWatch) follow(ctx context.Context, id string) error {
 	started, state := time.Now(), channelTransfer{}
 	for last := ""; !state.final(); {
 		var err error
-		if state, err = t.app.transferState(ctx, what, t.order.tenant, id); err != nil {
+		if state, err = transferState(ctx, t.app, what, t.order.tenant, id); err != nil {
 			return err
 		}
 		if state.TransferState != last {
@@ -82,7 +82,7 @@ func (t transferWatch) follow(ctx context.Context, id string) error {
 // details waits a little for the operations store, which is behind the log.
 func (t transferWatch) details(ctx context.Context, id string) *ops.Transfer {
 	for deadline := time.Now().Add(3 * time.Second); ; {
-		details := t.app.transferDetails(ctx, id)
+		details := transferDetails(ctx, t.app, id)
 		if details != nil && details.EndedAt > 0 || time.Now().After(deadline) || ctx.Err() != nil {
 			return details
 		}

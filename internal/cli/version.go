@@ -34,7 +34,7 @@ func builtVersion(info *debug.BuildInfo, ok bool) string {
 	return "devel"
 }
 
-func (a *app) versionCommand() *cobra.Command {
+func versionCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "version", Short: "print the version", Args: noArguments,
 		Example: "  payhub version -o json",
