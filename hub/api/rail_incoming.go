@@ -12,7 +12,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/archive"
 	"github.com/payhub/payhub/internal/journal"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/rails"
@@ -134,11 +133,11 @@ func (a *API) receive(ctx context.Context, on *rails.Configured, report incoming
 	if p != nil {
 		return refuse(p)
 	}
+	key := sdk.OnceKey{Tenant: receiver.ID, API: apiCollection, Key: id}
 	amount, _ := money.Parse(report.Amount.Value, report.Amount.Currency) // it was validated
 	if report.Account != nil {
 		in := rail.Incoming{ProviderReference: report.ProviderReference, Payer: report.Payer, Account: *report.Account, Amount: amount}
-		own := sdk.OnceKey{Tenant: receiver.ID, API: apiCollection, Key: id}
-		collection, err := rails.Collections{Engine: on.Engine, WithLegs: journal.WithLegs}.Claim(ctx, on.Place, in, own)
+		collection, err := rails.Collections{Engine: on.Engine, WithLegs: journal.WithLegs}.Claim(ctx, on.Place, in, key)
 		if err != nil {
 			return refuse(engineProblem(ctx, err, flow))
 		}
@@ -152,37 +151,29 @@ func (a *API) receive(ctx context.Context, on *rails.Configured, report incoming
 		}
 	}
 	terms := report.terms(on, id, amount)
-	// The key shares the namespace of collections, which status reads search. No caller's id can derive it. Only the amount tells two
-	// reports apart: a confirmation and a statement may spell the same parties differently.
-	answer, old := a.repeatOfExpired(ctx, terms)
-	if !old {
-		answer = a.begin(ctx, intake{caller: receiver}, work{
-			api: apiCollection, flow: flow, id: terms.TransactionID, hash: hashOf([]byte(amount.String())),
-			variables: map[string]string{"note": report.Note}, terms: &terms, answer: Created{terms.TransactionID},
-		})
+	if first := expiredIncoming(ctx, a.archive, terms); first != nil {
+		return a.repeatOf(first.Terms, terms)
 	}
+	// The key shares the namespace of collections, which status reads search. No caller's id can derive it. The hash has only the
+	// amount, because a confirmation and a statement may spell the same parties differently.
+	answer := a.begin(ctx, intake{caller: receiver}, work{
+		api: apiCollection, flow: flow, id: id, hash: hashOf([]byte(amount.String())),
+		variables: map[string]string{"note": report.Note}, terms: &terms, answer: Created{id},
+	})
 	if answer.problem != nil && answer.problem.Code == codeExists {
-		answer = refuse(problem(http.StatusConflict, codeExists, "providerReference was reported before with another amount").at("amount"))
-		answer.transactionID = terms.TransactionID
+		return anotherAmount(id)
+	}
+	if answer.header.Get(headerReplayed) == "" {
+		return answer
+	}
+	view, err := a.engine.Lookup(ctx, key)
+	if err != nil {
+		return refuse(engineProblem(ctx, err, flow))
+	}
+	if first := journal.WithLegs(view); first != nil {
+		return a.repeatOf(first.Terms, terms)
 	}
 	return answer
-}
-
-// repeatOfExpired responds to a report whose payment has left the engine. Unlike a caller's key, a rail's reference never names new
-// money. If the store is down, the account system replays the credit by its reference.
-func (a *API) repeatOfExpired(ctx context.Context, terms payment.Terms) (answer reply, found bool) {
-	ctx, cancel := context.WithTimeout(ctx, archive.OptionalTimeout)
-	defer cancel()
-	old, err := a.archive.Payment(ctx, terms.TransactionID, func(p *payment.Payment) bool { return p.Terms.Received == terms.Received })
-	if err != nil || !a.archive.Expired(old) {
-		return reply{}, false
-	}
-	if old.Payment.Terms.Amount != terms.Amount {
-		return refuse(problem(http.StatusConflict, codeExists, "")), true
-	}
-	answer = ok(Created{terms.TransactionID})
-	answer.transactionID, answer.header = terms.TransactionID, http.Header{headerReplayed: {"true"}}
-	return answer, true
 }
 
 // incomingID derives the id of an incoming payment. The rail's own id has no part in it, because an operator may change that.

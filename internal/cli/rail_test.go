@@ -91,6 +91,20 @@ func TestScaffoldedRailsPassTheKit(t *testing.T) {
 	}
 }
 
+func TestAScaffoldedRailHasItsOwnIssuer(t *testing.T) {
+	issuer := regexp.MustCompile(`issuer"?[:,] "apex"`)
+	for language, scaffold := range railLanguages {
+		dir := t.TempDir()
+		if r := payhub(nil, "rail", "new", "apex", "--language", language, "--dir", dir); r.code != 0 {
+			t.Fatal(r.err)
+		}
+		source, err := os.ReadFile(dir + "/" + scaffold.edit)
+		if err != nil || !issuer.Match(source) {
+			t.Errorf("%s does not name apex as its issuer (%v)", scaffold.edit, err)
+		}
+	}
+}
+
 const airtelExample = "../../examples/airtel-money"
 
 func TestTheAirtelExampleHasTheScaffoldsServer(t *testing.T) {

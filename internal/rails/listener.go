@@ -112,7 +112,7 @@ const (
 )
 
 // ErrConflict means that a payment can never be stored, so repeating it is pointless.
-var ErrConflict = errors.New("the payment is invalid, or its reference was reported with another amount")
+var ErrConflict = errors.New("the payment is invalid, or its reference was reported before with other details")
 
 // Recover stores the incoming payments that the provider lists and whose notification was lost. It is not safe for concurrent use.
 func (c *Configured) Recover(ctx context.Context, intake Intake) {

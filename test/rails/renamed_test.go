@@ -12,12 +12,40 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// rename restarts the hub with the adapter under another id.
-func (h *hub) rename(id string) {
+// rename restarts the hub with the adapter under other ids.
+func (h *hub) rename(ids ...string) {
 	h.End(syscall.SIGTERM)
-	tenants := fmt.Sprintf("[{id: greenbank, rails: [{id: %s, kind: http, url: %q, incomingKeys: [%q]}]}, bluebank]",
-		id, hubtest.NewServer(h.t, h.adapter).URL, incomingKey)
+	url := hubtest.NewServer(h.t, h.adapter).URL
+	var rails []string
+	for _, id := range ids {
+		rails = append(rails, fmt.Sprintf("{id: %s, kind: http, url: %q, incomingKeys: [%q]}", id, url, incomingKey+id))
+	}
+	tenants := fmt.Sprintf("[{id: greenbank, rails: [%s]}, bluebank]", strings.Join(rails, ", "))
 	h.Process = dev.StartCommand(h.t, h.Data, "dev", "--data", h.Data, "--hub.tenants", tenants)
+}
+
+// reportOn reports an incoming payment on a rail that rename has configured.
+func (h *hub) reportOn(rail, body string) dev.Answer {
+	return h.Ask(http.MethodPost, "/rails/incoming/greenbank/"+rail, body, asJSON, "Authorization: Bearer "+incomingKey+rail)
+}
+
+func TestACopiedAdapterDoesNotLoseAPaymentSilently(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{})
+		h.rename("acme", "copy")
+		body := incomingBody("R-1", `"account":"green-1"`, "25")
+		first := h.accepted(h.reportOn("acme", body))
+		if h.accepted(h.reportOn("copy", body)) != first {
+			t.Error("the same report over a second rail is a new payment")
+		}
+		for _, other := range []string{strings.Replace(body, "green-1", "green-shop", 1), strings.Replace(body, "2547", "2541", 1)} {
+			a := h.reportOn("copy", other)
+			if a.Status != http.StatusConflict || !strings.Contains(a.Body, "the rail acme has the same issuer") {
+				t.Errorf("%s gets %d %s", other, a.Status, a.Body)
+			}
+		}
+		h.expectBooks("green-1 1025.00")
+	})
 }
 
 func TestARenamedAdapterCreditsNoReceiptAgain(t *testing.T) {
@@ -29,8 +57,7 @@ func TestARenamedAdapterCreditsNoReceiptAgain(t *testing.T) {
 
 		h.rename("apex")
 		report := func(receipt, amount string) string {
-			body := incomingBody(receipt, account, amount)
-			return h.accepted(h.Ask(http.MethodPost, "/rails/incoming/greenbank/apex", body, asJSON, "Authorization: Bearer "+incomingKey))
+			return h.accepted(h.reportOn("apex", incomingBody(receipt, account, amount)))
 		}
 		if report("R-1", "25") != first {
 			t.Fatal("the old receipt is a new payment")

@@ -146,7 +146,7 @@ paths:
                   transactionId: {type: string}
         "400": {description: The request is invalid.}
         "401": {description: "The key is not one of the rail's incomingKeys, or there is no such rail."}
-        "409": {description: The providerReference was reported before with another amount.}
+        "409": {description: "The providerReference was reported before with another amount, or by another rail with other parties."}
         default: {description: Repeat the request.}
 components:
   securitySchemes:
