@@ -249,18 +249,22 @@ func (g *Gossip) Known(name string) (version uint64, body []byte) {
 	return f.version, f.body
 }
 
-// spread sends a fact to the others: a small one by gossip; a large one that this node tells itself
-// goes to each of them over TCP, and to those that this misses with the next exchange.
+// spread sends a fact to the others. A small fact travels by gossip. The node that tells a fact also sends it to each peer at once, so that
+// a new leader is known before the next round of gossip. A peer that misses a large fact gets it with the next exchange.
 func (g *Gossip) spread(name string, own bool) {
 	f, _ := g.facts.get(name)
 	message := appendFact(appendString([]byte{factMessage}, g.cluster()), name, f)
+	send := (*memberlist.Memberlist).SendReliable
 	if len(message) <= maxBroadcast {
 		g.queue.QueueBroadcast(&factBroadcast{name: name, message: message})
+		send = (*memberlist.Memberlist).SendBestEffort
+	}
+	if !own {
 		return
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if !own || g.leaving {
+	if g.leaving {
 		return
 	}
 	for _, p := range g.peers {
@@ -274,7 +278,7 @@ func (g *Gossip) spread(name string, own bool) {
 			if now, _ := g.facts.get(name); now.version != f.version {
 				return // a newer one is on its way
 			}
-			if err := g.list.SendReliable(p.node(), message); err != nil {
+			if err := send(g.list, p.node(), message); err != nil {
 				g.log.Debug("gossip: a fact goes with the next exchange", "fact", name, "to", p.String(), "error", err)
 			}
 		})
