@@ -100,9 +100,20 @@ func (i *injector) begin(w *world, f *Faults) {
 	w.at(1_000_000, i.strike)
 }
 
+// clientFaults are the only faults of every tenth seed. They end no leadership, and the checker can blame a lost job only on a leader
+// that has outlasted the job's lease.
+var clientFaults = []string{
+	"connections of clients reset", "connections between gateway and node reset", "connection reset under a job",
+	"kill a gateway", "kill a worker",
+}
+
 // mix makes worlds differ in what goes wrong: some have everything, others have few kinds, each of them often, because
 // many defects need the same fault again and again, and others hide behind faults that end everything.
 func (i *injector) mix() {
+	if i.w.options.Seed%10 == 0 {
+		i.kinds = slices.DeleteFunc(slices.Clone(kinds), func(k fault) bool { return !slices.Contains(clientFaults, k.kind) })
+		return
+	}
 	if i.w.pick(3) == 0 {
 		return
 	}
