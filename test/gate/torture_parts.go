@@ -50,7 +50,8 @@ func (s tortureSteps) addPackage(p, source string) {
 		s.add("properties", p, verboseTest+"-short "+p+" -rapid.checks=500") // rapid runs a fifth under -short
 	}
 	if slowUnderRace.MatchString(p) || longScenarios.MatchString(p) {
-		s.add("race", p, "env -u TORTURE "+verboseTest+"-short "+strings.Join(race, " ")+" "+p)
+		// The largest packages outlast the share, so each run begins with other tests.
+		s.add("race", p, "env -u TORTURE "+verboseTest+"-short -shuffle=$SEED "+strings.Join(race, " ")+" "+p)
 	}
 	for _, name := range binaryScenarios[p] {
 		s.add("binary", name, "HUBTEST=binary "+verboseTest+"-run='^"+name+"$' "+p)
@@ -58,6 +59,15 @@ func (s tortureSteps) addPackage(p, source string) {
 	for _, target := range fuzzFunction.FindAllStringSubmatch(source, -1) {
 		// Building takes the other half of the slice.
 		s.add("fuzz", p+" "+target[1], fmt.Sprintf("go test -vet=off -run='^$' -fuzz='^%s$' -fuzztime=$((SLICE / 2 + 1))s %s", target[1], p))
+	}
+}
+
+// addRecordings adds a step for each file of recorded scenarios. Each starts a Zeebe of its own, so only a few fit into a run.
+func (s tortureSteps) addRecordings(test, folder string) {
+	files, _ := filepath.Glob(folder + "/*.scn") // the pattern is well-formed
+	for _, file := range files {
+		name := strings.TrimSuffix(filepath.Base(file), ".scn")
+		s.add("oracle", name, fmt.Sprintf("%s-run='^%s$' ./test/oracle -files '^%s$'", verboseTest, test, regexp.QuoteMeta(name)))
 	}
 }
 
@@ -85,8 +95,9 @@ func tortureParts(seed int64) ([]part, error) {
 	// go test reports a failed subtest only when its parent ends, so without -failfast a stopped step would hide it.
 	s.add("planted-legs", "internal/executor", verboseTest+"-failfast -run=TestPlantedBugsAreCaught ./internal/executor")
 	s.add("legs", "5,000 random flows", verboseTest+"-failfast -run=TestRandomFlowsKeepTheBooks ./internal/executor")
+	s.addRecordings("TestFlows", "engine/testdata/flows")
+	s.addRecordings("TestElements", "engine/testdata/scenarios")
 	s.add("console", "first page", "test/console/torture")
-	s.add("oracle", "recorded scenarios", "test/oracle/torture")
 	s.add("kafka", "outage of a minute", "KAFKA_OUTAGE=${KAFKA_OUTAGE:-1m} test/kafka/torture")
 	s.add("crash", "12 kills, 200 power losses", "CRASH_KILLS=12 POWERLOSS_ROUNDS=200 test/crash/torture")
 	s.add("mojaloop", "50 payments each way", "MOJALOOP_PAYMENTS=50 MOJALOOP_SEED=$SEED test/mojaloop/torture")
