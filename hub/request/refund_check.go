@@ -40,7 +40,7 @@ func (s starter) checkRefund(ctx context.Context, job sdk.Job[refundInput]) sdk.
 	switch {
 	case errors.Is(err, sdk.ErrNotFound):
 		return rejectCheck(contract.CodeOriginalNotFound,
-			"%q was paid by no such payment of this hub, nor by a transfer of its scheme", asked.Tenant)
+			"%q did not receive this payment; only the tenant that was paid can refund it", asked.Tenant)
 	case err != nil:
 		return sdk.NotSent[refundAnswer](err)
 	case original.status.State != contract.Committed && original.running && job.Retries > 1:

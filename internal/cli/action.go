@@ -91,7 +91,7 @@ func (a *app) perform(ctx context.Context, what, path string, o act, body map[st
 		return err
 	}
 	if done.State == contract.ActionStateFailed || done.State == contract.ActionStatePartly || done.State == contract.ActionStateCancelled {
-		return failed(what, "not everything was done", "see payhub action show "+done.Action.ID)
+		return failed(what, "the action is "+string(done.State), "see payhub action show "+done.Action.ID)
 	}
 	return nil
 }

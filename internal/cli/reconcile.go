@@ -253,7 +253,7 @@ func printStatement(w io.Writer, r *ops.ReconciliationResult) {
 		fmt.Fprintf(w, "  balance: from %s to %s %s\n", b.Opening, b.Closing, b.Currency)
 	}
 	if !s.Directed && s.Rows > 0 {
-		fmt.Fprintln(w, "  it does not tell money in from money out, so directions were not compared")
+		fmt.Fprintln(w, "  the statement does not mark its rows as money in or money out, so directions were not compared")
 	}
 	if r.Uncovered > 0 {
 		fmt.Fprintf(w, "  %d payments with other institutions are on no statement yet\n", r.Uncovered)

@@ -84,7 +84,9 @@ func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 	case r.Amount.Minor > paid.Minor:
 		return r, refundRejection(contract.CodeLimitExceeded, "the refund exceeds the amount paid")
 	case r.Amount.Minor > paid.Minor-before.Amount.Minor:
-		return r, refundRejection(contract.CodeLimitExceeded, "with the payment's other refunds, the total would exceed the amount paid")
+		left := money.Amount{Minor: max(0, paid.Minor-before.Amount.Minor), Currency: paid.Currency}
+		return r, refundRejection(contract.CodeLimitExceeded,
+			"with the payment's other refunds, the total would exceed the amount paid; %s is left to refund", left)
 	case r.Fees && before.Fees:
 		return r, refundRejection(contract.CodeLimitExceeded, "another refund has returned the payment's fees")
 	}
