@@ -118,6 +118,10 @@ func (t torturer) run(ctx context.Context, parts []part, end time.Time) error {
 
 var testResult = regexp.MustCompile(`(?m)^--- (PASS|FAIL|SKIP): (\S+)`)
 
+// fuzzTimeIsUp matches a fuzz run that found nothing. A race in Go's fuzzer sometimes reports the end of -fuzztime as an error. A real
+// finding has more lines, which name the failing input.
+var fuzzTimeIsUp = regexp.MustCompile(`(?m)^--- FAIL: Fuzz\w+ \(\S+\)\n +context deadline exceeded\nFAIL$`)
+
 func (t torturer) runPart(ctx context.Context, p part, end time.Time) (o outcome) {
 	ctx, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
@@ -163,7 +167,7 @@ func (o *outcome) add(name, output string, err error, outOfTime bool) string {
 	}
 	switch {
 	case strings.Contains(output, "[no tests to run]"): // go test succeeds although -run names a test that no longer exists
-	case err == nil:
+	case err == nil, fuzzTimeIsUp.MatchString(output):
 		o.passed = append(o.passed, name)
 		return "ok"
 	case outOfTime && !testFailed:

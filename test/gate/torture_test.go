@@ -45,3 +45,16 @@ func TestAStepThatFindsNoTestFails(t *testing.T) {
 		t.Errorf("the verdict is %s", verdict)
 	}
 }
+
+func TestTheEndOfTheFuzzTimeIsNoFinding(t *testing.T) {
+	const deadline = "--- FAIL: FuzzParse (6.17s)\n    context deadline exceeded\n"
+	for output, want := range map[string]string{
+		deadline + "FAIL\n": "ok",
+		deadline + "    Failing input written to testdata/fuzz/FuzzParse/1\nFAIL\n": "FAIL",
+	} {
+		var o outcome
+		if verdict := o.add("fuzz", output, errors.New("exit status 1"), false); verdict != want {
+			t.Errorf("%q has the verdict %s", output, verdict)
+		}
+	}
+}
