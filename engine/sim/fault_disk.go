@@ -100,6 +100,21 @@ func (c *checks) votes(n *node) bool {
 		if config := c.logs[p].config; config == nil || !config.voter(n.id()) {
 			return false
 		}
+		// Like hashicorp/raft, a replica denies its vote to a member that it does not know. Until all replicas have stored the
+		// replacement, a second lost disk can therefore leave no quorum.
+		for _, host := range c.w.hosts(int32(p + 1)) {
+			if !c.w.nodes[host].disk.images[p].stores(c.logs[p].config) {
+				return false
+			}
+		}
 	}
 	return true
+}
+
+// stores tells whether a committed configuration is on the disk, in the state or in the log.
+func (m *image) stores(config *configuration) bool {
+	if m.store.base.note.index >= config.index {
+		return true
+	}
+	return slices.ContainsFunc(m.entries, func(e *entry) bool { return e.config == config })
 }
