@@ -111,7 +111,7 @@ func (c *checks) votes(n *node) bool {
 	return true
 }
 
-// stores tells whether a committed configuration is on the disk, in the state or in the log.
+// stores reports whether a committed configuration is on the disk, in the state or in the log.
 func (m *image) stores(config *configuration) bool {
 	if m.store.base.note.index >= config.index {
 		return true

@@ -77,7 +77,7 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 	s := a.subjects()
 	switch action.Kind {
 	case contract.ActionRetry, contract.ActionResolve:
-		return s.instanceActions.mend(ctx, action, t)
+		return s.instanceActions.repairIncident(ctx, action, t)
 	case contract.ActionCancel:
 		return s.instanceActions.cancel(ctx, t)
 	case contract.ActionSetVariables:

@@ -88,8 +88,10 @@ func (a *instanceActions) incident(ctx context.Context, key int64) (ops.Incident
 	return found.Items[0], nil
 }
 
-// mend resolves an incident: variables first, then attempts, and at the end the incident. Each step may be repeated.
-func (a *instanceActions) mend(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+// repairIncident resolves an incident: variables first, then attempts, and at the end the incident. Each step may be repeated.
+func (a *instanceActions) repairIncident(
+	ctx context.Context, action contract.OperatorAction, t contract.ActionTarget,
+) (contract.ActionItem, error) {
 	if action.Kind == contract.ActionResolve {
 		if item, err := a.setVariables(ctx, action, t); err != nil || !item.Done {
 			return item, err
