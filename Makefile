@@ -11,7 +11,7 @@ DIST ?= dist
 # Property tests draw from this seed, so that a run can be repeated; make torture draws a new one.
 SEED ?= 1
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null)
-LDFLAGS := -X github.com/payhub/payhub/internal/cli.linkedVersion=$(VERSION)
+LDFLAGS := -X github.com/payhub/payhub/hub/internal/cli.linkedVersion=$(VERSION)
 export CGO_ENABLED := 1
 # The system's RocksDB is linked, or the one below ROCKSDB_PREFIX. From version 8 on it needs the header in engine/storage/compat.
 ifdef ROCKSDB_PREFIX
@@ -89,7 +89,7 @@ mod:
 	fi
 
 tidy: ## the house rules: imports, purity, sizes, docs
-	$(GO) test -count=1 ./internal/tidy
+	$(GO) test -count=1 ./test/tidy
 
 generated: ## generated code is current
 	@out=$$(mktemp -d) && trap 'rm -rf "$$out"' EXIT && OUT=$$out engine/gatewaypb/generate.sh && \
@@ -97,7 +97,7 @@ generated: ## generated code is current
 
 compat: ## the Go API, commands, flags, settings and routes of the last release still exist
 	.ci/api-check
-	$(GO) test -count=1 -run '^TestReleased' ./internal/cli
+	$(GO) test -count=1 -run '^TestReleased' ./hub/internal/cli
 
 shellcheck:
 	git grep -Il '^#!/bin/sh' -- ':!*.go' ':!*.md' ':!Makefile' | xargs shellcheck --severity=warning

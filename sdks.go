@@ -5,11 +5,12 @@ package payhub
 import (
 	"embed"
 
-	"github.com/payhub/payhub/internal/sdksource"
+	"github.com/payhub/payhub/internal/platform/sdksource"
 )
 
-//go:embed LICENSE go.mod go.sum engine/enginepb/*.go engine/feel/*.go engine/feel/zoneinfo.zip engine/gatewaypb/*.go internal/mask/*.go
-//go:embed connectors/sdk/*.go connectors/sdk/*/*.go connectors/sdk/internal/*/*.go connectors/sdktest/*.go internal/fastjson/*.go
+//go:embed LICENSE go.mod go.sum engine/enginepb/*.go engine/feel/*.go engine/feel/zoneinfo.zip engine/gatewaypb/*.go
+//go:embed connectors/sdk/*.go connectors/sdk/*/*.go connectors/sdk/internal/*/*.go connectors/sdktest/*.go
+//go:embed internal/platform/fastjson/*.go internal/platform/mask/*.go
 //go:embed connectors/sdk/java/pom.xml connectors/sdk/java/src
 //go:embed connectors/sdk/python/pyproject.toml connectors/sdk/python/src/*/*.py connectors/sdk/python/src/*/py.typed
 //go:embed connectors/sdk/typescript/package.json connectors/sdk/typescript/tsconfig.json connectors/sdk/typescript/src

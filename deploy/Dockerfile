@@ -9,7 +9,7 @@ RUN --mount=type=cache,target=/go/pkg/mod go mod download
 COPY . .
 ARG VERSION=unknown
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
-	go build -trimpath -ldflags "-s -w -X github.com/payhub/payhub/internal/cli.linkedVersion=${VERSION}" -o /payhub ./cmd/payhub
+	go build -trimpath -ldflags "-s -w -X github.com/payhub/payhub/hub/internal/cli.linkedVersion=${VERSION}" -o /payhub ./cmd/payhub
 
 FROM debian:bookworm-slim
 # The user is numeric so that Kubernetes can verify runAsNonRoot. Only the data folder is written to.

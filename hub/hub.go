@@ -18,10 +18,15 @@
 //
 // A part's constructor validates its settings and must not connect to anything: `payhub config show` calls it too, and a system
 // that is down must not keep the hub from starting. Main panics if a kind is empty or registered twice.
+//
+// # Reading the source
+//
+// The model of a payment is internal/payment, at the root of the module. hub/internal/payments starts and executes payments.
 package hub
 
 import (
 	"context"
+	"io"
 	"io/fs"
 	"net/http"
 	_ "time/tzdata" // tenants' time zones work on a machine or in an image without a zone database
@@ -32,8 +37,8 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/cli"
-	"github.com/payhub/payhub/internal/server"
+	"github.com/payhub/payhub/hub/internal/cli"
+	"github.com/payhub/payhub/hub/internal/server"
 )
 
 // Option adds a part to the binary.
@@ -41,12 +46,29 @@ type Option struct{ part server.Option }
 
 // Main runs the payhub command line with the options' parts and exits the process.
 func Main(options ...Option) {
+	register(options)
+	cli.Main()
+}
+
+// Run runs one payhub command line in this process, with empty input, and returns its exit code. It is meant for tests. The arguments
+// exclude the program's name, environ replaces the environment, and cancelling ctx acts as SIGTERM.
+//
+// The options' parts are registered for the whole process until Run returns. A call with options must therefore not start or end
+// while another call runs.
+func Run(ctx context.Context, args, environ []string, stdout, stderr io.Writer, options ...Option) int {
+	unregister := register(options)
+	defer unregister()
+	return cli.Run(ctx, args, environ, stdout, stderr)
+}
+
+func register(options []Option) (unregister func()) {
+	var parts []server.Option
 	for _, o := range options {
 		if o.part != nil {
-			server.Register(o.part)
+			parts = append(parts, o.part)
 		}
 	}
-	cli.Main()
+	return server.Register(parts...)
 }
 
 // Tenant is the institution that an account system is opened for.

@@ -8,7 +8,7 @@ import (
 
 func TestTheBinaryImportsNoTestSuite(t *testing.T) {
 	out, err := exec.Command("go", "list", "-deps", "../cmd/payhub").Output()
-	if err != nil || !strings.Contains(string(out), "payhub/internal/cli\n") {
+	if err != nil || !strings.Contains(string(out), "payhub/hub/internal/cli\n") {
 		t.Fatalf("go list: %v\n%s", err, out)
 	}
 	for _, path := range strings.Fields(string(out)) {

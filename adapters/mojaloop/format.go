@@ -10,9 +10,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
+	"github.com/payhub/payhub/adapters/mojaloop/internal/iso20022"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/iso20022"
 )
 
 // This file is the transport's boundary to ISO 20022. Handlers and jobs see FSPIOP in both formats.

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/oauth2"
 
-	"github.com/payhub/payhub/internal/oauth"
+	"github.com/payhub/payhub/internal/platform/oauth"
 )
 
 // OAuth is a client's registration for the client credentials grant (RFC 6749 §4.4).

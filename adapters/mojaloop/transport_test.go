@@ -20,10 +20,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/adapters/mojaloop/internal/iso20022"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/iso20022"
-	"github.com/payhub/payhub/internal/schemeid"
+	"github.com/payhub/payhub/internal/platform/schemeid"
 )
 
 func ecKey(t *testing.T) (crypto.Signer, []byte) {

@@ -3,7 +3,7 @@ package main
 
 import (
 	"github.com/payhub/payhub/hub"
-	_ "github.com/payhub/payhub/internal/timerslack" // here and not in hub, because it changes the whole process
+	_ "github.com/payhub/payhub/internal/platform/timerslack" // here and not in hub, because it changes the whole process
 )
 
 func main() { hub.Main() }

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
 
-	"github.com/payhub/payhub/internal/oauth"
+	"github.com/payhub/payhub/internal/platform/oauth"
 )
 
 // Authentication says how a request proves who sends it. Its fields are named as in Camunda's REST connector.

@@ -20,7 +20,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/connectors/sdk/trace"
-	"github.com/payhub/payhub/internal/oauth"
+	"github.com/payhub/payhub/internal/platform/oauth"
 )
 
 // Config says where M-PESA is and who asks.

@@ -4,7 +4,7 @@ import (
 	"log/slog"
 
 	"github.com/payhub/payhub/connectors/sdk/secret"
-	"github.com/payhub/payhub/internal/mask"
+	"github.com/payhub/payhub/internal/platform/mask"
 )
 
 // Masking wraps a log handler so that personal data does not reach it: of every run of seven or more digits (phone

@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/fastjson"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // CodeInvalidInput is the BPMN error code of a job whose variables do not fit the handler's input type: a mistake

@@ -62,7 +62,7 @@ func (r *release) link() error {
 		}
 		r.linked, flags = append(r.linked, f), flags+" -l"+name
 	}
-	ldflags := fmt.Sprintf("-s -w -buildid= -X github.com/payhub/payhub/internal/cli.linkedVersion=%s -extldflags '%s -lm'", r.version, flags)
+	ldflags := fmt.Sprintf("-s -w -buildid= -X github.com/payhub/payhub/hub/internal/cli.linkedVersion=%s -extldflags '%s -lm'", r.version, flags)
 	if _, err := run("go", "build", "-trimpath", "-ldflags", ldflags, "-o", r.binaryPath(), "./cmd/payhub"); err != nil {
 		return err
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/internal/xmltext"
+	"github.com/payhub/payhub/internal/platform/xmltext"
 )
 
 // encodings names the encoding of a document by the data format that it needs. Both are empty for UTF-8.

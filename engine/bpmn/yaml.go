@@ -8,7 +8,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/token"
 
-	"github.com/payhub/payhub/internal/yamllimit"
+	"github.com/payhub/payhub/internal/platform/yamllimit"
 )
 
 // maxYAMLBytes bounds a YAML workflow; the largest people write are a few

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/internal/xmltext"
+	"github.com/payhub/payhub/internal/platform/xmltext"
 )
 
 // Limits of a resource.

@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/cluster/gossip"
 	"github.com/payhub/payhub/engine/cluster/link"
 	"github.com/payhub/payhub/engine/cluster/placement"
-	"github.com/payhub/payhub/internal/certificate"
+	"github.com/payhub/payhub/internal/platform/certificate"
 )
 
 // Network is how a node and the others reach each other.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/payhub/payhub/engine/cluster/placement"
 	"github.com/payhub/payhub/engine/dataformat"
-	"github.com/payhub/payhub/internal/atomicfile"
+	"github.com/payhub/payhub/internal/platform/atomicfile"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"github.com/payhub/payhub/engine/raftlog"
-	"github.com/payhub/payhub/internal/atomicfile"
+	"github.com/payhub/payhub/internal/platform/atomicfile"
 )
 
 // damageNote is the file in the data folder that says what was found wrong with the log beside it. Whoever starts the

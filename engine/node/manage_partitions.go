@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/payhub/payhub/internal/atomicfile"
+	"github.com/payhub/payhub/internal/platform/atomicfile"
 )
 
 // The calls to single nodes about what they hold.

@@ -12,7 +12,7 @@ import (
 	"strconv"
 
 	"github.com/payhub/payhub/engine/dataformat"
-	"github.com/payhub/payhub/internal/atomicfile"
+	"github.com/payhub/payhub/internal/platform/atomicfile"
 )
 
 // A checkpoint is a folder:

@@ -17,7 +17,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/payhub/payhub/engine/dataformat"
-	"github.com/payhub/payhub/internal/atomicfile"
+	"github.com/payhub/payhub/internal/platform/atomicfile"
 )
 
 // NodeOptions are the settings of a node; zero values take the defaults named at each field.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/exporter/audit"
-	"github.com/payhub/payhub/internal/atomicfile"
+	"github.com/payhub/payhub/internal/platform/atomicfile"
 )
 
 // ManifestName is the name of the manifest in a partition's folder.

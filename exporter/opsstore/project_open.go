@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/xmltext"
+	"github.com/payhub/payhub/internal/platform/xmltext"
 )
 
 // job keeps open jobs, and notes attempts that failed. A job that came to be and ended in the same run leaves no trace.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/archive"
-	"github.com/payhub/payhub/internal/rails"
 )
 
 // Engine is what the API needs of the engine; [sdk.Client] is one. CreateOnce and Lookup answer sdk.ErrNotSupported
@@ -40,7 +40,7 @@ type API struct {
 	refusals *refusals
 	batchNow batch.Now
 	archive  *archive.Archive
-	rails    rails.Set
+	rails    places.Set
 
 	verifiers map[string]*signature.Verifier
 	files     chan struct{}            // as many as there are batches' files being taken

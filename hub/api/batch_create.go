@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/journal"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/rails"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 )
 
 type railCurrency struct {
@@ -31,7 +31,7 @@ func (b *batchRows) countOnRail(institution string, a contract.Amount) {
 const floatTimeout = 3 * time.Second
 
 // warnOfFloats adds a warning for each rail that cannot pay its rows.
-func (b *batchRows) warnOfFloats(ctx context.Context, all rails.Set, log *slog.Logger) {
+func (b *batchRows) warnOfFloats(ctx context.Context, all places.Set, log *slog.Logger) {
 	ctx, cancel := context.WithTimeout(ctx, floatTimeout)
 	defer cancel()
 	byRail := func(x, y railCurrency) int { return cmp.Compare(x.rail, y.rail) }

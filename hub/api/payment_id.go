@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/archive"
+	"github.com/payhub/payhub/hub/internal/payments/archive"
 )
 
 // apiReusedKey is the namespace in which the first id of a reused key leads to the key's current payment. A retry finds that payment

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/hooks"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
 )
 
 // Problem is the error body of every endpoint, in the form of Payment Hub EE's PhErrorDTO.

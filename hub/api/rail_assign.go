@@ -6,9 +6,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/journal"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/refund"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Assign moves the money of a tenant's payment from the suspense account to another account, once for each key, and returns the id and

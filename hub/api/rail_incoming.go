@@ -11,10 +11,10 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/journal"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/rails"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // IncomingPath begins the path on which a rail's adapter reports money that has arrived. The tenant's id and the rail's follow.
@@ -22,7 +22,7 @@ const IncomingPath = "/rails/incoming/"
 
 // RegisterIncoming adds the route for incoming payments to a mux. It needs one of a rail's keys. A client of the payment API has no
 // such key, because a report credits an account without debiting one.
-func (a *API) RegisterIncoming(mux *http.ServeMux, all rails.Set) {
+func (a *API) RegisterIncoming(mux *http.ServeMux, all places.Set) {
 	a.rails = all
 	mux.Handle(http.MethodPost+" "+IncomingPath+"{tenant}/{rail}", a.serve(func(r *http.Request) reply {
 		on := all.Find(r.PathValue("tenant"), r.PathValue("rail"))
@@ -41,7 +41,7 @@ func (a *API) RegisterIncoming(mux *http.ServeMux, all rails.Set) {
 }
 
 // ReceiveIncoming starts the payment of money that has arrived on a rail, once for each of the rail's references.
-func (a *API) ReceiveIncoming(ctx context.Context, on *rails.Configured, in rail.Incoming) error {
+func (a *API) ReceiveIncoming(ctx context.Context, on *places.Configured, in rail.Incoming) error {
 	in.Payer.ID, in.Account = in.Payer.ID[:min(len(in.Payer.ID), maxTyped)], in.Account[:min(len(in.Account), maxTyped)]
 	report := incomingReport{ProviderReference: in.ProviderReference, Payer: in.Payer, Account: &in.Account, Amount: payment.Wire(in.Amount)}
 	var v violations
@@ -54,7 +54,7 @@ func (a *API) ReceiveIncoming(ctx context.Context, on *rails.Configured, in rail
 	case p == nil:
 		return nil
 	case p.status == http.StatusBadRequest || p.status == http.StatusConflict:
-		return fmt.Errorf("%w (%s)", rails.ErrConflict, p.Code)
+		return fmt.Errorf("%w (%s)", places.ErrConflict, p.Code)
 	}
 	return fmt.Errorf("the hub returned HTTP %d (%s)", p.status, p.Code)
 }
@@ -104,7 +104,7 @@ func validateReportedParty(v *violations, field string, p contract.Party) {
 }
 
 func reportedParty(p contract.Party) contract.Party {
-	return contract.Party{Type: p.Type, ID: rails.AsTyped(p.ID), SubID: p.SubID}
+	return contract.Party{Type: p.Type, ID: places.AsTyped(p.ID), SubID: p.SubID}
 }
 
 func readReport(r *http.Request) (report incomingReport, p *Problem) {
@@ -123,7 +123,7 @@ func readReport(r *http.Request) (report incomingReport, p *Problem) {
 }
 
 // receive starts the payment of a valid report, unless the money is that of a collection.
-func (a *API) receive(ctx context.Context, on *rails.Configured, report incomingReport) reply {
+func (a *API) receive(ctx context.Context, on *places.Configured, report incomingReport) reply {
 	receiver, _ := a.tenants.Get(on.Place.Tenant)
 	flow, p := flowFor(receiver, tenant.PurposeIncoming)
 	if p != nil {
@@ -137,7 +137,7 @@ func (a *API) receive(ctx context.Context, on *rails.Configured, report incoming
 	amount, _ := money.Parse(report.Amount.Value, report.Amount.Currency) // it was validated
 	if report.Account != nil {
 		in := rail.Incoming{ProviderReference: report.ProviderReference, Payer: report.Payer, Account: *report.Account, Amount: amount}
-		collection, err := rails.Collections{Engine: on.Engine, WithLegs: journal.WithLegs}.Claim(ctx, on.Place, in, key)
+		collection, err := places.Collections{Engine: on.Engine, WithLegs: journal.WithLegs}.Claim(ctx, on.Place, in, key)
 		if err != nil {
 			return refuse(engineProblem(ctx, err, flow))
 		}
@@ -177,7 +177,7 @@ func (a *API) receive(ctx context.Context, on *rails.Configured, report incoming
 }
 
 // incomingID derives the id of an incoming payment. The rail's own id has no part in it, because an operator may change that.
-func incomingID(ctx context.Context, on *rails.Configured, providerReference string) (string, *Problem) {
+func incomingID(ctx context.Context, on *places.Configured, providerReference string) (string, *Problem) {
 	can, err := on.Capabilities(ctx)
 	if err != nil {
 		return "", problem(http.StatusServiceUnavailable, codeUnreachable, "the rail's capabilities cannot be read; repeat the report")
@@ -189,7 +189,7 @@ func incomingID(ctx context.Context, on *rails.Configured, providerReference str
 	return transactionID(on.Place.Tenant, "issued by "+can.Issuer, providerReference), nil
 }
 
-func (in incomingReport) terms(on *rails.Configured, id string, amount money.Amount) payment.Terms {
+func (in incomingReport) terms(on *places.Configured, id string, amount money.Amount) payment.Terms {
 	tenantID, rail := on.Place.Tenant, on.Place.Rail
 	t := payment.Terms{
 		TransactionID: id, PayeeTenant: tenantID,
@@ -199,7 +199,7 @@ func (in incomingReport) terms(on *rails.Configured, id string, amount money.Amo
 		t.Payee = reportedParty(*in.Payee)
 		return t
 	}
-	t.Payee = contract.Party{Type: "ACCOUNT_ID", ID: rails.AsTyped(*in.Account)}
+	t.Payee = contract.Party{Type: "ACCOUNT_ID", ID: places.AsTyped(*in.Account)}
 	t.Legs = []payment.Leg{
 		{
 			ID: payment.PayerLeg, Side: payment.Debit, Role: payment.RolePayer, Amount: amount,

@@ -4,9 +4,9 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/payhub/payhub/internal/archive"
+	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/rails"
 )
 
 // expiredIncoming returns the payment of a report if it has left the engine. Unlike a caller's key, a rail's reference never names new
@@ -43,7 +43,7 @@ func (a *API) repeatOf(first, report payment.Terms) reply {
 
 // railsDisagree reports whether two rails name different parties. That happens if an adapter was copied for another provider with its
 // issuer, and the second report is then new money. A first rail that no longer exists is this rail under its former id.
-func railsDisagree(all rails.Set, first, report payment.Terms) bool {
+func railsDisagree(all places.Set, first, report payment.Terms) bool {
 	if first.PayerRail == report.PayerRail || all.Find(first.PayeeTenant, first.PayerRail) == nil {
 		return false
 	}

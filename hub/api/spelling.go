@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/payhub/payhub/internal/fastjson"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // spelling notes keys that differ from a field's name in case alone. Go's reader would take them for the field, others

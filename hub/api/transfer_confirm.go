@@ -10,8 +10,8 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/journal"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Confirmation is what a payer sees before a payment with confirm goes on. Nothing is held meanwhile.

@@ -8,10 +8,10 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/archive"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/refund"
 )
 
 // readProblem is engineProblem for a read that may have needed the operations store.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/legacy/current"
-	"github.com/payhub/payhub/internal/refund"
 )
 
 // RefundRequest is the body of POST /channel/transfer/{transactionId}/refund.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/refund"
 )
 
 // refundKeys is the namespace from which the ids of refunds of payments with legs derive. It differs from apiRefund, so that a caller's

@@ -12,10 +12,10 @@ import (
 	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/fastjson"
-	"github.com/payhub/payhub/internal/journal"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // Transfer is the answer of GET /channel/transfer/{transactionId}.

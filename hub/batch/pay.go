@@ -16,9 +16,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/fastjson"
-	"github.com/payhub/payhub/internal/journal"
 	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // How much of the engine batches take, so that single payments do not wait behind them.

@@ -17,7 +17,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/signature"
-	"github.com/payhub/payhub/internal/network"
+	"github.com/payhub/payhub/internal/platform/network"
 )
 
 // Bounds of one delivery.

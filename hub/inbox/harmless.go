@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/journal"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // harmless returns why a late Mojaloop callback needs no operator, or "" if it may need one. owner may be nil.

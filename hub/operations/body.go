@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/mask"
+	"github.com/payhub/payhub/internal/platform/mask"
 )
 
 // maxBody bounds a request's body, in bytes.

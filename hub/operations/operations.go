@@ -15,9 +15,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/dayclose"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/mask"
-	"github.com/payhub/payhub/internal/rails"
+	"github.com/payhub/payhub/internal/platform/mask"
 )
 
 // API serves the endpoints. Make one with New.
@@ -27,7 +27,7 @@ type API struct {
 	refunds    Refunds
 	exceptions Desk
 	ledgers    map[string]*ledger.Ledger
-	rails      rails.Set
+	rails      places.Set
 	cluster    func(context.Context) Cluster
 	doctor     func(context.Context, *Cluster) Diagnosis
 	gate       Gate

@@ -6,17 +6,17 @@ import (
 	"net/http"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/rails"
 )
 
 // Rails lets operators see, pause and resume the tenants' rails.
-func Rails(all rails.Set) Option { return func(a *API) { a.rails = all } }
+func Rails(all places.Set) Option { return func(a *API) { a.rails = all } }
 
 // Rail is the health of a rail, with its payments that are not final. A node without an operations store counts none.
 type Rail struct {
-	rails.Health
+	places.Health
 	Open    int `json:"open"`
 	InDoubt int `json:"inDoubt"`
 }
@@ -24,7 +24,7 @@ type Rail struct {
 // railAPI lists, pauses, resumes and registers rails.
 type railAPI struct {
 	store   *ops.Store
-	rails   rails.Set
+	rails   places.Set
 	perform performFunc
 }
 
@@ -88,6 +88,6 @@ func (a *railAPI) changeRail(ctx context.Context, action contract.OperatorAction
 		return succeeded("the provider has the hub's addresses"), nil
 	}
 	paused := action.Kind == contract.ActionPauseRail
-	err := c.SetPause(ctx, action.ID, paused, rails.Pause{By: action.By, Reason: action.Reason})
+	err := c.SetPause(ctx, action.ID, paused, places.Pause{By: action.By, Reason: action.Reason})
 	return contract.ActionItem{Done: err == nil, Detail: fmt.Sprintf("the rail %s: %s", t.Rail, railEffects[action.Kind])}, err
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
-	"github.com/payhub/payhub/internal/mask"
+	"github.com/payhub/payhub/internal/platform/mask"
 )
 
 // Isolate limits the reads of the operations store to the tenants for which the context's request was admitted.

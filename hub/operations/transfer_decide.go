@@ -11,8 +11,8 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/journal"
 	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // decision is the body of POST /api/v1/transfers/{id}/decide.

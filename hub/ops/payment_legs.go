@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/journal"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // ReadPayment returns the payment that a tenant owns under a transaction id, and the key of its instance, or ErrNotFound. The record

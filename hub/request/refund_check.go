@@ -9,9 +9,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
-	"github.com/payhub/payhub/internal/refund"
 )
 
 type refundAnswer = contract.Answer[contract.RefundCheckResult]

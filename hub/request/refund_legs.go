@@ -9,11 +9,11 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/hooks"
-	"github.com/payhub/payhub/internal/journal"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/refund"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // checkWithLegs checks the refund of a payment with legs, and reserves its amount.

@@ -15,10 +15,10 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/archive"
 	"github.com/payhub/payhub/internal/legacy"
-	"github.com/payhub/payhub/internal/refund"
 )
 
 // API names these transfers' idempotency keys. It is the one of the payment API, so that a transfer that follows from a request is

@@ -13,7 +13,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/payhub/payhub/internal/libcrypto"
+	"github.com/payhub/payhub/internal/platform/libcrypto"
 )
 
 // Header is the header that carries a signature.

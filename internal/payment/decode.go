@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/payhub/payhub/internal/fastjson"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // Each job, status read, metric and exporter folds a payment's journal again, so one node reads an entry up to eight times within

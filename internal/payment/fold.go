@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/fastjson"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // Fold applies the entries of a journal, from its first one on.

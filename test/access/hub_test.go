@@ -14,9 +14,9 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	payhub "github.com/payhub/payhub/hub"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/authtest"
-	"github.com/payhub/payhub/internal/cli"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
@@ -187,7 +187,8 @@ func (h *hub) dial(options ...sdk.ClientOption) *sdk.Client {
 // command runs payhub against the hub, and returns its output and exit code.
 func (h *hub) command(environ []string, args ...string) (string, int) {
 	var out, errs bytes.Buffer
-	code := cli.Run(context.Background(), args, append(environ, "PAYHUB_ADDRESS="+h.GRPC, "PAYHUB_HTTP_ADDRESS="+h.HTTP), &out, &errs)
+	environ = append(environ, "PAYHUB_ADDRESS="+h.GRPC, "PAYHUB_HTTP_ADDRESS="+h.HTTP)
+	code := payhub.Run(context.Background(), args, environ, &out, &errs)
 	if code != 0 {
 		return errs.String(), code
 	}

@@ -25,7 +25,7 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/authtest"
-	"github.com/payhub/payhub/internal/network"
+	"github.com/payhub/payhub/internal/platform/network"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -108,7 +108,7 @@ func requestFor(pattern string) string {
 	return wildcard.ReplaceAllString(strings.NewReplacer("{tenant}", "greenbank", "{$}", "").Replace(pattern), "1")
 }
 
-// endpoints lists every RPC of the service descriptors and every route. A test in internal/server checks that each route has a rule.
+// endpoints lists every RPC of the service descriptors and every route. A test in hub/internal/server checks that each route has a rule.
 func endpoints(h *hub) (all []endpoint) {
 	client := &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	route := func(address, pattern string, rule auth.Rule) {

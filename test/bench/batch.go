@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
 )
 
 // measureBatch compares a payroll with the same one on the last release, each on a new hub.

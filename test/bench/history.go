@@ -7,7 +7,7 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/payhub/payhub/internal/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
 )
 
 // historyBatch is the size of the batches that make the finished payments.

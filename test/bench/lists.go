@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
 	"github.com/payhub/payhub/test/kafka"
 )
 

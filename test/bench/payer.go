@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
 )
 
 // payers is how many callers make payments at a time.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
 )
 
 // steadyRate is the rate of payments at which latency is measured.

@@ -8,7 +8,7 @@ import (
 	"os"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
 )
 
 // measureReplicatedPayments makes Fineract payments on three nodes with three replicas of three partitions, and on one node with three

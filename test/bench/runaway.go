@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
 )
 
 // runaways are processes that never end by themselves.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
 	"github.com/payhub/payhub/test/kafka"
 )
 

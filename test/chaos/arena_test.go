@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/bank"
-	"github.com/payhub/payhub/internal/chaos/history"
-	"github.com/payhub/payhub/internal/chaos/judge"
-	"github.com/payhub/payhub/internal/chaos/work"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/history"
+	"github.com/payhub/payhub/internal/sim/chaos/judge"
+	"github.com/payhub/payhub/internal/sim/chaos/work"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/fleet"
 	"github.com/payhub/payhub/test/chaos/network"
@@ -34,7 +34,7 @@ type form struct {
 	doors                     *network.Proxies // that clients go through; nil: none
 	rates                     *work.Rates
 	before                    func(*arena) // is called before anything starts
-	harmedClocks              string       // a folder that says how wrong the engines' clocks are (internal/server/clock_harmed.go)
+	harmedClocks              string       // a folder that says how wrong the engines' clocks are (hub/internal/server/clock_harmed.go)
 }
 
 // usual is the load of most cases.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/chaos/work"
+	"github.com/payhub/payhub/internal/sim/chaos/work"
 	"github.com/payhub/payhub/test/chaos/network"
 )
 

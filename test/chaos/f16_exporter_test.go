@@ -17,7 +17,7 @@ import (
 
 	"github.com/payhub/payhub/exporter/audit/verify"
 	exporter "github.com/payhub/payhub/exporter/kafka"
-	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/test/kafka"
 )
 

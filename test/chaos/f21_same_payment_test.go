@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/history"
+	"github.com/payhub/payhub/internal/sim/chaos/history"
 )
 
 // TestF21SamePayment sends the same payment fifty times at once to three nodes: one instance, one debit, one credit, and equal

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/history"
-	"github.com/payhub/payhub/internal/chaos/work"
+	"github.com/payhub/payhub/internal/sim/chaos/history"
+	"github.com/payhub/payhub/internal/sim/chaos/work"
 )
 
 // TestF27Overload measures how many payments the cluster makes in a second, and then sends five times as many. What is taken is

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/history"
-	"github.com/payhub/payhub/internal/chaos/judge"
-	"github.com/payhub/payhub/internal/chaos/work"
+	"github.com/payhub/payhub/internal/sim/chaos/history"
+	"github.com/payhub/payhub/internal/sim/chaos/judge"
+	"github.com/payhub/payhub/internal/sim/chaos/work"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 

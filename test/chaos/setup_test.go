@@ -42,7 +42,8 @@ func binary(t *testing.T) string {
 			return
 		}
 		built.binary = filepath.Join(built.folder, "payhub")
-		build := exec.Command("go", "build", "-ldflags", "-X github.com/payhub/payhub/internal/cli.linkedVersion=chaos-test", "-o", built.binary, "./cmd/payhub")
+		build := exec.Command("go", "build",
+			"-ldflags", "-X github.com/payhub/payhub/hub/internal/cli.linkedVersion=chaos-test", "-o", built.binary, "./cmd/payhub")
 		build.Dir = filepath.Join("..", "..")
 		build.Env = append(os.Environ(), "CGO_ENABLED=1")
 		if out, err := build.CombinedOutput(); err != nil {

@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/judge"
+	"github.com/payhub/payhub/internal/sim/chaos/judge"
 )
 
 // row is what became of one kind of fault.

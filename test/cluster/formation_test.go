@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/platform/certificate/certificatetest"
 )
 
 var errNotYet = errors.New("not yet")

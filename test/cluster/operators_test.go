@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/platform/certificate/certificatetest"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

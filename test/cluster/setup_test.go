@@ -57,7 +57,8 @@ func program(t *testing.T, version string) string {
 		programs.folder, programs.built = folder, map[string]string{}
 	}
 	file := filepath.Join(programs.folder, "payhub-"+version)
-	build := exec.Command("go", "build", "-ldflags", "-X github.com/payhub/payhub/internal/cli.linkedVersion="+version, "-o", file, "./cmd/payhub")
+	build := exec.Command("go", "build",
+		"-ldflags", "-X github.com/payhub/payhub/hub/internal/cli.linkedVersion="+version, "-o", file, "./cmd/payhub")
 	build.Dir = filepath.Join("..", "..")
 	build.Env = append(os.Environ(), "CGO_ENABLED=1")
 	if out, err := build.CombinedOutput(); err != nil {

@@ -3,7 +3,7 @@ package cluster
 import (
 	"testing"
 
-	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/platform/certificate/certificatetest"
 )
 
 // TestAClusterIsSecuredLater stops a cluster without any protection, switches mTLS between nodes and gossip keys on, starts it with

@@ -14,8 +14,8 @@ import (
 	"google.golang.org/grpc/tap"
 
 	"github.com/payhub/payhub/connectors/sdktest"
-	"github.com/payhub/payhub/internal/certificate"
-	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/platform/certificate"
+	"github.com/payhub/payhub/internal/platform/certificate/certificatetest"
 )
 
 // checkCertificateAndKey has a probe serve a job of a gateway that requires both a client certificate and an API key.

@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdk/template"
-	"github.com/payhub/payhub/internal/moneytask"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // Element templates are what Camunda's schema says they are: the example with every kind of field, and those of every
@@ -23,18 +23,18 @@ func TestElementTemplatesFitCamundasSchema(t *testing.T) {
 	files := []string{example}
 	handlers := append(jobs.Handlers(nil), http.Handlers(http.Options{})...)
 	handlers = append(handlers, notify.Handlers(notify.Options{Mail: notify.Mail{Host: "localhost"}, WebhookKey: make([]byte, 32)})...)
-	templates, err := moneytask.Templates()
-	if err != nil {
-		t.Fatal(err)
+	exported := dev.Run(t, nil, "flow", "templates", "--dir", dir)
+	moneyTasks, _ := filepath.Glob(filepath.Join(dir, ".camunda/element-templates/*.json"))
+	if exported.Code != 0 || len(moneyTasks) == 0 {
+		t.Fatalf("flow templates wrote no template: %+v", exported)
 	}
+	files = append(files, moneyTasks...)
 	for _, handler := range handlers {
-		templates[handler.Type()], err = template.Element(handler)
+		text, err := template.Element(handler)
 		if err != nil {
 			t.Fatal(err)
 		}
-	}
-	for jobType, text := range templates {
-		file := filepath.Join(dir, jobType+".json")
+		file := filepath.Join(dir, handler.Type()+".json")
 		if err := os.WriteFile(file, text, 0o600); err != nil {
 			t.Fatal(err)
 		}

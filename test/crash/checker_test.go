@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/internal/chaos/books"
+	"github.com/payhub/payhub/internal/sim/chaos/books"
 )
 
 // evidence is what a run is judged by.

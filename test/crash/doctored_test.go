@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract/money"
 
-	"github.com/payhub/payhub/internal/chaos/books"
+	"github.com/payhub/payhub/internal/sim/chaos/books"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

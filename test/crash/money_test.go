@@ -3,7 +3,7 @@ package crash
 import (
 	"strings"
 
-	"github.com/payhub/payhub/internal/chaos/books"
+	"github.com/payhub/payhub/internal/sim/chaos/books"
 )
 
 // checkBooks proves both ledgers' books by themselves, at rest, and that nothing is on the way between them.

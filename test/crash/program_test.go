@@ -25,7 +25,8 @@ func buildPayhub(t testing.TB) string {
 		return program
 	}
 	program := filepath.Join(t.TempDir(), "payhub")
-	build := exec.CommandContext(t.Context(), "go", "build", "-ldflags", "-X github.com/payhub/payhub/internal/cli.linkedVersion=crash-test", "-o", program, "./cmd/payhub")
+	build := exec.CommandContext(t.Context(), "go", "build",
+		"-ldflags", "-X github.com/payhub/payhub/hub/internal/cli.linkedVersion=crash-test", "-o", program, "./cmd/payhub")
 	build.Dir = filepath.Join("..", "..")
 	build.Env = append(os.Environ(), "CGO_ENABLED=1")
 	if out, err := build.CombinedOutput(); err != nil {

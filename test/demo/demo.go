@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

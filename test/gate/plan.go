@@ -16,7 +16,7 @@ const module = "github.com/payhub/payhub/"
 // A package that no pattern matches is a unit test: `make test` runs it with the race detector.
 var (
 	// elsewhere is run by `make check` or `make torture`.
-	elsewhere = anyPackage(`internal/tidy`, `test/chaos`)
+	elsewhere = anyPackage(`test/tidy`, `test/chaos`)
 	// sequential gains nothing from the race detector: it has no goroutines, or tests another process. The kit amstest runs with the
 	// race detector in the tests of the adapters.
 	sequential = anyPackage(`adapters/ams/amstest`, `engine/(record|feel|bpmn|dmn|state|core|delivery|steady|sim|sim/workload)`,
@@ -26,7 +26,7 @@ var (
 	slowUnderRace = anyPackage(`adapters/ams/fineract`, `exporter/opsstore`, `hub/(api|operations|ops|internal/reconcile)`,
 		`internal/(cli|executor|scenario)`, `test/(payments|shipped)`)
 	// processes starts real programs and servers.
-	processes = anyPackage(`internal/chaos/.*`, `test/(badinput|camunda|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)`)
+	processes = anyPackage(`internal/sim/chaos/.*`, `test/(badinput|camunda|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)`)
 	// longScenarios are whole hubs too, and together would take `make test` past its eight minutes.
 	longScenarios = anyPackage(`test/(access|inbox|mobile|mojaloop|phee|phee/live|rails)`)
 	// clusters runs Raft over real sockets and timers, and so has priority over everything that runs beside it.
@@ -35,9 +35,9 @@ var (
 
 // longest are started first, in this order, so that no core idles while a long package ends alone.
 var longest = []string{
-	"./test/connectors", "./test/docs", "./test/keycloak", "./test/payments", "./test/mojaloop", "./engine/core", "./internal/cli",
+	"./test/connectors", "./test/docs", "./test/keycloak", "./test/payments", "./test/mojaloop", "./engine/core", "./hub/internal/cli",
 	"./exporter/elasticsearch", "./test/access", "./test/kafka", "./engine/sim", "./engine/raftlog", "./exporter/kafka",
-	"./connectors/sdktest", "./test/production", "./test/dist", "./test/oracle", "./test/rails", "./internal/executor",
+	"./connectors/sdktest", "./test/production", "./test/dist", "./test/oracle", "./test/rails", "./hub/internal/payments/executor",
 }
 
 // raceScenarios are the tests of `make test-race`, by package. They send concurrent requests through the API, the executor, a rail,

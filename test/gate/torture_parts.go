@@ -17,7 +17,7 @@ var (
 	// longForm matches tests that have a latency mark, or that do more in `make torture`.
 	longForm = regexp.MustCompile(`testkit\.(Torture|Torturing|Scale|TooSlow|Within)\(`)
 	// ownPart matches packages whose long forms run in a part of their own.
-	ownPart = anyPackage(`internal/executor`, `test/(crash|kafka)`)
+	ownPart = anyPackage(`hub/internal/payments/executor`, `test/(crash|kafka)`)
 )
 
 // binaryScenarios run against the binary in real time. A whole package cannot: some scenarios sleep for minutes, and one for a day.
@@ -93,8 +93,9 @@ func tortureParts(seed int64) ([]part, error) {
 	// A seed that fails without any bug would count as a catch of every bug.
 	s.add("planted", "no bug", "SIM_FROM=1 SIM_SEEDS=${PLANTED_SEEDS:-50} test/sim/torture")
 	// go test reports a failed subtest only when its parent ends, so without -failfast a stopped step would hide it.
-	s.add("planted-legs", "internal/executor", verboseTest+"-failfast -run=TestPlantedBugsAreCaught ./internal/executor")
-	s.add("legs", "5,000 random flows", verboseTest+"-failfast -run=TestRandomFlowsKeepTheBooks ./internal/executor")
+	s.add("planted-legs", "hub/internal/payments/executor",
+		verboseTest+"-failfast -run=TestPlantedBugsAreCaught ./hub/internal/payments/executor")
+	s.add("legs", "5,000 random flows", verboseTest+"-failfast -run=TestRandomFlowsKeepTheBooks ./hub/internal/payments/executor")
 	s.addRecordings("TestFlows", "engine/testdata/flows")
 	s.addRecordings("TestElements", "engine/testdata/scenarios")
 	s.add("console", "first page", "test/console/torture")

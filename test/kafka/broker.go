@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/test/chaos/fleet"
 	"github.com/payhub/payhub/test/maven"
 )

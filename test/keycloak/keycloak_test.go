@@ -16,7 +16,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/cli"
+	payhub "github.com/payhub/payhub/hub"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/maven"
@@ -48,7 +48,7 @@ func (s stage) program(t *testing.T) []string {
 }
 
 func (s stage) payhub(ctx context.Context, out *output, environ []string, args ...string) string {
-	cli.Run(ctx, args, append(environ, "PAYHUB_ADDRESS="+s.grpc, "PAYHUB_HTTP_ADDRESS="+s.http), out, out)
+	payhub.Run(ctx, args, append(environ, "PAYHUB_ADDRESS="+s.grpc, "PAYHUB_HTTP_ADDRESS="+s.http), out, out)
 	return out.String()
 }
 

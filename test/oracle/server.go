@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/coretest"
-	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/platform/freeport"
 )
 
 // ErrAbsent is returned by Start where no Zeebe is there to compare with.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/internal/certificate/certificatetest"
-	"github.com/payhub/payhub/internal/cli/amskit/bank"
+	"github.com/payhub/payhub/internal/platform/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/sim/amskit/bank"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"

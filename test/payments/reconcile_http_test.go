@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/cli/amskit/bank"
+	"github.com/payhub/payhub/internal/sim/amskit/bank"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )

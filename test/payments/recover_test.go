@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/recovery"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -41,7 +40,17 @@ func (d *disaster) restore(p *dev.Process, flags ...string) *dev.Process {
 	return dev.StartWithLegs(d.t, data, flags...)
 }
 
-func (d *disaster) recover(p *dev.Process, code int) (report recovery.Report) {
+// recoveryReport is the JSON output of backup recover.
+type recoveryReport struct {
+	Recreated, Updated, Unchanged, Reservations int
+	Released, Failed                            []struct {
+		TransactionID, Amount, Currency, State, Error string
+		Tenant                                        string `json:"tenantId"`
+		CorrelationID                                 string `json:"clientCorrelationId"`
+	}
+}
+
+func (d *disaster) recover(p *dev.Process, code int) (report recoveryReport) {
 	d.t.Helper()
 	r := dev.Run(d.t, nil, "backup", "recover", "--store", filepath.Join(d.oldData, "operations.db"), "--since", d.taken.Format(time.RFC3339),
 		"--address", p.Addresses.GRPC, "-o", "json")

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/books"
+	"github.com/payhub/payhub/internal/sim/chaos/books"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/chaos/books"
+	"github.com/payhub/payhub/internal/sim/chaos/books"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/oracle"
 	"github.com/payhub/payhub/test/payments/dev"

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/internal/server"
+	payhub "github.com/payhub/payhub/hub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -73,13 +73,14 @@ func TestARailInGo(t *testing.T) {
 		if !hubtest.InProcess() {
 			t.Skip("the rail is registered in this process, and the binary does not have it")
 		}
-		t.Cleanup(server.Register(server.WithRail("vouchers", func(e server.RailEntry, v vouchers) (rail.Rail, error) {
+		part := payhub.WithRail("vouchers", func(e payhub.RailEntry, v vouchers) (rail.Rail, error) {
 			if e.Tenant != dev.PayerBank || e.ID != "acme" {
 				return nil, errors.New("the rail is opened for another entry")
 			}
 			return v, nil
-		})))
-		h := startDev(t, "--hub.tenants", "[{id: greenbank, rails: [{id: acme, kind: vouchers, pollEvery: 1s, prefix: V-}]}, bluebank]")
+		})
+		const tenants = "[{id: greenbank, rails: [{id: acme, kind: vouchers, pollEvery: 1s, prefix: V-}]}, bluebank]"
+		h := &hub{t: t, Process: dev.StartCustom(t, part, "--hub.tenants", tenants)}
 		id := h.payOut("10")
 		h.await(id, "COMMITTED")
 		if a := h.Ask("GET", "/channel/transfer/"+id, "", asGreenbank); !strings.Contains(a.Body, `"acme":"V-1"`) {

@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/admitted"
+	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 // actionReverse is the savings API's reversal of a transaction, as Fineract's permission names it.

@@ -42,9 +42,9 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
-	"github.com/payhub/payhub/internal/admitted"
-	"github.com/payhub/payhub/internal/fastjson"
-	"github.com/payhub/payhub/internal/oauth"
+	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/platform/fastjson"
+	"github.com/payhub/payhub/internal/platform/oauth"
 )
 
 // Options are how a Fineract is reached.

@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/fineract"
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/internal/admitted"
+	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 // The simulator's payment types, and the ledger accounts that they are mapped to.

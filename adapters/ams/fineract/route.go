@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/admitted"
+	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 // The keys of Options.PaymentTypes that are not the id of a rail or tenant.

@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/amstest"
 	"github.com/payhub/payhub/adapters/ams/fineract"
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
-	"github.com/payhub/payhub/internal/admitted"
+	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 const feeIncome ams.Account = "gl:7"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/internal/admitted"
+	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 // admitted returns the move of a request that the hub has admitted from a payment's journal. Such a move needs no registers.

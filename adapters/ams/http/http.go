@@ -25,7 +25,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
-	"github.com/payhub/payhub/internal/oauth"
+	"github.com/payhub/payhub/internal/platform/oauth"
 )
 
 // OpenAPI is the contract as an OpenAPI 3 document in YAML.

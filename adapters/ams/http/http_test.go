@@ -17,8 +17,8 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	amshttp "github.com/payhub/payhub/adapters/ams/http"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/cli/amskit"
-	"github.com/payhub/payhub/internal/cli/amskit/bank"
+	"github.com/payhub/payhub/internal/sim/amskit"
+	"github.com/payhub/payhub/internal/sim/amskit/bank"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/amscall"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // longestBackoff is the value of contract.VarRetryDelay, in seconds, once a flow has been retrying for five minutes.

@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/amscall"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // Lookup serves contract.JobLookup: whose account is this party's? An account that could take no part in a payment in this

@@ -6,7 +6,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/amscall"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // Status serves contract.JobStatus: what became of an operation? A question that gets no trustworthy answer is answered as

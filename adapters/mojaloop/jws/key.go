@@ -8,7 +8,7 @@ import (
 	"encoding/pem"
 	"fmt"
 
-	"github.com/payhub/payhub/internal/libcrypto"
+	"github.com/payhub/payhub/internal/platform/libcrypto"
 )
 
 // ParsePrivateKey reads the first private key of a PEM text: PKCS #1, PKCS #8 or SEC 1. RSA keys sign in libcrypto where it is installed.

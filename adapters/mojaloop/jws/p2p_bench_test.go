@@ -13,7 +13,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
-	"github.com/payhub/payhub/internal/libcrypto"
+	"github.com/payhub/payhub/internal/platform/libcrypto"
 )
 
 // side is one DFSP of a payment from person to person: all the protocol that it has to do, and nothing else.

@@ -17,7 +17,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/canonical"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/internal/libcrypto"
+	"github.com/payhub/payhub/internal/platform/libcrypto"
 )
 
 // vectors are messages signed by Mojaloop's reference library, and what it said of changed ones: a few are kept here, all of them are

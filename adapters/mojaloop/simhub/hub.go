@@ -18,7 +18,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
-	"github.com/payhub/payhub/internal/libcrypto"
+	"github.com/payhub/payhub/internal/platform/libcrypto"
 )
 
 // Options are how a scheme is set up. The zero value is a scheme with signatures and the wall clock.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
+	"github.com/payhub/payhub/adapters/mojaloop/internal/iso20022"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
-	"github.com/payhub/payhub/internal/iso20022"
 )
 
 // In ISO 20022 mode the simulator converts at its HTTP boundary and works in FSPIOP inside, as Mojaloop's switch does.

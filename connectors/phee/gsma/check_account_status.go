@@ -6,7 +6,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/mobile"
+	"github.com/payhub/payhub/internal/legacy/mobile"
 )
 
 // CheckAccountStatus serves checkAccountStatus: does the payee's account take transactions? The answer goes to the flow as message

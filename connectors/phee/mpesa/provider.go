@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/phee/sendings"
 	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/mobile"
+	"github.com/payhub/payhub/internal/legacy/mobile"
 )
 
 // Provider is M-PESA for one business; *mpesa.Client is one.

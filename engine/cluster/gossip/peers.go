@@ -8,7 +8,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/payhub/payhub/internal/atomicfile"
+	"github.com/payhub/payhub/internal/platform/atomicfile"
 )
 
 // peersFormat is the version of the peers file.

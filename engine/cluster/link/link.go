@@ -26,7 +26,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/payhub/payhub/internal/certificate"
+	"github.com/payhub/payhub/internal/platform/certificate"
 )
 
 // Config is what a link needs.

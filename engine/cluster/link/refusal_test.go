@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/cluster/link"
-	"github.com/payhub/payhub/internal/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/platform/certificate/certificatetest"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

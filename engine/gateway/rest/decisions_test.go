@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/internal/mask"
+	"github.com/payhub/payhub/internal/platform/mask"
 )
 
 func TestDecisionValuesAreMaskedLikeVariables(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/xmltext"
+	"github.com/payhub/payhub/internal/platform/xmltext"
 )
 
 // The types below have what all versions of camt.052, camt.053 and camt.054 share. Banks often send files that their schema rejects,

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/payhub/payhub/internal/xmltext"
+	"github.com/payhub/payhub/internal/platform/xmltext"
 )
 
 var (

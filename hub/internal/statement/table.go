@@ -11,7 +11,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/sheet"
-	"github.com/payhub/payhub/internal/schemeid"
+	"github.com/payhub/payhub/internal/platform/schemeid"
 )
 
 // table implements sheet.Visitor.

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/internal/auth"
-	"github.com/payhub/payhub/internal/httpguard"
+	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
 // No token may have the name of this process, or one of an API key.

@@ -25,7 +25,7 @@ import (
 
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/authtest"
-	"github.com/payhub/payhub/internal/httpguard"
+	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
 // direct calls a handler without a network.

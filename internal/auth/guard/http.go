@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/internal/auth"
-	"github.com/payhub/payhub/internal/httpguard"
+	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
 // administrative are the actions whose changes are always recorded.

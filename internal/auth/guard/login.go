@@ -14,7 +14,7 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
-	"github.com/payhub/payhub/internal/httpguard"
+	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"os"
 	"testing/synctest"
 
-	"github.com/payhub/payhub/internal/cli"
+	"github.com/payhub/payhub/hub"
 )
 
 // Hub is a payhub command that runs in the test's process.
@@ -18,12 +18,12 @@ type Hub struct {
 }
 
 // Start runs a command line such as `dev --data DIR` until it ends or is stopped. log must be safe for concurrent use.
-func Start(args []string, log io.Writer) *Hub {
+func Start(args []string, log io.Writer, parts ...hub.Option) *Hub {
 	ctx, stop := context.WithCancel(context.Background())
 	h := &Hub{stop: stop, done: make(chan struct{})}
 	go func() {
 		defer close(h.done)
-		h.code = cli.Run(ctx, args, nil, log, log)
+		h.code = hub.Run(ctx, args, nil, log, log, parts...)
 	}()
 	return h
 }

@@ -29,8 +29,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/freeport"
-	"github.com/payhub/payhub/internal/network"
+	"github.com/payhub/payhub/internal/platform/freeport"
+	"github.com/payhub/payhub/internal/platform/network"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/memnet"
 )

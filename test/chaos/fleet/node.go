@@ -17,7 +17,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/payhub/payhub/internal/cli"
+	"github.com/payhub/payhub/hub"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
@@ -91,7 +91,7 @@ func Run(t testing.TB, environ []string, args ...string) Result {
 	if hubtest.InProcess() {
 		ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 		defer cancel()
-		code := cli.Run(ctx, args, environ, &out, &errs)
+		code := hub.Run(ctx, args, environ, &out, &errs)
 		return Result{code, out.String(), errs.String()}
 	}
 	c := command(t, environ, args)

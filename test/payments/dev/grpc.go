@@ -4,7 +4,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/payhub/payhub/internal/network"
+	"github.com/payhub/payhub/internal/platform/network"
 )
 
 // Dial connects to the gRPC listener until the test ends.

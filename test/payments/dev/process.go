@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/hub"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
@@ -59,19 +60,30 @@ func StartCommand(t testing.TB, data string, args ...string) *Process {
 	return p
 }
 
+// StartCustom runs payhub dev in this process, as a custom binary with one more part would.
+func StartCustom(t testing.TB, part hub.Option, args ...string) *Process {
+	t.Helper()
+	data := t.TempDir()
+	p, ready := launch(t, data, append([]string{"dev", "--data", data}, args...), part)
+	if !ready {
+		t.Fatalf("payhub was not ready; its log:\n%s", p.Log())
+	}
+	return p
+}
+
 // FreePorts are the flags that let payhub take free ports.
 func FreePorts() []string {
 	return []string{"--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0"}
 }
 
 // launch starts payhub and waits until it is ready or has ended.
-func launch(t testing.TB, data string, args []string) (*Process, bool) {
+func launch(t testing.TB, data string, args []string, parts ...hub.Option) (*Process, bool) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "addresses.json")
 	args = append(append(args[:len(args):len(args)], "--addresses-file", file), FreePorts()...)
 	p := &Process{Data: data, t: t}
 	if hubtest.InProcess() {
-		p.hub = hubtest.Start(args, &p.log)
+		p.hub = hubtest.Start(args, &p.log, parts...)
 		p.ended = p.hub.Done()
 	} else {
 		p.startBinary(args)

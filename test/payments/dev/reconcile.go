@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/payhub/payhub/hub"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/cli"
 )
 
 // Report is the output of payhub reconcile.
@@ -21,7 +21,7 @@ type Report struct {
 // Command runs a payhub command against the process's HTTP API.
 func (p *Process) Command(args ...string) (code int, stdout, stderr string) {
 	var out, errs bytes.Buffer
-	code = cli.Run(context.Background(), append(args, "--http-address", p.Addresses.HTTP), nil, &out, &errs)
+	code = hub.Run(context.Background(), append(args, "--http-address", p.Addresses.HTTP), nil, &out, &errs)
 	return code, out.String(), errs.String()
 }
 

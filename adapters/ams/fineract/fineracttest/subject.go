@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/network"
+	"github.com/payhub/payhub/internal/platform/network"
 )
 
 // Tenant is the tenant of every subject's Fineract.

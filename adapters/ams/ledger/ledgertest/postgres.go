@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/amstest"
-	"github.com/payhub/payhub/internal/freeport"
+	"github.com/payhub/payhub/internal/platform/freeport"
 )
 
 // ErrNoPostgres says that this machine has no PostgreSQL server to start.

@@ -1,0 +1,162 @@
+// Package gsma is the rail of a provider with the GSMA Mobile Money API 1.2: disbursements, merchant payments, the status of a wallet,
+// the balance and the statement. The messages and the table of codes are those of package connectors/gsma, and gsmasim is its simulator.
+//
+// X-CorrelationID is the idempotency key. A callback is unsigned, so it only causes a query.
+package gsma
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"golang.org/x/oauth2/clientcredentials"
+
+	"github.com/payhub/payhub/adapters/ams/wire"
+	api "github.com/payhub/payhub/connectors/gsma"
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/limit"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/oauth"
+)
+
+// Settings are the keys of a rail of the kind gsma.
+type Settings struct {
+	URL string `koanf:"url"`
+	// Account is the accountid of the tenant at the provider. Payouts debit it, and collections credit it.
+	Account  string `koanf:"account"`
+	APIKey   string `koanf:"apiKey"`
+	ClientID string `koanf:"clientId"`
+	OAuth    struct {
+		TokenURL     string `koanf:"tokenUrl"`
+		ClientID     string `koanf:"clientId"`
+		ClientSecret string `koanf:"clientSecret"`
+	} `koanf:"oauth"`
+	// Statement says that the provider serves the statement entries of Account.
+	Statement bool `koanf:"statement"`
+}
+
+// Rail is one provider.
+type Rail struct {
+	client    *api.Client
+	own       contract.Party
+	statement bool
+}
+
+// New validates the settings. It sends no request.
+func New(s Settings, client *http.Client) (*Rail, error) {
+	if s.URL == "" || s.Account == "" {
+		return nil, errors.New("url and account are required")
+	}
+	config := api.Config{BaseURL: s.URL, APIKey: s.APIKey, ClientID: s.ClientID, HTTP: client}
+	if o := s.OAuth; o.TokenURL != "" {
+		grant := &clientcredentials.Config{TokenURL: o.TokenURL, ClientID: o.ClientID, ClientSecret: o.ClientSecret}
+		tokens := oauth.NewSource(oauth.ClientCredentials(grant, client), time.Now)
+		config.TokenRejected = tokens.Invalidate
+		config.Token = func(ctx context.Context) (string, error) {
+			token, err := tokens.Token(ctx)
+			if err != nil {
+				return "", err
+			}
+			return token.AccessToken, nil
+		}
+	}
+	c, err := api.New(config)
+	return &Rail{client: c, own: contract.Party{Type: "ACCOUNT_ID", ID: s.Account}, statement: s.Statement}, err
+}
+
+// Capabilities implements rail.Rail.
+func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
+	return rail.Capabilities{Operations: []rail.Kind{rail.Payout, rail.Collect}, Idempotent: true, Statement: r.statement}, nil
+}
+
+func correlationID(op rail.Operation) string {
+	return uuid.NewSHA1(uuid.Nil, []byte(op.Reference)).String()
+}
+
+// Send implements rail.Rail.
+func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
+	request := api.TransferRequest{
+		Type: "disbursement", TransactionID: op.Reference, CorrelationID: correlationID(op), Payer: r.own, Payee: op.Party,
+		Amount: contract.Amount{Value: op.Amount.Decimal(), Currency: string(op.Amount.Currency)}, CallbackURL: op.CallbackURL,
+	}
+	if op.Kind == rail.Collect {
+		request.Type, request.Payer, request.Payee = "merchantpay", op.Party, r.own
+	}
+	answer, err := r.client.Transfer(limit.Patient(ctx), request)
+	var busy *sdk.Busy
+	if errors.As(err, &busy) {
+		return rail.Result{State: rail.NotSent, Busy: true, Reason: "the provider's rate limit, or the rail's, is reached"}
+	}
+	if err != nil {
+		return rail.Result{State: rail.NotSent, Reason: "the provider cannot be reached, or rejects the credentials"}
+	}
+	return result(op, answer)
+}
+
+// Query implements rail.Rail. The state of the request has the cause of a failure, and the correlation id finds it after a lost response.
+func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
+	if op.ProviderReference != "" {
+		if known := result(op, r.client.Became(ctx, "", op.ProviderReference)); known.State != rail.Unknown {
+			return known
+		}
+	}
+	known := result(op, r.client.Became(ctx, correlationID(op), ""))
+	if known.State == rail.None && op.ProviderReference != "" { // the provider has accepted it, and may not serve /responses
+		return rail.Result{Reason: "the provider does not return the state of the request"}
+	}
+	return known
+}
+
+func result(op rail.Operation, a api.Answer) rail.Result {
+	switch {
+	case a.Outcome == contract.Done && a.Moved.Value != "":
+		moved, _ := wire.Amount(json.Number(a.Moved.Value), cmp.Or(a.Moved.Currency, string(op.Amount.Currency))) // an invalid one is a mismatch
+		return rail.Executed(op, a.Reference, moved)
+	case a.Outcome == contract.Done:
+		return rail.Result{State: rail.Done, ProviderReference: a.Reference}
+	case a.Outcome == contract.Rejected && op.Kind == rail.Payout && a.Code == contract.CodeInsufficientFunds:
+		return rail.Result{State: rail.Rejected, Code: contract.CodeOther, Halted: true, Reason: "the tenant's account at the provider is short"}
+	case a.Outcome == contract.Rejected:
+		return rail.Result{State: rail.Rejected, Code: a.Code, Reason: a.Reason}
+	case a.Outcome == contract.None:
+		return rail.Result{State: rail.None}
+	case a.Accepted:
+		return rail.Result{State: rail.Pending, ProviderReference: a.ServerCorrelationID}
+	}
+	return rail.Result{Reason: "the provider gave no response, or one with an unlisted code"}
+}
+
+// FindParty implements rail.PartyFinder. It checks the wallet, and finds no name.
+func (r *Rail) FindParty(ctx context.Context, party contract.Party) (string, rail.Result) {
+	status, err := r.client.AccountStatus(limit.Patient(ctx), party)
+	var refusal *api.Error
+	var busy *sdk.Busy
+	switch {
+	case errors.As(err, &busy):
+		return "", rail.Result{State: rail.NotSent, Busy: true}
+	case errors.As(err, &refusal) && strings.EqualFold(refusal.Category, "identification"), status.Status == "unregistered":
+		return "", rail.Result{State: rail.Rejected, Code: contract.CodePartyNotFound, Reason: "the provider has no such wallet"}
+	case status.Status == "unavailable":
+		return "", rail.Result{State: rail.Rejected, Code: contract.CodeAccountFrozen, Reason: "the wallet takes no transactions"}
+	case status.Status == api.Available:
+		return "", rail.Result{State: rail.Done}
+	}
+	return "", rail.Result{Reason: "the provider does not return the wallet's status"}
+}
+
+// Balance implements rail.BalanceReader.
+func (r *Rail) Balance(ctx context.Context) (money.Amount, rail.Result) {
+	balance, err := r.client.Balance(limit.Patient(ctx), r.own)
+	available, invalid := wire.Amount(json.Number(balance.Value), balance.Currency)
+	if err != nil || invalid != nil {
+		return money.Amount{}, rail.Result{Reason: "the provider does not return the account's balance"}
+	}
+	return available, rail.Result{State: rail.Done}
+}

@@ -1,0 +1,219 @@
+// Package http connects a rail through a small REST contract, so that its adapter can be written in any language. openapi.yaml is
+// the contract.
+//
+// Only a response with the status 200 and a listed state says anything about an operation. A request is not sent only if no
+// connection was ever made for it. Everything else is an unknown outcome.
+package http
+
+import (
+	"cmp"
+	"context"
+	_ "embed" // the contract
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptrace"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/oauth2/clientcredentials"
+
+	"github.com/payhub/payhub/adapters/ams/wire"
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk/limit"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/cached"
+	"github.com/payhub/payhub/internal/platform/oauth"
+)
+
+// OpenAPI is the contract as an OpenAPI 3 document in YAML.
+//
+//go:embed openapi.yaml
+var OpenAPI string
+
+// Options configure the connection to an adapter. Only URL is required.
+type Options struct {
+	// URL is the base URL of the adapter.
+	URL string
+	// HTTP sends the requests and carries the TLS configuration. Redirects are never followed.
+	HTTP *http.Client
+	// OAuth gets bearer tokens by the client credentials grant, and TokenHTTP sends those requests.
+	OAuth     *clientcredentials.Config
+	TokenHTTP *http.Client
+	// Log gets the causes of failed requests. They name internal addresses, so a result, which callers read, leaves them out.
+	Log *slog.Logger
+}
+
+// Rail is a remote adapter.
+type Rail struct {
+	url          string
+	client       *http.Client
+	tokens       *oauth.Source // nil without OAuth
+	log          *slog.Logger
+	capabilities cached.Value[capabilities]
+}
+
+// New returns the rail. It sends no request.
+func New(o Options) (*Rail, error) {
+	base, err := url.Parse(o.URL)
+	isWeb := err == nil && base.Host != "" && (base.Scheme == "http" || base.Scheme == "https")
+	if !isWeb || strings.ContainsAny(o.URL, "?#") {
+		return nil, errors.New("url must be an address such as https://adapter.bank.example, without a query") // it may hold a password
+	}
+	client := *cmp.Or(o.HTTP, &http.Client{})
+	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	r := &Rail{url: strings.TrimSuffix(o.URL, "/"), client: &client, log: cmp.Or(o.Log, slog.New(slog.DiscardHandler))}
+	if o.OAuth != nil {
+		r.tokens = oauth.NewSource(oauth.ClientCredentials(o.OAuth, cmp.Or(o.TokenHTTP, &client)), time.Now)
+	}
+	return r, nil
+}
+
+// Capabilities implements rail.Rail.
+func (r *Rail) Capabilities(ctx context.Context) (rail.Capabilities, error) {
+	can, err := r.capabilities.Get(ctx, r.readCapabilities)
+	return rail.Capabilities{Operations: can.Operations, Idempotent: can.Idempotent, Statement: can.Statement, Issuer: can.Issuer}, err
+}
+
+func (r *Rail) readCapabilities(ctx context.Context) (capabilities, error) {
+	var can capabilities
+	if failed := r.call(ctx, "GET /capabilities", wire.Request{Method: http.MethodGet, URL: "/capabilities"}, &can); failed != nil {
+		return capabilities{}, errors.New(failed.reason)
+	}
+	if can.Operations == nil { // the response of a catch-all route must not be cached
+		return capabilities{}, errors.New("GET /capabilities returned no list of operations")
+	}
+	return can, nil
+}
+
+// Send implements rail.Rail.
+func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
+	var response outcome
+	failed := r.call(ctx, "PUT /operations", wire.Request{Method: http.MethodPut, URL: pathOf(op), Body: orderOf(op)}, &response)
+	switch {
+	case failed == nil:
+		return response.resultOf(op)
+	case failed.notSent:
+		return rail.Result{State: rail.NotSent, Reason: failed.reason, Busy: failed.busy}
+	}
+	return rail.Result{Reason: failed.reason}
+}
+
+// Query implements rail.Rail. Its headers let an adapter without a database find the operation at its provider.
+func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
+	header := http.Header{"Payhub-Operation-Kind": {string(op.Kind)}}
+	if op.ProviderReference != "" {
+		header.Set("Payhub-Provider-Reference", url.PathEscape(op.ProviderReference))
+	}
+	var response outcome
+	request := wire.Request{Method: http.MethodGet, URL: pathOf(op), Header: header}
+	if failed := r.call(ctx, "GET /operations", request, &response); failed != nil {
+		return rail.Result{Reason: failed.reason}
+	}
+	return response.resultOf(op)
+}
+
+// FindParty implements rail.PartyFinder. An adapter without a lookup accepts every party.
+func (r *Rail) FindParty(ctx context.Context, p contract.Party) (string, rail.Result) {
+	can, err := r.capabilities.Get(ctx, r.readCapabilities)
+	if err != nil {
+		return "", rail.Result{Reason: err.Error()}
+	}
+	if !can.PartyLookup {
+		return "", rail.Result{State: rail.Done}
+	}
+	query := url.Values{"type": {p.Type}, "id": {p.ID}}
+	if p.SubID != "" {
+		query.Set("subId", p.SubID)
+	}
+	var response outcome
+	request := wire.Request{Method: http.MethodGet, URL: "/parties?" + query.Encode()}
+	if failed := r.call(ctx, "GET /parties", request, &response); failed != nil {
+		return "", rail.Result{Reason: failed.reason}
+	}
+	return response.Name, response.result()
+}
+
+// Balance implements rail.BalanceReader.
+func (r *Rail) Balance(ctx context.Context) (money.Amount, rail.Result) {
+	can, err := r.capabilities.Get(ctx, r.readCapabilities)
+	if err != nil {
+		return money.Amount{}, rail.Result{Reason: err.Error()}
+	}
+	if !can.Balance {
+		return money.Amount{}, rail.Result{State: rail.None}
+	}
+	var response decimal
+	if failed := r.call(ctx, "GET /balance", wire.Request{Method: http.MethodGet, URL: "/balance"}, &response); failed != nil {
+		return money.Amount{}, rail.Result{Reason: failed.reason}
+	}
+	available, err := response.parse()
+	if err != nil {
+		return money.Amount{}, rail.Result{Reason: "GET /balance returned no amount of a currency"}
+	}
+	return available, rail.Result{State: rail.Done}
+}
+
+func pathOf(op rail.Operation) string { return "/operations/" + url.PathEscape(op.Reference) }
+
+// failure is why a request has no usable response.
+type failure struct {
+	reason  string
+	notSent bool
+	busy    bool // the rail's own limits have held it back
+}
+
+// call sends a request, whose URL is a path, and decodes a response with the status 200. route names the request in messages.
+func (r *Rail) call(ctx context.Context, route string, request wire.Request, into any) *failure {
+	if request.Header == nil {
+		request.Header = http.Header{}
+	}
+	var accessToken string
+	if r.tokens != nil {
+		token, err := r.tokens.Token(ctx)
+		if err != nil {
+			return r.failed(failure{reason: "no OAuth2 token for the adapter could be obtained", notSent: true}, err)
+		}
+		accessToken = token.AccessToken
+		request.Header.Set("Authorization", token.Type()+" "+accessToken)
+	}
+	request.URL = r.url + request.URL
+
+	// Package wire counts a 429 as not sent. An adapter may pass one on after its provider has accepted the operation.
+	var connected atomic.Bool
+	traced := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
+	reply, err := wire.Call(limit.Patient(traced), r.client, request)
+	switch {
+	case wire.IsNotSent(err) && !connected.Load():
+		busy := errors.Is(err, limit.ErrRate) || errors.Is(err, limit.ErrBulkhead)
+		return r.failed(failure{reason: route + " could not be sent to the adapter", notSent: true, busy: busy}, err)
+	case wire.IsNotSent(err):
+		reply.Status = http.StatusTooManyRequests
+	case err != nil:
+		return r.failed(failure{reason: route + " got no response from the adapter"}, err)
+	}
+	if reply.Status == http.StatusUnauthorized && r.tokens != nil {
+		r.tokens.Invalidate(accessToken)
+	}
+	if reply.Status != http.StatusOK {
+		return r.failed(failure{reason: fmt.Sprintf("%s returned HTTP %d", route, reply.Status)}, err)
+	}
+	if err := json.Unmarshal(reply.Body, into); err != nil {
+		return r.failed(failure{reason: route + " returned a body that is not the contract's"}, err)
+	}
+	return nil
+}
+
+func (r *Rail) failed(f failure, cause error) *failure {
+	var transport *url.Error
+	if errors.As(cause, &transport) {
+		cause = transport.Err // the URL may name a party
+	}
+	r.log.Warn("a request to a rail's adapter failed", "reason", f.reason, "cause", cause)
+	return &f
+}

@@ -1,0 +1,110 @@
+package http
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/rail/internal/scalar"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// capabilities is the contract's Capabilities.
+type capabilities struct {
+	Operations  []rail.Kind `json:"operations"`
+	Idempotent  bool        `json:"idempotent"`
+	PartyLookup bool        `json:"partyLookup"`
+	Balance     bool        `json:"balance"`
+	Statement   bool        `json:"statement"`
+	Issuer      string      `json:"issuer"`
+}
+
+// order is the contract's Operation.
+type order struct {
+	Kind        rail.Kind       `json:"kind"`
+	Party       contract.Party  `json:"party"`
+	Amount      contract.Amount `json:"amount"`
+	Deadline    string          `json:"deadline"`
+	CallbackURL string          `json:"callbackUrl,omitempty"`
+	Alias       string          `json:"alias,omitempty"`
+	Refunds     *original       `json:"refunds,omitempty"`
+}
+
+// original is the contract's Original.
+type original struct {
+	Reference         string          `json:"reference,omitempty"`
+	ProviderReference string          `json:"providerReference,omitempty"`
+	Amount            contract.Amount `json:"amount"`
+}
+
+func wireAmount(a money.Amount) contract.Amount {
+	return contract.Amount{Value: a.Decimal(), Currency: string(a.Currency)}
+}
+
+func orderOf(op rail.Operation) order {
+	op.Party.FSP = "" // it is the tenant's name for the rail
+	var refunds *original
+	if op.Refunds != nil {
+		refunds = &original{op.Refunds.Reference, op.Refunds.ProviderReference, wireAmount(op.Refunds.Amount)}
+	}
+	return order{
+		Kind: op.Kind, Party: op.Party, Amount: wireAmount(op.Amount), Alias: op.Alias, Refunds: refunds,
+		Deadline: op.Deadline.UTC().Format("2006-01-02T15:04:05.000Z"), CallbackURL: op.CallbackURL,
+	}
+}
+
+// outcome is the contract's Result, or its PartyResult.
+type outcome struct {
+	State             string      `json:"state"`
+	Code              scalar.Text `json:"code"`
+	Reason            string      `json:"reason"`
+	ProviderReference scalar.Text `json:"providerReference"`
+	Name              string      `json:"name"`
+	Halted            bool        `json:"halted"`
+	Busy              bool        `json:"busy"`
+	Charge            *decimal    `json:"charge"`
+	Amount            *decimal    `json:"amount"`
+}
+
+// decimal is the contract's Amount in a response, where it may be zero.
+type decimal struct {
+	Amount   json.Number `json:"amount"`
+	Currency string      `json:"currency"`
+}
+
+var states = map[string]rail.State{
+	"done": rail.Done, "rejected": rail.Rejected, "pending": rail.Pending,
+	"none": rail.None, "notSent": rail.NotSent, "mismatch": rail.Mismatch,
+}
+
+// resultOf compares the amounts, because an adapter without a database does not know that of the operation when it is queried.
+func (o outcome) resultOf(op rail.Operation) rail.Result {
+	result := o.result()
+	if result.State != rail.Done || o.Amount == nil {
+		return result
+	}
+	moved, _ := o.Amount.parse() // an invalid one is a mismatch
+	if moved == op.Amount {
+		return result
+	}
+	return rail.Executed(op, result.ProviderReference, moved)
+}
+
+func (o outcome) result() rail.Result {
+	state, listed := states[o.State]
+	if !listed {
+		return rail.Result{Reason: fmt.Sprintf("the adapter returned the state %.32q, which the contract does not list", o.State)}
+	}
+	result := rail.Result{State: state, Code: contract.Code(o.Code), Reason: o.Reason, ProviderReference: string(o.ProviderReference)}
+	result.Halted, result.Busy = o.Halted, o.Busy
+	if o.Charge == nil || state != rail.Done {
+		return result
+	}
+	charge, err := o.Charge.parse()
+	if err != nil || charge.Minor < 0 {
+		return rail.Result{Reason: "the adapter returned a charge that is not zero or more of a currency"}
+	}
+	result.Charge = charge
+	return result
+}

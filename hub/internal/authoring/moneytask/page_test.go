@@ -1,0 +1,85 @@
+package moneytask
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/payhub/payhub/flows/contract"
+)
+
+var update = flag.Bool("update", false, "write the generated part of the reference page")
+
+// generated separates the page's introduction from the part that the tasks give.
+const generated = "<!-- The rest of this page is generated: go test ./hub/internal/authoring/moneytask -update -->\n"
+
+func TestThePageDescribesEveryStep(t *testing.T) {
+	const file = "../../../../docs/reference/money-tasks.md"
+	kept, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	introduction, _, _ := strings.Cut(string(kept), generated)
+	var page strings.Builder
+	page.WriteString(introduction + generated)
+	var steps []contract.Step
+	for _, task := range tasks() {
+		steps = append(steps, task.step)
+		fmt.Fprintf(&page, "\n## %s\n\nJob type: `%s`\n\n%s\n\n", task.title, task.step, task.text)
+		if task.request != nil {
+			page.WriteString("| Input | Required | Meaning |\n|---|---|---|\n")
+			for _, f := range task.fields() {
+				fmt.Fprintf(&page, "| `request.%s` | %s | %s |\n", f.name, map[bool]string{true: "yes", false: "no"}[f.required], f.description)
+			}
+			page.WriteString("\n")
+		}
+		fmt.Fprintf(&page, "Errors: %s\n", task.errors)
+	}
+	if !slices.Equal(steps, contract.PaymentSteps()) {
+		t.Errorf("described are %v, want %v", steps, contract.PaymentSteps())
+	}
+	if *update {
+		if err := os.WriteFile(file, []byte(page.String()), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	} else if string(kept) != page.String() {
+		t.Errorf("%s is out of date: run go test ./hub/internal/authoring/moneytask -update", file)
+	}
+}
+
+func TestTemplatesMapFieldsToTheRequestAndOfferNoResultMapping(t *testing.T) {
+	templates, err := Templates()
+	if err != nil || len(templates) != len(contract.PaymentSteps())-2 {
+		t.Fatalf("%d templates: %v", len(templates), err)
+	}
+	for step, want := range map[contract.Step]string{
+		contract.StepFee:      "request.amount! request.bearer request.account request.tenant request.id",
+		contract.StepExchange: "request.amount! request.currency! request.sourceAccount! request.targetAccount!",
+		contract.StepSplit: "request.amount! request.party.partyIdType request.party.partyIdentifier request.party.partySubIdOrType " +
+			"request.party.fspId request.account request.tenant request.id",
+		contract.StepDeliver: HeaderReceived,
+		contract.StepBook:    "",
+	} {
+		var template struct {
+			Properties []struct {
+				Value       string
+				Binding     struct{ Name, Key string }
+				Constraints struct{ NotEmpty bool }
+			}
+		}
+		if err := json.Unmarshal(templates[string(step)], &template); err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, p := range template.Properties[1:] {
+			got = append(got, p.Binding.Name+p.Binding.Key+map[bool]string{true: "!"}[p.Constraints.NotEmpty])
+		}
+		if template.Properties[0].Value != string(step) || strings.Join(got, " ") != want {
+			t.Errorf("%s has the job type %s and the fields %q, want %q", step, template.Properties[0].Value, got, want)
+		}
+	}
+}

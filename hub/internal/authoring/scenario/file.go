@@ -1,0 +1,281 @@
+// Package scenario runs the scenario files of `payhub flow test`.
+//
+// A case runs on the engine's core with state in memory, the built-in ledger, the hooks and the executor of money tasks. Jobs are
+// served one at a time, and time moves only by a step, so a case is deterministic.
+// docs/reference/scenarios.md describes the format.
+package scenario
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/server/config"
+)
+
+// IsFile reports whether a name is that of a scenario file.
+func IsFile(name string) bool {
+	name = strings.ToLower(name)
+	return strings.HasSuffix(name, ".test.yaml") || strings.HasSuffix(name, ".test.yml")
+}
+
+// File is a parsed scenario file.
+type File struct {
+	name  string
+	cases []testCase
+}
+
+// setup is what a case starts from. That of the file applies to all its cases.
+type setup struct {
+	Flow      string                `yaml:"flow"`
+	Tenants   map[string]tenantSpec `yaml:"tenants"`
+	Payment   paymentSpec           `yaml:"payment"`
+	Variables object                `yaml:"variables"`
+	Mocks     map[string]responses  `yaml:"mocks"`
+}
+
+type testCase struct {
+	Setup  setup        `yaml:",inline"`
+	Name   string       `yaml:"name"`
+	Steps  []step       `yaml:"steps"`
+	Expect *expectation `yaml:"expect"`
+
+	ownMocks []string // not inherited from the file, so they must be used
+}
+
+type tenantSpec struct {
+	Scheme   string                 `yaml:"scheme"`
+	Hooks    *contract.Hooks        `yaml:"hooks"`
+	Accounts map[string]accountSpec `yaml:"accounts"`
+	Fees     struct {
+		Accounts map[string]string `yaml:"accounts"`
+		Rounding string            `yaml:"rounding"`
+	} `yaml:"fees"`
+	SuspenseAccounts map[string]string `yaml:"suspenseAccounts"`
+}
+
+// over returns the tenant with what it leaves out taken from another.
+func (t tenantSpec) over(below tenantSpec) tenantSpec {
+	t.Scheme, t.Hooks, t.Accounts = cmp.Or(t.Scheme, below.Scheme), cmp.Or(t.Hooks, below.Hooks), merged(below.Accounts, t.Accounts)
+	t.Fees.Accounts, t.Fees.Rounding = merged(below.Fees.Accounts, t.Fees.Accounts), cmp.Or(t.Fees.Rounding, below.Fees.Rounding)
+	t.SuspenseAccounts = merged(below.SuspenseAccounts, t.SuspenseAccounts)
+	return t
+}
+
+type accountSpec struct {
+	Balance string `yaml:"balance"` // with the currency
+	Alias   string `yaml:"alias"`
+	Holder  string `yaml:"holder"`
+}
+
+type paymentSpec struct {
+	Amount      string `yaml:"amount"` // with the currency
+	Tenant      string `yaml:"tenant"`
+	Payer       string `yaml:"payer"`
+	PayeeTenant string `yaml:"payeeTenant"`
+	Payee       string `yaml:"payee"`
+	Incoming    bool   `yaml:"incoming"`
+	PayerRail   string `yaml:"payerRail"`
+	PayeeRail   string `yaml:"payeeRail"`
+}
+
+// response is what a mock does with one job or operation.
+type response struct {
+	Complete object `yaml:"complete"`
+	// Response is a connector's, from which the task's headers make the variables.
+	Response object `yaml:"response"`
+	Error    string `yaml:"error"`
+	Fail     string `yaml:"fail"`
+	Reject   string `yaml:"reject"`
+	Fault    string `yaml:"fault"`
+}
+
+// The faults of a mock.
+const (
+	faultNone         = "none"
+	faultTimeout      = "timeout"
+	faultLostRequest  = "lost-request"
+	faultLostResponse = "lost-response"
+	faultUnreachable  = "unreachable"
+	faultPending      = "pending"
+)
+
+type step struct {
+	Advance string `yaml:"advance"`
+	Publish *struct {
+		Name      string `yaml:"name"`
+		Key       string `yaml:"key"`
+		Variables object `yaml:"variables"`
+	} `yaml:"publish"`
+	Respond map[string]response `yaml:"respond"`
+	Decide  contract.Decision   `yaml:"decide"`
+	Cancel  bool                `yaml:"cancel"`
+	Expect  *expectation        `yaml:"expect"`
+}
+
+type legExpectation struct {
+	Amount  string `yaml:"amount"`
+	Account string `yaml:"account"`
+	State   string `yaml:"state"`
+}
+
+type expectation struct {
+	State      string            `yaml:"state"`
+	Code       string            `yaml:"code"`
+	Fee        string            `yaml:"fee"`
+	Balances   map[string]string `yaml:"balances"`
+	Held       map[string]string `yaml:"held"`
+	Variables  object            `yaml:"variables"`
+	Visited    []string          `yaml:"visited"`
+	NotVisited []string          `yaml:"notVisited"`
+	Incident   string            `yaml:"incident"`
+	// Legs names every leg of the payment, by its id.
+	Legs map[string]legExpectation `yaml:"legs"`
+}
+
+// Parse reads a scenario file. An error names the file, and the line or the case.
+func Parse(name string, content []byte) (*File, error) {
+	f := &File{name: name}
+	if err := f.parse(content); err != nil {
+		reason, _, _ := strings.Cut(yaml.FormatError(err, false, false), "\n")
+		if bytes.ContainsRune(content, '\u00a0') {
+			reason += "; the file has no-break spaces, which YAML does not treat as spaces"
+		}
+		return nil, fmt.Errorf("%s: %s", name, reason)
+	}
+	return f, nil
+}
+
+func (f *File) parse(content []byte) error {
+	tree, err := config.ParseYAML(content)
+	if err != nil {
+		return err
+	}
+	for _, document := range tree.Docs {
+		if document.Body == nil {
+			continue
+		}
+		var d struct {
+			Setup setup      `yaml:",inline"`
+			Cases []testCase `yaml:"cases"`
+		}
+		if err := decode(document.Body, &d); err != nil {
+			return err
+		}
+		for _, c := range d.Cases {
+			c.Name = cmp.Or(c.Name, fmt.Sprintf("case %d", len(f.cases)+1))
+			c.inherit(d.Setup)
+			if err := c.validate(); err != nil {
+				return fmt.Errorf("case %q: %w", c.Name, err)
+			}
+			f.cases = append(f.cases, c)
+		}
+	}
+	if len(f.cases) == 0 {
+		return errors.New("it has no cases")
+	}
+	return nil
+}
+
+func (c *testCase) inherit(from setup) {
+	s, p := &c.Setup, &c.Setup.Payment
+	c.ownMocks = sortedKeys(s.Mocks)
+	s.Flow, s.Variables, s.Mocks = cmp.Or(s.Flow, from.Flow), merged(from.Variables, s.Variables), merged(from.Mocks, s.Mocks)
+	*p = paymentSpec{
+		Amount: cmp.Or(p.Amount, from.Payment.Amount), Incoming: p.Incoming || from.Payment.Incoming,
+		Tenant: cmp.Or(p.Tenant, from.Payment.Tenant, "greenbank"), Payer: cmp.Or(p.Payer, from.Payment.Payer, defaultPayer),
+		PayeeTenant: cmp.Or(p.PayeeTenant, from.Payment.PayeeTenant, "bluebank"), Payee: cmp.Or(p.Payee, from.Payment.Payee, defaultPayee),
+		PayerRail: cmp.Or(p.PayerRail, from.Payment.PayerRail), PayeeRail: cmp.Or(p.PayeeRail, from.Payment.PayeeRail),
+	}
+	tenants := defaultTenants()
+	for _, layer := range []map[string]tenantSpec{from.Tenants, s.Tenants} {
+		for id, t := range layer {
+			tenants[id] = t.over(tenants[id])
+		}
+	}
+	s.Tenants = tenants
+	if c.Expect != nil {
+		c.Steps = append(c.Steps, step{Expect: c.Expect})
+	}
+}
+
+// The parties of `payhub dev`.
+const (
+	defaultPayer = "MSISDN:27710101999"
+	defaultPayee = "MSISDN:27713803912"
+)
+
+func defaultTenants() map[string]tenantSpec {
+	return map[string]tenantSpec{
+		"greenbank": {Accounts: map[string]accountSpec{"green-1": {Balance: "1000 USD", Alias: defaultPayer, Holder: "Grace Green"}}},
+		"bluebank":  {Accounts: map[string]accountSpec{"blue-1": {Balance: "0 USD", Alias: defaultPayee, Holder: "Ben Blue"}}},
+	}
+}
+
+func (c *testCase) validate() error {
+	if c.Setup.Payment.Amount == "" && c.Setup.Flow == "" {
+		return errors.New("it starts nothing: set payment.amount, such as 10.50 USD, or flow")
+	}
+	if !slices.ContainsFunc(c.Steps, func(s step) bool { return s.Expect != nil }) {
+		return errors.New("it has no expect")
+	}
+	for _, name := range sortedKeys(c.Setup.Mocks) {
+		if len(c.Setup.Mocks[name]) == 0 {
+			return fmt.Errorf("mock %s has no response", name)
+		}
+		for _, r := range c.Setup.Mocks[name] {
+			if err := r.validate(); err != nil {
+				return fmt.Errorf("mock %s: %w", name, err)
+			}
+		}
+	}
+	for i, s := range c.Steps {
+		if err := s.validate(); err != nil {
+			return fmt.Errorf("step %d: %w", i+1, err)
+		}
+	}
+	return nil
+}
+
+func (s step) validate() error {
+	if count(s.Advance != "", s.Publish != nil, s.Decide != "", s.Cancel, s.Expect != nil)+len(s.Respond) != 1 {
+		return errors.New("it must have exactly one of advance, publish, respond (to one job), decide, cancel and expect")
+	}
+	if !slices.Contains([]contract.Decision{"", contract.DecideDone, contract.DecideRejected, contract.DecideRetry}, s.Decide) {
+		return fmt.Errorf("decide %q must be done, rejected or retry", s.Decide)
+	}
+	for _, r := range s.Respond {
+		return r.validate()
+	}
+	if s.Expect != nil && s.Expect.empty() {
+		return errors.New("expect is empty")
+	}
+	return nil
+}
+
+func (e *expectation) empty() bool {
+	listed := len(e.Legs) + len(e.Balances) + len(e.Held) + len(e.Variables) + len(e.Visited) + len(e.NotVisited)
+	return listed == 0 && e.State+e.Code+e.Fee+e.Incident == ""
+}
+
+func (r response) validate() error {
+	if count(r.Complete != nil, r.Response != nil, r.Error != "", r.Fail != "", r.Reject != "", r.Fault != "") != 1 {
+		return errors.New("a response must have exactly one of complete, response, error, fail, reject and fault; " +
+			"write complete: {} for no variables")
+	}
+	faults := []string{faultTimeout, faultLostRequest, faultLostResponse, faultUnreachable, faultPending, faultNone}
+	if r.Fault != "" && !slices.Contains(faults, r.Fault) {
+		return fmt.Errorf("fault %q must be one of %s", r.Fault, strings.Join(faults, ", "))
+	}
+	return nil
+}
+
+func count(conditions ...bool) int {
+	return len(slices.DeleteFunc(conditions, func(holds bool) bool { return !holds }))
+}

@@ -1,0 +1,170 @@
+package scenario
+
+import (
+	"encoding/xml"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
+)
+
+// runFiles runs scenario files against the built-in flows and the examples.
+func runFiles(t *testing.T, sources ...string) *Report {
+	t.Helper()
+	var models []sdk.Resource
+	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
+		models = append(models, sdk.Resource{Name: f.File, Content: f.BPMN()})
+	}
+	for _, name := range []string{"fees-and-limits/fees-and-limits.dmn", "manual-review/manual-review.bpmn", "manual-review/payment-review.form"} {
+		models = append(models, sdk.Resource{Name: name, Content: read(t, "../../../../examples/"+name)})
+	}
+	models = append(models, sdk.Resource{Name: "hook.bpmn", Content: []byte(`
+<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0" targetNamespace="t">
+<process id="hook" isExecutable="true"><startEvent id="s"/><sequenceFlow id="f" sourceRef="s" targetRef="work"/>
+<serviceTask id="work"><extensionElements><z:taskDefinition type="service"/></extensionElements></serviceTask></process></definitions>`)})
+	models = append(models, sdk.Resource{Name: "legs.bpmn", Content: read(t, "testdata/legs.bpmn")})
+	var files []*File
+	for _, source := range sources {
+		file, err := Parse("a.test.yaml", []byte(source))
+		if err != nil {
+			t.Fatal(err)
+		}
+		files = append(files, file)
+	}
+	covered := []string{flows.LocalTransfer}
+	for _, f := range flows.WithLegs() {
+		if f.ProcessID != flows.PaymentRecord { // its task never runs
+			covered = append(covered, f.ProcessID)
+		}
+	}
+	report, err := Run(t.Context(), models, covered, files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return report
+}
+
+func read(t *testing.T, path string) []byte {
+	t.Helper()
+	content, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return content
+}
+
+func TestTheScenarioFilesOfTheProjectPass(t *testing.T) {
+	examples, _ := filepath.Glob("../../../../examples/*/*.test.yaml")
+	if len(examples) == 0 {
+		t.Fatal("the examples have no scenario files")
+	}
+	_, page, _ := strings.Cut(string(read(t, "../../../../docs/reference/scenarios.md")), "```yaml\n")
+	page, _, _ = strings.Cut(page, "```")
+	sources := []string{page, string(read(t, "testdata/hooks.test.yaml")), string(read(t, "testdata/legs.test.yaml"))}
+	for _, path := range examples {
+		sources = append(sources, string(read(t, path)))
+	}
+	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
+		if content := f.Scenarios(); content != nil {
+			sources = append(sources, string(content))
+		}
+	}
+	report := runFiles(t, sources...)
+	for _, c := range report.Cases {
+		if len(c.Problems) > 0 {
+			t.Errorf("%s: %q", c.Name, c.Problems)
+		}
+	}
+	for _, c := range report.Coverage {
+		if c.Paths == 0 || len(c.Missed) > 0 {
+			t.Errorf("the coverage is %+v", c)
+		}
+	}
+}
+
+func TestAFailingCaseSaysWhy(t *testing.T) {
+	const legs = "flow: payment-between-accounts, "
+	cases := [][2]string{
+		{`expect: {state: ABORTED}`, "the state is COMMITTED, want ABORTED"},
+		{`expect: {code: TIMEOUT}`, `the code is "", want "TIMEOUT"`},
+		{`expect: {fee: 1}`, "the fee is 0, want 1"},
+		{`expect: {balances: {blue-1: 10.01}}`, "the balance of blue-1 is 10.00 USD, want 10.01"},
+		{`expect: {balances: {blue-1: 10 EUR}}`, "want 10 EUR"},
+		{`expect: {balances: {blue-9: 10}}`, `0 tenants have an account "blue-9"`},
+		{`expect: {variables: {amount: {amount: 10.00}}}`, `want {"amount":10.00}`},
+		{`expect: {visited: [release_hold]}`, "release_hold was not visited"},
+		{`expect: {notVisited: [hold_mony]}`, `no flow has an element "hold_mony"`},
+		{`expect: {incident: boom}`, `no incident contains "boom"`},
+		{`mocks: {ams.book: {fault: timeout}}, expect: {balances: {green-1: 1000}}`, "10.00 USD is held on green-1, want 0"},
+		{`mocks: {ams.book: {fail: boom}}, expect: {state: IN_DOUBT}`, "incident at book_hold: boom"},
+		{`mocks: {ams.bok: {fault: timeout}}, expect: {state: COMMITTED}`, "mock ams.bok has 1 responses, but was called 0 times"},
+		{`flow: hook, expect: {state: COMMITTED}`, "note: work is waiting (service)"},
+		{`flow: hook, mocks: {work: {reject: X}}, expect: {state: COMMITTED}`, "ams.* jobs only"},
+		{`flow: none, expect: {state: COMMITTED}`, `the flow "none" is neither built in nor in the folder`},
+		{`steps: [advance: 2d], expect: {state: COMMITTED}`, `step 1: advance "2d" must be a duration`},
+		{`payment: {amount: 10}, expect: {state: COMMITTED}`, "must be a number and a currency"},
+		{legs + `expect: {legs: {payer: {amount: 11}, payee: {}}}`, "the amount of leg payer is 10.00 USD, want 11"},
+		{legs + `expect: {legs: {payer: {}, payee: {account: b}}}`, `the account of leg payee is "blue-1", want "b"`},
+		{legs + `expect: {legs: {payer: {state: held}, payee: {}}}`, "the leg payer is done, want held"},
+		{legs + `expect: {legs: {payer: {}}}`, "the leg payee, a credit of 10.00 USD, is not expected"},
+		{legs + `expect: {legs: {fee: {}}}`, "the payment has no leg fee"},
+		{legs + `mocks: {deliver: {complete: {}}}, expect: {state: COMMITTED}`, "the money task deliver cannot have a mock"},
+		{legs + `mocks: {payee.credit: {fault: pending}}, expect: {state: COMMITTED}`, "only a rail can be pending"},
+		{legs + `mocks: {payee.credit: {fault: timeout}}, expect: {state: COMMITTED}`, "note: payee.credit is waiting"},
+		{legs + `mocks: {payee.credt: {fault: timeout}}, expect: {state: COMMITTED}`, "mock payee.credt has 1 responses"},
+		{legs + `steps: [decide: done], expect: {state: COMMITTED}`, "nothing to decide"},
+		{legs + `variables: {rate: 2}, expect: {state: COMMITTED}`, "without the variable rate"},
+		{`payment: {payeeRail: acme}, flow: local-transfer, expect: {state: COMMITTED}`, "has no money tasks"},
+		{
+			`flow: marketplace, mocks: {rates: {complete: {body: {}}}}, expect: {state: COMMITTED}`,
+			"complete bypasses the result mapping of rates",
+		},
+	}
+	source := "payment: {amount: 10 USD}\ncases:\n"
+	for _, c := range cases {
+		source += "  - {" + c[0] + "}\n"
+	}
+	report := runFiles(t, source)
+	for i, c := range cases {
+		if got := strings.Join(report.Cases[i].Problems, "\n"); !strings.Contains(got, c[1]) {
+			t.Errorf("%s: got %q, want %q", c[0], got, c[1])
+		}
+	}
+	if !slices.Contains(report.Coverage[0].Missed, "credited -> release_hold") {
+		t.Errorf("the coverage is %+v", report.Coverage)
+	}
+	var junit struct {
+		Suite junitSuite `xml:"testsuite"`
+	}
+	if err := xml.Unmarshal(report.JUnit(), &junit); err != nil || junit.Suite.Failures != len(cases) || junit.Suite.Cases[0].Failure.Message != cases[0][1] {
+		t.Errorf("%v\n%s", err, report.JUnit())
+	}
+}
+
+func TestAnInvalidFileIsRejectedWithItsCause(t *testing.T) {
+	aliases := "variables:\n  a: &a [1]\n"
+	for name := 'b'; name < 'k'; name++ {
+		aliases += "  " + string(name) + ": &" + string(name) + " [" + strings.Repeat("*"+string(name-1)+",", 10) + "1]\n"
+	}
+	for source, want := range map[string]string{
+		aliases:                                 "the aliases expand to more than 8 MiB",
+		"":                                      "it has no cases",
+		"cases:\n  - nam: a":                    `[2:5] unknown field "nam"`,
+		"cases:\n  - name:\u00a0a\n    flow: b": "no-break spaces",
+		"cases: [{name: a}]":                    `case "a": it starts nothing`,
+		"cases: [{flow: a}]":                    "it has no expect",
+		"cases: [{flow: a, expect: {}}]":        "expect is empty",
+		"cases: [{variables: [1]}]":             "line 1: variables must be a mapping",
+		"cases: [{mocks: {a: {fal: b}}}]":       `unknown field "fal"`,
+		"cases: [{flow: a, expect: {state: A}, mocks: {a: {fault: b}}}]": `fault "b" must be one of`,
+		"cases: [{flow: a, steps: [{advance: 1s, expect: {state: A}}]}]": "step 1: it must have exactly one of",
+	} {
+		if _, err := Parse("a.test.yaml", []byte(source)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", source, err, want)
+		}
+	}
+}

@@ -1,0 +1,150 @@
+package scenario
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
+)
+
+// Report is the result of a run.
+type Report struct {
+	Cases    []Result   `json:"cases"`
+	Coverage []Coverage `json:"coverage"`
+}
+
+// Result is that of one case. It has passed if it has no problems.
+type Result struct {
+	File     string        `json:"file"`
+	Name     string        `json:"name"`
+	Problems []string      `json:"problems,omitempty"`
+	Duration time.Duration `json:"nanoseconds"`
+}
+
+// Coverage says which sequence flows of a process no case has taken.
+type Coverage struct {
+	Process string   `json:"process"`
+	Paths   int      `json:"paths"`
+	Missed  []string `json:"missed"` // as "source -> target"
+}
+
+// Failed counts the cases with problems.
+func (r *Report) Failed() (n int) {
+	for _, c := range r.Cases {
+		if len(c.Problems) > 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// suite is what the cases share.
+type suite struct {
+	processes map[string]*bpmn.Process
+	taken     map[*bpmn.SequenceFlow]bool
+}
+
+// Run deploys the models and runs every case on a copy of that state. It reports the coverage of the processes in covered. An error
+// means that the cases could not be run.
+func Run(ctx context.Context, models []sdk.Resource, covered []string, files []*File) (_ *Report, err error) {
+	s := &suite{processes: map[string]*bpmn.Process{}, taken: map[*bpmn.SequenceFlow]bool{}}
+	deployed, err := s.deploy(models)
+	if err != nil {
+		return nil, fmt.Errorf("the models cannot be deployed: %w", err)
+	}
+	dir, err := os.MkdirTemp("", "payhub-flow-test-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	shared, err := ledger.Open(ctx, ledger.Options{Path: filepath.Join(dir, "ledger.db"), Now: func() time.Time { return start }})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, shared.Close()) }()
+	report := &Report{}
+	for _, file := range files {
+		for i := range file.cases {
+			c, began := &file.cases[i], time.Now()
+			r := &run{
+				testCase: c, suite: s, books: books{shared, len(report.Cases), c.Setup.Tenants},
+				incidents: map[int64]string{}, used: map[string]int{}, visited: map[string]bool{}, changedSteps: map[string]bool{},
+			}
+			r.places = &places{run: r, waiting: map[string]*request{}, decided: map[string]rail.Result{}}
+			r.engine = newEngine(deployed, r.observe)
+			problems := r.play(ctx)
+			if ctx.Err() != nil {
+				return nil, ctx.Err()
+			}
+			report.Cases = append(report.Cases, Result{File: file.name, Name: c.Name, Problems: problems, Duration: time.Since(began)})
+		}
+	}
+	for _, id := range slices.Sorted(slices.Values(covered)) {
+		report.Coverage = append(report.Coverage, s.coverage(id))
+	}
+	return report, nil
+}
+
+// deploy returns the state of an engine that has the models.
+func (s *suite) deploy(models []sdk.Resource) (rows []record.Row, err error) {
+	deployment := &record.Deployment{TenantID: record.DefaultTenant}
+	for _, m := range models {
+		deployment.Resources = append(deployment.Resources, record.DeploymentResource{ResourceName: m.Name, Resource: m.Content})
+		if read, err := bpmn.Read(m.Name, m.Content); err == nil { // the deployment reports an invalid model
+			for _, p := range read.Processes {
+				s.processes[p.ID] = p
+			}
+		}
+	}
+	_, err = newEngine(nil, func(b *record.Batch) { rows = append(rows, b.Rows...) }).send(-1, record.DeploymentCreate, deployment)
+	return rows, err
+}
+
+func (s *suite) hasMoneyTasks(process string) bool {
+	find := func(id string) *bpmn.Process { return s.processes[id] }
+	return find(process) != nil && moneytask.In(find(process), find)
+}
+
+func (s *suite) defines(element string) bool {
+	for _, p := range s.processes {
+		if p.Element(element) != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// cover notes the sequence flow that an event proves. The flows out of an event-based gateway have no event of their own.
+func (s *suite) cover(intent record.Intent, v *record.ProcessInstance) {
+	p := s.processes[v.BpmnProcessID]
+	if p == nil {
+		return
+	}
+	if intent == record.SequenceFlowTaken {
+		s.taken[p.Flow(v.ElementID)] = true
+	} else if e := p.Element(v.ElementID); e != nil {
+		for _, flow := range e.Incoming {
+			s.taken[flow] = s.taken[flow] || len(flow.Source.EventTargets) > 0
+		}
+	}
+}
+
+func (s *suite) coverage(process string) Coverage {
+	c := Coverage{Process: process, Paths: len(s.processes[process].Flows), Missed: []string{}}
+	for _, flow := range s.processes[process].Flows {
+		if !s.taken[flow] {
+			c.Missed = append(c.Missed, flow.Source.ID+" -> "+flow.Target.ID)
+		}
+	}
+	return c
+}

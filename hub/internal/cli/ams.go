@@ -1,0 +1,126 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/internal/sim/amskit"
+)
+
+func amsCommand(a *app) *cobra.Command {
+	return group("ams", "check an account system, or scaffold and test an adapter for one",
+		"  payhub ams check greenbank --config payhub.yaml\n  payhub ams new acme --language python\n  payhub ams test http://127.0.0.1:9100",
+		amsCheckCommand(a), amsNewCommand(a), amsTestCommand(a))
+}
+
+func amsNewCommand(a *app) *cobra.Command {
+	var name, dir string
+	known := strings.Join(slices.Sorted(maps.Keys(amskit.Languages)), ", ")
+	c := &cobra.Command{
+		Use: "new NAME", Short: "write an adapter that passes the conformance kit", Args: arguments(1, 1, "one name"),
+		Example: "  payhub ams new acme --language python",
+		RunE: func(_ *cobra.Command, args []string) error {
+			language, ok := amskit.Languages[name]
+			switch {
+			case !ok:
+				return usage("ams new", fmt.Sprintf("unknown language %q", name), "use one of "+known)
+			case !connectorName.MatchString(args[0]):
+				return usage("ams new", fmt.Sprintf("invalid name %q", args[0]), "use lower-case letters, digits and hyphens, as in acme-bank")
+			case dir == "":
+				dir = args[0]
+			}
+			files, err := language.Scaffold(args[0], dir)
+			if err != nil {
+				return failed("ams new", err.Error(), "choose another folder with --dir")
+			}
+			return a.print(map[string]any{"dir": dir, "files": files, "run": language.Run}, func(w io.Writer) {
+				fmt.Fprintf(w, "%s: %s\nstart:  cd %s && %s\ntest:   payhub ams test http://127.0.0.1:9100\nedit:   %s\n",
+					dir, strings.Join(files, ", "), dir, language.Run, language.Core)
+			})
+		},
+	}
+	c.Flags().StringVar(&name, "language", "go", "one of "+known)
+	c.Flags().StringVar(&dir, "dir", "", "folder to write to (default ./NAME); it must be empty or absent")
+	return c
+}
+
+func amsTestCommand(a *app) *cobra.Command {
+	var holds, only string
+	var timeout time.Duration
+	c := &cobra.Command{
+		Use: "test URL", Short: "run the conformance kit against an adapter", Args: arguments(1, 1, "the URL of one adapter"),
+		Long: "Opens accounts through the adapter's /sandbox routes, moves money on them and injects network faults. Run it against a test system only.\n" +
+			"--cert, --key and --ca set up TLS with the adapter. AMS_TOKEN in the environment is sent as a bearer token.",
+		Example: "  payhub ams test http://127.0.0.1:9100\n  payhub ams test http://127.0.0.1:9100 --holds debit --run repeated",
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			address, err := url.Parse(args[0])
+			checks := slices.DeleteFunc(amskit.Checks(), func(check amskit.Check) bool { return !strings.Contains(check.Name, only) })
+			switch {
+			case err != nil || address.Host == "":
+				return usage("ams test", "the argument is not a URL", "write it as http://127.0.0.1:9100")
+			case holds != "native" && holds != "debit":
+				return usage("ams test", fmt.Sprintf("--holds is %q", holds), "use native or debit")
+			case len(checks) == 0:
+				return usage("ams test", fmt.Sprintf("no check has %q in its name", only), "-o json lists all checks")
+			}
+			transport := server.PooledTransport(nil)
+			defer transport.CloseIdleConnections()
+			if a.files.on() {
+				if transport.TLSClientConfig, err = a.files.open(address.Hostname()); err != nil {
+					return err
+				}
+			}
+			target := amskit.Target{
+				URL: args[0], Transport: transport, Token: a.env("AMS_TOKEN"), DebitHolds: holds == "debit", Timeout: timeout,
+			}
+			return testAdapter(a, c, target, checks)
+		},
+	}
+	c.Flags().StringVar(&holds, "holds", "native", "native, or debit for a core without holds, as in accountSystem.holds")
+	c.Flags().DurationVar(&timeout, "timeout", 8*time.Second, "timeout of one request; a hub allows accountSystem.timeout")
+	c.Flags().StringVar(&only, "run", "", "run only the checks with this text in their name")
+	return c
+}
+
+func testAdapter(a *app, c *cobra.Command, target amskit.Target, checks []amskit.Check) error {
+	if err := target.Ready(c.Context()); err != nil {
+		return unreachable("ams test", "the adapter is not ready: "+err.Error(), "")
+	}
+	runs := make([]func() amskit.Result, len(checks))
+	for i, check := range checks {
+		runs[i] = func() amskit.Result { return check.Run(target) }
+	}
+	return runChecks(a, c, "ams test", runs)
+}
+
+// runChecks runs the checks of a conformance kit, and prints each failure as it is found.
+func runChecks(a *app, c *cobra.Command, command string, checks []func() amskit.Result) error {
+	var results []amskit.Result
+	count := map[string]int{}
+	for _, check := range checks {
+		if c.Context().Err() != nil {
+			return failed(command, "interrupted", "")
+		}
+		r := check()
+		results = append(results, r)
+		count[r.State]++
+		if a.output == "text" && r.State == amskit.Failed {
+			fmt.Fprintf(a.Out, "FAIL  %s\n      found: %s\n      hint:  %s\n", r.Check, strings.ReplaceAll(r.Found, "\n", "\n             "), r.Hint)
+		}
+	}
+	if err := a.print(results, func(w io.Writer) {
+		fmt.Fprintf(w, "%d passed, %d failed, %d skipped\n", count[amskit.Passed], count[amskit.Failed], count[amskit.Skipped])
+	}); err != nil || count[amskit.Failed] == 0 {
+		return err
+	}
+	return failed(command, fmt.Sprintf("%d of %d checks failed", count[amskit.Failed], len(results)),
+		"fix the first one first; --run TEXT repeats it")
+}

@@ -1,0 +1,52 @@
+package cli
+
+import (
+	"os"
+
+	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/spf13/cobra"
+)
+
+func devCommand(a *app) *cobra.Command {
+	var file, data, flowsDir, addressesFile string
+	var temporary bool
+	scheme := simMojaloop{command: "dev", prefix: "mojaloop-"}
+	c := &cobra.Command{
+		Use: "dev", Short: "run everything in one process on loopback, with two tenants and their ledgers", Args: noArguments,
+		Long: "Runs engine, gateway, payment API, connectors, the tenants greenbank (pays) and bluebank (is paid) with ledgers, " +
+			"their simulated faults under /sim, and the operations store. Mojaloop tenants without a mojaloop.hub join " +
+			"a simulated scheme: the flags --mojaloop-* are those of payhub sim mojaloop, and its state is under /sim/mojaloop.",
+		Example: "  payhub dev                 # keeps its data in ./payhub-data\n  payhub dev --temporary     # a folder that is deleted at the end\n" +
+			"  payhub dev --temporary --hub.tenants '[{id: greenbank, scheme: mojaloop}, {id: bluebank, scheme: mojaloop}]'",
+		RunE: func(c *cobra.Command, _ []string) error {
+			defaults := map[string]any{"hub.tenants": []string{"greenbank", "bluebank"}}
+			dev := &server.Dev{FlowsDir: flowsDir, Scheme: scheme.hub, SchemeListen: scheme.listen}
+			if temporary {
+				if data != "" || c.Flags().Changed("engine.data") {
+					return usage("dev", "--temporary and a data folder exclude each other", "leave one out")
+				}
+				folder, err := os.MkdirTemp("", "payhub-dev-")
+				if err != nil {
+					return failed("dev", err.Error(), "")
+				}
+				defer os.RemoveAll(folder)
+				data, dev.TemporaryDir = folder, folder
+			}
+			if data != "" {
+				if err := c.Flags().Set("engine.data", data); err != nil {
+					return failed("dev", err.Error(), "")
+				}
+			}
+			return runNode(a, c, config.Sources{File: file, Defaults: defaults, Simulators: true}, addressesFile, dev)
+		},
+	}
+	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")
+	c.Flags().StringVar(&data, "data", "", "data folder (default ./payhub-data)")
+	c.Flags().StringVar(&flowsDir, "flows", "", "folder of models to deploy at start and on every save")
+	c.Flags().BoolVar(&temporary, "temporary", false, "keep the data in a folder that is deleted at the end")
+	c.Flags().StringVar(&addressesFile, "addresses-file", "", "file to write the bound addresses to, once everything is ready")
+	scheme.addFlags(c.Flags(), "127.0.0.1:0")
+	config.AddFlags(c.Flags())
+	return c
+}

@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"crypto/ed25519"
+	"fmt"
+	"io"
+	"net/url"
+	"path/filepath"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/spf13/cobra"
+)
+
+func inboxCommand(a *app) *cobra.Command {
+	return group("inbox", "inspect and resolve inbound messages", "  payhub inbox list --open",
+		inboxListCommand(a), inboxShowCommand(a), inboxKeyCommand(a),
+		inboxActionCommand(a, contract.InboxAttach, "deliver a message to a waiting instance",
+			"  payhub inbox attach 3f9a… --target 6f2d0c1e-… --by grace --reason 'the switch confirms it'"),
+		inboxActionCommand(a, contract.InboxCompensate, "post a late success to the ledger",
+			"  payhub inbox compensate 3f9a… --by grace --reason 'the payee has the money'"),
+		inboxActionCommand(a, contract.InboxRefund, "reverse the credit of a late success",
+			"  payhub inbox refund 3f9a… --by grace --reason 'the payer has paid otherwise'"),
+		inboxActionCommand(a, contract.InboxDismiss, "close a message without further action",
+			"  payhub inbox dismiss 3f9a… --by grace --reason 'a test of the switch'"),
+	)
+}
+
+// inboxActionCommand makes the command that decides about one message.
+func inboxActionCommand(a *app, action contract.InboxAction, short, example string) *cobra.Command {
+	var o act
+	var to contract.Attachment
+	c := &cobra.Command{
+		Use: string(action) + " KEY", Short: short, Example: example, Args: arguments(1, 1, "one message key"),
+		RunE: func(c *cobra.Command, args []string) error {
+			body := map[string]any{}
+			if action == contract.InboxAttach {
+				body["target"], body["name"] = to.Target, to.Name
+			}
+			return a.perform(c.Context(), "inbox "+string(action), "/api/v1/inbox/"+url.PathEscape(args[0])+"/"+string(action), o, body)
+		},
+	}
+	o.flags(c)
+	if action == contract.InboxAttach {
+		c.Flags().StringVar(&to.Target, "target", "", "correlation key or instance key to deliver to (required)")
+		c.Flags().StringVar(&to.Name, "name", "", "message name that the instance waits for, if different")
+	}
+	return c
+}
+
+// inboxKeyCommand prints what peers need to know of this hub.
+func inboxKeyCommand(a *app) *cobra.Command {
+	var data string
+	c := &cobra.Command{
+		Use: "key", Short: "print this hub's public key, for hub.peers of other hubs", Args: noArguments,
+		Example: "  payhub inbox key --data ./payhub-data",
+		RunE: func(*cobra.Command, []string) error {
+			key, err := server.SigningKey(filepath.Join(data, "hub.key"))
+			if err != nil {
+				return failed("inbox key", err.Error(), "")
+			}
+			public := inbox.PublicKeyText(key.Public().(ed25519.PublicKey))
+			return a.print(map[string]string{"publicKey": public}, func(w io.Writer) { fmt.Fprintln(w, public) })
+		},
+	}
+	c.Flags().StringVar(&data, "data", "./payhub-data", "data folder of the hub; a key is generated if it has none")
+	return c
+}

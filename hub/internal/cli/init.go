@@ -1,0 +1,104 @@
+package cli
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/cli/install"
+	"github.com/payhub/payhub/hub/internal/server"
+)
+
+func initCommand(a *app) *cobra.Command {
+	var o install.Options
+	c := &cobra.Command{
+		Use: "init DIR", Short: "write a production installation: configuration, certificates, keys and start files",
+		Args: arguments(1, 1, "one new folder"),
+		Long: "init writes everything that the nodes of a cluster need, with roles, maker-checker, audit streams, backups and daily\n" +
+			"reconciliation turned on. It starts nothing. Without --tenants it asks for the main options.",
+		Example: "  payhub init hub\n  payhub init hub --tenants greenbank,bluebank --postgres postgres://payhub@127.0.0.1/payhub\n" +
+			"  payhub init hub --target systemd --hosts a.example,b.example,c.example --tenants greenbank --postgres postgres://payhub@db/payhub",
+		RunE: func(c *cobra.Command, args []string) error {
+			if !c.Flags().Changed("tenants") && a.In != nil {
+				if err := askInitOptions(a, c, &o); err != nil {
+					return err
+				}
+			}
+			if c.Flags().Changed("nodes") && len(o.Hosts) > 0 && o.Nodes != len(o.Hosts) {
+				return usage("init", fmt.Sprintf("--nodes is %d, and --hosts names %d machines", o.Nodes, len(o.Hosts)), "leave --nodes out")
+			}
+			return writeInstallation(a, args[0], o)
+		},
+	}
+	f := c.Flags()
+	f.StringVar(&o.Target, "target", install.Local, "where the nodes run: "+strings.Join(install.Targets(), ", "))
+	f.StringSliceVar(&o.Tenants, "tenants", nil, "ids of the institutions that the hub serves")
+	f.IntVar(&o.Nodes, "nodes", 3, "number of nodes")
+	f.StringSliceVar(&o.Hosts, "hosts", nil, "machine of each node, for systemd")
+	f.StringVar(&o.Postgres, "postgres", "",
+		"URL of the database for the operations store and the ledgers; optional for compose and for one node")
+	f.StringVar(&o.Backups, "backups", "", "folder that all nodes share, or s3://…; default: DIR/backups, and /mnt/backups for systemd")
+	f.StringVar(&o.Streams, "streams", "",
+		"folder of the audit streams; default: DIR/streams, /mnt/streams for systemd, a pod's volume for helm")
+	f.StringSliceVar(&o.Kafka, "kafka", nil, "brokers that get the audit streams instead of --streams")
+	f.StringSliceVar(&o.Users.Operators, "operators", []string{"operator"}, "users who request actions")
+	f.StringSliceVar(&o.Users.Approvers, "approvers", []string{"approver"}, "users who approve actions")
+	f.StringSliceVar(&o.Users.Administrators, "administrators", []string{"admin"}, "users who manage the cluster and deploy flows")
+	f.IntVar(&o.FirstPort, "first-port", 0, "first of five consecutive ports for each node, for local and compose; default: the usual ports")
+	f.StringVar(&o.Image, "image", "", "payhub's image with its tag, for compose and helm")
+	f.StringVar(&o.Namespace, "namespace", "payments", "namespace in Kubernetes, for helm")
+	return c
+}
+
+// askInitOptions asks for the flags that were not given and that the target needs. An empty reply keeps the default.
+func askInitOptions(a *app, c *cobra.Command, o *install.Options) error {
+	replies := bufio.NewScanner(a.In)
+	for _, name := range []string{"target", "tenants", "hosts", "image", "postgres", "backups", "operators", "approvers", "administrators"} {
+		flag := c.Flags().Lookup(name)
+		inContainers := o.Target == install.Compose || o.Target == install.Helm
+		unused := name == "hosts" && o.Target != install.Systemd || name == "image" && !inContainers
+		if flag.Changed || unused {
+			continue
+		}
+		fmt.Fprintf(a.Err, "%s\n  --%s [%s]: ", flag.Usage, name, strings.Trim(flag.DefValue, "[]"))
+		if !replies.Scan() {
+			fmt.Fprintln(a.Err)
+			return replies.Err()
+		}
+		reply := strings.ReplaceAll(strings.TrimSpace(replies.Text()), ", ", ",")
+		if reply == "" {
+			continue
+		}
+		if err := c.Flags().Set(name, reply); err != nil {
+			return usage("init", err.Error(), "")
+		}
+	}
+	return nil
+}
+
+func writeInstallation(a *app, dir string, o install.Options) (err error) {
+	if o.Dir, err = filepath.Abs(dir); err != nil {
+		return failed("init", err.Error(), "")
+	}
+	o.Actions, o.Now, o.Owner = server.ApprovableActions(), time.Now(), fmt.Sprintf("%d:%d", os.Getuid(), os.Getgid())
+	made, err := install.Plan(o)
+	if err != nil {
+		return usage("init", err.Error(), "see payhub init --help")
+	}
+	made.Files["audit.pub"] = []byte(inbox.PublicKeyText(made.AuditKey) + "\n")
+	if err := install.Write(o.Dir, made.Files); err != nil {
+		return failed("init", err.Error(), "name a new folder")
+	}
+	return a.print(map[string]any{"dir": o.Dir, "files": slices.Sorted(maps.Keys(made.Files))}, func(w io.Writer) {
+		fmt.Fprint(w, string(made.Files["README.md"]))
+	})
+}

@@ -1,0 +1,48 @@
+package cli
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestLintReadsDecisionsAndForms(t *testing.T) {
+	fees, err := os.ReadFile("../../../engine/testdata/models/fees.dmn")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := lint(resource{"fees.dmn", fees}, ""); !slices.Equal(got.Decisions, []string{"rate", "fee"}) {
+		t.Errorf("got %+v", got)
+	}
+	if got := lint(resource{"a.form", []byte(`{"id":"review"}`)}, ""); !slices.Equal(got.Forms, []string{"review"}) {
+		t.Errorf("got %+v", got)
+	}
+	for _, bad := range []resource{{"a.dmn", []byte("<x/>")}, {"a.form", []byte(`{}`)}, {"a.form", []byte(`{"id":1}`)}, {"a.form", nil}} {
+		if got := lint(bad, ""); !strings.Contains(got.Error, "'"+bad.name+"'") {
+			t.Errorf("%s: got %+v", bad.content, got)
+		}
+	}
+}
+
+func TestLintWarnsOfUnknownFunctionsAndRejectsWhatIsTooLargeToDeploy(t *testing.T) {
+	decision := func(expression string) resource {
+		return resource{"a.dmn", []byte(`<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="g" name="g" namespace="n">
+			<decision id="d" name="d"><literalExpression><text>` + expression + `</text></literalExpression></decision></definitions>`)}
+	}
+	process := resource{"a.bpmn", []byte(`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
+		xmlns:z="http://camunda.org/schema/zeebe/1.0">
+		<process id="p" isExecutable="true"><startEvent id="s"/><scriptTask id="t"><extensionElements>
+		<z:script expression="=startsWith(a, b)" resultVariable="r"/></extensionElements></scriptTask></process></definitions>`)}
+	for _, r := range []resource{decision("startsWith(a, b)"), process} {
+		if got := lint(r, ""); len(got.Warnings) != 1 || !strings.Contains(got.Warnings[0], "'startsWith' is unknown") {
+			t.Errorf("got %+v", got)
+		}
+	}
+	if got := lint(decision("starts\u00a0with(a, b)"), ""); got.Error != "" || len(got.Warnings) > 0 {
+		t.Errorf("with a no-break space: got %+v", got)
+	}
+	if got := lint(decision("1"+strings.Repeat(" ", maxDeployment)), ""); !strings.Contains(got.Error, "a deployment has at most 4194304") {
+		t.Errorf("got %+v", got)
+	}
+}

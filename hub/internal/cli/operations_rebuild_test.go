@@ -1,0 +1,280 @@
+package cli
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
+	"github.com/payhub/payhub/engine/export"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/exporter/opsstore"
+	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/testkit"
+	dto "github.com/prometheus/client_model/go"
+	"github.com/twmb/franz-go/pkg/kfake"
+)
+
+// recording is a sink that keeps the stream.
+type recording struct {
+	lock    sync.Mutex
+	records []record.Record
+}
+
+func (r *recording) Open(_ context.Context, _ audit.Stream, h audit.Head) (audit.Head, error) {
+	return h, nil
+}
+
+func (r *recording) Close() error { return nil }
+
+func (r *recording) Deliver(_ context.Context, items []audit.Item) error {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	for i := range items {
+		one, _, err := record.ReadEnvelope(items[i].JSON)
+		if err != nil {
+			return err
+		}
+		r.records = append(r.records, one)
+	}
+	return nil
+}
+
+// The operations store of a payhub with real payments, filled while they were made, holds row for row what it holds when it is filled
+// anew from the recorded stream, in a file or at a PostgreSQL server, and when it is filled through Kafka. The command does it from files.
+func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
+	testkit.Integration(t)
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cluster.Close()
+	recorded := &recording{}
+	defer server.Register(server.WithExporter("recording", func(struct{}) (func() audit.Sink, error) { return func() audit.Sink { return recorded }, nil }))()
+	all, brokers := map[string]any{"include": []any{"usual", "job_batch", "journal"}}, []any{cluster.ListenAddrs()[0]}
+	dir := t.TempDir()
+	n := startDev(t, map[string]any{"exporters": []any{
+		map[string]any{"kind": "recording", "mask": false, "filter": all},
+		map[string]any{"kind": "file", "dir": filepath.Join(dir, "audit"), "mask": false, "filter": all},
+		map[string]any{"kind": "kafka", "brokers": brokers, "mask": false, "filter": all, "format": "protobuf"},
+	}})
+	n.day(t)
+
+	through := openStore(t, filepath.Join(dir, "through.db"))
+	reader, err := kafka.NewReader(kafka.Settings{Brokers: cluster.ListenAddrs()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	var reading sync.WaitGroup
+	reading.Go(func() {
+		(&opsstore.Topics{Store: through, Connect: reader.Connect, Names: reader.Topics, JSON: reader.JSON, Log: slog.New(slog.DiscardHandler)}).Run(ctx)
+	})
+	defer reading.Wait()
+	defer stop()
+
+	// All is done, but the last records may still be on their way.
+	testkit.Eventually(t, "every exporter has caught up", func() bool {
+		lags := n.families(t)["payhub_exporter_lag_seconds"].GetMetric()
+		return len(lags) > 0 && !slices.ContainsFunc(lags, func(m *dto.Metric) bool { return m.GetGauge().GetValue() > 0 })
+	})
+	var live, fromKafka []string
+	livePath := filepath.Join(n.Engine.Data, "operations.db")
+	testkit.Succeeds(t, "the hub", func() error {
+		live, fromKafka = rows(t, "sqlite", livePath), rows(t, "sqlite", filepath.Join(dir, "through.db"))
+		if a, b := reached(live), reached(fromKafka); a != b {
+			return fmt.Errorf("the store is at %s, and the one that is filled through Kafka at %s", a, b)
+		}
+		return nil
+	})
+	if diff := cmp.Diff(live, fromKafka); diff != "" {
+		t.Errorf("through Kafka:\n%s", diff)
+	}
+	recorded.lock.Lock()
+	defer recorded.lock.Unlock()
+	t.Logf("%d records, %d rows", len(recorded.records), len(live))
+	for _, every := range []int{1, 7, 100_000} {
+		file := filepath.Join(dir, fmt.Sprint(every, ".db"))
+		rebuild(t, file, recorded.records, every)
+		if diff := cmp.Diff(live, rows(t, "sqlite", file)); diff != "" {
+			t.Errorf("filled anew, %d records at once:\n%s", every, diff)
+		}
+	}
+	t.Run("by the command", func(t *testing.T) { n.rebuiltByCommand(t, dir, live) })
+	t.Run("at a PostgreSQL server", func(t *testing.T) {
+		address, err := ledgertest.PostgresFor(t).Schema(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		rebuild(t, address, recorded.records, 50)
+		if diff := cmp.Diff(live, rows(t, "pgx", address)); diff != "" {
+			t.Error(diff)
+		}
+	})
+}
+
+// rebuiltByCommand fills a store from the files in a folder, and compares it with the rows of the node's own.
+func (n *liveNode) rebuiltByCommand(t *testing.T, dir string, live []string) {
+	t.Helper()
+	file := filepath.Join(dir, "command.db")
+	args := []string{"operations", "rebuild", filepath.Join(dir, "audit"), "--store", file, "--public-key", payhub(nil, "audit", "key", "--data", n.Engine.Data).out}
+	testkit.Succeeds(t, "the hub", func() error { // the last records may still be on their way into the files
+		if err := os.RemoveAll(file); err != nil {
+			return err
+		}
+		if r := payhub(nil, args...); r.code != 0 || !strings.Contains(r.out, "partition 1 of exporter file: complete from 1 to ") {
+			return fmt.Errorf("exit code %d: %s%s", r.code, r.out, r.err)
+		}
+		if diff := cmp.Diff(live, rows(t, "sqlite", file)); diff != "" {
+			return errors.New(diff)
+		}
+		return nil
+	})
+	if r := payhub(nil, args...); r.code != 1 || !strings.Contains(r.err, "there are records in this store already") {
+		t.Errorf("into a store that is not empty: exit code %d: %s", r.code, r.err)
+	}
+}
+
+// After a restore from a backup the stream has two histories from one place on. The store is filled with the one that counts.
+func TestARebuiltStoreHasTheHistoryAfterARestore(t *testing.T) {
+	r := newRotated(t)
+	backup := r.run(export.Position{}, "lost", 1, 18)[11]
+	r.run(backup, "since", 13, 30)
+	file := filepath.Join(r.dir, "operations.db")
+	if got := payhub(nil, "operations", "rebuild", r.files(), "--store", file, "--public-key", r.publicKey()); got.code != 0 {
+		t.Fatalf("%+v", got)
+	}
+	store := openStore(t, file)
+	for jobType, want := range map[string]int{"lost": 12, "since": 18} {
+		if jobs, err := store.Jobs(t.Context(), ops.JobFilter{Type: jobType}, ops.Page{Limit: 100}); err != nil || len(jobs.Items) != want {
+			t.Errorf("there are %d jobs of the type %s, and not %d (%v)", len(jobs.Items), jobType, want, err)
+		}
+	}
+}
+
+func openStore(t *testing.T, address string) *ops.Store {
+	t.Helper()
+	store, err := ops.Open(t.Context(), address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { store.Close() })
+	return store
+}
+
+// rebuild fills a new store with records, some at a time.
+func rebuild(t *testing.T, address string, records []record.Record, atOnce int) {
+	t.Helper()
+	e := opsstore.New(openStore(t, address))
+	err := errors.Join(e.Configure(export.Context{ID: opsstore.ID, Partition: 1}), e.Open(t.Context()))
+	for i := range records {
+		if opsstore.Uses(&records[i]) {
+			err = errors.Join(err, e.Export(t.Context(), &records[i]))
+		}
+		if i%atOnce == atOnce-1 || i == len(records)-1 {
+			_, failed := e.Flush(t.Context())
+			err = errors.Join(err, failed)
+		}
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// tables asks for the tables that hold what happened; the others say how a store was made and read.
+var tables = map[string]string{
+	"sqlite": `SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite%' AND name NOT IN ('goose_db_version', 'chains', 'topics') ORDER BY name`,
+	"pgx": `SELECT table_name FROM information_schema.tables WHERE table_schema = current_schema() AND table_name NOT IN ('goose_db_version', 'chains', 'topics')
+		ORDER BY table_name COLLATE "C"`,
+}
+
+// rows are all rows of a store as text, without the time at which they were written.
+func rows(t *testing.T, driver, address string) (all []string) {
+	t.Helper()
+	db, err := sql.Open(driver, address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	tx, err := db.BeginTx(t.Context(), &sql.TxOptions{Isolation: sql.LevelDefault, ReadOnly: driver == "pgx"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = tx.Rollback() }()
+	for _, table := range texts(t, tx, tables[driver]) {
+		found, err := tx.QueryContext(t.Context(), "SELECT * FROM "+table)
+		if err != nil {
+			t.Fatal(err)
+		}
+		columns, err := found.Columns()
+		if err != nil {
+			t.Fatal(err)
+		}
+		values, into := make([]any, len(columns)), make([]any, len(columns))
+		for i := range values {
+			into[i] = &values[i]
+		}
+		var inTable []string
+		for found.Next() {
+			if err := found.Scan(into...); err != nil {
+				t.Fatal(err)
+			}
+			var fields []string
+			for i, column := range columns {
+				if column != "written_at" {
+					fields = append(fields, fmt.Sprintf("%s=%v", column, values[i]))
+				}
+			}
+			slices.Sort(fields)
+			inTable = append(inTable, table+": "+strings.Join(fields, " "))
+		}
+		if err := found.Err(); err != nil {
+			t.Fatal(err)
+		}
+		slices.Sort(inTable)
+		all = append(all, inTable...)
+	}
+	return all
+}
+
+// texts is the first column of an answer.
+func texts(t *testing.T, tx *sql.Tx, question string) (all []string) {
+	t.Helper()
+	found, err := tx.QueryContext(t.Context(), question)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer found.Close()
+	for found.Next() {
+		var text string
+		if err := found.Scan(&text); err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, text)
+	}
+	if err := found.Err(); err != nil || len(all) < 18 {
+		t.Fatalf("the tables are %v, %v", all, err)
+	}
+	return all
+}
+
+// reached is how far a store is.
+func reached(rows []string) string {
+	at := slices.IndexFunc(rows, func(row string) bool { return strings.HasPrefix(row, "positions: ") })
+	if at < 0 {
+		return "its beginning"
+	}
+	return rows[at]
+}

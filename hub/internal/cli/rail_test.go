@@ -1,0 +1,127 @@
+package cli
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/platform/freeport"
+	"github.com/payhub/payhub/internal/testkit"
+)
+
+func TestRailTestExplainsAFailure(t *testing.T) {
+	adapter := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Authorization") != "Bearer t" {
+			w.WriteHeader(http.StatusUnauthorized)
+		}
+		fmt.Fprint(w, `{"operations":["payout"],"state":"rejected"}`)
+	}))
+	defer adapter.Close()
+	if r := payhub(nil, "rail", "test", adapter.URL); r.code != 3 || !strings.Contains(r.err, "HTTP 401") {
+		t.Errorf("without a token: %+v", r)
+	}
+	r := payhub([]string{"RAIL_TOKEN=t"}, "rail", "test", adapter.URL, "--run", "never sent")
+	for _, want := range []string{
+		"the query is rejected, expected none", "hint:  return none", "SKIP  collect", "0 passed, 1 failed, 1 skipped",
+	} {
+		if r.code != 1 || !strings.Contains(r.out, want) {
+			t.Errorf("%+v lacks %q", r, want)
+		}
+	}
+}
+
+// startAdapter runs a shell command in a folder until the test ends, and returns the URL on which it listens.
+func startAdapter(t *testing.T, dir, command string, environment ...string) string {
+	log, ended := &lines{}, make(chan struct{})
+	adapter := exec.Command("sh", "-c", command)
+	adapter.Dir, adapter.Stdout, adapter.Stderr = dir, log, log
+	adapter.Env = slices.Concat(os.Environ(), environment,
+		[]string{"LISTEN=127.0.0.1:0", "npm_config_audit=false", "PYTHONDONTWRITEBYTECODE=1"})
+	adapter.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	if err := adapter.Start(); err != nil {
+		t.Fatal(err)
+	}
+	go func() { _ = adapter.Wait(); close(ended) }()
+	t.Cleanup(func() { _ = syscall.Kill(-adapter.Process.Pid, syscall.SIGKILL); <-ended })
+	for listening := regexp.MustCompile(`listening on (\S+)\n`); ; { // no timeout of its own: a cold build takes minutes
+		if found := listening.FindStringSubmatch(log.String()); found != nil {
+			return "http://" + found[1]
+		}
+		select {
+		case <-ended:
+			t.Fatalf("the adapter ended:\n%s", log)
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+}
+
+func TestScaffoldedRailsPassTheKit(t *testing.T) {
+	testkit.Integration(t)
+	var languages sync.WaitGroup // the checks mostly wait
+	defer languages.Wait()
+	for name, language := range railLanguages {
+		languages.Go(func() {
+			t.Run(name, func(t *testing.T) {
+				dir := t.TempDir()
+				if r := payhub(nil, "rail", "new", "acme", "--language", name, "--dir", dir); r.code != 0 {
+					t.Fatal(r.err)
+				}
+				kit, err := freeport.Address("127.0.0.1")
+				if err != nil {
+					t.Fatal(err)
+				}
+				adapter := startAdapter(t, dir, language.run,
+					"PROVIDER_SECRET=s", "PAYHUB_INCOMING_KEY=k", "PAYHUB_INCOMING_URL=http://"+kit+"/rails/incoming/greenbank/acme")
+				r := payhub(nil, "rail", "test", adapter, "--timeout", "2m", "--listen", kit,
+					"--notify", adapter+"/provider/payments/s", "--notification", dir+"/notification.json")
+				if r.code != 0 || !strings.Contains(r.out, "0 failed, 2 skipped") { // the fake providers have no statement
+					t.Errorf("%+v", r)
+				}
+			})
+		})
+	}
+}
+
+func TestAScaffoldedRailHasItsOwnIssuer(t *testing.T) {
+	issuer := regexp.MustCompile(`issuer"?[:,] "apex"`)
+	for language, scaffold := range railLanguages {
+		dir := t.TempDir()
+		if r := payhub(nil, "rail", "new", "apex", "--language", language, "--dir", dir); r.code != 0 {
+			t.Fatal(r.err)
+		}
+		source, err := os.ReadFile(dir + "/" + scaffold.edit)
+		if err != nil || !issuer.Match(source) {
+			t.Errorf("%s does not name apex as its issuer (%v)", scaffold.edit, err)
+		}
+	}
+}
+
+const airtelExample = "../../../examples/airtel-money"
+
+func TestTheAirtelExampleHasTheScaffoldsServer(t *testing.T) {
+	scaffold, _ := railScaffold.ReadFile("railscaffold/python/server.py.tmpl")
+	if example, err := os.ReadFile(airtelExample + "/server.py"); err != nil || string(example) != string(scaffold) {
+		t.Errorf("copy the scaffold's server.py to the example (%v)", err)
+	}
+}
+
+func TestTheAirtelExamplePassesTheKit(t *testing.T) {
+	testkit.Integration(t)
+	adapter := startAdapter(t, airtelExample, "python3 server.py", "AIRTEL_URL="+startAdapter(t, airtelExample, "python3 fake_airtel.py"),
+		"AIRTEL_COUNTRY=ZM", "AIRTEL_CURRENCY=ZMW", "AIRTEL_DIAL_CODE=999",
+		"AIRTEL_CLIENT_ID=i", "AIRTEL_CLIENT_SECRET=s", "AIRTEL_ENCRYPTED_PIN=p")
+	// It is only polled, is not idempotent and takes no incoming payments.
+	r := payhub(nil, "rail", "test", adapter, "--currency", "ZMW", "--timeout", "2m", "--listen", "")
+	if r.code != 0 || !strings.Contains(r.out, "20 passed, 0 failed, 16 skipped") {
+		t.Errorf("%+v", r)
+	}
+}

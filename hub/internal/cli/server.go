@@ -1,0 +1,37 @@
+package cli
+
+import (
+	"cmp"
+
+	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/spf13/cobra"
+)
+
+func serverCommand(a *app) *cobra.Command {
+	var file, addressesFile string
+	c := &cobra.Command{
+		Use: "server", Short: "run a production node", Args: noArguments,
+		Example: "  payhub server --config payhub.yaml\n  payhub server --roles '[engine, gateway]' --engine.data /var/lib/payhub",
+		RunE: func(c *cobra.Command, _ []string) error {
+			return runNode(a, c, config.Sources{File: file}, addressesFile, nil)
+		},
+	}
+	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")
+	c.Flags().StringVar(&addressesFile, "addresses-file", "", "file to write the bound addresses to, once everything is ready")
+	config.AddFlags(c.Flags())
+	return c
+}
+
+// runNode runs the node of `payhub server`, or of `payhub dev` if dev is set.
+func runNode(a *app, c *cobra.Command, sources config.Sources, addressesFile string, dev *server.Dev) error {
+	load := func() (*config.Loaded, error) { return a.loadSources(c, sources) }
+	loaded, err := load()
+	if err != nil {
+		return err
+	}
+	return server.Run(c.Context(), server.Options{
+		Config: loaded, Log: a.raw.Err, Version: version, AddressesFile: addressesFile, Dev: dev,
+		Reload: load, ConfigFile: cmp.Or(sources.File, a.env("PAYHUB_CONFIG")),
+	})
+}

@@ -1,0 +1,79 @@
+package executor
+
+import (
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/fastjson"
+)
+
+// lease is how long a job stays with a worker that has died. The SDK extends it while the worker lives.
+const lease = 8 * time.Second
+
+// input is the journal of a job, folded once for both the bulkhead and the handler.
+type input struct {
+	Journal Journal `json:"payhubJournal"`
+	payment *payment.Payment
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (in *input) UnmarshalJSON(text []byte) error {
+	type variables input // without this method
+	read, err := fastjson.Decode[variables](text)
+	if err != nil {
+		return err
+	}
+	in.Journal, in.payment = read.Journal, payment.Fold(read.Journal.Entries)
+	return nil
+}
+
+// Output is what a money task sends to the engine, which takes the report out before it sets variables.
+type Output struct {
+	Report   *payment.Report    `json:"payhubReport,omitempty"`
+	Prepared *contract.Prepared `json:"prepared,omitempty"`
+}
+
+// Handlers serve every step.
+func (e *Executor) Handlers() []sdk.Handler {
+	var handlers []sdk.Handler
+	for _, step := range contract.PaymentSteps() {
+		options := []sdk.HandlerOption{sdk.Lease(lease)}
+		if step != contract.StepSettle { // a backlog of retries must not keep new payments out
+			options = append(options, sdk.Urgent())
+		}
+		handlers = append(handlers, sdk.HandleWith(string(step), sdk.Handling[input, Output]{
+			Calls: func(in input) string { return calls(in.payment, step) },
+			Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Output] {
+				return outcome(e.execute(ctx, step, job.Variables.Journal, job.Variables.payment))
+			},
+		}, options...))
+	}
+	return handlers
+}
+
+func outcome(v Verdict, err error) sdk.Outcome[Output] {
+	out := Output{Report: v.Report, Prepared: v.Prepared}
+	switch {
+	case err != nil:
+		return sdk.Fatal[Output](err)
+	case v.Wait != nil:
+		return sdk.Pending(Output{Report: v.Report}, v.Wait.For, v.Wait.Reason)
+	case v.Rejection != nil:
+		return sdk.RejectedWith[Output](sdk.Rejection{Code: string(v.Rejection.Code), Message: v.Rejection.Reason, Variables: out})
+	}
+	return sdk.Done(out)
+}
+
+// calls names the bulkhead of a job, so that a place that hangs leaves room for the jobs of other places.
+func calls(p *payment.Payment, step contract.Step) string {
+	if p == nil || p.Unreadable != "" || len(p.Legs) == 0 {
+		return ""
+	}
+	if operations := p.Plan(step).Operations; len(operations) > 0 {
+		return p.PlaceOf(operations[0]).String()
+	}
+	return p.Terms.Targets()[0]
+}

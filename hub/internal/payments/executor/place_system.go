@@ -1,0 +1,260 @@
+package executor
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/payment/amscall"
+)
+
+// noStatusQuery is the reason of an answer that allows an operation to be sent again, but proves nothing about it.
+const noStatusQuery = "the account system has no status query"
+
+// systemPlace is the account system of a tenant.
+type systemPlace struct {
+	*delivery
+	tenant string
+	system ams.System
+}
+
+// traits follow from the first rule of package ams: every operation is idempotent by its reference.
+func (systemPlace) traits(context.Context) rail.Capabilities {
+	return rail.Capabilities{Idempotent: true, PollEvery: defaultPollEvery, MaxPending: defaultMaxPending}
+}
+
+func (s systemPlace) call(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx = admitted.WithCall(ctx, &admitted.Call{Counterparty: s.counterparty()})
+	return context.WithTimeout(admitted.WithMemos(ctx, s.memos.of(s.tenant)), amscall.Timeout(s.system))
+}
+
+// counterparty names the place of the payer or payee that is not at this account system.
+func (s systemPlace) counterparty() string {
+	for _, id := range []string{payment.PayeeLeg, payment.PayerLeg} {
+		if l := s.payment.Leg(id); l != nil && l.Place != (payment.Place{Tenant: s.tenant}) {
+			return cmp.Or(l.Rail, l.Tenant)
+		}
+	}
+	return admitted.Internal
+}
+
+func (s systemPlace) lookUp(ctx context.Context, l *payment.Leg) lookedUp {
+	ctx, cancel := s.call(ctx)
+	defer cancel()
+	found := s.findAndQuote(ctx, l)
+	call, _ := admitted.CallOf(ctx)
+	found.Route = call.Route
+	return found
+}
+
+func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp {
+	found := lookedUp{LookedUpLeg: payment.LookedUpLeg{Account: l.Account}}
+	if l.Account == "" {
+		outcome := amscall.FindParty(ctx, s.system, l.Party)
+		party, ok := outcome.Value()
+		if !ok {
+			found.Result = failure(s, outcome)
+			return found
+		}
+		found.Account, found.Name = string(party.Account), party.Name
+		if rejection := amscall.Unusable(party, l.Amount.Currency); rejection != nil {
+			found.Result = rejected(*rejection)
+			return found
+		}
+	}
+	found.State = rail.Done
+	if l.Side == payment.Debit && !s.system.Capabilities().Fees { // the hold validates the rest
+		return found
+	}
+	// A system may replay a quote by its reference, and a fee can change the amount.
+	request := ams.QuoteRequest{
+		Reference: ams.Reference(fmt.Sprintf("%s:%s:quote:%d", s.payment.Terms.TransactionID, l.ID, l.Amount.Minor)),
+		Account:   ams.Account(found.Account), Direction: ams.DirectionCredit, Amount: l.Amount,
+	}
+	if l.Side == payment.Debit {
+		request.Direction = ams.DirectionDebit
+	}
+	outcome := s.system.Quote(ctx, request)
+	quote, ok := outcome.Value()
+	if !ok {
+		found.Result, found.quoting = failure(s, outcome), true
+		return found
+	}
+	if _, known := quote.Fee.Currency.Scale(); known {
+		found.Quoted = quote.Fee
+	}
+	return found
+}
+
+// describe returns an operation in the terms of package ams.
+func (s systemPlace) describe(o *payment.Operation) admitted.Operation {
+	leg := s.payment.Leg(payment.PayerLeg)
+	if o.Leg != "" {
+		leg = s.payment.Leg(o.Leg)
+	}
+	described := admitted.Operation{
+		Kind: ams.Operation(o.Kind), Reference: ams.Reference(o.Reference), Target: ams.Reference(o.Target),
+		Account: ams.Account(o.Account), Amount: leg.Amount, Quoted: leg.Quoted, Since: time.UnixMilli(o.Since).UTC(), Rejections: o.Rejections,
+		Routes: []string{leg.Route}, Restored: s.payment.Restore != nil,
+	}
+	if o.Kind == payment.Transfer {
+		described.Transfer, described.Routes = s.transfer(described.Reference)
+	}
+	if o.Since == 0 { // a candidate of an audit
+		described.Since = time.UnixMilli(s.Now).UTC()
+	}
+	if target := s.payment.Operation(o.Target); target != nil {
+		described.TargetKind, described.Hold = ams.Operation(target.Kind), ams.Reference(target.Target)
+	}
+	return described
+}
+
+// send ignores the deadline: a late copy of a request is harmless at an idempotent place, and its success is reported.
+func (s systemPlace) send(ctx context.Context, o *payment.Operation, _ time.Time) rail.Result {
+	op := s.describe(o)
+	ctx, cancel := s.call(admitted.With(ctx, op))
+	defer cancel()
+	outcome := s.request(ctx, op)
+	if receipt, done := outcome.Value(); done {
+		return s.accept(op, receipt)
+	}
+	if rejection, ok := outcome.Rejection(); ok {
+		return s.rejection(op, rejection)
+	}
+	return failure(s, outcome)
+}
+
+func (s systemPlace) request(ctx context.Context, op admitted.Operation) ams.Outcome[ams.Receipt] {
+	switch op.Kind {
+	case ams.OperationHold:
+		return s.system.Hold(ctx, ams.HoldRequest{Reference: op.Reference, Account: op.Account, Amount: op.Amount})
+	case ams.OperationBook:
+		return s.system.Book(ctx, ams.BookRequest{Reference: op.Reference, Hold: op.Target, Amount: op.Amount})
+	case ams.OperationRelease:
+		return s.system.Release(ctx, ams.ReleaseRequest{Reference: op.Reference, Hold: op.Target})
+	case ams.OperationCredit:
+		return s.system.Credit(ctx, ams.CreditRequest{Reference: op.Reference, Account: op.Account, Amount: op.Amount})
+	case ams.OperationReverse:
+		return s.system.Reverse(ctx, ams.ReverseRequest{Reference: op.Reference, Original: op.Target, Reason: "the payment failed"})
+	}
+	transferer, ok := s.system.(ams.Transferer)
+	if !ok || op.Kind != ams.OperationTransfer {
+		return ams.NotSent[ams.Receipt](fmt.Errorf("the account system has no operation %q", op.Kind))
+	}
+	return transferer.Transfer(ctx, op.Transfer)
+}
+
+// transfer returns the request that executes all legs, and their routes.
+func (s systemPlace) transfer(reference ams.Reference) (request ams.TransferRequest, routes []string) {
+	request.Reference = reference
+	for _, l := range s.payment.Legs {
+		routes = append(routes, l.Route)
+		entry := ams.TransferEntry{Account: ams.Account(l.Account), Amount: l.Amount}
+		if l.Side == payment.Debit {
+			request.Debits = append(request.Debits, entry)
+		} else {
+			request.Credits = append(request.Credits, entry)
+		}
+	}
+	return request, routes
+}
+
+func (s systemPlace) query(ctx context.Context, o *payment.Operation) rail.Result {
+	op := s.describe(o)
+	ctx, cancel := s.call(admitted.With(ctx, op))
+	defer cancel()
+	outcome := s.system.Status(ctx, op.Reference)
+	status, ok := outcome.Value()
+	if rejection, _ := outcome.Rejection(); rejection.Code == ams.CodeUnsupported {
+		return rail.Result{State: rail.None, Reason: noStatusQuery} // without a status, repeating the request is the query
+	}
+	switch {
+	case !ok: // that a query is rejected says nothing about the operation
+		return rail.Result{Reason: failure(s, outcome).Reason}
+	case status.Reference != op.Reference:
+		return rail.Result{Reason: "the account system returned the status of another operation"}
+	case status.State == ams.StateNone:
+		return rail.Result{State: rail.None}
+	case status.Operation != "" && status.Operation != op.Kind:
+		return s.rejection(op, ams.Rejection{Code: ams.CodeReferenceConflict})
+	case status.State == ams.StateRejected:
+		return s.rejection(op, status.Rejection)
+	case status.State == ams.StateReleased && op.Kind == ams.OperationHold:
+		return rejected(ams.Rejection{Code: ams.CodeHoldReleased})
+	case status.State == ams.StateReversed && op.Kind != ams.OperationReverse:
+		return rejected(ams.Rejection{Code: ams.CodeAlreadyReversed})
+	case status.State == ams.StateHeld, status.State == ams.StateBooked, status.State == ams.StateReleased, status.State == ams.StateReversed:
+		status.Receipt.Reference = status.Reference
+		return s.accept(op, status.Receipt)
+	}
+	return rail.Result{Reason: "the account system returned an unknown state"}
+}
+
+// accept trusts a receipt only if it is about this operation of this payment.
+func (s systemPlace) accept(op admitted.Operation, r ams.Receipt) rail.Result {
+	begins := op.Target == ""
+	switch {
+	case r.Reference != op.Reference:
+		return rail.Result{Reason: "the account system returned the receipt of another operation"}
+	case begins && s.predates(r.At) && s.payment.MustComplete():
+		// The rail may have collected again, or have repeated its answer about the earlier payment. A rejection would credit either.
+		return rail.Result{Reason: "an earlier payment had the same key. Decide rejected if the provider's statement shows a second " +
+			"collection, which is then credited anew, and done if it does not"}
+	case begins && s.predates(r.At):
+		return rejected(ams.Rejection{Code: ams.CodeReferenceConflict})
+	case begins && r.Amount.IsPositive() && r.Amount != op.Amount:
+		return rail.Result{Reason: fmt.Sprintf("the account system has executed it for %s, and the leg is %s", r.Amount, op.Amount)}
+	}
+	return rail.Result{State: rail.Done, Charge: r.Charge}
+}
+
+// predates reports whether a receipt belongs to an earlier payment with the same id, which every store has forgotten. A payment that a
+// restore has lost, and that its caller sends again, is much younger and must get its first receipts.
+func (s systemPlace) predates(at time.Time) bool {
+	if at.IsZero() || s.Retention == 0 {
+		return false
+	}
+	if s.payment.Terms.Received != "" { // its id derives from the rail's reference, so the earlier payment was the same money
+		return false
+	}
+	margin := s.Retention / 2
+	if at.Truncate(time.Minute).Equal(at) { // a system that keeps only dates gives the start of the day, in any time zone
+		margin = max(margin, 48*time.Hour)
+	}
+	return time.UnixMilli(s.payment.History.AcceptedAt).Sub(at) > margin
+}
+
+// rejection interprets a rejection of an operation.
+func (systemPlace) rejection(op admitted.Operation, r ams.Rejection) rail.Result {
+	nothingHeld := r.Code == ams.CodeHoldReleased || r.Code == ams.CodeHoldNotFound
+	if op.Kind == ams.OperationRelease && nothingHeld || op.Kind == ams.OperationReverse && r.Code == ams.CodeAlreadyReversed {
+		return rail.Result{State: rail.Done}
+	}
+	// The books contradict the journal, so only an operator can say whether the leg is executed.
+	if r.Code == ams.CodeHoldBooked || r.Code == ams.CodeReferenceConflict && op.Target != "" {
+		return rail.Result{Reason: amscall.Reason(r)}
+	}
+	return rejected(r)
+}
+
+func rejected(r ams.Rejection) rail.Result {
+	return rail.Result{State: rail.Rejected, Code: contract.Code(r.Code), Reason: amscall.Reason(r)}
+}
+
+// failure converts an outcome that is not done. The cause goes to the log only, because it may quote the system's response.
+func failure[T any](s systemPlace, outcome ams.Outcome[T]) rail.Result {
+	if rejection, ok := outcome.Rejection(); ok {
+		return rejected(rejection)
+	}
+	s.warn("an account system gave no valid response", "tenant", s.tenant, "error", outcome.Err())
+	if outcome.Kind() == ams.KindNotSent {
+		return rail.Result{State: rail.NotSent, Reason: "the account system cannot be reached"}
+	}
+	return rail.Result{Reason: amscall.WithCodeOf(outcome.Err().Error(), "the account system gave no valid response")}
+}

@@ -1,0 +1,150 @@
+package executor_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/payhub/payhub/internal/testkit"
+)
+
+const model = "../../../../internal/payment/"
+
+const randomFlows = "TestRandomFlowsKeepTheBooks"
+
+// witness is a test that is known to catch a bug. firstCase is a case of the random flows with seed 1. A change to their generator gives
+// that number another flow, so the search continues with the next cases.
+type witness struct {
+	test      string
+	firstCase int
+}
+
+func randomCase(number int) witness { return witness{randomFlows, number} }
+
+// run runs the test in a test binary, until its first failure.
+func (w witness) run(binary string, cases int) ([]byte, error) {
+	command := exec.Command(binary, "-test.failfast", "-test.run=^"+w.test+"$")
+	command.Env = append(os.Environ(), "SEED=1", fmt.Sprint("LEGS_CASE=", w.firstCase), fmt.Sprint("LEGS_CASES=", cases))
+	return command.CombinedOutput()
+}
+
+// planted are bugs in admission, the executor and the settlement. Each replaces a text that occurs once in its file.
+var planted = []struct {
+	name, file, old, new string
+	caughtBy             witness
+}{
+	{"deliver without cover", model + "plan.go", "\tif !p.covered() {\n", "\tif false {\n", randomCase(2)},
+	{
+		"book before the payee is paid", model + "plan.go",
+		"if p.State(p.Leg(PayeeLeg)) != LegDone || !p.MustComplete() {", "if !p.covered() {",
+		randomCase(753),
+	},
+	{
+		"release while the payee may be paid", model + "plan.go", "return !p.MustComplete() && (paying == nil ||",
+		"return true || (paying == nil ||",
+		randomCase(9),
+	},
+	{"legs change after money has moved", model + "edit.go", "\tif p.started() {\n", "\tif false {\n", randomCase(81)},
+	{"a restore needs no audit", model + "restore.go", "\tif p.History.Final != \"\" {\n", "\tif true {\n", randomCase(126)},
+	{
+		"an audit trusts legs that may have changed", model + "restore.go", "stillOpen || mayChangeLegs(p, model.Steps)", "stillOpen",
+		witness{test: "TestAnAuditWaitsForTheLegsThatTheBackupLacks"},
+	},
+	{
+		"not sent counts although another delivery may have sent", model + "report.go", "if o.FirstSentBy(delivery) && p.MayVoid(o) {",
+		"if p.MayVoid(o) {",
+		randomCase(1247),
+	},
+	{
+		"a decision is never verified", model + "report.go", "o.Unverified = outcome.ByOperator || calledBack", "o.Unverified = calledBack",
+		randomCase(297),
+	},
+	{"a wrong done stands", "operations.go", "\tcase decidedDone && denies(answer, o):\n", "\tcase decidedDone && false:\n", randomCase(297)},
+	{"a callback does not reopen", model + "fold.go", "\to.Unverified = true\n", "", randomCase(51)},
+	{
+		"the settlement forgets open operations", model + "settle.go", "\toperations := p.allUnresolved()\n",
+		"\tvar operations []*Operation\n",
+		randomCase(3),
+	},
+	{
+		"the settlement leaves a hold", model + "settle.go", "\t\t\t\toperations = append(operations, p.ending(l, standing, Release))\n", "",
+		randomCase(30),
+	},
+	{"a late success does not debit the payer", model + "settle.go", "\tif !p.covered() { //", "\tif false { //", randomCase(554)},
+	{"a later delivery sends without a query", "operations.go", "\tif o.FirstSentBy(d.Step) {\n", "\tif true {\n", randomCase(3)},
+	{
+		"a request is lost before its deadline", "operations.go", "} else if mayResend && d.expired(o.SentAt) {", "} else if mayResend {",
+		randomCase(1212),
+	},
+	{
+		"silence is a rejection", "operations.go", "\tcase o.Overdue:\n\t\treturn nil\n",
+		"\tcase o.Overdue:\n\t\treturn result(o, payment.FoundRejected, answer)\n",
+		randomCase(406),
+	},
+}
+
+func TestPlantedBugsStillApply(t *testing.T) {
+	for _, bug := range planted {
+		source, err := os.ReadFile(bug.file)
+		if n := bytes.Count(source, []byte(bug.old)); err != nil || n != 1 {
+			t.Errorf("%s: %s has %q %d times (%v)", bug.name, bug.file, bug.old, n, err)
+		}
+	}
+}
+
+var failedCase = regexp.MustCompile(`LEGS_CASE=(\d+): .*`)
+
+// Each witness fails with its bug and passes without it. The tree stays as it is: the compiler gets an overlay.
+func TestPlantedBugsAreCaught(t *testing.T) {
+	testkit.Torture(t)
+	for _, bug := range planted {
+		t.Run(bug.name, func(t *testing.T) {
+			file, err := filepath.Abs(bug.file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			source, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			changed, overlay := filepath.Join(t.TempDir(), "changed.go"), filepath.Join(t.TempDir(), "overlay.json")
+			list, _ := json.Marshal(map[string]map[string]string{"Replace": {file: changed}}) // strings only
+			for name, content := range map[string]string{changed: strings.Replace(string(source), bug.old, bug.new, 1), overlay: string(list)} {
+				if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+			binary := filepath.Join(t.TempDir(), "planted.test")
+			build := exec.Command("go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay", overlay, "-o", binary, ".")
+			if out, err := build.CombinedOutput(); err != nil {
+				t.Fatalf("it does not build: %v\n%s", err, out)
+			}
+			bug.caughtBy.expectCatch(t, binary)
+		})
+	}
+}
+
+func (w witness) expectCatch(t *testing.T, withBug string) {
+	out, err := w.run(withBug, 5_000)
+	if !bytes.Contains(out, []byte("--- FAIL: "+w.test)) {
+		t.Fatalf("%s did not catch it (%v):\n%s", w.test, err, out)
+	}
+	if w.test == randomFlows {
+		found := failedCase.FindSubmatch(out)
+		if found == nil {
+			t.Fatalf("no case caught it:\n%s", out)
+		}
+		t.Logf("from case %d on: %s", w.firstCase, found[0])
+		w.firstCase, _ = strconv.Atoi(string(found[1])) // digits only
+	}
+	if out, err := w.run(os.Args[0], 1); err != nil {
+		t.Fatalf("%s also fails without the bug (%v):\n%s", w.test, err, out)
+	}
+}

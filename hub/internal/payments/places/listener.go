@@ -1,0 +1,157 @@
+package places
+
+import (
+	"context"
+	"crypto/sha256"
+	"crypto/subtle"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/httpguard"
+)
+
+// EventsPath begins the path of a rail's own handler. One of the rail's keys follows, so the path must not be logged. It has no id,
+// because M-PESA rejects an address with its own name in it.
+const EventsPath = "/rails/events/"
+
+// Intake starts incoming payments.
+type Intake struct {
+	// Receive stores a payment once. Accepts reports whether its account can be credited, and true if that is not known.
+	Receive func(ctx context.Context, on *Configured, in rail.Incoming) error
+	Accepts func(ctx context.Context, on *Configured, in rail.Incoming) bool
+	// URL is the hub's public address; empty if it has none.
+	URL string
+}
+
+// HasKey compares digests, so that its time depends on neither the content nor the length of a key.
+func (c *Configured) HasKey(key string) bool {
+	given := sha256.Sum256([]byte(key))
+	return key != "" && slices.ContainsFunc(c.Keys, func(own string) bool {
+		want := sha256.Sum256([]byte(own))
+		return subtle.ConstantTimeCompare(given[:], want[:]) == 1
+	})
+}
+
+// Listen connects the rails that have keys and a handler of their own, and adds their route to a mux.
+func (s Set) Listen(mux *http.ServeMux, intake Intake) {
+	for _, c := range s {
+		if listener, listens := c.Rail.(rail.Listener); listens && len(c.Keys) > 0 {
+			c.listener = listener.Listen(hub{c, intake})
+		}
+	}
+	mux.HandleFunc(EventsPath+"{key}/{path...}", func(w http.ResponseWriter, r *http.Request) {
+		i := slices.IndexFunc(s, func(c *Configured) bool { return c.listener != nil && c.HasKey(r.PathValue("key")) })
+		if i < 0 {
+			httpguard.Reject(w, http.StatusNotFound, "no rail has this address")
+			return
+		}
+		inner := r.Clone(r.Context())
+		inner.URL.Path, inner.URL.RawPath = "/"+r.PathValue("path"), ""
+		recorded := &statusRecorder{ResponseWriter: w}
+		s[i].listener.ServeHTTP(recorded, inner)
+		if recorded.status >= http.StatusBadRequest {
+			s[i].Log.Warn("a rail rejected a request of its provider", "path", inner.URL.Path, "status", recorded.status)
+		}
+	})
+}
+
+type statusRecorder struct {
+	http.ResponseWriter
+	status int
+}
+
+// WriteHeader implements http.ResponseWriter.
+func (r *statusRecorder) WriteHeader(status int) {
+	r.status = status
+	r.ResponseWriter.WriteHeader(status)
+}
+
+// hub is the rail.Hub of one rail.
+type hub struct {
+	on     *Configured
+	intake Intake
+}
+
+func (h hub) URL() string {
+	if h.intake.URL == "" {
+		return ""
+	}
+	return strings.TrimSuffix(h.intake.URL, "/") + EventsPath + url.PathEscape(h.on.Keys[0])
+}
+
+func (h hub) Accepts(ctx context.Context, in rail.Incoming) bool {
+	return h.intake.Accepts(ctx, h.on, in)
+}
+
+// Receive outlasts its caller, because a provider that hangs up may never repeat the notification.
+func (h hub) Receive(ctx context.Context, in rail.Incoming) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callbackTimeout)
+	defer cancel()
+	err := h.intake.Receive(ctx, h.on, in)
+	if err != nil {
+		h.on.Log.Error("an incoming payment was not stored", "providerReference", in.ProviderReference, "error", err)
+	}
+	return err
+}
+
+func (h hub) SetBalance(available money.Amount) { h.on.setBalance(available) }
+
+func (h hub) Halt(ctx context.Context, reason string) { h.on.halt(ctx, reason, h.on.Now()) }
+
+const (
+	// recoverBack is how far the first recovery reaches back. Each later one overlaps by recoverOverlap, because a provider lists late.
+	recoverBack    = 47 * time.Hour
+	recoverOverlap = 30 * time.Minute
+	listTimeout    = 10 * time.Minute
+)
+
+// ErrConflict means that a payment can never be stored, so repeating it is pointless.
+var ErrConflict = errors.New("the payment is invalid, or its reference was reported before with other details")
+
+// Recover stores the incoming payments that the provider lists and whose notification was lost. It is not safe for concurrent use.
+func (c *Configured) Recover(ctx context.Context, intake Intake) {
+	recoverer, recovers := c.Rail.(rail.Recoverer)
+	if !recovers || c.listener == nil {
+		return
+	}
+	now := c.Now()
+	from := now.Add(-recoverBack)
+	if since := c.recovered.Add(-recoverOverlap); since.After(from) {
+		from = since
+	}
+	listing, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	payments, err := recoverer.Received(listing, from, now)
+	if err != nil {
+		c.Log.Warn("a rail's incoming payments cannot be listed", "error", err)
+	}
+	complete := err == nil
+	for _, in := range payments {
+		if ctx.Err() != nil {
+			return
+		}
+		err := hub{c, intake}.Receive(ctx, in)
+		complete = complete && (err == nil || errors.Is(err, ErrConflict))
+	}
+	if complete {
+		c.recovered = now
+	}
+}
+
+// ErrNoRegistration means that the rail's provider needs none.
+var ErrNoRegistration = errors.New("this kind of rail has no addresses to register")
+
+// Register gives the provider the hub's addresses.
+func (c *Configured) Register(ctx context.Context) error {
+	registrar, registers := c.Rail.(rail.Registrar)
+	if !registers {
+		return ErrNoRegistration
+	}
+	return registrar.Register(ctx)
+}

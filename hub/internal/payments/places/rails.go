@@ -1,0 +1,130 @@
+// Package places has what the hub adds to every rail: the tenant's settings for it, its pause and its health, and the routes on which
+// its provider reports news and incoming payments. Each built-in kind of rail is a package below connectors/rail.
+package places
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"net/http"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/cached"
+)
+
+// Configured is a rail with the settings of its tenant. It reads the rail's capabilities once.
+type Configured struct {
+	Rail  rail.Rail
+	Place payment.Place
+	Kind  string
+	// PollEvery and MaxPending replace the rail's own, unless they are zero.
+	PollEvery, MaxPending time.Duration
+	// LowBalance is the float below which the rail is reported as low; the zero value never is.
+	LowBalance money.Amount
+	// Keys authenticate the reports of incoming payments, and References maps those to accounts.
+	Keys       []string
+	References References
+
+	Engine *sdk.Client
+	Now    func() time.Time
+	Log    *slog.Logger
+
+	capabilities cached.Value[rail.Capabilities]
+	pause        atomic.Pointer[cachedPause]
+	balance      atomic.Pointer[Balance]
+	meter        meter
+	// listener is the handler of a rail.Listener, and recovered is the time up to which its payments have been pulled.
+	listener  http.Handler
+	recovered time.Time
+}
+
+// Set has the rails of all tenants, in the order of the configuration.
+type Set []*Configured
+
+// Find returns nil if the tenant has no such rail.
+func (s Set) Find(tenant, id string) *Configured {
+	i := slices.IndexFunc(s, func(c *Configured) bool { return c.Place == payment.Place{Tenant: tenant, Rail: id} })
+	if i < 0 {
+		return nil
+	}
+	return s[i]
+}
+
+// Capabilities implements rail.Rail.
+func (c *Configured) Capabilities(ctx context.Context) (rail.Capabilities, error) {
+	can, err := c.capabilities.Get(ctx, c.Rail.Capabilities)
+	can.PollEvery, can.MaxPending = cmp.Or(c.PollEvery, can.PollEvery), cmp.Or(c.MaxPending, can.MaxPending)
+	return can, err
+}
+
+// Send implements rail.Rail. It sends nothing while the rail is paused.
+func (c *Configured) Send(ctx context.Context, op rail.Operation) rail.Result {
+	state, err := c.pauseState(ctx)
+	if err != nil {
+		return rail.Result{State: rail.NotSent, Reason: "it is not known whether the rail is paused"}
+	}
+	if pause := state.pause; pause != nil && (op.Kind == rail.Payout || !pause.PayoutsOnly) {
+		return rail.Result{State: rail.NotSent, Halted: true, Reason: "the rail is paused"}
+	}
+	began := c.Now()
+	result := c.Rail.Send(ctx, op)
+	if !result.Busy {
+		c.meter.call(c.Now().Sub(began), result.State != rail.Unknown && result.State != rail.NotSent)
+	}
+	return c.observe(ctx, op, result)
+}
+
+// Query implements rail.Rail.
+func (c *Configured) Query(ctx context.Context, op rail.Operation) rail.Result {
+	began := c.Now()
+	result := c.Rail.Query(ctx, op)
+	c.meter.call(c.Now().Sub(began), result.State != rail.Unknown)
+	return c.observe(ctx, op, result)
+}
+
+// readCallback returns Unknown, which makes the executor query, unless the rail reads callbacks.
+func (c *Configured) readCallback(ctx context.Context, op rail.Operation, r *http.Request, body []byte) rail.Result {
+	reader, reads := c.Rail.(rail.CallbackReader)
+	if !reads {
+		return rail.Result{}
+	}
+	result := reader.ReadCallback(ctx, op, r, body)
+	if result.State == rail.Unknown || result.State == rail.Mismatch {
+		c.Log.Warn("a rail's callback does not settle its operation", "reference", op.Reference, "reason", result.Reason)
+	}
+	return c.observe(ctx, op, result)
+}
+
+func (c *Configured) observe(ctx context.Context, op rail.Operation, result rail.Result) rail.Result {
+	if result.State == rail.Done || result.State == rail.Rejected {
+		c.meter.outcome(op.Reference, result.State == rail.Done)
+	}
+	if result.Halted && op.Kind == rail.Payout {
+		c.halt(ctx, result.Reason, op.SentAt)
+	}
+	return result
+}
+
+// FindParty implements rail.PartyFinder. A rail without a lookup accepts every party, and so does one that is paused and gives no
+// response: the payout must wait, and not time out.
+func (c *Configured) FindParty(ctx context.Context, party contract.Party) (string, rail.Result) {
+	finder, finds := c.Rail.(rail.PartyFinder)
+	if !finds {
+		return "", rail.Result{State: rail.Done}
+	}
+	name, result := finder.FindParty(ctx, party)
+	if result.Halted {
+		c.halt(ctx, result.Reason, c.Now())
+	}
+	if result.State != rail.Done && result.State != rail.Rejected && (result.Busy || c.Paused(ctx)) {
+		return "", rail.Result{State: rail.Done}
+	}
+	return name, result
+}

@@ -1,0 +1,138 @@
+package refund
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+const (
+	// claimTTL is how long a claim counts although its flow has not started. It outlasts the request that made it.
+	claimTTL = time.Minute
+	// cancelGrace is how long the worker of a cancelled refund may still start its transfer.
+	cancelGrace = 10 * time.Minute
+)
+
+// State is a refund with its status.
+type State struct {
+	payment.Refund
+	Status contract.Status
+
+	// known is false if neither the engine nor the operations store has the refund. Its reservation still counts then.
+	known bool
+	// void is true if the refund has moved no money and will move none.
+	void bool
+}
+
+func transferKey(r payment.Refund) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: r.Tenant, API: apiTransfer, Key: r.TransferID}
+}
+
+// state reads a refund: its transfer, or before that starts its flow.
+func (b *Book) state(ctx context.Context, r reservation) (State, error) {
+	s := b.service
+	view, err := s.engine.Lookup(ctx, transferKey(r.Refund))
+	if err == nil {
+		return b.transferState(r.Refund, journal.Read(view)), nil
+	}
+	if !errors.Is(err, sdk.ErrNotFound) {
+		return State{}, err
+	}
+	view, err = s.engine.Lookup(ctx, sdk.OnceKey{Tenant: r.Tenant, API: apiRequest, Key: r.TransactionID})
+	if err == nil {
+		return s.requestState(r.Refund, view), nil
+	}
+	if !errors.Is(err, sdk.ErrNotFound) {
+		return State{}, err
+	}
+	unknown := State{Refund: r.Refund, Status: contract.Status{State: contract.Received}}
+	if !r.Amount.IsPositive() {
+		unknown.void = s.now().Sub(r.at) > claimTTL
+		return unknown, nil
+	}
+	old, err := s.archive.Payment(ctx, r.TransferID, func(p *payment.Payment) bool { return p.Terms.Owner() == r.Tenant })
+	if errors.Is(err, sdk.ErrNotFound) {
+		return unknown, nil
+	}
+	if err != nil {
+		return State{}, err
+	}
+	return b.transferState(r.Refund, old.Payment), nil
+}
+
+func (b *Book) transferState(r payment.Refund, transfer *payment.Payment) State {
+	if of := transfer.Terms.RefundOf; of != "" && of != b.Original.Terms.TransactionID { // the caller's key refunded another payment
+		return State{Refund: r, void: true}
+	}
+	status := transfer.Status()
+	// A rejection that its place has not confirmed, such as an operator's, may still turn into a success.
+	void := status.State == contract.Aborted && transfer.Inferred == nil && transfer.Closed()
+	return State{Refund: r, Status: status, known: true, void: void}
+}
+
+func (s *Service) requestState(r payment.Refund, view sdk.InstanceView) State {
+	state := State{Refund: r, Status: contract.Status{State: contract.Received}, known: true}
+	request := contract.RequestStateOf(view.Variables)
+	over := view.Completed || view.Ended && s.now().Sub(view.EndedAt) > cancelGrace
+	switch {
+	case request.State == contract.RequestRejected:
+		state.Status = contract.Status{State: contract.Aborted, Code: request.Code, Reason: request.Reason}
+		state.void = view.Ended
+	case request.State != contract.RequestAccepted && over: // a tenant's flow may have moved the money by its own tasks
+		state.Status = journal.StatusOfVariables(view.Variables)
+		state.void = state.Status.State == contract.Aborted
+	}
+	return state
+}
+
+// List returns the refunds that have passed their check, oldest first. It leaves out those that are no longer stored anywhere.
+func (b *Book) List(ctx context.Context) ([]State, error) {
+	states, err := b.states(ctx)
+	return slices.DeleteFunc(states, func(s State) bool { return !s.Amount.IsPositive() }), err
+}
+
+// Latest returns the latest refund that is not ABORTED, or else the last one; sdk.ErrNotFound if there is none.
+func (b *Book) Latest(ctx context.Context) (id string, status contract.Status, err error) {
+	states, err := b.states(ctx)
+	if err != nil {
+		return "", status, err
+	}
+	if len(states) == 0 {
+		return "", status, sdk.ErrNotFound
+	}
+	latest := states[len(states)-1]
+	for _, s := range states {
+		if s.Status.State != contract.Aborted {
+			latest = s
+		}
+	}
+	return latest.TransactionID, latest.Status, nil
+}
+
+func (b *Book) states(ctx context.Context) ([]State, error) {
+	refunds := b.refunds
+	if b.expired && !b.seeded {
+		recorded, err := b.recorded(ctx)
+		if err != nil {
+			return nil, err
+		}
+		refunds = recorded
+	}
+	var states []State
+	for _, r := range refunds {
+		state, err := b.state(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		if state.known {
+			states = append(states, state)
+		}
+	}
+	return states, nil
+}

@@ -1,0 +1,105 @@
+package server
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+
+	"github.com/payhub/payhub/engine/gateway"
+	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/hub/internal/authoring/deployed"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/server/access"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth/guard"
+	"github.com/payhub/payhub/internal/platform/certificate"
+	"github.com/payhub/payhub/internal/platform/network"
+)
+
+// openAccess opens the node's access control. certificates is nil without TLS.
+func openAccess(n *node, certificates *certificate.Source) (*access.Control, error) {
+	o := access.Options{Dev: n.dev, Log: n.log, Certificates: certificates}
+	if s := n.Gateway.Security; s.Mode == "oidc" {
+		host := ""
+		if issuer, err := url.Parse(s.OIDC.Issuer); err == nil { // the guard reports a wrong one
+			host = issuer.Hostname()
+		}
+		security, err := clientTLS(n, "identity provider", host, config.Certificates{CA: s.OIDC.CA})
+		if err != nil {
+			return nil, fmt.Errorf("gateway.security.oidc.ca: %w", err)
+		}
+		transport := &http.Transport{DialContext: network.Dialer(&net.Dialer{}), TLSClientConfig: security, Proxy: http.ProxyFromEnvironment}
+		n.onClose(transport.CloseIdleConnections)
+		o.ProviderClient = &http.Client{Transport: transport}
+	}
+	return access.Open(&n.Config, o)
+}
+
+// checkDirectStarts keeps the engine's clients from starting a payment past its tenants' hooks.
+func checkDirectStarts(a *access.Control, tenants *tenant.Directory, models *deployed.Models) {
+	if a.Guard == nil {
+		return
+	}
+	a.Guard.SetStartCheck(func(ctx context.Context, s guard.Start) (isPayment bool, err error) {
+		if isPayment, err = hooks.CheckDirectStart(tenants, s.ProcessID, s.Variables); err != nil {
+			return isPayment, err
+		}
+		started := deployed.Start{ProcessID: s.ProcessID, DefinitionKey: s.DefinitionKey, Event: s.Event, Conditional: s.Conditional}
+		return isPayment, hooks.CheckWrapper(ctx, tenants, models, started)
+	})
+}
+
+// approvals holds users' engine commands for an approval, and shows the approver what a deployment changes.
+func approvals(a *operations.API, models *deployed.Models) guard.Approvals {
+	return func(ctx context.Context, by, method string, request json.RawMessage, deploys []guard.Resource) (string, error) {
+		if len(deploys) == 0 {
+			return a.UseApproval(ctx, by, method, request)
+		}
+		var resources []deployed.Resource
+		for _, r := range deploys {
+			resources = append(resources, deployed.Resource(r))
+		}
+		return a.UseApprovalWithChanges(ctx, by, method, request, func() []string { return models.Changes(ctx, resources) })
+	}
+}
+
+// publisher is a gateway, in this process or another.
+type publisher func(context.Context, *gatewaypb.PublishMessageRequest) (*gatewaypb.PublishMessageResponse, error)
+
+// publishAccessRecords writes the guard's records into the log as messages without a TTL, so that exporters see them.
+func publishAccessRecords(n *node, a *access.Control, publish publisher) {
+	if a.Guard == nil {
+		return
+	}
+	n.background(a.Guard.AuditKeys)
+	n.background(func(ctx context.Context) {
+		a.Guard.Trail.Publish(ctx, func(ctx context.Context, e guard.Entry) error {
+			variables, _ := json.Marshal(map[string]guard.Entry{"access": e}) // it has only strings and numbers
+			_, err := publish(ctx, &gatewaypb.PublishMessageRequest{Name: guard.AuditMessage, Variables: string(variables)})
+			if err != nil && !temporary(err) && ctx.Err() == nil {
+				n.log.Error("an access record is only in this log, because the engine rejected it", "error", err)
+				return nil
+			}
+			return err
+		})
+	})
+}
+
+// publishAccessRecordsAtEngine serves a node without the role gateway, through a gateway that has no listener.
+func publishAccessRecordsAtEngine(n *node, a *access.Control, router gateway.Router) error {
+	if a.Guard == nil {
+		return nil
+	}
+	server, err := gateway.New(gateway.Config{Router: router})
+	if err != nil {
+		return err
+	}
+	n.onStop("gateway for access records", func(ctx context.Context) error { server.Stop(ctx); return nil })
+	publishAccessRecords(n, a, server.PublishMessage)
+	return nil
+}

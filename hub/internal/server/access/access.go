@@ -1,0 +1,212 @@
+// Package access applies gateway.security to a node: TLS, authentication and authorization of its listeners and of operators.
+package access
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/auth/guard"
+	"github.com/payhub/payhub/internal/platform/certificate"
+	"github.com/payhub/payhub/internal/platform/httpguard"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
+)
+
+// Options are what Open needs beside the configuration.
+type Options struct {
+	Dev bool
+	Log *slog.Logger
+	// Certificates are those of the listeners for clients; nil without TLS.
+	Certificates *certificate.Source
+	// ProviderClient calls the identity provider in the mode oidc.
+	ProviderClient *http.Client
+}
+
+// Control is the access control of one node.
+type Control struct {
+	Options
+	// Guard is nil in the mode none.
+	Guard  *guard.Guard
+	config *config.Config
+}
+
+// Open validates the settings and logs what they leave open. It connects to nothing.
+func Open(c *config.Config, o Options) (_ *Control, err error) {
+	a, s := &Control{Options: o, config: c}, c.Gateway.Security
+	if s.Mode == "none" {
+		return a, nil
+	}
+	g := guard.Config{KeyFile: s.APIKeys, CRLFile: s.CRL, RPCRate: s.GRPCRateLimit, Log: o.Log}
+	if s.Mode == "mtls" && o.Certificates != nil {
+		g.OwnCertificate = o.Certificates.SameNames
+	}
+	if p := s.OIDC; s.Mode == "oidc" {
+		g.OIDC = &guard.OIDC{
+			Issuer: p.Issuer, Audience: p.Audience, UsernameClaim: p.UsernameClaim, GroupsClaim: p.GroupsClaim,
+			ClientID: p.ClientID, ClientSecret: p.ClientSecret, SessionKey: p.SessionKey, Scopes: p.Scopes, IdleTimeout: p.IdleTimeout, MaxAge: p.MaxAge,
+			DeviceClientID: p.DeviceClientID, Client: o.ProviderClient,
+		}
+	}
+	if g.Policy, err = policy(c, o.Dev); err == nil {
+		a.Guard, err = guard.New(g)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("gateway.security.%w", err)
+	}
+	for _, gap := range g.Policy.Gaps() {
+		o.Log.Warn(gap)
+	}
+	return a, nil
+}
+
+// policy builds the access policy of a configuration.
+func policy(c *config.Config, dev bool) (*auth.Policy, error) {
+	s := c.Gateway.Security
+	p := &auth.Policy{
+		Strict: s.Mode == "oidc" || len(s.Roles) > 0 || s.APIKeys != "", Dev: dev,
+		Lists: auth.Lists{Engine: s.Engine, Operators: c.Operations.Operators, Connectors: c.Connectors.Clients, Clients: map[string][]string{}},
+		// A gateway without a hub has no operations API, and its operators are remote hubs.
+		FourEyes: c.HasRole("hub") && len(c.Operations.FourEyes) > 0,
+	}
+	p.EngineFourEyes = p.Strict && len(c.Operations.FourEyes) > 0 || p.FourEyes && slices.Contains(c.Operations.FourEyes, string(contract.ActionEngine))
+	for _, t := range c.Hub.Tenants {
+		p.Lists.Clients[t.ID] = t.Clients
+	}
+	for i, r := range s.Roles {
+		b := auth.Binding{Assignment: auth.Assignment{Role: auth.Role(r.Role), Tenants: r.Tenants, JobTypes: r.JobTypes}, Certificates: r.Certificates, Groups: r.Groups}
+		err := b.Validate()
+		if err == nil && len(b.Certificates)+len(b.Groups) == 0 {
+			err = errors.New("it names neither certificates nor groups")
+		}
+		if err != nil {
+			return nil, fmt.Errorf("roles: entry %d: %w", i+1, err)
+		}
+		p.Bindings = append(p.Bindings, b)
+	}
+	return p, nil
+}
+
+// Findings reports what the configuration leaves open.
+func (a *Control) Findings() (findings []operations.Finding) {
+	if a.Guard == nil {
+		return nil
+	}
+	for _, gap := range a.Guard.Policy().Gaps() {
+		findings = append(findings, operations.Finding{Level: operations.Wait, What: gap + ".", Cure: "Configure roles: see docs/guides/operate/access-control.md."})
+	}
+	return findings
+}
+
+// Management protects the management listener. Without a guard it only logs changes.
+func (a *Control) Management(next http.Handler) http.Handler {
+	if a.Guard != nil {
+		return a.Guard.Management(next)
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet || r.Method == http.MethodHead {
+			next.ServeHTTP(w, r)
+			return
+		}
+		entry := guard.Entry{What: r.Method + " " + r.URL.RequestURI(), Remote: r.RemoteAddr, Outcome: "accepted"}
+		guard.LogEntry(a.Log, entry)
+		response := &httpguard.StatusWriter{ResponseWriter: w, Status: http.StatusOK}
+		next.ServeHTTP(response, r)
+		entry.Outcome, entry.Status = "completed", strconv.Itoa(response.Status)
+		guard.LogEntry(a.Log, entry)
+	})
+}
+
+// TLS returns the TLS configuration of the listeners for clients, or nil without certificates. A client certificate is optional where
+// a token or an API key is accepted.
+func (a *Control) TLS(protocols ...string) *tls.Config {
+	switch s := a.config.Gateway.Security; {
+	case a.Certificates == nil:
+		return nil
+	case s.CA == "":
+		return a.Certificates.Server(tls.NoClientCert, protocols...)
+	case s.Mode == "oidc" || s.APIKeys != "":
+		return a.Certificates.Server(tls.VerifyClientCertIfGiven, protocols...)
+	}
+	return a.Certificates.Server(tls.RequireAndVerifyClientCert, protocols...)
+}
+
+// GRPCOptions secure the gRPC listener.
+func (a *Control) GRPCOptions() (options []grpc.ServerOption) {
+	if security := a.TLS(); security != nil {
+		options = append(options, grpc.Creds(credentials.NewTLS(security)))
+	}
+	if a.Guard != nil {
+		options = append(options, a.Guard.ServerOptions()...)
+	}
+	return options
+}
+
+// GuardOwnCall guards a call that reaches the gateway in process. It presents what a connection with OwnCredentials would.
+func (a *Control) GuardOwnCall(ctx context.Context, request any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (any, error) {
+	if a.Guard == nil {
+		return handler(ctx, request)
+	}
+	return a.Guard.Unary(a.asOwnProcess(ctx), request, info, handler)
+}
+
+// GuardOwnStream is GuardOwnCall for a stream.
+func (a *Control) GuardOwnStream(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) error {
+	if a.Guard == nil {
+		return handler(service, stream)
+	}
+	return a.Guard.Stream(service, ownStream{stream, a.asOwnProcess(stream.Context())}, info, handler)
+}
+
+// ownStream is a stream with the credentials of this process.
+type ownStream struct {
+	grpc.ServerStream
+	ctx context.Context
+}
+
+// Context implements grpc.ServerStream.
+func (s ownStream) Context() context.Context { return s.ctx }
+
+// asOwnProcess adds the credentials of this process to the context of a call.
+func (a *Control) asOwnProcess(ctx context.Context) context.Context {
+	if a.config.Gateway.Security.Mode == "oidc" {
+		sent, _ := metadata.FromIncomingContext(ctx)
+		ctx = metadata.NewIncomingContext(ctx, metadata.Join(sent, metadata.Pairs("authorization", "Bearer "+a.Guard.ProcessToken())))
+	} else if a.Certificates != nil {
+		state := tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{a.Certificates.Chain()}} // by OwnCredentials
+		ctx = peer.NewContext(ctx, &peer.Peer{AuthInfo: credentials.TLSInfo{State: state}})
+	}
+	return ctx
+}
+
+// OwnCredentials are those with which the hub and the connectors call the gateway of their own process. Under oidc that is a token
+// which only this process knows, so payments continue while the identity provider is down. Under mtls it is the listeners' certificate.
+func (a *Control) OwnCredentials() ([]sdk.ClientOption, error) {
+	if a.config.Gateway.Security.Mode == "oidc" {
+		options := []sdk.ClientOption{sdk.WithToken(a.Guard.ProcessToken())}
+		if a.Certificates != nil {
+			options = append(options, sdk.WithTLS(credentials.NewTLS(a.Certificates.Self())))
+		}
+		return options, nil
+	}
+	if a.Certificates == nil {
+		return nil, nil
+	}
+	if err := a.Certificates.CheckMutual(); err != nil {
+		return nil, fmt.Errorf("gateway.security: hub and connectors call this node's gateway with its own certificate: %w", err)
+	}
+	return []sdk.ClientOption{sdk.WithTLS(credentials.NewTLS(a.Certificates.Client()))}, nil
+}

@@ -1,0 +1,229 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/amssim"
+	"github.com/payhub/payhub/adapters/ams/blnk"
+	"github.com/payhub/payhub/adapters/ams/fineract"
+	"github.com/payhub/payhub/adapters/ams/guard"
+	amshttp "github.com/payhub/payhub/adapters/ams/http"
+	"github.com/payhub/payhub/adapters/ams/jobs"
+	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/legacy/notes"
+	"github.com/payhub/payhub/internal/payment/admitted"
+	"golang.org/x/oauth2/clientcredentials"
+)
+
+// openLedgers opens the built-in ledgers, by tenant, on a node with the role connectors. In dev they are seeded with accounts.
+func openLedgers(ctx context.Context, n *node) (map[string]*ledger.Ledger, error) {
+	ledgers := map[string]*ledger.Ledger{}
+	if !n.HasRole("connectors") && !n.dev {
+		return ledgers, nil
+	}
+	if err := os.MkdirAll(n.Engine.Data, 0o700); err != nil {
+		return nil, failed("start", "engine.data: "+err.Error(), "name a folder that this process may write")
+	}
+	for _, t := range n.Hub.Tenants {
+		if kind := t.AccountSystem.Kind; kind != "" && kind != "ledger" {
+			continue
+		}
+		path, hint := t.AccountSystem.URL, "check that the database of accountSystem.url exists, and its schema"
+		if path == "" {
+			path, hint = ledgerFile(n.Loaded, t.ID), "restore ledger-"+t.ID+".db from its backup: it is the only copy of these books"
+		}
+		books, err := ledger.Open(ctx, ledger.Options{Path: path})
+		if err != nil {
+			return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), hint)
+		}
+		n.onStop("ledger of "+t.ID, func(context.Context) error { return books.Close() })
+		if n.dev {
+			if err := errors.Join(amssim.Seed(ctx, books, t.ID), seedDevRail(ctx, n, t, books)); err != nil {
+				return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), "")
+			}
+		}
+		ledgers[t.ID] = books
+	}
+	return ledgers, nil
+}
+
+// checkLedgerFiles fails if other members of a cluster may serve a tenant from ledger files of their own, and so each execute the same
+// operation. A process outside the cluster is not checked: it is how one file serves a whole cluster.
+func checkLedgerFiles(c *config.Loaded) error {
+	onlyMember := c.HasRole("engine") && c.Engine.ClusterSize == 1 && c.Engine.NodeID == 0 // a node that joins it later is checked
+	if !c.Clustered() || onlyMember || !c.HasRole("connectors") {
+		return nil
+	}
+	for _, t := range c.Hub.Tenants {
+		a := t.AccountSystem
+		shared := strings.HasPrefix(a.URL, "postgres://") || strings.HasPrefix(a.URL, "postgresql://")
+		if cmp.Or(a.Kind, "ledger") == "ledger" && !shared && !a.SingleNode {
+			return usage("start", "the ledger of "+t.ID+" is a file on this node, so each node of the cluster would keep its own books",
+				"set the tenant's accountSystem.url to postgres://…; or give the role connectors to one node only, and set accountSystem.singleNode")
+		}
+	}
+	return nil
+}
+
+// openAccountSystems opens the account systems of all tenants, in dev with fault injection.
+func openAccountSystems(h *Host) (jobs.Systems, error) {
+	var tenants []notes.Tenant
+	for _, t := range h.Hub.Tenants {
+		tenants = append(tenants, notes.Tenant{ID: t.ID, OverScheme: t.Scheme == tenant.SchemeMojaloop})
+	}
+	return perTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
+		memos := admitted.Routed{Otherwise: notes.InJournals(h.Client, t.ID, tenants, api.TransferAPIs())}
+		system, err := openAccountSystem(h.node, t, memos, h.ledgers[t.ID])
+		if err != nil {
+			return nil, fmt.Errorf("accountSystem: %w", err)
+		}
+		if h.dev {
+			system = amssim.NewFaulty(system, t.ID, h.faults)
+		}
+		return system, nil
+	})
+}
+
+// openAccountSystem opens the account system of a tenant. books is its ledger, if it has one.
+func openAccountSystem(n *node, t config.Tenant, notes guard.Notes, books *ledger.Ledger) (ams.System, error) {
+	settings, err := accountSystemSettings(n, t)
+	if err != nil {
+		return nil, err
+	}
+	open := accountSystemKinds[cmp.Or(t.AccountSystem.Kind, "ledger")] // checked with the configuration
+	return open(Tenant{ID: t.ID, Notes: notes, node: n, books: books}, settings)
+}
+
+// accountSystemSettings returns the settings of a tenant's account system with their secrets resolved.
+func accountSystemSettings(n *node, t config.Tenant) (map[string]any, error) {
+	settings, err := n.AccountSystemSettings(t)
+	if err != nil {
+		return nil, err
+	}
+	return resolveSecrets(context.Background(), n.Loaded, settings)
+}
+
+// accountSystemHandlers serve the money tasks and the released account-system jobs of all tenants.
+func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
+	systems, err := h.accountSystems()
+	if err != nil {
+		return nil, err
+	}
+	executor := newExecutor(h, systems)
+	if err := connectRails(h, executor); err != nil {
+		return nil, err
+	}
+	steps := executor.Handlers()
+	for i, step := range steps {
+		steps[i] = step.With(sdk.MaxJobs(h.Hub.MaxJobs))
+	}
+	systems = fenced(h, systems)
+	handlers := jobs.Handlers(systems)
+	for i, handler := range handlers {
+		handlers[i] = handler.With(jobs.Reads(systems, tenantIDs(h.Hub.Tenants)...)...)
+	}
+	return append(handlers, steps...), nil
+}
+
+// Tenant is what a kind of account system is given beside its settings.
+type Tenant struct {
+	ID    string
+	Notes guard.Notes
+	node  *node
+	books *ledger.Ledger
+}
+
+// AccountSystemKinds returns the values of accountSystem.kind.
+func AccountSystemKinds() []string { return accountSystemKinds.names() }
+
+// openLedger returns what openLedgers has opened.
+func openLedger(t Tenant, _ config.AccountSystem) (ams.System, error) { return t.books, nil }
+
+func openFineract(t Tenant, a config.AccountSystem) (ams.System, error) {
+	options, err := fineractOptions(t, a)
+	if err != nil {
+		return nil, err
+	}
+	return fineract.New(options)
+}
+
+func fineractOptions(t Tenant, a config.AccountSystem) (fineract.Options, error) {
+	zone, err := time.LoadLocation(a.TimeZone)
+	if err != nil {
+		return fineract.Options{}, fmt.Errorf("timeZone: %w (name one such as Africa/Nairobi)", err)
+	}
+	return fineract.Options{
+		URL: a.URL, Tenant: a.Tenant, User: a.User, Password: a.Password, OAuth: clientCredentials(a), Zone: zone, Notes: t.Notes,
+		HTTP: t.node.limitedClient(t.ID, a.Limits, nil), Timeout: a.Timeout, PaymentTypes: a.PaymentTypes, ClearingAccounts: a.ClearingAccounts,
+	}, nil
+}
+
+func openBlnk(t Tenant, a config.AccountSystem) (ams.System, error) {
+	return blnk.New(blnk.Options{
+		URL: a.URL, Key: a.Password, Precision: int64(a.Precision), Notes: t.Notes, HTTP: t.node.limitedClient(t.ID, a.Limits, nil),
+		Timeout: a.Timeout,
+	})
+}
+
+func openHTTPAdapter(t Tenant, a config.AccountSystem) (ams.System, error) {
+	if a.User != "" || a.Password != "" {
+		return nil, errors.New("the kind http has no user and password: use tls or oauth")
+	}
+	client, tokenClient, err := adapterClients(t.node, t.ID, "account system of "+t.ID, a)
+	if err != nil {
+		return nil, err
+	}
+	return amshttp.New(amshttp.Options{
+		URL: a.URL, Notes: t.Notes, DebitHolds: a.Holds == "debit", HTTP: client, OAuth: clientCredentials(a), TokenHTTP: tokenClient,
+		Timeout: a.Timeout,
+	})
+}
+
+// adapterClients returns the clients of an HTTP adapter and, if it has one, of its token endpoint. use names the certificate in metrics.
+func adapterClients(n *node, tenant, use string, a config.AccountSystem) (client, tokenClient *http.Client, err error) {
+	switch {
+	case a.OAuth != (config.OAuth{}) && (a.OAuth.TokenURL == "" || a.OAuth.ClientID == ""):
+		return nil, nil, errors.New("oauth needs tokenUrl and clientId")
+	case a.TLS.On() && !strings.HasPrefix(a.URL, "https://"):
+		return nil, nil, errors.New("tls is set, so url must begin with https://")
+	}
+	client, err = adapterClient(n, tenant, use, a.URL, a.TLS, a.Limits)
+	if err == nil && a.OAuth.TokenURL != "" {
+		tokenClient, err = adapterClient(n, tenant, use, a.OAuth.TokenURL, a.TLS, config.Limits{})
+	}
+	return client, tokenClient, err
+}
+
+// adapterClient returns a client for one address, whose connections close with the node.
+func adapterClient(n *node, tenant, use, address string, files config.Certificates, limits config.Limits) (*http.Client, error) {
+	parsed, err := url.Parse(address)
+	if err != nil || parsed.Host == "" {
+		return nil, errors.New("url and oauth.tokenUrl must be addresses such as https://bank.example/payhub") // not quoted: it may hold a password
+	}
+	security, err := clientTLS(n, use, parsed.Hostname(), files)
+	if err != nil {
+		return nil, fmt.Errorf("tls: %w", err)
+	}
+	return n.limitedClient(tenant, limits, security), nil
+}
+
+// clientCredentials returns nil without a token URL.
+func clientCredentials(a config.AccountSystem) *clientcredentials.Config {
+	if a.OAuth.TokenURL == "" {
+		return nil
+	}
+	return &clientcredentials.Config{TokenURL: a.OAuth.TokenURL, ClientID: a.OAuth.ClientID, ClientSecret: a.OAuth.ClientSecret, Scopes: a.Scopes}
+}

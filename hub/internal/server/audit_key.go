@@ -1,0 +1,119 @@
+package server
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/engine/export"
+	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/hub/internal/server/auditkey"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/platform/mask"
+)
+
+// auditKeys holds the key that signs the audit stream, which all nodes of a cluster share.
+type auditKeys struct {
+	cluster *membership
+	ring    *auditkey.Ring // set by open, before the engine joins its cluster
+}
+
+// open reads the key. The data folder must be locked. A single node creates a missing key at once, and a node of a cluster gets it from agree.
+func (k *auditKeys) open(n *node, needed bool) error {
+	c := auditkey.Config{Data: n.Engine.Data, File: AuditKeyFile(&n.Config), Configured: n.Audit.Key != "", Needed: needed, Now: time.Now, Log: n.log}
+	if _, err := os.Stat(c.File); !errors.Is(err, fs.ErrNotExist) || needed && !n.Clustered() {
+		if c.Key, err = SigningKey(c.File); err != nil && needed {
+			return err
+		} else if err != nil { // a node without exporters starts anyway, and does not use that file
+			c.File, c.Configured = filepath.Join(c.Data, "audit.key"), false
+		}
+	}
+	ring, err := auditkey.Open(c)
+	k.ring = ring
+	return err
+}
+
+// respond serves other nodes. Until this node's engine has started, no caller counts as a member.
+func (k *auditKeys) respond(_ context.Context, from string, body []byte) ([]byte, error) {
+	engine := k.cluster.engine.Load()
+	return k.ring.Respond(engine != nil && slices.Contains(memberIDs(engine), from), body)
+}
+
+// agree keeps the key in agreement with the cluster until ctx ends.
+func (k *auditKeys) agree(ctx context.Context) {
+	engine := k.cluster.engine.Load()
+	calls := engine.Router().Calls()
+	k.ring.Run(ctx, auditkey.Cluster{Self: calls.Self(), Members: func() []string { return memberIDs(engine) }, Call: calls.Call}, func() {
+		for _, h := range engine.Hosted() {
+			h.RestartExporters()
+		}
+	})
+}
+
+func memberIDs(engine *enginenode.Node) (ids []string) {
+	for _, m := range engine.Configuration().Members {
+		ids = append(ids, m.ServerID())
+	}
+	return ids
+}
+
+// auditMasker derives pseudonyms from the audit key, so that all nodes of a cluster make the same ones.
+func auditMasker(c config.Mask, seed []byte) (*mask.Masker, error) {
+	secret := sha256.Sum256(append([]byte("payhub pseudonyms "), seed...))
+	return mask.New(mask.Options{Fields: c.Fields, Patterns: c.Patterns, Key: secret[:]})
+}
+
+// auditKeyTimeout is how long an exporter waits for the audit key before it reports a failure.
+const auditKeyTimeout = 15 * time.Second
+
+// keyedExporter is an audit exporter that is made in Open, once the node has the audit key.
+type keyedExporter struct {
+	export.Exporter // nil before Open
+	ring            *auditkey.Ring
+	build           func(ed25519.PrivateKey) (*audit.Exporter, error)
+	settings        export.Context
+}
+
+// Configure keeps the settings for Open.
+func (e *keyedExporter) Configure(c export.Context) error {
+	e.settings = c
+	_, err := audit.ReadHead(c.Acknowledged.Metadata)
+	return err
+}
+
+// Open waits for the key and connects the sink.
+func (e *keyedExporter) Open(ctx context.Context) error {
+	if e.Exporter == nil {
+		select {
+		case <-e.ring.Ready():
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(auditKeyTimeout):
+			return errors.New("this node has no audit key yet: it needs a node that has the key, or a quorum of nodes to create one")
+		}
+		built, err := e.build(e.ring.Key())
+		if err == nil {
+			err = built.Configure(e.settings)
+		}
+		if err != nil {
+			return err
+		}
+		e.Exporter = built
+	}
+	return e.Exporter.Open(ctx)
+}
+
+// AuditKeyFile returns the file of the key that signs the audit stream.
+func AuditKeyFile(c *config.Config) string {
+	if c.Audit.Key != "" {
+		return c.Audit.Key
+	}
+	return filepath.Join(c.Engine.Data, "audit.key")
+}

@@ -1,0 +1,245 @@
+package server
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/authoring/deployed"
+	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/server/access"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/hub/tenant"
+)
+
+// bindings are the flows and hooks of a hub's tenants.
+type bindings struct {
+	node    *node
+	access  *access.Control
+	tenants *tenant.Directory
+	store   *ops.Store // nil without one
+	// reloadFailure is why the configuration file's bindings are not in use; nil if they are.
+	reloadFailure atomic.Pointer[string]
+}
+
+// configPoll is how often the configuration file is read. Polling also works for a Kubernetes ConfigMap, which is replaced by a link.
+const configPoll = 500 * time.Millisecond
+
+// watchBindings reloads the bindings when the configuration file changes, and reports unusable ones as health warnings.
+func watchBindings(n *node, a *access.Control, tenants *tenant.Directory, store *ops.Store) *bindings {
+	b := &bindings{node: n, access: a, tenants: tenants, store: store}
+	for _, t := range tenants.All() { // a restart can change them too
+		b.audit(t, "at start")
+	}
+	n.onWarnings(b.warnings)
+	b.logFlows()
+	for _, warning := range n.DefaultPayeeWarnings() {
+		if !n.dev {
+			n.log.Warn(warning + ": set defaultPayee")
+		}
+	}
+	if n.options.ConfigFile == "" {
+		return b
+	}
+	var seen []byte // nil, because the file may have changed since the node read it
+	n.poll(configPoll, func(context.Context) {
+		if now, err := os.ReadFile(n.options.ConfigFile); err == nil && !bytes.Equal(now, seen) {
+			seen = now
+			b.reload()
+		}
+	})
+	return b
+}
+
+// logFlows shows the flow that each tenant pays with, which the configuration does not name for a tenant that binds none.
+func (b *bindings) logFlows() {
+	for _, t := range b.tenants.All() {
+		attributes := []any{"tenant", t.ID, "flow", t.Flow}
+		if t.FallbackFlow != "" {
+			attributes = append(attributes, "flowBeforeDataFormat3", t.FallbackFlow)
+		}
+		b.node.log.Info("payment flow", attributes...)
+	}
+}
+
+func (b *bindings) reload() {
+	n := b.node
+	changed, err := rebind(n, b.tenants)
+	if err != nil {
+		text := "the tenants' bindings were not reloaded, and the previous ones stay in use: " + err.Error()
+		b.reloadFailure.Store(&text)
+		n.log.Error(text, "file", n.options.ConfigFile)
+		return
+	}
+	b.reloadFailure.Store(nil)
+	if len(changed) > 0 {
+		n.log.Info("bindings reloaded", "file", n.options.ConfigFile, "tenants", changed)
+		b.logFlows()
+	}
+	for _, id := range changed {
+		t, _ := b.tenants.Get(id)
+		b.audit(t, "changed")
+	}
+}
+
+// audit records a tenant's hooks and payment flow in the audit stream.
+func (b *bindings) audit(t tenant.Tenant, when string) {
+	if b.access.Guard == nil {
+		return
+	}
+	var bound []string
+	for _, call := range append(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee)...) {
+		bound = append(bound, call.Role+"."+call.Hook+"="+call.Process+call.Decision)
+	}
+	for _, id := range slices.Sorted(maps.Keys(t.Pins)) {
+		bound = append(bound, "pin="+id+":"+t.Pins[id]) // with an @ it would be masked as an e-mail address
+	}
+	b.access.Guard.Trail.RecordSetting("bindings of "+t.ID+" "+when, strings.Join(append(bound, "flow="+t.Flow), " "))
+}
+
+func rebind(n *node, tenants *tenant.Directory) (changed []string, err error) {
+	loaded, err := n.options.Reload()
+	if err != nil {
+		return nil, err
+	}
+	addDevRail(n, loaded.Hub.Tenants)
+	next, err := tenantsOf(n, loaded.Hub.Tenants)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range loaded.Hub.Tenants {
+		if slices.ContainsFunc(n.Hub.Tenants, func(old config.Tenant) bool { return old.ID == t.ID && usesPheeFlows(old) != usesPheeFlows(t) }) {
+			return nil, fmt.Errorf("tenant %q: a change between the built-in flows and those of Payment Hub EE needs a restart", t.ID)
+		}
+	}
+	return tenants.Rebind(next)
+}
+
+// bindingCheckTimeout keeps a slow operations store from failing a readiness probe.
+const bindingCheckTimeout = 500 * time.Millisecond
+
+// warnings lists the bindings that payments cannot use. What is deployed comes from the operations store.
+func (b *bindings) warnings() (list []string) {
+	if failure := b.reloadFailure.Load(); failure != nil {
+		list = append(list, *failure)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), bindingCheckTimeout)
+	defer cancel()
+	for _, t := range b.tenants.All() {
+		for _, purpose := range slices.Concat([]string{tenant.PurposeTransfer}, slices.Sorted(maps.Keys(t.Flows))) {
+			id, _ := t.FlowFor(purpose)
+			// An id with a placeholder is completed by each request.
+			if _, builtIn := flows.Find(id); !builtIn && id != "" && !strings.Contains(id, "{") && b.missing(ctx, contract.Binding{Process: id}) {
+				list = append(list, fmt.Sprintf("the flow %q is not deployed, and tenant %q binds it in flows.%s", id, t.ID, purpose))
+			}
+		}
+		for _, id := range slices.Sorted(maps.Keys(t.Pins)) {
+			if b.lacksVersion(ctx, id, t.Pins[id]) {
+				list = append(list, fmt.Sprintf("the flow %s has no version or tag %s, which tenant %q pins", id, t.Pins[id], t.ID))
+			}
+		}
+		for _, call := range append(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee)...) {
+			if b.missing(ctx, call.Binding) {
+				list = append(list, hooks.NotDeployed(call))
+			}
+			mustPass := call.Role == contract.RolePayer && call.Hook != contract.HookNotification
+			if mustPass && !hooks.RunsHooks(t.Flow, t) && b.lacksMoneyTasks(ctx, t.Flow) {
+				list = append(list, fmt.Sprintf("the flow %q does not run the %s hook of tenant %q, so its payments are rejected: see hooks.flows", t.Flow, call.Hook, t.ID))
+			}
+		}
+	}
+	return list
+}
+
+// missing reports whether the operations store responds and does not have a process or decision.
+func (b *bindings) missing(ctx context.Context, binding contract.Binding) bool {
+	switch {
+	case b.store == nil:
+		return false
+	case binding.Process != "":
+		found, err := b.store.Definitions(ctx, ops.DefinitionFilter{ProcessID: binding.Process, Latest: true}, ops.Page{Limit: 1})
+		return err == nil && len(found.Items) == 0
+	}
+	found, err := ops.NewFinder(b.store).Decisions(ctx, ops.Terms{All: []ops.Term{
+		{Field: "decisionDefinitionId", Operator: ops.Equal, Values: []any{binding.Decision}},
+	}}, ops.Page{Limit: 1})
+	return err == nil && len(found.Items) == 0
+}
+
+// lacksVersion reports whether a pin is known to fit no deployed version.
+func (b *bindings) lacksVersion(ctx context.Context, id, pin string) bool {
+	version, err := deployed.New(b.store).Version(ctx, id, pin)
+	if err != nil || b.store == nil {
+		return errors.Is(err, deployed.ErrNoVersion)
+	}
+	found, err := b.store.Definitions(ctx, ops.DefinitionFilter{ProcessID: id, Version: version}, ops.Page{Limit: 1})
+	return err == nil && len(found.Items) == 0
+}
+
+// lacksMoneyTasks reports whether the operations store responds and has no flow with money tasks under an id. In such a flow,
+// admission enforces the hooks.
+func (b *bindings) lacksMoneyTasks(ctx context.Context, flow string) bool {
+	processes := map[string]*bpmn.Process{}
+	find := func(id string) *bpmn.Process {
+		if processes[id] == nil {
+			processes[id] = b.deployed(ctx, id)
+		}
+		return processes[id]
+	}
+	p := find(flow)
+	if p == nil {
+		return b.missing(ctx, contract.Binding{Process: flow})
+	}
+	return !moneytask.In(p, find) && ctx.Err() == nil
+}
+
+// deployed reads the latest version of a process from the operations store; nil if that is not possible.
+func (b *bindings) deployed(ctx context.Context, id string) *bpmn.Process {
+	if b.store == nil {
+		return nil
+	}
+	found, err := b.store.Definitions(ctx, ops.DefinitionFilter{ProcessID: id, Latest: true}, ops.Page{Limit: 1})
+	if err != nil || len(found.Items) == 0 {
+		return nil
+	}
+	definition, err := b.store.Definition(ctx, found.Items[0].Key)
+	if err != nil {
+		return nil
+	}
+	model, err := bpmn.Read(definition.ResourceName, []byte(definition.XML))
+	if err != nil {
+		return nil
+	}
+	for _, p := range model.Processes {
+		if p.ID == id {
+			return p
+		}
+	}
+	return nil
+}
+
+// hooksOf converts a tenant's hooks.
+func hooksOf(t config.Tenant) (contract.Hooks, error) {
+	role := func(h config.RoleHooks) contract.RoleHooks {
+		return contract.RoleHooks{
+			Screening: contract.Binding(h.Screening), Fees: contract.Binding(h.Fees), Notification: contract.Binding(h.Notification), FeeAccount: h.FeeAccount,
+		}
+	}
+	h := contract.Hooks{Payer: role(t.Hooks.Payer), Payee: role(t.Hooks.Payee), Flows: t.Hooks.Flows}
+	if usesPheeFlows(t) && h.Payee != (contract.RoleHooks{}) {
+		return h, errors.New("hooks.payee needs the built-in Mojaloop flows, but Payment Hub EE's flows receive its transfers (see mojaloop.flows)")
+	}
+	return h, nil
+}

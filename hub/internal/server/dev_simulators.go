@@ -1,0 +1,73 @@
+package server
+
+import (
+	"cmp"
+
+	"github.com/payhub/payhub/adapters/ams/amssim"
+	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/simulator"
+	"github.com/payhub/payhub/hub/tenant"
+)
+
+// simulateScheme runs a Mojaloop scheme for the tenants without mojaloop.hub, which only dev allows. It sets that key, so it must run
+// before any part that reads it.
+func simulateScheme(n *node, l *listeners) error {
+	var joining []*config.Tenant
+	for i, t := range n.Hub.Tenants {
+		if t.Scheme == tenant.SchemeMojaloop && t.Mojaloop.Hub == "" {
+			joining = append(joining, &n.Hub.Tenants[i])
+		}
+	}
+	if len(joining) == 0 {
+		return nil
+	}
+	if err := bindScheme(n, l); err != nil {
+		return err
+	}
+	hub, err := n.options.Dev.Scheme(schemeSetup(joining, l.address(listenScheme)))
+	if err != nil {
+		return err
+	}
+	if err := l.bind(listenMojaloop, n.options.Dev.SchemeListen); err != nil {
+		return err
+	}
+	for _, t := range joining {
+		t.Mojaloop.Hub = "http://" + l.address(listenMojaloop)
+	}
+	n.background(hub.Run)
+	handler := hub.Handler()
+	l.routes.Handle("/sim/mojaloop", handler)
+	l.routes.Handle("/sim/mojaloop/", handler)
+	l.serveTLS(listenMojaloop, handler, nil)
+	return nil
+}
+
+// schemeSetup registers tenants as participants at an address, with the parties of their seeded accounts.
+func schemeSetup(tenants []*config.Tenant, address string) (setup simhub.Setup) {
+	for _, t := range tenants {
+		fsp := cmp.Or(t.Mojaloop.FSPID, t.ID)
+		setup.Participants = append(setup.Participants, simhub.Participant{FSPID: fsp, URL: "http://" + address + "/fspiop/" + t.ID})
+		for _, p := range amssim.Parties(t.ID) {
+			setup.Parties = append(setup.Parties, simhub.Party{PartyIDType: p.Type, PartyIdentifier: p.Identifier, PartySubIDOrType: p.SubID, FSPID: fsp})
+		}
+	}
+	return setup
+}
+
+// simulate serves a simulated provider in dev and returns its URL. Outside dev it does nothing.
+func simulate(h *Host, listener string, s simulator.System) (url string, err error) {
+	if !h.dev {
+		return "", nil
+	}
+	if err := h.listeners.bind(listener, "127.0.0.1:0"); err != nil {
+		return "", err
+	}
+	handler, stop, err := s.Simulate(h.faults, s.Accounts)
+	if err != nil {
+		return "", failed("start", "simulated "+s.Name+": "+err.Error(), "")
+	}
+	h.listeners.serve(listener, handler)
+	h.onClose(stop)
+	return "http://" + h.listeners.address(listener), nil
+}

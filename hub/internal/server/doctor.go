@@ -1,0 +1,280 @@
+package server
+
+import (
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/payhub/payhub/engine/backup"
+	"github.com/payhub/payhub/engine/dataformat"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/auth/guard"
+)
+
+// doctorTimeout leaves a request time to report the facts that could not be read.
+const doctorTimeout = 8 * time.Second
+
+// examiner gathers the facts of package doctor. store and bindings may be nil.
+type examiner struct {
+	*Host
+	store    *ops.Store
+	bindings *bindings
+}
+
+// ApprovableActions lists the values of operations.fourEyes.
+func ApprovableActions() (kinds []string) {
+	for _, kind := range contract.ActionKinds() {
+		kinds = append(kinds, string(kind))
+	}
+	return kinds
+}
+
+func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) operations.Diagnosis {
+	ctx, cancel := context.WithTimeout(ctx, doctorTimeout)
+	defer cancel()
+	f := doctor.Facts{Config: &x.Config, Now: time.Now(), Actions: ApprovableActions(), NewestFormat: dataformat.Known().Newest}
+	for _, kind := range operations.OptionalApproval() {
+		f.OptionalActions = append(f.OptionalActions, string(kind))
+	}
+	x.readNode(&f, cluster)
+	f.Reported = append(f.Reported, x.missingRails(ctx)...)
+	// Each reader sets fields of its own.
+	readers := map[string]func(context.Context, *doctor.Facts) error{
+		"exporters": x.readExporters, "certificates": x.readCertificates, "api-keys": x.readKeys, "backup": x.readBackups,
+		"ledger": x.readLedgers, "reconciliation": x.readReconciliations, "scheme-keys": x.readLearned,
+	}
+	checks := slices.Sorted(maps.Keys(readers))
+	errs := make([]error, len(checks))
+	var reading sync.WaitGroup
+	for i, check := range checks {
+		reading.Go(func() { errs[i] = readers[check](ctx, &f) })
+	}
+	reading.Wait()
+	for i, err := range errs {
+		if err != nil {
+			f.Reported = append(f.Reported, doctor.Finding{
+				Check: checks[i], Level: doctor.Error, Problem: "This could not be checked: " + err.Error() + ".",
+				Fix: "Fix the cause, and check again.",
+			})
+		}
+	}
+	diagnosis := operations.Diagnosis{NodeID: x.Engine.NodeID, Findings: []operations.DoctorFinding{}}
+	for _, finding := range doctor.Examine(f) {
+		diagnosis.Findings = append(diagnosis.Findings, operations.DoctorFinding(finding))
+	}
+	for _, e := range doctor.Expiries(f) {
+		diagnosis.Expiries = append(diagnosis.Expiries, operations.Expiry{
+			Kind: e.Kind, Name: e.Name, Failing: e.Problem != nil,
+			CreatedAt: max(e.Created.UnixMilli(), 0), ExpiresAt: max(e.Expires.UnixMilli(), 0),
+		})
+	}
+	return diagnosis
+}
+
+func (x examiner) readLearned(ctx context.Context, f *doctor.Facts) error {
+	f.Learned = x.expiries.read(ctx)
+	return nil
+}
+
+// readNode adds what the cluster and this node report about themselves.
+func (x examiner) readNode(f *doctor.Facts, cluster *operations.Cluster) {
+	report := func(check, level, problem, fix string) {
+		f.Reported = append(f.Reported, doctor.Finding{Check: check, Level: level, Problem: problem, Fix: fix})
+	}
+	if cluster != nil {
+		f.Replicas = int(cluster.ReplicationFactor)
+		levels := map[operations.Level]string{operations.Bad: doctor.Error, operations.Wait: doctor.Warning}
+		for _, finding := range cluster.Findings {
+			if finding.Level != operations.Good {
+				report("cluster", levels[finding.Level], finding.What, finding.Cure)
+			}
+		}
+	}
+	if engine := x.cluster.engine.Load(); engine != nil {
+		f.DataFormat = engine.Configuration().Format
+		if text := engine.Space().Warning(); text != "" {
+			report("disk", doctor.Warning, text, "Free disk space, or enlarge the volume of engine.data.")
+		}
+	}
+	if x.bindings != nil {
+		for _, text := range x.bindings.warnings() {
+			report("bindings", doctor.Error, text, "Deploy the model, or correct the tenant's flows and hooks.")
+		}
+	}
+	if x.dev {
+		report("dev", doctor.Error, "This is payhub dev, whose accounts and providers are simulated.",
+			"Run payhub init, and start payhub server.")
+	}
+}
+
+func (x examiner) readExporters(ctx context.Context, f *doctor.Facts) error {
+	configured, err := readExporters(ctx, x.Loaded)
+	if err != nil {
+		return err
+	}
+	for _, c := range configured {
+		accepts := func(t record.ValueType, intent record.Intent) bool {
+			return c.accept(&record.Record{Type: record.Event, ValueType: t, Intent: intent, Value: record.NewValue(t)})
+		}
+		complete := checkStoreFilter(c.accept) == nil && accepts(record.JournalValue, record.JournalAppended)
+		f.Exporters = append(f.Exporters, doctor.Exporter{
+			ID: c.id, Audits: accepts(record.MessageValue, record.MessagePublished), Rebuilds: complete && !c.masks,
+		})
+	}
+	if member := x.cluster.member(); member != nil {
+		for _, state := range member.ExporterStates(ctx).Exporters {
+			f.Exporters = append(f.Exporters, doctor.Exporter{ID: state.ID, Status: state.Status})
+		}
+	}
+	return nil
+}
+
+func (x examiner) readCertificates(_ context.Context, f *doctor.Facts) error {
+	files := map[string]string{
+		"gateway.security.cert": x.Gateway.Security.Cert, "gateway.security.ca": x.Gateway.Security.CA,
+		"node.security.cert": x.Node.Security.Cert, "node.security.ca": x.Node.Security.CA,
+		"hub.security.cert": x.Hub.Security.Cert, "scheme.security.cert": x.Scheme.Security.Cert,
+		"callbacks.security.cert": x.Callbacks.Security.Cert, "scheme.security.ca": x.Scheme.Security.CA,
+	}
+	for _, t := range x.Hub.Tenants {
+		for key, tls := range map[string]config.Certificates{"tls": t.Mojaloop.TLS, "connectionManager.tls": t.Mojaloop.ConnectionManager.TLS} {
+			files["mojaloop."+key+".cert of "+t.ID], files["mojaloop."+key+".ca of "+t.ID] = tls.Cert, tls.CA
+		}
+	}
+	for _, setting := range slices.Sorted(maps.Keys(files)) {
+		if files[setting] == "" {
+			continue
+		}
+		text, err := os.ReadFile(files[setting])
+		if err != nil {
+			return fmt.Errorf("%s: %w", setting, err)
+		}
+		var ends []time.Time
+		for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+			if c, err := x509.ParseCertificate(block.Bytes); err == nil { // a file may hold its key too
+				ends = append(ends, c.NotAfter)
+			}
+		}
+		if len(ends) == 0 {
+			return fmt.Errorf("%s: the file has no certificate", setting)
+		}
+		f.Certificates = append(f.Certificates, doctor.Certificate{Setting: setting, Expires: slices.MinFunc(ends, time.Time.Compare)})
+	}
+	return nil
+}
+
+func (x examiner) readKeys(_ context.Context, f *doctor.Facts) error {
+	keys, err := readAPIKeys(x.Gateway.Security.APIKeys)
+	for _, k := range keys {
+		f.Keys = append(f.Keys, doctor.Key{Name: k.Name, Role: string(k.Role), Owner: k.Owner, Tenants: k.Tenants, Expires: k.Expires})
+	}
+	return err
+}
+
+// readAPIKeys returns the keys of a file that are not revoked. The file's name may be empty.
+func readAPIKeys(file string) ([]guard.Key, error) {
+	if file == "" {
+		return nil, nil
+	}
+	content, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	keys, err := guard.ParseKeys(content)
+	return slices.DeleteFunc(keys, func(k guard.Key) bool { return k.Revoked }), err
+}
+
+func (x examiner) readBackups(ctx context.Context, f *doctor.Facts) error {
+	if !x.HasRole("engine") || x.Backup.Store == "" {
+		return nil
+	}
+	store, err := backup.Open(x.Backup.Store, os.Getenv)
+	if err != nil {
+		return err
+	}
+	ids, err := backup.IDs(ctx, store)
+	if err != nil {
+		return err
+	}
+	slices.Sort(ids)
+	for _, id := range slices.Backward(ids) {
+		status, err := backup.ReadStatus(ctx, store, id, backup.Working{})
+		if err != nil {
+			return err
+		}
+		if status.State != backup.Completed {
+			continue
+		}
+		cluster, err := backup.ReadCluster(ctx, store, id)
+		if err == nil {
+			f.Backup = &doctor.Backup{Newest: time.UnixMilli(cluster.Created)}
+		}
+		return err
+	}
+	f.Backup = &doctor.Backup{}
+	return nil
+}
+
+func (x examiner) readLedgers(ctx context.Context, f *doctor.Facts) error {
+	const query = `SELECT current_setting('fsync'), current_setting('synchronous_commit'), current_setting('synchronous_standby_names'),
+		(SELECT count(*) FROM pg_stat_replication)`
+	for _, t := range x.Hub.Tenants {
+		if x.ledgers[t.ID] == nil || !strings.HasPrefix(t.AccountSystem.URL, "postgres") {
+			continue
+		}
+		settings, err := pgx.ParseConfig(t.AccountSystem.URL)
+		if err != nil {
+			return fmt.Errorf("the ledger of %s: %w", t.ID, err)
+		}
+		delete(settings.RuntimeParams, "search_path") // no table is read, and PgBouncer rejects it
+		conn, err := pgx.ConnectConfig(ctx, settings)
+		if err != nil {
+			return fmt.Errorf("the ledger of %s: %w", t.ID, err)
+		}
+		l := doctor.Ledger{Tenant: t.ID}
+		err = conn.QueryRow(ctx, query).Scan(&l.Fsync, &l.SynchronousCommit, &l.SynchronousStandby, &l.Standbys)
+		_ = conn.Close(ctx) // only a read was made
+		if err != nil {
+			return fmt.Errorf("the ledger of %s: %w", t.ID, err)
+		}
+		f.Ledgers = append(f.Ledgers, l)
+	}
+	return nil
+}
+
+func (x examiner) readReconciliations(ctx context.Context, f *doctor.Facts) error {
+	if x.store == nil {
+		return nil
+	}
+	runs := ops.NewReconciliations(x.store)
+	breaks, err := runs.OpenBreaks(ctx)
+	if err != nil {
+		return err
+	}
+	for _, id := range x.TenantIDs() {
+		latest, err := runs.List(ctx, ops.ReconciliationFilter{Tenant: id}, ops.Page{Limit: 1})
+		if err != nil {
+			return err
+		}
+		r := doctor.Reconciliation{Tenant: id, OpenBreaks: breaks[id]}
+		if len(latest.Items) > 0 {
+			r.Last, r.Failure = time.UnixMilli(latest.Items[0].CreatedAt), latest.Items[0].Error
+		}
+		f.Reconciliations = append(f.Reconciliations, r)
+	}
+	return nil
+}

@@ -1,0 +1,112 @@
+// Package doctor judges whether an installation is fit for production. It is pure: the server gathers the [Facts] of a running node,
+// and [Examine] names each unsafe or missing thing with its fix.
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/hub/internal/server/config"
+)
+
+// The levels of a finding. An error can lose money or data, or lets a user act unchecked; a warning is anything else.
+const (
+	Error   = "error"
+	Warning = "warning"
+)
+
+// Finding is one problem.
+type Finding struct {
+	// Check names the subject, such as backup. Scripts may rely on it.
+	Check   string
+	Level   string
+	Problem string
+	Fix     string
+}
+
+// Facts are what one node knows about the installation.
+type Facts struct {
+	Config *config.Config
+	Now    time.Time
+	// Reported are the findings of the cluster, the node and its connectors, and those for facts that could not be read.
+	Reported []Finding
+	// Actions are the kinds of operator action that can need an approval.
+	Actions []string
+	// OptionalActions are those of them that need one only if they are listed. Maker-checker covers the others by itself.
+	OptionalActions []string
+	// Replicas is the cluster's replication factor, and DataFormat its format; 0 on a node that cannot tell.
+	Replicas, DataFormat, NewestFormat int
+
+	Exporters    []Exporter
+	Certificates []Certificate
+	Keys         []Key
+	Ledgers      []Ledger
+	// Learned are the certificates and keys that are in no file of the node.
+	Learned []Expiry
+	// Backup is nil if this node has not listed the backups.
+	Backup          *Backup
+	Reconciliations []Reconciliation
+}
+
+// Exporter is an exporter of the cluster.
+type Exporter struct {
+	ID, Status string
+	// Audits is true if it exports the records of the audit stream, and Rebuilds if it exports all that the operations store needs, in clear.
+	Audits, Rebuilds bool
+}
+
+// Certificate is the certificate in the file of a setting that expires first.
+type Certificate struct {
+	Setting string
+	Expires time.Time
+}
+
+// Key is an API key that is not revoked.
+type Key struct {
+	Name, Role, Owner string
+	Tenants           []string
+	Expires           time.Time
+}
+
+// Ledger has the durability settings of the PostgreSQL server behind a tenant's built-in ledger.
+type Ledger struct {
+	Tenant                                       string
+	Fsync, SynchronousCommit, SynchronousStandby string
+	Standbys                                     int
+}
+
+// Backup has the time of the newest complete backup, which is zero if there is none.
+type Backup struct{ Newest time.Time }
+
+// Reconciliation is the state of a tenant's reconciliation.
+type Reconciliation struct {
+	Tenant string
+	// Last is when its latest run began, and Failure why that run failed.
+	Last       time.Time
+	Failure    string
+	OpenBreaks int64
+}
+
+type examination struct {
+	Facts
+	findings []Finding
+}
+
+func (e *examination) find(check, level, fix, format string, args ...any) {
+	e.findings = append(e.findings, Finding{Check: check, Level: level, Problem: fmt.Sprintf(format, args...), Fix: fix})
+}
+
+// Examine returns the findings, errors first.
+func Examine(f Facts) []Finding {
+	e := &examination{Facts: f, findings: slices.Clone(f.Reported)}
+	for _, check := range []func(){
+		e.access, e.approvals, e.keys, e.certificates, e.learned, e.masking, e.outbound,
+		e.cluster, e.exporters, e.backups, e.ledgers, e.tenants, e.reconciliations,
+	} {
+		check()
+	}
+	slices.SortStableFunc(e.findings, func(a, b Finding) int { return cmp.Compare(a.Level, b.Level) })
+	return e.findings
+}

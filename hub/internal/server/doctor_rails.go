@@ -1,0 +1,34 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// missingRails reports the rails that have open payments and are no longer configured.
+func (x examiner) missingRails(ctx context.Context) (findings []doctor.Finding) {
+	if x.store == nil || x.bindings == nil { // only a node that serves payments has opened the rails
+		return nil
+	}
+	report := func(problem, fix string) {
+		findings = append(findings, doctor.Finding{Check: "rails", Level: doctor.Error, Problem: problem, Fix: fix})
+	}
+	open, err := ops.OpenByRail(ctx, x.store)
+	if err != nil {
+		report("This could not be checked: "+err.Error()+".", "Fix the cause, and check again.")
+	}
+	configured, _ := x.rails()
+	for at, count := range open {
+		if configured.Find(at.Tenant, at.Rail) == nil {
+			report(fmt.Sprintf("Tenant %s has no rail %s, which has open payments (%d).", at.Tenant, at.Rail, count.Open),
+				"Configure the rail under that id until they are final.")
+		}
+	}
+	slices.SortFunc(findings, func(a, b doctor.Finding) int { return cmp.Compare(a.Problem, b.Problem) })
+	return findings
+}

@@ -1,0 +1,165 @@
+package server
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/payhub/payhub/engine/backup"
+	"github.com/payhub/payhub/engine/gateway/actuator"
+	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/hub/internal/server/auditkey"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/telemetry"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// startEngine opens the node's log, joins the cluster and starts its partitions. It returns the operations store that they fill, if any.
+func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.Store, err error) {
+	n := p.node
+	sinks, err := readExporters(ctx, n.Loaded)
+	if err != nil {
+		return nil, err
+	}
+	n.starting("the engine opens its log, and waits for the others if its cluster is new (start the nodes of engine.initialContactPoints)")
+	if len(n.Hub.Tenants) > 0 {
+		addSpareThread()
+	}
+	if ownsProcess {
+		adviseHugePages()
+	}
+	keys := &auditKeys{cluster: p.cluster}
+	c := enginenode.Config{
+		Data: filepath.Clean(n.Engine.Data), ID: int32(n.Engine.NodeID), Zone: n.Engine.Zone, Program: program(n),
+		Cluster: enginenode.Cluster{
+			ID: n.Engine.ClusterID, Size: n.Engine.ClusterSize, Partitions: n.Engine.Partitions, Factor: n.Engine.ReplicationFactor,
+		},
+		GRPCAddress: p.listeners.address(listenGRPC), FlushInterval: n.Engine.Flush.Interval, SnapshotInterval: n.Engine.Snapshot.Interval,
+		MinFree: uint64(n.Engine.Disk.MinFreeMiB) << 20, IdempotencyRetention: n.Engine.Idempotency.Retention,
+		Now: engineClock(clock), Fatal: n.fail, Logger: n.log, RaftLogger: telemetry.RaftLogger(n.log),
+	}
+	// The engine calls this once it has locked the data folder.
+	c.Exporters = func() (exporters []enginenode.Exporter, err error) {
+		if store, err = openStore(ctx, n); err != nil {
+			return nil, err
+		}
+		if exporters, err = storeExporters(ctx, n, store); err != nil {
+			return nil, err
+		}
+		audit, err := auditExporters(n, keys, sinks)
+		return append(exporters, audit...), err
+	}
+	partitions, err := n.telemetry.WatchPartitions()
+	if err != nil {
+		return nil, failed("start", "metrics: "+err.Error(), "")
+	}
+	n.background(partitions.LogEnds)
+	c.Watch.Opened, c.Watch.Closed = partitions.Opened, partitions.Closed
+	if n.Clustered() {
+		if c.Network, err = clusterNetwork(n, p.listeners); err != nil {
+			return nil, err
+		}
+		c.Heartbeat = n.Engine.Heartbeat
+		c.Network.Calls = map[string]func(context.Context, string, []byte) ([]byte, error){auditkey.CallName: keys.respond}
+	}
+	if c.Backups, err = backupConfig(n.Backup); err != nil {
+		return nil, err
+	}
+	engine, err := enginenode.Open(ctx, c)
+	if err != nil {
+		return nil, startFailure(err)
+	}
+	p.cluster.engine.Store(engine)
+	engine.Router().Calls().Handle(actuator.CallName, actuator.Answer(actuatorHandler(p)))
+	n.onStop("engine", func(context.Context) error { return engine.Close() })
+	if n.Clustered() {
+		n.background(keys.agree)
+	}
+	if store != nil && n.Operations.Store != "sqlite" && n.Operations.Source == "engine" {
+		watchStore(n, engine, store)
+	}
+	n.onReady("engine", engine.Ready)
+	n.onWarnings(func() []string { return engineWarnings(engine) })
+	n.telemetry.WatchEngine(engine)
+	return store, nil
+}
+
+func program(n *node) enginenode.Program {
+	return enginenode.Program{Version: n.options.Version, Zeebe: gatewayVersion}
+}
+
+// clusterNetwork configures the connections between nodes.
+func clusterNetwork(n *node, l *listeners) (c *enginenode.Network, err error) {
+	c = &enginenode.Network{
+		ContactPoints: n.Engine.InitialContactPoints, Secret: n.Engine.Secret,
+		Listener: l.bound[listenNode], Advertise: n.Node.Advertise,
+		GossipSockets: l.gossip, GossipAdvertise: n.Gossip.Advertise,
+	}
+	if c.GossipKeys, err = gossipKeys(n.Gossip.Keys); err != nil {
+		return nil, failed("start", err.Error(), "write base64")
+	}
+	if n.options.Reload != nil {
+		c.ReadGossipKeys = func() ([][]byte, error) {
+			loaded, err := n.options.Reload()
+			if err != nil {
+				return nil, err
+			}
+			return gossipKeys(loaded.Gossip.Keys)
+		}
+	}
+	if n.Node.Security.On() {
+		c.TLS, err = openCertificates(n, "node", n.Node.Security)
+	}
+	return c, err
+}
+
+// gossipKeys decodes gossip.keys.
+func gossipKeys(texts []string) (keys [][]byte, err error) {
+	for _, text := range texts {
+		key, err := base64.StdEncoding.DecodeString(text)
+		if err != nil {
+			return nil, fmt.Errorf("gossip.keys: %w", err)
+		}
+		keys = append(keys, key)
+	}
+	return keys, nil
+}
+
+func backupConfig(b config.Backup) (c enginenode.BackupConfig, err error) {
+	if b.Store == "" {
+		return c, nil
+	}
+	c = enginenode.BackupConfig{Interval: b.Interval, Retention: b.Retention}
+	if c.Store, err = backup.Open(b.Store, os.Getenv); err != nil {
+		return c, failed("start", "backup.store: "+err.Error(), "")
+	}
+	if c.Store, err = backup.WithRecipients(c.Store, b.Recipients); err != nil {
+		return c, failed("start", "backup.recipients: "+err.Error(), "")
+	}
+	return c, nil
+}
+
+// engineWarnings lists problems of the disk and of the exporters.
+func engineWarnings(engine *enginenode.Node) (list []string) {
+	space := engine.Space()
+	if text := space.Warning(); text != "" {
+		list = append(list, text)
+	}
+	for _, id := range space.GivenUp {
+		list = append(list, fmt.Sprintf("exporter %s was dropped to keep payments running: the log retained for it had nearly filled a disk. It receives nothing "+
+			"until it is enabled again (repair its target, then run payhub exporter enable %s; docs/reference/exporters.md describes the gap)", id, id))
+	}
+	for i, h := range engine.Hosted() {
+		if err := h.Replica.Full(); err != nil && i == 0 { // it is one disk
+			list = append(list, "new work is rejected: "+err.Error())
+		}
+		for _, e := range h.Exporters() {
+			if e.Failure != "" {
+				list = append(list, fmt.Sprintf("exporter %s is failing on partition %d: %s (payments continue; it retries automatically)", e.ID, h.ID, e.Failure))
+			}
+		}
+	}
+	return list
+}

@@ -1,0 +1,35 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams/jobs"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// newExecutor returns the executor of the money tasks of all tenants.
+func newExecutor(h *Host, systems jobs.Systems) *executor.Executor {
+	suspense := map[string]map[string]string{}
+	for _, t := range h.Hub.Tenants {
+		suspense[t.ID] = t.SuspenseAccounts
+	}
+	return &executor.Executor{
+		Systems: systems, Journals: h.Client, Retention: h.Engine.Idempotency.Retention, Log: h.log,
+		Suspense: func(tenant string, currency money.Currency) string { return suspense[tenant][string(currency)] },
+		// A connector has no operations store, so the late refund of an expired payment always needs an operator.
+		Recount: refund.New(h.Client, nil, nil, time.Now).Recount,
+		Reopened: func(ctx context.Context, p *payment.Payment) error {
+			t := p.Terms
+			ended := contract.EndedPayment{
+				TransactionID: t.TransactionID, Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, CorrelationID: t.CorrelationID,
+			}
+			// A caller is called back once for each change, and each reopening is one.
+			return paymentChanged(ctx, h.Client, ended, contract.Change(p.History.Reopened))
+		},
+	}
+}

@@ -1,0 +1,136 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+
+	"github.com/payhub/payhub/engine/export"
+	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/exporter/opsstore"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/legacy"
+)
+
+// ExporterEntry has the keys that all entries of exporters share. The rest belong to the kind.
+type ExporterEntry struct {
+	Kind   string       `koanf:"kind"`
+	ID     string       `koanf:"id"`
+	Filter audit.Filter `koanf:"filter"`
+	Mask   *bool        `koanf:"mask"`
+	// Payments adds an event for each change of a payment's state.
+	Payments bool `koanf:"payments"`
+	// Required makes a node with a full disk reject payments instead of giving this exporter up.
+	Required bool           `koanf:"required"`
+	Rest     map[string]any `koanf:",remain"`
+}
+
+// Settings are those of the entry's kind. Kafka has a topic for payment events, so it must know of them.
+func (e *ExporterEntry) Settings() map[string]any {
+	if e.Kind != "kafka" || !e.Payments {
+		return e.Rest
+	}
+	all := map[string]any{"payments": true}
+	maps.Copy(all, e.Rest)
+	return all
+}
+
+// pheeValueTypes are what Payment Hub EE's own exporter sends by default. Its importer drops batches with a TIMER record.
+var pheeValueTypes = []string{"DEPLOYMENT", "ERROR", "INCIDENT", "JOB", "PROCESS_INSTANCE", "VARIABLE", "VARIABLE_DOCUMENT"}
+
+// configuredExporter is a validated entry of exporters.
+type configuredExporter struct {
+	id       string
+	accept   func(*record.Record) bool
+	masks    bool // personal data is masked
+	payments bool
+	required bool // it is never given up
+	sink     func() audit.Sink
+}
+
+// readExporters validates the entries of exporters. It starts nothing.
+func readExporters(ctx context.Context, c *config.Loaded) (list []configuredExporter, err error) {
+	seen := map[string]bool{opsstore.ID: true}
+	for i, settings := range c.Exporters {
+		one, err := readExporter(ctx, c, settings)
+		if err == nil && seen[one.id] {
+			err = fmt.Errorf("the id %s is in use: give each exporter an id of its own", one.id)
+		}
+		if err != nil {
+			return nil, usage("configuration", fmt.Sprintf("exporters: entry %d (%v): %s", i+1, settings["kind"], err), "see docs/reference/exporters.md")
+		}
+		seen[one.id] = true
+		list = append(list, one)
+	}
+	return list, nil
+}
+
+// ReadExporterEntry decodes an entry of exporters, with its secrets resolved.
+func ReadExporterEntry(ctx context.Context, c *config.Loaded, settings map[string]any) (entry ExporterEntry, err error) {
+	if settings, err = resolveSecrets(ctx, c, settings); err == nil {
+		err = config.Object(settings, &entry)
+	}
+	entry.ID = cmp.Or(entry.ID, entry.Kind)
+	return entry, err
+}
+
+func readExporter(ctx context.Context, c *config.Loaded, settings map[string]any) (one configuredExporter, err error) {
+	entry, err := ReadExporterEntry(ctx, c, settings)
+	if err != nil {
+		return one, err
+	}
+	kind, ok := sinkKinds[entry.Kind]
+	if !ok {
+		return one, fmt.Errorf("this version has no exporter of the kind %q (it has: %s)", entry.Kind, strings.Join(sinkKinds.names(), ", "))
+	}
+	if entry.Kind == "kafka" && entry.Rest["profile"] == "phee" && len(entry.Filter.Include) == 0 {
+		entry.Filter.Include = pheeValueTypes
+	}
+	if one.accept, err = entry.Filter.Accept(); err != nil {
+		return one, err
+	}
+	if kinds := entry.Filter.Records; len(kinds) == 1 && strings.EqualFold(kinds[0], "none") && !entry.Payments {
+		return one, errors.New("filter.records is none, which leaves nothing to export: set payments: true")
+	}
+	if one.masks = c.Mask.Mode == "on"; entry.Mask != nil {
+		one.masks = *entry.Mask
+	}
+	one.id, one.required, one.payments = entry.ID, entry.Required, entry.Payments
+	one.sink, err = kind(entry.Settings())
+	return one, err
+}
+
+// auditExporters returns the engine's exporters for the entries. It opens the audit key, so the data folder must be locked.
+func auditExporters(n *node, keys *auditKeys, list []configuredExporter) ([]enginenode.Exporter, error) {
+	if err := keys.open(n, len(list) > 0); err != nil {
+		return nil, failed("start", "audit.key: "+err.Error(), "")
+	}
+	if _, err := auditMasker(n.Mask, nil); err != nil {
+		return nil, startFailure(err)
+	}
+	var exporters []enginenode.Exporter
+	for _, one := range list {
+		build := func(key ed25519.PrivateKey) (*audit.Exporter, error) {
+			options := audit.Options{Key: key, Version: gatewayVersion, Payments: one.payments, Keep: one.accept}
+			if one.masks {
+				masker, err := auditMasker(n.Mask, key.Seed())
+				if err != nil {
+					return nil, err
+				}
+				options.Mask = masker.Record
+			}
+			return audit.New(one.sink(), options), nil
+		}
+		exporters = append(exporters, enginenode.Exporter{
+			ID: one.id, Accept: func(r *record.Record) bool { return one.accept(r) || one.payments && legacy.IsEntry(r) }, Required: one.required,
+			New: func() export.Exporter { return &keyedExporter{ring: keys.ring, build: build} },
+		})
+	}
+	return exporters, nil
+}

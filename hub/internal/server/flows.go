@@ -1,0 +1,210 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/internal/authoring/scenario"
+)
+
+// readModels returns the model files of a tree.
+func readModels(files fs.FS) ([]sdk.Resource, error) { return ReadTree(files, IsModel) }
+
+// ReadTree returns the wanted files of a tree. Hidden files and folders are left out: editors keep their locks and backups there.
+func ReadTree(files fs.FS, wanted func(name string) bool) (models []sdk.Resource, err error) {
+	err = fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error {
+		hidden := name != "." && strings.HasPrefix(path.Base(name), ".")
+		if err == nil && hidden && entry.IsDir() {
+			return fs.SkipDir
+		}
+		if err != nil || hidden || entry.IsDir() || !wanted(name) {
+			return err
+		}
+		content, err := fs.ReadFile(files, name)
+		models = append(models, sdk.Resource{Name: path.Base(name), Content: content})
+		return err
+	})
+	return models, err
+}
+
+// Flows is a source of models. payments reports whether the hub has tenants.
+type Flows func(payments bool) ([]sdk.Resource, error)
+
+// FlowsIn is the source of the model files of a tree.
+func FlowsIn(files fs.FS) Flows {
+	return func(bool) ([]sdk.Resource, error) { return readModels(files) }
+}
+
+// readyFlows are the built-in flows, which only a hub with tenants needs.
+func readyFlows(payments bool) (all []sdk.Resource, _ error) {
+	if !payments {
+		return nil, nil
+	}
+	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
+		// Some flows share a base name. Under those names the first release left most flows on partition 1 alone. A new name
+		// makes a new version, which is distributed.
+		all = append(all, sdk.Resource{Name: f.File, Content: f.BPMN()})
+	}
+	return all, nil
+}
+
+// startupFlows returns what a hub deploys: the flows of the binary, then those of `dev --flows`.
+func startupFlows(n *node) ([]sdk.Resource, error) {
+	var more []Flows
+	if dir := flowsDir(n); dir != "" {
+		more = append(more, FlowsIn(os.DirFS(dir)))
+	}
+	return LayeredFlows(len(n.Hub.Tenants) > 0, more...)
+}
+
+// LayeredFlows returns the models of the binary and of more sources. A later source replaces the files of an earlier one that define
+// the same process. Deploying both would make the replaced flow the latest version for a moment at each start.
+func LayeredFlows(payments bool, more ...Flows) (all []sdk.Resource, err error) {
+	for _, source := range slices.Concat(flowSources, more) {
+		models, err := source(payments)
+		if err != nil {
+			return nil, fmt.Errorf("read the flows: %w", err)
+		}
+		all = ReplaceModels(all, models)
+	}
+	return all, nil
+}
+
+// ReplaceModels adds models to all, in place of the files that define the same processes.
+func ReplaceModels(all, models []sdk.Resource) []sdk.Resource {
+	if len(all) == 0 || len(models) == 0 { // saves parsing the ready flows at each start
+		return append(all, models...)
+	}
+	replaced := ProcessIDs(models...)
+	return append(slices.DeleteFunc(all, func(r sdk.Resource) bool {
+		return slices.ContainsFunc(ProcessIDs(r), func(id string) bool { return slices.Contains(replaced, id) })
+	}), models...)
+}
+
+// ProcessIDs returns the processes that files define. The deployment reports an invalid file.
+func ProcessIDs(files ...sdk.Resource) (ids []string) {
+	for _, f := range files {
+		if model, err := bpmn.Read(f.Name, f.Content); err == nil {
+			for _, p := range model.Processes {
+				ids = append(ids, p.ID)
+			}
+		}
+	}
+	return ids
+}
+
+// deployFlows deploys the startupFlows. If the engine rejects new work, because a disk is full or there is no quorum, the node starts
+// anyway and retries in the background, so that payments can at least be read.
+func deployFlows(ctx context.Context, n *node, client *sdk.Client) error {
+	if dir := flowsDir(n); dir != "" {
+		seen, err := readModels(os.DirFS(dir))
+		if err != nil {
+			return usage("dev", "--flows "+dir+": "+Innermost(err).Error(), "name a folder; payhub flow export writes one")
+		}
+		defer watchFlows(n, client, seen)
+	}
+	resources, err := startupFlows(n)
+	if err != nil || len(resources) == 0 {
+		return err
+	}
+	switch err = deploy(ctx, client, resources); {
+	case err == nil:
+		return nil
+	case !temporary(err):
+		return failed("start", "the flows cannot be deployed: "+err.Error(), "")
+	}
+	n.log.Warn("the ready flows are not deployed; retrying every second", "cause", err)
+	n.background(func(ctx context.Context) {
+		for sleep(ctx, time.Second) {
+			if err := deploy(ctx, client, resources); err == nil {
+				n.log.Info("the ready flows are deployed")
+				return
+			}
+		}
+	})
+	return nil
+}
+
+// deploy deploys models together. An engine on data format 1 and an old Zeebe reject the built-in flows with legs, which they could not
+// run anyway, so those are left out of a second attempt.
+func deploy(ctx context.Context, client *sdk.Client, models []sdk.Resource) error {
+	_, err := client.Deploy(ctx, models...)
+	if status.Code(err) != codes.InvalidArgument {
+		return err
+	}
+	others := slices.DeleteFunc(slices.Clone(models), func(r sdk.Resource) bool {
+		return slices.ContainsFunc(flows.WithLegs(), func(f flows.Flow) bool { return f.File == r.Name })
+	})
+	if len(others) < len(models) {
+		_, err = client.Deploy(ctx, others...)
+	}
+	return err
+}
+
+// deployAll deploys the startupFlows again.
+func deployAll(ctx context.Context, n *node, client *sdk.Client) error {
+	models, err := startupFlows(n)
+	if err != nil {
+		return err
+	}
+	return deploy(ctx, client, models)
+}
+
+// flowsDir returns the folder of `dev --flows`, or "".
+func flowsDir(n *node) string {
+	if !n.dev {
+		return ""
+	}
+	return n.options.Dev.FlowsDir
+}
+
+// flowsPoll is how often `dev --flows` reads its folder. Polling also works with editors that save by renaming, and on mounted volumes.
+const flowsPoll = 300 * time.Millisecond
+
+// watchFlows redeploys whenever the models in the folder of `dev --flows` differ from seen. An invalid save is logged, and the last
+// deployed version stays in use.
+func watchFlows(n *node, client *sdk.Client, seen []sdk.Resource) {
+	dir := flowsDir(n)
+	n.poll(flowsPoll, func(ctx context.Context) {
+		models, err := readModels(os.DirFS(dir))
+		if err != nil || reflect.DeepEqual(models, seen) { // a file may be missing in the middle of a save
+			return
+		}
+		all, err := startupFlows(n)
+		if err == nil {
+			err = deploy(ctx, client, all)
+		}
+		switch {
+		case err == nil:
+			n.log.Info("flows redeployed", "dir", dir, "processes", ProcessIDs(models...))
+		case temporary(err):
+			return
+		case ctx.Err() == nil:
+			n.log.Error("flows not redeployed; the previous versions stay in use", "dir", dir, "cause", err)
+		}
+		seen = models
+	})
+}
+
+// IsModel reports whether a file can be deployed, by its name.
+func IsModel(file string) bool {
+	switch strings.ToLower(filepath.Ext(file)) {
+	case ".bpmn", ".dmn", ".form", ".rpa", ".yaml", ".yml":
+		return !scenario.IsFile(file)
+	}
+	return false
+}

@@ -1,0 +1,97 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/gateway"
+	"github.com/payhub/payhub/engine/gateway/rest"
+	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/hub/internal/authoring/deployed"
+	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/hub/ops/enginequery"
+	"google.golang.org/grpc"
+)
+
+// gatewayVersion is reported to clients. They compare it with Zeebe's versions, so it is the version whose API is served.
+const gatewayVersion = "8.8.0"
+
+// streamWorkers is the number of long-lived goroutines that serve gRPC calls, whose stacks need not grow again. Further calls get their own.
+const streamWorkers = 512
+
+// joinAsGateway joins a cluster without an engine.
+func joinAsGateway(ctx context.Context, p process) error {
+	p.starting("the gateway looks for its cluster (engine.initialContactPoints names nodes of it)")
+	peers, err := clusterNetwork(p.node, p.listeners)
+	if err != nil {
+		return err
+	}
+	g, err := enginenode.OpenGateway(ctx, enginenode.GatewayConfig{
+		ClusterID: p.Engine.ClusterID, Zone: p.Engine.Zone, Program: program(p.node), Network: peers,
+		GRPCAddress: p.listeners.address(listenGRPC), Fatal: p.fail, Logger: p.log,
+	})
+	if err != nil {
+		return startFailure(err)
+	}
+	p.onStop("membership of the cluster", func(context.Context) error { return g.Close() })
+	p.onReady("cluster", g.Ready)
+	p.cluster.gateway.Store(g)
+	return nil
+}
+
+// ownGateway is the gateway of this process.
+type ownGateway struct {
+	*gateway.Server
+	operations *operations.API // runs batch operations; a hub sets it before the HTTP listener serves
+}
+
+// startGateway serves gRPC and the engine's REST API. store and clock may be nil.
+func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store, clock *devClock) (*ownGateway, error) {
+	// Metrics come before access control, so that rejected calls are counted.
+	options := slices.Concat([]grpc.ServerOption{grpc.NumStreamWorkers(streamWorkers)}, n.telemetry.GRPCOptions(), l.access.GRPCOptions())
+	server, err := gateway.New(gateway.Config{Router: router, Version: gatewayVersion, Options: options})
+	if err != nil {
+		return nil, startFailure(err)
+	}
+	// A hub reports invalid tenants, and replaces these with the ones that it reloads.
+	if tenants, invalid := tenantsOf(n, n.Hub.Tenants); invalid == nil && len(n.Hub.Tenants) > 0 {
+		checkDirectStarts(l.access, tenants, deployed.New(store))
+	}
+	l.inProcess = []grpc.DialOption{
+		gateway.InProcess(server, n.telemetry.CountCall, l.access.GuardOwnCall),
+		gateway.InProcessJobs(server, n.telemetry.CountStream, l.access.GuardOwnStream),
+	}
+	listener := l.bound[listenGRPC]
+	go func() {
+		if err := server.Serve(listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {
+			n.fail(fmt.Errorf("the gRPC listener ended: %w", err))
+		}
+	}()
+	n.onStop("gateway", func(ctx context.Context) error { server.Stop(ctx); return nil })
+	publishAccessRecords(n, l.access, server.PublishMessage)
+
+	g := &ownGateway{Server: server}
+	c := rest.Config{Ending: l.draining, StartBatch: g.startBatch, ControlBatch: g.controlBatch}
+	if clock != nil {
+		n.devActuator.attach(&c, clockControl{clock, server, n.Engine.Partitions})
+	}
+	if store != nil {
+		c.Queries = enginequery.New(store)
+	} else {
+		c.NoQueries = "this node has no operations store; set operations.store, or call a node that has one"
+	}
+	l.routes.Handle("/v2/", l.access.REST(c, server, store))
+	if !n.HasRole("hub") { // a hub serves the listener once it has added its routes
+		l.serveRoutes()
+	}
+	return g, nil
+}
+
+// admit applies the gateway's backpressure to a new payment.
+func (g *ownGateway) admit(o sdk.Once) (func(), error) {
+	return g.Admit(g.IdempotencyPartition(o.Tenant, o.API, o.Key), o.MaxJobWait, o.Calls...)
+}

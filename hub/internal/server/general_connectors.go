@@ -1,0 +1,42 @@
+package server
+
+import (
+	"crypto/tls"
+	"fmt"
+	"net"
+	"strconv"
+
+	"github.com/payhub/payhub/connectors/http"
+	"github.com/payhub/payhub/connectors/notify"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/server/config"
+)
+
+func openHTTP(h *Host, c config.REST) ([]sdk.Handler, error) {
+	o, err := restOptions(h.node, c)
+	if err != nil {
+		return nil, fmt.Errorf("connectors.http.certificates: %w", err)
+	}
+	return http.Handlers(o), nil
+}
+
+func openNotify(_ *Host, c config.Connectors) ([]sdk.Handler, error) {
+	o := notify.Options{WebhookKey: []byte(c.Webhook.Key), Limits: limits(c.HTTP.Limits)}
+	if host, port, err := net.SplitHostPort(c.Mail.Server); err == nil { // checked with the configuration
+		number, _ := strconv.Atoi(port)
+		o.Mail = notify.Mail{Host: host, Port: number, From: c.Mail.From, User: c.Mail.User, Password: c.Mail.Password, Plain: host == "127.0.0.1" || host == "localhost"}
+	}
+	return notify.Handlers(o), nil
+}
+
+// restOptions converts connectors.http.
+func restOptions(n *node, c config.REST) (http.Options, error) {
+	o := http.Options{Hosts: c.Hosts, TLS: map[string]*tls.Config{}, Limits: limits(c.Limits)}
+	for _, h := range c.Certificates {
+		var err error
+		if o.TLS[h.Host], err = clientTLS(n, "host "+h.Host, h.Host, config.Certificates{Cert: h.Cert, Key: h.Key, CA: h.CA}); err != nil {
+			return o, fmt.Errorf("%s: %w", h.Host, err)
+		}
+	}
+	return o, nil
+}

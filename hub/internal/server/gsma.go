@@ -1,0 +1,90 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/connectors/gsma"
+	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/simulator"
+	"github.com/payhub/payhub/internal/legacy/mobile"
+	"github.com/payhub/payhub/internal/platform/oauth"
+	"golang.org/x/oauth2/clientcredentials"
+)
+
+const gsmaCallbacks = "/gsma/callbacks"
+
+// openGSMA serves the built-in flows that pay through a GSMA provider. A callback about any other payment goes to Payment Hub EE's flows.
+// The host opens the tenants' clients, because phee and the reaper share them.
+func openGSMA(h *Host, _ []config.Tenant) (Scheme, error) {
+	wallets, err := h.wallets()
+	if err != nil || !h.HasRole("connectors") {
+		return Scheme{}, err
+	}
+	rails := mobile.Rails{Wallets: func(tenant string) (mobile.Wallets, bool) { return wallets(tenant) }, Engine: h.Client, Inbox: h.Inbox}
+	phee := pheegsma.Connector{Providers: wallets, Engine: h.Client, Inbox: h.Inbox}
+	return Scheme{
+		Handlers: rails.WalletHandlers(), Path: gsmaCallbacks,
+		Callbacks: gsma.Callbacks(gsmaCallbacks, func(ctx context.Context, c gsma.Notification) error {
+			switch own, err := rails.Owns(ctx, c.Tenant, c.TransactionID); {
+			case err != nil:
+				return err
+			case own:
+				return rails.WalletCallback(ctx, c)
+			}
+			return phee.Take(ctx, c)
+		}),
+	}, nil
+}
+
+// openWallets opens the tenants' GSMA providers. In dev, tenants without one get a simulator.
+func openWallets(h *Host) (pheegsma.Providers, error) {
+	simulated, err := simulate(h, listenGSMA, simulator.GSMA())
+	if err != nil {
+		return nil, err
+	}
+	return perTenant(h.Hub.Tenants, func(t config.Tenant) (pheegsma.Provider, error) {
+		if t.GSMA.URL == "" && h.dev {
+			t.GSMA.URL, t.GSMA.CallbackURL = simulated, "http://"+h.listeners.address(listenHTTP)
+		}
+		return openWallet(h, t.ID, t.GSMA)
+	})
+}
+
+func openWallet(h *Host, tenant string, s config.GSMA) (pheegsma.Provider, error) {
+	if s.URL == "" {
+		return nil, nil
+	}
+	c := gsma.Config{
+		BaseURL: s.URL, CallbackURL: callbackURL(s.CallbackURL, gsmaCallbacks), Tenant: tenant, APIKey: s.APIKey, ClientID: s.ClientID,
+		HTTP: h.limitedClient(tenant, s.Limits, nil),
+	}
+	if o := s.OAuth; o.TokenURL != "" {
+		registration := &clientcredentials.Config{TokenURL: o.TokenURL, ClientID: o.ClientID, ClientSecret: o.ClientSecret}
+		tokens := oauth.NewSource(oauth.ClientCredentials(registration, nil), time.Now)
+		c.TokenRejected = tokens.Invalidate
+		c.Token = func(ctx context.Context) (string, error) {
+			token, err := tokens.Token(ctx)
+			if err != nil {
+				return "", err
+			}
+			return token.AccessToken, nil
+		}
+	}
+	client, err := gsma.New(c)
+	if err != nil {
+		return nil, fmt.Errorf("gsma.url: %w", err)
+	}
+	return client, nil
+}
+
+// callbackURL appends a connector's path to the hub's address, if that is set.
+func callbackURL(hub, path string) string {
+	if hub == "" {
+		return ""
+	}
+	return strings.TrimSuffix(hub, "/") + path
+}

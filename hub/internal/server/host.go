@@ -1,0 +1,71 @@
+package server
+
+import (
+	"context"
+	"sync"
+
+	"github.com/payhub/payhub/adapters/ams/amssim"
+	"github.com/payhub/payhub/adapters/ams/jobs"
+	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/adapters/mojaloop"
+	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
+	pheempesa "github.com/payhub/payhub/connectors/phee/mpesa"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/server/simulator"
+	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/hub/tenant"
+)
+
+// Host is what the parts behind the gateway client share: the hub and the connectors.
+type Host struct {
+	process
+	Client *sdk.Client
+	faults *sim.Faults // of the simulators in dev
+	// ledgers are the built-in account systems that this node keeps, by tenant.
+	ledgers map[string]*ledger.Ledger
+
+	// Several parts call the same outside systems. Each client is opened on first use.
+	accountSystems func() (jobs.Systems, error)
+	wallets        func() (pheegsma.Providers, error)
+	businesses     func() (pheempesa.Providers, error)
+	rails          func() (places.Set, error)
+	participants   map[string]func() (*mojaloop.Participant, error) // by tenant
+
+	// Only a hub with tenants has these.
+	starter *start.Starter // every payment starts through it, so that it gets its hooks
+	Inbox   Inbox
+}
+
+func newHost(p process, client *sdk.Client) *Host {
+	h := &Host{
+		process: p, Client: client, participants: map[string]func() (*mojaloop.Participant, error){},
+		faults: sim.NewFaults(amssim.Kinds(), amssim.Operations(), simulator.GSMA().System, simulator.MPESA().System),
+	}
+	h.accountSystems = sync.OnceValues(func() (jobs.Systems, error) { return openAccountSystems(h) })
+	h.rails = sync.OnceValues(func() (places.Set, error) { return openRails(h) })
+	h.wallets = sync.OnceValues(func() (pheegsma.Providers, error) { return openWallets(h) })
+	h.businesses = sync.OnceValues(func() (pheempesa.Providers, error) { return openBusinesses(h) })
+	for _, t := range p.Hub.Tenants {
+		if t.Scheme == tenant.SchemeMojaloop {
+			h.participants[t.ID] = sync.OnceValues(func() (*mojaloop.Participant, error) { return openParticipant(p.node, t) })
+		}
+	}
+	return h
+}
+
+// connect opens the node's ledgers and its gateway client.
+func connect(ctx context.Context, p process) (*Host, error) {
+	ledgers, err := openLedgers(ctx, p.node)
+	if err != nil {
+		return nil, err
+	}
+	client, err := dialGateway(p)
+	if err != nil {
+		return nil, err
+	}
+	h := newHost(p, client)
+	h.ledgers = ledgers
+	return h, nil
+}

@@ -1,0 +1,104 @@
+package server
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams/amssim"
+	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/console"
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/authoring/deployed"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/hub/request"
+	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/legacy/watch"
+)
+
+// startHub deploys the flows and serves the payment API, the scheme connectors, the operations API and the console. gateway and store
+// may be nil.
+func startHub(ctx context.Context, h *Host, gateway *ownGateway, store *ops.Store) (err error) {
+	if err := deployFlows(ctx, h.node, h.Client); err != nil {
+		return err
+	}
+	var payments *paymentParts
+	var callbacks []string
+	if len(h.Hub.Tenants) > 0 {
+		if payments, err = startPayments(h, gateway, store); err != nil {
+			return err
+		}
+		callbacks = payments.callbacks
+	}
+	if store != nil {
+		h.telemetry.WatchStore(store)
+	}
+	operations, err := startOperationsAPI(h, store, payments)
+	if err != nil {
+		return err
+	}
+	if gateway != nil {
+		gateway.operations = operations
+	}
+	routes := h.listeners.routes
+	if h.dev {
+		books := map[string]http.Handler{}
+		for id, ledger := range h.ledgers {
+			books[id] = amssim.Books(ledger)
+		}
+		routes.Handle("/sim/", sim.Handler(h.faults, books))
+	}
+	routes.Handle(console.Root, console.Handler())
+	routes.Handle("GET /{$}", http.RedirectHandler(console.Root, http.StatusFound))
+	if err := h.listeners.serveCallbacks(callbacks); err != nil {
+		return err
+	}
+	h.listeners.serveRoutes()
+	h.onClose(operations.Close) // ends the event streams, which the listener would wait for
+	return nil
+}
+
+// paymentParts are the parts of a hub that has tenants.
+type paymentParts struct {
+	api      *api.API
+	inbox    *inbox.Inbox
+	bindings *bindings
+	// callbacks are the paths that the callback listener serves.
+	callbacks []string
+}
+
+func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentParts, error) {
+	tenants, err := tenantsOf(h.node, h.Hub.Tenants)
+	if err != nil {
+		return nil, failed("start", "hub.tenants: "+err.Error(), "")
+	}
+	models := deployed.New(store)
+	h.starter = start.New(h.Client, tenants, models, func(ctx context.Context) error { return deployAll(ctx, h.node, h.Client) })
+	h.starter.FallbackReplaced = watchReplacedFlows(h.node, store)
+	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
+	checkDirectStarts(h.listeners.access, tenants, models)
+	shareLogouts(h.listeners.access, h.Client)
+	h.workers.serve("hooks", hooks.Handlers(h.Client, time.Now))
+	if p.api, err = startPaymentAPI(h, tenants, gateway, store); err != nil {
+		return nil, err
+	}
+	if p.inbox, err = startInbox(h, p.api); err != nil {
+		return nil, err
+	}
+	h.Inbox = p.inbox
+	if p.callbacks, err = startSchemes(h); err != nil {
+		return nil, err
+	}
+	railPaths, err := serveRails(h, p.api)
+	if err != nil {
+		return nil, err
+	}
+	p.callbacks = append(append(p.callbacks, railPaths...), inbox.PeerPath)
+	if store != nil { // the store lists the payments to check
+		h.background(func(ctx context.Context) { watch.Sweep(ctx, h.Client, store, h.Hub.StallTimeout, h.log) })
+	}
+	h.workers.serve("requests", request.HandlersWithArchive(h.starter, tenants, archiveOf(h, store)))
+	return p, nil
+}

@@ -1,0 +1,71 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"path/filepath"
+
+	"github.com/payhub/payhub/adapters/mojaloop"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/server/config"
+)
+
+// startInbox serves the jobs and endpoints of inbound messages.
+func startInbox(h *Host, payments *api.API) (*inbox.Inbox, error) {
+	n, client := h.node, h.Client
+	key, err := SigningKey(hubKeyFile(n.Loaded))
+	if err != nil {
+		return nil, startFailure(err)
+	}
+	peers, err := readPeers(n, h.listeners.access.Certificates)
+	if err != nil {
+		return nil, failed("start", "hub.peers: "+err.Error(), `each is {name: …, url: …, publicKey: …, ca: …}, with ca only for a private CA; "payhub inbox key" prints a hub's key`)
+	}
+	metrics, err := inbox.NewMetrics(n.telemetry.Metrics)
+	if err != nil {
+		return nil, startFailure(err)
+	}
+	serves, schemeHubs := map[string]bool{}, map[string][]string{}
+	for _, t := range n.Hub.Tenants {
+		serves[t.ID], schemeHubs[t.ID] = true, t.Mojaloop.HubIDs
+	}
+	box := inbox.New(client,
+		inbox.Tenants(func(tenant string) bool { return serves[tenant] }),
+		inbox.Peers(key, peers...), inbox.Observe(metrics), inbox.Logger(n.log), inbox.Refunds(payments.RefundOf),
+		inbox.Heeds(func(ctx context.Context, m contract.Inbound) (bool, error) {
+			if m.Channel != contract.ChannelMojaloop {
+				return true, nil
+			}
+			return mojaloop.MayDecide(ctx, client, schemeHubs[m.Tenant], m)
+		}),
+		inbox.Action(contract.InboxCompensate, flows.LateBooking), inbox.Action(contract.InboxRefund, flows.LateReversal),
+		inbox.Collections(flows.LateCollection), inbox.TransferQueries(transferQueries(h)),
+		inbox.Changed(func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error {
+			return paymentChanged(ctx, client, payment, change)
+		}))
+	box.Register(h.listeners.routes)
+	h.listeners.routes.Handle(inbox.MessagesPath, box.Messages())
+	h.workers.serve("inbox", box.Handlers())
+	return box, nil
+}
+
+func transferQueries(h *Host) map[string]inbox.TransferQuery {
+	queries := map[string]inbox.TransferQuery{}
+	for tenant, open := range h.participants {
+		queries[tenant] = func(ctx context.Context, transferID, destination string) error {
+			p, err := open()
+			if err != nil {
+				return err
+			}
+			return p.SayTransferQuery(ctx, transferID, destination)
+		}
+	}
+	return queries
+}
+
+func hubKeyFile(c *config.Loaded) string {
+	return cmp.Or(c.Hub.Key, filepath.Join(c.Engine.Data, "hub.key"))
+}

@@ -1,0 +1,244 @@
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"syscall"
+	"time"
+
+	"github.com/payhub/payhub/engine/cluster/gossip"
+	"github.com/payhub/payhub/hub/internal/server/access"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/platform/atomicfile"
+	"github.com/payhub/payhub/internal/platform/certificate"
+	"github.com/payhub/payhub/internal/platform/httpguard"
+	"github.com/payhub/payhub/internal/platform/network"
+	"golang.org/x/net/netutil"
+	"google.golang.org/grpc"
+)
+
+// The names of listeners, as in the addresses file.
+const (
+	listenGRPC       = "grpc"
+	listenHTTP       = "http"
+	listenManagement = "management"
+	listenNode       = "node"
+	listenGossip     = "gossip"
+	listenScheme     = "scheme"
+	listenCallbacks  = "callbacks"
+	// The simulators of payhub dev.
+	listenMojaloop = "mojaloop"
+	listenGSMA     = "provider"
+	listenMPESA    = "mpesa"
+)
+
+const (
+	// requestDrain is the share of drainTimeout for HTTP requests in flight. A slow client must not use up the time that job handlers need.
+	requestDrain = 2 * time.Second
+	// requestTimeout bounds the reading of a request. The largest, a deployment, has 4 MiB.
+	requestTimeout = 15 * time.Second
+)
+
+// listeners binds a node's addresses and serves HTTP on them.
+type listeners struct {
+	node   *node
+	bound  map[string]net.Listener
+	gossip *gossip.Sockets
+	access *access.Control // set by secure
+	// inProcess spares the node's own gateway client the socket. It is set by startGateway.
+	inProcess []grpc.DialOption
+	// routes are those of the HTTP listener. Parts add theirs before serveRoutes.
+	routes *http.ServeMux
+	// draining ends when the first listener stops, so that long polls return.
+	draining context.Context
+	drain    context.CancelFunc
+}
+
+func newListeners(n *node) *listeners {
+	l := &listeners{node: n, bound: map[string]net.Listener{}, access: &access.Control{}, routes: http.NewServeMux()}
+	l.draining, l.drain = context.WithCancel(context.Background())
+	return l
+}
+
+// bindRoles opens the listeners of the node's roles. It runs first, so that a port in use is found before anything starts.
+func (l *listeners) bindRoles() (err error) {
+	n := l.node
+	for _, one := range []struct {
+		name, address string
+		wanted        bool
+	}{
+		{listenManagement, n.Management.Listen, true},
+		{listenGRPC, n.GRPC.Listen, n.HasRole("gateway")},
+		{listenNode, n.Node.Listen, n.Clustered()},
+		{listenHTTP, n.HTTP.Listen, n.HasRole("hub") || n.HasRole("gateway")},
+	} {
+		if !one.wanted {
+			continue
+		}
+		if err := l.bind(one.name, one.address); err != nil {
+			return err
+		}
+	}
+	if !n.Clustered() {
+		return nil
+	}
+	if l.gossip, err = gossip.Bind(n.Gossip.Listen); err != nil {
+		return failed("start", "gossip.listen: "+err.Error(), "choose another address with --gossip-listen; port 0 picks a free one")
+	}
+	l.bound[listenGossip] = l.gossip.TCP
+	return nil
+}
+
+// bind opens a listener. If the port is in use, the error names its owner.
+func (l *listeners) bind(name, address string) error {
+	listener, err := l.listen(name, address)
+	if err != nil {
+		key := name + ".listen"
+		hint := "choose another address with --" + name + "-listen"
+		if errors.Is(err, syscall.EADDRINUSE) {
+			why := fmt.Sprintf("%s cannot listen on %s: the port is in use", key, address)
+			if owner := portOwner(address); owner != "" {
+				why += " by " + owner
+			}
+			return failed("start", why, "stop that, or "+hint+"; port 0 picks a free one")
+		}
+		return failed("start", fmt.Sprintf("%s cannot listen on %s: %v", key, address, Innermost(err)), hint)
+	}
+	l.bound[name] = listener
+	return nil
+}
+
+func (l *listeners) listen(name, address string) (net.Listener, error) {
+	if p := l.node.options.purger; p != nil {
+		return p.sockets.listen(name, address)
+	}
+	return network.Listen(address)
+}
+
+// secure opens the certificates and the access control of the gRPC, HTTP and management listeners.
+func (l *listeners) secure() (err error) {
+	var certificates *certificate.Source
+	if s := l.node.Gateway.Security; s.Mode != "none" && s.Cert != "" {
+		if certificates, err = openCertificates(l.node, "gateway", config.Certificates{Cert: s.Cert, Key: s.Key, CA: s.CA}); err != nil {
+			return err
+		}
+	}
+	l.access, err = openAccess(l.node, certificates)
+	return startFailure(err)
+}
+
+// serveRoutes serves the HTTP listener.
+func (l *listeners) serveRoutes() {
+	l.routes.HandleFunc("/", notFound)
+	handler := httpguard.RateLimit(l.node.Gateway.Security.RateLimit, time.Now, l.node.telemetry.Instrument(l.routes))
+	if l.access.Guard != nil {
+		handler = l.access.Guard.HTTP(handler)
+	}
+	l.serve(listenHTTP, handler)
+}
+
+// serveCallbacks serves callbacks.listen, which requires no client certificate. It has only the routes that authenticate callers in their
+// own way: providers are queried about their callbacks, M-PESA's URLs contain a secret, and peer hubs sign.
+func (l *listeners) serveCallbacks(paths []string) error {
+	c := l.node.Callbacks
+	if c.Listen == "" {
+		return nil
+	}
+	var security *tls.Config
+	if c.Security.Cert != "" {
+		source, err := openCertificates(l.node, "callbacks", config.Certificates{Cert: c.Security.Cert, Key: c.Security.Key})
+		if err != nil {
+			return err
+		}
+		security = thirdPartyTLS(source, tls.NoClientCert)
+	}
+	mux := http.NewServeMux()
+	for _, path := range paths {
+		mux.Handle(path, l.routes)
+	}
+	mux.HandleFunc("/", notFound)
+	if err := l.bind(listenCallbacks, c.Listen); err != nil {
+		return err
+	}
+	l.serveTLS(listenCallbacks, l.node.telemetry.Instrument(mux), security)
+	return nil
+}
+
+// serve serves a bound listener with the certificates of gateway.security, until the node stops.
+func (l *listeners) serve(name string, handler http.Handler) {
+	l.serveTLS(name, handler, l.access.TLS("h2", "http/1.1"))
+}
+
+// serveTLS is serve with other certificates; nil is plain HTTP.
+func (l *listeners) serveTLS(name string, handler http.Handler, security *tls.Config) {
+	n, s := l.node, l.node.Gateway.Security
+	// Schemes and providers call under names of their choosing, and a rejected callback would leave a payment in doubt.
+	strict := name != listenScheme && name != listenCallbacks && (len(s.Hosts) > 0 || n.dev && security == nil)
+	handler = httpguard.Browsers(httpguard.Hosts{Names: s.Hosts, Strict: strict}, handler)
+	server := &http.Server{Handler: handler, TLSConfig: security, ReadTimeout: requestTimeout, ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug)}
+	server.RegisterOnShutdown(l.drain)
+	listener := l.bound[name]
+	if s.MaxConnections > 0 {
+		listener = netutil.LimitListener(listener, s.MaxConnections)
+	}
+	go func() {
+		var err error
+		if security == nil {
+			err = server.Serve(listener)
+		} else {
+			err = server.ServeTLS(listener, "", "")
+		}
+		if !errors.Is(err, http.ErrServerClosed) {
+			n.fail(fmt.Errorf("the %s listener ended: %w", name, err))
+		}
+	}()
+	n.onStop(name+" listener", func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, requestDrain)
+		defer cancel()
+		if err := server.Shutdown(ctx); err != nil {
+			return server.Close()
+		}
+		return nil
+	})
+}
+
+// close closes the listeners that were bound and never served.
+func (l *listeners) close() {
+	for _, listener := range l.bound {
+		listener.Close()
+	}
+}
+
+// addresses returns the bound addresses by name.
+func (l *listeners) addresses() map[string]string {
+	list := map[string]string{}
+	for name, listener := range l.bound {
+		list[name] = listener.Addr().String()
+	}
+	return list
+}
+
+// address is empty for a listener that is not bound.
+func (l *listeners) address(name string) string { return l.addresses()[name] }
+
+// WriteAddresses writes the file of --addresses-file, if one is named. A reader never sees a partial file.
+func WriteAddresses(file string, addresses map[string]string) error {
+	if file == "" {
+		return nil
+	}
+	text, _ := json.Marshal(addresses) // strings cannot fail
+	if err := atomicfile.Write(file, append(text, '\n')); err != nil {
+		return failed("start", fmt.Sprintf("the addresses cannot be written: %v", err), "name another file with --addresses-file")
+	}
+	return nil
+}
+
+func notFound(w http.ResponseWriter, r *http.Request) {
+	httpguard.Reject(w, http.StatusNotFound, r.Method+" "+r.URL.Path+" is not available in this version; /openapi.yaml lists what is")
+}

@@ -1,0 +1,120 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"crypto/rsa"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"golang.org/x/oauth2/clientcredentials"
+
+	"github.com/payhub/payhub/adapters/mojaloop"
+	"github.com/payhub/payhub/adapters/mojaloop/jws"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/server/mcm"
+)
+
+const (
+	// keyFolderPoll is how often the signing key and the folder of the other participants' keys are read.
+	keyFolderPoll = 10 * time.Second
+	// defaultPropagation is a peer's poll interval of a minute, and time for it to load the key.
+	defaultPropagation = 90 * time.Second
+)
+
+// openKeys gives a participant the keys that it signs and verifies with.
+func openKeys(n *node, t config.Tenant, o *mojaloop.Options) (err error) {
+	m, log := t.Mojaloop, n.log.With("tenant", t.ID)
+	var file *jws.KeyFile
+	if m.SignKey != "" {
+		file, err = jws.OpenKeyFile(m.SignKey, keyFolderPoll, time.Now, log)
+		if err != nil {
+			return fmt.Errorf("mojaloop.signKey: %w", err)
+		}
+		o.Signing = file.Signing
+	}
+	if m.VerifyKeys != "" {
+		o.VerifyKeys, err = jws.OpenFolder(m.VerifyKeys, keyFolderPoll, time.Now)
+		if err != nil {
+			return fmt.Errorf("mojaloop.verifyKeys: %w", err)
+		}
+	}
+	if m.ConnectionManager.URL == "" {
+		return nil
+	}
+	service, err := connectionManagerOf(n, t)
+	if err != nil {
+		return err
+	}
+	peers := mcm.Follow(mcm.Options{Service: service, Spacing: time.Second, Local: o.VerifyKeys, Log: log, Now: time.Now})
+	n.onClose(peers.Close)
+	o.VerifyKeys, o.RefreshKeys = peers, peers.Refresh
+	n.expiries.add(func(ctx context.Context) []doctor.Expiry { return peerKeyExpiries(ctx, t, peers) })
+	if file == nil {
+		return nil
+	}
+	return followOwnKey(n, t, service, file, o)
+}
+
+func connectionManagerOf(n *node, t config.Tenant) (mcm.Service, error) {
+	manager := t.Mojaloop.ConnectionManager
+	address, err := url.Parse(manager.URL)
+	if err != nil || address.Host == "" {
+		const format = "mojaloop.connectionManager.url must be an address such as https://mcm.example/api, and is %q"
+		return mcm.Service{}, fmt.Errorf(format, manager.URL)
+	}
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.TLSClientConfig, err = clientTLS(n, "Connection Manager of "+t.ID, address.Hostname(), manager.TLS)
+	if err != nil {
+		return mcm.Service{}, fmt.Errorf("mojaloop.connectionManager.tls: %w", err)
+	}
+	credentials := manager.OAuth
+	return mcm.Service{
+		URL: manager.URL, Client: &http.Client{Transport: transport},
+		OAuth: clientcredentials.Config{TokenURL: credentials.TokenURL, ClientID: credentials.ClientID, ClientSecret: credentials.ClientSecret},
+	}, nil
+}
+
+// followOwnKey makes a participant sign with the key that the Connection Manager has, and rotate it.
+func followOwnKey(n *node, t config.Tenant, service mcm.Service, root *jws.KeyFile, o *mojaloop.Options) error {
+	manager := t.Mojaloop.ConnectionManager
+	if _, isRSA := root.Key().Public().(*rsa.PublicKey); manager.RotateDays > 0 && !isRSA {
+		return errors.New("mojaloop.connectionManager.rotateDays needs an RSA key in mojaloop.signKey")
+	}
+	if n.telemetry == nil { // a check of the configuration contacts no service
+		return nil
+	}
+	key := mcm.NewOwnKey(mcm.Rotation{
+		Service: service, FSPID: fspIDOf(t), Root: root.Key, Days: manager.RotateDays, At: manager.RotateAt,
+		Propagation: cmp.Or(manager.Propagation, defaultPropagation), Log: n.log.With("tenant", t.ID), Now: time.Now,
+	})
+	n.background(key.Run)
+	o.Signing = key.Signing
+	n.telemetry.SigningKey(t.ID, func() (time.Time, bool) {
+		status := key.Status()
+		return status.Created, status.Problem != nil
+	})
+	n.expiries.add(func(context.Context) []doctor.Expiry {
+		status := key.Status()
+		return []doctor.Expiry{{Kind: doctor.SigningKey, Name: t.ID, Created: status.Created, Expires: status.Next, Problem: status.Problem}}
+	})
+	return nil
+}
+
+func fspIDOf(t config.Tenant) string { return cmp.Or(t.Mojaloop.FSPID, t.ID) }
+
+func peerKeyExpiries(ctx context.Context, t config.Tenant, peers *mcm.Peers) (list []doctor.Expiry) {
+	if err := peers.Refresh(ctx); err != nil {
+		list = append(list, doctor.Expiry{Kind: doctor.PeerKey, Name: "the peers of " + t.ID, Problem: err})
+	}
+	for _, key := range peers.List() {
+		if key.FSPID != fspIDOf(t) {
+			list = append(list, doctor.Expiry{Kind: doctor.PeerKey, Name: key.FSPID, Created: key.Created, Expires: key.Expires})
+		}
+	}
+	return list
+}

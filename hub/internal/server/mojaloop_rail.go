@@ -1,0 +1,44 @@
+package server
+
+import (
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// schemeRail returns a tenant's Mojaloop scheme as a rail; nil if it has none. The role hub reports settings that cannot be used.
+func schemeRail(h *Host, t config.Tenant) *places.Configured {
+	if t.Scheme != tenant.SchemeMojaloop || usesPheeFlows(t) {
+		return nil
+	}
+	if h.Client == nil { // a check of the configuration must not write the participant's secret
+		return nil
+	}
+	log := h.log.With("tenant", t.ID, "rail", tenant.SchemeMojaloop)
+	p, err := h.participants[t.ID]()
+	if err != nil {
+		log.Warn("this node cannot make payments over the tenant's Mojaloop scheme", "error", err)
+		return nil
+	}
+	alone := !h.Clustered() && h.Hub.Gateway == "" && h.HasRole("hub")
+	return &places.Configured{
+		Rail: mojaloop.NewRail(p, h.Client, alone), Place: payment.Place{Tenant: t.ID, Rail: tenant.SchemeMojaloop},
+		Kind: tenant.SchemeMojaloop, Engine: h.Client, Now: time.Now, Log: log,
+	}
+}
+
+// serveSchemeRail gives the rail the switch's messages about payments with legs. Such payments may be in flight whatever the default is.
+func serveSchemeRail(h *Host, t config.Tenant, server *mojaloop.Server) error {
+	all, err := h.rails()
+	if on := all.Find(t.ID, tenant.SchemeMojaloop); on != nil {
+		if scheme, ok := on.Rail.(*mojaloop.Rail); ok {
+			scheme.Serve(server, h.starter)
+			scheme.Paused = on.KnownToBePaused
+		}
+	}
+	return err
+}

@@ -1,0 +1,109 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/hub/internal/server/config"
+)
+
+// Option adds a part to the binary. The built-in parts and those of hub.Main come from the same With functions.
+type Option func() (remove func())
+
+// The parts of this binary. Register writes them, before any command runs.
+var (
+	accountSystemKinds = registry[func(Tenant, map[string]any) (ams.System, error)]{}
+	connectorKinds     = registry[connectorKind]{}
+	sinkKinds          = registry[func(map[string]any) (func() audit.Sink, error)]{}
+	flowSources        []Flows
+)
+
+// Register adds parts. It panics on a kind that is empty or taken, which is a bug in the custom binary. Only tests call remove.
+func Register(options ...Option) (remove func()) {
+	var removals []func()
+	for _, add := range options {
+		removals = append(removals, add())
+	}
+	return func() {
+		for _, remove := range slices.Backward(removals) {
+			remove()
+		}
+	}
+}
+
+// WithAccountSystem adds a value of accountSystem.kind. A system that implements io.Closer is closed when the node stops.
+func WithAccountSystem[C any](kind string, open func(Tenant, C) (ams.System, error)) Option {
+	return accountSystemKinds.option("account system", kind, func(t Tenant, settings map[string]any) (ams.System, error) {
+		typed, err := decode[C](settings)
+		if err != nil {
+			return nil, err
+		}
+		system, err := open(t, typed)
+		if closer, ok := system.(io.Closer); ok && err == nil && system != ams.System(t.books) { // a ledger has its own stop
+			t.node.onStop("account system of "+t.ID, func(context.Context) error { return closer.Close() })
+		}
+		return system, err
+	})
+}
+
+// WithConnector adds job handlers for the role connectors.
+func WithConnector[C any](kind string, settings Settings[C], open func(*Host, C) ([]sdk.Handler, error)) Option {
+	return connectorKinds.option("connector", kind, newConnectorKind(kind, settings, func(h *Host, c C) (Scheme, error) {
+		handlers, err := open(h, c)
+		return Scheme{Handlers: handlers}, err
+	}))
+}
+
+// WithScheme adds the connector of a scheme or provider. It runs on hubs with tenants, where the inbox is.
+func WithScheme[C any](kind string, settings Settings[C], open func(*Host, C) (Scheme, error)) Option {
+	k := newConnectorKind(kind, settings, open)
+	k.scheme = true
+	return connectorKinds.option("connector", kind, k)
+}
+
+// WithExporter adds a kind of entry in exporters. The function that sinks returns is called each time the node starts to lead a partition.
+func WithExporter[C any](kind string, sinks func(C) (func() audit.Sink, error)) Option {
+	return sinkKinds.option("exporter", kind, func(settings map[string]any) (func() audit.Sink, error) {
+		typed, err := decode[C](settings)
+		if err != nil {
+			return nil, err
+		}
+		return sinks(typed)
+	})
+}
+
+// WithFlows adds models that hubs deploy at start. They replace the processes of earlier options.
+func WithFlows(source Flows) Option {
+	return func() func() {
+		before := flowSources
+		flowSources = append(slices.Clip(before), source)
+		return func() { flowSources = before }
+	}
+}
+
+// registry holds the kinds of one part by their name in the configuration.
+type registry[K any] map[string]K
+
+func (r registry[K]) option(part, name string, kind K) Option {
+	return func() func() {
+		if _, taken := r[name]; taken || name == "" {
+			panic(fmt.Sprintf("payhub: the %s kind %q is empty or already registered", part, name))
+		}
+		r[name] = kind
+		return func() { delete(r, name) }
+	}
+}
+
+func (r registry[K]) names() []string { return slices.Sorted(maps.Keys(r)) }
+
+// decode rejects unknown keys.
+func decode[C any](settings map[string]any) (typed C, err error) {
+	err = config.Object(settings, &typed)
+	return typed, err
+}

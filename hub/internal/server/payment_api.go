@@ -1,0 +1,134 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/url"
+	"os"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/hub/signature"
+	"github.com/payhub/payhub/hub/tenant"
+)
+
+// startPaymentAPI serves the payment API, and the jobs of batches and client callbacks. gateway and store may be nil.
+func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, store *ops.Store) (*api.API, error) {
+	verifiers, err := readVerifiers(tenants)
+	if err != nil {
+		return nil, failed("start", "hub.tenants: "+err.Error(), "")
+	}
+	policies, err := callbackPolicies(tenants, hubKeyFile(h.Loaded))
+	if err != nil {
+		return nil, failed("start", "hub.tenants: "+err.Error(), "")
+	}
+	var admit api.Admit
+	if gateway != nil && h.Hub.Gateway == "" {
+		admit = gateway.admit
+	}
+	l := h.listeners
+	options := []api.Option{
+		api.Logger(h.log), api.Signatures(verifiers), api.Authorize(l.access.MayOperate), api.Decides(l.access.Actor), api.Ending(l.draining),
+		api.JobWait(h.Hub.JobWait, admit), api.Archive(archiveOf(h, store)),
+	}
+	if store != nil {
+		options = append(options, api.BatchNow(batchTotals(store, h.log)))
+	}
+	payments := api.New(h.starter, tenants, options...)
+	payments.Register(l.routes)
+
+	var network callback.Network
+	if h.Hub.CallbackProxy != "" {
+		network.Proxy, _ = url.Parse(h.Hub.CallbackProxy) // checked with the configuration
+	}
+	caller := callback.NewCaller(func(tenant string) (callback.Policy, bool) {
+		p, known := policies[tenant]
+		return p, known
+	}, time.Now, network)
+	h.onClose(caller.Close)
+	h.workers.serve("callbacks", []sdk.Handler{callback.Check(h.Client, payments, time.Now), callback.Deliver(caller)})
+	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, payments)})
+	return payments, nil
+}
+
+// archiveOf returns the record of the payments that have left the engine; nil without a store.
+func archiveOf(h *Host, store *ops.Store) *archive.Archive {
+	return archive.New(store, h.Engine.Idempotency.Retention, time.Now)
+}
+
+// paymentChanged reports a late change of an ended payment to its batch, its notification hook and its client.
+func paymentChanged(ctx context.Context, client *sdk.Client, p contract.EndedPayment, change contract.Change) error {
+	if err := batch.RecordChange(ctx, client, p); err != nil {
+		return err
+	}
+	if err := hooks.NotifyAgain(ctx, client, p); err != nil {
+		return err
+	}
+	return callback.Again(ctx, client, p, change)
+}
+
+// batchTotals reads a batch's totals from the operations store. While that is unavailable, they come from the engine.
+func batchTotals(store *ops.Store, log *slog.Logger) batch.Now {
+	return func(ctx context.Context, id string) (sums []contract.BatchSum) {
+		found, err := ops.NewBatches(store).List(ctx, ops.BatchFilter{ID: id}, ops.Page{Limit: 1})
+		for _, b := range found.Items {
+			sums, err = batch.Add(b.Sums, func(s ops.BatchSum) contract.BatchSum { return s.BatchSum })
+		}
+		if err != nil {
+			log.Warn("the operations store could not be read for a batch's totals", "batch", id, "error", err)
+		}
+		return sums
+	}
+}
+
+// readVerifiers reads the public keys of the tenants whose clients sign requests.
+func readVerifiers(tenants *tenant.Directory) (map[string]*signature.Verifier, error) {
+	verifiers := map[string]*signature.Verifier{}
+	for _, t := range tenants.All() {
+		scheme := signature.Scheme(t.SignatureMode)
+		if scheme == "" || scheme == signature.Off {
+			continue
+		}
+		text, err := os.ReadFile(t.SignatureKey)
+		if err != nil {
+			return nil, fmt.Errorf("tenant %s: signature.key: %w", t.ID, err)
+		}
+		if verifiers[t.ID], err = signature.NewVerifier(scheme, text); err != nil {
+			return nil, fmt.Errorf("tenant %s: signature.key: %w", t.ID, err)
+		}
+	}
+	return verifiers, nil
+}
+
+// callbackPolicies returns each tenant's rules for client callbacks. They are signed with the tenant's key, or else with the hub's, whose
+// public key `payhub inbox key` prints.
+func callbackPolicies(tenants *tenant.Directory, hubKey string) (map[string]callback.Policy, error) {
+	if _, err := SigningKey(hubKey); err != nil { // creates it at the first start
+		return nil, err
+	}
+	policies := map[string]callback.Policy{}
+	for _, t := range tenants.All() {
+		file, id := hubKey, "hub"
+		if t.SignKey != "" {
+			file, id = t.SignKey, t.ID
+		}
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return nil, fmt.Errorf("tenant %s: signature.signKey: %w", t.ID, err)
+		}
+		signer, err := signature.NewSigner(signature.JWS, text, id)
+		if err != nil {
+			return nil, fmt.Errorf("tenant %s: signature.signKey: %w", t.ID, err)
+		}
+		policies[t.ID] = callback.Policy{Hosts: t.CallbackHosts, Private: t.CallbackPrivate, Method: t.CallbackMethod, Signer: signer}
+	}
+	return policies, nil
+}

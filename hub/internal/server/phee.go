@@ -1,0 +1,82 @@
+package server
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/jobs"
+	adapter "github.com/payhub/payhub/adapters/mojaloop"
+	"github.com/payhub/payhub/connectors/phee"
+	"github.com/payhub/payhub/connectors/phee/mojaloop"
+	"github.com/payhub/payhub/connectors/phee/scheme"
+	"github.com/payhub/payhub/connectors/phee/switchsim"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/tenant"
+)
+
+// openPhee serves the jobs of Payment Hub EE's workers, so that its flows run unchanged (payhub deploy --dfsp). Dev adds the mock
+// connector and, if no tenant uses these flows over Mojaloop, a simulated switch between the tenants.
+func openPhee(h *Host, tenants []config.Tenant) (c Scheme, err error) {
+	if !h.HasRole("connectors") {
+		return c, nil
+	}
+	parts := phee.Parts{
+		Tenants: tenantIDs(tenants), Engine: h.Client, Inbox: h.Inbox, Inbound: &mojaloop.Inbound{Inbox: h.Inbox, Engine: h.Client}, Mocks: h.dev,
+	}
+	if parts.Systems, err = h.accountSystems(); err != nil {
+		return c, err
+	}
+	if parts.Providers, err = h.wallets(); err != nil {
+		return c, err
+	}
+	if parts.MPESA, err = h.businesses(); err != nil {
+		return c, err
+	}
+	switch participants, err := participantsOf(h, tenants, usesPheeFlows); {
+	case err != nil:
+		return c, err
+	case len(participants) > 0:
+		parts.Scheme = scheme.Confirming{Scheme: scheme.New(participants, h.Client, time.Now), Log: h.Client}
+		parts.Outcome = adapter.NewOutcomes(participants, h.Client, api.TransferAPIs()...).Query
+	case h.dev:
+		parts.Scheme = switchsim.New(parts.Inbound, directory(parts.Tenants, parts.Systems))
+	}
+	return Scheme{Handlers: phee.Handlers(parts)}, nil
+}
+
+// usesPheeFlows reports whether a tenant's Mojaloop messages go to Payment Hub EE's flows. By default they do if it pays with a published one.
+func usesPheeFlows(t config.Tenant) bool {
+	pays := t.Flows[tenant.PurposeTransfer]
+	published := strings.HasPrefix(pays, "PayerFundTransfer") || strings.HasPrefix(pays, "payer-fund-transfer")
+	return t.Scheme == tenant.SchemeMojaloop && (t.Mojaloop.Flows == "phee" || t.Mojaloop.Flows == "" && published)
+}
+
+// schemeServer serves the switch's requests to a tenant.
+func schemeServer(t config.Tenant, p *adapter.Participant, starter *start.Starter, box adapter.Inbox) *adapter.Server {
+	if !usesPheeFlows(t) {
+		return adapter.NewServer(p, starter, box)
+	}
+	client := starter.Client
+	in := &mojaloop.Inbound{Inbox: box, Engine: client}
+	return adapter.NewServer(p, scheme.NewEngine(client, in, p), scheme.NewInbox(box, client, time.Now))
+}
+
+// directory finds a party's tenant by querying each account system in order.
+func directory(tenants []string, systems jobs.Systems) switchsim.Directory {
+	return func(ctx context.Context, party contract.Party) (string, bool) {
+		for _, id := range tenants {
+			if system, ok := systems(id); ok {
+				found := system.LookupParty(ctx, ams.PartyID{Type: party.Type, Identifier: party.ID, SubID: party.SubID})
+				if _, known := found.Value(); known {
+					return id, true
+				}
+			}
+		}
+		return "", false
+	}
+}

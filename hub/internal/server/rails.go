@@ -1,0 +1,144 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/devrail"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// RailEntry is what a kind of rail is given beside its settings.
+type RailEntry struct {
+	Tenant, ID string
+	node       *node
+}
+
+var railKinds = registry[func(RailEntry, map[string]any) (rail.Rail, error)]{}
+
+// WithRail adds a value of a rail's kind. A rail that implements io.Closer is closed when the node stops.
+func WithRail[C any](kind string, open func(RailEntry, C) (rail.Rail, error)) Option {
+	return railKinds.option("rail", kind, func(e RailEntry, settings map[string]any) (rail.Rail, error) {
+		typed, err := decode[C](settings)
+		if err != nil {
+			return nil, err
+		}
+		opened, err := open(e, typed)
+		if closer, ok := opened.(io.Closer); ok && err == nil {
+			e.node.onStop("rail "+e.ID+" of "+e.Tenant, func(context.Context) error { return closer.Close() })
+		}
+		return opened, err
+	})
+}
+
+// openRails opens the rails of all tenants.
+func openRails(h *Host) (places.Set, error) {
+	var opened places.Set
+	keys := map[string]bool{}
+	for i, t := range h.Hub.Tenants {
+		for j, r := range t.Rails {
+			c := &places.Configured{
+				Place: payment.Place{Tenant: t.ID, Rail: r.ID}, Kind: r.Kind, PollEvery: r.PollEvery, MaxPending: r.MaxPending,
+				Engine: h.Client, Now: time.Now, Log: h.log.With("tenant", t.ID, "rail", r.ID),
+			}
+			if err := configureRail(h.node, c, r, h.RailSettings(i, j), keys); err != nil {
+				return nil, tenantFailure(t.ID, fmt.Errorf("rail %s: %w", r.ID, err))
+			}
+			opened = append(opened, c)
+		}
+		if scheme := schemeRail(h, t); scheme != nil {
+			opened = append(opened, scheme)
+		}
+	}
+	return opened, nil
+}
+
+func configureRail(n *node, c *places.Configured, r config.Rail, settings map[string]any, keys map[string]bool) (err error) {
+	if c.Rail, err = openRail(RailEntry{Tenant: c.Place.Tenant, ID: r.ID, node: n}, r.Kind, settings); err != nil {
+		return err
+	}
+	if r.LowBalance != "" {
+		value, currency, _ := strings.Cut(r.LowBalance, " ")
+		if c.LowBalance, err = money.Parse(value, currency); err != nil {
+			return errors.New(`lowBalance must be an amount with its currency, such as "50000 KES"`)
+		}
+	}
+	c.References, err = referencesOf(r.References)
+	if err != nil || !n.HasRole("hub") {
+		return err
+	}
+	_, listens := c.Rail.(rail.Listener)
+	c.Keys, err = incomingKeys(n, r, listens, keys)
+	return err
+}
+
+func openRail(e RailEntry, kind string, settings map[string]any) (rail.Rail, error) {
+	if e.node.dev && kind == simulatedKind { // it reports payouts as done and pays nobody, so only dev has it
+		return devrail.Rail{}, nil
+	}
+	open, known := railKinds[kind]
+	if !known {
+		return nil, fmt.Errorf("the kind %q is unknown (this binary has %q)", kind, railKinds.names())
+	}
+	settings, err := resolveSecrets(context.Background(), e.node.Loaded, settings)
+	if err != nil {
+		return nil, err
+	}
+	return open(e, settings)
+}
+
+// connectRails lets an executor use the tenants' rails and limits.
+func connectRails(h *Host, e *executor.Executor) error {
+	opened, err := h.rails()
+	if err != nil {
+		return err
+	}
+	if e.Limits, err = payerLimits(h); err != nil {
+		return err
+	}
+	e.Rails = func(at payment.Place) (rail.Rail, bool) {
+		if r := opened.Find(at.Tenant, at.Rail); r != nil {
+			return r, true
+		}
+		return nil, false
+	}
+	if hub := publicAddress(h); hub != "" {
+		e.CallbackURL = func(owner int64, p *payment.Payment, o *payment.Operation) string {
+			return places.CallbackURL(hub, owner, p, o)
+		}
+	}
+	return nil
+}
+
+// publicAddress is where adapters reach the hub. It is empty if that is not known, and pending operations are then only polled.
+func publicAddress(h *Host) string {
+	local := h.listeners.address(listenHTTP)
+	if h.Callbacks.URL == "" && h.dev && h.Gateway.Security.Mode == "none" && local != "" {
+		return "http://" + local
+	}
+	return h.Callbacks.URL
+}
+
+func routesOf(t config.Tenant) (routes []tenant.Route) {
+	for _, r := range t.Routes {
+		routes = append(routes, tenant.Route(r))
+	}
+	return routes
+}
+
+func railIDs(t config.Tenant) (ids []string) {
+	for _, r := range t.Rails {
+		ids = append(ids, r.ID)
+	}
+	return ids
+}

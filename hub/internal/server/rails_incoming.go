@@ -1,0 +1,120 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk/secret"
+	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/payment/amscall"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// A rail's balance and its lost incoming payments are first read soon after the start, when the listeners serve.
+const (
+	firstRailCheck = 5 * time.Second
+	railCheckEvery = 5 * time.Minute
+)
+
+// serveRails serves the routes that rails call, and returns their paths.
+func serveRails(h *Host, payments *api.API) ([]string, error) {
+	all, err := h.rails()
+	if err != nil {
+		return nil, err
+	}
+	intake := places.Intake{
+		URL: publicAddress(h), Receive: payments.ReceiveIncoming,
+		Accepts: func(ctx context.Context, on *places.Configured, in rail.Incoming) bool {
+			return acceptsIncoming(ctx, h, on, in)
+		},
+	}
+	routes := h.listeners.routes
+	payments.RegisterIncoming(routes, all)
+	all.Listen(routes, intake)
+	places.Callbacks{
+		Engine: h.Client, WithLegs: journal.WithLegs, Receive: h.Inbox.Receive, APIs: api.TransferAPIs(), Rails: all, Log: h.log,
+	}.Register(routes)
+	h.telemetry.WatchRails(all)
+	for _, c := range all {
+		if !c.NeedsChecks() {
+			continue
+		}
+		h.background(func(ctx context.Context) {
+			for pause := firstRailCheck; sleep(ctx, pause); pause = railCheckEvery {
+				c.ReadBalance(ctx)
+				c.Recover(ctx, intake)
+			}
+		})
+	}
+	return []string{api.IncomingPath, places.CallbackPath, places.EventsPath}, nil
+}
+
+// acceptsIncoming reports false only if the account system says that it cannot credit a payment. A node without the role connectors
+// has no account system to ask.
+func acceptsIncoming(ctx context.Context, h *Host, on *places.Configured, in rail.Incoming) bool {
+	if !h.HasRole("connectors") {
+		return true
+	}
+	collection, _, err := places.Collections{Engine: h.Client, WithLegs: journal.WithLegs}.Find(ctx, on.Place, in)
+	if collection != nil || err != nil {
+		return true
+	}
+	systems, err := h.accountSystems()
+	if err != nil {
+		return true
+	}
+	system, known := systems(on.Place.Tenant)
+	if !known {
+		return true
+	}
+	account, party := on.Payee(ctx, in)
+	if party.ID != "" {
+		outcome := amscall.FindParty(ctx, system, party)
+		found, ok := outcome.Value()
+		if _, rejected := outcome.Rejection(); !ok {
+			return !rejected
+		}
+		account = string(found.Account)
+	}
+	request := ams.ValidateRequest{Account: ams.Account(places.AsTyped(account)), Direction: ams.DirectionCredit, Amount: in.Amount}
+	_, rejected := system.Validate(ctx, request).Rejection()
+	return !rejected
+}
+
+const minIncomingKey = 32
+
+// incomingKeys resolves the keys of a rail. A key is all that the address of a rail's own handler has, so taken holds each one once.
+func incomingKeys(n *node, r config.Rail, listens bool, taken map[string]bool) (keys []string, err error) {
+	for _, written := range r.IncomingKeys {
+		key, err := secret.Resolve(context.Background(), secrets(n.Loaded), written, nil)
+		switch {
+		case err != nil:
+			return nil, fmt.Errorf("incomingKeys: %w", err)
+		case len(key) < minIncomingKey && !(n.dev && r.Kind == simulatedKind):
+			return nil, fmt.Errorf("incomingKeys: a key needs at least %d characters (openssl rand -hex 32 makes one)", minIncomingKey)
+		case listens && taken[key]:
+			return nil, fmt.Errorf("incomingKeys: a rail of the kind %s needs keys of its own", r.Kind)
+		}
+		taken[key] = taken[key] || listens
+		keys = append(keys, key)
+	}
+	return keys, nil
+}
+
+func referencesOf(written config.References) (places.References, error) {
+	references := places.References{Decision: written.Decision}
+	for i, rule := range written.Rules {
+		match, err := regexp.Compile("(?i)^(?:" + rule.Match + ")$")
+		if err != nil || rule.Account == "" {
+			return references, fmt.Errorf("references: rule %d needs a regular expression in match, and an account such as loan-$1", i+1)
+		}
+		references.Rules = append(references.Rules, places.Rule{Match: match, Account: rule.Account, PartyType: rule.PartyIDType})
+	}
+	return references, nil
+}

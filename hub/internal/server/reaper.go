@@ -1,0 +1,98 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams/jobs"
+	"github.com/payhub/payhub/adapters/ams/reaper"
+	"github.com/payhub/payhub/adapters/mojaloop"
+	"github.com/payhub/payhub/connectors/phee/gsma"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/legacy/watch"
+)
+
+const (
+	holdGrace    = time.Hour        // after which an open hold is stale
+	holdInterval = 10 * time.Minute // between checks
+)
+
+// startReaper serves the jobs that resolve stale holds, and keeps each tenant's reaper process running.
+func startReaper(ctx context.Context, h *Host) error {
+	n, client := h.node, h.Client
+	systems, err := h.accountSystems()
+	if err != nil {
+		return err
+	}
+	wallets, err := h.wallets()
+	if err != nil {
+		return err
+	}
+	if _, err := client.Lookup(ctx, sdk.OnceKey{Tenant: "probe", API: "reaper", Key: "probe"}); errors.Is(err, sdk.ErrNotSupported) {
+		n.log.Warn("stale holds are not checked: this needs payhub's own engine")
+		return nil
+	}
+	notify := func(change contract.Change) reaper.Changed {
+		return func(ctx context.Context, payment contract.EndedPayment) error {
+			return paymentChanged(ctx, client, payment, change)
+		}
+	}
+	scheme := carriers(n.Hub.Tenants, gsma.Connector{Providers: wallets, Engine: client}, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems))
+	handlers := reaper.Handlers(reaper.Options{
+		Systems: systems, Engine: client, Log: n.log, Payments: reaper.Lookups(client, api.TransferAPIs()...),
+		Scheme:   watch.Decided(scheme, client, api.TransferAPIs()...),
+		Settle:   reaper.LateBookings(client, notify(contract.ChangeLateSuccess), api.TransferAPIs()...),
+		Released: reaper.Tells(client, notify(contract.ChangeRelease), api.TransferAPIs()...),
+	})
+	h.workers.serve("reaper", handlers)
+	superviseReapers(n, client)
+	return nil
+}
+
+// fenced makes the release of a payment's hold wait until its payee cannot be paid, and rejects the keys of an earlier payment and
+// credits beyond the terms.
+func fenced(h *Host, systems jobs.Systems) jobs.Systems {
+	n, client, participants := h.node, h.Client, mojaloop.Participants{}
+	for id, open := range h.participants {
+		p, err := open()
+		if err != nil { // a node without the role hub starts without the scheme's keys
+			n.log.Warn("this node cannot query the scheme, so it keeps the holds of transfers in doubt", "tenant", id, "error", err)
+			p = nil
+		}
+		participants[id] = p
+	}
+	outcomes := mojaloop.NewOutcomes(participants, client, api.TransferAPIs()...)
+	systems = watch.RejectReusedKeys(systems, client, n.Engine.Idempotency.Retention, time.Now, api.TransferAPIs()...)
+	systems = jobs.WithinTerms(systems, client, api.TransferAPIs()...)
+	systems = reaper.FenceBeforeRelease(systems, client, outcomes.Query, api.TransferAPIs()...)
+	return watch.ProtectLegs(systems, client, tenantIDs(n.Hub.Tenants), api.TransferAPIs()...)
+}
+
+// carriers queries each rail that may have carried a transfer: the tenant's mobile money provider, then the Mojaloop scheme or, between
+// tenants of this hub, the payee's account system. A transfer that the provider knows went through it.
+func carriers(tenants []config.Tenant, wallets gsma.Connector, mojaloop, local reaper.Scheme) reaper.Scheme {
+	participants := map[string]bool{}
+	for _, t := range tenants {
+		participants[t.ID] = t.Scheme == tenant.SchemeMojaloop
+	}
+	return func(ctx context.Context, r contract.SchemeStateRequest) (contract.Result, error) {
+		if _, has := wallets.Providers(r.Tenant); has || r.AtProvider {
+			result := wallets.Became(ctx, r.Tenant, r.TransactionID)
+			if result.Outcome == contract.None && r.AtProvider { // the engine may have forgotten what was sent
+				result = contract.Result{Outcome: contract.Unknown, Reason: "the provider has no trace of a transfer that may have been sent to it"}
+			}
+			if result.Outcome != contract.None || r.PayeeTenant == "" && !participants[r.Tenant] {
+				return result, nil
+			}
+		}
+		if participants[r.Tenant] {
+			return mojaloop(ctx, r)
+		}
+		return local(ctx, r)
+	}
+}

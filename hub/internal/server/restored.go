@@ -1,0 +1,56 @@
+package server
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/engine/backup"
+	"github.com/payhub/payhub/engine/raftlog"
+	"github.com/payhub/payhub/hub/internal/server/config"
+)
+
+// KeptFiles are the patterns of the files in engine.data that a backup lacks and a restored node needs: keys, secrets and ledgers.
+var KeptFiles = []string{"audit.key", "audit-keys.json", "hub.key", "mojaloop-*.secret", "ledger-*.db", "ledger-*.db-wal"}
+
+// ledgerFile is where a tenant's built-in ledger is kept unless it has a URL.
+func ledgerFile(c *config.Loaded, tenant string) string {
+	return filepath.Join(c.Engine.Data, "ledger-"+tenant+".db")
+}
+
+// checkRestoredLedgers fails the first start after a restore if a ledger's file is missing. The node would otherwise continue the
+// restored payments on new, empty books.
+func checkRestoredLedgers(c *config.Loaded, dev bool) error {
+	if !c.HasRole("connectors") && !dev {
+		return nil
+	}
+	if folder, err := os.Stat(c.Engine.Data); err != nil || !folder.IsDir() {
+		return nil // nothing was restored, and the engine explains a folder that it cannot make
+	}
+	note, err := backup.ReadNote(c.Engine.Data)
+	if err != nil || note == nil {
+		return startFailure(err)
+	}
+	neverOpened := func(r backup.Restored) bool { return raftlog.Restored(c.Engine.Data, uint16(r.Partition)) }
+	if !slices.ContainsFunc(note.Own, neverOpened) {
+		return nil
+	}
+	var missing []string
+	for _, t := range c.Hub.Tenants {
+		if cmp.Or(t.AccountSystem.Kind, "ledger") != "ledger" || t.AccountSystem.URL != "" {
+			continue
+		}
+		if _, err := os.Stat(ledgerFile(c, t.ID)); errors.Is(err, fs.ErrNotExist) {
+			missing = append(missing, ledgerFile(c, t.ID))
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	return failed("start", "a backup has no ledgers, and the restored data folder lacks "+strings.Join(missing, ", "),
+		"copy each file with its -wal file from the old data folder; an empty file starts a tenant with empty books")
+}

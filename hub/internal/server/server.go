@@ -1,0 +1,168 @@
+// Package server runs a payhub node: it starts the parts that the node's roles need, reports their health and stops them in reverse order.
+//
+// startRoles lists the parts. Each is a function or a small type that takes the node and the parts that it depends on, and registers
+// its stop and its health checks with the node's lifecycle. Account systems, connectors, exporters and flows are options
+// (options.go): builtin.go lists those of every binary, and hub.Main adds more.
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/server/telemetry"
+)
+
+// Options configure a node.
+type Options struct {
+	Config  *config.Loaded
+	Log     io.Writer
+	Version string
+	// AddressesFile receives the bound addresses once the node is ready. It may be empty.
+	AddressesFile string
+	// Reload reads the configuration again; nil if it cannot change. ConfigFile, if set, is watched for changes.
+	Reload     func() (*config.Loaded, error)
+	ConfigFile string
+	// Dev is nil outside `payhub dev`.
+	Dev *Dev
+
+	purger *purger // nil outside `payhub dev --temporary`
+}
+
+// Dev configures what only `payhub dev` has.
+type Dev struct {
+	// FlowsDir is a folder of models to deploy and watch. It may be empty.
+	FlowsDir string
+	// Scheme creates the simulated Mojaloop scheme, which is served at SchemeListen.
+	Scheme       func(simhub.Setup) (*simhub.Hub, error)
+	SchemeListen string
+	// TemporaryDir is the data folder of --temporary, which a purge empties. It needs Options.Reload.
+	TemporaryDir string
+}
+
+// node is what every part needs.
+type node struct {
+	*config.Loaded
+	*lifecycle
+	options   Options
+	dev       bool
+	log       *slog.Logger
+	telemetry *telemetry.Telemetry
+	// devActuator is nil outside `payhub dev`.
+	devActuator *devActuator
+	expiries    expiries
+}
+
+// process has the parts that exist before those of the roles start, because the management listener reports on them.
+type process struct {
+	*node
+	listeners *listeners
+	cluster   *membership
+	workers   *workers
+}
+
+func newProcess(o Options) process {
+	t := telemetry.New(&o.Config.Config, o.Log, o.Version)
+	n := &node{Loaded: o.Config, lifecycle: newLifecycle(), options: o, dev: o.Dev != nil, log: t.Log, telemetry: t}
+	if n.dev {
+		n.devActuator = &devActuator{node: n}
+	}
+	return process{node: n, listeners: newListeners(n), cluster: &membership{}, workers: &workers{node: n}}
+}
+
+// Run runs a node until ctx ends or a fatal error occurs.
+func Run(ctx context.Context, o Options) error {
+	if err := checkRoles(o.Config); err != nil {
+		return err
+	}
+	if err := checkLedgerFiles(o.Config); err != nil {
+		return err
+	}
+	if err := checkRestoredLedgers(o.Config, o.Dev != nil); err != nil {
+		return err
+	}
+	if o.Dev != nil && o.Dev.TemporaryDir != "" {
+		return runPurgeable(ctx, o)
+	}
+	return run(ctx, o, startRoles)
+}
+
+func run(ctx context.Context, o Options, start func(context.Context, process) error) (err error) {
+	p := newProcess(o)
+	n := p.node
+	defer p.listeners.close()
+	defer func() { err = errors.Join(err, n.drain()) }()
+	if err := p.listeners.bindRoles(); err != nil {
+		return err
+	}
+	keepFilesPrivate(n)
+	if err := p.listeners.secure(); err != nil {
+		return err
+	}
+	n.log.Info("payhub starts", "version", o.Version, "roles", n.Roles, "data", n.Engine.Data, "cluster", n.Engine.ClusterID, "node", n.Engine.NodeID)
+	p.listeners.serve(listenManagement, managementHandler(p))
+	if err := startTracing(ctx, n); err != nil {
+		return err
+	}
+	if err := start(ctx, p); err != nil {
+		if ctx.Err() == nil {
+			return err
+		}
+		n.log.Info("shutdown requested during startup", "start", err)
+		return nil
+	}
+	n.phase.Store(nil)
+	return serve(ctx, n, p.listeners.addresses())
+}
+
+func startTracing(ctx context.Context, n *node) error {
+	stop, err := n.telemetry.StartTracing(ctx)
+	if err != nil {
+		return usage("configuration", "tracing.endpoint: "+err.Error(), "")
+	}
+	n.onStop("tracing", stop)
+	return nil
+}
+
+// notReadyLogInterval is how often a starting node logs what it waits for. A node of a cluster waits for the others without a timeout.
+const notReadyLogInterval = 10 * time.Second
+
+// serve waits until the node is ready, publishes its addresses, and waits for its end.
+func serve(ctx context.Context, n *node, addresses map[string]string) error {
+	poll := time.NewTicker(10 * time.Millisecond)
+	defer poll.Stop()
+	started, logged := time.Now(), time.Now()
+	for reasons := n.notReady(); len(reasons) > 0; reasons = n.notReady() {
+		if time.Since(started) > time.Minute && !n.Clustered() {
+			return failed("start", fmt.Sprintf("not ready after a minute: %v", reasons), "see the log above")
+		}
+		if time.Since(logged) > notReadyLogInterval {
+			logged = time.Now()
+			n.log.Warn("payhub is not ready yet", "reasons", reasons)
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case err := <-n.fatal:
+			return err
+		case <-poll.C:
+		}
+	}
+	n.started.Store(true)
+	if err := WriteAddresses(n.options.AddressesFile, addresses); err != nil {
+		return err
+	}
+	n.log.Info("payhub is ready", "version", n.options.Version, "grpc", addresses[listenGRPC], "http", addresses[listenHTTP], "management", addresses[listenManagement])
+	select {
+	case <-ctx.Done():
+		n.log.Info("shutting down")
+		return nil
+	case err := <-n.fatal:
+		return failed("payhub", err.Error(), "nothing is acknowledged after this; fix the cause and restart")
+	}
+}

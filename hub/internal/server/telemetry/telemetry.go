@@ -1,0 +1,45 @@
+// Package telemetry produces a node's log, metrics and traces, with personal data masked. docs/reference/metrics.md lists the metrics.
+package telemetry
+
+import (
+	"io"
+	"log/slog"
+	"net/http"
+
+	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+)
+
+// Telemetry is the log, the metrics and the traces of one node.
+type Telemetry struct {
+	Log     *slog.Logger
+	Metrics *prometheus.Registry
+	// Record exports a span. It is nil until StartTracing, and without tracing.endpoint.
+	Record trace.Recorder
+
+	config  *config.Config
+	version string
+	masker  masker
+	calls   *callMetrics
+}
+
+// New returns the telemetry of a node that logs to w.
+func New(c *config.Config, w io.Writer, version string) *Telemetry {
+	t := &Telemetry{Log: newLog(w, c), Metrics: prometheus.NewRegistry(), config: c, version: version, masker: newMasker(c)}
+	t.Metrics.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), buildMetric(version))
+	t.calls = newCallMetrics(t.Metrics)
+	return t
+}
+
+// MetricsHandler serves the metrics to Prometheus.
+func (t *Telemetry) MetricsHandler() http.Handler {
+	return promhttp.HandlerFor(t.masker.metrics(t.Metrics), promhttp.HandlerOpts{})
+}
+
+// Instrument measures and traces the requests of routes.
+func (t *Telemetry) Instrument(routes *http.ServeMux) http.Handler {
+	return t.traced(routes, t.calls.serve(routes))
+}

@@ -1,0 +1,98 @@
+package server
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/platform/network"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/status"
+)
+
+// workers runs the job workers of a node.
+type workers struct {
+	node    *node
+	client  *sdk.Client // set by dialGateway, with metrics
+	metrics *sdk.Metrics
+
+	mu      sync.Mutex
+	running []*sdk.Worker
+}
+
+// serve runs a worker until the node stops.
+func (w *workers) serve(name string, handlers []sdk.Handler) {
+	n := w.node
+	worker := w.client.NewWorker(handlers, sdk.Name(name), sdk.Logger(n.log), sdk.Observe(w.metrics), sdk.Secrets(secrets(n.Loaded)), sdk.Trace(n.telemetry.Record))
+	w.mu.Lock()
+	w.running = append(w.running, worker)
+	w.mu.Unlock()
+	ctx, stop := context.WithCancel(context.Background())
+	stopped := make(chan error, 1)
+	go func() { stopped <- worker.Run(ctx) }()
+	n.onStop("jobs of "+name, func(context.Context) error {
+		stop()
+		return <-stopped
+	})
+}
+
+// health serves the health checks of all handlers.
+func (w *workers) health() http.Handler {
+	return sdk.HealthOf(func() []*sdk.Worker {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		return slices.Clone(w.running)
+	})
+}
+
+// dialGateway connects the hub and the workers to hub.gateway, which may be Zeebe's, or else to the node's own gateway.
+func dialGateway(p process) (*sdk.Client, error) {
+	address, options, err := gatewayTarget(p)
+	if err != nil {
+		return nil, startFailure(err)
+	}
+	client, err := sdk.Dial(address, append(options, sdk.WithGRPC(network.GRPC()))...)
+	if err != nil {
+		return nil, failed("start", "gateway "+address+": "+err.Error(), "")
+	}
+	p.onStop("gateway client", func(context.Context) error { return client.Close() })
+	if !p.HasRole("engine") && !p.HasRole("gateway") {
+		publishAccessRecords(p.node, p.listeners.access, func(ctx context.Context, r *gatewaypb.PublishMessageRequest) (*gatewaypb.PublishMessageResponse, error) {
+			return client.Gateway().PublishMessage(ctx, r)
+		})
+	}
+	p.workers.client = client
+	p.workers.metrics, err = sdk.NewMetrics(p.telemetry.Metrics)
+	return client, startFailure(err)
+}
+
+func gatewayTarget(p process) (address string, options []sdk.ClientOption, err error) {
+	switch address = p.Hub.Gateway; {
+	case address == "" && p.listeners.bound[listenGRPC] == nil:
+		return "", nil, failed("start", "hub.gateway is empty and this node has no gateway of its own", "name a gateway, or give the node the role gateway")
+	case address == "":
+		options, err = p.listeners.access.OwnCredentials()
+		return p.listeners.address(listenGRPC), append(options, sdk.WithGRPC(p.listeners.inProcess...)), err
+	case !p.Hub.Security.On():
+		return address, nil, nil
+	}
+	host, _, err := net.SplitHostPort(address)
+	if err != nil {
+		return "", nil, failed("start", "hub.gateway: "+err.Error(), "write host:port")
+	}
+	source, err := openCertificates(p.node, "hub", p.Hub.Security)
+	if err != nil {
+		return "", nil, err
+	}
+	return address, []sdk.ClientOption{sdk.WithTLS(credentials.NewTLS(source.ClientOf(host)))}, nil
+}
+
+// temporary reports whether a call to the engine may succeed if it is repeated.
+func temporary(err error) bool {
+	return slices.Contains([]codes.Code{codes.ResourceExhausted, codes.Unavailable, codes.DeadlineExceeded, codes.Aborted}, status.Code(err))
+}

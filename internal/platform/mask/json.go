@@ -1,0 +1,319 @@
+package mask
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+
+	"github.com/payhub/payhub/internal/platform/fastjson"
+)
+
+// JSON hides what is in an exported record, in one pass: the values of fields, what looks like a pattern in other texts,
+// and both in JSON that stands in a string. Numbers are hidden by the names of their fields alone: an amount or a key
+// looks like anything. The result is text itself when there is nothing to hide; text is not changed.
+func (m *Masker) JSON(text []byte) []byte {
+	p := pass{masker: m, in: text}
+	if !p.value(patterns) || len(bytes.TrimSpace(text[p.at:])) > 0 {
+		return p.broken()
+	}
+	return p.result()
+}
+
+// result is the text with its replacements.
+func (p *pass) result() []byte {
+	if p.out == nil {
+		return p.in
+	}
+	return append(p.out, p.in[p.copied:]...)
+}
+
+// pass is one way through a text. Up to copied, in is in out.
+type pass struct {
+	masker *Masker
+	in     []byte
+	at     int
+	out    []byte // nil: nothing was hidden yet
+	copied int
+	depth  int
+	// inVariables is set while the pass is in the variables of a flow, if the masker hides unlisted ones.
+	inVariables bool
+}
+
+// maxDepth bounds the nesting; what is deeper is hidden as a whole.
+const maxDepth = 1000
+
+// broken hides all of a text that is no JSON after all.
+func (p *pass) broken() []byte {
+	return append(p.masker.appendPseudonym([]byte{'"'}, p.in), '"')
+}
+
+// replace puts a text in the place of what stands from start to at.
+func (p *pass) replace(start int, by []byte) {
+	if p.out == nil {
+		p.out = make([]byte, 0, len(p.in)+len(by)+64)
+	}
+	p.out = append(append(p.out, p.in[p.copied:start]...), by...)
+	p.copied = p.at
+}
+
+func (p *pass) space() {
+	for p.at < len(p.in) && isSpace(p.in[p.at]) {
+		p.at++
+	}
+}
+
+// next takes a character, after space.
+func (p *pass) next(c byte) bool {
+	p.space()
+	if p.at == len(p.in) || p.in[p.at] != c {
+		return false
+	}
+	p.at++
+	return true
+}
+
+// value treats the next value; false: it is no JSON.
+func (p *pass) value(t treatment) bool {
+	if p.space(); p.at == len(p.in) {
+		return false
+	}
+	switch start := p.at; p.in[p.at] {
+	case '{', '[':
+		if p.depth++; p.depth == maxDepth {
+			return false
+		}
+		p.at++
+		inside := p.list
+		if p.in[start] == '{' {
+			inside = p.object
+		}
+		ok := inside(t)
+		p.depth--
+		return ok
+	case '"':
+		raw, ok := p.text()
+		if ok && t != keep {
+			p.hideText(start, raw, t)
+		}
+		return ok
+	default:
+		for p.at < len(p.in) && !endsWord(p.in[p.at]) {
+			p.at++
+		}
+		word := p.in[start:p.at]
+		if len(word) > 0 && (isDigit(word[0]) || word[0] == '-') && p.hidesNumber(word, t) {
+			p.replace(start, append(p.masker.appendPseudonym([]byte{'"'}, word), '"'))
+		}
+		return len(word) > 0
+	}
+}
+
+// endsWord reports whether a character ends a number, true, false or null.
+func endsWord(c byte) bool { return c == ',' || c == '}' || c == ']' || isSpace(c) }
+
+func isSpace(c byte) bool { return c <= ' ' && (c == ' ' || c == '\n' || c == '\t' || c == '\r') }
+
+func (p *pass) list(t treatment) bool {
+	if p.next(']') {
+		return true
+	}
+	for {
+		if !p.value(t) {
+			return false
+		}
+		if !p.next(',') {
+			return p.next(']')
+		}
+	}
+}
+
+// object treats the members as their names say. Where an object is a name and a value, such as a variable, the name is
+// that of the value.
+func (p *pass) object(outer treatment) bool {
+	if p.next('}') {
+		return true
+	}
+	var seen siblings
+	for {
+		p.space()
+		name, ok := p.text()
+		if !ok || !p.next(':') {
+			return false
+		}
+		p.space()
+		if !p.member(name, p.treatmentOf(name, outer, &seen), &seen) {
+			return false
+		}
+		if !p.next(',') {
+			return p.next('}')
+		}
+	}
+}
+
+// siblings is what the earlier members of an object say about the later ones.
+type siblings struct {
+	named    treatment // of the field that name or key names
+	hasName  bool
+	variable bool // value is a string of JSON
+	party    bool // name is a holder's
+}
+
+func (p *pass) atString() bool { return p.at < len(p.in) && p.in[p.at] == '"' }
+
+// treatmentOf decides on the member whose value is about to be read.
+func (p *pass) treatmentOf(name []byte, outer treatment, seen *siblings) treatment {
+	t := p.masker.of(name)
+	if outer == hide {
+		t = hide
+	}
+	if outer == staff && t == patterns {
+		t = staffFields[string(name)]
+	}
+	switch string(name) {
+	case "account", "fspId":
+		seen.party = true
+	case "payer", "payee":
+		if p.masker.parties && p.atString() {
+			t = hide
+		}
+	case "name", "key":
+		if seen.party && string(name) == "name" && t == patterns { // of a lookup's result, where it is the holder's
+			t = p.masker.of([]byte("holder"))
+		}
+		if at := p.at; p.atString() {
+			text, _ := p.text()
+			seen.named, seen.hasName, p.at = p.masker.of(text), string(name) == "name", at
+		}
+	case "inputValue": // of a decision table, whose record does not say which variable it came from
+		if !p.masker.typed {
+			t = hide
+		}
+	case "scopeKey":
+		seen.variable = !p.masker.typed
+	case "value":
+		if seen.named != patterns && t != hide {
+			t = seen.named
+		}
+	}
+	return t
+}
+
+// member treats the value of a member.
+func (p *pass) member(name []byte, t treatment, seen *siblings) (ok bool) {
+	outside := !p.inVariables
+	enters := outside && p.masker.unlisted && p.holdsVariables(name, seen.hasName)
+	if enters {
+		p.inVariables = true
+	}
+	isJSON := seen.variable && string(name) == "value" || enters && !p.masker.typed
+	if isJSON && p.atString() {
+		ok = p.variable(t)
+	} else {
+		ok = p.value(t)
+	}
+	p.inVariables = !outside
+	return ok
+}
+
+// text takes a string and gives what is between its quotes.
+func (p *pass) text() (raw []byte, ok bool) {
+	if p.at == len(p.in) || p.in[p.at] != '"' {
+		return nil, false
+	}
+	start := p.at + 1
+	if end := bytes.IndexByte(p.in[start:], '"'); end >= 0 && bytes.IndexByte(p.in[start:start+end], '\\') < 0 {
+		p.at = start + end + 1
+		return p.in[start : start+end], true
+	}
+	for i := start; i < len(p.in); i++ {
+		switch p.in[i] {
+		case '\\':
+			i++
+		case '"':
+			p.at = i + 1
+			return p.in[start:i], true
+		}
+	}
+	return nil, false
+}
+
+// hideText treats a string that stands from start to at.
+func (p *pass) hideText(start int, raw []byte, t treatment) {
+	if len(raw) == 0 {
+		return
+	}
+	if t == hide {
+		if text := p.plain(start, raw); len(text) > 0 {
+			p.replace(start, quote(p.masker.appendPseudonym(nil, text)))
+		}
+		return
+	}
+	text := p.plain(start, raw)
+	if text[0] == '{' || text[0] == '[' || text[0] == '"' { // JSON in a string
+		if json.Valid(text) {
+			p.embedded(start, text, t)
+			return
+		}
+	}
+	if t == patterns && p.inVariables {
+		p.hideText(start, raw, hide)
+		return
+	}
+	if _, end := p.masker.find(text, 0); end > 0 {
+		out, _ := p.masker.appendText(nil, text)
+		p.replace(start, quote(out))
+	}
+}
+
+// variable treats the value of a variable: a string that is JSON, whatever is in it.
+func (p *pass) variable(t treatment) bool {
+	start := p.at
+	raw, ok := p.text()
+	if !ok || len(raw) == 0 {
+		return ok
+	}
+	text := p.plain(start, raw)
+	if t == keep && text[0] != '{' && text[0] != '[' { // in an object, names count again
+		return true
+	}
+	if !json.Valid(text) {
+		p.hideText(start, raw, t)
+		return true
+	}
+	p.embedded(start, text, t)
+	return true
+}
+
+// embedded treats the valid JSON that the string from start to at contains.
+func (p *pass) embedded(start int, text []byte, t treatment) {
+	inner := pass{masker: p.masker, in: text, depth: p.depth, inVariables: p.inVariables}
+	if !inner.value(t) { // nested too deeply
+		p.replace(start, quote(inner.broken()))
+	} else if inner.out != nil {
+		p.replace(start, quote(inner.result()))
+	}
+}
+
+// plain is the text of a string without escapes.
+func (p *pass) plain(start int, raw []byte) []byte {
+	if bytes.IndexByte(raw, '\\') < 0 {
+		return raw
+	}
+	text, err := fastjson.Decode[string](p.in[start:p.at])
+	if err != nil {
+		return raw
+	}
+	return []byte(text)
+}
+
+// quote writes a text as a string.
+func quote(text []byte) []byte {
+	if !slices.ContainsFunc(text, func(c byte) bool { return c < 0x20 || c == '"' || c == '\\' || c >= 0x80 }) {
+		return append(append([]byte{'"'}, text...), '"')
+	}
+	var out bytes.Buffer
+	e := json.NewEncoder(&out)
+	e.SetEscapeHTML(false)
+	_ = e.Encode(string(text)) // a string always has a JSON form
+	return bytes.TrimRight(out.Bytes(), "\n")
+}

@@ -1,0 +1,46 @@
+package mask_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/payhub/payhub/internal/platform/mask"
+)
+
+func TestUnlistedVariablesAreMasked(t *testing.T) {
+	m, err := mask.New(mask.Options{Fields: []string{"usual", "unlisted", "clear:orderId"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	marked, pseudonym := regexp.MustCompile(`<[^>]*>`), regexp.MustCompile(`masked-[\w-]{16}`)
+	for _, text := range []string{ // what is in angle brackets is masked
+		`{"type":"mail","variables":{"customer":"<Ann>","orderId":"A1","count":3,"ok":true,"state":"DONE","list":["<Ann>"]}}`,
+		`{"name":"copy","scopeKey":1,"value":"{\"of\":\"<Ann>\",\"currency\":\"USD\"}","bpmnProcessId":"p"}`,
+		`{"name":"orderId","value":"\"A1\""}`,
+		`{"variables":[{"name":"count","value":"3"},{"name":"copy","value":"\"<Ann>\""}]}`,
+		`{"decisionOutput":"\"<Ann>\"","decisionName":"Watchlist"}`,
+		`{"variables":{"access":{"who":"ada@bank.example","what":"login"},"subject":"<ann@home.example>","who":"<Ann>"}}`,
+		`{"variables":{"prepared":{"atomic":true,"payee":{"account":"<b-1>","name":"<Ann>","amount":{"amount":"9.50","currency":"USD"}}}}}`,
+		`{"variables":{"payeeRail":"bank","rounding":"half-up","feeAccount":"<fees>","legs":[{"id":"fee","side":"credit","name":"<Ann>"}]}}`,
+		`{"variables":{"results":[{"reference":"t:hold","finding":"done","reason":"<Ann>","providerReference":"<Ann>"}]}}`,
+		`{"variables":{"customData":[{"action":{"by":"<Ann>"}}]}}`,
+	} {
+		got := string(m.JSON([]byte(strings.NewReplacer("<", "", ">", "").Replace(text))))
+		if pseudonym.ReplaceAllString(got, "*") != marked.ReplaceAllString(text, "*") {
+			t.Errorf("%s became %s", text, got)
+		}
+	}
+}
+
+func TestTheHubsOwnCopiesAreMaskedByDefault(t *testing.T) {
+	m, err := mask.New(mask.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := string(m.JSON([]byte(`{"variables":{"payment":{"payerName":"Ann","payeeName":"Ann","payerAccount":"Ann","payeeAccount":"Ann"},
+		"note":"Ann","customData":[{"key":"colour","value":"Ann"}],"partyId":"Ann","orderId":"A1"}}`)))
+	if strings.Contains(got, `"Ann"`) || !strings.Contains(got, `"A1"`) {
+		t.Error(got)
+	}
+}

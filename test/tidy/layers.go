@@ -1,0 +1,174 @@
+package tidy
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// layer is one row of the house table: a package, with the packages below it, and the packages
+// of the module that it may import. An entry stands for that package and those below it.
+type layer struct {
+	path   string
+	allows []string
+}
+
+// everything in a row allows every import.
+const everything = "*"
+
+// platform may be imported by every package outside the engine. The engine's rows name each part of it, to keep the core pure.
+const platform = "internal/platform"
+
+// belowHub is what the hub is built on. Of the engine it has only the protocol and the records.
+var belowHub = []string{
+	"adapters", "connectors", "engine/enginepb", "engine/gatewaypb", "engine/record", "flows", "internal/legacy", "internal/payment",
+}
+
+// layers is the house table (docs/architecture.md). Imports point downwards only. The row with
+// the longest path that covers a package counts.
+var layers = []layer{
+	{"./.", []string{"internal/platform/sdksource"}}, // the root package alone
+	{"engine/record", nil},
+	{"engine/dataformat", nil},
+	{"engine/feel", nil},
+	{"engine/gatewaypb", nil},
+	{"engine/enginepb", nil},
+	{"engine/nodepb", nil},
+	{"engine/bpmn", []string{"engine/feel", "internal/platform/xmltext", "internal/platform/yamllimit"}},
+	{"engine/dmn", []string{"engine/feel", "internal/platform/xmltext"}},
+	{"engine/state", []string{"engine/record", "engine/bpmn", "engine/dmn"}},
+	{"engine/apply", []string{"engine/record", "engine/state", "engine/bpmn"}},
+	{"engine/step", []string{"engine/record", "engine/state", "engine/apply", "engine/bpmn", "engine/feel"}},
+	{"engine/element", []string{"engine/step", "engine/record", "engine/bpmn", "engine/feel", "engine/dmn", "engine/state"}},
+	{"engine/process", []string{"engine/element", "engine/step", "engine/record", "engine/bpmn", "engine/feel", "engine/dmn", "engine/state"}},
+	{"engine/core", []string{"engine/process", "engine/apply", "engine/step", "engine/state", "engine/record"}},
+	{"engine/coretest", []string{"engine"}},
+	{"engine/delivery", []string{"engine/record"}},
+	{"engine/steady", nil},
+	{"engine/sim", []string{
+		"engine/core", "engine/state", "engine/record", "engine/delivery", "engine/export", "engine/steady", "engine/cluster/placement",
+		"engine/dataformat",
+	}},
+	{"engine/sim/check", []string{"engine/record"}},
+	{"engine/sim/workload", []string{"engine/record", "engine/sim/check", "flows", "flows/contract"}},
+	{"engine/export", []string{"engine/record"}},
+	{"engine/partition", []string{"engine/core", "engine/export", "engine/record", "engine/state", "engine/steady"}},
+	{"engine/meter", []string{"engine/record"}},
+	{"engine/storage", []string{"engine/record", "engine/state"}},
+	{"engine/raftlog", []string{
+		"engine/partition", "engine/storage", "engine/record", "engine/state", "engine/dataformat", "internal/platform/atomicfile",
+	}},
+	{"engine/cluster/link", []string{"internal/platform/certificate"}},
+	{"engine/cluster/gossip", []string{"internal/platform/atomicfile"}},
+	{"engine/cluster/placement", []string{"engine/dataformat"}},
+	{"engine/cluster", []string{"engine/partition", "engine/record", "engine/delivery", "engine/nodepb"}},
+	{"engine/backup", []string{"engine/raftlog", "engine/cluster/placement", "engine/dataformat"}},
+	{"engine/node", []string{
+		"engine/backup", "engine/cluster", "engine/raftlog", "engine/storage", "engine/partition", "engine/export", "engine/core",
+		"engine/state", "engine/record", "engine/delivery", "engine/dataformat", "engine/nodepb",
+		"internal/platform/atomicfile", "internal/platform/certificate",
+	}},
+	{"engine/gateway/actuator", []string{"engine/backup", "engine/node", "engine/cluster/placement"}},
+	{"engine/gateway", []string{"engine/cluster", "engine/record", "engine/gatewaypb", "engine/enginepb", "internal/platform/certificate"}},
+	{"internal/platform", nil},
+	{"internal/auth", []string{"engine/gateway", "engine/gatewaypb", "engine/enginepb", "flows/contract"}},
+	{"flows", nil},
+	{"flows/contract", nil},
+	{"flows/late", []string{"connectors/sdk", "flows/contract", "internal/legacy"}},
+	{"connectors", []string{"flows"}},
+	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel"}},
+	{"connectors/sdktest", []string{"connectors/sdk", "engine/gatewaypb", "engine/enginepb"}},
+	{"connectors/rail", []string{"adapters/ams/wire", "connectors", "flows/contract"}},
+	{"connectors/phee", []string{"adapters", "connectors", "flows/contract", "internal/legacy"}},
+	{"internal/payment/.", []string{"engine/record", "flows/contract"}}, // the pure model alone
+	{"internal/payment", []string{"adapters/ams", "connectors/sdk", "engine/enginepb", "engine/record", "flows/contract", "internal/legacy"}},
+	{"internal/legacy", slices.Concat(belowHub, []string{"hub/ops", "hub/callback"})},
+	{"adapters", []string{"connectors/rail", "connectors/sdk", "flows", "internal/legacy", "internal/payment"}},
+	{"exporter", []string{"engine/export", "engine/record", "flows/contract", "internal/payment"}},
+	{"exporter/opsstore", []string{"engine/export", "engine/record", "flows/contract", "hub/ops", "internal/legacy", "internal/payment"}},
+	{"hub", slices.Concat(belowHub, []string{"engine/gateway/rest", "exporter/audit", "internal/auth"})},
+	{"hub/internal/payments", slices.Concat(belowHub, []string{"hub/internal/authoring/deployed", "hub/ops", "hub/tenant"})},
+	{"hub/internal/authoring", slices.Concat(belowHub, []string{
+		"engine", "hub/internal/payments", "hub/internal/server/config", "hub/ops", "hub/tenant",
+	})},
+	{"hub/internal/server", []string{"adapters", "connectors", "engine", "exporter", "flows", "hub", "internal"}},
+	{"hub/internal/cli", []string{everything}},
+	{"internal/sim", belowHub},
+	{"internal/testkit", []string{"connectors/sdk", "hub"}},
+	{"cmd", []string{everything}},
+	{"examples", []string{"hub", "adapters", "connectors", "exporter", "flows"}},
+	{"test", []string{everything}},
+}
+
+// layerOf finds the row of a package.
+func layerOf(path string) (row layer, ok bool) {
+	for _, l := range layers {
+		if within(path+"/.", l.path) && len(l.path) >= len(row.path) {
+			row, ok = l, true
+		}
+	}
+	return row, ok
+}
+
+// checkImports refuses an import that the table does not allow.
+func checkImports(h *House) (found []Offence) {
+	for _, p := range h.Packages {
+		row, ok := layerOf(p.Path)
+		if !ok {
+			found = append(found, Offence{
+				Where: p.Path, Name: p.Path,
+				What: "is not in the house table: put the code where it belongs, or add a row to test/tidy/layers.go",
+			})
+			continue
+		}
+		for _, f := range p.Files {
+			for _, spec := range f.Syntax.Imports {
+				path, _ := strconv.Unquote(spec.Path.Value)
+				target, inside := strings.CutPrefix(path, module+"/")
+				if !inside || within(target, row.path) || row.permits(target) {
+					continue
+				}
+				found = append(found, Offence{
+					Where: h.at(spec.Pos()), Name: p.Path + " -> " + target,
+					What: fmt.Sprintf("%s may not import %s (it may: %s): take what is needed as an interface or a value", p.Path, target, strings.Join(row.allows, ", ")),
+				})
+			}
+		}
+	}
+	return found
+}
+
+// permits tells whether the row allows an import of a package.
+func (l layer) permits(target string) bool {
+	if within(target, platform) && !within(l.path, "engine") {
+		return true
+	}
+	return slices.ContainsFunc(l.allows, func(allowed string) bool {
+		return allowed == everything || within(target, allowed)
+	})
+}
+
+// cgoHomes are the only packages that may call C: the state, RSA signatures, which can do without (docs/adr/0032), and one prctl.
+var cgoHomes = []string{"engine/storage", "internal/platform/libcrypto", "internal/platform/timerslack"}
+
+// checkCgo refuses C elsewhere: everything but the state builds and runs without a compiler.
+func checkCgo(h *House) (found []Offence) {
+	for _, p := range h.Packages {
+		if slices.ContainsFunc(cgoHomes, func(home string) bool { return within(p.Path, home) }) {
+			continue
+		}
+		for _, f := range p.Files {
+			for _, spec := range f.Syntax.Imports {
+				path, _ := strconv.Unquote(spec.Path.Value)
+				if path == "C" || strings.HasPrefix(path, "github.com/linxGnu/grocksdb") || path == "github.com/mattn/go-sqlite3" {
+					found = append(found, Offence{
+						Where: h.at(spec.Pos()), Name: p.Path,
+						What: fmt.Sprintf("imports %q: only %s may use cgo", path, strings.Join(cgoHomes, " and ")),
+					})
+				}
+			}
+		}
+	}
+	return found
+}

@@ -1,0 +1,67 @@
+package tidy
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+var (
+	// legPackages admit and execute the operations of payments with legs (docs/adr/0040).
+	legPackages = []string{
+		"connectors/rail", "hub/internal/payments/executor", "internal/payment", "hub/internal/payments/places",
+	}
+	// inferringPackages read a status from variables, or keep notes, attempt keys or late instances.
+	inferringPackages = []string{
+		"adapters/ams/guard", "adapters/ams/jobs", "adapters/ams/reaper", "connectors/phee", "flows/late", "internal/legacy",
+	}
+)
+
+// checkLegacy keeps the mechanisms of released flows away from payments with legs. Unlike the house table, it follows imports to any depth.
+func checkLegacy(h *House) (found []Offence) {
+	imports := map[string][]string{}
+	for _, p := range h.Packages {
+		for _, f := range p.Files {
+			for _, spec := range f.Syntax.Imports {
+				path, _ := strconv.Unquote(spec.Path.Value)
+				if target, inside := strings.CutPrefix(path, module+"/"); inside {
+					imports[p.Path] = append(imports[p.Path], target)
+				}
+			}
+		}
+	}
+	for _, p := range h.Packages {
+		if !withinAny(p.Path, legPackages) || p.Path == "internal/payment/journal" { // it reads payments of both kinds
+			continue
+		}
+		if chain := chainToLegacy(imports, p.Path, map[string]bool{}); chain != nil {
+			found = append(found, Offence{
+				Where: p.Path, Name: p.Path,
+				What: fmt.Sprintf("depends on the mechanisms of released flows: %s", strings.Join(chain, " -> ")),
+			})
+		}
+	}
+	return found
+}
+
+// chainToLegacy returns the imports that lead from a package to an inferring one; nil if there are none.
+func chainToLegacy(imports map[string][]string, from string, seen map[string]bool) []string {
+	if withinAny(from, inferringPackages) {
+		return []string{from}
+	}
+	if seen[from] {
+		return nil
+	}
+	seen[from] = true
+	for _, next := range imports[from] {
+		if chain := chainToLegacy(imports, next, seen); chain != nil {
+			return append([]string{from}, chain...)
+		}
+	}
+	return nil
+}
+
+func withinAny(path string, roots []string) bool {
+	return slices.ContainsFunc(roots, func(root string) bool { return within(path, root) })
+}
