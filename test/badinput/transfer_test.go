@@ -88,7 +88,7 @@ var badTransfers = []struct {
 
 func TestTransfersThatAreRefused(t *testing.T) {
 	t.Parallel()
-	p := dev.Start(t, "")
+	p := dev.StartWithoutLegs(t, "")
 	for i, c := range badTransfers {
 		id := fmt.Sprint("bad-", i)
 		a := p.Ask(http.MethodPost, "/channel/transfer", c.body, headers(id, c.header)...)

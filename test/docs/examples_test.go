@@ -65,7 +65,7 @@ func TestCommandsOfReadmeAndTutorialsRun(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			hub := dev.StartWithLegs(t, "")
+			hub := dev.Start(t, "")
 			run(t, hub, steps(withFreePorts(t, hub, string(page))))
 		})
 	}

@@ -98,7 +98,7 @@ func (s *site) run(args ...string) *site {
 	if s.leave != nil {
 		s.leave()
 	}
-	s.Process = dev.Start(s.t, s.data, args...)
+	s.Process = dev.StartWithoutLegs(s.t, s.data, args...)
 	s.inside.Store(&url.URL{Scheme: "http", Host: s.Addresses.HTTP})
 	client, err := hubtest.Dial(s.Addresses.GRPC)
 	if err != nil {

@@ -51,7 +51,7 @@ func start(t *testing.T, provider http.Handler, settings string) *hub {
 	api := hubtest.NewServer(t, provider)
 	t.Cleanup(callbacks.Close)
 	t.Cleanup(api.Close)
-	h.Process = dev.Start(t, "", "--hub.tenants", "[{id: greenbank, "+fmt.Sprintf(settings, api.URL, callbacks.URL)+"}, bluebank]")
+	h.Process = dev.StartWithoutLegs(t, "", "--hub.tenants", "[{id: greenbank, "+fmt.Sprintf(settings, api.URL, callbacks.URL)+"}, bluebank]")
 	inside.Store(&url.URL{Scheme: "http", Host: h.Addresses.HTTP})
 	return h
 }

@@ -14,7 +14,8 @@ import (
 func TestDevRunsASchemeOfItsOwn(t *testing.T) { hubtest.Test(t, testDevRunsASchemeOfItsOwn) }
 
 func testDevRunsASchemeOfItsOwn(t *testing.T) {
-	p := dev.Start(t, "", "--hub.tenants", "[{id: greenbank, scheme: mojaloop}, {id: bluebank, scheme: mojaloop, mojaloop: {fspId: blue}}]",
+	p := dev.StartWithoutLegs(t, "", "--hub.tenants",
+		"[{id: greenbank, scheme: mojaloop}, {id: bluebank, scheme: mojaloop, mojaloop: {fspId: blue}}]",
 		"--mojaloop-seed", "7", "--mojaloop-faults", "[{kind: double, method: POST, resource: transfers, count: 1}]")
 	body := dev.TransferBody("10.50", "USD")
 	for fsp, payee := range map[string]string{"blue": dev.Payee, "payeepeer": "27820000002"} {

@@ -270,7 +270,7 @@ func TestLegsFindTheirTransferAfterARestore(t *testing.T) {
 			s.End(syscall.SIGTERM)
 			old := s.Data
 			run("backup", "restore", "--from", store, "--backup", "7", "--data", data, "--old-data", old)
-			s.Process = dev.Start(t, data, s.flags...)
+			s.Process = dev.StartWithoutLegs(t, data, s.flags...)
 			if fee != "" {
 				time.Sleep(time.Minute)
 				if now := s.Show(id); now.CompletedTimestamp != nil {

@@ -35,7 +35,7 @@ func newPlayed(t *testing.T, more string) *played {
 		p.heard.Store(strings.TrimSuffix(r.URL.Path, "/error"), string(body))
 	}))
 	tenants := fmt.Sprintf(`[greenbank, {id: bluebank, scheme: mojaloop, mojaloop: {hub: %q, reserve: true}, %s}]`, hub.URL, more)
-	p.Process = dev.Start(t, "", "--hub.tenants", tenants, "--scheme-listen", "127.0.0.1:0")
+	p.Process = dev.StartWithoutLegs(t, "", "--hub.tenants", tenants, "--scheme-listen", "127.0.0.1:0")
 	return p
 }
 

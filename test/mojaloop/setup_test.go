@@ -97,7 +97,7 @@ func startScheme(t *testing.T, settings, more map[string]any, flags ...string) *
 	}
 	flags = append(flags, "--hub.tenants", string(text), "--scheme-listen", address)
 	return &scheme{
-		Process: dev.Start(t, "", flags...), hub: hub, key: key, address: address, trusted: filepath.Join(folder, "trusted"),
+		Process: dev.StartWithoutLegs(t, "", flags...), hub: hub, key: key, address: address, trusted: filepath.Join(folder, "trusted"),
 		flags: flags, front: front,
 	}
 }

@@ -33,7 +33,7 @@ const (
 
 func TestOperatorManagesLedgerAccounts(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.StartWithoutLegs(t, "")
 		run := shell(t, p)
 		run(openAda, 0, "DONE")
 		run(openAda, 0, "DONE")
@@ -65,7 +65,7 @@ func TestOperatorManagesLedgerAccounts(t *testing.T) {
 
 func TestFundingNeedsApprovalWhereMakerCheckerIsOn(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		run := shell(t, dev.Start(t, "", "--operations.fourEyes", "refund"))
+		run := shell(t, dev.StartWithoutLegs(t, "", "--operations.fourEyes", "refund"))
 		run(openAda, 0, "DONE")
 		var waiting struct{ Action struct{ ID string } }
 		if err := json.Unmarshal([]byte(run(fundAda+"--amount 7.00 --reference d-1 --by ann -o json", 0, "WAITING")), &waiting); err != nil {
@@ -93,7 +93,7 @@ func TestLedgerAccountsAreForOperatorsOnly(t *testing.T) {
 
 func TestBatchCommandsPayAFileOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.StartWithoutLegs(t, "")
 		run, file := shell(t, p), filepath.Join(t.TempDir(), "wages.csv")
 		rows := "request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,amount,currency\n" +
 			"1,MSISDN," + dev.Payer + ",MSISDN," + dev.Payee + ",2.50,USD\n2,MSISDN," + dev.Payer + ",MSISDN,27000000000,1.00,USD\n"
@@ -130,7 +130,7 @@ func TestDevRedeploysExportedFlowsOnSave(t *testing.T) {
 			}
 		}
 		save(string(model) + "<!-- 1 -->")
-		p := dev.Start(t, "", "--flows", dir)
+		p := dev.StartWithoutLegs(t, "", "--flows", dir)
 		runs := func(version string) {
 			t.Helper()
 			p.AwaitEnd(p.Begin("on-"+version, dev.TransferBody("1.00", "USD")))
@@ -153,7 +153,7 @@ func TestDevRedeploysExportedFlowsOnSave(t *testing.T) {
 // Dev's seeded accounts are in USD.
 func TestABatchInACurrencyWithoutDecimalsNeedsAccountsInIt(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.StartWithoutLegs(t, "")
 		run := shell(t, p)
 		run("account open ugx-1 --tenant greenbank --holder Ada --currency UGX --alias MSISDN:256700000001 --reason new", 0, "DONE")
 		run("account open ugx-2 --tenant bluebank --holder Bob --currency UGX --alias MSISDN:256700000002 --reason new", 0, "DONE")
@@ -171,7 +171,7 @@ func TestABatchInACurrencyWithoutDecimalsNeedsAccountsInIt(t *testing.T) {
 
 func TestAPaymentWithinOneTenantNamesThatTenant(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		run := shell(t, dev.StartWithLegs(t, ""))
+		run := shell(t, dev.Start(t, ""))
 		run(strings.Replace(openAda, "bluebank", "greenbank", 1), 0, "DONE")
 		pay := "transfer create --payer " + dev.Payer + " --payee 27710100001 --amount 1.00 --currency USD --watch"
 		run(pay, 1, "no party has this identifier at bluebank")

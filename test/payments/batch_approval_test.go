@@ -11,7 +11,7 @@ import (
 
 func TestAHeldBatchNeedsASecondOperatorIfConfigured(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithLegs(t, "", "--operations.fourEyes", "[approve-batch]",
+		p := dev.Start(t, "", "--operations.fourEyes", "[approve-batch]",
 			"--hub.tenants", "[{id: greenbank, duplicateBatches: hold}, bluebank]")
 		file, _ := wages(1)
 		is := func(batch, status string) {

@@ -11,7 +11,7 @@ import (
 
 func TestBatchTotalsFollowALateSuccessWithoutAnOperationsStore(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "", "--operations.store", "none")
+		p := dev.StartWithoutLegs(t, "", "--operations.store", "none")
 		file, _ := wages(50) // the last row, of 0.50, has an unknown payee
 		path := sendBatch(t, p, "wages-may", file)
 		awaitBatch(t, p, path, func(s batchSummary) bool { return s == batchSummary{"COMPLETED", 50, 49, 1, 0, 0, "12.25", "0.50"} })

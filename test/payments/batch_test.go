@@ -90,7 +90,7 @@ func awaitBatch(t *testing.T, p *dev.Process, path string, reached func(batchSum
 func TestABatchThatIsKilled(t *testing.T) { hubtest.Test(t, testABatchThatIsKilled) }
 
 func testABatchThatIsKilled(t *testing.T) {
-	p := dev.StartWithLegs(t, "")
+	p := dev.Start(t, "")
 	file, cents := wages(350)
 	path := sendBatch(t, p, "wages-may", file)
 	for _, paid := range []int{0, 90, 180} {
@@ -177,7 +177,7 @@ func testTheCallerOfABatchIsCalledBack(t *testing.T) {
 		heard <- n
 	}))
 	defer hook.Close()
-	p := dev.StartWithLegs(t, "")
+	p := dev.Start(t, "")
 	file, _ := wages(120)
 	sendBatch(t, p, "wages-june", file, "X-CallbackURL: "+hook.URL+"/wages")
 	marks := map[int]news{}

@@ -24,7 +24,7 @@ func TestAFlowOfSomebodyElsePaysBetweenTenants(t *testing.T) {
 }
 
 func testAFlowOfSomebodyElsePaysBetweenTenants(t *testing.T) {
-	p := dev.Start(t, "")
+	p := dev.StartWithoutLegs(t, "")
 	g := gatewaypb.NewGatewayClient(p.Dial())
 	if _, err := g.DeployResource(t.Context(), &gatewaypb.DeployResourceRequest{Resources: []*gatewaypb.Resource{{Name: "calls.bpmn", Content: []byte(callingFlow)}}}); err != nil {
 		t.Fatal(err)
@@ -54,7 +54,7 @@ func expectListedPayments(t *testing.T, p *dev.Process, want int) {
 
 func TestAPaymentWhoseFlowCallsLocalTransferCountsOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank, flows: {payment-transfer: calls}}, bluebank]")
+		p := dev.StartWithoutLegs(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank, flows: {payment-transfer: calls}}, bluebank]")
 		h := customHub{p, t, gatewaypb.NewGatewayClient(p.Dial())}
 		h.deploy(strings.NewReplacer(`"false"`, `"true"`, `<zeebe:output source="=book.outcome" target="paid"/>`, "").Replace(callingFlow))
 		file, _ := wages(5)

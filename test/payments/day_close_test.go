@@ -70,7 +70,7 @@ func TestTwoOperatorsSignADayAndALaterPaymentIsAnAdjustment(t *testing.T) {
 
 		h.End(syscall.SIGTERM) // a running hub would poll through the whole day
 		time.Sleep(24 * time.Hour)
-		h.Process = dev.StartWithLegs(t, h.Data, h.flags...)
+		h.Process = dev.Start(t, h.Data, h.flags...)
 		h.pay("next", "1.00", "COMMITTED")
 		h.ExpectReconciled(dev.PayerBank, "")
 		var next operations.DayClose
@@ -125,7 +125,7 @@ func TestBreaksAreAssignedResolvedInBulkAndCleared(t *testing.T) {
 
 func TestSupportFindsAPaymentByAnySpellingOfAPhoneNumberAndByName(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithLegs(t, "")
+		p := dev.Start(t, "")
 		expectOutput(t, p, "account open green-2 --tenant greenbank --holder Zoë-Anne --currency USD --reason test --alias MSISDN:"+dev.Payee,
 			"green-2")
 		id := p.Begin("found", dev.TransferBody("10.5", "USD"), "X-PayeeDFSP-ID: greenbank")

@@ -49,7 +49,7 @@ func TestAPersonDecidesWhatStaysUnknown(t *testing.T) {
 		},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
-			p := dev.Start(t, "")
+			p := dev.StartWithoutLegs(t, "")
 			setFaults(t, p,
 				dev.Fault{Kind: c.kind, Target: c.bank + "/" + c.operation, Count: 1},
 				dev.Fault{Kind: "error-5xx", Target: c.bank + "/status", Share: 1})
@@ -81,7 +81,7 @@ func TestDoubtEndsByItselfWhenTheAccountSystemAnswersAgain(t *testing.T) {
 		{"greenbank", "book", "wrong-id"},
 	} {
 		hubtest.Run(t, target.operation, func(t *testing.T) {
-			p := dev.Start(t, "")
+			p := dev.StartWithoutLegs(t, "")
 			setFaults(t, p,
 				dev.Fault{Kind: target.kind, Target: target.bank + "/" + target.operation, Count: 1},
 				dev.Fault{Kind: "error-5xx", Target: target.bank + "/status", Share: 1})
@@ -101,7 +101,7 @@ func TestDoubtEndsByItselfWhenTheAccountSystemAnswersAgain(t *testing.T) {
 func TestAnAnswerThatComesTooLate(t *testing.T) {
 	for _, target := range []string{"greenbank/hold", "bluebank/credit", "greenbank/book"} {
 		hubtest.Run(t, target, func(t *testing.T) {
-			p := dev.Start(t, "")
+			p := dev.StartWithoutLegs(t, "")
 			setFaults(t, p, dev.Fault{Kind: "stall", Target: target, Count: 1, Delay: "20s"})
 			id := p.Begin("late", dev.TransferBody("7.00", "USD"))
 			if end, _ := p.AwaitEnd(id); end.TransferState != "COMMITTED" {

@@ -37,7 +37,7 @@ func TestEveryFaultAtEveryOperation(t *testing.T) {
 		{target: "greenbank/book"},
 	} {
 		hubtest.Run(t, operation.target, func(t *testing.T) {
-			p := dev.Start(t, "")
+			p := dev.StartWithoutLegs(t, "")
 			books := newExpectation(p)
 			for _, kind := range []string{"answer-lost-after-commit", "error-5xx", "stall", "wrong-id", "duplicate-answer"} {
 				setFaults(t, p, dev.Fault{Kind: kind, Target: operation.target, Count: 1, Delay: "100ms"})
@@ -59,7 +59,7 @@ func TestEveryFaultAtEveryOperation(t *testing.T) {
 func TestAStormOfFaults(t *testing.T) { hubtest.Test(t, testAStormOfFaults) }
 
 func testAStormOfFaults(t *testing.T) {
-	p := dev.Start(t, "")
+	p := dev.StartWithoutLegs(t, "")
 	var faults []dev.Fault
 	for _, kind := range []string{"answer-lost-after-commit", "error-5xx", "duplicate-answer"} {
 		faults = append(faults, dev.Fault{Kind: kind, Target: "*/*", Share: 0.05})

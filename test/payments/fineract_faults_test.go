@@ -32,7 +32,7 @@ func startOnFineract(t *testing.T, intercept func(*fineractdouble.Server, http.R
 		}
 	}))
 	const tenants = "[{id: greenbank, accountSystem: {kind: fineract, url: %q, tenant: greenbank, user: hub, password: hub}}, bluebank]"
-	return dev.Start(t, "", "--hub.tenants", fmt.Sprintf(tenants, server.URL+fineractdouble.Root))
+	return dev.StartWithoutLegs(t, "", "--hub.tenants", fmt.Sprintf(tenants, server.URL+fineractdouble.Root))
 }
 
 func operate(t *testing.T, p *dev.Process, id, action, body string) {
@@ -61,7 +61,7 @@ func TestAPaymentFinishesAfterFineractWasKilled(t *testing.T) {
 
 func TestTheDecisionRetrySendsAtOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.StartWithoutLegs(t, "")
 		setFaults(t, p,
 			dev.Fault{Kind: "error-5xx", Target: "greenbank/book", Share: 1},
 			dev.Fault{Kind: "error-5xx", Target: "greenbank/status", Share: 1})

@@ -41,7 +41,7 @@ func startBound(t *testing.T, green, blue string, flags ...string) hookHub {
 	h := hookHub{config: filepath.Join(t.TempDir(), "payhub.yaml")}
 	h.t = t
 	h.bind(green, blue)
-	h.Process = dev.Start(t, "", append(flags, "--config", h.config)...)
+	h.Process = dev.StartWithoutLegs(t, "", append(flags, "--config", h.config)...)
 	var err error
 	if h.client, err = hubtest.Dial(h.Addresses.GRPC); err != nil {
 		t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 
 func TestALateReversalEndsWhenTheCreditWasReversedUnderAnotherKey(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := &reconciled{Process: dev.Start(t, ""), t: t}
+		h := &reconciled{Process: dev.StartWithoutLegs(t, ""), t: t}
 		id := h.pay("late", "5000.00", "ABORTED")
 		h.credit(id+":credit", "5000.00")
 		h.plant(contract.JobReverse, contract.ReverseRequest{Tenant: dev.PayeeBank, Key: "by-a-clerk", OriginalKey: id + ":credit"})

@@ -38,7 +38,7 @@ func lateSuccessOver(t *testing.T, p *dev.Process, channel, tenant, id string) s
 func TestALateSuccessIsShown(t *testing.T) { hubtest.Test(t, testALateSuccessIsShown) }
 
 func testALateSuccessIsShown(t *testing.T) {
-	p := dev.Start(t, "")
+	p := dev.StartWithoutLegs(t, "")
 	nobody := strings.Replace(dev.TransferBody("10.50", "USD"), dev.Payee, "27719999999", 1)
 	shows := func(id, state, code string) {
 		t.Helper()

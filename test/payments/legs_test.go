@@ -59,7 +59,7 @@ func TestAPaymentKeepsItsBudget(t *testing.T) {
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
 			export, body := t.TempDir(), dev.TransferBody("10.50", "USD")
-			p := dev.StartWithLegs(t, "", slices.Concat(c.flags(t), dev.ExportTo(export))...)
+			p := dev.Start(t, "", slices.Concat(c.flags(t), dev.ExportTo(export))...)
 			if c.inside {
 				openAccount(t, p, "other", dev.PayerBank, "USD")
 				body = toAccount("other", dev.PayerBank, "10.50")
@@ -78,7 +78,7 @@ func TestAPaymentKeepsItsBudget(t *testing.T) {
 func TestLegsAreExecutedOnceUnderFaults(t *testing.T) {
 	for name, flags := range map[string]func(*testing.T) []string{"ledger": func(*testing.T) []string { return nil }, "Fineract": onFineract} {
 		hubtest.Run(t, name, func(t *testing.T) {
-			p := dev.StartWithLegs(t, "", flags(t)...)
+			p := dev.Start(t, "", flags(t)...)
 			paid := 0
 			for _, target := range []string{"greenbank/hold", "bluebank/credit", "greenbank/book"} {
 				for _, kind := range []string{"answer-lost-after-commit", "error-5xx", "stall", "wrong-id", "duplicate-answer"} {
@@ -113,7 +113,7 @@ func TestLegsAreExecutedOnceUnderFaults(t *testing.T) {
 
 func TestAChargeOfTheAccountSystemIsAPairOfLegs(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithLegs(t, "", onFineractCharging(t, 25)...)
+		p := dev.Start(t, "", onFineractCharging(t, 25)...)
 		want := paidLegs + ", payer-charge 0.25 done, payer-income 0.25 done"
 		if got := legsOf(t, p, p.Begin("charged", dev.TransferBody("10.50", "USD"))); got != want {
 			t.Errorf("the payment is %s, want %s", got, want)

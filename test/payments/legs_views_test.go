@@ -59,7 +59,7 @@ func TestAnOperatorCancelsAndDecidesAPaymentWithLegs(t *testing.T) {
 		moved        int
 	}{"done": {"answer-lost-after-commit", "COMMITTED", 700}, "rejected": {"error-5xx", "ABORTED", 0}} {
 		hubtest.Run(t, decision, func(t *testing.T) {
-			p := dev.StartWithLegs(t, "")
+			p := dev.Start(t, "")
 			testkit.Contains(t, "payment-between-accounts", p.Log)
 			setFaults(t, p, dev.Fault{Kind: want.fault, Target: "bluebank/credit", Count: 1},
 				dev.Fault{Kind: "error-5xx", Target: "bluebank/status", Share: 1})

@@ -16,7 +16,7 @@ func TestAMovedTokenMovesNoMoneyTwice(t *testing.T) {
 }
 
 func testAMovedTokenMovesNoMoneyTwice(t *testing.T) {
-	p := dev.Start(t, "")
+	p := dev.StartWithoutLegs(t, "")
 	setFaults(t, p, dev.Fault{Kind: "answer-lost-after-commit", Target: "bluebank/credit", Count: 1}, dev.Fault{Kind: "error-5xx", Target: "bluebank/status", Share: 1})
 	id := p.Begin("moved", dev.TransferBody("7.00", "USD"))
 	p.Await(id, inDoubtSince(t, p))

@@ -39,7 +39,7 @@ func expectByKey(t *testing.T, p *dev.Process, tenant, key, id, state string) {
 
 func TestAnExpiredPaymentIsReadAndRefundedWithinItsAmount(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithLegs(t, "", shortRetention...)
+		p := dev.Start(t, "", shortRetention...)
 		payWithLegs(t, p, "so that the payee could afford more", "50.00")
 		id := payWithLegs(t, p, "original", "10.00")
 		request := requestToPay(t, p, "invoice", "1.00")
@@ -71,7 +71,7 @@ func TestAKeyThatIsReusedAfterTheRetentionNamesANewPayment(t *testing.T) {
 	for name, flows := range map[string]string{"legs": "", "released": "released"} {
 		hubtest.Run(t, name, func(t *testing.T) {
 			flags := append([]string{"--hub.defaultFlows", flows}, shortRetention...)
-			p := dev.Start(t, "", flags...)
+			p := dev.StartWithoutLegs(t, "", flags...)
 			first := payWithLegs(t, p, "rent", "10.00")
 			outliveRetention(t, p, first)
 			second := payWithLegs(t, p, "rent", "20.00")

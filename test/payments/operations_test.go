@@ -23,7 +23,7 @@ type listed struct {
 func TestTheOperationsListsAgree(t *testing.T) { hubtest.Test(t, testTheOperationsListsAgree) }
 
 func testTheOperationsListsAgree(t *testing.T) {
-	p := dev.StartWithLegs(t, "")
+	p := dev.Start(t, "")
 	states := map[string]string{}
 	for i, c := range []struct{ body, state string }{
 		{dev.TransferBody("1.00", "USD"), "COMMITTED"},

@@ -14,7 +14,7 @@ import (
 
 func TestTheOverviewHasExactTotalsAndFollowsALateSuccess(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.StartWithoutLegs(t, "")
 		const most = "92233720368547758.07" // twice this overflows an int64 of cents
 		late := p.Begin("late", strings.Replace(dev.TransferBody("0.20", "USD"), dev.Payee, "27719999999", 1))
 		for i, a := range [][2]string{{"0.10", "USD"}, {most, "USD"}, {most, "USD"}, {"7", "JPY"}} {

@@ -30,7 +30,7 @@ func testBreaksAtAnAdapter(t *testing.T, h *reconciled) {
 	h.expectBreaks(h.Reconcile(dev.PayeeBank, ""))
 	h.End(syscall.SIGTERM)
 	h.loseBooks()
-	h.Process = dev.Start(t, h.Data, h.flags...) // ams.reverse undoes only what a released flow has posted
+	h.Process = dev.StartWithoutLegs(t, h.Data, h.flags...) // ams.reverse undoes only what a released flow has posted
 
 	twice, undone := h.pay("twice", "2.00", "COMMITTED"), h.pay("undone", "4.00", "COMMITTED")
 	h.pay("declined", "5000.00", "ABORTED")

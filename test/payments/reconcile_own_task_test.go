@@ -16,7 +16,7 @@ import (
 
 func TestAPayoutByAFlowsOwnTaskReconcilesAndItsCallbackIsNoException(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.StartWithoutLegs(t, "")
 		h := customHub{p, t, gatewaypb.NewGatewayClient(p.Dial())}
 		flow, _ := flows.Find(flows.LocalTransfer)
 		h.deploy(strings.Replace(string(flow.BPMN()), `type="ams.credit"`, `type="`+customJob+`"`, 1))

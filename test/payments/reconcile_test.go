@@ -90,7 +90,7 @@ func startReconciled(t *testing.T, simulate simulatedBooks, flags ...string) *re
 		h.flags = append(h.flags, "--hub.tenants", fmt.Sprintf("[{id: greenbank, accountSystem: %s}, {id: bluebank, accountSystem: %s}]",
 			settings(hubtest.NewServer(t, green).URL), settings(blueServer.URL)))
 	}
-	h.Process = dev.StartWithLegs(t, "", h.flags...)
+	h.Process = dev.Start(t, "", h.flags...)
 	return h
 }
 
@@ -156,7 +156,7 @@ func testPlantedBreaks(t *testing.T, h *reconciled) {
 	h.ExpectReconciled(dev.PayeeBank, "")
 	h.End(syscall.SIGTERM)
 	h.loseBooks()
-	h.Process = dev.Start(t, h.Data, h.flags...) // ams.reverse undoes only what a released flow has posted
+	h.Process = dev.StartWithoutLegs(t, h.Data, h.flags...) // ams.reverse undoes only what a released flow has posted
 
 	twice, changed, undone := h.pay("twice", "2.00", "COMMITTED"), h.pay("changed", "3.00", "COMMITTED"), h.pay("undone", "4.00", "COMMITTED")
 	refunded := h.pay("refunded", "50.00", "COMMITTED")

@@ -85,7 +85,7 @@ func TestAnOperatorDecidesAboutAnEndedPayment(t *testing.T) {
 // Without an operations store, the hub cannot give the key a new id.
 func TestACorrelationIDThatComesAgainAfterTheRetentionIsRejected(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "", "--engine.idempotency.retention", "10s", "--operations.store", "none")
+		p := dev.StartWithoutLegs(t, "", "--engine.idempotency.retention", "10s", "--operations.store", "none")
 		p.AwaitEnd(p.Begin("wages-may", dev.TransferBody("10.00", "USD")))
 		time.Sleep(11 * time.Second)
 		end, _ := p.AwaitEnd(p.Begin("wages-may", dev.TransferBody("10.00", "USD")))

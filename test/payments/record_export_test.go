@@ -72,7 +72,7 @@ func TestPaymentEventsAcrossARestartAndALateBooking(t *testing.T) {
 func TestPaymentEventsCanBeExportedAlone(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
-		p := dev.StartWithLegs(t, "", "--exporters", fmt.Sprintf("[{kind: file, dir: %q, payments: true, filter: {records: [none]}}]", dir))
+		p := dev.Start(t, "", "--exporters", fmt.Sprintf("[{kind: file, dir: %q, payments: true, filter: {records: [none]}}]", dir))
 		p.AwaitEnd(p.Begin("alone", dev.TransferBody("10.50", "USD")))
 		testkit.Contains(t, "RECEIVED RESERVED COMMITTED", func() string {
 			states, _ := exportedStates(dir)

@@ -30,7 +30,7 @@ func refund(t *testing.T, p *dev.Process, original, callerID, amount string) str
 
 func TestConcurrentPartialRefundsNeverExceedThePayment(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank}, {id: bluebank, partialRefunds: true}]")
+		p := dev.StartWithoutLegs(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank}, {id: bluebank, partialRefunds: true}]")
 		p.AwaitEnd(p.Begin("so that the payee could afford more", dev.TransferBody("50.00", "USD")))
 		id := p.Begin("original", dev.TransferBody("10.00", "USD"))
 		p.AwaitEnd(id)
@@ -65,7 +65,7 @@ func TestConcurrentPartialRefundsNeverExceedThePayment(t *testing.T) {
 
 func TestAnAbortedRefundIsNotBookedLateAfterAnotherWasPaid(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.StartWithoutLegs(t, "")
 		p.AwaitEnd(p.Begin("so that the payee could afford more", dev.TransferBody("50.00", "USD")))
 		id := p.Begin("original", dev.TransferBody("10.00", "USD"))
 		p.AwaitEnd(id)

@@ -30,7 +30,7 @@ const customJob = "custom-task"
 // so does the variable stop.
 func startCustom(t *testing.T, before string, args ...string) customHub {
 	t.Helper()
-	p := dev.Start(t, "", args...)
+	p := dev.StartWithoutLegs(t, "", args...)
 	h := customHub{p, t, gatewaypb.NewGatewayClient(p.Dial())}
 	h.insert(before)
 	return h
@@ -208,7 +208,7 @@ func TestVariablesDoNotHideAPaymentFromListsAndReconciliation(t *testing.T) {
 
 func TestAPaymentWhoseCallbackCannotStartDoesNotStart(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.StartWithoutLegs(t, "")
 		gateway, caller := gatewaypb.NewGatewayClient(p.Dial()), hubtest.NewServer(t, http.NotFoundHandler())
 		var versions struct {
 			Items []struct {

@@ -37,7 +37,7 @@ func (d *disaster) restore(p *dev.Process, flags ...string) *dev.Process {
 	if r := dev.Run(d.t, nil, "backup", "restore", "--from", d.backups, "--backup", "7", "--data", data, "--old-data", p.Data); r.Code != 0 {
 		d.t.Fatalf("%+v", r)
 	}
-	return dev.StartWithLegs(d.t, data, flags...)
+	return dev.Start(d.t, data, flags...)
 }
 
 // recoveryReport is the JSON output of backup recover.
@@ -63,7 +63,7 @@ func (d *disaster) recover(p *dev.Process, code int) (report recoveryReport) {
 func TestARestoreDuringAPayrollLosesNoRowAndNoRefund(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		d := &disaster{t: t, backups: t.TempDir()}
-		p := dev.StartWithLegs(t, "", "--backup.store", d.backups, "--hub.tenants", partialRefundTenants)
+		p := dev.Start(t, "", "--backup.store", d.backups, "--hub.tenants", partialRefundTenants)
 		payWithLegs(t, p, "so that the payee could afford more", "200.00")
 		early := payWithLegs(t, p, "before the backup", "100.00")
 		setFaults(t, p, dev.Fault{Kind: "stall", Target: "bluebank/credit", Share: 1, Delay: "5s"})

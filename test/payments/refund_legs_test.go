@@ -73,7 +73,7 @@ func payWithLegs(t *testing.T, p *dev.Process, key, amount string) string {
 
 func TestPartialRefundsOfLegsStayWithinThePaymentAndReuseAnAbortedAmount(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithLegs(t, "", "--hub.tenants", partialRefundTenants)
+		p := dev.Start(t, "", "--hub.tenants", partialRefundTenants)
 		payWithLegs(t, p, "so that the payee could afford more", "50.00")
 		id := payWithLegs(t, p, "original", "10.00")
 		setStanding(t, p, "greenbank/accounts/green-1", "FROZEN")
@@ -100,7 +100,7 @@ func TestPartialRefundsOfLegsStayWithinThePaymentAndReuseAnAbortedAmount(t *test
 func TestOneOfConcurrentRefundsOfLegsIsAccepted(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		// The refunding tenant's own flow has no money tasks.
-		p := dev.StartWithLegs(t, "", "--hub.tenants", "[{id: greenbank}, {id: bluebank, flows: {payment-transfer: local-transfer}}]")
+		p := dev.Start(t, "", "--hub.tenants", "[{id: greenbank}, {id: bluebank, flows: {payment-transfer: local-transfer}}]")
 		id := payWithLegs(t, p, "original", "10.00")
 		expectRefund(t, p, id, "too much", "10.01", "ABORTED")
 		states := make([]string, 6)
@@ -172,7 +172,7 @@ func requestToPay(t *testing.T, p *dev.Process, key, amount string) dev.Transfer
 
 func TestARequestToPayIsPaidWithLegs(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithLegs(t, "")
+		p := dev.Start(t, "")
 		p.ExpectInstances("payment-between-accounts:1 request-to-pay:1", func() {
 			if end := requestToPay(t, p, "invoice", "7.00"); end.TransferState != "COMMITTED" {
 				t.Errorf("the request is %+v", end)

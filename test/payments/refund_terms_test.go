@@ -32,7 +32,7 @@ func paid(p *dev.Process, callerID string) string {
 func TestARefundUsesTheRecordedAccounts(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		core, flags := startFineract(t, 0)
-		p := dev.Start(t, "", flags...)
+		p := dev.StartWithoutLegs(t, "", flags...)
 		id := paid(p, "original")
 		for tenant, number := range map[string]string{dev.PayerBank: dev.Payer, dev.PayeeBank: dev.Payee} {
 			err := core.OpenAccount(fineractdouble.Account{
@@ -85,7 +85,7 @@ func TestAPayoutWithoutARecordedAccountIsNotRefunded(t *testing.T) {
 
 func TestAMisnamedAmountRefundsNothing(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.StartWithoutLegs(t, "")
 		id := paid(p, "original")
 		if a := postRefund(p, id, "back", `{"refundAmount":1.00}`); a.Status != http.StatusBadRequest ||
 			!strings.Contains(a.Body, "refundAmount") {
@@ -103,7 +103,7 @@ func TestAMisnamedAmountRefundsNothing(t *testing.T) {
 
 func TestOneCorrelationIDNamesOneRefund(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.StartWithoutLegs(t, "")
 		ids := []string{paid(p, "a"), paid(p, "b"), paid(p, "c"), paid(p, "d")}
 		statuses := make([]int, len(ids))
 		var concurrent sync.WaitGroup
@@ -128,7 +128,7 @@ func TestOneCorrelationIDNamesOneRefund(t *testing.T) {
 
 func TestAPaidRefundIsNotCountedAsInDoubt(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.StartWithoutLegs(t, "")
 		if state := refund(t, p, paid(p, "original"), "back", "4.00"); state != "COMMITTED" {
 			t.Fatalf("the refund is %s", state)
 		}

@@ -14,7 +14,7 @@ import (
 func TestRefusals(t *testing.T) { hubtest.Test(t, testRefusals) }
 
 func testRefusals(t *testing.T) {
-	p := dev.Start(t, "")
+	p := dev.StartWithoutLegs(t, "")
 	plain := dev.TransferBody("10.00", "USD")
 	for i, c := range []struct {
 		name         string
@@ -48,7 +48,7 @@ func TestARefusedCreditReleasesTheHold(t *testing.T) {
 }
 
 func testARefusedCreditReleasesTheHold(t *testing.T) {
-	p := dev.Start(t, "")
+	p := dev.StartWithoutLegs(t, "")
 	for i, release := range []string{"", "answer-lost-after-commit", "error-5xx", "stall", "wrong-id", "duplicate-answer"} {
 		setStanding(t, p, "bluebank/accounts/blue-1", "")
 		// The payee's account is frozen while the answer to the hold is on its way.

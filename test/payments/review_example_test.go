@@ -12,7 +12,8 @@ import (
 func TestManualReviewExample(t *testing.T) { hubtest.Test(t, testManualReviewExample) }
 
 func testManualReviewExample(t *testing.T) {
-	h := taskHub{dev.Start(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank, hooks: {payer: {screening: {process: manual-review}}}}, bluebank]"), t}
+	h := taskHub{dev.StartWithoutLegs(t, "", "--hub.tenants",
+		"[{id: greenbank, defaultPayee: bluebank, hooks: {payer: {screening: {process: manual-review}}}}, bluebank]"), t}
 	h.run("deploy", filepath.Join(dev.Root(), "examples", "manual-review"))
 	expectEnd := func(id, state, code string, cents int) {
 		t.Helper()

@@ -13,7 +13,7 @@ import (
 
 func TestTransferShowFindsAPaymentOfAnyTenant(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithLegs(t, "")
+		p := dev.Start(t, "")
 		p.AwaitEnd(p.Begin("there", dev.TransferBody("2.00", "USD")))
 		back := strings.NewReplacer(dev.Payer, dev.Payee, dev.Payee, dev.Payer).Replace(dev.TransferBody("1.00", "USD"))
 		var created struct{ TransactionID string }
@@ -27,7 +27,7 @@ func TestTransferShowFindsAPaymentOfAnyTenant(t *testing.T) {
 
 func TestTransferShowGivesARefundTheStateOfItsPayment(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithLegs(t, "")
+		p := dev.Start(t, "")
 		original := payWithLegs(t, p, "original", "2.00")
 		testkit.Contains(t, `"state":"COMMITTED"`, func() string { return p.Ask(http.MethodGet, "/api/v1/transfers/"+original, "").Body })
 		_, out, errs := p.Command("transfer", "refund", original, "--reason", "returned", "--watch")

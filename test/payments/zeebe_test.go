@@ -29,7 +29,7 @@ func TestOnARealZeebe(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer zeebe.Close()
-	p := dev.Start(t, "", "--hub.gateway", zeebe.GRPC)
+	p := dev.StartWithoutLegs(t, "", "--hub.gateway", zeebe.GRPC)
 	setFaults(t, p, occasionalFaults()...)
 
 	const payments, repeats = 40, 3

@@ -29,24 +29,26 @@ type Process struct {
 	hub   *hubtest.Hub // the hub in this process
 	log   buffer
 	ended <-chan struct{}
-	legs  bool // StartWithLegs has started it
+	legs  bool // Start has started it
 }
 
 // Start runs payhub dev on a data folder until the test ends, and waits until it is ready; "" is a new folder. At the
-// end of the test it must still run, end cleanly when asked to, and never have panicked. Its default flows are the released ones.
+// end of the test it must still run, end cleanly when asked to, and never have panicked.
 func Start(t testing.TB, data string, args ...string) *Process {
 	t.Helper()
 	if data == "" {
 		data = t.TempDir()
 	}
-	return StartCommand(t, data, append([]string{"dev", "--data", data, "--hub.defaultFlows", "released"}, args...)...)
+	p := StartCommand(t, data, append([]string{"dev", "--data", data}, args...)...)
+	p.legs = true
+	return p
 }
 
-// StartWithLegs is Start with payhub's own default, by which a tenant that binds no flow gets the one with legs.
-func StartWithLegs(t testing.TB, data string, args ...string) *Process {
+// StartWithoutLegs is Start for a test of the flows without legs, which become the tenants' defaults.
+func StartWithoutLegs(t testing.TB, data string, args ...string) *Process {
 	t.Helper()
-	p := Start(t, data, append([]string{"--hub.defaultFlows", ""}, args...)...)
-	p.legs = true
+	p := Start(t, data, append([]string{"--hub.defaultFlows", "released"}, args...)...)
+	p.legs = false
 	return p
 }
 
@@ -170,9 +172,9 @@ func (p *Process) Again(signal os.Signal, args ...string) *Process {
 	p.t.Helper()
 	p.End(signal)
 	if p.legs {
-		return StartWithLegs(p.t, p.Data, args...)
+		return Start(p.t, p.Data, args...)
 	}
-	return Start(p.t, p.Data, args...)
+	return StartWithoutLegs(p.t, p.Data, args...)
 }
 
 // Running tells whether the process has not ended.
