@@ -63,6 +63,9 @@ func (p *Payment) open(e Entry) (err error) {
 	if p.Terms, err = decodeTerms(e.Variables); err != nil {
 		return err
 	}
+	if _, known := rulesets[p.Terms.Rules]; !known {
+		return fmt.Errorf("rules version %d needs a newer payhub", p.Terms.Rules)
+	}
 	legs, err := p.Terms.firstLegs()
 	if err != nil {
 		return err

@@ -23,6 +23,8 @@ type Terms struct {
 	CorrelationID string          `json:"clientCorrelationId,omitempty"`
 	RefundOf      string          `json:"refundOf,omitempty"`
 
+	// Rules is the version of the rules by which the journal is folded.
+	Rules RulesVersion `json:"rules,omitempty"`
 	// PayerRail and PayeeRail name the rail of a party that is outside the hub. At most one of them is set.
 	PayerRail string `json:"payerRail,omitempty"`
 	PayeeRail string `json:"payeeRail,omitempty"`

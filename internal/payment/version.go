@@ -1,0 +1,34 @@
+package payment
+
+// RulesVersion selects the rules by which a journal is folded. Each read of a journal runs admission again, so a payment keeps the
+// version that it started with, and a released version never changes.
+type RulesVersion int
+
+// The versions.
+const (
+	// FirstRules are those of data format 3, whose terms name no version.
+	FirstRules RulesVersion = 0
+	// CurrentRules are those of the payments that start on data format 4.
+	CurrentRules RulesVersion = 1
+)
+
+// Ruleset lists every difference between the versions. The zero value is [FirstRules].
+type Ruleset struct {
+	// Queues makes unsent work wait for its place until it expires. Without it, only a payout waits, and only for a pause or a rate limit.
+	Queues bool
+
+	// StrictResults puts a payment in doubt if a result fits none of its operations.
+	StrictResults bool
+}
+
+var rulesets = map[RulesVersion]Ruleset{
+	FirstRules: {},
+	CurrentRules: {
+		Queues: true,
+
+		StrictResults: true,
+	},
+}
+
+// Ruleset returns the rules of the payment. The fold has rejected a version that this release does not know.
+func (t Terms) Ruleset() Ruleset { return rulesets[t.Rules] }
