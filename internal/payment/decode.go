@@ -20,6 +20,7 @@ var (
 func decodeTerms(text []byte) (Terms, error) {
 	t, err := recentTerms.decode(text)
 	t.Legs = slices.Clone(t.Legs)
+	t.Instruction = t.Instruction.clone()
 	t.Route = slices.Clone(t.Route)
 	t.Details = slices.Clone(t.Details)
 	t.Key.BodyHash = slices.Clone(t.Key.BodyHash)

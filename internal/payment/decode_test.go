@@ -49,7 +49,10 @@ func TestChangingAPaymentDoesNotChangeTheCache(t *testing.T) {
 // A new slice, map or pointer would be shared between payments, unless decodeTerms or decodeReport copies it.
 func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
 	for kept, copied := range map[reflect.Type][]string{
-		reflect.TypeFor[Terms]():       {".Legs", ".Refund", ".Refund.Parts", ".Key.BodyHash", ".Controls.Route", ".Controls.Details"},
+		reflect.TypeFor[Terms](): {
+			".Legs", ".Refund", ".Refund.Parts", ".Key.BodyHash", ".Controls.Route", ".Controls.Details",
+			".Instruction.From.Attributes", ".Instruction.To.Attributes", ".Instruction.Attributes",
+		},
 		reflect.TypeFor[Result]():      nil,
 		reflect.TypeFor[LookedUpLeg](): nil,
 		reflect.TypeFor[Rejection]():   nil,

@@ -32,6 +32,17 @@ type Terms struct {
 	Received string `json:"received,omitempty"`
 	// Legs replace the two legs that the parties and the amount give. A refund has the reversed legs of its original.
 	Legs []Leg `json:"legs,omitempty"`
+	// Refund is what a refund has reserved of its original.
+	Refund *Refund `json:"refund,omitempty"`
+	// Key lets a payment that a restore has lost be recreated as its caller knows it.
+	Key Key `json:"key,omitzero"`
+	Controls
+	Instruction
+	Settings
+}
+
+// Settings are what the hub adds to the terms when the payment starts.
+type Settings struct {
 	Checks
 	// TimeoutMillis is the deadline of a lookup or an operation; 0 means DefaultTimeout.
 	TimeoutMillis int64 `json:"timeoutMillis,omitempty"`
@@ -40,11 +51,6 @@ type Terms struct {
 	Rounding   money.Rounding `json:"rounding,omitempty"`
 	// CallbackToken is the secret part of the address at which a rail reports news about this payment.
 	CallbackToken string `json:"callbackToken,omitempty"`
-	// Refund is what a refund has reserved of its original.
-	Refund *Refund `json:"refund,omitempty"`
-	// Key lets a payment that a restore has lost be recreated as its caller knows it.
-	Key Key `json:"key,omitzero"`
-	Controls
 }
 
 // Checks say which hooks are bound.

@@ -139,6 +139,7 @@ func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk
 	}
 	calls := hooks.Bind(&once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true})
 	terms.Rules = payment.CurrentRules
+	terms.Kind = terms.KindOrDefault()
 	terms.Hooks = len(calls) > 0
 	terms.FeeHooks = slices.ContainsFunc(calls, func(c contract.HookCall) bool { return c.Hook == contract.HookFees })
 	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()

@@ -1,0 +1,72 @@
+package payment
+
+import "maps"
+
+// InstructionKind says what a payment is for. [Kind] is that of one operation.
+type InstructionKind string
+
+// The kinds of payments.
+const (
+	KindTransfer   InstructionKind = "transfer"   // between two accounts of this hub's tenants
+	KindPayout     InstructionKind = "payout"     // to a party on a rail
+	KindCollection InstructionKind = "collection" // from a party on a rail, at the tenant's request
+	KindIncoming   InstructionKind = "incoming"   // from a party on a rail, which started it
+	KindRequest    InstructionKind = "request"    // pays a request to pay
+	KindRefund     InstructionKind = "refund"     // gives a payment back, at the payee's request
+	KindReturn     InstructionKind = "return"     // books what a place has undone
+	KindAssignment InstructionKind = "assignment" // moves money out of suspense
+)
+
+// Instruction is what an entrance knows of a payment besides its identifiers and its amount. The meanings are those of ISO 20022.
+// Journals of data format 3 have none of it.
+type Instruction struct {
+	Kind InstructionKind `json:"kind,omitempty"`
+	// From and To describe the payer and the payee as the entrance gave them. A name that a lookup finds is in the party's leg.
+	From Profile `json:"from,omitzero"`
+	To   Profile `json:"to,omitzero"`
+	// Description is the text for the parties' statements, and Purpose is a code such as SALA.
+	Description string `json:"description,omitempty"`
+	Purpose     string `json:"purpose,omitempty"`
+	// Attributes are values that a rail, a hook or an account system defines.
+	Attributes map[string]string `json:"attributes,omitempty"`
+	// BatchID is set for every row of a batch, and only for those.
+	BatchID string `json:"batchId,omitempty"`
+	// ReturnOf is the id of the payment that a return undoes.
+	ReturnOf string `json:"returnOf,omitempty"`
+	// ExpiresAt is when unsent work expires, in Unix milliseconds; 0 means the default of the payment's kind.
+	ExpiresAt int64 `json:"expiresAt,omitempty"`
+	// CreatedBy is the key, user or rail that ordered the payment.
+	CreatedBy string `json:"createdBy,omitempty"`
+}
+
+// Profile describes a party beyond its identifier.
+type Profile struct {
+	Name string `json:"name,omitempty"`
+	// BankCode identifies the party's bank on its rail, for example by a sort code or a BIC.
+	BankCode   string            `json:"bankCode,omitempty"`
+	Attributes map[string]string `json:"attributes,omitempty"`
+}
+
+func (in Instruction) clone() Instruction {
+	in.From.Attributes = maps.Clone(in.From.Attributes)
+	in.To.Attributes = maps.Clone(in.To.Attributes)
+	in.Attributes = maps.Clone(in.Attributes)
+	return in
+}
+
+// KindOrDefault returns the kind that the terms declare, and otherwise the one that follows from their places.
+func (t Terms) KindOrDefault() InstructionKind {
+	switch {
+	case t.Kind != "":
+		return t.Kind
+	case t.RefundOf != "":
+		return KindRefund
+	case t.PayeeRail != "":
+		return KindPayout
+	case t.Tenant == "":
+		return KindIncoming
+	case t.PayerRail != "":
+		return KindCollection
+	}
+	return KindTransfer
+}
