@@ -30,6 +30,9 @@ type BatchOrder struct {
 	Payments      int            `json:"payments"` // rows
 	Amounts       []money.Amount `json:"amounts"`  // what the rows come to, one for each currency
 	TakenAt       int64          `json:"takenAt"`  // ms since 1970 UTC
+
+	// CreatedBy is the key or user that sent the file.
+	CreatedBy string `json:"createdBy,omitempty"`
 }
 
 // BatchRow is one payment of a batch.
@@ -41,6 +44,9 @@ type BatchRow struct {
 	PayeeTenant string `json:"payeeTenant"`
 	Amount      Amount `json:"amount"`
 	Note        string `json:"note,omitempty"`
+	PayerName   string `json:"payerName,omitempty"`
+	PayeeName   string `json:"payeeName,omitempty"`
+	BankCode    string `json:"bankCode,omitempty"` // of the payee's bank, on a rail
 }
 
 // BatchProgress is how far a batch has come.

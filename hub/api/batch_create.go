@@ -1,7 +1,6 @@
 package api
 
 import (
-	"encoding/hex"
 	"errors"
 	"net/http"
 	"strings"
@@ -12,7 +11,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 const (
@@ -75,7 +73,7 @@ func (a *API) createBatch(r *http.Request) reply {
 	v := &in.mistakes
 	order := contract.BatchOrder{
 		CorrelationID: in.callerID, CallbackURL: in.callback, Institution: in.institution, Program: in.program, TakenAt: a.now().UnixMilli(),
-		FileName: one(r, v, headerFile), Purpose: one(r, v, headerPurpose),
+		FileName: one(r, v, headerFile), Purpose: one(r, v, headerPurpose), CreatedBy: in.createdBy,
 	}
 	if order.FileName == "" {
 		order.FileName = file.name
@@ -126,37 +124,4 @@ func (a *API) beginBatch(r *http.Request, in intake, order contract.BatchOrder, 
 		a.log.Warn("a batch has the same payments as a recent one", "batchId", order.ID, "duplicateOf", receipt.DuplicateOf, "held", receipt.Held)
 	}
 	return answer
-}
-
-// BatchPayment makes the payment of a row, as POST /channel/transfer would make it. It implements [batch.Payments].
-func (a *API) BatchPayment(tenantID string, order contract.BatchOrder, row contract.BatchRow) (sdk.Once, error) {
-	caller, known := a.tenants.Get(tenantID)
-	if !known {
-		return sdk.Once{}, errors.New("tenant " + tenantID + " is not configured at this hub any more")
-	}
-	request := TransferRequest{
-		ClientRefID: row.RequestID, Payer: PartyRef{row.Payer}, Payee: PartyRef{row.Payee}, Amount: row.Amount, Note: row.Note,
-		TransactionType: TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "BUSINESS"},
-	}
-	body, err := request.channel()
-	if err != nil {
-		return sdk.Once{}, err
-	}
-	key := batch.PaymentKey(tenantID, order.ID, row.Row)
-	s := a.starting(intake{caller: caller, callerID: row.RequestID, body: body, batch: order.ID, institution: order.Institution, program: order.Program}, key.Key)
-	s.describe(request)
-	s.BatchRow, s.PayeeTenant, s.DestinationFSP = row.Row, row.PayeeTenant, row.PayeeTenant
-	s.PartyIDType, s.PartyID = row.Payee.Type, row.Payee.ID
-	// The rows never change, so their name is hash enough; the variables may look different in the next version.
-	hash, err := hex.DecodeString(order.File)
-	once := sdk.Once{OnceKey: key, BodyHash: hash, ProcessID: caller.Flow, Variables: s, Journal: s.terms().Journal()}
-	if row.Payee.FSP != "" || caller.MayRouteTo(row.PayeeTenant) {
-		route, routed := caller.RouteFor(row.Payee, row.Amount.Currency)
-		if !routed || row.Payee.FSP != "" {
-			route = tenant.Route{Rails: []string{row.PayeeTenant}}
-		}
-		once.ProcessID, _ = caller.FlowFor(tenant.PurposePayout)
-		once.Journal = journal.Open(s.payoutTerms(route))
-	}
-	return once, err
 }

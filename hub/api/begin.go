@@ -17,18 +17,18 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // The namespaces of idempotency keys, one per API. They never change.
 const (
-	apiTransfer         = legacy.APITransfer
+	apiTransfer         = journal.APITransfer
 	apiRequest          = "transactionRequest"
-	apiRefund           = legacy.APIRefund
-	apiCollection       = "collection"
+	apiRefund           = journal.APIRefund
+	apiCollection       = journal.APICollection
 	apiGSMATransfer     = "gsma.transfer"
 	apiGSMADeposit      = "gsma.deposit"
 	apiGSMATransaction  = "gsma.transaction"
@@ -51,7 +51,8 @@ type work struct {
 	id        string
 	hash      []byte
 	variables any
-	terms     *payment.Terms // of a payment that only a flow with legs can run
+	terms     *payment.Terms // nil if it is no payment
+	legacy    *start.Legacy  // nil if only a flow with legs can run the payment
 	answer    any
 	with      string    // the other institution, if there is one
 	expires   time.Time // from when on it is not begun; zero is never
@@ -105,13 +106,15 @@ func (a *API) begin(ctx context.Context, in intake, w work) reply {
 	answer := ok(w.answer)
 	answer.transactionID = w.id
 	once := sdk.Once{OnceKey: sdk.OnceKey{Tenant: in.caller.ID, API: w.api, Key: w.id}, BodyHash: w.hash, ProcessID: w.flow, Variables: w.variables}
-	once.Journal = w.journal()
+	if w.api == apiRequest || w.api == apiRefund {
+		once.Journal = journal.OpenRequest()
+	}
 	if in.callback != "" {
 		once.Companions = []sdk.Once{callback.Once(flows.CallbackDelivery, in.caller.ID, contract.CallbackOrder{
 			API: w.api, TransactionID: w.id, URL: in.callback, CorrelationID: in.callerID,
 		})}
 	}
-	if p := a.expired(ctx, w, once.OnceKey); p != nil {
+	if p := a.expired(ctx, in, w, once.OnceKey); p != nil {
 		return refuse(p)
 	}
 	once.MaxJobWait, once.Calls = a.jobWait, []string{in.caller.ID, w.with}
@@ -125,7 +128,7 @@ func (a *API) begin(ctx context.Context, in intake, w work) reply {
 		defer done()
 		once.MaxJobWait = 0
 	}
-	created, err := a.createOnce(ctx, once)
+	created, err := retryCreate(ctx, func() (bool, error) { return w.create(ctx, a, once) })
 	if err == nil && in.reusedKey {
 		err = a.bindReusedKey(ctx, in, once.OnceKey)
 	}
@@ -152,38 +155,40 @@ func keyReused(caller tenant.Tenant, cause error) *Problem {
 	return p.at(headerCorrelation)
 }
 
-// journal is the journal that the work starts with; nil if it leads to no payment.
-func (w work) journal() *sdk.Journal {
-	if w.terms != nil {
-		return journal.Open(*w.terms)
+// create starts the work's instance.
+func (w work) create(ctx context.Context, a *API, once sdk.Once) (created bool, err error) {
+	if w.terms == nil {
+		_, created, err = a.engine.CreateOnce(ctx, once)
+		return created, err
 	}
-	if w.api == apiRequest || w.api == apiRefund {
-		return legacy.RequestJournal()
-	}
-	if s, ok := w.variables.(interface{ terms() legacy.Terms }); ok && slices.Contains(transferAPIs, w.api) {
-		return s.terms().Journal()
-	}
-	return nil
+	moved := w.terms.Received != "" || w.terms.ReturnOf != ""
+	return start.On(ctx, a.engine, start.Request{Once: once, Terms: *w.terms, Legacy: w.legacy, Single: !moved})
 }
 
 // expired refuses work whose time is over. The repeat of a request that came in time still gets its first answer.
-func (a *API) expired(ctx context.Context, w work, key sdk.OnceKey) *Problem {
-	if w.expires.IsZero() || a.now().Before(w.expires) {
+func (a *API) expired(ctx context.Context, in intake, w work, key sdk.OnceKey) *Problem {
+	var field string
+	switch now := a.now(); {
+	case !w.expires.IsZero() && !now.Before(w.expires):
+		field = "expiration"
+	case in.instruction.ExpiresAt > 0 && in.instruction.ExpiresAt <= now.UnixMilli():
+		field = "expiresAt"
+	default:
 		return nil
 	}
 	switch _, err := a.engine.Lookup(ctx, key); {
 	case errors.Is(err, sdk.ErrNotFound), errors.Is(err, sdk.ErrNotSupported):
-		return problem(http.StatusBadRequest, codeExpired, "expiration has passed; this request starts nothing").at("expiration")
+		return problem(http.StatusBadRequest, codeExpired, field+" has passed; this request starts nothing").at(field)
 	case err != nil:
 		return engineProblem(ctx, err, w.flow)
 	}
 	return nil
 }
 
-// createOnce repeats the call while the engine has no leader: the log decides whether the first one got through.
-func (a *API) createOnce(ctx context.Context, once sdk.Once) (created bool, err error) {
+// retryCreate repeats the call while the engine has no leader: the log decides whether the first one got through.
+func retryCreate(ctx context.Context, create func() (bool, error)) (created bool, err error) {
 	for pause := 50 * time.Millisecond; ; pause *= 2 {
-		_, created, err = a.engine.CreateOnce(ctx, once)
+		created, err = create()
 		if status.Code(err) != codes.Unavailable || !wait(ctx, pause) {
 			return created, err
 		}

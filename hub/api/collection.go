@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -54,6 +55,7 @@ func (a *API) collect(r *http.Request) reply {
 		request.TransactionType.validate(v)
 		validateCustomData(request.CustomData, v)
 	}
+	in.instruction = readInstruction(in.body, v)
 	if p := v.problem(); p != nil {
 		return refuse(p)
 	}
@@ -64,7 +66,7 @@ func (a *API) collect(r *http.Request) reply {
 	}
 	flow, p := flowFor(in.caller, purpose, "{scheme}", scheme, "{ams}", ams)
 	if p != nil {
-		return refuse(p)
+		return repeat{api: apiCollection, named: scheme, answer: Created{in.id}}.or(r.Context(), a.engine, in, refuse(p))
 	}
 	id := in.id
 	s := a.starting(in, id)
@@ -73,11 +75,11 @@ func (a *API) collect(r *http.Request) reply {
 		Amount: request.Amount, TransactionType: request.TransactionType, CustomData: request.CustomData,
 	})
 	s.PayeeTenant, s.DestinationFSP, s.PartyIDType, s.PartyID = in.caller.ID, in.caller.ID, payer.Type, payer.ID
-	w := work{api: apiCollection, flow: flow, id: id, hash: in.hash(scheme), variables: s, answer: Created{id}}
+	w := work{api: apiCollection, flow: flow, id: id, hash: in.hash(scheme), variables: s, terms: new(s.terms()), answer: Created{id}}
 	if purpose == tenant.PurposeRailCollection {
-		terms := s.railTerms()
-		terms.PayerRail, terms.PayeeTenant = scheme, in.caller.ID
-		w.terms = &terms
+		w.terms.PayerRail = scheme
+	} else {
+		w.legacy = &start.Legacy{}
 	}
 	return a.begin(r.Context(), in, w)
 }

@@ -15,6 +15,8 @@ import (
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // intake is what every POST that starts something brings, whatever it starts.
@@ -28,6 +30,8 @@ type intake struct {
 	batch       string
 	institution string
 	program     string
+	createdBy   string
+	instruction payment.Instruction
 	trace       trace.Context // of the caller; none when it named none, or one that cannot be read
 	mistakes    violations    // in headers; those of the body are added
 }
@@ -73,6 +77,7 @@ func (a *API) overloaded(ctx context.Context, in intake, api string) *Problem {
 // headers reads what every POST may say beside its body.
 func (in *intake) headers(r *http.Request) {
 	in.trace, _ = trace.Parse(r.Header.Get(trace.Parent), r.Header.Get(trace.State))
+	in.createdBy = auth.Origin(r.Context())
 	v := &in.mistakes
 	in.callerID = correlation(r, v)
 	if in.callback = oneUpTo(callback.MaxURL, r, v, headersCallback...); in.callback != "" {

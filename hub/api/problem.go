@@ -13,6 +13,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/payments/start"
 )
 
 // Problem is the error body of every endpoint, in the form of Payment Hub EE's PhErrorDTO.
@@ -110,7 +111,13 @@ func (v violations) problem() *Problem {
 func engineProblem(ctx context.Context, err error, flow string) *Problem {
 	again := "; repeat the same request with the same " + headerCorrelation
 	var p *Problem
+	var down *start.UnavailableError
 	switch code := status.Code(err); {
+	case errors.As(err, &p):
+		return p
+	case errors.As(err, &down):
+		p = problem(http.StatusServiceUnavailable, codeUnreachable, down.Error()+"; nothing was started"+again)
+		p.retryAfter = 5 * time.Second
 	case errors.Is(err, sdk.ErrNotSupported):
 		p = problem(http.StatusNotImplemented, codeNotThere, "the engine behind this hub is a plain Zeebe, which cannot look up payments")
 	case code == codes.ResourceExhausted:

@@ -7,8 +7,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Assign moves the money of a tenant's payment from the suspense account to another account, once for each key, and returns the id and
@@ -47,11 +48,14 @@ func (a *API) Assign(ctx context.Context, tenantID, paymentID, key, account stri
 	terms := payment.Terms{
 		TransactionID: id, Tenant: tenantID, PayeeTenant: tenantID, Payer: from.Party, Payee: to.Party, Amount: payment.Wire(held.Amount),
 		RefundOf: paymentID, Refund: &reserved, Legs: []payment.Leg{from, to},
+		Instruction: payment.Instruction{
+			Kind: payment.KindAssignment, From: book.Original.Terms.From, Description: book.Original.Terms.Description, CreatedBy: auth.Origin(ctx),
+		},
 	}
-	_, _, err = a.engine.CreateOnce(ctx, sdk.Once{
+	_, err = start.On(ctx, a.engine, start.Request{Terms: terms, Once: sdk.Once{
 		OnceKey: sdk.OnceKey{Tenant: tenantID, API: apiTransfer, Key: id}, BodyHash: hashOf([]byte(account)),
-		ProcessID: contract.PaymentBetweenAccounts, Variables: map[string]string{"note": "assigned from suspense"}, Journal: journal.Open(terms),
-	})
+		ProcessID: contract.PaymentBetweenAccounts, Variables: map[string]string{"note": "assigned from suspense"},
+	}})
 	if err != nil {
 		return "", status, err
 	}

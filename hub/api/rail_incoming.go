@@ -66,6 +66,8 @@ const maxTyped = 128
 type incomingReport struct {
 	ProviderReference string          `json:"providerReference"`
 	Payer             contract.Party  `json:"payer"`
+	PayerName         string          `json:"payerName"`
+	PayerBankCode     string          `json:"payerBankCode"`
 	Payee             *contract.Party `json:"payee"`
 	Account           *string         `json:"account"`
 	Amount            contract.Amount `json:"amount"`
@@ -194,6 +196,10 @@ func (in incomingReport) terms(on *places.Configured, id string, amount money.Am
 	t := payment.Terms{
 		TransactionID: id, PayeeTenant: tenantID,
 		Payer: reportedParty(in.Payer), Amount: payment.Wire(amount), PayerRail: rail, Received: in.ProviderReference,
+		Instruction: payment.Instruction{
+			From:        payment.Profile{Name: oneLine(in.PayerName), BankCode: oneLine(in.PayerBankCode)},
+			Description: in.Note, CreatedBy: payment.CreatedByRail(rail),
+		},
 	}
 	if in.Payee != nil {
 		t.Payee = reportedParty(*in.Payee)

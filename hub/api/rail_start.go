@@ -7,17 +7,10 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// railTerms are the terms of a payment that has one party on a rail. The caller names that rail, and package start completes the rest.
-func (s starting) railTerms() payment.Terms {
-	return payment.Terms{
-		TransactionID: s.TransactionID, Tenant: s.Tenant, Payer: s.Payer, Payee: s.Payee, Amount: s.Amount, CorrelationID: s.ClientCorrelationID,
-	}
-}
-
 // payoutTerms are the terms of a payout along a route.
 func (s starting) payoutTerms(route tenant.Route) payment.Terms {
-	terms := s.railTerms()
-	terms.PayeeRail, terms.RoutedBy = route.Rails[0], route.Decision
+	terms := s.terms()
+	terms.PayeeTenant, terms.PayeeRail, terms.RoutedBy = "", route.Rails[0], route.Decision
 	if len(route.Rails) > 1 {
 		terms.Route = route.Rails
 	}

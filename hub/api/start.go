@@ -2,7 +2,7 @@ package api
 
 import (
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // starting is what an instance begins with: our own variables, those of Payment Hub EE that every request sets, and those
@@ -30,7 +30,10 @@ type starting struct {
 	TraceParent string `json:"traceparent,omitempty"` // the caller's place in its trace (W3C): connectors go on from it
 	TraceState  string `json:"tracestate,omitempty"`
 
-	feesOnTop bool // see legacy.Terms
+	// Ordered is the instruction of the transfer that a request to pay leads to.
+	Ordered *payment.Instruction `json:"paymentInstruction,omitempty"`
+
+	instruction payment.Instruction
 }
 
 // starting makes the variables that are the same for every request. The caller's address for callbacks is no variable of
@@ -42,6 +45,8 @@ func (a *API) starting(in intake, id string) starting {
 	s.LatePolicy, s.Times = in.caller.LatePolicy, in.caller.Times
 	s.TraceParent, s.TraceState = in.trace.String(), in.trace.State
 	s.ClientCorrelationID, s.BatchID, s.RegisteringInst = in.callerID, in.batch, in.institution
+	s.instruction = in.instruction
+	s.instruction.CreatedBy = in.createdBy
 	return s
 }
 
@@ -52,8 +57,10 @@ func (s *starting) describe(r TransferRequest) {
 	s.Initiator, s.InitiatorType, s.Scenario = r.TransactionType.Initiator, r.TransactionType.InitiatorType, r.TransactionType.Scenario
 }
 
-func (s starting) terms() legacy.Terms {
-	t := legacy.TermsOf(s.Start)
-	t.PayerCurrency, t.FeesOnTop = s.PayerCurrency, s.feesOnTop
-	return t
+// terms are those of the payment, without its rails. Package start adds the tenant's settings.
+func (s starting) terms() payment.Terms {
+	return payment.Terms{
+		TransactionID: s.TransactionID, Tenant: s.Tenant, PayeeTenant: s.PayeeTenant, Payer: s.Payer, Payee: s.Payee, Amount: s.Amount,
+		CorrelationID: s.ClientCorrelationID, Instruction: s.instruction,
+	}
 }

@@ -25,6 +25,7 @@ func (a *API) requestTransaction(r *http.Request) reply {
 		return refuse(p)
 	}
 	request := parseTransfer(in.body, &in.mistakes)
+	in.instruction = readInstruction(in.body, &in.mistakes)
 	request.exchanged(&in.mistakes, false)
 	if request.Confirm {
 		in.mistakes.add(codeFormat, "confirm", "must be absent: the payer of a request to pay consents anyway")
@@ -43,6 +44,12 @@ func (a *API) requestTransaction(r *http.Request) reply {
 		return refuse(problem(http.StatusBadRequest, codePayeeFSPID,
 			"payee.partyIdInfo.fspId is not the tenant that sends the request").at("payee.partyIdInfo.fspId"))
 	}
+	first := repeat{api: apiRequest, named: request.Payer.PartyIDInfo.FSP, answer: Created{in.id}}
+	return first.or(r.Context(), a.engine, in, routeRequest(a, r, in, request))
+}
+
+// routeRequest sends a valid request to pay to the payer's institution.
+func routeRequest(a *API, r *http.Request, in intake, request TransferRequest) reply {
 	payer, err := a.tenants.Payee(in.caller, request.Payer.PartyIDInfo.FSP) // the other institution, here the payer's
 	if err != nil {
 		return refuse(problem(http.StatusBadRequest, codePayerFSPID,
@@ -56,6 +63,7 @@ func (a *API) requestTransaction(r *http.Request) reply {
 	s := a.starting(in, id)
 	s.describe(request)
 	s.IsRtpRequest, s.AuthenticationType = true, request.AuthenticationType
+	s.Ordered = &s.instruction
 	s.ConsentTime = cmp.Or(in.caller.Times.Consent, defaultConsentTime)
 	if in.caller.Scheme == tenant.SchemeLocal {
 		s.Tenant = payer.ID // whose ledger the flow asks first

@@ -1,11 +1,13 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
 	"strings"
 
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -22,6 +24,7 @@ func (a *API) createTransfer(r *http.Request) reply {
 		return refuse(p)
 	}
 	request := parseTransfer(in.body, &in.mistakes)
+	in.instruction = readInstruction(in.body, &in.mistakes)
 	if request.AuthenticationType != "" {
 		in.mistakes.add(codeFormat, "authenticationType", "must be empty: one-time passwords are for requests to pay")
 	}
@@ -30,6 +33,12 @@ func (a *API) createTransfer(r *http.Request) reply {
 	if p := in.mistakes.problem(); p != nil {
 		return refuse(p)
 	}
+	first := repeat{api: apiTransfer, named: cmp.Or(named, request.Payee.PartyIDInfo.FSP), answer: Created{in.id}}
+	return first.or(r.Context(), a.engine, in, a.routeTransfer(r, in, request, named, payerCurrency))
+}
+
+// routeTransfer starts a valid transfer on its rail, or with the payee's institution.
+func (a *API) routeTransfer(r *http.Request, in intake, request TransferRequest, named, payerCurrency string) reply {
 	route, routed := in.caller.RouteFor(request.Payee.PartyIDInfo, request.Amount.Currency)
 	routed = routed && named == "" && request.Payee.PartyIDInfo.FSP == ""
 	if routed {
@@ -58,20 +67,20 @@ func (a *API) createTransfer(r *http.Request) reply {
 	id := in.id
 	s := a.starting(in, id)
 	s.describe(request)
-	s.PayerCurrency, s.feesOnTop = payerCurrency, request.AmountType == "RECEIVE" && in.caller.Scheme == tenant.SchemeMojaloop
+	s.PayerCurrency = payerCurrency
 	s.PayeeTenant, s.DestinationFSP = payee.ID, payee.ID
 	s.PartyIDType, s.PartyID = request.Payee.PartyIDInfo.Type, request.Payee.PartyIDInfo.ID
 	expires, _ := request.expires() // it was validated
+	overScheme := in.caller.Scheme == tenant.SchemeMojaloop
 	w := work{
 		api: apiTransfer, flow: flow, id: id, hash: in.hash(payee.ID), variables: s, answer: Created{id}, with: payee.ID, expires: expires,
+		terms: new(s.terms()), legacy: &start.Legacy{PayerCurrency: payerCurrency, FeesOnTop: overScheme && request.AmountType == "RECEIVE"},
 	}
 	if request.Confirm { // a flow without legs would not stop, so it must not start
-		terms := s.railTerms()
-		terms.PayeeTenant, terms.ConfirmMillis = payee.ID, request.confirmMillis(in.caller)
-		if in.caller.Scheme == tenant.SchemeMojaloop {
-			terms.PayeeTenant, terms.PayeeRail = "", tenant.SchemeMojaloop
+		w.legacy, w.terms.ConfirmMillis = nil, request.confirmMillis(in.caller)
+		if overScheme {
+			w.terms.PayeeTenant, w.terms.PayeeRail = "", tenant.SchemeMojaloop
 		}
-		w.terms = &terms
 	}
 	return a.begin(r.Context(), in, w)
 }

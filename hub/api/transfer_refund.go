@@ -14,7 +14,9 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/legacy/current"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // RefundRequest is the body of POST /channel/transfer/{transactionId}/refund.
@@ -37,6 +39,9 @@ type refunding struct {
 	CallerID      string           `json:"clientCorrelationId"`
 	Further       bool             `json:"furtherRefund,omitempty"` // another refund of the payment has not failed
 	ReturnFees    bool             `json:"returnFees,omitempty"`
+
+	// Ordered is the instruction of the refund's transfer.
+	Ordered payment.Instruction `json:"paymentInstruction"`
 }
 
 // refundTransfer serves POST /channel/transfer/{transactionId}/refund: the institution that was paid gives a payment back, by a
@@ -105,7 +110,7 @@ func (a *API) startRefund(ctx context.Context, in intake, original string, reque
 		api: apiRefund, flow: flow, id: id, hash: in.hash(original, in.callerID), answer: Created{id},
 		variables: refunding{
 			TransactionID: id, Tenant: in.caller.ID, Original: original, Amount: request.Amount, Reason: request.Reason, CallerID: in.callerID,
-			Further: slot.further, ReturnFees: request.ReturnFees,
+			Further: slot.further, ReturnFees: request.ReturnFees, Ordered: payment.Instruction{CreatedBy: auth.Origin(ctx)},
 		},
 	})
 	if p := answer.problem; p != nil && errors.Is(p.cause, sdk.ErrKeyReused) && slot.nextNumber && in.caller.PartialRefunds {

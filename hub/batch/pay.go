@@ -131,17 +131,14 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 				return err
 			}
 		}
-		once, err := p.payments.BatchPayment(s.Tenant, s.Batch, rows[i])
-		if err != nil {
+		if err := p.startRow(ctx, s, rows[i]); err != nil {
 			return err
 		}
-		if _, _, err := p.engine.CreateOnce(ctx, once); err != nil {
-			return err
-		}
-		seen, err := p.await(ctx, once.OnceKey)
+		key := PaymentKey(s.Tenant, s.Batch.ID, rows[i].Row)
+		seen, err := p.await(ctx, key)
 		if seen.atScheme {
 			slots.shrink()
-			seen, err = p.awaitScheme(ctx, once.OnceKey)
+			seen, err = p.awaitScheme(ctx, key)
 		} else {
 			slots.grow()
 		}

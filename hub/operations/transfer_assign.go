@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -63,7 +64,7 @@ func (a *transferActions) assign(
 	var id string
 	var now contract.Status
 	err := eventually(ctx, refundTime, func(ctx context.Context) (_ bool, err error) {
-		id, now, err = payments.Assign(ctx, t.Tenant, t.TransactionID, action.ID, t.Account)
+		id, now, err = payments.Assign(auth.WithOperator(ctx, action.By), t.Tenant, t.TransactionID, action.ID, t.Account)
 		return now.State.Final() || now.State == contract.InDoubt, err
 	})
 	if err != nil { // the money may be reserved, so the action must go on

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 // refunding is the body of POST /api/v1/transfers/{id}/refund. Payment Hub EE calls the reason comment.
@@ -124,7 +125,7 @@ func (a *transferActions) refund(
 	if a.refunds == nil {
 		return failed("this hub has no tenants, so it cannot refund"), nil
 	}
-	id, err := a.refunds.Refund(ctx, t.Tenant, t.TransactionID, action.ID, action.Amount, action.Reason)
+	id, err := a.refunds.Refund(auth.WithOperator(ctx, action.By), t.Tenant, t.TransactionID, action.ID, action.Amount, action.Reason)
 	if errors.Is(err, sdk.ErrKeyReused) {
 		return failed("the payment already has another refund"), nil
 	}

@@ -5,15 +5,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // checkWithLegs checks the refund of a payment with legs, and reserves its amount.
@@ -59,17 +60,17 @@ func reserve(ctx context.Context, book *refund.Book, r payment.Refund, amount co
 }
 
 // create starts a transfer. If it refunds a payment with legs, it gets the reversed legs of that payment.
-func (s starter) create(ctx context.Context, once sdk.Once, in startInput) (*payment.Rejection, error) {
+func (s starter) create(ctx context.Context, transfer start.Request, in startInput) (*payment.Rejection, error) {
 	if in.Request.RefundOf != "" {
 		book, err := s.refunds.Find(ctx, in.Request.Tenant, in.Request.RefundOf)
 		if err == nil {
-			return s.createRefund(ctx, once, in, book)
+			return s.createRefund(ctx, transfer.Once, in, book)
 		}
 		if !errors.Is(err, refund.ErrNoLegs) {
 			return nil, err
 		}
 	}
-	_, _, err := s.engine.CreateOnce(ctx, once)
+	_, err := start.On(ctx, s.engine, transfer)
 	return nil, err
 }
 
@@ -81,23 +82,27 @@ func (s starter) createRefund(ctx context.Context, once sdk.Once, in startInput,
 	if rejection != nil || err != nil {
 		return rejection, err
 	}
+	original := book.Original.Terms
+	terms.Instruction = payment.Instruction{
+		Kind: payment.KindRefund, From: original.To, To: original.From,
+		Description: strings.TrimSpace("Refund " + original.Description), CreatedBy: in.Ordered.CreatedBy,
+	}
 	terms = withParties(terms, request)
 	if err := terms.Validate(); err != nil {
 		return &payment.Rejection{Code: contract.CodeInvalidRequest, Reason: "the refund's transfer: " + err.Error()}, nil
 	}
-	once.Journal = journal.Open(terms)
 	owner, _ := s.tenants.Get(terms.Tenant)
 	if terms.PayeeRail != "" {
 		once.ProcessID, _ = owner.FlowFor(tenant.PurposePayout) // it has a default
 	} else if owner.Scheme != tenant.SchemeLocal {
 		once.ProcessID = contract.PaymentBetweenAccounts
 	}
-	_, _, err = s.engine.CreateOnce(ctx, once)
+	_, err = start.On(ctx, s.engine, start.Request{Once: once, Terms: terms})
 	var unbound *hooks.BindingError
 	if errors.As(err, &unbound) && once.ProcessID == owner.Flow {
 		// A flow without money tasks cannot execute legs. If a hook was the cause instead, this start fails too.
 		once.ProcessID = contract.PaymentBetweenAccounts
-		_, _, err = s.engine.CreateOnce(ctx, once)
+		_, err = start.On(ctx, s.engine, start.Request{Once: once, Terms: terms})
 	}
 	return nil, err
 }
@@ -106,7 +111,7 @@ func (s starter) createRefund(ctx context.Context, once sdk.Once, in startInput,
 func withParties(t payment.Terms, request contract.TransferStartRequest) payment.Terms {
 	from, to := &t.Legs[0], &t.Legs[1]
 	if request.Payer != t.Payer {
-		t.Payer = request.Payer
+		t.Payer, t.From = request.Payer, payment.Profile{}
 		from.Party, from.Account, from.Name = request.Payer, "", ""
 	}
 	otherTenant := request.PayeeTenant != "" && request.PayeeTenant != t.PayeeTenant
@@ -114,7 +119,7 @@ func withParties(t payment.Terms, request contract.TransferStartRequest) payment
 		t.PayeeTenant, t.PayeeRail, to.Place = request.PayeeTenant, "", payment.Place{Tenant: request.PayeeTenant}
 	}
 	if otherTenant || request.Payee != t.Payee {
-		t.Payee = request.Payee
+		t.Payee, t.To = request.Payee, payment.Profile{}
 		to.Party, to.Account, to.Name, to.Returns = request.Payee, "", "", payment.Receipt{}
 	}
 	return t

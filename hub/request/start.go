@@ -17,8 +17,9 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // API names these transfers' idempotency keys. It is the one of the payment API, so that a transfer that follows from a request is
@@ -64,6 +65,35 @@ type startInput struct {
 
 	TransactionID string `json:"transactionId"`
 	ReturnFees    bool   `json:"returnFees"`
+
+	// Ordered is what the caller has said about Payer and Payee. A tenant's flow may name other parties in the request.
+	Ordered payment.Instruction `json:"paymentInstruction"`
+	Payer   json.RawMessage     `json:"payer"`
+	Payee   json.RawMessage     `json:"payee"`
+}
+
+// instruction returns that of the transfer.
+func (in startInput) instruction() payment.Instruction {
+	o := in.Ordered
+	instruction := payment.Instruction{
+		Kind: payment.KindRequest, Description: o.Description, Purpose: o.Purpose, Attributes: o.Attributes,
+		ExpiresAt: o.ExpiresAt, CreatedBy: o.CreatedBy,
+	}
+	if in.Request.RefundOf != "" {
+		instruction.Kind = payment.KindRefund
+	}
+	if isParty(in.Payer, in.Request.Payer) {
+		instruction.From = o.From
+	}
+	if isParty(in.Payee, in.Request.Payee) {
+		instruction.To = o.To
+	}
+	return instruction
+}
+
+func isParty(variable json.RawMessage, party contract.Party) bool {
+	var named contract.Party
+	return json.Unmarshal(variable, &named) == nil && named == party
 }
 
 func (s starter) start(ctx context.Context, job sdk.Job[startInput]) sdk.Outcome[contract.Answer[contract.TransferStartResult]] {
@@ -78,16 +108,16 @@ func (s starter) start(ctx context.Context, job sdk.Job[startInput]) sdk.Outcome
 	if !known || request.Origin == "" {
 		return refused(contract.CodeUnknownTenant, "the payer's institution %q is not a tenant of this hub", request.Tenant)
 	}
-	once, err := s.once(payer, request, job.Variables.Refund)
+	transfer, err := transferOf(payer, job.Variables)
 	if err != nil {
 		return sdk.Fatal[contract.Answer[contract.TransferStartResult]](err)
 	}
-	rejection, err := s.create(ctx, once, job.Variables)
+	rejection, err := s.create(ctx, transfer, job.Variables)
 	switch {
 	case rejection != nil:
 		return refused(rejection.Code, "%s", rejection.Reason)
 	case err == nil:
-		return answer(contract.TransferStartResult{Result: contract.Result{Outcome: contract.Done}, TransactionID: once.Key})
+		return answer(contract.TransferStartResult{Result: contract.Result{Outcome: contract.Done}, TransactionID: transfer.Once.Key})
 	case errors.Is(err, sdk.ErrKeyReused):
 		return refused(contract.CodeReferenceConflict, "the request was paid before with other terms")
 	case status.Code(err) == codes.NotFound:
@@ -104,15 +134,16 @@ type starting struct {
 	Accounts   []contract.RecordedAccount `json:"refundAccounts,omitempty"`
 }
 
-// once is the transfer as the payment API would start it.
-func (s starter) once(payer tenant.Tenant, request contract.TransferStartRequest, check contract.RefundCheckResult) (sdk.Once, error) {
+// transferOf returns the transfer as the payment API would start it.
+func transferOf(payer tenant.Tenant, in startInput) (start.Request, error) {
+	request, check := in.Request, in.Refund
 	body, err := json.Marshal(request)
 	if err != nil {
-		return sdk.Once{}, err
+		return start.Request{}, err
 	}
 	hash := sha256.Sum256(body)
 	id := TransferID(payer.ID, request.Origin)
-	start := contract.Start{
+	variables := contract.Start{
 		TransactionID: id, Tenant: payer.ID, PayeeTenant: request.PayeeTenant,
 		Payer: request.Payer, Payee: request.Payee, Amount: request.Amount, RefundOf: request.RefundOf,
 		Compat: contract.Compat{
@@ -121,12 +152,17 @@ func (s starter) once(payer tenant.Tenant, request contract.TransferStartRequest
 			Initiator: "PAYEE", Scenario: request.Scenario,
 		},
 	}
-	terms := legacy.TermsOf(start)
-	terms.PayerAccount, terms.PayeeAccount = check.PayerAccount.Account, check.PayeeAccount.Account
 	accounts := []contract.RecordedAccount{check.PayerAccount, check.PayeeAccount}
 	accounts = slices.DeleteFunc(accounts, func(a contract.RecordedAccount) bool { return a.Account == "" })
-	return sdk.Once{
-		OnceKey: sdk.OnceKey{Tenant: payer.ID, API: API, Key: id}, BodyHash: hash[:], ProcessID: payer.Flow,
-		Variables: starting{payer.Times, start, payer.LatePolicy, accounts}, Journal: terms.Journal(),
+	return start.Request{
+		Once: sdk.Once{
+			OnceKey: sdk.OnceKey{Tenant: payer.ID, API: API, Key: id}, BodyHash: hash[:], ProcessID: payer.Flow,
+			Variables: starting{payer.Times, variables, payer.LatePolicy, accounts},
+		},
+		Terms: payment.Terms{
+			TransactionID: id, Tenant: payer.ID, PayeeTenant: request.PayeeTenant, Payer: request.Payer, Payee: request.Payee,
+			Amount: request.Amount, CorrelationID: request.Origin, RefundOf: request.RefundOf, Instruction: in.instruction(),
+		},
+		Legacy: &start.Legacy{PayerAccount: check.PayerAccount.Account, PayeeAccount: check.PayeeAccount.Account},
 	}, nil
 }

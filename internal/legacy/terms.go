@@ -24,6 +24,7 @@ type Terms struct {
 	Amount        contract.Amount `json:"amount"`
 	CorrelationID string          `json:"clientCorrelationId,omitempty"`
 	RefundOf      string          `json:"refundOf,omitempty"`
+	CreatedBy     string          `json:"createdBy,omitempty"`
 	// PayerAccount and PayeeAccount are set in a refund: the accounts of the original payment, as far as they are at this hub.
 	PayerAccount string `json:"refundPayerAccount,omitempty"`
 	PayeeAccount string `json:"refundPayeeAccount,omitempty"`
@@ -102,7 +103,7 @@ func (t Terms) Journal() *sdk.Journal {
 // RequestJournal returns the journal of a request to pay or a refund. It only protects the terms of the transfer that follows.
 func RequestJournal() *sdk.Journal {
 	return &sdk.Journal{Name: entryRequest, Rules: &enginepb.JournalRules{
-		Constant: append(constants(), contract.VarOriginal),
+		Constant: append(constants(), contract.VarOriginal, "paymentInstruction"),
 		Protected: []string{
 			contract.VarRequest, contract.VarConsent, contract.VarRefundCheck, contract.VarTransfer, contract.VarHold, contract.VarCredit, contract.VarBook,
 			contract.VarRelease,

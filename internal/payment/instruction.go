@@ -18,17 +18,17 @@ const (
 )
 
 // Instruction is what an entrance knows of a payment besides its identifiers and its amount. The meanings are those of ISO 20022.
-// Journals of data format 3 have none of it.
+// Journals of data format 3 have none of it. Free text has the JSON names of the channel API, so that every mask of those covers it.
 type Instruction struct {
 	Kind InstructionKind `json:"kind,omitempty"`
 	// From and To describe the payer and the payee as the entrance gave them. A name that a lookup finds is in the party's leg.
 	From Profile `json:"from,omitzero"`
 	To   Profile `json:"to,omitzero"`
 	// Description is the text for the parties' statements, and Purpose is a code such as SALA.
-	Description string `json:"description,omitempty"`
+	Description string `json:"note,omitempty"`
 	Purpose     string `json:"purpose,omitempty"`
 	// Attributes are values that a rail, a hook or an account system defines.
-	Attributes map[string]string `json:"attributes,omitempty"`
+	Attributes map[string]string `json:"extensionList,omitempty"`
 	// BatchID is set for every row of a batch, and only for those.
 	BatchID string `json:"batchId,omitempty"`
 	// ReturnOf is the id of the payment that a return undoes.
@@ -46,6 +46,9 @@ type Profile struct {
 	BankCode   string            `json:"bankCode,omitempty"`
 	Attributes map[string]string `json:"attributes,omitempty"`
 }
+
+// CreatedByRail is the [Instruction.CreatedBy] of a payment that a rail has reported.
+func CreatedByRail(id string) string { return "rail:" + id }
 
 func (in Instruction) clone() Instruction {
 	in.From.Attributes = maps.Clone(in.From.Attributes)

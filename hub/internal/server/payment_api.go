@@ -55,7 +55,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	}, time.Now, network)
 	h.onClose(caller.Close)
 	h.workers.serve("callbacks", []sdk.Handler{callback.Check(h.Client, payments, time.Now), callback.Deliver(caller)})
-	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, payments)})
+	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, api.RowStarter{API: payments})})
 	return payments, nil
 }
 

@@ -69,28 +69,3 @@ var rules = func() *enginepb.JournalRules {
 		},
 	}
 }()
-
-// TermsOverScheme returns the terms with which a transfer in the released form can run as a payout on a scheme's rail. One with a
-// currency conversion cannot, and neither can the refund of a released flow's payment.
-func TermsOverScheme(once sdk.Once, rail string) (payment.Terms, bool) {
-	t, _ := once.Journal.Variables.(legacy.Terms)
-	terms := translateTerms(t)
-	terms.PayeeTenant, terms.PayeeRail = "", rail
-	return terms, once.API == legacy.APITransfer && t.PayerCurrency == "" && t.RefundOf == ""
-}
-
-// TermsOf returns the terms with which a start can run as a payment with legs. A start in the released form can if it is a plain
-// transfer between two tenants; released is then true.
-func TermsOf(once sdk.Once) (terms payment.Terms, released, ok bool) {
-	if once.Journal == nil {
-		return terms, false, false
-	}
-	switch t := once.Journal.Variables.(type) {
-	case payment.Terms:
-		return t, false, true
-	case legacy.Terms:
-		plain := t.PayerCurrency == "" && !t.FeesOnTop && !t.Incoming && !t.FromQuote
-		return translateTerms(t), true, plain && once.API == legacy.APITransfer && t.PayeeTenant != ""
-	}
-	return terms, false, false
-}

@@ -7,6 +7,13 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
+// The namespaces of the idempotency keys of payments. They never change.
+const (
+	APITransfer   = "transfer"
+	APIRefund     = "refund"
+	APICollection = "collection"
+)
+
 // RecordKey returns the idempotency key of a start in the form that its terms keep. Every job carries the terms, so it leaves out what
 // they already say.
 func RecordKey(once sdk.Once, terms payment.Terms) payment.Key {

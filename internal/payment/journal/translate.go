@@ -3,6 +3,7 @@ package journal
 import (
 	"cmp"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/legacy"
@@ -13,14 +14,18 @@ import (
 const outside = "scheme"
 
 func translateTerms(t legacy.Terms) payment.Terms {
-	terms := payment.Terms{
+	return payment.Terms{
 		TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
-		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf,
+		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, Legs: RecordedLegs(t), Instruction: payment.Instruction{CreatedBy: t.CreatedBy},
 	}
-	if t.PayerAccount != "" || t.PayeeAccount != "" { // a refund uses the accounts of its original
-		terms.Legs = principalLegs(t, t.Amount, t.PayerAccount, t.PayeeAccount)
+}
+
+// RecordedLegs returns the legs of a refund that uses the accounts of an original without legs, and nil for any other payment.
+func RecordedLegs(t legacy.Terms) []payment.Leg {
+	if t.PayerAccount == "" && t.PayeeAccount == "" {
+		return nil
 	}
-	return terms
+	return principalLegs(t, t.Amount, t.PayerAccount, t.PayeeAccount)
 }
 
 func principalLegs(t legacy.Terms, amount contract.Amount, payerAccount, payeeAccount string) []payment.Leg {
@@ -139,3 +144,6 @@ func addOperation(p *payment.Payment, leg string, kind payment.Kind, reference, 
 	}
 	return reference
 }
+
+// OpenRequest returns the journal of a request to pay or a refund. It only protects the terms of the transfer that follows.
+func OpenRequest() *sdk.Journal { return legacy.RequestJournal() }

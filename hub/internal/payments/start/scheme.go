@@ -20,10 +20,11 @@ func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms paymen
 		return false, sdk.ErrNoSteps
 	}
 	once.ProcessID = flow
+	terms.CreatedBy = payment.CreatedByRail(terms.PayerRail)
 	if err := s.pin(ctx, &once); err != nil {
 		return false, err
 	}
-	_, created, err = s.withLegs(ctx, once, terms)
+	_, created, err = s.withLegs(ctx, Request{Once: once, Terms: terms})
 	return created, err
 }
 

@@ -2,12 +2,12 @@
 package start
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -33,6 +33,11 @@ type Starter struct {
 	// FallbackReplaced reports whether a changed copy of one of a scheme's released default flows was deployed. Tenants that bind no flow
 	// then keep those. It may be nil.
 	FallbackReplaced func(ctx context.Context, scheme string) bool
+	// Available returns an error if a place that a routed payment needs is down. Only a [Request.Single] is checked. It may be nil.
+	Available func(payment.Terms) error
+
+	// ranWithLegs has, by process id, whether the latest start of a flow got legs.
+	ranWithLegs sync.Map
 }
 
 // New wraps a client.
@@ -40,90 +45,99 @@ func New(client *sdk.Client, tenants *tenant.Directory, models *deployed.Models,
 	return &Starter{Starter: hooks.NewStarter(client, tenants), tenants: tenants, models: models, deploy: deploy}
 }
 
-// CreateOnce is that of the client. The engine decides whether the flow has money tasks, so a new version of it counts at once.
+// Start starts a payment, once for its key. created is false for a repeated request.
+func (s *Starter) Start(ctx context.Context, r Request) (_ sdk.Instance, created bool, err error) {
+	if err := s.pin(ctx, &r.Once); err != nil {
+		return sdk.Instance{}, false, err
+	}
+	if r.Legacy != nil {
+		return s.startEither(ctx, r)
+	}
+	instance, created, err := s.withLegs(ctx, r)
+	return instance, created, explainNoSteps(r.Once.ProcessID, err)
+}
+
+// CreateOnce is that of the client, with the tenant's pins and hooks. Terms in its journal get every check of [Starter.Start].
 func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
+	if once.Journal != nil {
+		if terms, ok := once.Journal.Variables.(payment.Terms); ok {
+			return s.Start(ctx, Request{Once: once, Terms: terms})
+		}
+	}
 	if err := s.pin(ctx, &once); err != nil {
 		return sdk.Instance{}, false, err
 	}
-	terms, released, ok := journal.TermsOf(once)
-	owner, _ := s.tenants.Get(terms.Owner())
-	if released && s.keepsReleasedFlows(ctx, owner) {
-		once.ProcessID = fallback(owner, once.ProcessID)
-	}
-	if released && owner.Scheme == tenant.SchemeMojaloop {
-		terms, ok = journal.TermsOverScheme(once, tenant.SchemeMojaloop)
-		ok = ok && once.ProcessID != flows.MojaloopTransfer && once.ProcessID != contract.PaymentBetweenAccounts
-	}
-	if ok {
-		instance, created, err := s.withLegs(ctx, once, terms)
-		if !errors.Is(err, sdk.ErrNoSteps) {
-			return instance, created, err
-		}
-		if !released || owner.FallbackFlow == "" && hasLegs(once.ProcessID) {
-			return instance, false, &hooks.BindingError{Reason: fmt.Sprintf("the flow %q cannot be started: %v", once.ProcessID, err)}
-		}
-	}
-	if released && owner.Limited && terms.Tenant != "" && once.API != "collection" {
-		bypass := &hooks.BindingError{Reason: fmt.Sprintf("the flow %q has no legs, so it cannot apply the tenant's payerLimits", once.ProcessID)}
-		if err := s.UnlessRepeated(ctx, once.OnceKey, bypass); err != nil {
-			return sdk.Instance{}, false, err
-		}
-	}
-	once.ProcessID = fallback(owner, once.ProcessID)
 	return s.Starter.CreateOnce(ctx, once)
 }
 
-// Create is that of the client. Payments start this way on a plain Zeebe, where they have no legs.
-func (s *Starter) Create(ctx context.Context, processID string, variables any) (sdk.Instance, error) {
-	if slices.ContainsFunc(s.tenants.All(), func(t tenant.Tenant) bool { return t.Pins[processID] != "" }) {
-		reason := fmt.Sprintf("the flow %q is pinned to a version, which needs payhub's own engine", processID)
-		return sdk.Instance{}, &hooks.BindingError{Reason: reason}
+func explainNoSteps(flow string, err error) error {
+	if errors.Is(err, sdk.ErrNoSteps) {
+		return &hooks.BindingError{Reason: fmt.Sprintf("the flow %q cannot be started: %v", flow, err)}
 	}
-	processID = cmp.Or(releasedDefaults[processID], processID)
-	return s.Starter.Create(ctx, processID, variables)
-}
-
-// releasedDefaults are the released flows that take the place of the default flows with legs.
-var releasedDefaults = map[string]string{
-	contract.PaymentBetweenAccounts: flows.LocalTransfer, contract.PaymentPayout: flows.MojaloopTransfer,
-}
-
-func (s *Starter) keepsReleasedFlows(ctx context.Context, t tenant.Tenant) bool {
-	return s.FallbackReplaced != nil && s.FallbackReplaced(ctx, t.Scheme)
-}
-
-func fallback(t tenant.Tenant, flow string) string {
-	if flow == t.Flow {
-		return cmp.Or(t.FallbackFlow, flow)
-	}
-	return flow
+	return err
 }
 
 func hasLegs(flow string) bool {
 	return slices.ContainsFunc(flows.WithLegs(), func(f flows.Flow) bool { return f.ProcessID == flow })
 }
 
-func (s *Starter) withLegs(ctx context.Context, once sdk.Once, terms payment.Terms) (sdk.Instance, bool, error) {
-	if err := s.decideRoute(ctx, &terms); err != nil {
-		if err = s.UnlessRepeated(ctx, once.OnceKey, err); err != nil {
-			return sdk.Instance{}, false, err
-		}
-	}
-	terms = withDetails(terms, once.Variables)
-	once, calls, err := Prepare(s.tenants, once, terms)
-	if err == nil {
-		err = s.CheckDeployed(ctx, calls)
-	}
+func (s *Starter) withLegs(ctx context.Context, r Request) (sdk.Instance, bool, error) {
+	once, err := s.admit(ctx, r)
 	if err != nil {
-		if err = s.UnlessRepeated(ctx, once.OnceKey, err); err != nil {
-			return sdk.Instance{}, false, err
-		}
+		return s.repeat(ctx, r.Once, err)
 	}
 	instance, created, err := s.Client.CreateOnce(ctx, once)
 	if status.Code(err) == codes.NotFound && hasLegs(once.ProcessID) && s.deploy(ctx) == nil {
 		return s.Client.CreateOnce(ctx, once)
 	}
+	if created || errors.Is(err, sdk.ErrNoSteps) {
+		s.ranWithLegs.Store(once.ProcessID, created)
+	}
 	return instance, created, err
+}
+
+// admit routes and checks a new payment, and returns its start.
+func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
+	if err := s.decideRoute(ctx, &r.Terms); err != nil {
+		return sdk.Once{}, err
+	}
+	r.Terms.Kind = r.Terms.KindOrDefault()
+	if err := s.checkAvailable(r); err != nil {
+		return sdk.Once{}, err
+	}
+	if r.Validate != nil {
+		if err := r.Validate(ctx, r.Terms); err != nil {
+			return sdk.Once{}, err
+		}
+	}
+	once, calls, err := Prepare(s.tenants, r.Once, withDetails(r.Terms, r.Once.Variables))
+	if err != nil {
+		return sdk.Once{}, err
+	}
+	return once, s.CheckDeployed(ctx, calls)
+}
+
+func (s *Starter) checkAvailable(r Request) error {
+	if !r.Single || s.Available == nil {
+		return nil
+	}
+	ran, _ := s.ranWithLegs.Load(r.Once.ProcessID)
+	getsLegs := r.Legacy == nil || ran == true || hasLegs(r.Once.ProcessID)
+	if !getsLegs {
+		return nil
+	}
+	if err := s.Available(r.Terms); err != nil {
+		return &UnavailableError{Cause: err}
+	}
+	return nil
+}
+
+// repeat returns the first response to a request that was accepted before, and the obstacle to any other.
+func (s *Starter) repeat(ctx context.Context, once sdk.Once, obstacle error) (sdk.Instance, bool, error) {
+	if err := s.UnlessRepeated(ctx, once.OnceKey, obstacle); err != nil {
+		return sdk.Instance{}, false, err
+	}
+	return s.Client.CreateOnce(ctx, Probe(once.OnceKey, once.BodyHash))
 }
 
 // Prepare turns a start into that of a payment with legs. It completes the terms by the tenants' rules, and adds the hooks that they

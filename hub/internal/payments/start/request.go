@@ -1,0 +1,57 @@
+package start
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// Request is a payment to start.
+type Request struct {
+	// Once has the idempotency key, the flow, the caller's variables and the companions. Its journal is made from Terms.
+	Once  sdk.Once
+	Terms payment.Terms
+	// Single is true if a caller of the payment API waits for the response, and can repeat the request. Other payments wait for their place.
+	Single bool
+	// Validate checks the terms of a payment with legs after routing. It may be nil.
+	Validate func(context.Context, payment.Terms) error
+	// Legacy is nil if only a flow with legs can run the payment.
+	Legacy *Legacy
+}
+
+// Unprepared returns the start for an engine that is no [Starter]. It has no hooks, pins or routing decision.
+func (r Request) Unprepared() sdk.Once {
+	r.Once.Journal = journal.Open(r.Terms)
+	if r.Legacy != nil {
+		r.Once.Journal = r.Legacy.journal(r.Terms)
+	}
+	return r.Once
+}
+
+// Engine starts instances. The public packages accept any, such as an *sdk.Client, and the server gives them a [Starter].
+type Engine interface {
+	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
+}
+
+// On starts a payment on an engine, by [Starter.Start] if the engine has that. created is false for a repeated request.
+func On(ctx context.Context, engine Engine, r Request) (created bool, err error) {
+	if s, ok := engine.(*Starter); ok {
+		_, created, err = s.Start(ctx, r)
+		return created, err
+	}
+	_, created, err = engine.CreateOnce(ctx, r.Unprepared())
+	return created, err
+}
+
+// UnavailableError means that a payment was not started because a place that it needs is down.
+type UnavailableError struct{ Cause error }
+
+// Error implements error.
+func (e *UnavailableError) Error() string { return e.Cause.Error() }
+
+// Probe returns a start that only compares a hash with that of a known key. It can create nothing, because no process id has a space.
+func Probe(key sdk.OnceKey, hash []byte) sdk.Once {
+	return sdk.Once{OnceKey: key, BodyHash: hash, ProcessID: "repeat probe"}
+}

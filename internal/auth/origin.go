@@ -1,0 +1,21 @@
+package auth
+
+import "context"
+
+type originKey struct{}
+
+// WithOperator returns a context for work that an operator has ordered, and that runs outside the operator's request.
+func WithOperator(ctx context.Context, name string) context.Context {
+	return context.WithValue(ctx, originKey{}, "operator:"+name)
+}
+
+// Origin names the caller that has ordered the work of a context, such as key:payroll. It is "anonymous" without authentication.
+func Origin(ctx context.Context) string {
+	if origin, ok := ctx.Value(originKey{}).(string); ok {
+		return origin
+	}
+	if a, ok := FromContext(ctx); ok {
+		return a.Via + ":" + a.Name
+	}
+	return "anonymous"
+}
