@@ -22,6 +22,8 @@ const (
 	QueryConfiguration = "configuration"
 	// QueryCheckpoint asks for the newest checkpoint; the answer is its number as a varint.
 	QueryCheckpoint = "checkpoint"
+	// queryLatest reads the latest versions of processes.
+	queryLatest = "latest"
 	// queryLookup reads an instance.
 	queryLookup = "lookup"
 )
@@ -85,6 +87,9 @@ func askMachine(m partition.Machine, name string, body []byte) ([]byte, error) {
 	}
 	if m, ok := m.(interface{ Checkpoint() int64 }); ok && name == QueryCheckpoint {
 		return binary.AppendVarint(nil, m.Checkpoint()), nil
+	}
+	if m, ok := m.(processCatalog); ok && name == queryLatest {
+		return readLatest(m, body)
 	}
 	return nil, fmt.Errorf("cluster: a partition does not know the query %q: the calling node may have a newer version", name)
 }

@@ -15,6 +15,14 @@ func (c *Core) Outbox(visit func(to int32, send *record.Send) bool) {
 // Knows reports whether the partition knows a process definition, DMN resource, decision or form.
 func (c *Core) Knows(definitionKey int64) bool { return c.view.KnowsDefinition(definitionKey) }
 
+// LatestProcess returns the latest version of a process, or nil if it is not deployed. The caller must not change it.
+func (c *Core) LatestProcess(id string) *record.Process {
+	if d := c.view.LatestDefinition(record.DefaultTenant, id); d != nil {
+		return &d.Process
+	}
+	return nil
+}
+
 // Configuration is the cluster's configuration as partition 1 keeps it; version 0 and nil while
 // there is none, and at every other partition.
 func (c *Core) Configuration() (version int64, document []byte) {

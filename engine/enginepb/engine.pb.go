@@ -1857,6 +1857,171 @@ func (x *PublishWithOutcomeResponse) GetProcessInstanceKeys() []int64 {
 	return nil
 }
 
+type DescribeRequest struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	BpmnProcessIds []string               `protobuf:"bytes,1,rep,name=bpmn_process_ids,json=bpmnProcessIds,proto3" json:"bpmn_process_ids,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *DescribeRequest) Reset() {
+	*x = DescribeRequest{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DescribeRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DescribeRequest) ProtoMessage() {}
+
+func (x *DescribeRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DescribeRequest.ProtoReflect.Descriptor instead.
+func (*DescribeRequest) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *DescribeRequest) GetBpmnProcessIds() []string {
+	if x != nil {
+		return x.BpmnProcessIds
+	}
+	return nil
+}
+
+type DescribeResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	DataFormat    int32                  `protobuf:"varint,1,opt,name=data_format,json=dataFormat,proto3" json:"data_format,omitempty"`
+	Processes     []*LatestProcess       `protobuf:"bytes,2,rep,name=processes,proto3" json:"processes,omitempty"` // those that are deployed
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DescribeResponse) Reset() {
+	*x = DescribeResponse{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DescribeResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DescribeResponse) ProtoMessage() {}
+
+func (x *DescribeResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DescribeResponse.ProtoReflect.Descriptor instead.
+func (*DescribeResponse) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *DescribeResponse) GetDataFormat() int32 {
+	if x != nil {
+		return x.DataFormat
+	}
+	return 0
+}
+
+func (x *DescribeResponse) GetProcesses() []*LatestProcess {
+	if x != nil {
+		return x.Processes
+	}
+	return nil
+}
+
+// LatestProcess is the latest version of a process.
+type LatestProcess struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	BpmnProcessId string                 `protobuf:"bytes,1,opt,name=bpmn_process_id,json=bpmnProcessId,proto3" json:"bpmn_process_id,omitempty"`
+	Version       int32                  `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
+	ResourceName  string                 `protobuf:"bytes,3,opt,name=resource_name,json=resourceName,proto3" json:"resource_name,omitempty"`
+	Checksum      []byte                 `protobuf:"bytes,4,opt,name=checksum,proto3" json:"checksum,omitempty"` // SHA-256 of the resource
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LatestProcess) Reset() {
+	*x = LatestProcess{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LatestProcess) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LatestProcess) ProtoMessage() {}
+
+func (x *LatestProcess) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LatestProcess.ProtoReflect.Descriptor instead.
+func (*LatestProcess) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *LatestProcess) GetBpmnProcessId() string {
+	if x != nil {
+		return x.BpmnProcessId
+	}
+	return ""
+}
+
+func (x *LatestProcess) GetVersion() int32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *LatestProcess) GetResourceName() string {
+	if x != nil {
+		return x.ResourceName
+	}
+	return ""
+}
+
+func (x *LatestProcess) GetChecksum() []byte {
+	if x != nil {
+		return x.Checksum
+	}
+	return nil
+}
+
 var File_engine_enginepb_engine_proto protoreflect.FileDescriptor
 
 const file_engine_enginepb_engine_proto_rawDesc = "" +
@@ -2007,7 +2172,18 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\vmessage_key\x18\x01 \x01(\x03R\n" +
 	"messageKey\x12,\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x12.payhub.v1.OutcomeR\aoutcome\x122\n" +
-	"\x15process_instance_keys\x18\x03 \x03(\x03R\x13processInstanceKeys*\xa4\x01\n" +
+	"\x15process_instance_keys\x18\x03 \x03(\x03R\x13processInstanceKeys\";\n" +
+	"\x0fDescribeRequest\x12(\n" +
+	"\x10bpmn_process_ids\x18\x01 \x03(\tR\x0ebpmnProcessIds\"k\n" +
+	"\x10DescribeResponse\x12\x1f\n" +
+	"\vdata_format\x18\x01 \x01(\x05R\n" +
+	"dataFormat\x126\n" +
+	"\tprocesses\x18\x02 \x03(\v2\x18.payhub.v1.LatestProcessR\tprocesses\"\x92\x01\n" +
+	"\rLatestProcess\x12&\n" +
+	"\x0fbpmn_process_id\x18\x01 \x01(\tR\rbpmnProcessId\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x05R\aversion\x12#\n" +
+	"\rresource_name\x18\x03 \x01(\tR\fresourceName\x12\x1a\n" +
+	"\bchecksum\x18\x04 \x01(\fR\bchecksum*\xa4\x01\n" +
 	"\rInstanceState\x12\x1e\n" +
 	"\x1aINSTANCE_STATE_UNSPECIFIED\x10\x00\x12\x19\n" +
 	"\x15INSTANCE_STATE_ACTIVE\x10\x01\x12\x1b\n" +
@@ -2020,7 +2196,7 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\x0fOUTCOME_STARTED\x10\x02\x12\x14\n" +
 	"\x10OUTCOME_BUFFERED\x10\x03\x12\x15\n" +
 	"\x11OUTCOME_DUPLICATE\x10\x04\x12\x1a\n" +
-	"\x16OUTCOME_NOT_CORRELATED\x10\x052\xf2\x04\n" +
+	"\x16OUTCOME_NOT_CORRELATED\x10\x052\xb7\x05\n" +
 	"\x06Engine\x12I\n" +
 	"\n" +
 	"CreateOnce\x12\x1c.payhub.v1.CreateOnceRequest\x1a\x1d.payhub.v1.CreateOnceResponse\x12N\n" +
@@ -2030,7 +2206,8 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\tCorrelate\x12\x1b.payhub.v1.CorrelateRequest\x1a%.payhub.v1.PublishWithOutcomeResponse\x12M\n" +
 	"\bWithdraw\x12\x1a.payhub.v1.WithdrawRequest\x1a%.payhub.v1.PublishWithOutcomeResponse\x127\n" +
 	"\x04Bind\x12\x16.payhub.v1.BindRequest\x1a\x17.payhub.v1.BindResponse\x12R\n" +
-	"\rAppendJournal\x12\x1f.payhub.v1.AppendJournalRequest\x1a .payhub.v1.AppendJournalResponseB*Z(github.com/payhub/payhub/engine/enginepbb\x06proto3"
+	"\rAppendJournal\x12\x1f.payhub.v1.AppendJournalRequest\x1a .payhub.v1.AppendJournalResponse\x12C\n" +
+	"\bDescribe\x12\x1a.payhub.v1.DescribeRequest\x1a\x1b.payhub.v1.DescribeResponseB*Z(github.com/payhub/payhub/engine/enginepbb\x06proto3"
 
 var (
 	file_engine_enginepb_engine_proto_rawDescOnce sync.Once
@@ -2045,7 +2222,7 @@ func file_engine_enginepb_engine_proto_rawDescGZIP() []byte {
 }
 
 var file_engine_enginepb_engine_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_engine_enginepb_engine_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_engine_enginepb_engine_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_engine_enginepb_engine_proto_goTypes = []any{
 	(InstanceState)(0),                 // 0: payhub.v1.InstanceState
 	(Outcome)(0),                       // 1: payhub.v1.Outcome
@@ -2070,6 +2247,9 @@ var file_engine_enginepb_engine_proto_goTypes = []any{
 	(*PublishWithOutcomeRequest)(nil),  // 20: payhub.v1.PublishWithOutcomeRequest
 	(*CorrelateRequest)(nil),           // 21: payhub.v1.CorrelateRequest
 	(*PublishWithOutcomeResponse)(nil), // 22: payhub.v1.PublishWithOutcomeResponse
+	(*DescribeRequest)(nil),            // 23: payhub.v1.DescribeRequest
+	(*DescribeResponse)(nil),           // 24: payhub.v1.DescribeResponse
+	(*LatestProcess)(nil),              // 25: payhub.v1.LatestProcess
 }
 var file_engine_enginepb_engine_proto_depIdxs = []int32{
 	4,  // 0: payhub.v1.CreateOnceRequest.journal:type_name -> payhub.v1.OpenJournal
@@ -2084,27 +2264,30 @@ var file_engine_enginepb_engine_proto_depIdxs = []int32{
 	7,  // 9: payhub.v1.LookupResponse.journal:type_name -> payhub.v1.JournalEntry
 	12, // 10: payhub.v1.BindRequest.key:type_name -> payhub.v1.IdempotencyKey
 	1,  // 11: payhub.v1.PublishWithOutcomeResponse.outcome:type_name -> payhub.v1.Outcome
-	2,  // 12: payhub.v1.Engine.CreateOnce:input_type -> payhub.v1.CreateOnceRequest
-	2,  // 13: payhub.v1.Engine.CreateWithSteps:input_type -> payhub.v1.CreateOnceRequest
-	13, // 14: payhub.v1.Engine.Lookup:input_type -> payhub.v1.LookupRequest
-	20, // 15: payhub.v1.Engine.PublishWithOutcome:input_type -> payhub.v1.PublishWithOutcomeRequest
-	21, // 16: payhub.v1.Engine.Correlate:input_type -> payhub.v1.CorrelateRequest
-	19, // 17: payhub.v1.Engine.Withdraw:input_type -> payhub.v1.WithdrawRequest
-	17, // 18: payhub.v1.Engine.Bind:input_type -> payhub.v1.BindRequest
-	8,  // 19: payhub.v1.Engine.AppendJournal:input_type -> payhub.v1.AppendJournalRequest
-	10, // 20: payhub.v1.Engine.CreateOnce:output_type -> payhub.v1.CreateOnceResponse
-	10, // 21: payhub.v1.Engine.CreateWithSteps:output_type -> payhub.v1.CreateOnceResponse
-	15, // 22: payhub.v1.Engine.Lookup:output_type -> payhub.v1.LookupResponse
-	22, // 23: payhub.v1.Engine.PublishWithOutcome:output_type -> payhub.v1.PublishWithOutcomeResponse
-	22, // 24: payhub.v1.Engine.Correlate:output_type -> payhub.v1.PublishWithOutcomeResponse
-	22, // 25: payhub.v1.Engine.Withdraw:output_type -> payhub.v1.PublishWithOutcomeResponse
-	18, // 26: payhub.v1.Engine.Bind:output_type -> payhub.v1.BindResponse
-	9,  // 27: payhub.v1.Engine.AppendJournal:output_type -> payhub.v1.AppendJournalResponse
-	20, // [20:28] is the sub-list for method output_type
-	12, // [12:20] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	25, // 12: payhub.v1.DescribeResponse.processes:type_name -> payhub.v1.LatestProcess
+	2,  // 13: payhub.v1.Engine.CreateOnce:input_type -> payhub.v1.CreateOnceRequest
+	2,  // 14: payhub.v1.Engine.CreateWithSteps:input_type -> payhub.v1.CreateOnceRequest
+	13, // 15: payhub.v1.Engine.Lookup:input_type -> payhub.v1.LookupRequest
+	20, // 16: payhub.v1.Engine.PublishWithOutcome:input_type -> payhub.v1.PublishWithOutcomeRequest
+	21, // 17: payhub.v1.Engine.Correlate:input_type -> payhub.v1.CorrelateRequest
+	19, // 18: payhub.v1.Engine.Withdraw:input_type -> payhub.v1.WithdrawRequest
+	17, // 19: payhub.v1.Engine.Bind:input_type -> payhub.v1.BindRequest
+	8,  // 20: payhub.v1.Engine.AppendJournal:input_type -> payhub.v1.AppendJournalRequest
+	23, // 21: payhub.v1.Engine.Describe:input_type -> payhub.v1.DescribeRequest
+	10, // 22: payhub.v1.Engine.CreateOnce:output_type -> payhub.v1.CreateOnceResponse
+	10, // 23: payhub.v1.Engine.CreateWithSteps:output_type -> payhub.v1.CreateOnceResponse
+	15, // 24: payhub.v1.Engine.Lookup:output_type -> payhub.v1.LookupResponse
+	22, // 25: payhub.v1.Engine.PublishWithOutcome:output_type -> payhub.v1.PublishWithOutcomeResponse
+	22, // 26: payhub.v1.Engine.Correlate:output_type -> payhub.v1.PublishWithOutcomeResponse
+	22, // 27: payhub.v1.Engine.Withdraw:output_type -> payhub.v1.PublishWithOutcomeResponse
+	18, // 28: payhub.v1.Engine.Bind:output_type -> payhub.v1.BindResponse
+	9,  // 29: payhub.v1.Engine.AppendJournal:output_type -> payhub.v1.AppendJournalResponse
+	24, // 30: payhub.v1.Engine.Describe:output_type -> payhub.v1.DescribeResponse
+	22, // [22:31] is the sub-list for method output_type
+	13, // [13:22] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_engine_enginepb_engine_proto_init() }
@@ -2123,7 +2306,7 @@ func file_engine_enginepb_engine_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_engine_enginepb_engine_proto_rawDesc), len(file_engine_enginepb_engine_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   21,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

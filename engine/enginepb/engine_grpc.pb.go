@@ -34,6 +34,7 @@ const (
 	Engine_Withdraw_FullMethodName           = "/payhub.v1.Engine/Withdraw"
 	Engine_Bind_FullMethodName               = "/payhub.v1.Engine/Bind"
 	Engine_AppendJournal_FullMethodName      = "/payhub.v1.Engine/AppendJournal"
+	Engine_Describe_FullMethodName           = "/payhub.v1.Engine/Describe"
 )
 
 // EngineClient is the client API for Engine service.
@@ -73,6 +74,10 @@ type EngineClient interface {
 	// Appends an entry to the journal of a root instance, running or ended. An instance
 	// without a journal is NOT_FOUND. A wrong sequence number is FAILED_PRECONDITION.
 	AppendJournal(ctx context.Context, in *AppendJournalRequest, opts ...grpc.CallOption) (*AppendJournalResponse, error)
+	// Returns the cluster's data format, and the latest versions of the named processes. Without
+	// process ids the gateway responds by itself. With them it is INTERNAL while a node that does
+	// not know this call leads partition 1.
+	Describe(ctx context.Context, in *DescribeRequest, opts ...grpc.CallOption) (*DescribeResponse, error)
 }
 
 type engineClient struct {
@@ -163,6 +168,16 @@ func (c *engineClient) AppendJournal(ctx context.Context, in *AppendJournalReque
 	return out, nil
 }
 
+func (c *engineClient) Describe(ctx context.Context, in *DescribeRequest, opts ...grpc.CallOption) (*DescribeResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(DescribeResponse)
+	err := c.cc.Invoke(ctx, Engine_Describe_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // EngineServer is the server API for Engine service.
 // All implementations must embed UnimplementedEngineServer
 // for forward compatibility.
@@ -200,6 +215,10 @@ type EngineServer interface {
 	// Appends an entry to the journal of a root instance, running or ended. An instance
 	// without a journal is NOT_FOUND. A wrong sequence number is FAILED_PRECONDITION.
 	AppendJournal(context.Context, *AppendJournalRequest) (*AppendJournalResponse, error)
+	// Returns the cluster's data format, and the latest versions of the named processes. Without
+	// process ids the gateway responds by itself. With them it is INTERNAL while a node that does
+	// not know this call leads partition 1.
+	Describe(context.Context, *DescribeRequest) (*DescribeResponse, error)
 	mustEmbedUnimplementedEngineServer()
 }
 
@@ -233,6 +252,9 @@ func (UnimplementedEngineServer) Bind(context.Context, *BindRequest) (*BindRespo
 }
 func (UnimplementedEngineServer) AppendJournal(context.Context, *AppendJournalRequest) (*AppendJournalResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method AppendJournal not implemented")
+}
+func (UnimplementedEngineServer) Describe(context.Context, *DescribeRequest) (*DescribeResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Describe not implemented")
 }
 func (UnimplementedEngineServer) mustEmbedUnimplementedEngineServer() {}
 func (UnimplementedEngineServer) testEmbeddedByValue()                {}
@@ -399,6 +421,24 @@ func _Engine_AppendJournal_Handler(srv interface{}, ctx context.Context, dec fun
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Engine_Describe_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(DescribeRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(EngineServer).Describe(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Engine_Describe_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(EngineServer).Describe(ctx, req.(*DescribeRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Engine_ServiceDesc is the grpc.ServiceDesc for Engine service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -437,6 +477,10 @@ var Engine_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "AppendJournal",
 			Handler:    _Engine_AppendJournal_Handler,
+		},
+		{
+			MethodName: "Describe",
+			Handler:    _Engine_Describe_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -3,7 +3,6 @@ package gateway
 import (
 	"context"
 
-	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc/codes"
@@ -25,7 +24,7 @@ func (s *Server) AppendJournal(ctx context.Context, request *enginepb.AppendJour
 		return nil, err
 	}
 	key := request.GetProcessInstanceKey()
-	if !s.writesFormat2() {
+	if dataFormat(s.router) < 2 {
 		return nil, status.Errorf(codes.NotFound, noJournal, key)
 	}
 	kind := record.JournalClient
@@ -58,12 +57,6 @@ func parseEntry(name, variables string) (record.Document, error) {
 	return parseVariables(variables)
 }
 
-// writesFormat2 reports whether every node can decode the commands of data format 2.
-func (s *Server) writesFormat2() bool {
-	r, ok := s.router.(*cluster.Router)
-	return ok && cluster.DataFormat(r) >= 2
-}
-
 // createExtras reads the parts of a request that need data format 2. On format 1 they are validated and dropped.
 func (s *Server) createExtras(request *enginepb.CreateOnceRequest) (x record.CreateExtras, err error) {
 	if j := request.GetJournal(); j != nil {
@@ -90,7 +83,7 @@ func (s *Server) createExtras(request *enginepb.CreateOnceRequest) (x record.Cre
 			BpmnProcessID: c.GetBpmnProcessId(), Variables: variables,
 		})
 	}
-	if !s.writesFormat2() {
+	if dataFormat(s.router) < 2 {
 		return record.CreateExtras{}, nil
 	}
 	return x, nil

@@ -3,7 +3,6 @@ package gateway
 import (
 	"context"
 
-	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc/codes"
@@ -19,8 +18,7 @@ func (s *Server) CreateWithSteps(ctx context.Context, request *enginepb.CreateOn
 	if request.GetProcessDefinitionKey() > 0 {
 		return nil, status.Error(codes.InvalidArgument, "CreateWithSteps takes bpmn_process_id and version, and no process_definition_key")
 	}
-	r, ok := s.router.(*cluster.Router)
-	if !ok || cluster.DataFormat(r) < 3 {
+	if dataFormat(s.router) < 3 {
 		return nil, status.Error(codes.FailedPrecondition, "steps need data format 3: upgrade every node, then run 'payhub cluster raise-format'")
 	}
 	return s.createOnce(ctx, request, record.StepRules{

@@ -60,6 +60,7 @@ var RPCRules = map[string]Rule{
 	zeebe + "UpdateJobTimeout":                byJobType(FinishJobs),
 
 	payhub + "Lookup":             whole(Inspect),
+	payhub + "Describe":           whole(Inspect),
 	payhub + "PublishWithOutcome": whole(Start),
 	payhub + "CreateOnce":         whole(Journal),
 	payhub + "CreateWithSteps":    whole(Journal),

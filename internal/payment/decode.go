@@ -19,6 +19,7 @@ var (
 // decodeTerms returns terms that share no memory with those of another call.
 func decodeTerms(text []byte) (Terms, error) {
 	t, err := recentTerms.decode(text)
+	t.Fence = 0
 	t.Legs = slices.Clone(t.Legs)
 	t.Instruction = t.Instruction.clone()
 	t.Route = slices.Clone(t.Route)

@@ -44,6 +44,9 @@ type Terms struct {
 // Settings are what the hub adds to the terms when the payment starts.
 type Settings struct {
 	Checks
+	// Fence repeats Rules in the stored entry, and is zero after the fold. The release of data format 3 ignores Rules, but takes this
+	// number for the boolean "hooks" and fails. An executor that was not upgraded therefore stops, and never pays by the wrong rules.
+	Fence RulesVersion `json:"HOOKS,omitempty"`
 	// TimeoutMillis is the deadline of a lookup or an operation; 0 means DefaultTimeout.
 	TimeoutMillis int64 `json:"timeoutMillis,omitempty"`
 	// FeeAccount and Rounding are the owner's rules for a fee that the flow adds.

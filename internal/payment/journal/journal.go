@@ -57,6 +57,7 @@ func WithLegs(view sdk.InstanceView) *payment.Payment { return legacy.WithLegs(v
 
 // Open returns the journal that a payment with legs starts with.
 func Open(terms payment.Terms) *sdk.Journal {
+	terms.Fence = terms.Rules
 	return &sdk.Journal{Name: payment.EntryTerms, Variables: terms, Rules: rules}
 }
 

@@ -104,7 +104,7 @@ func (r *run) withLegs(tenants *tenant.Directory, once sdk.Once, terms payment.T
 	case terms.PayeeRail != "":
 		terms.PayeeTenant = ""
 	}
-	once.Tenant = terms.Owner()
+	once.Tenant, terms.Rules = terms.Owner(), payment.CurrentRules
 	once, _, err := starter.Prepare(tenants, once, terms)
 	if err != nil {
 		return once, err

@@ -98,6 +98,11 @@ func (s *Starter) withLegs(ctx context.Context, r Request) (sdk.Instance, bool, 
 
 // admit routes and checks a new payment, and returns its start.
 func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
+	rules, err := Rules(ctx, s.Client)
+	if err != nil {
+		return sdk.Once{}, err
+	}
+	r.Terms.Rules = rules
 	if err := s.decideRoute(ctx, &r.Terms); err != nil {
 		return sdk.Once{}, err
 	}
@@ -152,7 +157,6 @@ func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk
 		payee, _ = tenants.Get(terms.PayeeTenant)
 	}
 	calls := hooks.Bind(&once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true})
-	terms.Rules = payment.CurrentRules
 	terms.Kind = terms.KindOrDefault()
 	terms.Hooks = len(calls) > 0
 	terms.FeeHooks = slices.ContainsFunc(calls, func(c contract.HookCall) bool { return c.Hook == contract.HookFees })
