@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"path"
 	"slices"
 	"strconv"
 	"time"
@@ -161,7 +160,7 @@ func (a *API) submit(ctx context.Context, action contract.OperatorAction, reques
 	}
 	_, _, err := a.engine.CreateOnce(ctx, once)
 	if flow, ready := flows.Find(contract.OperatorActionFlow); ready && gone(err) { // an engine without payments has none of the ready flows
-		if _, err = a.engine.Deploy(ctx, sdk.Resource{Name: path.Base(flow.File), Content: flow.BPMN()}); err == nil {
+		if _, err = a.engine.Deploy(ctx, sdk.Resource{Name: flows.BuiltInFolder + flow.File, Content: flow.BPMN()}); err == nil {
 			_, _, err = a.engine.CreateOnce(ctx, once)
 		}
 	}

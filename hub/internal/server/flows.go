@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
+	"github.com/payhub/payhub/hub/ops"
 )
 
 // readModels returns the model files of a tree.
@@ -55,9 +56,7 @@ func readyFlows(payments bool) (all []sdk.Resource, _ error) {
 		return nil, nil
 	}
 	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
-		// Some flows share a base name. Under those names the first release left most flows on partition 1 alone. A new name
-		// makes a new version, which is distributed.
-		all = append(all, sdk.Resource{Name: f.File, Content: f.BPMN()})
+		all = append(all, sdk.Resource{Name: flows.BuiltInFolder + f.File, Content: f.BPMN()})
 	}
 	return all, nil
 }
@@ -107,21 +106,29 @@ func ProcessIDs(files ...sdk.Resource) (ids []string) {
 	return ids
 }
 
-// deployFlows deploys the startupFlows. If the engine rejects new work, because a disk is full or there is no quorum, the node starts
+// flowDeployer deploys the flows of a hub node.
+type flowDeployer struct {
+	node   *node
+	client *sdk.Client
+	store  *ops.Store // may be nil
+}
+
+// start deploys the startupFlows. If the engine rejects new work, because a disk is full or there is no quorum, the node starts
 // anyway and retries in the background, so that payments can at least be read.
-func deployFlows(ctx context.Context, n *node, client *sdk.Client) error {
+func (d flowDeployer) start(ctx context.Context) error {
+	n := d.node
 	if dir := flowsDir(n); dir != "" {
 		seen, err := readModels(os.DirFS(dir))
 		if err != nil {
 			return usage("dev", "--flows "+dir+": "+Innermost(err).Error(), "name a folder; payhub flow export writes one")
 		}
-		defer watchFlows(n, client, seen)
+		defer d.watch(seen)
 	}
 	resources, err := startupFlows(n)
 	if err != nil || len(resources) == 0 {
 		return err
 	}
-	switch err = deploy(ctx, client, resources); {
+	switch err = d.deploy(ctx, resources); {
 	case err == nil:
 		return nil
 	case !temporary(err):
@@ -130,7 +137,7 @@ func deployFlows(ctx context.Context, n *node, client *sdk.Client) error {
 	n.log.Warn("the ready flows are not deployed; retrying every second", "cause", err)
 	n.background(func(ctx context.Context) {
 		for sleep(ctx, time.Second) {
-			if err := deploy(ctx, client, resources); err == nil {
+			if err := d.deploy(ctx, resources); err == nil {
 				n.log.Info("the ready flows are deployed")
 				return
 			}
@@ -141,27 +148,31 @@ func deployFlows(ctx context.Context, n *node, client *sdk.Client) error {
 
 // deploy deploys models together. An engine on data format 1 and an old Zeebe reject the built-in flows with legs, which they could not
 // run anyway, so those are left out of a second attempt.
-func deploy(ctx context.Context, client *sdk.Client, models []sdk.Resource) error {
-	_, err := client.Deploy(ctx, models...)
+func (d flowDeployer) deploy(ctx context.Context, models []sdk.Resource) error {
+	models, err := d.keepUsersVersions(ctx, models)
+	if err != nil || len(models) == 0 {
+		return err
+	}
+	_, err = d.client.Deploy(ctx, models...)
 	if status.Code(err) != codes.InvalidArgument {
 		return err
 	}
 	others := slices.DeleteFunc(slices.Clone(models), func(r sdk.Resource) bool {
-		return slices.ContainsFunc(flows.WithLegs(), func(f flows.Flow) bool { return f.File == r.Name })
+		return slices.ContainsFunc(flows.WithLegs(), func(f flows.Flow) bool { return flows.BuiltInFolder+f.File == r.Name })
 	})
 	if len(others) < len(models) {
-		_, err = client.Deploy(ctx, others...)
+		_, err = d.client.Deploy(ctx, others...)
 	}
 	return err
 }
 
 // deployAll deploys the startupFlows again.
-func deployAll(ctx context.Context, n *node, client *sdk.Client) error {
-	models, err := startupFlows(n)
+func (d flowDeployer) deployAll(ctx context.Context) error {
+	models, err := startupFlows(d.node)
 	if err != nil {
 		return err
 	}
-	return deploy(ctx, client, models)
+	return d.deploy(ctx, models)
 }
 
 // flowsDir returns the folder of `dev --flows`, or "".
@@ -175,19 +186,17 @@ func flowsDir(n *node) string {
 // flowsPoll is how often `dev --flows` reads its folder. Polling also works with editors that save by renaming, and on mounted volumes.
 const flowsPoll = 300 * time.Millisecond
 
-// watchFlows redeploys whenever the models in the folder of `dev --flows` differ from seen. An invalid save is logged, and the last
+// watch redeploys whenever the models in the folder of `dev --flows` differ from seen. An invalid save is logged, and the last
 // deployed version stays in use.
-func watchFlows(n *node, client *sdk.Client, seen []sdk.Resource) {
+func (d flowDeployer) watch(seen []sdk.Resource) {
+	n := d.node
 	dir := flowsDir(n)
 	n.poll(flowsPoll, func(ctx context.Context) {
 		models, err := readModels(os.DirFS(dir))
 		if err != nil || reflect.DeepEqual(models, seen) { // a file may be missing in the middle of a save
 			return
 		}
-		all, err := startupFlows(n)
-		if err == nil {
-			err = deploy(ctx, client, all)
-		}
+		err = d.deployAll(ctx)
 		switch {
 		case err == nil:
 			n.log.Info("flows redeployed", "dir", dir, "processes", ProcessIDs(models...))

@@ -21,7 +21,7 @@ import (
 // startHub deploys the flows and serves the payment API, the scheme connectors, the operations API and the console. gateway and store
 // may be nil.
 func startHub(ctx context.Context, h *Host, gateway *ownGateway, store *ops.Store) (err error) {
-	if err := deployFlows(ctx, h.node, h.Client); err != nil {
+	if err := (flowDeployer{h.node, h.Client, store}).start(ctx); err != nil {
 		return err
 	}
 	var payments *paymentParts
@@ -75,7 +75,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 		return nil, failed("start", "hub.tenants: "+err.Error(), "")
 	}
 	models := deployed.New(store)
-	h.starter = start.New(h.Client, tenants, models, func(ctx context.Context) error { return deployAll(ctx, h.node, h.Client) })
+	h.starter = start.New(h.Client, tenants, models, flowDeployer{h.node, h.Client, store}.deployAll)
 	h.starter.FallbackReplaced = watchReplacedFlows(h.node, store)
 	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
 	checkDirectStarts(h.listeners.access, tenants, models)

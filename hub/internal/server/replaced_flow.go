@@ -77,8 +77,7 @@ func (r *replacedFlow) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	builtIn, _ := flows.Find(r.processID)
-	r.latest, r.replaced = definition.Key, definition.XML != string(builtIn.BPMN())
+	r.latest, r.replaced = definition.Key, !isBuiltIn(versionOf(definition))
 	if r.replaced {
 		r.node.log.Info("tenants that bind no flow pay with the deployed copy of "+r.processID, "version", definition.Version)
 	}
