@@ -86,13 +86,15 @@ type transaction struct {
 	Entry     string      `json:"entryType"`
 	Note      string      `json:"note"`
 	Date      day         `json:"date"`
+	Submitted day         `json:"submittedOnDate"`
 	Reversed  bool        `json:"reversed"`
 	Reversal  bool        `json:"isReversal"`
 	Reason    string      `json:"reasonForBlock"` // of a hold by the savings API
 	ReleaseID int64       `json:"releaseTransactionId"`
 	Payment   struct {
-		Routing string `json:"routingCode"`
-		Receipt string `json:"receiptNumber"`
+		Type    paymentType `json:"paymentType"`
+		Routing string      `json:"routingCode"`
+		Receipt string      `json:"receiptNumber"`
 	} `json:"paymentDetailData"`
 	// unsearchable is true at a Fineract that has neither the search nor the query of transactions.
 	unsearchable bool

@@ -164,7 +164,7 @@ func (c *core) reversesInPlace(ctx context.Context, m guard.Move, r route) ams.O
 	if note, err := c.options.Notes.Read(ctx, name); note != nil || err != nil {
 		return noted(note, err)
 	}
-	fee := then(c.savings(ctx, m.Account), func(s savings) ams.Outcome[int64] { return s.tariff(m.Amount) })
+	fee := then(c.savings(ctx, m.Account), func(s savings) ams.Outcome[int64] { return s.sum(s.withdrawalCharges(), m.Amount) })
 	return then(fee, func(fee int64) ams.Outcome[bool] {
 		if fee == 0 && r.PaymentType == 0 {
 			return ams.Done(false)

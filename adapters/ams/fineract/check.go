@@ -92,6 +92,7 @@ func (k *checker) needs() []need {
 		{"REVERSETRANSACTION_SAVINGSACCOUNT", Failed, "reversals"},
 		{"READ_AUDIT", Warning, "reconciliation without reading every account, and for stale holds"},
 		{"READ_LOAN REPAYMENT_LOAN ADJUST_LOAN", Warning, "loan repayments"},
+		{"READ_CHARGE READ_PAYMENTTYPE", Warning, "leaving the charges of other payment types out of a quote"},
 	}
 	if len(k.options.PaymentTypes) > 0 {
 		needs[1].severity, needs[1].purpose = Warning, "flows without legs"

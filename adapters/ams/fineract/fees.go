@@ -19,21 +19,21 @@ func (c *core) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcome[
 			return notOfALoan[ams.Quote](id)
 		}
 		return then(c.loan(ctx, number), func(l loan) ams.Outcome[ams.Quote] {
-			c.keepAccount(ctx, id, l.ID, false, loanTemplate(l.ID))
+			c.keepAccount(ctx, id, l.ID, quoted{}, loanTemplate(l.ID))
 			return ams.Done(quote)
 		})
 	}
 	if number, is := ledgerID(id); is { // PartyFor has validated it
-		c.keepAccount(ctx, id, number, false, officeTemplate)
+		c.keepAccount(ctx, id, number, quoted{}, officeTemplate)
 		return ams.Done(quote)
 	}
 	return then(c.storing(ctx, id, request.Amount), func(s savings) ams.Outcome[ams.Quote] {
-		charged := ams.Done(quoted{})
+		charged := ams.Done(quoted{Overdraft: s.Overdraft})
 		if request.Direction == ams.DirectionDebit {
-			charged = c.bookable(ctx, s, request.Amount)
+			charged = c.bookable(ctx, s, request.Amount, c.plannedRoute(ctx).PaymentType)
 		}
 		return then(charged, func(q quoted) ams.Outcome[ams.Quote] {
-			c.keepAccount(ctx, id, s.ID, s.Overdraft, savingsTemplate(s.ID))
+			c.keepAccount(ctx, id, s.ID, q, savingsTemplate(s.ID))
 			quote.Fee.Minor = q.Fee
 			quote.Total.Minor += q.Fee
 			return ams.Done(quote)
@@ -45,9 +45,11 @@ func (c *core) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcome[
 type quoted struct {
 	Fee int64 `json:"fee"`
 	// Overdraft is true if the account has one.
-	Overdraft bool     `json:"overdraft,omitempty"`
-	Code      ams.Code `json:"code,omitempty"`
-	Reason    string   `json:"reason,omitempty"`
+	Overdraft bool `json:"overdraft,omitempty"`
+	// Free is true if the fee relies on a free withdrawal.
+	Free   bool     `json:"free,omitempty"`
+	Code   ams.Code `json:"code,omitempty"`
+	Reason string   `json:"reason,omitempty"`
 }
 
 func feeNote(code string) string { return "fee:" + code }
@@ -104,7 +106,7 @@ func (c *core) fee(ctx context.Context, first step) ams.Outcome[quoted] {
 			return ams.Done(quoted{})
 		}
 		bookable := then(c.storing(ctx, first.move.Account, first.move.Amount), func(s savings) ams.Outcome[quoted] {
-			return c.bookable(ctx, s, first.move.Amount)
+			return c.bookable(ctx, s, first.move.Amount, 0)
 		})
 		return then(bookable, func(q quoted) ams.Outcome[quoted] {
 			if first.move.Operation == ams.OperationHold {
@@ -120,7 +122,7 @@ func (c *core) fee(ctx context.Context, first step) ams.Outcome[quoted] {
 // admittedHold is fee for a hold whose payment has journaled the quote, so that no note is needed.
 func (c *core) admittedHold(ctx context.Context, m guard.Move) ams.Outcome[quoted] {
 	if r := c.route(ctx, m, m.Account); r.ID != 0 {
-		return ams.Done(quoted{Fee: m.Quoted.Minor, Overdraft: r.Overdraft})
+		return ams.Done(quoted{Fee: m.Quoted.Minor, Overdraft: r.Overdraft, Free: r.Free})
 	}
 	return then(c.savings(ctx, m.Account), func(s savings) ams.Outcome[quoted] {
 		return ams.Done(quoted{Fee: m.Quoted.Minor, Overdraft: s.Overdraft})

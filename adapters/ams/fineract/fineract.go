@@ -225,6 +225,9 @@ func ask[T any](ctx context.Context, c *core, path string) ams.Outcome[T] {
 	})
 }
 
+// errForbidden marks a read for which the user lacks a permission.
+var errForbidden = errors.New("403")
+
 // read gets a body, or has stream read it (see wire.Request); a read without an answer has had no effect.
 func (c *core) read(ctx context.Context, path string, stream func(io.Reader) error) ams.Outcome[[]byte] {
 	reply, err := c.send(ctx, wire.Request{Method: http.MethodGet, URL: c.url + path, Stream: stream}, "")
@@ -236,6 +239,9 @@ func (c *core) read(ctx context.Context, path string, stream func(io.Reader) err
 	}
 	if no, definite := refusal(reply); definite {
 		return ams.Rejected[[]byte](no.Code, "%s", no.Reason)
+	}
+	if reply.Status == http.StatusForbidden {
+		return ams.NotSent[[]byte](fmt.Errorf("fineract returned %w to %s: %s", errForbidden, path, reason(reply)))
 	}
 	if reply.Status == http.StatusNotFound {
 		return ams.NotSent[[]byte](fmt.Errorf("fineract returned %w for %s", errNoRoute, path))

@@ -244,3 +244,48 @@ func TestARealFineractExecutesEachBatchOnceInAStorm(t *testing.T) {
 	options, prefix := liveWithPaymentTypes(t)
 	payInAStorm(t, options, prefix, ams.Account("gl:"+setting("FINERACT_FEE_ACCOUNT", "2")), 4)
 }
+
+// openLive is an opener. It needs the payment types 1 and 2, which a new Fineract has.
+func openLive(t *testing.T, configure func(*fineract.Options), cents int64, product fineractdouble.Product) (ams.System, ams.Account) {
+	subject, err := newLive()
+	must(t, err)
+	l, fee := subject.(*live), usd(product.FlatFee).Decimal()
+	charge := map[string]any{
+		"locale": "en", "name": l.Prefix, "chargeAppliesTo": 2, "currencyCode": "USD", "chargeTimeType": 5, "chargeCalculationType": 1,
+		"amount": fee, "active": true,
+	}
+	if product.FeePaymentType != 0 {
+		charge["enablePaymentType"], charge["paymentTypeId"] = true, product.FeePaymentType
+	}
+	if product.FreeWithdrawals != 0 {
+		charge["enableFreeWithdrawalCharge"], charge["freeWithdrawalFrequency"] = true, product.FreeWithdrawals
+		charge["restartCountFrequency"], charge["countFrequencyType"] = 1, 2 // each month
+	}
+	id, err := l.call("/charges", charge)
+	must(t, err)
+	l.charges = []map[string]any{{"chargeId": id, "amount": fee}}
+	must(t, l.OpenAccount("carol", "Carol", usd(cents), ams.PartyID{Type: "MSISDN", Identifier: "27"}))
+	options := l.options(http.DefaultTransport)
+	configure(&options)
+	system, err := fineract.New(options)
+	must(t, err)
+	return system, l.Account("carol")
+}
+
+func TestARealFineractChargesWhatWasHeld(t *testing.T) {
+	needFineract(t)
+	holdWhatIsCharged(t, openLive)
+	competeForAFreeWithdrawal(t, openLive)
+}
+
+func TestARealFineractShowsANewBlock(t *testing.T) {
+	needFineract(t)
+	subject, err := newLive()
+	must(t, err)
+	l := subject.(*live)
+	must(t, l.OpenAccount("alice", "Alice", usd(1000), ams.PartyID{Type: "MSISDN", Identifier: "27"}))
+	lookUpAroundBlocks(nthPayment(t, l.System(), "alice", 1, "switch"), "alice", func(command string) {
+		_, err := l.call(fmt.Sprintf("/savingsaccounts/%d?command=%s", l.ids["alice"], command), map[string]any{"reasonForBlock": "review"})
+		must(t, err)
+	})
+}

@@ -16,12 +16,6 @@ import (
 // Fineract accepts holds that it will not book, and rounds credits silently. This file validates a move against the account's
 // product before anything is sent.
 
-// The ids of Fineract's enumerations of charges.
-const (
-	chargedOnWithdrawal = 5
-	chargedAsPercentage = 2
-)
-
 // savingsDeposit is the id of the only type of account that is known to book what it has accepted to hold.
 const savingsDeposit = 100
 
@@ -86,7 +80,7 @@ func (s savings) lockedUntil() time.Time {
 }
 
 // bookable returns the fee to hold beside an amount, or why Fineract would not book that hold.
-func (c *core) bookable(ctx context.Context, s savings, amount money.Amount) ams.Outcome[quoted] {
+func (c *core) bookable(ctx context.Context, s savings, amount money.Amount, paymentType int64) ams.Outcome[quoted] {
 	if s.SubStatus.Block || s.SubStatus.BlockDebit {
 		return ams.Rejected[quoted](ams.CodeAccountFrozen, "account %q is blocked for debits", s.name())
 	}
@@ -99,11 +93,11 @@ func (c *core) bookable(ctx context.Context, s savings, amount money.Amount) ams
 			return ams.Rejected[quoted](ams.CodeAccountFrozen, "account %q is in its lock-in period until %s", s.name(), until.Format(time.DateOnly))
 		}
 	}
-	return then(s.tariff(amount), func(fee int64) ams.Outcome[quoted] {
-		if balance, held := s.funds(); s.Overdraft && held > 0 && balance-held < amount.Minor+fee {
+	return then(withdrawal{c, s, amount, paymentType}.quote(ctx), func(q quoted) ams.Outcome[quoted] {
+		if balance, held := s.funds(); s.Overdraft && held > 0 && balance-held < amount.Minor+q.Fee {
 			return overdrawn(s.name())
 		}
-		return ams.Done(quoted{Fee: fee, Overdraft: s.Overdraft})
+		return ams.Done(q)
 	})
 }
 
@@ -127,12 +121,14 @@ func (c *core) hold(ctx context.Context, m guard.Move, q quoted) ams.Outcome[tim
 	})
 }
 
-// keepIfCovered checks a hold on an overdraft after it was placed, and releases one that Fineract would not book. Another node may have
-// placed one at the same time, and the savings API holds up to the overdraft's limit even if that is used up.
+// keepIfCovered checks a hold that relies on an overdraft or a free withdrawal after it was placed, and releases one that Fineract would
+// not book. Another node may have placed one at the same time, and the savings API holds up to an overdraft's limit
+// even if that is used up.
 func (c *core) keepIfCovered(
 	ctx context.Context, m guard.Move, q quoted, placed ams.Outcome[time.Time], release func() error,
 ) ams.Outcome[time.Time] {
-	if !q.Overdraft || placed.Kind() != ams.KindDone {
+	contested := q.Overdraft || q.Free
+	if !contested || placed.Kind() != ams.KindDone {
 		return placed
 	}
 	verdict := c.decide(ctx, "overdraft:"+transferCode(m.Reference), func() ams.Outcome[quoted] {
@@ -142,6 +138,9 @@ func (c *core) keepIfCovered(
 			}
 			if left, _ := account.withdrawable(); left.Minor < 0 {
 				return ams.Rejected[quoted](ams.CodeInsufficientFunds, "account %q would exceed its overdraft", m.Account)
+			}
+			if q.Free {
+				return withdrawal{c, account, m.Amount, c.route(ctx, m, m.Account).PaymentType}.confirm(ctx, q)
 			}
 			return ams.Done(q)
 		})
@@ -156,29 +155,6 @@ func (c *core) keepIfCovered(
 		return ams.Unknown[time.Time](err)
 	}
 	return placed
-}
-
-// charge is a charge of a savings account.
-type charge struct {
-	Active      bool        `json:"isActive"`
-	Time        enumeration `json:"chargeTimeType"`
-	Calculation enumeration `json:"chargeCalculationType"`
-	Rate        json.Number `json:"amountOrPercentage"`
-}
-
-// tariff sums the account's charges on a withdrawal. Fineract rounds each by itself.
-func (s savings) tariff(withdrawn money.Amount) ams.Outcome[int64] {
-	sum := ams.Done[int64](0)
-	for _, charge := range s.Charges {
-		fee := rational(charge.Rate)
-		if charge.Calculation.ID == chargedAsPercentage {
-			fee.Mul(fee, rational(json.Number(withdrawn.Decimal()))).Quo(fee, big.NewRat(100, 1))
-		}
-		if so, ok := sum.Value(); ok && charge.Active && charge.Time.ID == chargedOnWithdrawal {
-			sum = then(s.roundUp(fee), func(minor int64) ams.Outcome[int64] { return ams.Done(so + minor) })
-		}
-	}
-	return sum
 }
 
 // rational reads a JSON number; an absent one is zero.

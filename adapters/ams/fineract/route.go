@@ -32,6 +32,8 @@ type route struct {
 	Account   ams.Account `json:"account,omitempty"`
 	ID        int64       `json:"id,omitempty"`
 	Overdraft bool        `json:"overdraft,omitempty"`
+	// Free is true if the quote relies on a free withdrawal.
+	Free bool `json:"free,omitempty"`
 }
 
 // newRoute applies the settings for a counterparty.
@@ -61,12 +63,12 @@ func keepRoute(ctx context.Context, r route) {
 }
 
 // keepAccount is keepRoute for an account that has been validated. template is where the business date is read.
-func (c *core) keepAccount(ctx context.Context, account ams.Account, id int64, overdraft bool, template string) {
+func (c *core) keepAccount(ctx context.Context, account ams.Account, id int64, q quoted, template string) {
 	if _, legs := admitted.CallOf(ctx); !legs {
 		return
 	}
 	r := c.plannedRoute(ctx)
-	r.Account, r.ID, r.Overdraft = account, id, overdraft
+	r.Account, r.ID, r.Overdraft, r.Free = account, id, q.Overdraft, q.Free
 	if today, err := c.businessDate(ctx, template); err == nil { // without it, a search reads further back
 		r.Day = today.Format(time.DateOnly)
 	}

@@ -133,7 +133,7 @@ func (c *core) placeHold(ctx context.Context, m guard.Move, r route) ams.Outcome
 		path: savingsPath(r.ID) + "/transactions?command=holdAmount", key: c.batchKey(m, 0),
 		body: map[string]any{"transactionAmount": json.Number(heldTotal(m).Decimal()), "reasonForBlock": holdReason(m.Reference)},
 	}})
-	return c.keepIfCovered(ctx, m, quoted{Fee: m.Quoted.Minor, Overdraft: r.Overdraft}, placed, func() error {
+	return c.keepIfCovered(ctx, m, quoted{Fee: m.Quoted.Minor, Overdraft: r.Overdraft, Free: r.Free}, placed, func() error {
 		release := m
 		release.Operation, release.Target = ams.OperationRelease, m.Reference
 		return c.releaseHold(ctx, release, r, m.Reference).Err()

@@ -108,3 +108,31 @@ func TestAnOlderFineractIsReadByItsList(t *testing.T) {
 }
 
 var newerRoutes = regexp.MustCompile(`savingsaccounts/external-id|template|authentication`)
+
+func TestASecondLookupSeesANewBlock(t *testing.T) {
+	for _, configure := range routes {
+		f := newFixture(t, configure)
+		lookUpAroundBlocks(f.payment("t", "switch"), "alice", func(command string) { post(t, f, "/savingsaccounts/1?command="+command, "{}") })
+	}
+}
+
+func lookUpAroundBlocks(p *payment, account ams.Account, send func(command string)) {
+	cases := []struct {
+		command string
+		cents   int64
+	}{
+		{"block", -100},
+		{"block", 100},
+		{"blockDebit", -100},
+		{"blockCredit", 100},
+	}
+	for _, c := range cases {
+		p.leg(account, c.cents)
+		send(c.command)
+		_, err := p.lookUp(account, c.cents)
+		if no, _ := err.(ams.Rejection); no.Code != ams.CodeAccountFrozen {
+			p.Errorf("the lookup for %d cents after %s: %v", c.cents, c.command, err)
+		}
+		send("un" + c.command)
+	}
+}

@@ -19,6 +19,10 @@ type Product struct {
 	// FlatFee and FeeBasisPoints are charged on every withdrawal. Quotes name them only with QuotesFee.
 	FlatFee, FeeBasisPoints int64
 	QuotesFee               bool
+	// FeePaymentType, from 1 to PaymentTypes, limits the fees to withdrawals of that type. The first FreeWithdrawals of those in a
+	// calendar month are not charged.
+	FeePaymentType  int64
+	FreeWithdrawals int
 	// FixedDeposit accepts holds, and no deposit or withdrawal.
 	FixedDeposit bool
 }
@@ -76,19 +80,6 @@ func (p Product) quoted(withdrawn money.Amount) int64 {
 }
 
 func fraction(n, of int64) json.Number { return json.Number(big.NewRat(n, of).FloatString(6)) }
-
-// charges are the product's charges as the savings API shows them.
-func (p Product) charges(currency money.Currency) (shown []any) {
-	for calculation, rate := range []*big.Rat{big.NewRat(p.FlatFee, minorUnits(currency)), big.NewRat(p.FeeBasisPoints, 100)} {
-		if rate.Sign() > 0 {
-			shown = append(shown, map[string]any{
-				"isActive": true, "chargeTimeType": map[string]any{"id": 5}, "chargeCalculationType": map[string]any{"id": calculation + 1},
-				"amountOrPercentage": json.Number(rate.FloatString(6)),
-			})
-		}
-	}
-	return shown
-}
 
 // withdrawable is what interoperation calls available: it counts the overdraft and the minimum balance.
 func (a *account) withdrawable() money.Amount {

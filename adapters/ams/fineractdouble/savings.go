@@ -83,7 +83,7 @@ func (s *Server) savings(a *account, with string) map[string]any {
 		delete(shown, "clientName")
 	}
 	if with == "charges" || with == "all" {
-		shown["charges"] = product.charges(a.currency)
+		shown["charges"] = product.charges(a)
 	}
 	if with == "transactions" || with == "all" {
 		list := []any{}
@@ -210,7 +210,7 @@ func (s *Server) commandTransaction(c *call) answer {
 // rejects applies the rules of the savings API. It holds on a blocked account, and up to the limit of an overdraft that is used up.
 func (s *Server) rejects(b *bank, a *account, l *line) *answer {
 	debit := l.amount.Minor
-	for _, fee := range s.productOf(a).fees(l.amount) {
+	for _, fee := range s.productOf(a).feesOn(l, a.lines) {
 		debit += fee.Minor
 	}
 	switch {

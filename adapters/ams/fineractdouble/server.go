@@ -127,6 +127,7 @@ func (s *Server) routes() {
 		"GET " + Root + "/savingsproducts/1":                                  showProduct,
 		"GET " + Root + "/loanproducts":                                       listProducts,
 		"GET " + Root + "/loanproducts/1":                                     showProduct,
+		"GET " + Root + "/charges/{id}":                                       showCharge,
 		"GET " + Root + "/audits":                                             listAudits,
 		"GET " + Root + "/loans":                                              s.listLoans,
 		"GET " + Root + "/loans/{id}/transactions/external-id/{external}":     onLoan(showRepayment),

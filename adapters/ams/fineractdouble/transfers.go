@@ -197,13 +197,11 @@ func (s *Server) commit(c *call, r *interopRequest) *answer {
 
 // postWithCharges posts a transaction, rounded to the product's decimals, and the charges on a withdrawal.
 func (s *Server) postWithCharges(b *bank, a *account, l *line) {
-	asked := l.amount
-	l.amount = a.product.stored(asked)
+	fees := s.productOf(a).feesOn(l, a.lines)
+	l.amount = a.product.stored(l.amount)
 	b.post(a, l)
-	if l.kind == typeWithdrawal {
-		for _, fee := range s.productOf(a).fees(asked) {
-			b.post(a, &line{kind: typeFee, amount: fee, at: l.at, charges: l.id})
-		}
+	for _, fee := range fees {
+		b.post(a, &line{kind: typeFee, amount: fee, at: l.at, charges: l.id})
 	}
 }
 
@@ -223,7 +221,7 @@ func (s *Server) giveUpHold(c *call, r *interopRequest, a *account, amount money
 		return new(bare(500)) // Fineract fails while it formats its error message
 	}
 	debit, freed := amount.Minor, int64(0)
-	for _, fee := range s.productOf(a).fees(amount) {
+	for _, fee := range s.productOf(a).feesOn(&line{kind: typeWithdrawal, amount: amount, at: s.today(c.bank)}, a.lines) {
 		debit += fee.Minor
 	}
 	if hold.releaseID == 0 {
