@@ -24,6 +24,10 @@ type run struct {
 	standard  bool
 	result    *Result
 	values    map[*node]feel.Value // DMN profile; Zeebe evaluates and records a decision each time that it is required
+
+	// checking is true in [Model.Check]. failedRule then counts from 1.
+	checking   bool
+	failedRule int
 }
 
 // frame is a scope with more names.

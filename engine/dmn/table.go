@@ -178,6 +178,11 @@ func (t *table) evaluate(r *run, scope feel.Scope, trace *EvaluatedDecision) (fe
 	if err := r.env.Spend((len(t.rules)+t.cells)/32, feel.Null); err != nil {
 		return feel.Null, err
 	}
+	if r.checking {
+		if err := t.checkRules(r, scope, trace.Inputs); err != nil {
+			return feel.Null, err
+		}
+	}
 	var few [256]verdict
 	verdicts := few[:]
 	if t.distinct > len(few) {

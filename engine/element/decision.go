@@ -34,7 +34,7 @@ func EvaluateDecision(s *step.Step, d *record.Decision, scope feel.Scope, v *rec
 	var result dmn.Result
 	model, err := s.View.DecisionModel(d)
 	if err == nil {
-		result, err = model.Evaluate(&s.Env, d.DecisionID, scope)
+		result, err = evaluateModel(&s.Env, model, d.DecisionID, scope)
 	}
 	key, intent = s.NextKey(), record.DecisionEvaluationEvaluated
 	var t trace
@@ -60,6 +60,15 @@ func EvaluateDecision(s *step.Step, d *record.Decision, scope feel.Scope, v *rec
 	}
 	s.Emit(key, intent, v)
 	return key, intent
+}
+
+// evaluateModel evaluates strictly if the variables ask for that.
+func evaluateModel(env *feel.Env, model *dmn.Model, id string, scope feel.Scope) (dmn.Result, error) {
+	asked, _ := scope.Lookup(dmn.StrictVariable)
+	strict, isBoolean := asked.AsBool()
+	env.Strict = strict && isBoolean
+	defer func() { env.Strict = false }()
+	return model.Evaluate(env, id, scope)
 }
 
 // trace turns the steps of an evaluation into their records and counts the bytes.

@@ -44,6 +44,9 @@ type Env struct {
 	MaxSteps int
 	// MaxSize bounds the bytes that strings and lists of one evaluation may take together; 0 is DefaultMaxSize.
 	MaxSize int
+	// Strict ends an evaluation with [ErrStrict] where an unknown name or a type error would give null. A null value is no error.
+	// A strict evaluation keeps only its last warning.
+	Strict bool
 
 	machine machine
 }

@@ -192,6 +192,7 @@ func prepareArguments(m *machine, args []Value) {
 
 // illegal warns that a function does not take these arguments.
 func (m *machine) illegal(name string, args []Value) Value {
+	checkArguments(m, name, args)
 	if len(m.warnings) >= maxWarnings {
 		return Null
 	}

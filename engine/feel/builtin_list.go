@@ -4,6 +4,7 @@ import "slices"
 
 var listFunctions = []builtin{
 	def("list contains", "list l, element a", func(m *machine, args []Value) Value {
+		checkSearch(m, args[0].items(), args[1])
 		return Bool(findItem(m, args[0].items(), args[1], 0) >= 0)
 	}),
 	def("count", "list l", func(_ *machine, args []Value) Value { return Int(int64(len(args[0].items()))) }),
@@ -185,6 +186,7 @@ func removeAt(m *machine, args []Value) Value {
 func indexesOf(m *machine, args []Value) Value {
 	var positions []Value
 	items := args[0].items()
+	checkSearch(m, items, args[1])
 	for i := findItem(m, items, args[1], 0); i >= 0; i = findItem(m, items, args[1], i+1) {
 		positions = append(positions, Int(int64(i+1)))
 	}

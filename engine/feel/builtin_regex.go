@@ -19,6 +19,7 @@ var regexFunctions = []builtin{
 func prepareSearch(m *machine, name, text, pattern, flags string) (*matcher, bool) {
 	re, err := cachedRegex(m, pattern, flags)
 	if err != nil {
+		failStrict(m, "the pattern of '%s' is not valid", name)
 		m.refuse(name, err.Error())
 		return nil, false
 	}

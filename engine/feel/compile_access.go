@@ -21,7 +21,7 @@ func memberOf(m *machine, v Value, key string, dmn bool) Value {
 		if v.x == missing {
 			return v
 		}
-		return m.warn(NoContextEntryFound, "No context entry found with key '#'. The context is null", key)
+		return m.warn(NoContextEntryFound, "No context entry found with key '#'. The context is null", key, v)
 	case KindList:
 		items := m.items(v)
 		if !m.step(len(items)) || !m.grow(valueSize*len(items)) || !m.enter() {
@@ -186,10 +186,14 @@ func compileFilter(c *compiler, e *filter) node {
 		if probe {
 			m.frame.locals[slot] = Value{x: noItem}
 			warned := len(m.warnings)
-			if index := condition(m); index.kind == KindNumber {
+			strict := m.strict
+			m.strict = false // the fields of the item are unknown here
+			index := condition(m)
+			m.strict = strict
+			if index.kind == KindNumber {
 				return itemAt(m.items(v), index)
 			}
-			if scalars {
+			if scalars || strict {
 				m.warnings = m.warnings[:warned]
 			}
 		}

@@ -84,7 +84,9 @@ func matchesTest(m *machine, input, v Value) tri {
 		if v.n != 0 {
 			return yesTri
 		}
-		m.warn(NotComparable, notComparable, "", input, v)
+		if !m.strict { // a condition that is false is no type error
+			m.warn(NotComparable, notComparable, "", input, v)
+		}
 		return noTri
 	case v.kind == KindList:
 		return containsInput(m, input, v)
@@ -110,6 +112,7 @@ func containsInput(m *machine, input, list Value) tri {
 	if !m.step(len(items)) {
 		return unknownTri
 	}
+	checkSearch(m, items, input)
 	for _, item := range items {
 		if item.kind == KindRange && inRangeValue(m, input, item) == yesTri {
 			return yesTri
@@ -118,7 +121,7 @@ func containsInput(m *machine, input, list Value) tri {
 			return yesTri
 		}
 	}
-	if input.kind != KindList && input.kind != KindNull {
+	if input.kind != KindList && input.kind != KindNull && !m.strict {
 		m.warn(NotComparable, notComparable, "", input, list)
 	}
 	return noTri

@@ -37,6 +37,7 @@ type machine struct {
 	warnings []Warning
 	env      *Env
 	err      error
+	strict   bool
 	steps    int // left
 	size     int // bytes left
 	depth    int // of function calls
@@ -50,6 +51,7 @@ type machine struct {
 // start prepares the machine for an evaluation.
 func (m *machine) start(env *Env) {
 	m.env, m.err, m.depth, m.height, m.nesting = env, nil, 0, 0, 0
+	m.strict = env.Strict
 	m.warnings, m.stack = m.warnings[:0], m.stack[:0]
 	m.steps, m.size = m.limit(env.MaxSteps, DefaultMaxSteps), m.limit(env.MaxSize, DefaultMaxSize)
 }
@@ -171,6 +173,9 @@ func (m *machine) limit(set, standard int) int {
 
 // warn adds a warning with up to three values.
 func (m *machine) warn(t WarningType, format, name string, args ...Value) Value {
+	if m.strict {
+		checkWarning(m, t, name, args)
+	}
 	if len(m.warnings) < maxWarnings {
 		w := Warning{Type: t, format: format, name: name}
 		copy(w.args[:], args)

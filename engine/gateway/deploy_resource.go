@@ -4,6 +4,9 @@ import (
 	"context"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/engine/record"
@@ -19,6 +22,11 @@ func (s *Server) DeployResource(ctx context.Context, request *gatewaypb.DeployRe
 	}
 	resources := make([]record.DeploymentResource, 0, len(request.GetResources()))
 	for _, resource := range request.GetResources() {
+		if check := s.config.CheckResource; check != nil {
+			if err := check(resource.GetName(), resource.GetContent()); err != nil {
+				return nil, status.Error(codes.InvalidArgument, err.Error())
+			}
+		}
 		resources = append(resources, record.DeploymentResource{ResourceName: resource.GetName(), Resource: resource.GetContent()})
 	}
 	key, deployment, err := s.deploy(ctx, resources)

@@ -46,6 +46,8 @@ type Config struct {
 	StreamCredits int
 	// Options are added to the gRPC server's: credentials, interceptors.
 	Options []grpc.ServerOption
+	// CheckResource may reject a resource, and with it the deployment. It may be nil.
+	CheckResource func(name string, content []byte) error
 }
 
 // Server is a gateway. Make it with New.

@@ -28,16 +28,20 @@ type linted struct {
 	// Warnings do not prevent a deployment.
 	Warnings []string `json:"warnings"`
 
-	models []*bpmn.Process
+	models    []*bpmn.Process
+	decisions *dmn.Model
 }
 
 func lintCommand(a *app) *cobra.Command {
-	var dfsp string
+	var dfsp, use string
 	c := &cobra.Command{
 		Use: "lint FILE|DIR…", Short: "check BPMN, DMN, form and YAML files as a deployment would", Args: arguments(1, -1, "at least one file or folder"),
 		Example: "  payhub lint flows/transfer.bpmn\n  payhub lint payment-hub-ee-flows -o json",
 		RunE: func(c *cobra.Command, args []string) error {
 			files, err := lintFiles(c.Context(), args, dfsp)
+			if err == nil && use != "" {
+				err = checkUse(files, use)
+			}
 			if err != nil {
 				return err
 			}
@@ -61,7 +65,24 @@ func lintCommand(a *app) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&dfsp, "dfsp", "", "tenant that replaces the placeholder "+placeholderDFSP)
+	c.Flags().StringVar(&use, "as", "", "reject decisions that would fail as a hook, route or reference")
 	return c
+}
+
+// checkUse rejects the files with a decision that would fail for the input of a use.
+func checkUse(files []linted, use string) error {
+	sample, known := hooks.Samples()[use]
+	if !known {
+		return failed("lint", fmt.Sprintf("--as is %q", use), "use hook, route or reference")
+	}
+	for i, f := range files {
+		for _, id := range f.Decisions {
+			if err := f.decisions.Check(id, sample); err != nil {
+				files[i].Error = fmt.Sprintf("'%s' cannot be a %s: %v", f.File, use, err)
+			}
+		}
+	}
+	return nil
 }
 
 // lintFiles returns as soon as ctx ends, even while a file is being read or parsed.
@@ -119,7 +140,8 @@ func (file *linted) read(r resource, dfsp string) error {
 		if err != nil {
 			return err
 		}
-		unknownFields, err := hooks.LintDecisions(r.content)
+		file.decisions = model
+		unknownFields, err := hooks.LintDecisions(model, r.content)
 		if err != nil {
 			unknownFields = []string{"the fields of payment were not checked: " + err.Error()}
 		}

@@ -40,6 +40,7 @@ const configPoll = 500 * time.Millisecond
 // watchBindings reloads the bindings when the configuration file changes, and reports unusable ones as health warnings.
 func watchBindings(n *node, a *access.Control, tenants *tenant.Directory, store *ops.Store) *bindings {
 	b := &bindings{node: n, access: a, tenants: tenants, store: store}
+	n.tenants.Store(tenants)
 	for _, t := range tenants.All() { // a restart can change them too
 		b.audit(t, "at start")
 	}

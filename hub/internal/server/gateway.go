@@ -53,7 +53,7 @@ type ownGateway struct {
 func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store, clock *devClock) (*ownGateway, error) {
 	// Metrics come before access control, so that rejected calls are counted.
 	options := slices.Concat([]grpc.ServerOption{grpc.NumStreamWorkers(streamWorkers)}, n.telemetry.GRPCOptions(), l.access.GRPCOptions())
-	server, err := gateway.New(gateway.Config{Router: router, Version: gatewayVersion, Options: options})
+	server, err := gateway.New(gateway.Config{Router: router, Version: gatewayVersion, Options: options, CheckResource: checkDecisions(n)})
 	if err != nil {
 		return nil, startFailure(err)
 	}

@@ -11,11 +11,13 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
+	"github.com/payhub/payhub/hub/tenant"
 )
 
 // Options configure a node.
@@ -56,6 +58,8 @@ type node struct {
 	// devActuator is nil outside `payhub dev`.
 	devActuator *devActuator
 	expiries    expiries
+	// tenants is set once a hub watches their bindings.
+	tenants atomic.Pointer[tenant.Directory]
 }
 
 // process has the parts that exist before those of the roles start, because the management listener reports on them.

@@ -5,70 +5,76 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/internal/platform/xmltext"
 )
-
-var partyFields = []string{"partyIdType", "partyIdentifier", "partySubIdOrType", "fspId"}
-
-// paymentFields lists the fields of a hook's variable payment, by the path of the object that has them.
-var paymentFields = map[string][]string{
-	"payment": {
-		"transactionId", "tenantId", "payeeTenantId", "payer", "payee", "amount", "refundOf",
-		"payerAccount", "payerName", "payeeAccount", "payeeName",
-	},
-	"payment.payer":  partyFields,
-	"payment.payee":  partyFields,
-	"payment.amount": {"amount", "currency"},
-}
 
 var (
 	stringOrComment = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|//.*|(?s:/\*.*?\*/)`)
 	paymentPath     = regexp.MustCompile(`(?:^|[^\w.])(payment(?:\.\w+)+)`)
 )
 
-// LintDecisions warns of each field of the variable payment that a DMN file reads and that no hook gets. FEEL evaluates such a field to
-// null, so a screening rule about it would never match, and every payment would be allowed.
-func LintDecisions(dmn []byte) ([]string, error) {
-	expressions, err := expressionsOf(dmn)
-	var warnings []string
-	for _, expression := range expressions {
-		for _, match := range paymentPath.FindAllStringSubmatch(stringOrComment.ReplaceAllString(expression, " "), -1) {
-			warning := unknownField(match[1])
-			if warning != "" && !slices.Contains(warnings, warning) {
-				warnings = append(warnings, warning)
-			}
+// LintDecisions warns of what would fail in a DMN file if it were bound as a hook. It ignores a file that does not read payment.
+func LintDecisions(model *dmn.Model, content []byte) (warnings []string, err error) {
+	paths, err := paymentPaths(content)
+	for _, path := range paths { // this also covers the branches that the sample does not take
+		warning := unknownField(path)
+		if warning != "" && !slices.Contains(warnings, warning) {
+			warnings = append(warnings, warning)
 		}
 	}
-	return warnings, err
+	if len(paths) == 0 || len(warnings) > 0 {
+		return warnings, err
+	}
+	for _, d := range model.Decisions {
+		if failure := model.Check(d.ID, Samples()["hook"]); failure != nil {
+			warnings = append(warnings, "it would fail as a hook: "+failure.Error())
+		}
+	}
+	return slices.Compact(warnings), err
+}
+
+// paymentPaths lists the paths into the variable payment that a DMN file reads, each split at its dots.
+func paymentPaths(content []byte) (paths [][]string, err error) {
+	expressions, err := expressionsOf(content)
+	for _, expression := range expressions {
+		for _, match := range paymentPath.FindAllStringSubmatch(stringOrComment.ReplaceAllString(expression, " "), -1) {
+			paths = append(paths, strings.Split(match[1], "."))
+		}
+	}
+	return paths, err
 }
 
 // unknownField returns the warning about a path such as payment.payee.phone, or "" if a hook gets that field.
-func unknownField(path string) string {
-	names := strings.Split(path, ".")
+func unknownField(names []string) string {
+	path := strings.Join(names, ".")
+	var value any = samplePayment()
 	for i := 1; i < len(names); i++ {
 		object := strings.Join(names[:i], ".")
-		fields, isObject := paymentFields[object]
+		fields, isObject := value.(map[string]any)
 		if !isObject {
-			return fmt.Sprintf("%s is always null in a hook, because %s is a string", path, object)
+			return fmt.Sprintf("%s would fail in a hook, because %s is a string", path, object)
 		}
-		if !slices.Contains(fields, names[i]) {
-			return fmt.Sprintf("%s is always null in a hook, because %s has only %s", path, object, strings.Join(fields, ", "))
+		var known bool
+		if value, known = fields[names[i]]; !known {
+			return fmt.Sprintf("%s would fail in a hook, because %s has only %s", path, object, strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
 		}
 	}
 	return ""
 }
 
 // expressionsOf returns the content of the elements text, in which DMN keeps its expressions.
-func expressionsOf(dmn []byte) (expressions []string, err error) {
-	dmn, _, err = xmltext.ToUTF8(dmn)
+func expressionsOf(content []byte) (expressions []string, err error) {
+	content, _, err = xmltext.ToUTF8(content)
 	if err != nil {
 		return nil, err
 	}
-	decoder := xml.NewDecoder(bytes.NewReader(dmn))
+	decoder := xml.NewDecoder(bytes.NewReader(content))
 	decoder.CharsetReader = func(_ string, converted io.Reader) (io.Reader, error) { return converted, nil }
 	for {
 		token, err := decoder.Token()

@@ -1,11 +1,13 @@
 package hooks
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -16,12 +18,19 @@ func TestLintFindsFieldsThatNoHookGets(t *testing.T) {
 		`number(payment.amount.amount) > 5`:       "",
 		`"payment.failed" // or payment.rejected`: "",
 		`order.payment.method`:                    "",
-		`payment.payee.phone`:                     "payment.payee has only partyIdType, partyIdentifier",
-		`payment.sum > 5 or payment.sum = 0`:      "payment.sum is always null",
+		`payment.payee.phone`:                     "payment.payee has only fspId, partyIdType, partyIdentifier",
+		`payment.sum > 5 or payment.sum = 0`:      "payment.sum would fail",
+		`payment.amount.amount > 5`:               "a string is compared with a number",
 		`payment.payerName.first`:                 "payment.payerName is a string",
 	} {
-		warnings, err := LintDecisions([]byte(`<definitions><textAnnotation><text>See payment.md</text></textAnnotation>
-			<inputExpression><text>` + expression + `</text></inputExpression></definitions>`))
+		content := []byte(`<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="d" name="d" namespace="n">
+			<decision id="x" name="x"><literalExpression><text>` + expression + `</text></literalExpression></decision>
+			<textAnnotation><text>See payment.md</text></textAnnotation></definitions>`)
+		model, err := dmn.Parse("x.dmn", content, dmn.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		warnings, err := LintDecisions(model, content)
 		if err != nil || len(warnings) != min(len(want), 1) || !strings.Contains(strings.Join(warnings, ""), want) {
 			t.Errorf("%s: the warnings are %q (%v), want %q", expression, warnings, err, want)
 		}
@@ -36,7 +45,9 @@ func TestLintKnowsTheFieldsThatTheFlowGivesAHook(t *testing.T) {
 		name, _, _ := strings.Cut(entry, ":")
 		given = append(given, name)
 	}
-	if !slices.Equal(given, paymentFields["payment"]) {
-		t.Errorf("the flow gives %v, and lint knows %v", given, paymentFields["payment"])
+	slices.Sort(given)
+	known := slices.Sorted(maps.Keys(samplePayment()))
+	if !slices.Equal(given, known) {
+		t.Errorf("the flow gives %v, and lint knows %v", given, known)
 	}
 }

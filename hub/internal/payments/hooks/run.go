@@ -31,7 +31,7 @@ func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contra
 		call, output, failure := r.Hooks[run.Index], []byte(r.Output), ""
 		switch {
 		case call.Decision != "":
-			input, err := json.Marshal(map[string]any{"payment": r.Payment, "role": call.Role})
+			input, err := decisionInput(r.Payment, call.Role)
 			if err == nil {
 				output, failure, err = evaluate(ctx, call.Decision, input)
 			}

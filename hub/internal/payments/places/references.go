@@ -2,7 +2,6 @@ package places
 
 import (
 	"context"
-	"encoding/json"
 	"regexp"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/decision"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // References maps what a customer has typed to an account. The zero value takes the text as the account's id.
@@ -58,9 +58,7 @@ func (c *Configured) Payee(ctx context.Context, in rail.Incoming) (account strin
 		return account, party
 	}
 	if references.Decision != "" {
-		input := map[string]any{
-			"reference": normal, "rail": c.Place.Rail, "payer": in.Payer, "amount": json.Number(in.Amount.Decimal()), "currency": in.Amount.Currency,
-		}
+		input := decision.ReferenceInput(c.Place.Rail, normal, in.Payer, payment.Wire(in.Amount))
 		if err := decision.Evaluate(ctx, c.Engine.Gateway(), references.Decision, input, &account); err != nil {
 			c.Log.Warn("an incoming payment has no account, because its decision has no result", "error", err)
 		}

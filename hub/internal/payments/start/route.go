@@ -31,10 +31,7 @@ func (s *Starter) decideRoute(ctx context.Context, terms *payment.Terms) error {
 	if terms.RoutedBy == "" {
 		return nil
 	}
-	input := map[string]any{
-		"tenantId": terms.Owner(), "payer": terms.Payer, "payee": terms.Payee,
-		"amount": json.Number(terms.Amount.Value), "currency": terms.Amount.Currency,
-	}
+	input := decision.RouteInput(terms.Owner(), terms.Payer, terms.Payee, terms.Amount)
 	var rails railList
 	err := decision.Evaluate(ctx, s.Gateway(), terms.RoutedBy, input, &rails)
 	if code := status.Code(err); code != codes.OK && code != codes.Unknown && code != codes.NotFound {

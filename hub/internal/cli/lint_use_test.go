@@ -1,0 +1,26 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestLintChecksADecisionForItsUse(t *testing.T) {
+	for _, c := range []struct{ use, expression, want string }{
+		{"hook", `payment.amount.amount > 5`, "a string is compared with a number"},
+		{"hook", `amount > 5`, "no variable 'amount'"},
+		{"route", `amount > 5`, ""},
+		{"route", `payee.phone`, "no field 'phone'"},
+		{"reference", `reference = 17`, "a string is compared with a number"},
+	} {
+		model := `<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="d" name="d" namespace="n">` +
+			`<decision id="x" name="x"><literalExpression><text>` + c.expression + `</text></literalExpression></decision></definitions>`
+		files := []linted{lint(resource{"x.dmn", []byte(model)}, "")}
+		if err := checkUse(files, c.use); err != nil {
+			t.Fatal(err)
+		}
+		if got := files[0].Error; (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+			t.Errorf("%s as a %s gives %q, want %q", c.expression, c.use, got, c.want)
+		}
+	}
+}

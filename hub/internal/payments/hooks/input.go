@@ -1,0 +1,53 @@
+package hooks
+
+import (
+	"bytes"
+	"encoding/json"
+
+	"github.com/payhub/payhub/hub/internal/payments/decision"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// inputOf returns a hook's variable payment. It declares the same fields as the flow payment-checks.
+func inputOf(t payment.Terms, payer, payee payment.Leg) map[string]any {
+	return map[string]any{
+		"transactionId": t.TransactionID,
+		"tenantId":      t.Owner(),
+		"payeeTenantId": decision.Optional(t.PayeeTenant),
+		"payer":         decision.Party(t.Payer),
+		"payee":         decision.Party(t.Payee),
+		"amount":        map[string]any{"amount": t.Amount.Value, "currency": t.Amount.Currency},
+		"refundOf":      decision.Optional(t.RefundOf),
+		"payerAccount":  decision.Optional(payer.Account),
+		"payerName":     decision.Optional(payer.Name),
+		"payeeAccount":  decision.Optional(payee.Account),
+		"payeeName":     decision.Optional(payee.Name),
+	}
+}
+
+// decisionInput returns the variables of a hook's decision. A declared field that the flow has left out is null.
+func decisionInput(given json.RawMessage, role string) ([]byte, error) {
+	var fields map[string]any
+	d := json.NewDecoder(bytes.NewReader(given))
+	d.UseNumber()
+	if err := d.Decode(&fields); err != nil {
+		return nil, err
+	}
+	declare(fields, samplePayment())
+	return decision.Input{"payment": fields, "role": role}.Strict()
+}
+
+// declare adds a null for each field of the sample that an object lacks.
+func declare(object, sample map[string]any) {
+	if object == nil {
+		return
+	}
+	for name, value := range sample {
+		if _, given := object[name]; !given {
+			object[name] = nil
+		}
+		inner, _ := object[name].(map[string]any)
+		innerSample, _ := value.(map[string]any)
+		declare(inner, innerSample)
+	}
+}
