@@ -3,11 +3,13 @@ package sim
 import (
 	"cmp"
 	"context"
+	"net"
 	"net/http"
 	"sync"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/internal/platform/network"
 )
 
 // courier delivers a system's callbacks, with the faults that are due. The system believes that one which is late or lost has arrived.
@@ -22,7 +24,7 @@ type courier struct {
 }
 
 func newCourier(f *Front) *courier {
-	return &courier{front: f, transport: &http.Transport{}, closed: make(chan struct{})}
+	return &courier{front: f, transport: &http.Transport{DialContext: network.Dialer(&net.Dialer{})}, closed: make(chan struct{})}
 }
 
 func (c *courier) close() {
@@ -38,6 +40,7 @@ const deliveryTime = 5 * time.Second
 func (c *courier) RoundTrip(r *http.Request) (*http.Response, error) {
 	kind, delay := c.front.faults.Inject(c.front.system.Name, Callback)
 	c.front.note(simhub.Event{What: cmp.Or(kind, "called back"), Note: Callback}, r)
+	c.front.wait(r.Context(), c.front.faults.latency(c.front.system.Name, Callback))
 	switch kind {
 	case simhub.Lost:
 		return taken(r), nil

@@ -31,6 +31,12 @@ type Fault struct {
 	Seed uint64 `json:"seed,omitempty"`
 	// Delay is how long a stall lasts, such as "2s"; default 5s.
 	Delay string `json:"delay,omitempty"`
+	// MaxDelay makes each delay a seeded random time between Delay and MaxDelay.
+	MaxDelay string `json:"maxDelay,omitempty"`
+	// For ends the fault this long after it was added. Without it, the fault lasts until it is removed.
+	For string `json:"for,omitempty"`
+	// PerSecond exempts the first so many operations of each second. With the kind Busy it is a rate limit.
+	PerSecond int `json:"perSecond,omitempty"`
 	// Seen and Hit count the operations of its target and those that it hit. They are answers only.
 	Seen int `json:"seen"`
 	Hit  int `json:"hit"`
@@ -46,6 +52,7 @@ type Faults struct {
 	operations []string
 	systems    []System
 	trace      simhub.Trace
+	now        func() time.Time
 
 	mu    sync.Mutex
 	plan  []*planned
@@ -56,25 +63,50 @@ type Faults struct {
 type planned struct {
 	Fault
 	tenant, operation string
-	delay             time.Duration
+	delay, maxDelay   time.Duration
+	until             time.Time // zero if the fault has no end
+	second            int64     // the Unix second that exempted counts in
+	exempted          int
 	dice              *rand.Rand
 }
 
 // NewFaults is an empty plan over what the tenants' simulated account systems can do, and systems beside them.
 func NewFaults(kinds, operations []string, systems ...System) *Faults {
-	return &Faults{kinds: slices.Clone(kinds), operations: slices.Clone(operations), systems: slices.Clone(systems)}
+	return &Faults{kinds: slices.Clone(kinds), operations: slices.Clone(operations), systems: slices.Clone(systems), now: time.Now}
 }
 
 // Inject decides what goes wrong with the next operation of a tenant or system: the first fault of the plan that hits it. "" is nothing.
 func (f *Faults) Inject(tenant, operation string) (kind string, delay time.Duration) {
+	return f.draw(tenant, operation, func(kind string) bool { return kind != Latency })
+}
+
+// latency returns the time that the next operation takes, whatever other fault hits it.
+func (f *Faults) latency(system, operation string) time.Duration {
+	_, delay := f.draw(system, operation, func(kind string) bool { return kind == Latency })
+	return delay
+}
+
+func (f *Faults) draw(tenant, operation string, wanted func(kind string) bool) (kind string, delay time.Duration) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	now := f.now()
 	for _, p := range f.plan {
-		if p.aimedAt(tenant, operation) && slices.Contains(f.able(tenant, operation), p.Kind) && p.strikes() {
-			return p.Kind, p.delay
+		applies := wanted(p.Kind) && p.aimedAt(tenant, operation) && slices.Contains(f.able(tenant, operation), p.Kind)
+		if applies && p.lasts(now) && p.strikes(now) {
+			return p.Kind, p.drawDelay()
 		}
 	}
 	return "", 0
+}
+
+// refuses reports whether a system refuses all connections now.
+func (f *Faults) refuses(system string) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.ContainsFunc(f.plan, func(p *planned) bool {
+		hitsAll := p.aimedAt(system, "*") && p.Share == 1 && p.PerSecond == 0
+		return p.Kind == Refused && hitsAll && p.lasts(f.now())
+	})
 }
 
 // able lists the kinds of faults that an operation can have.
@@ -94,8 +126,24 @@ func (p *planned) aimedAt(tenant, operation string) bool {
 	return (p.tenant == "*" || p.tenant == tenant) && (p.operation == "*" || p.operation == operation)
 }
 
-func (p *planned) strikes() bool {
+func (p *planned) lasts(now time.Time) bool { return p.until.IsZero() || now.Before(p.until) }
+
+func (p *planned) drawDelay() time.Duration {
+	if p.maxDelay == p.delay {
+		return p.delay
+	}
+	return p.delay + time.Duration(p.dice.Int64N(int64(p.maxDelay-p.delay)))
+}
+
+func (p *planned) strikes(now time.Time) bool {
 	p.Seen++
+	if p.second != now.Unix() {
+		p.second, p.exempted = now.Unix(), 0
+	}
+	if p.exempted < p.PerSecond {
+		p.exempted++
+		return false
+	}
 	strikes := p.Hit < p.Count
 	if p.Count == 0 {
 		strikes = p.dice.Float64() < p.Share
@@ -218,13 +266,38 @@ func (f *Faults) check(fault Fault) (*planned, error) {
 	if fault.Count == 0 && !(fault.Share > 0 && fault.Share <= 1) {
 		return nil, fmt.Errorf("share %v must be above 0 and at most 1", fault.Share)
 	}
-	delay := defaultDelay
-	if fault.Delay != "" {
-		var err error
-		if delay, err = time.ParseDuration(fault.Delay); err != nil || delay < 0 {
-			return nil, fmt.Errorf("delay %q is not a duration such as 2s", fault.Delay)
-		}
+	if fault.PerSecond < 0 {
+		return nil, fmt.Errorf("perSecond %d must not be negative", fault.PerSecond)
 	}
 	fault.Seen, fault.Hit = 0, 0
-	return &planned{Fault: fault, tenant: tenant, operation: operation, delay: delay, dice: rand.New(rand.NewPCG(fault.Seed, 0))}, nil
+	p := &planned{Fault: fault, tenant: tenant, operation: operation, dice: rand.New(rand.NewPCG(fault.Seed, 0))}
+	return p, p.parseTimes(f.now())
+}
+
+func (p *planned) parseTimes(now time.Time) (err error) {
+	if p.delay, err = parseDuration("delay", p.Delay, defaultDelay); err != nil {
+		return err
+	}
+	if p.maxDelay, err = parseDuration("maxDelay", p.MaxDelay, p.delay); err != nil {
+		return err
+	}
+	if p.maxDelay < p.delay {
+		return fmt.Errorf("maxDelay %v is below the delay %v", p.maxDelay, p.delay)
+	}
+	length, err := parseDuration("for", p.For, 0)
+	if p.For != "" {
+		p.until = now.Add(length)
+	}
+	return err
+}
+
+func parseDuration(field, text string, fallback time.Duration) (time.Duration, error) {
+	if text == "" {
+		return fallback, nil
+	}
+	d, err := time.ParseDuration(text)
+	if err != nil || d < 0 {
+		return 0, fmt.Errorf("%s %q is not a duration such as 2s", field, text)
+	}
+	return d, nil
 }

@@ -56,38 +56,59 @@ func (f *Front) Serve(system http.Handler) http.Handler {
 		operation := f.system.Operation(r)
 		kind, delay := f.faults.Inject(f.system.Name, operation)
 		f.note(simhub.Event{What: cmp.Or(kind, "received"), Note: operation}, r)
-		if kind == simhub.Unavailable {
-			w.WriteHeader(http.StatusServiceUnavailable)
-			return
-		}
 		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, mostBody))
 		if err != nil {
 			fail(w, http.StatusBadRequest, fmt.Errorf("the body cannot be read: %w", err))
 			return
 		}
-		if slices.Contains(f.system.Operations[operation], kind) {
-			r = r.WithContext(context.WithValue(r.Context(), dueKey{}, due{kind, delay}))
-		}
-		said := ask(system, r, body)
-		if kind == simhub.Double {
-			said = ask(system, r, body)
-		}
-		if said.status >= http.StatusBadRequest {
+		latency := f.faults.latency(f.system.Name, operation)
+		f.wait(r.Context(), latency/2)
+		said := f.execute(system, r, body, operation, due{kind, delay})
+		f.wait(r.Context(), latency/2)
+		if said.status >= http.StatusBadRequest && kind != simhub.Unavailable {
 			f.note(simhub.Event{What: "refused", Note: operation, Code: strconv.Itoa(said.status)}, r)
 		}
 		switch kind {
 		case simhub.Unanswered:
 			panic(http.ErrAbortHandler) // net/http closes the connection and says nothing
 		case simhub.Slow:
-			timer := time.NewTimer(delay)
-			defer timer.Stop()
-			select {
-			case <-timer.C:
-			case <-r.Context().Done():
-			}
+			f.wait(r.Context(), delay)
 		}
 		said.tell(w)
 	})
+}
+
+// longestHang ends a hanging request whose caller has no timeout.
+const longestHang = 10 * time.Minute
+
+// execute passes a request to the system as often as its fault says.
+func (f *Front) execute(system http.Handler, r *http.Request, body []byte, operation string, fault due) *answer {
+	switch {
+	case slices.Contains(f.system.Operations[operation], fault.kind):
+		r = r.WithContext(context.WithValue(r.Context(), dueKey{}, fault))
+	case rejections[fault.kind] != 0:
+		return &answer{status: rejections[fault.kind]}
+	case fault.kind == Hang:
+		f.wait(r.Context(), longestHang)
+		panic(http.ErrAbortHandler)
+	case fault.kind == Refused:
+		panic(http.ErrAbortHandler)
+	case fault.kind == simhub.Double:
+		ask(system, r, body)
+	}
+	return ask(system, r, body)
+}
+
+// wait returns after d, or earlier if the caller gives up or the front is closed.
+func (f *Front) wait(ctx context.Context, d time.Duration) {
+	if d == 0 {
+		return
+	}
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	case <-f.callbacks.closed:
+	}
 }
 
 func (f *Front) note(e simhub.Event, r *http.Request) {

@@ -94,7 +94,7 @@ var layers = []layer{
 	})},
 	{"hub/internal/server", []string{"adapters", "connectors", "engine", "exporter", "flows", "hub", "internal"}},
 	{"hub/internal/cli", []string{everything}},
-	{"internal/sim", belowHub},
+	{"internal/sim", slices.Concat(belowHub, []string{"hub/sim"})},
 	{"internal/testkit", []string{"connectors/sdk", "hub"}},
 	{"cmd", []string{everything}},
 	{"examples", []string{"hub", "adapters", "connectors", "exporter", "flows"}},

@@ -16,6 +16,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/payhub/payhub/hub/sim"
 )
 
 // Transaction is a movement of money at M-PESA.
@@ -65,14 +67,17 @@ func New(float int64) *Simulator {
 
 type object = map[string]any
 
-// fields is the body of a request.
-type fields map[string]any
+// fields is the body of a request, with the kind of fault that is injected into it.
+type fields struct {
+	values object
+	fault  string
+}
 
 func (f fields) text(name string) string {
-	if f[name] == nil {
+	if f.values[name] == nil {
 		return ""
 	}
-	return fmt.Sprint(f[name])
+	return fmt.Sprint(f.values[name])
 }
 
 // ServeHTTP implements http.Handler.
@@ -86,11 +91,16 @@ const (
 
 func (s *Simulator) serve(w http.ResponseWriter, r *http.Request, route func(fields) (int, any)) {
 	var body fields
+	body.fault, _ = sim.Due(r)
 	decoder := json.NewDecoder(r.Body)
 	decoder.UseNumber()
 	status, response := fault(http.StatusNotFound, "404.001.03", "Invalid Access Token")
-	if r.Header.Get("Authorization") == "Bearer simulated" {
-		_ = decoder.Decode(&body) // a route rejects the missing fields
+	switch {
+	case body.fault == sim.Unauthorized:
+	case body.fault == InternalError:
+		status, response = fault(http.StatusInternalServerError, "500.002.1001", "Internal Server Error")
+	case r.Header.Get("Authorization") == "Bearer simulated":
+		_ = decoder.Decode(&body.values) // a route rejects the missing fields
 		s.mu.Lock()
 		status, response = route(body)
 		s.mu.Unlock()
@@ -130,7 +140,7 @@ func (s *Simulator) post(address string, body any) (code string, delivered bool)
 	}
 	defer func() { _ = response.Body.Close() }()
 	var result fields
-	_ = json.NewDecoder(response.Body).Decode(&result) // the body is optional
+	_ = json.NewDecoder(response.Body).Decode(&result.values) // the body is optional
 	return result.text("ResultCode"), response.StatusCode == http.StatusOK
 }
 

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"regexp"
 	"strconv"
+
+	"github.com/payhub/payhub/hub/sim"
 )
 
 func badRequest() (int, any) { return fault(http.StatusBadRequest, "400.002.02", "Bad Request") }
@@ -38,7 +40,7 @@ func (t *Transaction) codeByPhone(unregistered, overLimit string) string {
 
 func (s *Simulator) queryPrompt(f fields) (int, any) {
 	t := s.byID[f.text("CheckoutRequestID")]
-	if t == nil || t.Code == "" {
+	if t == nil || t.Code == "" || f.fault == sim.Lagging {
 		return fault(http.StatusInternalServerError, "500.001.1001", "The transaction is being processed")
 	}
 	return http.StatusOK, object{"ResponseCode": "0", "CheckoutRequestID": t.conversation, "ResultCode": t.Code}
@@ -72,6 +74,9 @@ const WrongCredential = "wrong"
 func credentialCode(f fields) string {
 	if f.text("SecurityCredential") == WrongCredential {
 		return "2001"
+	}
+	if f.fault == sim.Forbidden {
+		return "21"
 	}
 	return "0"
 }
@@ -113,6 +118,8 @@ func (s *Simulator) reverse(f fields) (int, any) {
 	outcome := func() string {
 		original := s.byID[t.Account]
 		switch {
+		case credentialCode(f) != "0":
+			return credentialCode(f)
 		case original == nil || original.Kind == "payout" || original.Code != "0" || original.Shillings != shillings:
 			return "R000002"
 		case original.reversed:
@@ -137,7 +144,7 @@ func (s *Simulator) status(f fields) (int, any) {
 	if credentialCode(f) != "0" {
 		return s.answer(f, credentialCode(f), nil)
 	}
-	if t == nil {
+	if t == nil || f.fault == sim.Lagging {
 		return s.answer(f, "2033", nil)
 	}
 	status, listed := map[string]string{"0": "Completed", "": "Processing", "4711": "Parked"}[t.Code]

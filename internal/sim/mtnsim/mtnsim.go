@@ -22,6 +22,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/sim"
 )
 
 // Transaction is a request that the simulator has accepted.
@@ -88,14 +89,24 @@ func (s *Simulator) route(pattern string, serve func(*http.Request) (int, any)) 
 			respond(w, http.StatusUnauthorized, nil)
 			return
 		}
-		s.mu.Lock()
-		status, body := serve(r)
-		s.mu.Unlock()
+		status, body := s.execute(r, serve)
 		if status == noResponse {
 			panic(http.ErrAbortHandler)
 		}
 		respond(w, status, body)
 	})
+}
+
+func (s *Simulator) execute(r *http.Request, serve func(*http.Request) (int, any)) (int, any) {
+	switch fault, _ := sim.Due(r); fault {
+	case sim.Forbidden:
+		return http.StatusInternalServerError, object{"code": "NOT_ALLOWED"}
+	case sim.Lagging:
+		return notFound()
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return serve(r)
 }
 
 func respond(w http.ResponseWriter, status int, body any) {
