@@ -1,0 +1,148 @@
+package badday
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/payhub/payhub/internal/sim/darajasim"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+// callerTimeout is how long a caller repeats a refused request, or waits for a payment that it wants to refund.
+const callerTimeout = 15 * time.Minute
+
+// callers are the tenants' channels and customers.
+type callers struct {
+	schedule
+	mpesa             *darajasim.Simulator
+	receiver          string
+	requests, refused atomic.Int64
+
+	mu       sync.Mutex
+	webhooks map[string][]webhook // by idempotency key
+}
+
+func newCallers(hub client, w *World) *callers {
+	c := &callers{schedule: schedule{client: hub}, mpesa: w.mpesa, webhooks: map[string][]webhook{}}
+	c.receiver = hubtest.NewServer(w.t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var event webhook
+		if json.NewDecoder(r.Body).Decode(&event) != nil {
+			w.WriteHeader(http.StatusBadRequest)
+			return
+		}
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.webhooks[r.URL.Path[1:]] = append(c.webhooks[r.URL.Path[1:]], event)
+	})).URL
+	return c
+}
+
+func (p *payment) key() string { return fmt.Sprint(p.kind, "-", p.shillings) }
+
+func (p *payment) wantsWebhook() bool { return p.shillings%3 == 0 && p.kind != paybill && !p.inBatch }
+
+// notified gives a payment its webhooks, and reports whether it lacks none.
+func (c *callers) notified(p *payment) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	p.webhooks = slices.Clone(c.webhooks[p.key()])
+	slices.SortStableFunc(p.webhooks, func(a, b webhook) int { return cmp.Compare(a.EventNumber, b.EventNumber) })
+	if !p.wantsWebhook() || !p.listed.final() {
+		return true
+	}
+	return len(p.webhooks) > 0 && p.webhooks[len(p.webhooks)-1].TransferState == p.listed.State
+}
+
+// institution returns what the caller names as the payee's institution.
+func (p *payment) institution() string {
+	switch p.to.place {
+	case routed:
+		return ""
+	case mojaloop:
+		return peerDFSP
+	}
+	return p.to.place
+}
+
+func (c *callers) pay(p *payment) {
+	amount := fmt.Sprintf(`"amount":{"amount":"%d","currency":"KES"}`, p.shillings)
+	switch p.kind {
+	case paybill:
+		p.sent, p.accepted = time.Now(), time.Now()
+		c.mpesa.PayBill(p.from.account, strings.Replace(p.to.account, suspenseAccount, "mistyped", 1), p.shillings, false)
+	case prompt:
+		const body = `{"payer":[{"key":"MSISDN","value":%q},{"key":"ACCOUNTID","value":%q}],%s}`
+		p.submission = c.submit(p, "/channel/collection", fmt.Sprintf(body, p.from.account, p.to.account, amount))
+	default:
+		const body = `{"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}},` +
+			`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q,"fspId":%q}},%s}`
+		p.submission = c.submit(p, "/channel/transfer", fmt.Sprintf(body, p.from.account, p.to.account, p.institution(), amount))
+	}
+}
+
+// payAndRefund sends the refund only if the original commits.
+func (c *callers) payAndRefund(original, back *payment) {
+	c.pay(original)
+	for time.Since(original.sent) < callerTimeout && c.sleep(10*time.Second) {
+		switch c.statusOf(original.tenant(), original.id) {
+		case committed:
+			back.submission = c.submit(back, "/channel/transfer/"+original.id+"/refund", "{}")
+			return
+		case aborted, inDoubt:
+			return
+		}
+	}
+}
+
+// payBatch sends rows that have the same tenant and the same institution.
+func (c *callers) payBatch(rows []*payment) {
+	var file []string
+	for _, p := range rows {
+		const row = `{"requestId":"%d","debitParty":[{"key":"msisdn","value":%q}],"creditParty":[{"key":"msisdn","value":%q}],` +
+			`"payeeDfspId":%q,"amount":"%[1]d","currency":"KES"}`
+		file = append(file, fmt.Sprintf(row, p.shillings, p.from.account, p.to.account, p.institution()))
+	}
+	s := c.submit(rows[0], "/batchtransactions", "["+strings.Join(file, ",")+"]")
+	for _, p := range rows {
+		p.submission = s
+	}
+}
+
+// submit repeats a request under its idempotency key for as long as the response invites that, and obeys Retry-After.
+func (c *callers) submit(p *payment, path, body string) (s submission) {
+	header := map[string]string{"X-CorrelationID": p.key()}
+	if p.wantsWebhook() {
+		header["X-CallbackURL"] = c.receiver + "/" + p.key()
+	}
+	if p.kind == prompt {
+		header["X-Payment-Scheme"] = p.from.place
+	}
+	for s.sent = time.Now(); time.Since(s.sent) < callerTimeout; {
+		c.requests.Add(1)
+		at, got := time.Now(), c.do(p.tenant(), http.MethodPost, path, body, header)
+		var created struct{ TransactionID string }
+		if got.decode(&created) == nil {
+			s.accepted, s.id = at, created.TransactionID
+			if p.shillings%7 == 0 { // this caller missed the response; a second payment would show in the list and the books
+				c.do(p.tenant(), http.MethodPost, path, body, header)
+			}
+			return s
+		}
+		c.refused.Add(1)
+		s.refusals = append(s.refusals, refusal{at, got})
+		seconds, _ := strconv.Atoi(got.header.Get("Retry-After")) // the header is optional
+		permanent := got.status/100 == 4 && got.status != http.StatusTooManyRequests
+		if permanent || !c.sleep(time.Duration(max(seconds, len(s.refusals)))*time.Second) {
+			break
+		}
+	}
+	return s
+}

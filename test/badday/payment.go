@@ -1,0 +1,110 @@
+package badday
+
+import (
+	"slices"
+	"time"
+)
+
+type kind string
+
+const (
+	transfer kind = "transfer"
+	payout   kind = "payout"
+	prompt   kind = "prompt"
+	paybill  kind = "paybill"
+	refund   kind = "refund"
+)
+
+// routed stands for M-PESA with MTN as the second rail.
+const routed = "route"
+
+// party is an account at a place.
+type party struct{ place, account string }
+
+func (p party) places() []string {
+	if p.place == routed {
+		return []string{mpesa, mtn}
+	}
+	return []string{p.place}
+}
+
+func (p party) atTenant() bool { return slices.Contains([]string{Amber, Cobalt, Jade}, p.place) }
+
+func (p party) owns(e entry) bool {
+	return slices.Contains(p.places(), e.place) && (e.account == p.account || e.account == "")
+}
+
+// payment is what a caller wants, and the evidence of what became of it.
+type payment struct {
+	kind      kind
+	from, to  party
+	shillings int64
+	inBatch   bool
+	// rejection is the reason for which a place or a check may reject the payment.
+	rejection string
+	// forgotten is set if the hub was reset to a time before the payment.
+	forgotten bool
+
+	submission
+	// listed is the payment in the operations API at the day's end, and unattended is the same before the operator began.
+	listed, unattended listing
+	status             string // in the payment API
+	decision           string
+	webhooks           []webhook
+	calls              []call
+	entries, holds     []entry
+}
+
+// submission is what the caller saw.
+type submission struct {
+	sent, accepted time.Time
+	refusals       []refusal
+	id             string
+}
+
+type refusal struct {
+	at time.Time
+	response
+}
+
+type webhook struct {
+	EventNumber   int64
+	TransferState string
+}
+
+func (p *payment) tenant() string {
+	if p.from.atTenant() {
+		return p.from.place
+	}
+	return p.to.place
+}
+
+func (p *payment) places() []string { return append(p.from.places(), p.to.places()...) }
+
+// fee returns the cents that Tariff charges the payer.
+func (p *payment) fee() int64 {
+	if p.from.place == Amber && p.kind != refund {
+		return 25
+	}
+	return 0
+}
+
+// moved returns the cents that the payer has lost and the payee has gained.
+func (p *payment) moved() (debited, credited int64) {
+	for _, e := range p.entries {
+		if p.from.owns(e) {
+			debited -= e.cents
+		} else {
+			credited += e.cents
+		}
+	}
+	return debited, credited
+}
+
+// life runs from the acceptance to the end, or to now.
+func (p *payment) life() period {
+	if p.listed.final() {
+		return period{p.accepted, time.UnixMilli(p.listed.EndedAt)}
+	}
+	return period{p.accepted, time.Now()}
+}

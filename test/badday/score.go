@@ -1,0 +1,100 @@
+package badday
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+type count string
+
+const (
+	wrongMoney       count = "wrong money"
+	wrongStatus      count = "wrong status"
+	needlessFailures count = "needless failures"
+	needlessDoubt    count = "needless doubt"
+	bystanders       count = "bystanders"
+	stuck            count = "stuck"
+	unexplained      count = "unexplained"
+)
+
+var counts = []count{wrongMoney, wrongStatus, needlessFailures, needlessDoubt, bystanders, stuck, unexplained}
+
+// Score is the result of a day.
+type Score struct {
+	began    time.Time
+	troubles []trouble
+	findings map[count][]string
+
+	payments, committed, unattended int64
+	requests, refused               int64
+	openMessages                    int
+}
+
+func (s *Score) add(c count, finding string) { s.findings[c] = append(s.findings[c], finding) }
+
+func (s *Score) addPayment(p *payment, reasons map[count]string) {
+	s.payments++
+	if p.listed.State == committed {
+		s.committed++
+	}
+	if p.unattended.final() {
+		s.unattended++
+	}
+	for c, reason := range reasons {
+		if reason != "" {
+			s.add(c, reason+": "+s.story(p))
+		}
+	}
+}
+
+// String returns the counts and the shares in one line.
+func (s *Score) String() string {
+	var parts []string
+	for _, c := range counts {
+		parts = append(parts, fmt.Sprint(c, " ", len(s.findings[c])))
+	}
+	return fmt.Sprintf("%s; %d of %d payments committed, %d%% ended without an operator, %d%% of %d requests refused, %d messages open",
+		strings.Join(parts, ", "), s.committed, s.payments, 100*s.unattended/max(s.payments, 1),
+		100*s.refused/max(s.requests, 1), s.requests, s.openMessages)
+}
+
+// Expect logs the score and the events, and fails the test with the story of each counted payment.
+func (s *Score) Expect(t *testing.T) {
+	t.Helper()
+	t.Logf("score of %s: %v", t.Name(), s)
+	for _, e := range s.troubles {
+		t.Logf("event from %v to %v: %s %s", s.clock(e.from), s.clock(e.to), e.place, e.what)
+	}
+	for _, c := range counts {
+		for _, finding := range s.findings[c] {
+			t.Errorf("%s: %s", c, finding)
+		}
+	}
+}
+
+func (s *Score) clock(t time.Time) time.Duration { return t.Sub(s.began).Round(100 * time.Millisecond) }
+
+func (s *Score) story(p *payment) string {
+	var story strings.Builder
+	line := func(format string, args ...any) { fmt.Fprintf(&story, "\n"+format, args...) }
+	fmt.Fprintf(&story, "%s from %s to %s", p.kind, p.from.place, p.to.place)
+	if p.inBatch {
+		story.WriteString(" in a batch")
+	}
+	line("%v: %d KES requested, payment %s", s.clock(p.sent), p.shillings, p.listed.TransactionID)
+	if n := len(p.refusals); n > 0 {
+		last := p.refusals[n-1]
+		line("%v: refusal %d, with %d %s", s.clock(last.at), n, last.status, strings.TrimSpace(last.body))
+	}
+	for _, c := range p.calls {
+		line("%v: %s got a %s, and gave the status %d at %v", s.clock(c.from), c.place, c.operation, c.status, s.clock(c.to))
+	}
+	if p.decision != "" {
+		line("it was in doubt (%s), and the operator decided %s", p.unattended.Reason, p.decision)
+	}
+	line("%v: %s %q, operations %v", s.clock(p.life().to), p.listed.State, p.listed.Reason, p.listed.Details.Movements)
+	line("entries %v, holds %v, webhooks %v", p.entries, p.holds, p.webhooks)
+	return story.String()
+}
