@@ -1,8 +1,10 @@
 package inbox
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -55,30 +57,87 @@ func (b *Inbox) correlate(ctx context.Context, s start) (receipt int64, first bo
 }
 
 // mayHaveInstance reports whether CreateOnce must decide if the message is new: an instance keeps its key for longer than the engine
-// remembers its id. An instance with another content that has left the first attempt's id to a receipt does not count.
+// remembers its id.
 func (b *Inbox) mayHaveInstance(ctx context.Context, s start) bool {
-	instance, err := b.engine.Lookup(ctx, s.onceKey())
-	if err != nil {
-		return !errors.Is(err, sdk.ErrNotFound)
+	_, err := b.engine.Lookup(ctx, s.onceKey())
+	return !errors.Is(err, sdk.ErrNotFound)
+}
+
+// earlierReceipt returns the receipt of a message whose key belongs to the instance of another content. A receipt takes no key, so the
+// message may have been delivered before that instance began. It returns sdk.ErrKeyReused if there is no such receipt.
+func (b *Inbox) earlierReceipt(ctx context.Context, s start) (int64, error) {
+	if _, able := b.engine.(correlator); !able || s.Message.Key == "" {
+		return 0, sdk.ErrKeyReused
 	}
-	before, err := read(instance.Variables)
-	return err != nil || before.Inbound.Hash == s.Inbound.Hash || before.Inbound.Attempt == 1
+	w := &work{Inbox: b, m: s.Message, s: s.Inbound}
+	other, err := b.awaitPublication(ctx, s.onceKey())
+	if err != nil {
+		return 0, err
+	}
+	ours, theirs := w.published(), other.published()
+	sameAddress := ours.Name == theirs.Name && ours.CorrelationKey == theirs.CorrelationKey
+	if sameAddress && ours.ID == theirs.ID {
+		return 0, sdk.ErrKeyReused
+	}
+	// The instance does not use this id, so nothing is buffered under it, and the withdrawal only reports what became of it.
+	o, err := b.engine.Withdraw(ctx, ours)
+	if err != nil {
+		return 0, err
+	}
+	if hash, err := b.receiptHash(ctx, o); err != nil || hash != s.Inbound.Hash {
+		return 0, cmp.Or(err, sdk.ErrKeyReused)
+	}
+	return o.MessageKey, nil
+}
+
+// publicationPoll is the time between two reads of an instance whose first job is still running.
+const publicationPoll = 50 * time.Millisecond
+
+// awaitPublication reads a message's instance once its first job has ended. Only then is it known which id the instance uses.
+func (b *Inbox) awaitPublication(ctx context.Context, key sdk.OnceKey) (*work, error) {
+	ctx, cancel := context.WithTimeout(ctx, correlateTimeout)
+	defer cancel()
+	for {
+		instance, err := b.engine.Lookup(ctx, key)
+		if err != nil {
+			return nil, err
+		}
+		stored, err := read(instance.Variables)
+		tried := len(stored.Inbound.Steps) > 0 || stored.Inbound.Unpublished
+		if err != nil || tried {
+			return &work{Inbox: b, m: stored.Message, s: stored.Inbound}, err
+		}
+		select {
+		case <-time.After(publicationPoll):
+		case <-ctx.Done():
+			return nil, fmt.Errorf("another message with this id is not published yet: %w", ctx.Err())
+		}
+	}
 }
 
 // otherContent reports whether the message is the duplicate of one that has a receipt and another content.
 func (w *work) otherContent(ctx context.Context, o sdk.PublishOutcome) (bool, error) {
-	if o.Outcome != sdk.Duplicate || len(o.Instances) == 0 {
+	if o.Outcome != sdk.Duplicate {
 		return false, nil
 	}
-	receipt, err := w.engine.LookupInstance(ctx, o.MessageKey)
+	hash, err := w.receiptHash(ctx, o)
+	return hash != "" && hash != w.s.Hash, err
+}
+
+// receiptHash returns the hash of a delivered message's content, or nothing if the message has no receipt.
+func (b *Inbox) receiptHash(ctx context.Context, o sdk.PublishOutcome) (string, error) {
+	if len(o.Instances) == 0 {
+		return "", nil
+	}
+	receipt, err := b.engine.LookupInstance(ctx, o.MessageKey)
 	if errors.Is(err, sdk.ErrNotFound) {
-		return false, nil
+		return "", nil
 	}
 	if err != nil {
-		return false, err
+		return "", err
 	}
-	before, err := read(receipt.Variables)
-	return err == nil && before.Inbound.Hash != w.s.Hash, err
+	stored, err := read(receipt.Variables)
+	return stored.Inbound.Hash, err
 }
 
 // firstResponse reads the first message that responded to the same request: its receipt, or else its instance.

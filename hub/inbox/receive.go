@@ -47,7 +47,7 @@ func (b *Inbox) receive(ctx context.Context, m contract.Inbound, known contract.
 	}}
 	first, created, err := b.begin(ctx, s, content)
 	if errors.Is(err, sdk.ErrKeyReused) { // the same facts with another content: another message
-		s.Inbound.Key = hex.EncodeToString(hashOf(s.Inbound.Key, string(m.Variables)))
+		s.Inbound.Key = keyWithContent(s.Inbound.Key, m)
 		first, created, err = b.begin(ctx, s, content)
 	}
 	if err != nil {
@@ -65,6 +65,10 @@ func (b *Inbox) begin(ctx context.Context, s start, content []byte) (key int64, 
 		return key, created, err
 	}
 	instance, created, err := b.engine.CreateOnce(ctx, sdk.Once{OnceKey: s.onceKey(), BodyHash: content, ProcessID: contract.InboundMessage, Variables: s})
+	if errors.Is(err, sdk.ErrKeyReused) {
+		key, err = b.earlierReceipt(ctx, s)
+		return key, false, err
+	}
 	return instance.Key, created, err
 }
 
@@ -112,6 +116,11 @@ func keyOf(m contract.Inbound) string {
 		return uuid.NewString()
 	}
 	return hex.EncodeToString(hashOf(m.Channel, m.ID))
+}
+
+// keyWithContent is the key of a message whose own key was taken by another content.
+func keyWithContent(key string, m contract.Inbound) string {
+	return hex.EncodeToString(hashOf(key, string(m.Variables)))
 }
 
 // hashOf is the SHA-256 of texts, which cannot run into each other.

@@ -126,8 +126,8 @@ func (w *work) publish(ctx context.Context, keep time.Duration) (settled bool, e
 	switch other, err := w.otherContent(ctx, o); {
 	case err != nil:
 		return false, err
-	case other: // both arrived before either was stored
-		w.s.Attempt++
+	case other: // Receive would have chosen this key, and may have delivered a copy under it
+		w.s.Key = keyWithContent(w.s.Key, w.m)
 		return w.publish(ctx, keep)
 	}
 	w.note("published", o.Outcome.String())

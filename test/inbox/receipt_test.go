@@ -161,9 +161,17 @@ func TestAnIDWithAnotherContentIsAnotherMessage(t *testing.T) {
 				t.Fatalf("%+v, %v", r, err)
 			}
 			s.money(twoApprovals)
-			for _, m := range []contract.Inbound{first, second} {
+			for _, m := range []contract.Inbound{second, first} {
 				if !s.deliver(m).Duplicate {
 					t.Errorf("a copy of %s is not a duplicate", m.Variables)
+				}
+				// A copy that gets an instance must find the earlier delivery. No third approval is awaited, so a new one would stay buffered.
+				r, err := inbox.New(flaky{Client: s.client}).Receive(t.Context(), m)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if !r.Duplicate {
+					s.becomes(r.InstanceKey, contract.InboxCorrelated)
 				}
 			}
 		})
