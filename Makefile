@@ -27,7 +27,7 @@ endif
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 TEST_ENV := SEED=$(SEED) RAPID_SEED=$(SEED) PAYHUB_BIN='$(CURDIR)/$(BIN)'
 
-.PHONY: console help run build dist test test-race test-storage test-integration check format lint vet mod tidy generated compat shellcheck console-check generate bench torture setup setup-test clean
+.PHONY: console help run build dist test test-race test-storage test-integration check format lint vet mod tidy generated compat vulncheck shellcheck console-check generate bench torture setup setup-test clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -45,23 +45,27 @@ dist: setup ## tarball, .deb, OCI image, SBOM and checksums in dist/ (on Debian 
 setup: ## install what is missing to build
 	@.ci/setup build
 
-setup-test: ## install what is missing to build and test
-	@.ci/setup test
+setup-test: ## install what is missing for all tiers of tests
+	@.ci/setup all
 
-test: setup-test build ## unit, scenario and property tests; whole hubs in process on a fake clock
+# Each tier installs only what it needs.
+needs-%: setup
+	@.ci/setup $*
+
+test: needs-test build ## unit, scenario and property tests; whole hubs in process on a fake clock
 	$(TEST_ENV) $(GO) run ./test/gate test
 
-test-race: setup-test build ## a selection of whole-hub scenarios under the race detector
+test-race: needs-test build ## a selection of whole-hub scenarios under the race detector
 	$(TEST_ENV) $(GO) run ./test/gate test-race
 
 test-storage: ## the tests of the RocksDB store alone, to try another version with ROCKSDB_PREFIX
 	$(GO) test -short -count=1 ./engine/storage
 
-test-integration: setup-test build ## real processes and servers: cluster, crash, upgrade, Kafka, PostgreSQL, clients, browser
+test-integration: needs-integration build ## real processes and servers: cluster, crash, upgrade, Kafka, PostgreSQL, clients, browser
 	$(TEST_ENV) $(GO) run ./test/gate test-integration
 	$(GO) -C deploy/dist test .
 
-check: setup-test format vet lint mod tidy generated compat shellcheck console-check ## every static check
+check: needs-check format vet lint mod tidy generated compat shellcheck console-check ## every static check
 
 format:
 	@files=$$($(TOOL) gofumpt -l $$(.ci/go-files)); \
@@ -99,6 +103,9 @@ compat: ## the Go API, commands, flags, settings and routes of the last release 
 	.ci/api-check
 	$(GO) test -count=1 -run '^TestReleased' ./hub/internal/cli
 
+vulncheck: setup ## known vulnerabilities in the code that payhub calls (needs the internet)
+	$(GO) run golang.org/x/vuln/cmd/govulncheck@latest ./...
+
 shellcheck:
 	git grep -Il '^#!/bin/sh' -- ':!*.go' ':!*.md' ':!Makefile' | xargs shellcheck --severity=warning
 
@@ -114,7 +121,7 @@ console: ## build the console for operators from its sources (needs Node.js 20.1
 bench: setup ## benchmarks; each figure with its ratio to a baseline of the same run
 	@.ci/bench
 
-torture: setup-test build ## chaos, thousands of seeds and payments, fuzzing, latency marks, within BUDGET (75m); draws a new seed
+torture: needs-integration build ## chaos, thousands of seeds and payments, fuzzing, latency marks, within BUDGET (75m); draws a new seed
 	PAYHUB_BIN='$(CURDIR)/$(BIN)' $(GO) run ./test/gate torture '$(BUDGET)' $(PARTS)
 
 clean:

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/goccy/go-yaml"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // rulesFile has the alert rules.
@@ -137,6 +139,7 @@ func promtool(t *testing.T, input string, args ...string) (complaints string) {
 }
 
 func TestAlertRulesSayWhatTheyShould(t *testing.T) {
+	testkit.Integration(t)
 	for _, args := range [][]string{{"check", "rules", "payhub.rules.yml"}, {"test", "rules", "payhub.rules.test.yml"}} {
 		if complaints := promtool(t, "", args...); complaints != "" {
 			t.Error(complaints)
@@ -146,6 +149,7 @@ func TestAlertRulesSayWhatTheyShould(t *testing.T) {
 
 // What dashboards ask is checked as rules are: each question is a group, by whose name it is found again.
 func TestDashboardsAskWhatPrometheusUnderstands(t *testing.T) {
+	testkit.Integration(t)
 	type rule struct {
 		Record string `json:"record"`
 		Expr   string `json:"expr"`

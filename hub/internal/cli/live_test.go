@@ -117,6 +117,7 @@ func metricRow(f *dto.MetricFamily) string {
 }
 
 func TestMetricsOfARunningNode(t *testing.T) {
+	testkit.Integration(t)
 	n := startDev(t, nil)
 	n.pay(t)
 	text, err := os.ReadFile("../../../docs/reference/metrics.md")
