@@ -26,6 +26,11 @@ func TestRequestsGoWrong(t *testing.T) {
 	}{
 		{"", 1, "", 201, "nothing goes wrong"},
 		{"unavailable", 0, "", 503, "the request is not taken"},
+		{"busy", 0, "", 429, "it is throttled"},
+		{"unauthorized", 0, "", 401, "its token is rejected"},
+		{"forbidden", 0, "", 403, "it lacks a permission"},
+		{"bad-request", 0, "", 400, "it is rejected without a reason"},
+		{"connection-refused", 0, "", 0, "it is not executed, and the connection is closed"},
 		{"unanswered", 1, "", 0, "it is carried out, and the connection closed"},
 		{"slow", 1, "", 201, "it is answered later"},
 		{"double", 2, "", 201, "it arrives twice"},

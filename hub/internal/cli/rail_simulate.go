@@ -10,9 +10,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/internal/sim/darajasim"
 	"github.com/payhub/payhub/internal/sim/mtnsim"
 )
+
+var simulatedProviders = map[string]sim.System{"mpesa": darajasim.System(), "mtn": mtnsim.System()}
 
 func railSimulateCommand(a *app) *cobra.Command {
 	server := simServer{command: "rail simulate", name: "provider"}
@@ -28,18 +31,25 @@ func railSimulateCommand(a *app) *cobra.Command {
 				return usage(server.command, "--float and --currency: "+err.Error(), "write them as --float 1000000 --currency KES")
 			}
 			var handler http.Handler
+			faults := sim.NewFaults(nil, nil, simulatedProviders[args[0]])
+			front := sim.NewFront(simulatedProviders[args[0]], faults)
+			defer front.Close()
 			switch {
 			case args[0] == "mtn":
 				provider := mtnsim.New(balance)
 				defer provider.Close()
-				handler = withTopUp(provider, currency, provider.TopUp)
+				provider.CallBackThrough(front.Callbacks())
+				handler = withTopUp(withFaults(front.Serve(provider), faults), currency, provider.TopUp)
 			case args[0] == "mpesa" && currency == "KES":
 				provider := darajasim.New(balance.Minor / 100)
 				defer provider.Close()
-				handler = withTopUp(withPayBill(provider), currency, func(minor int64) { provider.TopUp(minor / 100) })
+				provider.CallBackThrough(front.Callbacks())
+				handler = withPayBill(withFaults(front.Serve(provider), faults), provider)
+				handler = withTopUp(handler, currency, func(minor int64) { provider.TopUp(minor / 100) })
 			default:
 				return usage(server.command, fmt.Sprintf("there is no simulator of %q in %s", args[0], currency), "use mtn, or mpesa with KES")
 			}
+			server.faults, server.system = faults, args[0]
 			return server.serve(c.Context(), a, handler, func(context.Context) {}, func(address string) string {
 				return fmt.Sprintf("simulated %s at http://%s\n", args[0], address)
 			})
@@ -52,9 +62,9 @@ func railSimulateCommand(a *app) *cobra.Command {
 }
 
 // withPayBill adds the route on which a user plays the customer.
-func withPayBill(provider *darajasim.Simulator) http.Handler {
+func withPayBill(next http.Handler, provider *darajasim.Simulator) http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("/", provider)
+	mux.Handle("/", next)
 	mux.HandleFunc("POST /sim/paybill", func(w http.ResponseWriter, r *http.Request) {
 		shillings, err := strconv.ParseInt(r.FormValue("amount"), 10, 64)
 		if err != nil || shillings < 1 {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/hub/sim"
 )
 
 // simServer is where a simulator is served.
@@ -17,6 +18,9 @@ type simServer struct {
 	name          string // of its address in the addresses file
 	listen        string
 	addressesFile string
+	// faults, if set, closes the port while system refuses connections.
+	faults *sim.Faults
+	system string
 }
 
 // serve runs a simulator's handler, and what goes on beside it, until the context ends. says tells whoever started it where it is.
@@ -25,6 +29,10 @@ func (s simServer) serve(ctx context.Context, a *app, handler http.Handler, besi
 	if err != nil {
 		return failed(s.command, err.Error(), "choose another address with --listen")
 	}
+	if s.faults != nil {
+		listener = s.faults.Listener(s.system, listener)
+	}
+	defer func() { _ = listener.Close() }() // the server has usually closed it
 	web := &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second}
 	running, stop := context.WithCancel(ctx)
 	var ending sync.WaitGroup

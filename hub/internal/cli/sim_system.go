@@ -37,10 +37,8 @@ func simSystemCommand(a *app, s simulator.System, long string) *cobra.Command {
 				return usage(name, "--Accounts: "+err.Error(), "")
 			}
 			defer end()
-			mux := http.NewServeMux()
-			mux.Handle("/sim/", sim.Handler(faults, nil))
-			mux.Handle("/", system)
-			return server.serve(c.Context(), a, mux, func(context.Context) {}, func(address string) string {
+			server.faults, server.system = faults, s.Name
+			return server.serve(c.Context(), a, withFaults(system, faults), func(context.Context) {}, func(address string) string {
 				return fmt.Sprintf("%s: http://%s, its faults at http://%s/sim/faults, what happened at http://%s/sim/trace\n"+
 					"A tenant of payhub (hub.tenants) uses it with:\n  %s\n", s.Name, address, address, address, s.Settings(address))
 			})
@@ -53,6 +51,14 @@ func simSystemCommand(a *app, s simulator.System, long string) *cobra.Command {
 	flags.Uint64Var(&seed, "seed", 0, "seed that selects the faults")
 	flags.StringVar(&server.addressesFile, "addresses-file", "", "file to write the bound address to, once it serves")
 	return c
+}
+
+// withFaults adds the routes that manage faults and list the trace.
+func withFaults(system http.Handler, faults *sim.Faults) http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("/sim/", sim.Handler(faults, nil))
+	mux.Handle("/", system)
+	return mux
 }
 
 // addFaults adds faults that are written as YAML. Those without a seed of their own have one each from the seed.
