@@ -83,7 +83,8 @@ var cases = []struct {
 		d.stream(insideAmber, 5, 0, 10*second)
 	}},
 	{name: "repointed-rail", play: func(d *Day, h *devHub) {
-		d.inject(sim.Fault{Kind: simhub.Unanswered, Target: "bank/*"}, 0, 20*second)
+		d.inject(sim.Fault{Kind: simhub.Unanswered, Target: "bank/write"}, 0, minute)
+		d.inject(sim.Fault{Kind: simhub.Unavailable, Target: "bank/query"}, 0, minute)
 		repoint(d, h, d.world.startBank)
 	}},
 	{name: "repointed-account-system", play: func(d *Day, h *devHub) {
@@ -100,8 +101,9 @@ var cases = []struct {
 	}},
 	{name: "noisy-caller", play: func(d *Day, _ *devHub) {
 		d.declare(trouble{place: Cobalt, what: "burst"}, 0, 3*minute)
-		d.stream(toBank, 320, 0, 4*second)
-		d.stream(insideAmber, 20, second, 20*second)
+		d.latency(Cobalt, "4s", "4s")
+		d.stream(toBank, 320, 0, 0)
+		d.stream(insideAmber, 20, second, minute)
 	}},
 	{name: "unmatched-callback", play: unmatchedCallback},
 }

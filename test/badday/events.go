@@ -29,10 +29,19 @@ func (d *Day) declare(t trouble, from, length time.Duration) {
 
 // Outage runs a function during which some places are down.
 func (d *Day) Outage(what string, places []string, during func()) {
+	d.declareDuring(trouble{what: what, down: true}, places, during)
+}
+
+// Disruption runs a function during which the hub itself may delay or refuse any payment.
+func (d *Day) Disruption(what string, during func()) {
+	d.declareDuring(trouble{what: what}, []string{Amber, Cobalt, Jade}, during)
+}
+
+func (d *Day) declareDuring(t trouble, places []string, during func()) {
 	from := time.Since(d.began)
 	during()
-	for _, place := range places {
-		d.declare(trouble{place: place, what: what, down: true}, from, time.Since(d.began)-from)
+	for _, t.place = range places {
+		d.declare(t, from, time.Since(d.began)-from)
 	}
 }
 

@@ -79,8 +79,11 @@ func NewWorld(t *testing.T) *World {
 // byMethod describes a system whose GETs are queries, and whose other requests are writes.
 func byMethod(name string) sim.System {
 	return sim.System{
-		Name: name, Operations: map[string][]string{"query": {sim.Lagging}, "write": nil, sim.Callback: nil},
+		Name: name, Operations: map[string][]string{"query": {sim.Lagging}, "write": nil, "other": nil, sim.Callback: nil},
 		Operation: func(r *http.Request) string {
+			if r.URL.Path == "/capabilities" {
+				return "other"
+			}
 			if r.Method == http.MethodGet {
 				return "query"
 			}
