@@ -17,6 +17,8 @@ import (
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
 	_ "modernc.org/sqlite" // registers the driver "sqlite", in pure Go
+
+	"github.com/payhub/payhub/internal/platform/pglock"
 )
 
 //go:embed migrations/*/*.sql
@@ -151,23 +153,27 @@ func connection(address string, longest time.Duration) (c *pgx.ConnConfig, setti
 // migrate brings the schema to this version. Several nodes may do so at once.
 func (d database) migrate(ctx context.Context) error {
 	dialect, folder := goose.DialectSQLite3, "migrations/sqlite"
-	var options []goose.ProviderOption
 	if d.server {
 		dialect, folder = goose.DialectPostgres, "migrations/postgres"
-		locker, err := lock.NewPostgresSessionLocker(lock.WithLockTimeout(1, 60))
-		if err != nil {
-			return err
-		}
-		options = append(options, goose.WithSessionLocker(locker))
 	}
 	files, err := fs.Sub(migrations, folder)
 	if err != nil {
 		return err
 	}
-	provider, err := goose.NewProvider(dialect, d.write, files, options...)
+	provider, err := goose.NewProvider(dialect, d.write, files)
 	if err != nil {
 		return err
 	}
-	_, err = provider.Up(ctx)
-	return err
+	up := func(ctx context.Context) error {
+		_, err := provider.Up(ctx)
+		return err
+	}
+	if !d.server {
+		return up(ctx)
+	}
+	if pending, err := provider.HasPending(ctx); err == nil && !pending {
+		return nil
+	}
+	// Earlier releases take goose's own lock, which has this number and no lease.
+	return pglock.Lock{DB: d.write, Key: strconv.FormatInt(lock.DefaultLockID, 10)}.Do(ctx, up)
 }

@@ -3,11 +3,12 @@ package ops
 import (
 	"cmp"
 	"context"
-	"database/sql/driver"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
-	"time"
+
+	"github.com/payhub/payhub/internal/platform/pglock"
 )
 
 // TopicPartition is a partition of a Kafka topic.
@@ -48,10 +49,8 @@ func ReadTopics(ctx context.Context, s *Store) (TopicProgress, error) {
 	})
 }
 
-// anotherFills is how often a node asks whether it may fill the store.
-const anotherFills = 5 * time.Second
-
 // Alone runs something while no other node runs the same on this store, and gives its error. It waits until then.
+// A frozen node loses its turn after pglock.Lease.
 func Alone(ctx context.Context, s *Store, do func(context.Context) error) error {
 	if !s.server {
 		return do(ctx)
@@ -59,29 +58,11 @@ func Alone(ctx context.Context, s *Store, do func(context.Context) error) error 
 	if err := s.ready(ctx); err != nil {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
-	conn, err := s.write.Conn(ctx)
-	if err != nil {
+	err := pglock.Lock{DB: s.write, Key: "hashtext('payhub operations ' || current_schema())"}.Do(ctx, do)
+	if errors.Is(err, pglock.ErrNotHeld) {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
-	// The lock belongs to the connection, so that one goes with the other, also when this process dies.
-	defer func() {
-		_ = conn.Raw(func(any) error { return driver.ErrBadConn })
-		conn.Close()
-	}()
-	for {
-		var mine bool
-		if err := conn.QueryRowContext(ctx, "SELECT pg_try_advisory_lock(hashtext('payhub operations ' || current_schema()))").Scan(&mine); err != nil {
-			return fmt.Errorf("%w: %w", ErrUnavailable, err)
-		}
-		if mine {
-			return do(ctx)
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(anotherFills):
-		}
-	}
+	return err
 }
 
 // topics writes how far topics are read, in the transaction that writes what was in them.

@@ -57,14 +57,9 @@ func (b *batch) open(spec AccountSpec) (effect, *ams.Rejection, error) {
 	if _, no := movable(from, &account{balance: money.Amount{Currency: spec.Opening.Currency}}, spec.Opening); no != nil {
 		return effect{}, no, nil
 	}
-	to, err := b.create(spec.Account, false, spec.Holder, spec.Opening.Currency)
-	if err != nil {
-		return effect{}, nil, err
-	}
+	to := b.create(spec.Account, false, spec.Holder, spec.Opening.Currency)
 	for _, alias := range spec.Aliases {
-		if _, err := b.addAlias.ExecContext(b.ctx, alias.Type, alias.Identifier, alias.SubID, spec.Account); err != nil {
-			return effect{}, nil, fmt.Errorf("write alias %s %s: %w", alias.Type, alias.Identifier, err)
-		}
+		b.changes.Aliases = append(b.changes.Aliases, aliasRow{alias.Type, alias.Identifier, alias.SubID, spec.Account})
 	}
 	return effect{account: to.id, amount: spec.Opening, from: from, to: to}, nil, nil
 }

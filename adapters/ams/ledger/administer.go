@@ -42,10 +42,9 @@ func (l *Ledger) Fund(ctx context.Context, reference string, id ams.Account, amo
 			return refused(*no), nil
 		}
 		op.account, op.amount, op.at = id, amount, b.now
-		if err := b.record(&op); err != nil {
-			return none, err
-		}
-		return ams.Done(op.receipt()), b.post(op.seq, does)
+		b.record(&op)
+		b.post(op.seq, does)
+		return ams.Done(op.receipt()), nil
 	}).Err()
 }
 

@@ -19,7 +19,12 @@ type batch struct {
 	now      time.Time
 	accounts map[ams.Account]*account
 	touched  []*account
+	changes  changes
 	seq      int64
+}
+
+func newBatch(w *writer, now time.Time) *batch {
+	return &batch{writer: w, now: now, accounts: make(map[ams.Account]*account)}
 }
 
 // account is a row of accounts. Internal accounts are the institution's own; only customers appear to the outside.
@@ -31,6 +36,16 @@ type account struct {
 	balance  money.Amount
 	held     money.Amount
 	touched  bool
+	// read is the row as the batch found it, and needed is how much of what was then available the batch has relied on.
+	read   *account
+	needed int64
+}
+
+func (a *account) change() balanceChange {
+	return balanceChange{
+		Account: a.id, Was: a.read.standing, Needed: a.needed,
+		Standing: a.standing, Balance: a.balance.Minor - a.read.balance.Minor, Held: a.held.Minor - a.read.held.Minor,
+	}
 }
 
 func (a *account) currency() money.Currency { return a.balance.Currency }
@@ -50,7 +65,7 @@ func (b *batch) load(id ams.Account) (*account, error) {
 	}
 	a, err := scanAccount(id, b.account.QueryRowContext(b.ctx, id))
 	if err == nil && a != nil {
-		b.accounts[id] = a
+		b.accounts[id], a.read = a, new(*a)
 	}
 	return a, err
 }
@@ -93,48 +108,26 @@ func (b *batch) internal(prefix string, currency money.Currency) (*account, erro
 	if a != nil || err != nil {
 		return a, err
 	}
-	return b.create(id, true, "", currency)
+	return b.create(id, true, "", currency), nil
 }
 
-func (b *batch) create(id ams.Account, internal bool, holder string, currency money.Currency) (*account, error) {
+func (b *batch) create(id ams.Account, internal bool, holder string, currency money.Currency) *account {
 	kind := "CUSTOMER"
 	if internal {
 		kind = "INTERNAL"
 	}
-	if _, err := b.addAccount.ExecContext(b.ctx, id, kind, holder, currency); err != nil {
-		return nil, fmt.Errorf("add account %q: %w", id, err)
-	}
+	b.changes.Accounts = append(b.changes.Accounts, accountRow{id, kind, holder, currency})
 	zero := money.Amount{Currency: currency}
 	a := &account{id: id, internal: internal, holder: holder, standing: ams.StandingOpen, balance: zero, held: zero}
-	b.accounts[id] = a
-	return a, nil
+	b.accounts[id], a.read = a, new(*a)
+	return a
 }
 
-// touch marks an account to be written back.
+// touch marks an account to be written back. It is called after each change.
 func (b *batch) touch(a *account) {
+	a.needed = max(a.needed, a.read.available().Minor-a.available().Minor)
 	if !a.touched {
 		a.touched = true
 		b.touched = append(b.touched, a)
 	}
-}
-
-// flush writes the touched accounts back.
-func (b *batch) flush() error {
-	for _, a := range b.touched {
-		if _, err := b.setAccount.ExecContext(b.ctx, a.standing, a.balance.Minor, a.held.Minor, a.id); err != nil {
-			return fmt.Errorf("write account %q: %w", a.id, err)
-		}
-	}
-	return nil
-}
-
-// next is the next number of an operation.
-func (b *batch) next() (int64, error) {
-	if b.seq == 0 {
-		if err := b.lastSeq.QueryRowContext(b.ctx).Scan(&b.seq); err != nil {
-			return 0, fmt.Errorf("read the last operation: %w", err)
-		}
-	}
-	b.seq++
-	return b.seq, nil
 }

@@ -49,7 +49,8 @@ func (b *batch) book(request ams.BookRequest) (effect, *ams.Rejection, error) {
 		return effect{}, no, nil
 	}
 	does.account = h.account.id
-	return does, nil, b.end(h, ams.StateBooked, request.Amount, request.Reference)
+	b.end(h, ams.StateBooked, request.Amount, request.Reference)
+	return does, nil, nil
 }
 
 // missingHold is why there is no hold: it was fenced, or never asked for, or refused.

@@ -37,9 +37,7 @@ func (l *Ledger) Hold(ctx context.Context, request ams.HoldRequest) ams.Outcome[
 		if !request.Expires.IsZero() {
 			expires = request.Expires.UnixMilli()
 		}
-		if _, err := b.addHold.ExecContext(b.ctx, request.Reference, a.id, request.Amount.Minor, expires); err != nil {
-			return effect{}, nil, fmt.Errorf("write hold %s: %w", request.Reference, err)
-		}
+		b.changes.Holds = append(b.changes.Holds, holdRow{request.Reference, a.id, request.Amount.Minor, expires})
 		return effect{account: a.id, amount: request.Amount}, nil, nil
 	})
 }
@@ -93,15 +91,8 @@ func (h *hold) ended() *ams.Rejection {
 }
 
 // end ends a hold: its whole amount is no longer reserved.
-func (b *batch) end(h *hold, state ams.State, booked money.Amount, by ams.Reference) error {
+func (b *batch) end(h *hold, state ams.State, booked money.Amount, by ams.Reference) {
 	h.account.held.Minor -= h.amount.Minor
 	b.touch(h.account)
-	result, err := b.endHold.ExecContext(b.ctx, state, booked.Minor, by, h.reference)
-	if err != nil {
-		return fmt.Errorf("write hold %s: %w", h.reference, err)
-	}
-	if rows, err := result.RowsAffected(); err != nil || rows != 1 {
-		return fmt.Errorf("hold %s was not held any more when it should end (%d rows, %w)", h.reference, rows, err)
-	}
-	return nil
+	b.changes.Ended = append(b.changes.Ended, endedHold{h.reference, state, booked.Minor, by})
 }

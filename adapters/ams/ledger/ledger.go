@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -26,21 +27,25 @@ type Options struct {
 	// Path is where the books are: a SQLite file, which is made when it is missing (beside it SQLite keeps PATH-wal and PATH-shm), or
 	// postgres://user:password@host/database. Each institution has books of its own: a database, or a schema of one
 	// (…?search_path=NAME), which must be there. Tables are made and migrated. Several processes may open the same books on
-	// PostgreSQL, one after the other writes; the server's fsync must be on.
+	// PostgreSQL; the server's fsync must be on.
 	Path string
 	// Now is the clock of the books. Nil means time.Now.
 	Now func() time.Time
+	// OnDown, unless nil, lets Open succeed while a PostgreSQL server is down, and gets the cause. Operations are NotSent until it is up.
+	// Each write and each call of Health tries to connect and to migrate. A wrong login, database or schema still fails Open.
+	OnDown func(error)
 }
 
 // Ledger is one institution's books. It implements ams.System and is safe for concurrent use.
 type Ledger struct {
-	now    func() time.Time
-	writes *sql.DB
-	reads  *reader
-	store  store
-	queue  chan request
-	stop   chan struct{}
-	ended  chan struct{}
+	now      func() time.Time
+	writes   *sql.DB
+	reads    *reader
+	identity *atomic.Pointer[string]
+	store    store
+	queue    chan request
+	stop     chan struct{}
+	ended    chan struct{}
 
 	closing sync.Once
 	closed  error
@@ -72,11 +77,17 @@ func Open(ctx context.Context, options Options) (*Ledger, error) {
 	if l.writes, err = sql.Open(l.store.driver, l.store.write); err != nil {
 		return nil, fmt.Errorf("open ledger %s: %w", name, err)
 	}
-	l.writes.SetMaxOpenConns(1)
-	w, err := l.prepare(ctx)
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("open ledger %s: %w", name, err), l.writes.Close())
+	if l.store.remote {
+		l.writes.SetMaxIdleConns(0) // a connection that the writer gives up must not be reused
 	}
+	w, err := newWriter(ctx, l.writes, l.store)
+	down := err != nil && l.store.remote && !misconfigured(err)
+	if down && options.OnDown != nil {
+		options.OnDown(err)
+	} else if err != nil {
+		return nil, errors.Join(fmt.Errorf("open ledger %s: %w", name, err), w.close(), l.writes.Close())
+	}
+	l.identity = &w.identity
 	if l.reads, err = l.store.openReader(); err != nil {
 		return nil, errors.Join(fmt.Errorf("open ledger %s: %w", name, err), w.close(), l.writes.Close())
 	}
@@ -87,11 +98,15 @@ func Open(ctx context.Context, options Options) (*Ledger, error) {
 	return l, nil
 }
 
-func (l *Ledger) prepare(ctx context.Context) (*writer, error) {
-	if err := l.store.migrate(ctx, l.writes); err != nil {
-		return nil, err
+// Identity returns the random id that the books were given once. A copy or a standby has the same one. It is read with each new
+// connection, so this call reaches the database only if there has never been one.
+func (l *Ledger) Identity(ctx context.Context) (string, error) {
+	if l.identity.Load() == nil {
+		if err := l.Health(ctx); err != nil {
+			return "", err
+		}
 	}
-	return newWriter(ctx, l.writes, l.store)
+	return *l.identity.Load(), nil
 }
 
 // Close ends the writer after what it has taken is answered, and closes the file. Later operations are NotSent with ErrClosed.
@@ -114,5 +129,5 @@ func (l *Ledger) Capabilities() ams.Capabilities {
 
 // Health goes the way of a write up to the commit: it fails when the books cannot be written any more.
 func (l *Ledger) Health(ctx context.Context) error {
-	return submit(ctx, l, func(*batch) (ams.Outcome[struct{}], error) { return ams.Done(struct{}{}), nil }).Err()
+	return query(ctx, l, func(*batch) (ams.Outcome[struct{}], error) { return ams.Done(struct{}{}), nil }).Err()
 }

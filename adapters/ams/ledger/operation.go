@@ -55,6 +55,7 @@ func (l *Ledger) once(ctx context.Context, op operation, decide decide) ams.Outc
 	}
 	return submit(ctx, l, func(b *batch) (ams.Outcome[ams.Receipt], error) {
 		var none ams.Outcome[ams.Receipt]
+		op := op // a second run must not inherit the verdict of the first
 		known, err := b.find(op.reference)
 		if err != nil {
 			return none, err
@@ -72,13 +73,12 @@ func (l *Ledger) once(ctx context.Context, op operation, decide decide) ams.Outc
 			op.account, op.amount = does.account, does.amount
 		}
 		op.at = b.now
-		if err := b.record(&op); err != nil {
-			return none, err
-		}
+		b.record(&op)
 		if rejection != nil {
 			return refused(*rejection), nil
 		}
-		return ams.Done(op.receipt()), b.post(op.seq, does)
+		b.post(op.seq, does)
+		return ams.Done(op.receipt()), nil
 	})
 }
 
@@ -115,6 +115,9 @@ func (o *operation) receipt() ams.Receipt {
 
 // find reads an operation, nil when the reference is new.
 func (b *batch) find(reference ams.Reference) (*operation, error) {
+	if b.changes.concern(reference) { // a read does not see them
+		return nil, errConflict
+	}
 	o := &operation{reference: reference}
 	var at int64
 	err := b.operation.QueryRowContext(b.ctx, reference).
@@ -129,22 +132,19 @@ func (b *batch) find(reference ams.Reference) (*operation, error) {
 	return o, nil
 }
 
-// record writes an operation's row and gives it its number.
-func (b *batch) record(o *operation) (err error) {
-	if o.seq, err = b.next(); err != nil {
-		return err
-	}
-	_, err = b.addOperation.ExecContext(b.ctx, o.seq, o.reference, o.operation, o.body, o.code, o.reason, o.account,
-		o.amount.Minor, o.amount.Currency, o.target, o.at.UnixMilli())
-	if err != nil {
-		return fmt.Errorf("write operation %s: %w", o.reference, err)
-	}
-	return nil
+// record adds an operation's row and gives it its number within the batch.
+func (b *batch) record(o *operation) {
+	b.seq++
+	o.seq = b.seq
+	b.changes.Operations = append(b.changes.Operations, operationRow{
+		Seq: o.seq, Reference: o.reference, Operation: o.operation, Body: o.body, Code: o.code, Reason: o.reason,
+		Account: o.account, Amount: o.amount.Minor, Currency: o.amount.Currency, Target: o.target, At: o.at.UnixMilli(),
+	})
 }
 
 // fence has a reference refused that has not come yet. by is the operation that sets the fence.
-func (b *batch) fence(reference ams.Reference, code ams.Code, by operation) error {
-	return b.record(&operation{
+func (b *batch) fence(reference ams.Reference, code ams.Code, by operation) {
+	b.record(&operation{
 		reference: reference, operation: operationFence, code: code, target: by.reference, at: b.now,
 		reason: fmt.Sprintf("%s %s came before %s", by.operation, by.reference, reference),
 	})
@@ -161,9 +161,9 @@ func movable(from, to *account, amount money.Amount) (effect, *ams.Rejection) {
 }
 
 // post writes the journal of a movement: two entries that sum to zero.
-func (b *batch) post(seq int64, does effect) error {
+func (b *batch) post(seq int64, does effect) {
 	if does.from == nil || does.amount.Minor == 0 {
-		return nil
+		return
 	}
 	for _, entry := range []struct {
 		of     *account
@@ -171,11 +171,8 @@ func (b *batch) post(seq int64, does effect) error {
 	}{{does.from, -does.amount.Minor}, {does.to, does.amount.Minor}} {
 		entry.of.balance.Minor += entry.amount
 		b.touch(entry.of)
-		if _, err := b.addEntry.ExecContext(b.ctx, entry.of.id, seq, entry.amount, entry.of.balance.Minor); err != nil {
-			return fmt.Errorf("write entry of operation %d on account %q: %w", seq, entry.of.id, err)
-		}
+		b.changes.Entries = append(b.changes.Entries, entryRow{entry.of.id, seq, entry.amount, entry.of.balance.Minor})
 	}
-	return nil
 }
 
 // usable is why a new movement of amount cannot touch an account, nil when it can.

@@ -32,7 +32,7 @@ func TestNothingAcknowledgedIsLostOnPostgreSQLWhenTheProcessIsKilled(t *testing.
 
 func usd(cents int64) money.Amount { return money.Amount{Minor: cents, Currency: "USD"} }
 
-// Two nodes that have the same books open write one after the other: nothing is overdrawn, nothing is done twice.
+// Two nodes that have the same books open overdraw nothing and do nothing twice.
 func TestTwoNodesShareBooksOnPostgreSQL(t *testing.T) {
 	testkit.Integration(t)
 	address, err := ledgertest.PostgresFor(t).Schema(t.Context())

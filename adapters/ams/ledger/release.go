@@ -31,14 +31,16 @@ func (b *batch) release(op operation) (effect, *ams.Rejection, error) {
 			return effect{}, no, nil
 		}
 		does := effect{account: h.account.id, amount: h.amount}
-		return does, nil, b.end(h, ams.StateReleased, money.Amount{}, op.reference)
+		b.end(h, ams.StateReleased, money.Amount{}, op.reference)
+		return does, nil, nil
 	}
 	known, err := b.find(op.target)
 	switch {
 	case err != nil:
 		return effect{}, nil, err
 	case known == nil:
-		return effect{}, nil, b.fence(op.target, ams.CodeHoldReleased, op)
+		b.fence(op.target, ams.CodeHoldReleased, op)
+		return effect{}, nil, nil
 	case known.operation == ams.OperationHold:
 		return effect{}, nil, nil // it was refused: there is nothing to give back
 	case known.operation == operationFence && known.code == ams.CodeHoldReleased:

@@ -28,7 +28,8 @@ func (b *batch) reverse(op operation) (effect, *ams.Rejection, error) {
 	case err != nil:
 		return effect{}, nil, err
 	case original == nil:
-		return effect{}, nil, b.fence(op.target, ams.CodeAlreadyReversed, op)
+		b.fence(op.target, ams.CodeAlreadyReversed, op)
+		return effect{}, nil, nil
 	case original.operation == operationFence && original.code == ams.CodeAlreadyReversed:
 		return effect{}, rejection(ams.CodeAlreadyReversed, "%s", original.reason), nil
 	case original.operation == ams.OperationTransfer, original.operation == ams.OperationCredit && original.target != "":

@@ -15,6 +15,8 @@ import (
 	"github.com/pressly/goose/v3"
 	"modernc.org/sqlite" // registers the database/sql driver "sqlite", too
 	sqlite3 "modernc.org/sqlite/lib"
+
+	"github.com/payhub/payhub/internal/platform/pglock"
 )
 
 // store is a kind of database that books can be kept in, at an address.
@@ -24,8 +26,6 @@ type store struct {
 	dialect    goose.Dialect
 	// write and read are the addresses for the writer and for reads.
 	write, read string
-	// begin starts a transaction of the writer; each is executed in turn.
-	begin []string
 	// numbered says that parameters are $1, $2 …, not ?.
 	numbered bool
 	// remote says that the database is a server: a connection that broke can be made anew.
@@ -41,13 +41,12 @@ func openStore(address string) store {
 	if strings.HasPrefix(address, "postgres://") || strings.HasPrefix(address, "postgresql://") {
 		return store{
 			driver: "pgx", migrations: "postgres", dialect: goose.DialectPostgres, write: address, read: address, numbered: true, remote: true,
-			// Several nodes may keep the same books: whoever writes, writes alone, and sees what was written before.
-			begin: []string{`BEGIN`, `LOCK TABLE operations IN EXCLUSIVE MODE`}, snapshot: sql.LevelRepeatableRead, rules: postgresRules,
+			snapshot: sql.LevelRepeatableRead, rules: postgresRules,
 		}
 	}
 	return store{
 		driver: "sqlite", migrations: "sqlite", dialect: goose.DialectSQLite3, write: dsn(address, false), read: dsn(address, true),
-		begin: []string{`BEGIN IMMEDIATE`}, rules: sqliteRules,
+		rules: sqliteRules,
 	}
 }
 
@@ -79,36 +78,24 @@ func (s store) migrate(ctx context.Context, db *sql.DB) error {
 	if err != nil {
 		return err
 	}
-	if s.remote {
-		unlock, err := s.lockSchema(ctx)
-		if err != nil {
-			return fmt.Errorf("lock the books for their migration: %w", err)
+	up := func(ctx context.Context) error {
+		if _, err := provider.Up(ctx); err != nil {
+			return fmt.Errorf("migrate the books: %w", err)
 		}
-		defer unlock()
+		return nil
 	}
-	if _, err := provider.Up(ctx); err != nil {
-		return fmt.Errorf("migrate the books: %w", err)
+	if !s.remote {
+		return up(ctx)
 	}
-	return nil
-}
-
-// lockSchema waits until no other node migrates the schema on PostgreSQL. goose's own lock does not cover the creation of its table of
-// versions. This lock belongs to a transaction, so it also ends when its node dies.
-func (s store) lockSchema(ctx context.Context) (unlock func(), err error) {
-	db, err := sql.Open(s.driver, s.write)
-	if err != nil {
-		return nil, err
+	connecting, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	if err := db.PingContext(connecting); err != nil {
+		return err
 	}
-	tx, err := db.BeginTx(ctx, nil)
-	if err != nil {
-		return nil, errors.Join(err, db.Close())
-	}
-	unlock = func() { _, _ = tx.Rollback(), db.Close() } // the lock ends with the connection in any case
-	if _, err := tx.ExecContext(ctx, `SELECT pg_advisory_xact_lock(hashtext('payhub ledger ' || current_schema()))`); err != nil {
-		unlock()
-		return nil, err
-	}
-	return unlock, nil
+	ctx, cancel = context.WithTimeout(ctx, migrationTimeout)
+	defer cancel()
+	// goose's own lock does not cover the creation of its table of versions.
+	return pglock.Lock{DB: db, Key: `hashtext(concat('payhub ledger ', current_schema()))`}.Do(ctx, up)
 }
 
 // full says whether a commit failed for want of room alone, which leaves no doubt about what is on disk.

@@ -50,12 +50,8 @@ func (l *Ledger) Transfer(ctx context.Context, request ams.TransferRequest) ams.
 				reference: request.Reference + ams.Reference("/"+strconv.Itoa(i+1)), operation: e.operation,
 				account: e.Account, amount: e.Amount, target: request.Reference, at: b.now,
 			}
-			if err := b.record(&row); err != nil {
-				return effect{}, nil, err
-			}
-			if err := b.post(row.seq, movements[i]); err != nil {
-				return effect{}, nil, err
-			}
+			b.record(&row)
+			b.post(row.seq, movements[i])
 		}
 		return effect{account: entries[0].Account, amount: entries[0].Amount}, nil, nil
 	})

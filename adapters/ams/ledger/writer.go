@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -18,19 +19,52 @@ const mostPerCommit = 256
 type request struct {
 	run  func(*batch) error
 	done chan error
+	// barrier makes it wait for the commits that are under way on a server, and fail if that server takes no writes.
+	barrier bool
+	state   *atomic.Int32
+}
+
+// The states of a request. The first of the writer and the caller moves it out of waiting, so a withdrawn request has no effect.
+const (
+	waiting int32 = iota
+	started
+	withdrawn
+)
+
+func newRequest(run func(*batch) error) request {
+	return request{run: run, done: make(chan error, 1), state: new(atomic.Int32)}
+}
+
+// decide runs the request unless its caller has withdrawn it.
+func (r request) decide(ctx context.Context, b *batch) error {
+	r.state.CompareAndSwap(waiting, started)
+	if r.state.Load() == withdrawn {
+		return nil
+	}
+	b.ctx = ctx
+	return r.run(b)
 }
 
 // uncertain marks an error after which nobody knows whether the commit is on disk.
 type uncertain struct{ error }
 
-// submit has the writer run an operation and waits until it is committed. The queue has no room of its own, so what the writer has
-// not taken has provably not been sent.
+// submit has the writer run an operation and waits until it is committed.
 func submit[T any](ctx context.Context, l *Ledger, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
+	return enqueue(ctx, l, false, run)
+}
+
+// query has the writer run a read after every write that has reached the books.
+func query[T any](ctx context.Context, l *Ledger, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
+	return enqueue(ctx, l, true, run)
+}
+
+func enqueue[T any](ctx context.Context, l *Ledger, barrier bool, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
 	var outcome ams.Outcome[T]
-	r := request{done: make(chan error, 1), run: func(b *batch) (err error) {
+	r := newRequest(func(b *batch) (err error) {
 		outcome, err = run(b)
 		return err
-	}}
+	})
+	r.barrier = barrier
 	select {
 	case <-l.stop:
 		return ams.NotSent[T](ErrClosed)
@@ -55,6 +89,9 @@ func submit[T any](ctx context.Context, l *Ledger, run func(*batch) (ams.Outcome
 			return ams.NotSent[T](err)
 		}
 	case <-ctx.Done():
+		if r.state.CompareAndSwap(waiting, withdrawn) {
+			return ams.NotSent[T](context.Cause(ctx))
+		}
 		return ams.Unknown[T](context.Cause(ctx))
 	}
 }
@@ -68,7 +105,10 @@ type writer struct {
 	// failed is the first error that leaves the connection, or what it wrote, in doubt. In a file nothing is written or
 	// acknowledged after it: what a failed fsync left in the page cache must never be built upon. A server knows what it has
 	// committed, so there a new connection is made.
-	failed error
+	failed   error
+	migrated bool
+	// identity is the id of the books at the last connection. Any goroutine may read it.
+	identity atomic.Pointer[string]
 }
 
 func newWriter(ctx context.Context, db *sql.DB, store store) (*writer, error) {
@@ -76,40 +116,41 @@ func newWriter(ctx context.Context, db *sql.DB, store store) (*writer, error) {
 	return w, w.connect(ctx)
 }
 
-// connect makes the writer's connection and prepares its statements.
+// connect replaces the writer's connection. The first time, it migrates the books.
 func (w *writer) connect(ctx context.Context) (err error) {
+	defer func() { w.failed = err }()
+	_ = w.close() // it is broken
+	if !w.migrated {
+		if err := w.store.migrate(ctx, w.db); err != nil {
+			return err
+		}
+		w.migrated = true
+	}
+	if w.store.remote {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, callTimeout)
+		defer cancel()
+	}
 	if w.conn, err = w.db.Conn(ctx); err != nil {
 		return err
 	}
-	w.statements = statements{}
-	if err := w.statements.prepare(ctx, w.conn, w.store); err != nil {
-		return errors.Join(err, w.conn.Close())
+	var id string
+	if err := w.conn.QueryRowContext(ctx, `SELECT id FROM ledger_identity`).Scan(&id); err != nil {
+		w.migrated = false // the books may have been restored from an older backup
+		return fmt.Errorf("read the id of the books: %w", err)
 	}
-	return nil
+	w.identity.Store(&id)
+	return w.statements.prepare(ctx, w.conn, w.store)
 }
 
-// reconnectTimeout bounds how long an operation waits for a new connection to the server.
-const reconnectTimeout = 3 * time.Second
-
-// recover makes a new connection to a server after the old one broke.
-func (w *writer) recover() error {
-	if w.failed == nil {
+func (w *writer) close() error {
+	if w.conn == nil {
 		return nil
 	}
-	if !w.store.remote {
-		return fmt.Errorf("the ledger stopped writing after a failed commit (check the disk, then restart): %w", w.failed)
-	}
-	_ = w.close() // it is broken
-	ctx, cancel := context.WithTimeout(context.Background(), reconnectTimeout)
-	defer cancel()
-	if err := w.connect(ctx); err != nil {
-		return fmt.Errorf("no connection to the books: %w", err)
-	}
-	w.failed = nil
-	return nil
+	err := errors.Join(w.statements.close(), w.conn.Close())
+	w.conn, w.statements = nil, statements{}
+	return err
 }
-
-func (w *writer) close() error { return errors.Join(w.statements.close(), w.conn.Close()) }
 
 // write is the writer's life: take what is waiting, commit it together, answer.
 func (l *Ledger) write(w *writer) {
@@ -135,16 +176,18 @@ func (l *Ledger) write(w *writer) {
 	}
 }
 
-// commit carries out requests in one transaction and answers each. When one of them fails, each is tried again in a transaction of
-// its own, so that it fails alone.
+// commit carries out requests in one transaction and responds to each. When one of them fails, each half is tried again, until that one
+// fails alone.
 func (w *writer) commit(requests []request, now time.Time) {
 	err := w.transact(requests, now)
-	var doubt uncertain
-	if err != nil && len(requests) > 1 && (w.failed == nil || w.store.remote) && !errors.As(err, &doubt) {
-		for _, r := range requests {
-			r.done <- w.transact([]request{r}, now)
-		}
+	retriable := err != nil && w.failed == nil && !errors.As(err, new(uncertain))
+	if half := len(requests) / 2; retriable && half > 0 {
+		w.commit(requests[:half], now)
+		w.commit(requests[half:], now)
 		return
+	}
+	for n := 0; n < maxConflicts && errors.Is(err, errConflict); n++ {
+		err = w.transact(requests, now)
 	}
 	for _, r := range requests {
 		r.done <- err
@@ -153,59 +196,8 @@ func (w *writer) commit(requests []request, now time.Time) {
 
 // transact runs requests in one transaction. An error means that none of them has an effect, unless it is uncertain.
 func (w *writer) transact(requests []request, now time.Time) error {
-	if err := w.recover(); err != nil {
-		return err
+	if w.store.remote {
+		return w.transactOnServer(requests, now)
 	}
-	ctx := context.Background() // a caller that gives up must not tear its neighbours' transaction
-	if err := w.start(ctx); err != nil {
-		if w.store.remote {
-			w.failed = err // the connection may have been idle for long
-		}
-		return fmt.Errorf("begin: %w", err)
-	}
-	b := &batch{ctx: ctx, writer: w, now: now, accounts: make(map[ams.Account]*account)}
-	for _, r := range requests {
-		if err := r.run(b); err != nil {
-			return errors.Join(err, w.undo())
-		}
-	}
-	if err := b.flush(); err != nil {
-		return errors.Join(err, w.undo())
-	}
-	if _, err := w.end.ExecContext(ctx); err != nil {
-		err = fmt.Errorf("commit: %w", err)
-		undone := w.undo()
-		if !full(err) || undone != nil {
-			w.failed = err
-		}
-		return uncertain{err}
-	}
-	return nil
-}
-
-// start begins a transaction.
-func (w *writer) start(ctx context.Context) error {
-	for _, begin := range w.begin {
-		if _, err := begin.ExecContext(ctx); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// undo ends a transaction that must have no effect. SQLite ends some by itself (a full disk): then there is none to roll back, and
-// a new one can begin. A connection that can do neither is not used again.
-func (w *writer) undo() error {
-	ctx := context.Background()
-	_, err := w.conn.ExecContext(ctx, "ROLLBACK")
-	if err == nil {
-		return nil
-	}
-	if begun := w.start(ctx); begun == nil {
-		_, err = w.conn.ExecContext(ctx, "ROLLBACK")
-	}
-	if err != nil {
-		w.failed = fmt.Errorf("roll back: %w", err)
-	}
-	return w.failed
+	return w.transactInFile(requests, now)
 }

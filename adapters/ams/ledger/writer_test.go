@@ -21,7 +21,7 @@ func TestAFailedOperationDoesNotTakeItsNeighboursAlong(t *testing.T) {
 	broken := errors.New("broken")
 	requests := []request{
 		opens("alice"),
-		{run: func(*batch) error { return broken }, done: make(chan error, 1)},
+		newRequest(func(*batch) error { return broken }),
 		opens("bob"),
 	}
 	w.commit(requests, noon)
@@ -137,13 +137,13 @@ func TestPathsWithOddCharacters(t *testing.T) {
 }
 
 func opens(account ams.Account) request {
-	return request{done: make(chan error, 1), run: func(b *batch) error {
+	return newRequest(func(b *batch) error {
 		_, no, err := b.open(AccountSpec{Account: account, Opening: money.Amount{Currency: "USD"}})
 		if no != nil {
 			return *no
 		}
 		return err
-	}}
+	})
 }
 
 func bareWriter(t *testing.T) (*writer, *sql.DB) {
@@ -151,9 +151,6 @@ func bareWriter(t *testing.T) (*writer, *sql.DB) {
 	store := openStore(filepath.Join(t.TempDir(), "books.db"))
 	db, err := sql.Open(store.driver, store.write)
 	if err != nil {
-		t.Fatal(err)
-	}
-	if err := store.migrate(t.Context(), db); err != nil {
 		t.Fatal(err)
 	}
 	w, err := newWriter(t.Context(), db, store)

@@ -41,23 +41,59 @@ func openLedgers(ctx context.Context, n *node) (map[string]*ledger.Ledger, error
 		if kind := t.AccountSystem.Kind; kind != "" && kind != "ledger" {
 			continue
 		}
-		path, hint := t.AccountSystem.URL, "check that the database of accountSystem.url exists, and its schema"
-		if path == "" {
-			path, hint = ledgerFile(n.Loaded, t.ID), "restore ledger-"+t.ID+".db from its backup: it is the only copy of these books"
-		}
-		books, err := ledger.Open(ctx, ledger.Options{Path: path})
+		books, err := startLedger(ctx, n, t)
 		if err != nil {
-			return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), hint)
-		}
-		n.onStop("ledger of "+t.ID, func(context.Context) error { return books.Close() })
-		if n.dev {
-			if err := errors.Join(amssim.Seed(ctx, books, t.ID), seedDevRail(ctx, n, t, books)); err != nil {
-				return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), "")
-			}
+			return nil, err
 		}
 		ledgers[t.ID] = books
 	}
 	return ledgers, nil
+}
+
+// startLedger opens a tenant's ledger. If its server is down, the node starts without it: other tenants and the quorum need the node.
+func startLedger(ctx context.Context, n *node, t config.Tenant) (*ledger.Ledger, error) {
+	path, hint := t.AccountSystem.URL, "check that the database of accountSystem.url exists, and its schema"
+	if path == "" {
+		path, hint = ledgerFile(n.Loaded, t.ID), "restore ledger-"+t.ID+".db from its backup: it is the only copy of these books"
+	}
+	var down error
+	books, err := ledger.Open(ctx, ledger.Options{Path: path, OnDown: func(cause error) { down = cause }})
+	if err != nil {
+		return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), hint)
+	}
+	n.onStop("ledger of "+t.ID, func(context.Context) error { return books.Close() })
+	if down != nil {
+		n.log.Error("a ledger is down; the node starts without it and keeps connecting", "tenant", t.ID, "error", down)
+		n.background(func(ctx context.Context) { awaitLedger(ctx, n, t, books) })
+	} else if err := seedLedger(ctx, n, t, books); err != nil {
+		return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), "")
+	}
+	return books, nil
+}
+
+// awaitLedger finishes the start of a ledger that was down.
+func awaitLedger(ctx context.Context, n *node, t config.Tenant, books *ledger.Ledger) {
+	const attemptsPerLogLine = 60
+	for attempt := 1; sleep(ctx, time.Second); attempt++ {
+		err := books.Health(ctx)
+		if err == nil {
+			err = seedLedger(ctx, n, t, books)
+		}
+		if err == nil {
+			n.log.Info("a ledger is up", "tenant", t.ID)
+			return
+		}
+		if attempt%attemptsPerLogLine == 0 {
+			n.log.Error("a ledger is still down", "tenant", t.ID, "error", err)
+		}
+	}
+}
+
+func seedLedger(ctx context.Context, n *node, t config.Tenant, books *ledger.Ledger) error {
+	if !n.dev {
+		return nil
+	}
+	return errors.Join(amssim.Seed(ctx, books, t.ID), seedDevRail(ctx, n, t, books))
 }
 
 // checkLedgerFiles fails if other members of a cluster may serve a tenant from ledger files of their own, and so each execute the same

@@ -1,5 +1,6 @@
 -- The books of one institution. Amounts are whole minor units of the account's currency; times are milliseconds since 1970 UTC.
 -- +goose Up
+SET LOCAL idle_in_transaction_session_timeout = '10s';
 CREATE TABLE accounts (
     id        text   NOT NULL PRIMARY KEY,
     kind      text   NOT NULL CHECK (kind IN ('CUSTOMER', 'INTERNAL')),

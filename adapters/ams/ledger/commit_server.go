@@ -1,0 +1,122 @@
+package ledger
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// On PostgreSQL, nodes share the books by optimistic concurrency control. A node decides on a snapshot, which blocks no other node, and
+// sends the result to post_changes in one statement. A node that freezes or loses power therefore holds no lock that a posting needs.
+
+const (
+	// callTimeout bounds connecting, the reads of one operation, and a commit. It exceeds the lock timeout of post_changes.
+	callTimeout = 5 * time.Second
+	// migrationTimeout leaves time to wait out the lease of a node that froze during its own migration.
+	migrationTimeout = 30 * time.Second
+	// maxConflicts bounds how often one operation is decided again within a call.
+	maxConflicts = 8
+)
+
+// beginSnapshot has a timeout because an abandoned snapshot would hold back vacuum.
+const beginSnapshot = `BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL idle_in_transaction_session_timeout = '10s'`
+
+// errConflict means that an operation was decided on an outdated view of the books, and has had no effect.
+var errConflict = errors.New("a concurrent operation conflicts with this one")
+
+// transactOnServer is transact for PostgreSQL.
+func (w *writer) transactOnServer(requests []request, now time.Time) error {
+	err := w.failed
+	if err == nil {
+		err = w.takeSnapshot(requests)
+	}
+	if err != nil { // the connection may have broken while it was idle
+		if err = w.connect(context.Background()); err == nil {
+			err = w.takeSnapshot(requests)
+		}
+	}
+	if err != nil {
+		w.failed = err
+		return fmt.Errorf("no connection to the books: %w", err)
+	}
+	b := newBatch(w, now)
+	err = decideAll(requests, b)
+	w.failed = w.call(`ROLLBACK`)
+	if err := errors.Join(err, w.failed); err != nil {
+		return err
+	}
+	return w.postChanges(b)
+}
+
+func (w *writer) takeSnapshot(requests []request) error {
+	if slices.ContainsFunc(requests, func(r request) bool { return r.barrier }) {
+		if err := w.call(`SELECT post_changes('{}')`); err != nil {
+			return err
+		}
+	}
+	return w.call(beginSnapshot)
+}
+
+func decideAll(requests []request, b *batch) error {
+	for _, r := range requests {
+		ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+		err := r.decide(ctx, b)
+		cancel()
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *writer) postChanges(b *batch) error {
+	if len(b.changes.Operations) == 0 && len(b.touched) == 0 {
+		return nil
+	}
+	for _, a := range b.touched {
+		b.changes.Balances = append(b.changes.Balances, a.change())
+	}
+	argument, err := json.Marshal(b.changes)
+	if err != nil {
+		return err
+	}
+	switch err = w.call(`SELECT post_changes($1)`, string(argument)); {
+	case err == nil:
+		return nil
+	case hasState(err, "22", "23", "40"): // a value out of range, a constraint or a serialization failure
+		return fmt.Errorf("%w: %w", errConflict, err)
+	case hasState(err, "54"): // a value is too large for an index
+		return err
+	}
+	w.failed = fmt.Errorf("commit: %w", err)
+	if hasState(err, "25006", "42", "55P03") { // a standby, a missing privilege or the lock timeout
+		return w.failed
+	}
+	return uncertain{w.failed}
+}
+
+// call has its own deadline, because a caller that gives up must not end its neighbours' transaction.
+func (w *writer) call(statement string, args ...any) error {
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	_, err := w.conn.ExecContext(ctx, statement, args...)
+	return err
+}
+
+// misconfigured reports whether the address, the login, the database, the schema or a privilege is wrong, which waiting does not fix.
+func misconfigured(err error) bool {
+	_, unreadable := errors.AsType[*pgconn.ParseConfigError](err)
+	return unreadable || hasState(err, "28", "3D", "3F", "42")
+}
+
+// hasState reports whether the server has responded with one of these SQLSTATE codes or classes.
+func hasState(err error, prefixes ...string) bool {
+	response, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(response.Code, prefix) })
+}
