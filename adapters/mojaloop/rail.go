@@ -46,6 +46,9 @@ func NewRail(p *Participant, engine RailEngine, alone bool) *Rail {
 	return r
 }
 
+// Identity implements rail.Identifier.
+func (r *Rail) Identity() (address, account string) { return r.Hub, r.FSPID }
+
 // Capabilities implements rail.Rail. The switch is idempotent, but a transfer expires, so only the rail knows when to send it again.
 func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
 	return rail.Capabilities{Operations: []rail.Kind{rail.Payout, rail.Collect}, Quotes: true, PollEvery: r.pollEvery()}, nil

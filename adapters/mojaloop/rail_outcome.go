@@ -73,10 +73,14 @@ func (t transfer) outcome(memos memoReader) (result rail.Result, known bool) {
 
 // abortedBy is the result of a transfer that the switch has aborted. why may be empty. The net debit cap is the tenant's float.
 func abortedBy(op rail.Operation, id string, why contract.SchemeResult) rail.Result {
-	return rail.Result{
+	aborted := rail.Result{
 		State: rail.Rejected, Code: cmp.Or(why.Code, contract.CodeOther), Reason: cmp.Or(why.Reason, "the scheme aborted the transfer"),
-		ProviderReference: id, Halted: op.Kind == rail.Payout && why.Code == contract.CodeDebitCapReached,
+		ProviderReference: id,
 	}
+	if op.Kind == rail.Payout && why.Code == contract.CodeDebitCapReached {
+		aborted.Halted, aborted.Scope = true, rail.ScopeAmount
+	}
+	return aborted
 }
 
 // query sends GET /transfers. The response comes as a notice, which wakes the job.
@@ -106,7 +110,7 @@ func (t transfer) query(ctx context.Context) rail.Result {
 	case p.Stage == rail.StageAccepted:
 		return rail.Result{State: rail.Pending, ProviderReference: t.id}
 	}
-	return rail.Result{Reason: "the switch has not reported the outcome"}
+	return rail.Result{Scope: rail.ScopeOperation, Reason: "the switch has not reported the outcome"}
 }
 
 // awaitOutcome gives the switch time to respond before an operator's decision takes effect.

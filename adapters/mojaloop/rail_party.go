@@ -47,8 +47,10 @@ func (r *Rail) findParty(ctx context.Context, op rail.Operation) (foundParty, ra
 	}
 	response, responded := r.awaitParty(ctx, key, responses, op.Payment.Now)
 	switch {
-	case !responded:
-		return party, rail.Result{Reason: "the scheme did not respond to the lookup of the payee"}
+	case !responded && what != accepted:
+		return party, resultOf(what, err, "")
+	case !responded: // the switch works, and the payee's institution does not
+		return party, rail.Result{Scope: rail.ScopeOperation, Reason: "the scheme did not respond to the lookup of the payee"}
 	case response.Outcome == contract.Rejected:
 		return party, rejectedWith(response.SchemeCode)
 	case response.FSP == "":

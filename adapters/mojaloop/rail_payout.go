@@ -31,13 +31,16 @@ func (r *Rail) sendTransfer(ctx context.Context, op rail.Operation) rail.Result 
 	switch {
 	case result.State == rail.Rejected:
 		return result
+	case result.State == rail.Pending:
+		return rail.Result{State: rail.NotSent, Busy: true, Scope: rail.ScopeOperation, Reason: "the transfer has no quote yet"}
 	case result.State != rail.Done:
-		return rail.Result{State: rail.NotSent, Busy: result.State == rail.Pending || result.Busy, Reason: "the transfer has no quote yet"}
+		result.State = rail.NotSent
+		return result
 	case !fitsLegs(op, *response.Terms):
 		return rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: "the new quote has another amount than the payment"}
 	}
 	if err := r.bindID(ctx, p, id); err != nil {
-		return rail.Result{State: rail.NotSent, Reason: "the transfer's id cannot be stored"}
+		return rail.Result{State: rail.NotSent, Busy: true, Reason: "the transfer's id cannot be stored"}
 	}
 	what, err := r.postTransfer(ctx, op, party.FSP, response)
 	// No other request has had this id, unless a restore has lost its record.

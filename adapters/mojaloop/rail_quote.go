@@ -169,7 +169,7 @@ func (n negotiation) run(ctx context.Context) (response quoteResponse, wait time
 		return response, 0, rejectedWith(codeOf(err))
 	case errors.As(err, &busy):
 		return response, busy.After, rail.Result{State: rail.Pending}
-	case what == notSent:
+	case what != accepted: // an outage must not use up the quote's requests
 		return response, 0, resultOf(what, err, "")
 	}
 	request.Sent++

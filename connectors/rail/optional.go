@@ -26,6 +26,13 @@ type CallbackReader interface {
 	ReadCallback(ctx context.Context, op Operation, r *http.Request, body []byte) Result
 }
 
+// Identifier is a Rail that says which system it calls. If that changes, open payments wait until an operator confirms the move,
+// because another system would execute their requests again.
+type Identifier interface {
+	// Identity returns the provider's address, and the tenant's account there if one address serves several.
+	Identity() (address, account string)
+}
+
 // BalanceReader is a Rail that knows the tenant's float: the money at the provider that payouts draw on.
 type BalanceReader interface {
 	// Balance returns the float with Done. With Pending it follows through [Hub.SetBalance], and None means that it is never known.
@@ -49,7 +56,7 @@ type Hub interface {
 	Receive(ctx context.Context, payment Incoming) error
 	// SetBalance reports the float.
 	SetBalance(available money.Amount)
-	// Halt pauses the rail's payouts, as [Result.Halted] does.
+	// Halt pauses the rail's payouts, as [Result.Halted] does without a scope.
 	Halt(ctx context.Context, reason string)
 }
 

@@ -4,18 +4,20 @@
 //
 //   - It calls Send once for each operation. After any result but Done, Rejected or NotSent, it calls Query until it knows the outcome.
 //   - It calls Send again only if the rail is idempotent, or if Query returns None after the deadline of the earlier request.
+//   - While the provider is down or busy, operations wait unsent. payhub probes it with a Query for a reference that it never sent.
 //   - A callback makes it call Query at once.
 //
 // The one rule for the author: return Rejected only for a code that is known to mean that no money moved and none will. Return
 // Unknown for silence, a timeout and every code that is not listed.
 //
 // A Rail is safe for concurrent use, and keeps no state about operations. It may also be a [PartyFinder], a [CallbackReader], a
-// [BalanceReader], a [StatementReader], a [Listener], a [Recoverer], a [Registrar] and a [Quoter].
+// [BalanceReader], a [StatementReader], a [Listener], a [Recoverer], a [Registrar], an [Identifier] and a [Quoter].
 package rail
 
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
@@ -137,11 +139,50 @@ type Result struct {
 	ProviderReference string
 	// Charge is what the provider took by itself beside the amount.
 	Charge money.Amount
-	// Halted is set if the cause of a failure is the tenant's own account at the provider: an empty float, or a wrong or
-	// locked credential. payhub pauses the rail's payouts, and sends this one again on the next rail or when the rail is resumed.
+	// Halted is set if the cause of a failure is the tenant's own account at the provider, and not the payment. payhub then sends the
+	// payout again, on the next rail or later. Without a Scope it pauses all payouts until an operator resumes the rail, which is right
+	// only for a credential that further requests would lock.
 	Halted bool
-	// Busy goes with NotSent if a rate limit is the cause. A payout then waits for its turn beyond its deadline.
+	// Busy goes with NotSent if a rate limit is the cause. payhub slows down, and the operation waits for its turn.
 	Busy bool
+	// Scope says what a failure concerns.
+	Scope Scope
+	// ResendFor goes with Unknown from Query, at a rail that is not idempotent in general. It is how long after SentAt the provider
+	// surely drops a copy of this request. payhub sends copies within that time, and takes only Pending or Done from them.
+	ResendFor time.Duration
+	// Receipt goes with Pending from a callback that reports a success which no query confirms yet. It replaces ProviderReference
+	// once the operation is done.
+	Receipt string
+}
+
+// Scope says what a failure concerns. The zero value declares nothing.
+type Scope string
+
+// The scopes.
+const (
+	// ScopeOperation means that the provider works, and that no other operation is concerned.
+	ScopeOperation Scope = "operation"
+	// ScopeAmount goes with Halted, for a low float or a debit cap. Operations of the same kind and at least this amount wait for a
+	// top-up or a backoff.
+	ScopeAmount Scope = "amount"
+	// ScopeKind goes with Halted, for a missing permission. Operations of the same kind wait for a backoff. A refund is a kind of its own.
+	ScopeKind Scope = "kind"
+	// ScopePlace means that the provider is unavailable, or rejects the credentials. Three such failures in a row make the rail down.
+	ScopePlace Scope = "place"
+)
+
+// ScopeOfStatus returns ScopePlace for the HTTP statuses of an outage or a rejected credential. It declares nothing for the others.
+func ScopeOfStatus(status int) Scope {
+	switch status {
+	case http.StatusUnauthorized, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
+		return ScopePlace
+	}
+	return ""
+}
+
+// Unanswered turns the failure of a query's own request into its result. That the query was not sent says nothing about the operation.
+func Unanswered(failure Result) Result {
+	return Result{Reason: failure.Reason, Scope: failure.Scope, Busy: failure.Busy}
 }
 
 // Executed is the result of an operation that the provider reports as executed for an amount: Done, or Mismatch if that is not the

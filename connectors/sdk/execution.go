@@ -104,6 +104,9 @@ func (e *execution) report(v verdict) error {
 
 func (e *execution) send(ctx context.Context, v verdict) error {
 	gateway := e.worker.client.gateway
+	if v.behind != "" {
+		ctx = metadata.AppendToOutgoingContext(ctx, behindKey, v.behind)
+	}
 	switch v.kind {
 	case kindDone:
 		_, err := gateway.CompleteJob(ctx, &gatewaypb.CompleteJobRequest{JobKey: e.job.Key, Variables: v.variables})
@@ -145,9 +148,6 @@ func (e *execution) send(ctx context.Context, v verdict) error {
 			retries = *v.retries
 		case !v.free:
 			retries = max(retries-1, 0)
-		}
-		if v.behind != "" {
-			ctx = metadata.AppendToOutgoingContext(ctx, behindKey, v.behind)
 		}
 		_, err = gateway.FailJob(ctx, &gatewaypb.FailJobRequest{
 			JobKey: e.job.Key, Retries: retries, ErrorMessage: v.message,

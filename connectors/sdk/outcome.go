@@ -34,6 +34,7 @@ type result[Out any] struct {
 	err       error
 	after     time.Duration // notSent: the pause asked for; 0 is the handler's back-off
 	escalated bool          // notSent: it costs all retries
+	behind    string        // pending: the target that does not keep up
 }
 
 // settled is a result that may pass for an Outcome.
@@ -126,6 +127,12 @@ func Unknown[Out any](err error) MaybeUnknown[Out] {
 // loses no retry. out becomes local variables of the task, and message is shown with the job.
 func Pending[Out any](out Out, after time.Duration, message string) Outcome[Out] {
 	return settled[Out]{result[Out]{kind: kindPending, out: out, after: after, err: errors.New(message)}}
+}
+
+// Queued is [Pending] for a job that waits because its target is overloaded. For as long as the job is away, the gateway sheds new
+// instances that name the target in [Once.Calls].
+func Queued[Out any](out Out, after time.Duration, message, target string) Outcome[Out] {
+	return settled[Out]{result[Out]{kind: kindPending, out: out, after: after, err: errors.New(message), behind: target}}
 }
 
 // Fatal says that trying again is pointless and a person has to look: an incident at once.

@@ -25,7 +25,7 @@ type verdict struct {
 	asked     bool          // notSent: the pause was asked for, by the target or a limit
 	free      bool          // notSent: costs no retry
 	retries   *int32        // notSent: left, when the model says so
-	behind    string        // notSent: what the job calls, when that does not keep up
+	behind    string        // notSent, pending: what the job calls, when that does not keep up
 }
 
 // outcome names it for metrics and logs.
@@ -168,7 +168,7 @@ func (p performer[In, Out]) judge(o result[Out], before marker) verdict {
 	case kindPending:
 		v := done(o.out)
 		if v.kind == kindDone {
-			v.kind, v.message, v.after = kindPending, o.err.Error(), o.after
+			v.kind, v.message, v.after, v.behind = kindPending, o.err.Error(), o.after, o.behind
 		}
 		return v
 	case kindNotSent:

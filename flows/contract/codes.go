@@ -36,6 +36,9 @@ const (
 	CodeDebitCapReached  Code = "DEBIT_CAP_REACHED" // the tenant's own net debit cap or liquidity at the scheme is used up
 )
 
+// CodePartyChanged means that a party had another account or name just before the money moved than when it was checked.
+const CodePartyChanged Code = "PARTY_CHANGED"
+
 // Codes lists every code. The operations API numbers them by their position, so new ones go at the end.
 func Codes() []Code {
 	return []Code{
@@ -43,6 +46,6 @@ func Codes() []Code {
 		CodeInsufficientFunds, CodeHoldNotFound, CodeHoldBooked, CodeHoldReleased, CodeAmountOverHold,
 		CodeOriginalNotFound, CodeAlreadyReversed, CodeNotReversible, CodeReferenceConflict, CodeInvalidRequest,
 		CodeLimitExceeded, CodeUnsupported, CodeUnknownTenant, CodeTimeout, CodePayerRejected, CodeOther,
-		CodePayeeUnreachable, CodeInvalidSignature, CodeDebitCapReached,
+		CodePayeeUnreachable, CodeInvalidSignature, CodeDebitCapReached, CodePartyChanged,
 	}
 }

@@ -244,6 +244,8 @@ func errorCode(s contract.Status) string {
 		return "TimeOut"
 	case contract.CodePayeeRejected:
 		return string(contract.CodePayeeRejected) // the same as from a hook of a payee on this hub
+	case contract.CodePartyChanged:
+		return string(contract.CodePartyChanged)
 	case contract.CodePayeeUnreachable:
 		return "DestinationCommunicationError"
 	case contract.CodeInvalidSignature:

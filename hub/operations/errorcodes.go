@@ -43,6 +43,7 @@ var errorTexts = map[contract.Code]struct {
 	contract.CodePayerRejected:     {"the payer declined", false},
 	contract.CodePayeeUnreachable:  {"the scheme could not reach the payee's institution", true},
 	contract.CodeInvalidSignature:  {"the scheme or the other institution rejected the tenant's signature", true},
+	contract.CodePartyChanged:      {"a party's account or name changed after it was checked", false},
 	contract.CodeDebitCapReached:   {"the tenant's net debit cap or liquidity at the scheme is used up", true},
 	contract.CodeOther:             {"see the payment's reason", false},
 }

@@ -82,7 +82,7 @@ func undecided(p *payment.Payment, name contract.Operation) *payment.Operation {
 	if name == "" {
 		return p.Undecided()
 	}
-	if o := p.Operation(contract.Key(p.Terms.TransactionID, name)); o != nil && o.Overdue {
+	if o := p.Operation(contract.Key(p.Terms.TransactionID, name)); o != nil && payment.Decidable(p, o) {
 		return o
 	}
 	return nil

@@ -13,7 +13,7 @@ const (
 // Backoff is how long a planned operation waits for its next delivery. now is in ms since the epoch.
 func (p *Payment) Backoff(o *Operation, now int64) time.Duration {
 	if o.Waiting() {
-		return PollBackoff(o.ParkedAt, now)
+		return minPoll
 	}
 	if o.Unresolved() {
 		return PollBackoff(o.Since, now)
@@ -22,6 +22,9 @@ func (p *Payment) Backoff(o *Operation, now int64) time.Duration {
 		return min(max(Age(o.Since, now)/2, minRetry), maxRetry)
 	}
 	if before := p.failedBefore(o); before == nil || before.Rail != o.Rail {
+		return 0
+	}
+	if rejected, _ := Shortage(p, o); rejected != nil { // it waits as an unsent operation, so that a top-up can end the wait
 		return 0
 	}
 	pause := minRetry / 2

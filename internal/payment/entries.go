@@ -57,6 +57,8 @@ type Lookup struct {
 	Legs      map[string]LookedUpLeg `json:"legs,omitempty"`
 	Atomic    bool                   `json:"atomic,omitempty"`
 	Rejection *Rejection             `json:"rejection,omitempty"`
+	// Identities are as in [Lookups].
+	Identities map[string]string `json:"identities,omitempty"`
 	// Partial is true if the lookup continues with the other legs.
 	Partial bool `json:"partial,omitempty"`
 }
@@ -81,6 +83,14 @@ type Result struct {
 	Reference string  `json:"reference"`
 	Finding   Finding `json:"finding"`
 	Outcome
+	// Busy goes with FoundParked, if the place works and has no capacity.
+	Busy bool `json:"busy,omitempty"`
+	// Rechecked goes with FoundResumed, if the parties were looked up again.
+	Rechecked bool `json:"rechecked,omitempty"`
+	// Step goes with FoundWithdrawn, and is that of the payment's [Rejection].
+	Step string `json:"step,omitempty"`
+	// Receipt goes with FoundPending in a notice. It becomes the provider's reference once the operation is done.
+	Receipt string `json:"receipt,omitempty"`
 }
 
 // Finding is the kind of news about an operation.
@@ -93,9 +103,11 @@ const (
 	FoundPending  Finding = "pending"
 	// FoundNotSent means that this delivery provably sent nothing.
 	FoundNotSent Finding = "notSent"
-	// FoundParked is FoundNotSent at a rail that is paused or busy. FoundResumed ends that wait.
+	// FoundParked is FoundNotSent for an operation that waits for its place. FoundResumed ends that wait.
 	FoundParked  Finding = "parked"
 	FoundResumed Finding = "resumed"
+	// FoundWithdrawn means that the operation is not at its place and must not be sent any more.
+	FoundWithdrawn Finding = "withdrawn"
 	// FoundLost means that the place has no trace of the operation, and that every request for it is past its deadline.
 	FoundLost Finding = "lost"
 	// FoundOverdue means that the outcome is still unknown after the deadline.

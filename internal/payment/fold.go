@@ -28,6 +28,9 @@ func (p *Payment) Apply(e Entry) {
 	if err := p.apply(e); err != nil {
 		p.Unreadable = fmt.Sprintf("entry %d: %v", e.Sequence, err)
 	}
+	if p.Restore != nil {
+		p.History.AuditedUntil = e.Sequence
+	}
 	p.noteOutcome(e.At)
 }
 
@@ -122,6 +125,7 @@ func (f *Flow) setError(variables []byte) error {
 // applyStep admits what the step needs, and lets this delivery claim it.
 func (p *Payment) applyStep(e Entry) {
 	step := contract.Step(e.Name)
+	p.Lookups.noteStep(e)
 	_ = p.Edit(step, e.Variables) // the worker repeats the call, and throws the rejection
 	if p.Restore == nil {
 		p.giveUpUnsent(step, e.At)
@@ -138,7 +142,7 @@ func (p *Payment) applyStep(e Entry) {
 	}
 }
 
-// maxLosses is how often a request that its place has provably lost is sent in all.
+// maxLosses is how often a request that its place has provably lost is sent in all, under rules without queues.
 const maxLosses = 3
 
 // giveUpUnsent voids the operations that were provably never sent and are no longer wanted.
@@ -149,6 +153,12 @@ func (p *Payment) giveUpUnsent(step contract.Step, now int64) {
 	}
 	for _, o := range p.Operations {
 		if o.State != Unsent {
+			continue
+		}
+		if p.Terms.Ruleset().Queues { // the executor reports an expiry, and a completion has none
+			if p.Closing && p.MayVoid(o) {
+				o.State = Void
+			}
 			continue
 		}
 		expired := !o.Parked && Age(o.Since, now) >= p.Terms.Timeout() || o.Losses >= maxLosses
@@ -184,6 +194,9 @@ func (p *Payment) admit(proposed *Operation, now int64) *Operation {
 		p.Operations = append(p.Operations, o)
 	}
 	o.Since, o.Unverified, o.Disputed = now, false, false
+	if p.Terms.Ruleset().Queues {
+		o.Parking = Parking{}
+	}
 	return o
 }
 
@@ -194,11 +207,12 @@ func (p *Payment) applySignal(e Entry) error {
 	}
 	p.Signals++
 	if s.Recovered != nil {
+		p.Lookups.noteIdentities(s.Recovered.Lookups.Identities)
 		return p.recover(s.Recovered, e)
 	}
 	if s.Decision != nil && s.Decision.Decision == contract.DecideRetry {
 		for _, o := range p.allUnresolved() {
-			o.Disputed = false
+			o.Disputed, o.RetryAt = false, 0
 		}
 		acceptLegs(p)
 		p.ExcessAccepted = p.ExcessAccepted || p.Blocked == BlockedByExcess
@@ -212,7 +226,7 @@ func (p *Payment) applySignal(e Entry) error {
 		return nil
 	}
 	if s.Decision != nil {
-		if o.Overdue {
+		if Decidable(p, o) {
 			o.Decision = s.Decision
 		}
 		return nil

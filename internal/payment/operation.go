@@ -90,6 +90,16 @@ type Outcome struct {
 	ByOperator bool `json:"byOperator,omitempty"`
 	// Halted is true if the cause of a failure is the tenant's own account at a rail.
 	Halted bool `json:"halted,omitempty"`
+	// Scope is what else that cause concerns, in the terms of package rail; empty if the rail has not said.
+	Scope string `json:"scope,omitempty"`
+}
+
+// ScopeOperation is the scope of a cause that concerns no other operation.
+const ScopeOperation = "operation"
+
+// Decidable reports whether an operator may decide an operation.
+func Decidable(p *Payment, o *Operation) bool {
+	return o.Overdue || o.State == Pending && p.Terms.Ruleset().Queues
 }
 
 // Unresolved reports whether the operation may still take effect.

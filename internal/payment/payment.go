@@ -14,6 +14,7 @@ type Payment struct {
 	// Operations are in the order of their admission.
 	Operations []*Operation `json:"operations,omitempty"`
 	Draft      Draft        `json:"draft,omitzero"`
+	Lookups    Lookups      `json:"lookups,omitzero"`
 	Flow       Flow         `json:"flow,omitzero"`
 	History    History      `json:"history,omitzero"`
 
@@ -75,6 +76,8 @@ type History struct {
 	// ChangedAt is when the payment last became final or was reopened. Reopened counts how often it left a final state.
 	ChangedAt int64 `json:"changedAt,omitempty"`
 	Reopened  int   `json:"reopened,omitempty"`
+	// AuditedUntil is the last entry that was appended while the audit of a restore was open.
+	AuditedUntil int32 `json:"auditedUntil,omitempty"`
 }
 
 // Restore is a restore from a backup: its journal entry, and its time in ms since the epoch.

@@ -16,6 +16,7 @@ func (p *Payment) Assume(r Report, now int64) error {
 }
 
 func (p *Payment) applyReport(r Report, now int64) error {
+	p.Lookups.noteReport(r, now)
 	if r.Lookup != nil {
 		p.applyLookup(r.Lookup)
 	}
@@ -28,6 +29,9 @@ func (p *Payment) applyReport(r Report, now int64) error {
 		o := p.Operation(result.Reference)
 		if o == nil && auditing {
 			o = p.discover(result.Reference, now)
+		}
+		if o == nil && r.Step > p.History.AuditedUntil && p.Terms.Ruleset().StrictResults {
+			return fmt.Errorf("it has a result for %s, which was never admitted", result.Reference)
 		}
 		if o == nil {
 			// Another delivery has finished the audit with the same findings, or a second restore has come between.
@@ -62,6 +66,9 @@ func (p *Payment) applyLookup(found *Lookup) {
 	for i := range p.Legs {
 		l := &p.Legs[i]
 		if leg, ok := found.Legs[l.ID]; ok {
+			if l.Account == "" && leg.Account != "" {
+				p.Lookups.ByParty = append(p.Lookups.ByParty, l.ID)
+			}
 			l.Account, l.Name = cmp.Or(l.Account, leg.Account), cmp.Or(leg.Name, l.Name)
 			l.Quoted, l.Checked = leg.Quoted, !leg.Rejected && !leg.Deferred
 			l.Institution = cmp.Or(leg.Institution, l.Institution)
@@ -88,8 +95,9 @@ func (p *Payment) applyResult(o *Operation, r Result, delivery int32, auditing b
 		reopenMismatch(o, now) // the callback may have come during the query
 		return nil
 	}
-	if r.Finding == FoundResumed && o.Waiting() {
-		o.Parked, o.Since = false, now
+	if o.Waiting() && !auditing {
+		applyWait(p, o, r, now)
+		return nil
 	}
 	if r.Finding == FoundResumed || !o.ClaimedBy(delivery) && !(auditing && o.Unresolved()) {
 		return nil
@@ -103,7 +111,7 @@ func (p *Payment) applyResult(o *Operation, r Result, delivery int32, auditing b
 		p.resolve(o, Done, r.Outcome, now)
 	case FoundRejected:
 		p.resolve(o, Rejected, r.Outcome, now)
-	case FoundPending, FoundOverdue, FoundNotSent, FoundParked, FoundLost:
+	case FoundPending, FoundOverdue, FoundNotSent, FoundParked, FoundLost, FoundWithdrawn:
 		if o.Unresolved() {
 			p.progress(o, r, delivery, now)
 		}
@@ -154,11 +162,19 @@ func (p *Payment) progress(o *Operation, r Result, delivery int32, now int64) {
 			o.State, o.Deliveries = Unsent, nil
 		}
 	case FoundParked:
-		p.park(o, r.Outcome, delivery, now)
+		p.park(o, r, delivery, now)
+	case FoundWithdrawn:
+		if o.State == Open {
+			withdraw(p, o, r, now)
+		}
 	case FoundLost:
 		if o.State == Open {
 			o.State, o.Deliveries, o.Overdue, o.Decision = Unsent, nil, false, nil
 			o.Since, o.Losses = now, o.Losses+1
+			if p.Terms.Ruleset().Queues {
+				o.ParkedAt = cmp.Or(o.ParkedAt, o.SentAt)
+				o.wait(r, now)
+			}
 		}
 	}
 }
@@ -179,6 +195,7 @@ func (p *Payment) resolve(o *Operation, state State, outcome Outcome, now int64)
 	o.State, o.Outcome, o.Since = state, outcome, now
 	o.Deliveries, o.Overdue, o.Decision = nil, false, nil
 	o.Unverified = outcome.ByOperator || calledBack || contested
+	o.adoptReceipt()
 	if state == Done && isPayout(o) {
 		p.notePayout(o)
 	}

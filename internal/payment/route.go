@@ -19,7 +19,33 @@ type Controls struct {
 }
 
 // maxHalts is how often a payout is tried again on its last rail after the tenant's own account there has stopped it.
-const maxHalts = 5
+func maxHalts(p *Payment) int {
+	if p.Terms.Ruleset().Queues {
+		return 12
+	}
+	return 5
+}
+
+// Shortage returns the attempt before a payout, if the same rail has rejected that for a cause which passes without an operator, such
+// as a low float. left is the number of attempts that remain, this one included.
+func Shortage(p *Payment, o *Operation) (rejected *Operation, left int) {
+	before := p.last(func(other *Operation) bool { return isPayout(other) && other.Attempt == o.Attempt-1 })
+	if !isPayout(o) || before == nil {
+		return nil, 0
+	}
+	if before.Rail != o.Rail || before.Scope == "" {
+		return nil, 0
+	}
+	return before, len(p.route()) + maxHalts(p) - o.Attempt
+}
+
+// LaterRails lists the rails that follow that of an operation on its route.
+func LaterRails(p *Payment, o *Operation) []string {
+	if !isPayout(o) || !p.hasNextRail(o) {
+		return nil
+	}
+	return p.route()[o.Attempt+1:]
+}
 
 // route lists the rails of the payee's leg.
 func (p *Payment) route() []string {
@@ -56,7 +82,7 @@ func (p *Payment) mayPayAgain(o *Operation) bool {
 	if o.Kind != Payout || !o.failed() || o.ByOperator || o.Disputed {
 		return false
 	}
-	return p.hasNextRail(o) || o.Halted && o.Attempt < len(p.route())-1+maxHalts
+	return p.hasNextRail(o) || o.Halted && o.Attempt < len(p.route())-1+maxHalts(p)
 }
 
 // planPayout continues a leg whose attempts have all failed. A failure that a callback or another delivery may contradict is
@@ -93,7 +119,7 @@ func (p *Payment) laterPayouts() []*Operation {
 		first = last.Attempt + 1
 	}
 	var attempts []*Operation
-	for attempt := first; attempt < len(p.route())+maxHalts; attempt++ {
+	for attempt := first; attempt < len(p.route())+maxHalts(p); attempt++ {
 		attempts = append(attempts, p.payout(attempt))
 	}
 	return attempts
@@ -108,34 +134,18 @@ func (p *Payment) supersedePayouts(found *Operation) {
 	}
 }
 
-// Parking is the wait of an operation for its rail. ParkedAt is when it first began, in ms since the epoch.
-type Parking struct {
-	Parked   bool  `json:"parked,omitempty"`
-	ParkedAt int64 `json:"parkedAt,omitempty"`
-}
-
-// Waiting reports whether the operation is held back because its rail is paused or busy. Its deadline does not run meanwhile.
-func (o *Operation) Waiting() bool { return o.State == Unsent && o.Parked }
-
-// park holds back an operation that was not sent. A payout whose rail is paused takes the next one instead, if there is one.
-func (p *Payment) park(o *Operation, why Outcome, delivery int32, now int64) {
-	if !o.FirstSentBy(delivery) || !p.MayVoid(o) {
-		return
-	}
-	if why.Halted && p.hasNextRail(o) {
-		p.resolve(o, Void, why, now)
-		return
-	}
-	o.State, o.Deliveries = Unsent, nil
-	o.Parked, o.ParkedAt = true, cmp.Or(o.ParkedAt, now)
-}
-
 // noticeRank orders what callbacks can prove. Money that has moved outranks everything.
 var noticeRank = map[Finding]int{FoundPending: 1, FoundRejected: 2, FoundOverdue: 3, FoundDone: 4}
 
 // IsNews reports whether a notice would replace the operation's. The first success stays, so an operation has one receipt.
 func (o *Operation) IsNews(notice *Result) bool {
-	return notice != nil && (o.Notice == nil || noticeRank[notice.Finding] > noticeRank[o.Notice.Finding])
+	if notice == nil || o.Notice == nil {
+		return notice != nil
+	}
+	if notice.Finding == o.Notice.Finding {
+		return notice.Receipt != "" && o.Notice.Receipt == ""
+	}
+	return noticeRank[notice.Finding] > noticeRank[o.Notice.Finding]
 }
 
 func (o *Operation) note(notice *Result) {
@@ -145,6 +155,14 @@ func (o *Operation) note(notice *Result) {
 	o.Notice = notice
 	if o.done() && notice.Finding == FoundDone { // a query may have come first, without the receipt
 		o.ProviderReference = cmp.Or(notice.ProviderReference, o.ProviderReference)
+	}
+	o.adoptReceipt()
+}
+
+// adoptReceipt names a done operation by the receipt of a callback that came while the place's query still lagged.
+func (o *Operation) adoptReceipt() {
+	if o.done() && o.Notice != nil {
+		o.ProviderReference = cmp.Or(o.Notice.Receipt, o.ProviderReference)
 	}
 }
 

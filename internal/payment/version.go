@@ -14,7 +14,8 @@ const (
 
 // Ruleset lists every difference between the versions. The zero value is [FirstRules].
 type Ruleset struct {
-	// Queues makes unsent work wait for its place until it expires. Without it, only a payout waits, and only for a pause or a rate limit.
+	// Queues makes unsent work wait for its place until it expires. Completions wait too, a payment that has waited looks its
+	// parties up again, and an operator can decide a pending operation.
 	Queues bool
 
 	// StrictResults puts a payment in doubt if a result fits none of its operations.

@@ -222,7 +222,8 @@ func TestAPausedRailSendsNothing(t *testing.T) {
 		h.expectSends(0)
 		expectOrders(t, second, 1)
 		h.expectBooks("green-1 999.00 (held 10.00)")
-		h.expectAt("/api/v1/rails", `"id":"acme","kind":"http","state":"paused","pause":{"by":"dev","reason":"test"`, `"open":1,"inDoubt":0`)
+		h.expectAt("/api/v1/rails", `"id":"acme","kind":"http","state":"paused","backlog":1`,
+			`"pause":{"by":"dev","reason":"test"`, `"open":1,"inDoubt":0`)
 		testkit.Contains(t, `payhub_rail_paused{rail="acme",tenant="greenbank"} 1`, func() string { return h.Manage("/metrics").Body })
 
 		h.onRail("resume", "acme")
@@ -235,19 +236,18 @@ func TestAPausedRailSendsNothing(t *testing.T) {
 	})
 }
 
-func TestAnEmptyFloatPausesTheRailAndAbortsNothing(t *testing.T) {
+func TestPayoutsWaitForATopUpWithoutAnOperator(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		provider, rail := mpesaRail(t, 15, "")
 		h := startKenya(t, 100, rail, "")
 		ids := []string{h.payWage("mpesa", wallet, 10), h.payWage("mpesa", wallet, 10), h.payWage("mpesa", wallet, 10)}
-		h.expectAt("/api/v1/rails", `"reason":"the shortcode's utility account has insufficient funds","payoutsOnly":true`)
+		h.expectAt("/api/v1/rails", `"state":"up","backlog":2`, `"lastError":"the shortcode's utility account has insufficient funds"`)
 		h.await(h.collectLoan("mpesa", wallet, 1), "COMMITTED")
 		time.Sleep(10 * time.Minute)
 		h.expectBooks("green-1 1000.00, loan-7 1.00, wages 90.00 (held 20.00)")
 
 		provider.TopUp(15)
-		h.onRail("resume", "mpesa")
 		time.Sleep(time.Minute)
 		for _, id := range ids {
 			h.await(id, "COMMITTED")

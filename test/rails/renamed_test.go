@@ -15,7 +15,7 @@ import (
 // rename restarts the hub with the adapter under other ids.
 func (h *hub) rename(ids ...string) {
 	h.End(syscall.SIGTERM)
-	url := hubtest.NewServer(h.t, h.adapter).URL
+	url := h.adapter.url
 	var rails []string
 	for _, id := range ids {
 		rails = append(rails, fmt.Sprintf("{id: %s, kind: http, url: %q, incomingKeys: [%q]}", id, url, incomingKey+id))

@@ -40,6 +40,7 @@ type order struct {
 // adapter is a fake adapter. It responds to each PUT and GET of an operation with the text that the test has set.
 type adapter struct {
 	mu              sync.Mutex
+	url             string
 	capabilities    string
 	onSend, onQuery string
 	orders          []order
@@ -105,8 +106,9 @@ func start(t *testing.T, s setup) *hub {
 	if s.noIssuer {
 		a.capabilities = `{"operations":[]}`
 	}
+	a.url = hubtest.NewServer(t, a).URL
 	tenants := fmt.Sprintf("[{id: greenbank, rails: [{id: acme, kind: http, url: %q, incomingKeys: [%q]%s}]%s}, bluebank]",
-		hubtest.NewServer(t, a).URL, incomingKey, s.rail, s.tenant)
+		a.url, incomingKey, s.rail, s.tenant)
 	h := startDev(t, append(s.args, "--hub.tenants", tenants)...)
 	h.adapter = a
 	return h

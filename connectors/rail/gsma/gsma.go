@@ -44,6 +44,7 @@ type Settings struct {
 
 // Rail is one provider.
 type Rail struct {
+	url       string
 	client    *api.Client
 	own       contract.Party
 	statement bool
@@ -68,8 +69,11 @@ func New(s Settings, client *http.Client) (*Rail, error) {
 		}
 	}
 	c, err := api.New(config)
-	return &Rail{client: c, own: contract.Party{Type: "ACCOUNT_ID", ID: s.Account}, statement: s.Statement}, err
+	return &Rail{url: s.URL, client: c, own: contract.Party{Type: "ACCOUNT_ID", ID: s.Account}, statement: s.Statement}, err
 }
+
+// Identity implements rail.Identifier.
+func (r *Rail) Identity() (address, account string) { return r.url, r.own.ID }
 
 // Capabilities implements rail.Rail.
 func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
@@ -122,7 +126,8 @@ func result(op rail.Operation, a api.Answer) rail.Result {
 	case a.Outcome == contract.Done:
 		return rail.Result{State: rail.Done, ProviderReference: a.Reference}
 	case a.Outcome == contract.Rejected && op.Kind == rail.Payout && a.Code == contract.CodeInsufficientFunds:
-		return rail.Result{State: rail.Rejected, Code: contract.CodeOther, Halted: true, Reason: "the tenant's account at the provider is short"}
+		const reason = "the tenant's account at the provider is short"
+		return rail.Result{State: rail.Rejected, Code: contract.CodeOther, Halted: true, Scope: rail.ScopeAmount, Reason: reason}
 	case a.Outcome == contract.Rejected:
 		return rail.Result{State: rail.Rejected, Code: a.Code, Reason: a.Reason}
 	case a.Outcome == contract.None:

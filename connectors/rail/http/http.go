@@ -74,6 +74,9 @@ func New(o Options) (*Rail, error) {
 	return r, nil
 }
 
+// Identity implements rail.Identifier.
+func (r *Rail) Identity() (address, account string) { return r.url, "" }
+
 // Capabilities implements rail.Rail.
 func (r *Rail) Capabilities(ctx context.Context) (rail.Capabilities, error) {
 	can, err := r.capabilities.Get(ctx, r.readCapabilities)
@@ -95,13 +98,10 @@ func (r *Rail) readCapabilities(ctx context.Context) (capabilities, error) {
 func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 	var response outcome
 	failed := r.call(ctx, "PUT /operations", wire.Request{Method: http.MethodPut, URL: pathOf(op), Body: orderOf(op)}, &response)
-	switch {
-	case failed == nil:
-		return response.resultOf(op)
-	case failed.notSent:
-		return rail.Result{State: rail.NotSent, Reason: failed.reason, Busy: failed.busy}
+	if failed != nil {
+		return failed.result()
 	}
-	return rail.Result{Reason: failed.reason}
+	return response.resultOf(op)
 }
 
 // Query implements rail.Rail. Its headers let an adapter without a database find the operation at its provider.
@@ -113,7 +113,7 @@ func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
 	var response outcome
 	request := wire.Request{Method: http.MethodGet, URL: pathOf(op), Header: header}
 	if failed := r.call(ctx, "GET /operations", request, &response); failed != nil {
-		return rail.Result{Reason: failed.reason}
+		return rail.Unanswered(failed.result())
 	}
 	return response.resultOf(op)
 }
@@ -134,7 +134,7 @@ func (r *Rail) FindParty(ctx context.Context, p contract.Party) (string, rail.Re
 	var response outcome
 	request := wire.Request{Method: http.MethodGet, URL: "/parties?" + query.Encode()}
 	if failed := r.call(ctx, "GET /parties", request, &response); failed != nil {
-		return "", rail.Result{Reason: failed.reason}
+		return "", rail.Unanswered(failed.result())
 	}
 	return response.Name, response.result()
 }
@@ -166,6 +166,17 @@ type failure struct {
 	reason  string
 	notSent bool
 	busy    bool // the rail's own limits have held it back
+	status  int
+}
+
+func (f failure) result() rail.Result {
+	switch {
+	case f.busy:
+		return rail.Result{State: rail.NotSent, Busy: true, Reason: f.reason}
+	case f.notSent:
+		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: f.reason}
+	}
+	return rail.Result{Busy: f.status == http.StatusTooManyRequests, Scope: rail.ScopeOfStatus(f.status), Reason: f.reason}
 }
 
 // call sends a request, whose URL is a path, and decodes a response with the status 200. route names the request in messages.
@@ -201,7 +212,7 @@ func (r *Rail) call(ctx context.Context, route string, request wire.Request, int
 		r.tokens.Invalidate(accessToken)
 	}
 	if reply.Status != http.StatusOK {
-		return r.failed(failure{reason: fmt.Sprintf("%s returned HTTP %d", route, reply.Status)}, err)
+		return r.failed(failure{reason: fmt.Sprintf("%s returned HTTP %d", route, reply.Status), status: reply.Status}, err)
 	}
 	if err := json.Unmarshal(reply.Body, into); err != nil {
 		return r.failed(failure{reason: route + " returned a body that is not the contract's"}, err)

@@ -68,10 +68,10 @@ func TestOnlyAListedStateInA200Counts(t *testing.T) {
 		{201, `{"state":"done"}`, rail.Result{}},
 		{307, `{"state":"done"}`, rail.Result{}},
 		{400, `{"state":"rejected"}`, rail.Result{}},
-		{401, ``, rail.Result{}},
+		{401, ``, rail.Result{Scope: rail.ScopePlace}},
 		{404, `{"state":"none"}`, rail.Result{}},
-		{429, ``, rail.Result{}},
-		{503, ``, rail.Result{}},
+		{429, ``, rail.Result{Busy: true}},
+		{503, ``, rail.Result{Scope: rail.ScopePlace}},
 	} {
 		var requests atomic.Int32
 		r := open(t, railhttp.Options{URL: serve(t, func(w http.ResponseWriter, _ *http.Request) {

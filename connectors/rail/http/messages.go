@@ -3,6 +3,7 @@ package http
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/internal/scalar"
@@ -63,6 +64,7 @@ type outcome struct {
 	Name              string      `json:"name"`
 	Halted            bool        `json:"halted"`
 	Busy              bool        `json:"busy"`
+	Scope             rail.Scope  `json:"scope"`
 	Charge            *decimal    `json:"charge"`
 	Amount            *decimal    `json:"amount"`
 }
@@ -77,6 +79,8 @@ var states = map[string]rail.State{
 	"done": rail.Done, "rejected": rail.Rejected, "pending": rail.Pending,
 	"none": rail.None, "notSent": rail.NotSent, "mismatch": rail.Mismatch,
 }
+
+var scopes = []rail.Scope{rail.ScopeOperation, rail.ScopeAmount, rail.ScopeKind, rail.ScopePlace}
 
 // resultOf compares the amounts, because an adapter without a database does not know that of the operation when it is queried.
 func (o outcome) resultOf(op rail.Operation) rail.Result {
@@ -98,6 +102,9 @@ func (o outcome) result() rail.Result {
 	}
 	result := rail.Result{State: state, Code: contract.Code(o.Code), Reason: o.Reason, ProviderReference: string(o.ProviderReference)}
 	result.Halted, result.Busy = o.Halted, o.Busy
+	if slices.Contains(scopes, o.Scope) {
+		result.Scope = o.Scope
+	}
 	if o.Charge == nil || state != rail.Done {
 		return result
 	}

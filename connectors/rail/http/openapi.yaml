@@ -223,7 +223,13 @@ components:
             operation and has not finished it. none: the provider has no such operation; only a query can say that.
             notSent: this request provably did not reach the provider; only the response to a PUT can say that. mismatch: the
             provider reports something else, such as another amount, and an operator has to decide.
-        halted: {type: boolean, description: "With rejected or notSent: the cause is the tenant's empty float or locked credential."}
+        halted: {type: boolean, description: "With rejected or notSent: the cause is the tenant's own account at the provider."}
+        scope:
+          type: string
+          enum: [operation, amount, kind, place]
+          description: |
+            What a failure concerns: this operation, those of at least its amount, those of its kind, or the whole rail. Without a
+            scope, halted pauses all payouts until an operator resumes the rail.
         busy: {type: boolean, description: "With notSent: the cause is a rate limit."}
         code: {type: string, description: "Why it was rejected, such as PARTY_NOT_FOUND, INSUFFICIENT_FUNDS or LIMIT_EXCEEDED."}
         reason: {type: string, description: "A sentence for callers and operators, without personal data."}

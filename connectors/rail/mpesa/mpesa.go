@@ -36,6 +36,8 @@ type Settings struct {
 	Initiator          string `koanf:"initiator"`
 	SecurityCredential string `koanf:"securityCredential"`
 	Command            string `koanf:"command"`
+	// ResendWithin is how long a payout that M-PESA has not acknowledged is repeated under its key; the default is an hour.
+	ResendWithin time.Duration `koanf:"resendWithin"`
 	// C2B turns on paybill or till payments. ResponseType is what M-PESA does if a validation gets no response.
 	C2B          bool   `koanf:"c2b"`
 	ResponseType string `koanf:"responseType"`
@@ -60,6 +62,7 @@ type Rail struct {
 // New validates the settings. It sends no request.
 func New(s Settings, client *http.Client) (*Rail, error) {
 	s.Command, s.ResponseType = cmp.Or(s.Command, "BusinessPayment"), cmp.Or(s.ResponseType, "Completed")
+	s.ResendWithin = cmp.Or(s.ResendWithin, time.Hour)
 	if err := s.validate(); err != nil {
 		return nil, err
 	}
@@ -104,6 +107,9 @@ func (s Settings) validate() error {
 	}
 	return nil
 }
+
+// Identity implements rail.Identifier.
+func (r *Rail) Identity() (address, account string) { return r.settings.URL, r.settings.Shortcode }
 
 // Capabilities implements rail.Rail. A prompt has no idempotency key, and how long Daraja remembers that of a payout is not documented.
 func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
@@ -167,10 +173,16 @@ func failure(err error) rail.Result {
 	switch {
 	case errors.As(err, &busy):
 		return rail.Result{State: rail.NotSent, Busy: true, Reason: "M-PESA's rate limit, or the rail's, is reached"}
+	case errors.Is(err, daraja.ErrNotSent) && errors.As(err, &fault):
+		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: "M-PESA rejected the access token: " + describe(fault)}
 	case errors.Is(err, daraja.ErrNotSent):
-		return rail.Result{State: rail.NotSent, Reason: "M-PESA cannot be reached, or issues no token"}
+		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: "M-PESA cannot be reached, or issues no token"}
 	case errors.As(err, &fault):
-		return rail.Result{Reason: fmt.Sprintf("M-PESA returned HTTP %d with the error code %.32q", fault.Status, fault.Code)}
+		return rail.Result{Scope: rail.ScopeOfStatus(fault.Status), Reason: "M-PESA returned " + describe(fault)}
 	}
 	return rail.Result{Reason: "M-PESA gave no usable response"}
+}
+
+func describe(fault *daraja.Fault) string {
+	return fmt.Sprintf("HTTP %d with the error code %.32q", fault.Status, fault.Code)
 }

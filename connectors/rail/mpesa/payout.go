@@ -27,25 +27,25 @@ const (
 
 // payoutResults is the allow-list of result codes after which nothing was paid. The same codes mean other things for a prompt.
 var payoutResults = map[string]rail.Result{
-	"1":          halted("the shortcode's utility account has insufficient funds"),
+	"1":          halted(rail.ScopeAmount, "the shortcode's utility account has insufficient funds"),
 	"2":          rejected(contract.CodeLimitExceeded, "the amount is below M-PESA's minimum"),
 	"3":          rejected(contract.CodeLimitExceeded, "the amount is above M-PESA's maximum"),
 	"4":          rejected(contract.CodeLimitExceeded, "the amount would exceed the daily limit"),
 	"8":          rejected(contract.CodeLimitExceeded, "the payee's balance would exceed its maximum"),
-	"11":         halted("the shortcode's account is not active"),
-	"21":         halted("the initiator lacks the role for this request"),
-	"2001":       halted("the initiator's credential is wrong"),
-	"2006":       halted("the shortcode's account is not active"),
-	"2028":       halted("the shortcode lacks the product for this request"),
+	"11":         halted(rail.ScopeKind, "the shortcode's account is not active"),
+	"21":         halted(rail.ScopeKind, "the initiator lacks the role for this request"),
+	"2001":       locked("the initiator's credential is wrong"),
+	"2006":       halted(rail.ScopeKind, "the shortcode's account is not active"),
+	"2028":       halted(rail.ScopeKind, "the shortcode lacks the product for this request"),
 	"2040":       rejected(contract.CodePartyNotFound, "the payee is not registered with M-PESA"),
-	"8006":       halted("the initiator's credential is locked"),
+	"8006":       locked("the initiator's credential is locked"),
 	"R000002":    rejected(contract.CodeOriginalNotFound, "M-PESA does not know the receipt to reverse"),
 	"SFC_IC0003": rejected(contract.CodePartyNotFound, "the payee does not exist"),
 }
 
 // Errors of a request.
 const (
-	errorDuplicate    = "500.002.1001" // the first request has arrived
+	errorDuplicate    = "500.002.1001" // Daraja also gives it for an internal error, so only the message proves a duplicate
 	errorInvalidField = "400.002.02"
 	errorInvalidToken = "401.002.01"
 )
@@ -59,15 +59,15 @@ func rejected(code contract.Code, reason string) rail.Result {
 	return rail.Result{State: rail.Rejected, Code: code, Reason: reason}
 }
 
-func halted(reason string) rail.Result {
-	return rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: reason, Halted: true}
+func halted(scope rail.Scope, reason string) rail.Result {
+	return rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: reason, Halted: true, Scope: scope}
 }
+
+// locked has no scope, so the rail waits for an operator: further requests would lock the credential.
+func locked(reason string) rail.Result { return halted("", reason) }
 
 // keyOf is the OriginatorConversationID of a payout, which is its idempotency key.
 func keyOf(op rail.Operation) string { return uuid.NewSHA1(uuid.Nil, []byte(op.Reference)).String() }
-
-// sendAttempts bounds the copies of a payout's request. They follow each other at once, while Daraja surely remembers the key.
-const sendAttempts = 3
 
 func (r *Rail) payOut(ctx context.Context, op rail.Operation) rail.Result {
 	phone := strings.TrimPrefix(op.Party.ID, "+")
@@ -85,24 +85,16 @@ func (r *Rail) payOut(ctx context.Context, op rail.Operation) rail.Result {
 		"Remarks": "Payment", "Occassion": "Payment",
 		"ResultURL": op.CallbackURL + "/" + resultPath, "QueueTimeOutURL": op.CallbackURL + "/" + timeoutPath,
 	}
-	send := func() rail.Result {
-		_, err := r.request(ctx, "/mpesa/b2c/v3/paymentrequest", body)
-		return acknowledged(keyOf(op), err)
-	}
-	first := send()
-	for attempt := 1; first.State == rail.Unknown && attempt < sendAttempts && ctx.Err() == nil; attempt++ {
-		if again := send(); again.State == rail.Pending { // the failure of a copy says nothing about the first request
-			return again
-		}
-	}
-	return first
+	_, err := r.request(ctx, "/mpesa/b2c/v3/paymentrequest", body)
+	return acknowledged(keyOf(op), err)
 }
 
 func acknowledged(conversation string, err error) rail.Result {
 	fault := &daraja.Fault{}
 	errors.As(err, &fault)
+	duplicate := fault.Code == errorDuplicate && strings.Contains(strings.ToLower(fault.Message), "duplicate")
 	switch {
-	case err == nil, fault.Code == errorDuplicate:
+	case err == nil, duplicate:
 		return rail.Result{State: rail.Pending, ProviderReference: conversation}
 	case fault.Code == errorInvalidField:
 		return rejected(contract.CodeInvalidRequest, "M-PESA rejected a field of the request")
@@ -147,13 +139,18 @@ func (r *Rail) requestStatus(ctx context.Context, op rail.Operation) rail.Result
 	}
 	body := r.command("TransactionStatusQuery", op.CallbackURL, statusPath)
 	body["OriginalConversationID"], body["PartyA"], body["IdentifierType"] = conversation, r.settings.Shortcode, "4"
-	if _, err := r.request(ctx, "/mpesa/transactionstatus/v1/query", body); err != nil {
-		return rail.Result{Reason: failure(err).Reason}
+	_, err := r.request(ctx, "/mpesa/transactionstatus/v1/query", body)
+	if err == nil && op.ProviderReference != "" {
+		return rail.Result{State: rail.Pending, ProviderReference: op.ProviderReference}
 	}
-	if op.ProviderReference == "" {
-		return rail.Result{Reason: "M-PESA has not acknowledged the request, and has not given its status"}
+	unknown := rail.Result{Scope: rail.ScopeOperation, Reason: "M-PESA has not acknowledged the request, and has not given its status"}
+	if err != nil {
+		unknown = rail.Unanswered(failure(err))
 	}
-	return rail.Result{State: rail.Pending, ProviderReference: op.ProviderReference}
+	if !isReversal(op) { // a reversal has no idempotency key
+		unknown.ResendFor = r.settings.ResendWithin
+	}
+	return unknown
 }
 
 // readPayout reads a callback of a payout or a reversal. One that settles nothing is Pending, because a query would only cause the next.

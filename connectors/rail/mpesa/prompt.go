@@ -58,12 +58,19 @@ func (r *Rail) readPrompt(ctx context.Context, op rail.Operation, body []byte) r
 	if err != nil || id == "" || otherPrompt {
 		return rail.Result{Reason: "the callback is not about this prompt"}
 	}
-	confirmed := r.queryPrompt(ctx, id)
-	if confirmed.State == rail.Done && receiptNumber.MatchString(receipt) {
-		return paid(op, receipt, items["Amount"])
+	var claimed rail.Result
+	if receiptNumber.MatchString(receipt) {
+		claimed = paid(op, receipt, items["Amount"])
 	}
-	if confirmed.State == rail.Rejected {
+	if claimed.State == rail.Mismatch { // no query has the amount, so a later one would call the prompt done
+		return claimed
+	}
+	confirmed := r.queryPrompt(ctx, id)
+	switch {
+	case confirmed.State == rail.Done && claimed.State == rail.Done:
+		return claimed
+	case confirmed.State == rail.Rejected:
 		return confirmed
 	}
-	return rail.Result{State: rail.Pending, ProviderReference: id}
+	return rail.Result{State: rail.Pending, ProviderReference: id, Receipt: claimed.ProviderReference}
 }

@@ -68,6 +68,11 @@ func New(s Settings, client *http.Client) (*Rail, error) {
 	return r, nil
 }
 
+// Identity implements rail.Identifier.
+func (r *Rail) Identity() (address, account string) {
+	return r.host, cmp.Or(r.disbursement, r.collection).environment
+}
+
 // Capabilities implements rail.Rail.
 func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
 	can := rail.Capabilities{Idempotent: true}
@@ -161,15 +166,15 @@ func (r *Rail) pending(op rail.Operation) rail.Result {
 
 // Query implements rail.Rail.
 func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
-	if _, host, named := strings.Cut(op.ProviderReference, "@"); named && host != r.host {
-		return rail.Result{Reason: "the rail's url has changed, and only the earlier platform knows the operation"}
-	}
 	product, path := r.resource(op)
 	reply, failed := product.call(ctx, wire.Request{Method: http.MethodGet, URL: path + "/" + referenceID(op.Reference)})
 	if failed != nil {
-		return rail.Result{Reason: failed.Reason}
+		return rail.Unanswered(*failed)
 	}
 	if reply.Status == http.StatusNotFound && errorCode(reply) == "RESOURCE_NOT_FOUND" {
+		if _, host, named := strings.Cut(op.ProviderReference, "@"); named && host != r.host {
+			return rail.Result{Reason: "the rail's url has changed, and only the earlier platform knows the operation"}
+		}
 		return rail.Result{State: rail.None}
 	}
 	var t transaction

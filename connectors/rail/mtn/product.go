@@ -108,9 +108,9 @@ func notSent(cause error) *rail.Result {
 	var busy *sdk.Busy
 	switch {
 	case errors.Is(cause, errCredentials):
-		return &rail.Result{State: rail.NotSent, Halted: true, Reason: errCredentials.Error()}
+		return &rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: errCredentials.Error()}
 	case errors.As(cause, &busy):
 		return &rail.Result{State: rail.NotSent, Busy: true, Reason: "MTN's rate limit, or the rail's, is reached"}
 	}
-	return &rail.Result{State: rail.NotSent, Reason: "MTN cannot be reached, or issues no token"}
+	return &rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: "MTN cannot be reached, or issues no token"}
 }

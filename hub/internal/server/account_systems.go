@@ -162,9 +162,9 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 	if err := connectRails(h, executor); err != nil {
 		return nil, err
 	}
-	steps := executor.Handlers()
-	for i, step := range steps {
-		steps[i] = step.With(sdk.MaxJobs(h.Hub.MaxJobs))
+	steps, err := moneyTaskHandlers(h, executor)
+	if err != nil {
+		return nil, err
 	}
 	systems = fenced(h, systems)
 	handlers := jobs.Handlers(systems)

@@ -31,6 +31,7 @@ type Host struct {
 	wallets        func() (pheegsma.Providers, error)
 	businesses     func() (pheempesa.Providers, error)
 	rails          func() (places.Set, error)
+	places         func() (*places.Directory, error)
 	participants   map[string]func() (*mojaloop.Participant, error) // by tenant
 
 	// Only a hub with tenants has these.
@@ -45,6 +46,7 @@ func newHost(p process, client *sdk.Client) *Host {
 	}
 	h.accountSystems = sync.OnceValues(func() (jobs.Systems, error) { return openAccountSystems(h) })
 	h.rails = sync.OnceValues(func() (places.Set, error) { return openRails(h) })
+	h.places = sync.OnceValues(func() (*places.Directory, error) { return openPlaces(h) })
 	h.wallets = sync.OnceValues(func() (pheegsma.Providers, error) { return openWallets(h) })
 	h.businesses = sync.OnceValues(func() (pheempesa.Providers, error) { return openBusinesses(h) })
 	for _, t := range p.Hub.Tenants {

@@ -60,6 +60,9 @@ func openRails(h *Host) (places.Set, error) {
 			opened = append(opened, scheme)
 		}
 	}
+	for _, c := range opened {
+		c.Gate = newGate(h, c.Place)
+	}
 	return opened, nil
 }
 

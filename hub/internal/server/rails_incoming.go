@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/payment/amscall"
@@ -20,6 +21,8 @@ import (
 const (
 	firstRailCheck = 5 * time.Second
 	railCheckEvery = 5 * time.Minute
+	// topUpCheckEvery is how often the balance is read while payouts wait, which may be for a top-up.
+	topUpCheckEvery = time.Minute
 )
 
 // serveRails serves the routes that rails call, and returns their paths.
@@ -34,6 +37,11 @@ func serveRails(h *Host, payments *api.API) ([]string, error) {
 			return acceptsIncoming(ctx, h, on, in)
 		},
 	}
+	directory, err := h.places()
+	if err != nil {
+		return nil, err
+	}
+	h.starter.Available = directory.Available
 	routes := h.listeners.routes
 	payments.RegisterIncoming(routes, all)
 	all.Listen(routes, intake)
@@ -49,6 +57,13 @@ func serveRails(h *Host, payments *api.API) ([]string, error) {
 			for pause := firstRailCheck; sleep(ctx, pause); pause = railCheckEvery {
 				c.ReadBalance(ctx)
 				c.Recover(ctx, intake)
+			}
+		})
+		h.background(func(ctx context.Context) {
+			for sleep(ctx, topUpCheckEvery) {
+				if status := c.Gate.Status(); status.Backlog > 0 && status.State == gate.StateUp {
+					c.ReadBalance(ctx)
+				}
 			}
 		})
 	}

@@ -1,7 +1,7 @@
 // Package executor runs the operations of payments at account systems and rails. It serves every money task, including that of the
 // settlement flow.
 //
-// The executor keeps no state and reads nothing from the engine. Each job carries its payment's journal, package payment says what the
+// The executor keeps no state about payments. Each job carries its payment's journal, package payment says what the
 // job's delivery may do, and the outcome goes back as a report that the engine appends. Any number of executors may run at once.
 package executor
 
@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -26,6 +27,9 @@ type Executor struct {
 	// Systems finds the account system of a tenant, and Rails finds a rail.
 	Systems func(tenant string) (ams.System, bool)
 	Rails   func(place payment.Place) (rail.Rail, bool)
+	// Gates finds the queue and the health of a place. Identities tell whether a place is still the system that a payment began on.
+	Gates      func(place payment.Place) *gate.Gate
+	Identities Identities
 	// Journals keep the memos of adapters, which they write only after a failure.
 	Journals Journals
 	// Suspense returns a tenant's suspense account for a currency; empty if it has none.
@@ -40,7 +44,7 @@ type Executor struct {
 	Recount func(ctx context.Context, refund payment.Terms) (exceeds bool, err error)
 	// Retention is how long the engine keeps idempotency keys. A much older receipt belongs to an earlier payment with the same id.
 	Retention time.Duration
-	// Clock ends a request to a rail at its deadline; nil is time.Now.
+	// Clock ends a request at its deadline; nil is time.Now.
 	Clock func() time.Time
 	Log   *slog.Logger
 }
@@ -73,6 +77,8 @@ type Verdict struct {
 type Wait struct {
 	For    time.Duration
 	Reason string
+	// Overloaded names a place whose queue is too long for new payments.
+	Overloaded string
 }
 
 // delivery is one delivery of a job.
@@ -83,6 +89,9 @@ type delivery struct {
 	payment *payment.Payment
 	memos   *memos
 	put     putMemos
+	delays  delays
+	// began is the worker's time at the start of the delivery.
+	began time.Time
 }
 
 // Execute does what a delivery of a step may do. An error means that no delivery can, and needs an operator.
@@ -98,7 +107,7 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 	if p.Unreadable != "" {
 		return Verdict{}, errors.New("the payment's journal cannot be read: " + p.Unreadable)
 	}
-	d := &delivery{Executor: e, Journal: journal, step: step, payment: p, memos: newMemos(e.Journals, journal)}
+	d := &delivery{Executor: e, Journal: journal, step: step, payment: p, memos: newMemos(e.Journals, journal), began: e.now()}
 	reopened := p.History.Reopened
 	if reopened > 0 && e.Reopened != nil {
 		if err := e.Reopened(ctx, p); err != nil {
@@ -110,6 +119,7 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 		return Verdict{}, fmt.Errorf("payment %s: %w", p.Terms.TransactionID, err)
 	}
 	v = withMemos(d, v)
+	d.delays.handBack(e, v.Wait)
 	decline(ctx, d, v)
 	if v.Report != nil && slices.ContainsFunc(v.Report.Results, func(r payment.Result) bool { return r.Finding == payment.FoundDone }) {
 		v.Report.Owner = journal.Owner
@@ -118,4 +128,18 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 		v.Rejection, v.Wait = nil, &Wait{Reason: "the payment's status has changed"}
 	}
 	return v, nil
+}
+
+func (e *Executor) now() time.Time {
+	if e.Clock == nil {
+		return time.Now()
+	}
+	return e.Clock()
+}
+
+func (e *Executor) gateOf(at payment.Place) *gate.Gate {
+	if e.Gates == nil {
+		return nil
+	}
+	return e.Gates(at)
 }

@@ -13,7 +13,7 @@ import (
 // lease is how long a job stays with a worker that has died. The SDK extends it while the worker lives.
 const lease = 8 * time.Second
 
-// input is the journal of a job, folded once for both the bulkhead and the handler.
+// input is the journal of a job, with its fold.
 type input struct {
 	Journal Journal `json:"payhubJournal"`
 	payment *payment.Payment
@@ -45,7 +45,6 @@ func (e *Executor) Handlers() []sdk.Handler {
 			options = append(options, sdk.Urgent())
 		}
 		handlers = append(handlers, sdk.HandleWith(string(step), sdk.Handling[input, Output]{
-			Calls: func(in input) string { return calls(in.payment, step) },
 			Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Output] {
 				return outcome(e.execute(ctx, step, job.Variables.Journal, job.Variables.payment))
 			},
@@ -59,21 +58,12 @@ func outcome(v Verdict, err error) sdk.Outcome[Output] {
 	switch {
 	case err != nil:
 		return sdk.Fatal[Output](err)
+	case v.Wait != nil && v.Wait.Overloaded != "":
+		return sdk.Queued(Output{Report: v.Report}, v.Wait.For, v.Wait.Reason, v.Wait.Overloaded)
 	case v.Wait != nil:
 		return sdk.Pending(Output{Report: v.Report}, v.Wait.For, v.Wait.Reason)
 	case v.Rejection != nil:
 		return sdk.RejectedWith[Output](sdk.Rejection{Code: string(v.Rejection.Code), Message: v.Rejection.Reason, Variables: out})
 	}
 	return sdk.Done(out)
-}
-
-// calls names the bulkhead of a job, so that a place that hangs leaves room for the jobs of other places.
-func calls(p *payment.Payment, step contract.Step) string {
-	if p == nil || p.Unreadable != "" || len(p.Legs) == 0 {
-		return ""
-	}
-	if operations := p.Plan(step).Operations; len(operations) > 0 {
-		return p.PlaceOf(operations[0]).String()
-	}
-	return p.Terms.Targets()[0]
 }

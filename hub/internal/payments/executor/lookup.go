@@ -1,6 +1,7 @@
 package executor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -41,17 +42,11 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 			lookup.Rejection = lookupRejection(legs[i], answer)
 		}
 	}
-	// Money that has arrived, or that may have moved before a restore, is not given up because a lookup is slow.
-	mustAnswer := p.MustComplete() || p.Restore != nil
+	lookup.Identities = identities(ctx, d, lookup)
 	if silent >= 0 && (lookup.Rejection == nil || p.Restore != nil) {
-		if pause := answers[silent].pending; pause > 0 {
-			return awaitQuote(d, lookup, legs[silent], pause), nil
+		if v, waits := awaitLookup(ctx, d, lookup, legs[silent], answers[silent]); waits {
+			return v, nil
 		}
-		waitsFor := "the lookup of leg " + legs[silent].ID + " at " + legs[silent].Place.String() + " got no response"
-		if mustAnswer || payment.Age(p.Draft.Since, d.Now) < p.Terms.Timeout() {
-			return d.wait(nil, payment.PollBackoff(p.Draft.Since, d.Now), waitsFor), nil
-		}
-		lookup.Rejection = &payment.Rejection{Code: contract.CodeTimeout, Reason: waitsFor + " in time", Step: lookupStep(legs[silent], false)}
 	}
 	payee, quoted := lookup.Legs[payment.PayeeLeg]
 	if quoted && lookup.Rejection == nil && payee.Markup != p.Leg(payment.PayeeLeg).Markup { // the legs that change are looked up again
@@ -71,6 +66,44 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 		return d.end(report, lookup.Rejection), nil
 	}
 	return d.again(report), nil
+}
+
+// awaitLookup waits for the place of a leg, or rejects the lookup once the payment has expired.
+func awaitLookup(ctx context.Context, d *delivery, lookup *payment.Lookup, l payment.Leg, answer lookedUp) (v Verdict, waits bool) {
+	p := d.payment
+	subject := "leg " + l.ID + " at " + l.Place.String()
+	if answer.pending > 0 {
+		return d.wait(partial(lookup), answer.pending, "waiting for the quote of "+subject), true
+	}
+	waitsFor := "the lookup of " + subject + " got no response"
+	expiresAt := expiresAt(ctx, d, p.Draft.Since, answer.Busy)
+	if answer.Scope == rail.ScopeOperation { // the place works, so a longer wait would not help
+		expiresAt = min(expiresAt, d.deadline(p.Draft.Since).UnixMilli())
+	}
+	// Money that has arrived, or that may have moved before a restore, is not given up because a lookup is slow.
+	if p.MustComplete() || p.Restore != nil {
+		expiresAt = never
+	}
+	if d.Now >= expiresAt {
+		lookup.Rejection = &payment.Rejection{Code: contract.CodeTimeout, Reason: waitsFor + " in time", Step: lookupStep(l, false)}
+		return Verdict{}, false
+	}
+	pause := pollPause(d, p.Draft.Since, expiresAt)
+	if held, isHeld := d.delays.of(lookupTicket(p, l.ID)); isHeld {
+		pause, waitsFor = cmp.Or(held.For, pause), "the lookup of "+subject+" waits: "+held.Reason
+	}
+	return d.wait(partial(lookup), pause, waitsFor), true
+}
+
+// partial returns the report that keeps what some places have accepted, so that they are not queried again; nil if there is none.
+func partial(lookup *payment.Lookup) *payment.Report {
+	for _, l := range lookup.Legs {
+		if !l.Rejected && !l.Deferred {
+			lookup.Partial = true
+			return &payment.Report{Lookup: lookup}
+		}
+	}
+	return nil
 }
 
 func lookupRejection(l payment.Leg, answer lookedUp) *payment.Rejection {

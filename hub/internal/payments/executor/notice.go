@@ -65,6 +65,7 @@ func noticed(o *payment.Operation) (rail.Result, bool) {
 		return rail.Result{}, false
 	}
 	r := rail.Result{Code: n.Code, Reason: n.Reason, ProviderReference: n.ProviderReference, Charge: n.Charge, Halted: n.Halted}
+	r.Scope = rail.Scope(n.Scope)
 	for state, finding := range noticeFindings {
 		if finding == n.Finding {
 			r.State = state

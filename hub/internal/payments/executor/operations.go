@@ -20,14 +20,15 @@ const (
 	verifyFor = 30 * 24 * time.Hour
 )
 
-// runOperations works on the operations that this delivery has claimed.
+// runOperations works on the operations that this delivery has claimed, and on those that wait for their place.
 func (d *delivery) runOperations(ctx context.Context, planned []*payment.Operation) (Verdict, error) {
-	claimed := slices.DeleteFunc(slices.Clone(planned), func(o *payment.Operation) bool { return !o.ClaimedBy(d.Step) })
+	claimed := slices.DeleteFunc(slices.Clone(planned), func(o *payment.Operation) bool { return !o.ClaimedBy(d.Step) && !o.Waiting() })
 	news := make([]*payment.Result, len(claimed))
 	each(len(claimed), func(i int) { news[i] = d.work(ctx, claimed[i]) })
 	var report payment.Report
 	for _, result := range news {
 		if result != nil {
+			noteShortage(d, *result)
 			report.Results = append(report.Results, *result)
 		}
 	}
@@ -42,6 +43,9 @@ func (d *delivery) runOperations(ctx context.Context, planned []*payment.Operati
 		return d.end(report, next.Rejection), nil
 	}
 	if len(claimed) < len(planned) || len(next.Operations) == 0 || len(report.Suspense) > 0 {
+		return d.again(report), nil
+	}
+	if slices.ContainsFunc(report.Results, func(r payment.Result) bool { return r.Finding == payment.FoundResumed }) {
 		return d.again(report), nil
 	}
 	pause, waitsFor := d.backoff(ctx, next.Operations)
@@ -79,8 +83,12 @@ func (d *delivery) backoff(ctx context.Context, operations []*payment.Operation)
 			// A callback usually comes first, and one that is late has less and less chance to come.
 			pause = min(max(d.placeOf(o).traits(ctx).PollEvery, payment.Age(o.Since, d.Now)/10), time.Hour)
 		}
+		reason := "waiting for " + o.Reference + " at " + d.payment.PlaceOf(o).String()
+		if held, isHeld := d.delays.of(o.Reference); isHeld && (held.Queued || o.Waiting()) {
+			pause, reason = held.For, reason+": "+held.Reason
+		}
 		if i == 0 || pause < shortest {
-			shortest, waitsFor = pause, "waiting for "+o.Reference+" at "+d.payment.PlaceOf(o).String()
+			shortest, waitsFor = pause, reason
 		}
 	}
 	return shortest, waitsFor
@@ -89,56 +97,77 @@ func (d *delivery) backoff(ctx context.Context, operations []*payment.Operation)
 // work sends or queries one operation. It returns nil if there is no news.
 func (d *delivery) work(ctx context.Context, o *payment.Operation) *payment.Result {
 	at := d.placeOf(o)
-	if !o.Unresolved() {
+	switch {
+	case !o.Unresolved():
 		return d.verify(o, at.query(ctx, o))
+	case o.Waiting():
+		return unsent{d, at, o}.poll(ctx)
+	case o.FirstSentBy(d.Step):
+		return unsent{d, at, o}.send(ctx)
 	}
-	if o.FirstSentBy(d.Step) {
-		return d.sendFirst(ctx, at, o)
-	}
+	return d.pursue(ctx, at, o)
+}
+
+// pursue queries an operation that may have been sent, and sends it again where that cannot execute it twice.
+func (d *delivery) pursue(ctx context.Context, at gated, o *payment.Operation) *payment.Result {
 	answer := at.query(ctx, o)
 	decidedDone := o.Decision != nil && o.Decision.Decision == contract.DecideDone
 	if decidedDone && denies(answer, o) {
 		return result(o, payment.FoundMissing, rail.Result{})
 	}
 	traits := at.traits(ctx)
-	// A rail that forgets what it has accepted gets the request again only under an idempotency key.
-	lost := answer.State == rail.None && (o.State == payment.Open || traits.Idempotent)
-	mayResend := lost && o.Decision == nil && !o.Disputed
-	if mayResend && traits.Idempotent {
+	absent := answer.State == rail.None
+	switch {
+	case o.Decision != nil || o.Disputed:
+	case absent && traits.Idempotent && isStalePrompt(d, o):
+		if d.expired(d.deadline(o.SentAt).UnixMilli()) { // so has the last copy of the request
+			return expiry(d, o, "the provider has no trace of it")
+		}
+		return nil
+	case absent && traits.Idempotent:
 		answer = at.send(ctx, o, d.deadline(d.Now))
-	} else if mayResend && d.expired(o.SentAt) {
+	case absent && o.State == payment.Open && d.expired(o.SentAt): // a rail that forgets what it has accepted never gets it again
 		return result(o, payment.FoundLost, rail.Result{})
+	case dropsCopies(d, o, answer):
+		again := at.send(ctx, o, d.deadline(d.Now))
+		if again.State == rail.Pending || again.State == rail.Done { // the failure of a copy says nothing about the first request
+			answer = again
+		}
+	}
+	if held, _ := d.delays.of(o.Reference); held.Queued { // the hub's own queue casts no doubt
+		return nil
 	}
 	return d.judge(o, answer, traits)
 }
 
-// sendFirst sends an operation that no other delivery can have sent.
-func (d *delivery) sendFirst(ctx context.Context, at place, o *payment.Operation) *payment.Result {
-	answer := at.send(ctx, o, d.deadline(o.SentAt))
-	if answer.State == rail.NotSent && d.payment.MayVoid(o) {
-		if d.mayPark(ctx, o, answer) {
-			return result(o, payment.FoundParked, answer)
-		}
-		return result(o, payment.FoundNotSent, rail.Result{})
+// isStalePrompt reports whether a collection that its rail never accepted is too old to be sent again. Its payer has stopped waiting.
+func isStalePrompt(d *delivery, o *payment.Operation) bool {
+	unaccepted := o.Kind == payment.Collect && o.State == payment.Open
+	return unaccepted && d.payment.Terms.Ruleset().Queues && d.Now >= d.deadline(o.SentAt).UnixMilli()
+}
+
+// dropsCopies reports whether the place would recognize a copy of a request that it has never acknowledged.
+func dropsCopies(d *delivery, o *payment.Operation, answer rail.Result) bool {
+	if answer.State != rail.Unknown || o.State != payment.Open {
+		return false
 	}
-	if answer.State == rail.Unknown { // most lost responses are cleared up here, without another delivery
-		if queried := at.query(ctx, o); queried.State != rail.None {
-			answer = queried
-		}
+	if o.Deliveries[0] <= d.payment.History.AuditedUntil { // a restore has lost the time of the first request
+		return false
 	}
-	return d.judge(o, answer, at.traits(ctx))
+	return payment.Age(o.SentAt, d.deadline(d.Now).UnixMilli()) < answer.ResendFor
 }
 
 // judge turns what a place has said about an unresolved operation into news.
 func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.Capabilities) *payment.Result {
 	age := payment.Age(o.Since, d.Now)
+	decidedWhilePending := o.Decision != nil && !o.Overdue
 	newReceipt := answer.ProviderReference != "" && shorten(answer.ProviderReference) != o.ProviderReference
 	switch {
 	case answer.State == rail.Done:
 		return result(o, payment.FoundDone, answer)
 	case answer.State == rail.Rejected:
 		return result(o, payment.FoundRejected, answer)
-	case answer.State == rail.Pending && age < traits.MaxPending:
+	case answer.State == rail.Pending && age < traits.MaxPending && !decidedWhilePending:
 		if o.State == payment.Pending && !o.Overdue {
 			return nil
 		}
@@ -205,8 +234,11 @@ func (d *delivery) expired(sent int64) bool {
 func result(o *payment.Operation, finding payment.Finding, answer rail.Result) *payment.Result {
 	r := &payment.Result{Reference: o.Reference, Finding: finding}
 	r.ProviderReference, r.Reason = shorten(answer.ProviderReference), shorten(answer.Reason)
-	if finding == payment.FoundRejected || finding == payment.FoundParked {
-		r.Halted = answer.Halted
+	if finding == payment.FoundPending {
+		r.Receipt = shorten(answer.Receipt)
+	}
+	if finding == payment.FoundRejected || finding == payment.FoundParked || finding == payment.FoundWithdrawn {
+		r.Halted, r.Scope, r.Busy = answer.Halted, string(answer.Scope), answer.Busy
 		r.Code = contract.Code(shorten(cmp.Or(string(answer.Code), string(contract.CodeOther))))
 	}
 	if finding == payment.FoundDone && answer.Charge.IsPositive() {

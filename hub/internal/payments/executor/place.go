@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -17,15 +16,22 @@ const callTimeout = 10 * time.Second
 // place is an account system or a rail, as one delivery sees it. Both answer in the terms of a rail.
 type place interface {
 	lookUp(ctx context.Context, l *payment.Leg) lookedUp
+	// recheck finds the party of a leg again, and agrees on no terms.
+	recheck(ctx context.Context, l *payment.Leg) lookedUp
 	send(ctx context.Context, o *payment.Operation, deadline time.Time) rail.Result
 	query(ctx context.Context, o *payment.Operation) rail.Result
 	// traits has its defaults filled in. A place whose traits cannot be read is not idempotent.
 	traits(ctx context.Context) rail.Capabilities
 }
 
-func (d *delivery) placeOf(o *payment.Operation) place { return d.placeAt(d.payment.PlaceOf(o)) }
+func (d *delivery) placeOf(o *payment.Operation) gated { return d.placeAt(d.payment.PlaceOf(o)) }
 
-func (d *delivery) placeAt(at payment.Place) place {
+func (d *delivery) placeAt(at payment.Place) gated {
+	return gated{adapter: d.adapterAt(at), at: at, gate: d.gateOf(at), delivery: d}
+}
+
+// adapterAt returns nil if this node's configuration lacks the place.
+func (d *delivery) adapterAt(at payment.Place) place {
 	if at.OnRail() && d.Rails != nil {
 		if r, ok := d.Rails(at); ok {
 			return contained{railPlace{d, r}, d}
@@ -36,7 +42,7 @@ func (d *delivery) placeAt(at payment.Place) place {
 			return contained{systemPlace{d, at.Tenant, system}, d}
 		}
 	}
-	return missingPlace{at}
+	return nil
 }
 
 // The defaults of a place's traits.
@@ -44,32 +50,6 @@ const (
 	defaultPollEvery  = 5 * time.Second
 	defaultMaxPending = 24 * time.Hour
 )
-
-// missingPlace is a place that this node's configuration lacks. An operation may have been sent to it before that changed.
-type missingPlace struct{ payment.Place }
-
-func (m missingPlace) reason() string {
-	if m.OnRail() {
-		return fmt.Sprintf("tenant %s has no rail %q", m.Tenant, m.Rail)
-	}
-	return "no account system is configured for this tenant"
-}
-
-func (m missingPlace) lookUp(context.Context, *payment.Leg) lookedUp {
-	return lookedUp{Result: rail.Result{State: rail.Rejected, Code: contract.CodeUnknownTenant, Reason: m.reason()}}
-}
-
-func (m missingPlace) send(context.Context, *payment.Operation, time.Time) rail.Result {
-	return rail.Result{State: rail.NotSent, Reason: m.reason()}
-}
-
-func (m missingPlace) query(context.Context, *payment.Operation) rail.Result {
-	return rail.Result{Reason: m.reason()}
-}
-
-func (missingPlace) traits(context.Context) rail.Capabilities {
-	return rail.Capabilities{PollEvery: defaultPollEvery, MaxPending: defaultMaxPending}
-}
 
 // contained turns the panic of an adapter into an unknown outcome. Operations run on goroutines of their own, where it would end the node.
 type contained struct {
@@ -80,6 +60,11 @@ type contained struct {
 func (c contained) lookUp(ctx context.Context, l *payment.Leg) (answer lookedUp) {
 	defer c.recover(&answer.Result)
 	return c.place.lookUp(ctx, l)
+}
+
+func (c contained) recheck(ctx context.Context, l *payment.Leg) (answer lookedUp) {
+	defer c.recover(&answer.Result)
+	return c.place.recheck(ctx, l)
 }
 
 func (c contained) send(ctx context.Context, o *payment.Operation, deadline time.Time) (answer rail.Result) {

@@ -20,7 +20,7 @@ func (r railPlace) traits(ctx context.Context) rail.Capabilities {
 	defer cancel()
 	traits, err := r.rail.Capabilities(ctx)
 	if err != nil {
-		traits = rail.Capabilities{}
+		traits = rail.Capabilities{PollEvery: traits.PollEvery, MaxPending: traits.MaxPending} // the tenant's settings
 	}
 	traits.PollEvery, traits.MaxPending = cmp.Or(traits.PollEvery, defaultPollEvery), cmp.Or(traits.MaxPending, defaultMaxPending)
 	return traits
@@ -34,15 +34,20 @@ func railKind(l *payment.Leg) rail.Kind {
 }
 
 func (r railPlace) lookUp(ctx context.Context, l *payment.Leg) lookedUp {
-	if r.payment.State(l) == payment.LegDone { // its money has arrived
-		return lookedUp{Result: rail.Result{State: rail.Done}}
-	}
+	return r.find(ctx, l, rail.StageQuoting)
+}
+
+func (r railPlace) recheck(ctx context.Context, l *payment.Leg) lookedUp {
+	return r.find(ctx, l, rail.StageScreening)
+}
+
+func (r railPlace) find(ctx context.Context, l *payment.Leg, stage rail.Stage) lookedUp {
 	call, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	can, err := r.rail.Capabilities(call)
 	if err != nil {
 		r.warn("the capabilities of a rail cannot be read", "rail", l.Place.String(), "error", err)
-		return lookedUp{}
+		return lookedUp{Result: rail.Result{Scope: rail.ScopePlace, Reason: "its capabilities cannot be read"}}
 	}
 	if !can.Supports(railKind(l)) {
 		reason := "the rail " + l.Rail + " does not support the operation " + string(railKind(l))
@@ -51,7 +56,7 @@ func (r railPlace) lookUp(ctx context.Context, l *payment.Leg) lookedUp {
 	if quoter, quotes := r.rail.(rail.Quoter); quotes && can.Quotes {
 		ctx, cancel := context.WithTimeout(ctx, r.payment.Terms.Timeout())
 		defer cancel()
-		return r.quote(ctx, quoter, l)
+		return r.quote(ctx, quoter, l, stage)
 	}
 	finder, finds := r.rail.(rail.PartyFinder)
 	if !finds {
@@ -76,18 +81,11 @@ func (r railPlace) operation(ctx context.Context, o *payment.Operation, deadline
 }
 
 func (r railPlace) send(ctx context.Context, o *payment.Operation, deadline time.Time) rail.Result {
-	if o.Kind == payment.Reverse {
-		return paidTwice
-	}
 	// The proof that a request is lost relies on this: however long the job took to get here, nothing is sent after the deadline.
-	left := time.Until(deadline)
-	if r.Clock != nil {
-		left = deadline.Sub(r.Clock())
-	}
-	ctx, cancel := context.WithTimeout(ctx, left)
+	ctx, cancel := context.WithTimeout(ctx, deadline.Sub(r.now()))
 	defer cancel()
 	if ctx.Err() != nil {
-		return rail.Result{State: rail.NotSent, Reason: "the deadline passed before the request was sent"}
+		return tooLate
 	}
 	if can, err := r.rail.Capabilities(ctx); o.Attempt > 0 && (err != nil || !can.Supports(rail.Payout)) { // no lookup has checked this rail
 		return rail.Result{State: rail.NotSent, Reason: "the rail " + o.Rail + " is not known to support payouts"}
@@ -100,12 +98,6 @@ func (r railPlace) send(ctx context.Context, o *payment.Operation, deadline time
 }
 
 func (r railPlace) query(ctx context.Context, o *payment.Operation) rail.Result {
-	if o.Kind == payment.Reverse {
-		return paidTwice
-	}
-	if answer, proved := noticed(o); proved {
-		return answer
-	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return r.rail.Query(ctx, r.operation(ctx, o, r.deadline(cmp.Or(o.SentAt, r.Now))))

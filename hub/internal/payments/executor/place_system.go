@@ -3,11 +3,15 @@ package executor
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/admitted"
@@ -91,6 +95,37 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 	}
 	return found
 }
+
+// recheck rejects only an account that can take no part. Funds and limits are for the operation itself, which may hold them already.
+func (s systemPlace) recheck(ctx context.Context, l *payment.Leg) lookedUp {
+	found := lookedUp{LookedUpLeg: payment.LookedUpLeg{Account: l.Account}}
+	if l.Account == "" {
+		ctx, cancel := s.call(ctx)
+		defer cancel()
+		outcome := amscall.FindParty(ctx, s.system, l.Party)
+		party, ok := outcome.Value()
+		if !ok {
+			return lookedUp{Result: failure(s, outcome)}
+		}
+		found.Account, found.Name = string(party.Account), party.Name
+	}
+	request := ams.ValidateRequest{Account: ams.Account(found.Account), Direction: ams.DirectionCredit, Amount: l.Amount}
+	if l.Side == payment.Debit {
+		request.Direction = ams.DirectionDebit
+	}
+	ctx, cancel := s.call(ctx)
+	defer cancel()
+	outcome := s.system.Validate(ctx, request)
+	_, valid := outcome.Value()
+	rejection, isRejected := outcome.Rejection()
+	if valid || isRejected && !slices.Contains(unusableAccount, rejection.Code) {
+		found.State = rail.Done
+		return found
+	}
+	return lookedUp{Result: failure(s, outcome)}
+}
+
+var unusableAccount = []ams.Code{ams.CodeAccountFrozen, ams.CodeAccountClosed, ams.CodeAccountNotFound}
 
 // describe returns an operation in the terms of package ams.
 func (s systemPlace) describe(o *payment.Operation) admitted.Operation {
@@ -176,7 +211,7 @@ func (s systemPlace) query(ctx context.Context, o *payment.Operation) rail.Resul
 	}
 	switch {
 	case !ok: // that a query is rejected says nothing about the operation
-		return rail.Result{Reason: failure(s, outcome).Reason}
+		return rail.Unanswered(failure(s, outcome))
 	case status.Reference != op.Reference:
 		return rail.Result{Reason: "the account system returned the status of another operation"}
 	case status.State == ams.StateNone:
@@ -252,9 +287,13 @@ func failure[T any](s systemPlace, outcome ams.Outcome[T]) rail.Result {
 	if rejection, ok := outcome.Rejection(); ok {
 		return rejected(rejection)
 	}
+	throttled := sdk.IsBusy(outcome.Err()) && !errors.Is(outcome.Err(), limit.ErrOpen)
+	if throttled && outcome.Kind() == ams.KindNotSent {
+		return rail.Result{State: rail.NotSent, Busy: true, Reason: "the account system's rate limit is reached"}
+	}
 	s.warn("an account system gave no valid response", "tenant", s.tenant, "error", outcome.Err())
 	if outcome.Kind() == ams.KindNotSent {
-		return rail.Result{State: rail.NotSent, Reason: "the account system cannot be reached"}
+		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: "the account system cannot be reached"}
 	}
 	return rail.Result{Reason: amscall.WithCodeOf(outcome.Err().Error(), "the account system gave no valid response")}
 }

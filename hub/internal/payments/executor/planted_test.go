@@ -78,9 +78,9 @@ var planted = []struct {
 		randomCase(30),
 	},
 	{"a late success does not debit the payer", model + "settle.go", "\tif !p.covered() { //", "\tif false { //", randomCase(554)},
-	{"a later delivery sends without a query", "operations.go", "\tif o.FirstSentBy(d.Step) {\n", "\tif true {\n", randomCase(3)},
+	{"a later delivery sends without a query", "operations.go", "\tcase o.FirstSentBy(d.Step):\n", "\tcase true:\n", randomCase(3)},
 	{
-		"a request is lost before its deadline", "operations.go", "} else if mayResend && d.expired(o.SentAt) {", "} else if mayResend {",
+		"a request is lost before its deadline", "operations.go", "payment.Open && d.expired(o.SentAt):", "payment.Open:",
 		randomCase(1212),
 	},
 	{

@@ -14,13 +14,13 @@ import (
 )
 
 // quote looks up a leg at a rail that agrees on terms.
-func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg) lookedUp {
+func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg, stage rail.Stage) lookedUp {
 	p := r.payment
 	op := rail.Operation{Kind: railKind(l), Party: l.Party, Amount: l.Amount, Payment: describePayment(r.delivery, l.Rail, rail.StageQuoting)}
 	op.Amount.Minor -= l.Markup.Minor
 	op.Payment.Attempt = max(slices.Index(p.Terms.Route, l.Rail), 0)
 	// Screening comes before the payee's institution learns of the payment, and a review may outlast a quote.
-	deferred := op.Kind == rail.Payout && p.AwaitsHooks()
+	deferred := op.Kind == rail.Payout && (p.AwaitsHooks() || stage == rail.StageScreening)
 	if deferred {
 		op.Payment.Stage = rail.StageScreening
 	}
@@ -48,7 +48,7 @@ func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg
 // stageOf says why an operation is sent or queried.
 func stageOf(d *delivery, o *payment.Operation) rail.Stage {
 	switch {
-	case !o.Unresolved() || o.Disputed || d.payment.Restore != nil:
+	case !o.Unresolved() || o.Waiting() || o.Disputed || d.payment.Restore != nil:
 		return rail.StageVerifying
 	case o.Decision != nil:
 		return rail.StageDeciding
@@ -138,14 +138,4 @@ func withMemos(d *delivery, v Verdict) Verdict {
 	}
 	v.Report.Memos = d.put.list
 	return v
-}
-
-// awaitQuote waits for a rail's terms. The report keeps what the other places have said, so that they are not asked again.
-func awaitQuote(d *delivery, lookup *payment.Lookup, l payment.Leg, pause time.Duration) Verdict {
-	waitsFor := "waiting for the quote of leg " + l.ID + " at " + l.Place.String()
-	if len(lookup.Legs) == 0 {
-		return d.wait(nil, pause, waitsFor)
-	}
-	lookup.Partial = true
-	return d.wait(&payment.Report{Lookup: lookup}, pause, waitsFor)
 }

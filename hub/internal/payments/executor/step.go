@@ -38,8 +38,6 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 		return d.runAudit(ctx)
 	case plan.Confirm:
 		return d.awaitConfirmation(), nil
-	case len(plan.Operations) == 1 && plan.Operations[0].Waiting():
-		return d.runParked(ctx, plan.Operations[0]), nil
 	case len(plan.Suspense) > 0:
 		return d.runSuspense(plan.Suspense)
 	case len(plan.Operations) > 0:
@@ -126,4 +124,13 @@ func prepared(p *payment.Payment) *contract.Prepared {
 	return &contract.Prepared{
 		AwaitsHooks: p.AwaitsHooks(), Atomic: p.Draft.Atomic, Payer: party(payment.PayerLeg), Payee: party(payment.PayeeLeg),
 	}
+}
+
+// awaitConfirmation waits until the caller's signal wakes the job. After the deadline, a new entry ends the payment.
+func (d *delivery) awaitConfirmation() Verdict {
+	left := payment.Age(d.Now, payment.ConfirmBy(d.payment))
+	if left <= 0 || d.payment.Draft.AskedAt == 0 {
+		return d.again(payment.Report{})
+	}
+	return d.wait(nil, left, "waiting for the caller's confirmation")
 }

@@ -64,8 +64,12 @@ func (c Callbacks) Register(mux *http.ServeMux) {
 	for _, method := range []string{http.MethodPost, http.MethodPut} {
 		mux.HandleFunc(method+" "+CallbackPath+"{journal}/{reference}/{token}", c.serve)
 		mux.HandleFunc(method+" "+CallbackPath+"{journal}/{reference}/{token}/{kind}", c.serve)
+		mux.HandleFunc(method+" "+probePath, acknowledge)
+		mux.HandleFunc(method+" "+probePath+"/{kind}", acknowledge)
 	}
 }
+
+func acknowledge(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusOK) }
 
 var (
 	errNoOperation    = errors.New("no operation has this callback address")
@@ -113,7 +117,8 @@ func (c Callbacks) signal(ctx context.Context, r *http.Request) error {
 		return err
 	}
 	notice := executor.Notice(o, proven)
-	isNews := o.IsNews(notice) && (proven.State != rail.Pending || o.ProviderReference == "" && proven.ProviderReference != "")
+	namesIt := proven.Receipt != "" || o.ProviderReference == "" && proven.ProviderReference != ""
+	isNews := o.IsNews(notice) && (proven.State != rail.Pending || namesIt)
 	confirmed := o.State == payment.Done && !o.ByOperator
 	switch {
 	case notice != nil && !isNews:
@@ -122,9 +127,9 @@ func (c Callbacks) signal(ctx context.Context, r *http.Request) error {
 		if err := c.openException(ctx, p, o, proven); err != nil {
 			return err
 		}
-	case confirmed && proven.State != rail.Done:
+	case confirmed && proven.State != rail.Done && proven.Receipt == "":
 		return nil
-	case isNews: // an operation has at most four notices
+	case isNews: // an operation has at most five notices
 	case o.Unresolved() && p.Signals >= maxSignalsWhilePolled:
 		return nil
 	case p.Signals >= maxSignals:

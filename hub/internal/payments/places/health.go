@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -17,15 +18,9 @@ type Health struct {
 	Tenant string `json:"tenantId"`
 	ID     string `json:"id"`
 	Kind   string `json:"kind"`
-	// State is paused, down (the last three calls got no usable response), up, or idle (no call yet).
-	State   string   `json:"state"`
+	gate.Status
 	Pause   *Pause   `json:"pause,omitempty"`
 	Balance *Balance `json:"balance,omitempty"`
-	// Calls counts the latest sends and queries. Failures of them got no usable response.
-	Calls     int   `json:"calls"`
-	Failures  int   `json:"failures"`
-	P50Millis int64 `json:"p50Millis"`
-	P99Millis int64 `json:"p99Millis"`
 	// Done and Rejected count the latest operations that have an outcome.
 	Done     int `json:"done"`
 	Rejected int `json:"rejected"`
@@ -40,11 +35,12 @@ type Balance struct {
 
 // Health returns the rail's state.
 func (c *Configured) Health(ctx context.Context) (Health, error) {
-	h := c.meter.summary()
+	h := Health{Status: c.Gate.Status()}
+	h.Done, h.Rejected = c.meter.count()
 	h.Tenant, h.ID, h.Kind, h.Balance = c.Place.Tenant, c.Place.Rail, c.Kind, c.balance.Load()
 	state, err := c.pauseState(ctx)
 	if state.pause != nil {
-		h.State, h.Pause = "paused", state.pause
+		h.State, h.Pause = gate.StatePaused, state.pause
 	}
 	return h, err
 }
@@ -80,6 +76,7 @@ func (c *Configured) ReadBalance(ctx context.Context) {
 }
 
 func (c *Configured) setBalance(available money.Amount) {
+	c.Gate.SetFloat(available)
 	threshold := c.LowBalance // one in another currency is a mistake, which must not hide an empty float
 	low := threshold.IsPositive() && (available.Currency != threshold.Currency || available.Minor < threshold.Minor)
 	before := c.balance.Swap(&Balance{Available: payment.Wire(available), Low: low, At: c.Now().UTC()})
@@ -88,21 +85,13 @@ func (c *Configured) setBalance(available money.Amount) {
 	}
 }
 
-const (
-	window    = 200 // how many calls and outcomes are kept
-	downAfter = 3
-)
+// window is how many outcomes are kept.
+const window = 200
 
-// meter keeps the latest calls and outcomes of a rail.
+// meter keeps the latest outcomes of a rail.
 type meter struct {
 	mu       sync.Mutex
-	calls    []call
 	outcomes []outcome
-}
-
-type call struct {
-	took     time.Duration
-	answered bool
 }
 
 type outcome struct {
@@ -110,53 +99,24 @@ type outcome struct {
 	done      bool
 }
 
-func keepLatest[T any](list []T, item T) []T { return append(list[max(len(list)-window+1, 0):], item) }
-
-func (m *meter) call(took time.Duration, answered bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.calls = keepLatest(m.calls, call{took, answered})
-}
-
 // outcome counts an operation once, although a callback and a query may both report it.
 func (m *meter) outcome(reference string, done bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if o := (outcome{reference, done}); !slices.Contains(m.outcomes, o) {
-		m.outcomes = keepLatest(m.outcomes, o)
+		m.outcomes = append(m.outcomes[max(len(m.outcomes)-window+1, 0):], o)
 	}
 }
 
-func (m *meter) summary() Health {
+func (m *meter) count() (done, rejected int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	h := Health{State: "idle", Calls: len(m.calls)}
 	for _, o := range m.outcomes {
 		if o.done {
-			h.Done++
+			done++
 		}
 	}
-	h.Rejected = len(m.outcomes) - h.Done
-	if h.Calls == 0 {
-		return h
-	}
-	var millis []int64
-	inARow := 0
-	for _, c := range m.calls {
-		millis = append(millis, c.took.Milliseconds())
-		if c.answered {
-			inARow = 0
-			continue
-		}
-		h.Failures++
-		inARow++
-	}
-	slices.Sort(millis)
-	h.State, h.P50Millis, h.P99Millis = "up", millis[h.Calls/2], millis[h.Calls*99/100]
-	if inARow >= downAfter {
-		h.State = "down"
-	}
-	return h
+	return done, len(m.outcomes) - done
 }
 
 // Float reads the float, and returns the last one that this node has seen. It is the zero value if there is none.

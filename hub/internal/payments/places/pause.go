@@ -61,6 +61,7 @@ func (c *Configured) readPause(ctx context.Context) (cachedPause, error) {
 			_ = json.Unmarshal(e.Variables, state.pause) // the rail is paused, whatever the details are
 		}
 	}
+	c.Gate.Resumed(state.resumedAt)
 	c.pause.CompareAndSwap(before, &state) // a change that this node has made meanwhile is newer
 	return state, nil
 }

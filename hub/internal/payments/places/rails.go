@@ -1,10 +1,11 @@
-// Package places has what the hub adds to every rail: the tenant's settings for it, its pause and its health, and the routes on which
-// its provider reports news and incoming payments. Each built-in kind of rail is a package below connectors/rail.
+// Package places has what the hub adds to the tenants' account systems and rails: their directory and identities, each rail's settings,
+// pause and float, and the routes on which a provider reports news and incoming payments. Package gate has their queues and health.
 package places
 
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/cached"
 )
@@ -32,6 +34,7 @@ type Configured struct {
 	Keys       []string
 	References References
 
+	Gate   *gate.Gate
 	Engine *sdk.Client
 	Now    func() time.Time
 	Log    *slog.Logger
@@ -59,34 +62,34 @@ func (s Set) Find(tenant, id string) *Configured {
 
 // Capabilities implements rail.Rail.
 func (c *Configured) Capabilities(ctx context.Context) (rail.Capabilities, error) {
-	can, err := c.capabilities.Get(ctx, c.Rail.Capabilities)
+	can, err := c.capabilities.Get(ctx, c.readCapabilities)
 	can.PollEvery, can.MaxPending = cmp.Or(c.PollEvery, can.PollEvery), cmp.Or(c.MaxPending, can.MaxPending)
 	return can, err
+}
+
+// readCapabilities leaves a rail that is down to its probe, or else each waiting payment would call it.
+func (c *Configured) readCapabilities(ctx context.Context) (rail.Capabilities, error) {
+	if c.Gate.Down() {
+		return rail.Capabilities{}, errors.New("the rail is down")
+	}
+	return c.Rail.Capabilities(ctx)
 }
 
 // Send implements rail.Rail. It sends nothing while the rail is paused.
 func (c *Configured) Send(ctx context.Context, op rail.Operation) rail.Result {
 	state, err := c.pauseState(ctx)
 	if err != nil {
-		return rail.Result{State: rail.NotSent, Reason: "it is not known whether the rail is paused"}
+		return rail.Result{State: rail.NotSent, Busy: true, Reason: "it is not known whether the rail is paused"}
 	}
 	if pause := state.pause; pause != nil && (op.Kind == rail.Payout || !pause.PayoutsOnly) {
 		return rail.Result{State: rail.NotSent, Halted: true, Reason: "the rail is paused"}
 	}
-	began := c.Now()
-	result := c.Rail.Send(ctx, op)
-	if !result.Busy {
-		c.meter.call(c.Now().Sub(began), result.State != rail.Unknown && result.State != rail.NotSent)
-	}
-	return c.observe(ctx, op, result)
+	return c.observe(ctx, op, c.Rail.Send(ctx, op))
 }
 
 // Query implements rail.Rail.
 func (c *Configured) Query(ctx context.Context, op rail.Operation) rail.Result {
-	began := c.Now()
-	result := c.Rail.Query(ctx, op)
-	c.meter.call(c.Now().Sub(began), result.State != rail.Unknown)
-	return c.observe(ctx, op, result)
+	return c.observe(ctx, op, c.Rail.Query(ctx, op))
 }
 
 // readCallback returns Unknown, which makes the executor query, unless the rail reads callbacks.
@@ -106,25 +109,24 @@ func (c *Configured) observe(ctx context.Context, op rail.Operation, result rail
 	if result.State == rail.Done || result.State == rail.Rejected {
 		c.meter.outcome(op.Reference, result.State == rail.Done)
 	}
-	if result.Halted && op.Kind == rail.Payout {
+	if needsOperator(result) && op.Kind == rail.Payout {
 		c.halt(ctx, result.Reason, op.SentAt)
 	}
 	return result
 }
 
-// FindParty implements rail.PartyFinder. A rail without a lookup accepts every party, and so does one that is paused and gives no
-// response: the payout must wait, and not time out.
+// FindParty implements rail.PartyFinder. A rail without a lookup accepts every party.
 func (c *Configured) FindParty(ctx context.Context, party contract.Party) (string, rail.Result) {
 	finder, finds := c.Rail.(rail.PartyFinder)
 	if !finds {
 		return "", rail.Result{State: rail.Done}
 	}
 	name, result := finder.FindParty(ctx, party)
-	if result.Halted {
+	if needsOperator(result) {
 		c.halt(ctx, result.Reason, c.Now())
-	}
-	if result.State != rail.Done && result.State != rail.Rejected && (result.Busy || c.Paused(ctx)) {
-		return "", rail.Result{State: rail.Done}
 	}
 	return name, result
 }
+
+// needsOperator reports whether a failure pauses the payouts. The gate deals with one that has a scope.
+func needsOperator(r rail.Result) bool { return r.Halted && r.Scope == "" }

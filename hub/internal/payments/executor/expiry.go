@@ -1,0 +1,58 @@
+package executor
+
+import (
+	"context"
+	"math"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+const never = math.MaxInt64
+
+// queuedDeadlines is how many of its deadlines a payment may spend in the queue of a place that works. The hub sheds load well before.
+const queuedDeadlines = 4
+
+// expiresAt returns when work that has waited since a time is given up unsent, in ms since the epoch.
+func expiresAt(ctx context.Context, d *delivery, since int64, queued bool) int64 {
+	p := d.payment
+	limit := p.Terms.Timeout()
+	switch {
+	case p.Terms.ExpiresAt != 0:
+		return p.Terms.ExpiresAt
+	case canWait(p, since):
+		limit = d.placeAt(p.Leg(payment.PayeeLeg).Place).traits(ctx).MaxPending
+	case queued:
+		limit *= queuedDeadlines
+	}
+	return since + limit.Milliseconds()
+}
+
+// canWait reports whether a payment is better late than failed. That is not so while a customer stands by for the result.
+func canWait(p *payment.Payment, since int64) bool {
+	switch {
+	case p.Leg(payment.PayerLeg).OnRail():
+		return false
+	case p.Leg(payment.PayeeLeg).OnRail(), p.Terms.BatchID != "":
+		return true
+	}
+	// It was scheduled or reviewed.
+	return payment.Age(p.History.AcceptedAt, since) > queuedDeadlines*p.Terms.Timeout()
+}
+
+// pollPause is the time until a job looks again at a place that it has waited for since a time. The last look comes at the expiry.
+func pollPause(d *delivery, since, expiresAt int64) time.Duration {
+	pause := payment.PollBackoff(since, d.Now)
+	if expiresAt-d.Now < 4*pause.Milliseconds() {
+		return max(payment.Age(d.Now, expiresAt)/4, time.Second)
+	}
+	return pause
+}
+
+// expiry is the result of an operation that has expired before its place took it.
+func expiry(d *delivery, o *payment.Operation, cause string) *payment.Result {
+	reason := "the " + string(o.Kind) + " at " + d.payment.PlaceOf(o).String() + " could not be delivered in time: " + cause
+	return result(o, payment.FoundWithdrawn, rail.Result{Code: contract.CodeTimeout, Reason: reason})
+}

@@ -1,0 +1,181 @@
+package executor
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/gate"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// unsent is an operation that provably is not at its place. Usually the delivery that admits it sends it at once. Otherwise that
+// delivery records a wait, later ones poll without an entry, and the one that gets a slot keeps it for the delivery that sends.
+type unsent struct {
+	*delivery
+	at gated
+	o  *payment.Operation
+}
+
+// send sends an operation that no other delivery can have sent.
+func (u unsent) send(ctx context.Context) *payment.Result {
+	o := u.o
+	if u.mustPollFirst() {
+		u.delays.add(u.at.at, u.at.sending(o), gate.Wait{Reason: "it is checked before it is sent"})
+		return result(o, payment.FoundParked, rail.Result{})
+	}
+	answer := u.at.send(ctx, o, u.deadline(o.SentAt))
+	if answer.State == rail.NotSent && payment.MayPark(u.payment, o) {
+		return u.park(ctx, answer)
+	}
+	if answer.State == rail.Unknown { // most lost responses are cleared up here, without another delivery
+		if queried := u.at.query(ctx, o); queried.State != rail.None {
+			answer = queried
+		}
+	}
+	return u.judge(o, answer, u.at.traits(ctx))
+}
+
+// mustPollFirst reports whether something has to be checked that could fail or take long. That happens while the operation waits.
+func (u unsent) mustPollFirst() bool {
+	p, o := u.payment, u.o
+	if !p.MayVoid(o) {
+		return false
+	}
+	if p.Terms.ExpiresAt != 0 && u.Now >= p.Terms.ExpiresAt && p.Terms.Ruleset().Queues {
+		return true
+	}
+	if o.ParkedAt != 0 { // it was polled, but the hub may have stopped since
+		return payment.Age(o.Since, u.Now) >= payment.DefaultTimeout
+	}
+	rejected, _ := payment.Shortage(p, o)
+	return rejected != nil || payment.NeedsRecheck(p, o, u.Now)
+}
+
+// park records that this delivery has not sent the operation.
+func (u unsent) park(ctx context.Context, answer rail.Result) *payment.Result {
+	o := u.o
+	if !u.payment.Terms.Ruleset().Queues && u.Now >= u.expiresAt(ctx, answer.Busy) { // those rules void it after one more deadline
+		return result(o, payment.FoundNotSent, rail.Result{})
+	}
+	answer.Halted = !answer.Busy && u.hasOtherRail(ctx)
+	if held, _ := u.delays.of(o.Reference); !held.Queued {
+		u.delays.add(u.at.at, u.at.sending(o), gate.Wait{Reason: answer.Reason, Queued: answer.Busy, For: time.Second})
+	}
+	return result(o, payment.FoundParked, answer)
+}
+
+// poll looks whether a waiting operation can be sent. It returns nil if the wait goes on.
+func (u unsent) poll(ctx context.Context) *payment.Result {
+	o := u.o
+	if o.Losses > 0 && u.payment.Terms.Ruleset().Queues { // the query that found no trace of it may have lagged
+		switch answer := u.at.query(ctx, o); answer.State {
+		case rail.Done:
+			return result(o, payment.FoundDone, answer)
+		case rail.Pending, rail.Mismatch:
+			return result(o, payment.FoundPending, answer)
+		}
+	}
+	if u.Now >= u.expiresAt(ctx, true) {
+		return u.expire("it has expired")
+	}
+	if wait := u.obstacle(ctx); wait != nil {
+		return u.waitForPlace(ctx, *wait)
+	}
+	slot, wait := u.at.enter(ctx, u.at.sending(o))
+	if wait != nil {
+		return u.waitForPlace(ctx, *wait)
+	}
+	rechecks := payment.NeedsRecheck(u.payment, o, u.Now)
+	if rechecks {
+		if news, passed := u.recheck(ctx); !passed {
+			slot.Cancel()
+			return news
+		}
+	}
+	slot.Keep()
+	return &payment.Result{Reference: o.Reference, Finding: payment.FoundResumed, Rechecked: rechecks}
+}
+
+// obstacle returns what holds the operation back before it asks for a slot; nil if nothing does.
+func (u unsent) obstacle(ctx context.Context) *gate.Wait {
+	o := u.o
+	if o.Kind == payment.Payout && u.at.payoutsPaused(ctx) {
+		return &gate.Wait{Reason: "the rail is paused"}
+	}
+	if rejected := u.shortage(ctx); rejected != nil {
+		return &gate.Wait{Reason: rejected.Reason}
+	}
+	recovered := o.Parks < 2*payment.QuickParks && u.at.gate.RecoveredSince(time.UnixMilli(o.Since))
+	if u.Now >= o.RetryAt || recovered {
+		return nil
+	}
+	return &gate.Wait{Reason: "it did not take the last request", Queued: o.Busy, For: min(payment.Age(u.Now, o.RetryAt), time.Minute)}
+}
+
+// shortage returns the earlier attempt whose rejection still applies. The backoff doubles, so that the attempts last until the expiry.
+func (u unsent) shortage(ctx context.Context) *payment.Operation {
+	rejected, left := payment.Shortage(u.payment, u.o)
+	if rejected == nil {
+		return nil
+	}
+	var needs money.Amount
+	if rail.Scope(rejected.Scope) == rail.ScopeAmount {
+		needs = u.payment.Leg(u.o.Leg).Amount
+	}
+	backedOff := payment.Age(rejected.Since, u.Now) >= u.at.traits(ctx).MaxPending>>left
+	if backedOff || u.at.gate.RelievedSince(time.UnixMilli(rejected.SentAt), needs) {
+		return nil
+	}
+	return rejected
+}
+
+// waitForPlace lets a payout take its next rail if its own is unavailable, and otherwise keeps the operation waiting.
+func (u unsent) waitForPlace(ctx context.Context, wait gate.Wait) *payment.Result {
+	if !wait.Queued && u.payment.Terms.Ruleset().Queues && u.hasOtherRail(ctx) {
+		return result(u.o, payment.FoundParked, rail.Result{Halted: true, Reason: wait.Reason})
+	}
+	return u.keepWaiting(ctx, wait)
+}
+
+func (u unsent) keepWaiting(ctx context.Context, wait gate.Wait) *payment.Result {
+	expiresAt := u.expiresAt(ctx, wait.Queued)
+	if u.Now >= expiresAt {
+		return u.expire(wait.Reason)
+	}
+	wait.For = cmp.Or(wait.For, pollPause(u.delivery, u.o.ParkedAt, expiresAt))
+	u.delays.add(u.at.at, u.at.sending(u.o), wait)
+	return nil
+}
+
+// hasOtherRail reports whether a later rail of the route could take the payout now. A route never goes back, so a payout leaves its
+// rail only for one that works. If this node lacks the rail, other nodes get their chance first.
+func (u unsent) hasOtherRail(ctx context.Context) bool {
+	if u.at.adapter == nil && u.Now < u.deadline(cmp.Or(u.o.ParkedAt, u.Now)).UnixMilli() {
+		return false
+	}
+	return slices.ContainsFunc(payment.LaterRails(u.payment, u.o), func(id string) bool {
+		other := u.placeAt(payment.Place{Tenant: u.at.at.Tenant, Rail: id})
+		return other.adapter != nil && !other.gate.Down() && !other.payoutsPaused(ctx)
+	})
+}
+
+func (u unsent) expiresAt(ctx context.Context, queued bool) int64 {
+	if !u.payment.MayVoid(u.o) {
+		return never
+	}
+	return expiresAt(ctx, u.delivery, cmp.Or(payment.WaitingSince(u.payment, u.o), u.Now), queued)
+}
+
+func (u unsent) expire(cause string) *payment.Result {
+	if !u.payment.Terms.Ruleset().Queues { // those rules cannot withdraw it, so it gets a last try
+		return &payment.Result{Reference: u.o.Reference, Finding: payment.FoundResumed}
+	}
+	if rejected, _ := payment.Shortage(u.payment, u.o); rejected != nil {
+		cause = rejected.Reason
+	}
+	return expiry(u.delivery, u.o, cause)
+}

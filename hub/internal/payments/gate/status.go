@@ -1,0 +1,85 @@
+package gate
+
+import (
+	"slices"
+	"time"
+)
+
+// The states of a place.
+const (
+	StateIdle   = "idle" // this node has not called it yet
+	StateUp     = "up"
+	StateDown   = "down"
+	StatePaused = "paused"
+)
+
+// Status is what a node has seen of a place.
+type Status struct {
+	State string `json:"state"`
+	// Backlog counts the payments that wait for the place.
+	Backlog int     `json:"backlog"`
+	Oldest  *Oldest `json:"oldestWaiting,omitempty"`
+	// LastError is the cause of the last failure that was not a payment's own.
+	LastError   string    `json:"lastError,omitempty"`
+	LastErrorAt time.Time `json:"lastErrorAt,omitzero"`
+	// Calls counts the latest calls. Failures of them got no usable response.
+	Calls     int   `json:"calls"`
+	Failures  int   `json:"failures"`
+	P50Millis int64 `json:"p50Millis"`
+	P99Millis int64 `json:"p99Millis"`
+}
+
+// Oldest is the oldest payment of a backlog.
+type Oldest struct {
+	TransactionID string    `json:"transactionId"`
+	AcceptedAt    time.Time `json:"acceptedAt"`
+}
+
+// Status returns the state of the place.
+func (g *Gate) Status() Status {
+	s := Status{State: StateIdle}
+	if g == nil {
+		return s
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	s.Backlog, s.Oldest = g.backlog.summary(g.now())
+	s.LastError, s.LastErrorAt = g.health.lastError, g.health.lastErrorAt.UTC()
+	s.Calls = len(g.meter)
+	if s.Calls == 0 {
+		return s
+	}
+	var millis []int64
+	for _, c := range g.meter {
+		millis = append(millis, c.took.Milliseconds())
+		if c.failed {
+			s.Failures++
+		}
+	}
+	slices.Sort(millis)
+	s.State, s.P50Millis, s.P99Millis = StateUp, millis[s.Calls/2], millis[s.Calls*99/100]
+	if g.health.down {
+		s.State = StateDown
+	}
+	return s
+}
+
+const meteredCalls = 200
+
+// meter has the latest calls.
+type meter []metered
+
+type metered struct {
+	took   time.Duration
+	failed bool
+}
+
+func (m *meter) add(response Response, took time.Duration) {
+	if response == Responded || response == Failed || response == Unavailable {
+		*m = keepLatest(*m, metered{took: took, failed: response != Responded}, meteredCalls)
+	}
+}
+
+func keepLatest[T any](list []T, item T, limit int) []T {
+	return append(list[max(len(list)-limit+1, 0):], item)
+}

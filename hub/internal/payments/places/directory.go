@@ -1,0 +1,89 @@
+package places
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/payments/gate"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Place is an account system or a rail of a tenant.
+type Place struct {
+	payment.Place
+	Kind string
+	Gate *gate.Gate
+	// Identify returns what [Identity] gives for the system that this node would call.
+	Identify func(ctx context.Context) (string, error)
+	// Probe makes a read while the place is down.
+	Probe func(ctx context.Context) gate.Response
+
+	// rail is nil for an account system.
+	rail  *Configured
+	moves moves
+}
+
+// Directory has the places of all tenants, in the order of the configuration.
+type Directory struct {
+	All    []*Place
+	Engine *sdk.Client
+	Now    func() time.Time
+}
+
+// Find returns nil if this node lacks the place.
+func (d *Directory) Find(at payment.Place) *Place {
+	i := slices.IndexFunc(d.All, func(p *Place) bool { return p.Place == at })
+	if i < 0 {
+		return nil
+	}
+	return d.All[i]
+}
+
+// Gate returns nil if this node lacks the place.
+func (d *Directory) Gate(at payment.Place) *gate.Gate {
+	if p := d.Find(at); p != nil {
+		return p.Gate
+	}
+	return nil
+}
+
+// Available returns an error if a new payment has no way past the places that are down. Its caller reads the text.
+func (d *Directory) Available(t payment.Terms) error {
+	for _, tenant := range slices.Compact([]string{t.Tenant, t.PayeeTenant}) {
+		if d.Gate(payment.Place{Tenant: tenant}).Refuses() {
+			return fmt.Errorf("the account system of %s is down", tenant)
+		}
+	}
+	rails := t.Route
+	if len(rails) == 0 {
+		rails = []string{cmp.Or(t.PayerRail, t.PayeeRail)}
+	}
+	for _, id := range rails {
+		if id == "" || !d.Gate(payment.Place{Tenant: t.Owner(), Rail: id}).Refuses() {
+			return nil
+		}
+	}
+	return fmt.Errorf("the rail %s is down, and the payment has no other way", rails[0])
+}
+
+// Status is the state of a place. A pause is that of all nodes, and the rest is what this node has seen.
+type Status struct {
+	Tenant string `json:"tenantId"`
+	// Rail is empty for an account system.
+	Rail string `json:"rail,omitempty"`
+	Kind string `json:"kind"`
+	gate.Status
+}
+
+// Status returns the state of the place.
+func (p *Place) Status(ctx context.Context) Status {
+	s := Status{Tenant: p.Tenant, Rail: p.Rail, Kind: p.Kind, Status: p.Gate.Status()}
+	if p.rail != nil && p.rail.KnownToBePaused(ctx) {
+		s.State = gate.StatePaused
+	}
+	return s
+}

@@ -1,0 +1,81 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/internal/payments/gate"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// newGate returns the queue and the health of a place.
+func newGate(h *Host, at payment.Place) *gate.Gate {
+	return gate.New(h.Hub.MaxJobs, time.Now, h.log.With("place", at.String()))
+}
+
+// openPlaces lists the account systems and the rails of all tenants.
+func openPlaces(h *Host) (*places.Directory, error) {
+	directory := &places.Directory{Engine: h.Client, Now: time.Now}
+	for _, t := range h.Hub.Tenants {
+		directory.All = append(directory.All, systemPlace(h, t))
+	}
+	rails, err := h.rails()
+	for _, r := range rails {
+		directory.All = append(directory.All, r.AsPlace(publicAddress(h)))
+	}
+	return directory, err
+}
+
+func systemPlace(h *Host, t config.Tenant) *places.Place {
+	at, kind := payment.Place{Tenant: t.ID}, cmp.Or(t.AccountSystem.Kind, "ledger")
+	identity := places.Identity(kind, t.AccountSystem.URL, t.AccountSystem.Tenant)
+	return &places.Place{
+		Place: at, Kind: kind, Gate: newGate(h, at),
+		Identify: func(ctx context.Context) (string, error) {
+			if kind != "ledger" {
+				return identity, nil
+			}
+			if h.ledgers[t.ID] == nil {
+				return "", errors.New("only a node with the role connectors has the ledger")
+			}
+			id, err := h.ledgers[t.ID].Identity(ctx) // a database keeps it through a failover to another address
+			return places.Identity(kind, "", id), err
+		},
+		Probe: func(ctx context.Context) gate.Response {
+			systems, _ := h.accountSystems() // the executor has opened them
+			if system, known := systems(t.ID); known && system.Health(ctx) == nil {
+				return gate.Responded
+			}
+			return gate.Unavailable
+		},
+	}
+}
+
+// maxSharedPlaces bounds the worker slots of a hub with very many places.
+const maxSharedPlaces = 64
+
+// moneyTaskHandlers puts an executor behind the gates of the places, and returns its handlers.
+func moneyTaskHandlers(h *Host, e *executor.Executor) ([]sdk.Handler, error) {
+	directory, err := h.places()
+	if err != nil {
+		return nil, err
+	}
+	e.Gates, e.Identities = directory.Gate, directory
+	h.telemetry.WatchPlaces(directory)
+	for _, p := range directory.All {
+		h.background(func(ctx context.Context) { p.Gate.Watch(ctx, p.Probe) })
+	}
+	// Even if every place hangs with all of its slots in use, workers are left to hand the other jobs back.
+	workers := h.Hub.MaxJobs * (min(len(directory.All), maxSharedPlaces) + 1)
+	handlers := e.Handlers()
+	for i, handler := range handlers {
+		handlers[i] = handler.With(sdk.MaxJobs(workers))
+	}
+	return handlers, nil
+}
