@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -137,6 +138,10 @@ func (s *railServer) receiveOffer(r *request) error {
 	terms := payment.Terms{
 		TransactionID: body.TransferID, PayeeTenant: s.Tenant, PayerRail: railID,
 		Payer: *named.Payer, Payee: *named.Payee, Amount: wire(amount), Controls: payment.Controls{Details: details},
+	}
+	if packet, err := ilp.Parse(body.ILPPacket); err == nil {
+		payer, note := packet.Description()
+		terms.From.Name, terms.Description = nameOf(payer), note
 	}
 	once := sdk.Once{OnceKey: s.key(contract.APISchemeTransfers, body.TransferID), BodyHash: r.hash()}
 	created, err := s.starts.StartIncoming(r.Context(), once, terms)

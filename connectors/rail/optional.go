@@ -12,7 +12,7 @@ import (
 // PartyFinder is a Rail that can look up a party before money moves.
 type PartyFinder interface {
 	// FindParty returns the party's name with Done, or Rejected if the party cannot be paid or charged. After any other state it is
-	// called again.
+	// called again. [BankCodeOf] gives the party's bank.
 	FindParty(ctx context.Context, party contract.Party) (name string, result Result)
 }
 
@@ -66,6 +66,8 @@ type Incoming struct {
 	ProviderReference string
 	// Payer may be masked.
 	Payer contract.Party
+	// PayerName, PayerBankCode and Description are for screening, statements and refunds. Each may be empty.
+	PayerName, PayerBankCode, Description string
 	// Account is what the customer typed. If it is the [Operation.Alias] of a collection, the money is that collection's.
 	Account string
 	Amount  money.Amount

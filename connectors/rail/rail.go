@@ -51,6 +51,8 @@ type Capabilities struct {
 	// A tenant is credited once for each issuer and reference, whatever its rails are called, so the name must never change. If the
 	// provider's references are unique only within one account, include that account.
 	Issuer string
+	// Requires lists, by kind, the fields that the provider needs. payhub rejects a request or a batch that lacks one.
+	Requires map[Kind][]Field
 	// PollEvery is the time between the first queries of a pending operation. payhub lengthens it as the operation gets older.
 	// Zero means 5 seconds.
 	PollEvery time.Duration
@@ -77,6 +79,10 @@ type Operation struct {
 	Kind      Kind
 	Party     contract.Party
 	Amount    money.Amount
+	// Name and BankCode are those of Party, and Description is for its statement. Each may be empty.
+	Name, BankCode, Description string
+	// Instruction has both parties, the purpose and the attributes. It is nil outside a payment, as in a test.
+	Instruction *contract.Instruction
 	// SentAt is when payhub began to send it. Deadline is the time after which a request must not be sent or executed.
 	SentAt, Deadline time.Time
 	// CallbackURL makes payhub query the operation when it gets a POST. It is empty if the hub has no public address.

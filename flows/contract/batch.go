@@ -33,6 +33,8 @@ type BatchOrder struct {
 
 	// CreatedBy is the key or user that sent the file.
 	CreatedBy string `json:"createdBy,omitempty"`
+	// Checksum is a hash of the file as it was sent. Unlike File, it does not depend on the tenant's routes.
+	Checksum string `json:"checksum,omitempty"`
 }
 
 // BatchRow is one payment of a batch.

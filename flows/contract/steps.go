@@ -57,6 +57,8 @@ type Prepared struct {
 	Atomic bool          `json:"atomic"`
 	Payer  PreparedParty `json:"payer"`
 	Payee  PreparedParty `json:"payee"`
+	// Instruction is set if a hook is bound.
+	Instruction *Instruction `json:"instruction,omitempty"`
 }
 
 // PreparedParty is a party with what it pays or gets, fees included.

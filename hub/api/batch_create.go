@@ -1,6 +1,7 @@
 package api
 
 import (
+	"encoding/hex"
 	"errors"
 	"net/http"
 	"strings"
@@ -85,13 +86,25 @@ func (a *API) createBatch(r *http.Request) reply {
 	if p := in.mistakes.problem(); p != nil {
 		return refuse(p)
 	}
+	order.ID = batch.ID(caller.ID, in.callerID)
+	order.Checksum = hex.EncodeToString(hashOf(file.content, rows.payee))
+	rows.required = requirements{a.rails}.forRows(r.Context(), caller.ID, order)
+	today := acceptBatch(a, r, in, order, file, rows)
+	if !dependsOnConfiguration(today.problem) {
+		return today
+	}
+	return repeatedBatch{order, file, rows}.or(r.Context(), a.engine, today)
+}
+
+// acceptBatch validates and routes the rows of a file, and stores the batch.
+func acceptBatch(a *API, r *http.Request, in intake, order contract.BatchOrder, file batchFile, rows *batchRows) reply {
 	if file.read(rows); rows.problem() != nil {
 		return refuse(rows.problem())
 	}
-	if _, p := flowFor(caller, tenant.PurposeTransfer); p != nil {
+	if _, p := flowFor(in.caller, tenant.PurposeTransfer); p != nil {
 		return refuse(p)
 	}
-	order.ID, order.Amounts = batch.ID(caller.ID, in.callerID), rows.amounts()
+	order.Amounts = rows.amounts()
 	return a.beginBatch(r, in, order, rows)
 }
 

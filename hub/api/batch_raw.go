@@ -15,6 +15,7 @@ import (
 var rawNames = batchFields{
 	ID: "requestId", RequestID: "requestId", Mode: "paymentMode", PayerType: "debitParty.key", Payer: "debitParty.value",
 	PayeeType: "creditParty.key", Payee: "creditParty.value", PayeeFSP: "payeeDfspId", Amount: "amount", Currency: "currency", Note: "descriptionText",
+	BankCode: "bankCode", PayerName: "payerName", PayeeName: "payeeName",
 }
 
 // rawRow is a payment of a batch in JSON.
@@ -27,6 +28,9 @@ type rawRow struct {
 	Currency    string       `json:"currency"`
 	Description string       `json:"descriptionText"`
 	PayeeFSP    string       `json:"payeeDfspId"`
+	BankCode    string       `json:"bankCode"`
+	PayerName   string       `json:"payerName"`
+	PayeeName   string       `json:"payeeName"`
 }
 
 // readRaw reads a JSON array of payments, one after the other.
@@ -65,6 +69,7 @@ func readRaw(content []byte, rows *batchRows) {
 		}
 		fields := batchFields{
 			RequestID: row.RequestID, Mode: row.PaymentMode, PayeeFSP: row.PayeeFSP, Amount: row.Amount, Currency: row.Currency, Note: row.Description,
+			BankCode: row.BankCode, PayerName: oneLine(row.PayerName), PayeeName: oneLine(row.PayeeName),
 		}
 		fields.PayerType, fields.Payer = only(row.DebitParty)
 		fields.PayeeType, fields.Payee = only(row.CreditParty)
@@ -80,7 +85,10 @@ func readRaw(content []byte, rows *batchRows) {
 }
 
 // rawFields are the keys that a row may have.
-var rawFields = []string{"requestId", "debitParty", "creditParty", "payeeDfspId", "paymentMode", "amount", "currency", "descriptionText"}
+var rawFields = []string{
+	"requestId", "debitParty", "creditParty", "payeeDfspId", "paymentMode", "amount", "currency", "descriptionText",
+	"bankCode", "payerName", "payeeName",
+}
 
 // unknownFields rejects the other keys of a row: ignoring payee_dfsp_id, say, would pay at another institution. Keys without
 // a value lose nothing.

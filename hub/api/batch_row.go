@@ -22,9 +22,11 @@ const (
 // batchFields are the fields of a row, as text; in csvNames and rawNames they hold what the fields are called.
 type batchFields struct {
 	ID, RequestID, Mode, PayerType, Payer, PayeeType, Payee, PayeeFSP, Amount, Currency, Note string
+
+	BankCode, PayerName, PayeeName string
 }
 
-// batchFieldList gives each field of a row.
+// batchFieldList gives each field of a row, except the names.
 var batchFieldList = []func(*batchFields) *string{
 	func(f *batchFields) *string { return &f.ID },
 	func(f *batchFields) *string { return &f.RequestID },
@@ -37,6 +39,7 @@ var batchFieldList = []func(*batchFields) *string{
 	func(f *batchFields) *string { return &f.Amount },
 	func(f *batchFields) *string { return &f.Currency },
 	func(f *batchFields) *string { return &f.Note },
+	func(f *batchFields) *string { return &f.BankCode },
 }
 
 // The ways to pay that a row may name.
@@ -47,6 +50,9 @@ type batchRows struct {
 	tenants *tenant.Directory
 	caller  tenant.Tenant
 	payee   string // whose customers are paid when a row does not say
+	// required may be nil. withoutNames reads a file as data format 3 did.
+	required     rowCheck
+	withoutNames bool
 
 	rows     batch.Rows
 	sums     map[string]money.Amount
@@ -131,13 +137,20 @@ func (b *batchRows) row(where string, names *batchFields, f batchFields) {
 		b.sum(&v, names.Amount, amount)
 	}
 	text(&v, names.Note, f.Note, 256)
+	row := contract.BatchRow{
+		RequestID: f.RequestID, Payer: payer, Payee: payee, PayeeTenant: institution.ID, Amount: amount, Note: f.Note, BankCode: f.BankCode,
+	}
+	if !b.withoutNames {
+		row.PayerName, row.PayeeName = f.PayerName, f.PayeeName
+	}
+	b.checkParties(&v, names, row)
 	if len(v) > 0 {
 		b.addAll(where, v)
 		return
 	}
 	b.countOnRail(institution.ID, amount)
 	if b.count == 0 { // else nothing of the file is paid
-		b.rows.Add(contract.BatchRow{RequestID: f.RequestID, Payer: payer, Payee: payee, PayeeTenant: institution.ID, Amount: amount, Note: f.Note})
+		b.rows.Add(row)
 	}
 }
 

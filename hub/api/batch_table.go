@@ -15,6 +15,7 @@ import (
 var csvNames = batchFields{
 	ID: "id", RequestID: "request_id", Mode: "payment_mode", PayerType: "payer_identifier_type", Payer: "payer_identifier",
 	PayeeType: "payee_identifier_type", Payee: "payee_identifier", PayeeFSP: "payee_dfsp_id", Amount: "amount", Currency: "currency", Note: "note",
+	BankCode: "bank_code", PayerName: "payer_name", PayeeName: "payee_name",
 }
 
 var (
@@ -61,8 +62,9 @@ type batchTable struct {
 	header  sheet.Row
 	columns []string // the name of each column; "" if it has none
 	names   batchFields
-	// unread are the indexes of the columns of names.
-	unread []int
+	// nameColumns are the indexes of the columns of names. Only payerName and payeeName are read, and each is -1 if it is absent.
+	nameColumns          []int
+	payerName, payeeName int
 	// signatures counts the lines such as "Prepared by".
 	signatures int
 	// subtotalled are the sums at the last total row.
@@ -102,6 +104,7 @@ func filled(cells []string) (n int) {
 // Header checks the names of the columns.
 func (t *batchTable) Header(format sheet.Format, header sheet.Row, above []sheet.Row) bool {
 	t.format, t.header = format, header
+	t.payerName, t.payeeName = nameColumn(header, csvNames.PayerName), nameColumn(header, csvNames.PayeeName)
 	for _, row := range above {
 		if looksLikePayment(row) {
 			t.rows.add(codeFormat, fmt.Sprintf("line %d", row.Line), "looks like a payment, but is above the names of the columns in line %d", header.Line)
@@ -112,8 +115,10 @@ func (t *batchTable) Header(format sheet.Format, header sheet.Row, above []sheet
 		switch {
 		case name != "" && slices.Contains(t.columns, name):
 			t.rows.add(codeFormat, where, "has the name of a column before it")
+		case t.readsNames(i):
+			t.nameColumns = append(t.nameColumns, i)
 		case name == "" && namesHeading.MatchString(foldName(cell)):
-			t.unread = append(t.unread, i)
+			t.nameColumns = append(t.nameColumns, i)
 			t.rows.warn(fmt.Sprintf("column %d has names, which are not read or compared with those of the accounts", i+1))
 		case name == "" && cell != "":
 			t.rows.add(codeFormat, where, "has a name that is not a column of a batch: there are %s, and names such as payee_name",
@@ -141,7 +146,7 @@ func (t *batchTable) Row(row sheet.Row) bool {
 	if !t.certain(where, row) || filled(row.Cells) == 0 || !t.fitsHeader(where, row) {
 		return !t.rows.full()
 	}
-	var f batchFields
+	f := batchFields{PayerName: t.name(row, t.payerName), PayeeName: t.name(row, t.payeeName)}
 	var v violations
 	for _, field := range batchFieldList {
 		name := *field(&csvNames)
@@ -195,7 +200,7 @@ func (t *batchTable) cell(row sheet.Row, i int) (string, error) {
 	switch name {
 	case csvNames.Amount:
 		return t.amount(row, t.text(row, csvNames.Currency))
-	case csvNames.Payer, csvNames.Payee, csvNames.PayeeFSP, t.names.RequestID:
+	case csvNames.Payer, csvNames.Payee, csvNames.PayeeFSP, csvNames.BankCode, t.names.RequestID:
 		return row.Identifier(i)
 	}
 	if row.Shown != nil && row.Shown[i] != "" {
@@ -237,7 +242,7 @@ func (t *batchTable) fitsHeader(where string, row sheet.Row) bool {
 		return false
 	}
 	named := len(t.columns)
-	for t.columns[named-1] == "" && !slices.Contains(t.unread, named-1) {
+	for t.columns[named-1] == "" && !slices.Contains(t.nameColumns, named-1) {
 		named--
 	}
 	if t.format.Separator != 0 && len(row.Cells) != len(t.columns) {
@@ -258,7 +263,7 @@ func (t *batchTable) fitsHeader(where string, row sheet.Row) bool {
 		return false
 	}
 	for i, cell := range row.Cells {
-		if cell != "" && (i >= named || t.columns[i] == "" && !slices.Contains(t.unread, i)) {
+		if cell != "" && (i >= named || t.columns[i] == "" && !slices.Contains(t.nameColumns, i)) {
 			t.rows.add(codeFormat, fmt.Sprintf("%s, column %d", where, i+1), "has a value, but its column has no name")
 			return false
 		}

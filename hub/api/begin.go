@@ -161,8 +161,11 @@ func (w work) create(ctx context.Context, a *API, once sdk.Once) (created bool, 
 		_, created, err = a.engine.CreateOnce(ctx, once)
 		return created, err
 	}
-	moved := w.terms.Received != "" || w.terms.ReturnOf != ""
-	return start.On(ctx, a.engine, start.Request{Once: once, Terms: *w.terms, Legacy: w.legacy, Single: !moved})
+	r := start.Request{Once: once, Terms: *w.terms, Legacy: w.legacy}
+	if moved := w.terms.Received != "" || w.terms.ReturnOf != ""; !moved {
+		r.Single, r.Validate = true, requirements{a.rails}.validate
+	}
+	return start.On(ctx, a.engine, r)
 }
 
 // expired refuses work whose time is over. The repeat of a request that came in time still gets its first answer.

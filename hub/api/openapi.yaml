@@ -490,7 +490,8 @@ paths:
                   format: binary
                   description: |
                     A CSV file or an xlsx workbook. Its header names the columns: request_id, payer_identifier_type,
-                    payer_identifier, payee_identifier_type, payee_identifier, amount, currency, and optionally id, payment_mode, note, payee_dfsp_id.
+                    payer_identifier, payee_identifier_type, payee_identifier, amount, currency, and optionally id, payment_mode, note, payee_dfsp_id,
+                    bank_code, payee_name, payer_name.
           application/json:
             schema:
               type: array
@@ -1148,6 +1149,9 @@ components:
         requestId: {type: string, minLength: 1, maxLength: 128, description: The caller's own id of the payment. No other row has it.}
         debitParty: {type: array, minItems: 1, description: "The payer. Only the first entry is used.", items: {type: object, required: [key, value], properties: {key: {type: string}, value: {type: string}}}}
         creditParty: {type: array, minItems: 1, description: "The payee. Only the first entry is used.", items: {type: object, required: [key, value], properties: {key: {type: string}, value: {type: string}}}}
+        bankCode: {type: string, maxLength: 35, description: The payee's bank on a rail.}
+        payeeName: {type: string}
+        payerName: {type: string}
         payeeDfspId: {type: string, description: "The payee's institution; else X-PayeeDFSP-ID, else the tenant's default."}
         paymentMode: {type: string, description: "closedloop between tenants of this hub, mojaloop over the scheme: how the tenant pays. It may be left out."}
         amount: {type: string, description: Decimal.}
@@ -1202,6 +1206,8 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         transactionType: {$ref: "#/components/schemas/TransactionType"}
         note: {type: string, maxLength: 256}
+        purpose: {type: string, description: A code such as SALA. Rails and hooks get it.}
+        expiresAt: {type: string, format: date-time, description: A payment that is still unsent at this time is given up.}
         expiration: {type: string, description: "RFC 3339; UTC if it has no zone. A request that arrives later is rejected (TransferExpired). One that was accepted in time continues."}
         geoCode:
           type: object
@@ -1233,6 +1239,8 @@ components:
       type: object
       required: [partyIdInfo]
       properties:
+        name: {type: string}
+        bankCode: {type: string, maxLength: 35, description: The party's bank on a rail.}
         partyIdInfo:
           type: object
           required: [partyIdType, partyIdentifier]

@@ -44,8 +44,10 @@ func (a *API) RegisterIncoming(mux *http.ServeMux, all places.Set) {
 func (a *API) ReceiveIncoming(ctx context.Context, on *places.Configured, in rail.Incoming) error {
 	in.Payer.ID, in.Account = in.Payer.ID[:min(len(in.Payer.ID), maxTyped)], in.Account[:min(len(in.Account), maxTyped)]
 	report := incomingReport{ProviderReference: in.ProviderReference, Payer: in.Payer, Account: &in.Account, Amount: payment.Wire(in.Amount)}
+	report.PayerName, report.PayerBankCode = in.PayerName, in.PayerBankCode
 	var v violations
 	report.validate(&v)
+	report.Note = oneLine(in.Description) // the money has arrived, so no text of its payer is a reason to reject it
 	p := v.problem()
 	if p == nil {
 		p = a.receive(ctx, on, report).problem

@@ -2132,6 +2132,8 @@ components:
         journal:
           type: array
           items: {type: object, required: [sequence, at, kind], properties: {sequence: {type: integer}, at: {type: string, format: date-time}, kind: {type: string}, name: {type: string}, ref: {type: integer, description: "sequence of the entry that this one refers to"}, variables: {description: "a JSON object, or null"}}}
+        journalExpired: {type: boolean, description: "the journal has left the engine; its entries are in the audit stream"}
+        operations: {type: array, items: {type: object}, description: "with journalExpired: each operation of the journal, with its last result"}
         incomplete: {type: boolean, description: "callbacks or journal entries may be missing: the engine could not be read, or the caller may not see their instances"}
     TransferDetail:
       type: object
@@ -2182,6 +2184,8 @@ components:
         account: {type: string}
         fee: {type: string}
         feeCurrency: {type: string}
+        name: {type: string, description: as the caller or the rail gave it}
+        bankCode: {type: string}
     BatchPage:
       type: object
       required: [totalBatches, totalTransactions, totalSubBatches, data]
@@ -2268,6 +2272,8 @@ components:
         note: {type: string}
         batchId: {type: string}
         batchRow: {type: integer, description: "of the file, from 1, when a batch started it"}
+        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return or assignment"}
+        createdBy: {type: string, description: "the key, user or rail that ordered it, such as key:payroll"}
         registeringInstitutionId: {type: string}
         originalTransactionId: {type: string}
         transferId: {type: string}

@@ -26,6 +26,9 @@ type paymentRecord struct {
 
 	Callbacks []recordedCallback `json:"callbacks"`
 	Journal   []sdk.JournalEntry `json:"journal"`
+	// JournalExpired is true after the engine's retention. Operations then has what the store has kept of the journal.
+	JournalExpired bool                 `json:"journalExpired,omitempty"`
+	Operations     []*payment.Operation `json:"operations,omitempty"`
 	// Incomplete is true if callbacks or journal entries may be missing: the engine could not be read, or they are another tenant's.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
@@ -88,6 +91,9 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), recordTimeout)
 	defer cancel()
 	view, err := a.engine.LookupInstance(ctx, t.InstanceKey)
+	if gone(err) && t.Payment != nil {
+		record.JournalExpired, record.Operations = true, t.Payment.Operations
+	}
 	if err == nil || gone(err) {
 		record.Journal = append(record.Journal, view.Journal...)
 		if checkTenant(ctx, "") != nil {

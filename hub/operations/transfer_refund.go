@@ -81,6 +81,9 @@ func (a *transferActions) refundable(ctx context.Context, t ops.Transfer, amount
 		return refuse(http.StatusNotImplemented, "configure hub.tenants", "this hub has no tenants, so it cannot refund")
 	}
 	now, _, err := lookupStatus(ctx, a.engine, t.InstanceKey)
+	if gone(err) && t.Payment != nil { // it has left the engine, and is refunded from the store's record
+		now, err = t.Payment.Status(), nil
+	}
 	if t.Late != nil {
 		now.State = contract.State(t.State)
 	}

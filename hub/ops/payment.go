@@ -295,6 +295,10 @@ func (f *facts) details(known []byte) TransferDetails {
 	}
 	if f.Payment != nil {
 		d.addLegs(f.Payment)
+		t := f.Payment.Terms
+		d.Kind, d.CreatedBy = string(t.Kind), t.CreatedBy
+		d.Payer.Name, d.Payer.BankCode = t.From.Name, t.From.BankCode
+		d.Payee.Name, d.Payee.BankCode = t.To.Name, t.To.BankCode
 		return d
 	}
 	d.TransferID = contract.RequestStateOf(known).TransactionID

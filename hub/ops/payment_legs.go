@@ -46,17 +46,17 @@ func factsOf(p *payment.Payment, l labels) facts {
 		Payment: p, TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant,
 		Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
 		Original: t.RefundOf, Labels: l,
-		PayerLookup: partyOf(p.Leg(payment.PayerLeg), railOf(t.PayerRail, t.Payer)),
-		PayeeLookup: partyOf(p.Leg(payment.PayeeLeg), railOf(payeeRail(p), t.Payee)),
+		PayerLookup: partyOf(p.Leg(payment.PayerLeg), railOf(t.PayerRail, t.Payer), t.From.Name),
+		PayeeLookup: partyOf(p.Leg(payment.PayeeLeg), railOf(payeeRail(p), t.Payee), t.To.Name),
 	}
 }
 
 // partyOf describes the party of a leg, which may be nil.
-func partyOf(l *payment.Leg, institution string) foundParty {
+func partyOf(l *payment.Leg, institution, statedName string) foundParty {
 	if l == nil {
 		return foundParty{FSP: institution}
 	}
-	return foundParty{Account: l.Account, FSP: cmp.Or(l.Institution, institution), Name: l.Name}
+	return foundParty{Account: l.Account, FSP: cmp.Or(l.Institution, institution), Name: cmp.Or(l.Name, statedName)}
 }
 
 // payeeRail is the rail that a payout has got to on its route.

@@ -60,6 +60,9 @@ type TransferDetails struct {
 	BatchID       string `json:"batchId,omitempty"`
 	BatchRow      int    `json:"batchRow,omitempty"` // of the file, from 1, when a batch started it
 	Institution   string `json:"registeringInstitutionId,omitempty"`
+	// Kind says what a payment with legs is for, and CreatedBy names the key, user or rail that ordered it.
+	Kind      string `json:"kind,omitempty"`
+	CreatedBy string `json:"createdBy,omitempty"`
 	// Original is the payment that a refund gives back.
 	Original string `json:"originalTransactionId,omitempty"`
 	// TransferID is the payment that a request led to.
@@ -74,6 +77,8 @@ type TransferParty struct {
 	Account     string `json:"account,omitempty"`
 	Fee         string `json:"fee,omitempty"`
 	FeeCurrency string `json:"feeCurrency,omitempty"`
+	Name        string `json:"name,omitempty"`
+	BankCode    string `json:"bankCode,omitempty"`
 }
 
 // Movement is an operation at a ledger.

@@ -1,6 +1,11 @@
 package payment
 
-import "maps"
+import (
+	"cmp"
+	"maps"
+
+	"github.com/payhub/payhub/flows/contract"
+)
 
 // InstructionKind says what a payment is for. [Kind] is that of one operation.
 type InstructionKind string
@@ -19,16 +24,17 @@ const (
 
 // Instruction is what an entrance knows of a payment besides its identifiers and its amount. The meanings are those of ISO 20022.
 // Journals of data format 3 have none of it. Free text has the JSON names of the channel API, so that every mask of those covers it.
+// A test holds the default mask to the fields that are tagged as personal.
 type Instruction struct {
 	Kind InstructionKind `json:"kind,omitempty"`
 	// From and To describe the payer and the payee as the entrance gave them. A name that a lookup finds is in the party's leg.
 	From Profile `json:"from,omitzero"`
 	To   Profile `json:"to,omitzero"`
 	// Description is the text for the parties' statements, and Purpose is a code such as SALA.
-	Description string `json:"note,omitempty"`
+	Description string `json:"note,omitempty" personal:"true"`
 	Purpose     string `json:"purpose,omitempty"`
 	// Attributes are values that a rail, a hook or an account system defines.
-	Attributes map[string]string `json:"extensionList,omitempty"`
+	Attributes map[string]string `json:"extensionList,omitempty" personal:"true"`
 	// BatchID is set for every row of a batch, and only for those.
 	BatchID string `json:"batchId,omitempty"`
 	// ReturnOf is the id of the payment that a return undoes.
@@ -41,10 +47,10 @@ type Instruction struct {
 
 // Profile describes a party beyond its identifier.
 type Profile struct {
-	Name string `json:"name,omitempty"`
+	Name string `json:"name,omitempty" personal:"true"`
 	// BankCode identifies the party's bank on its rail, for example by a sort code or a BIC.
 	BankCode   string            `json:"bankCode,omitempty"`
-	Attributes map[string]string `json:"attributes,omitempty"`
+	Attributes map[string]string `json:"attributes,omitempty" personal:"true"`
 }
 
 // CreatedByRail is the [Instruction.CreatedBy] of a payment that a rail has reported.
@@ -72,4 +78,47 @@ func (t Terms) KindOrDefault() InstructionKind {
 		return KindCollection
 	}
 	return KindTransfer
+}
+
+// Stated returns the instruction as the entrance gave it.
+func (t Terms) Stated() contract.Instruction {
+	in := t.Instruction.clone()
+	return contract.Instruction{
+		Kind: string(t.KindOrDefault()), Payer: in.From.of(t.Payer), Payee: in.To.of(t.Payee),
+		Description: in.Description, Purpose: in.Purpose, Attributes: in.Attributes,
+	}
+}
+
+func (p Profile) of(party contract.Party) contract.PartyDetails {
+	return contract.PartyDetails{Party: party, Name: p.Name, BankCode: p.BankCode, Attributes: p.Attributes}
+}
+
+// Describe returns the instruction with the names that the lookups have found.
+func Describe(p *Payment) contract.Instruction {
+	in := p.Terms.Stated()
+	in.Payer.Name = nameOf(p.Leg(PayerLeg), in.Payer.Name)
+	in.Payee.Name = nameOf(p.Leg(PayeeLeg), in.Payee.Name)
+	return in
+}
+
+// nameOf prefers the account system's name for its own customer, so that a caller cannot pay under another name.
+func nameOf(l *Leg, stated string) string {
+	switch {
+	case l == nil:
+		return stated
+	case l.OnRail():
+		return cmp.Or(stated, l.Name)
+	}
+	return cmp.Or(l.Name, stated)
+}
+
+// ProfileOf returns what the entrance has said about the party of a leg.
+func (t Terms) ProfileOf(leg string) Profile {
+	switch leg {
+	case PayerLeg:
+		return t.From
+	case PayeeLeg:
+		return t.To
+	}
+	return Profile{}
 }

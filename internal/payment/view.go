@@ -155,6 +155,9 @@ type Event struct {
 	Reason        string          `json:"reason,omitempty"`
 	References    []Reference     `json:"references,omitempty"`
 	Legs          []Line          `json:"legs,omitempty"`
+	// Kind and CreatedBy are absent if the journal does not record them.
+	Kind      InstructionKind `json:"kind,omitempty"`
+	CreatedBy string          `json:"createdBy,omitempty"`
 }
 
 // Event describes the payment as it is now.
@@ -165,5 +168,6 @@ func (p *Payment) Event(instance int64) Event {
 		Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, Incoming: t.Tenant == "" && t.PayerRail != "" || p.Inferred != nil && p.Inferred.Incoming,
 		Payer: t.Payer, Payee: t.Payee, Amount: t.Amount, Fees: p.Fees(), RefundOf: t.RefundOf,
 		State: s.State, Code: s.Code, Reason: s.Reason, References: p.References(), Legs: p.Statement(),
+		Kind: t.Kind, CreatedBy: t.CreatedBy,
 	}
 }

@@ -1,6 +1,7 @@
 package blnk
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -98,7 +99,9 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 
 // record makes the transaction of a move.
 func (c *core) record(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
-	reply, err := c.write(ctx, http.MethodPost, "/transactions", c.request(m))
+	body := c.request(m)
+	body.Description = cmp.Or(ams.InstructionOf(ctx).Description, body.Description)
+	reply, err := c.write(ctx, http.MethodPost, "/transactions", body)
 	if err != nil {
 		return failed(err)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/plaintext"
 )
 
 // The actions and roles of transfers.
@@ -78,13 +79,26 @@ func (s step) key(tenant string, again int) string {
 	return uuid.NewSHA1(namespace, fmt.Appendf(nil, "%s|%s|%s|%s|%s|%d|%d", tenant, s.action, s.role, s.move.Operation, s.move.Reference, s.move.Attempt, again)).String()
 }
 
+// A note is the operation and its reference, and then the payment's description if it has one.
+const (
+	descriptionSeparator = " / "
+	maxDescription       = 60
+)
+
 // remark is the note that a transfer carries, for those who read the books.
-func remark(m guard.Move) string { return string(m.Operation) + " " + string(m.Reference) }
+func remark(m guard.Move) string {
+	note := string(m.Operation) + " " + string(m.Reference)
+	if m.Description == "" || m.Operation == ams.OperationHold { // a hold's note is read back as its reference
+		return note
+	}
+	return note + descriptionSeparator + m.Description
+}
 
 // ourRemark finds a remark in the note of a transaction, which Fineract puts the name of its type before and a blank behind.
 var ourRemark = regexp.MustCompile(`(?:^| )(book|credit|reverse|transfer) (\S.*?) *$`)
 
 func remarked(note string) (ams.Operation, ams.Reference) {
+	note, _, _ = strings.Cut(note, descriptionSeparator)
 	found := ourRemark.FindStringSubmatch(note)
 	if found == nil {
 		return "", ""
@@ -116,6 +130,7 @@ func (s step) body() map[string]any {
 
 // Do carries a move out.
 func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
+	m.Description = plaintext.Of(ams.InstructionOf(ctx).Description, maxDescription)
 	if m.Operation == ams.OperationTransfer {
 		return c.transferAll(ctx, m)
 	}

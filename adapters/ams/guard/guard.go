@@ -42,6 +42,8 @@ type Move struct {
 	// Attempt is how often the system has refused this booking or release: a system that stores refusals under an idempotency key
 	// needs another key then. Zero for everything else.
 	Attempt int `json:"-"`
+	// Description is where an adapter may keep the text of [ams.InstructionOf] during a call. It is not stored.
+	Description string `json:"-"`
 	// Admitted is true for an operation of a payment with legs, which has no notes. Quoted is then the fee of the debit quote for a
 	// hold and its booking, and Hold is the hold of a booking that is reversed.
 	Admitted bool          `json:"-"`

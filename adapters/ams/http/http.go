@@ -41,6 +41,8 @@ type Options struct {
 	Notes guard.Notes
 	// DebitHolds is for a core without holds. A hold is then a debit, a release credits it back, and a booking sends nothing.
 	DebitHolds bool
+	// SendInstruction adds the parties and the description to each write. The adapter must ignore them when it compares two bodies.
+	SendInstruction bool
 	// HTTP sends the requests and carries the TLS configuration. Nil means a default client. Redirects are never followed.
 	HTTP *http.Client
 	// OAuth gets bearer tokens by the client credentials grant. Nil sends none.

@@ -199,6 +199,28 @@ components:
         hold: {type: string, description: The reference of the hold that this operation ends.}
         original: {type: string, description: "The reference of the operation that this posting undoes, for information."}
         retryable: {type: boolean, description: Do not store a rejection. payhub sends the reference again until it is accepted.}
+        instruction: {$ref: "#/components/schemas/Instruction"}
+    Instruction:
+      type: object
+      description: Who pays whom, and why. It is sent with sendInstruction. Ignore it when you compare the bodies of a reference.
+      required: [kind, payer, payee]
+      properties:
+        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return or assignment"}
+        payer: {$ref: "#/components/schemas/PartyDetails"}
+        payee: {$ref: "#/components/schemas/PartyDetails"}
+        description: {type: string}
+        purpose: {type: string}
+        attributes: {type: object, additionalProperties: {type: string}}
+    PartyDetails:
+      type: object
+      properties:
+        partyIdType: {type: string}
+        partyIdentifier: {type: string}
+        partySubIdOrType: {type: string}
+        fspId: {type: string}
+        name: {type: string}
+        bankCode: {type: string}
+        attributes: {type: object, additionalProperties: {type: string}}
     Receipt:
       type: object
       description: Repeats the request. A receipt with other values is an unknown outcome.

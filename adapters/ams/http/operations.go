@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/wire"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
@@ -34,6 +35,8 @@ type request struct {
 	Hold      ams.Reference  `json:"hold,omitempty"`
 	Original  ams.Reference  `json:"original,omitempty"`
 	Retryable bool           `json:"retryable,omitempty"`
+
+	Instruction contract.Instruction `json:"instruction,omitzero"`
 }
 
 // receipt describes an executed operation.
@@ -86,6 +89,9 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 		return ams.Done(time.Time{})
 	}
 	path, body := c.route(m)
+	if c.SendInstruction {
+		body.Instruction = ams.InstructionOf(ctx)
+	}
 	r, err := c.call(ctx, http.MethodPost, path, body)
 	switch {
 	case wire.IsNotSent(err):

@@ -143,6 +143,16 @@ func (p Packet) Parties() (payer, payee fspiop.PartyIDInfo) {
 	return d.Payer.PartyIDInfo, d.Payee.PartyIDInfo
 }
 
+// Description returns the payer with its name, and the note. Each is empty if the packet does not have it.
+func (p Packet) Description() (payer fspiop.Party, note string) {
+	var d struct {
+		Payer fspiop.Party `json:"payer"`
+		Note  string       `json:"note"`
+	}
+	_ = json.Unmarshal(p.Document, &d) // a member of another type does not hide the others
+	return d.Payer, d.Note
+}
+
 // IDs are the quote and the transaction that a packet belongs to; "" where it says nothing.
 func (p Packet) IDs() (quoteID, transactionID string) {
 	var d document

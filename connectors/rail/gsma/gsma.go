@@ -9,6 +9,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"time"
@@ -89,6 +90,7 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 	request := api.TransferRequest{
 		Type: "disbursement", TransactionID: op.Reference, CorrelationID: correlationID(op), Payer: r.own, Payee: op.Party,
 		Amount: contract.Amount{Value: op.Amount.Decimal(), Currency: string(op.Amount.Currency)}, CallbackURL: op.CallbackURL,
+		Note: fmt.Sprintf("%.160s", op.Description), // the API's limit
 	}
 	if op.Kind == rail.Collect {
 		request.Type, request.Payer, request.Payee = "merchantpay", op.Party, r.own

@@ -80,7 +80,9 @@ func (r *Rail) Identity() (address, account string) { return r.url, "" }
 // Capabilities implements rail.Rail.
 func (r *Rail) Capabilities(ctx context.Context) (rail.Capabilities, error) {
 	can, err := r.capabilities.Get(ctx, r.readCapabilities)
-	return rail.Capabilities{Operations: can.Operations, Idempotent: can.Idempotent, Statement: can.Statement, Issuer: can.Issuer}, err
+	return rail.Capabilities{
+		Operations: can.Operations, Idempotent: can.Idempotent, Statement: can.Statement, Issuer: can.Issuer, Requires: can.Requires,
+	}, err
 }
 
 func (r *Rail) readCapabilities(ctx context.Context) (capabilities, error) {
@@ -128,6 +130,9 @@ func (r *Rail) FindParty(ctx context.Context, p contract.Party) (string, rail.Re
 		return "", rail.Result{State: rail.Done}
 	}
 	query := url.Values{"type": {p.Type}, "id": {p.ID}}
+	if code := rail.BankCodeOf(ctx); code != "" {
+		query.Set("bankCode", code)
+	}
 	if p.SubID != "" {
 		query.Set("subId", p.SubID)
 	}

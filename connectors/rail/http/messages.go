@@ -19,6 +19,8 @@ type capabilities struct {
 	Balance     bool        `json:"balance"`
 	Statement   bool        `json:"statement"`
 	Issuer      string      `json:"issuer"`
+
+	Requires map[rail.Kind][]rail.Field `json:"requires"`
 }
 
 // order is the contract's Operation.
@@ -30,6 +32,11 @@ type order struct {
 	CallbackURL string          `json:"callbackUrl,omitempty"`
 	Alias       string          `json:"alias,omitempty"`
 	Refunds     *original       `json:"refunds,omitempty"`
+
+	Name        string                `json:"name,omitempty"`
+	BankCode    string                `json:"bankCode,omitempty"`
+	Description string                `json:"description,omitempty"`
+	Instruction *contract.Instruction `json:"instruction,omitempty"`
 }
 
 // original is the contract's Original.
@@ -52,6 +59,7 @@ func orderOf(op rail.Operation) order {
 	return order{
 		Kind: op.Kind, Party: op.Party, Amount: wireAmount(op.Amount), Alias: op.Alias, Refunds: refunds,
 		Deadline: op.Deadline.UTC().Format("2006-01-02T15:04:05.000Z"), CallbackURL: op.CallbackURL,
+		Name: op.Name, BankCode: op.BankCode, Description: op.Description, Instruction: op.Instruction,
 	}
 }
 

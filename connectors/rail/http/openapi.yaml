@@ -69,6 +69,7 @@ paths:
       parameters:
         - {name: type, in: query, required: true, schema: {type: string}}
         - {name: id, in: query, required: true, schema: {type: string}}
+        - {name: bankCode, in: query, schema: {type: string}}
         - {name: subId, in: query, schema: {type: string}}
       responses:
         "200":
@@ -169,6 +170,12 @@ components:
         partyLookup: {type: boolean, description: The adapter serves GET /parties.}
         balance: {type: boolean, description: The adapter serves GET /balance.}
         statement: {type: boolean, description: The adapter serves GET /statement.}
+        requires:
+          type: object
+          description: >-
+            The fields that the provider needs, by the kind of operation: name, bankCode, description, purpose or attributes.KEY.
+            payhub rejects a request or a batch that lacks one.
+          additionalProperties: {type: array, items: {type: string}}
         issuer:
           type: string
           description: >-
@@ -203,6 +210,31 @@ components:
           maxLength: 12
           description: Names a collection. An incoming payment whose account is this alias is that collection's money, and is credited once.
         refunds: {$ref: "#/components/schemas/Original"}
+        name: {type: string, description: The party's name.}
+        bankCode: {type: string, description: "The party's bank, such as a sort code or a BIC."}
+        description: {type: string, description: The text for the party's statement. Shorten it to the provider's limit.}
+        instruction: {$ref: "#/components/schemas/Instruction"}
+    Instruction:
+      type: object
+      description: Who pays whom, and why.
+      required: [kind, payer, payee]
+      properties:
+        kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return or assignment"}
+        payer: {$ref: "#/components/schemas/PartyDetails"}
+        payee: {$ref: "#/components/schemas/PartyDetails"}
+        description: {type: string}
+        purpose: {type: string}
+        attributes: {type: object, additionalProperties: {type: string}}
+    PartyDetails:
+      type: object
+      properties:
+        partyIdType: {type: string}
+        partyIdentifier: {type: string}
+        partySubIdOrType: {type: string}
+        fspId: {type: string}
+        name: {type: string}
+        bankCode: {type: string}
+        attributes: {type: object, additionalProperties: {type: string}}
     Original:
       type: object
       description: The money that a payout returns. The adapter may use its provider's refund, if a query finds that by the reference too.
@@ -281,6 +313,8 @@ components:
       properties:
         providerReference: {type: string, minLength: 1, maxLength: 128, description: The idempotency key within the rail.}
         payer: {$ref: "#/components/schemas/Party"}
+        payerName: {type: string, description: Screening hooks and operators see it.}
+        payerBankCode: {type: string, description: A refund goes to this bank.}
         payee: {$ref: "#/components/schemas/Party"}
         account: {type: string, maxLength: 128, description: "What the customer typed. The rail's rules map it to an account."}
         amount: {$ref: "#/components/schemas/Amount"}

@@ -60,11 +60,13 @@ func incoming(receipt, phone, account, amount scalar.Text) (rail.Incoming, error
 }
 
 func readIncoming(request *http.Request) (rail.Incoming, error) {
-	var m struct{ TransID, MSISDN, BillRefNumber, TransAmount scalar.Text }
+	var m struct{ TransID, MSISDN, BillRefNumber, TransAmount, FirstName, MiddleName, LastName scalar.Text }
 	if err := json.NewDecoder(request.Body).Decode(&m); err != nil {
 		return rail.Incoming{}, errors.New("the body is not a payment in JSON")
 	}
-	return incoming(m.TransID, m.MSISDN, m.BillRefNumber, m.TransAmount)
+	payment, err := incoming(m.TransID, m.MSISDN, m.BillRefNumber, m.TransAmount)
+	payment.PayerName = strings.Join(strings.Fields(string(m.FirstName+" "+m.MiddleName+" "+m.LastName)), " ")
+	return payment, err
 }
 
 // validate responds before the money moves. The payment may never be confirmed, so nothing is stored.

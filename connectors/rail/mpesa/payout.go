@@ -16,6 +16,7 @@ import (
 	daraja "github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/plaintext"
 )
 
 // The last segments of an operation's callback addresses. A status query that fails must never be read as a payout that failed.
@@ -79,10 +80,12 @@ func (r *Rail) payOut(ctx context.Context, op rail.Operation) rail.Result {
 	case op.Party.Type != "MSISDN" || !phoneNumber.MatchString(phone):
 		return rejected(contract.CodePartyNotFound, "the payee is not a phone number of 12 digits that begins with 254")
 	}
+	const maxRemarks = 100
+	remarks := cmp.Or(plaintext.Of(op.Description, maxRemarks), "Payment")
 	body := map[string]string{
 		"OriginatorConversationID": keyOf(op), "InitiatorName": r.settings.Initiator, "SecurityCredential": r.settings.SecurityCredential,
 		"CommandID": r.settings.Command, "Amount": strconv.FormatInt(op.Amount.Minor/100, 10), "PartyA": r.settings.Shortcode, "PartyB": phone,
-		"Remarks": "Payment", "Occassion": "Payment",
+		"Remarks": remarks, "Occassion": remarks,
 		"ResultURL": op.CallbackURL + "/" + resultPath, "QueueTimeOutURL": op.CallbackURL + "/" + timeoutPath,
 	}
 	_, err := r.request(ctx, "/mpesa/b2c/v3/paymentrequest", body)

@@ -7,12 +7,17 @@ import (
 	daraja "github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/plaintext"
 )
+
+// maxPromptNote is the length of a prompt's TransactionDesc.
+const maxPromptNote = 13
 
 // prompt asks the customer for the money. M-PESA may confirm it as a paybill payment too, so its account is the operation's alias.
 func (r *Rail) prompt(ctx context.Context, op rail.Operation) rail.Result {
 	answer, err := r.client.Push(ctx, daraja.PushRequest{
 		TransactionID: op.Reference, Phone: op.Party.ID, Reference: op.Alias, CallbackURL: op.CallbackURL,
+		Note:   plaintext.Of(op.Description, maxPromptNote),
 		Amount: contract.Amount{Value: op.Amount.Decimal(), Currency: string(op.Amount.Currency)},
 	})
 	if err != nil {

@@ -21,6 +21,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail/internal/scalar"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/plaintext"
 )
 
 // Settings are the keys of a rail of the kind mtn.
@@ -117,11 +118,12 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 		return notAPhone
 	}
 	product, path := r.resource(op)
-	// A firewall rejects most punctuation in the notes, so they have no text of the caller's. MTN's reports show the externalId, and a
-	// reconciliation finds the payment by it.
+	const maxNote = 100
+	note := cmp.Or(plaintext.Of(op.Description, maxNote), "Payment") // a firewall rejects most punctuation
+	// MTN's reports show the externalId, and a reconciliation finds the payment by it.
 	body := map[string]any{
 		"amount": op.Amount.Decimal(), "currency": op.Amount.Currency, "externalId": op.Reference,
-		"payerMessage": "Payment", "payeeNote": "Payment",
+		"payerMessage": note, "payeeNote": note,
 	}
 	party := map[string]string{"partyIdType": "MSISDN", "partyId": strings.TrimPrefix(op.Party.ID, "+")}
 	switch path {

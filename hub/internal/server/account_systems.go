@@ -224,6 +224,7 @@ func openHTTPAdapter(t Tenant, a config.AccountSystem) (ams.System, error) {
 	}
 	return amshttp.New(amshttp.Options{
 		URL: a.URL, Notes: t.Notes, DebitHolds: a.Holds == "debit", HTTP: client, OAuth: clientCredentials(a), TokenHTTP: tokenClient,
+		SendInstruction: a.SendInstruction,
 		Timeout: a.Timeout,
 	})
 }

@@ -37,6 +37,8 @@ type pass struct {
 	depth  int
 	// inVariables is set while the pass is in the variables of a flow, if the masker hides unlisted ones.
 	inVariables bool
+	// inPayment is set while the pass is in an object that describes a payment.
+	inPayment bool
 }
 
 // maxDepth bounds the nesting; what is deeper is hidden as a whole.
@@ -156,6 +158,7 @@ type siblings struct {
 	hasName  bool
 	variable bool // value is a string of JSON
 	party    bool // name is a holder's
+	payment  bool // value is one of the objects that describe a payment
 }
 
 func (p *pass) atString() bool { return p.at < len(p.in) && p.in[p.at] == '"' }
@@ -163,6 +166,9 @@ func (p *pass) atString() bool { return p.at < len(p.in) && p.in[p.at] == '"' }
 // treatmentOf decides on the member whose value is about to be read.
 func (p *pass) treatmentOf(name []byte, outer treatment, seen *siblings) treatment {
 	t := p.masker.of(name)
+	if p.inPayment && t == patterns {
+		t = p.masker.ofPaymentField(name)
+	}
 	if outer == hide {
 		t = hide
 	}
@@ -183,6 +189,7 @@ func (p *pass) treatmentOf(name []byte, outer treatment, seen *siblings) treatme
 		if at := p.at; p.atString() {
 			text, _ := p.text()
 			seen.named, seen.hasName, p.at = p.masker.of(text), string(name) == "name", at
+			seen.payment = isPaymentObject(text)
 		}
 	case "inputValue": // of a decision table, whose record does not say which variable it came from
 		if !p.masker.typed {
@@ -205,13 +212,17 @@ func (p *pass) member(name []byte, t treatment, seen *siblings) (ok bool) {
 	if enters {
 		p.inVariables = true
 	}
+	wasInPayment := p.inPayment
+	if isPaymentObject(name) || seen.payment && string(name) == "value" {
+		p.inPayment = true
+	}
 	isJSON := seen.variable && string(name) == "value" || enters && !p.masker.typed
 	if isJSON && p.atString() {
 		ok = p.variable(t)
 	} else {
 		ok = p.value(t)
 	}
-	p.inVariables = !outside
+	p.inVariables, p.inPayment = !outside, wasInPayment
 	return ok
 }
 
@@ -286,7 +297,7 @@ func (p *pass) variable(t treatment) bool {
 
 // embedded treats the valid JSON that the string from start to at contains.
 func (p *pass) embedded(start int, text []byte, t treatment) {
-	inner := pass{masker: p.masker, in: text, depth: p.depth, inVariables: p.inVariables}
+	inner := pass{masker: p.masker, in: text, depth: p.depth, inVariables: p.inVariables, inPayment: p.inPayment}
 	if !inner.value(t) { // nested too deeply
 		p.replace(start, quote(inner.broken()))
 	} else if inner.out != nil {

@@ -28,6 +28,14 @@ func RailOperation(owner int64, p *payment.Payment, o *payment.Operation) rail.O
 		amount := money.Amount{Minor: l.Returns.Minor, Currency: l.Amount.Currency}
 		op.Refunds = &rail.Original{Reference: l.Returns.Reference, ProviderReference: l.Returns.ProviderReference, Amount: amount}
 	}
+	return withInstruction(op, p, l)
+}
+
+// withInstruction adds the payment's parties and purpose to an operation on one of its legs.
+func withInstruction(op rail.Operation, p *payment.Payment, l *payment.Leg) rail.Operation {
+	stated := p.Terms.ProfileOf(l.ID)
+	op.Name, op.BankCode = cmp.Or(stated.Name, l.Name), stated.BankCode
+	op.Description, op.Instruction = p.Terms.Description, new(payment.Describe(p))
 	return op
 }
 

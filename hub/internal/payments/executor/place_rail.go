@@ -62,7 +62,7 @@ func (r railPlace) find(ctx context.Context, l *payment.Leg, stage rail.Stage) l
 	if !finds {
 		return lookedUp{Result: rail.Result{State: rail.Done}}
 	}
-	name, answer := finder.FindParty(call, l.Party)
+	name, answer := finder.FindParty(rail.WithBankCode(call, r.payment.Terms.ProfileOf(l.ID).BankCode), l.Party)
 	answer.Code = cmp.Or(answer.Code, contract.CodePartyNotFound)
 	return lookedUp{LookedUpLeg: payment.LookedUpLeg{Name: shorten(name)}, Result: answer}
 }

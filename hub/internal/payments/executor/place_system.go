@@ -35,6 +35,9 @@ func (systemPlace) traits(context.Context) rail.Capabilities {
 
 func (s systemPlace) call(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx = admitted.WithCall(ctx, &admitted.Call{Counterparty: s.counterparty()})
+	if s.payment.Terms.Rules != payment.FirstRules { // otherwise an older node may repeat the request without it
+		ctx = ams.WithInstruction(ctx, payment.Describe(s.payment))
+	}
 	return context.WithTimeout(admitted.WithMemos(ctx, s.memos.of(s.tenant)), amscall.Timeout(s.system))
 }
 

@@ -24,7 +24,7 @@ func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg
 	if deferred {
 		op.Payment.Stage = rail.StageScreening
 	}
-	quote, answer := quoter.Quote(ctx, op)
+	quote, answer := quoter.Quote(ctx, withInstruction(op, p, l))
 	found := lookedUp{Result: answer, quoting: quote.Institution != ""}
 	found.Name, found.Institution, found.Deferred = shorten(quote.Name), shorten(quote.Institution), deferred
 	found.Quoted, found.Markup = quote.Fee, l.Markup

@@ -1,6 +1,7 @@
 package executor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -119,11 +120,15 @@ func (d *delivery) suspenseAccount(l *payment.Leg) string {
 func prepared(p *payment.Payment) *contract.Prepared {
 	party := func(id string) contract.PreparedParty {
 		l := p.Leg(id)
-		return contract.PreparedParty{Account: l.Account, Name: l.Name, Amount: payment.Wire(l.Amount)}
+		return contract.PreparedParty{Account: l.Account, Name: cmp.Or(l.Name, p.Terms.ProfileOf(id).Name), Amount: payment.Wire(l.Amount)}
 	}
-	return &contract.Prepared{
+	result := &contract.Prepared{
 		AwaitsHooks: p.AwaitsHooks(), Atomic: p.Draft.Atomic, Payer: party(payment.PayerLeg), Payee: party(payment.PayeeLeg),
 	}
+	if p.Terms.Hooks {
+		result.Instruction = new(payment.Describe(p))
+	}
+	return result
 }
 
 // awaitConfirmation waits until the caller's signal wakes the job. After the deadline, a new entry ends the payment.

@@ -21,6 +21,9 @@ func samplePayment() map[string]any {
 	terms := payment.Terms{
 		TransactionID: "2", Tenant: "bank", PayeeTenant: "bank", Payer: sampleParty, Payee: sampleParty, Amount: sampleAmount, RefundOf: "1",
 	}
+	attributes := map[string]string{}
+	profile := payment.Profile{BankCode: "058", Attributes: attributes}
+	terms.Instruction = payment.Instruction{From: profile, To: profile, Description: "Text", Purpose: "SALA", Attributes: attributes}
 	return inputOf(terms, holder, holder)
 }
 

@@ -2,8 +2,10 @@ package hooks
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/decision"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -19,9 +21,24 @@ func inputOf(t payment.Terms, payer, payee payment.Leg) map[string]any {
 		"amount":        map[string]any{"amount": t.Amount.Value, "currency": t.Amount.Currency},
 		"refundOf":      decision.Optional(t.RefundOf),
 		"payerAccount":  decision.Optional(payer.Account),
-		"payerName":     decision.Optional(payer.Name),
+		"payerName":     decision.Optional(cmp.Or(payer.Name, t.From.Name)),
 		"payeeAccount":  decision.Optional(payee.Account),
-		"payeeName":     decision.Optional(payee.Name),
+		"payeeName":     decision.Optional(cmp.Or(payee.Name, t.To.Name)),
+		"instruction":   instructionOf(t, payer, payee),
+	}
+}
+
+func instructionOf(t payment.Terms, payer, payee payment.Leg) map[string]any {
+	payer.ID, payee.ID = payment.PayerLeg, payment.PayeeLeg
+	in := payment.Describe(&payment.Payment{Terms: t, Legs: []payment.Leg{payer, payee}})
+	party := func(p contract.PartyDetails) map[string]any {
+		fields := decision.Party(p.Party)
+		fields["name"], fields["bankCode"], fields["attributes"] = decision.Optional(p.Name), decision.Optional(p.BankCode), p.Attributes
+		return fields
+	}
+	return map[string]any{
+		"kind": in.Kind, "payer": party(in.Payer), "payee": party(in.Payee),
+		"description": decision.Optional(in.Description), "purpose": decision.Optional(in.Purpose), "attributes": in.Attributes,
 	}
 }
 

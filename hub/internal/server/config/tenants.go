@@ -183,6 +183,8 @@ type AccountSystem struct {
 	TLS Certificates `koanf:"tls"`
 	// Holds is for the kind http: native (the default), or debit for a core without holds, where a hold is a debit and a release credits it back.
 	Holds string `koanf:"holds"`
+	// SendInstruction is for the kind http: each write also has the payment's parties and description.
+	SendInstruction bool `koanf:"sendInstruction"`
 	// Limits are each node's rate limit, bulkhead and circuit breaker (10 s pause) for the account system. 0 is off.
 	Limits Limits `koanf:"limits"`
 }

@@ -1,0 +1,25 @@
+package contract
+
+// Instruction says who pays whom, and why. Rails, account systems and hooks get it. The meanings are those of ISO 20022.
+type Instruction struct {
+	// Kind is transfer, payout, collection, incoming, request, refund, return or assignment.
+	Kind  string       `json:"kind"`
+	Payer PartyDetails `json:"payer"`
+	Payee PartyDetails `json:"payee"`
+	// Description is the text for the parties' statements.
+	Description string `json:"description,omitempty"`
+	// Purpose is a code such as SALA.
+	Purpose string `json:"purpose,omitempty"`
+	// Attributes are the entries of the request's extensionList.
+	Attributes map[string]string `json:"attributes,omitempty"`
+}
+
+// PartyDetails describe one side of a payment.
+type PartyDetails struct {
+	Party
+	// Name is the account system's for a tenant's customer, and the caller's for a party on a rail. Either stands in for the other.
+	Name string `json:"name,omitempty"`
+	// BankCode identifies the party's bank on its rail, for example by a sort code or a BIC.
+	BankCode   string            `json:"bankCode,omitempty"`
+	Attributes map[string]string `json:"attributes,omitempty"`
+}
