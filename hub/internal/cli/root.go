@@ -111,6 +111,7 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(amsCommand(a), railCommand(a), accountCommand(a), batchCommand(a), flowCommand(a))
 	root.AddCommand(signalCommand(a), mojaloopCommand(a))
 	root.AddCommand(initCommand(a), doctorCommand(a))
+	groupCommands(root)
 	return root
 }
 
