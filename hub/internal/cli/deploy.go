@@ -21,8 +21,8 @@ import (
 const placeholderDFSP = "DFSPID"
 
 // replacedDefaultWarning is for installations that deploy a changed local-transfer after each start, and bind no flow.
-const replacedDefaultWarning = "note: local-transfer has no legs. A hub without an operations store runs your copy only if " +
-	"the tenant binds it or hub.defaultFlows is released"
+const replacedDefaultWarning = "note: local-transfer has no legs. To be sure that payments run your copy, " +
+	"bind it in the tenant's flows or set hub.defaultFlows to released"
 
 // resource is one file to deploy or to check.
 type resource struct {

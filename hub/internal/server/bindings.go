@@ -68,7 +68,7 @@ func watchBindings(n *node, a *access.Control, tenants *tenant.Directory, store 
 func (b *bindings) logFlows() {
 	for _, t := range b.tenants.All() {
 		attributes := []any{"tenant", t.ID, "flow", t.Flow}
-		if t.FallbackFlow != "" {
+		if t.FallbackFlow != "" && t.FallbackFlow != t.Flow {
 			attributes = append(attributes, "flowBeforeDataFormat3", t.FallbackFlow)
 		}
 		b.node.log.Info("payment flow", attributes...)

@@ -76,7 +76,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	}
 	models := deployed.New(store)
 	h.starter = start.New(h.Client, tenants, models, flowDeployer{h.node, h.Client, store}.deployAll)
-	h.starter.FallbackReplaced = watchReplacedFlows(h.node, store)
+	h.starter.Defaults = paymentModels(h, store)
 	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
 	checkDirectStarts(h.listeners.access, tenants, models)
 	shareLogouts(h.listeners.access, h.Client)

@@ -2,13 +2,14 @@ package server
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 const (
@@ -36,28 +37,52 @@ type replacedFlow struct {
 	replaced bool
 }
 
-// watchReplacedFlows returns nil if the configuration has chosen the default flows, or there is no store to ask.
-func watchReplacedFlows(n *node, store *ops.Store) func(ctx context.Context, scheme string) bool {
-	if n.Hub.DefaultFlows != "" || store == nil {
+// paymentModels returns nil if the configuration has chosen the default flows.
+func paymentModels(h *Host, store *ops.Store) *start.Models {
+	if h.Hub.DefaultFlows != "" {
 		return nil
 	}
+	stores := func(ctx context.Context) (bool, error) {
+		if h.dev { // it follows the flows that its user edits
+			return false, nil
+		}
+		rules, err := start.Rules(ctx, h.Client)
+		return rules != payment.FirstRules, err
+	}
+	return &start.Models{Engine: h.Client, Infer: inferModel(h.node, store), Stores: stores, Log: h.log}
+}
+
+// inferModel returns [start.Models.Infer]. store may be nil.
+func inferModel(n *node, store *ops.Store) func(ctx context.Context, scheme string) (legs, certain bool) {
+	configured := legsByDefault(n, n.Hub.Tenants)
 	watched := map[string][]*replacedFlow{}
 	for scheme, ids := range supersededFlows {
 		for _, id := range ids {
 			watched[scheme] = append(watched[scheme], &replacedFlow{node: n, store: store, processID: id})
 		}
 	}
-	return func(ctx context.Context, scheme string) bool {
-		return slices.ContainsFunc(watched[scheme], func(r *replacedFlow) bool { return r.isReplaced(ctx) })
+	return func(ctx context.Context, scheme string) (legs, certain bool) {
+		if !configured[scheme] || store == nil {
+			return configured[scheme], true
+		}
+		certain = true
+		for _, flow := range watched[scheme] {
+			replaced, known := flow.isReplaced(ctx)
+			if replaced {
+				return false, true
+			}
+			certain = certain && known
+		}
+		return true, certain
 	}
 }
 
 // isReplaced keeps its last answer while the store is down.
-func (r *replacedFlow) isReplaced(ctx context.Context) bool {
+func (r *replacedFlow) isReplaced(ctx context.Context) (replaced, known bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if time.Since(r.readAt) < replacedFlowInterval {
-		return r.replaced
+		return r.replaced, r.latest != 0
 	}
 	ctx, cancel := context.WithTimeout(ctx, replacedFlowTimeout)
 	defer cancel()
@@ -65,7 +90,7 @@ func (r *replacedFlow) isReplaced(ctx context.Context) bool {
 		r.node.log.Debug("the latest version of a flow cannot be read", "flow", r.processID, "error", err)
 	}
 	r.readAt = time.Now()
-	return r.replaced
+	return r.replaced, r.latest != 0
 }
 
 func (r *replacedFlow) read(ctx context.Context) error {
@@ -79,7 +104,7 @@ func (r *replacedFlow) read(ctx context.Context) error {
 	}
 	r.latest, r.replaced = definition.Key, !isBuiltIn(versionOf(definition))
 	if r.replaced {
-		r.node.log.Info("tenants that bind no flow pay with the deployed copy of "+r.processID, "version", definition.Version)
+		r.node.log.Info("tenants without a flow or a stored model pay with the deployed copy of "+r.processID, "version", definition.Version)
 	}
 	return nil
 }

@@ -58,12 +58,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 		}
 		list[i].Flows = withStandard(own, tenant.PurposeAccountValidation, flows.AccountValidation)
 		list[i].Flows = withStandard(list[i].Flows, tenant.PurposeRefund, flows.Refund)
-		if dev || t.GSMA.URL != "" {
-			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeGSMATransfer, flows.GSMATransfer)
-		}
-		if dev || t.MPESA.URL != "" {
-			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeCollection, "mobile-{scheme}-collection")
-		}
+		list[i].Flows = withMobileFlows(list[i].Flows, t, dev)
 		if scheme == tenant.SchemeLocal {
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeTransactionRequest, flows.RequestToPay)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyRegistration, flows.PartyRegistration)
@@ -84,12 +79,24 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			list[i].Flow, list[i].FallbackFlow = contract.PaymentBetweenAccounts, flows.LocalTransfer
 		} else if legs {
 			list[i].Flow, list[i].FallbackFlow = contract.PaymentPayout, flows.MojaloopTransfer
+		} else if n.Hub.DefaultFlows == "" && !usesPheeFlows(t) {
+			list[i].FallbackFlow = list[i].Flow // it binds no flow, so its stored model decides
 		}
 	}
 	if len(list) == 2 && list[0].Scheme == tenant.SchemeLocal && list[1].Scheme == tenant.SchemeLocal {
 		list[0].DefaultPayee, list[1].DefaultPayee = cmp.Or(list[0].DefaultPayee, list[1].ID), cmp.Or(list[1].DefaultPayee, list[0].ID)
 	}
 	return tenant.New(list...)
+}
+
+func withMobileFlows(own map[string]string, t config.Tenant, dev bool) map[string]string {
+	if dev || t.GSMA.URL != "" {
+		own = withStandard(own, tenant.PurposeGSMATransfer, flows.GSMATransfer)
+	}
+	if dev || t.MPESA.URL != "" {
+		own = withStandard(own, tenant.PurposeCollection, "mobile-{scheme}-collection")
+	}
+	return own
 }
 
 // legsByDefault reports, for each scheme, whether a tenant that binds no flow gets those with legs. Without the setting it keeps the

@@ -38,9 +38,11 @@ func (l Legacy) journal(t payment.Terms) *sdk.Journal { return l.terms(t).Journa
 // version of it counts at once.
 func (s *Starter) startEither(ctx context.Context, r Request) (sdk.Instance, bool, error) {
 	owner, _ := s.tenants.Get(r.Terms.Owner())
-	if s.keepsReleasedFlows(ctx, owner) {
-		r.Once.ProcessID = fallback(owner, r.Once.ProcessID)
+	flow, err := s.flowOf(ctx, owner, r.Once.ProcessID)
+	if err != nil {
+		return sdk.Instance{}, false, err
 	}
+	r.Once.ProcessID = flow
 	if withLegs, possible := r.withLegs(owner); possible {
 		instance, created, err := s.withLegs(ctx, withLegs)
 		needsLegs := owner.FallbackFlow == "" && hasLegs(r.Once.ProcessID)
@@ -92,12 +94,23 @@ var releasedDefaults = map[string]string{
 	contract.PaymentBetweenAccounts: flows.LocalTransfer, contract.PaymentPayout: flows.MojaloopTransfer,
 }
 
-func (s *Starter) keepsReleasedFlows(ctx context.Context, t tenant.Tenant) bool {
-	return s.FallbackReplaced != nil && s.FallbackReplaced(ctx, t.Scheme)
+// flowOf replaces a tenant's default flow with that of its payment model.
+func (s *Starter) flowOf(ctx context.Context, t tenant.Tenant, flow string) (string, error) {
+	isDefault := flow == t.Flow && t.FallbackFlow != ""
+	if !isDefault || s.Defaults == nil {
+		return flow, nil
+	}
+	switch legs, err := s.Defaults.HasLegs(ctx, t); {
+	case !legs:
+		return t.FallbackFlow, err
+	case t.Scheme == tenant.SchemeMojaloop:
+		return contract.PaymentPayout, nil
+	}
+	return contract.PaymentBetweenAccounts, nil
 }
 
 func fallback(t tenant.Tenant, flow string) string {
-	if flow == t.Flow {
+	if flow == t.Flow || releasedDefaults[flow] == t.FallbackFlow {
 		return cmp.Or(t.FallbackFlow, flow)
 	}
 	return flow

@@ -1,6 +1,7 @@
 package start
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -16,8 +17,13 @@ import (
 func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error) {
 	owner, _ := s.tenants.Get(terms.Owner())
 	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
-	if !bound || flow == contract.PaymentCollection && s.keepsReleasedFlows(ctx, owner) {
+	if !bound {
 		return false, sdk.ErrNoSteps
+	}
+	if flow == contract.PaymentCollection && s.Defaults != nil {
+		if legs, err := s.Defaults.HasLegs(ctx, owner); !legs {
+			return false, cmp.Or(err, sdk.ErrNoSteps)
+		}
 	}
 	once.ProcessID = flow
 	terms.CreatedBy = payment.CreatedByRail(terms.PayerRail)

@@ -30,9 +30,8 @@ type Starter struct {
 	models  *deployed.Models
 	// deploy deploys the built-in flows. A cluster on data format 1 has rejected those with legs, and its format may be raised at any time.
 	deploy func(context.Context) error
-	// FallbackReplaced reports whether a changed copy of one of a scheme's released default flows was deployed. Tenants that bind no flow
-	// then keep those. It may be nil.
-	FallbackReplaced func(ctx context.Context, scheme string) bool
+	// Defaults chooses the flows of a tenant that binds none. It is nil if the configuration has chosen.
+	Defaults *Models
 	// Available returns an error if a place that a routed payment needs is down. Only a [Request.Single] is checked. It may be nil.
 	Available func(payment.Terms) error
 
