@@ -31,10 +31,10 @@ type BatchOrder struct {
 	Amounts       []money.Amount `json:"amounts"`  // what the rows come to, one for each currency
 	TakenAt       int64          `json:"takenAt"`  // ms since 1970 UTC
 
-	// CreatedBy is the key or user that sent the file.
-	CreatedBy string `json:"createdBy,omitempty"`
 	// Checksum is a hash of the file as it was sent. Unlike File, it does not depend on the tenant's routes.
 	Checksum string `json:"checksum,omitempty"`
+	// CreatedBy is the key or user that sent the file.
+	CreatedBy string `json:"createdBy,omitempty"`
 }
 
 // BatchRow is one payment of a batch.

@@ -40,7 +40,8 @@ func (a *API) createTransfer(r *http.Request) reply {
 // routeTransfer starts a valid transfer on its rail, or with the payee's institution.
 func (a *API) routeTransfer(r *http.Request, in intake, request TransferRequest, named, payerCurrency string) reply {
 	route, routed := in.caller.RouteFor(request.Payee.PartyIDInfo, request.Amount.Currency)
-	routed = routed && named == "" && request.Payee.PartyIDInfo.FSP == ""
+	unnamed := named == "" && request.Payee.PartyIDInfo.FSP == ""
+	routed = routed && unnamed
 	if routed {
 		named = route.Rails[0]
 	}
@@ -52,6 +53,9 @@ func (a *API) routeTransfer(r *http.Request, in intake, request TransferRequest,
 		return a.createPayout(r, in, request, route, "")
 	case in.caller.HasRail(payee.ID):
 		return a.createPayout(r, in, request, tenant.Route{Rails: []string{payee.ID}}, payee.ID)
+	case in.instruction.To.BankCode != "" && unnamed && in.caller.FallbackFlow != "": // a tenant's own flow may read the code
+		in.mistakes.add(codeFormat, "payee.bankCode", "needs a rail, and no route matches: name one as payee.partyIdInfo.fspId")
+		return refuse(in.mistakes.problem())
 	case request.Confirm && (in.caller.Flow == flows.MojaloopTransfer || payerCurrency != ""):
 		in.mistakes.add(codeFormat, "confirm", "must be absent: the flow mojaloop-transfer cannot stop for a confirmation")
 		return refuse(in.mistakes.problem())

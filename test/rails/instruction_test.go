@@ -105,6 +105,10 @@ func TestARailGetsTheInstruction(t *testing.T) {
 				t.Errorf("got %d %s, want 400 %s", a.Status, a.Body, c.problem)
 			}
 		}
+		unrouted := strings.Replace(bankBody(adaAtHerBank, ""), `"acme"`, `""`, 1)
+		if a := h.Post("unrouted", unrouted); a.Status != http.StatusBadRequest {
+			t.Errorf("a payment to another bank goes to the default payee: %d %s", a.Status, a.Body)
+		}
 		h.expectBooks("green-1 990.00")
 	})
 }
