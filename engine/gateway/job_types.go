@@ -10,7 +10,7 @@ import (
 type jobTypesKey struct{}
 
 // WithJobTypes limits the job commands of a call to some job types, where a trailing * makes a prefix. A job of another type is
-// reported as not found. Without patterns there is no limit.
+// reported as not found. Without patterns there is no limit. The first pattern that matches decides, and a leading ! denies.
 func WithJobTypes(ctx context.Context, patterns []string) context.Context {
 	if len(patterns) == 0 {
 		return ctx

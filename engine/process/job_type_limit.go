@@ -8,17 +8,28 @@ import (
 	"github.com/payhub/payhub/engine/step"
 )
 
-// commandedJob returns the job that a worker's command is for, or nil. The command's Type, if it has one, lists the job types that
-// the worker may touch, one a line. A trailing * makes a prefix.
+// commandedJob returns the job that a worker's command is for, or nil.
 func commandedJob(s *step.Step, command *record.Record) *state.Job {
-	job, allowed := s.View.Job(command.Key), command.Value.(*record.Job).Type
-	if job == nil || allowed == "" {
-		return job
+	job := s.View.Job(command.Key)
+	if job == nil || !mayTouch(command, job.Type) {
+		return nil
 	}
-	for pattern := range strings.SplitSeq(allowed, "\n") {
-		if prefix, wildcard := strings.CutSuffix(pattern, "*"); pattern == job.Type || wildcard && strings.HasPrefix(job.Type, prefix) {
-			return job
+	return job
+}
+
+// mayTouch reports whether the worker that sent a command may touch jobs of a type. The command's Type, if it has one, lists patterns,
+// one a line. The first one that matches decides. A trailing * makes a prefix, and a leading ! denies.
+func mayTouch(command *record.Record, jobType string) bool {
+	patterns := command.Value.(*record.Job).Type
+	if patterns == "" {
+		return true
+	}
+	for line := range strings.SplitSeq(patterns, "\n") {
+		pattern, denies := strings.CutPrefix(line, "!")
+		prefix, wildcard := strings.CutSuffix(pattern, "*")
+		if pattern == jobType || wildcard && strings.HasPrefix(jobType, prefix) {
+			return !denies
 		}
 	}
-	return nil
+	return false
 }

@@ -43,6 +43,9 @@ func keepLateReport(s *step.Step, command *record.Record) {
 	if !reported {
 		return
 	}
+	if !mayTouch(command, step.ReportedJobType(s, report.Value)) {
+		return
+	}
 	if j := step.ReportLate(s, command.Key, report.Value); j != nil {
 		wake(s, j)
 	}

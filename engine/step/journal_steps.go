@@ -130,6 +130,19 @@ func ReportLate(s *Step, key int64, text []byte) *Journal {
 	return j
 }
 
+// ReportedJobType returns the job type of the delivery that a late report names, or "".
+func ReportedJobType(s *Step, text []byte) string {
+	report, err := record.ParseDocument(text)
+	if err != nil {
+		return ""
+	}
+	j, delivery := JournalAt(s, s.View.JournalOwner(number(report, memberOwner))), number(report, memberStep)
+	if j == nil || delivery < 1 || delivery > int64(j.length()) {
+		return ""
+	}
+	return j.entry(int32(delivery)).Name
+}
+
 // SignalledSince reports whether a client has sent a signal since the last delivery of a step job. Its worker has not seen that one.
 func (j *Journal) SignalledSince(key int64) bool {
 	for n := j.length(); n > 1; n-- {
