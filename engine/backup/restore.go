@@ -53,6 +53,8 @@ type Note struct {
 	At  int64      `json:"at"`
 	By  string     `json:"by,omitempty"`
 	Own []Restored `json:"own"`
+	// BackupAt is when the backup was taken, in ms since the epoch. Earlier releases did not note it.
+	BackupAt int64 `json:"backupAt,omitempty"`
 }
 
 // Restored is where a restored partition begins.
@@ -97,7 +99,7 @@ func Restore(ctx context.Context, s Store, id int64, t Target, now int64) (Note,
 	}
 	note := Note{
 		Format: format, ID: id, Attempt: c.Attempt, ClusterID: c.ClusterID, Node: t.Node, Size: t.Size, Factor: t.Factor, Zones: t.Zones,
-		Partitions: c.Partitions, MessagePartitions: c.MessagePartitions, At: now, By: t.By,
+		Partitions: c.Partitions, MessagePartitions: c.MessagePartitions, At: now, By: t.By, BackupAt: c.Created,
 		ConfigurationVersion: (c.ConfigurationVersion/placement.Lineage + 1) * placement.Lineage,
 	}
 	if err = note.fill(ctx, s, &c, t.Data, own); err != nil {

@@ -41,6 +41,9 @@ func (c *Core) Lookup(request LookupRequest) Lookup {
 	if request.MessageName != "" {
 		return c.receipt(c.view.FirstMessage(record.DefaultTenant, request.MessageName, request.CorrelationKey))
 	}
+	if request.API == record.RestoreAPI { // format 1 has no journal in which a client could record the recovery
+		return Lookup{Found: c.cursors.format >= 2, State: record.InstanceCompleted, EndedAt: c.view.RestoredAt()}
+	}
 	var once *record.CreatedOnce
 	key := request.ProcessInstanceKey
 	if key == 0 {

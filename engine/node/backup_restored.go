@@ -63,12 +63,12 @@ func (n *Node) restoredAs(partition int32) *export.Restored {
 	return nil
 }
 
-// restoredAt is when the data folder was restored, in ms since the epoch; 0 if it was not.
-func (n *Node) restoredAt() int64 {
+// restoreNote says what the data folder was restored from. It is zero if the folder was not restored.
+func (n *Node) restoreNote() backup.Note {
 	if n.backups.restored == nil {
-		return 0
+		return backup.Note{}
 	}
-	return n.backups.restored.At
+	return *n.backups.restored
 }
 
 // isRestored tells whether a partition was restored here and not opened since: it begins with the members that the

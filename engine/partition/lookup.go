@@ -25,6 +25,9 @@ func (p *Partition) Lookup(ctx context.Context, request LookupRequest, wait time
 			return
 		}
 		found = l.Lookup(request)
+		if request.API == record.RestoreAPI {
+			found = withOwnRestore(found, &p.config)
+		}
 		awaited = found.Settlement
 		if found.Found && found.State == record.InstanceActive {
 			awaited = found.ProcessInstanceKey
@@ -52,4 +55,12 @@ func (p *Partition) Lookup(ctx context.Context, request LookupRequest, wait time
 		return found, ErrStopped
 	}
 	return p.Lookup(ctx, request, 0)
+}
+
+// withOwnRestore completes the last restore of the state, which lacks this node's until the first decision.
+func withOwnRestore(last core.Lookup, c *Config) core.Lookup {
+	last.CreatedAt, last.EndedAt = c.BackupAt, max(last.EndedAt, c.RestoredAt)
+	byEarlierRelease := c.RestoredAt != 0 && c.BackupAt == 0 // its recovery has left no record
+	last.Found = last.Found && last.EndedAt != 0 && !byEarlierRelease
+	return last
 }

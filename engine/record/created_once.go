@@ -64,3 +64,7 @@ func (v *CreatedOnce) Fields(c *Codec) {
 	c.Int(&v.Expiry)
 	v.Variables.fields(c)
 }
+
+// RestoreAPI is a namespace of idempotency keys that the engine reserves. A lookup of any key in it describes the last restore as an
+// instance that was created when the backup was taken, and that ended when it was restored. It finds nothing if there was no restore.
+const RestoreAPI = "payhub.restore"
