@@ -18,6 +18,15 @@ type Lists struct {
 	Clients map[string][]string
 }
 
+// The entries of operations.fourEyes that stand for requests to the management port. They are approved like engine commands.
+const (
+	DeleteBackup  = "delete-backup"
+	PauseExporter = "pause-exporter"
+)
+
+// ManagementApprovals lists those entries.
+func ManagementApprovals() []string { return []string{DeleteBackup, PauseExporter} }
+
 // Policy turns identities into subjects.
 type Policy struct {
 	Bindings []Binding
@@ -26,6 +35,8 @@ type Policy struct {
 	Strict bool
 	// FourEyes is true if any action needs an approval, and EngineFourEyes if users' engine commands do.
 	FourEyes, EngineFourEyes bool
+	// NamedMoneyJobs keeps money jobs and journals from every caller but a hub, unless one of its grants names them.
+	NamedMoneyJobs bool
 	// Dev opens the operations API to every certificate unless the policy is strict.
 	Dev bool
 }

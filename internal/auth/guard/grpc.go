@@ -134,6 +134,9 @@ func (g *Guard) admit(ctx context.Context, method string) (*auth.Subject, error)
 // authorize applies the rule of an RPC to a request.
 func (g *Guard) authorize(ctx context.Context, s *auth.Subject, method string, request any) error {
 	err := check(s, method, request)
+	if err == nil && g.mustNameMoneyJobs(s) {
+		err = checkMoneyJobs(s, request)
+	}
 	if err == nil {
 		return nil
 	}
@@ -185,8 +188,8 @@ func (g *Guard) call(ctx context.Context, s *auth.Subject, method string, reques
 	}
 	rule, _ := ruleOf(method)
 	supervised := slices.Contains(commands, rule.Action) && s.Supervised(rule.Action, rule.Resource)
-	if rule.Action == auth.FinishJobs && !supervised {
-		ctx = gateway.WithJobTypes(ctx, s.DirectJobTypes(rule.Action))
+	if rule.Action == auth.FinishJobs {
+		ctx = gateway.WithJobTypes(ctx, g.jobTypesFor(s, request, supervised))
 	}
 	recorded := supervised || flow != "" || rule.Action == auth.Deploy && !s.Internal
 	if !recorded {

@@ -1,0 +1,49 @@
+package guard
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/engine/enginepb"
+	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/auth"
+)
+
+// mustNameMoneyJobs reports whether a subject may touch only the money jobs that its grants name.
+func (g *Guard) mustNameMoneyJobs(s *auth.Subject) bool {
+	return g.policy.NamedMoneyJobs && !slices.Contains(s.Roles, auth.Hub)
+}
+
+// checkMoneyJobs denies the activation of a money job that the subject is not granted by name. A journal entry can say all that the
+// report of a money task can, so writing one needs the grant of all money tasks.
+func checkMoneyJobs(s *auth.Subject, request any) error {
+	const allSteps = contract.StepPrefix + "*"
+	var needed string
+	switch r := request.(type) {
+	case *gatewaypb.ActivateJobsRequest:
+		needed = r.GetType()
+	case *gatewaypb.StreamActivatedJobsRequest:
+		needed = r.GetType()
+	case *enginepb.AppendJournalRequest:
+		needed = allSteps
+	case *enginepb.CreateOnceRequest:
+		if r.GetJournal() != nil {
+			needed = allSteps
+		}
+	}
+	if !auth.IsMoneyJob(needed) || s.Names(needed) {
+		return nil
+	}
+	return fmt.Errorf("%q needs the role worker with %.100q in its jobTypes (gateway.security.moneyJobs is named)", s.Name, needed)
+}
+
+// jobTypesFor returns the job types to which a job command is limited; nil if there is no limit. Only the partition knows a key's type.
+func (g *Guard) jobTypesFor(s *auth.Subject, request any, supervised bool) []string {
+	allowed := s.DirectJobTypes(auth.FinishJobs)
+	_, givesRetries := request.(*gatewaypb.UpdateJobRetriesRequest)
+	if !g.mustNameMoneyJobs(s) || supervised && givesRetries {
+		return allowed
+	}
+	return s.WithoutUnnamedMoneyJobs(allowed)
+}
