@@ -35,6 +35,25 @@ type BatchOrder struct {
 	Checksum string `json:"checksum,omitempty"`
 	// CreatedBy is the key or user that sent the file.
 	CreatedBy string `json:"createdBy,omitempty"`
+
+	// Submitted is the whole file if only its new rows were approved. File, Payments and Amounts are then those of the new rows,
+	// which keep their numbers.
+	Submitted *BatchFile `json:"submitted,omitempty"`
+}
+
+// BatchFile has the fields of a [BatchOrder] that describe its rows.
+type BatchFile struct {
+	File     string         `json:"file"`
+	Payments int            `json:"payments"`
+	Amounts  []money.Amount `json:"amounts"`
+}
+
+// AsSubmitted returns the order with the duplicates that were skipped.
+func (o BatchOrder) AsSubmitted() BatchOrder {
+	if f := o.Submitted; f != nil {
+		o.File, o.Payments, o.Amounts, o.Submitted = f.File, f.Payments, f.Amounts, nil
+	}
+	return o
 }
 
 // BatchRow is one payment of a batch.
@@ -58,6 +77,9 @@ type BatchProgress struct {
 	Sums    []BatchSum `json:"sums"`    // of those that have
 	Pause   int        `json:"pause"`   // seconds until the next step; 0 goes on at once
 	Over    bool       `json:"over"`    // every payment has ended
+
+	// Unpaid are the first rows that ended in another state than COMMITTED. They spare a search for duplicates the reading of the others.
+	Unpaid []int `json:"unpaid,omitempty"`
 }
 
 // BatchSum is what the payments in one state and currency come to.

@@ -52,6 +52,10 @@ const (
 	ActionAssignBreak ActionKind = "assign-break" // reconciliation breaks get an owner
 	ActionNoteBreak   ActionKind = "note-break"   // reconciliation breaks get the reason as a note
 	ActionSignDay     ActionKind = "sign-day"     // a tenant's day is closed; the approval is the second signature
+
+	ActionApproveNewRows ActionKind = "approve-new-rows" // a held batch is paid without its duplicate rows
+	ActionRecover        ActionKind = "recover"          // a restored hub gets what happened after its backup, and earlier work continues
+	ActionSkipRecovery   ActionKind = "skip-recovery"    // earlier work continues after a restore without that
 )
 
 // ActionKinds lists every kind.
@@ -60,7 +64,7 @@ func ActionKinds() []ActionKind {
 		ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionMigrate, ActionDecide, ActionRefund, ActionSettle,
 		ActionApproveBatch, ActionEngine,
 	}, slices.Concat(accountActions, railActions)...)
-	return append(kinds, ActionAssignBreak, ActionNoteBreak, ActionSignDay)
+	return append(kinds, ActionAssignBreak, ActionNoteBreak, ActionSignDay, ActionApproveNewRows, ActionRecover, ActionSkipRecovery)
 }
 
 // OperatorAction is what an operator does, to what, and why.
@@ -121,6 +125,8 @@ type ActionDetails struct {
 
 	Assignee string          `json:"assignee,omitempty"` // assign-break: the new owner; empty for none
 	DayClose json.RawMessage `json:"dayClose,omitempty"` // sign-day: the figures that are signed
+
+	Since time.Time `json:"since,omitzero"` // recover: when the backup was taken
 
 	Elements map[string]string `json:"elements,omitempty"`                          // migrate, move of a batch: target by source element id
 	Target   int64             `json:"targetProcessDefinitionKey,string,omitempty"` // migrate

@@ -118,8 +118,9 @@ func (a *API) routes() []route {
 		{"POST", "/channel/gsma/deposit", a.gsmaDeposit},
 		{"POST", "/channel/gsma/transaction", a.gsmaTransaction},
 		{"POST", "/batchtransactions", a.createBatch},
-		{"POST", "/batchtransactions/{batchId}/approve", a.operators(a.decideBatch(true))},
-		{"POST", "/batchtransactions/{batchId}/reject", a.operators(a.decideBatch(false))},
+		{"POST", "/batchtransactions/{batchId}/approve", a.operators(a.decideBatch("approve"))},
+		{"POST", pathNewRows, a.operators(a.decideBatch("approve-new-rows"))},
+		{"POST", "/batchtransactions/{batchId}/reject", a.operators(a.decideBatch("reject"))},
 		{"GET", "/batch/Summary/{batchId}", a.showBatch},
 		{"POST", "/channel/partyRegistration", a.registerParty},
 		{"POST", "/channel/partyRegistration/bulk", a.registerParties},
@@ -138,7 +139,7 @@ func (a *API) routes() []route {
 func (a *API) Register(mux *http.ServeMux) {
 	for _, r := range a.routes() {
 		patience := a.patience
-		if r.path == pathBatches {
+		if r.path == pathBatches || r.path == pathNewRows {
 			patience = max(patience, batchPatience)
 		}
 		mux.Handle(r.method+" "+r.path, a.serve(r.endpoint, patience))

@@ -16,6 +16,7 @@ import (
 
 const (
 	pathBatches   = "/batchtransactions"
+	pathNewRows   = pathBatches + "/{batchId}/approve-new-rows"
 	batchPatience = time.Minute // for a file to arrive, and to be in the log
 	filesAtOnce   = 2           // files that one tenant uploads at the same time, and that the hub checks at the same time; others wait
 )
@@ -30,6 +31,7 @@ type BatchCreated struct {
 type batchAccepted struct {
 	BatchCreated
 	PossibleDuplicateOf string   `json:"possibleDuplicateOf,omitempty"`
+	DuplicateRows       int      `json:"duplicateRows,omitempty"`
 	Held                bool     `json:"held,omitempty"`
 	Warnings            []string `json:"warnings,omitempty"`
 }
@@ -110,15 +112,15 @@ func acceptBatch(a *API, r *http.Request, in intake, order contract.BatchOrder, 
 
 // beginBatch puts the rows into the log, and then the batch.
 func (a *API) beginBatch(r *http.Request, in intake, order contract.BatchOrder, rows *batchRows) reply {
-	hash := hashOf([]byte(rows.rows.Hash()), order.CallbackURL, order.Institution, order.Program, order.Purpose)
+	order.File = rows.rows.Hash()
 	receipt, err := batch.Submit(r.Context(), a.engine, batch.Submission{
-		Tenant: in.caller.ID, Order: order, Rows: &rows.rows, Hash: hash, HoldDuplicate: in.caller.HoldDuplicateBatches,
+		Tenant: in.caller.ID, Order: order, Rows: &rows.rows, Hash: batch.RequestHash(order), HoldDuplicate: in.caller.HoldDuplicateBatches,
 	})
 	if err == nil && receipt.Created { // the float of a repeat has paid some of the rows already
 		rows.warnOfFloats(r.Context(), a.rails, a.log.With("batchId", order.ID))
 	}
 	answer := reply{status: http.StatusAccepted, body: batchAccepted{
-		BatchCreated{"/batch/Summary/" + order.ID, "120"}, receipt.DuplicateOf, receipt.Held, rows.warnings,
+		BatchCreated{"/batch/Summary/" + order.ID, "120"}, receipt.DuplicateOf, receipt.DuplicateRows, receipt.Held, rows.warnings,
 	}}
 	switch {
 	case errors.Is(err, sdk.ErrNotSupported):
@@ -134,7 +136,7 @@ func (a *API) beginBatch(r *http.Request, in intake, order contract.BatchOrder, 
 	}
 	a.log.Info("a batch was accepted", "batchId", order.ID, "payments", rows.rows.Count(), "new", receipt.Created)
 	if receipt.Created && receipt.DuplicateOf != "" {
-		a.log.Warn("a batch has the same payments as a recent one", "batchId", order.ID, "duplicateOf", receipt.DuplicateOf, "held", receipt.Held)
+		a.log.Warn("a batch repeats rows of a recent one", "batchId", order.ID, "duplicateOf", receipt.DuplicateOf, "held", receipt.Held)
 	}
 	return answer
 }

@@ -16,8 +16,12 @@ type approvals interface {
 	NeedsApproval(contract.ActionKind) bool
 }
 
-// decideBatch serves POST /batchtransactions/{batchId}/approve and /reject, for a batch that is held as a possible duplicate.
-func (a *API) decideBatch(approve bool) func(*http.Request) reply {
+// decideBatch serves POST /batchtransactions/{batchId}/approve, /approve-new-rows and /reject, for a held batch.
+func (a *API) decideBatch(verb string) func(*http.Request) reply {
+	approve, kind := verb != "reject", contract.ActionApproveBatch
+	if verb == "approve-new-rows" {
+		kind = contract.ActionApproveNewRows
+	}
 	return func(r *http.Request) reply {
 		// An operator acts on any tenant's batch, and need not be one of its clients.
 		var v violations
@@ -35,7 +39,7 @@ func (a *API) decideBatch(approve bool) func(*http.Request) reply {
 		if len(id) != 36 || !printable(id, 36) {
 			return refuse(noBatch())
 		}
-		if checker, ok := a.operator.(approvals); ok && approve && checker.NeedsApproval(contract.ActionApproveBatch) {
+		if checker, ok := a.operator.(approvals); ok && approve && checker.NeedsApproval(kind) {
 			// Only the first decision needs an approval. Any other request is a repeat or an error, and changes nothing below.
 			switch found, err := batch.Find(r.Context(), a.engine, nil, owner.ID, id); {
 			case errors.Is(err, sdk.ErrNotFound):
@@ -43,16 +47,21 @@ func (a *API) decideBatch(approve bool) func(*http.Request) reply {
 			case err != nil:
 				return refuse(engineProblem(r.Context(), err, flows.Batch))
 			case found.Status == batch.Held:
-				action := contract.OperatorAction{Kind: contract.ActionApproveBatch, Targets: []contract.ActionTarget{{Tenant: owner.ID, Batch: id}}}
+				action := contract.OperatorAction{Kind: kind, Targets: []contract.ActionTarget{{Tenant: owner.ID, Batch: id}}}
 				return a.order(r, action, "approved", "batchId")
 			}
 		}
-		decision := batch.Decision{Approved: approve, By: a.decides(r, "")}
+		decision := batch.Decision{Approved: approve, By: a.decides(r, ""), NewRowsOnly: kind == contract.ActionApproveNewRows}
+		var busy *sdk.Busy
 		switch err := batch.Decide(r.Context(), a.engine, owner.ID, id, decision); {
 		case errors.Is(err, sdk.ErrNotFound):
 			return refuse(problem(http.StatusNotFound, codeIDNotFound, "this tenant has no such batch that was held"))
 		case errors.Is(err, sdk.ErrKeyReused):
-			return refuse(problem(http.StatusConflict, codeExists, "the opposite was already decided for this batch"))
+			return refuse(problem(http.StatusConflict, codeExists, "another decision was already made for this batch"))
+		case errors.As(err, &busy):
+			p := problem(http.StatusServiceUnavailable, codeUnreachable, busy.Cause.Error()+"; repeat the request later")
+			p.retryAfter = busy.After
+			return refuse(p)
 		case err != nil:
 			return refuse(engineProblem(r.Context(), err, flows.Batch))
 		case approve:

@@ -512,7 +512,8 @@ paths:
                 properties:
                   PollingPath: {type: string, description: "The path to poll for progress. It ends with the batch's id."}
                   SuggestedCallbackSeconds: {type: string}
-                  possibleDuplicateOf: {type: string, description: The id of a recent batch with the same payments.}
+                  possibleDuplicateOf: {type: string, description: The id of a recent batch with some of the same rows.}
+                  duplicateRows: {type: integer, description: The rows that recent batches have paid or may still pay.}
                   held: {type: boolean, description: The batch is paid only if an operator approves it.}
                   warnings: {type: array, items: {type: string}, description: What was ignored or assumed when the file was read.}
               example: {PollingPath: /batch/Summary/b0a19ee0-658a-50dc-a248-6862c6c20576, SuggestedCallbackSeconds: "120"}
@@ -530,7 +531,33 @@ paths:
     post:
       operationId: approveBatch
       tags: [operators]
-      summary: Pay a batch that is held as a possible duplicate
+      summary: Pay every row of a held batch, also the duplicates
+      description: The first decision on a held batch is final, and may be repeated.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - {name: batchId, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: The decision is stored.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Acted"}
+              example: {outcome: approved}
+        "202": {$ref: "#/components/responses/Ordered"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "429": {$ref: "#/components/responses/TryAgain"}
+        "500": {$ref: "#/components/responses/Problem"}
+        "501": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/TryAgain"}
+        "504": {$ref: "#/components/responses/Problem"}
+  /batchtransactions/{batchId}/approve-new-rows:
+    post:
+      operationId: approveNewRows
+      tags: [operators]
+      summary: Pay a held batch without its duplicate rows
       description: The first decision on a held batch is final, and may be repeated.
       parameters:
         - $ref: "#/components/parameters/Tenant"
@@ -1165,25 +1192,28 @@ components:
         requestId: {type: string, description: The same as correlationId.}
         correlationId: {type: string, description: The caller's own id.}
         status: {type: string, enum: [IN_PROGRESS, COMPLETED, CANCELLED, HELD], description: "COMPLETED: every payment has a final status."}
-        possibleDuplicateOf: {type: string, description: The id of a recent batch with the same payments.}
+        possibleDuplicateOf: {type: string, description: The id of a recent batch with some of the same rows.}
+        duplicateRows: {type: integer, description: The rows that recent batches have paid or may still pay.}
         file: {type: string}
         purpose: {type: string}
         registeringInstitutionId: {type: string}
         programId: {type: string}
         payerFsp: {type: string}
         createdAt: {type: integer, description: ms since 1970 UTC}
-        total: {type: integer, description: Payments in the file; the sum of the five that follow.}
+        total: {type: integer, description: Payments in the file; the sum of the six that follow.}
         successful: {type: integer}
         failed: {type: integer}
         inDoubt: {type: integer, description: "Payments whose outcome is unknown."}
         ongoing: {type: integer, description: "In progress or not started yet."}
         cancelled: {type: integer, description: "Never to be started, because the batch was cancelled."}
+        skipped: {type: integer, description: Duplicates that the approver has left out. The percentages are of the other rows.}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "This and the other amounts are present if the file has one currency."}
         totalAmount: {type: string}
         successfulAmount: {type: string}
         failedAmount: {type: string}
+        skippedAmount: {type: string}
         pendingAmount: {type: string}
         amounts: {type: array, items: {$ref: "#/components/schemas/BatchSums"}}
     BatchSums:
@@ -1194,6 +1224,7 @@ components:
         totalAmount: {type: string}
         successfulAmount: {type: string}
         failedAmount: {type: string}
+        skippedAmount: {type: string}
         pendingAmount: {type: string, description: All the rest.}
     TransferRequest:
       type: object

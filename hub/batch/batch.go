@@ -7,9 +7,11 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -30,6 +32,7 @@ const (
 	apiPayment = "transfer" // that of the payment API: a row is found there like any other payment
 
 	apiFingerprint = "batch.fingerprint"
+	apiClaims      = "batch.claims"
 	apiHeld        = "batch.held"
 	apiDecision    = "batch.decision"
 )
@@ -65,12 +68,21 @@ type Rows struct {
 	count int
 
 	fingerprint fingerprint
+	tally       tally
 }
 
 // Add adds the next row, and gives it its number.
 func (r *Rows) Add(row contract.BatchRow) {
+	row.Row = r.count + 1
+	r.addNumbered(row)
+}
+
+func (r *Rows) addNumbered(row contract.BatchRow) {
+	if r.tally == nil {
+		r.tally = tally{}
+	}
 	r.count++
-	row.Row = r.count
+	r.tally[identify(row)]++
 	r.fingerprint.add(row)
 	if r.last = append(r.last, row); len(r.last) == contract.BatchPart {
 		r.pack()
@@ -108,7 +120,21 @@ func partKey(tenant string, order contract.BatchOrder, part int) sdk.OnceKey {
 // start is the variables that the flow batch starts with.
 type start struct {
 	contract.BatchStart
-	DuplicateOf string `json:"possibleDuplicateOf,omitempty"`
+	DuplicateOf   string `json:"possibleDuplicateOf,omitempty"`
+	DuplicateRows int    `json:"duplicateRows,omitempty"`
+	recoveryMark
+}
+
+func newStart(tenant string, order contract.BatchOrder) start {
+	progress := contract.BatchProgress{Open: []int{}, Sums: []contract.BatchSum{}}
+	return start{BatchStart: contract.BatchStart{Tenant: tenant, Batch: order, Progress: progress}}
+}
+
+// RequestHash is the hash of the request that has submitted a batch.
+func RequestHash(order contract.BatchOrder) []byte {
+	fields := []string{order.CallbackURL, order.Institution, order.Program, order.Purpose, order.AsSubmitted().File}
+	hash := sha256.Sum256([]byte(strings.Join(fields, "\x00")))
+	return hash[:]
 }
 
 // Submission is a batch to be stored.
@@ -117,15 +143,17 @@ type Submission struct {
 	Order  contract.BatchOrder
 	Rows   *Rows
 	Hash   []byte // of the request: the same id with another hash is a conflict
-	// HoldDuplicate keeps a possible duplicate from starting until [Decide] approves it.
+	// HoldDuplicate keeps a batch with duplicate rows from starting until [Decide] approves it.
 	HoldDuplicate bool
 }
 
 // Receipt says what became of a submission. Apart from Created, a repeat gets the same one.
 type Receipt struct {
 	Created     bool   // false if the batch was already there
-	DuplicateOf string // the id of a recent batch with the same payments, or ""
+	DuplicateOf string // the id of a recent batch with some of the same rows, or ""
 	Held        bool
+	// DuplicateRows counts the rows that recent batches have paid or may still pay.
+	DuplicateRows int
 }
 
 // Take is [Submit] for a batch that is never held.
@@ -147,46 +175,69 @@ func Submit(ctx context.Context, engine Engine, s Submission) (Receipt, error) {
 }
 
 func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err error) {
-	heldKey := sdk.OnceKey{Tenant: s.Tenant, API: apiHeld, Key: s.Order.ID}
-	held := heldBatch{Hash: s.Hash, Start: start{BatchStart: contract.BatchStart{
-		Tenant: s.Tenant, Batch: s.Order, Progress: contract.BatchProgress{Open: []int{}, Sums: []contract.BatchSum{}},
-	}}}
 	var before heldBatch
-	if r.Held, err = read(ctx, engine, heldKey, &before); err != nil {
+	if r.Held, err = read(ctx, engine, heldKey(s.Tenant, s.Order.ID), &before); err != nil {
 		return r, err
 	}
 	known := r.Held
 	if !known {
-		if known, err = read(ctx, engine, sdk.OnceKey{Tenant: s.Tenant, API: apiBatch, Key: s.Order.ID}, &before.Start); err != nil {
+		if known, err = read(ctx, engine, batchKey(s.Tenant, s.Order.ID), &before.Start); err != nil {
 			return r, err
 		}
 	}
-	if r.DuplicateOf = before.Start.DuplicateOf; !known {
+	r.DuplicateOf, r.DuplicateRows = before.Start.DuplicateOf, before.Start.DuplicateRows
+	if !known {
 		if err := keep(ctx, engine, s.Tenant, s.Order, s.Rows); err != nil {
 			return r, err
 		}
-		if r.DuplicateOf, err = findDuplicate(ctx, engine, s.Tenant, s.Order, s.Rows); err != nil {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, uploadTimeout)
+		defer cancel()
+		found, err := findDuplicates(ctx, engine, s)
+		if err != nil {
 			return r, err
 		}
-		r.Held = s.HoldDuplicate && r.DuplicateOf != ""
+		r.DuplicateOf, r.DuplicateRows, r.Held = found.of, found.count, s.HoldDuplicate && found.count > 0
 	}
-	if held.Start.DuplicateOf = r.DuplicateOf; r.Held {
-		r.Created, err = createOnce(ctx, engine, sdk.Once{OnceKey: heldKey, BodyHash: s.Hash, ProcessID: flows.BatchPart, Variables: held})
+	first := newStart(s.Tenant, s.Order)
+	first.DuplicateOf, first.DuplicateRows = r.DuplicateOf, r.DuplicateRows
+	if r.Held {
+		r.Created, err = store(ctx, engine, heldKey(s.Tenant, s.Order.ID), s.Hash, heldBatch{Start: first, Hash: s.Hash})
 	} else {
-		r.Created, err = begin(ctx, engine, held.Start, s.Hash)
+		r.Created, err = begin(ctx, engine, first, s.Hash)
 	}
 	return r, err
 }
 
+// findDuplicates compares a new batch with those of the same and the previous UTC day.
+func findDuplicates(ctx context.Context, engine Engine, s Submission) (duplicates, error) {
+	same, err := findSameFile(ctx, engine, s.Tenant, s.Order, s.Rows)
+	if err != nil {
+		return duplicates{}, err
+	}
+	own := claim{Batch: s.Order.ID, File: s.Order.File, Payments: s.Order.Payments}
+	others, err := announce(ctx, engine, s.Tenant, own, dayOf(s.Order.TakenAt))
+	if errors.Is(err, errNoJournals) {
+		if same == "" {
+			return duplicates{}, nil
+		}
+		return duplicates{count: s.Order.Payments, of: same}, nil
+	}
+	if err != nil {
+		return duplicates{}, err
+	}
+	return duplicateSearch{engine: engine, tenant: s.Tenant, rows: s.Rows.tally}.run(ctx, others.with(same))
+}
+
 // begin starts the flow that pays the rows.
 func begin(ctx context.Context, engine Engine, s start, hash []byte) (created bool, err error) {
-	once := sdk.Once{OnceKey: sdk.OnceKey{Tenant: s.Tenant, API: apiBatch, Key: s.Batch.ID}, BodyHash: hash, ProcessID: flows.Batch, Variables: s.BatchStart}
+	once := sdk.Once{OnceKey: batchKey(s.Tenant, s.Batch.ID), BodyHash: hash, ProcessID: flows.Batch, Variables: s.BatchStart}
 	// RecordChange appends to the journal. Its rules keep clients from pointing the batch at other rows.
 	once.Journal = &sdk.Journal{Name: apiBatch, Rules: &enginepb.JournalRules{
 		Constant:  []string{contract.VarBatch, contract.VarTenant},
 		Protected: []string{contract.VarProgress, contract.VarRequest, contract.VarResult},
 	}}
-	if s.DuplicateOf != "" { // an Engine of a user's own otherwise gets the exported type
+	if s.DuplicateOf != "" || s.Cancelled { // an Engine of a user's own otherwise gets the exported type
 		once.Variables = s
 	}
 	return createOnce(ctx, engine, once)
@@ -204,7 +255,7 @@ func keep(ctx context.Context, engine Engine, tenant string, order contract.Batc
 			}
 			variables = first
 		}
-		_, err := createOnce(ctx, engine, sdk.Once{OnceKey: partKey(tenant, order, i), BodyHash: hash[:], ProcessID: flows.BatchPart, Variables: variables})
+		_, err := store(ctx, engine, partKey(tenant, order, i), hash[:], variables)
 		return err
 	})
 }
@@ -238,6 +289,55 @@ func Part(ctx context.Context, engine Engine, tenant string, order contract.Batc
 		return nil, fmt.Errorf("part %d of the batch cannot be read: %w", part, err)
 	}
 	return kept.Rows, nil
+}
+
+// selectRows reads the rows of a batch that satisfy a condition.
+func selectRows(
+	ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, wanted func(contract.BatchRow) bool,
+) ([]contract.BatchRow, error) {
+	parts := make([][]contract.BatchRow, (order.Payments+contract.BatchPart-1)/contract.BatchPart)
+	err := each(ctx, writers, len(parts), func(ctx context.Context, i int) error {
+		rows, err := Part(ctx, engine, tenant, order, i)
+		for _, row := range rows {
+			if wanted(row) {
+				parts[i] = append(parts[i], row)
+			}
+		}
+		return err
+	})
+	return slices.Concat(parts...), err
+}
+
+func allRows(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder) ([]contract.BatchRow, error) {
+	return selectRows(ctx, engine, tenant, order, func(contract.BatchRow) bool { return true })
+}
+
+// RowNumbers returns the numbers of the rows in a part, and none after the last part. They have gaps where duplicates were skipped.
+func RowNumbers(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, part int) (numbers []int, err error) {
+	first := part * contract.BatchPart
+	if order.Submitted == nil || first >= order.Payments {
+		for n := first; n < min(first+contract.BatchPart, order.Payments); n++ {
+			numbers = append(numbers, n+1)
+		}
+		return numbers, nil
+	}
+	rows, err := Part(ctx, engine, tenant, order, part)
+	for _, row := range rows {
+		numbers = append(numbers, row.Row)
+	}
+	return numbers, err
+}
+
+// lastStarted returns the number of the last row of the steps that are complete; 0 if there is none.
+func lastStarted(ctx context.Context, engine Engine, b contract.BatchStart) (int, error) {
+	if b.Progress.Started == 0 {
+		return 0, nil
+	}
+	numbers, err := RowNumbers(ctx, engine, b.Tenant, b.Batch, (b.Progress.Started-1)/contract.BatchPart)
+	if len(numbers) == 0 {
+		return 0, err
+	}
+	return numbers[len(numbers)-1], err
 }
 
 // wait pauses, unless the context ends before.

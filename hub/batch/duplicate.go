@@ -1,138 +1,169 @@
 package batch
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strconv"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// fingerprint identifies who pays whom how much in a batch. It is a sum of hashes, so the order of rows does not matter.
-// Neither do ids and notes, which change when a file is exported a second time.
-type fingerprint [4]uint64
+// identity is the same for rows with the same payer, payee, amount and currency. Ids and notes change when a file is exported again.
+type identity [sha256.Size]byte
 
-func (f *fingerprint) add(row contract.BatchRow) {
-	amount, _ := money.Parse(row.Amount.Value, row.Amount.Currency) // 1.5 and 1.50 are the same; rows are validated before
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{
-		row.Payer.Type, strings.TrimPrefix(row.Payer.ID, "+"), row.Payee.Type, strings.TrimPrefix(row.Payee.ID, "+"), row.PayeeTenant, amount.String(),
-	}))
-	for i := range f {
-		f[i] += binary.BigEndian.Uint64(sum[8*i:])
+// globalIdentifiers name the same party at every institution, so a wage that is sent again on another rail is still a duplicate.
+var globalIdentifiers = []string{"MSISDN", "EMAIL", "IBAN", "PERSONAL_ID"}
+
+func identify(row contract.BatchRow) identity {
+	amount, _ := money.Parse(row.Amount.Value, row.Amount.Currency) // rows are validated before they are stored
+	fields := []string{amount.String()}
+	for _, party := range []contract.Party{row.Payer, row.Payee} {
+		fields = append(fields, party.Type, strings.TrimPrefix(party.ID, "+"), party.SubID)
 	}
+	if !slices.Contains(globalIdentifiers, row.Payee.Type) {
+		fields = append(fields, row.PayeeTenant, row.BankCode)
+	}
+	return sha256.Sum256(fmt.Appendf(nil, "%q", fields))
 }
 
-// binder is the part of [sdk.Client] that duplicate detection needs beyond Engine.
-type binder interface {
-	Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
+// tally counts the occurrences of rows.
+type tally map[identity]int
+
+// duplicates are the rows of a file that other batches have paid or may still pay.
+type duplicates struct {
+	rows  tally
+	count int
+	of    string // the first such batch
 }
 
-// findDuplicate returns the id of another batch with the same fingerprint from the same or the previous day (UTC), or "".
-// The first batch of a day claims the fingerprint before it starts, so one of two simultaneous uploads finds the other.
-func findDuplicate(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, rows *Rows) (string, error) {
-	b, ok := engine.(binder)
-	if !ok {
+// duplicateSearch compares a file with other batches.
+type duplicateSearch struct {
+	engine Engine
+	tenant string
+	rows   tally
+	// approving is true if duplicates are about to be skipped. A batch that is only held then does not count, because it may be rejected.
+	approving bool
+}
+
+func (s duplicateSearch) run(ctx context.Context, others recentBatches) (duplicates, error) {
+	shared := make([][]contract.BatchRow, len(others))
+	err := each(ctx, batchesAtOnce, len(others), func(ctx context.Context, i int) (err error) {
+		shared[i], err = s.compare(ctx, others[i])
+		return err
+	})
+	found := duplicates{rows: tally{}}
+	for i, rows := range shared {
+		for _, row := range rows {
+			if id := identify(row); found.rows[id] < s.rows[id] {
+				found.rows[id]++
+				found.count++
+				found.of = cmp.Or(found.of, others[i].Batch)
+			}
+		}
+	}
+	return found, err
+}
+
+// compare returns the rows of another batch that the file has too, and that are paid or may still be.
+func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]contract.BatchRow, error) {
+	view, err := s.engine.Lookup(ctx, batchKey(s.tenant, other.Batch))
+	if errors.Is(err, sdk.ErrNotFound) {
+		return s.compareUnstarted(ctx, other)
+	}
+	if err != nil {
+		return nil, err
+	}
+	var b start
+	if err := json.Unmarshal(view.Variables, &b); err != nil {
+		return nil, err
+	}
+	rows, err := s.sharedRows(ctx, b.Batch)
+	if err != nil || len(rows) == 0 {
+		return nil, err
+	}
+	last, err := lastStarted(ctx, s.engine, b.BatchStart)
+	if err != nil {
+		return nil, err
+	}
+	listsUnpaid := len(b.Progress.Unpaid) == started(b.Progress.Sums)-count(0, b.Progress.Sums, InProgress).Successful
+	void := make([]bool, len(rows))
+	err = each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
+		row := rows[i].Row
+		ended := row <= last && !slices.Contains(b.Progress.Open, row)
+		if ended && listsUnpaid && !slices.Contains(b.Progress.Unpaid, row) {
+			return nil
+		}
+		state, err := s.stateOf(ctx, PaymentKey(s.tenant, b.Batch.ID, row))
+		cancelled := state == "" && row > last && view.Ended
+		void[i] = state == contract.Aborted || cancelled
+		return err
+	})
+	var standing []contract.BatchRow
+	for i, row := range rows {
+		if !void[i] {
+			standing = append(standing, row)
+		}
+	}
+	return standing, err
+}
+
+// stateOf returns the state of a payment, with any late success; "" if there is no such payment.
+func (s duplicateSearch) stateOf(ctx context.Context, key sdk.OnceKey) (contract.State, error) {
+	view, err := s.engine.Lookup(ctx, key)
+	if errors.Is(err, sdk.ErrNotFound) {
 		return "", nil
 	}
-	key := func(day int64) sdk.OnceKey {
-		return sdk.OnceKey{Tenant: tenant, API: apiFingerprint, Key: fmt.Sprintf("%x/%d", rows.fingerprint, day)}
-	}
-	first, err := engine.Lookup(ctx, partKey(tenant, order, 0))
 	if err != nil {
 		return "", err
 	}
-	today := order.TakenAt / (24 * time.Hour).Milliseconds()
-	if err := b.Bind(ctx, key(today), first.Key); errors.Is(err, sdk.ErrNotSupported) {
-		return "", nil
-	} else if err != nil && !errors.Is(err, sdk.ErrKeyReused) {
+	p, err := journal.Load(ctx, s.engine, key.Tenant, key.Key, view)
+	if err != nil {
 		return "", err
 	}
-	for _, day := range []int64{today, today - 1} {
-		var part firstPart
-		if _, err := read(ctx, engine, key(day), &part); err != nil {
-			return "", err
+	return p.Status().State, nil
+}
+
+func (s duplicateSearch) compareUnstarted(ctx context.Context, other *recentBatch) ([]contract.BatchRow, error) {
+	claimed := contract.BatchOrder{ID: other.Batch, File: other.File, Payments: other.Payments}
+	if other.approvedBefore {
+		return s.sharedRows(ctx, claimed)
+	}
+	held, err := readHeld(ctx, s.engine, s.tenant, other.Batch)
+	if errors.Is(err, sdk.ErrNotFound) {
+		if !other.mayBeUploading {
+			return nil, nil
 		}
-		if part.BatchID != "" && part.BatchID != order.ID {
-			return part.BatchID, nil
+		rows, err := s.sharedRows(ctx, claimed)
+		if s.approving && len(rows) > 0 {
+			return nil, &sdk.Busy{After: 5 * time.Second, Cause: errUploading}
 		}
+		return rows, err
 	}
-	return "", nil
-}
-
-// firstPart is what the first part of a batch holds: its rows, and the batch that a fingerprint leads to.
-type firstPart struct {
-	Rows    json.RawMessage `json:"rows"`
-	BatchID string          `json:"rowsOfBatch"`
-}
-
-// heldBatch is a batch that waits for a decision. It is stored like rows are, in an instance that ends at once.
-type heldBatch struct {
-	Start start  `json:"heldBatch"`
-	Hash  []byte `json:"hash"`
-}
-
-// Decision is an operator's decision on a held batch.
-type Decision struct {
-	Approved bool   `json:"approved"`
-	By       string `json:"by"`
-}
-
-// Decide records the decision on a held batch, and starts the batch if it is approved. The first decision is final: the
-// opposite one fails with sdk.ErrKeyReused. It returns sdk.ErrNotFound if the batch was never held. It may be repeated.
-func Decide(ctx context.Context, engine Engine, tenant, id string, decision Decision) error {
-	var held heldBatch
-	if found, err := read(ctx, engine, sdk.OnceKey{Tenant: tenant, API: apiHeld, Key: id}, &held); err != nil {
-		return err
-	} else if !found {
-		return sdk.ErrNotFound
-	}
-	_, err := createOnce(ctx, engine, sdk.Once{
-		OnceKey: sdk.OnceKey{Tenant: tenant, API: apiDecision, Key: id}, BodyHash: strconv.AppendBool(nil, decision.Approved),
-		ProcessID: flows.BatchPart, Variables: map[string]any{"decisionOnBatch": id, "approved": decision.Approved, "by": decision.By},
-	})
-	if err == nil && decision.Approved {
-		_, err = begin(ctx, engine, held.Start, held.Hash)
-	}
-	return err
-}
-
-// findHeld summarises a batch that was held and has not started; sdk.ErrNotFound if there is none.
-func findHeld(ctx context.Context, engine Engine, tenant, id string) (Summary, error) {
-	var held heldBatch
-	if found, err := read(ctx, engine, sdk.OnceKey{Tenant: tenant, API: apiHeld, Key: id}, &held); err != nil {
-		return Summary{}, err
-	} else if !found {
-		return Summary{}, sdk.ErrNotFound
+	if err != nil || s.approving || !other.uploadedBefore {
+		return nil, err
 	}
 	var decision Decision
-	decided, err := read(ctx, engine, sdk.OnceKey{Tenant: tenant, API: apiDecision, Key: id}, &decision)
-	if err != nil {
-		return Summary{}, err
+	decided, err := read(ctx, s.engine, decisionKey(s.tenant, other.Batch), &decision)
+	if err != nil || decided && !decision.Approved {
+		return nil, err
 	}
-	status := Held // also if the approval was interrupted before the start: the operator saw an error and repeats it
-	if decided && !decision.Approved {
-		status = Cancelled
-	}
-	return held.Start.summarize(nil, status)
+	return s.sharedRows(ctx, held.Start.Batch)
 }
 
-// read decodes the variables of the instance with a key, and reports whether there is one.
-func read(ctx context.Context, engine Engine, key sdk.OnceKey, into any) (found bool, err error) {
-	view, err := engine.Lookup(ctx, key)
+// sharedRows returns the rows of an order that the file has too. An idempotency retention of under two days shortens the window.
+func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrder) ([]contract.BatchRow, error) {
+	rows, err := selectRows(ctx, s.engine, s.tenant, order, func(row contract.BatchRow) bool { return s.rows[identify(row)] > 0 })
 	if errors.Is(err, sdk.ErrNotFound) {
-		return false, nil
+		return nil, nil
 	}
-	if err != nil {
-		return false, err
-	}
-	return true, json.Unmarshal(view.Variables, into)
+	return rows, err
 }

@@ -42,17 +42,21 @@ func RecordChange(ctx context.Context, engine current.Engine, p contract.EndedPa
 
 // withChanges moves the payments that a batch's journal marks from the state in which they ended to the one that they have now.
 func withChanges(ctx context.Context, engine Engine, b contract.BatchStart, batch sdk.InstanceView, sums []contract.BatchSum) ([]contract.BatchSum, error) {
+	last, err := lastStarted(ctx, engine, b)
+	if err != nil {
+		return nil, err
+	}
 	var rows []int
 	for _, e := range batch.Journal {
 		number, marked := strings.CutPrefix(e.Name, entryChanged)
 		row, err := strconv.Atoi(number)
-		counted := batch.Ended || row <= b.Progress.Started && !slices.Contains(b.Progress.Open, row)
+		counted := batch.Ended || row <= last && !slices.Contains(b.Progress.Open, row)
 		if marked && err == nil && counted {
 			rows = append(rows, row)
 		}
 	}
 	found := findings{sums: slices.Clone(sums)}
-	err := each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
+	err = each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
 		key := PaymentKey(b.Tenant, b.Batch.ID, rows[i])
 		before, err := look(ctx, engine, key)
 		if errors.Is(err, sdk.ErrNotFound) {

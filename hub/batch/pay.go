@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/fastjson"
@@ -23,10 +24,16 @@ import (
 
 // How much of the engine batches take, so that single payments do not wait behind them.
 const (
-	batchesAtOnce  = 4    // of a hub; others take turns with them, a hundred rows each
+	batchesAtOnce  = 4    // of a tenant; its others take turns with them, a hundred rows each
 	paymentsAtOnce = 16   // of a batch
 	mostOpen       = 1000 // payments of a batch that do not come to an end; no more are started before some do
 )
+
+// stepsAtOnce is a tenant's bulkhead. It is far above batchesAtOnce, so that the tenants whose batches hang do not fill the worker.
+const stepsAtOnce = 64
+
+// maxUnpaid bounds BatchProgress.Unpaid, which each step writes again.
+const maxUnpaid = 1000
 
 // Payments makes the payment of a row: what to start, under [PaymentKey]; [github.com/payhub/payhub/hub/api.API] does.
 type Payments interface {
@@ -47,7 +54,8 @@ type (
 // Handler serves contract.JobBatchPay. Whatever a step does, it does once, however often it comes.
 func Handler(engine Engine, payments Payments) sdk.Handler {
 	p := payer{engine, payments, &sync.Map{}}
-	return sdk.Handle(contract.JobBatchPay, p.step, sdk.MaxJobs(batchesAtOnce), sdk.Lease(10*time.Second))
+	handling := sdk.Handling[stepInput, stepAnswer]{Do: p.step, Calls: func(in stepInput) string { return "batches of " + in.Request.Tenant }}
+	return sdk.HandleWith(contract.JobBatchPay, handling, sdk.MaxJobs(stepsAtOnce), sdk.Lease(10*time.Second))
 }
 
 func (p payer) step(ctx context.Context, job sdk.Job[stepInput]) sdk.Outcome[stepAnswer] {
@@ -72,7 +80,7 @@ func (p payer) step(ctx context.Context, job sdk.Job[stepInput]) sdk.Outcome[ste
 // advance looks at the payments that had not ended, and pays the next rows unless too many have not.
 func (p payer) advance(ctx context.Context, s contract.BatchStep, instance int64) (contract.BatchProgress, error) {
 	next := s.Progress
-	found := findings{sums: slices.Clone(next.Sums)}
+	found := findings{sums: slices.Clone(next.Sums), unpaid: slices.Clone(next.Unpaid)}
 	err := each(ctx, paymentsAtOnce, len(next.Open), func(ctx context.Context, i int) error {
 		seen, err := look(ctx, p.engine, PaymentKey(s.Tenant, s.Batch.ID, next.Open[i]))
 		return found.add(next.Open[i], seen, err)
@@ -88,7 +96,7 @@ func (p payer) advance(ctx context.Context, s contract.BatchStep, instance int64
 		next.Started += started
 	}
 	moved := len(found.open) < len(next.Open) || next.Started > s.Progress.Started
-	next.Open, next.Sums = append([]int{}, found.open...), found.sums
+	next.Open, next.Sums, next.Unpaid = append([]int{}, found.open...), found.sums, found.unpaid
 	slices.Sort(next.Open)
 	next.Over = next.Started == s.Batch.Payments && len(next.Open) == 0
 	next.Pause = pause(next, s.Batch.Payments, moved)
@@ -111,25 +119,26 @@ var errCancelled = errors.New("the batch was cancelled; the rows that were not s
 
 // pay starts the payments of the next part, a few at a time, and waits a while for the end of each.
 func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, found *findings) (int, error) {
+	if err := restored.Check(ctx, p.engine, time.UnixMilli(s.Batch.TakenAt)); err != nil {
+		return 0, err
+	}
 	rows, err := Part(ctx, p.engine, s.Tenant, s.Batch, s.Progress.Started/contract.BatchPart)
 	if err != nil {
 		return 0, err
 	}
 	stored, _ := p.windows.LoadOrStore(s.Tenant, newWindow())
 	slots, _ := stored.(*window)
+	if err := slots.batches.Acquire(ctx, 1); err != nil {
+		return 0, err
+	}
+	defer slots.batches.Release(1)
 	return len(rows), each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
 		if err := slots.enter(ctx); err != nil {
 			return err
 		}
 		defer slots.leave()
-		if i%paymentsAtOnce == 0 { // a part takes seconds: whoever cancels does not want the rest of it
-			batch, err := p.engine.LookupInstance(ctx, instance)
-			if err == nil && batch.Ended {
-				err = errCancelled
-			}
-			if err != nil {
-				return err
-			}
+		if err := p.checkRunning(ctx, instance); err != nil {
+			return err
 		}
 		if err := p.startRow(ctx, s, rows[i]); err != nil {
 			return err
@@ -144,6 +153,22 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 		}
 		return found.add(rows[i].Row, seen, err)
 	})
+}
+
+// checkRunning returns errCancelled if a batch must start no further row.
+func (p payer) checkRunning(ctx context.Context, instance int64) error {
+	view, err := p.engine.LookupInstance(ctx, instance)
+	if err != nil {
+		return err
+	}
+	var mark recoveryMark
+	if len(view.Variables) > 0 {
+		mark, err = fastjson.Decode[recoveryMark](view.Variables)
+	}
+	if view.Ended || mark.Cancelled {
+		return errCancelled
+	}
+	return err
 }
 
 // maxSchemeWait is longer than a payment waits for its lookup and its quote with the default timeouts.
@@ -256,9 +281,10 @@ func waitsForScheme(variables []byte) bool {
 
 // findings are what became of rows.
 type findings struct {
-	mutex sync.Mutex
-	open  []int
-	sums  []contract.BatchSum
+	mutex  sync.Mutex
+	open   []int
+	unpaid []int
+	sums   []contract.BatchSum
 }
 
 func (f *findings) add(row int, seen rowPayment, err error) error {
@@ -270,6 +296,9 @@ func (f *findings) add(row int, seen rowPayment, err error) error {
 	if !seen.ended {
 		f.open = append(f.open, row)
 		return nil
+	}
+	if seen.state != contract.Committed && len(f.unpaid) < maxUnpaid {
+		f.unpaid = append(f.unpaid, row)
 	}
 	f.sums, err = plus(f.sums, contract.BatchSum{State: seen.state, Payments: 1, Amount: seen.amount})
 	return err

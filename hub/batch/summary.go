@@ -59,8 +59,9 @@ type Summary struct {
 	Program       string `json:"programId"`
 	PayerFSP      string `json:"payerFsp"`
 	CreatedAt     int64  `json:"createdAt"` // ms since 1970 UTC
-	// PossibleDuplicateOf is the id of a recent batch with the same payments.
+	// PossibleDuplicateOf is the id of a recent batch with some of the same rows, and DuplicateRows counts such rows.
 	PossibleDuplicateOf string `json:"possibleDuplicateOf,omitempty"`
+	DuplicateRows       int    `json:"duplicateRows,omitempty"`
 
 	Counts
 	Sums
@@ -73,9 +74,10 @@ type Counts struct {
 	Total      int `json:"total"`
 	Successful int `json:"successful"`
 	Failed     int `json:"failed"`
-	InDoubt    int `json:"inDoubt"`   // a policy or a person has to find out
-	Ongoing    int `json:"ongoing"`   // on their way, or not started yet
-	Cancelled  int `json:"cancelled"` // never to be started
+	InDoubt    int `json:"inDoubt"`           // a policy or a person has to find out
+	Ongoing    int `json:"ongoing"`           // on their way, or not started yet
+	Cancelled  int `json:"cancelled"`         // never to be started
+	Skipped    int `json:"skipped,omitempty"` // duplicates that the approver has left out
 
 	SuccessPercentage int `json:"successPercentage"` // whole ones, rounded down
 	FailPercentage    int `json:"failPercentage"`
@@ -87,6 +89,7 @@ type Sums struct {
 	TotalAmount      string `json:"totalAmount,omitempty"`
 	SuccessfulAmount string `json:"successfulAmount,omitempty"`
 	FailedAmount     string `json:"failedAmount,omitempty"`
+	SkippedAmount    string `json:"skippedAmount,omitempty"`
 	PendingAmount    string `json:"pendingAmount,omitempty"` // all the rest
 }
 
@@ -98,10 +101,19 @@ func Summarize(tenant string, order contract.BatchOrder, sums []contract.BatchSu
 		Institution: order.Institution, Program: order.Program, PayerFSP: tenant, CreatedAt: order.TakenAt, Amounts: []Sums{},
 	}
 	s.Counts = count(order.Payments, sums, status)
-	for _, total := range order.Amounts {
+	submitted := order.AsSubmitted()
+	s.Total, s.Skipped = submitted.Payments, submitted.Payments-order.Payments
+	for i, total := range order.Amounts {
 		in, err := sumsIn(total, sums)
 		if err != nil {
 			return s, err
+		}
+		if s.Skipped > 0 {
+			skipped, err := submitted.Amounts[i].Sub(total)
+			if err != nil {
+				return s, err
+			}
+			in.TotalAmount, in.SkippedAmount = submitted.Amounts[i].Decimal(), skipped.Decimal()
 		}
 		s.Amounts = append(s.Amounts, in)
 	}
@@ -157,7 +169,10 @@ func sumsIn(total money.Amount, sums []contract.BatchSum) (Sums, error) {
 			return Sums{}, err
 		}
 	}
-	return Sums{string(total.Currency), total.Decimal(), successful.Decimal(), failed.Decimal(), pending.Decimal()}, nil
+	return Sums{
+		Currency: string(total.Currency), TotalAmount: total.Decimal(),
+		SuccessfulAmount: successful.Decimal(), FailedAmount: failed.Decimal(), PendingAmount: pending.Decimal(),
+	}, nil
 }
 
 // Now gives the sums of a batch's payments as somebody knows them who also hears what becomes of payments after their end; empty when the batch
@@ -167,7 +182,7 @@ type Now func(ctx context.Context, id string) []contract.BatchSum
 // Find reads a batch at the engine, right after it was taken too. The engine has counted payments as they ended: as soon as now, which may be nil,
 // knows of the end of as many, they count as they are. sdk.ErrNotFound when the tenant has none with this id.
 func Find(ctx context.Context, engine Engine, now Now, tenant, id string) (Summary, error) {
-	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: apiBatch, Key: id})
+	view, err := engine.Lookup(ctx, batchKey(tenant, id))
 	if errors.Is(err, sdk.ErrNotFound) {
 		return findHeld(ctx, engine, tenant, id)
 	}
@@ -184,7 +199,7 @@ func Find(ctx context.Context, engine Engine, now Now, tenant, id string) (Summa
 		status = Completed
 	case view.Ended:
 		status = Cancelled
-		if sums, err = recount(ctx, engine, tenant, v.BatchStart); err != nil {
+		if sums, err = recount(ctx, engine, v.BatchStart); err != nil {
 			return Summary{}, err
 		}
 	}
@@ -201,7 +216,7 @@ func Find(ctx context.Context, engine Engine, now Now, tenant, id string) (Summa
 
 func (s start) summarize(sums []contract.BatchSum, status string) (Summary, error) {
 	summary, err := Summarize(s.Tenant, s.Batch, sums, status)
-	summary.PossibleDuplicateOf = s.DuplicateOf
+	summary.PossibleDuplicateOf, summary.DuplicateRows = s.DuplicateOf, s.DuplicateRows
 	return summary, err
 }
 
@@ -216,29 +231,48 @@ func ended(sums []contract.BatchSum) int {
 	return started(slices.DeleteFunc(slices.Clone(sums), func(s contract.BatchSum) bool { return !s.State.Final() && s.State != contract.InDoubt }))
 }
 
-// recount adds to the sums of a batch that was cancelled what became of the payments of its last step, which nobody counts any more.
-func recount(ctx context.Context, engine Engine, tenant string, b contract.BatchStart) ([]contract.BatchSum, error) {
-	rows := slices.Clone(b.Progress.Open)
-	for row := b.Progress.Started + 1; row <= min(b.Progress.Started+contract.BatchPart, b.Batch.Payments); row++ {
-		rows = append(rows, row)
-	}
-	found := make([]*rowPayment, len(rows))
-	err := each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
-		seen, err := look(ctx, engine, PaymentKey(tenant, b.Batch.ID, rows[i]))
-		if errors.Is(err, sdk.ErrNotFound) {
-			return nil // never started
-		}
-		found[i] = &seen
-		return err
-	})
+// recount adds to the sums of a cancelled batch the payments that no step has counted.
+func recount(ctx context.Context, engine Engine, b contract.BatchStart) ([]contract.BatchSum, error) {
+	payments, err := uncounted(ctx, engine, b)
 	sums := slices.Clone(b.Progress.Sums)
-	for _, seen := range found {
+	for _, seen := range payments {
+		if err != nil {
+			break
+		}
+		sums, err = plus(sums, contract.BatchSum{State: seen.state, Payments: 1, Amount: seen.amount})
+	}
+	return sums, err
+}
+
+// uncounted reads the open payments of a batch, and those that were started after its last complete step. A recovery may have brought
+// back several parts of them.
+func uncounted(ctx context.Context, engine Engine, b contract.BatchStart) ([]rowPayment, error) {
+	payments, err := lookAtAll(ctx, engine, b, b.Progress.Open)
+	if err != nil {
+		return nil, err
+	}
+	for part := (b.Progress.Started + contract.BatchPart - 1) / contract.BatchPart; ; part++ {
+		rows, err := RowNumbers(ctx, engine, b.Tenant, b.Batch, part)
 		if err != nil {
 			return nil, err
 		}
-		if seen != nil {
-			sums, err = plus(sums, contract.BatchSum{State: seen.state, Payments: 1, Amount: seen.amount})
+		more, err := lookAtAll(ctx, engine, b, rows)
+		payments = append(payments, more...)
+		if err != nil || len(more) < contract.BatchPart {
+			return payments, err
 		}
 	}
-	return sums, err
+}
+
+// lookAtAll reads the payments of those of some rows that were started.
+func lookAtAll(ctx context.Context, engine Engine, b contract.BatchStart, rows []int) ([]rowPayment, error) {
+	found := make([]rowPayment, len(rows))
+	err := each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) (err error) {
+		found[i], err = look(ctx, engine, PaymentKey(b.Tenant, b.Batch.ID, rows[i]))
+		if errors.Is(err, sdk.ErrNotFound) {
+			return nil
+		}
+		return err
+	})
+	return slices.DeleteFunc(found, func(p rowPayment) bool { return p.state == "" }), err
 }

@@ -69,6 +69,9 @@ func (p payer) tell(ctx context.Context, s contract.BatchStep, now contract.Batc
 
 // percentage is how many of a hundred payments have ended, rounded down.
 func percentage(order contract.BatchOrder, p contract.BatchProgress) int {
+	if p.Over { // also if every row was skipped
+		return 100
+	}
 	ended := 0
 	for _, sum := range p.Sums {
 		ended += sum.Payments

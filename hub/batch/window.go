@@ -3,6 +3,8 @@ package batch
 import (
 	"context"
 	"sync"
+
+	"golang.org/x/sync/semaphore"
 )
 
 // initialWindow is small enough for a scheme that serves one request a second.
@@ -12,13 +14,18 @@ const initialWindow = 4
 // with each row that the scheme serves in time, and is halved by each one that it does not. A payment's timeouts start with the payment,
 // so rows must queue here and not at the scheme. It is safe for concurrent use.
 type window struct {
+	// batches admits the batches that start rows, in the order of their arrival.
+	batches *semaphore.Weighted
+
 	mutex    sync.Mutex
 	size     int
 	inFlight int
 	freed    chan struct{} // closed and replaced when a row leaves
 }
 
-func newWindow() *window { return &window{size: initialWindow, freed: make(chan struct{})} }
+func newWindow() *window {
+	return &window{batches: semaphore.NewWeighted(batchesAtOnce), size: initialWindow, freed: make(chan struct{})}
+}
 
 // enter waits for a slot.
 func (w *window) enter(ctx context.Context) error {

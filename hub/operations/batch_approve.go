@@ -11,11 +11,12 @@ import (
 
 // approveBatch starts a batch that is held as a possible duplicate.
 func (a *API) approveBatch(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
-	switch err := batch.Decide(ctx, a.engine, t.Tenant, t.Batch, batch.Decision{Approved: true, By: action.By}); {
+	decision := batch.Decision{Approved: true, By: action.By, NewRowsOnly: action.Kind == contract.ActionApproveNewRows}
+	switch err := batch.Decide(ctx, a.engine, t.Tenant, t.Batch, decision); {
 	case errors.Is(err, sdk.ErrNotFound):
 		return absent(failed("the tenant has no such batch pending approval")), nil
 	case errors.Is(err, sdk.ErrKeyReused):
-		return failed("the batch was rejected in the meantime"), nil
+		return failed("another decision on the batch was made in the meantime"), nil
 	case err != nil:
 		return contract.ActionItem{}, err
 	}

@@ -17,6 +17,10 @@ type cancellingEngine struct {
 	cancelled []int64
 }
 
+func (e *cancellingEngine) LookupInstance(context.Context, int64) (sdk.InstanceView, error) {
+	return sdk.InstanceView{Ended: true}, nil
+}
+
 func (e *cancellingEngine) Cancel(_ context.Context, key int64) error {
 	if e.cancelled = append(e.cancelled, key); len(e.cancelled) == 3 {
 		e.record.Suspension = &contract.Intervention{By: "ann"}

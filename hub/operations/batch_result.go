@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -23,13 +24,16 @@ var resultColumns = []string{
 // notStarted is the status of a row whose payment the store does not know (yet).
 const notStarted = "NOT_STARTED"
 
+// skippedRow is the result of a duplicate that the approver has left out.
+var skippedRow = ops.Transfer{State: "SKIPPED", Reason: "a recent batch has the same payer, payee and amount"}
+
 // batchResult is the file of a batch with the state of each row: the rows from the log, the states from the operations store.
 func (a *batchAPI) batchResult(ctx context.Context, b *ops.Batch) (any, error) {
 	if a.engine == nil {
 		return nil, refuse(http.StatusNotImplemented, "use a node that reaches the engine", "the rows of a batch are in the engine's log")
 	}
 	ctx = context.WithoutCancel(ctx) // each part has its time; the writer notices when the caller goes
-	first, err := batch.Part(ctx, a.engine, b.Tenant, b.Order, 0)
+	first, err := batch.Part(ctx, a.engine, b.Tenant, b.Order.AsSubmitted(), 0)
 	if errors.Is(err, sdk.ErrNotFound) {
 		return nil, refuse(http.StatusGone, "its payments are in GET /api/v1/transfers.csv?batchId=…", "the rows of this batch have expired; they are kept for engine.idempotency.retention")
 	}
@@ -41,6 +45,14 @@ func (a *batchAPI) batchResult(ctx context.Context, b *ops.Batch) (any, error) {
 
 // writeResult writes part after part.
 func (a *batchAPI) writeResult(ctx context.Context, w io.Writer, b *ops.Batch, rows []contract.BatchRow) error {
+	var approved []int
+	for part := 0; part*contract.BatchPart < b.Order.Payments; part++ {
+		numbers, err := batch.RowNumbers(ctx, a.engine, b.Tenant, b.Order, part)
+		if err != nil {
+			return err
+		}
+		approved = append(approved, numbers...)
+	}
 	out := csv.NewWriter(w)
 	if err := out.Write(resultColumns); err != nil {
 		return err
@@ -55,14 +67,17 @@ func (a *batchAPI) writeResult(ctx context.Context, w io.Writer, b *ops.Batch, r
 			return err
 		}
 		for i, row := range rows {
+			if _, found := slices.BinarySearch(approved, row.Row); !found {
+				payments[ids[i]] = skippedRow
+			}
 			if err := out.Write(a.harmless(ctx, resultColumns, resultRow(row, payments[ids[i]]))); err != nil {
 				return err
 			}
 		}
-		if out.Flush(); out.Error() != nil || part*contract.BatchPart >= b.Order.Payments {
+		if out.Flush(); out.Error() != nil || part*contract.BatchPart >= b.Order.AsSubmitted().Payments {
 			return out.Error()
 		}
-		if rows, err = batch.Part(ctx, a.engine, b.Tenant, b.Order, part); err != nil {
+		if rows, err = batch.Part(ctx, a.engine, b.Tenant, b.Order.AsSubmitted(), part); err != nil {
 			return err
 		}
 	}

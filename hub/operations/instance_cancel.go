@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -120,7 +121,7 @@ func (a *instanceActions) cancelAll(r *request, reason string, keys []int64) (an
 		case instance.State == ops.Active && instance.ParentKey == 0:
 			p.targets = append(p.targets, contract.ActionTarget{Instance: key})
 			if instance.ProcessID == ops.BatchProcess && len(keys) == 1 {
-				p.effect = "rows that have not started are not paid; payments in progress continue"
+				p.effect = "rows that have not started are not paid, nor those that wait to be sent; payments in progress continue"
 			} else if len(keys) == 1 {
 				p.effect = a.cancelEffect(r.Context(), key, p.effect)
 			}
@@ -129,21 +130,31 @@ func (a *instanceActions) cancelAll(r *request, reason string, keys []int64) (an
 	return a.perform(r, p)
 }
 
-// cancel ends an instance.
+// cancel ends an instance, and the waiting rows of a batch with it.
 func (a *instanceActions) cancel(ctx context.Context, t contract.ActionTarget) (contract.ActionItem, error) {
-	err := a.engine.Cancel(ctx, t.Instance)
-	if err == nil {
-		return succeeded("the instance is cancelled"), nil
-	}
-	if !gone(err) {
+	item := succeeded("the instance is cancelled")
+	if err := a.engine.Cancel(ctx, t.Instance); gone(err) {
+		item = absent(succeeded("the instance has ended"))
+	} else if err != nil {
 		return contract.ActionItem{}, err
 	}
 	view, err := a.engine.LookupInstance(ctx, t.Instance)
 	switch {
-	case err != nil && !gone(err) && !errors.Is(err, sdk.ErrNotSupported): // a plain Zeebe cannot be asked
+	case gone(err), errors.Is(err, sdk.ErrNotSupported): // a plain Zeebe cannot be asked
+		return item, nil
+	case err != nil:
 		return contract.ActionItem{}, err
-	case err == nil && view.Completed:
+	case item.Gone && view.Completed:
 		return absent(failed("the instance had already completed")), nil
 	}
-	return absent(succeeded("the instance has ended")), nil
+	rows, err := batch.WaitingRows(ctx, a.engine, view)
+	if err != nil {
+		return contract.ActionItem{}, err
+	}
+	for _, key := range rows {
+		if err := a.engine.Cancel(ctx, key); err != nil && !gone(err) {
+			return contract.ActionItem{}, err
+		}
+	}
+	return item, nil
 }

@@ -17,12 +17,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/batch"
 )
 
 func batchCommand(a *app) *cobra.Command {
 	return group("batch", "pay the rows of a file and follow their progress", "  payhub batch create wages.csv --tenant greenbank --watch",
-		batchCreateCommand(a), batchShowCommand(a))
+		batchCreateCommand(a), batchShowCommand(a),
+		batchDecideCommand(a, "approve-new-rows", "pay a held batch without its duplicate rows"),
+		batchDecideCommand(a, "approve", "pay every row of a held batch, also the duplicates"),
+		batchDecideCommand(a, "reject", "cancel a held batch"))
 }
 
 func batchCreateCommand(a *app) *cobra.Command {
@@ -90,6 +94,30 @@ func batchShowCommand(a *app) *cobra.Command {
 	return required(c, "tenant", "the paying tenant")
 }
 
+func batchDecideCommand(a *app, verb, short string) *cobra.Command {
+	c := &cobra.Command{
+		Use: verb + " BATCH-ID", Short: short, Args: arguments(1, 1, "one batch id"),
+		Example: "  payhub batch " + verb + " 5b1e7c0a-… --tenant greenbank",
+		RunE: func(c *cobra.Command, args []string) error {
+			call := httpCall{
+				method: http.MethodPost, path: "/batchtransactions/" + url.PathEscape(args[0]) + "/" + verb,
+				header: map[string]string{"Platform-TenantId": flagText(c, "tenant")}, timeout: 70 * time.Second,
+			}
+			var acted api.Acted
+			if err := a.callHTTP(c.Context(), "batch "+verb, call, &acted); err != nil {
+				return err
+			}
+			return a.print(acted, func(w io.Writer) {
+				fmt.Fprintf(w, "batch %s: %s\n", args[0], acted.Outcome)
+				if acted.ActionID != "" {
+					fmt.Fprintf(w, "  a second operator runs: payhub action approve %s\n", acted.ActionID)
+				}
+			})
+		},
+	}
+	return required(c, "tenant", "the paying tenant")
+}
+
 // showBatch prints a batch. With watch it prints a line at each change, until the batch ends or is held for approval.
 func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool) error {
 	call := httpCall{method: http.MethodGet, path: "/batch/Summary/" + url.PathEscape(id), header: map[string]string{"Platform-TenantId": tenant}}
@@ -118,9 +146,16 @@ func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool)
 		if s.PossibleDuplicateOf != "" {
 			fmt.Fprintf(w, "  possible duplicate of batch %s\n", s.PossibleDuplicateOf)
 		}
+		if s.DuplicateRows > 0 {
+			fmt.Fprintf(w, "  %d of %d rows are duplicates; %d were skipped\n", s.DuplicateRows, s.Total, s.Skipped)
+		}
+		if s.Status == batch.Held {
+			fmt.Fprintf(w, "  an operator pays the other rows with: payhub batch approve-new-rows %s --tenant %s\n", id, tenant)
+		}
 	})
-	if err == nil && watch && s.Successful != s.Total {
-		return failed(what, fmt.Sprintf("%d of %d rows are not paid", s.Total-s.Successful, s.Total), "GET /api/v1/batches/"+id+"/result.csv lists each row")
+	unpaid := s.Total - s.Skipped - s.Successful
+	if err == nil && watch && unpaid > 0 {
+		return failed(what, fmt.Sprintf("%d of %d rows are not paid", unpaid, s.Total), "GET /api/v1/batches/"+id+"/result.csv lists each row")
 	}
 	return err
 }

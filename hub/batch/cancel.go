@@ -1,0 +1,33 @@
+package batch
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// WaitingRows returns the instances of a batch's payments that wait to be sent, and none if the instance is no batch. They may wait for
+// hours while a place is down, so they are cancelled with their batch. The settlement completes one that was sent meanwhile.
+func WaitingRows(ctx context.Context, engine Engine, instance sdk.InstanceView) (keys []int64, err error) {
+	var b start
+	if instance.ProcessID != flows.Batch || json.Unmarshal(instance.Variables, &b) != nil {
+		return nil, nil
+	}
+	rows, err := uncounted(ctx, engine, b.BatchStart)
+	unsent := func(o *payment.Operation) bool { return o.State == payment.Unsent }
+	for _, row := range rows {
+		p := journal.WithLegs(row.view)
+		if p == nil || row.view.Ended || p.MustComplete() {
+			continue
+		}
+		if len(p.Operations) == 0 || slices.ContainsFunc(p.Operations, unsent) {
+			keys = append(keys, row.view.Key)
+		}
+	}
+	return keys, err
+}

@@ -1,0 +1,165 @@
+package batch
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
+)
+
+// heldBatch is a batch that waits for a decision.
+type heldBatch struct {
+	Start start  `json:"heldBatch"`
+	Hash  []byte `json:"hash"`
+}
+
+// Decision is an operator's decision on a held batch.
+type Decision struct {
+	Approved bool   `json:"approved"`
+	By       string `json:"by"`
+	// NewRowsOnly approves only the rows that are no duplicates when the batch starts.
+	NewRowsOnly bool `json:"newRowsOnly,omitempty"`
+}
+
+func (d Decision) hash() []byte {
+	if d.Approved && d.NewRowsOnly {
+		return []byte("new rows")
+	}
+	return strconv.AppendBool(nil, d.Approved)
+}
+
+func batchKey(tenant, id string) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: tenant, API: apiBatch, Key: id}
+}
+
+func heldKey(tenant, id string) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: tenant, API: apiHeld, Key: id}
+}
+
+func decisionKey(tenant, id string) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: tenant, API: apiDecision, Key: id}
+}
+
+// Decide records the decision on a held batch, and starts the batch if it is approved. The first decision is final: another one fails
+// with sdk.ErrKeyReused. It returns sdk.ErrNotFound if the batch was never held, and an [sdk.Busy] if the batch cannot start yet.
+// It may be repeated.
+func Decide(ctx context.Context, engine Engine, tenant, id string, decision Decision) error {
+	held, err := readHeld(ctx, engine, tenant, id)
+	if err != nil {
+		return err
+	}
+	started, err := read(ctx, engine, batchKey(tenant, id), &start{})
+	if err != nil {
+		return err
+	}
+	if started && !decision.Approved {
+		return sdk.ErrKeyReused
+	}
+	starts := decision.Approved && !started
+	if starts { // it may have been rejected after a backup
+		if err := restored.Check(ctx, engine, time.UnixMilli(held.Start.Batch.TakenAt)); err != nil {
+			return err
+		}
+	}
+	_, err = store(ctx, engine, decisionKey(tenant, id), decision.hash(), struct {
+		Batch string `json:"decisionOnBatch"`
+		Decision
+	}{id, decision})
+	if err != nil || !starts {
+		return err
+	}
+	return beginApproved(ctx, engine, held, decision)
+}
+
+// beginApproved compares the rows again, because other batches may have paid or failed some of them since the upload.
+func beginApproved(ctx context.Context, engine Engine, held heldBatch, decision Decision) error {
+	s := held.Start
+	decided, err := engine.Lookup(ctx, decisionKey(s.Tenant, s.Batch.ID))
+	if err != nil {
+		return err
+	}
+	own := claim{Batch: s.Batch.ID, File: s.Batch.File, Payments: s.Batch.Payments, Approved: true}
+	others, err := announce(ctx, engine, s.Tenant, own, dayOf(decided.CreatedAt.UnixMilli()), dayOf(s.Batch.TakenAt))
+	if err != nil && !errors.Is(err, errNoJournals) {
+		return err
+	}
+	if decision.NewRowsOnly {
+		if s.Batch, err = withoutDuplicates(ctx, engine, s, others.with(s.DuplicateOf)); err != nil {
+			return err
+		}
+		s.DuplicateRows = s.Batch.Submitted.Payments - s.Batch.Payments
+	}
+	_, err = begin(ctx, engine, s, held.Hash)
+	return err
+}
+
+// withoutDuplicates stores the new rows of a batch as a file of their own, and returns the order that pays it.
+func withoutDuplicates(ctx context.Context, engine Engine, s start, others recentBatches) (contract.BatchOrder, error) {
+	order := s.Batch
+	all, err := allRows(ctx, engine, s.Tenant, order)
+	if err != nil {
+		return order, err
+	}
+	search := duplicateSearch{engine: engine, tenant: s.Tenant, approving: true, rows: tally{}}
+	for _, row := range all {
+		search.rows[identify(row)]++
+	}
+	found, err := search.run(ctx, others)
+	if err != nil {
+		return order, err
+	}
+	var fresh Rows
+	totals := map[money.Currency]int64{} // the whole file's totals did not overflow
+	for _, row := range all {
+		if id := identify(row); found.rows[id] > 0 {
+			found.rows[id]--
+			continue
+		}
+		amount, err := money.Parse(row.Amount.Value, row.Amount.Currency)
+		if err != nil {
+			return order, err
+		}
+		totals[amount.Currency] += amount.Minor
+		fresh.addNumbered(row)
+	}
+	order.Submitted = &contract.BatchFile{File: order.File, Payments: order.Payments, Amounts: order.Amounts}
+	order.File, order.Payments, order.Amounts = fresh.Hash(), fresh.Count(), nil
+	for _, total := range order.Submitted.Amounts {
+		order.Amounts = append(order.Amounts, money.Amount{Minor: totals[total.Currency], Currency: total.Currency})
+	}
+	return order, keep(ctx, engine, s.Tenant, order, &fresh)
+}
+
+func readHeld(ctx context.Context, engine Engine, tenant, id string) (held heldBatch, err error) {
+	found, err := read(ctx, engine, heldKey(tenant, id), &held)
+	if err == nil && !found {
+		err = sdk.ErrNotFound
+	}
+	return held, err
+}
+
+// findHeld summarises a batch that was held and has not started; sdk.ErrNotFound if there is none.
+func findHeld(ctx context.Context, engine Engine, tenant, id string) (Summary, error) {
+	held, err := readHeld(ctx, engine, tenant, id)
+	if err != nil {
+		return Summary{}, err
+	}
+	var decision Decision
+	decided, err := read(ctx, engine, decisionKey(tenant, id), &decision)
+	if err != nil {
+		return Summary{}, err
+	}
+	status := Held // also if the approval was interrupted before the start: the operator saw an error and repeats it
+	if decided && !decision.Approved {
+		status = Cancelled
+	}
+	return held.Start.summarize(nil, status)
+}
+
+// errUploading delays an approval. An upload that was interrupted pays nothing, so its rows must not be skipped.
+var errUploading = errors.New("another file with some of the same rows is being uploaded")

@@ -1,0 +1,150 @@
+package batch
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strconv"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/payments/register"
+)
+
+// A tenant has a register of its batches for each UTC day. A batch appends a claim before it reads the others, so of two concurrent
+// batches at least one finds the other. The order of their claims decides which one is the duplicate.
+const (
+	entryClaim = "batch"
+	// uploadTimeout bounds the time from a claim to the start of its batch. A repeated upload keeps its position for that long.
+	uploadTimeout = time.Minute
+	// claimTTL is when a claim without a batch is known to be that of an interrupted upload.
+	claimTTL = 3 * uploadTimeout
+)
+
+// errNoJournals means that the engine cannot store claims, so that only whole files are compared.
+var errNoJournals = errors.New("the engine keeps no journals")
+
+// claim announces that a batch is being uploaded, or that it was approved.
+type claim struct {
+	Batch    string `json:"batchId"`
+	File     string `json:"file"`
+	Payments int    `json:"payments"`
+	Approved bool   `json:"approved,omitempty"`
+
+	day      int64
+	sequence int32
+	at       time.Time
+}
+
+// recentBatch is another batch, as its claims compare with one's own. The flags matter only until it has started.
+type recentBatch struct {
+	claim
+	uploadedBefore, approvedBefore bool
+	// mayBeUploading is true if an earlier claim has not expired.
+	mayBeUploading bool
+}
+
+// recentBatches are in the order of their first claims.
+type recentBatches []*recentBatch
+
+// with adds a batch that has no claim, because an earlier release or data format has stored it. The id may be empty.
+func (r recentBatches) with(id string) recentBatches {
+	if id == "" || slices.ContainsFunc(r, func(b *recentBatch) bool { return b.Batch == id }) {
+		return r
+	}
+	return append(r, &recentBatch{claim: claim{Batch: id}, uploadedBefore: true})
+}
+
+func dayOf(millis int64) int64 { return millis / (24 * time.Hour).Milliseconds() }
+
+func claimsOf(engine register.Engine, tenant string, day int64) register.Register {
+	return register.Register{Engine: engine, Key: sdk.OnceKey{Tenant: tenant, API: apiClaims, Key: strconv.FormatInt(day, 10)}}
+}
+
+// announce appends a claim on the first of some days. It returns the other batches of those days and of the adjacent ones.
+func announce(ctx context.Context, engine Engine, tenant string, own claim, days ...int64) (recentBatches, error) {
+	journals, ok := engine.(register.Engine)
+	if !ok {
+		return nil, errNoJournals
+	}
+	err := claimsOf(journals, tenant, days[0]).Append(ctx, sdk.Append{Name: entryClaim, Variables: own})
+	onFormat1 := errors.Is(err, sdk.ErrNotFound) || status.Code(err) == codes.NotFound
+	if onFormat1 || errors.Is(err, sdk.ErrNotSupported) {
+		return nil, errNoJournals
+	}
+	if err != nil {
+		return nil, err
+	}
+	claims, err := readClaims(ctx, journals, tenant, days)
+	if err != nil {
+		return nil, err
+	}
+	own.day = days[0]
+	return compareClaims(own, claims), nil
+}
+
+func readClaims(ctx context.Context, engine register.Engine, tenant string, around []int64) (claims []claim, err error) {
+	var days []int64
+	for _, day := range around {
+		days = append(days, day-1, day, day+1) // the next day may have begun meanwhile
+	}
+	slices.Sort(days)
+	for _, day := range slices.Compact(days) {
+		entries, err := claimsOf(engine, tenant, day).Read(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for _, e := range entries {
+			if e.Name != entryClaim {
+				continue
+			}
+			c := claim{day: day, sequence: e.Sequence, at: e.At}
+			if err := json.Unmarshal(e.Variables, &c); err != nil {
+				return nil, err
+			}
+			claims = append(claims, c)
+		}
+	}
+	return claims, nil
+}
+
+// compareClaims groups the claims of other batches. Two registers have no common order, so a claim of another day counts as earlier.
+func compareClaims(own claim, claims []claim) (others recentBatches) {
+	var now time.Time
+	for _, c := range slices.Backward(claims) {
+		sameRequest := c.Batch == own.Batch && c.File == own.File && c.Approved == own.Approved
+		if !sameRequest || c.day != own.day {
+			continue
+		}
+		if now.IsZero() {
+			now = c.at
+		}
+		if own.Approved || now.Sub(c.at) < uploadTimeout {
+			own.sequence = c.sequence
+		}
+	}
+	byID := map[string]*recentBatch{}
+	for _, c := range claims {
+		if c.Batch == own.Batch {
+			continue
+		}
+		b := byID[c.Batch]
+		if b == nil {
+			b = &recentBatch{}
+			byID[c.Batch], others = b, append(others, b)
+		}
+		b.claim = c
+		switch {
+		case c.day == own.day && c.sequence > own.sequence:
+		case c.Approved:
+			b.approvedBefore = true
+		default:
+			b.uploadedBefore, b.mayBeUploading = true, now.Sub(c.at) < claimTTL
+		}
+	}
+	return others
+}

@@ -1,0 +1,55 @@
+package batch
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+)
+
+// recoveryMark is in the variables of a batch that a recovery starts only to cancel it again.
+type recoveryMark struct {
+	Cancelled bool `json:"cancelledBeforeRestore,omitempty"`
+}
+
+// RecoverRecord stores rows, a held batch or a decision again after a restore, from the variables of its instance of batch-part.
+// It skips a record of an earlier release, which does not have its key. It is idempotent.
+func RecoverRecord(ctx context.Context, engine Engine, variables map[string]json.RawMessage) error {
+	if variables[varStoredAs] == nil {
+		return nil
+	}
+	var as storedAs
+	if err := json.Unmarshal(variables[varStoredAs], &as); err != nil {
+		return err
+	}
+	_, err := store(ctx, engine, sdk.OnceKey{Tenant: as.Tenant, API: as.API, Key: as.ID}, as.Hash, variables)
+	return err
+}
+
+// Recover starts a batch again that a restore has lost, and returns its instance. Its records and its payments must be back.
+// A cancelled batch starts no row, and the caller cancels its instance. Recover is idempotent.
+func Recover(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, cancelled bool) (sdk.InstanceView, bool, error) {
+	view, err := engine.Lookup(ctx, batchKey(tenant, order.ID))
+	if !errors.Is(err, sdk.ErrNotFound) {
+		return view, false, err
+	}
+	if _, err := allRows(ctx, engine, tenant, order); err != nil {
+		return view, false, fmt.Errorf("read its rows: %w", err)
+	}
+	own := claim{Batch: order.ID, File: order.File, Payments: order.Payments, Approved: true}
+	_, err = announce(ctx, engine, tenant, own, dayOf(order.TakenAt))
+	if err != nil && !errors.Is(err, errNoJournals) {
+		return view, false, err
+	}
+	s := newStart(tenant, order)
+	s.Cancelled = cancelled
+	created, err := begin(ctx, engine, s, RequestHash(order))
+	if err != nil {
+		return view, false, err
+	}
+	view, err = engine.Lookup(ctx, batchKey(tenant, order.ID))
+	return view, created, err
+}
