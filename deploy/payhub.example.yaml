@@ -141,6 +141,8 @@ gateway:
     rateLimit: 0
     # gRPC calls a second for each authenticated caller except a hub, above which it gets RESOURCE_EXHAUSTED; 0 is no limit
     grpcRateLimit: 0
+    # named: money jobs and journals need a grant in jobTypes; empty: any worker has them
+    moneyJobs: ""
     # open connections of each HTTP listener, above which new ones wait; 0 is no limit
     maxConnections: 0
 
@@ -206,13 +208,15 @@ connectors:
 operations:
   # operations store: sqlite, postgres://… or none
   store: sqlite
+  # the store from before a restore, which payhub backup recover reads: a file or postgres://…
+  previousStore: ""
   # source of the operations store: engine, or kafka for the Kafka exporter's topics
   source: engine
   # how long finished instances stay in the operations store; 0s is forever
   retention: 0s
   # common names of operators under mtls
   operators: []
-  # actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine; any entry includes fund, set-variables, resolve, move and migrate, and engine too where roles are configured
+  # actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, delete-backup, pause-exporter; any entry includes recover, skip-recovery, fund, set-variables, resolve, move and migrate, and engine too where roles are configured
   fourEyes: []
   # how long an action waits for approval before it expires
   approvalTime: 24h0m0s

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"google.golang.org/grpc/status"
 
@@ -16,9 +17,12 @@ type acted struct {
 	Result contract.ActionResult `json:"actionResult"`
 }
 
+// actionTimeout bounds one attempt at an action. The longest is a recovery, which writes every payment since the backup.
+const actionTimeout = 6 * time.Hour
+
 // Handlers serve contract.JobOperatorAct. The job may come any number of times: whatever it does, it does once.
 func (a *API) Handlers() []sdk.Handler {
-	return []sdk.Handler{sdk.Handle(contract.JobOperatorAct, a.act)}
+	return []sdk.Handler{sdk.Handle(contract.JobOperatorAct, a.act, sdk.Timeout(actionTimeout))}
 }
 
 // act carries an action out, target by target.
@@ -28,6 +32,9 @@ func (a *API) act(ctx context.Context, job sdk.Job[contract.ActionRecord]) sdk.O
 		return sdk.Fatal[acted](errors.New("the action has not been approved by a second operator"))
 	}
 	result, err := a.carryOut(ctx, record)
+	if mustWait(err) {
+		return sdk.NotSent[acted](err)
+	}
 	if err != nil {
 		return sdk.Retryable[acted](err, 0) // what is done already is found done
 	}
@@ -48,7 +55,7 @@ func (a *API) carryOut(ctx context.Context, record contract.ActionRecord) (resul
 		item.ActionTarget = target
 		switch {
 		case err == nil:
-		case passing(err):
+		case passing(err), mustWait(err):
 			return result, err
 		default:
 			item.Detail = "rejected: " + status.Convert(err).Message()
@@ -99,8 +106,10 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 		return s.rails.changeRail(ctx, action, t)
 	case contract.ActionAssign:
 		return s.transferActions.assign(ctx, action, t)
-	case contract.ActionApproveBatch:
+	case contract.ActionApproveBatch, contract.ActionApproveNewRows:
 		return a.approveBatch(ctx, action, t)
+	case contract.ActionRecover, contract.ActionSkipRecovery:
+		return s.recoveries.carryOut(ctx, action)
 	case contract.ActionEngine:
 		return succeeded("%s may send this command once", action.By), nil
 	case contract.ActionSettle:
@@ -130,4 +139,10 @@ func absent(item contract.ActionItem) contract.ActionItem {
 // failed is an item that could not be done.
 func failed(format string, args ...any) contract.ActionItem {
 	return contract.ActionItem{Detail: fmt.Sprintf(format, args...)}
+}
+
+// mustWait reports whether an action cannot be carried out yet, although nothing has failed.
+func mustWait(err error) bool {
+	var busy *sdk.Busy
+	return errors.As(err, &busy)
 }

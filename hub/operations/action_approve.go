@@ -18,7 +18,7 @@ func permissionFor(kind contract.ActionKind) Permission {
 		contract.ActionFund, contract.ActionMigrate, contract.ActionApproveBatch,
 		contract.ActionAssign:
 		return Money
-	case contract.ActionSignDay:
+	case contract.ActionSignDay, contract.ActionApproveNewRows, contract.ActionRecover, contract.ActionSkipRecovery:
 		return Money
 	}
 	return Repair

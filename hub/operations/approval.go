@@ -40,6 +40,9 @@ func (a *API) needsApproval(kind contract.ActionKind, details contract.ActionDet
 	if len(a.fourEyes) == 0 {
 		return false
 	}
+	if kind == contract.ActionApproveNewRows && !slices.Contains(a.fourEyes, kind) {
+		kind = contract.ActionApproveBatch
+	}
 	setsVariables := len(details.Variables) > 0 || details.Attach != nil
 	return setsVariables || slices.Contains(a.fourEyes, kind) || !slices.Contains(optionalApproval, kind)
 }

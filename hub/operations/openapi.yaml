@@ -1178,6 +1178,46 @@ paths:
             application/json:
               schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Rail"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/recovery:
+    post:
+      operationId: recover
+      tags: [actions]
+      summary: "Recover what happened after the restored backup"
+      description: "It reads operations.previousStore. Then the restored payments and batches continue."
+      parameters:
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}, since: {type: string, format: date-time}}}
+            example: {reason: restored after the fire}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/recovery/skip:
+    post:
+      operationId: skipRecovery
+      tags: [actions]
+      summary: "Declare that there is nothing to recover"
+      description: "The restored payments and batches continue, also any that were cancelled after the backup."
+      parameters:
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            example: {reason: restored after the fire}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/rails/{tenant}/{rail}/pause:
     post:
       operationId: pauseRail
@@ -1959,6 +1999,7 @@ components:
         settle: {type: string, description: "settle: attach, compensate, refund or dismiss"}
         attach: {$ref: "#/components/schemas/Attachment"}
         assignee: {type: string, description: "assign-break: the new owner"}
+        since: {type: string, description: "recover: when the backup was taken"}
         dayClose: {type: object, description: "sign-day: the figures that are signed"}
         newAccount: {$ref: "#/components/schemas/AccountDetails"}
         tenantId: {type: string, description: the tenant that all targets belong to}
@@ -1980,7 +2021,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, pause-rail, resume-rail, register-rail, open-account, fund, block-account, unblock-account, engine, assign-break, note-break, sign-day]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, pause-rail, resume-rail, register-rail, open-account, fund, block-account, unblock-account, engine, assign-break, note-break, sign-day, approve-new-rows, recover, skip-recovery]}
     Target:
       type: object
       additionalProperties: false
@@ -2221,12 +2262,14 @@ components:
         inDoubt: {type: integer}
         ongoing: {type: integer, description: "in progress or not started yet"}
         cancelled: {type: integer, description: "cancelled before they started"}
+        skipped: {type: integer}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "this and the other amounts are present if the batch has one currency"}
         totalAmount: {type: string}
         successfulAmount: {type: string}
         failedAmount: {type: string}
+        skippedAmount: {type: string}
         pendingAmount: {type: string}
         amounts: {type: array, items: {$ref: "#/components/schemas/BatchSums"}}
     SubBatch:
@@ -2243,15 +2286,17 @@ components:
         inDoubt: {type: integer}
         ongoing: {type: integer, description: "in progress or not started yet"}
         cancelled: {type: integer, description: "cancelled before they started"}
+        skipped: {type: integer}
         successPercentage: {type: integer}
         failPercentage: {type: integer}
         currency: {type: string, description: "this and the other amounts are present if the batch has one currency"}
         totalAmount: {type: string}
         successfulAmount: {type: string}
         failedAmount: {type: string}
+        skippedAmount: {type: string}
         pendingAmount: {type: string}
         amounts: {type: array, items: {$ref: "#/components/schemas/BatchSums"}}
-    BatchSums: {type: object, required: [currency, totalAmount, successfulAmount, failedAmount, pendingAmount], additionalProperties: false, properties: {currency: {type: string}, totalAmount: {type: string}, successfulAmount: {type: string}, failedAmount: {type: string}, pendingAmount: {type: string}}}
+    BatchSums: {type: object, required: [currency, totalAmount, successfulAmount, failedAmount, pendingAmount], additionalProperties: false, properties: {currency: {type: string}, totalAmount: {type: string}, successfulAmount: {type: string}, failedAmount: {type: string}, skippedAmount: {type: string}, pendingAmount: {type: string}}}
     Details:
       type: object
       required: [payer, payee]

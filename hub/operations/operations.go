@@ -37,6 +37,7 @@ type API struct {
 
 	reconciler *Reconciler
 	tenants    []string
+	recovery   recoverySetup
 
 	maskers
 	makerChecker
@@ -180,6 +181,8 @@ func (a *API) recorded(s subjects) []route {
 		{"POST", "/api/v1/actions/{id}/approve", Approve, a.approveAction},
 		{"POST", "/api/v1/actions/{id}/refuse", Approve, a.refuseAction},
 		{"POST", "/api/v1/inbox/{key}/{action}", Money, s.inbox.settleMessage},
+		{"POST", "/api/v1/recovery", Money, s.recoveries.requestRecovery},
+		{"POST", "/api/v1/recovery/skip", Money, s.recoveries.skipRecovery},
 		// Read is open to all where no operators are named.
 		{"GET", "/api/v1/ledgers/{tenant}/accounts", Repair, s.ledgers.listAccounts},
 		{"POST", "/api/v1/ledgers/{tenant}/accounts", Repair, s.ledgers.openAccount},

@@ -15,6 +15,7 @@ type subjects struct {
 	reconciliations *reconciliationAPI
 	breaks          *breakAPI
 	dayCloses       *dayCloseAPI
+	recoveries      *recoveryAPI
 	ledgers         *ledgerAPI
 	rails           *railAPI
 }
@@ -30,6 +31,7 @@ func (a *API) subjects() (s subjects) {
 	s.reconciliations = &reconciliationAPI{store: a.store, reconciler: a.reconciler, maskers: a.maskers}
 	s.breaks = &breakAPI{store: a.store, exceptions: a.exceptions, now: a.now, perform: a.perform, inbox: s.inbox}
 	s.dayCloses = &dayCloseAPI{store: a.store, perform: a.perform}
+	s.recoveries = &recoveryAPI{recoverySetup: a.recovery, log: a.log, perform: a.perform}
 	s.ledgers = &ledgerAPI{ledgers: a.ledgers, perform: a.perform}
 	s.rails = &railAPI{store: a.store, rails: a.rails, perform: a.perform}
 	return s

@@ -67,6 +67,9 @@ func (a *transferActions) assign(
 		id, now, err = payments.Assign(auth.WithOperator(ctx, action.By), t.Tenant, t.TransactionID, action.ID, t.Account)
 		return now.State.Final() || now.State == contract.InDoubt, err
 	})
+	if mustWait(err) {
+		return contract.ActionItem{}, err
+	}
 	if err != nil { // the money may be reserved, so the action must go on
 		return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
 	}

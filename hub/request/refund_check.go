@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
 )
@@ -112,6 +114,9 @@ func recordedAccount(tenant string, party contract.Party, found contract.LookupR
 
 // original is the payment by which a tenant was paid, from another tenant or over a scheme; sdk.ErrNotFound when there is none.
 func (s starter) original(ctx context.Context, asked contract.RefundCheckRequest) (received, error) {
+	if err := restored.Check(ctx, s.engine, time.Time{}); err != nil { // a backup may lack the payment, or its refunds
+		return received{}, err
+	}
 	for _, t := range s.tenants.All() {
 		key := sdk.OnceKey{Tenant: t.ID, API: API, Key: asked.Original}
 		view, err := s.engine.Lookup(ctx, key)

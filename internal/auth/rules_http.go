@@ -59,6 +59,7 @@ var HTTPRules = map[string]Rule{
 	"GET /channel/partyRegistration/{id}":                 byTenant(Pay),
 	"POST /accounts/validate/{type}/{id}":                 byTenant(Pay),
 	"POST /batchtransactions/{id}/approve":                byTenant(Money),
+	"POST /batchtransactions/{id}/approve-new-rows":       byTenant(Money),
 	"POST /batchtransactions/{id}/reject":                 byTenant(Money),
 	"POST /channel/transaction/{id}/resolve":              whole(Money),
 	"POST /channel/job/resolve":                           whole(Repair),
@@ -139,6 +140,10 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/ledgers/{tenant}/accounts/{id}/fund":    byTenant(Money),
 	"POST /api/v1/actions/{id}/approve":                   byTenant(Approve),
 	"POST /api/v1/actions/{id}/refuse":                    byTenant(Refuse),
+
+	// After a restore.
+	"POST /api/v1/recovery":      whole(Money),
+	"POST /api/v1/recovery/skip": whole(Money),
 
 	// Breaks and the day close.
 	"GET /api/v1/breaks":                                   byTenant(Read),

@@ -1,10 +1,12 @@
 package payment
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -12,6 +14,31 @@ import (
 // BlockedByOpenLegs is why a payment waits whose audit has found an operation while [Restore.LegsOpen] is set.
 const BlockedByOpenLegs = "the hub was restored from a backup, and money moved before the restore with fees or splits that the backup " +
 	"may lack. Run payhub backup recover. If that does not have the payment, compare its legs with the books, and decide retry if they agree"
+
+// SignalRecoveredOutcome, followed by the length of the recorded journal, is a [SignalRecovered] that also brings back why the payment
+// was stopped. Stored journals with the older name fold as they did.
+const SignalRecoveredOutcome = "recovered outcome "
+
+// WasStopped reports whether a payment was cancelled, rejected or released before its payee was paid.
+func WasStopped(p *Payment) bool {
+	stopped := p.Failure != nil || p.Closing || p.Flow.Ended
+	return stopped && p.State(p.Leg(PayeeLeg)) != LegDone
+}
+
+// MayBeginMovement reports whether a payment can still send an operation that neither completes nor unwinds what has moved.
+func MayBeginMovement(p *Payment) bool {
+	mayBeSentAgain := func(o *Operation) bool { return o.State == Open && p.MayVoid(o) }
+	return !p.MustComplete() && (!WasStopped(p) || slices.ContainsFunc(p.Operations, mayBeSentAgain))
+}
+
+// recordedFailure returns why a recorded payment cannot go forward; nil if it can.
+func recordedFailure(recorded *Payment) *Rejection {
+	if !WasStopped(recorded) || recorded.MustComplete() {
+		return recorded.Failure
+	}
+	s := recorded.aborted()
+	return cmp.Or(recorded.Failure, recorded.Draft.Rejection, &Rejection{Code: s.Code, Reason: s.Reason, Step: s.Step})
+}
 
 func (p *Payment) applyRestore(e Entry) error {
 	if p.History.Final != "" {
@@ -84,6 +111,12 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 	for _, o := range recorded.Operations {
 		if o == nil || o.Kind != Transfer && recorded.Leg(o.Leg) == nil {
 			return errors.New("a recovered operation has no leg")
+		}
+	}
+	if strings.HasPrefix(e.Name, SignalRecoveredOutcome) {
+		recorded.Failure = recordedFailure(recorded)
+		if !p.started() {
+			p.Failure = cmp.Or(recorded.Failure, p.Failure)
 		}
 	}
 	own := func(o *Operation) bool { return recorded.Operation(o.Reference) == nil }

@@ -34,6 +34,7 @@ var limited = map[string]auth.Assignment{
 	"red-client":     {Role: auth.PaymentClient, Tenants: []string{"redbank"}},
 	"red-operator":   {Role: auth.Operator, Tenants: []string{"redbank"}},
 	"red-approver":   {Role: auth.Approver, Tenants: []string{"redbank"}},
+	"ams-worker":     {Role: auth.Worker, JobTypes: []string{"ams.*"}},
 	"mail-worker":    {Role: auth.Worker, JobTypes: []string{"mail.*"}},
 }
 

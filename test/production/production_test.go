@@ -16,7 +16,7 @@ import (
 )
 
 // procedure has the commands of the section Restore in the backup guide, in the order of its steps.
-type procedure struct{ restoreNode, rebuildStore, recoverPayments, check string }
+type procedure struct{ restoreNode, rebuildStore, requestRecovery, approveRecovery, check string }
 
 func readProcedure(t *testing.T) procedure {
 	page, err := os.ReadFile(filepath.Join(dev.Root(), "docs/guides/operate/backup.md"))
@@ -24,25 +24,37 @@ func readProcedure(t *testing.T) procedure {
 	_, section, _ := strings.Cut(string(page), "\n## Restore\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	blocks := regexp.MustCompile("(?s)```sh\n(.*?) *```").FindAllStringSubmatch(section, -1)
-	if len(blocks) != 4 {
-		t.Fatalf("the procedure has %d blocks of commands, and this test follows 4", len(blocks))
+	if len(blocks) != 5 {
+		t.Fatalf("the procedure has %d blocks of commands, and this test follows 5", len(blocks))
 	}
-	return procedure{blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1]}
+	return procedure{blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1], blocks[4][1]}
 }
 
 // backUp takes a backup, and returns the assignments of the guide's variables that describe it.
 func (s *site) backUp() string {
 	s.t.Helper()
-	taken := time.Now().UTC().Format(time.RFC3339)
 	var backup struct{ BackupID int64 }
 	must(s.t, json.Unmarshal([]byte(s.until("users/admin", "payhub backup create -o json", "COMPLETED")), &backup))
-	return fmt.Sprintf("BACKUPS=backups BACKUP=%d TAKEN=%s STREAMS=streams NODES=%d FACTOR=%[3]d\n", backup.BackupID, taken, len(s.nodes))
+	return fmt.Sprintf("BACKUPS=backups BACKUP=%d STREAMS=streams NODES=%d FACTOR=%[2]d\n", backup.BackupID, len(s.nodes))
 }
 
 func (s *site) restoreNodes(steps procedure, variables string) {
 	s.t.Helper()
 	for id := range s.nodes {
 		s.sh("users/admin", variables+fmt.Sprintf("NODE=%d DATA=data/node-%[1]d\n", id)+steps.restoreNode)
+		s.sh("", variables+fmt.Sprintf(`echo "PAYHUB_OPERATIONS_PREVIOUS_STORE='${OLD_STORE//\$/%%24}'" >>node-%d/secrets.env`, id))
+	}
+}
+
+// recoverPayments requests and approves the recovery, and checks that the audit stream has both requests.
+func (s *site) recoverPayments(steps procedure, variables string) {
+	s.t.Helper()
+	requested := strings.Fields(s.until("", variables+steps.requestRecovery, "payhub action approve"))
+	action := requested[len(requested)-1]
+	s.sh("", "ACTION="+action+"\n"+steps.approveRecovery)
+	s.until("users/operator", "payhub action show "+action, "the restored work continues")
+	for _, path := range []string{"/api/v1/recovery", action + "/approve"} {
+		s.until("", "grep -rh "+path+" streams/*/audit-*", `"who"`)
 	}
 }
 
@@ -97,7 +109,7 @@ func TestFromInitThroughARestoreToACleanDoctor(t *testing.T) {
 	s.sh("users/admin", variables+steps.rebuildStore)
 	s.sh("", "sed -i.old s/search_path=payhub_operations/search_path=restored/ node-*/payhub.yaml")
 	s.start()
-	s.until("", variables+steps.recoverPayments, "payments: ")
+	s.recoverPayments(steps, variables)
 	s.checkRestored(steps, "payhub doctor", payments)
 	if logs := s.sh("", "cat "+s.bin+"/*.log node-*/payhub.yaml"); strings.Contains(logs, "canary") {
 		t.Error("the database's password is in a log or a configuration file")
@@ -133,7 +145,7 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 	s.sh("", "rm data/node-0/operations.db*; mv rebuilt/* data/node-0")
 
 	s.start()
-	s.until("", variables+steps.recoverPayments, "payments: ")
+	s.recoverPayments(steps, variables)
 	s.checkRestored(steps, "payhub doctor --accept replication", payments)
 }
 

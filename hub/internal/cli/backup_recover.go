@@ -2,17 +2,13 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"os"
-	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/hub/internal/payments/recovery"
-	"github.com/payhub/payhub/hub/ops"
 	"github.com/spf13/cobra"
 )
 
@@ -20,30 +16,44 @@ const recoverName = "backup recover"
 
 func (b *backupClient) recoverCommand() *cobra.Command {
 	var store, since string
+	var nothing bool
+	var action act
 	c := &cobra.Command{
-		Use: "recover", Short: "bring the payments made since a backup into the restored cluster", Args: noArguments,
-		Long: "recover reads an operations store from before the restore. It recreates each payment with legs " +
-			"that the restored cluster lacks,\n" +
-			"updates those that were in flight, and reserves their refunds again. Run it before callers reach the cluster. It can be repeated.",
-		Example: "  payhub backup recover --store ./old-data/operations.db --since 2026-03-01T04:00:00Z",
+		Use: "recover", Short: "bring what happened since a backup into the restored cluster", Args: noArguments,
+		Long: "After a restore, earlier payments and batches wait for this action. It reads operations.previousStore, and brings back\n" +
+			"the payments, batches, refunds and cancellations that the backup lacks. Run it before callers reach the cluster. It can be repeated.",
+		Example: "  payhub backup recover --reason 'restored after the fire' --watch\n" +
+			"  payhub backup recover --nothing --reason 'the hub was stopped after the backup'",
 		RunE: func(c *cobra.Command, _ []string) error {
-			if store == "" || since == "" {
-				return usage(recoverName, "--store and --since are needed", "payhub backup list prints when each backup was taken")
+			if nothing {
+				return b.a.perform(c.Context(), recoverName, "/api/v1/recovery/skip", action, nil)
+			}
+			if store == "" && since == "" {
+				return b.a.perform(c.Context(), recoverName, "/api/v1/recovery", action, nil)
 			}
 			taken, err := time.Parse(time.RFC3339, since)
 			if err != nil || taken.After(time.Now()) {
 				return usage(recoverName, "--since must be a time in the past, such as 2026-03-01T04:00:00Z", "use TAKEN of payhub backup list")
 			}
+			if store == "" {
+				return b.a.perform(c.Context(), recoverName, "/api/v1/recovery", action, map[string]any{"since": taken})
+			}
 			return b.recoverPayments(c.Context(), store, taken)
 		},
 	}
-	c.Flags().StringVar(&store, "store", "", "the operations store from before the restore: the path of a SQLite file, or postgres://…")
-	c.Flags().StringVar(&since, "since", "", "when the restored backup was taken (RFC 3339); an earlier time does no harm")
+	action.flags(c)
+	c.Flags().BoolVar(&nothing, "nothing", false, "declare that there is nothing to recover, so that the restored work continues")
+	c.Flags().StringVar(&since, "since", "", "recover from this time (RFC 3339) if it is before the backup; required with --store")
+	c.Flags().StringVar(&store, "store", "",
+		"for a cluster without operators: read this SQLite file or postgres://… here, and write to the engine directly")
+	c.MarkFlagsMutuallyExclusive("nothing", "store")
+	c.MarkFlagsMutuallyExclusive("nothing", "since")
+	c.MarkFlagsMutuallyExclusive("dry-run", "store")
 	return c
 }
 
 func (b *backupClient) recoverPayments(ctx context.Context, address string, since time.Time) error {
-	old, err := openOldStore(ctx, address)
+	old, err := recovery.OpenStore(ctx, address)
 	if err != nil {
 		return failed(recoverName, err.Error(), "name the old cluster's store, or rebuild one with payhub operations rebuild")
 	}
@@ -80,39 +90,11 @@ func reachGateway(ctx context.Context, g gatewayClient) error {
 	return err
 }
 
-// openOldStore opens a store that must have records. A mistyped address would otherwise look like a recovery with nothing to do.
-func openOldStore(ctx context.Context, address string) (*ops.Store, error) {
-	if !strings.Contains(address, "://") {
-		if _, err := os.Stat(address); err != nil {
-			return nil, err
-		}
-	}
-	store, err := ops.Open(ctx, address)
-	if err != nil {
-		return nil, err
-	}
-	overview, err := store.Overview(ctx)
-	if err == nil && len(overview.Partitions) == 0 {
-		err = errors.New("the operations store has no records")
-	}
-	if err != nil {
-		return nil, errors.Join(err, store.Close())
-	}
-	return store, nil
-}
-
 func printRecovery(w io.Writer, r recovery.Report) {
-	fmt.Fprintf(w, "payments: %d recreated, %d updated, %d unchanged; refunds reserved again: %d\n",
-		r.Recreated, r.Updated, r.Unchanged, r.Reservations)
+	fmt.Fprintln(w, r)
 	var rows [][]string
-	add := func(i recovery.Item, cause string) {
-		rows = append(rows, []string{i.TransactionID, i.Tenant, i.CorrelationID, i.Amount + " " + i.Currency, i.State, cause})
-	}
-	for _, i := range r.Failed {
-		add(i, i.Error)
-	}
-	for _, i := range r.Released {
-		add(i, "its flow recorded no legs")
+	for _, i := range r.NotRecovered() {
+		rows = append(rows, []string{i.TransactionID, i.Tenant, i.CorrelationID, i.Amount + " " + i.Currency, i.State, i.Error})
 	}
 	if len(rows) > 0 {
 		table(w, []string{"NOT RECOVERED", "TENANT", "KEY", "AMOUNT", "LAST STATE", "BECAUSE"}, rows)

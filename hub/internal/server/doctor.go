@@ -17,11 +17,13 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/hub/internal/server/access"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
 )
 
@@ -36,12 +38,7 @@ type examiner struct {
 }
 
 // ApprovableActions lists the values of operations.fourEyes.
-func ApprovableActions() (kinds []string) {
-	for _, kind := range contract.ActionKinds() {
-		kinds = append(kinds, string(kind))
-	}
-	return kinds
-}
+func ApprovableActions() []string { return access.Approvable() }
 
 func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) operations.Diagnosis {
 	ctx, cancel := context.WithTimeout(ctx, doctorTimeout)
@@ -50,12 +47,13 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	for _, kind := range operations.OptionalApproval() {
 		f.OptionalActions = append(f.OptionalActions, string(kind))
 	}
+	f.OptionalActions = append(f.OptionalActions, auth.ManagementApprovals()...)
 	x.readNode(&f, cluster)
 	f.Reported = append(f.Reported, x.missingRails(ctx)...)
 	// Each reader sets fields of its own.
 	readers := map[string]func(context.Context, *doctor.Facts) error{
 		"exporters": x.readExporters, "certificates": x.readCertificates, "api-keys": x.readKeys, "backup": x.readBackups,
-		"ledger": x.readLedgers, "reconciliation": x.readReconciliations, "scheme-keys": x.readLearned,
+		"ledger": x.readLedgers, "reconciliation": x.readReconciliations, "scheme-keys": x.readLearned, "recovery": x.readRestore,
 	}
 	checks := slices.Sorted(maps.Keys(readers))
 	errs := make([]error, len(checks))
@@ -88,6 +86,12 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 func (x examiner) readLearned(ctx context.Context, f *doctor.Facts) error {
 	f.Learned = x.expiries.read(ctx)
 	return nil
+}
+
+func (x examiner) readRestore(ctx context.Context, f *doctor.Facts) error {
+	last, err := restored.Last(ctx, x.Client)
+	f.AwaitsRecovery = last.AwaitsRecovery
+	return err
 }
 
 // readNode adds what the cluster and this node report about themselves.

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -22,7 +23,8 @@ func newExecutor(h *Host, systems jobs.Systems) *executor.Executor {
 		Systems: systems, Journals: h.Client, Retention: h.Engine.Idempotency.Retention, Log: h.log,
 		Suspense: func(tenant string, currency money.Currency) string { return suspense[tenant][string(currency)] },
 		// A connector has no operations store, so the late refund of an expired payment always needs an operator.
-		Recount: refund.New(h.Client, nil, nil, time.Now).Recount,
+		Recount:   refund.New(h.Client, nil, nil, time.Now).Recount,
+		Recovered: func(ctx context.Context, accepted time.Time) error { return restored.Check(ctx, h.Client, accepted) },
 		Reopened: func(ctx context.Context, p *payment.Payment) error {
 			t := p.Terms
 			ended := contract.EndedPayment{

@@ -3,9 +3,11 @@ package server
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/internal/auth"
 )
 
 const (
@@ -15,8 +17,9 @@ const (
 	exporterPoll = 250 * time.Millisecond
 )
 
-// auditExporterStops lets an exporter deliver the access record of the request that stops it. Dropping records needs an approval too.
-func auditExporterStops(p process, mux *http.ServeMux, next http.Handler) {
+// protectRecords puts the requests that stop an exporter or delete a backup under maker-checker. It also lets an exporter deliver
+// the access record of the request that stops it.
+func protectRecords(p process, mux *http.ServeMux, next http.Handler) {
 	guard := p.listeners.access.Guard
 	if guard == nil {
 		return
@@ -33,9 +36,19 @@ func auditExporterStops(p process, mux *http.ServeMux, next http.Handler) {
 		}
 		next.ServeHTTP(w, r)
 	})
-	mux.Handle("POST /actuator/exporters/{id}/pause", stop)
-	mux.Handle("POST /actuator/exporters/{id}/disable", guard.RequireApproval(stop))
-	mux.Handle("POST /actuator/exporters/{id}/delete", guard.RequireApproval(stop))
+	handle := func(needsApproval bool, handler http.Handler, patterns ...string) {
+		if needsApproval {
+			handler = guard.RequireApproval(handler)
+		}
+		for _, pattern := range patterns {
+			mux.Handle(pattern, handler)
+		}
+	}
+	pauses, deletions := slices.Contains(p.Operations.FourEyes, auth.PauseExporter), slices.Contains(p.Operations.FourEyes, auth.DeleteBackup)
+	handle(pauses || guard.Policy().EngineFourEyes, stop, "POST /actuator/exporters/{id}/disable", "POST /actuator/exporters/{id}/delete")
+	handle(pauses, stop, "POST /actuator/exporters/{id}/pause")
+	handle(pauses, next, "POST /actuator/exporting/pause", "POST /actuator/partitions/pauseExporting")
+	handle(deletions, next, "DELETE /actuator/backupRuntime/{id}", "DELETE /actuator/backups/{id}")
 }
 
 func exporterStates(ctx context.Context, p process) enginenode.ExporterStates {

@@ -31,7 +31,7 @@ func managementHandler(p process) http.Handler {
 	if p.dev {
 		p.devActuator.handle(mux)
 	}
-	auditExporterStops(p, mux, operations)
+	protectRecords(p, mux, operations)
 	mux.Handle("GET /metrics", p.telemetry.MetricsHandler())
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)

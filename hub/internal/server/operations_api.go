@@ -19,6 +19,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*ope
 	options := []operations.Option{
 		operations.Logger(h.log), operations.FourEyes(h.Operations.ApprovalTime, kinds...), operations.Actions(operator{h.Client}, nil),
 		operations.Authorize(access.Gate()), operations.Ledgers(h.ledgers), operations.MaskFields(h.Mask.Fields),
+		operations.Recovers(h.Client, h.Operations.PreviousStore),
 	}
 	if h.HasRole("engine") || h.HasRole("gateway") {
 		options = append(options, operations.Engines(func(ctx context.Context) operations.Cluster { return clusterFacts(ctx, h.process) }))

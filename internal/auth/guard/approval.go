@@ -72,12 +72,12 @@ func (g *Guard) useApproval(
 }
 
 // RequireApproval puts a route of the management listener under maker-checker, like a user's engine command. The approval covers
-// the method and the path, so the route must take no other input.
+// the method and the URL, so the route must take no other input.
 func (g *Guard) RequireApproval(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var err error
-		if access, ok := auth.FromContext(r.Context()); ok && g.policy.EngineFourEyes {
-			_, err = g.useApproval(r.Context(), access.Subject, r.Method+" "+r.URL.Path, json.RawMessage("{}"))
+		if access, ok := auth.FromContext(r.Context()); ok {
+			_, err = g.useApproval(r.Context(), access.Subject, r.Method+" "+r.URL.RequestURI(), json.RawMessage("{}"))
 		}
 		switch status.Code(err) {
 		case codes.OK:

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -36,6 +37,9 @@ func Request(a contract.OperatorAction) []string {
 		for _, alias := range account.Aliases {
 			add("alias", strings.TrimSpace(alias.Type+" "+alias.Identifier+" "+alias.SubID))
 		}
+	}
+	if !a.Since.IsZero() {
+		add("since", a.Since.Format(time.RFC3339))
 	}
 	add("assignee", a.Assignee)
 	add("figures", string(a.DayClose))

@@ -1,8 +1,11 @@
 package executor
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
+	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/internal/payment"
@@ -18,8 +21,7 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 		candidates := p.Candidates()
 		i := slices.IndexFunc(candidates, func(o *payment.Operation) bool { return !queried[o.Reference] })
 		if i < 0 {
-			report.Audited = true
-			return d.again(report), nil
+			return endAudit(ctx, d, report), nil
 		}
 		o := candidates[i]
 		queried[o.Reference] = true
@@ -27,7 +29,7 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 		if obstacle != "" {
 			return d.awaitAudit(report, obstacle), nil
 		}
-		if found == nil {
+		if found == nil || alreadyKnown(o, *found) {
 			continue
 		}
 		if payment.NeedsRecordedLegs(p, *found) {
@@ -40,6 +42,32 @@ func (d *delivery) runAudit(ctx context.Context) (Verdict, error) {
 	}
 }
 
+// alreadyKnown reports whether the journal has a finding, so that an audit which is repeated for hours adds no entry.
+func alreadyKnown(o *payment.Operation, found payment.Result) bool {
+	if o.Overdue {
+		return found.Finding == payment.FoundOverdue
+	}
+	return found.Finding == payment.FoundPending && o.State == payment.Pending
+}
+
+// endAudit lets the payment continue, unless it may have been stopped after the backup and no recovery has said so yet.
+func endAudit(ctx context.Context, d *delivery, report payment.Report) Verdict {
+	p := d.payment
+	var err error
+	if d.Recovered != nil && p.History.AcceptedAt <= p.Restore.At && payment.MayBeginMovement(p) {
+		err = d.Recovered(ctx, time.UnixMilli(p.History.AcceptedAt))
+	}
+	if err == nil {
+		report.Audited = true
+		return d.again(report)
+	}
+	pause, reason := payment.PollBackoff(p.Restore.At, d.Now), cmp.Or(errors.Unwrap(err), err).Error()
+	if len(report.Results) == 0 && p.Blocked == "" {
+		return d.wait(nil, pause, reason)
+	}
+	return d.wait(&report, pause, reason)
+}
+
 // audit queries one candidate. It returns nil if that never ran, and an obstacle if the place has not said so with authority.
 func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *payment.Result, obstacle string) {
 	p, at := d.payment, d.placeOf(o)
@@ -47,6 +75,9 @@ func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *paym
 		return nil, ""
 	}
 	answer := at.query(ctx, o)
+	if answer.Busy {
+		return nil, "the query for " + o.Reference + " waits for " + p.PlaceOf(o).String()
+	}
 	switch answer.State {
 	case rail.Done:
 		return result(o, payment.FoundDone, answer), ""
@@ -55,7 +86,12 @@ func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *paym
 	case rail.Pending:
 		return result(o, payment.FoundPending, answer), ""
 	case rail.None:
-		if d.expired(p.Restore.At) || !p.PlaceOf(o).OnRail() {
+		// A restore makes an unsent operation open. If the flow has ended, it must become unsent again, or the settlement would send it.
+		unwanted := p.Flow.Ended && o.State == payment.Open && p.MayVoid(o) && denies(answer, o)
+		if unwanted && d.expired(p.Restore.At) {
+			return result(o, payment.FoundLost, rail.Result{}), ""
+		}
+		if d.expired(p.Restore.At) || !unwanted && !p.PlaceOf(o).OnRail() {
 			return nil, ""
 		}
 		return nil, "a request for " + o.Reference + " may still be on its way"

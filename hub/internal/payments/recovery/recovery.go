@@ -1,4 +1,4 @@
-// Package recovery brings the payments and refunds that were made after a backup into a restored engine.
+// Package recovery brings what happened after a backup into a restored engine, and then ends the wait of package restored.
 //
 // Its source is an operations store from before the restore. A payment that the engine lacks is recreated under its idempotency key, with
 // a flow that ends at once, so only the settlement runs. Each payment then gets its recorded legs and operations as a signal, and the
@@ -7,21 +7,18 @@ package recovery
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
-	"sync"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/archive"
-	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 const (
@@ -31,12 +28,6 @@ const (
 	pageSize    = 64
 	callTimeout = 30 * time.Second
 )
-
-// Engine is what a recovery needs of the engine; *sdk.Client is one.
-type Engine interface {
-	refund.Engine
-	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
-}
 
 // Report is the outcome of a run.
 type Report struct {
@@ -50,7 +41,29 @@ type Report struct {
 	Released []Item `json:"released"`
 	// Failed are the payments with legs that could not be recovered.
 	Failed []Item `json:"failed"`
+	// Batches were recreated, and LostBatches could not be.
+	Batches     int    `json:"batches"`
+	LostBatches []Item `json:"lostBatches,omitempty"`
+	// Cancelled counts the instances that were cancelled again, and Pauses the rails that were paused after the backup.
+	Cancelled int `json:"cancelled"`
+	Pauses    int `json:"pauses"`
+	// Ended is true if the restored work continues.
+	Ended bool `json:"ended"`
 }
+
+// String has the counts.
+func (r Report) String() string {
+	next := "the restored work still waits"
+	if r.Ended {
+		next = "the restored work continues"
+	}
+	const format = "payments: %d recreated, %d updated, %d unchanged; refunds reserved again: %d; " +
+		"batches recreated: %d; instances cancelled again: %d; rails paused: %d; %s"
+	return fmt.Sprintf(format, r.Recreated, r.Updated, r.Unchanged, r.Reservations, r.Batches, r.Cancelled, r.Pauses, next)
+}
+
+// NotRecovered lists all that needs an operator.
+func (r Report) NotRecovered() []Item { return slices.Concat(r.Failed, r.Released, r.LostBatches) }
 
 // Item is a payment that needs an operator, with its recorded state.
 type Item struct {
@@ -74,141 +87,109 @@ func itemOf(t ops.Transfer, err error) Item {
 	return item
 }
 
-// Run recovers the payments of an old store that changed after a backup was taken. The error is that of the store or of ctx.
-func Run(ctx context.Context, engine Engine, old *ops.Store, backupTime time.Time) (Report, error) {
-	report := Report{Released: []Item{}, Failed: []Item{}}
-	var refunds []ops.Transfer
-	last := ops.Transfer{ChangedAt: backupTime.Add(-margin).UnixMilli()}
-	for {
-		page, err := ops.TransfersChangedAfter(ctx, old, last.ChangedAt, last.InstanceKey, pageSize)
-		if err != nil {
-			return report, err
+// OpenStore opens a store that must have records. A mistyped address would otherwise look like a recovery with nothing to do.
+func OpenStore(ctx context.Context, address string) (*ops.Store, error) {
+	if !strings.Contains(address, "://") {
+		if _, err := os.Stat(address); err != nil {
+			return nil, err
 		}
-		if len(page) == 0 {
+	}
+	store, err := ops.Open(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	overview, err := store.Overview(ctx)
+	if err == nil && len(overview.Partitions) == 0 {
+		err = errors.New("the operations store has no records")
+	}
+	if err != nil {
+		return nil, errors.Join(err, store.Close())
+	}
+	return store, nil
+}
+
+// Since returns the time from which a restore is recovered: that of its backup, or an earlier one that an operator gave.
+func Since(restore restored.Restore, given time.Time) time.Time {
+	if given.IsZero() || !restore.BackupAt.IsZero() && restore.BackupAt.Before(given) {
+		return restore.BackupAt.UTC()
+	}
+	return given
+}
+
+// run is one recovery.
+type run struct {
+	Report
+	engine    *sdk.Client
+	old       *ops.Store
+	restore   restored.Restore
+	since     time.Time
+	cancelled atomic.Int64
+}
+
+// Run recovers what changed in an old store after a backup was taken. The restored work continues unless a payment has failed, because
+// that one may have been stopped or refunded.
+func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime time.Time) (_ Report, err error) {
+	r := &run{Report: Report{Released: []Item{}, Failed: []Item{}}, engine: engine, old: old}
+	if r.restore, err = restored.Last(ctx, engine); err != nil {
+		return r.Report, err
+	}
+	r.since = Since(r.restore, backupTime)
+	// A payment gets its recorded operations before it is cancelled, and a batch starts after its payments are back.
+	steps := []func(context.Context) error{
+		r.checkStore, r.recoverPayments, r.recoverCancellations, r.recoverRefusals, r.recoverBatchRecords, r.recoverBatches, r.recoverPauses,
+	}
+	for _, step := range steps {
+		if err = step(ctx); err != nil {
 			break
 		}
-		last = page[len(page)-1]
-		for _, t := range page {
-			switch {
-			case t.Payment == nil && !t.Request && t.ChangedAt >= backupTime.UnixMilli():
-				report.Released = append(report.Released, itemOf(t, nil))
-			case t.Payment != nil && t.Payment.Terms.Refund != nil && !void(t.Payment):
-				refunds = append(refunds, t)
+	}
+	r.Cancelled = int(r.cancelled.Load())
+	if err == nil && len(r.Failed) == 0 {
+		err = restored.End(ctx, engine)
+		r.Ended = err == nil
+	}
+	return r.Report, err
+}
+
+// checkStore rejects the restored cluster's own store, which would look like a recovery with nothing to do. The old cluster may have
+// outlived the restore in a drill, so a later record alone proves nothing.
+func (r *run) checkStore(ctx context.Context) error {
+	if r.restore.At.IsZero() {
+		return nil
+	}
+	filter := ops.InstanceFilter{Started: ops.Period{From: r.restore.At.UnixMilli() + 1}}
+	newer, err := r.old.Instances(ctx, filter, ops.Page{})
+	for _, i := range newer.Items {
+		view, err := r.engine.LookupInstance(ctx, i.Key)
+		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
+			return err
+		}
+		if view.CreatedAt.UnixMilli() == i.StartedAt {
+			return errors.New("this is the store of the restored cluster, and not the one from before the restore")
+		}
+	}
+	return err
+}
+
+// period is the time whose records the backup may lack.
+func (r *run) period() ops.Period { return ops.Period{From: r.since.Add(-margin).UnixMilli()} }
+
+// eachItem visits all pages of a list.
+func eachItem[F, T any](
+	ctx context.Context, list func(context.Context, F, ops.Page) (ops.List[T], error), filter F, visit func(T) error,
+) error {
+	for page := (ops.Page{Limit: pageSize}); ; {
+		found, err := list(ctx, filter, page)
+		if err != nil {
+			return err
+		}
+		for _, item := range found.Items {
+			if err := visit(item); err != nil {
+				return err
 			}
 		}
-		report.recoverAll(ctx, engine, slices.DeleteFunc(page, func(t ops.Transfer) bool { return t.Payment == nil }))
-	}
-	// Reservations come last, because their originals must be back. An original that is still missing then has expired.
-	service := refund.New(engine, nil, archive.New(old, 0, time.Now), time.Now)
-	for _, t := range refunds {
-		report.reserve(ctx, service, t)
-	}
-	return report, ctx.Err()
-}
-
-func void(p *payment.Payment) bool { return p.History.Final == contract.Aborted && p.Closed() }
-
-type outcome int
-
-const (
-	unchanged outcome = iota
-	updated
-	recreated
-)
-
-func (r *Report) recoverAll(ctx context.Context, engine Engine, page []ops.Transfer) {
-	outcomes, errs := make([]outcome, len(page)), make([]error, len(page))
-	var running sync.WaitGroup
-	for i, t := range page {
-		running.Go(func() { outcomes[i], errs[i] = recoverPayment(ctx, engine, t) })
-	}
-	running.Wait()
-	for i, t := range page {
-		switch {
-		case errs[i] != nil:
-			r.Failed = append(r.Failed, itemOf(t, errs[i]))
-		case outcomes[i] == recreated:
-			r.Recreated++
-		case outcomes[i] == updated:
-			r.Updated++
-		default:
-			r.Unchanged++
+		if page.After = found.Next; page.After == "" {
+			return nil
 		}
-	}
-}
-
-func (r *Report) reserve(ctx context.Context, service *refund.Service, t ops.Transfer) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	terms := t.Payment.Terms
-	if slices.ContainsFunc(r.Failed, func(i Item) bool { return i.TransactionID == terms.RefundOf }) {
-		r.Failed = append(r.Failed, itemOf(t, errors.New("the payment that it refunds was not recovered")))
-		return
-	}
-	appended, err := service.Restore(ctx, terms)
-	if err != nil {
-		r.Failed = append(r.Failed, itemOf(t, fmt.Errorf("reserve it in payment %s: %w", terms.RefundOf, err)))
-	} else if appended {
-		r.Reservations++
-	}
-}
-
-func recoverPayment(ctx context.Context, engine Engine, t ops.Transfer) (outcome, error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	recorded := t.Payment
-	if recorded.Unreadable != "" {
-		return unchanged, errors.New("its record is incomplete: " + recorded.Unreadable)
-	}
-	if recorded.Terms.Key.API == "" {
-		return unchanged, errors.New("its record has no idempotency key")
-	}
-	result := updated
-	view, err := engine.Lookup(ctx, journal.KeyOf(recorded.Terms))
-	if errors.Is(err, sdk.ErrNotFound) {
-		result = recreated
-		view.Instance, _, err = engine.CreateOnce(ctx, recreation(t))
-	} else if err == nil {
-		current := journal.WithLegs(view)
-		if current == nil {
-			return unchanged, errors.New("its key was used again for a payment of a released flow")
-		}
-		if current.History.Final != "" && current.History.Final == recorded.History.Final {
-			return unchanged, nil
-		}
-	}
-	if err != nil {
-		return unchanged, err
-	}
-	// The name has the record's length, so that a longer record from another source still counts.
-	name := fmt.Sprint(payment.SignalRecovered, " ", recorded.History.Length)
-	_, appended, err := engine.AppendJournal(ctx, sdk.Append{
-		Instance: view.Key, Name: name, Variables: payment.Signal{Recovered: recorded}, Signal: true, Unique: true,
-	})
-	if !appended && result == updated {
-		result = unchanged
-	}
-	return result, err
-}
-
-// recreation is the start of a payment that the engine has lost.
-func recreation(t ops.Transfer) sdk.Once {
-	terms, d := t.Payment.Terms, t.Details
-	// The settlement starts before the signal arrives, and must not complete the payment without its fees and splits.
-	terms.Legs = t.Payment.Legs
-	if terms.PayerRail != "" || terms.PayeeRail != "" {
-		// The store does not keep the old token, so the executor polls for operations that had it.
-		terms.CallbackToken = payment.CallbackToken(rand.Text())
-	}
-	variables := map[string]any{
-		contract.VarTransactionID: terms.TransactionID, contract.VarTenant: terms.Owner(), contract.VarPayeeTenant: terms.PayeeTenant,
-		contract.VarPayer: terms.Payer, contract.VarPayee: terms.Payee, contract.VarAmount: terms.Amount, contract.VarRefundOf: terms.RefundOf,
-		"clientCorrelationId": terms.CorrelationID, "clientRefId": t.ClientRef, "note": d.Note, "scenario": d.Scenario,
-		"initiator": d.Initiator, "initiatorType": d.InitiatorType, "batchId": d.BatchID, contract.VarBatchRow: d.BatchRow,
-		"X-Registering-Institution-ID": d.Institution,
-	}
-	return sdk.Once{
-		OnceKey: journal.KeyOf(terms), BodyHash: terms.Key.BodyHash, ProcessID: flows.PaymentRecord, Variables: variables,
-		Journal: journal.Open(terms), Calls: terms.Targets(),
 	}
 }

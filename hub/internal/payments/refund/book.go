@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -38,6 +39,8 @@ type Book struct {
 	// expired is true if the payment has left the engine, so that the journal is a reopened one.
 	expired bool
 	seeded  bool
+	// madeAt is when the payment was made; zero if that may have been before its journal was opened.
+	madeAt time.Time
 	// unreadable is the error of an entry that cannot be decoded. Nothing is reserved then.
 	unreadable error
 	refunds    []reservation // oldest first
@@ -51,6 +54,7 @@ type reservation struct {
 
 func (b *Book) read(view sdk.InstanceView) {
 	b.instance, b.length, b.refunds = view.Key, int32(len(view.Journal)), nil
+	b.madeAt = madeAt(view)
 	index := map[string]int{}
 	for _, e := range view.Journal {
 		if e.Kind != record.JournalClient {
@@ -182,6 +186,9 @@ func (b *Book) Claim(ctx context.Context, id string) (other *State, err error) {
 // Reserve reserves a refund, and returns it with its parts. Reserving the same refund again returns the first reservation. A refund
 // may change its reservation until its transfer starts.
 func (b *Book) Reserve(ctx context.Context, wanted payment.Refund) (r payment.Refund, rejection *payment.Rejection, err error) {
+	if err := restored.Check(ctx, b.service.engine, b.madeAt); err != nil { // a backup lacks the refunds that came after it
+		return wanted, nil, err
+	}
 	if rejection := payment.Refundable(b.Original); rejection != nil {
 		return wanted, rejection, nil
 	}

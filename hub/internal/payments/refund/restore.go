@@ -2,8 +2,13 @@ package refund
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -56,4 +61,22 @@ func reserveAgain(ctx context.Context, b *Book, r payment.Refund) (appended bool
 		return false, nil
 	}
 	return true, b.put(ctx, entryReserved, r)
+}
+
+// madeAt returns when a payment was made, if its first audit proves that it had moved no money before. Otherwise it returns the zero
+// time: a recovery, or a caller that repeats a lost request, gives an old payment a new journal.
+func madeAt(view sdk.InstanceView) time.Time {
+	for _, e := range view.Journal {
+		if e.Kind != record.JournalReport {
+			continue
+		}
+		var report payment.Report
+		if err := json.Unmarshal(e.Variables, &report); err != nil || len(report.Results) > 0 {
+			break
+		}
+		if report.Audited && view.ProcessID != flows.PaymentRecord {
+			return view.CreatedAt
+		}
+	}
+	return time.Time{}
 }

@@ -57,10 +57,18 @@ func (a *Control) MayOperate(r *http.Request, _ string) error {
 func (a *Control) FourEyes() ([]contract.ActionKind, error) {
 	var kinds []contract.ActionKind
 	for _, name := range a.config.Operations.FourEyes {
-		if !slices.Contains(contract.ActionKinds(), contract.ActionKind(name)) {
-			return nil, fmt.Errorf("operations.fourEyes: there is no action %q (use any of %v)", name, contract.ActionKinds())
+		if !slices.Contains(Approvable(), name) {
+			return nil, fmt.Errorf("operations.fourEyes: there is no action %q (use any of %v)", name, Approvable())
 		}
 		kinds = append(kinds, contract.ActionKind(name))
 	}
 	return kinds, nil
+}
+
+// Approvable lists the values of operations.fourEyes.
+func Approvable() (names []string) {
+	for _, kind := range contract.ActionKinds() {
+		names = append(names, string(kind))
+	}
+	return append(names, auth.ManagementApprovals()...)
 }

@@ -159,6 +159,9 @@ type Security struct {
 	// GRPCRateLimit is RateLimit for grpc.listen.
 	GRPCRateLimit int `koanf:"grpcRateLimit"`
 
+	// MoneyJobs is "named" if only a hub, or a worker whose jobTypes name them, may work on money jobs.
+	MoneyJobs string `koanf:"moneyJobs"`
+
 	OIDC  OIDC          `koanf:"oidc"`
 	Roles []RoleBinding `koanf:"roles"`
 	// APIKeys and CRL are files: hashed API keys, and certificate revocation lists.
@@ -249,6 +252,8 @@ type Operations struct {
 	// FourEyes are the kinds of actions that a second person has to agree to within ApprovalTime.
 	FourEyes     []string      `koanf:"fourEyes"`
 	ApprovalTime time.Duration `koanf:"approvalTime"`
+	// PreviousStore is the store from before a restore, which a recovery reads.
+	PreviousStore string `koanf:"previousStore"`
 }
 
 // Audit is what all exporters' audit streams have in common.

@@ -93,6 +93,7 @@ var settings = []Setting{
 	{"gateway.security.hosts", "host names under which http.listen and management.listen may be called, beside IP addresses and local names; if empty, only browsers without TLS are checked", texts, []string{}},
 	{"gateway.security.rateLimit", "requests a second for each caller of http.listen, above which it gets 429; 0 is no limit", number, 0},
 	{"gateway.security.grpcRateLimit", "gRPC calls a second for each authenticated caller except a hub, above which it gets RESOURCE_EXHAUSTED; 0 is no limit", number, 0},
+	{"gateway.security.moneyJobs", "named: money jobs and journals need a grant in jobTypes; empty: any worker has them", text, ""},
 	{"gateway.security.maxConnections", "open connections of each HTTP listener, above which new ones wait; 0 is no limit", number, 0},
 	{"hub.tenants", "the tenants: their names, or objects with id, scheme, flows, accountSystem …", named, []any{}},
 	{"hub.gateway", "address of the gateway the hub uses; empty is the one in this process", text, ""},
@@ -123,14 +124,16 @@ var settings = []Setting{
 	{"connectors.mail.password", "password at the mail server", text, ""},
 	{"connectors.webhook.key", "key that webhooks are signed with, at least 32 characters; empty sends none", text, ""},
 	{"operations.store", "operations store: sqlite, postgres://… or none", text, "sqlite"},
+	{"operations.previousStore", "the store from before a restore, which payhub backup recover reads: a file or postgres://…", text, ""},
 	{"operations.source", "source of the operations store: engine, or kafka for the Kafka exporter's topics", text, "engine"},
 	{"operations.retention", "how long finished instances stay in the operations store; 0s is forever", duration, "0s"},
 	{"operations.operators", "common names of operators under mtls", texts, []string{}},
 	{
 		"operations.fourEyes",
 		"actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, " +
-			"pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine; " +
-			"any entry includes fund, set-variables, resolve, move and migrate, and engine too where roles are configured",
+			"pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, " +
+			"delete-backup, pause-exporter; " +
+			"any entry includes recover, skip-recovery, fund, set-variables, resolve, move and migrate, and engine too where roles are configured",
 		texts,
 		[]string{},
 	},

@@ -33,7 +33,7 @@ type Tenant struct {
 	ConflictStatus int `koanf:"conflictStatus"`
 	// LatePolicy handles a success that arrives after its payment ended: book, reverse or operator (the default).
 	LatePolicy string `koanf:"latePolicy"`
-	// DuplicateBatches handles a batch with the same payments as one of the same or the previous day: report (the default: it is
+	// DuplicateBatches handles a batch that repeats a row of one of the same or the previous day: report (the default: it is
 	// paid, and the response names the other batch) or hold (it waits for an operator's approval).
 	DuplicateBatches string `koanf:"duplicateBatches"`
 	// PartialRefunds allows several refunds of a payment, up to its amount. By default a payment has one refund.

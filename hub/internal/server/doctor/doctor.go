@@ -48,6 +48,9 @@ type Facts struct {
 	// Backup is nil if this node has not listed the backups.
 	Backup          *Backup
 	Reconciliations []Reconciliation
+
+	// AwaitsRecovery is true between a restore and its recovery.
+	AwaitsRecovery bool
 }
 
 // Exporter is an exporter of the cluster.
@@ -102,7 +105,7 @@ func (e *examination) find(check, level, fix, format string, args ...any) {
 func Examine(f Facts) []Finding {
 	e := &examination{Facts: f, findings: slices.Clone(f.Reported)}
 	for _, check := range []func(){
-		e.access, e.approvals, e.keys, e.certificates, e.learned, e.masking, e.outbound,
+		e.access, e.authority, e.approvals, e.keys, e.certificates, e.learned, e.masking, e.outbound,
 		e.cluster, e.exporters, e.backups, e.ledgers, e.tenants, e.reconciliations,
 	} {
 		check()

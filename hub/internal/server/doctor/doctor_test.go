@@ -16,13 +16,16 @@ func healthy() Facts {
 	c := &config.Config{
 		Roles: []string{"engine", "gateway", "hub", "connectors"}, Engine: config.Engine{ClusterSize: 3},
 		Node:       config.Peer{Security: config.Certificates{Cert: "node.crt"}},
-		Gateway:    config.Gateway{Security: config.Security{Mode: "mtls", Roles: []config.RoleBinding{{Role: "approver"}}}},
+		Gateway:    config.Gateway{Security: config.Security{Mode: "mtls", MoneyJobs: "named", Roles: []config.RoleBinding{{Role: "approver"}}}},
 		Operations: config.Operations{Store: "postgres://db", FourEyes: []string{"refund", "engine"}},
 		Backup:     config.Backup{Store: "/backups", Interval: time.Hour, Recipients: []string{"age1"}},
 		Mask:       config.Mask{Mode: "on", Fields: []string{"usual", "unlisted"}},
 		Connectors: config.Connectors{HTTP: config.REST{Hosts: []string{"api.example"}}},
 		Hub: config.Hub{
-			Tenants: []config.Tenant{{ID: "a", DefaultPayee: "b", Reconciliation: daily}, {ID: "b", DefaultPayee: "a", Reconciliation: daily}},
+			Tenants: []config.Tenant{
+				{ID: "a", DefaultPayee: "b", Reconciliation: daily, DuplicateBatches: "hold"},
+				{ID: "b", DefaultPayee: "a", Reconciliation: daily, DuplicateBatches: "hold"},
+			},
 		},
 	}
 	return Facts{
@@ -44,6 +47,9 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 	}
 	for want, harm := range map[string]func(*Facts){
 		"error access: Clients are not":                              func(f *Facts) { f.Config.Gateway.Security.Mode = "none" },
+		"warning money-jobs":                                         func(f *Facts) { f.Config.Gateway.Security.MoneyJobs = "" },
+		"warning duplicate-batches":                                  func(f *Facts) { f.Config.Hub.Tenants[0].DuplicateBatches = "" },
+		"error recovery":                                             func(f *Facts) { f.AwaitsRecovery = true },
 		"warning node-tls":                                           func(f *Facts) { f.Config.Node = config.Peer{} },
 		"error maker-checker":                                        func(f *Facts) { f.Config.Operations.FourEyes = nil },
 		"warning maker-checker: These":                               func(f *Facts) { f.Config.Operations.FourEyes = []string{"engine"} },

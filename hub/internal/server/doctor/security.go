@@ -31,6 +31,24 @@ func (e *examination) access() {
 	}
 }
 
+// authority finds the ways in which money can move that was not meant to.
+func (e *examination) authority() {
+	if s := e.Config.Gateway.Security; s.Mode != "none" && s.MoneyJobs != "named" {
+		e.find("money-jobs", Warning, "Name the money jobs of your connectors in their jobTypes. Then set gateway.security.moneyJobs to named.",
+			"Any worker can report that money has moved.")
+	}
+	for _, t := range e.Config.Hub.Tenants {
+		if t.DuplicateBatches != "hold" {
+			e.find("duplicate-batches", Warning, "Set the tenant's duplicateBatches to hold.",
+				"If tenant %q sends a corrected payroll, the rows that were paid are paid again.", t.ID)
+		}
+	}
+	if e.AwaitsRecovery {
+		e.find("recovery", Error, "Run payhub backup recover, with --nothing if nothing happened after the backup.",
+			"The cluster was restored from a backup. Earlier payments, batches and refunds wait for its recovery.")
+	}
+}
+
 func (e *examination) approvals() {
 	listed := e.Config.Operations.FourEyes
 	fix := "Set operations.fourEyes to [" + strings.Join(e.Actions, ", ") + "]."

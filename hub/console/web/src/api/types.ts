@@ -225,7 +225,7 @@ export interface Inbound {
   matches?: { transfer: Transfer; because: string[] }[];
 }
 
-export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'assign-break' | 'note-break' | 'sign-day' | 'migrate' | 'engine';
+export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'approve-new-rows' | 'recover' | 'skip-recovery' | 'assign-break' | 'note-break' | 'sign-day' | 'migrate' | 'engine';
 export type ActionState = 'WAITING' | 'RUNNING' | 'DONE' | 'PARTLY' | 'FAILED' | 'REFUSED' | 'EXPIRED' | 'SUSPENDED' | 'CANCELLED';
 
 export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; batchId?: string; breakId?: string; day?: string }

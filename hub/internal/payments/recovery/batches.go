@@ -1,0 +1,68 @@
+package recovery
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// recoverBatchRecords stores the rows, the held batches and the decisions on them again.
+func (r *run) recoverBatchRecords(ctx context.Context) error {
+	filter := ops.InstanceFilter{ProcessID: flows.BatchPart, Started: r.period()}
+	return eachItem(ctx, r.old.Instances, filter, func(i ops.Instance) error {
+		variables := map[string]json.RawMessage{}
+		err := eachItem(ctx, r.old.Variables, ops.VariableFilter{InstanceKey: i.Key}, func(v ops.Variable) error {
+			variables[v.Name] = v.Value
+			return nil
+		})
+		if err == nil {
+			err = batch.RecoverRecord(ctx, r.engine, variables)
+		}
+		if errors.Is(err, sdk.ErrKeyReused) {
+			r.Failed = append(r.Failed, Item{TransactionID: fmt.Sprint("instance ", i.Key), Error: "a held batch differs now: " + err.Error()})
+			return nil
+		}
+		return err
+	})
+}
+
+// recoverBatches recreates the batches that started after the backup. They find the payments of their rows, and pay the other rows
+// unless they were cancelled.
+func (r *run) recoverBatches(ctx context.Context) error {
+	lost := map[int64]bool{}
+	err := eachItem(ctx, r.old.Instances, ops.InstanceFilter{ProcessID: flows.Batch, Started: r.period()}, func(i ops.Instance) error {
+		lost[i.Key] = true
+		return nil
+	})
+	if err != nil || len(lost) == 0 {
+		return err
+	}
+	// The list has the time of the upload, and a held batch starts later.
+	return eachItem(ctx, ops.NewBatches(r.old).List, ops.BatchFilter{}, func(b ops.Batch) error {
+		if !lost[b.InstanceKey] {
+			return nil
+		}
+		cancelled := b.State == ops.BatchCancelled
+		view, created, err := batch.Recover(ctx, r.engine, b.Tenant, b.Order, cancelled)
+		if errors.Is(err, sdk.ErrNotFound) { // an earlier release has stored its rows, and only its caller can send them again
+			r.LostBatches = append(r.LostBatches, Item{
+				TransactionID: b.Order.ID, Tenant: b.Tenant, CorrelationID: b.Order.CorrelationID, State: string(b.State),
+				Error: "the rows of this batch were not recorded; it finds its payments if its caller repeats it",
+			})
+			return nil
+		}
+		if created {
+			r.Batches++
+		}
+		if err != nil || !cancelled {
+			return err
+		}
+		return r.cancel(ctx, view)
+	})
+}

@@ -1,0 +1,168 @@
+package recovery
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// recoverPayments recovers the payments that changed after the backup, and then the reservations of their refunds.
+func (r *run) recoverPayments(ctx context.Context) error {
+	var refunds []ops.Transfer
+	last := ops.Transfer{ChangedAt: r.period().From}
+	for {
+		page, err := ops.TransfersChangedAfter(ctx, r.old, last.ChangedAt, last.InstanceKey, pageSize)
+		if err != nil {
+			return err
+		}
+		if len(page) == 0 {
+			break
+		}
+		last = page[len(page)-1]
+		for _, t := range page {
+			switch {
+			case t.Request && t.State == string(contract.Aborted):
+				if err := r.cancelRestored(ctx, t.InstanceKey, t.StartedAt); err != nil {
+					return err
+				}
+			case t.Payment == nil && !t.Request && t.ChangedAt >= r.since.UnixMilli():
+				r.Released = append(r.Released, itemOf(t, errors.New("its flow recorded no legs")))
+			case t.Payment != nil && t.Payment.Terms.Refund != nil && !void(t.Payment):
+				refunds = append(refunds, t)
+			}
+		}
+		r.recoverAll(ctx, slices.DeleteFunc(page, func(t ops.Transfer) bool { return t.Payment == nil }))
+	}
+	// Reservations come last, because their originals must be back. An original that is still missing then has expired.
+	service := refund.New(r.engine, nil, archive.New(r.old, 0, time.Now), time.Now)
+	for _, t := range refunds {
+		r.reserve(ctx, service, t)
+	}
+	return ctx.Err()
+}
+
+func void(p *payment.Payment) bool { return p.History.Final == contract.Aborted && p.Closed() }
+
+type outcome int
+
+const (
+	unchanged outcome = iota
+	updated
+	recreated
+)
+
+func (r *run) recoverAll(ctx context.Context, page []ops.Transfer) {
+	outcomes, errs := make([]outcome, len(page)), make([]error, len(page))
+	var running sync.WaitGroup
+	for i, t := range page {
+		running.Go(func() { outcomes[i], errs[i] = r.recoverPayment(ctx, t) })
+	}
+	running.Wait()
+	for i, t := range page {
+		switch {
+		case errs[i] != nil:
+			r.Failed = append(r.Failed, itemOf(t, errs[i]))
+		case outcomes[i] == recreated:
+			r.Recreated++
+		case outcomes[i] == updated:
+			r.Updated++
+		default:
+			r.Unchanged++
+		}
+	}
+}
+
+func (r *run) reserve(ctx context.Context, service *refund.Service, t ops.Transfer) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	terms := t.Payment.Terms
+	if slices.ContainsFunc(r.Failed, func(i Item) bool { return i.TransactionID == terms.RefundOf }) {
+		r.Failed = append(r.Failed, itemOf(t, errors.New("the payment that it refunds was not recovered")))
+		return
+	}
+	appended, err := service.Restore(ctx, terms)
+	if err != nil {
+		r.Failed = append(r.Failed, itemOf(t, fmt.Errorf("reserve it in payment %s: %w", terms.RefundOf, err)))
+	} else if appended {
+		r.Reservations++
+	}
+}
+
+func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, error) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	recorded := t.Payment
+	if recorded.Unreadable != "" {
+		return unchanged, errors.New("its record is incomplete: " + recorded.Unreadable)
+	}
+	if recorded.Terms.Key.API == "" {
+		return unchanged, errors.New("its record has no idempotency key")
+	}
+	result := updated
+	view, err := r.engine.Lookup(ctx, journal.KeyOf(recorded.Terms))
+	if errors.Is(err, sdk.ErrNotFound) {
+		result = recreated
+		view.Instance, _, err = r.engine.CreateOnce(ctx, recreation(t))
+	} else if err == nil {
+		current := journal.WithLegs(view)
+		if current == nil {
+			return unchanged, errors.New("its key was used again for a payment of a released flow")
+		}
+		if current.History.Final != "" && current.History.Final == recorded.History.Final {
+			return unchanged, nil
+		}
+		if current.History.Final == contract.Committed && void(recorded) {
+			return unchanged, errors.New("it was ABORTED before the restore, and has been paid since")
+		}
+	}
+	if err != nil {
+		return unchanged, err
+	}
+	// The name has the record's length, so that a longer record from another source still counts.
+	name := fmt.Sprint(payment.SignalRecoveredOutcome, recorded.History.Length)
+	_, appended, err := r.engine.AppendJournal(ctx, sdk.Append{
+		Instance: view.Key, Name: name, Variables: payment.Signal{Recovered: recorded}, Signal: true, Unique: true,
+	})
+	if err == nil && result == updated && payment.WasStopped(recorded) {
+		err = r.cancel(ctx, view)
+	}
+	if !appended && result == updated {
+		result = unchanged
+	}
+	return result, err
+}
+
+// recreation is the start of a payment that the engine has lost.
+func recreation(t ops.Transfer) sdk.Once {
+	terms, d := t.Payment.Terms, t.Details
+	// The settlement starts before the signal arrives, and must not complete the payment without its fees and splits.
+	terms.Legs = t.Payment.Legs
+	if terms.PayerRail != "" || terms.PayeeRail != "" {
+		// The store does not keep the old token, so the executor polls for operations that had it.
+		terms.CallbackToken = payment.CallbackToken(rand.Text())
+	}
+	variables := map[string]any{
+		contract.VarTransactionID: terms.TransactionID, contract.VarTenant: terms.Owner(), contract.VarPayeeTenant: terms.PayeeTenant,
+		contract.VarPayer: terms.Payer, contract.VarPayee: terms.Payee, contract.VarAmount: terms.Amount, contract.VarRefundOf: terms.RefundOf,
+		"clientCorrelationId": terms.CorrelationID, "clientRefId": t.ClientRef, "note": d.Note, "scenario": d.Scenario,
+		"initiator": d.Initiator, "initiatorType": d.InitiatorType, "batchId": d.BatchID, contract.VarBatchRow: d.BatchRow,
+		"X-Registering-Institution-ID": d.Institution,
+	}
+	return sdk.Once{
+		OnceKey: journal.KeyOf(terms), BodyHash: terms.Key.BodyHash, ProcessID: flows.PaymentRecord, Variables: variables,
+		Journal: journal.Open(terms), Calls: terms.Targets(),
+	}
+}

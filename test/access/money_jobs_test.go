@@ -1,0 +1,114 @@
+package access
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"testing"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+const oneJob = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0"
+targetNamespace="t"><process id="one-job" isExecutable="true"><startEvent id="s"/><sequenceFlow id="f" sourceRef="s" targetRef="job"/>
+<serviceTask id="job"><extensionElements><z:taskDefinition type="=kind"/></extensionElements></serviceTask></process></definitions>`
+
+func TestMoneyJobsNeedAGrantByName(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, newProvider(t), "--gateway.security.moneyJobs", "named")
+		own := h.dial(sdk.WithToken(h.idp.Token("hub")))
+		_, err := own.Deploy(t.Context(), sdk.Resource{Name: "one-job.bpmn", Content: []byte(oneJob)})
+		h.must(err)
+		for _, c := range []struct {
+			worker, jobType        string
+			activation, completion int
+		}{
+			{"worker", "mail.send", http.StatusOK, http.StatusNoContent},
+			{"worker", "ams.own", http.StatusForbidden, http.StatusNotFound},
+			{"operator", "ams.own", http.StatusForbidden, http.StatusNotFound},
+			{"ams-worker", "ams.own", http.StatusOK, http.StatusNoContent},
+			{"ams-worker", "hub.own", http.StatusForbidden, http.StatusNotFound},
+		} {
+			t.Log(c.worker, c.jobType)
+			_, err := own.Create(t.Context(), "one-job", map[string]string{"kind": c.jobType})
+			h.must(err)
+			request := fmt.Sprintf(`{"type":%q,"timeout":600000,"maxJobsToActivate":1,"requestTimeout":1000}`, c.jobType)
+			var activated struct{ Jobs []struct{ JobKey string } }
+			h.must(json.Unmarshal([]byte(h.want(http.StatusOK, h.as("hub", "POST /v2/jobs/activation", request)).body), &activated))
+			h.want(c.activation, h.as(c.worker, "POST /v2/jobs/activation", request))
+			h.want(c.completion, h.as(c.worker, "POST /v2/jobs/"+activated.Jobs[0].JobKey+"/completion", "{}"))
+		}
+	})
+}
+
+func TestWhoMayWriteToAPaymentsJournal(t *testing.T) {
+	for _, c := range []struct {
+		setting, worker string
+		allowed         bool
+	}{
+		{"", "worker", true},
+		{"", "mail-worker", false},
+		{"named", "worker", false},
+		{"named", "hub", true},
+	} {
+		hubtest.Run(t, c.setting+" "+c.worker, func(t *testing.T) {
+			h := start(t, newProvider(t), "--gateway.security.moneyJobs", c.setting)
+			_, instance := h.pay("paid")
+			key, err := strconv.ParseInt(instance, 10, 64)
+			h.must(err)
+			own := h.dial(sdk.WithToken(h.idp.Token("hub")))
+			before, err := own.LookupInstance(t.Context(), key)
+			h.must(err)
+			for _, e := range before.Journal {
+				if e.Kind == record.JournalStep { // its job is gone, so the report is a late one
+					var delivery struct{ Job int64 }
+					h.must(json.Unmarshal(e.Variables, &delivery))
+					report := fmt.Sprintf(`{"variables":{"payhubReport":{"owner":%d,"step":%d}}}`, key, e.Sequence)
+					h.as(c.worker, fmt.Sprintf("POST /v2/jobs/%d/completion", delivery.Job), report)
+				}
+			}
+			after, err := own.LookupInstance(t.Context(), key)
+			h.must(err)
+			if kept := len(after.Journal) > len(before.Journal); kept != c.allowed {
+				t.Errorf("a late report was kept: %t", kept)
+			}
+			_, _, err = h.dial(sdk.WithToken(h.idp.Token(c.worker))).AppendJournal(t.Context(), sdk.Append{Instance: key, Name: "note"})
+			if denied := status.Code(err) == codes.PermissionDenied; denied == c.allowed {
+				t.Errorf("an entry: %v", err)
+			}
+		})
+	}
+}
+
+func TestDeletingABackupAndPausingAnExporterNeedAnApprovalIfListed(t *testing.T) {
+	for _, fourEyes := range []string{"[refund]", "[delete-backup, pause-exporter]"} {
+		hubtest.Run(t, fourEyes, func(t *testing.T) {
+			h := start(t, newProvider(t), "--operations.fourEyes", fourEyes, "--backup.store", t.TempDir())
+			for _, c := range []struct {
+				request string
+				status  int
+			}{
+				{"DELETE /actuator/backupRuntime/7", http.StatusNotFound},
+				{"DELETE /actuator/backups/7", http.StatusNotFound},
+				{"POST /actuator/exporters/operations-store/pause", http.StatusAccepted},
+				{"POST /actuator/exporting/pause", http.StatusNoContent},
+				{"POST /actuator/partitions/pauseExporting", http.StatusOK},
+			} {
+				send := func() response {
+					return h.send(http.DefaultClient, h.Management, c.request, "", "Authorization", "Bearer "+h.idp.Token("administrator"))
+				}
+				if strings.Contains(fourEyes, "backup") {
+					h.approve(h.held(h.want(http.StatusConflict, send()).body))
+				}
+				h.want(c.status, send())
+			}
+		})
+	}
+}
