@@ -27,7 +27,7 @@ endif
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 TEST_ENV := SEED=$(SEED) RAPID_SEED=$(SEED) PAYHUB_BIN='$(CURDIR)/$(BIN)'
 
-.PHONY: console help run build dist test test-race test-storage test-integration check format lint vet mod tidy generated compat vulncheck shellcheck console-check generate bench torture setup setup-test clean
+.PHONY: console help run build dist test test-race test-storage test-integration check format lint vet mod tidy generated compat vulncheck shellcheck modeler-check console-check generate bench torture setup setup-test clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -65,7 +65,7 @@ test-integration: needs-integration build ## real processes and servers: cluster
 	$(TEST_ENV) $(GO) run ./test/gate test-integration
 	$(GO) -C deploy/dist test .
 
-check: needs-check format vet lint mod tidy generated compat shellcheck console-check ## every static check
+check: needs-check format vet lint mod tidy generated compat shellcheck modeler-check console-check ## every static check
 
 format:
 	@files=$$($(TOOL) gofumpt -l $$(.ci/go-files)); \
@@ -108,6 +108,9 @@ vulncheck: setup ## known vulnerabilities in the code that payhub calls (needs t
 
 shellcheck:
 	git grep -Il '^#!/bin/sh' -- ':!*.go' ':!*.md' ':!Makefile' | xargs shellcheck --severity=warning
+
+modeler-check: ## the linter of Camunda Modeler finds nothing in the shipped flows
+	test/modeler/run
 
 console-check: ## svelte-check, and the committed console is what its sources build
 	CHECK=build test/console/run

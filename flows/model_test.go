@@ -99,7 +99,7 @@ func (m model) all(names ...string) (found []node) {
 // elements lists what must be drawn as a shape.
 func (m model) elements() []node {
 	return m.all("startEvent", "endEvent", "serviceTask", "callActivity", "exclusiveGateway", "eventBasedGateway", "boundaryEvent",
-		"intermediateCatchEvent", "subProcess")
+		"intermediateCatchEvent", "intermediateThrowEvent", "subProcess")
 }
 
 // expressions lists the FEEL of a model, without the leading '='. Anything else is static text.

@@ -98,6 +98,7 @@ func (m model) picture() string {
 	shapes := map[string][2]string{
 		"startEvent": {"((", "))"}, "endEvent": {"(((", ")))"}, "exclusiveGateway": {"{", "}"}, "eventBasedGateway": {"{", "}"},
 		"boundaryEvent": {"([", "])"}, "intermediateCatchEvent": {"([", "])"}, "callActivity": {"[[", "]]"},
+		"intermediateThrowEvent": {"([", "])"},
 	}
 	var b strings.Builder
 	b.WriteString("```mermaid\nflowchart LR\n")

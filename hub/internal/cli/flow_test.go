@@ -20,7 +20,7 @@ func TestAnExportedFlowWithLegsPassesItsTestsUnderANewID(t *testing.T) {
 	expect(0, "payment-payout", "flow", "list")
 	expect(0, "payhub.payment.fee.json", "flow", "templates", "--dir", dir)
 	expect(0, "payment-checks.bpmn", "flow", "export", "payment-incoming", "--as", "mine", "--dir", dir)
-	expect(0, "coverage of mine: 8 of 8 paths", "flow", "test", dir)
+	expect(0, "coverage of mine: 9 of 9 paths", "flow", "test", dir)
 	if out := expect(0, "ok, [mine]", "lint", dir); strings.Contains(out, "warning") {
 		t.Errorf("lint warns of an unchanged copy:\n%s", out)
 	}
