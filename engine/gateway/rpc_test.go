@@ -260,6 +260,20 @@ func TestTopology(t *testing.T) {
 	}
 }
 
+func TestAPartitionWithoutALeaderIsUnhealthy(t *testing.T) {
+	g := serve(t, Config{Router: &gatewaytest.Router{Cluster: Topology{Brokers: []Broker{
+		{NodeID: 0, Partitions: []BrokerPartition{{ID: 1, Role: Follower, Healthy: true}, {ID: 2, Role: Follower, Healthy: true}}},
+		{NodeID: 1, Partitions: []BrokerPartition{{ID: 1, Role: Leader, Healthy: true}}},
+	}}}})
+	got, err := g.client.Topology(t.Context(), &gatewaypb.TopologyRequest{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if p := got.Brokers[0].Partitions; p[0].Health != gatewaypb.Partition_HEALTHY || p[1].Health != gatewaypb.Partition_UNHEALTHY {
+		t.Errorf("got %v, want only partition 1 healthy", p)
+	}
+}
+
 func expectStatus(t *testing.T, err error, code codes.Code, text string) {
 	t.Helper()
 	got := status.Convert(err)
