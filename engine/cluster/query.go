@@ -91,16 +91,19 @@ func askMachine(m partition.Machine, name string, body []byte) ([]byte, error) {
 	if m, ok := m.(processCatalog); ok && name == queryLatest {
 		return readLatest(m, body)
 	}
+	if m, ok := m.(interface{ Leased(job int64) bool }); ok && name == queryEndedLeases {
+		return endedLeases(m.Leased, body)
+	}
 	return nil, fmt.Errorf("cluster: a partition does not know the query %q: the calling node may have a newer version", name)
 }
 
 func knows(knows func(int64) bool, body []byte) ([]byte, error) {
-	for len(body) > 0 {
-		key, n := binary.Varint(body)
-		if n <= 0 {
-			return nil, errors.New("cluster: a list of keys is damaged")
-		}
-		if body = body[n:]; !knows(key) {
+	keys, err := decodeKeys(body)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range keys {
+		if !knows(key) {
 			return []byte{0}, nil
 		}
 	}
@@ -123,10 +126,7 @@ type Asker interface {
 // and mailed to the others, or until the context ends. It is no error if a partition does not know
 // them in time: they arrive when it can be reached again.
 func AwaitDefinitions(ctx context.Context, r Asker, keys []int64) {
-	var body []byte
-	for _, key := range keys {
-		body = binary.AppendVarint(body, key)
-	}
+	body := encodeKeys(keys)
 	var all sync.WaitGroup
 	for _, id := range r.PartitionIDs() {
 		if id == record.PartitionOf(keys[0]) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
 )
 
 // Outbox calls visit with every send that is committed and not acknowledged by its receiver: by
@@ -21,6 +22,12 @@ func (c *Core) LatestProcess(id string) *record.Process {
 		return &d.Process
 	}
 	return nil
+}
+
+// Leased reports whether a worker holds the lease of a job.
+func (c *Core) Leased(jobKey int64) bool {
+	job := c.view.Job(jobKey)
+	return job != nil && job.State == state.JobActivated
 }
 
 // Configuration is the cluster's configuration as partition 1 keeps it; version 0 and nil while

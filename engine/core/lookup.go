@@ -74,7 +74,7 @@ func (c *Core) Lookup(request LookupRequest) Lookup {
 	found.Found = true
 	found.ProcessDefinitionKey, found.BpmnProcessID, found.Version = definition.Key, definition.BpmnProcessID, definition.Version
 	found.Variables = c.view.Variables(key)
-	found.Incidents = c.incidents(key, nil)
+	found.Incidents = openIncidents(c.view, key, nil)
 	return found
 }
 
@@ -103,23 +103,23 @@ func (c *Core) bound(request LookupRequest) Lookup {
 	return Lookup{Found: true, ProcessInstanceKey: newest.ProcessInstanceKey, State: record.InstanceBound, EndedAt: -1}
 }
 
-// incidents collects the open incidents of an instance and everything in it.
-func (c *Core) incidents(scope int64, all []state.Incident) []state.Incident {
-	c.view.IncidentsOf(scope, func(i *state.Incident) bool {
+// openIncidents collects the open incidents of an instance and everything in it.
+func openIncidents(view *state.View, scope int64, all []state.Incident) []state.Incident {
+	view.IncidentsOf(scope, func(i *state.Incident) bool {
 		all = append(all, *i)
 		return true
 	})
-	e := c.view.ElementInstance(scope)
+	e := view.ElementInstance(scope)
 	if e != nil && e.JobKey != 0 {
-		if incident := c.view.Incident(c.view.JobIncident(e.JobKey)); incident != nil {
+		if incident := view.Incident(view.JobIncident(e.JobKey)); incident != nil {
 			all = append(all, *incident)
 		}
 	}
 	if e != nil && e.CalledKey != 0 {
-		all = c.incidents(e.CalledKey, all)
+		all = openIncidents(view, e.CalledKey, all)
 	}
-	c.view.Children(scope, func(child *state.ElementInstance) bool {
-		all = c.incidents(child.Key, all)
+	view.Children(scope, func(child *state.ElementInstance) bool {
+		all = openIncidents(view, child.Key, all)
 		return true
 	})
 	return all

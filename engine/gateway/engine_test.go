@@ -278,15 +278,15 @@ func TestEngineWakesPolls(t *testing.T) {
 // Two workers' streams share the jobs; what one did not take before it left goes to the other.
 func TestEngineSharesJobsBetweenStreams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		g := withEngine(t, Config{StreamCredits: 4})
-		request := &gatewaypb.StreamActivatedJobsRequest{Type: "ship", Worker: "w", Timeout: 60000, FetchVariable: []string{"x"}}
+		g := withEngine(t, Config{})
+		request := &gatewaypb.StreamActivatedJobsRequest{Type: "ship", Worker: "w", Timeout: 300_000, FetchVariable: []string{"x"}}
 		firstContext, leave := context.WithCancel(t.Context())
 		defer leave()
 		first := g.stream(t, firstContext, request)
 		second := g.stream(t, t.Context(), request)
 		const jobs = 20
 		for range jobs {
-			synctest.Wait() // both streams have their credits back, so that neither misses its turn
+			synctest.Wait() // both streams have their credits, so that neither misses its turn
 			g.startPaid(t, 1)
 		}
 		got := map[int64]int{}

@@ -12,10 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// StreamActivatedJobs implements gatewaypb.GatewayServer. The stream has a number of credits; a
-// job takes one, and the worker's report gives it back if the worker says how many jobs it does at
-// once (AtOnceKey), else the sending: then a worker that reads slowly (HTTP/2 stops the sending)
-// holds few jobs and the others go elsewhere.
+// StreamActivatedJobs implements gatewaypb.GatewayServer. Each job takes one credit of the stream's jobWindow.
 func (s *Server) StreamActivatedJobs(request *gatewaypb.StreamActivatedJobsRequest, stream grpc.ServerStreamingServer[gatewaypb.ActivatedJob]) error {
 	tenants, err := checkTenants("StreamActivatedJobs", request.GetTenantIds())
 	if err != nil {
@@ -38,39 +35,25 @@ func (s *Server) StreamActivatedJobs(request *gatewaypb.StreamActivatedJobsReque
 		return technical(err)
 	}
 	defer jobs.Close()
-	defer s.underWay.over(jobs)
-	lease := time.Duration(request.GetTimeout()) * time.Millisecond
 	go func() { // ends with the call
 		defer cancel()
-		look := time.NewTicker(max(lease, time.Second))
-		defer look.Stop()
-		for {
-			select {
-			case now := <-look.C:
-				s.underWay.expire(jobs, now)
-			case <-s.stopped:
-				return
-			case <-ctx.Done():
-				return
-			}
+		select {
+		case <-s.stopped:
+		case <-ctx.Done():
 		}
 	}()
 	if err := stream.SendHeader(metadata.MD{}); err != nil { // tells the client that it is registered
 		return err
 	}
-	if n := 2 * atOnce(ctx); n > 0 {
-		jobs.Grant(max(n, len(s.router.PartitionIDs())))
-		return s.push(ctx, jobs, request.GetFetchVariable(), stream, lease)
-	}
-	jobs.Grant(s.credits())
-	return s.push(ctx, jobs, request.GetFetchVariable(), stream, 0)
+	lease := time.Duration(min(request.GetTimeout(), longestLease.Milliseconds())) * time.Millisecond
+	window := newJobWindow(&s.config, jobs, lease, atOnce(ctx))
+	defer s.underWay.over(window)
+	go s.underWay.watch(ctx, window, s.router)
+	return s.push(ctx, window, request.GetFetchVariable(), stream)
 }
 
-// credits is how many jobs a stream may have under way: at least one of each partition, because where
-// there are fewer they have to go round for jobs to be found, many times a second while nothing happens.
-func (s *Server) credits() int {
-	return max(s.config.StreamCredits, len(s.router.PartitionIDs()))
-}
+// longestLease keeps the durations of a window from overflowing.
+const longestLease = 10 * 365 * 24 * time.Hour
 
 // checkStream refuses what could never get a job. The worker's name may be blank.
 func checkStream(request *gatewaypb.StreamActivatedJobsRequest) error {
@@ -83,8 +66,9 @@ func checkStream(request *gatewaypb.StreamActivatedJobsRequest) error {
 	return nil
 }
 
-// push sends jobs until the client, the engine or the gateway ends it. With a lease a job's credit comes back with the worker's report.
-func (s *Server) push(ctx context.Context, jobs JobStream, wanted []string, stream grpc.ServerStreamingServer[gatewaypb.ActivatedJob], lease time.Duration) error {
+// push sends jobs until the client, the engine or the gateway ends it.
+func (s *Server) push(ctx context.Context, w *jobWindow, wanted []string, stream grpc.ServerStreamingServer[gatewaypb.ActivatedJob]) error {
+	jobs := w.stream
 	sender := s.newJobSender(jobs, stream)
 	for {
 		job, err := jobs.Recv(ctx)
@@ -98,19 +82,17 @@ func (s *Server) push(ctx context.Context, jobs JobStream, wanted []string, stre
 			return technical(err)
 		}
 		message := activatedJob(job.Key, job.Job, wanted)
-		reported := false // later, by the worker
-		if err = ctx.Err(); err == nil && !s.tooLarge(job.Key, proto.Size(message)+messageOverhead) {
-			if reported = lease > 0; reported {
-				s.underWay.sent(job.Key, jobs, lease)
-			}
+		switch err = ctx.Err(); {
+		case err != nil:
+		case s.tooLarge(job.Key, proto.Size(message)+messageOverhead):
+			jobs.Grant(1)
+		default:
+			s.underWay.sent(job.Key, w)
 			err = sender.send(message)
 		}
 		if err != nil {
 			s.handBack(job.Key, job.Job)
 			return technicalSend(err)
-		}
-		if !reported {
-			jobs.Grant(1)
 		}
 	}
 }

@@ -31,7 +31,7 @@ func (g *gatewayUnderTest) stream(t *testing.T, ctx context.Context, request *ga
 
 var streamRequest = &gatewaypb.StreamActivatedJobsRequest{Type: "work", Worker: "w", Timeout: 1000, FetchVariable: []string{"a"}}
 
-func TestStreamedJobsAreSentAndPaidBack(t *testing.T) {
+func TestStreamedJobsAreSent(t *testing.T) {
 	router := &gatewaytest.Router{}
 	g := serve(t, Config{Router: router, StreamCredits: 4})
 	stream := g.stream(t, t.Context(), streamRequest)
@@ -46,7 +46,6 @@ func TestStreamedJobsAreSentAndPaidBack(t *testing.T) {
 			t.Fatalf("%v, %v", job, err)
 		}
 	}
-	testkit.Eventually(t, "each job sent is a credit again", func() bool { return engine.Granted() == 4+3 })
 }
 
 // A worker that says how many jobs it does at once gets twice as many, and another one for each that it reports, or whose lease ends.
@@ -77,17 +76,18 @@ func TestStreamedJobsArePaidBackByReports(t *testing.T) {
 	}
 	var u underWay
 	now := time.Now()
-	u.sent(1, engine, time.Minute)
-	u.sent(2, engine, time.Minute)
+	w := &jobWindow{stream: engine, lease: time.Minute, jobs: map[int64]*sentJob{}}
+	u.sent(1, w)
+	u.sent(2, w)
 	u.extended(2, 3*time.Minute)
-	u.expire(engine, now.Add(2*time.Minute))
+	u.expire(w, now.Add(2*time.Minute))
 	if n := engine.Granted(); n != 10 || len(u.of) != 1 {
 		t.Errorf("%d credits after the end of a lease", n)
 	}
-	if u.sent(2, engine, time.Minute); engine.Granted() != 11 {
+	if u.sent(2, w); engine.Granted() != 11 {
 		t.Error("a job that was sent again keeps the credit of the first time")
 	}
-	u.over(engine)
+	u.over(w)
 	if u.reported(2); engine.Granted() != 11 {
 		t.Error("a stream that has ended got a credit")
 	}

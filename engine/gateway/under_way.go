@@ -7,11 +7,14 @@ import (
 	"time"
 
 	"google.golang.org/grpc/metadata"
+
+	"github.com/payhub/payhub/engine/cluster"
+	"github.com/payhub/payhub/engine/record"
 )
 
 // AtOnceKey names, in the metadata of StreamActivatedJobs, how many jobs the worker does at once. Then the stream brings no more than twice as
 // many before the worker has reported some: what it cannot begin waits with the engine, where every worker may take it, and not leased in buffers
-// on the way. Clients that do not know the key get jobs as fast as they read.
+// on the way. Clients that do not know the key get jobs as fast as they finish them.
 const AtOnceKey = "payhub-jobs-at-once"
 
 // atOnce is what a worker says under AtOnceKey; 0 if it says nothing.
@@ -37,27 +40,39 @@ func urgent(ctx context.Context) bool {
 // mostAtOnce bounds the jobs of one stream that the gateway remembers.
 const mostAtOnce = 10_000
 
-// underWay are the jobs that were sent to workers who say how many they do at once, until they are reported. The zero value is ready.
+// reconcileEvery is how often an adaptive window queries the engine for jobs that have ended without a report to this gateway.
+const reconcileEvery = 250 * time.Millisecond
+
+// underWay has the streamed jobs that have not ended, and returns their credits when they do. The zero value is ready.
 type underWay struct {
 	mu sync.Mutex
 	of map[int64]*sentJob // by key
 }
 
-// sentJob is one of them: its stream gets a credit back for it.
+// sentJob is one delivery of a job.
 type sentJob struct {
-	stream JobStream
-	until  time.Time // its lease ends; a report may never come
+	key      int64
+	window   *jobWindow
+	position int // the unfinished jobs of its window when it was sent, including itself
+	sent     time.Time
+	until    time.Time // its lease ends; a report may never come
 }
 
 // sent notes a job before it is sent. If it was sent before, its lease had ended there.
-func (u *underWay) sent(key int64, stream JobStream, lease time.Duration) {
-	u.reported(key)
+func (u *underWay) sent(key int64, w *jobWindow) {
+	now := time.Now()
 	u.mu.Lock()
-	defer u.mu.Unlock()
 	if u.of == nil {
 		u.of = map[int64]*sentJob{}
 	}
-	u.of[key] = &sentJob{stream, time.Now().Add(lease)}
+	earlier := u.of[key]
+	credits := u.remove(earlier)
+	job := &sentJob{key: key, window: w, position: len(w.jobs) + 1, sent: now, until: now.Add(w.lease)}
+	u.of[key], w.jobs[key] = job, job
+	u.mu.Unlock()
+	if credits > 0 {
+		earlier.window.stream.Grant(credits)
+	}
 }
 
 // extended notes a longer lease.
@@ -69,37 +84,96 @@ func (u *underWay) extended(key int64, lease time.Duration) {
 	}
 }
 
-// reported lets the stream of a job have another one, whatever the report came to.
+// reported ends the current delivery of a job, whatever the result of the report.
 func (u *underWay) reported(key int64) {
 	u.mu.Lock()
 	job := u.of[key]
-	delete(u.of, key)
 	u.mu.Unlock()
-	if job != nil {
-		job.stream.Grant(1)
+	u.end(job)
+}
+
+// end ends a delivery, unless it is nil or has already ended.
+func (u *underWay) end(job *sentJob) {
+	u.mu.Lock()
+	credits := u.remove(job)
+	u.mu.Unlock()
+	if credits > 0 {
+		job.window.stream.Grant(credits)
 	}
 }
 
-// expire gives a stream credits for jobs whose lease has ended without a report.
-func (u *underWay) expire(stream JobStream, now time.Time) {
-	if n := u.drop(func(job *sentJob) bool { return job.stream == stream && job.until.Before(now) }); n > 0 {
-		stream.Grant(n)
+// remove is end without the grant. The caller holds u.mu.
+func (u *underWay) remove(job *sentJob) (credits int) {
+	if job == nil || u.of[job.key] != job {
+		return 0
 	}
+	delete(u.of, job.key)
+	return job.window.finish(job, time.Now())
+}
+
+// watch ends the jobs of a window that are never reported, until the context ends.
+func (u *underWay) watch(ctx context.Context, w *jobWindow, engine cluster.Asker) {
+	every := max(w.lease, time.Second)
+	if w.adaptive {
+		every = reconcileEvery
+	}
+	tick := time.NewTicker(every)
+	defer tick.Stop()
+	for {
+		select {
+		case now := <-tick.C:
+			u.expire(w, now)
+			if w.adaptive {
+				u.reconcile(ctx, w, engine, now)
+			}
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// expire ends the jobs whose lease has ended.
+func (u *underWay) expire(w *jobWindow, now time.Time) {
+	for _, job := range u.matching(w, func(job *sentJob) bool { return job.until.Before(now) }) {
+		u.end(job)
+	}
+}
+
+// reconcile ends the jobs that were canceled, or reported to another gateway behind the same load balancer.
+func (u *underWay) reconcile(ctx context.Context, w *jobWindow, engine cluster.Asker, now time.Time) {
+	jobs := u.matching(w, func(job *sentJob) bool { return now.Sub(job.sent) >= reconcileEvery })
+	byPartition := map[int32][]int64{}
+	for key := range jobs {
+		id := record.PartitionOf(key)
+		byPartition[id] = append(byPartition[id], key)
+	}
+	for id, keys := range byPartition {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		ended, _ := cluster.EndedLeases(ctx, engine, id, keys) // after an error the jobs count until the next query
+		cancel()
+		for _, key := range ended {
+			u.end(jobs[key])
+		}
+	}
+}
+
+func (u *underWay) matching(w *jobWindow, matches func(*sentJob) bool) map[int64]*sentJob {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	found := map[int64]*sentJob{}
+	for key, job := range w.jobs {
+		if matches(job) {
+			found[key] = job
+		}
+	}
+	return found
 }
 
 // over forgets the jobs of a stream that has ended.
-func (u *underWay) over(stream JobStream) {
-	u.drop(func(job *sentJob) bool { return job.stream == stream })
-}
-
-func (u *underWay) drop(which func(*sentJob) bool) (n int) {
+func (u *underWay) over(w *jobWindow) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	for key, job := range u.of {
-		if which(job) {
-			delete(u.of, key)
-			n++
-		}
+	for key := range w.jobs {
+		delete(u.of, key)
 	}
-	return n
 }

@@ -8,7 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc/metadata"
+
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/testkit"
 )
@@ -111,6 +114,7 @@ func TestAWorkerAtAnyNodeGetsJobsOfEveryPartition(t *testing.T) {
 func (g *group) stream(member int, jobType string, l *ledger) (close func()) {
 	g.t.Helper()
 	ctx, stop := context.WithCancel(g.t.Context())
+	ctx = metadata.AppendToOutgoingContext(ctx, gateway.AtOnceKey, "1000") // it completes no job
 	jobs, err := g.clients[member].Gateway().StreamActivatedJobs(ctx, &gatewaypb.StreamActivatedJobsRequest{
 		Type: jobType, Worker: fmt.Sprintf("stream at node %d", member), Timeout: 60_000, TenantIds: []string{sdk.DefaultTenant},
 	})

@@ -19,7 +19,7 @@ public class Run {
   }
 
   public static void main(String[] args) {
-    boolean passed = run(OrderProcessTest.class) & run(SearchTest.class); // the first leaves the engine empty
+    boolean passed = run(OrderProcessTest.class) & run(SearchTest.class) & run(StreamTest.class); // the first leaves the engine empty
     System.exit(passed ? 0 : 1);
   }
 

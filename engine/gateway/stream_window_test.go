@@ -1,0 +1,96 @@
+package gateway
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/payhub/payhub/engine/gatewaypb"
+)
+
+// bufferingWorker behaves as Camunda's Java client: it reads every job at once, and runs it even after its deadline.
+type bufferingWorker struct {
+	threads         int
+	work            time.Duration
+	runs, completed atomic.Int64
+	tasks           sync.WaitGroup
+}
+
+func (w *bufferingWorker) start(ctx context.Context, jobs gatewaypb.Gateway_StreamActivatedJobsClient, reportTo gatewaypb.GatewayClient) {
+	buffer := make(chan int64, 100_000)
+	w.tasks.Go(func() {
+		defer close(buffer)
+		for job, err := jobs.Recv(); err == nil; job, err = jobs.Recv() {
+			w.runs.Add(1)
+			buffer <- job.Key
+		}
+	})
+	for range w.threads {
+		w.tasks.Go(func() {
+			for key := range buffer {
+				time.Sleep(w.work)
+				if _, err := reportTo.CompleteJob(ctx, &gatewaypb.CompleteJobRequest{JobKey: key}); err == nil {
+					w.completed.Add(1)
+				}
+			}
+		})
+	}
+}
+
+func TestABacklogRunsOnceAtThePaceOfItsWorkers(t *testing.T) {
+	const s = time.Second
+	for _, c := range []struct {
+		name                string
+		jobs, threads       int
+		work, lease, within time.Duration
+		otherGateway        bool
+	}{
+		{"four threads", 600, 4, s, 30 * s, 80 * s, false},
+		{"one slow thread", 30, 1, 9 * s, 30 * s, 150 * s, false},
+		{"a short lease", 40, 1, 2 * s, 5 * s, 45 * s, false},
+		{"many threads", 600, 200, s, 30 * s, 12 * s, false},
+		{"many threads and long jobs", 200, 200, 10 * s, 30 * s, 100 * s, false},
+		{"reports go to another gateway", 300, 4, s, 30 * s, 45 * s, true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				g := withEngine(t, Config{})
+				g.startPaid(t, c.jobs)
+				reportTo := g.client
+				if c.otherGateway {
+					reportTo = serve(t, Config{Router: g.Server.router}).client
+				}
+				ctx, stop := context.WithCancel(t.Context())
+				w := &bufferingWorker{threads: c.threads, work: c.work}
+				for range 2 {
+					w.start(ctx, g.stream(t, ctx, &gatewaypb.StreamActivatedJobsRequest{Type: "ship", Timeout: c.lease.Milliseconds()}), reportTo)
+				}
+				time.Sleep(c.within)
+				if runs, completed := int(w.runs.Load()), int(w.completed.Load()); runs != c.jobs || completed != c.jobs {
+					t.Errorf("%d jobs were delivered %d times, and %d are complete", c.jobs, runs, completed)
+				}
+				stop()
+				w.tasks.Wait()
+			})
+		})
+	}
+}
+
+func TestAWorkerThatFinishesNothingGetsOneJobPerLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := withEngine(t, Config{})
+		g.startPaid(t, 50)
+		ctx, stop := context.WithCancel(t.Context())
+		var w bufferingWorker
+		w.start(ctx, g.stream(t, ctx, &gatewaypb.StreamActivatedJobsRequest{Type: "ship", Timeout: 60_000}), nil)
+		time.Sleep(210 * time.Second)
+		if got := w.runs.Load(); got != 6+3 {
+			t.Errorf("got %d jobs, want the first 6 and one for each of 3 leases", got)
+		}
+		stop()
+		w.tasks.Wait()
+	})
+}
