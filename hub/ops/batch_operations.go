@@ -100,6 +100,6 @@ func (f Finder) BatchOperationItems(ctx context.Context, t Terms, p Page) (b Bat
 		return map[string]any{"batchOperationKey": id, "itemKey": i.Key, "processInstanceKey": i.InstanceKey, "state": i.State}[field]
 	}
 	known := fields{"batchOperationKey": {is: texts}, "itemKey": {}, "processInstanceKey": {}, "state": {is: texts}}
-	items, err = findIn(b.Items, known, t, p, of)
+	items, err = findIn(b.Items, known, t, p, of, "itemKey")
 	return b, items, err
 }

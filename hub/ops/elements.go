@@ -43,14 +43,14 @@ func (s *Store) Elements(ctx context.Context, f ElementFilter, p Page) (List[Ele
 			return List[Element]{}, err
 		}
 		if f.InstanceKey = owner; owner == 0 {
-			return pageOf[Element](nil, p)
+			return List[Element]{Items: []Element{}}, nil
 		}
 	}
 	if f.InstanceKey != 0 {
 		return s.elementsOf(ctx, f, p)
 	}
 	if f.State != "" && f.State != Active.String() {
-		return pageOf[Element](nil, p)
+		return List[Element]{Items: []Element{}}, nil
 	}
 	var c condition
 	c.key("definition_key", f.DefinitionKey)
@@ -64,7 +64,7 @@ func (s *Store) Elements(ctx context.Context, f ElementFilter, p Page) (List[Ele
 func (s *Store) elementsOf(ctx context.Context, f ElementFilter, p Page) (List[Element], error) {
 	instance, err := s.Instance(ctx, f.InstanceKey)
 	if errors.Is(err, ErrNotFound) {
-		return pageOf[Element](nil, p)
+		return List[Element]{Items: []Element{}}, nil
 	}
 	if err != nil {
 		return List[Element]{}, err
@@ -87,7 +87,7 @@ func (s *Store) elementsOf(ctx context.Context, f ElementFilter, p Page) (List[E
 	if err != nil {
 		return List[Element]{}, err
 	}
-	list, err := pageOf(all, p)
+	list, err := pageOf(all, nil, p, func(e *Element) []any { return []any{e.EnteredAt, e.Key} })
 	list.MoreThanTotal = list.MoreThanTotal || slices.ContainsFunc(instance.OmittedSteps, f.mayMatch)
 	return list, err
 }
@@ -174,7 +174,7 @@ func (s *Store) Variables(ctx context.Context, f VariableFilter, p Page) (List[V
 		}
 		var err error
 		if instance, err = s.owner(ctx, max(f.Key, f.ScopeKey)); errors.Is(err, ErrNotFound) {
-			return pageOf[Variable](nil, p)
+			return List[Variable]{Items: []Variable{}}, nil
 		} else if err != nil {
 			return List[Variable]{}, err
 		}
@@ -183,10 +183,12 @@ func (s *Store) Variables(ctx context.Context, f VariableFilter, p Page) (List[V
 	if err != nil {
 		return List[Variable]{}, err
 	}
+	value := canonicalJSON(f.Value)
 	all := slices.DeleteFunc(variablesOf(events, instance), func(v Variable) bool {
-		return !wanted(f.Key, v.Key) || !wanted(f.ScopeKey, v.ScopeKey) || !wanted(f.Name, v.Name) || !wanted(f.Value, string(v.Value))
+		otherValue := value != "" && value != canonicalJSON(string(v.Value))
+		return !wanted(f.Key, v.Key) || !wanted(f.ScopeKey, v.ScopeKey) || !wanted(f.Name, v.Name) || otherValue
 	})
-	return pageOf(all, p)
+	return pageOf(all, nil, p, func(v *Variable) []any { return []any{v.ScopeKey, v.Name} })
 }
 
 // variablesOf gives the last value of each variable.

@@ -97,7 +97,7 @@ func (f Finder) Elements(ctx context.Context, t Terms, p Page) (List[Element], e
 	if err != nil {
 		return List[Element]{}, err
 	}
-	page, err := sortedPage(found, elementFields, orders, p, of)
+	page, err := sortedPage(found, elementFields, orders, p, of, "processInstanceKey", "elementInstanceKey")
 	page.MoreThanTotal = incomplete
 	return page, err
 }

@@ -32,12 +32,15 @@ func (s *Store) eachHistory(ctx context.Context, scope condition, needles []stri
 
 // containing selects the histories that have every needle. It saves parsing those that cannot match.
 func containing(needles []string) (c condition) {
-	const longest = 200 // bytes; a prefix is selective enough
 	for _, needle := range needles {
-		needle = strings.ToValidUTF8(needle[:min(len(needle), longest)], "")
-		c.where(wholeHistory+" LIKE ? ESCAPE '!'", "%"+likeText(needle)+"%")
+		c.where(wholeHistory+" LIKE ? ESCAPE '!'", needlePattern(needle))
 	}
 	return c
+}
+
+func needlePattern(needle string) string {
+	const longest = 200 // bytes; a prefix is selective enough
+	return "%" + likeText(strings.ToValidUTF8(needle[:min(len(needle), longest)], "")) + "%"
 }
 
 // instanceScope selects the instances that terms about their parts can match. parts are the fields with a key inside an instance.

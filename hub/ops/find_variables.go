@@ -11,8 +11,41 @@ var variableFields = fields{
 	"isTruncated": {is: flags, always: false},
 }
 
+// variableIdentity is the order of variables that a sort leaves equal.
+var variableIdentity = []string{"processInstanceKey", "scopeKey", "name", "variableKey"}
+
+// canonicalValue is the field that byValue puts in the place of value. Callers cannot name it.
+const canonicalValue = "canonicalValue"
+
+// byValue makes the terms that compare a variable's whole value independent of its spelling.
+func byValue(t Terms) Terms {
+	rewrite := func(terms []Term) (rewritten []Term) {
+		for _, term := range terms {
+			if term.Field == "value" && term.exact() && term.Operator != Exists {
+				term.Field, term.Values = canonicalValue, slices.Clone(term.Values)
+				for i, value := range term.Values {
+					term.Values[i] = canonicalJSON(value.(string))
+				}
+			}
+			rewritten = append(rewritten, term)
+		}
+		return rewritten
+	}
+	t.All, t.Any = rewrite(t.All), slices.Clone(t.Any)
+	for i, group := range t.Any {
+		t.Any[i] = rewrite(group)
+	}
+	return t
+}
+
 // variableField returns a function that gives a field of a variable as the caller sees it. mask may be nil.
 func variableField(mask Masker) func(*Variable, string) any {
+	shown := func(v *Variable) string {
+		if mask == nil {
+			return string(v.Value)
+		}
+		return mask.Variable(v.Name, string(v.Value))
+	}
 	return func(v *Variable, field string) any {
 		switch field {
 		case "variableKey":
@@ -27,29 +60,33 @@ func variableField(mask Masker) func(*Variable, string) any {
 			}
 			return mask.Field("name", v.Name)
 		case "value":
-			if mask == nil {
-				return string(v.Value)
-			}
-			return mask.Variable(v.Name, string(v.Value))
+			return unescapedJSON(shown(v))
+		case canonicalValue:
+			return canonicalJSON(shown(v))
 		}
 		return variableFields[field].always
 	}
 }
 
-// variableNeedles returns the text that a history has if a variable in it matches the terms. A pseudonym is not in the history,
+// mayHaveVariable selects the histories in which a variable can match the terms of byValue. A pseudonym is not in the history,
 // so a search for one finds nothing.
-func variableNeedles(t Terms) []string {
-	needle := ""
+func mayHaveVariable(t Terms) (c condition) {
+	prefix := "\t"
 	if name, ok := t.equal("name").(string); ok {
-		needle = "\t" + string(jsonText(name))
+		prefix += string(jsonText(name)) + "\t"
+		c = containing([]string{prefix})
 	}
-	if value, ok := t.equal("value").(string); ok {
-		needle += "\t" + value + "\n"
+	value, _ := t.equal(canonicalValue).(string)
+	switch {
+	case value == "", value[0] == '{', value[0] == '[':
+	case strings.Contains("-0123456789", value[:1]): // every spelling of a number has its significant digits
+		digits, _, _ := strings.Cut(strings.TrimPrefix(value, "-"), "e")
+		c.where("replace("+wholeHistory+", '.', '') LIKE ? ESCAPE '!'", needlePattern(digits))
+	default: // every other spelling of a string has one of these two escapes
+		spellings := containing([]string{prefix + value + "\n", `\u`, `\/`})
+		c.where("("+strings.Join(spellings.text, " OR ")+")", spellings.args...)
 	}
-	if needle == "" {
-		return nil
-	}
-	return []string{needle}
+	return c
 }
 
 // Variables lists the variables that match the terms, with their latest values.
@@ -63,8 +100,8 @@ func (f Finder) Variables(ctx context.Context, t Terms, p Page) (List[Variable],
 	}
 	var found []Variable
 	var held budget
-	of := variableField(t.Mask)
-	err = f.store.eachHistory(ctx, scope, variableNeedles(t), func(owner historyOwner, events []Event) error {
+	t, of := byValue(t), variableField(t.Mask)
+	err = f.store.eachHistory(ctx, scope.and(mayHaveVariable(t)), nil, func(owner historyOwner, events []Event) error {
 		for _, v := range variablesOf(events, owner.key) {
 			if !t.hold(func(field string) any { return of(&v, field) }) {
 				continue
@@ -82,11 +119,14 @@ func (f Finder) Variables(ctx context.Context, t Terms, p Page) (List[Variable],
 	if err != nil {
 		return List[Variable]{}, err
 	}
-	return sortedPage(found, variableFields, t.orders(p), p, of)
+	return sortedPage(found, variableFields, t.orders(p), p, of, variableIdentity...)
 }
 
 // VisibleVariables lists the variables that an element instance sees and that match the terms.
 func (f Finder) VisibleVariables(ctx context.Context, instance, element int64, t Terms, p Page) (List[Variable], error) {
+	if err := variableFields.check(t, t.orders(p)); err != nil {
+		return List[Variable]{}, err
+	}
 	events, err := f.store.History(ctx, instance)
 	if err != nil {
 		return List[Variable]{}, err
@@ -108,7 +148,9 @@ func (f Finder) VisibleVariables(ctx context.Context, instance, element int64, t
 			}
 		}
 	}
-	return findIn(visible, variableFields, t, p, variableField(t.Mask))
+	t, of := byValue(t), variableField(t.Mask)
+	visible = slices.DeleteFunc(visible, func(v Variable) bool { return !t.hold(func(field string) any { return of(&v, field) }) })
+	return sortedPage(visible, variableFields, t.orders(p), p, of, variableIdentity...)
 }
 
 // variableTest is a term on a named variable of an item.
@@ -148,7 +190,8 @@ func hasVariables(instance, scope string) *relation {
 
 // keysWithVariable returns the keys of the items that have a variable that matches the terms.
 func (q *query) keysWithVariable(ctx context.Context, within condition, columns string, t Terms) (keys []int64, err error) {
-	needles := containing(variableNeedles(t))
+	t = byValue(t)
+	needles := mayHaveVariable(t)
 	items := "SELECT " + q.key + " AS item, " + columns + " FROM " + q.table + within.sql()
 	text := "SELECT item, item_instance, item_scope, " + wholeHistory + " FROM (" + items + ") AS items " +
 		"JOIN histories ON instance_key = item_instance" + needles.sql() + " ORDER BY item_instance"

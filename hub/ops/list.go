@@ -244,34 +244,3 @@ func (s *Store) countUpTo(ctx context.Context, query string, args []any, limit i
 	err = s.one(ctx, "SELECT count(*) FROM ("+query+" LIMIT ?) AS counted", append(slices.Clone(args), limit), func(r row) error { return r.Scan(&n) })
 	return n, err
 }
-
-// pageOf gives one page of what is in memory already, in its order. Its cursors are places in the list.
-func pageOf[T any](all []T, p Page) (List[T], error) {
-	page := List[T]{Items: []T{}}
-	from, to := p.Offset, 0
-	switch {
-	case p.Offset < 0:
-		return page, fmt.Errorf("%w: %d rows cannot be skipped", ErrFilter, p.Offset)
-	case p.After != "" || p.Before != "":
-		values, err := readCursor(p.After+p.Before, make([]sortKey, 2))
-		if err != nil {
-			return page, err
-		}
-		key := values[1].(int64)
-		if from = int(key) + 1; p.Before != "" {
-			from = max(0, int(key)-p.limit())
-		}
-	}
-	if p.Total {
-		page.Total = int64(len(all))
-	}
-	from = min(max(0, from), len(all))
-	to = min(from+p.limit(), len(all))
-	if page.Items = append(page.Items, all[from:to]...); from < to {
-		page.First, page.Last = fmt.Sprint("0.", from), fmt.Sprint("0.", to-1)
-	}
-	if to < len(all) {
-		page.Next = page.Last
-	}
-	return page, nil
-}

@@ -119,7 +119,7 @@ func (q *query) computedKeys(ctx context.Context, scope condition, t Term) (keys
 	return keys, err
 }
 
-// listComputed reads a page in an order that has a computed field. Its cursors are positions, because a value must not be in them.
+// listComputed reads a page in an order that has a computed field.
 func listComputed[T any](ctx context.Context, q *query, l listing[T], c condition, p Page, orders []Order) (List[T], error) {
 	var of []field
 	text := "SELECT " + l.key
@@ -127,12 +127,11 @@ func listComputed[T any](ctx context.Context, q *query, l listing[T], c conditio
 		of = append(of, q.fields[o.Field])
 		text += ", " + q.fields[o.Field].sortKey(o.Descending).column
 	}
-	rows, err := q.shownRows(ctx, text+" FROM "+l.table+c.sql()+" ORDER BY "+l.key, c.args, of)
+	rows, err := q.shownRows(ctx, text+" FROM "+l.table+c.sql(), c.args, of)
 	if err != nil {
 		return List[T]{}, err
 	}
-	sortRows(rows, orders)
-	part, err := pageOf(rows, p)
+	part, err := pageOf(rows, orders, p, func(r *shownRow) []any { return append(r.values, r.key) })
 	if err != nil {
 		return List[T]{}, err
 	}
@@ -157,58 +156,32 @@ func listComputed[T any](ctx context.Context, q *query, l listing[T], c conditio
 	return page, err
 }
 
-// sortRows sorts by the rows' values. Equal rows keep their order, reversed if the last field is descending.
-func sortRows(rows []shownRow, orders []Order) {
-	if orders[len(orders)-1].Descending {
-		slices.Reverse(rows)
-	}
-	slices.SortStableFunc(rows, func(a, b shownRow) int {
-		for i, o := range orders {
-			order := compare(a.values[i], b.values[i])
-			if order != 0 && o.Descending {
-				return -order
-			}
-			if order != 0 {
-				return order
-			}
-		}
-		return 0
-	})
-}
-
-// sortedPage returns a page of items that are in memory. of gives a field of an item.
-func sortedPage[T any](items []T, f fields, orders []Order, p Page, of func(*T, string) any) (List[T], error) {
-	if len(orders) == 0 {
-		return pageOf(items, p)
-	}
-	rows := make([]shownRow, len(items))
-	for i := range items {
-		rows[i].key = int64(i)
+// sortedPage returns a page of items that are in memory. of gives a field of an item, and the fields in identity break ties.
+func sortedPage[T any](items []T, f fields, orders []Order, p Page, of func(*T, string) any, identity ...string) (List[T], error) {
+	return pageOf(items, orders, p, func(item *T) (values []any) {
 		for _, o := range orders {
-			value := of(&items[i], o.Field)
+			value := of(item, o.Field)
 			if f[o.Field].optional && !o.Descending && value == int64(0) {
 				value = int64(math.MaxInt64)
 			}
-			rows[i].values = append(rows[i].values, value)
+			values = append(values, value)
 		}
-	}
-	sortRows(rows, orders)
-	sorted := make([]T, len(items))
-	for i, r := range rows {
-		sorted[i] = items[r.key]
-	}
-	return pageOf(sorted, p)
+		for _, field := range identity {
+			values = append(values, of(item, field))
+		}
+		return values
+	})
 }
 
 // findIn lists the items in memory that match the terms.
-func findIn[T any](items []T, f fields, t Terms, p Page, of func(*T, string) any) (List[T], error) {
+func findIn[T any](items []T, f fields, t Terms, p Page, of func(*T, string) any, identity ...string) (List[T], error) {
 	if err := f.check(t, t.orders(p)); err != nil {
 		return List[T]{}, err
 	}
 	items = slices.DeleteFunc(slices.Clone(items), func(item T) bool {
 		return !t.hold(func(field string) any { return of(&item, field) })
 	})
-	return sortedPage(items, f, t.orders(p), p, of)
+	return sortedPage(items, f, t.orders(p), p, of, identity...)
 }
 
 // compare orders two values of one field.

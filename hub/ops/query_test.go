@@ -58,6 +58,8 @@ func TestSearchesOnPostgreSQL(t *testing.T) {
 
 func checkSearches(t *testing.T, address func() string) {
 	t.Run("pages", func(t *testing.T) { checkPages(t, address()) })
+	t.Run("cursors", func(t *testing.T) { checkCursors(t, address()) })
+	t.Run("spellings", func(t *testing.T) { checkSpellings(t, address()) })
 	t.Run("filters", func(t *testing.T) { checkFilters(t, address()) })
 }
 
@@ -92,7 +94,7 @@ func checkPages(t *testing.T, address string) {
 				return terms.Mask.Field(field, text)
 			}
 			return j.of(field)
-		})
+		}, "jobKey")
 		var got, previous []int64
 		for p := (Page{Limit: 7, Sort: orders[0].Field, Ascending: !orders[0].Descending}); ; {
 			page, err := finder.Jobs(t.Context(), terms, p)
