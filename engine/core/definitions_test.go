@@ -207,3 +207,19 @@ func TestMigrationAmidListeners(t *testing.T) {
 	more(t, r, "complete e")
 	(&engine{t, b}).ended(deployed) // without a timer for the target's boundary event
 }
+
+func TestADecisionKeyDeletesOnlyAResourceWithNoOtherDecision(t *testing.T) {
+	decision := func(id string) string {
+		return `<decision id="` + id + `" name="d"><literalExpression><text>1</text></literalExpression></decision>`
+	}
+	for want, decisions := range map[string]string{"DELETED": decision("a"), "INVALID_STATE": decision("a") + decision("b")} {
+		c := newCluster(t, 2)
+		d := c.deployAll("a.dmn", `<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="r" name="r" namespace="n">`+
+			decisions+`</definitions>`)
+		key := d.DecisionsMetadata[0].DecisionKey
+		got := c.answered(1, record.ResourceDeletionDelete, deletion(key))
+		if known := c.member(2).core.Knows(key); got != want || known == (want == "DELETED") {
+			t.Errorf("got %s, want %s; partition 2 knows the decision: %v", got, want, known)
+		}
+	}
+}

@@ -11,6 +11,11 @@ import (
 // which the gateway uses to find running instances there.
 func resourceDeletionDelete(s *step.Step, command *record.Record) {
 	v := command.Value.(*record.ResourceDeletion)
+	decision := s.View.Decision(v.ResourceKey)
+	if decision != nil && len(decisionsOf(s, decision.DecisionRequirementsKey)) == 1 { // the decision stands for its resource
+		resource := *v
+		resource.ResourceKey, v = decision.DecisionRequirementsKey, &resource
+	}
 	remove := remover(s, v.ResourceKey)
 	switch {
 	case command.Key > 0:
@@ -22,6 +27,9 @@ func resourceDeletionDelete(s *step.Step, command *record.Record) {
 		s.Reject(command, record.InvalidState, "Expected to delete resource with key `%d` but there are still running instances", v.ResourceKey)
 	case s.Partition() != coordinator:
 		s.Respond(-1, record.ResourceDeletionDeleting, v)
+	case remove == nil && decision != nil:
+		s.Reject(command, record.InvalidState, "Expected to delete decision '%s', but its DMN resource has other decisions too. "+
+			"To delete all of them, delete the resource with key `%d`", decision.DecisionID, decision.DecisionRequirementsKey)
 	case remove == nil:
 		s.Reject(command, record.NotFound, "Expected to delete resource but no resource found with key `%d`", v.ResourceKey)
 	default:
@@ -74,16 +82,19 @@ func deleteProcess(s *step.Step, d *state.Definition) {
 	openStarts(s, p)
 }
 
-func deleteDecisions(s *step.Step, graph *record.DecisionRequirements) {
-	var decisions []*record.Decision
-	s.View.EachDecision(graph.DecisionRequirementsKey, func(d *record.Decision) bool { // their keys follow the resource's
-		if d.DecisionRequirementsKey != graph.DecisionRequirementsKey {
+func decisionsOf(s *step.Step, resource int64) (decisions []*record.Decision) {
+	s.View.EachDecision(resource, func(d *record.Decision) bool { // their keys follow the resource's
+		if d.DecisionRequirementsKey != resource {
 			return false
 		}
 		decisions = append(decisions, d)
 		return true
 	})
-	for _, d := range decisions {
+	return decisions
+}
+
+func deleteDecisions(s *step.Step, graph *record.DecisionRequirements) {
+	for _, d := range decisionsOf(s, graph.DecisionRequirementsKey) {
 		s.Emit(s.NextKey(), record.DecisionDeleted, d)
 	}
 	s.Emit(s.NextKey(), record.DecisionRequirementsDeleted, graph)
