@@ -205,7 +205,7 @@ func CheckAdHocInstruction(s *step.Step, e *state.ElementInstance, v *record.AdH
 
 // CompleteAdHocJob continues an ad-hoc sub-process with the variables and the checked result of its job.
 func CompleteAdHocJob(s *step.Step, e *state.ElementInstance, variables record.Document, result *record.JobResult) {
-	execution(s, e).propagate(e.Key, variables)
+	execution(s, e).propagateResult(e.Key, variables)
 	if result != nil {
 		v := result.AdHoc
 		v.AdHocSubProcessInstanceKey, v.TenantID = e.Key, e.TenantID

@@ -75,7 +75,7 @@ func (x *Execution) mapEventOutputs() *Failure {
 		return failure
 	}
 	if x.Element.Event != bpmn.EventError {
-		x.propagate(x.Value.FlowScopeKey, x.View.Variables(x.Key))
+		x.propagateResult(x.Value.FlowScopeKey, x.View.Variables(x.Key))
 	}
 	return nil
 }

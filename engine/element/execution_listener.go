@@ -84,7 +84,7 @@ func CompleteExecutionListener(s *step.Step, e *state.ElementInstance, variables
 	if e.State == record.ElementCompleting {
 		command = record.CompleteElement
 		if e.FlowScopeKey >= 0 {
-			scope = e.FlowScopeKey
+			scope, variables = e.FlowScopeKey, withoutOutputs(s, e.FlowScopeKey, variables)
 		}
 	}
 	x.setLocal(scope, variables)

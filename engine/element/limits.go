@@ -22,6 +22,8 @@ const (
 	maxCollection  = 16 << 20 // bytes of the input collection, and of the output collection
 	stepsPerItem   = 50
 	writtenPerItem = 8 << 10
+	// maxLoopWritten applies while a loop's items account for all steps. An iteration may copy every variable, as a call does by default.
+	maxLoopWritten = 4 << 30
 )
 
 // checkLimits fails the activation of an element in an instance that is over a limit.
@@ -33,11 +35,16 @@ func (x *Execution) checkLimits() *Failure {
 	}
 	steps := maxSteps + stepsPerItem*root.LargestLoop
 	written := maxWritten + writtenPerItem*int64(root.LargestLoop)
+	withinLoop := root.Steps <= stepsPerItem*root.LargestLoop
 	switch {
 	case root.Steps > steps:
 		return &Failure{Type: record.ErrorTypeUnknown, Message: fmt.Sprintf(
 			"The process instance has activated more than %d elements without waiting for a job, message or timer."+hint, steps)}
-	case root.Written > written:
+	case withinLoop && root.Written > maxLoopWritten:
+		return &Failure{Type: record.ErrorTypeUnknown, Message: fmt.Sprintf(
+			"The iterations of a loop have written more than %d GiB of variables. Pass each one only its item, for example with "+
+				"propagateAllParentVariables=\"false\", or resolve this incident to continue.", maxLoopWritten>>30)}
+	case !withinLoop && root.Written > written:
 		return &Failure{Type: record.ErrorTypeUnknown, Message: fmt.Sprintf(
 			"The process instance has written more than %d MiB of variables without waiting for a job, message or timer."+hint, written>>20)}
 	case root.Descendants >= maxDescendants && x.Element.Type == bpmn.CallActivity:

@@ -198,7 +198,7 @@ func (x *Execution) mapOutputs() *Failure {
 		}
 		return failure
 	}
-	x.propagateResult(brought)
+	x.propagateResult(x.Key, brought)
 	return nil
 }
 

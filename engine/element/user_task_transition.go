@@ -66,7 +66,7 @@ func (x *Execution) continueTransition(resumed bool) {
 	case pending.Request.DocumentKey != 0 && pending.Request.Local:
 		x.setLocal(x.Key, pending.Variables)
 	case pending.Request.DocumentKey != 0:
-		x.propagate(x.Key, pending.Variables)
+		x.propagateResult(x.Key, pending.Variables)
 	}
 	x.Emit(pending.UserTaskKey, t.finished, &pending)
 	x.respond(t.finished, &pending)

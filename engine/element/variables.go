@@ -15,18 +15,37 @@ func (x *Execution) setLocal(scope int64, doc record.Document) {
 
 // propagate sets each variable where the nearest scope has it, else at the root.
 func (x *Execution) propagate(scope int64, doc record.Document) {
-	Propagate(x.Step, x.Value, scope, doc)
-}
-
-// propagateResult propagates what a job, message or called process has returned to the instance. That often includes a stale
-// copy of the output collection of a loop around it, which must not replace the outputs of other iterations.
-func (x *Execution) propagateResult(doc record.Document) {
 	if len(doc) > 0 {
 		w := newWrite(x.Step, x.Value)
-		w.keepsOutputs = true
-		w.propagate(x.Key, doc)
+		w.propagate(scope, doc)
 		w.finish()
 	}
+}
+
+// propagateResult propagates what a job, event or called process has returned to the instance.
+func (x *Execution) propagateResult(scope int64, doc record.Document) {
+	Propagate(x.Step, x.Value, scope, withoutOutputs(x.Step, scope, doc))
+}
+
+// withoutOutputs removes the output collection of a scope from variables that came from outside the model. Clients often return
+// every variable that they got, and their stale copy must not replace the outputs of other iterations.
+func withoutOutputs(s *step.Step, scope int64, doc record.Document) record.Document {
+	if len(doc) == 0 {
+		return doc
+	}
+	_, element := s.View.Element(s.View.ElementInstance(scope))
+	name := outputCollection(element)
+	if name == "" {
+		return doc
+	}
+	var rest record.Builder
+	doc.Each(func(e record.Entry) bool {
+		if e.Name != name {
+			rest.Add(e.Name, 0, e.Value)
+		}
+		return true
+	})
+	return rest.Document()
 }
 
 // SetLocal gives a scope variables of its own: new ones are created, those whose value differs
@@ -42,9 +61,11 @@ func SetLocal(s *step.Step, v *record.ProcessInstance, scope int64, doc record.D
 // Propagate sets each variable in the nearest scope that has it with another value, from a scope
 // outwards, else in the outermost one, the process instance. (As observed on Zeebe 8.8: a scope
 // that has the variable with the same value already does not keep it from going further.)
+// It does not replace the output collection of a loop around the scope.
 func Propagate(s *step.Step, v *record.ProcessInstance, scope int64, doc record.Document) {
 	if len(doc) > 0 {
 		w := newWrite(s, v)
+		w.keepsOutputs = true
 		w.propagate(scope, doc)
 		w.finish()
 	}
@@ -56,7 +77,7 @@ type write struct {
 	instance *record.ProcessInstance
 	graph    *bpmn.Process
 	changes  []change // kept only if the process has conditional events
-	// keepsOutputs drops a propagating variable at a scope that collects outputs under its name.
+	// keepsOutputs drops a propagating variable at an outer scope that collects outputs under its name.
 	keepsOutputs bool
 }
 
@@ -129,14 +150,11 @@ func (w *write) propagate(scope int64, doc record.Document) {
 		if present := w.View.StoredVariables(scope); len(present) > 0 {
 			var here, further record.Builder
 			finder := present.Finder()
-			_, element := w.View.Element(w.View.ElementInstance(scope))
 			doc.Each(func(e record.Entry) bool {
 				before, known := finder.Get(e.Name)
-				switch {
-				case known && w.keepsOutputs && e.Name != "" && e.Name == outputCollection(element):
-				case known && !bytes.Equal(w.View.Value(before.Value), e.Value):
+				if known && !bytes.Equal(w.View.Value(before.Value), e.Value) {
 					here.Add(e.Name, 0, e.Value)
-				default:
+				} else {
 					further.Add(e.Name, 0, e.Value)
 				}
 				return true
@@ -145,5 +163,8 @@ func (w *write) propagate(scope int64, doc record.Document) {
 			doc = further.Document()
 		}
 		scope = parent
+		if w.keepsOutputs {
+			doc = withoutOutputs(w.Step, scope, doc)
+		}
 	}
 }
