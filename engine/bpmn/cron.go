@@ -2,7 +2,6 @@ package bpmn
 
 import (
 	"fmt"
-	"math"
 	"math/bits"
 	"strconv"
 	"strings"
@@ -211,7 +210,7 @@ func (c *cron) after(from int64) int64 {
 		}
 		day, second = day.AddDate(0, 0, 1), 0
 	}
-	return math.MaxInt64
+	return Never
 }
 
 // secondOfDay is the first matching second of a day not before from.

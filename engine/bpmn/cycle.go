@@ -21,7 +21,7 @@ type Cycle struct {
 	hasStart bool
 	interval Interval
 	cron     *cron
-	// zone is the named zone of the start, whose calendar the interval follows; nil is UTC.
+	// zone is the zone or offset of the start, whose calendar the interval follows; nil is UTC.
 	zone *time.Location
 }
 
@@ -52,32 +52,54 @@ func ParseCycle(text string) (Cycle, error) {
 		if _, name, named := strings.Cut(strings.TrimSuffix(start, "]"), "["); named {
 			c.zone, _ = feel.ZoneRules(name) // without rules the offset alone counts
 		}
-		ms, err := parseDate(start)
+		t, err := parseDate(start)
 		if err != nil {
 			return Cycle{}, fmt.Errorf("%q is not a date and time with an offset, such as 2030-01-31T12:00:00Z", start)
 		}
-		c.start, c.hasStart, interval = ms, true, rest
+		c.start, c.hasStart, interval = t.UnixMilli(), true, rest
+		_, offset := t.Zone()
+		c.zone = cmp.Or(c.zone, time.FixedZone("", offset))
 	}
 	var err error
 	c.interval, err = ParseInterval(interval)
 	return c, err
 }
 
-// first is the first firing of a cycle that begins at now.
-func (c Cycle) first(now int64) int64 {
+// first is the first firing of a cycle that begins at now. day is as in Schedule.
+func (c Cycle) first(now int64) (due int64, day int) {
 	switch {
 	case c.cron != nil:
-		return c.cron.after(now)
+		return c.cron.after(now), 0
 	case c.hasStart:
-		return max(c.start, now)
+		return max(c.start, now), 0
 	}
-	return c.interval.After(now)
+	return c.after(now, 0)
 }
 
 // next is the firing after the one that was due at due and happens at now.
-func (c Cycle) next(due, now int64) int64 {
+func (c Cycle) next(due int64, day int, now int64) (int64, int) {
 	if c.cron != nil {
-		return c.cron.after(max(due, now))
+		return c.cron.after(max(due, now)), 0
 	}
-	return max(c.interval.after(due, cmp.Or(c.zone, time.UTC)), now)
+	if due, day = c.after(due, day); due < now {
+		return now, 0
+	}
+	return due, day
+}
+
+// after adds the interval to a firing. An interval of whole months keeps its day, even after a month that lacks it.
+func (c Cycle) after(from int64, day int) (int64, int) {
+	zone := cmp.Or(c.zone, time.UTC)
+	due := c.interval.after(from, zone)
+	if c.interval.Months == 0 || c.interval != (Interval{Months: c.interval.Months}) {
+		return due, 0
+	}
+	day = cmp.Or(day, time.UnixMilli(from).In(zone).Day())
+	t := time.UnixMilli(due).In(zone)
+	last := time.Date(t.Year(), t.Month()+1, 0, 0, 0, 0, 0, time.UTC).Day()
+	due = t.AddDate(0, 0, min(day, last)-t.Day()).UnixMilli()
+	if day > last {
+		return due, day
+	}
+	return due, 0
 }

@@ -1,6 +1,10 @@
 package bpmn
 
-import "github.com/payhub/payhub/engine/feel"
+import (
+	"regexp"
+
+	"github.com/payhub/payhub/engine/feel"
+)
 
 // Loop is what a multi-instance body repeats. The body and the activity inside it have the same id; the body has the
 // sequence flows and boundary events.
@@ -13,6 +17,20 @@ type Loop struct {
 	// OutputElement and CompletionCondition may be nil.
 	OutputElement       *feel.Expression
 	CompletionCondition *feel.Expression
+}
+
+// outputVariable matches an output element that is a variable or a path into one.
+var outputVariable = regexp.MustCompile(`^\s*([a-zA-Z_]\w*)(\.[a-zA-Z_]\w*)*\s*$`)
+
+// OutputVariable returns the variable that is local to each iteration because an output element reads it; "" if there is none.
+func OutputVariable(outputElement *feel.Expression) string {
+	if outputElement == nil {
+		return ""
+	}
+	if name := outputVariable.FindStringSubmatch(outputElement.Source()); name != nil {
+		return name[1]
+	}
+	return ""
 }
 
 const loopName = "multiInstanceLoopCharacteristics"

@@ -3,6 +3,7 @@ package bpmn
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -34,6 +35,9 @@ type Timer struct {
 // Infinite is the number of repetitions of a timer that never stops.
 const Infinite = -1
 
+// Never is the due date of a timer that does not fire.
+const Never = math.MaxInt64
+
 // Schedule is when a timer fires.
 type Schedule struct {
 	// Due is the moment of the first firing in milliseconds since the epoch. It
@@ -42,9 +46,14 @@ type Schedule struct {
 	// Repetitions is how often it fires, 1 for dates and durations, Infinite
 	// for ever.
 	Repetitions int
+	// Day is the day to which a monthly cycle returns, if the month of Due lacks it; otherwise 0.
+	Day int
 
 	cycle Cycle
 }
+
+// HasStart reports whether the schedule is that of a cycle with a start date.
+func (s Schedule) HasStart() bool { return s.cycle.hasStart }
 
 // Schedule turns what Expr evaluated to into a schedule that starts at now, in
 // milliseconds since the epoch. The error is worded as Zeebe's incident (type
@@ -63,7 +72,7 @@ func (t *Timer) Schedule(v feel.Value, now int64) (Schedule, error) {
 		if err != nil {
 			return Schedule{}, fmt.Errorf("Invalid date-time format '%s' for expression '%s'.", text, t.Expr.Source())
 		}
-		return Schedule{Due: due, Repetitions: 1}, nil
+		return Schedule{Due: due.UnixMilli(), Repetitions: 1}, nil
 	case TimerDuration:
 		if !isText && v.TypeName() != "DURATION" && v.TypeName() != "PERIOD" {
 			return Schedule{}, t.wrongType("one of '[DURATION, PERIOD, STRING]'", v)
@@ -81,7 +90,8 @@ func (t *Timer) Schedule(v feel.Value, now int64) (Schedule, error) {
 	if err != nil {
 		return Schedule{}, err
 	}
-	return Schedule{Due: cycle.first(now), Repetitions: cycle.Repetitions, cycle: cycle}, nil
+	due, day := cycle.first(now)
+	return Schedule{Due: due, Day: day, Repetitions: cycle.Repetitions, cycle: cycle}, nil
 }
 
 func (t *Timer) wrongType(want string, v feel.Value) error {
@@ -100,7 +110,8 @@ func (s Schedule) Next(due int64, left int, now int64) (next Schedule, ok bool) 
 		}
 		left--
 	}
-	return Schedule{Due: s.cycle.next(due, now), Repetitions: left, cycle: s.cycle}, true
+	due, day := s.cycle.next(due, s.Day, now)
+	return Schedule{Due: due, Day: day, Repetitions: left, cycle: s.cycle}, true
 }
 
 // timerText is the text of a string or of a temporal value; isText is true for
@@ -135,7 +146,7 @@ const zoneLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456
 
 // parseDate reads an ISO 8601 date time with an offset, seconds being optional
 // and a zone in brackets being allowed after the offset, which decides.
-func parseDate(text string) (ms int64, err error) {
+func parseDate(text string) (t time.Time, err error) {
 	local, zone := text, ""
 	if i := len(text) - 1; i > 0 && text[i] == ']' {
 		if at := strings.LastIndexByte(text, '['); at >= 0 {
@@ -143,15 +154,14 @@ func parseDate(text string) (ms int64, err error) {
 		}
 	}
 	if zone != "" && strings.Trim(zone, zoneLetters) != "" {
-		return 0, fmt.Errorf("%q is not a time zone name", zone)
+		return t, fmt.Errorf("%q is not a time zone name", zone)
 	}
-	var t time.Time
 	for _, layout := range [...]string{
 		"2006-01-02T15:04:05Z07:00", "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05Z07", "2006-01-02T15:04Z07",
 	} {
 		if t, err = time.Parse(layout, local); err == nil {
-			return t.UnixMilli(), nil
+			return t, nil
 		}
 	}
-	return 0, err
+	return t, err
 }

@@ -3,6 +3,8 @@ package bpmn
 import (
 	"fmt"
 	"slices"
+
+	"github.com/payhub/payhub/engine/feel"
 )
 
 // Warnings lists what is valid in a process but is unlikely to do what its author expects.
@@ -10,13 +12,58 @@ func (p *Process) Warnings() []Finding {
 	found := slices.Clone(p.unknownCalls)
 	slices.Reverse(found) // elements are built last to first
 	for _, e := range p.Elements {
-		for _, check := range []func(*Element) string{p.interruptedLoop, p.handlerWithoutItem, p.adHocJoin} {
+		for _, check := range []func(*Element) string{p.interruptedLoop, p.handlerWithoutItem, p.adHocJoin, sharedVariable, secondHandler} {
 			if text := check(e); text != "" {
 				found = append(found, Finding{Element: e.ID, Text: text})
 			}
 		}
 	}
 	return found
+}
+
+// TimerWarnings lists the timers that would not fire at their stated time if the process were deployed at now, which is in
+// milliseconds since the epoch.
+func (p *Process) TimerWarnings(now int64) (found []Finding) {
+	for _, e := range p.Elements {
+		if e.Timer == nil {
+			continue
+		}
+		if text := e.Timer.warning(now); text != "" {
+			found = append(found, Finding{Element: e.ID, Text: text})
+		}
+	}
+	return found
+}
+
+func (t *Timer) warning(now int64) string {
+	value, err := t.Expr.Eval(&feel.Env{Now: now}, nil)
+	if err != nil {
+		return ""
+	}
+	s, err := t.Schedule(value, now)
+	switch {
+	case err != nil: // it needs the variables of an instance
+	case s.Due == Never:
+		return "its cron expression matches no date, so it never fires"
+	case s.HasStart() && s.cycle.start < now:
+		return "its cycle starts in the past, so it fires at once and repeats from that time: " +
+			"for a fixed time, use a cron expression such as 0 0 2 * * *"
+	case t.Kind == TimerDate && s.Due < now:
+		return "its date is in the past, so it fires at once"
+	}
+	return ""
+}
+
+// secondHandler warns of an activity with more than one compensation handler.
+func secondHandler(e *Element) string {
+	used := e.CompensationBoundary()
+	for _, boundary := range e.Boundary {
+		if boundary.Handler != nil && boundary.Handler != used.Handler {
+			return fmt.Sprintf("only its compensation handler %s runs, and %s does not: put both into one sub-process, and make that the handler",
+				used.Handler.ID, boundary.Handler.ID)
+		}
+	}
+	return ""
 }
 
 // inside reports whether e is the scope or lies in it, at any depth.

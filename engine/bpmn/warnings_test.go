@@ -8,16 +8,23 @@ import (
 	"github.com/payhub/payhub/engine/bpmn"
 )
 
+const loop = `<multiInstanceLoopCharacteristics><extensionElements>
+		<zeebe:loopCharacteristics inputCollection="=items" inputElement="item"/></extensionElements></multiInstanceLoopCharacteristics>`
+
+func compensated(activity, handler string) string {
+	return `<task id="pay">` + activity + `</task><task id="undo" isForCompensation="true">` + handler + `</task>
+			<boundaryEvent id="c" attachedToRef="pay"><compensateEventDefinition/></boundaryEvent>
+			<association id="a" sourceRef="c" targetRef="undo"/>`
+}
+
+func script(expression string) string {
+	return `<scriptTask id="t"><extensionElements><zeebe:script expression="=` +
+		expression + `" resultVariable="r"/></extensionElements></scriptTask>`
+}
+
 func TestWarnings(t *testing.T) {
 	flow := func(from, to string) string {
 		return fmt.Sprintf(`<sequenceFlow id="%s-%s" sourceRef="%[1]s" targetRef="%[2]s"/>`, from, to)
-	}
-	const loop = `<multiInstanceLoopCharacteristics><extensionElements>
-		<zeebe:loopCharacteristics inputCollection="=items" inputElement="item"/></extensionElements></multiInstanceLoopCharacteristics>`
-	compensated := func(activity, handler string) string {
-		return `<task id="pay">` + activity + `</task><task id="undo" isForCompensation="true">` + handler + `</task>
-			<boundaryEvent id="c" attachedToRef="pay"><compensateEventDefinition/></boundaryEvent>
-			<association id="a" sourceRef="c" targetRef="undo"/>`
 	}
 	const throw = `<endEvent id="throw"><compensateEventDefinition/></endEvent>`
 	failing := func(activity string) string {
@@ -27,10 +34,6 @@ func TestWarnings(t *testing.T) {
 	adHoc := func(more string) string {
 		return `<adHocSubProcess id="h"><task id="a"/><task id="b"/><parallelGateway id="j"/><task id="z"/>` +
 			flow("a", "j") + flow("b", "j") + flow("j", "z") + more + `</adHocSubProcess>`
-	}
-	script := func(expression string) string {
-		return `<scriptTask id="t"><extensionElements><zeebe:script expression="=` +
-			expression + `" resultVariable="r"/></extensionElements></scriptTask>`
 	}
 	for name, c := range map[string]struct {
 		elements string
@@ -51,19 +54,55 @@ func TestWarnings(t *testing.T) {
 			<conditionExpression>=isnull(a)</conditionExpression></sequenceFlow>`, []string{"f: the FEEL function 'isnull' is unknown"},
 		},
 	} {
-		process := `<process id="p" isExecutable="true"><startEvent id="s"/>` + c.elements + `</process>`
-		r, err := bpmn.Read("m.bpmn", []byte(modelHead+process+`</definitions>`))
-		if err != nil {
-			t.Errorf("%s: %v", name, err)
-			continue
-		}
-		got := r.Processes[0].Warnings()
-		ok := len(got) == len(c.want)
-		for i := 0; ok && i < len(got); i++ {
-			ok = strings.HasPrefix(got[i].Element+": "+got[i].Text, c.want[i])
-		}
-		if !ok {
-			t.Errorf("%s: got %v, want %q", name, got, c.want)
-		}
+		wantWarnings(t, name, c.elements, c.want)
+	}
+}
+
+func TestWarningsOfVariablesHandlersAndTimers(t *testing.T) {
+	looped := func(declarations, loop, inner string) string {
+		return `<subProcess id="each">` + declarations + loop + `<startEvent id="inner"/>` + inner + `</subProcess>`
+	}
+	const declared = `<extensionElements><zeebe:ioMapping><zeebe:input source="=0" target="r"/></zeebe:ioMapping></extensionElements>`
+	sequential := strings.Replace(loop, ">", ` isSequential="true">`, 1)
+	collecting := strings.Replace(loop, "/>", ` outputCollection="all" outputElement="=r"/>`, 1)
+	const another = `<task id="undo2" isForCompensation="true"/><association id="a2" sourceRef="c2" targetRef="undo2"/>
+		<boundaryEvent id="c2" attachedToRef="pay"><compensateEventDefinition/></boundaryEvent>`
+	timer := func(kind, text string) string {
+		return fmt.Sprintf(`<startEvent id="t"><timerEventDefinition><%s>%s</%[1]s></timerEventDefinition></startEvent>`, kind, text)
+	}
+	for name, c := range map[string]struct {
+		elements string
+		want     []string
+	}{
+		"a shared variable":  {looped("", loop, script("item")), []string{"t: the parallel iterations of each share the variable r"}},
+		"a local variable":   {looped(declared, loop, script("item")), nil},
+		"the output element": {looped("", collecting, script("item")), nil},
+		"a sequential loop":  {looped("", sequential, script("item")), nil},
+		"a running total":    {looped("", loop, script("r + item")), nil},
+		"two handlers":       {compensated("", "") + another, []string{"pay: only its compensation handler undo2 runs"}},
+		"a past start":       {timer("timeCycle", "R/2026-01-01T02:00:00Z/P1D"), []string{"t: its cycle starts in the past"}},
+		"a future start":     {timer("timeCycle", "R/2028-01-01T02:00:00Z/P1D"), nil},
+		"a past date":        {timer("timeDate", "2026-01-01T02:00:00Z"), []string{"t: its date is in the past"}},
+		"30 February":        {timer("timeCycle", "0 0 0 30 2 *"), []string{"t: its cron expression matches no date"}},
+	} {
+		wantWarnings(t, name, c.elements, c.want)
+	}
+}
+
+func wantWarnings(t *testing.T, name, elements string, want []string) {
+	t.Helper()
+	process := `<process id="p" isExecutable="true"><startEvent id="s"/>` + elements + `</process>`
+	r, err := bpmn.Read("m.bpmn", []byte(modelHead+process+`</definitions>`))
+	if err != nil {
+		t.Errorf("%s: %v", name, err)
+		return
+	}
+	got := append(r.Processes[0].Warnings(), r.Processes[0].TimerWarnings(at(t, "2027-01-01T00:00:00Z"))...)
+	ok := len(got) == len(want)
+	for i := 0; ok && i < len(got); i++ {
+		ok = strings.HasPrefix(got[i].Element+": "+got[i].Text, want[i])
+	}
+	if !ok {
+		t.Errorf("%s: got %v, want %q", name, got, want)
 	}
 }

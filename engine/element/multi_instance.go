@@ -1,7 +1,6 @@
 package element
 
 import (
-	"regexp"
 	"strconv"
 
 	"github.com/payhub/payhub/engine/bpmn"
@@ -73,16 +72,10 @@ func (x *Execution) beginIteration(loop *bpmn.Loop) {
 
 // declareOutput adds the variable that an output element reads, so that a result stays local to its iteration.
 func declareOutput(b *record.Builder, outputElement *feel.Expression) {
-	if outputElement == nil {
-		return
-	}
-	if name := outputVariable.FindStringSubmatch(outputElement.Source()); name != nil {
-		b.Set(name[1], 0, []byte("null"))
+	if name := bpmn.OutputVariable(outputElement); name != "" {
+		b.Set(name, 0, []byte("null"))
 	}
 }
-
-// outputVariable matches an output element that is a variable or a path into one.
-var outputVariable = regexp.MustCompile(`^\s*([a-zA-Z_]\w*)(\.[a-zA-Z_]\w*)*\s*$`)
 
 // endIteration collects the output of an iteration, completes it, and lets the body continue or finish early.
 func (x *Execution) endIteration(loop *bpmn.Loop) *Failure {

@@ -74,15 +74,7 @@ func (x *Execution) evaluate(e *bpmn.Element) (o opening, failure *Failure) {
 	case e.Signal != nil:
 		o.name, failure = x.evalText(e.Signal)
 	case e.Timer != nil:
-		value, evalFailure := eval(x.Step, e.Timer.Expr, x.seen(x.Key))
-		if evalFailure != nil {
-			return o, evalFailure
-		}
-		schedule, err := e.Timer.Schedule(value, x.Now())
-		if err != nil {
-			failure = &Failure{Type: record.ErrorTypeExtractValue, Message: x.Env.AppendWarnings(err.Error())}
-		}
-		o.schedule = schedule
+		o.schedule, failure = scheduleOf(x.Step, e.Timer, x.seen(x.Key))
 	}
 	return o, failure
 }
@@ -110,11 +102,10 @@ func (x *Execution) openMessage(o opening) {
 
 // openTimer starts a timer.
 func (x *Execution) openTimer(o opening) {
-	x.Emit(x.NextKey(), record.TimerCreated, &record.Timer{
+	CreateTimer(x.Step, record.Timer{
 		ElementInstanceKey: x.Key, ProcessInstanceKey: x.Value.ProcessInstanceKey,
-		ProcessDefinitionKey: x.Value.ProcessDefinitionKey, TargetElementID: o.element.ID,
-		DueDate: o.schedule.Due, Repetitions: int32(o.schedule.Repetitions), TenantID: x.Value.TenantID,
-	})
+		ProcessDefinitionKey: x.Value.ProcessDefinitionKey, TargetElementID: o.element.ID, TenantID: x.Value.TenantID,
+	}, o.schedule)
 }
 
 // subscribed reports whether an instance has a timer or a message subscription. In data format 1 a sub-process opens them
@@ -150,7 +141,7 @@ func (x *Execution) unsubscribeFrom(matches func(id string) bool) {
 		return true
 	})
 	for _, t := range timers {
-		x.Emit(t.Key, record.TimerCanceled, &t.Timer)
+		CancelTimer(x.Step, t)
 	}
 	var open []*state.ProcessMessageSubscription
 	x.View.ProcessMessageSubscriptionsOf(x.Key, func(s *state.ProcessMessageSubscription) bool {

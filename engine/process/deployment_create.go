@@ -220,11 +220,9 @@ func openStarts(s *step.Step, p *incoming) {
 		switch {
 		case e.Timer != nil && (s.Partition() != coordinator || p.starts == nil): // fires once per cluster
 		case e.Timer != nil:
-			schedule := p.starts[e.ID]
-			s.Emit(s.NextKey(), record.TimerCreated, &record.Timer{
-				ElementInstanceKey: -1, ProcessInstanceKey: -1, ProcessDefinitionKey: key, TargetElementID: e.ID,
-				DueDate: schedule.Due, Repetitions: int32(schedule.Repetitions), TenantID: p.metadata.TenantID,
-			})
+			element.CreateTimer(s, record.Timer{
+				ElementInstanceKey: -1, ProcessInstanceKey: -1, ProcessDefinitionKey: key, TargetElementID: e.ID, TenantID: p.metadata.TenantID,
+			}, p.starts[e.ID])
 		case e.Signal != nil || e.Condition != nil:
 			element.OpenStart(s, s.View.Definition(key), e)
 		case e.Message != nil:
@@ -255,7 +253,7 @@ func closeStarts(s *step.Step, before *state.Definition) {
 		return true
 	})
 	for _, t := range timers {
-		s.Emit(t.Key, record.TimerCanceled, &t.Timer)
+		element.CancelTimer(s, t)
 	}
 	var starts []*state.MessageStart
 	s.View.MessageStartsOf(before.Key, func(start *state.MessageStart) bool {

@@ -25,6 +25,9 @@ func incidentResolve(s *step.Step, command *record.Record) {
 		offer(s, incident.JobKey)
 		return
 	}
+	if element.ResumeCycle(s, incident) {
+		return
+	}
 	e := s.View.ElementInstance(incident.ElementInstanceKey)
 	if e == nil || step.IsAlarm(&incident.Incident) {
 		return

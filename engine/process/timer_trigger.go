@@ -1,9 +1,7 @@
 package process
 
 import (
-	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/element"
-	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/step"
@@ -17,13 +15,9 @@ func timerTrigger(s *step.Step, command *record.Record) {
 		return
 	}
 	s.Emit(timer.Key, record.TimerTriggered, &timer.Timer)
-	definition := s.View.Definition(timer.ProcessDefinitionKey)
-	at := definition.Graph.Element(timer.TargetElementID)
-	if timer.Repetitions != 1 && at.Timer != nil {
-		again(s, timer, at.Timer)
-	}
+	element.RepeatTimer(s, timer)
 	if timer.ElementInstanceKey < 0 {
-		element.StartByTimer(s, definition, timer.TargetElementID)
+		element.StartByTimer(s, s.View.Definition(timer.ProcessDefinitionKey), timer.TargetElementID)
 		return
 	}
 	element.Trigger(s, timer.ElementInstanceKey, timer.TargetElementID, nil)
@@ -33,28 +27,4 @@ func timerTrigger(s *step.Step, command *record.Record) {
 // does not will not do so again; nil is not wanted.
 func TimerWanted(s *step.Step, timer *state.Timer) bool {
 	return timer != nil && (timer.ElementInstanceKey < 0 || element.Waits(s, timer.ElementInstanceKey))
-}
-
-// again starts the next timer of a cycle. The cycle's expression is evaluated again, with the
-// variables of now, as Zeebe does.
-func again(s *step.Step, timer *state.Timer, t *bpmn.Timer) {
-	var scope feel.Scope
-	if timer.ElementInstanceKey >= 0 {
-		scope = element.Scope(s, timer.ElementInstanceKey)
-	}
-	value, err := t.Expr.Eval(&s.Env, scope)
-	if err != nil {
-		return
-	}
-	schedule, err := t.Schedule(value, s.Now())
-	if err != nil {
-		return
-	}
-	next, ok := schedule.Next(timer.DueDate, int(timer.Repetitions), s.Now())
-	if !ok {
-		return
-	}
-	v := timer.Timer
-	v.DueDate, v.Repetitions = next.Due, int32(next.Repetitions)
-	s.Emit(s.NextKey(), record.TimerCreated, &v)
 }

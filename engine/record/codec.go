@@ -174,7 +174,7 @@ func List[T any](c *Codec, list *[]T, fields func(*T, *Codec)) {
 	}
 }
 
-// head reports whether fields of data format 2 precede a value whose format 1 begins with a number. They are marked by a zero
+// head reports whether fields of a later data format precede a value whose format 1 begins with a number. They are marked by a zero
 // padded to two bytes, which Uint never writes.
 func (c *Codec) head(present bool) bool {
 	const mark = "\x80\x00"

@@ -21,6 +21,10 @@ type Timer struct {
 	DueDate              int64  `json:"dueDate"`     // ms since the epoch
 	Repetitions          int32  `json:"repetitions"` // left, this one included; -1 without end
 	TenantID             string `json:"tenantId"`
+	// Day is the day to which a monthly cycle returns after a month that lacks it; otherwise 0. It needs data format 4.
+	Day int32 `json:"-"`
+	// IncidentKey is the incident that suspends the cycle; otherwise 0. It needs data format 4.
+	IncidentKey int64 `json:"-"`
 }
 
 // ValueType implements Value.
@@ -28,6 +32,10 @@ func (*Timer) ValueType() ValueType { return TimerValue }
 
 // Fields implements Value.
 func (v *Timer) Fields(c *Codec) {
+	if c.head(v.Day != 0 || v.IncidentKey != 0) {
+		c.Int32(&v.Day)
+		c.Int(&v.IncidentKey)
+	}
 	c.Int(&v.ElementInstanceKey)
 	c.Int(&v.ProcessInstanceKey)
 	c.Int(&v.ProcessDefinitionKey)

@@ -81,15 +81,15 @@ func (p projection) leave(r *record.Record, v *record.ProcessInstance, how ops.E
 
 // incident notes where an instance waits for a person, and that it goes on.
 func (p projection) incident(r *record.Record, v *record.Incident) {
+	event := ops.Event{At: r.Timestamp, ElementID: v.ElementID, Key: r.Key, ScopeKey: v.ElementInstanceKey}
 	switch r.Intent {
 	case record.IncidentCreated:
 		p.Incidents[r.Key] = &ops.Incident{
-			Key: r.Key, InstanceKey: v.ProcessInstanceKey, ElementKey: v.ElementInstanceKey, DefinitionKey: v.ProcessDefinitionKey, ProcessID: v.BpmnProcessID,
+			Key: r.Key, InstanceKey: max(0, v.ProcessInstanceKey), ElementKey: max(0, v.ElementInstanceKey),
+			DefinitionKey: v.ProcessDefinitionKey, ProcessID: v.BpmnProcessID,
 			ElementID: v.ElementID, JobKey: max(0, v.JobKey), ErrorType: v.ErrorType, Error: v.ErrorMessage, CreatedAt: r.Timestamp,
 		}
-		p.change(v.ProcessInstanceKey).Add(v.ProcessInstanceKey, ops.Event{
-			Kind: ops.Raised, At: r.Timestamp, ElementID: v.ElementID, Type: v.ErrorType, Key: r.Key, ScopeKey: v.ElementInstanceKey, Value: text(v.ErrorMessage),
-		})
+		event.Kind, event.Type, event.Value = ops.Raised, v.ErrorType, text(v.ErrorMessage)
 	case record.IncidentResolved:
 		i := p.Incidents[r.Key]
 		if i == nil {
@@ -97,7 +97,12 @@ func (p projection) incident(r *record.Record, v *record.Incident) {
 			p.Incidents[r.Key] = i
 		}
 		i.ResolvedAt = r.Timestamp
-		p.change(v.ProcessInstanceKey).Add(v.ProcessInstanceKey, ops.Event{Kind: ops.Resolved, At: r.Timestamp, ElementID: v.ElementID, Key: r.Key, ScopeKey: v.ElementInstanceKey})
+		event.Kind = ops.Resolved
+	default:
+		return
+	}
+	if v.ProcessInstanceKey > 0 { // the incident of a timer start event has no instance
+		p.change(v.ProcessInstanceKey).Add(v.ProcessInstanceKey, event)
 	}
 }
 

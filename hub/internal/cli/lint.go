@@ -167,7 +167,7 @@ func (file *linted) read(r resource, dfsp string) error {
 		for _, p := range read.Processes {
 			file.Processes = append(file.Processes, p.ID)
 			file.Warnings = append(append(file.Warnings, warnings(p, dfsp)...), openHolds(p)...)
-			for _, w := range p.Warnings() {
+			for _, w := range append(p.Warnings(), p.TimerWarnings(currentEnv().Now)...) {
 				file.Warnings = append(file.Warnings, fmt.Sprintf("process %s: element %s: %s", p.ID, w.Element, w.Text))
 			}
 		}
