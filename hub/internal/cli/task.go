@@ -186,7 +186,13 @@ func taskCompleteCommand(a *app) *cobra.Command {
 	}
 	vars := c.Flags().String("vars", "{}", "variables, a JSON object")
 	action := c.Flags().String("action", "", "a name for the outcome, which listeners and the audit stream get (default complete)")
-	return taskAction(a, c, http.MethodPost, "/completion", func([]string) (any, error) {
+	ignoreForm := c.Flags().Bool("ignore-form", false, "complete the task even if a required field of its form has no value")
+	return taskAction(a, c, http.MethodPost, "/completion", func(args []string) (any, error) {
+		if !*ignoreForm {
+			if err := checkTaskForm(c.Context(), a, args[0], *vars); err != nil {
+				return nil, err
+			}
+		}
 		return map[string]any{"variables": json.RawMessage(cmp.Or(*vars, "{}")), "action": *action}, checkVariables("task complete", *vars)
 	})
 }
