@@ -92,10 +92,14 @@ func rejectUnknownFields(body []byte, hasAmount bool, v *violations) {
 }
 
 // startRefund has the caller of a request give a payment back.
-func (a *API) startRefund(ctx context.Context, in intake, original string, request RefundRequest) reply {
+func (a *API) startRefund(ctx context.Context, in intake, named string, request RefundRequest) reply {
 	flow, p := flowFor(in.caller, tenant.PurposeRefund)
 	if p != nil {
 		return refuse(p)
+	}
+	original, err := paymentBehind(ctx, a.engine, a.archive, in.caller, named)
+	if err != nil {
+		return refuse(engineProblem(ctx, err, flow))
 	}
 	owner, err := current.RefundByKey(ctx, a.engine, in.caller.ID, in.callerID) // first, so that the list below has this refund
 	if err != nil {
@@ -107,14 +111,14 @@ func (a *API) startRefund(ctx context.Context, in intake, original string, reque
 	}
 	id := slot.id
 	answer := a.begin(ctx, in, work{
-		api: apiRefund, flow: flow, id: id, hash: in.hash(original, in.callerID), answer: Created{id},
+		api: apiRefund, flow: flow, id: id, hash: in.hash(named, in.callerID), answer: Created{id},
 		variables: refunding{
 			TransactionID: id, Tenant: in.caller.ID, Original: original, Amount: request.Amount, Reason: request.Reason, CallerID: in.callerID,
 			Further: slot.further, ReturnFees: request.ReturnFees, Ordered: payment.Instruction{CreatedBy: auth.Origin(ctx)},
 		},
 	})
 	if p := answer.problem; p != nil && errors.Is(p.cause, sdk.ErrKeyReused) && slot.nextNumber && in.caller.PartialRefunds {
-		return a.startRefund(ctx, in, original, request) // a concurrent refund has taken this number
+		return a.startRefund(ctx, in, named, request) // a concurrent refund has taken this number
 	}
 	if answer.problem != nil {
 		return answer
