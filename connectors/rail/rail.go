@@ -123,11 +123,15 @@ const (
 	NotSent
 	// Mismatch means that the provider reports something other than the operation, such as another amount. An operator has to decide it.
 	Mismatch
+	// Returned means that the money had moved, and that the provider has undone that in whole or in part. [Result.Return] says how.
+	Returned
 )
 
 // String is the name of the state in the HTTP contract and in logs.
 func (s State) String() string {
-	names := map[State]string{Done: "done", Rejected: "rejected", Pending: "pending", None: "none", NotSent: "notSent", Mismatch: "mismatch"}
+	names := map[State]string{
+		Done: "done", Rejected: "rejected", Pending: "pending", None: "none", NotSent: "notSent", Mismatch: "mismatch", Returned: "returned",
+	}
 	if name, ok := names[s]; ok {
 		return name
 	}
@@ -159,6 +163,18 @@ type Result struct {
 	// Receipt goes with Pending from a callback that reports a success which no query confirms yet. It replaces ProviderReference
 	// once the operation is done.
 	Receipt string
+	// Return goes with Returned.
+	Return *Return
+}
+
+// Return is a provider's undoing of an operation. payhub books it as a payment of its own, and the original stays COMMITTED.
+type Return struct {
+	// ID is the provider's name for the return, which payhub books once. Without one, an operation can have only one return.
+	ID string
+	// Amount is what came back, after any charge. A return without a valid amount goes to an operator.
+	Amount money.Amount
+	// Reason is for callers and operators, so it has no personal data.
+	Reason string
 }
 
 // Scope says what a failure concerns. The zero value declares nothing.

@@ -6,6 +6,7 @@ const (
 	ActionResumeRail   ActionKind = "resume-rail"   // the payouts that have waited are sent
 	ActionRegisterRail ActionKind = "register-rail" // the provider gets the hub's addresses
 	ActionAssign       ActionKind = "assign"        // a payment's money goes from the suspense account to another account
+	ActionReturn       ActionKind = "return"        // what a rail has undone of a payment is booked
 )
 
-var railActions = []ActionKind{ActionPauseRail, ActionResumeRail, ActionRegisterRail, ActionAssign}
+var railActions = []ActionKind{ActionPauseRail, ActionResumeRail, ActionRegisterRail, ActionAssign, ActionReturn}

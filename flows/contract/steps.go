@@ -36,6 +36,7 @@ const (
 	PaymentPayout          = "payment-payout"
 	PaymentCollection      = "payment-collection"
 	PaymentIncoming        = "payment-incoming"
+	PaymentRailReturn      = "payment-rail-return"
 	PaymentChecks          = "payment-checks"     // runs the hooks; the four above call it
 	PaymentSettlement      = "payment-settlement" // the engine starts it when a flow ends with anything open
 )

@@ -1514,6 +1514,20 @@ components:
         legs: {type: array, description: "The payment's debits and credits. A payment of a flow without legs has none.", items: {$ref: "#/components/schemas/Leg"}}
         references: {type: object, description: "The provider's references for the payment, such as mpesaReceiptNumber.", additionalProperties: {type: string}}
         refunds: {type: array, description: "The refunds that passed their check, oldest first.", items: {$ref: "#/components/schemas/RefundState"}}
+        returnOf: {type: string, description: "In a return: the payment that it undoes."}
+        returns:
+          type: array
+          description: What a rail has undone of the payment, oldest first. The payment stays COMMITTED.
+          items:
+            type: object
+            required: [state]
+            additionalProperties: false
+            properties:
+              returnId: {type: string, description: "The provider's id."}
+              transactionId: {type: string, description: "The payment that books the return, or the refund that it is."}
+              amount: {$ref: "#/components/schemas/Amount"}
+              state: {type: string, enum: [reported, booked, matched, open]}
+              reason: {type: string}
     Fee:
       type: object
       description: What an institution has quoted to its customer.

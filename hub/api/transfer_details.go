@@ -23,6 +23,19 @@ type TransferDetails struct {
 	References map[string]string `json:"references,omitempty"`
 	// Refunds are those that passed their check, oldest first.
 	Refunds []RefundState `json:"refunds,omitempty"`
+	// Returns are what a rail has undone of the payment, oldest first. ReturnOf is set in the payment that books one.
+	Returns  []Return `json:"returns,omitempty"`
+	ReturnOf string   `json:"returnOf,omitempty"`
+}
+
+// Return is a rail's undoing of a payment, in whole or in part.
+type Return struct {
+	// ID is the provider's. TransactionID is the payment that books the return, or the refund that it is.
+	ID            string          `json:"returnId,omitempty"`
+	TransactionID string          `json:"transactionId,omitempty"`
+	Amount        contract.Amount `json:"amount,omitzero"`
+	State         string          `json:"state"` // reported, booked, matched or open
+	Reason        string          `json:"reason,omitempty"`
 }
 
 // Fee is what an institution has quoted to the payee or charged to the payer.
@@ -64,6 +77,11 @@ func (a *API) details(ctx context.Context, p *payment.Payment, refunds []legacy.
 			ID: l.ID, Side: string(l.Side), Role: string(l.Role), Amount: l.Amount, Tenant: l.Tenant, Rail: l.Rail,
 			State: string(l.State), ProviderReference: l.ProviderReference,
 		})
+	}
+	d.ReturnOf = p.Terms.ReturnOf
+	for _, r := range payment.ReturnLines(p) {
+		shown := Return{ID: r.ID, TransactionID: r.TransactionID, Amount: r.Amount, State: string(r.State), Reason: r.Reason}
+		d.Returns = append(d.Returns, shown)
 	}
 	for _, fee := range p.Fees() {
 		d.Fees = append(d.Fees, Fee(fee))

@@ -104,6 +104,8 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 		return s.ledgers.changeAccount(ctx, action, t)
 	case contract.ActionPauseRail, contract.ActionResumeRail, contract.ActionRegisterRail:
 		return s.rails.changeRail(ctx, action, t)
+	case contract.ActionReturn:
+		return s.transferActions.reportReturn(ctx, action, t)
 	case contract.ActionAssign:
 		return s.transferActions.assign(ctx, action, t)
 	case contract.ActionApproveBatch, contract.ActionApproveNewRows:

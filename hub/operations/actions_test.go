@@ -226,6 +226,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/rails/{tenant}/{rail}/resume":   operations.Repair,
 		"POST /api/v1/rails/{tenant}/{rail}/register": operations.Repair,
 		"POST /api/v1/transfers/{id}/assign":          operations.Money,
+		"POST /api/v1/transfers/{id}/return":          operations.Money,
 	}
 	var asked []operations.Permission
 	d := newDesk(t, operations.Authorize(func(_ *http.Request, needs operations.Permission) (string, error) {

@@ -1305,6 +1305,27 @@ paths:
         "200": {$ref: "#/components/responses/AccountAction"}
         "202": {$ref: "#/components/responses/AccountAction"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/transfers/{id}/return:
+    post:
+      operationId: returnTransfer
+      tags: [actions]
+      summary: "Book a payout that a rail has returned, or a collection that it has reversed"
+      description: "It needs an approval whenever operations.fourEyes is set. Each returnId is booked once. Without amount, all of the money came back."
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason, returnId], properties: {reason: {type: string}, returnId: {type: string}, amount: {type: string}}}
+            example: {reason: it is on the statement, returnId: RT26001, amount: "9.50"}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/ledgers/{tenant}/accounts/{account}/block:
     post:
       operationId: blockAccount
@@ -2021,7 +2042,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, pause-rail, resume-rail, register-rail, open-account, fund, block-account, unblock-account, engine, assign-break, note-break, sign-day, approve-new-rows, recover, skip-recovery]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, open-account, fund, block-account, unblock-account, engine, assign-break, note-break, sign-day, approve-new-rows, recover, skip-recovery]}
     Target:
       type: object
       additionalProperties: false

@@ -156,6 +156,7 @@ func (a *API) actions(s subjects) []route {
 		{"POST", "/api/v1/transfers/{id}/decide", Money, s.transferActions.decideTransfer},
 		{"POST", "/api/v1/transfers/{id}/refund", Money, s.transferActions.refundTransfer},
 		{"POST", "/api/v1/transfers/{id}/assign", Money, s.transferActions.assignTransfer},
+		{"POST", "/api/v1/transfers/{id}/return", Money, s.transferActions.returnTransfer},
 		{"POST", "/api/v1/transfer/{id}/refund", Money, s.transferActions.refundTransfer},
 		{"POST", "/api/v1/incidents/resolve", Repair, s.instanceActions.resolveIncidents},
 		{"POST", "/api/v1/incidents/{key}/resolve", Repair, s.instanceActions.resolveIncident},

@@ -133,6 +133,7 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/rails/{tenant}/{rail}/resume":           byTenant(Repair),
 	"POST /api/v1/rails/{tenant}/{rail}/register":         byTenant(Repair),
 	"POST /api/v1/transfers/{id}/assign":                  byTenant(Money),
+	"POST /api/v1/transfers/{id}/return":                  byTenant(Money),
 	"POST /api/v1/transfers/{id}/decide":                  byTenant(Money),
 	"POST /api/v1/transfers/{id}/refund":                  byTenant(Money),
 	"POST /api/v1/transfer/{id}/refund":                   byTenant(Money),

@@ -53,7 +53,7 @@ func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
 			".Legs", ".Refund", ".Refund.Parts", ".Key.BodyHash", ".Controls.Route", ".Controls.Details",
 			".Instruction.From.Attributes", ".Instruction.To.Attributes", ".Instruction.Attributes",
 		},
-		reflect.TypeFor[Result]():      nil,
+		reflect.TypeFor[Result]():      {".Return"}, // the payment keeps a copy
 		reflect.TypeFor[LookedUpLeg](): nil,
 		reflect.TypeFor[Rejection]():   nil,
 	} {

@@ -46,6 +46,8 @@ type Report struct {
 	Audited bool `json:"audited,omitempty"`
 	// Suspense sends credit legs to suspense accounts, by the leg's id.
 	Suspense map[string]string `json:"suspense,omitempty"`
+	// Returns have their bookings.
+	Returns []Return `json:"returns,omitempty"`
 	// Blocked is why the executor cannot continue without an operator.
 	Blocked string `json:"blocked,omitempty"`
 	Memos   []Memo `json:"memos,omitempty"`
@@ -83,6 +85,8 @@ type Result struct {
 	Reference string  `json:"reference"`
 	Finding   Finding `json:"finding"`
 	Outcome
+	// Return goes with FoundDone, if the place has undone the operation since.
+	Return *Return `json:"return,omitempty"`
 	// Busy goes with FoundParked, if the place works and has no capacity.
 	Busy bool `json:"busy,omitempty"`
 	// Rechecked goes with FoundResumed, if the parties were looked up again.
@@ -135,6 +139,9 @@ type Signal struct {
 	// Notice is what a callback has proved to its rail. The executor uses it in place of a query.
 	Notice       *Result       `json:"notice,omitempty"`
 	Confirmation *Confirmation `json:"confirmation,omitempty"`
+	// Returns are reports of what a rail has undone. Requery has the settlement query a done operation, which may have been returned.
+	Returns []Return `json:"returns,omitempty"`
+	Requery bool     `json:"requery,omitempty"`
 	// Recovered is the payment as it was last seen before a restore.
 	Recovered *Payment `json:"recovered,omitempty"`
 	// Memos are what a callback has said to a rail that interprets it in its next call.

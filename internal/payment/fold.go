@@ -79,6 +79,11 @@ func (p *Payment) open(e Entry) (err error) {
 		received.State, received.ProviderReference, received.Since = Done, p.Terms.Received, e.At
 		p.Operations = append(p.Operations, received)
 	}
+	if p.Terms.PaidOut != "" {
+		paid := p.nextPayout()
+		paid.State, paid.ProviderReference, paid.Since = Done, p.Terms.PaidOut, e.At
+		p.Operations = append(p.Operations, paid)
+	}
 	return nil
 }
 
@@ -206,7 +211,9 @@ func (p *Payment) applySignal(e Entry) error {
 		return err
 	}
 	p.Signals++
+	noteReturns(p, s.Returns)
 	if s.Recovered != nil {
+		noteReturns(p, s.Recovered.Returns)
 		p.Lookups.noteIdentities(s.Recovered.Lookups.Identities)
 		return p.recover(s.Recovered, e)
 	}
@@ -231,8 +238,11 @@ func (p *Payment) applySignal(e Entry) error {
 		}
 		return nil
 	}
+	if s.Notice != nil && s.Notice.Return != nil {
+		noteReturns(p, []Return{*s.Notice.Return})
+	}
 	o.note(s.Notice)
-	if o.done() && !o.ByOperator {
+	if o.done() && !o.ByOperator && !s.Requery {
 		reopenMismatch(o, e.At)
 		return nil
 	}

@@ -32,6 +32,9 @@ type Payment struct {
 	// Signals counts the callbacks and decisions.
 	Signals int `json:"signals,omitempty"`
 
+	// Returns are what rails have undone of the payment, in the order of their reports.
+	Returns []Return `json:"returns,omitempty"`
+
 	// Inferred is set only for a payment of a released flow, whose legs and operations are a translation.
 	Inferred *Inferred `json:"inferred,omitempty"`
 }
@@ -189,9 +192,9 @@ func (p *Payment) MustComplete() bool {
 	return p.State(deciding) == LegDone
 }
 
-// started reports whether an operation was ever admitted. Money that arrived before the payment does not count.
+// started reports whether an operation was ever admitted. Money that moved before the payment does not count.
 func (p *Payment) started() bool {
-	if p.Terms.Received != "" {
+	if p.Terms.Received != "" || p.Terms.PaidOut != "" {
 		return len(p.Operations) > 1
 	}
 	return len(p.Operations) > 0

@@ -18,6 +18,8 @@ type Plan struct {
 	Confirm bool
 	// Suspense are credit legs that the flow never delivered, although their money has arrived.
 	Suspense []*Leg
+	// Return is a report of the payment's rail that must be booked.
+	Return *Return
 	// Operations are those of the journal that need work, and proposed ones, which the step's next delivery admits.
 	Operations []*Operation
 }
@@ -25,7 +27,7 @@ type Plan struct {
 // Empty reports whether the step is complete.
 func (p Plan) Empty() bool {
 	waits := p.Lookup || p.Audit || p.Confirm
-	moves := len(p.Suspense) > 0 || len(p.Operations) > 0
+	moves := len(p.Suspense) > 0 || p.Return != nil || len(p.Operations) > 0
 	return p.Rejection == nil && !waits && !moves
 }
 

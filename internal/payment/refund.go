@@ -58,6 +58,9 @@ func Refundable(p *Payment) *Rejection {
 		return refundRejection(contract.CodeNotReversible,
 			"the payment is a payout, and the hub cannot take money back from the rail %s: refund it where it was paid out", payee.Rail)
 	}
+	if p.Terms.ReturnOf != "" && p.Leg(PayeeLeg).Role != RoleSuspense {
+		return refundRejection(contract.CodeNotReversible, "the payment is a return: make a new payout instead")
+	}
 	if slices.ContainsFunc(p.side(Debit), func(l *Leg) bool { return l.ID != PayerLeg && l.ID != boughtLeg }) {
 		return refundRejection(contract.CodeNotReversible, "the payment is a refund from several accounts: make a new payment instead")
 	}

@@ -17,6 +17,7 @@ func (p *Payment) Assume(r Report, now int64) error {
 
 func (p *Payment) applyReport(r Report, now int64) error {
 	p.Lookups.noteReport(r, now)
+	noteReturns(p, r.Returns)
 	if r.Lookup != nil {
 		p.applyLookup(r.Lookup)
 	}
@@ -87,7 +88,13 @@ func (p *Payment) applyLookup(found *Lookup) {
 // applyResult applies news about an operation. A success counts from any delivery. Everything else counts only from a delivery that
 // has claimed the operation since it was last sent, because an older one speaks of an older request.
 func (p *Payment) applyResult(o *Operation, r Result, delivery int32, auditing bool, now int64) error {
+	if r.Return != nil {
+		noteReturns(p, []Return{*r.Return})
+	}
 	if o.done() && !o.ByOperator {
+		if o.Unverified && o.ClaimedBy(delivery) { // this is the query that a callback has caused
+			o.Unverified, o.Deliveries = false, nil
+		}
 		return nil
 	}
 	if r.Finding == FoundDone && !r.ByOperator {
@@ -186,8 +193,9 @@ func (p *Payment) MayVoid(o *Operation) bool {
 
 // resolve gives an operation its outcome. The failure of an operation that the payment can do without is the payment's failure.
 func (p *Payment) resolve(o *Operation, state State, outcome Outcome, now int64) {
-	// A callback that came during this delivery may contradict a failure.
-	calledBack := o.Unresolved() && o.Unverified && state != Done
+	// A callback that came during this delivery may contradict a failure. One that proved nothing may also have been about a return.
+	mayBeReturned := p.Terms.Ruleset().Returns && o.Notice == nil
+	calledBack := o.Unresolved() && o.Unverified && (state != Done || mayBeReturned)
 	// So may a request of another delivery that is still on its way, at a place that does not remember its rejections.
 	endsHold := o.Kind == Book || o.Kind == Release
 	contested := o.Unresolved() && len(o.Deliveries) > 1 && state == Rejected && !endsHold

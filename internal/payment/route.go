@@ -178,7 +178,7 @@ type Receipt struct {
 func (p *Payment) receipt() Receipt {
 	payer := p.Leg(PayerLeg)
 	state, collected := p.standing(payer)
-	if !payer.OnRail() || state != LegDone {
+	if !payer.OnRail() || state != LegDone || p.Terms.ReturnOf != "" {
 		return Receipt{}
 	}
 	r := Receipt{ProviderReference: collected.ProviderReference, Minor: payer.Amount.Minor}

@@ -7,6 +7,9 @@ func (p *Payment) planSettle() Plan {
 	if !p.Flow.Ended {
 		return notAdmitted("only the settlement flow settles a payment: end this flow instead")
 	}
+	if r := nextReturn(p); r != nil {
+		return Plan{Return: r}
+	}
 	operations := p.allUnresolved()
 	if len(operations) == 0 {
 		operations = p.surplus()

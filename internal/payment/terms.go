@@ -30,6 +30,8 @@ type Terms struct {
 	PayeeRail string `json:"payeeRail,omitempty"`
 	// Received is the rail's reference of money that arrived before the payment started.
 	Received string `json:"received,omitempty"`
+	// PaidOut is the rail's reference of money that it took back before the payment started.
+	PaidOut string `json:"paidOut,omitempty"`
 	// Legs replace the two legs that the parties and the amount give. A refund has the reversed legs of its original.
 	Legs []Leg `json:"legs,omitempty"`
 	// Refund is what a refund has reserved of its original.

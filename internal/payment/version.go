@@ -17,6 +17,8 @@ type Ruleset struct {
 	// Queues makes unsent work wait for its place until it expires. Completions wait too, a payment that has waited looks its
 	// parties up again, and an operator can decide a pending operation.
 	Queues bool
+	// Returns has a success queried again if a callback came during its query.
+	Returns bool
 
 	// StrictResults puts a payment in doubt if a result fits none of its operations.
 	StrictResults bool
@@ -25,7 +27,8 @@ type Ruleset struct {
 var rulesets = map[RulesVersion]Ruleset{
 	FirstRules: {},
 	CurrentRules: {
-		Queues: true,
+		Queues:  true,
+		Returns: true,
 
 		StrictResults: true,
 	},

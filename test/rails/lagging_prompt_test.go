@@ -37,7 +37,7 @@ func (d *laggingDaraja) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func TestAPromptKeepsTheFactsOfItsCallbackWhileTheQueryLags(t *testing.T) {
 	for _, c := range []struct{ reported, state, books string }{
 		{"100", "COMMITTED", "green-1 1000.00, loan-7 100.00"},
-		{"1", "IN_DOUBT", "green-1 1000.00"},
+		{"1", "RESERVED", "green-1 1000.00"},
 	} {
 		t.Run(c.reported+" of 100", func(t *testing.T) {
 			hubtest.Test(t, func(t *testing.T) {
@@ -51,7 +51,7 @@ func TestAPromptKeepsTheFactsOfItsCallbackWhileTheQueryLags(t *testing.T) {
 						`{"Name":"Amount","Value":`+c.reported+`},{"Name":"MpesaReceiptNumber","Value":"SGR7RT61SV"}]}}}}`, asJSON)
 				provider.paid.Store(true)
 
-				got, _ := h.Await(id, func(p dev.Transfer) bool { return p.TransferState == "COMMITTED" || p.TransferState == "IN_DOUBT" })
+				got, _ := h.Await(id, func(p dev.Transfer) bool { return p.TransferState == "COMMITTED" || inDoubt("reports 1.00 KES")(p) })
 				shown := h.Ask(http.MethodGet, "/channel/transfer/"+id, "", asGreenbank).Body
 				if got.TransferState != c.state || !strings.Contains(shown, "SGR7RT61SV") {
 					t.Fatalf("the collection is %s", shown)

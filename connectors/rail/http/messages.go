@@ -1,6 +1,7 @@
 package http
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -75,6 +76,8 @@ type outcome struct {
 	Scope             rail.Scope  `json:"scope"`
 	Charge            *decimal    `json:"charge"`
 	Amount            *decimal    `json:"amount"`
+	ReturnID          scalar.Text `json:"returnId"`
+	ReturnedAmount    *decimal    `json:"returnedAmount"`
 }
 
 // decimal is the contract's Amount in a response, where it may be zero.
@@ -85,7 +88,7 @@ type decimal struct {
 
 var states = map[string]rail.State{
 	"done": rail.Done, "rejected": rail.Rejected, "pending": rail.Pending,
-	"none": rail.None, "notSent": rail.NotSent, "mismatch": rail.Mismatch,
+	"none": rail.None, "notSent": rail.NotSent, "mismatch": rail.Mismatch, "returned": rail.Returned,
 }
 
 var scopes = []rail.Scope{rail.ScopeOperation, rail.ScopeAmount, rail.ScopeKind, rail.ScopePlace}
@@ -93,6 +96,13 @@ var scopes = []rail.Scope{rail.ScopeOperation, rail.ScopeAmount, rail.ScopeKind,
 // resultOf compares the amounts, because an adapter without a database does not know that of the operation when it is queried.
 func (o outcome) resultOf(op rail.Operation) rail.Result {
 	result := o.result()
+	if result.State == rail.Returned {
+		result.Reason, result.Return = "", &rail.Return{ID: string(o.ReturnID), Amount: op.Amount, Reason: o.Reason}
+		// An adapter that gives only amount may mean what came back, so the operation's own is the last choice.
+		if reported := cmp.Or(o.ReturnedAmount, o.Amount); reported != nil {
+			result.Return.Amount, _ = reported.parse() // an invalid one goes to an operator
+		}
+	}
 	if result.State != rail.Done || o.Amount == nil {
 		return result
 	}
@@ -113,7 +123,7 @@ func (o outcome) result() rail.Result {
 	if slices.Contains(scopes, o.Scope) {
 		result.Scope = o.Scope
 	}
-	if o.Charge == nil || state != rail.Done {
+	if o.Charge == nil || state != rail.Done && state != rail.Returned {
 		return result
 	}
 	charge, err := o.Charge.parse()

@@ -249,12 +249,16 @@ components:
       properties:
         state:
           type: string
-          enum: [done, rejected, pending, none, notSent, mismatch]
+          enum: [done, rejected, pending, none, notSent, mismatch, returned]
           description: |
             done: the money has moved. rejected: no money has moved, and none will. pending: the provider has accepted the
             operation and has not finished it. none: the provider has no such operation; only a query can say that.
             notSent: this request provably did not reach the provider; only the response to a PUT can say that. mismatch: the
-            provider reports something else, such as another amount, and an operator has to decide.
+            provider reports something else, such as another amount, and an operator has to decide. returned: the money had moved,
+            and the provider has undone that in whole or in part.
+        returnId: {type: string, description: "With returned: the provider's name for the return, which payhub books once."}
+        returnedAmount:
+          $ref: "#/components/schemas/Amount"
         halted: {type: boolean, description: "With rejected or notSent: the cause is the tenant's own account at the provider."}
         scope:
           type: string

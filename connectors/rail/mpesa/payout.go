@@ -193,6 +193,11 @@ func readStatus(op rail.Operation, message result) rail.Result {
 	case code != "0" || !ours:
 	case status == "Completed":
 		return paid(op, message.parameter("ReceiptNo"), message.parameter("Amount"))
+	case status == "Reversed" && !isReversal(op):
+		return rail.Result{
+			State: rail.Returned, ProviderReference: message.parameter("ReceiptNo"),
+			Return: &rail.Return{Reason: "M-PESA has reversed the payout"}, // a reversal may be partial, and the status does not say
+		}
 	case unpaidStatuses[status]:
 		return rejected(contract.CodeOther, "M-PESA has the transaction as "+status)
 	}

@@ -7,9 +7,11 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/hub/internal/payments/returns"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -19,12 +21,14 @@ func newExecutor(h *Host, systems jobs.Systems) *executor.Executor {
 	for _, t := range h.Hub.Tenants {
 		suspense[t.ID] = t.SuspenseAccounts
 	}
+	refunds := refund.New(h.Client, nil, nil, time.Now)
 	return &executor.Executor{
 		Systems: systems, Journals: h.Client, Retention: h.Engine.Idempotency.Retention, Log: h.log,
 		Suspense: func(tenant string, currency money.Currency) string { return suspense[tenant][string(currency)] },
 		// A connector has no operations store, so the late refund of an expired payment always needs an operator.
-		Recount:   refund.New(h.Client, nil, nil, time.Now).Recount,
-		Recovered: func(ctx context.Context, accepted time.Time) error { return restored.Check(ctx, h.Client, accepted) },
+		Recovered:  func(ctx context.Context, accepted time.Time) error { return restored.Check(ctx, h.Client, accepted) },
+		Recount:    refunds.Recount,
+		BookReturn: returns.Service{Engine: h.Client, Refunds: refunds, Receive: inbox.New(h.Client).Receive}.Book,
 		Reopened: func(ctx context.Context, p *payment.Payment) error {
 			t := p.Terms
 			ended := contract.EndedPayment{

@@ -135,7 +135,7 @@ func (g gated) find(ctx context.Context, call gate.Call, by func(place, context.
 func (g gated) send(ctx context.Context, o *payment.Operation, deadline time.Time) rail.Result {
 	d := g.delivery
 	if o.Kind == payment.Reverse && g.at.OnRail() {
-		return paidTwice
+		return surplusOutcome(d.payment)
 	}
 	slot, wait := g.enter(ctx, g.sending(o))
 	if wait != nil {
@@ -143,7 +143,7 @@ func (g gated) send(ctx context.Context, o *payment.Operation, deadline time.Tim
 	}
 	answer := tooLate
 	if d.now().Sub(d.began) < max(d.payment.Terms.Timeout(), payment.DefaultTimeout) {
-		answer = g.adapter.send(ctx, o, deadline)
+		answer = executed(g.adapter.send(ctx, o, deadline))
 	}
 	slot.Leave(ResponseOf(answer, gate.Failed), answer.Reason)
 	return answer
@@ -151,9 +151,9 @@ func (g gated) send(ctx context.Context, o *payment.Operation, deadline time.Tim
 
 func (g gated) query(ctx context.Context, o *payment.Operation) rail.Result {
 	if o.Kind == payment.Reverse && g.at.OnRail() {
-		return paidTwice
+		return surplusOutcome(g.delivery.payment)
 	}
-	if answer, proved := noticed(o); proved {
+	if answer, proved := noticed(o); proved && !isConfirmed(o) {
 		return answer
 	}
 	call := g.read(laneQuery, o.Reference)
@@ -162,7 +162,7 @@ func (g gated) query(ctx context.Context, o *payment.Operation) rail.Result {
 	if wait != nil {
 		return withheld(rail.Unknown, wait)
 	}
-	answer := g.adapter.query(ctx, o)
+	answer := executed(g.adapter.query(ctx, o))
 	// Many providers cannot give the outcome of some operations, so that alone is no failure.
 	slot.Leave(ResponseOf(answer, gate.NoEvidence), answer.Reason)
 	return g.distrustAbsence(ctx, o, answer)

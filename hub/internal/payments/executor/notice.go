@@ -59,6 +59,7 @@ var noticeFindings = map[rail.State]payment.Finding{
 
 // Notice turns what a callback proves into the form that a journal keeps; nil if it proves nothing.
 func Notice(o *payment.Operation, proven rail.Result) *payment.Result {
+	proven = executed(proven)
 	finding, known := noticeFindings[proven.State]
 	if !known {
 		return nil

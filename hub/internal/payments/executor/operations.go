@@ -195,6 +195,8 @@ func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.C
 func (d *delivery) verify(o *payment.Operation, answer rail.Result) *payment.Result {
 	decidedDone := o.ByOperator && o.State == payment.Done && o.Kind != payment.Hold // a missing hold shows at its booking
 	switch {
+	case isConfirmed(o) && answer.State == rail.Rejected: // it says nothing of an amount that came back, so it becomes an open item
+		return result(o, payment.FoundDone, rail.Result{Return: &rail.Return{Reason: "the rail now calls it rejected: " + answer.Reason}})
 	case answer == paidTwice: // the reversal of a payout never reaches a rail, so no query can confirm or contradict the operator
 		return result(o, payment.FoundUnchanged, rail.Result{})
 	case answer.State == rail.Done:
@@ -234,6 +236,9 @@ func (d *delivery) expired(sent int64) bool {
 func result(o *payment.Operation, finding payment.Finding, answer rail.Result) *payment.Result {
 	r := &payment.Result{Reference: o.Reference, Finding: finding}
 	r.ProviderReference, r.Reason = shorten(answer.ProviderReference), shorten(answer.Reason)
+	if answer.Return != nil {
+		r.Return = new(ReturnOf(o, *answer.Return))
+	}
 	if finding == payment.FoundPending {
 		r.Receipt = shorten(answer.Receipt)
 	}

@@ -121,6 +121,9 @@ func (c Callbacks) signal(ctx context.Context, r *http.Request) error {
 	isNews := o.IsNews(notice) && (proven.State != rail.Pending || namesIt)
 	confirmed := o.State == payment.Done && !o.ByOperator
 	switch {
+	case confirmed && proven.State == rail.Unknown, proven.State == rail.Returned && !isNews:
+		return c.noteReturn(ctx, owner, p, o, proven)
+	case proven.State == rail.Returned: // the notice has the return
 	case notice != nil && !isNews:
 		return nil
 	case confirmed && proven.State == rail.Mismatch:

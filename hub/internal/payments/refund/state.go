@@ -28,6 +28,8 @@ type State struct {
 	known bool
 	// void is true if the refund has moved no money and will move none.
 	void bool
+	// transfer is nil until the refund's payment has started.
+	transfer *payment.Payment
 }
 
 func transferKey(r payment.Refund) sdk.OnceKey {
@@ -73,7 +75,7 @@ func (b *Book) transferState(r payment.Refund, transfer *payment.Payment) State 
 	status := transfer.Status()
 	// A rejection that its place has not confirmed, such as an operator's, may still turn into a success.
 	void := status.State == contract.Aborted && transfer.Inferred == nil && transfer.Closed()
-	return State{Refund: r, Status: status, known: true, void: void}
+	return State{Refund: r, Status: status, known: true, void: void, transfer: transfer}
 }
 
 func (s *Service) requestState(r payment.Refund, view sdk.InstanceView) State {

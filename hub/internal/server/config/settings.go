@@ -130,7 +130,7 @@ var settings = []Setting{
 	{"operations.operators", "common names of operators under mtls", texts, []string{}},
 	{
 		"operations.fourEyes",
-		"actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, " +
+		"actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, return, " +
 			"pause-rail, resume-rail, register-rail, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, " +
 			"delete-backup, pause-exporter; " +
 			"any entry includes recover, skip-recovery, fund, set-variables, resolve, move and migrate, and engine too where roles are configured",

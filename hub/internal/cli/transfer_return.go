@@ -1,0 +1,24 @@
+package cli
+
+import (
+	"net/url"
+
+	"github.com/spf13/cobra"
+)
+
+func transferReturnCommand(a *app) *cobra.Command {
+	var o act
+	c := &cobra.Command{
+		Use: "return TRANSACTION-ID", Short: "book a payout that a rail has returned, or a collection that it has reversed",
+		Args:    arguments(1, 1, "one transaction id"),
+		Example: "  payhub transfer return 6f2d0c1e-… --return-id RT26001 --amount 9.50 --reason 'it is on the statement'",
+		RunE: func(c *cobra.Command, args []string) error {
+			path := "/api/v1/transfers/" + url.PathEscape(args[0]) + "/return"
+			body := map[string]any{"returnId": flagText(c, "return-id"), "amount": flagText(c, "amount")}
+			return a.perform(c.Context(), "transfer return", path, o, body)
+		},
+	}
+	o.flags(c)
+	c.Flags().String("amount", "", "what came back, after any charge (default: all of it)")
+	return required(c, "return-id", "the provider's id of the return, which is booked once")
+}

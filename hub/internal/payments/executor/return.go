@@ -1,0 +1,58 @@
+package executor
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// BookReturn deals with a return of a payment that is final. It must be idempotent.
+type BookReturn func(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error)
+
+const returnBackoff = 15 * time.Second
+
+// runReturn books one return. The next one is judged by a journal that has this booking.
+func runReturn(ctx context.Context, d *delivery, r payment.Return) (Verdict, error) {
+	if d.BookReturn == nil {
+		return Verdict{}, errors.New("this executor cannot book returns")
+	}
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	booking, err := d.BookReturn(ctx, d.payment, r)
+	if err != nil {
+		d.warn("a return cannot be booked yet", "error", err)
+		return d.wait(nil, returnBackoff, "a return cannot be booked yet: "+err.Error()), nil
+	}
+	r.Booking = booking
+	return d.again(payment.Report{Returns: []payment.Return{r}}), nil
+}
+
+// ReturnOf converts a rail's report of a return to the form that a journal keeps.
+func ReturnOf(o *payment.Operation, reported rail.Return) payment.Return {
+	return payment.Return{ID: shorten(reported.ID), Operation: o.Reference, Amount: reported.Amount, Reason: shorten(reported.Reason)}
+}
+
+// executed turns Returned into Done with its return, because the money has moved before it came back.
+func executed(answer rail.Result) rail.Result {
+	if answer.State != rail.Returned {
+		answer.Return = nil
+		return answer
+	}
+	answer.State, answer.Return = rail.Done, cmp.Or(answer.Return, &rail.Return{})
+	return answer
+}
+
+// surplusOutcome is the outcome of the reversal of a payout. The hub cannot take money back from a rail, but the rail can return it.
+func surplusOutcome(p *payment.Payment) rail.Result {
+	if name, found := payment.SurplusReturn(p); found {
+		return rail.Result{State: rail.Done, ProviderReference: name}
+	}
+	return paidTwice
+}
+
+// isConfirmed reports whether a place has called an operation done. It is queried again only because it may have been returned.
+func isConfirmed(o *payment.Operation) bool { return o.State == payment.Done && !o.ByOperator }

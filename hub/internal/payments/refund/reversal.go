@@ -1,0 +1,80 @@
+package refund
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// ReserveReversal reserves a rail's reversal of a collection, from the same amount as the payment's refunds and assignments. If the
+// reversal must move no money, it returns a booking with a state instead.
+func (s *Service) ReserveReversal(
+	ctx context.Context, original *payment.Payment, r payment.Return, id string,
+) (reserved payment.Refund, booking payment.Booking, err error) {
+	b, err := s.OfRecorded(ctx, original)
+	if err != nil {
+		return reserved, booking, err
+	}
+	err = b.update(ctx, func() error {
+		reserved, booking, err = reserveReversal(ctx, b, r, id)
+		return err
+	})
+	return reserved, booking, err
+}
+
+func reserveReversal(ctx context.Context, b *Book, r payment.Return, id string) (payment.Refund, payment.Booking, error) {
+	if own := b.find(id); own != nil && !own.freed {
+		return own.Refund, payment.Booking{}, nil
+	}
+	wanted := payment.Refund{TransactionID: id, TransferID: id, Tenant: b.tenant(), Amount: r.Amount}
+	if err := b.recountLate(ctx); err != nil {
+		return wanted, payment.Booking{}, err
+	}
+	refunds, err := b.freeAborted(ctx, id)
+	if err != nil {
+		return wanted, payment.Booking{}, err
+	}
+	if booking, err := matchOwnRefund(r, refunds); booking.State != "" || err != nil {
+		return wanted, booking, err
+	}
+	// The payer has paid its fees on top of the amount, so a reversal of all that it paid takes those back too.
+	original := b.Original
+	amount, err := money.Parse(original.Terms.Amount.Value, original.Terms.Amount.Currency)
+	whole := r.Amount == original.Leg(payment.PayerLeg).Amount && len(original.Legs) > 2
+	if err == nil && whole && r.Amount.Minor > amount.Minor {
+		wanted.Amount, wanted.Fees = amount, true
+	}
+	planned, rejection := payment.PlanRefund(b.Original, wanted, b.others(id))
+	if rejection != nil {
+		return wanted, payment.OpenReturn("it cannot be taken from the payee: %s", rejection.Reason), nil
+	}
+	if planned.Parts[payment.PayerLeg] != r.Amount.Minor {
+		return wanted, payment.OpenReturn("%s cannot be divided among the payment's legs", r.Amount), nil
+	}
+	return planned, payment.Booking{}, b.put(ctx, entryReserved, planned)
+}
+
+// matchOwnRefund finds the refund that a provider reports as a reversal. Booking that again would debit the payee twice.
+func matchOwnRefund(r payment.Return, refunds []State) (booking payment.Booking, err error) {
+	for _, own := range refunds {
+		transfer := own.transfer
+		if transfer == nil || transfer.Terms.ReturnOf != "" || transfer.Terms.PayeeRail == "" {
+			continue
+		}
+		payee := transfer.Leg(payment.PayeeLeg)
+		paid := payment.Returnable(transfer)
+		sameID := paid != nil && (r.ID == "" || r.ID == paid.ProviderReference || r.ID == paid.Reference)
+		switch {
+		case payee.Amount == r.Amount && sameID:
+			return payment.Booking{State: payment.ReturnMatched, TransactionID: own.TransactionID}, nil
+		case payee.Amount == r.Amount && own.Status.State == contract.Reserved && transfer.AwaitsPlace():
+			err = fmt.Errorf("it may be the refund %s, which is pending", own.TransactionID)
+		case !r.Confirmed: // a provider may also report the sum of several refunds
+			booking = payment.OpenReturn("it may be, or include, our own refund %s", own.TransactionID)
+		}
+	}
+	return booking, err
+}

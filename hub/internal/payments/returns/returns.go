@@ -1,0 +1,88 @@
+// Package returns books what a rail has undone: a payout that came back, or a collection that was reversed.
+//
+// A callback, a query or an operator puts a report into the journal of the original payment. That payment's settlement then calls
+// [Service.Book], which starts a payment for the return, finds that it is our own refund, or opens an exception.
+package returns
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// Service books returns. It has no state of its own.
+type Service struct {
+	Engine  *sdk.Client
+	Refunds *refund.Service
+	// Receive stores a message in the inbox.
+	Receive func(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
+}
+
+// Book implements executor.BookReturn.
+func (s Service) Book(ctx context.Context, p *payment.Payment, r payment.Return) (booking payment.Booking, err error) {
+	// A restore may have lost the payment's refunds and earlier returns.
+	if err := restored.Check(ctx, s.Engine, time.UnixMilli(p.History.AcceptedAt)); err != nil {
+		return booking, err
+	}
+	booking = payment.JudgeReturn(p, r)
+	if booking.State == "" {
+		booking, err = s.start(ctx, p, r)
+	}
+	if err == nil && booking.State == payment.ReturnOpen {
+		err = s.openException(ctx, p, r, booking.Problem)
+	}
+	return booking, err
+}
+
+// start starts the payment of a return, once for each of the provider's return ids.
+func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error) {
+	tenant := p.Terms.Owner()
+	id := uuid.NewSHA1(uuid.Nil, []byte(tenant+"\x00return\x00"+payment.ReturnKey(p, r))).String()
+	key := sdk.OnceKey{Tenant: tenant, API: journal.APICollection, Key: id}
+	var terms payment.Terms
+	if p.Operation(r.Operation).Kind == payment.Payout {
+		terms = payment.ReturnedPayoutTerms(p, r, id)
+	} else {
+		reserved, booking, err := s.Refunds.ReserveReversal(ctx, p, r, id)
+		if err != nil || booking.State != "" {
+			return booking, err
+		}
+		key.API, terms = journal.APITransfer, payment.ReversedCollectionTerms(p, r, reserved)
+	}
+	terms.TimeoutMillis = p.Terms.TimeoutMillis
+	err := start.Return(ctx, s.Engine, key, terms)
+	if errors.Is(err, sdk.ErrKeyReused) {
+		return payment.OpenReturn("the return %s has the same id, and belongs to another payment or has another amount", id), nil
+	}
+	return payment.Booking{State: payment.ReturnBooked, TransactionID: id}, err
+}
+
+// messageOpenReturn is the name of a message that no flow waits for, so it goes to the exception queue.
+const messageOpenReturn = "rail.return"
+
+func (s Service) openException(ctx context.Context, p *payment.Payment, r payment.Return, problem string) error {
+	t := p.Terms
+	variables, err := json.Marshal(map[string]string{"reason": problem, "providerReference": r.ID, "returned": r.Amount.String()})
+	if err != nil {
+		return err
+	}
+	key := journal.KeyOf(t)
+	_, err = s.Receive(ctx, contract.Inbound{
+		Tenant: t.Owner(), Channel: "rail", Source: p.Leg(payment.PayerLeg).Rail + p.Leg(payment.PayeeLeg).Rail,
+		Name: messageOpenReturn, Key: t.TransactionID, ID: uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "%s %s", r.Operation, variables)).String(),
+		Variables: variables, Aliases: []contract.Alias{{API: key.API, Key: key.Key}}, Facts: contract.Facts{State: "returned"},
+	})
+	return err
+}

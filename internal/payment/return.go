@@ -1,0 +1,222 @@
+package payment
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// SignalReturn begins the name of a signal that reports a [Return].
+const SignalReturn = "return "
+
+// Return is a rail's report that it has undone an operation, in whole or in part. The original payment keeps its legs and stays
+// COMMITTED. Its settlement books the return as a payment of its own, so a report that is in the journal cannot be lost.
+type Return struct {
+	// ID is the provider's name for the return, and empty if it gives none. Operation is the reference of what was undone.
+	ID        string `json:"returnId,omitempty"`
+	Operation string `json:"operation"`
+	// Amount is what came back. It is the zero value if the report had no valid one.
+	Amount money.Amount `json:"amount,omitzero"`
+	Reason string       `json:"reason,omitempty"`
+	// By is the operator who has reported it, and empty if the rail has.
+	By string `json:"by,omitempty"`
+	// Confirmed is true once an operator has reported an open return again, which settles that it is a return of its own.
+	Confirmed bool `json:"confirmed,omitempty"`
+	Booking
+}
+
+// Booking is what has become of a return.
+type Booking struct {
+	// State is empty until the original is booked and the settlement has dealt with the return.
+	State ReturnState `json:"state,omitempty"`
+	// TransactionID is the payment that books the return, or the refund that it is.
+	TransactionID string `json:"transactionId,omitempty"`
+	// Problem is why the return is open.
+	Problem string `json:"problem,omitempty"`
+}
+
+// ReturnState says how a return was dealt with.
+type ReturnState string
+
+// The states of a return.
+const (
+	ReturnReported ReturnState = "reported" // shown in place of the empty state
+	ReturnBooked   ReturnState = "booked"   // a payment of its own moves the money
+	ReturnMatched  ReturnState = "matched"  // it is our own refund, or undoes a surplus payout, so no customer's money moves
+	ReturnOpen     ReturnState = "open"     // it is in the exception queue, and no money has moved
+)
+
+// OpenReturn is the booking of a return that needs an operator.
+func OpenReturn(format string, args ...any) Booking {
+	return Booking{State: ReturnOpen, Problem: fmt.Sprintf(format, args...)}
+}
+
+// FindReturn returns the payment's record of a report; nil if the report is new. A report with another amount is a new one.
+func FindReturn(p *Payment, r Return) *Return {
+	i := slices.IndexFunc(p.Returns, func(known Return) bool {
+		return known.ID == r.ID && known.Operation == r.Operation && known.Amount == r.Amount
+	})
+	if i < 0 {
+		return nil
+	}
+	return &p.Returns[i]
+}
+
+// noteReturns records reports and their bookings.
+func noteReturns(p *Payment, reports []Return) {
+	for _, r := range reports {
+		known := FindReturn(p, r)
+		switch {
+		case known == nil:
+			p.Returns = append(p.Returns, r)
+		case known.State == "" && known.Confirmed == r.Confirmed, r.State == ReturnBooked:
+			known.Booking = r.Booking
+		case known.State == ReturnOpen && r.State == "" && r.By != "":
+			known.By, known.Confirmed, known.Booking = r.By, true, Booking{}
+		}
+	}
+}
+
+// nextReturn returns the oldest return that waits for its booking, once the payment is booked itself; nil if there is none.
+func nextReturn(p *Payment) *Return {
+	i := slices.IndexFunc(p.Returns, func(r Return) bool { return r.State == "" })
+	if i < 0 || p.finalState() == "" {
+		return nil
+	}
+	return &p.Returns[i]
+}
+
+// Returnable returns the operation that has moved the payment's money on a rail; nil if there is none.
+func Returnable(p *Payment) *Operation {
+	if p.Terms.ReturnOf != "" || p.Inferred != nil {
+		return nil
+	}
+	return p.last(func(o *Operation) bool { return o.done() && (o.Kind == Payout || o.Kind == Collect) })
+}
+
+// Returned is the sum of the returns that are booked, in minor units of the leg on the rail.
+func Returned(p *Payment) (minor int64) {
+	for _, r := range p.Returns {
+		if r.State == ReturnBooked {
+			minor += r.Amount.Minor
+		}
+	}
+	return minor
+}
+
+// name is unique among the returns of a rail.
+func (r Return) name() string { return cmp.Or(r.ID, r.Operation+":return") }
+
+// SurplusReturn returns the name of a return that undoes a payout which was made twice, and that no other reversal has used.
+func SurplusReturn(p *Payment) (name string, found bool) {
+	for _, r := range p.Returns {
+		whole := r.Amount == p.Leg(PayeeLeg).Amount
+		if r.State == "" && whole && !offsetsSurplus(p, r) {
+			return r.name(), true
+		}
+	}
+	return "", false
+}
+
+func offsetsSurplus(p *Payment, r Return) bool {
+	return p.last(func(o *Operation) bool { return o.Kind == Reverse && o.done() && o.ProviderReference == r.name() }) != nil
+}
+
+// JudgeReturn returns the booking of a return that must move no money. Its state is empty if the journal has no objection.
+func JudgeReturn(p *Payment, r Return) Booking {
+	o := p.Operation(r.Operation)
+	if !o.done() || !p.PlaceOf(o).OnRail() || p.finalState() != contract.Committed {
+		return OpenReturn("the payment has moved no money by the operation %s", r.Operation)
+	}
+	moved := p.Leg(o.Leg).Amount
+	switch {
+	case !r.Amount.IsPositive() || r.Amount.Currency != moved.Currency:
+		return OpenReturn("the report has no amount in %s", moved.Currency)
+	case r.Amount == moved && offsetsSurplus(p, r):
+		return Booking{State: ReturnMatched}
+	case r.Amount.Minor > moved.Minor-Returned(p):
+		return OpenReturn("with the payment's other returns, %s exceeds the %s that has moved", r.Amount, moved)
+	case !r.Confirmed && p.last(func(other *Operation) bool { return isPayout(other) && other.done() && other != o }) != nil:
+		return OpenReturn("the payee was paid twice, so the money may be the tenant's own")
+	}
+	for _, earlier := range p.Returns {
+		if earlier.State != ReturnBooked {
+			continue
+		}
+		if earlier.name() == r.name() {
+			return OpenReturn("the same return was booked with %s", earlier.Amount)
+		}
+		if !r.Confirmed && mayBeSame(earlier, r) {
+			return OpenReturn("it may be the return %s, which is booked", earlier.name())
+		}
+	}
+	return Booking{}
+}
+
+// mayBeSame reports whether two reports may be about one return. Only two ids that the rail itself has given prove that they are not.
+func mayBeSame(a, b Return) bool {
+	namedByRail := func(r Return) bool { return r.ID != "" && r.By == "" }
+	return a.Amount == b.Amount && !(namedByRail(a) && namedByRail(b))
+}
+
+// ReturnKey identifies a return among all those of its tenant.
+func ReturnKey(p *Payment, r Return) string {
+	return p.PlaceOf(p.Operation(r.Operation)).Rail + "\x00" + r.name()
+}
+
+// ReturnedPayoutTerms returns the terms of the payment that credits the payer of a payout with what came back. Fees stay where they are.
+func ReturnedPayoutTerms(p *Payment, r Return, id string) Terms {
+	at := p.PlaceOf(p.Operation(r.Operation))
+	payer, payee := p.Leg(PayerLeg), p.Leg(PayeeLeg)
+	from := Leg{ID: PayerLeg, Side: Debit, Role: RolePayer, Amount: r.Amount, Place: at, Party: payee.Party, Name: payee.Name}
+	to := Leg{ID: PayeeLeg, Side: Credit, Role: RolePayee, Amount: r.Amount, Place: payer.Place, Party: payer.Party, Account: payer.Account}
+	if payer.Role == RoleSuspense {
+		to.Role = RoleSuspense
+	}
+	return Terms{
+		TransactionID: id, PayeeTenant: payer.Tenant, Payer: p.Terms.Payee, Payee: p.Terms.Payer, Amount: Wire(r.Amount),
+		PayerRail: at.Rail, Received: r.name(), Legs: []Leg{from, to}, Instruction: returnInstruction(p, r, at),
+	}
+}
+
+// ReversedCollectionTerms returns the terms of the payment that debits those who got a collection. It is a refund whose payout is done.
+func ReversedCollectionTerms(p *Payment, r Return, reserved Refund) Terms {
+	t := RefundTerms(p, reserved)
+	t.CorrelationID, t.PaidOut, t.Instruction = "", r.name(), returnInstruction(p, r, p.Leg(PayerLeg).Place)
+	return t
+}
+
+func returnInstruction(p *Payment, r Return, at Place) Instruction {
+	description := "Return"
+	if p.Terms.Description != "" {
+		description += " of " + p.Terms.Description
+	}
+	return Instruction{
+		Kind: KindReturn, ReturnOf: p.Terms.TransactionID, From: p.Terms.To, To: p.Terms.From,
+		Description: description, CreatedBy: cmp.Or(r.By, CreatedByRail(at.Rail)),
+	}
+}
+
+// ReturnLine is a return as callers and operators see it.
+type ReturnLine struct {
+	ID     string          `json:"returnId,omitempty"`
+	Amount contract.Amount `json:"amount,omitzero"`
+	Reason string          `json:"reason,omitempty"`
+	Booking
+}
+
+// ReturnLines lists the returns of a payment.
+func ReturnLines(p *Payment) (lines []ReturnLine) {
+	for _, r := range p.Returns {
+		line := ReturnLine{ID: r.ID, Reason: r.Reason, Booking: r.Booking}
+		line.State = cmp.Or(r.State, ReturnReported)
+		if r.Amount.IsPositive() {
+			line.Amount = Wire(r.Amount)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
