@@ -23,6 +23,9 @@ func (b *Inbox) check(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[a
 		return watching
 	}
 	settled, onItsWay, err := w.withdraw(ctx)
+	if err == nil && !settled {
+		settled, err = offerToRecipient(ctx, w)
+	}
 	switch {
 	case err != nil:
 		return again(err)

@@ -12,7 +12,10 @@ import (
 // for those who come, and it is found out whose it is.
 func (b *Inbox) deliver(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[answer] {
 	w := b.work(job)
-	settled, err := w.publish(ctx, w.left())
+	settled, err := offerToRecipient(ctx, w)
+	if err == nil && !settled {
+		settled, err = w.publish(ctx, w.left())
+	}
 	if err == nil && !settled && w.aboutParty() {
 		settled, err = w.offerBriefly(ctx)
 	}

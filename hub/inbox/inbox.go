@@ -48,18 +48,19 @@ const peerPatience = 24 * time.Hour
 
 // Inbox takes messages from outside. It is safe for use by many goroutines.
 type Inbox struct {
-	engine  Engine
-	serves  func(tenant string) bool
-	now     func() time.Time
-	log     *slog.Logger
-	peers   []Peer
-	key     ed25519.PrivateKey
-	actions map[contract.InboxAction]string
-	collect string // the process that compensates a collection
-	changed func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error
-	metrics *Metrics
-	heeds   func(context.Context, contract.Inbound) (bool, error)
-	refunds func(ctx context.Context, tenant, original string) (string, contract.Status, error)
+	engine     Engine
+	serves     func(tenant string) bool
+	now        func() time.Time
+	log        *slog.Logger
+	peers      []Peer
+	key        ed25519.PrivateKey
+	actions    map[contract.InboxAction]string
+	collect    string // the process that compensates a collection
+	changed    func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error
+	metrics    *Metrics
+	heeds      func(context.Context, contract.Inbound) (bool, error)
+	refunds    func(ctx context.Context, tenant, original string) (string, contract.Status, error)
+	recipients map[string]Recipient
 	// transferQueries has the tenants that take part in a Mojaloop scheme.
 	transferQueries map[string]TransferQuery
 }
@@ -125,7 +126,7 @@ func Clock(now func() time.Time) Option { return func(b *Inbox) { b.now = now } 
 func New(engine Engine, options ...Option) *Inbox {
 	b := &Inbox{
 		engine: engine, serves: func(string) bool { return true }, now: time.Now, log: slog.New(slog.DiscardHandler),
-		actions: map[contract.InboxAction]string{},
+		actions: map[contract.InboxAction]string{}, recipients: map[string]Recipient{},
 		changed: func(context.Context, contract.EndedPayment, contract.Change) error { return nil },
 		heeds:   func(context.Context, contract.Inbound) (bool, error) { return true, nil },
 		refunds: func(context.Context, string, string) (string, contract.Status, error) {

@@ -13,6 +13,10 @@ var HTTPRules = map[string]Rule{
 	"PUT /rails/callbacks/{journal}/{reference}/{token}":         public,
 	"POST /rails/callbacks/{journal}/{reference}/{token}/{kind}": public,
 	"PUT /rails/callbacks/{journal}/{reference}/{token}/{kind}":  public,
+	"POST /rails/callbacks/probe":                                public,
+	"PUT /rails/callbacks/probe":                                 public,
+	"POST /rails/callbacks/probe/{kind}":                         public,
+	"PUT /rails/callbacks/probe/{kind}":                          public,
 	"/rails/events/{key}/{path...}":                              public,
 	"POST /rails/incoming/{tenant}/{rail}":                       public,
 

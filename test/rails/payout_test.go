@@ -77,7 +77,7 @@ func TestPendingPayoutEndsAtItsCallback(t *testing.T) {
 		time.Sleep(5 * time.Second)
 
 		for _, wrong := range []string{
-			address + "X", strings.Replace(address, ":payout", ":hold", 1), strings.Replace(address, "/callbacks/", "/callbacks/x", 1),
+			address + "X", strings.Replace(address, id, "another", 1), strings.Replace(address, "/callbacks/", "/callbacks/x", 1),
 		} {
 			if status := h.callBack(wrong); status != http.StatusNotFound {
 				t.Errorf("%s gives %d", wrong, status)

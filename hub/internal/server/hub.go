@@ -76,6 +76,9 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	}
 	models := deployed.New(store)
 	h.starter = start.New(h.Client, tenants, models, flowDeployer{h.node, h.Client, store}.deployAll)
+	if err := connectStarter(h); err != nil {
+		return nil, err
+	}
 	h.starter.Defaults = paymentModels(h, store)
 	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
 	checkDirectStarts(h.listeners.access, tenants, models)

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/server/config"
 )
 
@@ -32,7 +33,14 @@ func startInbox(h *Host, payments *api.API) (*inbox.Inbox, error) {
 	for _, t := range n.Hub.Tenants {
 		serves[t.ID], schemeHubs[t.ID] = true, t.Mojaloop.HubIDs
 	}
+	callbacks, err := railCallbacks(h, peers)
+	if err != nil {
+		return nil, err
+	}
 	box := inbox.New(client,
+		inbox.DeliverTo(places.MessageCallback, func(ctx context.Context, m contract.Inbound) (int64, error) {
+			return callbacks.Deliver(ctx, m)
+		}),
 		inbox.Tenants(func(tenant string) bool { return serves[tenant] }),
 		inbox.Peers(key, peers...), inbox.Observe(metrics), inbox.Logger(n.log), inbox.Refunds(payments.RefundOf),
 		inbox.Heeds(func(ctx context.Context, m contract.Inbound) (bool, error) {
@@ -46,6 +54,8 @@ func startInbox(h *Host, payments *api.API) (*inbox.Inbox, error) {
 		inbox.Changed(func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error {
 			return paymentChanged(ctx, client, payment, change)
 		}))
+	callbacks.Receive = box.Receive
+	callbacks.Register(h.listeners.routes)
 	box.Register(h.listeners.routes)
 	h.listeners.routes.Handle(inbox.MessagesPath, box.Messages())
 	h.workers.serve("inbox", box.Handlers())

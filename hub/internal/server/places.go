@@ -79,3 +79,14 @@ func moneyTaskHandlers(h *Host, e *executor.Executor) ([]sdk.Handler, error) {
 	}
 	return handlers, nil
 }
+
+// connectStarter has new payments refused while their places are down, and their callback addresses signed.
+func connectStarter(h *Host) error {
+	directory, err := h.places()
+	if err != nil {
+		return err
+	}
+	addresses, err := callbackAddresses(h)
+	h.starter.Available, h.starter.CallbackToken = directory.Available, addresses.Token
+	return err
+}

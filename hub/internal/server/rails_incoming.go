@@ -37,17 +37,9 @@ func serveRails(h *Host, payments *api.API) ([]string, error) {
 			return acceptsIncoming(ctx, h, on, in)
 		},
 	}
-	directory, err := h.places()
-	if err != nil {
-		return nil, err
-	}
-	h.starter.Available = directory.Available
 	routes := h.listeners.routes
 	payments.RegisterIncoming(routes, all)
 	all.Listen(routes, intake)
-	places.Callbacks{
-		Engine: h.Client, WithLegs: journal.WithLegs, Receive: h.Inbox.Receive, APIs: api.TransferAPIs(), Rails: all, Log: h.log,
-	}.Register(routes)
 	h.telemetry.WatchRails(all)
 	for _, c := range all {
 		if !c.NeedsChecks() {

@@ -34,7 +34,7 @@ var freeText = []string{"note", "customData", "extensionList", "descriptionText"
 
 var secrets = []string{
 	"cardNumber", "pan", "cvv", "cvc", "pin", "otp", "authenticationValue", "*password", "passwd", "*secret", "apiKey", "*token",
-	"authorization", "credentials",
+	"authorization", "credentials", "securityCredential",
 }
 
 // Patterns are the names of all patterns: numbers of cards (with their check digit), IBANs, phone numbers, e-mail

@@ -53,10 +53,12 @@ type Callbacks struct {
 	// WithLegs returns the payment of an instance whose legs the hub executes, and nil for any other instance.
 	WithLegs func(sdk.InstanceView) *payment.Payment
 	// Receive stores a message in the inbox, which looks for its payment under the idempotency namespaces in APIs.
-	Receive func(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
-	APIs    []string
-	Rails   Set
-	Log     *slog.Logger
+	Receive   func(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
+	APIs      []string
+	Rails     Set
+	Addresses Addresses
+	Now       func() time.Time
+	Log       *slog.Logger
 }
 
 // Register adds the route to a mux. Some providers call back with PUT.
@@ -79,7 +81,7 @@ var (
 func (c Callbacks) serve(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), callbackTimeout) // the provider may not call again
 	defer cancel()
-	err := c.signal(ctx, r)
+	err := c.accept(ctx, r)
 	switch {
 	case err == nil:
 		w.WriteHeader(http.StatusOK)
@@ -94,43 +96,86 @@ func (c Callbacks) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (c Callbacks) signal(ctx context.Context, r *http.Request) error {
+// callback is a request to the address of an operation.
+type callback struct {
+	reference string
+	request   *http.Request
+	body      []byte
+	// hasToken reports whether the address had a token.
+	hasToken func(token string) bool
+}
+
+// accept gives a callback to its operation, or else to the inbox if this hub or a peer has issued its address.
+func (c Callbacks) accept(ctx context.Context, r *http.Request) error {
 	owner, err := strconv.ParseInt(r.PathValue("journal"), 10, 64)
 	if err != nil || owner <= 0 {
 		return errNoOperation
 	}
-	view, err := c.Engine.LookupInstance(ctx, owner)
-	if err != nil {
+	token := r.PathValue("token") // a path segment is never empty
+	call := callback{reference: r.PathValue("reference"), request: r}
+	call.hasToken = func(own string) bool { return subtle.ConstantTimeCompare([]byte(token), []byte(own)) == 1 }
+	if call.body, err = io.ReadAll(io.LimitReader(r.Body, maxCallbackBytes)); err != nil {
 		return err
 	}
+	view, err := c.Engine.LookupInstance(ctx, owner)
+	if err == nil {
+		if err = c.apply(ctx, view, call); !errors.Is(err, errNoOperation) {
+			return err
+		}
+	}
+	// The key may be that of another hub, whose partitions this one lacks, so any failure to find it leads here.
+	tenant, issued := c.Addresses.tenantOf(transactionOf(call.reference), token)
+	if !issued {
+		return err
+	}
+	if _, err := c.applyByID(ctx, tenant, call); !errors.Is(err, errNoOperation) {
+		return err
+	}
+	return c.store(ctx, tenant, token, call)
+}
+
+// isAddressed reports whether a callback has a payment's token. A payment that a recovery has recreated lacks the one that it had.
+func (c Callbacks) isAddressed(t payment.Terms, call callback) bool {
+	if t.CallbackToken == "" {
+		return false
+	}
+	return call.hasToken(t.CallbackToken) || call.hasToken(c.Addresses.Token(t.Owner(), t.TransactionID))
+}
+
+// apply gives a callback to a payment. It returns errNoOperation if the callback is not for one of that payment's operations.
+func (c Callbacks) apply(ctx context.Context, view sdk.InstanceView, call callback) error {
 	p := c.WithLegs(view)
-	// A path segment is never empty, so a payment without a token matches none.
-	if p == nil || subtle.ConstantTimeCompare([]byte(r.PathValue("token")), []byte(p.Terms.CallbackToken)) != 1 {
+	if p == nil || !c.isAddressed(p.Terms, call) {
 		return errNoOperation
 	}
-	o := p.Operation(r.PathValue("reference"))
+	o := p.Operation(call.reference)
+	if o == nil && c.provesNothing(ctx, view.Key, p, call) {
+		return nil
+	}
 	if o == nil || !p.PlaceOf(o).OnRail() {
 		return errNoOperation
 	}
-	proven, err := c.read(ctx, r, owner, p, o)
-	if err != nil {
-		return err
-	}
+	return c.signal(ctx, view.Key, p, o, c.read(ctx, call, view.Key, p, o))
+}
+
+// signal records what a callback has proved about an operation.
+func (c Callbacks) signal(ctx context.Context, owner int64, p *payment.Payment, o *payment.Operation, proven rail.Result) error {
 	notice := executor.Notice(o, proven)
 	namesIt := proven.Receipt != "" || o.ProviderReference == "" && proven.ProviderReference != ""
 	isNews := o.IsNews(notice) && (proven.State != rail.Pending || namesIt)
 	confirmed := o.State == payment.Done && !o.ByOperator
+	if name := contradiction(o, proven); name != "" {
+		if err := c.openException(ctx, name, p, o, proven); err != nil {
+			return err
+		}
+	}
 	switch {
 	case confirmed && proven.State == rail.Unknown, proven.State == rail.Returned && !isNews:
 		return c.noteReturn(ctx, owner, p, o, proven)
 	case proven.State == rail.Returned: // the notice has the return
 	case notice != nil && !isNews:
 		return nil
-	case confirmed && proven.State == rail.Mismatch:
-		if err := c.openException(ctx, p, o, proven); err != nil {
-			return err
-		}
-	case confirmed && proven.State != rail.Done && proven.Receipt == "":
+	case confirmed && proven.State == rail.Rejected, confirmed && proven.State == rail.Pending && proven.Receipt == "":
 		return nil
 	case isNews: // an operation has at most five notices
 	case o.Unresolved() && p.Signals >= maxSignalsWhilePolled:
@@ -142,20 +187,35 @@ func (c Callbacks) signal(ctx context.Context, r *http.Request) error {
 	return appendSignal(ctx, c.Engine, owner, o, notice)
 }
 
-// messageOtherAmount is the name of a message that no flow waits for, so it goes to the exception queue.
-const messageOtherAmount = "rail.other-amount"
+const channelRail = "rail"
+
+// No flow waits for these messages, so they go to the exception queue.
+const (
+	messageOtherAmount  = "rail.other-amount"
+	messageOtherOutcome = "rail.other-outcome"
+)
+
+// contradiction returns the name of the message for a callback that contradicts a success; empty if it does not.
+func contradiction(o *payment.Operation, proven rail.Result) string {
+	noticedDone := o.Notice != nil && o.Notice.Finding == payment.FoundDone
+	succeeded := noticedDone || o.State == payment.Done && !o.ByOperator
+	switch {
+	case succeeded && proven.State == rail.Mismatch:
+		return messageOtherAmount
+	case succeeded && proven.State == rail.Rejected:
+		return messageOtherOutcome
+	}
+	return ""
+}
 
 // openException reports a callback that contradicts an operation for which money may have been posted already.
-func (c Callbacks) openException(ctx context.Context, p *payment.Payment, o *payment.Operation, proven rail.Result) error {
+func (c Callbacks) openException(ctx context.Context, name string, p *payment.Payment, o *payment.Operation, proven rail.Result) error {
 	at := p.PlaceOf(o)
 	variables, _ := json.Marshal(map[string]string{"reason": proven.Reason, "providerReference": proven.ProviderReference}) // strings
-	var aliases []contract.Alias
-	for _, api := range c.APIs {
-		aliases = append(aliases, contract.Alias{API: api, Key: p.Terms.TransactionID})
-	}
+	states := map[string]string{messageOtherAmount: "another amount", messageOtherOutcome: "another outcome"}
 	_, err := c.Receive(ctx, contract.Inbound{
-		Tenant: at.Tenant, Channel: "rail", Source: at.Rail, Name: messageOtherAmount, Key: p.Terms.TransactionID,
-		ID: messageOtherAmount + " " + o.Reference, Variables: variables, Aliases: aliases, Facts: contract.Facts{State: "another amount"},
+		Tenant: at.Tenant, Channel: channelRail, Source: at.Rail, Name: name, Key: p.Terms.TransactionID, ID: name + " " + o.Reference,
+		Variables: variables, Aliases: c.aliases(p.Terms.TransactionID), Facts: contract.Facts{State: states[name]},
 	})
 	return err
 }
@@ -163,19 +223,15 @@ func (c Callbacks) openException(ctx context.Context, p *payment.Payment, o *pay
 const maxCallbackBytes = 64 << 10
 
 // read returns what a callback proves.
-func (c Callbacks) read(ctx context.Context, r *http.Request, owner int64, p *payment.Payment, o *payment.Operation) (rail.Result, error) {
+func (c Callbacks) read(ctx context.Context, call callback, owner int64, p *payment.Payment, o *payment.Operation) rail.Result {
 	at := p.PlaceOf(o)
 	on := c.Rails.Find(at.Tenant, at.Rail)
 	if on == nil {
-		return rail.Result{}, nil
-	}
-	body, err := io.ReadAll(io.LimitReader(r.Body, maxCallbackBytes))
-	if err != nil {
-		return rail.Result{}, err
+		return rail.Result{}
 	}
 	ctx, cancel := context.WithTimeout(ctx, callbackTimeout/2) // a rail's own query must leave time to store the result
 	defer cancel()
-	return on.readCallback(ctx, executor.RailOperation(owner, p, o), r, body), nil
+	return on.readCallback(ctx, executor.RailOperation(owner, p, o), call.request, call.body)
 }
 
 func appendSignal(ctx context.Context, engine Engine, owner int64, o *payment.Operation, notice *payment.Result) error {

@@ -30,6 +30,9 @@ func (c Callbacks) noteReturn(ctx context.Context, owner int64, p *payment.Payme
 	default:
 		return nil
 	}
+	if signal.Requery && o.Unverified && p.Signals >= maxSignalsWhilePolled { // the settlement is still querying
+		return nil
+	}
 	if p.Signals >= maxSignals {
 		return errTooManySignals
 	}

@@ -34,6 +34,8 @@ type Starter struct {
 	Defaults *Models
 	// Available returns an error if a place that a routed payment needs is down. Only a [Request.Single] is checked. It may be nil.
 	Available func(payment.Terms) error
+	// CallbackToken signs the callback addresses of a payment. If it is nil, they get a random token.
+	CallbackToken func(tenant, transactionID string) string
 
 	// ranWithLegs has, by process id, whether the latest start of a flow got legs.
 	ranWithLegs sync.Map
@@ -114,6 +116,9 @@ func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
 			return sdk.Once{}, err
 		}
 	}
+	if s.CallbackToken != nil && onRail(r.Terms) {
+		r.Terms.CallbackToken = s.CallbackToken(r.Terms.Owner(), r.Terms.TransactionID)
+	}
 	once, calls, err := Prepare(s.tenants, r.Once, withDetails(r.Terms, r.Once.Variables))
 	if err != nil {
 		return sdk.Once{}, err
@@ -161,7 +166,7 @@ func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk
 	terms.FeeHooks = slices.ContainsFunc(calls, func(c contract.HookCall) bool { return c.Hook == contract.HookFees })
 	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
 	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.Amount.Currency), owner.Fees.Rounding
-	if terms.PayerRail != "" || terms.PayeeRail != "" {
+	if terms.CallbackToken == "" && onRail(terms) {
 		terms.CallbackToken = payment.CallbackToken(rand.Text())
 	}
 	terms.Key = journal.RecordKey(once, terms)
@@ -173,3 +178,5 @@ func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk
 	once.Variables = variables
 	return once, calls, err
 }
+
+func onRail(t payment.Terms) bool { return t.PayerRail != "" || t.PayeeRail != "" }

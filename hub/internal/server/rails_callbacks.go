@@ -1,0 +1,31 @@
+package server
+
+import (
+	"time"
+
+	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/internal/payment/journal"
+)
+
+// callbackAddresses returns the signer of the addresses that rails call back, without the keys of the peer hubs.
+func callbackAddresses(h *Host) (places.Addresses, error) {
+	key, err := SigningKey(hubKeyFile(h.Loaded))
+	return places.Addresses{Key: key, Tenants: tenantIDs(h.Hub.Tenants)}, startFailure(err)
+}
+
+// railCallbacks returns the receiver of the rails' callbacks. It still needs its inbox.
+func railCallbacks(h *Host, peers []inbox.Peer) (*places.Callbacks, error) {
+	addresses, err := callbackAddresses(h)
+	if err != nil {
+		return nil, err
+	}
+	for _, peer := range peers {
+		addresses.Peers = append(addresses.Peers, peer.PublicKey)
+	}
+	rails, err := h.rails()
+	return &places.Callbacks{
+		Engine: h.Client, WithLegs: journal.WithLegs, APIs: api.TransferAPIs(), Rails: rails, Addresses: addresses, Now: time.Now, Log: h.log,
+	}, err
+}
