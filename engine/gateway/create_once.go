@@ -45,7 +45,10 @@ func (s *Server) createOnce(
 		version = -1
 	}
 	partition := s.IdempotencyPartition(request.GetTenantId(), request.GetApi(), request.GetIdempotencyKey())
-	done, err := s.Admit(partition, time.Duration(request.GetMaxJobWait())*time.Millisecond, request.GetCalls()...)
+	done, err := s.Admission.Enter(Creation{
+		Tenant: request.GetTenantId(), Partition: partition, Calls: request.GetCalls(),
+		MaxJobWait: time.Duration(request.GetMaxJobWait()) * time.Millisecond,
+	})
 	if err != nil {
 		return nil, err
 	}

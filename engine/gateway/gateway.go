@@ -52,6 +52,9 @@ type Config struct {
 
 // Server is a gateway. Make it with New.
 type Server struct {
+	// Admission sheds load, also for callers in this process.
+	Admission *Admission
+
 	gatewaypb.UnimplementedGatewayServer
 	enginepb.UnimplementedEngineServer
 
@@ -62,7 +65,6 @@ type Server struct {
 	polls    parkedPolls
 	underWay underWay
 	behind   behind
-	windows  *windows
 	sweeps   atomic.Uint32 // counts sweeps over the partitions, so that each starts at another one
 	stopped  chan struct{}
 	stop     sync.Once
@@ -80,7 +82,8 @@ func New(config Config) (*Server, error) {
 		return nil, errors.New("gateway: Config.Router is missing")
 	}
 	config.applyDefaults()
-	s := &Server{config: config, router: config.Router, health: health.NewServer(), stopped: make(chan struct{}), windows: newWindows(new(starvation).since)}
+	s := &Server{config: config, router: config.Router, health: health.NewServer(), stopped: make(chan struct{})}
+	s.Admission = &Admission{router: s.router, behind: &s.behind, windows: newWindows(new(starvation).since)}
 	s.grpc = grpc.NewServer(append([]grpc.ServerOption{
 		// Go, Java and Python clients ping every 45 s, Node clients every 360 s also without a
 		// call. grpc-go's own default (5 min, with calls only) would cut them off.

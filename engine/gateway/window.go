@@ -12,6 +12,9 @@ import (
 // the partition's window closes: the next creation is taken when the one before is answered. That paces them as acknowledgements
 // pace TCP (Jacobson 1988). The window widens while processors have time, and is gone when nobody is refused any more. Where
 // something else is short, workers for instance, there is none.
+//
+// A short queue stands before each window. Requests arrive in bursts, and a rejected caller stays away for a second, so without a queue
+// the slots would often be idle.
 type windows struct {
 	starved func() bool // whether goroutines have waited for processors since it was last called
 
@@ -25,17 +28,20 @@ type windows struct {
 type window struct {
 	underWay, limit int
 	refused         time.Time // the last time
+	queue           fairQueue
 }
 
 const (
 	// windowStep is how often windows are made wider or narrower, by a quarter.
 	windowStep = 100 * time.Millisecond
-	// windowCalm is how long a window outlasts its last refusal.
-	windowCalm = time.Second
+	// windowCalm is how long a window outlasts its last refusal. It must still exist when the rejected callers retry.
+	windowCalm = 3 * time.Second
 	// widenAfter is for how many steps in a row processors must have had time: what a wider window costs shows only some steps later.
 	widenAfter = 5
 	// leastUnderWay is what all windows together allow at least: with fewer, processors rest while the disk is written.
 	leastUnderWay = 4
+	// maxQueued is how many creations of one tenant may wait before all windows together.
+	maxQueued = 128
 	// widestWindow is as good as none: it is more than a partition's queue takes.
 	widestWindow = 4096
 )
@@ -56,24 +62,70 @@ func (ws *windows) overloaded(partition int32, now time.Time) {
 	}
 }
 
-// enter takes a place in a partition's window, if it has one; leave gives it back, and is nil when all are taken.
-func (ws *windows) enter(partition int32, now time.Time) (leave func()) {
-	ws.mu.Lock()
-	defer ws.mu.Unlock()
-	ws.adjust(now)
-	w := ws.of[partition]
-	if w == nil {
+// enter waits for a slot in the partition's window, if it has one. leave frees the slot. It is nil if the tenant's queue is full, or if
+// no slot came in time.
+func (ws *windows) enter(c Creation) (leave func()) {
+	w, served := ws.join(c)
+	switch {
+	case w == nil:
 		return func() {}
-	}
-	if w.underWay >= max(w.limit, leastUnderWay/len(ws.of)) {
-		w.refused = now
+	case served == nil:
 		return nil
 	}
-	w.underWay++
+	select {
+	case <-served:
+	case <-time.After(c.MaxJobWait):
+		ws.mu.Lock()
+		defer ws.mu.Unlock()
+		if w.queue.remove(c.Tenant, served) {
+			w.refused = time.Now()
+			return nil
+		}
+	}
 	return func() {
 		ws.mu.Lock()
 		defer ws.mu.Unlock()
 		w.underWay--
+		ws.fill(w)
+	}
+}
+
+// join queues a creation. w is nil without a window, and served is nil if the tenant's queue is full.
+func (ws *windows) join(c Creation) (w *window, served chan struct{}) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	w, full := ws.find(c)
+	if w != nil && !full {
+		served = w.queue.push(c.Tenant)
+		ws.fill(w)
+	}
+	return w, served
+}
+
+// full reports whether the tenant's queue is full.
+func (ws *windows) full(c Creation) bool {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	_, full := ws.find(c)
+	return full
+}
+
+// find returns the partition's window, or nil. A full queue counts as a rejection.
+func (ws *windows) find(c Creation) (w *window, full bool) {
+	now := time.Now()
+	ws.adjust(now)
+	w = ws.of[c.Partition]
+	if w == nil || len(w.queue.waiters[c.Tenant]) < max(leastUnderWay, maxQueued/len(ws.of)) {
+		return w, false
+	}
+	w.refused = now
+	return w, true
+}
+
+// fill gives the free slots to waiting creations.
+func (ws *windows) fill(w *window) {
+	for w.underWay < max(w.limit, leastUnderWay/max(1, len(ws.of))) && w.queue.serve() {
+		w.underWay++
 	}
 }
 
@@ -90,10 +142,12 @@ func (ws *windows) adjust(now time.Time) {
 		switch step := max(1, w.limit/4); {
 		case now.Sub(w.refused) > windowCalm || w.limit > widestWindow:
 			delete(ws.of, partition)
+			w.limit = widestWindow
 		case ws.easy == 0:
 			w.limit = max(1, w.limit-step)
 		case ws.easy >= widenAfter:
 			w.limit += step
 		}
+		ws.fill(w)
 	}
 }

@@ -4,21 +4,21 @@ import (
 	"runtime"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
-// flooded are windows with a clock and processors of the test's own.
+// flooded are windows with processors of the test's own.
 type flooded struct {
 	*windows
-	now     time.Time
 	starved bool
 }
 
 func newFlooded(starved bool, partitions ...int32) *flooded {
-	f := &flooded{now: time.Unix(1, 0), starved: starved}
+	f := &flooded{starved: starved}
 	f.windows = newWindows(func() bool { return f.starved })
 	for _, partition := range partitions {
-		f.overloaded(partition, f.now)
+		f.overloaded(partition, time.Now())
 	}
 	return f
 }
@@ -28,12 +28,14 @@ const crowd = 1000
 
 // takes sends a crowd at each step of a time, and says how many of the last one were taken.
 func (f *flooded) takes(partition int32, during time.Duration) (taken int) {
-	for end := f.now.Add(during); f.now.Before(end); f.now = f.now.Add(windowStep) {
+	for end := time.Now().Add(during); time.Now().Before(end); time.Sleep(windowStep) {
 		var entered []func()
 		for range crowd {
-			if leave := f.enter(partition, f.now); leave != nil {
-				entered = append(entered, leave)
+			leave := f.enter(Creation{Partition: partition})
+			if leave == nil {
+				break
 			}
+			entered = append(entered, leave)
 		}
 		for _, leave := range entered {
 			leave()
@@ -44,6 +46,10 @@ func (f *flooded) takes(partition int32, during time.Duration) (taken int) {
 }
 
 func TestAWindowTakesOverloadAndStarvationTogether(t *testing.T) {
+	synctest.Test(t, testAWindowTakesOverloadAndStarvationTogether)
+}
+
+func testAWindowTakesOverloadAndStarvationTogether(t *testing.T) {
 	for name, c := range map[string]struct {
 		*flooded
 		want int
@@ -54,13 +60,17 @@ func TestAWindowTakesOverloadAndStarvationTogether(t *testing.T) {
 		"both":                            {newFlooded(true, 1), leastUnderWay},
 		"both, at many partitions":        {newFlooded(true, 1, 2, 3, 4, 5), 1},
 	} {
-		if got := c.takes(1, windowCalm); got != c.want {
+		if got := c.takes(1, 2*windowStep); got != c.want {
 			t.Errorf("%s: %d are taken at once, not %d", name, got, c.want)
 		}
 	}
 }
 
 func TestAWindowFollowsTheProcessorsAndEndsWithTheFlood(t *testing.T) {
+	synctest.Test(t, testAWindowFollowsTheProcessorsAndEndsWithTheFlood)
+}
+
+func testAWindowFollowsTheProcessorsAndEndsWithTheFlood(t *testing.T) {
 	f := newFlooded(true, 1)
 	f.starved = false
 	if got := f.takes(1, 2*time.Second); got < 20 || got == crowd {
@@ -70,7 +80,7 @@ func TestAWindowFollowsTheProcessorsAndEndsWithTheFlood(t *testing.T) {
 	if got := f.takes(1, time.Minute); got != leastUnderWay {
 		t.Errorf("processors are short again: %d are taken at once", got)
 	}
-	f.now = f.now.Add(windowCalm)
+	time.Sleep(windowCalm)
 	if got := f.takes(1, windowStep); got != crowd {
 		t.Errorf("after the flood %d are taken at once", got)
 	}

@@ -44,6 +44,7 @@ var groups = []group{
 	{"payments", "payments over HTTP on the built-in ledgers, against the last release and a bare process", measurePayments},
 	{"guard", "payments on a simulated Fineract, against the last release", measureGuard},
 	{"slow", "payments/s with a Fineract that takes 200 ms a call, against an instant one", measureSlowSystems},
+	{"overload", "payments/s of 1,500 callers who obey Retry-After, against 64; another tenant's 429s", measureOverload},
 	{"history", "payments/s with many finished payments in the engine and the store, against none", measureHistory},
 	{"batch", "rows/s of a payroll on the built-in ledgers, against the last release", measureBatch},
 	{"runaway", "payments/s beside a faulty model that never ends", measureRunaway},

@@ -40,12 +40,13 @@ type payer struct {
 	http    *http.Client
 	run     int64        // keeps the keys apart from those of other clients of the same servers
 	made    atomic.Int64 // payments, those of warm-ups included
+	shed    atomic.Int64 // requests that were rejected for overload
 	dropped atomic.Int64 // requests whose connection closed without a response
 }
 
 func (n nodes) newPayer(between parties) *payer {
 	// The client closes an idle connection before the server does, so that no request races with that.
-	transport := &http.Transport{MaxIdleConnsPerHost: slowPayers, IdleConnTimeout: 5 * time.Second}
+	transport := &http.Transport{MaxIdleConnsPerHost: overloadPayers, IdleConnTimeout: 5 * time.Second}
 	return &payer{
 		bases: n.paymentAPIs(), tenant: bank.PayerTenant, parties: between, run: time.Now().UnixNano(),
 		http: &http.Client{Transport: transport},
@@ -110,6 +111,7 @@ func (c *payer) call(ctx context.Context, method, url, id, body string, into any
 	}
 	overloaded := answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode == http.StatusGatewayTimeout
 	if overloaded { // as a caller should: the same again, later
+		c.shed.Add(1)
 		seconds, _ := strconv.Atoi(answer.Header.Get("Retry-After")) // 0 without the header
 		if err := pause(ctx, max(lookAgain, time.Duration(seconds)*time.Second)); err != nil {
 			return err

@@ -91,7 +91,13 @@ func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store
 	return g, nil
 }
 
-// admit applies the gateway's backpressure to a new payment.
+// admit applies the gateway's backpressure to a new payment. It is an api.Admit.
 func (g *ownGateway) admit(o sdk.Once) (func(), error) {
-	return g.Admit(g.IdempotencyPartition(o.Tenant, o.API, o.Key), o.MaxJobWait, o.Calls...)
+	c := gateway.Creation{
+		Tenant: o.Tenant, Partition: g.IdempotencyPartition(o.Tenant, o.API, o.Key), MaxJobWait: o.MaxJobWait, Calls: o.Calls,
+	}
+	if o.ProcessID == "" { // the early check, before the body is parsed, creates nothing
+		return func() {}, g.Admission.Check(c)
+	}
+	return g.Admission.Enter(c)
 }
