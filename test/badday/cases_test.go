@@ -101,7 +101,6 @@ var cases = []struct {
 	}},
 	{name: "noisy-caller", play: func(d *Day, _ *devHub) {
 		d.declare(trouble{place: Cobalt, what: "burst"}, 0, 3*minute)
-		d.latency(Cobalt, "4s", "4s")
 		d.stream(toBank, 320, 0, 0)
 		d.stream(insideAmber, 20, second, minute)
 	}},

@@ -101,6 +101,8 @@ func (d *Day) await(timeout time.Duration, met func(*payment) bool) {
 	interval := 2 * time.Second
 	if hubtest.InProcess() {
 		interval = max(20*time.Second, timeout/30)
+	} else if limit, limited := d.t.Deadline(); limited {
+		timeout = min(timeout, time.Until(limit)-20*time.Second) // a test that times out would print no score
 	}
 	for end := time.Now().Add(timeout); ; time.Sleep(interval) {
 		d.observe()
