@@ -17,7 +17,7 @@ var (
 	// longForm matches tests that have a latency mark, or that do more in `make torture`.
 	longForm = regexp.MustCompile(`testkit\.(Torture|Torturing|Scale|TooSlow|Within)\(`)
 	// ownPart matches packages whose long forms run in a part of their own.
-	ownPart = anyPackage(`hub/internal/payments/executor`, `test/(crash|kafka)`)
+	ownPart = anyPackage(`hub/internal/payments/executor`, `test/(crash|kafka|production)`)
 )
 
 // binaryScenarios run against the binary in real time. A whole package cannot: some scenarios sleep for minutes, and one for a day.
@@ -103,19 +103,23 @@ func tortureParts(seed int64) ([]part, error) {
 	s.add("crash", "12 kills, 200 power losses", "CRASH_KILLS=12 POWERLOSS_ROUNDS=200 test/crash/torture")
 	s.add("mojaloop", "50 payments each way", "MOJALOOP_PAYMENTS=50 MOJALOOP_SEED=$SEED test/mojaloop/torture")
 	s.add("payments", "200 payments twice", "TRUTH_PAYMENTS=200 TRUTH_SEED=$SEED test/payments/torture")
+	s.add("badday", "one hub", "BADDAY_PAYMENTS=${BADDAY_PAYMENTS:-1000} "+verboseTest+"-run='^TestABadDay$' ./test/badday")
+	s.add("badday-nodes", "three nodes", verboseTest+"-run='^TestABadDayOnThreeNodes$' ./test/production")
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
 	parts := []part{
 		{name: "console", weight: 1, least: 30 * time.Second},
 		{name: "planted-legs", weight: 3},
 		{name: "kafka", weight: 3, least: 150 * time.Second},
 		{name: "oracle", weight: 2, least: time.Minute},
-		{name: "planted", weight: 14},
-		{name: "marks", weight: 9},
+		{name: "planted", weight: 10},
+		{name: "marks", weight: 8},
 		{name: "properties", weight: 4},
-		{name: "race", weight: 6},
+		{name: "race", weight: 5},
 		{name: "binary", weight: 2},
-		{name: "chaos", weight: 14},
-		{name: "fuzz", weight: 5},
+		{name: "chaos", weight: 11},
+		{name: "fuzz", weight: 4},
+		{name: "badday-nodes", weight: 6, least: 5 * time.Minute},
+		{name: "badday", weight: 4, least: 2 * time.Minute, repeats: true},
 		{name: "crash", weight: 2, least: time.Minute, repeats: true},
 		{name: "mojaloop", weight: 3, least: time.Minute, repeats: true},
 		{name: "payments", weight: 3, least: time.Minute, repeats: true},

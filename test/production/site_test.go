@@ -33,8 +33,10 @@ type site struct {
 	t        *testing.T
 	dir, bin string
 	nodes    []*exec.Cmd
-	// management has the address of each node's management listener.
-	management []string
+	// management and http have the addresses of each node's listeners.
+	management, http []string
+	// flags has further flags for each node.
+	flags [][]string
 	// enter precedes every command line, to run it in another network namespace.
 	enter []string
 }
@@ -54,17 +56,22 @@ func consecutivePorts(t *testing.T, count int) (first int) {
 }
 
 func initSite(t *testing.T, nodes int, flags string) *site {
+	return initTenants(t, nodes, "greenbank,bluebank", flags)
+}
+
+func initTenants(t *testing.T, nodes int, tenants, flags string) *site {
 	s, firstPort := newSite(t, nodes), consecutivePorts(t, portsPerNode*nodes)
 	for id := range nodes {
+		s.http = append(s.http, fmt.Sprint("127.0.0.1:", firstPort+portsPerNode*id+1))
 		s.management = append(s.management, fmt.Sprint("127.0.0.1:", firstPort+portsPerNode*id+2))
 	}
-	s.sh("", fmt.Sprintf("payhub init . --nodes %d --first-port %d --tenants greenbank,bluebank %s", nodes, firstPort, flags))
+	s.sh("", fmt.Sprintf("payhub init . --nodes %d --first-port %d --tenants %s %s", nodes, firstPort, tenants, flags))
 	return s
 }
 
 // newSite returns a site whose folder is still empty.
 func newSite(t *testing.T, nodes int) *site {
-	s := &site{t: t, dir: t.TempDir(), bin: t.TempDir(), nodes: make([]*exec.Cmd, nodes)}
+	s := &site{t: t, dir: t.TempDir(), bin: t.TempDir(), nodes: make([]*exec.Cmd, nodes), flags: make([][]string, nodes)}
 	must(t, os.Symlink(dev.Binary(t), filepath.Join(s.bin, "payhub")))
 	t.Cleanup(func() {
 		s.killAll()
@@ -131,7 +138,7 @@ func (s *site) start() {
 		}
 		log, err := os.OpenFile(s.log(id), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 		must(s.t, err)
-		s.nodes[id] = s.command("./start.sh", fmt.Sprint(id))
+		s.nodes[id] = s.command("./start.sh", append([]string{fmt.Sprint(id)}, s.flags[id]...)...)
 		s.nodes[id].Stderr = log
 		must(s.t, errors.Join(s.nodes[id].Start(), log.Close()))
 	}

@@ -1,0 +1,133 @@
+package production
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/badday"
+)
+
+var badDayTenants = []string{badday.Amber, badday.Cobalt, badday.Jade}
+
+// balancer is a site behind a load balancer. It implements badday.Hub.
+type balancer struct {
+	db      *postgres
+	nodes   [3]badday.Node
+	down    [3]atomic.Bool
+	next    atomic.Int64
+	clients map[string]*http.Client
+	tokens  map[string]string
+}
+
+func (b *balancer) Node() badday.Node {
+	for {
+		if id := int(b.next.Add(1)) % len(b.nodes); !b.down[id].Load() {
+			return b.nodes[id]
+		}
+	}
+}
+
+func (b *balancer) Do(as string, r *http.Request) (*http.Response, error) {
+	if token := b.tokens[as]; token != "" {
+		r.Header.Set("Authorization", "Bearer "+token)
+	}
+	return b.clients[as].Do(r)
+}
+
+func (b *balancer) Ledger(tenant string) string {
+	return b.db.url() + "&search_path=payhub_ledger_" + tenant
+}
+
+// logIn reads the credentials that payhub init has written for the tenants and the staff.
+func (b *balancer) logIn(s *site) {
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(s.sh("", "cat ca.crt")))
+	connect := func(as string, certificates ...tls.Certificate) {
+		transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, Certificates: certificates}}
+		s.t.Cleanup(transport.CloseIdleConnections)
+		b.clients[as] = &http.Client{Transport: transport, Timeout: 15 * time.Second}
+	}
+	for _, tenant := range badDayTenants {
+		b.tokens[tenant] = s.sh("tenants/"+tenant, `printf %s "$PAYHUB_TOKEN"`)
+		connect(tenant)
+	}
+	for _, user := range []string{badday.Operator, badday.Approver} {
+		file := filepath.Join(s.dir, "users", user)
+		certificate, err := tls.LoadX509KeyPair(file+".crt", file+".key")
+		must(s.t, err)
+		connect(user, certificate)
+	}
+}
+
+func startInWorld(t *testing.T, world *badday.World) (*site, *balancer) {
+	b := &balancer{db: startPostgres(t), clients: map[string]*http.Client{}, tokens: map[string]string{}}
+	s := initTenants(t, len(b.nodes), strings.Join(badDayTenants, ","), "--postgres '"+b.db.url()+"'")
+	must(t, b.db.exec(s.sh("", "cat schemas.sql")))
+	for id := range b.nodes {
+		node := badday.Node{API: "https://" + s.http[id], Callbacks: hubtest.FreeAddress(t), Scheme: hubtest.FreeAddress(t)}
+		b.nodes[id] = node
+		s.flags[id] = append(world.Flags(b.Ledger(badday.Amber), b.Ledger(badday.Jade)),
+			"--callbacks.listen", node.Callbacks, "--scheme-listen", node.Scheme)
+	}
+	s.start()
+	must(t, os.WriteFile(filepath.Join(s.dir, "tariff.dmn"), badday.Tariff, 0o600))
+	action := uuid.FindString(s.until("users/admin", "payhub deploy tariff.dmn 2>&1 || true", "payhub action approve"))
+	s.until("users/approver", "payhub action approve "+action+" --reason test", "")
+	s.until("users/admin", "payhub deploy tariff.dmn", "tariff")
+	b.logIn(s)
+	return s, b
+}
+
+// A node is killed, a node is frozen and PostgreSQL is stopped, in an order that the seed decides.
+func TestABadDayOnThreeNodes(t *testing.T) {
+	testkit.Integration(t)
+	world, seed := badday.NewWorld(t), testkit.Seed(t)
+	s, b := startInWorld(t, world)
+	dice, outage := rand.New(rand.NewPCG(seed, 0)), testkit.Scale(8*time.Second, 40*time.Second)
+	day := world.Begin(b, seed)
+	day.Traffic(testkit.Scale(65, 400), 5*outage)
+	day.Events(testkit.Scale(0, 4), 2*outage)
+
+	// A lost node may delay any payment. No place is down, so it may fail none.
+	withoutNode := func(what string, stop, resume func(id int)) {
+		id := dice.IntN(len(b.nodes))
+		day.Disruption(fmt.Sprint("node ", id, " is ", what), func() {
+			b.down[id].Store(true)
+			stop(id)
+			time.Sleep(outage)
+			resume(id)
+			b.down[id].Store(false)
+		})
+	}
+	signal := func(signal syscall.Signal) func(int) {
+		return func(id int) { must(t, s.nodes[id].Process.Signal(signal)) }
+	}
+	events := []func(){
+		func() { withoutNode("killed", s.kill, func(int) { s.start() }) },
+		func() { withoutNode("frozen", signal(syscall.SIGSTOP), signal(syscall.SIGCONT)) },
+		func() {
+			day.Outage("PostgreSQL is down", []string{badday.Amber, badday.Jade}, func() {
+				b.db.stop()
+				time.Sleep(outage)
+				b.db.start("primary")
+			})
+		},
+	}
+	for _, i := range dice.Perm(len(events)) {
+		time.Sleep(outage / 2)
+		events[i]()
+	}
+	day.End().Expect(t)
+}
