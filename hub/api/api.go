@@ -119,7 +119,7 @@ func (a *API) routes() []route {
 		{"POST", "/channel/gsma/transaction", a.gsmaTransaction},
 		{"POST", "/batchtransactions", a.createBatch},
 		{"POST", "/batchtransactions/{batchId}/approve", a.operators(a.decideBatch("approve"))},
-		{"POST", pathNewRows, a.operators(a.decideBatch("approve-new-rows"))},
+		{"POST", "/batchtransactions/{batchId}/approve-new-rows", a.operators(a.decideBatch("approve-new-rows"))},
 		{"POST", "/batchtransactions/{batchId}/reject", a.operators(a.decideBatch("reject"))},
 		{"GET", "/batch/Summary/{batchId}", a.showBatch},
 		{"POST", "/channel/partyRegistration", a.registerParty},

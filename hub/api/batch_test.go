@@ -239,7 +239,7 @@ func TestALargeFile(t *testing.T) {
 		file.WriteString(line(fmt.Sprint("r-", i)))
 	}
 	h := newHub(t)
-	if got := h.batch(file.String()); got.status != 202 || h.count() != 1+n/contract.BatchPart {
+	if got := h.batch(file.String()); got.status != 202 || h.count() != 2+n/contract.BatchPart { // with the batch and the day's claims
 		t.Fatalf("%d %s, %d instances", got.status, got.text, h.count())
 	}
 	rows, order := h.kept()
@@ -290,7 +290,7 @@ func FuzzBatchFile(f *testing.F) {
 			}
 			return
 		}
-		if lines := strings.Count(file, "\n") + 1; h.count()-before > 2+lines/contract.BatchPart {
+		if lines := strings.Count(file, "\n") + 1; h.count()-before > 3+lines/contract.BatchPart {
 			t.Fatalf("%d lines became %d instances", lines, h.count()-before)
 		}
 		if again := h.batch(file, key); again.status != 202 || again.text != got.text {

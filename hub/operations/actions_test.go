@@ -216,6 +216,9 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/breaks/refund":                   operations.Money,
 		"POST /api/v1/day-closes/{tenant}/{date}/sign": operations.Money,
 
+		"POST /api/v1/recovery":      operations.Money,
+		"POST /api/v1/recovery/skip": operations.Money,
+
 		"GET /api/v1/ledgers/{tenant}/accounts":                    operations.Repair,
 		"POST /api/v1/ledgers/{tenant}/accounts":                   operations.Repair,
 		"POST /api/v1/ledgers/{tenant}/accounts/{account}/fund":    operations.Money,

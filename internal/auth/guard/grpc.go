@@ -134,7 +134,7 @@ func (g *Guard) admit(ctx context.Context, method string) (*auth.Subject, error)
 // authorize applies the rule of an RPC to a request.
 func (g *Guard) authorize(ctx context.Context, s *auth.Subject, method string, request any) error {
 	err := check(s, method, request)
-	if err == nil && g.mustNameMoneyJobs(s) {
+	if err == nil && mustNameMoneyJobs(g.policy, s) {
 		err = checkMoneyJobs(s, request)
 	}
 	if err == nil {
@@ -189,7 +189,7 @@ func (g *Guard) call(ctx context.Context, s *auth.Subject, method string, reques
 	rule, _ := ruleOf(method)
 	supervised := slices.Contains(commands, rule.Action) && s.Supervised(rule.Action, rule.Resource)
 	if rule.Action == auth.FinishJobs {
-		ctx = gateway.WithJobTypes(ctx, g.jobTypesFor(s, request, supervised))
+		ctx = gateway.WithJobTypes(ctx, jobTypesFor(g.policy, s, request, supervised))
 	}
 	recorded := supervised || flow != "" || rule.Action == auth.Deploy && !s.Internal
 	if !recorded {

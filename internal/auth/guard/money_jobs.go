@@ -11,8 +11,8 @@ import (
 )
 
 // mustNameMoneyJobs reports whether a subject may touch only the money jobs that its grants name.
-func (g *Guard) mustNameMoneyJobs(s *auth.Subject) bool {
-	return g.policy.NamedMoneyJobs && !slices.Contains(s.Roles, auth.Hub)
+func mustNameMoneyJobs(p *auth.Policy, s *auth.Subject) bool {
+	return p.NamedMoneyJobs && !slices.Contains(s.Roles, auth.Hub)
 }
 
 // checkMoneyJobs denies the activation of a money job that the subject is not granted by name. A journal entry can say all that the
@@ -39,10 +39,10 @@ func checkMoneyJobs(s *auth.Subject, request any) error {
 }
 
 // jobTypesFor returns the job types to which a job command is limited; nil if there is no limit. Only the partition knows a key's type.
-func (g *Guard) jobTypesFor(s *auth.Subject, request any, supervised bool) []string {
+func jobTypesFor(p *auth.Policy, s *auth.Subject, request any, supervised bool) []string {
 	allowed := s.DirectJobTypes(auth.FinishJobs)
 	_, givesRetries := request.(*gatewaypb.UpdateJobRetriesRequest)
-	if !g.mustNameMoneyJobs(s) || supervised && givesRetries {
+	if !mustNameMoneyJobs(p, s) || supervised && givesRetries {
 		return allowed
 	}
 	return s.WithoutUnnamedMoneyJobs(allowed)

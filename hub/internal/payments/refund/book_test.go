@@ -84,7 +84,7 @@ func dollar(id string) payment.Refund {
 func TestARefundThatFitsLooksUpNoEarlierOne(t *testing.T) {
 	s, e := newService(t, true)
 	stale := find(t, s)
-	first := e.lookups
+	first := e.lookups + 1 // and the last restore
 	for i := range 150 {
 		e.lookups = 0
 		if _, rejection, err := find(t, s).Reserve(t.Context(), dollar(fmt.Sprint(i))); rejection != nil || err != nil || e.lookups != first {
