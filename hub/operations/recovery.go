@@ -10,8 +10,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/recovery"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/hub/internal/recovery"
 )
 
 // Recovers lets operators recover a restored engine. previousStore is the address of the operations store from before the restore.

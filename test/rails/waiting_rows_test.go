@@ -4,14 +4,11 @@ import (
 	"fmt"
 	"net/http"
 	"path"
-	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/internal/testkit/hubtest"
-	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // sendWages sends a batch of three M-PESA payouts, and returns its id.
@@ -46,40 +43,6 @@ func TestRowsWaitForTheirRailUnlessTheirBatchIsCancelled(t *testing.T) {
 		h.waitFor(3, "/batch/Summary/"+mistake, `"failed":3,`)
 		if paid := provider.Transactions(); len(paid) != 3 {
 			t.Errorf("M-PESA has paid %+v", paid)
-		}
-	})
-}
-
-func TestARecoveryKeepsWaitingPayoutsCancelledAndARailPaused(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		provider, first := mpesaRail(t, 1000, "")
-		_, second := mtnRail(t, 1000, "")
-		backups, data, since := t.TempDir(), t.TempDir(), time.Now().Format(time.RFC3339)
-		h := startKenya(t, 1000, first+", "+second, "", "--backup.store", backups)
-		h.onRail("pause", "mpesa")
-		mistake := sendWages(h, 100)
-		time.Sleep(10 * time.Second)
-		h.run("backup", "create", "--backup", "7", "--management-address", h.Addresses.Management)
-		cancelBatch(h, mistake)
-		h.onRail("pause", "mtn")
-		time.Sleep(5 * time.Second)
-		h.End(syscall.SIGTERM)
-
-		old := h.Data
-		h.run("backup", "restore", "--from", backups, "--backup", "7", "--data", data, "--old-data", old)
-		h.Process = dev.Start(t, data, "--hub.tenants", fmt.Sprintf("[{id: greenbank, rails: [%s, %s]}, bluebank]", first, second))
-		h.onRail("resume", "mpesa")
-		time.Sleep(3 * time.Minute)
-		h.run("backup", "recover", "--store", filepath.Join(old, "operations.db"), "--since", since, "--address", h.Addresses.GRPC)
-		h.waitFor(3, "/batch/Summary/"+mistake, `"failed":3,`)
-		if paid := provider.Transactions(); len(paid) != 0 {
-			t.Errorf("M-PESA has paid %+v", paid)
-		}
-		_, rails, _ := strings.Cut(h.run("rail", "list"), "\n")
-		for line := range strings.Lines(strings.ToLower(rails)) {
-			if strings.Contains(line, "paused") != strings.Contains(line, "mtn") {
-				t.Errorf("only mtn is paused, and the list has %q", line)
-			}
 		}
 	})
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/hub/internal/payments/recovery"
+	"github.com/payhub/payhub/hub/internal/recovery"
 	"github.com/spf13/cobra"
 )
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -16,6 +17,9 @@ func (s *Service) ReserveReversal(
 ) (reserved payment.Refund, booking payment.Booking, err error) {
 	b, err := s.OfRecorded(ctx, original)
 	if err != nil {
+		return reserved, booking, err
+	}
+	if err := restored.Check(ctx, s.engine, b.madeAt); err != nil { // it may be a refund of our own that the backup lacks
 		return reserved, booking, err
 	}
 	err = b.update(ctx, func() error {

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
+	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment"
@@ -121,12 +122,15 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 		if current == nil {
 			return unchanged, errors.New("its key was used again for a payment of a released flow")
 		}
-		if current.History.Final != "" && current.History.Final == recorded.History.Final {
-			return unchanged, nil
+		if isUpToDate(current, recorded) {
+			return unchanged, r.keepAlias(ctx, t, view.Key)
 		}
 		if current.History.Final == contract.Committed && void(recorded) {
 			return unchanged, errors.New("it was ABORTED before the restore, and has been paid since")
 		}
+	}
+	if err == nil {
+		err = r.keepAlias(ctx, t, view.Key)
 	}
 	if err != nil {
 		return unchanged, err
@@ -143,6 +147,26 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 		result = unchanged
 	}
 	return result, err
+}
+
+// isUpToDate reports whether a payment has ended as it was recorded, and has all its returns.
+func isUpToDate(current, recorded *payment.Payment) bool {
+	lacks := func(r payment.Return) bool {
+		known := payment.FindReturn(current, r)
+		return known == nil || r.State == payment.ReturnBooked && known.State != r.State
+	}
+	sameEnd := current.History.Final != "" && current.History.Final == recorded.History.Final
+	return sameEnd && !slices.ContainsFunc(recorded.Returns, lacks)
+}
+
+// keepAlias lets a collection that has a new instance claim its receipt, which a provider reports under the key of the old one.
+func (r *run) keepAlias(ctx context.Context, t ops.Transfer, instance int64) error {
+	terms := t.Payment.Terms
+	if terms.PayerRail == "" || terms.Received != "" || instance == t.InstanceKey {
+		return nil
+	}
+	_, err := r.engine.BindShared(ctx, places.FormerAlias(terms.Owner(), t.InstanceKey), instance)
+	return err
 }
 
 // recreation is the start of a payment that the engine has lost.

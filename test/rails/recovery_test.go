@@ -1,0 +1,94 @@
+package rails
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+func backUp(h *hub) {
+	h.run("backup", "create", "--backup", "7", "--management-address", h.Addresses.Management)
+}
+
+// restore replaces the hub with its backup, beside the same ledgers and rails.
+func restore(h *hub, backups, rails string) {
+	time.Sleep(5 * time.Second) // the operations store catches up
+	h.End(syscall.SIGTERM)
+	old, data := h.Data, h.t.TempDir()
+	h.run("backup", "restore", "--from", backups, "--backup", "7", "--data", data, "--old-data", old)
+	h.Process = dev.Start(h.t, data, "--operations.previousStore", filepath.Join(old, "operations.db"),
+		"--hub.tenants", fmt.Sprintf("[{id: greenbank, suspenseAccounts: {KES: suspense}, rails: [%s]}, bluebank]", rails))
+}
+
+func recoverAll(h *hub) { h.run("backup", "recover", "--reason", "a fire", "--watch") }
+
+func TestARecoveryKeepsWaitingPayoutsCancelledAndARailPaused(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		provider, first := mpesaRail(t, 1000, "")
+		_, second := mtnRail(t, 1000, "")
+		backups := t.TempDir()
+		h := startKenya(t, 1000, first+", "+second, "", "--backup.store", backups)
+		h.onRail("pause", "mpesa")
+		mistake := sendWages(h, 100)
+		time.Sleep(10 * time.Second)
+		backUp(h)
+		cancelBatch(h, mistake)
+		h.onRail("pause", "mtn")
+
+		restore(h, backups, first+", "+second)
+		h.onRail("resume", "mpesa")
+		time.Sleep(3 * time.Minute)
+		recoverAll(h)
+		h.waitFor(3, "/batch/Summary/"+mistake, `"failed":3,`)
+		if paid := provider.Transactions(); len(paid) != 0 {
+			t.Errorf("M-PESA has paid %+v", paid)
+		}
+		_, rails, _ := strings.Cut(h.run("rail", "list"), "\n")
+		for line := range strings.Lines(strings.ToLower(rails)) {
+			if strings.Contains(line, "paused") != strings.Contains(line, "mtn") {
+				t.Errorf("only mtn is paused, and the list has %q", line)
+			}
+		}
+	})
+}
+
+func TestPullsAfterARestoreCreditNoReceiptAgain(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		provider, rail := mpesaRail(t, 0, loanRule)
+		backups := t.TempDir()
+		h := startKenya(t, 0, rail, "", "--backup.store", backups)
+		h.onRail("register", "mpesa")
+		backUp(h)
+		h.await(h.collectLoan("mpesa", "254700000000", 100), "COMMITTED")
+		provider.PayBill("254700000000", "L7", 20, false)
+
+		restore(h, backups, rail)
+		time.Sleep(6 * time.Minute)
+		recoverAll(h)
+		provider.PayBill("254700000006", "L7", 3, false) // only a pull finds it
+		time.Sleep(11 * time.Minute)
+		h.expectBooks("green-1 1000.00, loan-7 123.00")
+	})
+}
+
+func TestARecoveryBringsAReturnBack(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		backups := t.TempDir()
+		h := start(t, setup{args: []string{"--backup.store", backups}})
+		id := h.payOut("10")
+		h.await(id, "COMMITTED")
+		backUp(h)
+		h.reportReturn(returned("A", "6"))
+
+		restore(h, backups, fmt.Sprintf("{id: acme, kind: http, url: %q}", h.adapter.url))
+		recoverAll(h)
+		h.expectReturns(id, "[{booked}]")
+		h.expectBooks("green-1 996.00")
+	})
+}
