@@ -11,10 +11,11 @@ import (
 
 // The members that the engine reads in the variables of STEP and REPORT entries.
 const (
-	memberJob    = "job"
-	memberStep   = "step"
-	memberClosed = "closed"
-	memberOwner  = "owner"
+	memberElement = "element"
+	memberJob     = "job"
+	memberStep    = "step"
+	memberClosed  = "closed"
+	memberOwner   = "owner"
 )
 
 // JournalAt finds the journal of an owner that is running or has ended. It returns nil if there is none.
@@ -69,7 +70,11 @@ func (j *Journal) Deliver(key int64, job *record.Job) int32 {
 	}
 	var variables record.Builder
 	variables.Add(memberJob, 0, strconv.AppendInt(nil, key, 10))
-	selected(j.step.View.Variables(job.ElementInstanceKey), j.JobVariables).Each(func(e record.Entry) bool {
+	input := selected(j.step.View.Variables(job.ElementInstanceKey), j.JobVariables)
+	if input.Len() > 0 { // two tasks may have the same input
+		variables.Add(memberElement, 0, record.AppendJSONString(nil, job.BpmnProcessID+"/"+job.ElementID))
+	}
+	input.Each(func(e record.Entry) bool {
 		variables.Add(e.Name, 0, e.Value)
 		return true
 	})

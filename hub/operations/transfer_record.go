@@ -145,6 +145,9 @@ func (a *transferAPI) refundsOf(ctx context.Context, t ops.Transfer) ([]recorded
 
 // sumRefunds sets Refunded and Refundable. A refund that is not ABORTED reserves its amount, as it does in the journal.
 func (r *paymentRecord) sumRefunds(t ops.Transfer) {
+	if t.Payment != nil && t.Payment.Inferred == nil {
+		t.Amount = payment.RefundableAmount(t.Payment, false).Value
+	}
 	left, err := money.Parse(t.Amount, t.Currency)
 	if err != nil {
 		return

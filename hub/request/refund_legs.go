@@ -27,7 +27,7 @@ func (s starter) checkWithLegs(ctx context.Context, job sdk.Job[refundInput], bo
 	if outcome, claimed := s.claimKey(ctx, in); !claimed {
 		return outcome
 	}
-	amount := *cmp.Or(in.Request.Amount, &original.Terms.Amount)
+	amount := *cmp.Or(in.Request.Amount, new(payment.RefundableAmount(original, in.ReturnFees)))
 	wanted := payment.Refund{TransactionID: in.TransactionID, TransferID: TransferID(in.Request.Tenant, in.TransactionID), Fees: in.ReturnFees}
 	terms, rejection, err := reserve(ctx, book, wanted, amount)
 	if err != nil {
@@ -90,6 +90,10 @@ func (s starter) createRefund(ctx context.Context, once sdk.Once, in startInput,
 	terms = withParties(terms, request)
 	if err := terms.Validate(); err != nil {
 		return &payment.Rejection{Code: contract.CodeInvalidRequest, Reason: "the refund's transfer: " + err.Error()}, nil
+	}
+	if variables, ok := once.Variables.(starting); ok {
+		variables.CustomData = book.CustomData()
+		once.Variables = variables
 	}
 	owner, _ := s.tenants.Get(terms.Tenant)
 	if terms.PayeeRail != "" {

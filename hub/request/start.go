@@ -132,6 +132,8 @@ type starting struct {
 	contract.Start
 	LatePolicy contract.LatePolicy        `json:"latePolicy,omitempty"`
 	Accounts   []contract.RecordedAccount `json:"refundAccounts,omitempty"`
+	// CustomData is that of a refund's original, because the refund runs the same flow.
+	CustomData json.RawMessage `json:"customData,omitempty"`
 }
 
 // transferOf returns the transfer as the payment API would start it.
@@ -157,7 +159,7 @@ func transferOf(payer tenant.Tenant, in startInput) (start.Request, error) {
 	return start.Request{
 		Once: sdk.Once{
 			OnceKey: sdk.OnceKey{Tenant: payer.ID, API: API, Key: id}, BodyHash: hash[:], ProcessID: payer.Flow,
-			Variables: starting{payer.Times, variables, payer.LatePolicy, accounts},
+			Variables: starting{Times: payer.Times, Start: variables, LatePolicy: payer.LatePolicy, Accounts: accounts},
 		},
 		Terms: payment.Terms{
 			TransactionID: id, Tenant: payer.ID, PayeeTenant: request.PayeeTenant, Payer: request.Payer, Payee: request.Payee,

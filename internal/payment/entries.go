@@ -44,6 +44,8 @@ type Report struct {
 	Results []Result `json:"results,omitempty"`
 	// Audited is true if Results have every operation that ran before the restore.
 	Audited bool `json:"audited,omitempty"`
+	// Screening follows [Plan.Screen].
+	Screening Screening `json:"screening,omitzero"`
 	// Suspense sends credit legs to suspense accounts, by the leg's id.
 	Suspense map[string]string `json:"suspense,omitempty"`
 	// Returns have their bookings.

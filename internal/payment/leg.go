@@ -33,8 +33,22 @@ type Leg struct {
 	Route string `json:"routeWithAccountNumber,omitempty"`
 	// Checked is true once the place has accepted the account and the amount in a lookup.
 	Checked bool `json:"checked,omitempty"`
+	// Screened is the [Fingerprint] with which the screening hooks have allowed a credit.
+	Screened string `json:"screened,omitempty"`
+	// AddedBy is the task that has added the leg without giving it an id.
+	AddedBy string `json:"addedBy,omitempty"`
 	// Returns is set in a refund to a payer on a rail.
 	Returns Receipt `json:"returns,omitzero"`
+}
+
+// findLeg returns the leg with an id; nil if there is none.
+func findLeg(legs []Leg, id string) *Leg {
+	for i := range legs {
+		if legs[i].ID == id {
+			return &legs[i]
+		}
+	}
+	return nil
 }
 
 // Place is the account system of a tenant, or one of its rails.
@@ -69,7 +83,7 @@ const (
 	Credit Side = "credit"
 )
 
-// Role says what a leg is for. Admission does not depend on it.
+// Role says what a leg is for.
 type Role string
 
 // The roles.

@@ -20,6 +20,7 @@ func MarkupFor(p *Payment, asked, transferred money.Amount) (money.Amount, bool)
 	}
 	// The next rail of a route would pay the changed amount, and an exchange has fixed its own.
 	fixed := len(p.Terms.Route) > 1 || p.Leg(PayerLeg).Amount.Currency != markup.Currency
+	fixed = fixed || markup.IsPositive() && LeavesSuspense(p.Terms)
 	return markup, !fixed && (markup.IsPositive() || p.Terms.FeeAccount != "")
 }
 

@@ -9,8 +9,10 @@ import (
 // Payment is what a journal says so far. It can be stored as JSON between two calls of [Payment.Apply].
 type Payment struct {
 	Terms Terms `json:"terms"`
-	// Legs balance in each currency. Their amounts do not change once the payment has started.
+	// Legs balance in each currency. Their amounts do not change once the payment has started, unless all its money goes to suspense.
 	Legs []Leg `json:"legs"`
+	// Dropped are the legs that were removed or changed then, and that have operations. The settlement undoes what those have done.
+	Dropped []Leg `json:"dropped,omitempty"`
 	// Operations are in the order of their admission.
 	Operations []*Operation `json:"operations,omitempty"`
 	Draft      Draft        `json:"draft,omitzero"`
@@ -102,13 +104,12 @@ type Rejection struct {
 	ByHook bool `json:"byHook,omitempty"`
 }
 
-// Leg finds a leg by its id; nil if there is none.
+// Leg finds a leg by its id, also a dropped one; nil if there is none.
 func (p *Payment) Leg(id string) *Leg {
-	i := slices.IndexFunc(p.Legs, func(l Leg) bool { return l.ID == id })
-	if i < 0 {
-		return nil
+	if l := findLeg(p.Legs, id); l != nil {
+		return l
 	}
-	return &p.Legs[i]
+	return findLeg(p.Dropped, id)
 }
 
 // side lists the debit or the credit legs.

@@ -14,6 +14,8 @@ type Plan struct {
 	Lookup bool
 	// Audit means that the places must be queried for [Payment.Candidates] first.
 	Audit bool
+	// Screen are credit legs whose customers must pass the screening hooks first.
+	Screen []*Leg
 	// Confirm means that the caller must confirm the payment first.
 	Confirm bool
 	// Suspense are credit legs that the flow never delivered, although their money has arrived.
@@ -26,7 +28,7 @@ type Plan struct {
 
 // Empty reports whether the step is complete.
 func (p Plan) Empty() bool {
-	waits := p.Lookup || p.Audit || p.Confirm
+	waits := p.Lookup || p.Audit || len(p.Screen) > 0 || p.Confirm
 	moves := len(p.Suspense) > 0 || p.Return != nil || len(p.Operations) > 0
 	return p.Rejection == nil && !waits && !moves
 }
@@ -90,10 +92,11 @@ func (p *Payment) obstacle() Plan {
 			Reason: "the flow did not run the payment's hooks: call the process " + contract.PaymentChecks +
 				" after " + string(contract.StepPrepare),
 		}}
-	case p.needsConfirmation():
-		return Plan{Confirm: true}
 	}
-	return Plan{}
+	if legs := unscreened(p); len(legs) > 0 {
+		return Plan{Screen: legs}
+	}
+	return Plan{Confirm: p.needsConfirmation()}
 }
 
 // unresolved lists the operations on some legs that may still take effect.
@@ -109,7 +112,13 @@ func (p *Payment) unresolved(legs ...*Leg) []*Operation {
 }
 
 func (p *Payment) allUnresolved() []*Operation {
-	return p.unresolved(slices.Concat(p.side(Debit), p.side(Credit))...)
+	var found []*Operation
+	for _, o := range p.Operations {
+		if o.Unresolved() {
+			found = append(found, o)
+		}
+	}
+	return found
 }
 
 // planTransfer executes all legs: by one operation where that is possible, and otherwise as the three steps would.

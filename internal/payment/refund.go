@@ -35,7 +35,8 @@ func IsLateRefund(p *Payment) bool {
 
 // Exceeds reports whether some refunds together return more than the payment's amount, or return its fees twice.
 func Exceeds(p *Payment, refunds []Refund) bool {
-	paid, err := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency)
+	refundable := RefundableAmount(p, false)
+	paid, err := money.Parse(refundable.Value, refundable.Currency)
 	withFees := 0
 	for _, r := range refunds {
 		if r.Fees {
@@ -67,11 +68,29 @@ func Refundable(p *Payment) *Rejection {
 	return nil
 }
 
+// RefundableAmount is the amount of a full refund: what the payment has in suspense, or else what was paid.
+func RefundableAmount(p *Payment, withFees bool) contract.Amount {
+	reversesOthers := withFees && len(p.Legs) > 2
+	if held, ok := inSuspense(p); ok && !reversesOthers {
+		return Wire(held)
+	}
+	return p.Terms.Amount
+}
+
+// inSuspense returns the payee's money, and reports whether it is in suspense in the payer's currency.
+func inSuspense(p *Payment) (money.Amount, bool) {
+	payee := p.Leg(PayeeLeg)
+	if payee == nil || payee.Role != RoleSuspense {
+		return money.Amount{}, false
+	}
+	return payee.Amount, payee.Amount.Currency == p.Leg(PayerLeg).Amount.Currency
+}
+
 // PlanRefund sets the parts of a refund. others are the payment's refunds that may have moved money, or may still move it.
 //
 // The payer gets the amount. Splits return their share of it, an exchange is undone at its own rate, and the payee returns the rest.
 // Rounding applies to the sum of all refunds, so refunds that add up to the payment reverse each leg exactly. A fee stays with its
-// account unless r.Fees is set.
+// account unless r.Fees is set. A refund or an assignment never takes more from suspense than the payment has there.
 func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 	if rejection := Refundable(p); rejection != nil {
 		return r, rejection
@@ -79,6 +98,12 @@ func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 	paid, err := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency)
 	if err != nil {
 		return r, refundRejection(contract.CodeInvalidRequest, "the amount that was paid: %v", err)
+	}
+	held, suspended := inSuspense(p)
+	// Under the first rules, a payment in suspense may have paid fees and splits. One refund can reverse those too.
+	reversesOthers := len(p.Legs) > 2 && (r.Fees || r.Amount.Minor > held.Minor)
+	if suspended && !reversesOthers {
+		paid = held
 	}
 	before := sumOf(others)
 	switch {
@@ -93,7 +118,14 @@ func PlanRefund(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
 	case r.Fees && before.Fees:
 		return r, refundRejection(contract.CodeLimitExceeded, "another refund has returned the payment's fees")
 	}
+	if suspended && !reversesOthers {
+		r.Parts = map[string]int64{PayerLeg: r.Amount.Minor, PayeeLeg: r.Amount.Minor}
+		return r, nil
+	}
 	r.Parts = p.refundParts(r, before, paid)
+	if held.IsPositive() && (r.Parts[PayeeLeg] > held.Minor || before.Amount.Minor > 0) {
+		return r, refundRejection(contract.CodeLimitExceeded, "the refund may exceed the %s that the payment has put in suspense", held)
+	}
 	for _, id := range []string{PayeeLeg, soldLeg, boughtLeg} {
 		part, needed := r.Parts[id]
 		if needed && part <= 0 {

@@ -45,11 +45,8 @@ func (p *Payment) applyReport(r Report, now int64) error {
 	if r.Audited && auditing {
 		p.Restore = nil
 	}
-	for i := range p.Legs {
-		if account := r.Suspense[p.Legs[i].ID]; account != "" && p.MayGoToSuspense(&p.Legs[i]) {
-			p.Legs[i].Account, p.Legs[i].Role = account, RoleSuspense
-		}
-	}
+	applyScreening(p, r.Screening)
+	applySuspense(p, r.Suspense)
 	p.Blocked = r.Blocked
 	return nil
 }

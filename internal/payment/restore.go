@@ -124,11 +124,15 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 		return nil
 	}
 	sameAmount := func(a, b Leg) bool { return a.ID == b.ID && a.Amount == b.Amount }
-	if p.started() && !slices.EqualFunc(p.Legs, recorded.Legs, sameAmount) { // its references were used again, for other legs
+	sameLegs := slices.EqualFunc(p.Legs, recorded.Legs, sameAmount)
+	if wholeInSuspense(recorded) {
+		sameLegs = sameAmount(*p.Leg(PayerLeg), *recorded.Leg(PayerLeg))
+	}
+	if p.started() && !sameLegs { // its references were used again, for other legs
 		return nil
 	}
 	p.Legs, p.Operations, p.Failure, p.Closing = recorded.Legs, recorded.Operations, recorded.Failure, recorded.Closing
-	p.Draft, p.Blocked = recorded.Draft, ""
+	p.Draft, p.Dropped, p.Blocked = recorded.Draft, recorded.Dropped, ""
 	p.requireAudit(e, e.At)
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 // Rules tell the engine what to journal and to protect for a payment.
 func Rules() record.JournalRules {
 	return record.JournalRules{
-		JobVariables: []string{contract.VarRequest},
+		JobVariables: []string{contract.VarRequest, "loopCounter"},
 		Watched:      []string{VarErrorCode, VarErrorMessage},
 		// Operators must not change what hooks and their reviewers see, or what a task adds to the legs.
 		Protected: []string{contract.VarPrepared, contract.VarRequest, contract.VarHookRun, contract.VarHookOutput, "payment", "role"},

@@ -15,8 +15,8 @@ func (p *Payment) planSettle() Plan {
 		operations = p.surplus()
 	}
 	if len(operations) == 0 && p.MustComplete() {
-		if undelivered := p.undelivered(); len(undelivered) > 0 {
-			return Plan{Suspense: undelivered}
+		if legs := undelivered(p); len(legs) > 0 {
+			return Plan{Suspense: legs}
 		}
 		operations = p.completion()
 	} else if len(operations) == 0 {
@@ -37,30 +37,16 @@ func (p *Payment) Closed() bool {
 	return p.Unreadable == "" && p.Restore == nil && ended.planSettle().Empty()
 }
 
-// undelivered lists the credit legs of an incoming payment that its flow did not authorise. Crediting them would bypass the flow's checks.
-func (p *Payment) undelivered() []*Leg {
-	if p.Terms.Received == "" {
-		return nil
-	}
-	var legs []*Leg
-	for _, l := range p.side(Credit) {
-		unauthorised := l.ID == PayeeLeg && p.first(l) == nil
-		if l.Role != RoleSuspense && (unauthorised || l.Account == "") {
-			legs = append(legs, l)
-		}
-	}
-	return legs
-}
-
-// surplus returns the operation that undoes an attempt which succeeded late, after its leg had got a further attempt.
+// surplus returns the operation that undoes an attempt which succeeded late, after its leg had got a further attempt or was dropped.
 func (p *Payment) surplus() []*Operation {
 	for _, o := range p.Operations {
 		if o.Target != "" || o.Kind == Transfer || !o.done() {
 			continue
 		}
-		l := p.Leg(o.Leg)
+		l := LegOf(p, o)
+		dropped := l != findLeg(p.Legs, l.ID)
 		state, standing := p.effect(o)
-		if state == LegIdle || p.first(l) == o {
+		if state == LegIdle || p.first(l) == o && !dropped {
 			continue
 		}
 		if state == LegHeld {

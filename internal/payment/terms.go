@@ -54,6 +54,8 @@ type Settings struct {
 	// FeeAccount and Rounding are the owner's rules for a fee that the flow adds.
 	FeeAccount string         `json:"feeAccount,omitempty"`
 	Rounding   money.Rounding `json:"rounding,omitempty"`
+	// MaxFees bounds the sum of the fees; the zero value is no bound.
+	MaxFees money.Amount `json:"maxFees,omitzero"`
 	// CallbackToken is the secret part of the address at which a rail reports news about this payment.
 	CallbackToken string `json:"callbackToken,omitempty"`
 }
@@ -64,6 +66,8 @@ type Checks struct {
 	Hooks bool `json:"hooks,omitempty"`
 	// FeeHooks is true if one of those hooks can add a fee.
 	FeeHooks bool `json:"feeHooks,omitempty"`
+	// Screenings are the screening hooks among them, which also see the customers that the flow adds.
+	Screenings []contract.HookCall `json:"screenings,omitempty"`
 }
 
 // Key is the idempotency key of a payment, with the hash of its request. Tenant and ID are empty if they are the payment's own.

@@ -22,6 +22,14 @@ type Ruleset struct {
 
 	// StrictResults puts a payment in doubt if a result fits none of its operations.
 	StrictResults bool
+
+	// ScreensEveryCredit screens the customers of splits, and a payee whose name or account was found after the hooks had run.
+	// It also lets a second run of the hooks reject the payment.
+	ScreensEveryCredit bool
+	// WholeSuspense sends a rejected collection to suspense, and drops the fees, splits and exchange of money that goes there.
+	WholeSuspense bool
+	// StrictEdits rejects a null input of a leg, a second task that uses a default id, and fees above [Settings.MaxFees].
+	StrictEdits bool
 }
 
 var rulesets = map[RulesVersion]Ruleset{
@@ -31,6 +39,10 @@ var rulesets = map[RulesVersion]Ruleset{
 		Returns: true,
 
 		StrictResults: true,
+
+		ScreensEveryCredit: true,
+		WholeSuspense:      true,
+		StrictEdits:        true,
 	},
 }
 

@@ -24,3 +24,15 @@ func TestLintChecksADecisionForItsUse(t *testing.T) {
 		}
 	}
 }
+
+func TestLintFindsTwoFeesWithoutIDs(t *testing.T) {
+	for name, want := range map[string]bool{"two-equal-fees": true, "paybill-with-commission": false} {
+		files, err := lintFiles(t.Context(), []string{"../../../test/rails/testdata/flows/" + name + ".bpmn"}, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(files[0].Warnings, "; "); strings.Contains(got, "its own request.id") != want {
+			t.Errorf("%s has the warnings %q", name, got)
+		}
+	}
+}

@@ -34,3 +34,8 @@ func checkDecisions(n *node) func(name string, content []byte) error {
 		return hooks.CheckDeployment(tenants, name, content)
 	}
 }
+
+func newScreener(h *Host) hooks.Screener {
+	tenants := func() (*tenant.Directory, error) { return currentTenants(h.node) }
+	return hooks.Screener{Engine: h.Client, Evaluate: hooks.EvaluateAt(h.Client), Tenants: tenants}
+}

@@ -24,6 +24,7 @@ func newExecutor(h *Host, systems jobs.Systems) *executor.Executor {
 	refunds := refund.New(h.Client, nil, nil, time.Now)
 	return &executor.Executor{
 		Systems: systems, Journals: h.Client, Retention: h.Engine.Idempotency.Retention, Log: h.log,
+		Screen:   newScreener(h).Screen,
 		Suspense: func(tenant string, currency money.Currency) string { return suspense[tenant][string(currency)] },
 		// A connector has no operations store, so the late refund of an expired payment always needs an operator.
 		Recovered:  func(ctx context.Context, accepted time.Time) error { return restored.Check(ctx, h.Client, accepted) },

@@ -49,7 +49,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || dev,
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
 			PartialRefunds: t.PartialRefunds, Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
-			Fees: tenant.Fees{Accounts: t.Fees.Accounts, Rounding: money.Rounding(t.Fees.Rounding), Refundable: t.Fees.Refundable},
+			Fees: feesOf(t.Fees),
 		}
 		for currency := range t.SuspenseAccounts {
 			if _, err := money.ParseCurrency(currency); err != nil {
@@ -164,4 +164,10 @@ func perTenant[T any](tenants []config.Tenant, open func(config.Tenant) (T, erro
 
 func tenantFailure(id string, err error) error {
 	return failed("start", "hub.tenants: "+id+": "+err.Error(), "")
+}
+
+func feesOf(f config.Fees) tenant.Fees {
+	return tenant.Fees{
+		Accounts: f.Accounts, Rounding: money.Rounding(f.Rounding), Refundable: f.Refundable, MaxPercent: f.MaxPercent, MaxFlat: f.MaxFlat,
+	}
 }

@@ -42,6 +42,7 @@ func Lint(processes []*bpmn.Process) map[*bpmn.Process][]string {
 			m := newModel(p, find)
 			w.checkElements(m)
 			w.checkOrder(m)
+			w.checkIDs(m)
 			w.checkHooks(m)
 		}
 		found[p] = w
@@ -161,6 +162,29 @@ func (w *warnings) checkOrder(m *model) {
 			w.add(e, "the legs are fixed once money moves: put this task before %s", contract.StepReserve)
 		}
 	}
+}
+
+// checkIDs finds a fee or a split that gets the same default id as one before it.
+func (w *warnings) checkIDs(m *model) {
+	for _, step := range []contract.Step{contract.StepFee, contract.StepSplit} {
+		unnamed := slices.DeleteFunc(m.with(step), mayGiveID)
+		for _, first := range unnamed {
+			s := m.newSearch(nil)
+			s.leave(first)
+			if i := slices.IndexFunc(unnamed, func(e *bpmn.Element) bool { return e != first && s.entered[e] }); i >= 0 {
+				w.add(unnamed[i], "its leg has the same id as that of %s, so it is rejected: give each its own request.id", first.ID)
+			}
+		}
+	}
+}
+
+func mayGiveID(e *bpmn.Element) bool {
+	for _, input := range e.Inputs {
+		if target := strings.Join(input.Target, "."); target == contract.VarRequest || target == contract.VarRequest+".id" {
+			return true
+		}
+	}
+	return false
 }
 
 func (w *warnings) checkHooks(m *model) {

@@ -54,8 +54,10 @@ type tenantSpec struct {
 	Hooks    *contract.Hooks        `yaml:"hooks"`
 	Accounts map[string]accountSpec `yaml:"accounts"`
 	Fees     struct {
-		Accounts map[string]string `yaml:"accounts"`
-		Rounding string            `yaml:"rounding"`
+		Accounts   map[string]string `yaml:"accounts"`
+		Rounding   string            `yaml:"rounding"`
+		MaxPercent int               `yaml:"maxPercent"`
+		MaxFlat    map[string]string `yaml:"maxFlat"`
 	} `yaml:"fees"`
 	SuspenseAccounts map[string]string `yaml:"suspenseAccounts"`
 }
@@ -64,6 +66,7 @@ type tenantSpec struct {
 func (t tenantSpec) over(below tenantSpec) tenantSpec {
 	t.Scheme, t.Hooks, t.Accounts = cmp.Or(t.Scheme, below.Scheme), cmp.Or(t.Hooks, below.Hooks), merged(below.Accounts, t.Accounts)
 	t.Fees.Accounts, t.Fees.Rounding = merged(below.Fees.Accounts, t.Fees.Accounts), cmp.Or(t.Fees.Rounding, below.Fees.Rounding)
+	t.Fees.MaxPercent, t.Fees.MaxFlat = cmp.Or(t.Fees.MaxPercent, below.Fees.MaxPercent), merged(below.Fees.MaxFlat, t.Fees.MaxFlat)
 	t.SuspenseAccounts = merged(below.SuspenseAccounts, t.SuspenseAccounts)
 	return t
 }

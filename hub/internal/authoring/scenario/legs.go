@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -31,7 +32,8 @@ func (r *run) newExecutor() *executor.Executor {
 		Suspense: func(tenant string, currency money.Currency) string {
 			return r.Setup.Tenants[tenant].SuspenseAccounts[string(currency)]
 		},
-		Clock: func() time.Time { return time.UnixMilli(r.engine.now) },
+		Screen: hooks.Screener{Engine: r.engine, Evaluate: r.evaluate, Tenants: r.directory}.Screen,
+		Clock:  func() time.Time { return time.UnixMilli(r.engine.now) },
 	}
 }
 

@@ -36,6 +36,8 @@ type Executor struct {
 	Suspense func(tenant string, currency money.Currency) string
 	// CallbackURL returns the address at which a rail reports news about an operation. owner is the key of the journal.
 	CallbackURL func(owner int64, p *payment.Payment, o *payment.Operation) string
+	// Screen is required for payments with screening hooks, or with a split at a further tenant.
+	Screen Screen
 	// Limits counts a payment against the limits of its payer's account, once, or returns why it does not fit.
 	Limits func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error)
 	// Reopened tells those who have learned a payment's final state that it has changed. It must be idempotent.

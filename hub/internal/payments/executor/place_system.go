@@ -134,7 +134,7 @@ var unusableAccount = []ams.Code{ams.CodeAccountFrozen, ams.CodeAccountClosed, a
 func (s systemPlace) describe(o *payment.Operation) admitted.Operation {
 	leg := s.payment.Leg(payment.PayerLeg)
 	if o.Leg != "" {
-		leg = s.payment.Leg(o.Leg)
+		leg = payment.LegOf(s.payment, o)
 	}
 	described := admitted.Operation{
 		Kind: ams.Operation(o.Kind), Reference: ams.Reference(o.Reference), Target: ams.Reference(o.Target),

@@ -88,6 +88,9 @@ var planted = []struct {
 		"\tcase o.Overdue:\n\t\treturn result(o, payment.FoundRejected, answer)\n",
 		randomCase(406),
 	},
+	{"a split is not screened", model + "screen.go", " || l.Role == RoleSplit", "", randomCase(0)},
+	{"rejected money pays its fees", model + "suspense.go", "\t\tdropAddedLegs(p)\n", "", randomCase(0)},
+	{"fees have no bound", model + "edit_checks.go", "if total.Minor > bound.Minor {", "if false {", randomCase(0)},
 }
 
 func TestPlantedBugsStillApply(t *testing.T) {

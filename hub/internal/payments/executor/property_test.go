@@ -20,7 +20,8 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 )
 
-// No flow creates or loses money, and each status agrees with the books. LEGS_CASES sets the number of cases.
+// No flow creates or loses money or pays without authority, and each status agrees with the books.
+// LEGS_CASES sets the number of cases.
 // LEGS_CASE names the first one, and runs only that one unless LEGS_CASES is set too.
 func TestRandomFlowsKeepTheBooks(t *testing.T) {
 	first, cases := 0, testkit.Scale(400, 5_000)
@@ -40,7 +41,7 @@ func TestRandomFlowsKeepTheBooks(t *testing.T) {
 	t.Logf("%d cases: %v", cases, seen)
 	for _, event := range []string{
 		"COMMITTED", "ABORTED", "crash", "cancel", "decision", "restore", "recovery", "stale worker", "late success",
-		"further attempt", "parked", "confirmed", "notice",
+		"further attempt", "parked", "confirmed", "notice", "first rules", "screened split", "rejected split", "suspense",
 	} {
 		if cases >= 400 && seen[event] == 0 {
 			t.Errorf("no case had: %s", event)
@@ -52,10 +53,11 @@ func TestRandomFlowsKeepTheBooks(t *testing.T) {
 type trial struct {
 	*hub
 	*rand.Rand
-	test   *testing.T
-	number int
-	models []string
-	seen   map[string]int
+	test      *testing.T
+	number    int
+	models    []string
+	seen      map[string]int
+	authority *authority
 	// jobs are with workers.
 	jobs   []*job
 	backup []record.Row
@@ -85,16 +87,19 @@ func (c *trial) chance(percent int) bool { return c.IntN(100) < percent }
 
 func runCase(t *testing.T, seed uint64, number int, seen map[string]int) {
 	c := &trial{Rand: rand.New(rand.NewPCG(seed, uint64(number))), test: t, number: number, seen: seen, recovered: map[string]bool{}}
-	d := &drawer{Rand: c.Rand, exchanges: c.chance(12)}
+	c.authority = drawAuthority(rand.New(rand.NewPCG(^seed, uint64(number))))
+	d := &drawer{Rand: c.Rand, exchanges: c.chance(12), verdict: c.authority.verdict}
 	c.models = d.flow()
 	c.hub = newHub(c, c.Uint64(), c.models...)
+	c.executor.Screen = c.authority.screen
 	c.faults = []uint64{0, 15, 40, 80}[c.IntN(4)]
 	c.provider.idempotent, c.provider.first = c.chance(50), []rail.State{rail.Done, rail.Pending, rail.Pending, rail.Rejected}[c.IntN(4)]
 	c.provider.halts, c.provider.paused = c.chance(30), map[string]bool{"acme": c.chance(40)}
 	if c.chance(10) {
 		c.backup = slices.Clone(c.rows)
 	}
-	terms := c.drawTerms(d.exchanges)
+	terms := c.authority.bind(c.drawTerms(d.exchanges))
+	c.blocked[terms.PayeeTenant+"/"+terms.Payee.ID] = c.authority.closesPayee(terms)
 	c.start("own", terms)
 	if terms.Received != "" {
 		c.add("rail", money.Amount{Minor: -1050, Currency: "USD"})
@@ -228,7 +233,7 @@ func (c *trial) decideAsOperator() {
 	if (executed || !o.Disputed) && c.chance(60) {
 		decision = contract.DecideDone
 	}
-	if o.Overdue {
+	if payment.Decidable(p, o) {
 		c.seen["decision"]++
 		c.misled = true
 	}
@@ -293,6 +298,9 @@ func (c *trial) checkMeanwhile() {
 	}
 	if p := c.payment(); p.Terms.ConfirmMillis > 0 && !c.confirmed && len(c.holds)+len(c.moved) > 0 {
 		c.Fatalf("money is held or has moved without a confirmation")
+	}
+	if violation := c.authority.violation(c.moved); violation != "" {
+		c.Fatalf("%s", violation)
 	}
 	if c.misled {
 		return
@@ -365,6 +373,8 @@ func (c *trial) checkEnd() {
 	if !p.Status().State.Final() || c.lookup().Settlement != 0 {
 		c.Fatalf("the payment is not settled")
 	}
+	checkWhole(c)
+	countAuthority(c, p)
 	if p.History.Reopened > 0 {
 		c.seen["reopened"]++
 	}

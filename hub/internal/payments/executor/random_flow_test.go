@@ -16,6 +16,8 @@ type drawer struct {
 	called []string // the models of called processes
 	// exchanges is true if the payee's account is in another currency.
 	exchanges bool
+	// verdict is the result of the hooks; empty if none is bound.
+	verdict contract.Outcome
 }
 
 // fragment is some flow nodes with one way in and one way out.
@@ -61,7 +63,11 @@ var requests = map[contract.Step][]string{
 
 func (d *drawer) task(step contract.Step, attributes string) fragment {
 	mapping := ""
-	if choices := requests[step]; choices != nil {
+	choices := requests[step]
+	if step == contract.StepHooks {
+		choices = []string{fmt.Sprintf(`{outcome: %q}`, d.verdict)}
+	}
+	if choices != nil {
 		mapping = fmt.Sprintf(`<z:ioMapping><z:input source='=%s' target="request"/></z:ioMapping>`, choices[d.IntN(len(choices))])
 	}
 	return d.node("serviceTask", attributes,
@@ -77,6 +83,12 @@ func (d *drawer) steps() []contract.Step {
 	steps := []contract.Step{contract.StepPrepare, contract.StepReserve, contract.StepDeliver, contract.StepBook}
 	if d.chance(20) {
 		steps = []contract.Step{contract.StepPrepare, contract.StepTransfer}
+	}
+	if d.verdict != "" {
+		steps = slices.Insert(steps, 1, contract.StepHooks)
+		if d.chance(40) {
+			steps = slices.Insert(steps, 2, contract.StepSplit)
+		}
 	}
 	for _, edit := range []contract.Step{contract.StepFee, contract.StepSplit} {
 		if d.chance(30) {

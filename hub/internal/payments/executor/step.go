@@ -37,6 +37,8 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 		return d.runLookup(ctx)
 	case plan.Audit:
 		return d.runAudit(ctx)
+	case len(plan.Screen) > 0:
+		return runScreening(ctx, d, plan.Screen)
 	case plan.Confirm:
 		return d.awaitConfirmation(), nil
 	case plan.Return != nil:
@@ -104,7 +106,7 @@ func (d *delivery) runSuspense(legs []*payment.Leg) (Verdict, error) {
 		account := d.suspenseAccount(l)
 		if account == "" {
 			reason := "the money has arrived, the flow did not deliver it, and tenant " + l.Tenant + " has no suspense account for " +
-				string(l.Amount.Currency) + ": add one to suspenseAccounts"
+				string(payment.SuspenseAmount(d.payment, l).Currency) + ": add one to suspenseAccounts"
 			return d.block(payment.Report{}, time.Minute, reason), nil
 		}
 		report.Suspense[l.ID] = account
@@ -116,7 +118,7 @@ func (d *delivery) suspenseAccount(l *payment.Leg) string {
 	if d.Suspense == nil {
 		return ""
 	}
-	return d.Suspense(l.Tenant, l.Amount.Currency)
+	return d.Suspense(l.Tenant, payment.SuspenseAmount(d.payment, l).Currency)
 }
 
 func prepared(p *payment.Payment) *contract.Prepared {

@@ -13,12 +13,17 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// Handlers serve the jobs of payment-hooks and payment-notification.
-func Handlers(client *sdk.Client, now func() time.Time) []sdk.Handler {
-	evaluate := func(ctx context.Context, decision string, variables []byte) ([]byte, string, error) {
+// EvaluateAt evaluates decisions at a client's engine.
+func EvaluateAt(client *sdk.Client) Evaluate {
+	return func(ctx context.Context, decision string, variables []byte) ([]byte, string, error) {
 		r, err := client.Gateway().EvaluateDecision(ctx, &gatewaypb.EvaluateDecisionRequest{DecisionId: decision, Variables: string(variables)})
 		return []byte(r.GetDecisionOutput()), r.GetFailureMessage(), err
 	}
+}
+
+// Handlers serve the jobs of payment-hooks and payment-notification.
+func Handlers(client *sdk.Client, now func() time.Time) []sdk.Handler {
+	evaluate := EvaluateAt(client)
 	return []sdk.Handler{
 		handle(contract.JobHooksRun, func(ctx context.Context, r contract.HookRequest) (contract.HookRun, error) {
 			return Run(ctx, evaluate, r)

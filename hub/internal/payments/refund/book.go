@@ -32,6 +32,8 @@ type Book struct {
 	Original *payment.Payment
 
 	service *Service
+	// variables are those of the payment's flow, until the payment leaves the engine.
+	variables []byte
 	// key, instance and length are those of the journal. instance is 0 while an expired payment has none.
 	key      sdk.OnceKey
 	instance int64

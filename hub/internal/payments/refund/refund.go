@@ -11,6 +11,7 @@ package refund
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"time"
 
@@ -114,7 +115,14 @@ func pays(p *payment.Payment, tenantID string) bool {
 
 // Of returns the refunds of a payment with legs that was read from the engine.
 func (s *Service) Of(p *payment.Payment, view sdk.InstanceView) *Book {
-	b := &Book{Original: p, service: s, key: journal.KeyOf(p.Terms)}
+	b := &Book{Original: p, service: s, key: journal.KeyOf(p.Terms), variables: view.Variables}
 	b.read(view)
 	return b
+}
+
+// CustomData returns the variable customData of the payment's flow; nil if there is none.
+func (b *Book) CustomData() json.RawMessage {
+	var variables map[string]json.RawMessage
+	_ = json.Unmarshal(b.variables, &variables) // a payment that has left the engine has none
+	return variables["customData"]
 }

@@ -162,8 +162,8 @@ func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk
 	}
 	calls := hooks.Bind(&once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true})
 	terms.Kind = terms.KindOrDefault()
-	terms.Hooks = len(calls) > 0
-	terms.FeeHooks = slices.ContainsFunc(calls, func(c contract.HookCall) bool { return c.Hook == contract.HookFees })
+	calls, terms.Checks = hooks.Require(terms, calls)
+	terms.MaxFees = owner.Fees.Max(terms.Amount)
 	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
 	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.Amount.Currency), owner.Fees.Rounding
 	if terms.CallbackToken == "" && onRail(terms) {

@@ -23,8 +23,8 @@ func healthy() Facts {
 		Connectors: config.Connectors{HTTP: config.REST{Hosts: []string{"api.example"}}},
 		Hub: config.Hub{
 			Tenants: []config.Tenant{
-				{ID: "a", DefaultPayee: "b", Reconciliation: daily, DuplicateBatches: "hold"},
-				{ID: "b", DefaultPayee: "a", Reconciliation: daily, DuplicateBatches: "hold"},
+				{ID: "a", DefaultPayee: "b", Reconciliation: daily, DuplicateBatches: "hold", Fees: config.Fees{MaxPercent: 25}},
+				{ID: "b", DefaultPayee: "a", Reconciliation: daily, DuplicateBatches: "hold", Fees: config.Fees{MaxPercent: 25}},
 			},
 		},
 	}
@@ -48,6 +48,7 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 	for want, harm := range map[string]func(*Facts){
 		"error access: Clients are not":                              func(f *Facts) { f.Config.Gateway.Security.Mode = "none" },
 		"warning money-jobs":                                         func(f *Facts) { f.Config.Gateway.Security.MoneyJobs = "" },
+		"warning unbounded-fees":                                     func(f *Facts) { f.Config.Hub.Tenants[0].Fees.MaxPercent = 0 },
 		"warning duplicate-batches":                                  func(f *Facts) { f.Config.Hub.Tenants[0].DuplicateBatches = "" },
 		"error recovery":                                             func(f *Facts) { f.AwaitsRecovery = true },
 		"warning node-tls":                                           func(f *Facts) { f.Config.Node = config.Peer{} },

@@ -38,6 +38,10 @@ func (e *examination) authority() {
 			"Any worker can report that money has moved.")
 	}
 	for _, t := range e.Config.Hub.Tenants {
+		if t.Fees.MaxPercent == 0 && len(t.Fees.MaxFlat) == 0 {
+			e.find("unbounded-fees", Warning, "Set the tenant's fees.maxPercent, and fees.maxFlat if it has flat fees.",
+				"A mistake in a flow or a tariff of tenant %q can charge a fee of any size.", t.ID)
+		}
 		if t.DuplicateBatches != "hold" {
 			e.find("duplicate-batches", Warning, "Set the tenant's duplicateBatches to hold.",
 				"If tenant %q sends a corrected payroll, the rows that were paid are paid again.", t.ID)

@@ -1,0 +1,118 @@
+package hooks
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// apiScreening is the namespace of the idempotency keys of the hook processes that a [Screener] starts.
+const apiScreening = "hook.screening"
+
+// Require returns the hooks that a payment with legs has to pass, and what its terms keep of them.
+func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.HookCall, checks payment.Checks) {
+	for _, call := range bound {
+		switch {
+		case call.Hook == contract.HookScreening:
+			checks.Screenings = append(checks.Screenings, call)
+		case payment.LeavesSuspense(terms):
+			continue
+		default:
+			checks.FeeHooks = true
+		}
+		calls, checks.Hooks = append(calls, call), true
+	}
+	return calls, checks
+}
+
+// Screener runs screening hooks outside a payment's flow, so that they cover a customer wherever the flow adds one.
+type Screener struct {
+	Engine   Engine
+	Evaluate Evaluate
+	// Tenants is called only for a credit at another tenant than the payee's.
+	Tenants func() (*tenant.Directory, error)
+}
+
+// Screen runs the hooks with the customer of a credit leg as the payee. The result has no outcome while a hook's process is running.
+func (s Screener) Screen(ctx context.Context, p *payment.Payment, l *payment.Leg) (contract.Result, error) {
+	calls, err := s.callsFor(p, l)
+	if err != nil {
+		return contract.Result{}, err
+	}
+	request := contract.HookRequest{Hooks: calls}
+	if request.Payment, err = json.Marshal(inputOf(termsTo(p.Terms, l), *p.Leg(payment.PayerLeg), *l)); err != nil {
+		return contract.Result{}, err
+	}
+	for {
+		request.Run, err = Run(ctx, s.Evaluate, request)
+		if err != nil || request.Run.Process == "" {
+			return request.Run.Result, err
+		}
+		id := fmt.Sprintf("%s:%d:%s:%s", p.Terms.TransactionID, p.History.AcceptedAt, request.Run.Role, payment.Fingerprint(p, l))
+		view, err := s.call(ctx, sdk.OnceKey{Tenant: calls[request.Run.Index].Tenant, API: apiScreening, Key: id}, request)
+		if err != nil || !view.Ended {
+			return contract.Result{}, err
+		}
+		if !view.Completed {
+			reason := fmt.Sprintf("the screening hook %q was cancelled", request.Run.Process)
+			return contract.Result{Outcome: contract.Rejected, Code: contract.CodeHookFailed, Reason: reason}, nil
+		}
+		request.Output = view.Variables
+	}
+}
+
+// callsFor returns the screening hooks of the payer's tenant and of the tenant that is credited.
+func (s Screener) callsFor(p *payment.Payment, l *payment.Leg) ([]contract.HookCall, error) {
+	if !payment.AtFurtherTenant(p, l) {
+		return p.Terms.Screenings, nil
+	}
+	tenants, err := s.Tenants()
+	if err != nil {
+		return nil, err
+	}
+	credited, known := tenants.Get(l.Tenant)
+	if !known {
+		return nil, fmt.Errorf("this node has no tenant %q", l.Tenant)
+	}
+	calls := slices.DeleteFunc(slices.Clone(p.Terms.Screenings), func(c contract.HookCall) bool { return c.Role == contract.RolePayee })
+	for _, call := range credited.BoundHooks(contract.RolePayee) {
+		if call.Hook == contract.HookScreening {
+			call.Confidential = call.Tenant != p.Terms.Owner()
+			calls = append(calls, call)
+		}
+	}
+	return calls, nil
+}
+
+// termsTo returns the terms as if the customer of a leg were the payee. The amount stays whole, so a split cannot evade a threshold.
+func termsTo(t payment.Terms, l *payment.Leg) payment.Terms {
+	if l.ID != payment.PayeeLeg {
+		t.Payee = cmp.Or(l.Party, contract.Party{Type: "ACCOUNT_ID", ID: l.Account})
+		t.PayeeTenant, t.PayeeRail, t.To = l.Tenant, "", payment.Profile{}
+	}
+	return t
+}
+
+// call starts a hook's process once, and returns its instance.
+func (s Screener) call(ctx context.Context, key sdk.OnceKey, r contract.HookRequest) (sdk.InstanceView, error) {
+	view, err := s.Engine.Lookup(ctx, key)
+	if !errors.Is(err, sdk.ErrNotFound) {
+		return view, err
+	}
+	_, _, err = s.Engine.CreateOnce(ctx, sdk.Once{
+		OnceKey: key, BodyHash: []byte{1}, ProcessID: r.Run.Process, Variables: map[string]any{"payment": r.Payment, "role": r.Run.Role},
+		Journal: protectInputs(sdk.Journal{Name: apiScreening, Variables: struct{}{}}),
+	})
+	if err != nil {
+		return view, err
+	}
+	return s.Engine.Lookup(ctx, key)
+}
