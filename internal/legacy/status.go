@@ -84,7 +84,7 @@ func (p *Payment) byResults() contract.Status {
 	}
 	switch {
 	case s.State.Final():
-		return p.confirmed(s)
+		return withPostingsChecked(p, p.confirmed(s))
 	case p.Ended && s.State == contract.Received && p.untouched():
 		return p.endedEarly()
 	case p.Ended && s.State == contract.Reserved && p.UnknownPayout() != "":

@@ -34,6 +34,8 @@ type Terms struct {
 	FeesOnTop bool `json:"feesOnTop,omitempty"`
 	// FromQuote marks a transfer from a scheme whose flow starts with the quote, as Payment Hub EE's does. It reports all four steps.
 	FromQuote bool `json:"fromQuote,omitempty"`
+	// CheckPostings is set from data format 4 on. The payment is then final only if its postings balance, reach the payee and leave no hold.
+	CheckPostings bool `json:"checkPostings,omitempty"`
 	// Incoming marks a transfer from a scheme: only the payee's side is at this hub.
 	Incoming bool `json:"incoming,omitempty"`
 }

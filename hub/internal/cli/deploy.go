@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/spf13/cobra"
 )
@@ -20,7 +21,7 @@ import (
 // financial institution belongs.
 const placeholderDFSP = "DFSPID"
 
-// replacedDefaultWarning is for installations that deploy a changed local-transfer after each start, and bind no flow.
+// replacedDefaultWarning is for installations that deploy a changed local-transfer, and bind no flow.
 const replacedDefaultWarning = "note: local-transfer has no legs. To be sure that payments run your copy, " +
 	"bind it in the tenant's flows or set hub.defaultFlows to released"
 
@@ -103,6 +104,11 @@ func deployResources(ctx context.Context, a *app, g gatewayClient, resources []r
 	}
 	if slices.ContainsFunc(answer.Processes, func(p deployed) bool { return p.BpmnProcessID == flows.LocalTransfer }) {
 		fmt.Fprintln(a.Err, replacedDefaultWarning)
+	}
+	for _, r := range resources {
+		for _, warning := range moneytask.WithoutLegs(r.name, r.content) {
+			fmt.Fprintln(a.Err, "warning:", warning)
+		}
 	}
 	return a.print(answer, func(w io.Writer) {
 		rows := make([][]string, 0, len(answer.Processes))

@@ -93,6 +93,7 @@ func lintFiles(ctx context.Context, paths []string, dfsp string) ([]linted, erro
 		resources, err := readResources("lint", paths, dfsp)
 		for i := 0; i < len(resources) && ctx.Err() == nil; i++ {
 			files = append(files, lint(resources[i], dfsp))
+			files[i].Warnings = append(files[i].Warnings, moneytask.WithoutLegs(resources[i].name, resources[i].content)...)
 		}
 		lintMoneyTasks(files)
 		done <- err

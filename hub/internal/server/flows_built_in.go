@@ -79,23 +79,12 @@ func (d flowDeployer) latestVersions(ctx context.Context, ids []string) ([]*engi
 		d.node.log.Warn("the deployed flows cannot be read, so built-in flows replace any version with the same id", "cause", err)
 		return nil, nil
 	}
-	if latest, err = storedVersions(ctx, d.store, ids); err != nil {
-		return nil, status.Errorf(codes.Unavailable, "read the deployed flows: %v", err)
-	}
-	return latest, nil
-}
-
-func storedVersions(ctx context.Context, store *ops.Store, ids []string) (latest []*enginepb.LatestProcess, _ error) {
 	for _, id := range ids {
-		found, err := store.Definitions(ctx, ops.DefinitionFilter{ProcessID: id, Latest: true}, ops.Page{Limit: 1})
+		stored, err := latestDefinitions(ctx, d.store, id)
 		if err != nil {
-			return nil, err
+			return nil, status.Errorf(codes.Unavailable, "read the deployed flows: %v", err)
 		}
-		for _, item := range found.Items {
-			definition, err := store.Definition(ctx, item.Key)
-			if err != nil {
-				return nil, err
-			}
+		for _, definition := range stored {
 			latest = append(latest, versionOf(definition))
 		}
 	}

@@ -124,6 +124,7 @@ func (r *run) withLegs(tenants *tenant.Directory, once sdk.Once, terms payment.T
 func (r *run) withoutLegs(once sdk.Once, t payment.Terms) sdk.Once {
 	terms := legacy.Terms{
 		TransactionID: transactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
+		CheckPostings: true,
 	}
 	terms.PayerCurrency, _ = r.Setup.Variables["payerCurrency"].(string)
 	variables := object{

@@ -27,7 +27,7 @@ type Legacy struct {
 func (l Legacy) terms(t payment.Terms) legacy.Terms {
 	return legacy.Terms{
 		TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
-		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, CreatedBy: t.CreatedBy,
+		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, CreatedBy: t.CreatedBy, CheckPostings: t.Rules != payment.FirstRules,
 		PayerCurrency: l.PayerCurrency, FeesOnTop: l.FeesOnTop, PayerAccount: l.PayerAccount, PayeeAccount: l.PayeeAccount,
 	}
 }
@@ -50,6 +50,11 @@ func (s *Starter) startEither(ctx context.Context, r Request) (sdk.Instance, boo
 			return instance, created, explainNoSteps(r.Once.ProcessID, err)
 		}
 	}
+	rules, err := Rules(ctx, s.Client)
+	if err != nil {
+		return sdk.Instance{}, false, err
+	}
+	r.Terms.Rules = rules
 	return s.withoutLegs(ctx, owner, r.Unprepared())
 }
 

@@ -1,0 +1,54 @@
+package server
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
+	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// flowsWithoutLegs warns of each user's flow whose latest version moves money with ams.* jobs.
+func (x examiner) flowsWithoutLegs(ctx context.Context) (findings []doctor.Finding) {
+	if x.store == nil {
+		return nil
+	}
+	report := func(level, problem, fix string) {
+		findings = append(findings, doctor.Finding{Check: "flows-without-legs", Level: level, Problem: problem + ".", Fix: fix})
+	}
+	latest, err := latestDefinitions(ctx, x.store, "")
+	if err != nil {
+		report(doctor.Error, "This could not be checked: "+err.Error(), "Fix the cause, and check again.")
+	}
+	seen := map[string]bool{} // The processes of one file share its text.
+	for _, d := range latest {
+		if seen[d.XML] || isBuiltIn(versionOf(d)) {
+			continue
+		}
+		seen[d.XML] = true
+		for _, warning := range moneytask.WithoutLegs(d.ResourceName, []byte(d.XML)) {
+			report(doctor.Warning, "The deployed "+warning, "Deploy a version with money tasks, or delete the process.")
+		}
+	}
+	return findings
+}
+
+// latestDefinitions reads the latest version of a process with its text, or those of all processes if the id is empty.
+func latestDefinitions(ctx context.Context, store *ops.Store, id string) (latest []ops.Definition, _ error) {
+	for page := (ops.Page{Limit: 1000}); ; {
+		found, err := store.Definitions(ctx, ops.DefinitionFilter{ProcessID: id, Latest: true}, page)
+		if err != nil {
+			return nil, err
+		}
+		for _, item := range found.Items {
+			definition, err := store.Definition(ctx, item.Key)
+			if err != nil {
+				return nil, err
+			}
+			latest = append(latest, definition)
+		}
+		if page.After = found.Next; page.After == "" {
+			return latest, nil
+		}
+	}
+}
