@@ -62,6 +62,8 @@ type Item struct {
 	InstanceKey int64
 	// PaymentID is the transaction id of a PaymentEvent, else empty.
 	PaymentID string
+	// Implied marks a PaymentEvent that is followed by another one with the same Position.
+	Implied bool
 	// Timestamp is when the record was decided, ms since the epoch.
 	Timestamp int64
 	// JSON is the record as Zeebe's exporters write it, without anything of the chain. It must not be changed.

@@ -131,13 +131,11 @@ func (e *Exporter) Export(ctx context.Context, r *record.Record) error {
 		}
 	}
 	if e.payments != nil {
-		event, err := e.payments.event(ctx, r)
+		events, err := e.payments.events(ctx, r)
 		if err != nil {
 			return err
 		}
-		if event != nil {
-			defer e.addPayment(r, event) // behind the record, if that is kept
-		}
+		defer e.addPayments(r, events) // behind the record, if that is kept
 	}
 	if e.options.Keep != nil && !e.options.Keep(r) {
 		return nil

@@ -37,8 +37,8 @@ type followed struct {
 // maxFollowed bounds the cache.
 const maxFollowed = 100_000
 
-// event returns the event that a record causes, if any. After an error nothing has changed.
-func (p *payments) event(ctx context.Context, r *record.Record) (*payment.Event, error) {
+// events returns the events that a record causes. After an error nothing has changed.
+func (p *payments) events(ctx context.Context, r *record.Record) ([]payment.Event, error) {
 	entry, ok := journal.EntryOf(r)
 	if !ok {
 		return nil, nil
@@ -68,9 +68,23 @@ func (p *payments) event(ctx context.Context, r *record.Record) (*payment.Event,
 	if state == f.state && !journal.IsLate(entry) {
 		return nil, nil
 	}
+	skipsReserved := f.state == contract.Received && state == contract.Committed
 	f.state = state
-	event := f.Payment().Event(r.Key)
-	return &event, nil
+	now := f.Payment()
+	event := now.Event(r.Key)
+	// The rules version keeps the chain of an older payment as it was first exported.
+	if skipsReserved && now.Terms.Rules != payment.FirstRules {
+		return []payment.Event{reservedBefore(event), event}, nil
+	}
+	return []payment.Event{event}, nil
+}
+
+// reservedBefore returns the event that an atomic transfer implies, because consumers expect RESERVED before each COMMITTED.
+func reservedBefore(committed payment.Event) payment.Event {
+	reserved := committed
+	reserved.State = contract.Reserved
+	reserved.Sequence--
+	return reserved
 }
 
 // load folds the first n entries of a journal.
@@ -108,8 +122,17 @@ type cloudEvent struct {
 	LogPosition     int64           `json:"logposition,string"` // an integer of CloudEvents has 32 bits
 }
 
-// addPayment adds an event to the chain, at the position of the record that caused it.
-func (e *Exporter) addPayment(r *record.Record, event *payment.Event) {
+// addPayments adds events to the chain, at the position of the record that caused them.
+func (e *Exporter) addPayments(r *record.Record, events []payment.Event) {
+	for i, event := range events {
+		e.link(Item{
+			Position: r.Position, ValueType: PaymentEvent, InstanceKey: r.Key, Timestamp: r.Timestamp,
+			JSON: e.encodePayment(r, event), PaymentID: event.TransactionID, Implied: i < len(events)-1,
+		})
+	}
+}
+
+func (e *Exporter) encodePayment(r *record.Record, event payment.Event) []byte {
 	data, _ := json.Marshal(event) // strings and numbers only
 	if e.options.Mask != nil {
 		data = e.options.Mask(data)
@@ -120,5 +143,5 @@ func (e *Exporter) addPayment(r *record.Record, event *payment.Event) {
 		Subject: event.TransactionID, Time: time.UnixMilli(r.Timestamp).UTC(), DataContentType: "application/json", Data: data,
 		PartitionID: e.stream.Partition, LogPosition: r.Position,
 	})
-	e.link(Item{Position: r.Position, ValueType: PaymentEvent, InstanceKey: r.Key, Timestamp: r.Timestamp, JSON: text, PaymentID: event.TransactionID})
+	return text
 }

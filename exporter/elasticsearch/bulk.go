@@ -154,6 +154,9 @@ func (s *sink) appendAction(body []byte, kind string, item *audit.Item) []byte {
 	body = append(body, s.names.index(kind, item.Timestamp)...)
 	body = append(append(body, `","_id":"`...), partition...)
 	body = strconv.AppendInt(append(body, '-'), item.Position, 10)
+	if item.Implied {
+		body = append(body, "-implied"...)
+	}
 	return append(append(append(body, `","routing":"`...), partition...), "\"}}\n"...)
 }
 

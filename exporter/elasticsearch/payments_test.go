@@ -18,3 +18,11 @@ func TestAPaymentEventIsIndexedByPartitionAndReadBackUnchanged(t *testing.T) {
 		t.Errorf("it is read back as %s, %v", got, err)
 	}
 }
+
+func TestTwoEventsOfOneRecordAreTwoDocuments(t *testing.T) {
+	s := &sink{names: names{"p", "8", "2006"}}
+	first := s.appendAction(nil, "payment", &audit.Item{Position: 7, Implied: true})
+	if second := s.appendAction(nil, "payment", &audit.Item{Position: 7}); string(first) == string(second) {
+		t.Errorf("both are indexed by %s", first)
+	}
+}

@@ -92,6 +92,7 @@ func providerReferences(p *payment.Payment) []string {
 // addLegs completes the details of a payment with legs.
 func (d *TransferDetails) addLegs(p *payment.Payment) {
 	d.Legs = p.Statement()
+	d.AuthType = cmp.Or(d.AuthType, "NONE") // A flow with legs has no variable for this constant.
 	d.Payer.setFee(payment.FeeOf(p, payment.PayerBears))
 	d.Payee.setFee(payment.FeeOf(p, payment.PayeeBears))
 	d.Debit = payment.DebitOf(p)

@@ -2,6 +2,7 @@ package payment
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -107,12 +108,20 @@ type Reference struct {
 	Reference string             `json:"reference"`
 }
 
-// References lists the operations that are done, each under the name that its place has for it.
+// QuoteReference is the reference under which an account system quotes the leg. Another amount is another quote.
+func (l Leg) QuoteReference(transactionID string) string {
+	return fmt.Sprintf("%s:%s:quote:%d", transactionID, l.ID, l.Amount.Minor)
+}
+
+// References lists the payee's quote and the operations that are done, each under the name that its place has for it.
 func (p *Payment) References() []Reference {
 	if p.Inferred != nil {
 		return p.Inferred.References
 	}
 	var references []Reference
+	if payee := p.Leg(PayeeLeg); payee != nil && !payee.OnRail() && payee.Quoted.Currency != "" {
+		references = append(references, Reference{contract.OpQuote, payee.QuoteReference(p.Terms.TransactionID)})
+	}
 	for _, o := range p.Operations {
 		if o.done() {
 			references = append(references, Reference{contract.Operation(o.Kind), cmp.Or(o.ProviderReference, o.Reference)})

@@ -81,7 +81,7 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 	}
 	// A system may replay a quote by its reference, and a fee can change the amount.
 	request := ams.QuoteRequest{
-		Reference: ams.Reference(fmt.Sprintf("%s:%s:quote:%d", s.payment.Terms.TransactionID, l.ID, l.Amount.Minor)),
+		Reference: ams.Reference(l.QuoteReference(s.payment.Terms.TransactionID)),
 		Account:   ams.Account(found.Account), Direction: ams.DirectionCredit, Amount: l.Amount,
 	}
 	if l.Side == payment.Debit {
