@@ -1,7 +1,8 @@
-// Package upgrade tests that data written by each release opens in this build, and that all work in it finishes.
+// Package upgrade tests that data written by each release opens in this build, and that all work in it finishes. It also replays the
+// requests that each release has served, and compares the responses, callbacks and events.
 //
 // PAYHUB_BIN names the program to test; without it one is built. The data is testdata/formatN.tar.gz, one archive for
-// each released data format. To write the archive of a release:
+// each released data format. The responses are in testdata/responses. To record both for a release:
 //
 //	go test ./test/upgrade -release /path/to/the/released/payhub
 package upgrade

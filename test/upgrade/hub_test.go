@@ -97,19 +97,28 @@ func (h *hub) try(args ...string) (string, error) {
 	return string(out), err
 }
 
+var managementPath = regexp.MustCompile(`^/(actuator|health|metrics)`)
+
 // send makes an HTTP request, and returns the status followed by the body. headers alternate names and values.
 func (h *hub) send(method, path, body string, headers ...string) string {
 	h.t.Helper()
-	r, err := http.NewRequestWithContext(h.t.Context(), method, "http://"+h.addresses.HTTP+path, strings.NewReader(body))
+	address := h.addresses.HTTP
+	if managementPath.MatchString(path) {
+		address = h.addresses.Management
+	}
+	r, err := http.NewRequestWithContext(h.t.Context(), method, "http://"+address+path, strings.NewReader(body))
 	must(h.t, err)
 	r.Close = true
-	headers = append(headers, "Content-Type", "application/json", "Platform-TenantId", "greenbank")
+	headers = append([]string{"Content-Type", "application/json", "Platform-TenantId", "greenbank"}, headers...)
 	for i := 0; i < len(headers); i += 2 {
 		r.Header.Set(headers[i], headers[i+1])
 	}
 	response, err := http.DefaultClient.Do(r)
 	must(h.t, err)
 	defer response.Body.Close()
+	if strings.HasPrefix(response.Header.Get("Content-Type"), "text/event-stream") { // It has no end.
+		return fmt.Sprint(response.StatusCode, " ")
+	}
 	text, err := io.ReadAll(response.Body)
 	must(h.t, err)
 	return fmt.Sprint(response.StatusCode, " ", string(text))
@@ -141,9 +150,13 @@ func (h *hub) pay(id, amount string) string {
 	return h.await(`"transactionId":"([^"]+)"`, func() string { return h.do("POST", "/channel/transfer", transfer(amount), "X-CorrelationID", id) })
 }
 
+const (
+	payer = `{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27710101999"}}`
+	payee = `{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27713803912"}}`
+)
+
 func transfer(amount string) string {
-	const party = `{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}}`
-	return fmt.Sprintf(`{"payer":`+party+`,"payee":`+party+`,"amount":{"amount":%q,"currency":"USD"}}`, "27710101999", "27713803912", amount)
+	return fmt.Sprintf(`{"payer":%s,"payee":%s,"amount":{"amount":%q,"currency":"USD"}}`, payer, payee, amount)
 }
 
 // activate waits for a job of a type and returns its key.

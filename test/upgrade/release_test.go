@@ -10,10 +10,10 @@ import (
 	"testing"
 )
 
-var release = flag.String("release", "", "write the archive of this released binary's data format, then test it")
+var release = flag.String("release", "", "record the data and the responses of this released binary, then test them")
 
-// releasedFormats are the data formats that have an archive: 1 was written by fda1414, and 2 by 8fbb2f5e.
-var releasedFormats = []int{1, 2}
+// releasedFormats are the data formats that have an archive: 1 was written by fda1414, 2 by 8fbb2f5e, and 3 by a10c71ce.
+var releasedFormats = []int{1, 2, 3}
 
 func archive(format int) string { return fmt.Sprintf("testdata/format%d.tar.gz", format) }
 
@@ -25,8 +25,8 @@ var auditing = []string{"--data", "data", "--backup.store", "backups", "--export
 
 // contents names what the release left behind: transaction ids, process instance keys and the incident.
 type contents struct {
-	Payments, Instances map[string]string
-	Job, Incident       string
+	Payments, Instances, InFlight map[string]string
+	Job, Incident                 string
 }
 
 // amounts are those of the payments. Each has its own digit, so a balance shows which were booked how often.
@@ -72,11 +72,14 @@ func writeArchive(t *testing.T, binary string) {
 	create("timer", "PT5S")
 	h.awaitGet("/v2/process-instances/"+c.Instances["timer"], "ACTIVE")
 	h.kill()
+	if format >= legsFormat {
+		c.InFlight = h.leaveInFlight()
+	}
 
 	text, err := json.Marshal(c)
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(h.dir, "contents.json"), text, 0o600))
-	spare, err := filepath.Glob(filepath.Join(h.dir, "data", "partitions", "*", "state", "LOG*")) // RocksDB's log names this machine
+	spare, err := filepath.Glob(filepath.Join(h.dir, "*", "partitions", "*", "state", "LOG*")) // RocksDB's log names this machine
 	must(t, err)
 	for _, file := range spare {
 		must(t, os.Remove(file))

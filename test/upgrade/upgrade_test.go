@@ -7,9 +7,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/engine/dataformat"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
@@ -38,17 +40,19 @@ func TestDataOfTheRelease(t *testing.T) {
 }
 
 func testArchive(t *testing.T, binary string, format int) {
-	for name, test := range map[string]func(*hub, contents){
+	tests := map[string]func(*hub, contents){
 		"finishes in its own format": func(h *hub, c contents) {
 			h.start(auditing...)
 			h.finishAll(c)
+			h.checkUpgradedFlows()
+			h.checkRules("before-raise", false)
 			if got := h.format(); got != format {
 				h.t.Errorf("the hub writes format %d before raise-format, want %d", got, format)
 			}
 			h.raiseFormat()
 			h.kill()
 			h.start(auditing...)
-			h.awaitGet("/channel/transfer/"+h.pay("after-raise", "0.50"), "COMMITTED")
+			h.checkRules("after-raise", true)
 			h.verifyAudit()
 		},
 		"finishes in the newest format": func(h *hub, c contents) {
@@ -64,7 +68,12 @@ func testArchive(t *testing.T, binary string, format int) {
 			h.finishInstances(c)
 			h.awaitGet("/channel/transfer/"+h.pay("after-restore", "0.50"), "COMMITTED")
 		},
-	} {
+	}
+	if format >= legsFormat {
+		tests["finishes every kind in its own format"] = func(h *hub, c contents) { h.finishInFlight(c.InFlight, func() {}) }
+		tests["finishes every kind in the newest format"] = func(h *hub, c contents) { h.finishInFlight(c.InFlight, h.raiseFormat) }
+	}
+	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := &hub{t: t, binary: binary, dir: t.TempDir()}
@@ -92,6 +101,25 @@ func (h *hub) raiseFormat() {
 		h.run("cluster", "raise-format")
 	}
 	testkit.Eventually(h.t, fmt.Sprint("the hub writes data format ", newest), func() bool { return h.format() == newest })
+}
+
+// checkUpgradedFlows checks that no built-in flow of the release was taken for a user's version.
+func (h *hub) checkUpgradedFlows() {
+	for _, f := range flows.Catalogue() {
+		h.await(flows.BuiltInFolder, func() string {
+			return h.do("POST", "/v2/process-definitions/search", fmt.Sprintf(`{"filter":{"processDefinitionId":%q}}`, f.ProcessID))
+		})
+	}
+}
+
+// checkRules makes a payment, and checks whether its terms have rules that the release does not know.
+func (h *hub) checkRules(key string, newer bool) {
+	id := h.pay(key, "0.50")
+	h.awaitGet("/api/v1/transfers/"+id, `"state":"COMMITTED"`)
+	record := h.do("GET", "/api/v1/transfers/"+id+"/record", "")
+	if got := strings.Contains(record, `"rules":`) || strings.Contains(record, "checkPostings"); got != newer {
+		h.t.Errorf("the payment %s has newer rules: %t, want %t: %s", key, got, newer, record)
+	}
 }
 
 // checkEnded checks that payments keep their results and their idempotency keys.

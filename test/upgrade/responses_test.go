@@ -1,0 +1,178 @@
+package upgrade
+
+import (
+	"compress/gzip"
+	"encoding/json"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
+)
+
+// exchange is a request that worked in a release, with the facts of its response.
+type exchange struct {
+	Request string   `json:"request"`
+	Facts   []string `json:"facts"`
+}
+
+func recordingOf(format int) string {
+	return fmt.Sprintf("testdata/responses/format%d.json.gz", format)
+}
+
+const (
+	pollInterval = 200 * time.Millisecond
+	// hangTimeout is longer than the deadline after which a payment is in doubt.
+	hangTimeout = time.Minute
+	// settleTime lets a release's store and exporter catch up while its responses are recorded.
+	settleTime = 1500 * time.Millisecond
+)
+
+func TestResponsesOfTheRelease(t *testing.T) {
+	if *release != "" {
+		writeResponses(t, *release)
+	}
+	binary := program(t)
+	differences := regexp.MustCompile("^(" + strings.Join(linesOf(t, "testdata/responses/differences.txt"), "|") + ")$")
+	for _, format := range releasedFormats {
+		t.Run(fmt.Sprint("format ", format), func(t *testing.T) {
+			t.Parallel()
+			c := newClient(t, binary, format)
+			for _, e := range readResponses(t, format) {
+				e.Facts = slices.DeleteFunc(e.Facts, func(fact string) bool {
+					return differences.MatchString(fmt.Sprintf("%d %s => %s", format, e.Request, fact))
+				})
+				c.replay(e)
+			}
+		})
+	}
+}
+
+func (c *client) replay(e exchange) {
+	r, complete := c.parse(e.Request)
+	if !complete {
+		c.t.Errorf("%s\nneeds a field that an earlier response lacks", e.Request)
+		return
+	}
+	testkit.Succeeds(c.t, e.Request, func() error {
+		response := c.perform(r)
+		lost := without(e.Facts, factsOf(response, true))
+		if len(lost) == 0 && r.succeeded(response) {
+			return nil
+		}
+		err := fmt.Errorf("the response has lost:\n  %s\nin %.1500s", strings.Join(lost, "\n  "), response)
+		tookEffect := !r.reads() && r.succeeded(response) && !strings.HasPrefix(response, "429")
+		if tookEffect {
+			c.t.Errorf("%s: %v", e.Request, err)
+			return nil
+		}
+		time.Sleep(pollInterval)
+		return err
+	})
+}
+
+func readResponses(t *testing.T, format int) (exchanges []exchange) {
+	file, err := os.Open(recordingOf(format))
+	must(t, err)
+	defer file.Close()
+	text, err := gzip.NewReader(file)
+	must(t, err)
+	must(t, json.NewDecoder(text).Decode(&exchanges))
+	return exchanges
+}
+
+// writeResponses records a release twice, and keeps the facts that do not depend on chance.
+func writeResponses(t *testing.T, binary string) {
+	probe := &hub{t: t, binary: binary, dir: t.TempDir()}
+	probe.start("--data", "data")
+	format := probe.format()
+	probe.kill()
+	var runs [2][]exchange
+	t.Run("record", func(t *testing.T) {
+		for i := range runs {
+			t.Run("", func(t *testing.T) {
+				t.Parallel()
+				c := newClient(t, binary, format)
+				runs[i] = c.recordScript()
+				runs[i] = append(runs[i], c.recordRoutes()...)
+			})
+		}
+	})
+	if len(runs[0]) == 0 || !slices.EqualFunc(runs[0], runs[1], func(a, b exchange) bool { return a.Request == b.Request }) {
+		t.Fatal("different requests worked in the two runs: record again on an idle machine")
+	}
+	for i, e := range runs[0] {
+		runs[0][i].Facts = without(e.Facts, without(e.Facts, runs[1][i].Facts))
+	}
+	file, err := os.Create(recordingOf(format))
+	must(t, err)
+	packed := gzip.NewWriter(file)
+	must(t, json.NewEncoder(packed).Encode(runs[0]))
+	must(t, packed.Close())
+	must(t, file.Close())
+}
+
+// recordScript leaves out the requests that do not work in the release.
+func (c *client) recordScript() (exchanges []exchange) {
+	var written time.Time
+	for _, line := range linesOf(c.t, "testdata/requests.txt") {
+		r, complete := c.parse(line)
+		if !complete {
+			c.t.Logf("not recorded: %.80s: it depends on what this release lacks", line)
+			continue
+		}
+		timeout := settleTime
+		if r.until != anySuccess {
+			timeout = hangTimeout
+		}
+		if r.reads() {
+			time.Sleep(time.Until(written.Add(settleTime)))
+		}
+		response := c.perform(r)
+		for start := time.Now(); !r.succeeded(response) && time.Since(start) < timeout; response = c.perform(r) {
+			time.Sleep(pollInterval)
+		}
+		if !r.reads() {
+			written = time.Now()
+		}
+		if !r.succeeded(response) {
+			c.t.Logf("not recorded: %.80s: %.200s", line, response)
+			continue
+		}
+		exchanges = append(exchanges, exchange{line, factsOf(response, true)})
+	}
+	return exchanges
+}
+
+// recordRoutes sends each released route a request with no body and an unknown id. That records the form of every list, and the
+// rejection of every other route.
+func (c *client) recordRoutes() (exchanges []exchange) {
+	time.Sleep(settleTime)
+	for _, route := range linesOf(c.t, "../compat/routes.txt") {
+		words := strings.Fields(route)
+		line := words[1] + " " + strings.ReplaceAll(words[2], "{}", "77") + " | ~^"
+		r, _ := c.parse(line)
+		response := c.perform(r)
+		unknown := c.send(r.method, r.path+"/no/such/route", "", r.headers...)
+		unserved := strings.HasPrefix(response, "404") && response == strings.ReplaceAll(unknown, "/no/such/route", "")
+		if unserved || strings.HasPrefix(response, "405") || strings.HasPrefix(response, "501") {
+			continue
+		}
+		if strings.Contains(r.path, "openapi") { // A description may be rewritten.
+			response = response[:3]
+		}
+		exchanges = append(exchanges, exchange{line, factsOf(response, response[0] != '2')})
+	}
+	return exchanges
+}
+
+// linesOf returns the lines of a file that are neither empty nor comments.
+func linesOf(t *testing.T, file string) []string {
+	text, err := os.ReadFile(file)
+	must(t, err)
+	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+}
