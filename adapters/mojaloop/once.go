@@ -10,7 +10,6 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
 )
 
 // start is what a request of the scheme starts an instance with.
@@ -60,23 +59,6 @@ func partyOf(p fspiop.PartyIDInfo, fsp string) *contract.Party {
 		return nil
 	}
 	return &contract.Party{Type: p.PartyIDType, ID: p.PartyIdentifier, SubID: p.PartySubIDOrType, FSP: fsp}
-}
-
-// journalOf is the journal of an instance that starts with these variables; nil unless it is an incoming transfer.
-func journalOf(variables any) *sdk.Journal {
-	s, _ := variables.(start)
-	transfer, ok := s.Body.(fspiop.TransfersPost)
-	if !ok {
-		return nil
-	}
-	terms := legacy.Terms{
-		TransactionID: transfer.TransferID, PayeeTenant: s.Tenant, Incoming: true,
-		Amount: contract.Amount{Value: transfer.Amount.Amount, Currency: transfer.Amount.Currency},
-	}
-	if p := partiesOf(transfer); p.Payer != nil && p.Payee != nil {
-		terms.Payer, terms.Payee = *p.Payer, *p.Payee
-	}
-	return terms.Journal()
 }
 
 // startOnce starts the flow of a request with an id (API §3.2.5.1). The same request again has its callback said again when it was

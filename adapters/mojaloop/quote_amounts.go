@@ -1,18 +1,13 @@
 package mojaloop
 
 import (
-	"cmp"
-	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math/big"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/legacy"
 )
 
 // This file has the equations of API Definition §5.1 for both sides.
@@ -69,43 +64,6 @@ func payeeAmounts(quote fspiop.QuotesPost, fee contract.Amount) (terms contract.
 		terms.PayeeReceives = inCurrency(transfer.Sub(transfer, charge), currency)
 	}
 	return terms, nil
-}
-
-// payerAmounts completes a response whose transfer amount differs from the payment's by the payee's fee and commission, or rejects it.
-// It leaves every other response as it is: the flow accepts the payment's own amount, whatever is said about fees, and no other.
-func (s *Server) payerAmounts(ctx context.Context, quoteID string, terms fspiop.QuotesPut, c *callback) error {
-	if terms.PayeeFSPFee == nil && terms.PayeeFSPCommission == nil {
-		return nil
-	}
-	view, err := s.engine.Lookup(ctx, sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeQuotesSent, Key: quoteID})
-	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	var v struct {
-		ChannelRequest json.RawMessage `json:"channelRequest"`
-		Exchange       any             `json:"exchange"`
-		HookFee        any             `json:"hookFee"` // was computed from the amount before the quote
-	}
-	_ = json.Unmarshal(view.Variables, &v) // a custom flow may have none of them
-	p, request := legacy.Of(view), readChannelRequest(v.ChannelRequest)
-	asked, feesOnTop := p.Terms.Amount, request.AmountType == receive
-	if feesOnTop { // without a journal, the terms are variables, and the first response has changed the amount
-		asked = cmp.Or(request.Amount, asked)
-	}
-	if v.Exchange != nil || feesOnTop && (v.HookFee != nil || p.Length > 0 && !p.Terms.FeesOnTop) { // the amounts are fixed
-		return nil
-	}
-	debit, err := payerDebit(asked, feesOnTop, terms, cmp.Or(s.MaxFeePercent, defaultMaxFeePercent))
-	if err != nil {
-		c.answer.Outcome, c.answer.Code, c.answer.SchemeCode, c.answer.Reason = contract.Rejected, contract.CodeLimitExceeded, fspiop.CodePayerLimit, err.Error()
-	}
-	if c.charges.Debit = debit; debit.Value != "" && terms.PayeeFSPFee != nil {
-		c.charges.Fee = contract.Amount{Value: terms.PayeeFSPFee.Amount, Currency: terms.PayeeFSPFee.Currency}
-	}
-	return nil
 }
 
 // payerDebit is what the payer pays under the terms: the amount, or the transfer amount if that is more. A commission stays with the

@@ -1,14 +1,11 @@
 package mojaloop
 
 import (
-	"errors"
 	"net/http"
 	"net/url"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy/current"
 )
 
 // getTransaction serves GET /transactions/{ID} (API §6.8.3.1) for transactions whose transfer has the same id, as most payers give it: those
@@ -41,31 +38,6 @@ func (s *Server) getTransaction(r *request) *fspiop.Error {
 		method: http.MethodPut, resource: fspiop.Transactions, path: "/" + url.PathEscape(id), version: s.version(r.answerVersion()), destination: r.Source, body: body,
 	})
 	return nil
-}
-
-// sent reads a payment of a customer of ours, for the institution that it goes to.
-func (s *Server) sent(r *request, id string) (t received, found bool, problem *fspiop.Error) {
-	view, err := s.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: s.Tenant, API: apiTransfer, Key: id})
-	switch {
-	case errors.Is(err, sdk.ErrNotFound):
-		return t, false, nil
-	case err != nil:
-		return t, false, s.failed(string(r.Resource), err)
-	}
-	// The payee may still have been paid, and a requester that receives REJECTED asks the payer again.
-	status, err := current.Status(r.Context(), s.engine, s.Tenant, id, view)
-	if err != nil {
-		return t, false, s.failed(string(r.Resource), err)
-	}
-	at := view.EndedAt
-	if !status.Since.IsZero() {
-		at = status.SettledAt
-	}
-	t.State = string(status.State)
-	if !at.IsZero() {
-		t.CompletedAt = fspiop.FormatDateTime(at)
-	}
-	return t, FromHub(s.HubIDs, r.Source) || asked(view.Variables) == r.Source, nil
 }
 
 // putTransaction serves PUT /transactions/{ID} (§6.8.4.1).

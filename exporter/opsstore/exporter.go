@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // ID is the exporter's name in acknowledgements.
@@ -82,7 +82,7 @@ func Accept(r *record.Record) bool {
 // message start events, and journal entries. Without those entries, a payment with legs is listed as IN_DOUBT.
 func Uses(r *record.Record) bool {
 	switch {
-	case Accept(r), legacy.IsEntry(r):
+	case Accept(r), entry.IsRecord(r):
 		return true
 	case r.Type != record.Event:
 		return false

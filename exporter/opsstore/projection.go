@@ -6,7 +6,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // projection gathers what records change in the store.
@@ -92,7 +92,7 @@ func (p projection) payment(key int64) *ops.PaymentChange {
 
 // journal notes an entry of a payment's journal.
 func (p projection) journal(r *record.Record, v *record.Journal) {
-	if e, ok := legacy.EntryOf(r); ok {
+	if e, ok := entry.OfRecord(r); ok {
 		c := p.payment(v.ProcessInstanceKey)
 		c.Journal, c.ChangedAt = append(c.Journal, e), r.Timestamp
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // Attempt is a transfer that a scheme brought to pay a request of ours.
@@ -66,7 +67,7 @@ func Claim(ctx context.Context, engine Engine, transaction sdk.OnceKey, transfer
 }
 
 func attemptOf(ctx context.Context, engine Engine, tenant string, view sdk.InstanceView) (Attempt, error) {
-	if p := legacy.WithLegs(view); p != nil {
+	if p := entry.WithLegs(view); p != nil {
 		return Attempt{p.Status(), contract.Due{Payee: p.Terms.Payee, Amount: p.Terms.Amount}, view.Key}, nil
 	}
 	var v struct {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/hub/tenant"
 )
 
@@ -122,32 +121,3 @@ func (a *API) requestState(ctx context.Context, view sdk.InstanceView, status co
 // schemePatience is how long a payment may take over a scheme after the payer agreed, before somebody should ask: quote and transfer
 // expire within minutes.
 const schemePatience = 10 * time.Minute
-
-// requestPaid is the state of the scheme's transfer that paid a request, by any of the ids it may be known by; sdk.ErrNotFound while there
-// is none. One that failed counts only when there is no other. The first id is the request's own.
-func (a *API) requestPaid(ctx context.Context, tenantID string, request int64, due contract.Due, ids ...string) (contract.Status, error) {
-	failed, none := contract.Status{}, sdk.ErrNotFound
-	for _, id := range ids {
-		if id == "" {
-			continue
-		}
-		switch last, _, err := late.LastAttempt(ctx, a.engine, tenantID, id); {
-		case errors.Is(err, sdk.ErrNotFound):
-		case err != nil:
-			return contract.Status{}, err
-		case last.State == contract.Aborted:
-			failed, none = last.Status, nil
-		case !due.Same(last.Due): // its quote named no request, so it was taken as any other payment is
-			return contract.Status{State: contract.InDoubt, Step: contract.VarTransfer, Reason: "the payment that the payer names is of another amount, or to another payee"}, nil
-		case id == ids[0]:
-			return last.Status, nil
-		default:
-			ours, err := late.Claim(ctx, a.engine, sdk.OnceKey{Tenant: tenantID, API: apiRequest, Key: id}, last.Instance, request)
-			if err != nil || ours {
-				return last.Status, err
-			}
-			return contract.Status{State: contract.InDoubt, Step: contract.VarTransfer, Reason: "the payment that the payer names belongs to another request"}, nil
-		}
-	}
-	return failed, none
-}

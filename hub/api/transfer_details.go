@@ -1,13 +1,7 @@
 package api
 
 import (
-	"context"
-	"errors"
-
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
-	"github.com/payhub/payhub/internal/legacy/current"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -64,7 +58,7 @@ type RefundState struct {
 	State         string          `json:"transferState"`
 }
 
-func (a *API) details(ctx context.Context, p *payment.Payment, refunds []legacy.Refund) (*TransferDetails, error) {
+func detailsOf(p *payment.Payment) *TransferDetails {
 	d := &TransferDetails{
 		Amount: p.Terms.Amount, Payer: PartyRef{p.Terms.Payer}, Payee: PartyRef{p.Terms.Payee}, References: p.ProviderReferences(),
 	}
@@ -86,16 +80,5 @@ func (a *API) details(ctx context.Context, p *payment.Payment, refunds []legacy.
 	for _, fee := range p.Fees() {
 		d.Fees = append(d.Fees, Fee(fee))
 	}
-	for _, r := range refunds {
-		status, err := current.RefundStatus(ctx, a.engine, r)
-		if errors.Is(err, sdk.ErrNotFound) {
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		state, _ := channelState(status)
-		d.Refunds = append(d.Refunds, RefundState{r.TransactionID, r.Amount, state})
-	}
-	return d, nil
+	return d
 }

@@ -72,9 +72,9 @@ func (a *API) oldPayment(ctx context.Context, tenantID, id string) (Transfer, er
 	p := old.Payment
 	t := Transfer{TransactionID: id, TransferID: id, ClientRefID: old.ClientRef, CompletedAt: timestamp(old.CompletedAt())}
 	t.State, t.Error = channelState(p.Status())
-	t.TransferDetails, err = a.details(ctx, p, nil)
-	if err != nil || p.Inferred != nil {
-		return t, err
+	t.TransferDetails = detailsOf(p)
+	if p.Inferred != nil {
+		return t, nil
 	}
 	book, err := a.refunds().OfRecorded(ctx, p)
 	if err != nil {

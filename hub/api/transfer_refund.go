@@ -15,7 +15,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
-	"github.com/payhub/payhub/internal/legacy/current"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -101,7 +100,7 @@ func (a *API) startRefund(ctx context.Context, in intake, named string, request 
 	if err != nil {
 		return refuse(engineProblem(ctx, err, flow))
 	}
-	owner, err := current.RefundByKey(ctx, a.engine, in.caller.ID, in.callerID) // first, so that the list below has this refund
+	owner, err := refund.ByKey(ctx, a.engine, in.caller.ID, in.callerID) // first, so that the list below has this refund
 	if err != nil {
 		return refuse(engineProblem(ctx, err, flow))
 	}
@@ -124,7 +123,7 @@ func (a *API) startRefund(ctx context.Context, in intake, named string, request 
 		return answer
 	}
 	// The refund's check makes the same claim before any money moves, so of concurrent refunds under one id only one is paid.
-	switch err := current.ClaimRefundKey(ctx, a.engine, in.caller.ID, in.callerID, id); {
+	switch err := refund.ClaimKey(ctx, a.engine, in.caller.ID, in.callerID, id); {
 	case errors.Is(err, sdk.ErrKeyReused):
 		return refuse(keyReused(in.caller, err))
 	case err != nil:

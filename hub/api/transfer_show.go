@@ -9,10 +9,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/late"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/fastjson"
@@ -106,52 +104,7 @@ func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) 
 	if p := journal.WithLegs(view); p != nil {
 		return a.lookWithLegs(ctx, p, view)
 	}
-	paid := legacy.Of(view)
-	status, ended, since := paid.Status(), view.Ended, view.CreatedAt
-	if api == apiRequest || api == apiRefund {
-		if status, err = a.requestState(ctx, view, legacy.FromVariables(view.Variables, false).Status(), &since); err != nil {
-			return seen{}, err
-		}
-		// A request that ended well goes on as the transfer that it started.
-		if ended = ended && (status.State.Final() || contract.RequestStateOf(view.Variables).State != contract.RequestAccepted); ended {
-			status = status.Ended()
-		} else if view.Stuck {
-			status = status.Stuck()
-		}
-	}
-	endedAt := view.EndedAt
-	if view.Ended && (status.State == contract.Aborted || status.State == contract.InDoubt) {
-		now, err := late.Read(ctx, a.engine, tenantID, id, status)
-		switch {
-		case err == nil: // while that is in doubt it is not over
-			status, ended, since = now.Status, now.State.Final(), now.Since
-			paid.LateCharge = now.Charge
-			if status.State == contract.Committed || !now.SettledAt.IsZero() {
-				endedAt = now.SettledAt
-			}
-		case !errors.Is(err, sdk.ErrNotFound):
-			return seen{}, err
-		case paid.Resolved.State != "":
-			status = paid.Resolved
-		}
-	}
-	theirs := callersOwn(view.Variables)
-	t := Transfer{TransactionID: id, TransferID: id, ClientRefID: theirs.Reference}
-	t.State, t.Error = channelState(status)
-	t.Exchange = exchangeOf(view.Variables)
-	if t.TransferDetails, err = a.details(ctx, journal.Translate(paid, status), paid.Refunds); err != nil {
-		return seen{}, err
-	}
-	if api == apiRequest {
-		if t.Authorization, err = a.passwordWanted(ctx, tenantID, id, view); err != nil {
-			return seen{}, err
-		}
-	}
-	if status.State.Final() && !endedAt.IsZero() {
-		at := endedAt.UTC().Format(time.RFC3339Nano)
-		t.CompletedAt = &at
-	}
-	return seen{t, status, ended, since, theirs.ID}, nil
+	return a.lookWithoutLegs(ctx, tenantID, api, id, view)
 }
 
 // lookWithLegs reads a payment whose journal says everything about it.
@@ -169,9 +122,7 @@ func (a *API) lookWithLegs(ctx context.Context, p *payment.Payment, view sdk.Ins
 	if p.History.Reopened > 0 {
 		s.since = changedAt
 	}
-	if s.answer.TransferDetails, err = a.details(ctx, p, nil); err != nil {
-		return s, err
-	}
+	s.answer.TransferDetails = detailsOf(p)
 	s.answer.Refunds, err = refundStates(ctx, a.refunds().Of(p, view))
 	return s, err
 }
@@ -215,7 +166,7 @@ func channelState(s contract.Status) (string, *Reason) {
 
 // errorCode is the channel's word for why a payment was aborted.
 func errorCode(s contract.Status) string {
-	if s.Step == legacy.StepFlow && !slices.Contains(contract.Codes(), s.Code) {
+	if s.Step == payment.StepFlow && !slices.Contains(contract.Codes(), s.Code) {
 		return string(s.Code)
 	}
 	payer := s.Step == contract.VarPayerLookup || s.Step == contract.VarHold

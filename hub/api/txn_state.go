@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/payhub/payhub/internal/legacy/current"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 )
 
 // TxnState is the answer of GET /channel/txnState/{correlationId}.
@@ -50,7 +50,7 @@ func (a *API) txnState(r *http.Request) (shown reply) {
 	waiting := a.waiting(r, &shown)
 	t, p := waiting.find(r.Context(), caller, apis, func(api string) string { return transactionID(caller.ID, api, callerID) })
 	if p != nil && p.status == http.StatusNotFound && kind != "transactionsReq" {
-		switch id, err := current.RefundByKey(r.Context(), a.engine, caller.ID, callerID); {
+		switch id, err := refund.ByKey(r.Context(), a.engine, caller.ID, callerID); {
 		case err != nil:
 			p = engineProblem(r.Context(), err, caller.Flow)
 		case id != "":

@@ -10,8 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
-	"github.com/payhub/payhub/internal/legacy/current"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // entryChanged, followed by a row number, names the entry of a batch's journal that marks a payment as changed after its end.
@@ -19,7 +18,7 @@ const entryChanged = "changed "
 
 // RecordChange marks a payment in the journal of its batch, so that [Find] reads its status again. It does nothing for a payment that
 // is in no batch, or if the engine keeps no journals. It is idempotent.
-func RecordChange(ctx context.Context, engine current.Engine, p contract.EndedPayment) error {
+func RecordChange(ctx context.Context, engine journal.Engine, p contract.EndedPayment) error {
 	if p.Tenant == "" {
 		return nil // an incoming transfer
 	}
@@ -30,7 +29,7 @@ func RecordChange(ctx context.Context, engine current.Engine, p contract.EndedPa
 	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiPayment, Key: p.TransactionID})
 	if err == nil && json.Unmarshal(view.Variables, &row) == nil && row.Number > 0 {
 		view, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiBatch, Key: row.Batch})
-		if journals, ok := engine.(legacy.Appender); ok && err == nil && len(view.Journal) > 0 {
+		if journals, ok := engine.(journalAppender); ok && err == nil && len(view.Journal) > 0 {
 			_, _, err = journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: entryChanged + strconv.Itoa(row.Number), Unique: true})
 		}
 	}
@@ -65,11 +64,11 @@ func withChanges(ctx context.Context, engine Engine, b contract.BatchStart, batc
 		if err != nil {
 			return err
 		}
-		now, err := current.Status(ctx, engine, b.Tenant, key.Key, before.view)
+		now, err := journal.Load(ctx, engine, b.Tenant, key.Key, before.view)
 		if err != nil {
 			return err
 		}
-		return found.move(before, now.State)
+		return found.move(before, now.Status().State)
 	})
 	return found.sums, err
 }
@@ -84,4 +83,8 @@ func (f *findings) move(p rowPayment, state contract.State) (err error) {
 		f.sums, err = plus(f.sums, contract.BatchSum{State: state, Payments: 1, Amount: p.amount})
 	}
 	return err
+}
+
+type journalAppender interface {
+	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
 }

@@ -3,7 +3,6 @@ package batch
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -17,7 +16,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
@@ -254,29 +252,7 @@ func rowOf(key sdk.OnceKey, view sdk.InstanceView) (rowPayment, error) {
 			atScheme: now == contract.Received && p.Terms.PayeeRail == "mojaloop" && !p.Draft.LookedUp,
 		}, nil
 	}
-	p := legacy.Of(view)
-	p.Decision = contract.OperatorDecision{} // a row is counted as it ended; withChanges adds what came later
-	now := p.Status()
-	seen := rowPayment{ended: view.Ended || now.State.Final(), stuck: view.Stuck, state: now.State, amount: v.Amount, view: view}
-	seen.atScheme = !seen.ended && !seen.stuck && waitsForScheme(view.Variables)
-	return seen, nil
-}
-
-// waitsForScheme reports whether an instance of mojaloop-transfer, or of a copy, waits for the response to its lookup, quote or transfer.
-func waitsForScheme(variables []byte) bool {
-	var v struct {
-		contract.Steps
-		PartyTimeout float64 `json:"partyTimeout"`
-		QuoteID      string  `json:"quoteId"`
-	}
-	_ = json.Unmarshal(variables, &v) // another flow may use these names for something else
-	switch {
-	case v.QuoteID == "":
-		return v.PartyTimeout > 0 && v.PayerLookup.Outcome == contract.Done && v.PayeeLookup.Outcome == ""
-	case v.Hold.Outcome == "":
-		return v.Quote.Outcome == ""
-	}
-	return v.Hold.Outcome == contract.Done && v.Credit.Outcome == ""
+	return rowWithoutLegs(view, v.Amount), nil
 }
 
 // findings are what became of rows.

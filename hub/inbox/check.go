@@ -11,8 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // check serves contract.JobInboxCheck: the message's time is over. Either somebody got it in the meantime, or nobody will from
@@ -105,30 +104,6 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 	return w.byPolicy(ctx, owner)
 }
 
-// confirmsOwnPayout reports whether a message is the provider's callback about a payout that a flow's own task has completed, and
-// agrees with it. The task had the result already, so the flow never waits for the message. owner may be nil.
-func (w *work) confirmsOwnPayout(ctx context.Context, owner *owner) (bool, error) {
-	if owner == nil || owner.running || w.s.Contradicts != 0 || !success(w.m.Facts.State) {
-		return false, nil
-	}
-	view, err := w.engine.LookupInstance(ctx, owner.key)
-	if errors.Is(err, sdk.ErrNotFound) {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
-	}
-	p := legacy.Of(view)
-	if stated := w.m.Facts.Amount; stated.Value != "" {
-		got, unreadable := money.Parse(stated.Value, cmp.Or(stated.Currency, p.Terms.Amount.Currency))
-		want, _ := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency) // an unreadable amount equals none
-		if unreadable != nil || got != want {
-			return false, nil
-		}
-	}
-	return p.PaysByOwnTask() && p.Status().State == contract.Committed, nil
-}
-
 // describe adds what an operator needs to judge a late message: what it reports, about which payment, and for how much.
 func (w *work) describe(ctx context.Context) error {
 	view, err := w.engine.LookupInstance(ctx, w.s.Instance)
@@ -138,7 +113,7 @@ func (w *work) describe(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	terms := legacy.Of(view).Terms
+	terms := journal.Read(view).Terms
 	if w.m.Facts.State == "" || terms.TransactionID == "" || terms.Amount.Value == "" {
 		return nil
 	}
@@ -148,35 +123,6 @@ func (w *work) describe(ctx context.Context) error {
 		w.amended = &w.m
 	}
 	return nil
-}
-
-// doubted has the payment lead to a success that came when it had been given up: whoever asks for its status must hear of it. One that still
-// runs with the payer's money held may be about to give it back, and nobody looks at the message again when it has.
-func (w *work) doubted(ctx context.Context, owner *owner) error {
-	if w.aborts() {
-		return w.markTakenBack(ctx, owner)
-	}
-	if !success(w.m.Facts.State) {
-		return nil
-	}
-	v, err := w.engine.LookupInstance(ctx, owner.key)
-	if errors.Is(err, sdk.ErrNotFound) || err == nil && !mayHaveFailed(legacy.Of(v)) {
-		return nil
-	}
-	var payment contract.EndedPayment
-	if err == nil {
-		err = json.Unmarshal(v.Variables, &payment)
-	}
-	if err == nil && payment.TransactionID != "" {
-		_, err = w.lead(ctx, payment)
-	}
-	return err
-}
-
-// mayHaveFailed reports whether a payment has ended without being committed, or runs and holds money at an account system of this hub.
-func mayHaveFailed(p *legacy.Payment) bool {
-	hold := p.Steps().Hold
-	return p.Status().State != contract.Committed && (p.Ended || hold.Outcome == contract.Done && hold.Source != contract.SourceScheme)
 }
 
 // lead has the status of a payment, from its end on, follow this message, and its caller hear of it, unless it follows an earlier message.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
 )
 
 // decide serves contract.JobInboxDecide: what a person or a policy decided about a message is carried out. What cannot be done
@@ -212,31 +211,4 @@ func (w *work) followed(ctx context.Context) error {
 		return err
 	}
 	return w.changed(ctx, payment, contract.ChangeSettlement)
-}
-
-// payment reads the instance that the message belongs to. It has no variables if it is not known; errNotDone while it runs.
-func (w *work) payment(ctx context.Context) (variables map[string]json.RawMessage, s standing, err error) {
-	if w.s.Instance == 0 { // an orphan's alias may have been bound since
-		owner, err := w.whose(ctx)
-		if owner == nil {
-			return nil, s, err
-		}
-		w.s.Instance = owner.key
-	}
-	v, err := w.engine.LookupInstance(ctx, w.s.Instance)
-	if errors.Is(err, sdk.ErrNotFound) {
-		return nil, s, nil
-	}
-	if err != nil {
-		return nil, s, err
-	}
-	if !v.Ended {
-		return nil, s, fmt.Errorf("%w: the payment still runs, and may move money itself; attach the message to it, or wait for its end", errNotDone)
-	}
-	if err = json.Unmarshal(v.Variables, &variables); err != nil {
-		return nil, s, err
-	}
-	contract.NameIncoming(variables)
-	variables[contract.VarInstance] = strconv.AppendInt(nil, v.Key, 10)
-	return variables, standingOf(legacy.Of(v), variables), nil
 }

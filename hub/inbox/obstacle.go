@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
 )
 
 // standing is what decides whether an action would make the books of a payment agree.
@@ -23,14 +22,6 @@ type standing struct {
 	Payee  struct {
 		FSP string `json:"fspId"`
 	} `json:"payeeLookup"`
-}
-
-// standingOf reads a payment and its variables, named by contract.NameIncoming. What a flow keeps in another shape counts as not set.
-func standingOf(p *legacy.Payment, variables map[string]json.RawMessage) standing {
-	s := standing{Steps: p.Steps(), State: p.Status().State, Decision: p.Decision.Decision}
-	text, _ := json.Marshal(variables)
-	_ = json.Unmarshal(text, &s)
-	return s
 }
 
 // obstacle says why an action about a message must not be carried out; empty when nothing stands in its way.

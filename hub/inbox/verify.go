@@ -13,7 +13,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // apiQueryResponses leads from the key of a query in contract.APISchemeQueries to the message that responded to it.
@@ -161,7 +161,7 @@ func (w *work) respondToQuery(ctx context.Context) (consumed bool, err error) {
 	if errors.Is(err, sdk.ErrNotFound) {
 		return false, nil
 	}
-	if err != nil || legacy.Of(view).Status().State != contract.Committed {
+	if err != nil || journal.Read(view).Status().State != contract.Committed {
 		return false, err
 	}
 	w.s.Of = last.Key

@@ -11,7 +11,6 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -85,7 +84,7 @@ func (a *transferActions) decideTransfer(r *request) (any, error) {
 	case now.State != contract.InDoubt:
 		return nil, refuse(http.StatusConflict, "only a payment that is IN_DOUBT needs a decision", "the payment is %s", now.State)
 	case view.Ended && len(view.Journal) > 0:
-		if fact := legacy.Of(view).Contradiction(d.Decision); fact != "" {
+		if fact := contradictionOf(view, d.Decision); fact != "" {
 			return nil, refuse(http.StatusConflict, "make the accounts agree with it, then decide the other way",
 				"the decision cannot be %s: %s", d.Decision, fact)
 		}
@@ -114,7 +113,7 @@ func lookupStatus(ctx context.Context, engine Engine, instance int64) (contract.
 	if err != nil {
 		return contract.Status{}, view, err
 	}
-	return legacy.Of(view).Status(), view, nil
+	return journal.Read(view).Status(), view, nil
 }
 
 // decisionTime is how long a decision is offered to a flow that asks its account system just then, and memory how long it is

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
 )
 
 // storedPayment is what the store knows of a payment so far.
@@ -59,7 +58,7 @@ func (t *transaction) begun(c *Changes, stored map[int64]*storedPayment) {
 	var late []int64
 	for key, change := range c.Payments {
 		// Without a journal, an instance is a payment from the moment when it has an id, and its amount is none that is empty.
-		opens := change.opensLegs() || len(change.Journal) > 0 && legacy.Opens(change.Journal[0])
+		opens := change.opensLegs() || change.opensWithoutLegs()
 		named := change.sets(contract.VarTransactionID, contract.VarAmount, contract.VarBody)
 		if stored[key] != nil || !opens && !named && !change.sets(resultFacts...) { // a called instance's results count for its caller
 			continue

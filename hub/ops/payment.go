@@ -7,9 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
@@ -185,61 +183,6 @@ var withoutJournal = contract.Status{
 	State: contract.InDoubt,
 	Reason: "the operations store lacks this payment's journal, so it cannot tell the state. If Kafka or a rebuild fills the store, " +
 		"add journal to filter.include of that exporter. The payment API has the true state",
-}
-
-// foldJournal applies new entries to the facts. After a gap in the entries, the payment is read from its variables.
-func foldJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
-	if len(entries) == 0 || known[factJournal] == nil && !legacy.Opens(entries[0]) {
-		return
-	}
-	var p legacy.Payment
-	readLenient(known[factJournal], &p)
-	delete(known, factJournal)
-	delete(known, factStatus)
-	for _, e := range entries {
-		if e.Sequence != p.Length+1 {
-			return
-		}
-		p.Apply(e)
-	}
-	status := p.Status()
-	known[factStatus], _ = json.Marshal(status) // strings only
-	settled := p.Ended && status.State.Final() && p.Decision.Decision == ""
-	collected := p.Reported.Hold.Source == contract.SourceScheme // the provider's callback may still bring another amount
-	if !settled || collected {
-		known[factJournal], _ = json.Marshal(&p) // strings and numbers only
-	}
-}
-
-// noteReferences adds the references among new entries to the facts.
-func noteReferences(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
-	for _, e := range entries {
-		if strings.HasPrefix(e.Name, legacy.EntryReference) {
-			var p legacy.Payment
-			readLenient(known[factReferences], &p.References)
-			p.Apply(e)
-			known[factReferences], _ = json.Marshal(p.References) // strings only
-		}
-	}
-}
-
-// ownStatus is the status of a payment by its own flow, from its facts.
-func ownStatus(known []byte, ended bool) contract.Status {
-	var f struct {
-		Status contract.Status `json:"$status"`
-		Steps  bool            `json:"$steps"`
-	}
-	readLenient(known, &f)
-	if f.Status.State == "" && f.Steps {
-		return withoutJournal
-	}
-	if f.Status.State == "" {
-		return legacy.FromVariables(known, ended).Status()
-	}
-	if ended { // the END entry may have been lost on its way through Kafka
-		return f.Status.Ended()
-	}
-	return f.Status
 }
 
 // statusOf gives the state of a payment or request, why, and the code of a rejection.

@@ -10,12 +10,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// The namespaces of the idempotency keys of transfers and refunds.
-const (
-	APITransfer = "transfer"
-	APIRefund   = "refund"
-)
-
 // The names of the entries that the hub appends.
 const (
 	// EntryRefund reserves a part of the payment for a [Refund].

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // Payment is what a journal says so far. It can be stored as JSON between two calls of Apply.
@@ -98,7 +99,7 @@ type Reported struct {
 
 // Of reads a payment from a lookup. An instance without a journal is read from its variables.
 func Of(view sdk.InstanceView) *Payment {
-	if p := WithLegs(view); p != nil {
+	if p := entry.WithLegs(view); p != nil {
 		return aroundLegs(p)
 	}
 	if len(view.Journal) == 0 || !Opens(view.Journal[0]) {

@@ -82,6 +82,7 @@ func Rules() []Rule {
 	return []Rule{
 		{"imports", checkImports},
 		{"legacy", checkLegacy},
+		{"legacy-files", checkLegacyFiles},
 		{"cgo", checkCgo},
 		{"pure", checkPure},
 		{"names", checkNames},

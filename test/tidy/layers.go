@@ -75,7 +75,7 @@ var layers = []layer{
 	{"internal/auth", []string{"engine/gateway", "engine/gatewaypb", "engine/enginepb", "flows/contract"}},
 	{"flows", nil},
 	{"flows/contract", nil},
-	{"flows/late", []string{"connectors/sdk", "flows/contract", "internal/legacy"}},
+	{"flows/late", []string{"connectors/sdk", "flows/contract", "internal/legacy", "internal/payment/entry"}},
 	{"connectors", []string{"flows"}},
 	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel"}},
 	{"connectors/sdktest", []string{"connectors/sdk", "engine/gatewaypb", "engine/enginepb"}},
@@ -86,7 +86,7 @@ var layers = []layer{
 	{"internal/legacy", slices.Concat(belowHub, []string{"hub/ops", "hub/callback"})},
 	{"adapters", []string{"connectors/rail", "connectors/sdk", "flows", "internal/legacy", "internal/payment"}},
 	{"exporter", []string{"engine/export", "engine/record", "flows/contract", "internal/payment"}},
-	{"exporter/opsstore", []string{"engine/export", "engine/record", "flows/contract", "hub/ops", "internal/legacy", "internal/payment"}},
+	{"exporter/opsstore", []string{"engine/export", "engine/record", "flows/contract", "hub/ops", "internal/payment"}},
 	{"hub", slices.Concat(belowHub, []string{"engine/gateway/rest", "exporter/audit", "internal/auth"})},
 	{"hub/internal/payments", slices.Concat(belowHub, []string{"hub/internal/authoring/deployed", "hub/ops", "hub/tenant"})},
 	{"hub/internal/authoring", slices.Concat(belowHub, []string{

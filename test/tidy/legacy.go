@@ -2,6 +2,8 @@ package tidy
 
 import (
 	"fmt"
+	"go/ast"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -43,6 +45,31 @@ func checkLegacy(h *House) (found []Offence) {
 		}
 	}
 	return found
+}
+
+// checkLegacyFiles lets a reader skip the flows without legs: outside their own packages, only files named legacy*.go import them.
+func checkLegacyFiles(h *House) (found []Offence) {
+	for _, p := range h.Packages {
+		if withinAny(p.Path, inferringPackages) {
+			continue
+		}
+		for _, f := range p.Files {
+			i := slices.IndexFunc(f.Syntax.Imports, importsLegacy)
+			if i < 0 || strings.HasPrefix(filepath.Base(f.Path), "legacy") {
+				continue
+			}
+			found = append(found, Offence{
+				Where: h.at(f.Syntax.Imports[i].Pos()), Name: f.Path,
+				What: "imports internal/legacy: use package journal, or move that code to a file named legacy*.go",
+			})
+		}
+	}
+	return found
+}
+
+func importsLegacy(spec *ast.ImportSpec) bool {
+	path, _ := strconv.Unquote(spec.Path.Value)
+	return within(path, module+"/internal/legacy")
 }
 
 // chainToLegacy returns the imports that lead from a package to an inferring one; nil if there are none.

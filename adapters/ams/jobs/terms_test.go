@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 type accepting struct{ ams.System }
@@ -50,7 +51,7 @@ func TestACreditIsNotSentWithOtherAccountsThanThoseOfTheParties(t *testing.T) {
 	for engine, want := range map[lookedUp]ams.Kind{
 		{"ada", "bob"}: ams.KindDone, {"", ""}: ams.KindDone, {"ada", "eve"}: ams.KindRejected, {"eve", "bob"}: ams.KindRejected,
 	} {
-		system, _ := jobs.WithinTerms(func(string) (ams.System, bool) { return accepting{}, true }, engine, legacy.APITransfer)("blue")
+		system, _ := jobs.WithinTerms(func(string) (ams.System, bool) { return accepting{}, true }, engine, entry.APITransfer)("blue")
 		request := ams.CreditRequest{Reference: "t:credit", Account: "bob", Amount: money.Amount{Minor: 500, Currency: "USD"}}
 		if got := system.Credit(legacy.WithTenantHint(t.Context(), "green"), request); got.Kind() != want {
 			t.Errorf("%+v: %s", engine, got)
@@ -75,7 +76,7 @@ func TestACreditBeyondTheTermsIsNotSent(t *testing.T) {
 		"too little held":      {onePayment{held: "4.99"}, "t:credit", 500, "USD", ams.KindRejected},
 		"an engine that fails": {onePayment{err: errors.New("no leader")}, "t:credit", 500, "USD", ams.KindNotSent},
 	} {
-		system, _ := jobs.WithinTerms(func(string) (ams.System, bool) { return accepting{}, true }, test.engine, legacy.APITransfer)("blue")
+		system, _ := jobs.WithinTerms(func(string) (ams.System, bool) { return accepting{}, true }, test.engine, entry.APITransfer)("blue")
 		request := ams.CreditRequest{Reference: test.key, Account: "bob", Amount: money.Amount{Minor: test.minor, Currency: test.currency}}
 		if got := system.Credit(legacy.WithTenantHint(t.Context(), "green"), request); got.Kind() != test.want {
 			t.Errorf("%s: %s", name, got)

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 type paymentAnswer = contract.Answer[contract.HoldPaymentResult]
@@ -34,7 +35,7 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 		PayeeTenant string `json:"payeeTenantId"`
 		AtProvider  string `json:"gsmaCorrelationId"` // of a transfer that went to a mobile money provider
 	}
-	if p := legacy.WithLegs(view); p != nil {
+	if p := entry.WithLegs(view); p != nil {
 		return judgeLegs(p)
 	}
 	sent := sentOver(view.Variables)

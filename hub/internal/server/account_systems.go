@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/oauth2/clientcredentials"
+
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/amssim"
 	"github.com/payhub/payhub/adapters/ams/blnk"
@@ -20,12 +22,8 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/legacy/notes"
 	"github.com/payhub/payhub/internal/payment/admitted"
-	"golang.org/x/oauth2/clientcredentials"
 )
 
 // openLedgers opens the built-in ledgers, by tenant, on a node with the role connectors. In dev they are seeded with accounts.
@@ -116,12 +114,8 @@ func checkLedgerFiles(c *config.Loaded) error {
 
 // openAccountSystems opens the account systems of all tenants, in dev with fault injection.
 func openAccountSystems(h *Host) (jobs.Systems, error) {
-	var tenants []notes.Tenant
-	for _, t := range h.Hub.Tenants {
-		tenants = append(tenants, notes.Tenant{ID: t.ID, OverScheme: t.Scheme == tenant.SchemeMojaloop})
-	}
 	return perTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
-		memos := admitted.Routed{Otherwise: notes.InJournals(h.Client, t.ID, tenants, api.TransferAPIs())}
+		memos := admitted.Routed{Otherwise: legacyNotes(h, t.ID)}
 		system, err := openAccountSystem(h.node, t, memos, h.ledgers[t.ID])
 		if err != nil {
 			return nil, fmt.Errorf("accountSystem: %w", err)
@@ -225,7 +219,7 @@ func openHTTPAdapter(t Tenant, a config.AccountSystem) (ams.System, error) {
 	return amshttp.New(amshttp.Options{
 		URL: a.URL, Notes: t.Notes, DebitHolds: a.Holds == "debit", HTTP: client, OAuth: clientCredentials(a), TokenHTTP: tokenClient,
 		SendInstruction: a.SendInstruction,
-		Timeout: a.Timeout,
+		Timeout:         a.Timeout,
 	})
 }
 

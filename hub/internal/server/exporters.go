@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/internal/server/config"
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // ExporterEntry has the keys that all entries of exporters share. The rest belong to the kind.
@@ -128,7 +128,7 @@ func auditExporters(n *node, keys *auditKeys, list []configuredExporter) ([]engi
 			return audit.New(one.sink(), options), nil
 		}
 		exporters = append(exporters, enginenode.Exporter{
-			ID: one.id, Accept: func(r *record.Record) bool { return one.accept(r) || one.payments && legacy.IsEntry(r) }, Required: one.required,
+			ID: one.id, Accept: func(r *record.Record) bool { return one.accept(r) || one.payments && entry.IsRecord(r) }, Required: one.required,
 			New: func() export.Exporter { return &keyedExporter{ring: keys.ring, build: build} },
 		})
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/request"
 	"github.com/payhub/payhub/hub/sim"
-	"github.com/payhub/payhub/internal/legacy/watch"
 )
 
 // startHub deploys the flows and serves the payment API, the scheme connectors, the operations API and the console. gateway and store
@@ -100,7 +99,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	}
 	p.callbacks = append(append(p.callbacks, railPaths...), inbox.PeerPath)
 	if store != nil { // the store lists the payments to check
-		h.background(func(ctx context.Context) { watch.Sweep(ctx, h.Client, store, h.Hub.StallTimeout, h.log) })
+		sweepLegacyPayments(h, store)
 	}
 	h.workers.serve("requests", request.HandlersWithArchive(h.starter, tenants, archiveOf(h, store)))
 	return p, nil

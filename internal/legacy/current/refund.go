@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // ErrOverRefund means that a refund, together with the others of its payment, is more than was paid.
@@ -16,7 +17,7 @@ var ErrOverRefund = errors.New("with the payment's other refunds, the total woul
 
 // RefundStatus is the status of a refund that is in a payment's journal: that of its transfer, or RECEIVED before that starts.
 func RefundStatus(ctx context.Context, engine Engine, r legacy.Refund) (contract.Status, error) {
-	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: r.Tenant, API: legacy.APITransfer, Key: r.TransferID})
+	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: r.Tenant, API: entry.APITransfer, Key: r.TransferID})
 	if err == nil {
 		now, err := Status(ctx, engine, r.Tenant, r.TransferID, view)
 		return now.Status, err
@@ -24,42 +25,11 @@ func RefundStatus(ctx context.Context, engine Engine, r legacy.Refund) (contract
 	if !errors.Is(err, sdk.ErrNotFound) {
 		return contract.Status{}, err
 	}
-	view, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: r.Tenant, API: legacy.APIRefund, Key: r.TransactionID})
+	view, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: r.Tenant, API: entry.APIRefund, Key: r.TransactionID})
 	if s := contract.RequestStateOf(view.Variables); err == nil && s.State == contract.RequestRejected {
 		return contract.Status{State: contract.Aborted, Code: s.Code, Reason: s.Reason}, nil
 	}
 	return contract.Status{State: contract.Received}, err
-}
-
-// apiRefundCaller is the namespace of callers' own ids for refunds. A refund's idempotency key derives from its payment instead.
-const apiRefundCaller = "refund.caller"
-
-// ClaimRefundKey binds a caller's id to a refund that has started. It returns sdk.ErrKeyReused if the id belongs to another refund, and
-// does nothing for a refund that has no idempotency key.
-func ClaimRefundKey(ctx context.Context, engine Engine, tenant, callerID, refundID string) error {
-	binder, able := engine.(interface {
-		Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
-	})
-	if !able || callerID == "" {
-		return nil
-	}
-	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: legacy.APIRefund, Key: refundID})
-	if err == nil {
-		err = binder.Bind(ctx, sdk.OnceKey{Tenant: tenant, API: apiRefundCaller, Key: callerID}, view.Key)
-	}
-	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
-		return nil
-	}
-	return err
-}
-
-// RefundByKey returns the transaction id of the refund that a caller's id belongs to. It is empty if there is none.
-func RefundByKey(ctx context.Context, engine Engine, tenant, callerID string) (string, error) {
-	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: apiRefundCaller, Key: callerID})
-	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
-		return "", nil
-	}
-	return legacy.Of(view).Terms.TransactionID, err
 }
 
 // ReserveRefund appends a refund to the journal of a payment, or returns ErrOverRefund. Every other refund counts unless it is

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // Tenant is a tenant whose payments may have notes.
@@ -212,7 +213,7 @@ func (n *journalNotes) candidates(side owned, likely string) (keys []sdk.OnceKey
 	}
 	for _, tenant := range tenants {
 		for _, api := range n.apis {
-			if !side.payee || !tenant.OverScheme || api != legacy.APITransfer {
+			if !side.payee || !tenant.OverScheme || api != entry.APITransfer {
 				keys = append(keys, sdk.OnceKey{Tenant: tenant.ID, API: api, Key: side.transactionID})
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // instances has one instance for each namespace.
@@ -37,13 +38,13 @@ func TestARejectionOverridesAProviderOnlyAfterADismissal(t *testing.T) {
 		payeeTenant string
 		want        contract.Outcome
 	}{
-		{"dismissed", instances{legacy.APITransfer: rejected, contract.APILate: dismissal("gsma")}, "", contract.Rejected},
-		{"not dismissed", instances{legacy.APITransfer: rejected}, "", contract.Done},
-		{"not decided", instances{legacy.APITransfer: {}, contract.APILate: dismissal("gsma")}, "", contract.Done},
-		{"Mojaloop", instances{legacy.APITransfer: rejected, contract.APILate: dismissal("mojaloop")}, "", contract.Done},
-		{"a credit at this hub", instances{legacy.APITransfer: rejected, contract.APILate: dismissal("gsma")}, "bluebank", contract.Done},
+		{"dismissed", instances{entry.APITransfer: rejected, contract.APILate: dismissal("gsma")}, "", contract.Rejected},
+		{"not dismissed", instances{entry.APITransfer: rejected}, "", contract.Done},
+		{"not decided", instances{entry.APITransfer: {}, contract.APILate: dismissal("gsma")}, "", contract.Done},
+		{"Mojaloop", instances{entry.APITransfer: rejected, contract.APILate: dismissal("mojaloop")}, "", contract.Done},
+		{"a credit at this hub", instances{entry.APITransfer: rejected, contract.APILate: dismissal("gsma")}, "bluebank", contract.Done},
 	} {
-		got, err := Decided(paid, c.engine, legacy.APITransfer)(t.Context(), contract.SchemeStateRequest{PayeeTenant: c.payeeTenant})
+		got, err := Decided(paid, c.engine, entry.APITransfer)(t.Context(), contract.SchemeStateRequest{PayeeTenant: c.payeeTenant})
 		if err != nil || got.Outcome != c.want {
 			t.Errorf("%s: got %+v, %v; want %s", c.name, got, err, c.want)
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // ProtectLegs returns systems that reject the release or reversal of an operation that belongs to a payment with legs. It would change
@@ -61,7 +61,7 @@ func (p protecting) unlessOwned(
 		if err != nil {
 			return ams.NotSent[ams.Receipt](fmt.Errorf("read payment %s: %w", id, err))
 		}
-		if withLegs := legacy.WithLegs(view); withLegs != nil && withLegs.Status().State != contract.Aborted {
+		if withLegs := entry.WithLegs(view); withLegs != nil && withLegs.Status().State != contract.Aborted {
 			return ams.Rejected[ams.Receipt](ams.Code(contract.CodeNotAdmitted), "it belongs to a payment with legs: refund or cancel that payment")
 		}
 		break

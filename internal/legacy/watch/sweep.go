@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 const (
@@ -109,7 +110,7 @@ func (s *paymentSweep) visit(ctx context.Context, t *ops.Transfer, now time.Time
 		return err
 	}
 	// The settlement flow looks after a payment with legs once its flow has ended, and a pending operation has a deadline of its own.
-	if p := legacy.WithLegs(view); p != nil && (view.Ended || p.AwaitsPlace()) {
+	if p := entry.WithLegs(view); p != nil && (view.Ended || p.AwaitsPlace()) {
 		return nil
 	}
 	if view.Ended {

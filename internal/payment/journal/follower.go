@@ -7,22 +7,20 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // EntryOf converts an exported JOURNAL APPENDED record. It returns false for every other record.
-func EntryOf(r *record.Record) (sdk.JournalEntry, bool) { return legacy.EntryOf(r) }
+func EntryOf(r *record.Record) (sdk.JournalEntry, bool) { return entry.OfRecord(r) }
 
 // Entry converts an entry for [payment.Payment.Apply].
-func Entry(e sdk.JournalEntry) payment.Entry { return legacy.Entry(e) }
+func Entry(e sdk.JournalEntry) payment.Entry { return entry.Convert(e) }
 
 // Follower folds one journal, entry by entry. The zero value is before the first entry.
 type Follower struct {
 	legs     *payment.Payment
-	released *legacy.Payment
-	// late is the status that other instances have given a released flow's payment after its end.
-	late *contract.Status
+	released legacyFollower
 }
 
 // Follow folds entries as the engine stores them, from the first one on.
@@ -38,27 +36,19 @@ func Follow(entries []record.JournalEntry) *Follower {
 
 // Apply folds the next entry. The entries of a journal that is no payment's are ignored.
 func (f *Follower) Apply(e sdk.JournalEntry) {
-	late, isLate := legacy.LateStatusIn(e)
-	switch {
-	case legacy.Entry(e).Opens():
+	converted := entry.Convert(e)
+	if converted.Opens() {
 		f.legs = &payment.Payment{}
-	case legacy.Opens(e):
-		f.released = &legacy.Payment{}
-	case isLate && f.released == nil && f.legs == nil: // the journal has expired, and the entry repeats the terms
-		f.released = &legacy.Payment{Terms: late.Terms}
 	}
 	if f.legs != nil {
-		f.legs.Apply(legacy.Entry(e))
-	} else if f.released != nil {
-		f.released.Apply(e)
+		f.legs.Apply(converted)
+		return
 	}
-	if isLate && f.released != nil {
-		f.late = &contract.Status{State: late.State, Code: late.Code, Reason: late.Reason}
-	}
+	f.released.apply(e)
 }
 
 // IsPayment reports whether the journal is that of a payment.
-func (f *Follower) IsPayment() bool { return f.legs != nil || f.released != nil }
+func (f *Follower) IsPayment() bool { return f.legs != nil || f.released.Payment != nil }
 
 // HasLegs reports whether the hub executes the payment's legs.
 func (f *Follower) HasLegs() bool { return f.legs != nil }
@@ -73,13 +63,10 @@ func (f *Follower) Length() int32 {
 
 // Status is that of a payment.
 func (f *Follower) Status() contract.Status {
-	switch {
-	case f.legs != nil:
+	if f.legs != nil {
 		return f.legs.Status()
-	case f.late != nil:
-		return *f.late
 	}
-	return f.released.Status()
+	return f.released.status()
 }
 
 // Payment returns a payment. The caller must not change it.
@@ -87,7 +74,7 @@ func (f *Follower) Payment() *payment.Payment {
 	if f.legs != nil {
 		return f.legs
 	}
-	return Translate(f.released, f.Status())
+	return Translate(f.released.Payment, f.Status())
 }
 
 // Idle reports whether no instance writes to a payment's journal, so that further entries are rare.
@@ -95,29 +82,12 @@ func (f *Follower) Idle() bool {
 	if f.legs != nil {
 		return f.legs.Flow.Ended && !f.legs.Flow.Settling
 	}
-	return f.released.Ended || f.late != nil
+	return f.released.Ended || f.released.late != nil
 }
 
 // IsAside reports whether an entry is a client's that changes no status by itself, such as a refund or a note.
 func IsAside(e sdk.JournalEntry) bool {
-	_, isLate := legacy.LateStatusIn(e)
-	return e.Kind == record.JournalClient && e.Sequence > 1 && !isLate
-}
-
-// IsLate reports whether an entry announces a new status of a released flow's payment after its end.
-func IsLate(e sdk.JournalEntry) bool {
-	_, isLate := legacy.LateStatusIn(e)
-	return isLate
-}
-
-// StatusOfVariables is the status of an ended payment that has no journal.
-func StatusOfVariables(variables []byte) contract.Status {
-	return legacy.FromVariables(variables, true).Status()
-}
-
-// FromVariables translates the payment of a released flow from its root variables. status is what is known of it otherwise.
-func FromVariables(variables []byte, ended bool, status contract.Status) *payment.Payment {
-	return Translate(legacy.FromVariables(variables, ended), status)
+	return e.Kind == record.JournalClient && e.Sequence > 1 && !IsLate(e)
 }
 
 // EndsWithLegs reports whether an entry is the end of the flow of a payment with legs.

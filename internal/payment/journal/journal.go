@@ -7,53 +7,30 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
-	"github.com/payhub/payhub/internal/legacy"
-	"github.com/payhub/payhub/internal/legacy/current"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
-
-// Engine finds instances by their idempotency keys; *sdk.Client is one.
-type Engine = current.Engine
 
 // Read returns a payment by its own journal or variables. What other instances did to a released flow's payment after its end is
 // left out; [Load] adds it.
 func Read(view sdk.InstanceView) *payment.Payment {
-	released := legacy.Of(view)
-	if released.Legs != nil {
-		return released.Legs
+	if p := WithLegs(view); p != nil {
+		return p
 	}
-	p := Translate(released, released.Status())
-	p.History.AcceptedAt = view.CreatedAt.UnixMilli()
-	if view.Ended && p.Status().State.Final() {
-		p.History.Final, p.History.ChangedAt = p.Status().State, view.EndedAt.UnixMilli()
-	}
-	return p
+	return readLegacy(view)
 }
 
 // Load returns a payment as it is now. tenant and transactionID are those of its idempotency key. A payment with legs costs no
 // further call.
 func Load(ctx context.Context, engine Engine, tenant, transactionID string, view sdk.InstanceView) (*payment.Payment, error) {
-	released := legacy.Of(view)
-	if released.Legs != nil {
-		return released.Legs, nil
+	if p := WithLegs(view); p != nil {
+		return p, nil
 	}
-	now, err := current.Status(ctx, engine, tenant, transactionID, view)
-	if err != nil {
-		return nil, err
-	}
-	if now.Charge.Value != "" {
-		released.LateCharge = now.Charge
-	}
-	p := Translate(released, now.Status)
-	p.History.AcceptedAt = view.CreatedAt.UnixMilli()
-	if view.Ended && now.State.Final() {
-		p.History.Final, p.History.ChangedAt = now.State, view.EndedAt.UnixMilli()
-	}
-	return p, nil
+	return loadLegacy(ctx, engine, tenant, transactionID, view)
 }
 
 // WithLegs returns the payment of an instance whose legs the hub executes, and nil for any other instance.
-func WithLegs(view sdk.InstanceView) *payment.Payment { return legacy.WithLegs(view) }
+func WithLegs(view sdk.InstanceView) *payment.Payment { return entry.WithLegs(view) }
 
 // Open returns the journal that a payment with legs starts with.
 func Open(terms payment.Terms) *sdk.Journal {

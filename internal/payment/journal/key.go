@@ -5,13 +5,14 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
-// The namespaces of the idempotency keys of payments. They never change.
+// The namespaces of the idempotency keys of payments.
 const (
-	APITransfer   = "transfer"
-	APIRefund     = "refund"
-	APICollection = "collection"
+	APITransfer   = entry.APITransfer
+	APIRefund     = entry.APIRefund
+	APICollection = entry.APICollection
 )
 
 // RecordKey returns the idempotency key of a start in the form that its terms keep. Every job carries the terms, so it leaves out what

@@ -13,7 +13,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -60,9 +59,7 @@ func (r *run) check(ctx context.Context, want *expectation) (problems []string) 
 func feeOf(view sdk.InstanceView) (sum money.Amount, err error) {
 	p := journal.WithLegs(view)
 	if p == nil {
-		fee := legacy.Of(view).Reported.HookFee.Fee
-		sum, _ = money.Parse(fee.Value, fee.Currency) // a payment without a fee has none
-		return sum, nil
+		return feeWithoutLegs(view), nil
 	}
 	for _, l := range p.Legs {
 		if l.Bearer != "" && err == nil {

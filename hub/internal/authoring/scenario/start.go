@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
@@ -14,8 +13,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	starter "github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // start starts the payment as the hub would, or else a plain instance of the flow.
@@ -25,7 +24,7 @@ func (r *run) start(ctx context.Context) error {
 		return err
 	}
 	once := sdk.Once{
-		OnceKey: sdk.OnceKey{API: legacy.APITransfer, Key: transactionID}, BodyHash: []byte{1},
+		OnceKey: sdk.OnceKey{API: entry.APITransfer, Key: transactionID}, BodyHash: []byte{1},
 		ProcessID: cmp.Or(r.Setup.Flow, r.defaultFlow()), Variables: r.Setup.Variables,
 	}
 	if r.suite.processes[once.ProcessID] == nil {
@@ -119,25 +118,4 @@ func (r *run) withLegs(tenants *tenant.Directory, once sdk.Once, terms payment.T
 		}
 	}
 	return once, err
-}
-
-func (r *run) withoutLegs(once sdk.Once, t payment.Terms) sdk.Once {
-	terms := legacy.Terms{
-		TransactionID: transactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
-		CheckPostings: true,
-	}
-	terms.PayerCurrency, _ = r.Setup.Variables["payerCurrency"].(string)
-	variables := object{
-		contract.VarTransactionID: transactionID, contract.VarTenant: t.Tenant,
-		contract.VarPayeeTenant: t.PayeeTenant, contract.VarAmount: t.Amount,
-	}
-	if r.Setup.Payment.Incoming {
-		terms.Tenant, terms.Incoming = "", true
-		variables = object{contract.VarTenant: t.PayeeTenant, "source": t.Tenant, contract.VarBody: object{
-			"transferId": transactionID, "amount": t.Amount, "expiration": start.Add(30 * time.Second),
-		}}
-	}
-	variables[contract.VarPayer], variables[contract.VarPayee] = t.Payer, t.Payee
-	once.Tenant, once.Journal, once.Variables = terms.Owner(), terms.Journal(), merged(r.Setup.Variables, variables)
-	return once
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // instances is an engine whose instances end at once.
@@ -53,9 +53,9 @@ func TestALateSuccessIsNotifiedAfterTheAbort(t *testing.T) {
 		}
 		return n
 	}
-	put(legacy.APITransfer, `{"transactionId":"p","hold":{"outcome":"done"},"credit":{"outcome":"rejected"},"release":{"outcome":"done"}}`)
+	put(entry.APITransfer, `{"transactionId":"p","hold":{"outcome":"done"},"credit":{"outcome":"rejected"},"release":{"outcome":"done"}}`)
 	first := notify(contract.Notification{
-		Process: "sms", Role: contract.RolePayer, Owner: "green", API: legacy.APITransfer, TransactionID: "p",
+		Process: "sms", Role: contract.RolePayer, Owner: "green", API: entry.APITransfer, TransactionID: "p",
 	})
 	if _, _, err := e.CreateOnce(t.Context(), watcher(first)); err != nil || !first.Final {
 		t.Fatalf("%+v, %v", first, err)

@@ -56,3 +56,8 @@ func (a *transferActions) decideEnded(
 	}, decisionMemory)
 	return succeeded("%s", endedEffect[action.Decision]), err
 }
+
+// contradictionOf returns the recorded fact that rules a decision out, or "".
+func contradictionOf(view sdk.InstanceView, d contract.Decision) string {
+	return legacy.Of(view).Contradiction(d)
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // reserveLateRefund keeps a refund that succeeded late from being booked if others have given the payment back meanwhile. It does
@@ -20,7 +21,7 @@ func (w *work) reserveLateRefund(ctx context.Context, variables map[string]json.
 	if err != nil || terms.RefundOf == "" {
 		return err
 	}
-	request, err := w.engine.Lookup(ctx, sdk.OnceKey{Tenant: terms.Tenant, API: legacy.APIRefund, Key: terms.CorrelationID})
+	request, err := w.engine.Lookup(ctx, sdk.OnceKey{Tenant: terms.Tenant, API: entry.APIRefund, Key: terms.CorrelationID})
 	var asked struct {
 		Original string `json:"originalTransactionId"`
 	}
@@ -28,7 +29,7 @@ func (w *work) reserveLateRefund(ctx context.Context, variables map[string]json.
 		err = json.Unmarshal(request.Variables, &asked)
 	}
 	if err == nil {
-		original := sdk.OnceKey{Tenant: terms.PayeeTenant, API: legacy.APITransfer, Key: asked.Original}
+		original := sdk.OnceKey{Tenant: terms.PayeeTenant, API: entry.APITransfer, Key: asked.Original}
 		if terms.PayeeTenant == "" {
 			original.Tenant, original.API = terms.Tenant, contract.APISchemeTransfers
 		}

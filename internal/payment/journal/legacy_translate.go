@@ -3,7 +3,6 @@ package journal
 import (
 	"cmp"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/legacy"
@@ -144,6 +143,3 @@ func addOperation(p *payment.Payment, leg string, kind payment.Kind, reference, 
 	}
 	return reference
 }
-
-// OpenRequest returns the journal of a request to pay or a refund. It only protects the terms of the transfer that follows.
-func OpenRequest() *sdk.Journal { return legacy.RequestJournal() }

@@ -1,0 +1,97 @@
+package hooks
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/enginepb"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/legacy"
+)
+
+// CreateOnce is that of the client, with hooks.
+func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
+	once, calls, err := Attach(s.tenants, once)
+	if err == nil {
+		err = s.CheckDeployed(ctx, calls)
+	}
+	if err != nil {
+		if err = s.UnlessRepeated(ctx, once.OnceKey, err); err != nil {
+			return sdk.Instance{}, false, err
+		}
+	}
+	return s.Client.CreateOnce(ctx, once)
+}
+
+// Create is that of the client, with hooks. Payments start this way on a plain Zeebe, which supports no notification hook.
+func (s *Starter) Create(ctx context.Context, processID string, variables any) (sdk.Instance, error) {
+	text, err := json.Marshal(variables)
+	if err != nil {
+		return sdk.Instance{}, err
+	}
+	once := sdk.Once{ProcessID: processID, Variables: variables}
+	if terms := legacy.FromVariables(text, false).Terms; terms.Amount.Value != "" {
+		once.Journal = terms.Journal()
+	}
+	if once, _, err = Attach(s.tenants, once); err != nil {
+		return sdk.Instance{}, err
+	}
+	return s.Client.Create(ctx, processID, once.Variables)
+}
+
+// Attach adds the bound hooks to the start of a payment, and returns those that the payment has to pass. The bindings come from
+// the directory alone. Any other start is returned unchanged.
+func Attach(tenants *tenant.Directory, once sdk.Once) (_ sdk.Once, calls []contract.HookCall, err error) {
+	if once.Journal == nil {
+		return once, nil, nil
+	}
+	terms, isPayment := once.Journal.Variables.(legacy.Terms)
+	if !isPayment {
+		return once, nil, nil
+	}
+	payer, _ := tenants.Get(terms.Tenant)
+	var payee tenant.Tenant
+	// Over a scheme, the payee's hooks run in the incoming transfer, even if both tenants are at this hub.
+	if payer.Scheme != tenant.SchemeMojaloop || once.ProcessID == flows.LocalTransfer {
+		payee, _ = tenants.Get(terms.PayeeTenant)
+	}
+	currency := cmp.Or(terms.PayerCurrency, terms.Amount.Currency) // the hooks of a conversion see what the payer pays
+	calls = Bind(&once, Parties{Payer: payer, Payee: payee, Owner: terms.Owner(), Currency: currency})
+	if len(calls) == 0 {
+		return once, nil, nil
+	}
+	once.Journal = protectInputs(*once.Journal)
+	if once.Variables, err = withCalls(once.Variables, calls); err == nil && !RunsHooks(once.ProcessID, payer, payee) {
+		err = &BindingError{fmt.Sprintf("the flow %q does not run the %s hook of tenant %q: use a built-in payment flow, "+
+			"or call one from this flow and list it in hooks.flows", once.ProcessID, calls[0].Hook, calls[0].Tenant)}
+	}
+	return once, calls, err
+}
+
+// protectInputs makes the engine reject a client's change to what the payment's hooks and their reviewers see.
+func protectInputs(journal sdk.Journal) *sdk.Journal {
+	rules := &enginepb.JournalRules{}
+	proto.Merge(rules, journal.Rules)
+	rules.Protected = append(rules.Protected, "payment", "role")
+	journal.Rules = rules
+	return &journal
+}
+
+func withCalls(variables any, calls []contract.HookCall) (map[string]json.RawMessage, error) {
+	all := map[string]json.RawMessage{}
+	text, err := json.Marshal(variables)
+	if err == nil {
+		err = json.Unmarshal(text, &all)
+	}
+	if err == nil {
+		all[contract.VarPaymentHooks], err = json.Marshal(calls)
+	}
+	return all, err
+}

@@ -1,0 +1,50 @@
+// Package entry converts the engine's journal entries for package payment. Packages journal and legacy are both built on it.
+package entry
+
+import (
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// The namespaces of the idempotency keys of payments. They never change.
+const (
+	APITransfer   = "transfer"
+	APIRefund     = "refund"
+	APICollection = "collection"
+)
+
+// Convert converts an entry for package payment.
+func Convert(e sdk.JournalEntry) payment.Entry {
+	return payment.Entry{Sequence: e.Sequence, At: e.At.UnixMilli(), Kind: e.Kind, Name: e.Name, Ref: e.Ref, Variables: e.Variables}
+}
+
+// WithLegs returns the payment of an instance whose legs the hub executes, and nil for any other instance.
+func WithLegs(view sdk.InstanceView) *payment.Payment {
+	if len(view.Journal) == 0 || !Convert(view.Journal[0]).Opens() {
+		return nil
+	}
+	p := &payment.Payment{}
+	for _, e := range view.Journal {
+		p.Apply(Convert(e))
+	}
+	return p
+}
+
+// IsRecord reports whether a record is a journal entry.
+func IsRecord(r *record.Record) bool {
+	return r.ValueType == record.JournalValue && r.Type == record.Event && r.Intent == record.JournalAppended
+}
+
+// OfRecord converts an exported JOURNAL APPENDED record. It returns false for every other record.
+func OfRecord(r *record.Record) (sdk.JournalEntry, bool) {
+	v, ok := r.Value.(*record.Journal)
+	if !ok || r.Type != record.Event || r.Intent != record.JournalAppended {
+		return sdk.JournalEntry{}, false
+	}
+	return sdk.JournalEntry{
+		Sequence: v.Sequence, At: time.UnixMilli(r.Timestamp).UTC(), Kind: v.Kind, Name: v.Name, Ref: v.Ref, Variables: v.Variables.AppendJSON(nil),
+	}, true
+}

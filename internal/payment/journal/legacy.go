@@ -1,0 +1,90 @@
+package journal
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/legacy/current"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Engine finds instances by their idempotency keys; *sdk.Client is one.
+type Engine = current.Engine
+
+func readLegacy(view sdk.InstanceView) *payment.Payment {
+	released := legacy.Of(view)
+	p := Translate(released, released.Status())
+	p.History.AcceptedAt = view.CreatedAt.UnixMilli()
+	if view.Ended && p.Status().State.Final() {
+		p.History.Final, p.History.ChangedAt = p.Status().State, view.EndedAt.UnixMilli()
+	}
+	return p
+}
+
+func loadLegacy(ctx context.Context, engine Engine, tenant, transactionID string, view sdk.InstanceView) (*payment.Payment, error) {
+	released := legacy.Of(view)
+	now, err := current.Status(ctx, engine, tenant, transactionID, view)
+	if err != nil {
+		return nil, err
+	}
+	if now.Charge.Value != "" {
+		released.LateCharge = now.Charge
+	}
+	p := Translate(released, now.Status)
+	p.History.AcceptedAt = view.CreatedAt.UnixMilli()
+	if view.Ended && now.State.Final() {
+		p.History.Final, p.History.ChangedAt = now.State, view.EndedAt.UnixMilli()
+	}
+	return p, nil
+}
+
+// legacyFollower folds the journal of a flow without legs.
+type legacyFollower struct {
+	*legacy.Payment
+	// late is the status that other instances have given the payment after its end.
+	late *contract.Status
+}
+
+func (f *legacyFollower) apply(e sdk.JournalEntry) {
+	late, isLate := legacy.LateStatusIn(e)
+	switch {
+	case legacy.Opens(e):
+		f.Payment = &legacy.Payment{}
+	case isLate && f.Payment == nil: // the journal has expired, and the entry repeats the terms
+		f.Payment = &legacy.Payment{Terms: late.Terms}
+	case f.Payment == nil:
+		return
+	}
+	f.Apply(e)
+	if isLate {
+		f.late = &contract.Status{State: late.State, Code: late.Code, Reason: late.Reason}
+	}
+}
+
+func (f *legacyFollower) status() contract.Status {
+	if f.late != nil {
+		return *f.late
+	}
+	return f.Status()
+}
+
+// IsLate reports whether an entry announces a new status of a released flow's payment after its end.
+func IsLate(e sdk.JournalEntry) bool {
+	_, isLate := legacy.LateStatusIn(e)
+	return isLate
+}
+
+// StatusOfVariables is the status of an ended payment that has no journal.
+func StatusOfVariables(variables []byte) contract.Status {
+	return legacy.FromVariables(variables, true).Status()
+}
+
+// FromVariables translates the payment of a released flow from its root variables. status is what is known of it otherwise.
+func FromVariables(variables []byte, ended bool, status contract.Status) *payment.Payment {
+	return Translate(legacy.FromVariables(variables, ended), status)
+}
+
+// OpenRequest returns the journal of a request to pay or a refund. It only protects the terms of the transfer that follows.
+func OpenRequest() *sdk.Journal { return legacy.RequestJournal() }
