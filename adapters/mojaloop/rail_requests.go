@@ -17,6 +17,8 @@ import (
 )
 
 // Starter starts the payment of a transfer that the switch offers. It returns sdk.ErrNoSteps if the released flow has to take it.
+//
+// Deprecated: Only the hub can implement it, because it names an internal type. Configure a tenant with the scheme mojaloop instead.
 type Starter interface {
 	StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error)
 }

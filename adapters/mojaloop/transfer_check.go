@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/late"
+	"github.com/payhub/payhub/flows/late" //lint:ignore SA1019 This code reads flows without legs.
 )
 
 // incoming is contract.TransferCheck with its body as the scheme writes it.

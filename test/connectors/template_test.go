@@ -21,6 +21,7 @@ func TestElementTemplatesFitCamundasSchema(t *testing.T) {
 	dir := t.TempDir()
 	example := filepath.Join(root, "connectors/sdk/template/testdata/bank.credit.json")
 	files := []string{example}
+	//lint:ignore SA1019 Deployed flows without legs still need these jobs.
 	handlers := append(jobs.Handlers(nil), http.Handlers(http.Options{})...)
 	handlers = append(handlers, notify.Handlers(notify.Options{Mail: notify.Mail{Host: "localhost"}, WebhookKey: make([]byte, 32)})...)
 	exported := dev.Run(t, nil, "flow", "templates", "--dir", dir)

@@ -32,6 +32,7 @@ func accountSystems() (all []connector) {
 	} {
 		all = append(all, connector{subject: sdktest.Subject{
 			JobType: job.jobType, Variables: `{"request":{"tenant":"green",` + job.request + `}}`, Unknown: asked,
+			//lint:ignore SA1019 Deployed flows without legs still need these jobs.
 			Start: start(job.jobType, func(s sdktest.Setup) []sdk.Handler { return jobs.Handlers(bankOf(s)) }),
 		}})
 	}

@@ -29,6 +29,8 @@ type Systems func(tenant string) (ams.System, bool)
 const lease = 8 * time.Second
 
 // Handlers serves every job type of the vocabulary for the tenants of systems.
+//
+// Deprecated: These jobs serve flows without legs. Write a flow with money tasks, for which the hub calls each [ams.System] itself.
 func Handlers(systems Systems) []sdk.Handler {
 	handlers := []sdk.Handler{
 		Lookup(systems), Quote(systems), Hold(systems), Credit(systems), Book(systems), Release(systems), Reverse(systems), Status(systems),

@@ -161,6 +161,7 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 		return nil, err
 	}
 	systems = fenced(h, systems)
+	//lint:ignore SA1019 Deployed flows without legs still need these jobs.
 	handlers := jobs.Handlers(systems)
 	for i, handler := range handlers {
 		handlers[i] = handler.With(jobs.Reads(systems, tenantIDs(h.Hub.Tenants)...)...)

@@ -28,7 +28,9 @@ var BuiltinConnectors = []BuiltinConnector{
 			return nil, err
 		}
 		return accountSystemHandlers(h)
-	}, func() []sdk.Handler { return jobs.Handlers(nil) }},
+	}, func() []sdk.Handler {
+		return jobs.Handlers(nil) //lint:ignore SA1019 Deployed flows without legs still need these jobs.
+	}},
 	{"general", "HTTP calls, webhooks and e-mail", func(_ context.Context, h *Host) ([]sdk.Handler, error) {
 		return generalHandlers(h)
 	}, func() []sdk.Handler {

@@ -73,6 +73,7 @@ func (b *Bank) Serve(clients []*sdk.Client, log *slog.Logger, more ...sdk.Handle
 		l, ok := b.ledgers[tenant]
 		return l, ok
 	}
+	//lint:ignore SA1019 Deployed flows without legs still need these jobs.
 	handlers := append(jobs.Handlers(system), more...)
 	for i, client := range clients {
 		w := client.NewWorker(handlers, sdk.Name(fmt.Sprintf("bank-%d", i)), sdk.Logger(log))
