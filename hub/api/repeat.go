@@ -88,7 +88,8 @@ func (r repeatedBatch) or(ctx context.Context, engine Engine, today reply) reply
 		return today
 	}
 	return reply{status: http.StatusAccepted, header: http.Header{headerReplayed: {"true"}}, body: batchAccepted{
-		BatchCreated: BatchCreated{"/batch/Summary/" + first.ID, "120"}, PossibleDuplicateOf: receipt.DuplicateOf, Held: receipt.Held,
+		BatchCreated:        BatchCreated{"/batch/Summary/" + first.ID, "120"},
+		PossibleDuplicateOf: receipt.DuplicateOf, DuplicateRows: receipt.DuplicateRows, Held: receipt.Held,
 	}}
 }
 

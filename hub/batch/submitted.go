@@ -18,5 +18,5 @@ func Submitted(ctx context.Context, engine Engine, tenant, id string) (contract.
 	if err == nil && !found {
 		err = sdk.ErrNotFound
 	}
-	return first.Start.Batch, Receipt{DuplicateOf: first.Start.DuplicateOf, Held: held}, err
+	return first.Start.Batch, Receipt{DuplicateOf: first.Start.DuplicateOf, DuplicateRows: first.Start.DuplicateRows, Held: held}, err
 }
