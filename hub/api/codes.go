@@ -41,7 +41,7 @@ var categories = map[string]string{
 	codeFormat: categoryValidation, codeNegative: categoryValidation, codeMissing: categoryValidation,
 	codeSignature: categoryValidation, "InvalidPublicKeyConfigured": categoryValidation, codeExists: categoryValidation,
 
-	codeSameParties: categoryRule,
+	codeSameParties: categoryRule, "PARTY_CHANGED": categoryRule,
 
 	codeUnreachable: categoryInterop, "DestinationCommunicationError": categoryInterop, "ExtGenericServerError": categoryInterop,
 	codeInternal: categoryInterop, codeNotThere: categoryInterop, codeDenied: categoryInterop, codeTimeOut: categoryInterop,
