@@ -45,7 +45,7 @@ func factsOf(p *payment.Payment, l labels) facts {
 	return facts{
 		Payment: p, TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant,
 		Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
-		Original: t.RefundOf, Labels: l,
+		Original: cmp.Or(t.RefundOf, t.ReturnOf), Labels: l,
 		PayerLookup: partyOf(p.Leg(payment.PayerLeg), railOf(t.PayerRail, t.Payer), t.From.Name),
 		PayeeLookup: partyOf(p.Leg(payment.PayeeLeg), railOf(payeeRail(p), t.Payee), t.To.Name),
 	}

@@ -97,14 +97,14 @@ func Returnable(p *Payment) *Operation {
 	return p.last(func(o *Operation) bool { return o.done() && (o.Kind == Payout || o.Kind == Collect) })
 }
 
-// Returned is the sum of the returns that are booked, in minor units of the leg on the rail.
-func Returned(p *Payment) (minor int64) {
+// Returned is the sum of the returns that are booked. They all have the currency of the leg on the rail.
+func Returned(p *Payment) (sum money.Amount) {
 	for _, r := range p.Returns {
 		if r.State == ReturnBooked {
-			minor += r.Amount.Minor
+			sum.Minor, sum.Currency = sum.Minor+r.Amount.Minor, r.Amount.Currency
 		}
 	}
-	return minor
+	return sum
 }
 
 // name is unique among the returns of a rail.
@@ -137,7 +137,7 @@ func JudgeReturn(p *Payment, r Return) Booking {
 		return OpenReturn("the report has no amount in %s", moved.Currency)
 	case r.Amount == moved && offsetsSurplus(p, r):
 		return Booking{State: ReturnMatched}
-	case r.Amount.Minor > moved.Minor-Returned(p):
+	case r.Amount.Minor > moved.Minor-Returned(p).Minor:
 		return OpenReturn("with the payment's other returns, %s exceeds the %s that has moved", r.Amount, moved)
 	case !r.Confirmed && p.last(func(other *Operation) bool { return isPayout(other) && other.done() && other != o }) != nil:
 		return OpenReturn("the payee was paid twice, so the money may be the tenant's own")

@@ -3,6 +3,7 @@ package payment
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -60,6 +61,9 @@ func (p *Payment) committed() contract.Status {
 	s := contract.Status{State: contract.Committed, Step: contract.VarBook}
 	if i := slices.IndexFunc(p.Legs, func(l Leg) bool { return l.Role == RoleSuspense && l.Side == Credit }); i >= 0 {
 		s.Reason = "leg " + p.Legs[i].ID + " could not be credited, and its money is in the suspense account"
+	}
+	if returned := Returned(p); returned.IsPositive() {
+		s.Reason = strings.TrimPrefix(s.Reason+"; the rail has returned "+returned.String()+" of it", "; ")
 	}
 	return s
 }

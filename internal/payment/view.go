@@ -167,6 +167,8 @@ type Event struct {
 	// Kind and CreatedBy are absent if the journal does not record them.
 	Kind      InstructionKind `json:"kind,omitempty"`
 	CreatedBy string          `json:"createdBy,omitempty"`
+	// ReturnOf is the payment that a return undoes.
+	ReturnOf string `json:"returnOf,omitempty"`
 }
 
 // Event describes the payment as it is now.
@@ -177,6 +179,6 @@ func (p *Payment) Event(instance int64) Event {
 		Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, Incoming: t.Tenant == "" && t.PayerRail != "" || p.Inferred != nil && p.Inferred.Incoming,
 		Payer: t.Payer, Payee: t.Payee, Amount: t.Amount, Fees: p.Fees(), RefundOf: t.RefundOf,
 		State: s.State, Code: s.Code, Reason: s.Reason, References: p.References(), Legs: p.Statement(),
-		Kind: t.Kind, CreatedBy: t.CreatedBy,
+		Kind: t.Kind, CreatedBy: t.CreatedBy, ReturnOf: t.ReturnOf,
 	}
 }

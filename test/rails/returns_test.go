@@ -157,3 +157,23 @@ func TestAReversedCollectionDebitsItsPayeeOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestADayWithAReturnReconciles(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		mux := http.NewServeMux()
+		mux.Handle("/", &adapter{onSend: returned("RT-1", "9.50"), capabilities: `{"operations":["payout"],"statement":true}`})
+		mux.HandleFunc("/statement", func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprint(w, `{"movements":[{"kind":"payment","providerReference":"R-1","amount":{"amount":"-10","currency":"USD"}},`+
+				`{"kind":"reversal","original":"R-1","providerReference":"RT-1","amount":{"amount":"9.50","currency":"USD"}}]}`)
+		})
+		const tenants = `[{id: greenbank, rails: [{id: acme, kind: http, url: %q}]}, bluebank]`
+		h := startDev(t, "--hub.tenants", fmt.Sprintf(tenants, hubtest.NewServer(t, mux).URL))
+		id := h.payOut("10")
+		h.expectAt("/api/v1/transfers/"+id, "the rail has returned 9.50 USD of it")
+		h.expectBooks("green-1 999.50")
+		out := h.run("reconcile", "--tenant", "greenbank", "--date", time.Now().UTC().Format(time.DateOnly), "--rail", "acme", "-o", "json")
+		if !strings.Contains(out, "CLEAN") {
+			t.Errorf("the report is %s", out)
+		}
+	})
+}

@@ -20,6 +20,7 @@ var harmlessFields = []string{
 	"process", "bpmnProcessId", "elementId", "method", "api", "at", "until", "expiration", "originDate", "takenAt",
 	// Payments with legs, in their variables and journals.
 	"side", "leg", "finding", "rail", "payerRail", "payeeRail", "rounding", "traceparent",
+	"returnOf", "parkedAt", "retryAt", "activeAt",
 	"timeoutMillis", "acceptedAt", "changedAt", "sentAt", "since",
 }
 
