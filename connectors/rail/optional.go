@@ -66,6 +66,9 @@ type Incoming struct {
 	ProviderReference string
 	// Payer may be masked.
 	Payer contract.Party
+	// Unverified has payhub query the payment, with [Operation.Incoming], and credit it only after Done. Such a report about a collection
+	// is ignored, so a rail that also collects must be a [Recoverer].
+	Unverified bool
 	// PayerName, PayerBankCode and Description are for screening, statements and refunds. Each may be empty.
 	PayerName, PayerBankCode, Description string
 	// Account is what the customer typed. If it is the [Operation.Alias] of a collection, the money is that collection's.

@@ -92,6 +92,8 @@ type Operation struct {
 	// Alias names a collection in at most 12 letters and digits. If the provider also reports the collection as an incoming payment,
 	// send it as the account that is paid: payhub then credits the money once.
 	Alias string
+	// Incoming is true in the query that verifies an incoming payment by its ProviderReference. It is never sent.
+	Incoming bool
 	// Refunds is set in a payout that returns money which arrived on this rail. A rail may use its provider's refund for it.
 	Refunds *Original
 	// Payment is set for a [Quoter].

@@ -45,6 +45,7 @@ func (a *API) ReceiveIncoming(ctx context.Context, on *places.Configured, in rai
 	in.Payer.ID, in.Account = in.Payer.ID[:min(len(in.Payer.ID), maxTyped)], in.Account[:min(len(in.Account), maxTyped)]
 	report := incomingReport{ProviderReference: in.ProviderReference, Payer: in.Payer, Account: &in.Account, Amount: payment.Wire(in.Amount)}
 	report.PayerName, report.PayerBankCode = in.PayerName, in.PayerBankCode
+	report.unverified = in.Unverified
 	var v violations
 	report.validate(&v)
 	report.Note = oneLine(in.Description) // the money has arrived, so no text of its payer is a reason to reject it
@@ -74,6 +75,8 @@ type incomingReport struct {
 	Account           *string         `json:"account"`
 	Amount            contract.Amount `json:"amount"`
 	Note              string          `json:"note"`
+	// unverified is [rail.Incoming.Unverified].
+	unverified bool
 }
 
 // validate checks what the adapter controls. The money has moved, so what a customer has typed or a provider has masked is accepted.
@@ -141,6 +144,7 @@ func (a *API) receive(ctx context.Context, on *places.Configured, report incomin
 	amount, _ := money.Parse(report.Amount.Value, report.Amount.Currency) // it was validated
 	if report.Account != nil {
 		in := rail.Incoming{ProviderReference: report.ProviderReference, Payer: report.Payer, Account: *report.Account, Amount: amount}
+		in.Unverified = report.unverified
 		collection, err := places.Collections{Engine: on.Engine, WithLegs: journal.WithLegs}.Claim(ctx, on.Place, in, key)
 		if err != nil {
 			return refuse(engineProblem(ctx, err, flow))
@@ -203,6 +207,7 @@ func (in incomingReport) terms(on *places.Configured, id string, amount money.Am
 			Description: in.Note, CreatedBy: payment.CreatedByRail(rail),
 		},
 	}
+	t.Unverified = in.unverified
 	if in.Payee != nil {
 		t.Payee = reportedParty(*in.Payee)
 		return t

@@ -77,6 +77,9 @@ func (p *Payment) open(e Entry) (err error) {
 	if p.Terms.Received != "" {
 		received := p.propose(p.Leg(PayerLeg), Collect, nil)
 		received.State, received.ProviderReference, received.Since = Done, p.Terms.Received, e.At
+		if p.Terms.Unverified && p.Terms.Ruleset().VerifiesReceipts {
+			received.State = Pending
+		}
 		p.Operations = append(p.Operations, received)
 	}
 	if p.Terms.PaidOut != "" {

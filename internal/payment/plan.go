@@ -42,6 +42,9 @@ func (p *Payment) Plan(step contract.Step) Plan {
 	if p.Unreadable != "" {
 		return notAdmitted("the payment's journal cannot be read: " + p.Unreadable)
 	}
+	if awaitsVerification(p) && edits[step] == nil {
+		return Plan{Operations: p.Operations[:1]}
+	}
 	switch step {
 	case contract.StepPrepare, contract.StepHooks:
 		return p.planPrepare()
@@ -68,6 +71,11 @@ func (p *Payment) Plan(step contract.Step) Plan {
 		return p.planSettle()
 	}
 	return notAdmitted("there is no step " + string(step))
+}
+
+// awaitsVerification reports whether the rail has yet to confirm the money that a payment began with.
+func awaitsVerification(p *Payment) bool {
+	return p.Terms.Unverified && p.Terms.Received != "" && p.Operations[0].Unresolved()
 }
 
 func (p *Payment) planPrepare() Plan {

@@ -14,6 +14,8 @@ type Controls struct {
 	RoutedBy string `json:"routedBy,omitempty"`
 	// ConfirmMillis is how long the caller has to confirm the payment after its lookup; 0 needs no confirmation.
 	ConfirmMillis int64 `json:"confirmMillis,omitempty"`
+	// Unverified is true if the rail must confirm the money that was received before anything else happens.
+	Unverified bool `json:"unverified,omitempty"`
 	// Details are for the rail, such as the purpose of a payout or the transfer that a scheme offers.
 	Details json.RawMessage `json:"details,omitempty"`
 }

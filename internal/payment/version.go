@@ -19,6 +19,8 @@ type Ruleset struct {
 	Queues bool
 	// Returns has a success queried again if a callback came during its query.
 	Returns bool
+	// VerifiesReceipts heeds [Controls.Unverified].
+	VerifiesReceipts bool
 
 	// StrictResults puts a payment in doubt if a result fits none of its operations.
 	StrictResults bool
@@ -35,8 +37,9 @@ type Ruleset struct {
 var rulesets = map[RulesVersion]Ruleset{
 	FirstRules: {},
 	CurrentRules: {
-		Queues:  true,
-		Returns: true,
+		Queues:           true,
+		Returns:          true,
+		VerifiesReceipts: true,
 
 		StrictResults: true,
 

@@ -41,6 +41,11 @@ type Settings struct {
 	// C2B turns on paybill or till payments. ResponseType is what M-PESA does if a validation gets no response.
 	C2B          bool   `koanf:"c2b"`
 	ResponseType string `koanf:"responseType"`
+	// VerifyConfirmations has each confirmation verified by a status query before it is credited.
+	VerifyConfirmations bool `koanf:"verifyConfirmations"`
+	// B2CVersion is v3 (the default) or v1, and C2BVersion is v2 (the default) or v1. An app is subscribed to one version of each.
+	B2CVersion string `koanf:"b2cVersion"`
+	C2BVersion string `koanf:"c2bVersion"`
 	// PullFrom turns on the recovery of lost confirmations, for payments after this time. NominatedNumber registers for it.
 	PullFrom        string `koanf:"pullFrom"`
 	NominatedNumber string `koanf:"nominatedNumber"`
@@ -62,6 +67,7 @@ type Rail struct {
 // New validates the settings. It sends no request.
 func New(s Settings, client *http.Client) (*Rail, error) {
 	s.Command, s.ResponseType = cmp.Or(s.Command, "BusinessPayment"), cmp.Or(s.ResponseType, "Completed")
+	s.B2CVersion, s.C2BVersion = cmp.Or(s.B2CVersion, "v3"), cmp.Or(s.C2BVersion, "v2")
 	s.ResendWithin = cmp.Or(s.ResendWithin, time.Hour)
 	if err := s.validate(); err != nil {
 		return nil, err
@@ -100,6 +106,14 @@ func (s Settings) validate() error {
 		return errors.New("command must be BusinessPayment, SalaryPayment or PromotionPayment")
 	case s.ResponseType != "Completed" && s.ResponseType != "Cancelled":
 		return errors.New("responseType must be Completed or Cancelled")
+	case s.B2CVersion != "v3" && s.B2CVersion != "v1":
+		return errors.New("b2cVersion must be v3 or v1")
+	case s.C2BVersion != "v2" && s.C2BVersion != "v1":
+		return errors.New("c2bVersion must be v2 or v1")
+	case s.VerifyConfirmations && (!s.C2B || s.Initiator == ""):
+		return errors.New("verifyConfirmations needs c2b, and an initiator for the status query")
+	case s.VerifyConfirmations && s.Passkey != "" && s.PullFrom == "":
+		return errors.New("verifyConfirmations with passkey needs pullFrom, because only a pull verifies the confirmation of a prompt")
 	case s.PullFrom != "" && !s.C2B:
 		return errors.New("pullFrom needs c2b")
 	case s.C2B && s.Till != "" && s.Passkey != "":
@@ -141,6 +155,9 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 
 // Query implements rail.Rail.
 func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
+	if op.Incoming {
+		return r.requestVerification(limit.Patient(ctx), op)
+	}
 	if op.Kind == rail.Collect {
 		return r.queryPrompt(ctx, op.ProviderReference)
 	}
@@ -151,6 +168,9 @@ func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
 func (r *Rail) ReadCallback(ctx context.Context, op rail.Operation, request *http.Request, body []byte) rail.Result {
 	if !r.fromSafaricom(request) {
 		return rail.Result{Reason: "the callback came from outside the rail's sources"}
+	}
+	if op.Incoming {
+		return r.readVerification(op, body)
 	}
 	if op.Kind == rail.Collect {
 		return r.readPrompt(ctx, op, body)

@@ -91,6 +91,7 @@ func (r *Rail) confirm(w http.ResponseWriter, request *http.Request) {
 		respond(w, http.StatusBadRequest, "C2B00016", err.Error())
 		return
 	}
+	payment.Unverified = r.settings.VerifyConfirmations
 	if r.hub.Receive(request.Context(), payment) != nil {
 		respond(w, http.StatusServiceUnavailable, "C2B00016", "the payment was not stored")
 		return
@@ -111,7 +112,7 @@ func (r *Rail) Register(ctx context.Context) error {
 	}
 	var errs []error
 	var response struct{ ResponseCode, ResponseDescription scalar.Text }
-	err := r.client.Post(ctx, "/mpesa/c2b/v2/registerurl", map[string]string{
+	err := r.client.Post(ctx, "/mpesa/c2b/"+r.settings.C2BVersion+"/registerurl", map[string]string{
 		"ShortCode": r.settings.Shortcode, "ResponseType": r.settings.ResponseType,
 		"ValidationURL": address + "/validation", "ConfirmationURL": address + "/confirmation",
 	}, &response)

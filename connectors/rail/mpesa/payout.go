@@ -70,6 +70,9 @@ func locked(reason string) rail.Result { return halted("", reason) }
 // keyOf is the OriginatorConversationID of a payout, which is its idempotency key.
 func keyOf(op rail.Operation) string { return uuid.NewSHA1(uuid.Nil, []byte(op.Reference)).String() }
 
+// hasKey reports whether M-PESA knows an operation by [keyOf]. It assigns the id of a reversal, and in version 1 that of a payout.
+func hasKey(s Settings, op rail.Operation) bool { return s.B2CVersion == "v3" && !isReversal(op) }
+
 func (r *Rail) payOut(ctx context.Context, op rail.Operation) rail.Result {
 	phone := strings.TrimPrefix(op.Party.ID, "+")
 	switch {
@@ -88,7 +91,10 @@ func (r *Rail) payOut(ctx context.Context, op rail.Operation) rail.Result {
 		"Remarks": remarks, "Occassion": remarks,
 		"ResultURL": op.CallbackURL + "/" + resultPath, "QueueTimeOutURL": op.CallbackURL + "/" + timeoutPath,
 	}
-	_, err := r.request(ctx, "/mpesa/b2c/v3/paymentrequest", body)
+	ack, err := r.request(ctx, "/mpesa/b2c/"+r.settings.B2CVersion+"/paymentrequest", body)
+	if !hasKey(r.settings, op) {
+		return acknowledged(ack.OriginatorConversationID, err)
+	}
 	return acknowledged(keyOf(op), err)
 }
 
@@ -131,7 +137,7 @@ func (r *Rail) command(id, address, lastSegment string) map[string]string {
 // requestStatus asks for a callback with the operation's status.
 func (r *Rail) requestStatus(ctx context.Context, op rail.Operation) rail.Result {
 	conversation := keyOf(op)
-	if isReversal(op) {
+	if !hasKey(r.settings, op) {
 		conversation = op.ProviderReference
 	}
 	if conversation == "" || op.CallbackURL == "" {
@@ -150,7 +156,7 @@ func (r *Rail) requestStatus(ctx context.Context, op rail.Operation) rail.Result
 	if err != nil {
 		unknown = rail.Unanswered(failure(err))
 	}
-	if !isReversal(op) { // a reversal has no idempotency key
+	if hasKey(r.settings, op) {
 		unknown.ResendFor = r.settings.ResendWithin
 	}
 	return unknown
@@ -169,7 +175,7 @@ func (r *Rail) readPayout(op rail.Operation, request *http.Request, body []byte)
 		return rail.Result{State: rail.Pending}
 	case kind == statusPath:
 		return readStatus(op, message)
-	case !isReversal(op) && message.Result.OriginatorConversationID != keyOf(op):
+	case hasKey(r.settings, op) && message.Result.OriginatorConversationID != keyOf(op):
 		return rail.Result{Reason: "the callback is about another payout"}
 	case code == "0":
 		receipt := cmp.Or(message.parameter("TransactionReceipt"), message.Result.TransactionID)

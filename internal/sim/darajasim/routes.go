@@ -1,6 +1,7 @@
 package darajasim
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"regexp"
@@ -140,7 +141,7 @@ func (s *Simulator) answer(f fields, code string, parameters object) (int, any) 
 }
 
 func (s *Simulator) status(f fields) (int, any) {
-	t := s.byID[f.text("OriginalConversationID")]
+	t := s.byID[cmp.Or(f.text("OriginalConversationID"), f.text("TransactionID"))]
 	if credentialCode(f) != "0" {
 		return s.answer(f, credentialCode(f), nil)
 	}
@@ -151,7 +152,12 @@ func (s *Simulator) status(f fields) (int, any) {
 	if !listed {
 		status = "Declined"
 	}
+	credited := t.Phone
+	if t.Kind == "paybill" || t.Kind == "prompt" {
+		credited = f.text("PartyA")
+	}
 	return s.answer(f, "0", object{
+		"CreditPartyName":   credited + " - Simulated",
 		"TransactionStatus": status, "ReceiptNo": t.Receipt, "Amount": t.Shillings, "OriginatorConversationID": t.conversation,
 	})
 }

@@ -22,7 +22,7 @@ func RailOperation(owner int64, p *payment.Payment, o *payment.Operation) rail.O
 		op.ProviderReference = cmp.Or(op.ProviderReference, o.Notice.ProviderReference)
 	}
 	if op.Kind == rail.Collect {
-		op.Alias = alias(owner)
+		op.Alias, op.Incoming = alias(owner), p.Terms.Received != ""
 	}
 	if l.Returns != (payment.Receipt{}) {
 		amount := money.Amount{Minor: l.Returns.Minor, Currency: l.Amount.Currency}

@@ -119,6 +119,7 @@ func (d *delivery) pursue(ctx context.Context, at gated, o *payment.Operation) *
 	absent := answer.State == rail.None
 	switch {
 	case o.Decision != nil || o.Disputed:
+	case o.Kind == payment.Collect && d.payment.Terms.Received != "": // it is only verified
 	case absent && traits.Idempotent && isStalePrompt(d, o):
 		if d.expired(d.deadline(o.SentAt).UnixMilli()) { // so has the last copy of the request
 			return expiry(d, o, "the provider has no trace of it")

@@ -103,6 +103,9 @@ func (c Collections) Claim(ctx context.Context, at payment.Place, in rail.Incomi
 		if o == nil || err != nil {
 			return "", err
 		}
+		if in.Unverified { // it proves nothing, and the rail's list of payments brings it again
+			return p.Terms.TransactionID, nil
+		}
 		notice := executor.Notice(o, rail.Result{State: rail.Done, ProviderReference: in.ProviderReference})
 		if !o.IsNews(notice) {
 			if o.Notice.ProviderReference != notice.ProviderReference {

@@ -1,0 +1,34 @@
+package rails
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+func TestAConfirmationIsCreditedOnlyOnceItIsVerified(t *testing.T) {
+	for _, c := range []struct {
+		name, receipt, amount, state, books string
+	}{
+		{"it is true", "SIM0000001", "10", "COMMITTED", "green-1 1000.00, loan-7 10.00"},
+		{"it has another amount", "SIM0000001", "900", "IN_DOUBT", "green-1 1000.00"},
+		{"its receipt is that of a payout", "SIM0000002", "10", "IN_DOUBT", "green-1 1000.00"},
+		{"its receipt does not exist", "SIM0000009", "10", "IN_DOUBT", "green-1 1000.00"},
+	} {
+		hubtest.Run(t, c.name, func(t *testing.T) {
+			provider, rail := mpesaRail(t, 10, `, verifyConfirmations: true, pullFrom: "2100-01-01T00:00:00Z", maxPending: 20s`)
+			h := startKenya(t, 10, rail, "")
+			provider.PayBill("254700000006", "loan-7", 10, false) // its own confirmation is lost
+			h.await(h.payWage("mpesa", "254700000000", 10), "COMMITTED")
+
+			body := fmt.Sprintf(`{"TransID":%q,"TransAmount":%q,"BillRefNumber":"loan-7","MSISDN":"254700000006"}`, c.receipt, c.amount)
+			if a := h.Ask(http.MethodPost, "/rails/events/"+incomingKey+"/confirmation", body, asJSON); a.Status != http.StatusOK {
+				t.Fatalf("the confirmation gets %d", a.Status)
+			}
+			h.expectAt("/api/v1/transfers?state="+c.state, `"kind":"incoming"`)
+			h.expectBooks(c.books)
+		})
+	}
+}
