@@ -121,3 +121,26 @@ tests:
       - expr: 'ALERTS{alertname="ExporterGivenUp", alertstate="firing"}'
         eval_time: 7m
         exp_samples: [{labels: 'ALERTS{alertname="ExporterGivenUp", alertstate="firing", exporter="kafka", severity="critical"}', value: 1}]
+
+  - name: a place that is mostly down on one node fires, and a short outage does not
+    interval: 15s
+    input_series:
+      - {series: 'payhub_place_down{tenant="g", place="g/acme", instance="a"}', values: '0x8 1 1 1 0 1 1 1 0 1 1 1 0'}
+      - {series: 'payhub_place_down{tenant="g", place="g/acme", instance="b"}', values: '0x20'}
+      - {series: 'payhub_place_down{tenant="g", place="g", instance="a"}', values: '0x12 1 1 0x5'}
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="PlaceDown", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples: [{labels: 'ALERTS{alertname="PlaceDown", alertstate="firing", tenant="g", place="g/acme", severity="critical"}', value: 1}]
+
+  - name: a waiting payment fires after fifteen minutes, although it changes its node
+    interval: 1m
+    input_series:
+      - {series: 'payhub_place_oldest_waiting_seconds{tenant="g", place="g", instance="a"}', values: '0+60x12 0x7'}
+      - {series: 'payhub_place_oldest_waiting_seconds{tenant="g", place="g", instance="b"}', values: '0x12 780+60x7'}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: PlaceBacklogOld}
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="PlaceBacklogOld", alertstate="firing"}'
+        eval_time: 17m
+        exp_samples: [{labels: 'ALERTS{alertname="PlaceBacklogOld", alertstate="firing", tenant="g", place="g", severity="critical"}', value: 1}]

@@ -75,6 +75,26 @@ groups:
           summary: 'The daily reconciliation of {{ $labels.tenant }} has no result'
           description: 'The scheduled run fails or has not finished, so breaks go unnoticed.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#reconciliationoverdue
+      - alert: PlaceDown
+        # A place that responds to reads and fails on sends is up for a moment before each trial.
+        expr: 'max by (tenant, place) (avg_over_time(payhub_place_down[2m])) >= 0.5'
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The account system or rail {{ $labels.place }} is down'
+          description: 'Its payments wait, and new ones that have no other way are rejected.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#placedown
+      - alert: PlaceBacklogOld
+        # A payment leaves the backlog for a moment whenever it is polled.
+        expr: 'max by (tenant, place) (max_over_time(payhub_place_oldest_waiting_seconds[1m])) > 600'
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A payment that waits for {{ $labels.place }} is {{ $value | humanizeDuration }} old'
+          description: 'The place is down, paused, slow or short of float, or its address has changed.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#placebacklogold
       - alert: RailPaused
         expr: 'max by (tenant, rail) (payhub_rail_paused) > 0'
         for: 1m

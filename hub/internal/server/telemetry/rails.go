@@ -14,7 +14,7 @@ func (t *Telemetry) WatchRails(all places.Set) { t.Metrics.MustRegister(railMetr
 
 var (
 	railPausedMetric = prometheus.NewDesc("payhub_rail_paused",
-		"1 while a rail is paused, by an operator or by its own empty float or locked credential.", []string{"tenant", "rail"}, nil)
+		"1 while a rail is paused, by an operator or to keep its credential from being locked.", []string{"tenant", "rail"}, nil)
 	railLowMetric = prometheus.NewDesc("payhub_rail_balance_low",
 		"1 while the last balance of a rail is below its lowBalance.", []string{"tenant", "rail"}, nil)
 )
