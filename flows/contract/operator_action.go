@@ -121,6 +121,9 @@ type ActionDetails struct {
 	Settle    InboxAction     `json:"settle,omitempty"`    // settle: what is done about the message
 	Attach    *Attachment     `json:"attach,omitempty"`    // settle by attaching: to whom
 
+	Pending  bool   `json:"pending,omitempty"`  // decide: the operation is pending at its provider, and not in doubt
+	Identity string `json:"identity,omitempty"` // confirm-move: the digest that names the new system
+
 	NewAccount *AccountDetails `json:"newAccount,omitempty"` // open-account
 
 	Assignee string          `json:"assignee,omitempty"` // assign-break: the new owner; empty for none

@@ -9,4 +9,7 @@ const (
 	ActionReturn       ActionKind = "return"        // what a rail has undone of a payment is booked
 )
 
-var railActions = []ActionKind{ActionPauseRail, ActionResumeRail, ActionRegisterRail, ActionAssign, ActionReturn}
+// ActionConfirmMove lets open payments continue at the new address of an account system or a rail.
+const ActionConfirmMove ActionKind = "confirm-move"
+
+var railActions = []ActionKind{ActionPauseRail, ActionResumeRail, ActionRegisterRail, ActionConfirmMove, ActionAssign, ActionReturn}

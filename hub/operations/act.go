@@ -102,6 +102,8 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 		return s.transferActions.refund(ctx, action, t)
 	case contract.ActionOpenAccount, contract.ActionFund, contract.ActionBlockAccount, contract.ActionUnblockAccount:
 		return s.ledgers.changeAccount(ctx, action, t)
+	case contract.ActionConfirmMove:
+		return s.places.confirmMove(ctx, action, t)
 	case contract.ActionPauseRail, contract.ActionResumeRail, contract.ActionRegisterRail:
 		return s.rails.changeRail(ctx, action, t)
 	case contract.ActionReturn:

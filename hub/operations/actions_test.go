@@ -225,6 +225,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/ledgers/{tenant}/accounts/{account}/block":   operations.Repair,
 		"POST /api/v1/ledgers/{tenant}/accounts/{account}/unblock": operations.Repair,
 
+		"POST /api/v1/places/{tenant}/confirm-move":   operations.Money,
 		"POST /api/v1/rails/{tenant}/{rail}/pause":    operations.Repair,
 		"POST /api/v1/rails/{tenant}/{rail}/resume":   operations.Repair,
 		"POST /api/v1/rails/{tenant}/{rail}/register": operations.Repair,

@@ -32,7 +32,7 @@ func (a *API) NeedsApproval(kind contract.ActionKind) bool {
 	return a.needsApproval(kind, contract.ActionDetails{})
 }
 
-// needsApproval also covers an action of an optional kind that carries variables into a flow.
+// needsApproval also covers an action of an optional kind that carries variables into a flow, or decides a pending operation.
 func (a *API) needsApproval(kind contract.ActionKind, details contract.ActionDetails) bool {
 	if kind == contract.ActionSignDay {
 		return true
@@ -42,6 +42,9 @@ func (a *API) needsApproval(kind contract.ActionKind, details contract.ActionDet
 	}
 	if kind == contract.ActionApproveNewRows && !slices.Contains(a.fourEyes, kind) {
 		kind = contract.ActionApproveBatch
+	}
+	if details.Pending {
+		return true
 	}
 	setsVariables := len(details.Variables) > 0 || details.Attach != nil
 	return setsVariables || slices.Contains(a.fourEyes, kind) || !slices.Contains(optionalApproval, kind)

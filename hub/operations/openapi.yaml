@@ -968,7 +968,7 @@ paths:
     post:
       operationId: decideTransfer
       tags: [actions]
-      summary: "Decide the outcome of a payment in doubt"
+      summary: "Decide the outcome of an operation that is in doubt or pending"
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -1161,6 +1161,43 @@ paths:
           application/json:
             schema: {type: object, required: [reason, reference, amount], properties: {reason: {type: string}, reference: {type: string, maxLength: 100}, amount: {$ref: "#/components/schemas/Amount"}}}
             example: {reason: cash deposit, reference: deposit-17, amount: {amount: "100.00", currency: USD}}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/places:
+    get:
+      operationId: listPlaces
+      tags: [actions]
+      summary: "List the account systems and rails with their health and backlog"
+      description: "The backlog, its oldest payment and a pause are those of the whole hub. The rest is what this node has seen."
+      responses:
+        "200":
+          description: The places.
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Place"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/places/{tenant}/confirm-move:
+    post:
+      operationId: confirmMove
+      tags: [actions]
+      summary: "Confirm that a place is the same system at a new address"
+      description: "Its open payments continue there. Under maker-checker it always needs an approval."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [reason]
+              properties: {reason: {type: string}, rail: {type: string, description: "omit it for the account system"}}
+            example: {rail: acme, reason: the adapter has a new host name}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}
         "202": {$ref: "#/components/responses/AccountAction"}
@@ -1949,7 +1986,7 @@ components:
       properties:
         reason: {type: string, minLength: 1, maxLength: 512}
         decision: {type: string, enum: [done, rejected, retry]}
-        operation: {type: string, maxLength: 128, description: "what follows the transaction id in the operation's idempotency key, such as credit, payout or fee:credit; default is the operation in doubt"}
+        operation: {type: string, maxLength: 128, description: "what follows the transaction id in the operation's idempotency key, such as credit, payout or fee:credit; default is the operation in doubt; a pending one must be named"}
         reference: {type: string, maxLength: 128}
     Refund:
       type: object
@@ -2019,6 +2056,8 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         settle: {type: string, description: "settle: attach, compensate, refund or dismiss"}
         attach: {$ref: "#/components/schemas/Attachment"}
+        pending: {type: boolean, description: "decide: the operation was pending, and not in doubt"}
+        identity: {type: string, description: "confirm-move: the digest that names the new system"}
         assignee: {type: string, description: "assign-break: the new owner"}
         since: {type: string, description: "recover: when the backup was taken"}
         dayClose: {type: object, description: "sign-day: the figures that are signed"}
@@ -2042,7 +2081,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, open-account, fund, block-account, unblock-account, engine, assign-break, note-break, sign-day, approve-new-rows, recover, skip-recovery]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, assign-break, note-break, sign-day, approve-new-rows, recover, skip-recovery]}
     Target:
       type: object
       additionalProperties: false
@@ -2060,6 +2099,29 @@ components:
         breakId: {type: string}
         day: {type: string, format: date}
         rail: {type: string}
+    Place:
+      type: object
+      required: [tenantId, kind, state, backlog]
+      properties:
+        tenantId: {type: string}
+        rail: {type: string, description: "absent for an account system"}
+        kind: {type: string}
+        state: {type: string, enum: [idle, up, down, paused], description: "idle: this node has not called it"}
+        backlog: {type: integer, description: "the payments that have a lookup or an operation there without a result"}
+        partial: {type: boolean, description: "the backlog may be larger: the store cannot be read, or over 10,000 payments are open"}
+        oldestWaiting: {$ref: "#/components/schemas/OldestWaiting"}
+        lastError: {type: string, description: "the cause of the last failure that was not a payment's own"}
+        lastErrorAt: {type: string, format: date-time}
+        calls: {type: integer, description: "the latest calls, at most 200"}
+        failures: {type: integer}
+        p50Millis: {type: integer}
+        p99Millis: {type: integer}
+    OldestWaiting:
+      type: object
+      required: [transactionId, acceptedAt]
+      properties:
+        transactionId: {type: string}
+        acceptedAt: {type: string, format: date-time}
     Rail:
       type: object
       required: [tenantId, id, kind, state]
@@ -2068,7 +2130,7 @@ components:
         tenantId: {type: string}
         id: {type: string}
         kind: {type: string}
-        state: {type: string, enum: [up, down, paused, idle], description: "down: the last three calls got no usable response"}
+        state: {type: string, enum: [up, down, paused, idle], description: "idle: this node has not called it"}
         pause:
           type: object
           properties:
@@ -2082,6 +2144,10 @@ components:
             available: {type: object, properties: {amount: {type: string}, currency: {type: string}}}
             low: {type: boolean}
             at: {type: string, format: date-time}
+        backlog: {type: integer, description: "the payments that this node holds back; /places counts for the whole hub"}
+        oldestWaiting: {$ref: "#/components/schemas/OldestWaiting"}
+        lastError: {type: string, description: "the cause of the last failure that was not a payment's own"}
+        lastErrorAt: {type: string, format: date-time}
         calls: {type: integer, description: "the latest sends and queries, up to 200"}
         failures: {type: integer, description: "those of them without a usable response"}
         p50Millis: {type: integer}
@@ -2341,6 +2407,20 @@ components:
         kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return or assignment"}
         createdBy: {type: string, description: "the key, user or rail that ordered it, such as key:payroll"}
         registeringInstitutionId: {type: string}
+        returnOf: {type: string, description: "the payment that a return undoes"}
+        returns:
+          type: array
+          description: "what the payment's rail has undone"
+          items:
+            type: object
+            required: [state]
+            properties:
+              state: {type: string, enum: [reported, booked, matched, open]}
+              returnId: {type: string, description: "the provider's id"}
+              transactionId: {type: string, description: "the payment that books the return, or the refund that it is"}
+              amount: {$ref: "#/components/schemas/Amount"}
+              reason: {type: string}
+              problem: {type: string, description: "why it is open"}
         originalTransactionId: {type: string}
         transferId: {type: string}
     Movement: {type: object, required: [operation, tenantId, key, outcome], description: "An operation at an account system, with its idempotency key and external reference", properties: {operation: {type: string}, tenantId: {type: string}, key: {type: string}, outcome: {type: string}, reference: {type: string}, code: {type: string}, reason: {type: string}, leg: {type: string}, rail: {type: string}, state: {type: string, enum: [unsent, open, pending, done, rejected, void]}}}

@@ -15,7 +15,6 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/dayclose"
-	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
@@ -27,7 +26,6 @@ type API struct {
 	refunds    Refunds
 	exceptions Desk
 	ledgers    map[string]*ledger.Ledger
-	rails      places.Set
 	cluster    func(context.Context) Cluster
 	doctor     func(context.Context, *Cluster) Diagnosis
 	gate       Gate
@@ -39,6 +37,7 @@ type API struct {
 	tenants    []string
 	recovery   recoverySetup
 
+	placeSetup
 	maskers
 	makerChecker
 
@@ -190,6 +189,8 @@ func (a *API) recorded(s subjects) []route {
 		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/fund", Money, s.ledgers.fundAccount},
 		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/block", Repair, s.ledgers.blockAccount},
 		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/unblock", Repair, s.ledgers.unblockAccount},
+		{"GET", "/api/v1/places", Read, s.places.listPlaces},
+		{"POST", "/api/v1/places/{tenant}/confirm-move", Money, s.places.requestMove},
 		{"GET", "/api/v1/rails", Read, s.rails.listRails},
 		{"POST", "/api/v1/rails/{tenant}/{rail}/pause", Repair, s.rails.railAction(contract.ActionPauseRail)},
 		{"POST", "/api/v1/rails/{tenant}/{rail}/resume", Repair, s.rails.railAction(contract.ActionResumeRail)},

@@ -18,6 +18,7 @@ type subjects struct {
 	recoveries      *recoveryAPI
 	ledgers         *ledgerAPI
 	rails           *railAPI
+	places          *placeAPI
 }
 
 func (a *API) subjects() (s subjects) {
@@ -34,5 +35,6 @@ func (a *API) subjects() (s subjects) {
 	s.recoveries = &recoveryAPI{recoverySetup: a.recovery, log: a.log, perform: a.perform}
 	s.ledgers = &ledgerAPI{ledgers: a.ledgers, perform: a.perform}
 	s.rails = &railAPI{store: a.store, rails: a.rails, perform: a.perform}
+	s.places = &placeAPI{store: a.store, directory: &a.directory, log: a.log, perform: a.perform}
 	return s
 }

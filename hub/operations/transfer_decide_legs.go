@@ -53,6 +53,10 @@ func planDecision(t ops.Transfer, p *payment.Payment, d decision) (plan, error) 
 		planned.details.Operation, planned.details.Reference = operationName(p, o), d.Reference
 		planned.effect = fmt.Sprintf("payhub first queries %s for %s, and counts it as %s only if that gives no outcome; "+
 			"a later outcome from there overrides the decision", p.PlaceOf(o), o.Reference, d.Decision)
+		planned.details.Pending = !o.Overdue
+		if planned.details.Pending {
+			planned.effect += "; the provider has accepted the operation, and may still execute or reject it"
+		}
 	}
 	if t.HasIncident {
 		planned.effect += "; a task that has an incident continues only after you retry the payment"
@@ -63,6 +67,13 @@ func planDecision(t ops.Transfer, p *payment.Payment, d decision) (plan, error) 
 func nothingToDecide(p *payment.Payment, named contract.Operation) error {
 	if o := p.Undecided(); o != nil {
 		return refuse(http.StatusConflict, "omit operation", "the operation in doubt is %s, not %s", operationName(p, o), named)
+	}
+	for _, o := range p.Operations {
+		if payment.Decidable(p, o) {
+			name := string(operationName(p, o))
+			return refuse(http.StatusConflict, "wait, or set operation to "+name+" to decide it now",
+				"no operation is in doubt, and %s is pending at %s", name, p.PlaceOf(o))
+		}
 	}
 	status := p.Status()
 	what := "the payment is " + string(status.State) + ", and none of its operations has an unknown outcome after its deadline"
@@ -78,6 +89,7 @@ func operationName(p *payment.Payment, o *payment.Operation) contract.Operation 
 }
 
 // undecided returns the named operation, or without a name the one that the status names. It is nil unless an operator may decide it.
+// A pending operation must be named, because its provider is still working on it.
 func undecided(p *payment.Payment, name contract.Operation) *payment.Operation {
 	if name == "" {
 		return p.Undecided()
@@ -111,6 +123,9 @@ func (a *transferActions) decideLegs(
 		o := undecided(p, action.Operation)
 		if o == nil {
 			return failed("the outcome of the operation is no longer in doubt"), nil
+		}
+		if !o.Overdue && !action.Pending {
+			return failed("the operation is no longer in doubt: its provider has accepted it since the request"), nil
 		}
 		signal.Reference = o.Reference
 	}

@@ -96,6 +96,8 @@ func (d *TransferDetails) addLegs(p *payment.Payment) {
 	d.Payer.setFee(payment.FeeOf(p, payment.PayerBears))
 	d.Payee.setFee(payment.FeeOf(p, payment.PayeeBears))
 	d.Debit = payment.DebitOf(p)
+	d.Note = firstOf(d.Note, p.Terms.Description)
+	d.Returns, d.ReturnOf = payment.ReturnLines(p), p.Terms.ReturnOf
 	for _, o := range p.Operations {
 		d.Movements = append(d.Movements, movementOf(p, o))
 	}

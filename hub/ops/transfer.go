@@ -60,13 +60,22 @@ type TransferDetails struct {
 	BatchID       string `json:"batchId,omitempty"`
 	BatchRow      int    `json:"batchRow,omitempty"` // of the file, from 1, when a batch started it
 	Institution   string `json:"registeringInstitutionId,omitempty"`
-	// Kind says what a payment with legs is for, and CreatedBy names the key, user or rail that ordered it.
-	Kind      string `json:"kind,omitempty"`
-	CreatedBy string `json:"createdBy,omitempty"`
 	// Original is the payment that a refund gives back.
 	Original string `json:"originalTransactionId,omitempty"`
 	// TransferID is the payment that a request led to.
 	TransferID string `json:"transferId,omitempty"`
+	Lineage
+}
+
+// Lineage says where a payment with legs comes from, and what its rail has undone since.
+type Lineage struct {
+	// Kind says what a payment with legs is for, and CreatedBy names the key, user or rail that ordered it.
+	Kind      string `json:"kind,omitempty"`
+	CreatedBy string `json:"createdBy,omitempty"`
+
+	Returns []payment.ReturnLine `json:"returns,omitempty"`
+	// ReturnOf is the payment that a return undoes.
+	ReturnOf string `json:"returnOf,omitempty"`
 }
 
 // TransferParty is one side of a payment. The fee is between a party and its own institution.

@@ -132,6 +132,8 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/ledgers/{tenant}/accounts":              byTenant(Repair),
 	"POST /api/v1/ledgers/{tenant}/accounts/{id}/block":   byTenant(Repair),
 	"POST /api/v1/ledgers/{tenant}/accounts/{id}/unblock": byTenant(Repair),
+	"GET /api/v1/places":                                  byTenant(Read),
+	"POST /api/v1/places/{tenant}/confirm-move":           byTenant(Money),
 	"GET /api/v1/rails":                                   byTenant(Read),
 	"POST /api/v1/rails/{tenant}/{rail}/pause":            byTenant(Repair),
 	"POST /api/v1/rails/{tenant}/{rail}/resume":           byTenant(Repair),

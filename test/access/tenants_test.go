@@ -140,6 +140,7 @@ func TestTenantActsOnlyOnItsOwn(t *testing.T) {
 			{"red-operator", "GET /api/v1/overview?tenant=greenbank", "", 403},
 			{"red-operator", "GET /api/v1/ledgers/greenbank/accounts", "", 403},
 			{"red-operator", "POST /api/v1/rails/greenbank/simrail/pause", reason, 403},
+			{"red-operator", "POST /api/v1/places/greenbank/confirm-move", reason, 403},
 			{"red-operator", "POST /api/v1/transfers/" + transaction + "/assign", `{"reason":"test","account":"a"}`, 404},
 			{"red-operator", "POST /batchtransactions/" + batch + "/reject", "", 403},
 			{"red-operator", "POST /v2/process-instances/" + instance + "/cancellation", "", 403},

@@ -108,7 +108,7 @@ func (a *app) root() *cobra.Command {
 	)
 	root.AddCommand(loginCommand(a), logoutCommand(a), apiKeyCommand(a))
 	root.AddCommand(healthCommand(a), manCommand())
-	root.AddCommand(amsCommand(a), railCommand(a), accountCommand(a), batchCommand(a), flowCommand(a))
+	root.AddCommand(amsCommand(a), railCommand(a), placeCommand(a), accountCommand(a), batchCommand(a), flowCommand(a))
 	root.AddCommand(signalCommand(a), mojaloopCommand(a))
 	root.AddCommand(initCommand(a), doctorCommand(a))
 	groupCommands(root)

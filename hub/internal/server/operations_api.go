@@ -32,7 +32,11 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*ope
 			return nil, err
 		}
 		all, _ := h.rails() // the payments have opened them
-		options = append(options, operations.Rails(all))
+		directory, err := h.places()
+		if err != nil {
+			return nil, err
+		}
+		options = append(options, operations.Rails(all), operations.Places(directory))
 		options = append(options, operations.Actions(operator{h.Client}, payments.api), operations.Inbox(payments.inbox), operations.Reconciles(reconciler))
 		options = append(options, operations.Tenants(tenantIDs(h.Hub.Tenants)...))
 	}

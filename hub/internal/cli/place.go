@@ -1,0 +1,62 @@
+package cli
+
+import (
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+func placeCommand(a *app) *cobra.Command {
+	return group("place", "watch account systems and rails, and confirm that one has moved", "  payhub place list",
+		placeListCommand(a), placeConfirmMoveCommand(a))
+}
+
+func placeListCommand(a *app) *cobra.Command {
+	return listCommand(a, listOf[operations.Place]{
+		what: "place list", short: "list each place's backlog in the hub, and its health as one node sees it",
+		example: "  payhub place list", path: "/api/v1/places",
+		heading: []string{"PLACE", "KIND", "STATE ON THIS NODE", "BACKLOG", "OLDEST WAITING", "ACCEPTED", "LAST ERROR ON THIS NODE"},
+		row:     placeRow,
+	})
+}
+
+func placeRow(p *operations.Place) []string {
+	backlog := strconv.Itoa(p.Backlog)
+	if p.Partial {
+		backlog += " or more"
+	}
+	var oldest, accepted, lastError string
+	if p.Oldest != nil {
+		oldest, accepted = p.Oldest.TransactionID, p.Oldest.AcceptedAt.Format(time.RFC3339)
+	}
+	if p.LastError != "" {
+		lastError = p.LastErrorAt.Format(time.RFC3339) + " " + p.LastError
+	}
+	return []string{payment.Place{Tenant: p.Tenant, Rail: p.Rail}.String(), p.Kind, p.State, backlog, oldest, accepted, lastError}
+}
+
+func placeConfirmMoveCommand(a *app) *cobra.Command {
+	var o act
+	c := &cobra.Command{
+		Use: "confirm-move TENANT[/RAIL]", Short: "let open payments continue at the new address of an account system or a rail",
+		Args: arguments(1, 1, "one place, as payhub place list names it"),
+		Example: "  payhub place confirm-move greenbank --reason 'the core has a new host name'\n" +
+			"  payhub place confirm-move greenbank/acme --reason 'the adapter has a new host name'",
+		RunE: func(c *cobra.Command, args []string) error {
+			tenant, rail, _ := strings.Cut(args[0], "/")
+			if rail == "" { // "greenbank/" must not confirm the account system
+				tenant = args[0]
+			}
+			path := "/api/v1/places/" + url.PathEscape(tenant) + "/confirm-move"
+			return a.perform(c.Context(), "place confirm-move", path, o, map[string]any{"rail": rail})
+		},
+	}
+	o.flags(c)
+	return c
+}

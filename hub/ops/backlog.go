@@ -1,0 +1,67 @@
+package ops
+
+import (
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Backlog is the number of payments that wait for a place, with the oldest of them.
+type Backlog struct {
+	Count            int
+	OldestID         string
+	OldestAcceptedAt time.Time
+}
+
+// Backlogs returns the backlog of each place that has one. It decodes at most limit open payments, oldest first, and partial is true
+// if there are more.
+func Backlogs(ctx context.Context, s *Store, limit int) (backlogs map[payment.Place]Backlog, partial bool, err error) {
+	// The "+ 0" keeps the planner from walking all payments in the order of their start.
+	const query = `SELECT facts FROM payments WHERE kind = ? AND state IN (?, ?, ?) AND facts LIKE ? ORDER BY started_at + 0 LIMIT ?`
+	args := []any{
+		kindTransfer, string(contract.Received), string(contract.Reserved), string(contract.InDoubt), legFactsPrefix + "%", limit + 1,
+	}
+	backlogs = map[payment.Place]Backlog{}
+	read := 0
+	err = s.each(ctx, query, args, func(r row) error {
+		var facts []byte
+		if err := r.Scan(&facts); err != nil {
+			return err
+		}
+		read++
+		p := readFacts(facts).Payment
+		if read > limit || p == nil {
+			partial = true
+			return nil
+		}
+		for at := range awaitedPlaces(p) {
+			b := backlogs[at]
+			if b.Count == 0 {
+				b.OldestID, b.OldestAcceptedAt = p.Terms.TransactionID, time.UnixMilli(p.History.AcceptedAt).UTC()
+			}
+			b.Count++
+			backlogs[at] = b
+		}
+		return nil
+	})
+	return backlogs, partial, err
+}
+
+// awaitedPlaces returns the places at which a payment has an operation or a lookup without a result.
+func awaitedPlaces(p *payment.Payment) map[payment.Place]bool {
+	awaited := map[payment.Place]bool{}
+	for _, o := range p.Operations {
+		if o.Unresolved() {
+			awaited[p.PlaceOf(o)] = true
+		}
+	}
+	lookingUp := p.Draft.Since != 0
+	for _, l := range p.Legs {
+		if lookingUp && !l.Checked {
+			awaited[l.Place] = true
+		}
+	}
+	return awaited
+}
