@@ -2,6 +2,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -23,8 +24,14 @@ export async function eventually(what, f, seconds = 120) {
   }
 }
 
+// bluebank's rail accepts every payout, and never finishes one.
+const slowRail = createServer((r, w) => w.end(r.url === '/capabilities' ? '{"operations":["payout"],"idempotent":true}' : '{"state":"pending"}'));
+await new Promise(listening => slowRail.listen(0, '127.0.0.1', listening).unref());
+const rails = `[{id: slow, kind: http, url: "http://127.0.0.1:${slowRail.address().port}"}]`;
+
 // redbank pays by stuck.bpmn, whose worker is this test, and goldbank by a released flow; a refund needs a second person.
-const tenants = '[greenbank, {id: bluebank, partialRefunds: true}, {id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank}, '
+const tenants = `[greenbank, {id: bluebank, partialRefunds: true, rails: ${rails}}, `
+  + '{id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank}, '
   + '{id: goldbank, flows: {payment-transfer: local-transfer}}]';
 let log = '';
 const free = ['grpc', 'http', 'management'].flatMap(l => [`--${l}-listen`, '127.0.0.1:0']);
@@ -59,8 +66,8 @@ await payhub('deploy', new URL('stuck.bpmn', import.meta.url).pathname);
 const party = id => ({ partyIdInfo: { partyIdType: 'MSISDN', partyIdentifier: id } });
 
 /** Makes a payment and gives its id; the lists know it when this returns. */
-export async function pay({ tenant = 'greenbank', payee = '27713803912', amount = '10.50', reference = randomUUID(), headers = {} } = {}) {
-  const { transactionId } = await call('POST', '/channel/transfer', { payer: party('27710101999'), payee: party(payee), amount: { amount, currency: 'USD' }, clientRefId: reference },
+export async function pay({ tenant = 'greenbank', payer = '27710101999', payee = '27713803912', amount = '10.50', reference = randomUUID(), note, headers = {} } = {}) {
+  const { transactionId } = await call('POST', '/channel/transfer', { payer: party(payer), payee: party(payee), note, amount: { amount, currency: 'USD' }, clientRefId: reference },
     { 'Platform-TenantId': tenant, 'X-PayeeDFSP-ID': 'bluebank', 'X-CorrelationID': randomUUID(), ...headers });
   await eventually('the payment is listed', () => call('GET', `/api/v1/transfers/${transactionId}`));
   return transactionId;

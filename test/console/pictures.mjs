@@ -83,7 +83,7 @@ if (all) {
     breaks: ['/breaks', 'Rail simrail'], break: [`/breaks/${mismatch}`, 'in touch'], days: ['/days', date], accounts: ['/accounts', 'green-1'],
     day: [`/days/greenbank/${date}`, 'Closing position', { click: 'Journal for' }], sign: [`/days/greenbank/${date}`, 'Closing position', { click: 'Sign' }],
     workers: ['/workers', 'payhub.payment.deliver'], actions: ['/actions', 'goods returned'], action: [`/actions/${action.id}`, 'goods returned'], cluster: ['/cluster', 'Zeebe API'],
-    docs: ['/../docs', '/channel/transfer', { height: 900 }],
+    places: ['/places', 'greenbank/simrail'], docs: ['/../docs', '/channel/transfer', { height: 900 }],
   };
   for (const [name, [path, text, how]] of Object.entries(pages)) if (name.match(only)) await picture(join(all, `${name}.png`), path, text, how);
 } else {

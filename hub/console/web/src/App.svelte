@@ -17,7 +17,7 @@
   import Empty from './parts/Empty.svelte';
   import Trouble from './parts/Trouble.svelte';
   import { followLinks, go, match, route, to } from './route.svelte';
-  import { pages } from './screens';
+  import { menus, pages } from './screens';
   import { t } from './texts/index.svelte';
 
   let menu = $state(false);
@@ -41,7 +41,6 @@
     }
     return undefined;
   });
-  const menuPages = pages.filter(p => p.menu);
   const current = (path: string) => route.path === path || (path !== '/' && route.path.startsWith(path + '/'));
 
   onMount(() => {
@@ -78,11 +77,14 @@
 <Link />
 <div class="frame">
   <nav id="menu" class:open={menu} aria-label={t('menu')}>
-    <ul>
-      {#each menuPages as p (p.path)}
-        <li><a href={to(p.path)} aria-current={current(p.path) ? 'page' : undefined}>{t(p.title)}{#if counts[p.path]?.n}<span class="count {counts[p.path].tone}">{counts[p.path].n}</span>{/if}</a></li>
-      {/each}
-    </ul>
+    {#each menus as group (group)}
+      <p class="group" id="menu-{group}">{t(`menu.${group}`)}</p>
+      <ul aria-labelledby="menu-{group}">
+        {#each pages.filter(p => p.menu === group) as p (p.path)}
+          <li><a href={to(p.path)} aria-current={current(p.path) ? 'page' : undefined}>{t(p.title)}{#if counts[p.path]?.n}<span class="count {counts[p.path].tone}">{counts[p.path].n}</span>{/if}</a></li>
+        {/each}
+      </ul>
+    {/each}
   </nav>
   <main id="main">
     {#key route.path}
@@ -117,6 +119,8 @@
   .menu { display: none; }
   .frame { display: grid; grid-template-columns: 14rem minmax(0, 1fr); }
   nav { position: sticky; top: 3.25rem; height: calc(100dvh - 3.25rem); padding: 1rem .65rem; overflow-y: auto; }
+  .group { padding: 0 .65rem .2rem; font-size: var(--s); font-weight: 650; }
+  ul + .group { margin-top: .8rem; }
   li a { display: flex; justify-content: space-between; align-items: center; min-height: 2.1rem; padding: .25rem .65rem; border-radius: 6px; color: var(--soft); }
   li a:hover { background: var(--sunk); text-decoration: none; }
   li a[aria-current] { background: var(--sunk); color: var(--text); font-weight: 600; }

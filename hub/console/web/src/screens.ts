@@ -23,9 +23,9 @@ import Message from './screens/Message.svelte';
 import Overview from './screens/Overview.svelte';
 import Payment from './screens/Payment.svelte';
 import Payments from './screens/Payments.svelte';
+import Places from './screens/Places.svelte';
 import Process from './screens/Process.svelte';
 import Processes from './screens/Processes.svelte';
-import Rails from './screens/Rails.svelte';
 import Reconciliation from './screens/Reconciliation.svelte';
 import Reconciliations from './screens/Reconciliations.svelte';
 import Search from './screens/Search.svelte';
@@ -36,30 +36,34 @@ import Workers from './screens/Workers.svelte';
 /** What every page is given, beside the parts of its path. */
 export interface Given { overview: Loaded<Numbers> }
 
+/** The groups of the menu, by who uses their pages. */
+export const menus = ['operations', 'finance', 'development', 'platform'] as const;
+
 interface Page {
   path: string;
   title: Key;
-  menu?: boolean;
+  menu?: (typeof menus)[number];
   shows: Component<any>;
 }
 
 export const pages: Page[] = [
-  { path: '/', title: 'overview', menu: true, shows: Overview },
-  { path: '/payments', title: 'payments', menu: true, shows: Payments },
-  { path: '/batches', title: 'batches', menu: true, shows: Batches },
-  { path: '/tasks', title: 'tasks', menu: true, shows: Tasks },
-  { path: '/incidents', title: 'incidents', menu: true, shows: Incidents },
-  { path: '/inbox', title: 'inbox', menu: true, shows: Inbox },
-  { path: '/reconciliations', title: 'reconciliations', menu: true, shows: Reconciliations },
-  { path: '/breaks', title: 'breaks', menu: true, shows: Breaks },
-  { path: '/days', title: 'days', menu: true, shows: Days },
-  { path: '/accounts', title: 'accounts', menu: true, shows: Accounts },
-  { path: '/processes', title: 'processes', menu: true, shows: Processes },
-  { path: '/decisions', title: 'decisions', menu: true, shows: Decisions },
-  { path: '/rails', title: 'rails', menu: true, shows: Rails },
-  { path: '/workers', title: 'workers', menu: true, shows: Workers },
-  { path: '/actions', title: 'actions', menu: true, shows: Actions },
-  { path: '/cluster', title: 'cluster', menu: true, shows: Cluster },
+  { path: '/', title: 'overview', menu: 'operations', shows: Overview },
+  { path: '/payments', title: 'payments', menu: 'operations', shows: Payments },
+  { path: '/batches', title: 'batches', menu: 'operations', shows: Batches },
+  { path: '/tasks', title: 'tasks', menu: 'operations', shows: Tasks },
+  { path: '/inbox', title: 'inbox', menu: 'operations', shows: Inbox },
+  { path: '/places', title: 'places', menu: 'operations', shows: Places },
+  { path: '/actions', title: 'actions', menu: 'operations', shows: Actions },
+  { path: '/reconciliations', title: 'reconciliations', menu: 'finance', shows: Reconciliations },
+  { path: '/breaks', title: 'breaks', menu: 'finance', shows: Breaks },
+  { path: '/days', title: 'days', menu: 'finance', shows: Days },
+  { path: '/accounts', title: 'accounts', menu: 'finance', shows: Accounts },
+  { path: '/processes', title: 'processes', menu: 'development', shows: Processes },
+  { path: '/decisions', title: 'decisions', menu: 'development', shows: Decisions },
+  { path: '/incidents', title: 'incidents', menu: 'platform', shows: Incidents },
+  { path: '/workers', title: 'workers', menu: 'platform', shows: Workers },
+  { path: '/cluster', title: 'cluster', menu: 'platform', shows: Cluster },
+  { path: '/rails', title: 'places', shows: Places }, // for bookmarks
   { path: '/payments/:id', title: 'payment', shows: Payment },
   { path: '/batches/:id', title: 'payment.batch', shows: Batch },
   { path: '/tasks/:id', title: 'task', shows: Task },

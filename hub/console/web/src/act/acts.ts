@@ -50,14 +50,20 @@ export const retry = (x: Transfer): Act => ({
   body: () => ({}), command: () => ['transfer', 'retry', idOf(x)],
 });
 
-export const decide = (x: Transfer): Act => ({
+/** The name of the operation that a provider is still working on, unless the payment is in doubt. */
+export function pendingOperation(x: Transfer): string | undefined {
+  if (x.state === 'IN_DOUBT') return undefined;
+  return x.details?.movements?.find(m => m.state === 'pending')?.key.slice(x.transactionId.length + 1);
+}
+
+export const decide = (x: Transfer, operation = pendingOperation(x)): Act => ({
   title: 'act.decide.title', subject: money(x), button: 'act.decide', path: `/api/v1/transfers/${enc(idOf(x))}/decide`,
   fields: [
     { name: 'decision', label: 'act.decide.what', kind: 'choice', initial: 'retry', options: (['retry', 'done', 'rejected'] as const).map(value => ({ value, label: t(`act.decide.${value}`) })) },
     { name: 'reference', label: 'act.decide.reference', kind: 'text' },
   ],
-  body: v => ({ decision: v.decision, ...given({ reference: v.reference }) }),
-  command: v => ['transfer', 'decide', idOf(x), v.decision, ...options({ reference: v.reference })],
+  body: v => ({ decision: v.decision, ...given({ operation, reference: v.reference }) }),
+  command: v => ['transfer', 'decide', idOf(x), v.decision, ...options({ operation, reference: v.reference })],
 });
 
 export const refund = (x: Transfer, record: PaymentRecord): Act => ({

@@ -1,5 +1,5 @@
-// What an operator can do to a rail.
-import type { Rail } from '../api/rails';
+// What an operator can do to a rail or an account system.
+import { type Place, placeName, type Rail } from '../api/rails';
 import type { Act } from './acts';
 
 /** Resumes a paused rail, and pauses any other. */
@@ -11,3 +11,9 @@ export function pauseOrResume(rail: Rail): Act {
     body: () => ({}), command: () => ['rail', verb, rail.id, '--tenant', rail.tenantId],
   };
 }
+
+export const confirmMove = (place: Place): Act => ({
+  title: 'places.move.title', subject: placeName(place), button: 'places.move', danger: true, fields: [],
+  path: `/api/v1/places/${encodeURIComponent(place.tenantId)}/confirm-move`,
+  body: () => ({ rail: place.rail }), command: () => ['place', 'confirm-move', placeName(place)],
+});

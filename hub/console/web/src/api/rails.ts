@@ -1,4 +1,4 @@
-// The tenants' rails and their health.
+// The tenants' account systems and rails, with their health.
 import { get } from './call';
 import type { List } from './types';
 
@@ -19,3 +19,21 @@ export interface Rail {
 }
 
 export const rails = (s: AbortSignal) => get<List<Rail>>('/api/v1/rails', {}, s);
+
+export interface Place {
+  tenantId: string;
+  /** Absent for an account system. */
+  rail?: string;
+  kind: string;
+  state: Rail['state'];
+  backlog: number;
+  /** The backlog is a lower bound. */
+  partial?: boolean;
+  oldestWaiting?: { transactionId: string; acceptedAt: string };
+  lastError?: string;
+  lastErrorAt?: string;
+}
+
+export const placeName = (p: { tenantId?: string; rail?: string }): string => [p.tenantId, p.rail].filter(Boolean).join('/');
+
+export const places = (s: AbortSignal) => get<List<Place>>('/api/v1/places', {}, s);

@@ -42,6 +42,16 @@ export interface Leg {
   providerReference?: string;
 }
 
+/** What a rail has undone. transactionId is the payment that books it. */
+export interface Return {
+  state: 'reported' | 'booked' | 'matched' | 'open';
+  returnId?: string;
+  transactionId?: string;
+  amount?: Amount;
+  reason?: string;
+  problem?: string;
+}
+
 export interface Transfer {
   transactionId: string;
   processInstanceKey: string;
@@ -74,6 +84,9 @@ export interface Transfer {
     quoteId?: string;
     failedAttempts: number;
     note?: string;
+    createdBy?: string;
+    returns?: Return[];
+    returnOf?: string;
     batchId?: string;
     batchRow?: number;
     originalTransactionId?: string;
@@ -225,10 +238,11 @@ export interface Inbound {
   matches?: { transfer: Transfer; because: string[] }[];
 }
 
-export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'approve-new-rows' | 'recover' | 'skip-recovery' | 'assign-break' | 'note-break' | 'sign-day' | 'migrate' | 'engine';
+export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'approve-new-rows' | 'recover' | 'skip-recovery' | 'assign-break' | 'note-break' | 'sign-day' | 'migrate' | 'engine'
+  | 'pause-rail' | 'resume-rail' | 'register-rail' | 'assign' | 'confirm-move' | 'return';
 export type ActionState = 'WAITING' | 'RUNNING' | 'DONE' | 'PARTLY' | 'FAILED' | 'REFUSED' | 'EXPIRED' | 'SUSPENDED' | 'CANCELLED';
 
-export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; batchId?: string; breakId?: string; day?: string }
+export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; batchId?: string; breakId?: string; day?: string; rail?: string }
 
 export interface Action {
   processInstanceKey: string;
@@ -236,7 +250,7 @@ export interface Action {
   changedAt: number;
   action: {
     id: string; kind: ActionKind; by: string; reason: string; at: string; targets: Target[]; approval: boolean; until?: string; tenantId?: string;
-    retries?: number; variables?: unknown; operation?: string; decision?: string; reference?: string; amount?: { amount: string; currency: string }; settle?: string; attach?: { target: string; name?: string };
+    retries?: number; variables?: unknown; operation?: string; decision?: string; pending?: boolean; reference?: string; amount?: { amount: string; currency: string }; settle?: string; attach?: { target: string; name?: string };
     targetProcessDefinitionKey?: string; elements?: Record<string, string>;
   };
   approval?: { approve: boolean; by: string; reason: string; at: string };

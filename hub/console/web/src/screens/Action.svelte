@@ -2,6 +2,7 @@
   import { answer } from '../act/acts';
   import { ask } from '../act/ask.svelte';
   import * as payhub from '../api/payhub';
+  import { placeName } from '../api/rails';
   import type { Target } from '../api/types';
   import { money } from '../format';
   import { load } from '../load.svelte';
@@ -30,7 +31,8 @@
         <dl class="facts pad">
           <dt>{t('action.by')}</dt><dd>{a.action.by}, <Time at={a.action.at} /></dd>
           <dt>{t('action.reason')}</dt><dd class="wrap">{a.action.reason}</dd>
-          {#if a.action.decision}<dt>{t('action.decision')}</dt><dd>{a.action.operation}: {a.action.decision} {a.action.reference ?? ''}</dd>{/if}
+          {#if a.action.decision}<dt>{t('action.decision')}</dt><dd>{a.action.operation}: {a.action.decision} {a.action.reference ?? ''}{#if a.action.pending}<div class="bad">{t('action.pending')}</div>{/if}</dd>
+          {:else if a.action.reference}<dt>{t('money.reference')}</dt><dd class="wrap">{a.action.reference}</dd>{/if}
           {#if a.action.settle}<dt>{t('action.decision')}</dt><dd class="wrap">{named('queue', a.action.settle)} {a.action.attach?.target ?? ''}</dd>{/if}
           {#if a.action.targetProcessDefinitionKey}<dt>{t('migrate.target')}</dt><dd><a class="mono" href={to('/processes/' + part(a.action.targetProcessDefinitionKey))}>{a.action.targetProcessDefinitionKey}</a></dd>{/if}
           {#if a.action.elements}<dt>{t('migrate.mapping')}</dt><dd class="mono wrap">{Object.entries(a.action.elements).map(([from, target]) => `${from} → ${target}`).join(', ')}</dd>{/if}
@@ -43,7 +45,7 @@
       </section>
       <section class="card"><header><h2>{t('action.targets')}</h2></header>
         <ul>{#each a.actionResult?.items ?? a.action.targets as x, i (i)}
-          <li>{#if x.account}<span class="mono wrap">{x.tenantId} / {x.account}</span>{:else}<a class="mono wrap" href={address(x)}>{x.breakId || (x.day && `${x.tenantId}, ${x.day}`) || x.batchId || x.inboxKey || x.transactionId || x.processInstanceKey}</a>{/if}{#if 'detail' in x}{@const done = x as { done: boolean; detail: string }}<span class="wrap" class:bad={!done.done}>{done.detail}</span>{/if}</li>
+          <li>{#if x.account}<span class="mono wrap">{x.tenantId} / {x.account}</span>{:else if x.rail || a.action.kind === 'confirm-move'}<a class="mono wrap" href={to('/places')}>{placeName(x)}</a>{:else}<a class="mono wrap" href={address(x)}>{x.breakId || (x.day && `${x.tenantId}, ${x.day}`) || x.batchId || x.inboxKey || x.transactionId || x.processInstanceKey}</a>{/if}{#if 'detail' in x}{@const done = x as { done: boolean; detail: string }}<span class="wrap" class:bad={!done.done}>{done.detail}</span>{/if}</li>
         {/each}</ul>
       </section>
     </div>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { cancel, change, decide, move, refund, resolve, retry } from '../act/acts';
+  import { cancel, change, decide, move, pendingOperation, refund, resolve, retry } from '../act/acts';
   import { ask } from '../act/ask.svelte';
   import * as payhub from '../api/payhub';
   import type { TransferDetail } from '../api/types';
@@ -15,6 +15,7 @@
   import Id from '../parts/Id.svelte';
   import Journal from '../parts/Journal.svelte';
   import Refunds from '../parts/Refunds.svelte';
+  import Returns from '../parts/Returns.svelte';
   import Time from '../parts/Time.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { part, to } from '../route.svelte';
@@ -55,7 +56,7 @@
         </div>
         <div class="row acts">
           {#if open(x).length}<button type="button" class="main" data-key="r" aria-keyshortcuts="r" onclick={() => ask(retry(x), payment.again)}>{t('act.retry')}</button>{/if}
-          {#if x.state === 'IN_DOUBT'}<button type="button" class:main={!open(x).length} data-key="d" aria-keyshortcuts="d" onclick={() => ask(decide(x), payment.again)}>{t('act.decide')}</button>{/if}
+          {#if x.state === 'IN_DOUBT' || pendingOperation(x)}<button type="button" class:main={x.state === 'IN_DOUBT' && !open(x).length} data-key="d" aria-keyshortcuts="d" onclick={() => ask(decide(x), payment.again)}>{t('act.decide')}</button>{/if}
           {#if record.data?.refundable}<button type="button" onclick={() => ask(refund(x, record.data!), () => { payment.again(); record.again(); })}>{t('act.refund')}</button>{/if}
           {#if runs(x)}<button type="button" onclick={() => ask(cancel(x.processInstanceKey, subject(x)), payment.again)}>{t('act.cancel')}</button>{/if}
         </div>
@@ -80,6 +81,7 @@
       {/if}
 
       {#if record.problem && record.problem.kind !== 'lost'}<Trouble problem={record.problem} again={record.again} />{/if}
+      {#if x.details?.returns?.length}<Returns returns={x.details.returns} />{/if}
       {#if record.data?.refunds.length}<Refunds record={record.data} currency={x.currency} />{/if}
 
       {#if !x.request}
@@ -121,10 +123,12 @@
             {#if some(x.details?.payer.fee)}<dt>{t('payment.fee.payer')}</dt><dd>{amount(x.details!.payer.fee!, x.details!.payer.feeCurrency)} {x.details!.payer.feeCurrency}</dd>{/if}
             {#if x.details?.debit && some(x.details.payer.fee)}<dt>{t('payment.debit')}</dt><dd>{amount(x.details.debit.amount, x.details.debit.currency)} {x.details.debit.currency}</dd>{/if}
             {#if some(x.details?.payee.fee)}<dt>{t('payment.fee.payee')}</dt><dd>{amount(x.details!.payee.fee!, x.details!.payee.feeCurrency)} {x.details!.payee.feeCurrency}</dd>{/if}
+            {#if x.details?.createdBy}<dt>{t('payment.createdBy')}</dt><dd class="wrap">{x.details.createdBy}</dd>{/if}
             {#if x.details?.note}<dt>{t('payment.note')}</dt><dd class="wrap">{x.details.note}</dd>{/if}
             {#if x.details?.batchId}<dt>{t('payment.batch')}</dt><dd>{#if x.details.batchRow}<a href={to('/batches/' + part(x.details.batchId))}>{t('payment.row', { row: x.details.batchRow })}</a>{:else}<Id value={x.details.batchId} what={t('payment.batch')} />{/if}</dd>{/if}
             {#if x.details?.transferId}<dt>{t('request.transfer')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.transferId))}>{x.details.transferId}</a></dd>{/if}
-            {#if x.details?.originalTransactionId}<dt>{t('payment.original')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.originalTransactionId))}>{x.details.originalTransactionId}</a></dd>{/if}
+            {#if x.details?.originalTransactionId && !x.details.returnOf}<dt>{t('payment.original')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.originalTransactionId))}>{x.details.originalTransactionId}</a></dd>{/if}
+            {#if x.details?.returnOf}<dt>{t('payment.returnOf')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.returnOf))}>{x.details.returnOf}</a></dd>{/if}
           </dl>
         </section>
         {#if record.data}<Callbacks record={record.data} />{/if}

@@ -1,5 +1,18 @@
-// The texts of the rails page.
+// The texts about places and returns.
 export const railsEn = {
+  'places': 'Places',
+  'places.about': 'The backlog and a pause are those of the whole hub. The health and the last error are what this node has seen.',
+  'places.system': 'Account system',
+  'places.backlog': 'Backlog',
+  'places.oldest': 'Oldest payment',
+  'places.error': 'Last error',
+  'places.move': 'Confirm move',
+  'places.move.title': 'Confirm that this is the same system at a new address',
+  'returns': 'Returns',
+  'return.reported': 'Reported',
+  'return.booked': 'Booked',
+  'return.matched': 'Matched',
+  'return.open': 'In the exception queue',
   'rails': 'Rails',
   'rails.about': 'Latency, success and float are what this node has seen lately. The pause and the open payments are those of the whole hub.',
   'rails.none': 'No rails',
@@ -24,9 +37,24 @@ export const railsEn = {
   'action.kind.resume-rail': 'Rail resumption',
   'action.kind.register-rail': 'Rail registration',
   'action.kind.assign': 'Assignment from suspense',
+  'action.kind.confirm-move': 'New address of a place',
+  'action.kind.return': 'Return by a rail',
 };
 
 export const railsFr: Record<keyof typeof railsEn, string> = {
+  'places': 'Systèmes et rails',
+  'places.about': 'Les paiements en attente et la pause valent pour tout le hub. La disponibilité et la dernière erreur sont celles que ce nœud a vues.',
+  'places.system': 'Système de comptes',
+  'places.backlog': 'En attente',
+  'places.oldest': 'Le plus ancien',
+  'places.error': 'Dernière erreur',
+  'places.move': 'Confirmer l’adresse',
+  'places.move.title': 'Confirmer qu’il s’agit du même système à une nouvelle adresse',
+  'returns': 'Retours',
+  'return.reported': 'Signalé',
+  'return.booked': 'Comptabilisé',
+  'return.matched': 'Rapproché',
+  'return.open': 'À traiter',
   'rails': 'Rails',
   'rails.about': 'La latence, la réussite et la provision sont celles que ce nœud a vues récemment. La pause et les paiements en cours valent pour tout le hub.',
   'rails.none': 'Aucun rail',
@@ -51,4 +79,6 @@ export const railsFr: Record<keyof typeof railsEn, string> = {
   'action.kind.resume-rail': 'Reprise de rail',
   'action.kind.register-rail': 'Enregistrement de rail',
   'action.kind.assign': 'Affectation du compte d’attente',
+  'action.kind.confirm-move': 'Changement d’adresse',
+  'action.kind.return': 'Retour par un rail',
 };

@@ -1,23 +1,31 @@
 <script lang="ts">
   import { ask } from '../act/ask.svelte';
   import { pauseOrResume } from '../act/rails';
-  import { type Rail, rails } from '../api/rails';
+  import { places, type Rail, rails } from '../api/rails';
   import { amount, count } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import Empty from '../parts/Empty.svelte';
+  import PlaceRows from '../parts/PlaceRows.svelte';
   import Time from '../parts/Time.svelte';
   import { t } from '../texts/index.svelte';
 
+  const all = load(places, c => !!c.actions, 10_000);
   const list = load(rails, () => true, 5000);
   const successRate = (r: Rail): string => (r.done + r.rejected ? `${Math.floor((100 * r.done) / (r.done + r.rejected))} %` : '–');
   const latency = (r: Rail): string => (r.calls ? `${count(r.p50Millis)} / ${count(r.p99Millis)} ms` : '–');
 </script>
 
-<h1 tabindex="-1">{t('rails')}</h1>
+<h1 tabindex="-1">{t('places')}</h1>
 <section class="card">
-  <header><p class="soft">{t('rails.about')}</p></header>
+  <header><p class="soft">{t('places.about')}</p></header>
+  <Answer of={all}>
+    {#snippet children(page)}<PlaceRows places={page.items} changed={all.again} />{/snippet}
+  </Answer>
+</section>
+<section class="card">
+  <header><h2>{t('rails')}</h2><p class="soft small">{t('rails.about')}</p></header>
   <Answer of={list}>
     {#snippet children(page)}
       {#if page.items.length}

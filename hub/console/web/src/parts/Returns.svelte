@@ -1,0 +1,33 @@
+<script lang="ts">
+  // What a payment's rail has undone.
+  import type { Return } from '../api/types';
+  import { money } from '../format';
+  import { part, to } from '../route.svelte';
+  import { t } from '../texts/index.svelte';
+  import Badge from './Badge.svelte';
+
+  let { returns }: { returns: Return[] } = $props();
+</script>
+
+<section class="card">
+  <header><h2>{t('returns')}</h2></header>
+  <table class="folds" aria-label={t('returns')}>
+    <thead>
+      <tr>
+        <th>{t('payment.state')}</th><th class="end">{t('payment.amount')}</th><th>{t('money.reference')}</th>
+        <th>{t('payment.id')}</th><th>{t('payment.reason')}</th>
+      </tr>
+    </thead>
+    <tbody>
+      {#each returns as r, i (i)}
+        <tr>
+          <td><Badge kind="return" value={r.state} /></td>
+          <td class="end">{r.amount ? money(r.amount.amount, r.amount.currency) : '–'}</td>
+          <td class="mono wrap">{r.returnId ?? ''}</td>
+          <td class="wide">{#if r.transactionId}<a class="mono wrap" href={to('/payments/' + part(r.transactionId))}>{r.transactionId}</a>{/if}</td>
+          <td class="soft small wide wrap">{r.reason ?? ''}{#if r.problem}<div class="bad">{r.problem}</div>{/if}</td>
+        </tr>
+      {/each}
+    </tbody>
+  </table>
+</section>
