@@ -11,6 +11,8 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/wire"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 const (
@@ -162,6 +164,21 @@ func newAccountLocks() accountLocks {
 	return locks
 }
 
+// lockLeaving gives up early enough to leave the write some time, if its payment can wait in the engine instead. A queue for one
+// account, as in a payroll, is reported as busy: it must look neither like an outage nor like a lost response.
+func (l accountLocks) lockLeaving(ctx context.Context, accounts []ams.Account, reserve time.Duration) (unlock func(), err error) {
+	deadline, bounded := ctx.Deadline()
+	if _, canWait := admitted.CallOf(ctx); !canWait || !bounded {
+		return l.lock(ctx, accounts)
+	}
+	ctx, cancel := context.WithDeadline(ctx, deadline.Add(-reserve))
+	defer cancel()
+	if unlock, err = l.lock(ctx, accounts); err != nil {
+		return nil, &sdk.Busy{Cause: fmt.Errorf("other postings to the account are queued: %w", err)}
+	}
+	return unlock, nil
+}
+
 // lock takes its slots in their order, so that two transfers in opposite directions cannot wait for each other.
 func (l accountLocks) lock(ctx context.Context, accounts []ams.Account) (unlock func(), err error) {
 	var slots, taken []uint32
@@ -175,6 +192,12 @@ func (l accountLocks) lock(ctx context.Context, accounts []ams.Account) (unlock 
 	}
 	slices.Sort(slots)
 	for _, slot := range slices.Compact(slots) {
+		select {
+		case l[slot] <- struct{}{}: // a free slot is taken even if the time to wait is over
+			taken = append(taken, slot)
+			continue
+		default:
+		}
 		select {
 		case l[slot] <- struct{}{}:
 			taken = append(taken, slot)

@@ -164,7 +164,7 @@ func (c *core) Do(ctx context.Context, m guard.Move) ams.Outcome[time.Time] {
 
 // locked writes to accounts while no other write of this process does.
 func (c *core) locked(ctx context.Context, accounts []ams.Account, write func() ams.Outcome[time.Time]) ams.Outcome[time.Time] {
-	unlock, err := c.locks.lock(ctx, accounts)
+	unlock, err := c.locks.lockLeaving(ctx, accounts, c.options.Timeout/2)
 	if err != nil {
 		return ams.NotSent[time.Time](err)
 	}
