@@ -3,9 +3,7 @@ package badday
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
-	"slices"
 	"strings"
 	"sync"
 
@@ -15,24 +13,35 @@ import (
 // httpBank is an idempotent adapter of the rail contract that pays at once.
 type httpBank struct {
 	issuer string
+	client http.Client
 
 	mu   sync.Mutex
-	paid map[string]entry // by the operation's path
+	paid map[string]*bankPayout // by the operation's path
+}
+
+type bankPayout struct {
+	entry
+	callbackURL string
+	returned    bool
 }
 
 func (b *httpBank) serve(w http.ResponseWriter, r *http.Request) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	fault, _ := sim.Due(r)
-	_, known := b.paid[r.URL.Path]
+	paid, known := b.paid[r.URL.Path]
+	known = known && fault != sim.Lagging
 	var order struct {
-		Party  struct{ PartyIdentifier string }
-		Amount struct{ Amount string }
+		Party       struct{ PartyIdentifier string }
+		Amount      struct{ Amount string }
+		CallbackURL string
 	}
 	switch {
 	case r.URL.Path == "/capabilities":
 		fmt.Fprintf(w, `{"operations":["payout"],"idempotent":true,"issuer":%q}`, b.issuer)
-	case known && fault != sim.Lagging:
+	case known && paid.returned:
+		fmt.Fprintf(w, `{"state":"returned","returnId":"RT%d"}`, paid.cents)
+	case known:
 		fmt.Fprint(w, `{"state":"done"}`)
 	case r.Method == http.MethodGet:
 		fmt.Fprint(w, `{"state":"none"}`)
@@ -41,13 +50,41 @@ func (b *httpBank) serve(w http.ResponseWriter, r *http.Request) {
 	case strings.HasSuffix(order.Party.PartyIdentifier, fullWallet):
 		fmt.Fprint(w, `{"state":"rejected","code":"LIMIT_EXCEEDED"}`)
 	default:
-		b.paid[r.URL.Path] = entry{bank, order.Party.PartyIdentifier, cents(order.Amount.Amount)}
+		credit := entry{bank, order.Party.PartyIdentifier, cents(order.Amount.Amount)}
+		b.paid[r.URL.Path] = &bankPayout{entry: credit, callbackURL: order.CallbackURL}
 		fmt.Fprint(w, `{"state":"done"}`)
 	}
 }
 
-func (b *httpBank) entries() []entry {
+// giveBack returns the payout of an amount and calls the hub back twice. It reports whether there is such a payout.
+func (b *httpBank) giveBack(shillings int64) bool {
+	var address string
+	b.mu.Lock()
+	for _, paid := range b.paid {
+		if paid.shillings() == shillings {
+			paid.returned, address = true, paid.callbackURL
+		}
+	}
+	b.mu.Unlock()
+	if address == "" {
+		return false
+	}
+	for range 2 {
+		if response, err := b.client.Post(address, "application/json", strings.NewReader("{}")); err == nil {
+			response.Body.Close()
+		}
+	}
+	return true
+}
+
+func (b *httpBank) entries() (all []entry) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return slices.Collect(maps.Values(b.paid))
+	for _, paid := range b.paid {
+		all = append(all, paid.entry)
+		if paid.returned {
+			all = append(all, entry{bank, paid.account, -paid.cents})
+		}
+	}
+	return all
 }

@@ -47,7 +47,7 @@ func newCallers(hub client, w *World) *callers {
 
 func (p *payment) key() string { return fmt.Sprint(p.kind, "-", p.shillings) }
 
-func (p *payment) wantsWebhook() bool { return p.shillings%3 == 0 && p.kind != paybill && !p.inBatch }
+func (p *payment) wantsWebhook() bool { return p.shillings%3 == 0 && !p.arrived() && !p.inBatch }
 
 // notified gives a payment its webhooks, and reports whether it lacks none.
 func (c *callers) notified(p *payment) bool {

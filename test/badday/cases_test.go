@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/internal/sim/darajasim"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -25,13 +26,15 @@ var (
 	insideAmber = way{transfer, Amber, Amber}
 )
 
-// Each case is a short day with one event.
-var cases = []struct {
+// dayCase is a short day with one event.
+type dayCase struct {
 	name string
 	play func(*Day, *devHub)
 	// leastCommitted is a percentage, for a case whose payments may expire.
 	leastCommitted int64
-}{
+}
+
+var cases = []dayCase{
 	{name: "slow-payouts", play: func(d *Day, _ *devHub) {
 		d.latency(mpesa, "2s", "2s")
 		d.stream(toMPESA, 80, 0, 0)
@@ -91,6 +94,20 @@ var cases = []struct {
 		d.inject(sim.Fault{Kind: simhub.Unavailable, Target: "cobalt/write"}, 0, 20*second)
 		repoint(d, h, d.world.startCore)
 	}},
+	{name: "returned-payout", play: func(d *Day, _ *devHub) {
+		returnedPayout(d, 0, 40*second)
+		d.inject(sim.Fault{Kind: simhub.Unavailable, Target: "bank/*"}, minute, minute)
+		returnedPayout(d, 0, 70*second)
+	}},
+	{name: "unmatched-callback", play: unmatchedCallback},
+}
+
+var largeCases = []dayCase{
+	{name: "busy-account", play: func(d *Day, _ *devHub) {
+		d.declare(trouble{what: "a payroll from one account"}, 0, 2*minute)
+		d.payroll(toBank, 40, 0)
+		d.stream(way{transfer, Cobalt, Amber}, 12, 0, 2*minute)
+	}},
 	{name: "hanging-batches", play: func(d *Day, _ *devHub) {
 		d.latency(Cobalt, "200ms", "400ms")
 		d.inject(sim.Fault{Kind: sim.Hang, Target: "cobalt/*"}, 0, 2*minute)
@@ -104,10 +121,16 @@ var cases = []struct {
 		d.stream(toBank, 320, 0, 0)
 		d.stream(insideAmber, 20, second, minute)
 	}},
-	{name: "unmatched-callback", play: unmatchedCallback},
 }
 
-func TestCase(t *testing.T) {
+func TestCase(t *testing.T) { playCases(t, cases) }
+
+func TestLargeCase(t *testing.T) {
+	testkit.Integration(t)
+	playCases(t, largeCases)
+}
+
+func playCases(t *testing.T, cases []dayCase) {
 	for _, c := range cases {
 		hubtest.Run(t, c.name, func(t *testing.T) {
 			d, h := begin(t, 1)

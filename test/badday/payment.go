@@ -13,6 +13,7 @@ const (
 	prompt   kind = "prompt"
 	paybill  kind = "paybill"
 	refund   kind = "refund"
+	returned kind = "return"
 )
 
 // routed stands for M-PESA with MTN as the second rail.
@@ -80,6 +81,9 @@ func (p *payment) tenant() string {
 }
 
 func (p *payment) places() []string { return append(p.from.places(), p.to.places()...) }
+
+// arrived reports whether a rail began the payment, so that it has no caller and cannot be rejected.
+func (p *payment) arrived() bool { return p.kind == paybill || p.kind == returned }
 
 // fee returns the cents that Tariff charges the payer.
 func (p *payment) fee() int64 {

@@ -16,7 +16,7 @@ import (
 var planted = map[count]func(*Day){
 	wrongMoney: func(d *Day) { // the bank executes a payout twice
 		p, b := d.plan(toBank), d.world.banks[0]
-		b.paid["a copy"] = entry{bank, p.to.account, 100 * p.shillings}
+		b.paid["a copy"] = &bankPayout{entry: entry{bank, p.to.account, 100 * p.shillings}}
 		d.send(0, p)
 	},
 	wrongStatus: func(d *Day) {

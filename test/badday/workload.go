@@ -43,6 +43,13 @@ func (d *Day) plan(w way) *payment {
 	return p
 }
 
+// planReverse adds a payment that undoes another.
+func (d *Day) planReverse(k kind, p *payment) *payment {
+	back := &payment{kind: k, from: p.to, to: p.from, shillings: p.shillings}
+	d.payments = append(d.payments, back)
+	return back
+}
+
 func partyAt(place string, n int) party {
 	p := party{place, fmt.Sprintf("2547%04d0000", n%10_000)}
 	if p.atTenant() {
@@ -79,8 +86,7 @@ func (d *Day) payroll(w way, count int, at time.Duration) {
 
 // sendAndRefund returns the refund.
 func (d *Day) sendAndRefund(at time.Duration, p *payment) *payment {
-	back := &payment{kind: refund, from: p.to, to: p.from, shillings: p.shillings}
-	d.payments = append(d.payments, back)
+	back := d.planReverse(refund, p)
 	d.at(at, func() { d.payAndRefund(p, back) })
 	return back
 }

@@ -107,9 +107,9 @@ func (w *World) serve(system sim.System, simulator http.Handler) http.RoundTripp
 }
 
 func (w *World) startBank() {
-	b := &httpBank{issuer: fmt.Sprint("bank-", len(w.banks)), paid: map[string]entry{}}
+	b := &httpBank{issuer: fmt.Sprint("bank-", len(w.banks)), paid: map[string]*bankPayout{}}
 	w.banks = append(w.banks, b)
-	w.serve(byMethod(bank), http.HandlerFunc(b.serve))
+	b.client.Transport = w.serve(byMethod(bank), http.HandlerFunc(b.serve))
 }
 
 func (w *World) startCore() {
