@@ -31,7 +31,7 @@ func (b *Inbox) correlate(ctx context.Context, s start) (receipt int64, first bo
 	}
 	ctx, cancel := context.WithTimeout(ctx, correlateTimeout)
 	defer cancel()
-	if s.Message.ID != "" && b.mayHaveInstance(ctx, s) {
+	if s.Message.ID != "" && mayHaveInstance(ctx, b, s) {
 		return 0, false, nil
 	}
 	w := &work{Inbox: b, m: s.Message, s: s.Inbound}
@@ -58,19 +58,19 @@ func (b *Inbox) correlate(ctx context.Context, s start) (receipt int64, first bo
 
 // mayHaveInstance reports whether CreateOnce must decide if the message is new: an instance keeps its key for longer than the engine
 // remembers its id.
-func (b *Inbox) mayHaveInstance(ctx context.Context, s start) bool {
+func mayHaveInstance(ctx context.Context, b *Inbox, s start) bool {
 	_, err := b.engine.Lookup(ctx, s.onceKey())
 	return !errors.Is(err, sdk.ErrNotFound)
 }
 
 // earlierReceipt returns the receipt of a message whose key belongs to the instance of another content. A receipt takes no key, so the
 // message may have been delivered before that instance began. It returns sdk.ErrKeyReused if there is no such receipt.
-func (b *Inbox) earlierReceipt(ctx context.Context, s start) (int64, error) {
+func earlierReceipt(ctx context.Context, b *Inbox, s start) (int64, error) {
 	if _, able := b.engine.(correlator); !able || s.Message.Key == "" {
 		return 0, sdk.ErrKeyReused
 	}
 	w := &work{Inbox: b, m: s.Message, s: s.Inbound}
-	other, err := b.awaitPublication(ctx, s.onceKey())
+	other, err := awaitPublication(ctx, b, s.onceKey())
 	if err != nil {
 		return 0, err
 	}
@@ -84,7 +84,7 @@ func (b *Inbox) earlierReceipt(ctx context.Context, s start) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if hash, err := b.receiptHash(ctx, o); err != nil || hash != s.Inbound.Hash {
+	if hash, err := receiptHash(ctx, b.engine, o); err != nil || hash != s.Inbound.Hash {
 		return 0, cmp.Or(err, sdk.ErrKeyReused)
 	}
 	return o.MessageKey, nil
@@ -94,7 +94,7 @@ func (b *Inbox) earlierReceipt(ctx context.Context, s start) (int64, error) {
 const publicationPoll = 50 * time.Millisecond
 
 // awaitPublication reads a message's instance once its first job has ended. Only then is it known which id the instance uses.
-func (b *Inbox) awaitPublication(ctx context.Context, key sdk.OnceKey) (*work, error) {
+func awaitPublication(ctx context.Context, b *Inbox, key sdk.OnceKey) (*work, error) {
 	ctx, cancel := context.WithTimeout(ctx, correlateTimeout)
 	defer cancel()
 	for {
@@ -120,16 +120,16 @@ func (w *work) otherContent(ctx context.Context, o sdk.PublishOutcome) (bool, er
 	if o.Outcome != sdk.Duplicate {
 		return false, nil
 	}
-	hash, err := w.receiptHash(ctx, o)
+	hash, err := receiptHash(ctx, w.engine, o)
 	return hash != "" && hash != w.s.Hash, err
 }
 
 // receiptHash returns the hash of a delivered message's content, or nothing if the message has no receipt.
-func (b *Inbox) receiptHash(ctx context.Context, o sdk.PublishOutcome) (string, error) {
+func receiptHash(ctx context.Context, engine Engine, o sdk.PublishOutcome) (string, error) {
 	if len(o.Instances) == 0 {
 		return "", nil
 	}
-	receipt, err := b.engine.LookupInstance(ctx, o.MessageKey)
+	receipt, err := engine.LookupInstance(ctx, o.MessageKey)
 	if errors.Is(err, sdk.ErrNotFound) {
 		return "", nil
 	}

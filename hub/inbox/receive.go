@@ -66,7 +66,7 @@ func (b *Inbox) begin(ctx context.Context, s start, content []byte) (key int64, 
 	}
 	instance, created, err := b.engine.CreateOnce(ctx, sdk.Once{OnceKey: s.onceKey(), BodyHash: content, ProcessID: contract.InboundMessage, Variables: s})
 	if errors.Is(err, sdk.ErrKeyReused) {
-		key, err = b.earlierReceipt(ctx, s)
+		key, err = earlierReceipt(ctx, b, s)
 		return key, false, err
 	}
 	return instance.Key, created, err

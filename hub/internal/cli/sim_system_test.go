@@ -147,7 +147,7 @@ func (n *liveNode) providerFails(t *testing.T) {
 
 func TestSimulatedSystemsSayWhatIsWrong(t *testing.T) {
 	for _, c := range []struct{ system, flag, value, says string }{
-		{"gsma", "--faults", "[{kind: lost, target: gsma/transfer, count: 1}]", `kind "lost" is not one of slow, unanswered, unavailable, double, latency`},
+		{"gsma", "--faults", "[{kind: lost, target: gsma/transfer, count: 1}]", `kind "lost" is not one of slow, unanswered, unavailable`},
 		{"gsma", "--faults", "[{kind: lost, target: mpesa/push, count: 1}]", "is not gsma/OPERATION"},
 		{"gsma", "--faults", "[{kind: lost, often: 1}]", `unknown field "often"`},
 		{"fineract", "--accounts", "[{phone: '1', balance: much, currency: USD}]", "is not like"},
