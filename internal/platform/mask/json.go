@@ -159,6 +159,7 @@ type siblings struct {
 	variable bool // value is a string of JSON
 	party    bool // name is a holder's
 	payment  bool // value is one of the objects that describe a payment
+	event    bool // variables are those of a PROCESS_EVENT
 }
 
 func (p *pass) atString() bool { return p.at < len(p.in) && p.in[p.at] == '"' }
@@ -193,6 +194,12 @@ func (p *pass) treatmentOf(name []byte, outer treatment, seen *siblings) treatme
 		}
 	case "inputValue": // of a decision table, whose record does not say which variable it came from
 		if !p.masker.typed {
+			t = hide
+		}
+	case "targetElementId":
+		seen.event = true
+	case "variables":
+		if seen.event && p.atLoopItems() {
 			t = hide
 		}
 	case "scopeKey":
