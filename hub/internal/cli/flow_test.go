@@ -30,7 +30,7 @@ func TestAnExportedFlowWithLegsPassesItsTestsUnderANewID(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(file, []byte(strings.Replace(string(model), "payhub.payment.deliver", "http.request", 1)), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(strings.ReplaceAll(string(model), "payhub.payment.deliver", "http.request")), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	expect(0, "connect it as a rail", "lint", dir)
