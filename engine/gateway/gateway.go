@@ -41,7 +41,7 @@ type Config struct {
 	Probe time.Duration
 	// MaxMessageSize is the largest request, and the size from which answers are split: 4 MiB.
 	MaxMessageSize int
-	// StreamCredits is how many jobs a job stream may have under way: 64, and at least as many as there are
+	// StreamCredits bounds the jobs that a stream gets before its worker has finished one: 64, and at least as many as there are
 	// partitions.
 	StreamCredits int
 	// Options are added to the gRPC server's: credentials, interceptors.
