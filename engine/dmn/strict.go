@@ -7,10 +7,6 @@ import (
 	"github.com/payhub/payhub/engine/feel"
 )
 
-// StrictVariable is the variable that has the engine evaluate a decision with [feel.Env.Strict] if it is true. A variable needs no change
-// to Zeebe's protocol.
-const StrictVariable = "payhubStrict"
-
 // Check evaluates a decision strictly for a sample of its input, including the rules that the sample does not reach. It returns the first
 // [feel.ErrStrict] with its place. It ignores other failures, because they may depend on the sample's values.
 func (m *Model) Check(id string, sample feel.Scope) error {

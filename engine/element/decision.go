@@ -64,7 +64,7 @@ func EvaluateDecision(s *step.Step, d *record.Decision, scope feel.Scope, v *rec
 
 // evaluateModel evaluates strictly if the variables ask for that.
 func evaluateModel(env *feel.Env, model *dmn.Model, id string, scope feel.Scope) (dmn.Result, error) {
-	asked, _ := scope.Lookup(dmn.StrictVariable)
+	asked, _ := scope.Lookup(record.StrictVariable)
 	strict, isBoolean := asked.AsBool()
 	env.Strict = strict && isBoolean
 	defer func() { env.Strict = false }()

@@ -92,7 +92,7 @@ func (s starter) createRefund(ctx context.Context, once sdk.Once, in startInput,
 		return &payment.Rejection{Code: contract.CodeInvalidRequest, Reason: "the refund's transfer: " + err.Error()}, nil
 	}
 	if variables, ok := once.Variables.(starting); ok {
-		variables.CustomData = book.CustomData()
+		variables.CustomData = refund.CustomData(book)
 		once.Variables = variables
 	}
 	owner, _ := s.tenants.Get(terms.Tenant)

@@ -58,7 +58,8 @@ var (
 )
 
 func openCustomer(h *hub, tenant, account, phone string) {
-	h.run("account", "open", account, "--tenant", tenant, "--holder", account, "--currency", "USD", "--alias", "MSISDN:"+phone, "--reason", "r")
+	h.run("account", "open", account, "--tenant", tenant, "--holder", account, "--currency", "USD",
+		"--alias", "MSISDN:"+phone, "--reason", "r")
 }
 
 func payTen(h *hub) string { return outcome(h, h.Begin(h.nextID(), dev.TransferBody("10", "USD"))) }

@@ -65,20 +65,22 @@ func TestAMistakenTableLetsNoPaymentThrough(t *testing.T) {
 		{"a correct table", "number(payment.amount.amount)", "> 50", "COMMITTED"},
 	}
 	for _, hook := range []string{"screening", "fees"} {
-		hubtest.Test(t, func(t *testing.T) {
-			h := start(t, setup{tenant: ", hooks: {payer: {" + hook + ": {decision: check}}}"})
-			for _, c := range cases {
-				got := refused
-				code, _, errs := tryDeploy(h, table(t, "check", c.input, c.test, "false", "true"))
-				if code == 0 {
-					got = outcome(h, h.Begin(h.nextID(), dev.TransferBody("10", "USD")))
-				} else if !strings.Contains(errs, `cannot be a hook of tenant "greenbank"`) {
-					got = errs
+		t.Run(hook, func(t *testing.T) {
+			hubtest.Test(t, func(t *testing.T) {
+				h := start(t, setup{tenant: ", hooks: {payer: {" + hook + ": {decision: check}}}"})
+				for _, c := range cases {
+					got := refused
+					code, _, errs := tryDeploy(h, table(t, "check", c.input, c.test, "false", "true"))
+					if code == 0 {
+						got = outcome(h, h.Begin(h.nextID(), dev.TransferBody("10", "USD")))
+					} else if !strings.Contains(errs, `cannot be a hook of tenant "greenbank"`) {
+						got = errs
+					}
+					if got != c.want {
+						t.Errorf("%s with %s: %s, want %s", hook, c.name, got, c.want)
+					}
 				}
-				if got != c.want {
-					t.Errorf("%s with %s: %s, want %s", hook, c.name, got, c.want)
-				}
-			}
+			})
 		})
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/dmn"
+	"github.com/payhub/payhub/hub/internal/authoring/decisionlint"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/spf13/cobra"
@@ -77,7 +78,7 @@ func checkUse(files []linted, use string) error {
 	}
 	for i, f := range files {
 		for _, id := range f.Decisions {
-			if err := f.decisions.Check(id, sample); err != nil {
+			if err := decisionlint.Check(f.decisions, id, sample); err != nil {
 				files[i].Error = fmt.Sprintf("'%s' cannot be a %s: %v", f.File, use, err)
 			}
 		}
@@ -142,7 +143,7 @@ func (file *linted) read(r resource, dfsp string) error {
 			return err
 		}
 		file.decisions = model
-		unknownFields, err := hooks.LintDecisions(model, r.content)
+		unknownFields, err := decisionlint.Warnings(model, r.content)
 		if err != nil {
 			unknownFields = []string{"the fields of payment were not checked: " + err.Error()}
 		}

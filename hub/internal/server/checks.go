@@ -4,6 +4,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/payhub/payhub/hub/internal/authoring/decisionlint"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/tenant"
 )
@@ -31,7 +32,7 @@ func checkDecisions(n *node) func(name string, content []byte) error {
 			n.log.Warn("a decision is deployed unchecked, because the tenants' bindings cannot be read", "resource", name, "error", err)
 			return nil
 		}
-		return hooks.CheckDeployment(tenants, name, content)
+		return decisionlint.CheckDeployment(tenants, name, content)
 	}
 }
 

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/engine/record"
 )
 
 // Evaluate decodes the result of the decision's latest version into output. It leaves output as it is if no rule matches.
@@ -21,7 +21,7 @@ func Evaluate(ctx context.Context, gateway gatewaypb.GatewayClient, id string, i
 	if err != nil {
 		return fmt.Errorf("the decision %q: %w", id, err)
 	}
-	if _, cause, strict := strings.Cut(response.GetFailureMessage(), feel.ErrStrict.Error()+": "); strict {
+	if _, cause, strict := strings.Cut(response.GetFailureMessage(), record.StrictFailure); strict {
 		return fmt.Errorf("the decision %q failed at %q: %s", id, response.GetFailedDecisionId(), cause)
 	}
 	if response.GetFailureMessage() != "" { // the message may quote the input

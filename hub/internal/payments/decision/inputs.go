@@ -4,8 +4,7 @@ import (
 	"encoding/json"
 	"maps"
 
-	"github.com/payhub/payhub/engine/dmn"
-	"github.com/payhub/payhub/engine/feel"
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -15,18 +14,8 @@ type Input map[string]any
 // Strict returns the variables of a strict evaluation.
 func (in Input) Strict() ([]byte, error) {
 	variables := maps.Clone(in)
-	variables[dmn.StrictVariable] = true
+	variables[record.StrictVariable] = true
 	return json.Marshal(variables)
-}
-
-// Lookup implements feel.Scope.
-func (in Input) Lookup(name string) (feel.Value, bool) {
-	value, found := in[name]
-	text, err := json.Marshal(value)
-	if err != nil {
-		return feel.Null, false
-	}
-	return feel.FromValidJSON(text), found
 }
 
 // Optional returns nil for an empty string.

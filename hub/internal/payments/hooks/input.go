@@ -50,7 +50,7 @@ func decisionInput(given json.RawMessage, role string) ([]byte, error) {
 	if err := d.Decode(&fields); err != nil {
 		return nil, err
 	}
-	declare(fields, samplePayment())
+	declare(fields, SamplePayment())
 	return decision.Input{"payment": fields, "role": role}.Strict()
 }
 

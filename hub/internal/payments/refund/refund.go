@@ -121,7 +121,7 @@ func (s *Service) Of(p *payment.Payment, view sdk.InstanceView) *Book {
 }
 
 // CustomData returns the variable customData of the payment's flow; nil if there is none.
-func (b *Book) CustomData() json.RawMessage {
+func CustomData(b *Book) json.RawMessage {
 	var variables map[string]json.RawMessage
 	_ = json.Unmarshal(b.variables, &variables) // a payment that has left the engine has none
 	return variables["customData"]

@@ -1,4 +1,4 @@
-package hooks
+package decisionlint
 
 import (
 	"bytes"
@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/engine/dmn"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/internal/platform/xmltext"
 )
 
@@ -19,8 +20,8 @@ var (
 	paymentPath     = regexp.MustCompile(`(?:^|[^\w.])(payment(?:\.\w+)+)`)
 )
 
-// LintDecisions warns of what would fail in a DMN file if it were bound as a hook. It ignores a file that does not read payment.
-func LintDecisions(model *dmn.Model, content []byte) (warnings []string, err error) {
+// Warnings lists what would fail in a DMN file if it were bound as a hook. It ignores a file that does not read payment.
+func Warnings(model *dmn.Model, content []byte) (warnings []string, err error) {
 	paths, err := paymentPaths(content)
 	for _, path := range paths { // this also covers the branches that the sample does not take
 		warning := unknownField(path)
@@ -32,7 +33,7 @@ func LintDecisions(model *dmn.Model, content []byte) (warnings []string, err err
 		return warnings, err
 	}
 	for _, d := range model.Decisions {
-		if failure := model.Check(d.ID, Samples()["hook"]); failure != nil {
+		if failure := Check(model, d.ID, hooks.Samples()["hook"]); failure != nil {
 			warnings = append(warnings, "it would fail as a hook: "+failure.Error())
 		}
 	}
@@ -53,7 +54,7 @@ func paymentPaths(content []byte) (paths [][]string, err error) {
 // unknownField returns the warning about a path such as payment.payee.phone, or "" if a hook gets that field.
 func unknownField(names []string) string {
 	path := strings.Join(names, ".")
-	var value any = samplePayment()
+	var value any = hooks.SamplePayment()
 	for i := 1; i < len(names); i++ {
 		object := strings.Join(names[:i], ".")
 		fields, isObject := value.(map[string]any)

@@ -1,4 +1,4 @@
-package hooks
+package decisionlint
 
 import (
 	"maps"
@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
 )
 
 func TestLintFindsFieldsThatNoHookGets(t *testing.T) {
@@ -30,7 +31,7 @@ func TestLintFindsFieldsThatNoHookGets(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		warnings, err := LintDecisions(model, content)
+		warnings, err := Warnings(model, content)
 		if err != nil || len(warnings) != min(len(want), 1) || !strings.Contains(strings.Join(warnings, ""), want) {
 			t.Errorf("%s: the warnings are %q (%v), want %q", expression, warnings, err, want)
 		}
@@ -46,7 +47,7 @@ func TestLintKnowsTheFieldsThatTheFlowGivesAHook(t *testing.T) {
 		given = append(given, name)
 	}
 	slices.Sort(given)
-	known := slices.Sorted(maps.Keys(samplePayment()))
+	known := slices.Sorted(maps.Keys(hooks.SamplePayment()))
 	if !slices.Equal(given, known) {
 		t.Errorf("the flow gives %v, and lint knows %v", given, known)
 	}

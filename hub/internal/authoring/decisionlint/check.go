@@ -1,39 +1,33 @@
-package hooks
+// Package decisionlint finds the errors in a DMN file that would fail a hook or a route, before a payment meets them.
+package decisionlint
 
 import (
+	"encoding/json"
 	"fmt"
 
 	"github.com/payhub/payhub/engine/dmn"
+	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/decision"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/payment"
 )
 
-// The samples have a value in every field, because a null would hide a comparison of different types.
-var (
-	sampleParty  = contract.Party{Type: "MSISDN", ID: "27710101999", SubID: "1", FSP: "bank"}
-	sampleAmount = contract.Amount{Value: "10.50", Currency: "USD"}
-)
-
-func samplePayment() map[string]any {
-	holder := payment.Leg{Account: "1", Name: "Name"}
-	terms := payment.Terms{
-		TransactionID: "2", Tenant: "bank", PayeeTenant: "bank", Payer: sampleParty, Payee: sampleParty, Amount: sampleAmount, RefundOf: "1",
-	}
-	attributes := map[string]string{}
-	profile := payment.Profile{BankCode: "058", Attributes: attributes}
-	terms.Instruction = payment.Instruction{From: profile, To: profile, Description: "Text", Purpose: "SALA", Attributes: attributes}
-	return inputOf(terms, holder, holder)
+// Check evaluates every rule of a decision for a sample of its input.
+func Check(model *dmn.Model, id string, sample decision.Input) error {
+	return model.Check(id, scope(sample))
 }
 
-// Samples returns a sample of the input for each use of a decision: hook, route and reference.
-func Samples() map[string]decision.Input {
-	return map[string]decision.Input{
-		"hook":      {"payment": samplePayment(), "role": contract.RolePayer},
-		"route":     decision.RouteInput("bank", sampleParty, sampleParty, sampleAmount),
-		"reference": decision.ReferenceInput("rail", "1", sampleParty, sampleAmount),
+type scope decision.Input
+
+// Lookup implements feel.Scope.
+func (in scope) Lookup(name string) (feel.Value, bool) {
+	value, found := in[name]
+	text, err := json.Marshal(value)
+	if err != nil {
+		return feel.Null, false
 	}
+	return feel.FromValidJSON(text), found
 }
 
 // CheckDeployment rejects a DMN file with a decision that a tenant binds as a hook or a route, and that would fail for that input.
@@ -42,8 +36,8 @@ func CheckDeployment(tenants *tenant.Directory, name string, content []byte) err
 	if err != nil {
 		return nil // the engine rejects it, in the words that clients expect
 	}
-	samples := Samples()
-	samples["hook"]["payment"] = withOwnFields(samplePayment(), content)
+	samples := hooks.Samples()
+	samples["hook"]["payment"] = withOwnFields(hooks.SamplePayment(), content)
 	for _, t := range tenants.All() {
 		uses := decisionUses(t)
 		for _, d := range model.Decisions {
@@ -51,7 +45,7 @@ func CheckDeployment(tenants *tenant.Directory, name string, content []byte) err
 			if !bound {
 				continue
 			}
-			if err := model.Check(d.ID, samples[use]); err != nil {
+			if err := Check(model, d.ID, samples[use]); err != nil {
 				return fmt.Errorf("'%s' cannot be a %s of tenant %q: %w", name, use, t.ID, err)
 			}
 		}
@@ -64,7 +58,9 @@ func CheckDeployment(tenants *tenant.Directory, name string, content []byte) err
 func withOwnFields(sample map[string]any, content []byte) map[string]any {
 	paths, _ := paymentPaths(content) // the file has been parsed
 	for _, path := range paths {
-		declare(sample, map[string]any{path[1]: nil})
+		if _, declared := sample[path[1]]; !declared {
+			sample[path[1]] = nil
+		}
 	}
 	return sample
 }
