@@ -94,10 +94,18 @@ func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]con
 	if err != nil {
 		return nil, err
 	}
+	reached, err := lastReached(ctx, s.engine, b.BatchStart)
+	if err != nil {
+		return nil, err
+	}
 	listsUnpaid := len(b.Progress.Unpaid) == started(b.Progress.Sums)-count(0, b.Progress.Sums, InProgress).Successful
 	void := make([]bool, len(rows))
 	err = each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
 		row := rows[i].Row
+		if row > reached {
+			void[i] = view.Ended
+			return nil
+		}
 		ended := row <= last && !slices.Contains(b.Progress.Open, row)
 		if ended && listsUnpaid && !slices.Contains(b.Progress.Unpaid, row) {
 			return nil
@@ -114,6 +122,17 @@ func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]con
 		}
 	}
 	return standing, err
+}
+
+// lastReached returns a row number after which a batch has started no payment, so that a long queue costs no lookups.
+func lastReached(ctx context.Context, engine Engine, b contract.BatchStart) (int, error) {
+	const margin = 20 * contract.BatchPart // a recovery may have left gaps among the last payments
+	recent, err := uncounted(ctx, engine, b)
+	if err != nil {
+		return 0, err
+	}
+	b.Progress.Started = min(b.Progress.Started+len(recent)+margin, b.Batch.Payments)
+	return lastStarted(ctx, engine, b)
 }
 
 // stateOf returns the state of a payment, with any late success; "" if there is no such payment.

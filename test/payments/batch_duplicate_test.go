@@ -148,6 +148,17 @@ func TestOverlappingFilesThatAreSentAndApprovedAtOnce(t *testing.T) {
 	})
 }
 
+func TestTheEndOfALongQueueCountsUntilItIsCancelled(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "", "--hub.tenants", holdingTenants)
+		setFaults(t, p, dev.Fault{Kind: "stall", Target: "bluebank/credit", Share: 1, Delay: "3s"})
+		long := sendBatch(t, p, "long", payroll(append(slices.Repeat([]int{1}, 2500), 2, 3)...))
+		expectBatch(t, p, sendBatch(t, p, "queued", payroll(2)), "HELD")
+		cancelAt(t, p, "batches/"+path.Base(long))
+		expectBatch(t, p, sendBatch(t, p, "cancelled", payroll(3)), `"successful":1,`)
+	})
+}
+
 func TestQueuedRowsAreDuplicatesUntilTheirBatchIsCancelled(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.Start(t, "", "--hub.tenants", holdingTenants)
