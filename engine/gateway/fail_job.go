@@ -10,7 +10,7 @@ import (
 
 // FailJob implements gatewaypb.GatewayServer.
 func (s *Server) FailJob(ctx context.Context, request *gatewaypb.FailJobRequest) (*gatewaypb.FailJobResponse, error) {
-	s.underWay.reported(request.GetJobKey()) // not deferred, because the job may be delivered again before the response
+	s.underWay.failed(request.GetJobKey()) // not deferred, because the job may be delivered again before the response
 	s.behind.note(ctx, time.Duration(request.GetRetryBackOff())*time.Millisecond)
 	variables, err := parseVariables(request.GetVariables())
 	if err != nil {

@@ -39,7 +39,9 @@ func (w *jobWindow) finish(job *sentJob, now time.Time) (credits int) {
 		return 1
 	}
 	took, lease := now.Sub(job.sent), job.until.Sub(job.sent)
-	w.fastest = min(w.fastest, took)
+	if !job.failed {
+		w.fastest = min(w.fastest, took)
+	}
 	// A late job has queued for half of the time that its lease had to spare. The target is lower, so that a worker can slow down.
 	late := w.fastest + (lease-w.fastest)/2
 	target := min(late, max(2*w.fastest, lease/10))
@@ -49,6 +51,8 @@ func (w *jobWindow) finish(job *sentJob, now time.Time) (credits int) {
 	case took >= late && w.size > 1:
 		w.size--
 		return 0
+	case took >= late: // the window cannot shrink further
+	case job.failed: // jobs fail at once while their target is down, which says nothing about the pace after it recovers
 	case fitsOneMore && needsMore && w.size < mostAtOnce:
 		w.size++
 		return 2

@@ -94,3 +94,31 @@ func TestAWorkerThatFinishesNothingGetsOneJobPerLease(t *testing.T) {
 		w.tasks.Wait()
 	})
 }
+
+func TestQuickFailuresDoNotWidenAStream(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const jobs = 100
+		g := withEngine(t, Config{})
+		g.startPaid(t, jobs)
+		ctx, stop := context.WithCancel(t.Context())
+		stream := g.stream(t, ctx, &gatewaypb.StreamActivatedJobsRequest{Type: "ship", Timeout: 30_000})
+		for range 2 * jobs {
+			time.Sleep(time.Millisecond)
+			job, err := stream.Recv()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err := g.client.FailJob(ctx, &gatewaypb.FailJobRequest{JobKey: job.Key, Retries: 1}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		w := &bufferingWorker{threads: 1, work: time.Second}
+		w.start(ctx, stream, g.client)
+		time.Sleep(2 * jobs * time.Second)
+		if runs, completed := w.runs.Load(), w.completed.Load(); runs != jobs || completed != jobs {
+			t.Errorf("after the failures, %d jobs were delivered %d times, and %d are complete", jobs, runs, completed)
+		}
+		stop()
+		w.tasks.Wait()
+	})
+}

@@ -56,6 +56,7 @@ type sentJob struct {
 	position int // the unfinished jobs of its window when it was sent, including itself
 	sent     time.Time
 	until    time.Time // its lease ends; a report may never come
+	failed   bool
 }
 
 // sent notes a job before it is sent. If it was sent before, its lease had ended there.
@@ -88,6 +89,17 @@ func (u *underWay) extended(key int64, lease time.Duration) {
 func (u *underWay) reported(key int64) {
 	u.mu.Lock()
 	job := u.of[key]
+	u.mu.Unlock()
+	u.end(job)
+}
+
+// failed ends the current delivery of a job that its worker could not do.
+func (u *underWay) failed(key int64) {
+	u.mu.Lock()
+	job := u.of[key]
+	if job != nil {
+		job.failed = true
+	}
 	u.mu.Unlock()
 	u.end(job)
 }
