@@ -81,10 +81,38 @@ func (c Cycle) next(due int64, day int, now int64) (int64, int) {
 	if c.cron != nil {
 		return c.cron.after(max(due, now)), 0
 	}
-	if due, day = c.after(due, day); due < now {
+	due, day = c.after(due, day)
+	if c.hasDates() {
+		due, day, _ = c.skip(due, day, now)
+	}
+	if due < now {
 		return now, 0
 	}
 	return due, day
+}
+
+// hasDates reports whether an interval cycle is tied to the calendar, by a start or by an interval of days or months.
+func (c Cycle) hasDates() bool {
+	iv := c.interval
+	if iv == (Interval{}) || min(iv.Months, iv.Days, iv.Millis) < 0 {
+		return false
+	}
+	return c.hasStart || iv.Months+iv.Days > 0
+}
+
+// skip moves a firing of a cycle that has dates to the first one after now, and counts those that it passes.
+func (c Cycle) skip(due int64, day int, now int64) (_ int64, _, skipped int) {
+	if millis := c.interval.Millis; due <= now && c.interval == (Interval{Millis: millis}) {
+		n := (now-due)/millis + 1
+		return addClamped(due, n*millis), 0, int(n)
+	}
+	for ; due <= now; skipped++ {
+		last := due
+		if due, day = c.after(due, day); due <= last { // its zone has left out a whole day
+			due = last + (24 * time.Hour).Milliseconds()
+		}
+	}
+	return due, day, skipped
 }
 
 // after adds the interval to a firing. An interval of whole months keeps its day, even after a month that lacks it.

@@ -100,9 +100,10 @@ func (t *Timer) wrongType(want string, v feel.Value) error {
 
 // Next is the schedule after a firing that was due at due, happens at now, and
 // had left repetitions left before it. ok is false when it was the last. A
-// cycle keeps its rhythm from the due time, but never fires in the past: what
-// was missed while nobody was there is made up for once. (Observed on Zeebe
-// 8.8: a count of 0 or below -1 fires once.)
+// cycle keeps its rhythm from the due time, but never fires in the past. One
+// that is tied to the calendar skips the dates that it missed, and any other
+// makes up for them once. (Observed on Zeebe 8.8: a count of 0 or below -1
+// fires once.)
 func (s Schedule) Next(due int64, left int, now int64) (next Schedule, ok bool) {
 	if left != Infinite {
 		if left <= 1 {
@@ -112,6 +113,20 @@ func (s Schedule) Next(due int64, left int, now int64) (next Schedule, ok bool) 
 	}
 	due, day := s.cycle.next(due, s.Day, now)
 	return Schedule{Due: due, Day: day, Repetitions: left, cycle: s.cycle}, true
+}
+
+// Upcoming is a new schedule without the dates up to now. ended reports that it has no later one.
+func (s Schedule) Upcoming(now int64) (upcoming Schedule, ended bool) {
+	if !s.cycle.hasStart || !s.cycle.hasDates() {
+		return s, s.Repetitions == 1 && s.Due <= now
+	}
+	var skipped int
+	s.Due, s.Day, skipped = s.cycle.skip(s.cycle.start, 0, now)
+	if s.Repetitions == Infinite || skipped == 0 {
+		return s, false
+	}
+	s.Repetitions = max(s.Repetitions-skipped, 0)
+	return s, s.Repetitions == 0
 }
 
 // timerText is the text of a string or of a temporal value; isText is true for

@@ -48,6 +48,8 @@ func (t *Timer) warning(now int64) string {
 	case s.HasStart() && s.cycle.start < now:
 		return "its cycle starts in the past, so it fires at once and repeats from that time: " +
 			"for a fixed time, use a cron expression such as 0 0 2 * * *"
+	case t.Kind == TimerCycle && !s.HasStart() && s.Due <= now:
+		return "its interval is not positive, so it fires at once"
 	case t.Kind == TimerDate && s.Due < now:
 		return "its date is in the past, so it fires at once"
 	}

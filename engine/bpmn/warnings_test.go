@@ -83,6 +83,8 @@ func TestWarningsOfVariablesHandlersAndTimers(t *testing.T) {
 		"a past start":       {timer("timeCycle", "R/2026-01-01T02:00:00Z/P1D"), []string{"t: its cycle starts in the past"}},
 		"a future start":     {timer("timeCycle", "R/2028-01-01T02:00:00Z/P1D"), nil},
 		"a past date":        {timer("timeDate", "2026-01-01T02:00:00Z"), []string{"t: its date is in the past"}},
+		"a past payday":      {timer("timeCycle", `=cycle(@"2026-01-10T20:00:00Z" - now())`), []string{"t: its interval is not positive"}},
+		"a future payday":    {timer("timeCycle", `=cycle(@"2028-01-10T20:00:00Z" - now())`), nil},
 		"30 February":        {timer("timeCycle", "0 0 0 30 2 *"), []string{"t: its cron expression matches no date"}},
 	} {
 		wantWarnings(t, name, c.elements, c.want)

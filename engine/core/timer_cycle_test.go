@@ -19,6 +19,7 @@ type cycleEngine struct {
 	timer    record.Timer // the last one that was created
 	fired    []string     // the due dates
 	incident int64        // the open one
+	deployed int64        // the key of the last definition
 }
 
 func timeCycle(cycle string) string {
@@ -55,6 +56,8 @@ func (e *cycleEngine) decide(commands ...core.Command) {
 		switch {
 		case r.IsRejection():
 			e.t.Fatal(r.RejectionReason)
+		case r.ValueType == record.ProcessValue && r.Intent == record.ProcessCreated:
+			e.deployed = r.Key
 		case isTimer && r.Intent == record.TimerCreated:
 			e.timer = *timer
 		case isTimer && r.Intent == record.TimerTriggered:
@@ -127,5 +130,85 @@ func TestASuspendedCycleResumesWithItsRemainingRepetitions(t *testing.T) {
 	e.fire(5)
 	if want := []string{"01-31 07:00", "01-31 08:00", "01-31 09:00"}; !slices.Equal(e.fired, want) || e.incident != 0 {
 		t.Errorf("fired at %q with the incident %d, want %q", e.fired, e.incident, want)
+	}
+}
+
+func timerStart(definition string) string {
+	return `<startEvent id="s">` + definition + `</startEvent>`
+}
+
+// jumpTo sets the clock to noon of a day, without firing any timer.
+func (e *cycleEngine) jumpTo(month time.Month, day int) {
+	e.now = time.Date(2027, month, day, 12, 0, 0, 0, time.UTC).UnixMilli()
+}
+
+func (e *cycleEngine) deleteLatest() {
+	e.do(-1, record.ResourceDeletionDelete, &record.ResourceDeletion{ResourceKey: e.deployed})
+}
+
+func TestAStartTimerKeepsItsDates(t *testing.T) {
+	monthly, twice := timeCycle("R/2027-01-31T08:00:00Z/P1M"), timeCycle("R2/2027-01-31T08:00:00Z/P1M")
+	const date = `<timerEventDefinition><timeDate>2027-01-31T08:00:00Z</timeDate></timerEventDefinition>`
+	outage := func(e *cycleEngine, _ string) { e.jumpTo(time.May, 3) }
+	redeploy := func(e *cycleEngine, timer string) { e.deploy(timerStart(timer) + `<task id="new"/>`) }
+	rollBack := func(e *cycleEngine, timer string) {
+		redeploy(e, timer)
+		e.deleteLatest()
+	}
+	reinstate := func(e *cycleEngine, _ string) { rollBack(e, "") }
+	reschedule := func(e *cycleEngine, _ string) { redeploy(e, timeCycle("R/2027-02-25T08:00:00Z/P1M")) }
+	for _, c := range []struct {
+		name, timer string
+		event       func(e *cycleEngine, timer string) // it follows the first firing
+		want        []string                           // the later firings
+	}{
+		{"an outage", monthly, outage, []string{"02-28 08:00", "05-31 08:00"}},
+		{"an outage of a daily cycle", timeCycle("R/P1D"), outage, []string{"02-02 06:00", "05-04 06:00"}},
+		{"an outage of an hourly cycle", timeCycle("R/2027-01-31T08:30:00Z/PT1H"), outage, []string{"01-31 09:30", "05-03 12:30"}},
+		{"a new version", monthly, redeploy, []string{"02-28 08:00", "03-31 08:00"}},
+		{"a new version of a finite cycle", twice, redeploy, []string{"02-28 08:00"}},
+		{"a new version with another cycle", monthly, reschedule, []string{"02-25 08:00", "03-25 08:00"}},
+		{"a deleted version", monthly, rollBack, []string{"02-28 08:00", "03-31 08:00"}},
+		{"a deleted version without the cycle", monthly, reinstate, []string{"02-28 08:00", "03-31 08:00"}},
+		{"a deleted version without the finite cycle", twice, reinstate, []string{"02-28 08:00"}},
+		{"a deleted version without the date", date, reinstate, nil},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			e := newCycleEngine(t, timerStart(c.timer))
+			e.fire(1)
+			c.event(e, c.timer)
+			e.fire(2)
+			if !slices.Equal(e.fired[1:], c.want) || e.incident != 0 {
+				t.Errorf("fired again at %q with the incident %d, want %q", e.fired[1:], e.incident, c.want)
+			}
+		})
+	}
+}
+
+func TestASuspendedStartCycleResumesOnItsDates(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		suspend func(*cycleEngine)
+	}{
+		{"by a firing", func(e *cycleEngine) { e.fire(1) }},
+		{"by the deletion of a later version", func(e *cycleEngine) {
+			e.deploy(timerStart(""))
+			e.jumpTo(time.February, 2)
+			e.deleteLatest()
+		}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			e := newCycleEngine(t, timerStart(timeCycle(`=if today().month = 2 then null else "R/2027-02-10T08:00:00Z/P1M"`)))
+			if c.suspend(e); e.incident == 0 {
+				t.Fatal("the cycle has stopped without an incident")
+			}
+			e.jumpTo(time.March, 3)
+			e.fired = nil
+			e.do(e.incident, record.IncidentResolve, &record.Incident{})
+			e.fire(2)
+			if want := []string{"03-10 08:00", "04-10 08:00"}; !slices.Equal(e.fired, want) {
+				t.Errorf("fired at %q, want %q", e.fired, want)
+			}
+		})
 	}
 }

@@ -21,15 +21,15 @@ type cycle struct {
 	event      *bpmn.Element
 }
 
-func cycleOf(s *step.Step, timer *state.Timer) *cycle {
+func cycleOf(s *step.Step, timer record.Timer) *cycle {
 	definition := s.View.Definition(timer.ProcessDefinitionKey)
-	return &cycle{Step: s, timer: timer.Timer, definition: definition, event: definition.Graph.Element(timer.TargetElementID)}
+	return &cycle{Step: s, timer: timer, definition: definition, event: definition.Graph.Element(timer.TargetElementID)}
 }
 
 // RepeatTimer creates the next timer of a cycle that has fired. The expression is evaluated again with the current variables, as in
 // Zeebe. If it gives no next time, the cycle is suspended with an incident.
 func RepeatTimer(s *step.Step, fired *state.Timer) {
-	c := cycleOf(s, fired)
+	c := cycleOf(s, fired.Timer)
 	switch {
 	case c.event.Timer == nil:
 		return
@@ -63,11 +63,16 @@ func ResumeCycle(s *step.Step, incident *state.Incident) bool {
 		return false
 	}
 	CancelTimer(s, suspended)
-	c := cycleOf(s, suspended)
+	if suspended.Repetitions == unscheduled {
+		ReopenStartTimer(s, suspended.Timer)
+		return true
+	}
+	c := cycleOf(s, suspended.Timer)
 	if c.event.Timer == nil { // a migration has mapped it to another kind of event
 		return true
 	}
 	schedule, failure := c.evaluate()
+	schedule, _ = schedule.Upcoming(s.Now()) // the timer has its own count of repetitions
 	if failure == nil && (schedule.Due <= s.Now() || schedule.Due == bpmn.Never) {
 		schedule, failure = c.next(schedule, s.Now())
 	}
@@ -136,11 +141,15 @@ func (c *cycle) next(schedule bpmn.Schedule, origin int64) (bpmn.Schedule, *Fail
 	punctual, _ := schedule.Next(origin, bpmn.Infinite, origin)
 	stalls := punctual.Due <= origin && !c.event.Timer.Expr.IsStatic()
 	if stalls || punctual.Due == bpmn.Never {
-		return schedule, &Failure{Type: record.ErrorTypeExtractValue, Message: fmt.Sprintf(
-			"Expected the expression '%s' to give a time in the future.", c.event.Timer.Expr.Source())}
+		return schedule, c.noFutureTime()
 	}
 	next, _ := schedule.Next(origin, bpmn.Infinite, c.Now())
 	return next, nil
+}
+
+func (c *cycle) noFutureTime() *Failure {
+	return &Failure{Type: record.ErrorTypeExtractValue, Message: fmt.Sprintf(
+		"Expected the expression '%s' to give a time in the future.", c.event.Timer.Expr.Source())}
 }
 
 // create creates the next timer. After a failure that timer is never due, and only keeps the cycle's state for ResumeCycle.

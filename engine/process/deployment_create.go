@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -207,6 +208,9 @@ func bring(s *step.Step, p *incoming, deployment int64) {
 	if p.before != nil && p.before.Version > p.metadata.Version {
 		return // an older version that comes late, to a partition that is new
 	}
+	if p.before != nil && p.starts != nil {
+		maps.Copy(p.starts, element.InheritedCycles(s, p.before, p.graph))
+	}
 	if p.before != nil {
 		closeStarts(s, p.before)
 	}
@@ -218,11 +222,16 @@ func openStarts(s *step.Step, p *incoming) {
 	key := p.metadata.ProcessDefinitionKey
 	for _, e := range p.graph.Root().Starts {
 		switch {
-		case e.Timer != nil && (s.Partition() != coordinator || p.starts == nil): // fires once per cluster
+		case e.Timer != nil && s.Partition() != coordinator: // fires once per cluster
 		case e.Timer != nil:
-			element.CreateTimer(s, record.Timer{
+			timer := record.Timer{
 				ElementInstanceKey: -1, ProcessInstanceKey: -1, ProcessDefinitionKey: key, TargetElementID: e.ID, TenantID: p.metadata.TenantID,
-			}, p.starts[e.ID])
+			}
+			if schedule, ok := p.starts[e.ID]; ok {
+				element.CreateTimer(s, timer, schedule)
+			} else {
+				element.ReopenStartTimer(s, timer)
+			}
 		case e.Signal != nil || e.Condition != nil:
 			element.OpenStart(s, s.View.Definition(key), e)
 		case e.Message != nil:

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"github.com/payhub/payhub/engine/element"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/engine/step"
@@ -65,21 +66,29 @@ func remover(s *step.Step, key int64) func() {
 
 // deleteProcess deletes a definition. If it was the latest version, the previous one takes over the start events.
 func deleteProcess(s *step.Step, d *state.Definition) {
-	wasLatest := s.View.LatestDefinition(d.TenantID, d.BpmnProcessID).Key == d.Key
+	successor := successorOf(s, d)
 	deleted := d.Process
 	deleted.Resource, deleted.Checksum = nil, nil
 	s.Emit(s.NextKey(), record.ProcessDeleting, &deleted)
 	closeStarts(s, d)
 	s.Emit(s.NextKey(), record.ProcessDeleted, &deleted)
-	previous := s.View.LatestDefinition(d.TenantID, d.BpmnProcessID)
-	if !wasLatest || previous == nil {
-		return
+	if successor != nil {
+		openStarts(s, successor)
 	}
-	p := &incoming{graph: previous.Graph, metadata: record.ProcessMetadata{
+}
+
+// successorOf returns the version that takes over the start events when d is deleted; nil if none does.
+func successorOf(s *step.Step, d *state.Definition) *incoming {
+	if s.View.LatestDefinition(d.TenantID, d.BpmnProcessID).Key != d.Key {
+		return nil
+	}
+	previous := s.View.FindDefinition(d.TenantID, d.BpmnProcessID, func(p *record.Process) bool { return p.Version < d.Version })
+	if previous == nil {
+		return nil
+	}
+	return &incoming{graph: previous.Graph, starts: element.InheritedCycles(s, d, previous.Graph), metadata: record.ProcessMetadata{
 		BpmnProcessID: previous.BpmnProcessID, ProcessDefinitionKey: previous.Key, TenantID: previous.TenantID,
 	}}
-	p.starts, _ = startTimers(s, p.graph) // openStarts skips the timers if they can no longer be evaluated
-	openStarts(s, p)
 }
 
 func decisionsOf(s *step.Step, resource int64) (decisions []*record.Decision) {
