@@ -38,8 +38,9 @@ const (
 	windowCalm = 3 * time.Second
 	// widenAfter is for how many steps in a row processors must have had time: what a wider window costs shows only some steps later.
 	widenAfter = 5
-	// leastUnderWay is what all windows together allow at least: with fewer, processors rest while the disk is written.
-	leastUnderWay = 4
+	// leastUnderWay is what all windows together allow at least: with fewer, processors rest while the disk is written, and few
+	// commands share a commit.
+	leastUnderWay = 16
 	// maxQueued is how many creations of one tenant may wait before all windows together.
 	maxQueued = 128
 	// widestWindow is as good as none: it is more than a partition's queue takes.
@@ -115,7 +116,7 @@ func (ws *windows) find(c Creation) (w *window, full bool) {
 	now := time.Now()
 	ws.adjust(now)
 	w = ws.of[c.Partition]
-	if w == nil || len(w.queue.waiters[c.Tenant]) < max(leastUnderWay, maxQueued/len(ws.of)) {
+	if w == nil || len(w.queue.waiters[c.Tenant]) < max(1, maxQueued/len(ws.of)) {
 		return w, false
 	}
 	w.refused = now

@@ -58,7 +58,7 @@ func testAWindowTakesOverloadAndStarvationTogether(t *testing.T) {
 		"workers that do not keep up":     {newFlooded(false, 1), crowd},
 		"another partition is overloaded": {newFlooded(true, 2), crowd},
 		"both":                            {newFlooded(true, 1), leastUnderWay},
-		"both, at many partitions":        {newFlooded(true, 1, 2, 3, 4, 5), 1},
+		"both, at many partitions":        {newFlooded(true, 1, 2, 3, 4, 5), leastUnderWay / 5},
 	} {
 		if got := c.takes(1, 2*windowStep); got != c.want {
 			t.Errorf("%s: %d are taken at once, not %d", name, got, c.want)

@@ -38,6 +38,9 @@ func (a *API) serve(endpoint func(*http.Request) reply, patience time.Duration) 
 		status, body := answer.status, answer.body
 		if p := answer.problem; p != nil {
 			status, body = p.status, p
+			if status == http.StatusTooManyRequests {
+				p.retryAfter += a.refusals.spread(a.now())
+			}
 			if p.retryAfter > 0 {
 				w.Header().Set("Retry-After", strconv.Itoa(int(p.retryAfter/time.Second)))
 			}
