@@ -245,7 +245,8 @@ func TestARealFineractExecutesEachBatchOnceInAStorm(t *testing.T) {
 	payInAStorm(t, options, prefix, ams.Account("gl:"+setting("FINERACT_FEE_ACCOUNT", "2")), 4)
 }
 
-// openLive is an opener. It needs the payment types 1 and 2, which a new Fineract has.
+// openLive is an opener. It needs the payment types 1 and 2, which a new Fineract has. Version 1.14.0 ignores the free
+// withdrawals of a new charge, so there they must be set in the table m_charge.
 func openLive(t *testing.T, configure func(*fineract.Options), cents int64, product fineractdouble.Product) (ams.System, ams.Account) {
 	subject, err := newLive()
 	must(t, err)
