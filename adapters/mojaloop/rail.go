@@ -82,8 +82,6 @@ func orDefault(set contract.Seconds, standard time.Duration) time.Duration {
 	return cmp.Or(time.Duration(set), standard)
 }
 
-func (r *Rail) grace() time.Duration { return orDefault(r.Times.Grace, defaultGrace*time.Second) }
-
 func (r *Rail) pollEvery() time.Duration {
 	const standard = defaultTransferTimeout * time.Second
 	return min(orDefault(r.Times.Transfer, standard), orDefault(r.Times.Patch, standard))

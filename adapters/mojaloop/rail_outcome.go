@@ -37,7 +37,9 @@ type transfer struct {
 }
 
 // absentFrom is the time from which no request can still create the transfer.
-func (t transfer) absentFrom() time.Time { return t.expiration.Add(t.grace()) }
+func (t transfer) absentFrom() time.Time {
+	return t.expiration.Add(orDefault(t.Times.Grace, defaultGrace*time.Second))
+}
 
 // outcome returns what the switch's notices prove.
 func (t transfer) outcome(memos memoReader) (result rail.Result, known bool) {

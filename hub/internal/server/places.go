@@ -27,7 +27,7 @@ func openPlaces(h *Host) (*places.Directory, error) {
 	}
 	rails, err := h.rails()
 	for _, r := range rails {
-		directory.All = append(directory.All, r.AsPlace(publicAddress(h)))
+		directory.All = append(directory.All, places.OfRail(r, publicAddress(h)))
 	}
 	return directory, err
 }

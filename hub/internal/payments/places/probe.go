@@ -15,8 +15,8 @@ const (
 	probePath      = CallbackPath + "probe"
 )
 
-// AsPlace returns the rail's entry for the directory. hub is the hub's public address.
-func (c *Configured) AsPlace(hub string) *Place {
+// OfRail returns a rail's entry for the directory. hub is the hub's public address.
+func OfRail(c *Configured, hub string) *Place {
 	var address, account string
 	if identified, ok := c.Rail.(rail.Identifier); ok {
 		address, account = identified.Identity()
@@ -25,12 +25,12 @@ func (c *Configured) AsPlace(hub string) *Place {
 	return &Place{
 		Place: c.Place, Kind: c.Kind, Gate: c.Gate, rail: c,
 		Identify: func(context.Context) (string, error) { return identity, nil },
-		Probe:    func(ctx context.Context) gate.Response { return c.probe(ctx, hub) },
+		Probe:    func(ctx context.Context) gate.Response { return probeRail(ctx, c, hub) },
 	}
 }
 
-// probe queries an operation that was never sent. A scheme's queries need a payment, so its waiting payments are its only probes.
-func (c *Configured) probe(ctx context.Context, hub string) gate.Response {
+// probeRail queries an operation that was never sent. A scheme's queries need a payment, so its waiting payments are its only probes.
+func probeRail(ctx context.Context, c *Configured, hub string) gate.Response {
 	can, err := c.capabilities.Get(ctx, c.Rail.Capabilities)
 	if err != nil {
 		return gate.Unavailable

@@ -62,17 +62,14 @@ func (s Set) Find(tenant, id string) *Configured {
 
 // Capabilities implements rail.Rail.
 func (c *Configured) Capabilities(ctx context.Context) (rail.Capabilities, error) {
-	can, err := c.capabilities.Get(ctx, c.readCapabilities)
+	can, err := c.capabilities.Get(ctx, func(ctx context.Context) (rail.Capabilities, error) {
+		if c.Gate.Down() { // only its probe may call it, not each waiting payment
+			return rail.Capabilities{}, errors.New("the rail is down")
+		}
+		return c.Rail.Capabilities(ctx)
+	})
 	can.PollEvery, can.MaxPending = cmp.Or(c.PollEvery, can.PollEvery), cmp.Or(c.MaxPending, can.MaxPending)
 	return can, err
-}
-
-// readCapabilities leaves a rail that is down to its probe, or else each waiting payment would call it.
-func (c *Configured) readCapabilities(ctx context.Context) (rail.Capabilities, error) {
-	if c.Gate.Down() {
-		return rail.Capabilities{}, errors.New("the rail is down")
-	}
-	return c.Rail.Capabilities(ctx)
 }
 
 // Send implements rail.Rail. It sends nothing while the rail is paused.
