@@ -26,6 +26,6 @@ func WithLegs() []Flow {
 		flow(contract.PaymentPayout, true, "payment from an account to a party on a rail"),
 		flow(contract.PaymentCollection, true, "payment that a rail collects from its party for an account"),
 		flow(contract.PaymentIncoming, true, "payment to an account whose money has already arrived on a rail"),
-		flow(contract.PaymentRailReturn, true, "payment that books what a rail has returned or reversed"),
+		flow(contract.PaymentRailReturn, false, "books what a rail has returned or reversed"),
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
 )
 
 // runFiles runs scenario files against the built-in flows and the examples.
@@ -37,7 +38,8 @@ func runFiles(t *testing.T, sources ...string) *Report {
 	}
 	covered := []string{flows.LocalTransfer}
 	for _, f := range flows.WithLegs() {
-		if f.ProcessID != flows.PaymentRecord { // its task never runs
+		// The record's task never runs. Only a rail's report starts a return, which test/rails covers.
+		if f.ProcessID != flows.PaymentRecord && f.ProcessID != contract.PaymentRailReturn {
 			covered = append(covered, f.ProcessID)
 		}
 	}
