@@ -127,7 +127,7 @@ func (a *transferActions) decideLegs(
 		if !o.Overdue && !action.Pending {
 			return failed("the operation is no longer in doubt: its provider has accepted it since the request"), nil
 		}
-		signal.Reference = o.Reference
+		signal.Reference, signal.WhilePending = o.Reference, action.Pending
 	}
 	_, _, err := engine.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: name, Variables: signal, Unique: true, Signal: true})
 	return recorded, err

@@ -138,6 +138,8 @@ const (
 type Signal struct {
 	Reference string    `json:"reference,omitempty"`
 	Decision  *Decision `json:"decision,omitempty"`
+	// WhilePending is true if the decision was approved for an operation on which the provider is still working.
+	WhilePending bool `json:"whilePending,omitempty"`
 	// Notice is what a callback has proved to its rail. The executor uses it in place of a query.
 	Notice       *Result       `json:"notice,omitempty"`
 	Confirmation *Confirmation `json:"confirmation,omitempty"`

@@ -236,7 +236,7 @@ func (p *Payment) applySignal(e Entry) error {
 		return nil
 	}
 	if s.Decision != nil {
-		if Decidable(p, o) {
+		if o.Overdue || s.WhilePending && Decidable(p, o) {
 			o.Decision = s.Decision
 		}
 		return nil

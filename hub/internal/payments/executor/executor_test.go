@@ -132,6 +132,18 @@ func TestAnOperatorDecidesOnlyAnUnknownOutcome(t *testing.T) {
 	h.expect(contract.Reserved, "")
 }
 
+func TestAPendingOperationTakesOnlyADecisionThatWasApprovedForIt(t *testing.T) {
+	for approved, want := range map[bool]contract.State{false: contract.Reserved, true: contract.Aborted} {
+		h := startPayout(t, rail.Pending)
+		h.work()
+		h.signal(payment.SignalDecision+"1", payment.Signal{
+			Reference: "p:payout", Decision: &payment.Decision{Decision: contract.DecideRejected}, WhilePending: approved,
+		})
+		h.run(time.Hour)
+		h.expect(want, "")
+	}
+}
+
 func TestAPlaceThatDeniesADecisionPutsThePaymentInDoubtAgain(t *testing.T) {
 	for _, c := range []struct {
 		second contract.Decision

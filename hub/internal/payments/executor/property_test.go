@@ -237,7 +237,9 @@ func (c *trial) decideAsOperator() {
 		c.seen["decision"]++
 		c.misled = true
 	}
-	c.signal(payment.SignalDecision+"1", payment.Signal{Reference: o.Reference, Decision: &payment.Decision{Decision: decision}})
+	c.signal(payment.SignalDecision+"1", payment.Signal{
+		Reference: o.Reference, Decision: &payment.Decision{Decision: decision}, WhilePending: true,
+	})
 }
 
 // stepProvider finishes a pending request, or turns a rejected one into a late success.
