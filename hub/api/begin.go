@@ -118,6 +118,9 @@ func (a *API) begin(ctx context.Context, in intake, w work) reply {
 		return refuse(p)
 	}
 	once.MaxJobWait, once.Calls = a.jobWait, []string{in.caller.ID, w.with}
+	if w.terms != nil {
+		once.Calls = append(once.Calls, w.terms.Targets()...)
+	}
 	if w.terms != nil && w.terms.Received != "" { // the money has arrived, and its provider may not repeat the report
 		once.MaxJobWait = 0
 	} else if a.admit != nil {

@@ -103,3 +103,33 @@ func TestARailThatIsDownRefusesOnlyNewPaymentsThatNeedIt(t *testing.T) {
 		h.expectBooks("green-1 979.00")
 	})
 }
+
+func TestARailWithALongQueueShedsOnlyItsOwnNewPayments(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		bank := &adapter{onSend: done, onQuery: none, capabilities: `{"operations":["payout"],"idempotent":true}`}
+		slow := hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method != http.MethodGet {
+				time.Sleep(8 * time.Second)
+			}
+			bank.ServeHTTP(w, r)
+		}))
+		_, quickURL := naming(t, "Mary Wanjiku", done)
+		h := startDev(t, "--hub.tenants", fmt.Sprintf(
+			`[{id: greenbank, rails: [{id: slow, kind: http, url: %q}, {id: quick, kind: http, url: %q}]}, bluebank]`, slow.URL, quickURL))
+		var accepted []string
+		for {
+			response := h.Post(h.nextID(), payoutBody("slow", wallet, "1"))
+			if response.Status == http.StatusTooManyRequests {
+				break
+			}
+			if accepted = append(accepted, response.ID); len(accepted) > 400 {
+				t.Fatal("no payment was shed")
+			}
+			time.Sleep(100 * time.Millisecond)
+		}
+		accepted = append(accepted, h.Begin(h.nextID(), payoutBody("quick", wallet, "1")))
+		for _, id := range accepted {
+			h.await(id, "COMMITTED")
+		}
+	})
+}
