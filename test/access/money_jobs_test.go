@@ -112,3 +112,16 @@ func TestDeletingABackupAndPausingAnExporterNeedAnApprovalIfListed(t *testing.T)
 		})
 	}
 }
+
+func TestAWorkerCannotRunAnActionWithoutAnApproval(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, newProvider(t), "--gateway.security.moneyJobs", "named", "--operations.fourEyes", "[refund]")
+		_, instance := h.pay("paid")
+		for _, c := range []struct{ request, body string }{
+			{"POST /v2/process-instances", `{"processDefinitionId":"operator-action"}`},
+			{"PUT /v2/element-instances/" + instance + "/variables", `{"variables":{"action":{"approval":false}}}`},
+		} {
+			h.held(h.want(http.StatusConflict, h.as("worker", c.request, c.body)).body)
+		}
+	})
+}

@@ -188,6 +188,9 @@ func (g *Guard) call(ctx context.Context, s *auth.Subject, method string, reques
 	}
 	rule, _ := ruleOf(method)
 	supervised := slices.Contains(commands, rule.Action) && s.Supervised(rule.Action, rule.Resource)
+	if mustNameMoneyJobs(g.policy, s) && maySkipApproval(rule.Action, request) {
+		supervised = true
+	}
 	if rule.Action == auth.FinishJobs {
 		ctx = gateway.WithJobTypes(ctx, jobTypesFor(g.policy, s, request, supervised))
 	}

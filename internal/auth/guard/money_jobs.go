@@ -47,3 +47,10 @@ func jobTypesFor(p *auth.Policy, s *auth.Subject, request any, supervised bool) 
 	}
 	return s.WithoutUnnamedMoneyJobs(allowed)
 }
+
+// maySkipApproval reports whether a command could run an operator's action that nobody has approved. Only the partition knows the
+// process of an instance's or a definition's key.
+func maySkipApproval(action auth.Action, request any) bool {
+	mayBeAction := func(s Start) bool { return s.ProcessID == contract.OperatorActionFlow || s.DefinitionKey > 0 }
+	return action == auth.Modify || slices.ContainsFunc(startsOf(request), mayBeAction)
+}
