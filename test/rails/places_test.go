@@ -116,20 +116,20 @@ func TestARailWithALongQueueShedsOnlyItsOwnNewPayments(t *testing.T) {
 		_, quickURL := naming(t, "Mary Wanjiku", done)
 		h := startDev(t, "--hub.tenants", fmt.Sprintf(
 			`[{id: greenbank, rails: [{id: slow, kind: http, url: %q}, {id: quick, kind: http, url: %q}]}, bluebank]`, slow.URL, quickURL))
-		var accepted []string
+		accepted := 0
 		for {
-			response := h.Post(h.nextID(), payoutBody("slow", wallet, "1"))
+			body := payoutBody("slow", wallet, "1")
+			response := h.Ask(http.MethodPost, "/channel/transfer", body, asJSON, asGreenbank, "X-CorrelationID: "+h.nextID())
 			if response.Status == http.StatusTooManyRequests {
 				break
 			}
-			if accepted = append(accepted, response.ID); len(accepted) > 400 {
+			if accepted++; accepted > 400 {
 				t.Fatal("no payment was shed")
 			}
 			time.Sleep(100 * time.Millisecond)
 		}
-		accepted = append(accepted, h.Begin(h.nextID(), payoutBody("quick", wallet, "1")))
-		for _, id := range accepted {
-			h.await(id, "COMMITTED")
-		}
+		h.await(h.Begin(h.nextID(), payoutBody("quick", wallet, "1")), "COMMITTED")
+		time.Sleep(5 * time.Minute)
+		h.expectBooks(fmt.Sprintf("green-1 %d.00", 999-accepted))
 	})
 }

@@ -134,7 +134,10 @@ func TestAnOperatorDecidesOnlyAnUnknownOutcome(t *testing.T) {
 
 func TestAPendingOperationTakesOnlyADecisionThatWasApprovedForIt(t *testing.T) {
 	for approved, want := range map[bool]contract.State{false: contract.Reserved, true: contract.Aborted} {
-		h := startPayout(t, rail.Pending)
+		payout := terms()
+		payout.PayeeTenant, payout.PayeeRail, payout.Rules = "", "acme", payment.CurrentRules
+		h := startReady(t, contract.PaymentPayout, payout)
+		h.provider.first = rail.Pending
 		h.work()
 		h.signal(payment.SignalDecision+"1", payment.Signal{
 			Reference: "p:payout", Decision: &payment.Decision{Decision: contract.DecideRejected}, WhilePending: approved,
