@@ -188,6 +188,9 @@ func mayGiveID(e *bpmn.Element) bool {
 }
 
 func (w *warnings) checkHooks(m *model) {
+	if m.root.ID == contract.PaymentRailReturn { // its money has already moved, so no hook is required
+		return
+	}
 	moves := len(m.with(contract.StepReserve, contract.StepDeliver, contract.StepTransfer)) > 0
 	callsUnknown := slices.ContainsFunc(m.elements, func(e *bpmn.Element) bool { return e.Called != nil && m.called[e] == nil })
 	if moves && !callsUnknown && len(m.with(contract.StepHooks)) == 0 {
