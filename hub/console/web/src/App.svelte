@@ -15,6 +15,7 @@
   import { pressed } from './keys';
   import { load } from './load.svelte';
   import Empty from './parts/Empty.svelte';
+  import Lazy from './parts/Lazy.svelte';
   import Trouble from './parts/Trouble.svelte';
   import { followLinks, go, match, route, to } from './route.svelte';
   import { menus, pages } from './screens';
@@ -90,8 +91,9 @@
     {#key route.path}
       {#if found}
         {@const Page = found.page.shows}
+        {@const code = found.page.loads}
         <svelte:boundary>
-          <Page {...found.parts} {overview} />
+          {#if code}<Lazy {code} given={{ ...found.parts, overview }} />{:else}<Page {...found.parts} {overview} />{/if}
           {#snippet failed(thrown, reset)}<h1 tabindex="-1">{t('broken')}</h1><Trouble problem={problemOf(thrown)} again={reset} />{/snippet}
         </svelte:boundary>
       {:else}

@@ -8,10 +8,8 @@ import Action from './screens/Action.svelte';
 import Actions from './screens/Actions.svelte';
 import Batch from './screens/Batch.svelte';
 import Batches from './screens/Batches.svelte';
-import Break from './screens/Break.svelte';
 import Breaks from './screens/Breaks.svelte';
 import Cluster from './screens/Cluster.svelte';
-import Day from './screens/Day.svelte';
 import Days from './screens/Days.svelte';
 import Decision from './screens/Decision.svelte';
 import Decisions from './screens/Decisions.svelte';
@@ -26,7 +24,6 @@ import Payments from './screens/Payments.svelte';
 import Places from './screens/Places.svelte';
 import Process from './screens/Process.svelte';
 import Processes from './screens/Processes.svelte';
-import Reconciliation from './screens/Reconciliation.svelte';
 import Reconciliations from './screens/Reconciliations.svelte';
 import Search from './screens/Search.svelte';
 import Task from './screens/Task.svelte';
@@ -43,7 +40,9 @@ interface Page {
   path: string;
   title: Key;
   menu?: (typeof menus)[number];
-  shows: Component<any>;
+  shows?: Component<any>;
+  /** A page that few users open is loaded on demand, which keeps the first page small. */
+  loads?: () => Promise<{ default: Component<any> }>;
 }
 
 export const pages: Page[] = [
@@ -67,9 +66,9 @@ export const pages: Page[] = [
   { path: '/payments/:id', title: 'payment', shows: Payment },
   { path: '/batches/:id', title: 'payment.batch', shows: Batch },
   { path: '/tasks/:id', title: 'task', shows: Task },
-  { path: '/reconciliations/:id', title: 'reconciliations', shows: Reconciliation },
-  { path: '/breaks/:id', title: 'break', shows: Break },
-  { path: '/days/:tenant/:date', title: 'days', shows: Day },
+  { path: '/reconciliations/:id', title: 'reconciliations', loads: () => import('./screens/Reconciliation.svelte') },
+  { path: '/breaks/:id', title: 'break', loads: () => import('./screens/Break.svelte') },
+  { path: '/days/:tenant/:date', title: 'days', loads: () => import('./screens/Day.svelte') },
   { path: '/instances/:id', title: 'instance', shows: Instance },
   { path: '/inbox/:id', title: 'message', shows: Message },
   { path: '/processes/:id', title: 'process', shows: Process },
