@@ -224,9 +224,12 @@ func (p *pass) member(name []byte, t treatment, seen *siblings) (ok bool) {
 		p.inPayment = true
 	}
 	isJSON := seen.variable && string(name) == "value" || enters && !p.masker.typed
-	if isJSON && p.atString() {
+	switch {
+	case isJSON && p.atString():
 		ok = p.variable(t)
-	} else {
+	case t == hide && isAttributes(name) && p.next('{'):
+		ok = p.attributes()
+	default:
 		ok = p.value(t)
 	}
 	p.inVariables, p.inPayment = !outside, wasInPayment
