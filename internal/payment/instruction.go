@@ -43,6 +43,15 @@ type Instruction struct {
 	ExpiresAt int64 `json:"expiresAt,omitempty"`
 	// CreatedBy is the key, user or rail that ordered the payment.
 	CreatedBy string `json:"createdBy,omitempty"`
+	// ExecuteAt is when the caller wanted the payment to start, in Unix milliseconds; 0 means at once.
+	ExecuteAt int64  `json:"executeAt,omitempty"`
+	Labels    Labels `json:"labels,omitzero"`
+}
+
+// Labels are the caller's own notes on a payment. They go to no place, and the other party does not see them.
+type Labels struct {
+	Reference string            `json:"clientRefId,omitempty"`
+	Metadata  map[string]string `json:"attributes,omitempty" personal:"true"`
 }
 
 // Profile describes a party beyond its identifier.
@@ -60,6 +69,7 @@ func (in Instruction) clone() Instruction {
 	in.From.Attributes = maps.Clone(in.From.Attributes)
 	in.To.Attributes = maps.Clone(in.To.Attributes)
 	in.Attributes = maps.Clone(in.Attributes)
+	in.Labels.Metadata = maps.Clone(in.Labels.Metadata)
 	return in
 }
 

@@ -1,0 +1,59 @@
+package public
+
+import (
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// ActionType says what a payment needs from its caller.
+type ActionType string
+
+// The types of actions.
+const (
+	ActionConfirm  ActionType = "confirm"  // confirm or cancel the payment
+	ActionRedirect ActionType = "redirect" // send the payer to a page
+	ActionOTP      ActionType = "otp"      // confirm with the payer's one-time password
+)
+
+// NextAction is what a payment waits for.
+type NextAction struct {
+	Type  ActionType `json:"type"`
+	Quote *Quote     `json:"quote,omitempty"`
+	URL   string     `json:"url,omitempty"`
+	// Message is the provider's text for the payer.
+	Message   string    `json:"message,omitempty"`
+	ExpiresAt time.Time `json:"expiresAt,omitzero"`
+}
+
+// Quote is what a payer agrees to.
+type Quote struct {
+	// Version changes with the legs. A confirmation that names it counts for no other quote.
+	Version int `json:"version"`
+	// PayeeName is the name that the lookup has found, and never the caller's own text.
+	PayeeName string `json:"payeeName,omitempty"`
+	// Total is what the payer pays, and PayeeAmount what the payee gets, both with fees.
+	Total       contract.Amount `json:"total"`
+	PayeeAmount contract.Amount `json:"payeeAmount"`
+}
+
+func nextAction(p *payment.Payment) *NextAction {
+	if payment.AwaitsConfirmation(p) {
+		return &NextAction{Type: ActionConfirm, Quote: QuoteOf(p), ExpiresAt: timeOf(payment.ConfirmBy(p))}
+	}
+	return nil
+}
+
+// QuoteOf returns the quote of a payment whose legs were looked up.
+func QuoteOf(p *payment.Payment) *Quote {
+	payer, payee := p.Leg(payment.PayerLeg), p.Leg(payment.PayeeLeg)
+	total, received := payer.Amount, payee.Amount
+	if payer.Quoted.Currency == total.Currency {
+		total.Minor += payer.Quoted.Minor
+	}
+	if payee.Quoted.Currency == received.Currency {
+		received.Minor -= payee.Quoted.Minor
+	}
+	return &Quote{Version: p.Draft.Version, PayeeName: payee.Name, Total: payment.Wire(total), PayeeAmount: payment.Wire(received)}
+}

@@ -1,0 +1,134 @@
+package public
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Of returns a payment as a viewer sees it. The result shares maps with p, and must not be changed.
+func Of(p *payment.Payment, v Viewer) Payment {
+	t, status := p.Terms, p.Status()
+	shown := Payment{
+		ID: ID(t), Kind: kindOf(p), State: status.State, Version: p.History.Length, Order: orderOf(p),
+		Failure: failureOf(p, status, v), Fees: []Fee{}, Legs: []Leg{}, CreatedAt: timeOf(p.History.AcceptedAt),
+		Links: Links{Original: cmp.Or(t.ReturnOf, t.RefundOf), Providers: p.ProviderReferences()},
+	}
+	if shown.ID != t.TransactionID {
+		shown.Links.Transfer = t.TransactionID
+	}
+	if status.State.Final() {
+		shown.CompletedAt = timeOf(p.History.ChangedAt)
+	}
+	if v.Ordered(p) {
+		shown.Reference, shown.Metadata = t.Labels.Reference, t.Labels.Metadata
+		shown.CreatedBy, shown.Links.Batch = t.CreatedBy, t.BatchID
+		shown.NextAction = nextAction(p)
+	}
+	for _, fee := range p.Fees() {
+		shown.Fees = append(shown.Fees, Fee{Bearer: fee.Bearer, Amount: fee.Amount})
+	}
+	for _, l := range p.Statement() {
+		shown.Legs = append(shown.Legs, Leg{
+			ID: l.ID, Side: l.Side, Role: l.Role, Amount: l.Amount, Place: l.Place, State: l.State, ProviderReference: l.ProviderReference,
+		})
+		if l.ID == payment.PayeeLeg {
+			shown.InSuspense = l.Role == payment.RoleSuspense
+		}
+	}
+	for _, r := range payment.ReturnLines(p) {
+		shown.Returns = append(shown.Returns, Return{
+			State: r.State, Amount: r.Amount.Value, Currency: r.Amount.Currency, Reason: r.Reason,
+			Payment: r.TransactionID, ProviderReference: r.ID,
+		})
+	}
+	return shown
+}
+
+// ID returns the id that a payment's caller was given. The transfer of a refund or of a request to pay has the id of its request.
+func ID(t payment.Terms) string {
+	if kind := t.KindOrDefault(); kind == payment.KindRefund || kind == payment.KindRequest {
+		return cmp.Or(t.CorrelationID, t.TransactionID)
+	}
+	return t.TransactionID
+}
+
+func kindOf(p *payment.Payment) payment.InstructionKind {
+	kind := p.Terms.KindOrDefault()
+	if p.Inferred == nil || kind != payment.KindTransfer {
+		return kind
+	}
+	// The terms of a flow without legs name no rail.
+	switch {
+	case p.Inferred.Incoming:
+		return payment.KindIncoming
+	case legOf(p, payment.PayerLeg).OnRail():
+		return payment.KindCollection
+	case legOf(p, payment.PayeeLeg).OnRail():
+		return payment.KindPayout
+	}
+	return kind
+}
+
+func orderOf(p *payment.Payment) Order {
+	t, in := p.Terms, payment.Describe(p)
+	return Order{
+		From: partyOf(in.Payer, legOf(p, payment.PayerLeg)), To: partyOf(in.Payee, legOf(p, payment.PayeeLeg)),
+		Amount: t.Amount.Value, Currency: t.Amount.Currency, Description: in.Description, Purpose: in.Purpose, Attributes: in.Attributes,
+		ExecuteAt: timeOf(t.ExecuteAt), ExpiresAt: timeOf(t.ExpiresAt),
+	}
+}
+
+func partyOf(d contract.PartyDetails, l payment.Leg) Party {
+	institution := l.Tenant
+	if l.OnRail() {
+		institution = cmp.Or(l.Institution, d.FSP, l.Rail)
+	}
+	return Party{Type: d.Type, ID: d.ID, SubID: d.SubID, Institution: institution, Name: d.Name, BankCode: d.BankCode, Attributes: d.Attributes}
+}
+
+// legOf returns the payer's or the payee's leg. For a payment without legs, it has what the terms say.
+func legOf(p *payment.Payment, id string) payment.Leg {
+	if l := p.Leg(id); l != nil {
+		return *l
+	}
+	t := p.Terms
+	if id == payment.PayerLeg {
+		return payment.Leg{Place: payment.Place{Tenant: t.Owner(), Rail: t.PayerRail}, Party: t.Payer}
+	}
+	return payment.Leg{Place: payment.Place{Tenant: cmp.Or(t.PayeeTenant, t.Tenant), Rail: t.PayeeRail}, Party: t.Payee}
+}
+
+// rejectingParty names the party to which each step of a status belongs.
+var rejectingParty = map[string]string{
+	contract.VarPayerLookup: "from", contract.VarHold: "from",
+	contract.VarPayeeLookup: "to", contract.VarQuote: "to", contract.VarCredit: "to",
+}
+
+func failureOf(p *payment.Payment, s contract.Status, v Viewer) *Failure {
+	if s.State == contract.InDoubt {
+		return &Failure{Code: contract.Code(contract.InDoubt), Message: s.Reason}
+	}
+	if s.State != contract.Aborted {
+		return nil
+	}
+	f := &Failure{Code: cmp.Or(s.Code, contract.CodeOther), Message: s.Reason, Party: rejectingParty[s.Step]}
+	if v.Pays(p) || legOf(p, payment.PayerLeg).OnRail() {
+		return f
+	}
+	// A payee learns neither the payer's screening nor the payer's balance.
+	screened := p.Failure != nil && p.Failure.ByHook && s.Code != contract.CodePayeeRejected && s.Code != contract.CodeHookFailed
+	if screened || s.Code == contract.CodeInsufficientFunds || s.Code == contract.CodeLimitExceeded {
+		return &Failure{Code: contract.CodePayerRejected, Message: "the payer's institution rejected the payment", Party: "from"}
+	}
+	return f
+}
+
+func timeOf(millis int64) time.Time {
+	if millis <= 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(millis).UTC()
+}

@@ -1,0 +1,111 @@
+// Package public turns a folded journal into the payment object that responses, webhooks and the event feed carry.
+//
+//	if viewer.Sees(p) {
+//		object := public.Of(p, viewer)
+//	}
+//
+// The package is pure. The object is a published contract, so fields may only be added.
+package public
+
+import (
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Payment is a payment as its callers see it.
+type Payment struct {
+	ID    string                  `json:"id"`
+	Kind  payment.InstructionKind `json:"kind"`
+	State contract.State          `json:"state"`
+	// Version grows with every change, and may also grow without one.
+	Version int32 `json:"version"`
+	Order
+	NextAction *NextAction `json:"nextAction,omitempty"`
+	// Failure says why the payment is ABORTED or IN_DOUBT.
+	Failure *Failure `json:"failure,omitempty"`
+	// InSuspense is true if the money went to a suspense account instead of the payee's.
+	InSuspense  bool      `json:"inSuspense,omitempty"`
+	Fees        []Fee     `json:"fees"`
+	Legs        []Leg     `json:"legs"`
+	Returns     []Return  `json:"returns,omitempty"`
+	Links       Links     `json:"links"`
+	CreatedBy   string    `json:"createdBy,omitempty"`
+	CreatedAt   time.Time `json:"createdAt,omitzero"`
+	CompletedAt time.Time `json:"completedAt,omitzero"`
+}
+
+// Order is what a caller states, and the payment repeats.
+type Order struct {
+	From        Party             `json:"from"`
+	To          Party             `json:"to"`
+	Amount      string            `json:"amount"`
+	Currency    string            `json:"currency"`
+	Description string            `json:"description,omitempty"`
+	Purpose     string            `json:"purpose,omitempty"`
+	Attributes  map[string]string `json:"attributes,omitempty"`
+	Reference   string            `json:"reference,omitempty"`
+	Metadata    map[string]string `json:"metadata,omitempty"`
+	ExecuteAt   time.Time         `json:"executeAt,omitzero"`
+	ExpiresAt   time.Time         `json:"expiresAt,omitzero"`
+}
+
+// Party is a payer or a payee.
+type Party struct {
+	Type  string `json:"type,omitempty"`
+	ID    string `json:"id,omitempty"`
+	SubID string `json:"subId,omitempty"`
+	// Institution is a tenant, a rail or a DFSP.
+	Institution string            `json:"institution,omitempty"`
+	Name        string            `json:"name,omitempty"`
+	BankCode    string            `json:"bankCode,omitempty"`
+	Attributes  map[string]string `json:"attributes,omitempty"`
+}
+
+// Failure is a code with its explanation.
+type Failure struct {
+	Code    contract.Code `json:"code"`
+	Message string        `json:"message"`
+	// Party is "from" or "to" if that party's side has rejected the payment.
+	Party string `json:"party,omitempty"`
+}
+
+// Fee is what a party pays beside the amount.
+type Fee struct {
+	Bearer string `json:"bearer"`
+	contract.Amount
+}
+
+// Leg is one debit or credit. It names no account, because that may be another tenant's.
+type Leg struct {
+	ID   string       `json:"id"`
+	Side payment.Side `json:"side"`
+	Role payment.Role `json:"role"`
+	contract.Amount
+	payment.Place
+	State             payment.LegState `json:"state"`
+	ProviderReference string           `json:"providerReference,omitempty"`
+}
+
+// Return is a rail's undoing of the payment, in whole or in part.
+type Return struct {
+	State    payment.ReturnState `json:"state"`
+	Amount   string              `json:"amount,omitempty"`
+	Currency string              `json:"currency,omitempty"`
+	Reason   string              `json:"reason,omitempty"`
+	// Payment is the id of the payment that books the return.
+	Payment           string `json:"payment,omitempty"`
+	ProviderReference string `json:"providerReference,omitempty"`
+}
+
+// Links are the ids of related things.
+type Links struct {
+	Batch string `json:"batch,omitempty"`
+	// Original is the payment that a refund, a return or an assignment refers to.
+	Original string `json:"original,omitempty"`
+	// Transfer is the id in the references at account systems and rails, if that is not the payment's own.
+	Transfer string `json:"transfer,omitempty"`
+	// Providers are the names that rails have for the payment, by the rail's id.
+	Providers map[string]string `json:"providers,omitempty"`
+}

@@ -1,0 +1,71 @@
+package public
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Viewer is who reads a payment. The zero value sees nothing.
+type Viewer struct {
+	Tenant string `json:"tenant"`
+	// Accounts limit the viewer to some of the tenant's customers, unless the list is empty. Each is written as [Account] does.
+	Accounts []string `json:"accounts,omitempty"`
+
+	all bool
+}
+
+// Auditor sees every payment whole.
+func Auditor() Viewer { return Viewer{all: true} }
+
+// Account writes a party as TYPE/id, or as TYPE/id/subId.
+func Account(party contract.Party) string {
+	if party.Type == "MSISDN" {
+		party.ID = strings.TrimPrefix(party.ID, "+")
+	}
+	name := party.Type + "/" + escapeSlash.Replace(party.ID)
+	if party.SubID != "" {
+		name += "/" + escapeSlash.Replace(party.SubID)
+	}
+	return name
+}
+
+var escapeSlash = strings.NewReplacer("%", "%25", "/", "%2F")
+
+// Covers reports whether the viewer may act for a customer of its tenant.
+func (v Viewer) Covers(party contract.Party) bool {
+	return len(v.Accounts) == 0 || slices.Contains(v.Accounts, Account(party))
+}
+
+// Sees reports whether the viewer is on either side of a payment.
+func (v Viewer) Sees(p *payment.Payment) bool { return v.Pays(p) || v.Receives(p) }
+
+// Pays reports whether the viewer is on the payer's side.
+func (v Viewer) Pays(p *payment.Payment) bool { return v.owns(legOf(p, payment.PayerLeg)) }
+
+// Receives reports whether the viewer is on the payee's side.
+func (v Viewer) Receives(p *payment.Payment) bool { return v.owns(legOf(p, payment.PayeeLeg)) }
+
+// Ordered reports whether the viewer is on the side that has ordered a payment.
+func (v Viewer) Ordered(p *payment.Payment) bool {
+	if p.Terms.Kind == payment.KindRequest || legOf(p, payment.PayerLeg).OnRail() {
+		return v.Receives(p)
+	}
+	return v.Pays(p)
+}
+
+func (v Viewer) owns(l payment.Leg) bool {
+	switch {
+	case v.all:
+		return true
+	case v.Tenant == "" || v.Tenant != l.Tenant:
+		return false
+	case len(v.Accounts) == 0:
+		return true
+	case l.OnRail(): // the same number on a rail is another account
+		return false
+	}
+	return v.Covers(l.Party) || v.Covers(contract.Party{Type: "ACCOUNT_ID", ID: l.Account})
+}
