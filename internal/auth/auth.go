@@ -33,6 +33,8 @@ type Subject struct {
 	Via    string
 	Roles  []Role
 	Grants []Grant
+	// Accounts limit an API key to some customers of its tenant, unless the list is empty.
+	Accounts []string
 	// Groups are the values of a token's groups claim. A user task's candidate groups are compared with them.
 	Groups []string
 }

@@ -114,6 +114,7 @@ type Assignment struct {
 	Role     Role     `json:"role"`
 	Tenants  []string `json:"tenants,omitempty"`
 	JobTypes []string `json:"jobTypes,omitempty"`
+	Accounts []string `json:"accounts,omitempty"`
 }
 
 // Validate rejects an unknown role, and a limit that would leave the role without any use.
@@ -133,7 +134,7 @@ func (a Assignment) Validate() error {
 	case slices.ContainsFunc(a.JobTypes, func(t string) bool { return strings.Contains(t, "\n") }):
 		return fmt.Errorf("the role %s has a job type with a line break", a.Role)
 	}
-	return nil
+	return a.validateAccounts()
 }
 
 // NewSubject returns a subject with some roles. A console session is a user's, so it gets no program's role.
@@ -145,6 +146,7 @@ func NewSubject(name, via string, assignments ...Assignment) *Subject {
 			continue
 		}
 		g.Tenants, g.JobTypes = a.Tenants, a.JobTypes
+		s.Accounts = append(s.Accounts, a.Accounts...)
 		s.Grants, s.Roles = append(s.Grants, g), append(s.Roles, a.Role)
 	}
 	slices.Sort(s.Roles)

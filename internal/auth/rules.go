@@ -6,6 +6,8 @@ type Rule struct {
 	Action Action
 	// Resource is what is checked before the handler runs. With AnyTenant or AnyJobType, the handler must narrow the request.
 	Resource Resource
+	// ByAccount is true if the handler keeps to the accounts that its caller is limited to.
+	ByAccount bool
 }
 
 // Public reports whether the route needs no credential.
@@ -17,13 +19,20 @@ var public = Rule{}
 func whole(a Action) Rule { return Rule{Action: a} }
 
 // byTenant is the rule of a route whose handler filters by tenant.
-func byTenant(a Action) Rule { return Rule{a, Resource{AnyTenant: true}} }
+func byTenant(a Action) Rule { return Rule{Action: a, Resource: Resource{AnyTenant: true}} }
+
+// byAccount is the rule of a route whose handler filters by tenant and by account.
+func byAccount(a Action) Rule {
+	return Rule{Action: a, Resource: Resource{AnyTenant: true}, ByAccount: true}
+}
 
 // byJobType is the rule of a route whose handler filters by job type.
-func byJobType(a Action) Rule { return Rule{a, Resource{AnyJobType: true}} }
+func byJobType(a Action) Rule { return Rule{Action: a, Resource: Resource{AnyJobType: true}} }
 
 // shared is the rule of a route that shows nothing of any tenant.
-func shared(a Action) Rule { return Rule{a, Resource{AnyTenant: true, AnyJobType: true}} }
+func shared(a Action) Rule {
+	return Rule{Action: a, Resource: Resource{AnyTenant: true, AnyJobType: true}}
+}
 
 const (
 	zeebe  = "/gateway_protocol.Gateway/"

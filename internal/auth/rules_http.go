@@ -42,6 +42,21 @@ var HTTPRules = map[string]Rule{
 	"POST /v2/clock/reset":      whole(Simulate),
 
 	// The payment API.
+	"GET /v1/openapi.yaml":           public,
+	"GET /v1/openapi.json":           public,
+	"/v1/":                           shared(Identify), // responds with 404 or 405
+	"POST /v1/payments":              byAccount(Pay),
+	"GET /v1/payments":               byAccount(Pay),
+	"GET /v1/payments/{id}":          byAccount(Pay),
+	"POST /v1/payments/{id}/confirm": byAccount(Pay),
+	"POST /v1/payments/{id}/cancel":  byAccount(Pay),
+	"POST /v1/payments/{id}/refunds": byAccount(Pay),
+	"GET /v1/parties/{type}/{id}":    byAccount(Pay),
+	"POST /v1/batches":               byAccount(Pay),
+	"GET /v1/batches/{id}":           byAccount(Pay),
+	"POST /v1/batches/{id}/cancel":   byAccount(Pay),
+
+	// The payment API of Payment Hub EE.
 	"POST /channel/transfer":                              byTenant(Pay),
 	"GET /channel/transfer/{id}":                          byTenant(Pay),
 	"POST /channel/transfer/{id}/refund":                  byTenant(Pay),

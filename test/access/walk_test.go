@@ -215,4 +215,4 @@ func TestEveryEndpointAdmitsOnlyItsRoles(t *testing.T) {
 	})
 }
 
-var readsOnly = regexp.MustCompile(`^GET |/search$|/statistics/|/Topology$|^/console/$|^POST /api/v1/(transfers|transactionRequests)$`)
+var readsOnly = regexp.MustCompile(`^GET |/search$|/statistics/|/Topology$|^/(console|v1)/$|^POST /api/v1/(transfers|transactionRequests)$`)

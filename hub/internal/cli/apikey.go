@@ -142,6 +142,7 @@ func (f *keyFile) createCommand() *cobra.Command {
 	}
 	c.Flags().StringVar((*string)(&assignment.Role), "role", string(auth.PaymentClient), "role of the key")
 	c.Flags().StringSliceVar(&assignment.Tenants, "tenant", nil, "tenants that the key is limited to")
+	c.Flags().StringSliceVar(&assignment.Accounts, "account", nil, "accounts that the key is limited to, such as MSISDN/27710101999")
 	c.Flags().StringSliceVar(&assignment.JobTypes, "job-type", nil, "job types that a worker's key is limited to")
 	c.Flags().DurationVar(&lifetime, "expires", keyLifetime, "lifetime of the key")
 	c.Flags().StringVar(&f.owner, "owner", "", "name or subject (sub) of the user who holds the key, and so cannot approve what it requests")
@@ -208,7 +209,7 @@ func (f *keyFile) listCommand() *cobra.Command {
 			return f.app.print(keys, func(w io.Writer) {
 				var rows [][]string
 				for _, k := range keys {
-					limits := strings.Join(slices.Concat(k.Tenants, k.JobTypes), ",")
+					limits := strings.Join(slices.Concat(k.Tenants, k.Accounts, k.JobTypes), ",")
 					rows = append(rows, []string{k.ID, k.Name, string(k.Role), limits, k.Expires.Format(time.RFC3339), keyState(k)})
 				}
 				table(w, []string{"ID", "NAME", "ROLE", "LIMITED TO", "EXPIRES", "STATE"}, rows)

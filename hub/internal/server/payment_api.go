@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
@@ -44,6 +45,8 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	}
 	payments := api.New(h.starter, tenants, options...)
 	payments.Register(l.routes)
+	routes := &rest.Server{Mux: l.routes, Tenants: tenants, Verifiers: verifiers, Now: time.Now, Log: h.log}
+	routes.Start()
 
 	var network callback.Network
 	if h.Hub.CallbackProxy != "" {

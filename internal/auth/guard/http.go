@@ -80,7 +80,7 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	entry.Who, entry.Via = subject.Name, subject.Via
-	if err := subject.Check(g.rule.Action, g.rule.Resource); err != nil {
+	if err := subject.Admit(g.rule); err != nil {
 		entry.Outcome, entry.Status, entry.Reason = denied, "403", err.Error()
 		g.Trail.record(entry)
 		reject(w, r, http.StatusForbidden, err.Error())
@@ -158,7 +158,7 @@ func reject(w http.ResponseWriter, r *http.Request, status int, detail string) {
 	case "channel", "batch", "batchtransactions", "accounts":
 		body = paymentError(status, detail)
 	default:
-		httpguard.Reject(w, status, detail)
+		httpguard.RejectRequest(w, r, status, detail)
 		return
 	}
 	writeJSON(w, status, body)

@@ -26,9 +26,9 @@ func Browsers(hosts Hosts, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case (hosts.Strict || r.TLS == nil && fromBrowser(r)) && !hosts.allow(r.Host):
-			Reject(w, http.StatusForbidden, fmt.Sprintf("the host %.100q is not in gateway.security.hosts", r.Host))
+			RejectRequest(w, r, http.StatusForbidden, fmt.Sprintf("the host %.100q is not in gateway.security.hosts", r.Host))
 		case origins.Check(r) != nil:
-			Reject(w, http.StatusForbidden, "a page of another origin may not send this request")
+			RejectRequest(w, r, http.StatusForbidden, "a page of another origin may not send this request")
 		default:
 			next.ServeHTTP(w, r)
 		}
@@ -61,9 +61,21 @@ func hostOf(authority string) string {
 
 // Reject writes a problem document (RFC 9457).
 func Reject(w http.ResponseWriter, status int, detail string) {
+	writeProblem(w, status, map[string]any{"detail": detail})
+}
+
+// RejectRequest is Reject for a request that may belong to /v1, whose errors also have a code.
+func RejectRequest(w http.ResponseWriter, r *http.Request, status int, detail string) {
+	problem := map[string]any{"detail": detail}
+	if strings.HasPrefix(r.URL.Path, "/v1/") {
+		problem["code"] = strings.ReplaceAll(strings.ToLower(http.StatusText(status)), " ", "_")
+	}
+	writeProblem(w, status, problem)
+}
+
+func writeProblem(w http.ResponseWriter, status int, problem map[string]any) {
+	problem["type"], problem["title"], problem["status"] = "about:blank", http.StatusText(status), status
 	w.Header().Set("Content-Type", "application/problem+json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(map[string]any{ // fails only if the caller is gone
-		"type": "about:blank", "title": http.StatusText(status), "status": status, "detail": detail,
-	})
+	_ = json.NewEncoder(w).Encode(problem) // fails only if the caller is gone
 }

@@ -21,7 +21,8 @@ func RateLimit(perSecond int, now func() time.Time, next http.Handler) http.Hand
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !b.Allow(caller(r), now()) {
 			w.Header().Set("Retry-After", "1")
-			Reject(w, http.StatusTooManyRequests, fmt.Sprintf("more than %d requests a second (gateway.security.rateLimit); this one was not processed", perSecond))
+			RejectRequest(w, r, http.StatusTooManyRequests,
+				fmt.Sprintf("more than %d requests a second (gateway.security.rateLimit); this one was not processed", perSecond))
 			return
 		}
 		next.ServeHTTP(w, r)

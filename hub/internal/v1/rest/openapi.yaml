@@ -1,0 +1,490 @@
+openapi: 3.1.0
+info:
+  title: payhub payments
+  version: '1'
+  description: |
+    One request makes a transfer, a payout, a collection or a request to pay, and returns one payment object.
+    An unknown field or query parameter is a 400. Responses may gain fields.
+    After a 429, a 5xx or no response, repeat the same request with the same `Idempotency-Key`.
+servers:
+  - url: /
+security:
+  - bearer: []
+  - {}
+paths:
+  /v1/payments:
+    post:
+      operationId: createPayment
+      tags: [payments]
+      summary: Create a payment
+      description: |
+        A `from` on a rail makes a collection, and one at another tenant or DFSP makes a request to pay.
+        A repeated request returns the same payment as it is now.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/Prefer'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PaymentRequest'}
+      responses:
+        '201': {$ref: '#/components/responses/Payment'}
+        default: {$ref: '#/components/responses/Problem'}
+    get:
+      operationId: listPayments
+      tags: [payments]
+      summary: List payments
+      description: |
+        Both sides of a payment see it. The newest comes first, and a list may be a moment behind.
+        A page may be short or empty. Continue until there is no `next`.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - {name: state, in: query, description: Only this state., schema: {$ref: '#/components/schemas/State'}}
+        - {name: reference, in: query, description: The caller's reference., schema: {type: string}}
+        - {name: batch, in: query, description: The id of a batch., schema: {type: string}}
+        - {name: original, in: query, description: The refunds and returns of this payment., schema: {type: string}}
+        - {name: after, in: query, description: The `next` of the previous page., schema: {type: string}}
+        - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+      responses:
+        '200':
+          description: One page.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/PaymentList'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/payments/{id}:
+    get:
+      operationId: getPayment
+      tags: [payments]
+      summary: Read a payment
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/Prefer'
+      responses:
+        '200': {$ref: '#/components/responses/Payment'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/payments/{id}/confirm:
+    post:
+      operationId: confirmPayment
+      tags: [payments]
+      summary: Confirm a payment
+      description: |
+        Accepts a quote or a request to pay, or passes on the payer's one-time password.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/Prefer'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ConfirmRequest'}
+      responses:
+        '200': {$ref: '#/components/responses/Payment'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/payments/{id}/cancel:
+    post:
+      operationId: cancelPayment
+      tags: [payments]
+      summary: Cancel a payment
+      description: |
+        Stops a payment that has not been sent to the payee's side, or declines a request to pay. A later one is a 409.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/Prefer'
+      responses:
+        '200': {$ref: '#/components/responses/Payment'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/payments/{id}/refunds:
+    post:
+      operationId: refundPayment
+      tags: [payments]
+      summary: Refund a payment
+      description: |
+        The payee's side pays back. The refund is a payment of its own.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/Prefer'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RefundRequest'}
+      responses:
+        '201': {$ref: '#/components/responses/Payment'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/parties/{type}/{id}:
+    get:
+      operationId: getParty
+      tags: [parties]
+      summary: Look up a name
+      description: |
+        Each caller may make 10 lookups a second at each node.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - {name: type, in: path, required: true, schema: {$ref: '#/components/schemas/PartyType'}}
+        - $ref: '#/components/parameters/ID'
+        - {name: institution, in: query, description: A tenant or a rail. The default is that of a payment., schema: {type: string}}
+        - {name: currency, in: query, description: That of the account., schema: {$ref: '#/components/schemas/Currency'}}
+        - {name: bankCode, in: query, description: The party's bank on a rail., schema: {type: string}}
+      responses:
+        '200':
+          description: The party.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Party'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/batches:
+    post:
+      operationId: createBatch
+      tags: [batches]
+      summary: Create a batch
+      description: |
+        One invalid payment rejects the whole batch.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/BatchRequest'}
+      responses:
+        '201': {$ref: '#/components/responses/Batch'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/batches/{id}:
+    get:
+      operationId: getBatch
+      tags: [batches]
+      summary: Read a batch
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/ID'
+      responses:
+        '200': {$ref: '#/components/responses/Batch'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/batches/{id}/cancel:
+    post:
+      operationId: cancelBatch
+      tags: [batches]
+      summary: Cancel a batch
+      description: |
+        Payments that were sent continue, and the others are not made.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/ID'
+      responses:
+        '200': {$ref: '#/components/responses/Batch'}
+        default: {$ref: '#/components/responses/Problem'}
+components:
+  securitySchemes:
+    bearer: {type: http, scheme: bearer, description: An API key or an access token.}
+  parameters:
+    Tenant:
+      name: Platform-TenantId
+      in: header
+      description: Required unless the credential has only one tenant.
+      schema: {type: string}
+      example: greenbank
+    IdempotencyKey:
+      name: Idempotency-Key
+      in: header
+      required: true
+      description: The same key with another request is a 409.
+      schema: {type: string, pattern: '^[!-~]{1,128}$'}
+    Prefer:
+      name: Prefer
+      in: header
+      description: '`wait=N` delays the response for up to N seconds, at most 8, until the payment is final or has a `nextAction`.'
+      schema: {type: string}
+      example: wait=5
+    ID: {name: id, in: path, required: true, schema: {type: string, minLength: 1}}
+  headers:
+    Replayed:
+      description: Is `true` if an earlier request had this idempotency key.
+      schema: {type: string}
+  responses:
+    Payment:
+      description: The payment.
+      headers:
+        Idempotent-Replayed: {$ref: '#/components/headers/Replayed'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Payment'}
+    Batch:
+      description: The batch.
+      headers:
+        Idempotent-Replayed: {$ref: '#/components/headers/Replayed'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Batch'}
+    Problem:
+      description: An error, as RFC 9457 defines it.
+      headers:
+        Retry-After: {description: Seconds to wait after a 429 or 503., schema: {type: integer}}
+      content:
+        application/problem+json:
+          schema: {$ref: '#/components/schemas/Problem'}
+  schemas:
+    Problem:
+      type: object
+      required: [type, title, status, code, detail]
+      properties:
+        type: {type: string}
+        title: {type: string}
+        status: {type: integer}
+        code:
+          type: string
+          enum: [invalid_request, invalid_signature, unauthorized, forbidden, not_found, method_not_allowed, idempotency_key_reused,
+            invalid_state, not_refundable, cursor_expired, too_large, unsupported_media_type, not_supported, too_many_requests,
+            internal_error, service_unavailable]
+        detail: {type: string}
+        errors: {type: array, items: {$ref: '#/components/schemas/FieldError'}}
+    FieldError:
+      type: object
+      required: [field, detail]
+      properties:
+        field: {type: string, description: 'A header, a query parameter, or a path such as `to.id`.'}
+        detail: {type: string}
+    Amount:
+      type: string
+      description: A decimal number above zero, with no more decimal places than its currency has.
+      pattern: '^(0|[1-9][0-9]{0,17})(\.[0-9]{1,4})?$'
+    Currency: {type: string, description: A code of ISO 4217., pattern: '^[A-Z]{3}$'}
+    State: {type: string, enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]}
+    PartyType: {type: string, enum: [MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS]}
+    Text: {type: string, maxLength: 140, pattern: '^[^\x00-\x1f\x7f]*$'}
+    Code: {type: string, pattern: '^[!-~]{1,35}$'}
+    Strings: {type: object, additionalProperties: {type: string}}
+    Attributes:
+      type: object
+      description: Values that a rail, a hook or an account system defines.
+      maxProperties: 16
+      propertyNames: {pattern: '^[!-~]{1,32}$'}
+      additionalProperties: {type: string, maxLength: 128, pattern: '^[^\x00-\x1f\x7f]*$'}
+    Metadata:
+      type: object
+      description: The caller's own values. They go to no rail or account system, and the other party does not see them.
+      maxProperties: 20
+      propertyNames: {pattern: '^[!-~]{1,40}$'}
+      additionalProperties: {type: string, maxLength: 256, pattern: '^[^\x00]*$'}
+    PartyRequest:
+      type: object
+      additionalProperties: false
+      required: [type, id]
+      properties:
+        type: {$ref: '#/components/schemas/PartyType'}
+        id: {type: string, minLength: 1, maxLength: 128}
+        subId: {type: string, minLength: 1, maxLength: 128}
+        institution: {type: string, pattern: '^[!-~]{1,64}$', description: 'A tenant, a rail or a DFSP.'}
+        name: {$ref: '#/components/schemas/Text'}
+        bankCode: {$ref: '#/components/schemas/Code'}
+        attributes: {$ref: '#/components/schemas/Attributes'}
+    PaymentRequest:
+      type: object
+      additionalProperties: false
+      required: [from, to, amount, currency]
+      properties:
+        from: {$ref: '#/components/schemas/PartyRequest'}
+        to: {$ref: '#/components/schemas/PartyRequest'}
+        amount: {$ref: '#/components/schemas/Amount'}
+        currency: {$ref: '#/components/schemas/Currency'}
+        description: {$ref: '#/components/schemas/Text'}
+        purpose: {$ref: '#/components/schemas/Code'}
+        attributes: {$ref: '#/components/schemas/Attributes'}
+        reference: {$ref: '#/components/schemas/Text'}
+        metadata: {$ref: '#/components/schemas/Metadata'}
+        confirm: {type: boolean, description: Stop at the quote until the payment is confirmed.}
+        executeAt: {type: string, format: date-time, description: 'When to start, at most 366 days ahead. A past time means now.'}
+        expiresAt: {type: string, format: date-time, description: When to give up a payment that has not been sent.}
+      examples:
+        - from: {type: MSISDN, id: '27710101999'}
+          to: {type: MSISDN, id: '27713803912', institution: bluebank}
+          amount: '10.50'
+          currency: USD
+    ConfirmRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        quoteVersion: {type: integer, minimum: 0, maximum: 1000000, description: The quote that the payer saw. Any other is a 409.}
+        otp: {type: string, pattern: '^[!-~]{1,32}$', description: The payer's one-time password.}
+    RefundRequest:
+      type: object
+      additionalProperties: false
+      description: Without `amount`, the whole payment is refunded. The currency is the payment's.
+      properties:
+        amount: {$ref: '#/components/schemas/Amount'}
+        returnFees: {type: boolean, description: Also return the payment's fees.}
+        description: {$ref: '#/components/schemas/Text'}
+        reference: {$ref: '#/components/schemas/Text'}
+        metadata: {$ref: '#/components/schemas/Metadata'}
+    Party:
+      type: object
+      properties:
+        type: {type: string}
+        id: {type: string}
+        subId: {type: string}
+        institution: {type: string}
+        name: {type: string}
+        bankCode: {type: string}
+        attributes: {$ref: '#/components/schemas/Strings'}
+    Money:
+      type: object
+      required: [amount, currency]
+      properties:
+        amount: {type: string}
+        currency: {type: string}
+    Payment:
+      type: object
+      required: [id, kind, state, version, from, to, amount, currency, fees, legs, links]
+      properties:
+        id: {type: string}
+        kind: {type: string, enum: [transfer, payout, collection, incoming, request, refund, return, assignment]}
+        state: {$ref: '#/components/schemas/State'}
+        version: {type: integer, description: 'Grows with every change, and may also grow without one.'}
+        from: {$ref: '#/components/schemas/Party'}
+        to: {$ref: '#/components/schemas/Party'}
+        amount: {type: string}
+        currency: {type: string}
+        description: {type: string}
+        purpose: {type: string}
+        attributes: {$ref: '#/components/schemas/Strings'}
+        reference: {type: string}
+        metadata: {$ref: '#/components/schemas/Strings'}
+        executeAt: {type: string, format: date-time}
+        expiresAt: {type: string, format: date-time}
+        nextAction: {$ref: '#/components/schemas/NextAction'}
+        failure: {$ref: '#/components/schemas/Failure'}
+        inSuspense: {type: boolean, description: The money went to a suspense account instead of the payee's.}
+        fees: {type: array, items: {$ref: '#/components/schemas/Fee'}}
+        legs: {type: array, items: {$ref: '#/components/schemas/Leg'}}
+        returns: {type: array, items: {$ref: '#/components/schemas/PaymentReturn'}}
+        links: {$ref: '#/components/schemas/Links'}
+        createdBy: {type: string}
+        createdAt: {type: string, format: date-time}
+        completedAt: {type: string, format: date-time}
+    NextAction:
+      type: object
+      description: What the payment needs from this caller.
+      required: [type]
+      properties:
+        type: {type: string, enum: [confirm, redirect, otp]}
+        quote: {$ref: '#/components/schemas/Quote'}
+        url: {type: string, description: The page to send the payer to.}
+        message: {type: string, description: The provider's text for the payer.}
+        expiresAt: {type: string, format: date-time}
+    Quote:
+      type: object
+      required: [version, total, payeeAmount]
+      properties:
+        version: {type: integer}
+        payeeName: {type: string, description: The name that the lookup has found.}
+        total: {$ref: '#/components/schemas/Money'}
+        payeeAmount: {$ref: '#/components/schemas/Money'}
+    Failure:
+      type: object
+      description: Why the payment is ABORTED or IN_DOUBT.
+      required: [code, message]
+      properties:
+        code: {type: string, description: 'Such as INSUFFICIENT_FUNDS. Hooks and flows may add codes.'}
+        message: {type: string}
+        party: {type: string, enum: [from, to], description: The side that has rejected the payment.}
+    Fee:
+      type: object
+      required: [bearer, amount, currency]
+      properties:
+        bearer: {type: string, enum: [PAYER, PAYEE]}
+        amount: {type: string}
+        currency: {type: string}
+    Leg:
+      type: object
+      required: [id, side, role, amount, currency, tenant, state]
+      properties:
+        id: {type: string}
+        side: {type: string, enum: [debit, credit]}
+        role: {type: string, description: 'Such as payer, payee, fee, split, exchange, suspense or charge.'}
+        amount: {type: string}
+        currency: {type: string}
+        tenant: {type: string}
+        rail: {type: string}
+        state: {type: string, enum: [idle, open, held, done]}
+        providerReference: {type: string}
+    PaymentReturn:
+      type: object
+      required: [state]
+      properties:
+        state: {type: string, enum: [reported, booked, matched, open]}
+        amount: {type: string}
+        currency: {type: string}
+        reason: {type: string}
+        payment: {type: string, description: The payment that books the return.}
+        providerReference: {type: string}
+    Links:
+      type: object
+      properties:
+        batch: {type: string}
+        original: {type: string, description: 'The payment that a refund, a return or an assignment refers to.'}
+        transfer: {type: string, description: 'The id in the references at account systems and rails, if that is not `id`.'}
+        providers: {$ref: '#/components/schemas/Strings'}
+    PaymentList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Payment'}}
+        next: {type: string}
+    BatchRequest:
+      type: object
+      additionalProperties: false
+      required: [payments]
+      properties:
+        payments: {type: array, minItems: 1, maxItems: 10000, items: {$ref: '#/components/schemas/BatchPayment'}}
+        purpose: {$ref: '#/components/schemas/Code'}
+        executeAt: {type: string, format: date-time, description: 'When to start, at most 366 days ahead. A past time means now.'}
+    BatchPayment:
+      type: object
+      additionalProperties: false
+      description: A transfer or a payout. Its parties have no `subId` or `attributes`, and its `reference` is unique in the batch.
+      required: [from, to, amount, currency]
+      properties:
+        from: {$ref: '#/components/schemas/PartyRequest'}
+        to: {$ref: '#/components/schemas/PartyRequest'}
+        amount: {$ref: '#/components/schemas/Amount'}
+        currency: {$ref: '#/components/schemas/Currency'}
+        description: {$ref: '#/components/schemas/Text'}
+        reference: {$ref: '#/components/schemas/Text'}
+    Batch:
+      type: object
+      required: [id, state, counts, totals, createdAt]
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [SCHEDULED, HELD, IN_PROGRESS, COMPLETED, CANCELLED]}
+        purpose: {type: string}
+        counts: {$ref: '#/components/schemas/BatchCounts'}
+        totals: {type: array, items: {$ref: '#/components/schemas/BatchTotal'}}
+        duplicateOf: {type: string, description: A recent batch with some of the same payments.}
+        warnings: {type: array, items: {type: string}, description: Only in the response that creates the batch.}
+        executeAt: {type: string, format: date-time}
+        createdAt: {type: string, format: date-time}
+    BatchCounts:
+      type: object
+      required: [total, committed, aborted, inDoubt, pending, cancelled, skipped]
+      properties:
+        total: {type: integer}
+        committed: {type: integer}
+        aborted: {type: integer}
+        inDoubt: {type: integer}
+        pending: {type: integer}
+        cancelled: {type: integer}
+        skipped: {type: integer, description: Duplicates that an approver has left out.}
+    BatchTotal:
+      type: object
+      required: [currency, total, committed, aborted]
+      properties:
+        currency: {type: string}
+        total: {type: string}
+        committed: {type: string}
+        aborted: {type: string}

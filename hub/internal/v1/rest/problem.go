@@ -1,0 +1,96 @@
+package rest
+
+import (
+	"fmt"
+	"net/http"
+	"time"
+)
+
+// Code identifies a kind of error. Each code has one HTTP status.
+type Code string
+
+// The codes. openapi.yaml lists the same ones.
+const (
+	InvalidRequest       Code = "invalid_request"
+	InvalidSignature     Code = "invalid_signature"
+	Unauthorized         Code = "unauthorized"
+	Forbidden            Code = "forbidden"
+	NotFound             Code = "not_found"
+	MethodNotAllowed     Code = "method_not_allowed"
+	KeyReused            Code = "idempotency_key_reused"
+	InvalidState         Code = "invalid_state"
+	NotRefundable        Code = "not_refundable"
+	CursorExpired        Code = "cursor_expired"
+	TooLarge             Code = "too_large"
+	UnsupportedMediaType Code = "unsupported_media_type"
+	NotSupported         Code = "not_supported"
+	TooManyRequests      Code = "too_many_requests"
+	Internal             Code = "internal_error"
+	Unavailable          Code = "service_unavailable"
+)
+
+// statuses has a 5xx only where repeating the request can help.
+var statuses = map[Code]int{
+	InvalidRequest:       http.StatusBadRequest,
+	InvalidSignature:     http.StatusBadRequest,
+	Unauthorized:         http.StatusUnauthorized,
+	Forbidden:            http.StatusForbidden,
+	NotFound:             http.StatusNotFound,
+	MethodNotAllowed:     http.StatusMethodNotAllowed,
+	KeyReused:            http.StatusConflict,
+	InvalidState:         http.StatusConflict,
+	NotRefundable:        http.StatusConflict,
+	CursorExpired:        http.StatusGone,
+	TooLarge:             http.StatusRequestEntityTooLarge,
+	UnsupportedMediaType: http.StatusUnsupportedMediaType,
+	NotSupported:         http.StatusUnprocessableEntity,
+	TooManyRequests:      http.StatusTooManyRequests,
+	Internal:             http.StatusInternalServerError,
+	Unavailable:          http.StatusServiceUnavailable,
+}
+
+// Problem is an error response as RFC 9457 defines it.
+type Problem struct {
+	Type   string       `json:"type"`
+	Title  string       `json:"title"`
+	Status int          `json:"status"`
+	Code   Code         `json:"code"`
+	Detail string       `json:"detail"`
+	Errors []FieldError `json:"errors,omitempty"`
+
+	RetryAfter time.Duration `json:"-"`
+	// Cause is only logged.
+	Cause error `json:"-"`
+}
+
+// FieldError is a validation error of one field, header or query parameter.
+type FieldError struct {
+	Field  string `json:"field"`
+	Detail string `json:"detail"`
+}
+
+// Error implements error.
+func (p *Problem) Error() string { return p.Detail }
+
+// Errorf returns a problem with the status of its code.
+func Errorf(code Code, format string, args ...any) *Problem {
+	status := statuses[code]
+	return &Problem{Type: "about:blank", Title: http.StatusText(status), Status: status, Code: code, Detail: fmt.Sprintf(format, args...)}
+}
+
+// Invalid returns the problem of one field. The text continues a sentence that begins with the field's name.
+func Invalid(field, format string, args ...any) *Problem {
+	return InvalidFields([]FieldError{{Field: field, Detail: field + " " + fmt.Sprintf(format, args...)}})
+}
+
+const maxFieldErrors = 100
+
+// InvalidFields returns the problem of one or more fields.
+func InvalidFields(all []FieldError) *Problem {
+	p := Errorf(InvalidRequest, "%s", all[0].Detail)
+	if len(all) > 1 {
+		p.Detail += fmt.Sprintf(" (and %d more)", len(all)-1)
+	}
+	p.Errors = all[:min(len(all), maxFieldErrors)]
+	return p
+}

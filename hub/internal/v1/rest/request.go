@@ -1,0 +1,165 @@
+package rest
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"maps"
+	"mime"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/payhub/payhub/hub/signature"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment/public"
+)
+
+const (
+	headerTenant = "Platform-TenantId"
+	headerKey    = "Idempotency-Key"
+	// headerSignedKey repeats the idempotency key in a signed request, because the signature schemes cover only this name.
+	headerSignedKey = "X-CorrelationID"
+)
+
+// Request is a request whose caller is known.
+type Request struct {
+	*http.Request
+	Tenant tenant.Tenant
+	// Viewer has the accounts that the caller's key is limited to. Every handler must keep to them.
+	Viewer public.Viewer
+	// Content is the body.
+	Content []byte
+}
+
+func (s *Server) read(route Route, r *http.Request) (*Request, error) {
+	t, err := s.tenantOf(r)
+	if err != nil {
+		return nil, err
+	}
+	if !isText(r.URL.Path) {
+		return nil, Errorf(NotFound, "no id has such characters")
+	}
+	if err := checkQuery(r.URL.RawQuery, route.Query); err != nil {
+		return nil, err
+	}
+	request := &Request{Request: r, Tenant: t, Viewer: public.Viewer{Tenant: t.ID, Accounts: auth.Accounts(r.Context())}}
+	if r.Method == http.MethodGet || r.Method == http.MethodHead {
+		return request, nil
+	}
+	if request.Content, err = readBody(r, cmp.Or(route.MaxBody, defaultMaxBody)); err != nil {
+		return nil, err
+	}
+	return request, s.verify(request)
+}
+
+// tenantOf returns the tenant that the request names, or else the only one that its caller has.
+func (s *Server) tenantOf(r *http.Request) (tenant.Tenant, error) {
+	ids := r.Header.Values(headerTenant)
+	if len(ids) == 0 {
+		for _, t := range s.Tenants.All() {
+			if auth.CheckTenant(r.Context(), t.ID) == nil {
+				ids = append(ids, t.ID)
+			}
+		}
+	}
+	if len(ids) != 1 {
+		return tenant.Tenant{}, Invalid(headerTenant, "must name one tenant, unless the credential has only one")
+	}
+	if err := auth.CheckTenant(r.Context(), ids[0]); err != nil {
+		return tenant.Tenant{}, Errorf(Forbidden, "%v", err)
+	}
+	t, known := s.Tenants.Get(ids[0])
+	if !known {
+		return t, Invalid(headerTenant, "names no tenant of this hub")
+	}
+	if _, admitted := auth.FromContext(r.Context()); !admitted && !t.SpokenForBy("") {
+		return t, Errorf(Forbidden, "the tenant accepts only its own clients")
+	}
+	return t, nil
+}
+
+func isText(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl) }
+
+func checkQuery(raw string, known []string) error {
+	query, err := url.ParseQuery(raw)
+	if err != nil {
+		return Errorf(InvalidRequest, "the query is malformed: %v", err)
+	}
+	for _, name := range slices.Sorted(maps.Keys(query)) {
+		switch values := query[name]; {
+		case !slices.Contains(known, name):
+			return Invalid(name, "is not a query parameter of this route")
+		case len(values) > 1:
+			return Invalid(name, "occurs more than once")
+		case !isText(values[0]):
+			return Invalid(name, "must be printable text")
+		}
+	}
+	return nil
+}
+
+func readBody(r *http.Request, limit int64) ([]byte, error) {
+	body, err := io.ReadAll(io.LimitReader(r.Body, limit+1))
+	mediaType, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	switch {
+	case err != nil:
+		return nil, Errorf(InvalidRequest, "the body could not be read to its end")
+	case int64(len(body)) > limit:
+		return nil, Errorf(TooLarge, "the body is larger than %d bytes", limit)
+	case len(body) > 0 && mediaType != "application/json":
+		return nil, Errorf(UnsupportedMediaType, "Content-Type must be application/json")
+	}
+	return body, nil
+}
+
+func (s *Server) verify(r *Request) error {
+	verifier := s.Verifiers[r.Tenant.ID]
+	if verifier == nil {
+		if mode := signature.Scheme(r.Tenant.SignatureMode); mode != "" && mode != signature.Off {
+			return errors.New("the tenant's signature keys are not loaded")
+		}
+		return nil
+	}
+	if key := r.Header.Get(headerKey); key != "" && key != r.Header.Get(headerSignedKey) {
+		return Errorf(InvalidSignature, "a signed request must repeat %s in %s, which the signature covers", headerKey, headerSignedKey)
+	}
+	message := signature.Message{Method: r.Method, Path: r.URL.RequestURI(), Header: r.Header, Body: r.Content}
+	if err := verifier.Verify(message, s.Now()); err != nil {
+		return Errorf(InvalidSignature, "%v", err)
+	}
+	return nil
+}
+
+var keyForm = regexp.MustCompile(`^[!-~]{1,128}$`)
+
+// IdempotencyKey returns the request's key. That of a caller with limited accounts is in a namespace of its own.
+func (r *Request) IdempotencyKey() (string, error) {
+	keys := r.Header.Values(headerKey)
+	if len(keys) != 1 || !keyForm.MatchString(keys[0]) {
+		return "", Invalid(headerKey, "is required: 1 to 128 ASCII characters without spaces, such as a UUID")
+	}
+	if len(r.Viewer.Accounts) > 0 {
+		return auth.Origin(r.Context()) + " " + keys[0], nil
+	}
+	return keys[0], nil
+}
+
+// Limit returns the query parameter limit.
+func (r *Request) Limit(standard, most int) (int, error) {
+	query := r.URL.Query()
+	if !query.Has("limit") {
+		return standard, nil
+	}
+	limit, err := strconv.Atoi(query.Get("limit"))
+	if err != nil || limit < 1 || limit > most {
+		return 0, Invalid("limit", "must be a number from 1 to %d", most)
+	}
+	return limit, nil
+}

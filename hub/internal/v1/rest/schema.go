@@ -1,0 +1,110 @@
+package rest
+
+import (
+	"bytes"
+	"cmp"
+	_ "embed" // the OpenAPI file
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/go-json-experiment/json"
+	"github.com/goccy/go-yaml"
+	"github.com/santhosh-tekuri/jsonschema/v6"
+	"github.com/santhosh-tekuri/jsonschema/v6/kind"
+	"golang.org/x/text/language"
+	"golang.org/x/text/message"
+)
+
+//go:embed openapi.yaml
+var openAPI []byte
+
+var openAPIJSON = sync.OnceValue(func() []byte { return must(yaml.YAMLToJSON(openAPI)) })
+
+// schemas are those of the OpenAPI file, by name.
+var schemas = sync.OnceValue(func() map[string]*jsonschema.Schema {
+	const location = "urn:payhub:v1"
+	document := must(jsonschema.UnmarshalJSON(bytes.NewReader(openAPIJSON()))).(map[string]any)
+	compiler := jsonschema.NewCompiler()
+	compiler.AssertFormat()
+	if err := compiler.AddResource(location, document); err != nil {
+		panic(err)
+	}
+	all := map[string]*jsonschema.Schema{}
+	for name := range document["components"].(map[string]any)["schemas"].(map[string]any) {
+		all[name] = compiler.MustCompile(location + "#/components/schemas/" + name)
+	}
+	return all
+})
+
+// must is for the embedded file, which a test reads.
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func serveYAML(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Content-Type", "application/yaml")
+	_, _ = w.Write(openAPI) // fails only if the caller is gone
+}
+
+func serveJSON(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Content-Type", "application/json")
+	_, _ = w.Write(openAPIJSON())
+}
+
+// Decode validates the body against a schema of the OpenAPI file, and decodes it. An empty body is an empty object.
+func (r *Request) Decode(schema string, into any) error {
+	body := bytes.TrimPrefix(r.Content, []byte("\ufeff"))
+	if len(body) == 0 {
+		body = []byte("{}")
+	}
+	var value any
+	if err := json.Unmarshal(body, &value); err != nil { // it also rejects duplicate names and invalid UTF-8
+		return Errorf(InvalidRequest, "the body is not valid JSON: %v", err)
+	}
+	if invalid, ok := errors.AsType[*jsonschema.ValidationError](schemas()[schema].Validate(value)); ok {
+		all := fieldErrors(invalid)
+		slices.SortStableFunc(all, func(a, b FieldError) int { return cmp.Compare(a.Field, b.Field) })
+		return InvalidFields(all)
+	}
+	err := json.Unmarshal(body, into, json.RejectUnknownMembers(true))
+	if wrong, ok := errors.AsType[*json.SemanticError](err); ok {
+		return Invalid(strings.Join(slices.Collect(wrong.JSONPointer.Tokens()), "."), "cannot be read: %v", wrong.Err)
+	}
+	return err
+}
+
+var english = message.NewPrinter(language.English)
+
+func fieldErrors(e *jsonschema.ValidationError) (all []FieldError) {
+	add := func(detail string, member ...string) {
+		field := cmp.Or(strings.Join(slices.Concat(e.InstanceLocation, member), "."), "body")
+		all = append(all, FieldError{Field: field, Detail: field + " " + detail})
+	}
+	switch k := e.ErrorKind.(type) {
+	case *kind.Schema, *kind.Group, *kind.Reference, *kind.AllOf:
+		for _, cause := range e.Causes {
+			all = append(all, fieldErrors(cause)...)
+		}
+	case *kind.Required:
+		for _, name := range k.Missing {
+			add("is required", name)
+		}
+	case *kind.AdditionalProperties:
+		for _, name := range k.Properties {
+			add("is not a field of this request", name)
+		}
+	case *kind.Type:
+		add("must be a JSON " + strings.Join(k.Want, " or "))
+	case *kind.Pattern:
+		add("must match " + k.Want)
+	default:
+		add("is invalid: " + k.LocalizedString(english))
+	}
+	return all
+}
