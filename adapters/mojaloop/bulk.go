@@ -38,7 +38,7 @@ type bulk struct {
 // part is one quote or transfer of a bulk: an instance of its own, of the flow that serves single ones.
 type part struct {
 	sdk.Once
-	packet string // of a transfer
+	transfer fspiop.TransfersPost // empty for a quote
 
 	terms *contract.Terms // a quote that was given
 	ready bool            // a transfer that waits for the scheme's word, or has it
@@ -59,7 +59,7 @@ func (p *Participant) parts(b bulk) ([]part, error) {
 		for _, q := range body.IndividualQuotes {
 			parts = append(parts, part{Once: p.startOf(b, contract.APISchemeQuotes, q.QuoteID, p.Flows.Quote, false, fspiop.QuotesPost{
 				QuoteID: q.QuoteID, TransactionID: q.TransactionID, Payee: q.Payee, Payer: body.Payer, AmountType: q.AmountType, Amount: q.Amount,
-				Fees: q.Fees, TransactionType: q.TransactionType, Note: q.Note, Expiration: body.Expiration,
+				Fees: q.Fees, TransactionType: q.TransactionType, Note: q.Note, Expiration: body.Expiration, ExtensionList: q.ExtensionList,
 			})})
 		}
 	case fspiop.BulkTransfers:
@@ -68,10 +68,12 @@ func (p *Participant) parts(b bulk) ([]part, error) {
 			return nil, err
 		}
 		for _, t := range body.IndividualTransfers {
-			parts = append(parts, part{packet: t.ILPPacket, Once: p.startOf(b, contract.APISchemeTransfers, t.TransferID, p.Flows.Transfer, true, fspiop.TransfersPost{
+			transfer := fspiop.TransfersPost{
 				TransferID: t.TransferID, PayerFSP: body.PayerFSP, PayeeFSP: body.PayeeFSP, Amount: t.TransferAmount,
 				ILPPacket: t.ILPPacket, Condition: t.Condition, Expiration: body.Expiration,
-			})})
+			}
+			once := p.startOf(b, contract.APISchemeTransfers, t.TransferID, p.Flows.Transfer, true, transfer)
+			parts = append(parts, part{Once: once, transfer: transfer})
 		}
 	default:
 		return nil, fmt.Errorf("%q is not a bulk resource", b.Resource)
@@ -97,7 +99,7 @@ type bulkStart struct {
 }
 
 // look reads what has become of the parts that are open, and says how many still are. With begin, parts that are not there are started.
-func look(ctx context.Context, engine Lookup, b bulk, parts []part, begin func(context.Context, sdk.Once) error) (open int, err error) {
+func look(ctx context.Context, engine Lookup, b bulk, parts []part, begin func(context.Context, part) error) (open int, err error) {
 	group, running := errgroup.WithContext(ctx)
 	group.SetLimit(partsAtOnce)
 	for i := range parts {
@@ -111,7 +113,7 @@ func look(ctx context.Context, engine Lookup, b bulk, parts []part, begin func(c
 				if begin == nil {
 					return nil
 				}
-				if err = begin(running, one.Once); errors.Is(err, sdk.ErrKeyReused) {
+				if err = begin(running, *one); errors.Is(err, sdk.ErrKeyReused) {
 					one.code, err = fspiop.CodeModifiedRequest, nil
 				}
 				return err
@@ -135,6 +137,10 @@ func look(ctx context.Context, engine Lookup, b bulk, parts []part, begin func(c
 
 // read takes a part's answer from its instance.
 func (p *part) read(b bulk, view sdk.InstanceView) error {
+	if j := journalWithLegs(view); j != nil {
+		p.readLegs(b, j)
+		return nil
+	}
 	var v struct {
 		BulkID  string                `json:"bulkId"`
 		Terms   *contract.Terms       `json:"terms"`
@@ -201,7 +207,7 @@ func (p *Participant) bulkMessage(b bulk, parts []part, now time.Time) (message,
 	for _, one := range parts {
 		result := fspiop.IndividualTransferResult{TransferID: one.Key}
 		if one.ready {
-			sealed, err := ilp.Fulfil(p.Secret, one.packet)
+			sealed, err := ilp.Fulfil(p.Secret, one.transfer.ILPPacket)
 			if err != nil {
 				return m, fmt.Errorf("transfer %s: %w", one.Key, err)
 			}

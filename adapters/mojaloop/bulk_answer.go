@@ -69,8 +69,11 @@ func (p *Participant) bulk(ctx context.Context, engine Lookup, resource fspiop.R
 func (p *Participant) await(ctx context.Context, engine JobEngine, b bulk, parts []part) (open int, err error) {
 	step, cancel := context.WithTimeout(ctx, bulkStep)
 	defer cancel()
-	begin := func(ctx context.Context, once sdk.Once) error {
-		_, _, err := engine.CreateOnce(ctx, once)
+	begin := func(ctx context.Context, one part) error {
+		err := startWithLegs(ctx, p.legs, b, one)
+		if errors.Is(err, sdk.ErrNoSteps) {
+			_, _, err = engine.CreateOnce(ctx, one.Once)
+		}
 		return err
 	}
 	for pause := 20 * time.Millisecond; ; pause *= 2 {

@@ -31,6 +31,9 @@ func bulkTell(all Participants, engine JobEngine) sdk.Handler {
 					continue
 				}
 				group.Go(func() error {
+					if hasLegs, err := tellWithLegs(running, t.legs, t.request, transfer); hasLegs || err != nil {
+						return err
+					}
 					return engine.Publish(running, sdk.Message{
 						Name: contract.MessageTransfers, CorrelationKey: contract.SchemeKey(t.Tenant, transfer.TransferID),
 						TimeToLive: patience * time.Second, ID: t.request.BulkID + " " + transfer.TransferID + " " + transfer.State,

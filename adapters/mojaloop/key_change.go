@@ -28,16 +28,19 @@ func signingOf(p *Participant) jws.Signing {
 // A request waits until the change is over, because the switch forwards a transfer only once, even if the payee rejects its signature.
 // A response cannot wait, and its duplicate is harmless, so it is sent with each key.
 func sendSigned(ctx context.Context, p *Participant, m message, uri string, body []byte) (delivery, error) {
-	if !jws.MustSign(m.method) {
+	if m.method == http.MethodGet {
 		return p.sendOnce(ctx, m, uri, body, nil)
 	}
 	signing := signingOf(p)
 	if mustWait(signing, m) {
 		return notSent, &sdk.Busy{After: max(signing.Wait, time.Second), Cause: errKeyChanges}
 	}
+	if len(body) == 0 && signing.Key != nil { // Mojaloop's library verifies no signature without a body, even that of a DELETE
+		body = []byte("{}")
+	}
 	what, err := p.sendOnce(ctx, m, uri, body, signing.Key)
 	rejected := codeOf(err) == fspiop.CodeInvalidSignature
-	if signing.Other != nil && what == accepted {
+	if signing.Other != nil && what == accepted && m.method != http.MethodDelete {
 		_, _ = p.sendOnce(ctx, m, uri, body, signing.Other) // the switch has the message, whatever becomes of this copy
 	}
 	if signing.Other != nil && rejected {

@@ -91,3 +91,11 @@ func (s *Server) sent(r *request, id string) (t received, found bool, problem *f
 	}
 	return t, FromHub(s.HubIDs, r.Source) || asked(view.Variables) == r.Source, nil
 }
+
+// stateOf returns the state of a payment with or without legs.
+func stateOf(view sdk.InstanceView) contract.State {
+	if j := journalWithLegs(view); j != nil {
+		return j.Status().State
+	}
+	return legacy.Of(view).Status().State
+}

@@ -85,8 +85,11 @@ type Participant struct {
 	FXProviders []FXProvider
 	// Paused reports whether the scheme's rail is paused. It may be nil. Set it before the participant is used.
 	Paused func(context.Context) bool
+	// NeverReserve makes payments with legs respond COMMITTED. Set it before the participant is used.
+	NeverReserve bool
 	rejections
 
+	legs   *railServer // nil unless payments with legs are served
 	client *http.Client
 	tokens *tokens
 	hub    string

@@ -35,15 +35,17 @@ func followsRequest(quote fspiop.QuotesPost) bool {
 	return quote.TransactionRequestID != "" || quote.TransactionType.Initiator == "PAYEE"
 }
 
-// payeeAmounts returns the amounts of our terms. fee is what the account system charges the payee; we pay no commission.
-func payeeAmounts(quote fspiop.QuotesPost, fee contract.Amount) (terms contract.Terms, err error) {
-	currency, charged := quote.Amount.Currency, amountOf(fee)
+// payeeAmounts returns the amounts of our terms. The account system and the payee's hook may each have a fee. We pay no commission.
+func payeeAmounts(quote fspiop.QuotesPost, fees ...contract.Amount) (terms contract.Terms, err error) {
+	currency := quote.Amount.Currency
 	if quote.Fees != nil && quote.Fees.Currency != currency {
 		return terms, errors.New("the payer's fees are in another currency than the amount")
 	}
 	transfer, charge := decimal(&quote.Amount), new(big.Rat)
-	if charged.Currency == currency {
-		charge = decimal(&charged)
+	for _, fee := range fees {
+		if fee.Currency == currency {
+			charge.Add(charge, decimal(new(amountOf(fee))))
+		}
 	}
 	// The payer of a request to pay has agreed to its amount, so the fee stays between the payee and us: an internal fee.
 	declared := charge.Sign() > 0 && (quote.AmountType != receive || !followsRequest(quote))
@@ -91,4 +93,22 @@ func payerDebit(asked contract.Amount, feesOnTop bool, terms fspiop.QuotesPut, m
 		return contract.Amount{}, fmt.Errorf("the payee's fee is more than %d %% of the amount (mojaloop.maxFeePercent)", maxFeePercent)
 	}
 	return contract.Amount{Value: payable.Decimal(), Currency: asked.Currency}, nil
+}
+
+// payeeReceives is what a quote gives the payee, in the currency of the transfer.
+func payeeReceives(terms fspiop.QuotesPut) money.Amount {
+	currency := terms.TransferAmount.Currency
+	given := func(m *fspiop.Money) bool { return m != nil && m.Currency == currency }
+	value := decimal(&terms.TransferAmount)
+	if given(terms.PayeeFSPFee) {
+		value.Sub(value, decimal(terms.PayeeFSPFee))
+	}
+	if given(terms.PayeeFSPCommission) {
+		value.Add(value, decimal(terms.PayeeFSPCommission))
+	}
+	if given(terms.PayeeReceiveAmount) {
+		value = decimal(terms.PayeeReceiveAmount)
+	}
+	received, _ := money.Round(inCurrency(value, currency).Value, currency, money.Down) // a fee above the amount leaves nothing
+	return received
 }

@@ -3,6 +3,7 @@ package mojaloop
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"net/url"
 	"time"
@@ -22,21 +23,24 @@ type quoteReply struct {
 	Destination string            `json:"destination"`
 	Version     string            `json:"version"`
 	echoed      echoed
+	payee       contract.LookupResult
 }
 
 // quoteAnswering is what the job reads.
 type quoteAnswering struct {
 	Request quoteReply      `json:"request" required:"handler"`
 	Echo    json.RawMessage `json:"iso20022"`
+	Payee   json.RawMessage `json:"payeeLookup"`
 }
 
 func (v quoteAnswering) reply() quoteReply {
 	v.Request.echoed = echoed{v.Echo}
+	_ = json.Unmarshal(v.Payee, &v.Request.payee) // a custom flow may use the name for something else
 	return v.Request
 }
 
-// quoteAnswer serves contract.JobQuoteAnswer: the terms of a transfer (API §6.5.4.1). They follow from the request and the time of the
-// quote alone, so that an attempt after a crash answers the same.
+// quoteAnswer serves contract.JobQuoteAnswer: the terms of a transfer (API §6.5.4.1). They follow from the request, the time of the
+// quote and the payee's hooks, so that an attempt after a crash answers the same.
 func quoteAnswer(all Participants) sdk.Handler {
 	return serveReading(all, contract.JobQuoteAnswer, quoteAnswering.reply, func(r quoteReply) string { return r.Tenant },
 		func(ctx context.Context, t task[quoteReply]) sdk.Outcome[answer] {
@@ -44,27 +48,47 @@ func quoteAnswer(all Participants) sdk.Handler {
 			if err != nil {
 				return sdk.Fatal[answer](err)
 			}
-			if ends, ok := fspiop.ParseDateTime(t.request.Body.Expiration); ok && t.Now().After(ends) {
-				return t.deliverError(ctx, fspiop.Quotes, "/"+t.request.Body.QuoteID, t.request.Version, t.request.Destination, fspiop.CodeQuoteExpired)
+			reject := func(code string) sdk.Outcome[answer] {
+				return t.deliverError(ctx, fspiop.Quotes, "/"+t.request.Body.QuoteID, t.request.Version, t.request.Destination, code)
 			}
-			terms, err := t.terms(t.request.Body, t.request.Fee, at)
+			if ends, ok := fspiop.ParseDateTime(t.request.Body.Expiration); ok && t.Now().After(ends) {
+				return reject(fspiop.CodeQuoteExpired)
+			}
+			checks, err := checkQuote(ctx, t.Participant, t.request)
+			switch {
+			case err != nil && t.job.Retries > 1:
+				return sdk.NotSent[answer](err)
+			case err != nil:
+				t.Log.Warn("the payee's hooks have no result for a quote", "quoteId", t.request.Body.QuoteID, "error", err)
+				return reject(fspiop.CodeServiceUnavailable)
+			case checks.Outcome == contract.Rejected:
+				t.Log.Info("the payee's hooks have rejected a quote", "quoteId", t.request.Body.QuoteID, "code", checks.Code)
+				return reject(schemeCode(checks.Code, fspiop.Quotes))
+			}
+			terms, err := t.terms(t.request.Body, t.request.Fee, checks.PayeeFee.Fee, at)
 			if err != nil {
-				return t.deliverError(ctx, fspiop.Quotes, "/"+t.request.Body.QuoteID, t.request.Version, t.request.Destination, fspiop.CodeValidation)
+				return reject(fspiop.CodeValidation)
 			}
 			m := t.quoteMessage(t.request.Body.QuoteID, terms, t.request.Version, t.request.Destination)
 			return t.reply(ctx, m.repeating(t.request.echoed), contract.SchemeResult{Terms: &terms})
 		})
 }
 
-// terms makes the terms of a quote. The error is an amount that no ILP packet holds, or that the payer's fees use up.
-func (p *Participant) terms(request fspiop.QuotesPost, fee contract.Amount, at time.Time) (contract.Terms, error) {
-	terms, err := payeeAmounts(request, fee)
+// terms makes the terms of a quote. The error is an amount that no ILP packet holds, or that the fees use up.
+func (p *Participant) terms(request fspiop.QuotesPost, fee, tariff contract.Amount, at time.Time) (contract.Terms, error) {
+	terms, err := payeeAmounts(request, fee, tariff)
 	if err != nil {
 		return contract.Terms{}, err
+	}
+	if tariff.Value != "" && decimal(new(amountOf(terms.PayeeReceives))).Sign() == 0 {
+		return contract.Terms{}, errors.New("the fees leave nothing for the payee")
 	}
 	request.Payee.PartyIDInfo.FSPID = p.FSPID
 	terms.Expiration = fspiop.FormatDateTime(at.Add(p.QuoteExpiry))
 	tx, err := ilp.OfQuote(request, amountOf(terms.TransferAmount), terms.Expiration)
+	if extras := (packetExtras{request.ExtensionList, tariff.Value}); err == nil && extras != (packetExtras{}) {
+		tx, err = tx.With(extras)
+	}
 	if err != nil {
 		return contract.Terms{}, err
 	}

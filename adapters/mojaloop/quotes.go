@@ -17,7 +17,7 @@ func (s *Server) postQuote(r *request) *fspiop.Error {
 	return s.startOnce(r, contract.APISchemeQuotes, body.QuoteID, s.Flows.Quote, s.start(r, body), func(view sdk.InstanceView) {
 		var q quoted
 		if json.Unmarshal(view.Variables, &q) == nil {
-			s.sayQuote(r, body.QuoteID, q)
+			s.sayQuote(r, body.QuoteID, q, view.Ended)
 		}
 	})
 }
@@ -29,25 +29,27 @@ func (s *Server) getQuote(r *request) *fspiop.Error {
 		return problem
 	}
 	var q quoted
-	_, found, problem := s.find(r, contract.APISchemeQuotes, id, &q)
+	view, found, problem := s.find(r, contract.APISchemeQuotes, id, &q)
 	switch {
 	case problem != nil:
 		return problem
 	case !found:
 		s.sayError(r, "/"+id, fspiop.CodeQuoteNotFound)
 	default:
-		s.sayQuote(r, id, q)
+		s.sayQuote(r, id, q, view.Ended)
 	}
 	return nil
 }
 
 // sayQuote says the answer to a quote again; one that has none yet is on its way.
-func (s *Server) sayQuote(r *request, id string, q quoted) {
+func (s *Server) sayQuote(r *request, id string, q quoted, ended bool) {
 	switch {
 	case q.Terms != nil:
 		s.sayAgain(s.quoteMessage(id, *q.Terms, r.answerVersion(), r.Source).repeating(q.echoed))
 	case q.Refusal.SchemeCode != "":
 		s.sayError(r, "/"+id, q.Refusal.SchemeCode)
+	case ended: // the job that makes the terms has rejected it
+		s.sayError(r, "/"+id, fspiop.CodePayeeFSPRejectedQuote)
 	}
 }
 

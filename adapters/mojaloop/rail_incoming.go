@@ -19,6 +19,10 @@ type offer struct {
 	// Version is the one to respond in.
 	Version string               `json:"version"`
 	Body    fspiop.TransfersPost `json:"body"`
+	// Commit is true if the response is COMMITTED in every version. It is stored, because a repeat must not follow a changed setting.
+	Commit bool `json:"commit,omitempty"`
+	// BulkID is set if the response is part of that to a bulk.
+	BulkID string `json:"bulkId,omitempty"`
 }
 
 const (
@@ -66,9 +70,9 @@ func (r *Rail) checkOffer(ctx context.Context, op rail.Operation) (rail.Quote, r
 	if code := r.compare(incoming{Tenant: r.Tenant, Source: o.Source, Body: o.Body}, packet, quote, r.Now()); code != "" {
 		return refuse(code)
 	}
-	fits, err := r.PaysRequest(ctx, r.engine, quote.Body, p.Journal)
+	fits, err := claimQuote(ctx, r.Participant, r.engine, quote, p.ID, p.Journal)
 	if err != nil {
-		return terms, rail.Result{Reason: "the request to pay cannot be read"}
+		return terms, rail.Result{Reason: "the transfer cannot be linked to its quote"}
 	}
 	if !fits {
 		return refuse(fspiop.CodeValidation)
@@ -79,7 +83,7 @@ func (r *Rail) checkOffer(ctx context.Context, op rail.Operation) (rail.Quote, r
 // Decline implements rail.Quoter. If the error is lost, the transfer expires.
 func (r *Rail) Decline(ctx context.Context, op rail.Operation, why contract.Code) {
 	o, ok := offerOf(op.Payment.Details)
-	if !ok {
+	if !ok || o.BulkID != "" {
 		return
 	}
 	if _, err := r.send(ctx, r.declining(o, op.Payment.Memos, why)); err != nil {
@@ -87,17 +91,21 @@ func (r *Rail) Decline(ctx context.Context, op rail.Operation, why contract.Code
 	}
 }
 
-func (r *Rail) declining(o offer, memos memoReader, why contract.Code) message {
+func refusalCode(memos memoReader, why contract.Code) string {
 	code := schemeCode(why, fspiop.Transfers)
 	memos.Get(memoRefusal, &code)
-	return r.errorMessage(fspiop.Transfers, "/"+o.Body.TransferID, o.Version, o.Source, fspiop.NewError(code, ""))
+	return code
+}
+
+func (r *Rail) declining(o offer, memos memoReader, why contract.Code) message {
+	return r.errorMessage(fspiop.Transfers, "/"+o.Body.TransferID, o.Version, o.Source, fspiop.NewError(refusalCode(memos, why), ""))
 }
 
 // fulfilling is the response that lets the switch commit. It is the same in every call, because the switch rejects a changed repeat.
 // Version 1.0 has no RESERVED.
 func (r *Rail) fulfilling(o offer, acceptedAt time.Time) (message, error) {
 	state := fspiop.StateCommitted
-	if r.version(o.Version).AtLeast(fspiop.V1_1) {
+	if !o.Commit && r.version(o.Version).AtLeast(fspiop.V1_1) {
 		state = fspiop.StateReserved
 	}
 	reply := contract.TransferReply{
@@ -126,6 +134,9 @@ func (r *Rail) fulfil(ctx context.Context, op rail.Operation) rail.Result {
 }
 
 func (r *Rail) sendFulfilment(ctx context.Context, op rail.Operation, o offer) rail.Result {
+	if o.BulkID != "" { // the bulk's response has the fulfilment once the journal has this result
+		return rail.Result{State: rail.Pending, ProviderReference: o.Body.TransferID}
+	}
 	m, err := r.fulfilling(o, op.Payment.AcceptedAt)
 	if err != nil {
 		return rail.Result{State: rail.NotSent, Reason: "the transfer's packet has no fulfilment"}

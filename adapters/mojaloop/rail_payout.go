@@ -60,9 +60,13 @@ func (r *Rail) negotiationOf(op rail.Operation, fsp string) negotiation {
 	return negotiation{Rail: r, op: op, fsp: fsp, asked: agreedTo(op).Asked, validAt: op.SentAt}
 }
 
-// fitsLegs reports whether terms transfer what was agreed, and no more than the payer has covered.
+// fitsLegs reports whether terms transfer and pay out what was agreed, and no more than the payer has covered.
 func fitsLegs(op rail.Operation, terms fspiop.QuotesPut) bool {
-	transfer := agreedTo(op).Transfer
+	first := agreedTo(op)
+	if payeeReceives(terms).Minor < first.Received.Minor {
+		return false
+	}
+	transfer := first.Transfer
 	return terms.TransferAmount == amountOf(wire(transfer)) && transfer.Currency == op.Amount.Currency && transfer.Minor <= op.Amount.Minor
 }
 

@@ -3,8 +3,8 @@ package mojaloop
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
+	"math/big"
 	"net/http"
 	"sync"
 	"time"
@@ -32,6 +32,8 @@ const (
 type agreed struct {
 	Asked    money.Amount `json:"asked"`
 	Transfer money.Amount `json:"transfer"`
+	// Received is what the payee gets. A later quote may raise it.
+	Received money.Amount `json:"received,omitzero"`
 }
 
 // requestedQuote is the memo of a request, under [requestMemo].
@@ -65,17 +67,6 @@ func responseTo(memos memoReader, quoteID, fsp string) (response quoteResponse, 
 	return response, found
 }
 
-// payoutDetails are the details of a payout.
-type payoutDetails struct {
-	fspiop.QuoteDetails
-	TransactionRequestID string `json:"transactionRequestId"`
-}
-
-func detailsOf(op rail.Operation) (d payoutDetails) {
-	_ = json.Unmarshal(op.Payment.Details, &d) // members of another shape stay empty
-	return d
-}
-
 // quotePayout finds the payee, and the terms on which its institution takes the payout.
 func (r *Rail) quotePayout(ctx context.Context, op rail.Operation) (rail.Quote, rail.Result) {
 	party, result := r.findParty(ctx, op)
@@ -89,7 +80,7 @@ func (r *Rail) quotePayout(ctx context.Context, op rail.Operation) (rail.Quote, 
 		quote.Wait = wait
 		return quote, result
 	}
-	terms, feesOnTop := *response.Terms, detailsOf(op).AmountType == receive
+	terms, feesOnTop := n.withCommission(*response.Terms), detailsOf(op).AmountType == receive
 	transfer, err := money.Parse(terms.TransferAmount.Amount, terms.TransferAmount.Currency)
 	debit, tooHigh := payerDebit(wire(op.Amount), feesOnTop, terms, cmp.Or(r.MaxFeePercent, defaultMaxFeePercent))
 	if tooHigh != nil {
@@ -99,11 +90,30 @@ func (r *Rail) quotePayout(ctx context.Context, op rail.Operation) (rail.Quote, 
 		return quote, rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: "the quote is about another amount"}
 	}
 	quote.Amount = transfer
-	if fee := terms.PayeeFSPFee; fee != nil && !feesOnTop {
-		quote.Fee, _ = money.Parse(fee.Amount, fee.Currency) // it is only shown
+	received := payeeReceives(*response.Terms)
+	if short := min(transfer.Minor, op.Amount.Minor) - received.Minor; short > 0 { // the payer bears what exceeds the amount
+		quote.Fee = money.Amount{Minor: short, Currency: transfer.Currency}
 	}
-	op.Payment.Memos.Put(memoAgreed, agreed{Asked: op.Amount, Transfer: transfer})
+	op.Payment.Memos.Put(memoAgreed, agreed{Asked: op.Amount, Transfer: transfer, Received: received})
 	return quote, result
+}
+
+// withCommission restores the commission, for which ISO 20022 has no member, from the transfer amount that it has lowered. Nobody has
+// declared it, so it has the limit of a fee.
+func (n negotiation) withCommission(terms fspiop.QuotesPut) fspiop.QuotesPut {
+	if !n.ISO20022 {
+		return terms
+	}
+	asked := decimal(new(amountOf(wire(n.asked))))
+	commission := new(big.Rat).Sub(asked, decimal(&terms.TransferAmount))
+	if detailsOf(n.op).AmountType == receive {
+		commission.Add(commission, decimal(terms.PayeeFSPFee))
+	}
+	limit := asked.Mul(asked, big.NewRat(int64(cmp.Or(n.MaxFeePercent, defaultMaxFeePercent)), 100))
+	if commission.Sign() > 0 && commission.Cmp(limit) <= 0 {
+		terms.PayeeFSPCommission = new(amountOf(inCurrency(commission, terms.TransferAmount.Currency)))
+	}
+	return terms
 }
 
 func wire(a money.Amount) contract.Amount {
@@ -177,25 +187,15 @@ func (n negotiation) run(ctx context.Context) (response quoteResponse, wait time
 	return response, resendAfter, rail.Result{State: rail.Pending}
 }
 
-// request sends POST /quotes. The body has no time, so the other side takes a repeat for a resend.
+// request sends POST /quotes.
 func (n negotiation) request(ctx context.Context, id string) (delivery, error) {
-	p, details := n.op.Payment, detailsOf(n.op)
+	p := n.op.Payment
 	if err := n.bindID(ctx, p, id); err != nil {
 		return notSent, err
 	}
-	body := fspiop.QuotesPost{
-		QuoteID: id, TransactionID: transferIDOf(p.ID, p.Attempt), TransactionRequestID: details.TransactionRequestID,
-		AmountType: "SEND", Amount: amountOf(wire(n.asked)),
-		Payer:           fspiop.Party{PartyIDInfo: partyID(p.Payer, n.FSPID)},
-		Payee:           fspiop.Party{PartyIDInfo: partyID(n.op.Party, n.fsp)},
-		TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "CONSUMER"},
-	}
-	body.Describe(details.QuoteDetails)
-	if details.TransactionRequestID != "" {
-		body.TransactionType.Initiator = "PAYEE"
-	}
-	if p.RefundOf != "" {
-		body.TransactionType.Scenario, body.TransactionType.RefundInfo = "REFUND", &fspiop.RefundInfo{OriginalTransactionID: p.RefundOf}
+	body, err := n.body(ctx, id)
+	if err != nil {
+		return notSent, err
 	}
 	n.quotes.open(id, openQuote{journal: p.Journal, fsp: n.fsp, sentAt: n.Now()})
 	return n.send(ctx, message{

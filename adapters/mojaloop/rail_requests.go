@@ -1,6 +1,7 @@
 package mojaloop
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,10 +10,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -128,25 +127,7 @@ func (s *railServer) receiveOffer(r *request) error {
 	if problem != nil {
 		return errPass
 	}
-	named := partiesOf(body)
-	amount, err := money.Parse(body.Amount.Amount, body.Amount.Currency)
-	if err != nil || named.Payer == nil || named.Payee == nil {
-		return errPass
-	}
-	details, err := json.Marshal(offer{Source: r.Source, Version: r.answerVersion(), Body: body})
-	if err != nil {
-		return err
-	}
-	terms := payment.Terms{
-		TransactionID: body.TransferID, PayeeTenant: s.Tenant, PayerRail: railID,
-		Payer: *named.Payer, Payee: *named.Payee, Amount: wire(amount), Controls: payment.Controls{Details: details},
-	}
-	if packet, err := ilp.Parse(body.ILPPacket); err == nil {
-		payer, note := packet.Description()
-		terms.From.Name, terms.Description = nameOf(payer), note
-	}
-	once := sdk.Once{OnceKey: s.key(contract.APISchemeTransfers, body.TransferID), BodyHash: r.hash()}
-	created, err := s.starts.StartIncoming(r.Context(), once, terms)
+	created, err := s.startOffer(r.Context(), offer{Source: r.Source, Version: r.answerVersion(), Body: body}, r.hash())
 	if errors.Is(err, sdk.ErrKeyReused) {
 		return errPass
 	}
@@ -157,6 +138,25 @@ func (s *railServer) receiveOffer(r *request) error {
 		return errPass
 	}
 	return s.repeatResponse(r, body.TransferID)
+}
+
+// startOffer starts the payment of a transfer once. It returns sdk.ErrNoSteps if the released flow has to take it.
+func (s *railServer) startOffer(ctx context.Context, o offer, hash []byte) (created bool, err error) {
+	quote := unpack(o.Body.ILPPacket)
+	terms, payable := incomingTerms(s.Tenant, quote.QuotesPost, o.Body)
+	if !payable {
+		return false, sdk.ErrNoSteps
+	}
+	o.Commit, terms.QuotedFee = s.NeverReserve, cmp.Or(quote.Tariff, "0")
+	if terms.Details, err = json.Marshal(o); err != nil {
+		return false, err
+	}
+	labels := struct {
+		fspiop.TransactionType
+		Note string `json:"note"`
+	}{quote.TransactionType, quote.Note}
+	once := sdk.Once{OnceKey: s.key(contract.APISchemeTransfers, o.Body.TransferID), BodyHash: hash, Variables: labels}
+	return s.starts.StartIncoming(ctx, once, terms)
 }
 
 // repeatResponse serves GET /transfers and a repeated POST. A transfer that has no response yet will get one.
@@ -191,6 +191,11 @@ func (s *railServer) repeatResponse(r *request, id string) error {
 func (s *railServer) reportTransaction(r *request) error {
 	id := r.ids[0]
 	j, err := s.journalAt(r.Context(), s.key(contract.APISchemeTransfers, id), s.key(apiTransfer, id))
+	if errors.Is(err, errPass) || err == nil && j.History.Final == contract.Aborted { // a transfer with another id may have paid it
+		if other, failure := transactionAttempts(s.Tenant, r.Source, id).last(r.Context(), s.engine); other != nil || failure != nil {
+			j, err = other, failure
+		}
+	}
 	if err != nil {
 		return err
 	}

@@ -36,7 +36,6 @@ type Server struct {
 	*Participant
 	engine Engine
 	inbox  Inbox
-	legs   *railServer // nil unless payments with legs are served
 }
 
 // NewServer serves a participant. Paths begin with the resource: strip what is before it.

@@ -61,7 +61,7 @@ func transferCheck(all Participants, engine Keys) sdk.Handler {
 			if code := t.compare(t.request, packet, quote, t.Now()); code != "" {
 				return refuse(code)
 			}
-			switch fits, err := t.PaysRequest(ctx, engine, quote.Body, t.job.ProcessInstanceKey); {
+			switch fits, err := claimQuote(ctx, t.Participant, engine, quote, t.request.Body.TransferID, t.job.ProcessInstanceKey); {
 			case err != nil:
 				return sdk.NotSent[answer](err)
 			case !fits:
@@ -88,7 +88,7 @@ func (p *Participant) PaysRequest(ctx context.Context, engine Keys, quote fspiop
 		var due contract.Due
 		_ = json.Unmarshal(request.Variables, &due) // what cannot be read is the same as nothing else
 		payee := quote.Payee.PartyIDInfo
-		paid, err := payeeAmounts(quote, contract.Amount{})
+		paid, err := payeeAmounts(quote)
 		if err != nil || !due.Same(contract.Due{
 			Payee:  contract.Party{Type: payee.PartyIDType, ID: payee.PartyIdentifier, SubID: payee.PartySubIDOrType},
 			Amount: paid.TransferAmount,

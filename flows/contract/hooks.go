@@ -80,6 +80,8 @@ type HookCall struct {
 	// Rounding is the tenant's rule for a fee, and Legs is true if the hub executes the payment's legs.
 	Rounding string `json:"rounding,omitempty"`
 	Legs     bool   `json:"legs,omitempty"`
+	// QuotedFee replaces the fee that the hook returns, because a quote has promised it.
+	QuotedFee string `json:"quotedFee,omitempty"`
 }
 
 // HookRequest is the input of JobHooksRun.

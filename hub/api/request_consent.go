@@ -89,7 +89,7 @@ func (a *API) takeAnswer(r *http.Request) (caller tenant.Tenant, body []byte, p 
 // asked finds a request to pay that a tenant's customer got, be it of another tenant of this hub or over a Mojaloop scheme,
 // and says what was answered: empty when nothing yet.
 func (a *API) asked(ctx context.Context, payer tenant.Tenant, id string) (contract.Outcome, *Problem) {
-	if len(id) != 36 || !printable(id, 36) {
+	if !mayBeID(id) {
 		return "", notFound()
 	}
 	keys := []sdk.OnceKey{{Tenant: payer.ID, API: contract.APISchemeTransactionRequests, Key: id}}
@@ -125,3 +125,6 @@ func consented(accept bool, before contract.Outcome) reply {
 	answer.header = http.Header{headerReplayed: {"true"}}
 	return answer
 }
+
+// mayBeID reports whether a payment or a request to pay can have an id. A scheme's participants choose the form of theirs.
+func mayBeID(id string) bool { return id != "" && printable(id, 128) }

@@ -64,7 +64,7 @@ func (a *API) refundTransfer(r *http.Request) reply {
 		return refuse(p)
 	}
 	original := r.PathValue("transactionId")
-	if len(original) != 36 || !printable(original, 36) {
+	if !mayBeID(original) {
 		return refuse(notFound())
 	}
 	return a.startRefund(r.Context(), in, original, request)

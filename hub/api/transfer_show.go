@@ -47,7 +47,7 @@ func (a *API) showTransfer(r *http.Request) (shown reply) {
 		return refuse(p)
 	}
 	id := r.PathValue("transactionId")
-	if len(id) != 36 || !printable(id, 36) { // a UUID; nothing else was ever given out
+	if !mayBeID(id) {
 		return refuse(notFound())
 	}
 	answer, p := a.waiting(r, &shown).findAny(r.Context(), caller, id)

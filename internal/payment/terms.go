@@ -54,6 +54,8 @@ type Settings struct {
 	// FeeAccount and Rounding are the owner's rules for a fee that the flow adds.
 	FeeAccount string         `json:"feeAccount,omitempty"`
 	Rounding   money.Rounding `json:"rounding,omitempty"`
+	// QuotedFee is the fee of the payee's hook in the quote that the hub gave to a scheme. It is empty if the hub gave no quote.
+	QuotedFee string `json:"quotedFee,omitempty"`
 	// MaxFees bounds the sum of the fees; the zero value is no bound.
 	MaxFees money.Amount `json:"maxFees,omitzero"`
 	// CallbackToken is the secret part of the address at which a rail reports news about this payment.

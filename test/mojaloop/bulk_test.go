@@ -3,6 +3,7 @@ package mojaloop
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"testing"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
@@ -15,10 +16,12 @@ const stranger = "27810000099" // the scheme believes that it is a customer of t
 
 // Many payments that arrive as one are each credited once, whatever the scheme does to the messages about them; those that cannot be are
 // refused one by one.
-func TestABulkArrives(t *testing.T) { hubtest.Test(t, testABulkArrives) }
+func TestABulkArrives(t *testing.T) {
+	hubtest.Run(t, "with legs", func(t *testing.T) { testABulkArrives(t, newSchemeWithLegs(t, nil, nil)) })
+	hubtest.Run(t, "without legs", func(t *testing.T) { testABulkArrives(t, newScheme(t, false)) })
+}
 
-func testABulkArrives(t *testing.T) {
-	s := newScheme(t, false)
+func testABulkArrives(t *testing.T, s *scheme) {
 	s.addOutside(t)
 	s.hub.RegisterParty("MSISDN", stranger, "", dev.PayeeBank)
 	to, from := func(f simhub.Fault) simhub.Fault { f.To = dev.PayeeBank; return f }, func(f simhub.Fault) simhub.Fault { f.From = dev.PayeeBank; return f }
@@ -63,10 +66,12 @@ func testABulkArrives(t *testing.T) {
 }
 
 // A bulk whose answer the scheme takes too late is given up by it, and nothing is credited.
-func TestABulkIsAnsweredTooLate(t *testing.T) { hubtest.Test(t, testABulkIsAnsweredTooLate) }
+func TestABulkIsAnsweredTooLate(t *testing.T) {
+	hubtest.Run(t, "with legs", func(t *testing.T) { testALateBulk(t, newSchemeWithLegs(t, nil, nil), "payment-collection") })
+	hubtest.Run(t, "without legs", func(t *testing.T) { testALateBulk(t, newScheme(t, false), "mojaloop-incoming-transfer") })
+}
 
-func testABulkIsAnsweredTooLate(t *testing.T) {
-	s := newScheme(t, false)
+func testALateBulk(t *testing.T, s *scheme, flow string) {
 	s.addOutside(t)
 	s.fault(t, simhub.Fault{Kind: simhub.Unavailable, Method: http.MethodPut, Resource: "bulkTransfers", From: dev.PayeeBank, Share: 1})
 	late := order(dev.Payee, "10.5")
@@ -78,10 +83,33 @@ func testABulkIsAnsweredTooLate(t *testing.T) {
 	id := payments[0].TransferID
 	s.awaitPayment(t, id, simhub.PaymentFailed, fspiop.CodeTransferExpired)
 	s.hub.Faults().Remove(s.hub.Faults().List()[0].ID)
-	s.awaitEnded(t, "mojaloop-incoming-transfer")
+	s.awaitEnded(t, flow)
 	if s.Money() != unpaid {
 		t.Errorf("the money is: %s", s.Money())
 	}
+}
+
+func TestThePartsOfABulkPayTheirFeeAndCanBeRefunded(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSchemeWithLegs(t, nil, map[string]any{
+			"hooks": map[string]any{"payee": map[string]any{"fees": map[string]any{"process": "payee-fee"}}},
+			"fees":  map[string]any{"accounts": map[string]any{"USD": "fees"}},
+		}, "--flows", payeeHooks())
+		s.run(t, openPayeeFeeAccount)
+		s.addOutside(t)
+		parts := number(t, "PARTS", 3)
+		payments, err := s.hub.PayBulk("pinkbank", slices.Repeat([]simhub.PaymentOrder{order(dev.Payee, "3")}, parts))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.awaitPayment(t, payments[0].TransferID, simhub.PaymentCommitted, "")
+		awaitMoney(t, s, fmt.Sprintf("green 1000.00 (held 0.00), blue %d.00", 2*parts))
+		s.awaitShown(t, payments[0].TransferID, "COMMITTED")
+		s.Ask(http.MethodPost, "/channel/transfer/"+payments[0].TransferID+"/refund", `{"returnFees":true}`, asBlue("refund")...)
+		s.awaitEnded(t, "payment-payout")
+		awaitMoney(t, s, fmt.Sprintf("green 1000.00 (held 0.00), blue %d.00", 2*parts-2))
+		s.CheckBooks()
+	})
 }
 
 // awaitEnded waits until an instance of a flow has come to its end.

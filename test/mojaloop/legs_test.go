@@ -147,8 +147,13 @@ func (s *scheme) addPayee(t *testing.T, o simhub.PeerOptions) {
 
 // The payee takes a fee of 2 and pays a commission of 1. The legs on the rail must equal the switch's transfers.
 func TestFeesAndCommissionsAreLegs(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil)
+	testFeesAndCommissions(t, "fspiop")
+	testFeesAndCommissions(t, "iso20022")
+}
+
+func testFeesAndCommissions(t *testing.T, format string) {
+	hubtest.Run(t, format, func(t *testing.T) {
+		s := newSchemeWithLegs(t, map[string]any{"format": format, "version": "2.0"}, nil)
 		s.addPayee(t, simhub.PeerOptions{Fee: "2", Commission: "1"})
 		statement := "Transfer ID,Amount,Currency\n"
 		for _, c := range []struct{ amountType, amount, want string }{

@@ -29,13 +29,19 @@ type played struct {
 // newPlayed starts payhub; more are further settings of bluebank.
 func newPlayed(t *testing.T, more string) *played {
 	t.Helper()
+	return startPlayed(t, "reserve: true", more)
+}
+
+// startPlayed is newPlayed with settings of bluebank's part in the scheme, and flags.
+func startPlayed(t *testing.T, part, more string, flags ...string) *played {
+	t.Helper()
 	p := &played{t: t, version: fspiop.V1_1}
 	hub := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // what is cut short is not what the test waits for
 		p.heard.Store(strings.TrimSuffix(r.URL.Path, "/error"), string(body))
 	}))
-	tenants := fmt.Sprintf(`[greenbank, {id: bluebank, scheme: mojaloop, mojaloop: {hub: %q, reserve: true}, %s}]`, hub.URL, more)
-	p.Process = dev.StartWithoutLegs(t, "", "--hub.tenants", tenants, "--scheme-listen", "127.0.0.1:0")
+	tenants := fmt.Sprintf(`[greenbank, {id: bluebank, scheme: mojaloop, mojaloop: {hub: %q, %s}, %s}]`, hub.URL, part, more)
+	p.Process = dev.StartWithoutLegs(t, "", append(flags, "--hub.tenants", tenants, "--scheme-listen", "127.0.0.1:0")...)
 	return p
 }
 

@@ -1,6 +1,7 @@
 package fspiop
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -47,15 +48,30 @@ func (q *QuotesPost) Describe(d QuoteDetails) {
 	if latitude.MatchString(place.Latitude) && longitude.MatchString(place.Longitude) {
 		q.GeoCode = &place
 	}
+	q.ExtensionList = cmp.Or(d.ExtensionList.valid(), q.ExtensionList)
+}
+
+// Describe sets the details of a party that FSPIOP can carry.
+func (p *Party) Describe(name, merchantCode string, extensions ExtensionList) {
+	p.Name = firstCharacters(strings.TrimSpace(name), maxName)
+	if merchantPattern.MatchString(merchantCode) {
+		p.MerchantClassificationCode = merchantCode
+	}
+	p.PartyIDInfo.ExtensionList = extensions.valid()
+}
+
+// valid returns the part of a list that FSPIOP can carry, or nil.
+func (l ExtensionList) valid() *ExtensionList {
 	var extensions []Extension
-	for _, e := range d.ExtensionList.Extension {
+	for _, e := range l.Extension {
 		if e.Key != "" && e.Value != "" && len(extensions) < maxExtensions {
 			extensions = append(extensions, Extension{Key: firstCharacters(e.Key, maxExtensionKey), Value: firstCharacters(e.Value, maxExtensionValue)})
 		}
 	}
-	if extensions != nil {
-		q.ExtensionList = &ExtensionList{Extension: extensions}
+	if extensions == nil {
+		return nil
 	}
+	return &ExtensionList{Extension: extensions}
 }
 
 func firstCharacters(text string, n int) string {

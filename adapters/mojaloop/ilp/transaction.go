@@ -2,6 +2,7 @@ package ilp
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -63,6 +64,16 @@ func NewTransaction(v any) (Transaction, error) {
 		return Transaction{}, fmt.Errorf("ILP: the transaction: %w", err)
 	}
 	return Verbatim(text)
+}
+
+// With returns the transaction with the members of a JSON object added to its document.
+func (tx Transaction) With(members any) (Transaction, error) {
+	var all map[string]json.RawMessage
+	text, err := json.Marshal(members)
+	if err = errors.Join(err, json.Unmarshal(tx.document, &all), json.Unmarshal(text, &all)); err != nil {
+		return Transaction{}, fmt.Errorf("ILP: the transaction: %w", err)
+	}
+	return NewTransaction(all)
 }
 
 // Verbatim takes a document's text as it is, with the order of members that it has.

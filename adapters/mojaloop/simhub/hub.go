@@ -41,6 +41,10 @@ type Options struct {
 	ISO20022 bool
 	// CoreOnly responds with 404 to /services and /transactions, which none of Mojaloop's core services has.
 	CoreOnly bool
+	// SignedRemovals rejects an unsigned DELETE with 3105, as Mojaloop's lookup service does when it verifies signatures.
+	SignedRemovals bool
+	// NoOnUs rejects a transfer within one DFSP with 3100, as Mojaloop's ledger does by default.
+	NoOnUs bool
 }
 
 // Hub is a simulated scheme. It is safe for concurrent use.
@@ -157,13 +161,17 @@ func (h *Hub) handle(now time.Time, in incoming, problem *fspiop.Error) *fspiop.
 // accept checks what every message has: a path of the API, its headers, a sender that is known, and its signature.
 func (h *Hub) accept(m Message) (incoming, *fspiop.Error) {
 	in, problem := h.parse(m)
-	if problem != nil || !jws.MustSign(m.Method) || h.options.Unsigned || len(h.book.Keys(in.from())) == 0 {
+	if problem != nil || !h.options.verifies(m.Method) || len(h.book.Keys(in.from())) == 0 {
 		return in, problem
 	}
 	if err := jws.Verify(h.book, m.Method, m.Path, m.Header, m.Body); err != nil {
 		return in, jws.AsProblem(err)
 	}
 	return in, nil
+}
+
+func (o Options) verifies(method string) bool {
+	return !o.Unsigned && (jws.MustSign(method) || o.SignedRemovals && method == http.MethodDelete)
 }
 
 // parse is accept without the signature.

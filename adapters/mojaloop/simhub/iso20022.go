@@ -61,7 +61,7 @@ func acceptWire(h *Hub, m Message) (incoming, *fspiop.Error) {
 		}
 	}
 	in, problem := h.parse(converted)
-	if problem != nil || !jws.MustSign(m.Method) || h.options.Unsigned || len(h.book.Keys(in.from())) == 0 {
+	if problem != nil || !h.options.verifies(m.Method) || len(h.book.Keys(in.from())) == 0 {
 		return in, problem
 	}
 	if err := jws.Verify(h.book, m.Method, m.Path, m.Header, m.Body); err != nil {

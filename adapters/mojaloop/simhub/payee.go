@@ -142,6 +142,9 @@ func (p *Peer) terms(now time.Time, body fspiop.QuotesPost) (*offer, *fspiop.Err
 		ILPPacket: sealed.Packet, Condition: sealed.Condition,
 	}}
 	o.answer.PayeeFSPFee, o.answer.PayeeFSPCommission = optional(fee), optional(commission)
+	if p.hub.options.ISO20022 { // the reference SDK drops the commission, and keeps the lowered amount
+		o.answer.PayeeFSPCommission = nil
+	}
 	return o, nil
 }
 

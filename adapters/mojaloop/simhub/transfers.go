@@ -97,6 +97,8 @@ func (h *Hub) prepare(now time.Time, in incoming) *fspiop.Error {
 	}
 	if _, known := h.book.participant(t.Payee); !known {
 		problem = fspiop.NewError(fspiop.CodePayeeFSPNotFound, "")
+	} else if h.options.NoOnUs && t.Payer == t.Payee {
+		problem = fspiop.NewError(fspiop.CodeValidation, "the payer and the payee have the same DFSP")
 	} else if !expiration.After(now) { // Mojaloop's switch has 3303 only for a transfer that it has reserved
 		problem = fspiop.NewError(fspiop.CodeValidation, "the expiration is in the past")
 	} else if x := h.exchangeFor(t.ID); x != nil && x.state != fspiop.StateReserved {

@@ -112,7 +112,7 @@ func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
 	m := t.Mojaloop
 	o := mojaloop.Options{
 		Tenant: t.ID, FSPID: m.FSPID, Hub: m.Hub, HubIDs: m.HubIDs, Version: fspiop.ParseVersion(m.Version),
-		Reserve: m.Reserve, Times: timesOf(t), Log: n.log, ISO20022: m.Format == config.FormatISO20022,
+		Reserve: m.Reserve != nil && *m.Reserve, Times: timesOf(t), Log: n.log, ISO20022: m.Format == config.FormatISO20022,
 		Tolerance: mojaloop.Tolerance{UnsignedParties: m.UnsignedParties, MaxFeePercent: m.MaxFeePercent},
 		OAuth:     mojaloop.OAuth{TokenURL: m.OAuth.TokenURL, ClientID: m.OAuth.ClientID, ClientSecret: m.OAuth.ClientSecret},
 		Flows: mojaloop.Flows{
@@ -148,6 +148,7 @@ func openParticipant(n *node, t config.Tenant) (*mojaloop.Participant, error) {
 		return nil, err
 	}
 	n.onClose(p.Close)
+	p.NeverReserve = m.Reserve != nil && !*m.Reserve
 	if n.telemetry != nil { // a check of the configuration has none
 		p.DebitCapReached = n.telemetry.DebitCapRejections(t.ID)
 	}

@@ -95,6 +95,8 @@ type delivery struct {
 	memos   *memos
 	put     putMemos
 	delays  delays
+	// payer returns the lookup of the payer's account that this delivery makes. It is nil if it makes none.
+	payer func() lookedUp
 	// began is the worker's time at the start of the delivery.
 	began time.Time
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -26,8 +27,7 @@ type lookedUp struct {
 func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 	p := d.payment
 	legs := slices.DeleteFunc(slices.Clone(p.Legs), func(l payment.Leg) bool { return l.Checked })
-	answers := make([]lookedUp, len(legs))
-	each(len(legs), func(i int) { answers[i] = d.lookUp(ctx, legs[i]) })
+	answers := lookUpAll(ctx, d, legs)
 
 	lookup := &payment.Lookup{Version: p.Draft.Version, Legs: map[string]payment.LookedUpLeg{}, Atomic: d.atomic()}
 	silent := -1
@@ -66,6 +66,20 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 		return d.end(report, lookup.Rejection), nil
 	}
 	return d.again(report), nil
+}
+
+// lookUpAll shares the payer's lookup with a rail whose quote names the payer.
+func lookUpAll(ctx context.Context, d *delivery, legs []payment.Leg) []lookedUp {
+	lookups := make([]func() lookedUp, len(legs))
+	for i, l := range legs {
+		lookups[i] = sync.OnceValue(func() lookedUp { return d.lookUp(ctx, l) })
+		if l.ID == payment.PayerLeg && !l.OnRail() {
+			d.payer = lookups[i]
+		}
+	}
+	answers := make([]lookedUp, len(legs))
+	each(len(legs), func(i int) { answers[i] = lookups[i]() })
+	return answers
 }
 
 // awaitLookup waits for the place of a leg, or rejects the lookup once the payment has expired.

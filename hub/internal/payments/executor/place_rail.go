@@ -54,8 +54,6 @@ func (r railPlace) find(ctx context.Context, l *payment.Leg, stage rail.Stage) l
 		return lookedUp{Result: rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}}
 	}
 	if quoter, quotes := r.rail.(rail.Quoter); quotes && can.Quotes {
-		ctx, cancel := context.WithTimeout(ctx, r.payment.Terms.Timeout())
-		defer cancel()
 		return r.quote(ctx, quoter, l, stage)
 	}
 	finder, finds := r.rail.(rail.PartyFinder)

@@ -21,10 +21,18 @@ func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg
 	op.Payment.Attempt = max(slices.Index(p.Terms.Route, l.Rail), 0)
 	// Screening comes before the payee's institution learns of the payment, and a review may outlast a quote.
 	deferred := op.Kind == rail.Payout && (p.AwaitsHooks() || stage == rail.StageScreening)
+	op = withInstruction(op, p, l)
+	if !deferred && r.payer != nil { // a quote has the account holder's name, and its repeat must have the same
+		payer := r.payer()
+		op.Instruction.Payer.Name = cmp.Or(payer.Name, op.Instruction.Payer.Name)
+		deferred = payer.State != rail.Done
+	}
 	if deferred {
 		op.Payment.Stage = rail.StageScreening
 	}
-	quote, answer := quoter.Quote(ctx, withInstruction(op, p, l))
+	ctx, cancel := context.WithTimeout(ctx, p.Terms.Timeout())
+	defer cancel()
+	quote, answer := quoter.Quote(ctx, op)
 	found := lookedUp{Result: answer, quoting: quote.Institution != ""}
 	found.Name, found.Institution, found.Deferred = shorten(quote.Name), shorten(quote.Institution), deferred
 	found.Quoted, found.Markup = quote.Fee, l.Markup

@@ -84,6 +84,7 @@ func apply(call contract.HookCall, output []byte, failure string, amount contrac
 		return contract.Result{Code: cmp.Or(contract.Code(r.ErrorCode), code), Reason: cmp.Or(r.ErrorMessage, reason)}
 	}
 	if err == nil && call.Hook == contract.HookFees {
+		r.Fee = cmp.Or(json.Number(call.QuotedFee), r.Fee)
 		err = setFee(call, r, amount, fee)
 	}
 	if err != nil {

@@ -26,7 +26,7 @@ func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.H
 		case payment.LeavesSuspense(terms):
 			continue
 		default:
-			checks.FeeHooks = true
+			checks.FeeHooks, call.QuotedFee = true, terms.QuotedFee
 		}
 		calls, checks.Hooks = append(calls, call), true
 	}
@@ -51,19 +51,40 @@ func (s Screener) Screen(ctx context.Context, p *payment.Payment, l *payment.Leg
 	if request.Payment, err = json.Marshal(inputOf(termsTo(p.Terms, l), *p.Leg(payment.PayerLeg), *l)); err != nil {
 		return contract.Result{}, err
 	}
+	run, err := s.run(ctx, request, func(role string) string {
+		return fmt.Sprintf("%s:%d:%s:%s", p.Terms.TransactionID, p.History.AcceptedAt, role, payment.Fingerprint(p, l))
+	})
+	return run.Result, err
+}
+
+// Quote runs the payee's hooks for a payment that a scheme may bring. The result has no outcome while a hook's process is running.
+// A screening process may open a review, so it runs only for the payment itself.
+func (s Screener) Quote(
+	ctx context.Context, id string, calls []contract.HookCall, terms payment.Terms, payee payment.Leg,
+) (_ contract.HookRun, err error) {
+	reviews := func(c contract.HookCall) bool { return c.Hook == contract.HookScreening && c.Process != "" }
+	request := contract.HookRequest{Hooks: slices.DeleteFunc(slices.Clone(calls), reviews)}
+	if request.Payment, err = json.Marshal(inputOf(terms, payment.Leg{}, payee)); err != nil {
+		return contract.HookRun{}, err
+	}
+	return s.run(ctx, request, func(string) string { return "quote:" + id })
+}
+
+// run continues until a hook's process is running, or the hooks have a result. id gives the idempotency key of a role's process.
+func (s Screener) run(ctx context.Context, request contract.HookRequest, id func(role string) string) (_ contract.HookRun, err error) {
 	for {
 		request.Run, err = Run(ctx, s.Evaluate, request)
 		if err != nil || request.Run.Process == "" {
-			return request.Run.Result, err
+			return request.Run, err
 		}
-		id := fmt.Sprintf("%s:%d:%s:%s", p.Terms.TransactionID, p.History.AcceptedAt, request.Run.Role, payment.Fingerprint(p, l))
-		view, err := s.call(ctx, sdk.OnceKey{Tenant: calls[request.Run.Index].Tenant, API: apiScreening, Key: id}, request)
+		call := request.Hooks[request.Run.Index]
+		view, err := s.call(ctx, sdk.OnceKey{Tenant: call.Tenant, API: apiScreening, Key: id(call.Role)}, request)
 		if err != nil || !view.Ended {
-			return contract.Result{}, err
+			return contract.HookRun{}, err
 		}
 		if !view.Completed {
-			reason := fmt.Sprintf("the screening hook %q was cancelled", request.Run.Process)
-			return contract.Result{Outcome: contract.Rejected, Code: contract.CodeHookFailed, Reason: reason}, nil
+			reason := fmt.Sprintf("the %s hook %q was cancelled", call.Hook, call.Process)
+			return contract.HookRun{Result: contract.Result{Outcome: contract.Rejected, Code: contract.CodeHookFailed, Reason: reason}}, nil
 		}
 		request.Output = view.Variables
 	}

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -16,22 +18,48 @@ import (
 // take the transfer instead.
 func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error) {
 	owner, _ := s.tenants.Get(terms.Owner())
-	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
-	if !bound {
-		return false, sdk.ErrNoSteps
+	if once.ProcessID, err = s.incomingFlow(ctx, owner); err != nil {
+		return false, err
 	}
-	if flow == contract.PaymentCollection && s.Defaults != nil {
-		if legs, err := s.Defaults.HasLegs(ctx, owner); !legs {
-			return false, cmp.Or(err, sdk.ErrNoSteps)
-		}
-	}
-	once.ProcessID = flow
 	terms.CreatedBy = payment.CreatedByRail(terms.PayerRail)
 	if err := s.pin(ctx, &once); err != nil {
 		return false, err
 	}
 	_, created, err = s.withLegs(ctx, Request{Once: once, Terms: terms})
 	return created, err
+}
+
+// incomingFlow returns the flow of the transfers that a tenant receives, or sdk.ErrNoSteps.
+func (s *Starter) incomingFlow(ctx context.Context, owner tenant.Tenant) (string, error) {
+	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
+	if !bound {
+		return "", sdk.ErrNoSteps
+	}
+	if flow == contract.PaymentCollection && s.Defaults != nil {
+		if legs, err := s.Defaults.HasLegs(ctx, owner); !legs {
+			return "", cmp.Or(err, sdk.ErrNoSteps)
+		}
+	}
+	return flow, nil
+}
+
+// CheckQuote runs the payee's hooks for a quote of a Mojaloop scheme. The result has no outcome while a hook is running. A tenant on
+// the released flows runs its hooks only for the transfer.
+func (s *Starter) CheckQuote(ctx context.Context, id string, terms payment.Terms, payee payment.Leg) (contract.HookRun, error) {
+	passed := contract.HookRun{Result: contract.Result{Outcome: contract.Done}}
+	owner, _ := s.tenants.Get(terms.Owner())
+	calls := hooks.Bind(new(sdk.Once), hooks.Parties{Payee: owner, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true})
+	if len(calls) == 0 {
+		return passed, nil
+	}
+	_, err := s.incomingFlow(ctx, owner)
+	if errors.Is(err, sdk.ErrNoSteps) {
+		return passed, nil
+	}
+	if err != nil {
+		return contract.HookRun{}, err
+	}
+	return hooks.Screener{Engine: s.Client, Evaluate: hooks.EvaluateAt(s.Client)}.Quote(ctx, id, calls, terms, payee)
 }
 
 // details are the parts of a caller's request that a quote passes on to the payee's institution.
@@ -41,6 +69,12 @@ type details struct {
 	Note            json.RawMessage `json:"note,omitempty"`
 	GeoCode         json.RawMessage `json:"geoCode,omitempty"`
 	ExtensionList   json.RawMessage `json:"extensionList,omitempty"`
+	Payer           merchant        `json:"payer,omitzero"`
+	Payee           merchant        `json:"payee,omitzero"`
+}
+
+type merchant struct {
+	Code string `json:"merchantClassificationCode,omitempty"`
 }
 
 // withDetails adds the details to the terms of a payout that may go over a Mojaloop scheme.

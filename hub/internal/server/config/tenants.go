@@ -231,8 +231,8 @@ type Mojaloop struct {
 	TLS Certificates `koanf:"tls"`
 	// OAuth gets the token for the hub's gateway; empty sends none.
 	OAuth OAuth `koanf:"oauth"`
-	// Reserve responds RESERVED and credits the payee on the switch's PATCH.
-	Reserve bool `koanf:"reserve"`
+	// Reserve responds to a transfer with RESERVED instead of COMMITTED. The default is true in flows with legs, and false in others.
+	Reserve *bool `koanf:"reserve"`
 	// MaxFeePercent is the highest fee that a payee's DFSP may add to a RECEIVE amount, in percent of it; 0 is 10.
 	MaxFeePercent int `koanf:"maxFeePercent"`
 	// FXProviders are the participants that convert currencies, in order of preference; without a match the switch is queried for one.

@@ -1,0 +1,46 @@
+package mojaloop
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// quoteChecker is a [Starter] that runs the payee's hooks. The result has no outcome while one is running.
+type quoteChecker interface {
+	CheckQuote(ctx context.Context, id string, terms payment.Terms, payee payment.Leg) (contract.HookRun, error)
+}
+
+// checkQuote runs the payee's hooks on the amount before our fees, and waits for their result.
+func checkQuote(ctx context.Context, p *Participant, r quoteReply) (contract.HookRun, error) {
+	if p.legs == nil {
+		return contract.HookRun{}, nil
+	}
+	checker, checks := p.legs.starts.(quoteChecker)
+	amounts, _ := payeeAmounts(r.Body) // after an error there is no amount, and so there are no terms
+	terms, payable := incomingTerms(p.Tenant, r.Body, fspiop.TransfersPost{
+		TransferID: r.Body.TransactionID, Amount: amountOf(amounts.TransferAmount),
+		PayerFSP: cmp.Or(r.Destination, r.Body.Payer.PartyIDInfo.FSPID), PayeeFSP: p.FSPID,
+	})
+	if !checks || !payable {
+		return contract.HookRun{}, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, lease/2)
+	defer cancel()
+	for pause := 20 * time.Millisecond; ; pause *= 2 {
+		run, err := checker.CheckQuote(ctx, r.Body.QuoteID, terms, payment.Leg{Account: r.payee.Account, Name: r.payee.Name})
+		if err != nil || run.Outcome != "" {
+			return run, err
+		}
+		select {
+		case <-ctx.Done():
+			return run, fmt.Errorf("the payee's fees hook is still running: %w", ctx.Err())
+		case <-time.After(pause):
+		}
+	}
+}
