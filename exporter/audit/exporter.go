@@ -30,6 +30,8 @@ type Options struct {
 	BatchItems, BatchBytes int
 	// Payments adds an event for each change of a payment's state. The exporter must then be given all JOURNAL events.
 	Payments bool
+	// Updates adds an event for each other change of a payment with legs, such as a late receipt. It needs Payments.
+	Updates bool
 	// Keep selects which of the records that the exporter is given go into the stream; nil is all.
 	Keep func(*record.Record) bool
 }
@@ -81,6 +83,7 @@ func (e *Exporter) Configure(c export.Context) (err error) {
 			return errors.New("audit: payment events need an engine whose journals can be read")
 		}
 		e.payments = &payments{journal: c.Journal, log: cmp.Or(c.Log, slog.Default()), running: map[int64]*followed{}}
+		e.payments.updates = e.options.Updates
 	}
 	e.head, err = ReadHead(c.Acknowledged.Metadata)
 	e.delivered = e.head

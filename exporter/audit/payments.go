@@ -9,12 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // PaymentEvent is the ValueType of an item that is a payment event. No record has it.
@@ -26,19 +25,34 @@ type payments struct {
 	journal func(ctx context.Context, owner int64) ([]record.JournalEntry, error)
 	log     *slog.Logger
 	running map[int64]*followed
+	updates bool
+}
+
+// paymentEvent is an event before its encoding.
+type paymentEvent struct {
+	payment.Event
+	updated bool // the state is that of the event before
+}
+
+func (e paymentEvent) eventType() string {
+	if e.updated {
+		return "payhub.payment.updated"
+	}
+	return "payhub.payment." + strings.ToLower(string(e.State))
 }
 
 // followed is a journal with the state that was last announced.
 type followed struct {
 	*journal.Follower
-	state contract.State
+	state   contract.State
+	changes public.Tracker
 }
 
 // maxFollowed bounds the cache.
 const maxFollowed = 100_000
 
 // events returns the events that a record causes. After an error nothing has changed.
-func (p *payments) events(ctx context.Context, r *record.Record) ([]payment.Event, error) {
+func (p *payments) events(ctx context.Context, r *record.Record) ([]paymentEvent, error) {
 	entry, ok := journal.EntryOf(r)
 	if !ok {
 		return nil, nil
@@ -64,6 +78,9 @@ func (p *payments) events(ctx context.Context, r *record.Record) ([]payment.Even
 	if !f.IsPayment() {
 		return nil, nil
 	}
+	if p.observe(f) == public.Updated {
+		return []paymentEvent{{Event: f.Payment().Event(r.Key), updated: true}}, nil
+	}
 	state := f.Status().State
 	if state == f.state && !journal.IsLate(entry) {
 		return nil, nil
@@ -74,9 +91,17 @@ func (p *payments) events(ctx context.Context, r *record.Record) ([]payment.Even
 	event := now.Event(r.Key)
 	// The rules version keeps the chain of an older payment as it was first exported.
 	if skipsReserved && now.Terms.Rules != payment.FirstRules {
-		return []payment.Event{reservedBefore(event), event}, nil
+		return []paymentEvent{{Event: reservedBefore(event)}, {Event: event}}, nil
 	}
-	return []payment.Event{event}, nil
+	return []paymentEvent{{Event: event}}, nil
+}
+
+// observe compares a payment with what it was before, if the stream has updates.
+func (p *payments) observe(f *followed) public.Change {
+	if !p.updates || !f.HasLegs() {
+		return public.Unchanged
+	}
+	return f.changes.Observe(f.Payment())
 }
 
 // reservedBefore returns the event that an atomic transfer implies, because consumers expect RESERVED before each COMMITTED.
@@ -104,6 +129,7 @@ func (p *payments) load(ctx context.Context, owner int64, n int32) (*followed, e
 	f.Follower = journal.Follow(entries[:n])
 	if f.IsPayment() {
 		f.state = f.Status().State
+		p.observe(f)
 	}
 	return f, nil
 }
@@ -123,7 +149,7 @@ type cloudEvent struct {
 }
 
 // addPayments adds events to the chain, at the position of the record that caused them.
-func (e *Exporter) addPayments(r *record.Record, events []payment.Event) {
+func (e *Exporter) addPayments(r *record.Record, events []paymentEvent) {
 	for i, event := range events {
 		e.link(Item{
 			Position: r.Position, ValueType: PaymentEvent, InstanceKey: r.Key, Timestamp: r.Timestamp,
@@ -132,14 +158,14 @@ func (e *Exporter) addPayments(r *record.Record, events []payment.Event) {
 	}
 }
 
-func (e *Exporter) encodePayment(r *record.Record, event payment.Event) []byte {
-	data, _ := json.Marshal(event) // strings and numbers only
+func (e *Exporter) encodePayment(r *record.Record, event paymentEvent) []byte {
+	data, _ := json.Marshal(event.Event) // strings and numbers only
 	if e.options.Mask != nil {
 		data = e.options.Mask(data)
 	}
 	text, _ := json.Marshal(cloudEvent{
-		SpecVersion: "1.0", ID: uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "%s %d %d %d", event.TransactionID, r.Key, event.Sequence, r.Timestamp)).String(),
-		Source: "/payhub/partitions/" + strconv.Itoa(int(e.stream.Partition)), Type: "payhub.payment." + strings.ToLower(string(event.State)),
+		SpecVersion: "1.0", ID: public.EventID(event.TransactionID, r.Key, event.Sequence, r.Timestamp),
+		Source: "/payhub/partitions/" + strconv.Itoa(int(e.stream.Partition)), Type: event.eventType(),
 		Subject: event.TransactionID, Time: time.UnixMilli(r.Timestamp).UTC(), DataContentType: "application/json", Data: data,
 		PartitionID: e.stream.Partition, LogPosition: r.Position,
 	})

@@ -44,18 +44,25 @@ var cancelledAndBookedLate = [][3]string{
 
 // exportPayments exports that journal with a new exporter from entry number restart on.
 func exportPayments(t *testing.T, restart int) []audit.Item {
+	return exportJournal(t, cancelledAndBookedLate, restart, false)
+}
+
+func exportJournal(t *testing.T, entries [][3]string, restart int, updates bool) []audit.Item {
 	var journal []record.JournalEntry
-	for _, e := range cancelledAndBookedLate {
+	for _, e := range entries {
 		variables, err := record.ParseDocument([]byte(e[2]))
 		if err != nil {
 			t.Fatal(err)
 		}
-		journal = append(journal, record.JournalEntry{Kind: e[0], Name: e[1], Ref: 3, Variables: variables})
+		journal = append(journal, record.JournalEntry{Kind: e[0], Name: e[1], Variables: variables})
+		if e[0] == record.JournalResult {
+			journal[len(journal)-1].Ref = 3
+		}
 	}
 	sink := &eventSink{}
 	var head []byte
 	for _, run := range [][2]int{{0, restart}, {restart, len(journal)}} {
-		e := audit.New(sink, audit.Options{Key: ed25519.NewKeyFromSeed(make([]byte, 32)), Payments: true})
+		e := audit.New(sink, audit.Options{Key: ed25519.NewKeyFromSeed(make([]byte, 32)), Payments: true, Updates: updates})
 		err := e.Configure(export.Context{
 			Partition: 1, Log: slog.Default(), Acknowledged: export.Position{Metadata: head},
 			Journal: func(context.Context, int64) ([]record.JournalEntry, error) { return journal, nil },

@@ -245,6 +245,9 @@ func (p *Payment) applySignal(e Entry) error {
 		noteReturns(p, []Return{*s.Notice.Return})
 	}
 	o.note(s.Notice)
+	if p.Terms.Ruleset().LateCharges {
+		o.adoptCharge()
+	}
 	if o.done() && !o.ByOperator && !s.Requery {
 		reopenMismatch(o, e.At)
 		return nil

@@ -88,6 +88,8 @@ type Outcome struct {
 	Charge money.Amount `json:"charge,omitzero"`
 	// ByOperator is true if an operator decided the outcome.
 	ByOperator bool `json:"byOperator,omitempty"`
+	// DecidedBy names that operator. Journals of data format 3 lack it.
+	DecidedBy string `json:"decidedBy,omitempty"`
 	// Halted is true if the cause of a failure is the tenant's own account at a rail.
 	Halted bool `json:"halted,omitempty"`
 	// Scope is what else that cause concerns, in the terms of package rail; empty if the rail has not said.
@@ -183,4 +185,14 @@ func reference(payment, leg string, kind Kind, earlier int) string {
 		return payment + ":" + string(kind)
 	}
 	return payment + ":" + leg + ":" + string(kind)
+}
+
+// adoptCharge takes the charge that a callback has proved, if the query that found the success had none.
+func (o *Operation) adoptCharge() {
+	if !o.done() || o.Charge.IsPositive() {
+		return
+	}
+	if o.Notice != nil && o.Notice.Finding == FoundDone {
+		o.Charge = o.Notice.Charge
+	}
 }

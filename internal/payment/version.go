@@ -21,6 +21,8 @@ type Ruleset struct {
 	Returns bool
 	// VerifiesReceipts heeds [Controls.Unverified].
 	VerifiesReceipts bool
+	// LateCharges takes a charge from a callback that comes after the success.
+	LateCharges bool
 
 	// StrictResults puts a payment in doubt if a result fits none of its operations.
 	StrictResults bool
@@ -40,6 +42,7 @@ var rulesets = map[RulesVersion]Ruleset{
 		Queues:           true,
 		Returns:          true,
 		VerifiesReceipts: true,
+		LateCharges:      true,
 
 		StrictResults: true,
 

@@ -164,11 +164,29 @@ type Event struct {
 	Reason        string          `json:"reason,omitempty"`
 	References    []Reference     `json:"references,omitempty"`
 	Legs          []Line          `json:"legs,omitempty"`
-	// Kind and CreatedBy are absent if the journal does not record them.
+	Origin
+}
+
+// Origin says where a payment and its outcome come from. A field is absent if the journal does not record it.
+type Origin struct {
 	Kind      InstructionKind `json:"kind,omitempty"`
 	CreatedBy string          `json:"createdBy,omitempty"`
 	// ReturnOf is the payment that a return undoes.
 	ReturnOf string `json:"returnOf,omitempty"`
+	// Reference is the caller's.
+	Reference string `json:"reference,omitempty"`
+	BatchID   string `json:"batchId,omitempty"`
+	// DecidedBy is the operator on whose decision the outcome rests.
+	DecidedBy string `json:"decidedBy,omitempty"`
+}
+
+func originOf(p *Payment) Origin {
+	t := p.Terms
+	origin := Origin{Kind: t.Kind, CreatedBy: t.CreatedBy, ReturnOf: t.ReturnOf, Reference: t.Labels.Reference, BatchID: t.BatchID}
+	if decided := p.last(func(o *Operation) bool { return o.ByOperator }); decided != nil {
+		origin.DecidedBy = decided.DecidedBy
+	}
+	return origin
 }
 
 // Event describes the payment as it is now.
@@ -179,6 +197,6 @@ func (p *Payment) Event(instance int64) Event {
 		Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, Incoming: t.Tenant == "" && t.PayerRail != "" || p.Inferred != nil && p.Inferred.Incoming,
 		Payer: t.Payer, Payee: t.Payee, Amount: t.Amount, Fees: p.Fees(), RefundOf: t.RefundOf,
 		State: s.State, Code: s.Code, Reason: s.Reason, References: p.References(), Legs: p.Statement(),
-		Kind: t.Kind, CreatedBy: t.CreatedBy, ReturnOf: t.ReturnOf,
+		Origin: originOf(p),
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+
+	"github.com/payhub/payhub/flows/contract"
 )
 
 // Step is something that happened to an instance.
@@ -15,7 +17,7 @@ type Step struct {
 	// Time is when it was decided, ms since the epoch; Position is the record's in its partition.
 	Time     int64 `json:"time"`
 	Position int64 `json:"position"`
-	// Instance is the process instance: the one asked for, or one that it called.
+	// Instance is the process instance: the requested one, one that it called, or a settlement.
 	Instance string `json:"processInstanceKey"`
 	// Element is where it happened, by its id in the model, and Type its kind.
 	Element string `json:"elementId,omitempty"`
@@ -43,6 +45,7 @@ type Record struct {
 type Value struct {
 	ProcessInstanceKey       int64  `json:"processInstanceKey"`
 	ParentProcessInstanceKey int64  `json:"parentProcessInstanceKey"`
+	ProcessID                string `json:"bpmnProcessId"`
 	ElementID                string `json:"elementId"`
 	ElementInstanceKey       int64  `json:"elementInstanceKey"`
 	ElementType              string `json:"bpmnElementType"`
@@ -71,10 +74,14 @@ const transactionVariable = "transactionId"
 
 // Begins tells whether a record says which instance a payment is: by the payment's id, or by the instance's key.
 func (r *Record) Begins(payment string) (instance int64, ok bool) {
-	if r.ValueType == "VARIABLE" && r.Value.Name == transactionVariable && r.Value.ScopeKey == r.Value.ProcessInstanceKey {
+	if r.namesPayment() {
 		return r.Value.ProcessInstanceKey, r.Value.Value == strconv.Quote(payment)
 	}
 	return r.Key, r.ValueType == "PROCESS_INSTANCE" && r.Key == r.Value.ProcessInstanceKey && strconv.FormatInt(r.Key, 10) == payment
+}
+
+func (r *Record) namesPayment() bool {
+	return r.ValueType == "VARIABLE" && r.Value.Name == transactionVariable && r.Value.ScopeKey == r.Value.ProcessInstanceKey
 }
 
 // scope is an element instance with the variables that are its own.
@@ -86,19 +93,29 @@ type scope struct {
 
 // Replay goes through an instance's records, in their order.
 type Replay struct {
+	payment   string // the transaction id as JSON; empty until its variable was read
 	instances map[int64]bool
 	scopes    map[int64]*scope
 	changed   map[string]json.RawMessage
 	steps     []Step
 }
 
-// New makes the replay of an instance and of those that it calls.
+// New makes the replay of an instance, of those that it calls, and of its settlements.
 func New(instance int64) *Replay {
 	return &Replay{instances: map[int64]bool{instance: true}, scopes: map[int64]*scope{}, changed: map[string]json.RawMessage{}}
 }
 
-// Concerns tells whether a record belongs to the instance, or to one that it called.
+// Concerns reports whether a record belongs to the instance, to one that it called, or to one of its settlements.
 func (p *Replay) Concerns(r *Record) bool {
+	// A settlement has no parent, and a stream need not have the journal that links it, so it is recognized by the payment's id.
+	if id, _ := r.Value.Value.(string); r.namesPayment() {
+		switch {
+		case p.payment == "" && p.instances[r.Value.ProcessInstanceKey]:
+			p.payment = id
+		case id == p.payment && r.Value.ProcessID == contract.PaymentSettlement:
+			p.instances[r.Value.ProcessInstanceKey] = true
+		}
+	}
 	if r.ValueType == "PROCESS_INSTANCE" && p.instances[r.Value.ParentProcessInstanceKey] {
 		p.instances[r.Value.ProcessInstanceKey] = true
 	}

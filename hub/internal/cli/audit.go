@@ -68,7 +68,7 @@ type auditSource struct {
 }
 
 // placesHelp says what a PLACE is.
-const placesHelp = "PLACE is a file exporter's folder (list one per node), kafka://HOST:PORT/TOPIC, or " +
+const placesHelp = "PLACE is a file exporter's folder (list one per node), kafka://HOST:PORT/TOPIC[?payments=TOPIC], or " +
 	" http(s)://HOST:PORT/PREFIX of Elasticsearch or OpenSearch. The default is the destination of the configured --exporter, " +
 	"with its credentials."
 
@@ -136,9 +136,28 @@ func placeSettings(places []string) (kind string, settings map[string]any, err e
 		}
 		return "elasticsearch", settings, nil
 	case "kafka":
-		return "kafka", map[string]any{"brokers": strings.Split(u.Host, ","), "topic": path}, nil
+		settings = map[string]any{"brokers": strings.Split(u.Host, ","), "topic": path}
+		if u.Query().Has("payments") {
+			settings["payments"], settings["paymentsTopic"] = true, u.Query().Get("payments")
+		}
+		return "kafka", settings, nil
 	}
 	return "", nil, fmt.Errorf("%s:// is not a supported location", u.Scheme)
+}
+
+// withPaymentEvents returns a reader of a Kafka place together with the default topic of payment events, which are links of the same
+// chain. It returns false for other places. That topic may be another exporter's, so it is only tried after a gap.
+func (s *auditSource) withPaymentEvents(places []string) (auditReader, bool) {
+	if len(places) == 0 {
+		return nil, false
+	}
+	kind, settings, _ := placeSettings(places) // a folder has no kind
+	if kind != "kafka" || settings["payments"] != nil {
+		return nil, false
+	}
+	settings["payments"] = true
+	reader, err := s.make(kind, settings)
+	return reader, err == nil
 }
 
 // configured gives the place of an exporter of the configuration.

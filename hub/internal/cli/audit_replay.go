@@ -57,7 +57,11 @@ func (r *auditReplay) run(c *cobra.Command, places []string) error {
 	if err != nil {
 		return err
 	}
-	answer, err := r.replay(c.Context(), reader, verify.Options{Keys: keys, Exporter: r.exporter}, partition, instance)
+	options := verify.Options{Keys: keys, Exporter: r.exporter}
+	answer, err := r.replay(c.Context(), reader, options, partition, instance)
+	if both, ok := r.withPaymentEvents(places); ok && err != nil {
+		answer, err = r.replay(c.Context(), both, options, partition, instance)
+	}
 	if err != nil {
 		return err
 	}

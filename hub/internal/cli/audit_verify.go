@@ -50,11 +50,23 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 	if err != nil {
 		return err
 	}
-	verifier := verify.New(verify.Options{Keys: keys, Exporter: v.exporter, Heads: heads, From: v.from})
-	if err := v.read(c.Context(), reader, verifier.Add); err != nil {
+	check := func(reader auditReader) (verify.Report, error) {
+		verifier := verify.New(verify.Options{Keys: keys, Exporter: v.exporter, Heads: heads, From: v.from})
+		err := v.read(c.Context(), reader, verifier.Add)
+		return verifier.Report(), err
+	}
+	report, err := check(reader)
+	if err != nil {
 		return err
 	}
-	report := verifier.Report()
+	if both, ok := v.withPaymentEvents(places); ok && !report.Complete {
+		second, err := check(both)
+		if err != nil {
+			fmt.Fprintln(v.a.Err, "payhub: warning: the topic of payment events cannot be read:", err)
+		} else if second.Complete || countFindings(second) < countFindings(report) {
+			report = second
+		}
+	}
 	if err := v.a.print(report, func(w io.Writer) { printReport(w, &report) }); err != nil {
 		return err
 	}
@@ -65,6 +77,14 @@ func (v *auditVerify) run(c *cobra.Command, places []string) error {
 		return failed(v.what, "there is no record of an audit stream", "check the source")
 	}
 	return nil
+}
+
+func countFindings(r verify.Report) int {
+	n := len(r.Astray)
+	for _, s := range r.Streams {
+		n += len(s.Findings) + int(s.More)
+	}
+	return n
 }
 
 // read goes through all items once, with progress on a terminal.

@@ -1,15 +1,9 @@
 package cli
 
 import (
-	"crypto/ed25519"
-	"fmt"
-	"io"
 	"net/url"
-	"path/filepath"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/inbox"
-	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/spf13/cobra"
 )
 
@@ -46,24 +40,5 @@ func inboxActionCommand(a *app, action contract.InboxAction, short, example stri
 		c.Flags().StringVar(&to.Target, "target", "", "correlation key or instance key to deliver to (required)")
 		c.Flags().StringVar(&to.Name, "name", "", "message name that the instance waits for, if different")
 	}
-	return c
-}
-
-// inboxKeyCommand prints what peers need to know of this hub.
-func inboxKeyCommand(a *app) *cobra.Command {
-	var data string
-	c := &cobra.Command{
-		Use: "key", Short: "print this hub's public key, for hub.peers of other hubs", Args: noArguments,
-		Example: "  payhub inbox key --data ./payhub-data",
-		RunE: func(*cobra.Command, []string) error {
-			key, err := server.SigningKey(filepath.Join(data, "hub.key"))
-			if err != nil {
-				return failed("inbox key", err.Error(), "")
-			}
-			public := inbox.PublicKeyText(key.Public().(ed25519.PublicKey))
-			return a.print(map[string]string{"publicKey": public}, func(w io.Writer) { fmt.Fprintln(w, public) })
-		},
-	}
-	c.Flags().StringVar(&data, "data", "./payhub-data", "data folder of the hub; a key is generated if it has none")
 	return c
 }

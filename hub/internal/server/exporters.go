@@ -26,6 +26,8 @@ type ExporterEntry struct {
 	Mask   *bool        `koanf:"mask"`
 	// Payments adds an event for each change of a payment's state.
 	Payments bool `koanf:"payments"`
+	// PaymentUpdates adds an event for each other change of a payment.
+	PaymentUpdates bool `koanf:"paymentUpdates"`
 	// Required makes a node with a full disk reject payments instead of giving this exporter up.
 	Required bool           `koanf:"required"`
 	Rest     map[string]any `koanf:",remain"`
@@ -50,6 +52,7 @@ type configuredExporter struct {
 	accept   func(*record.Record) bool
 	masks    bool // personal data is masked
 	payments bool
+	updates  bool
 	required bool // it is never given up
 	sink     func() audit.Sink
 }
@@ -98,6 +101,9 @@ func readExporter(ctx context.Context, c *config.Loaded, settings map[string]any
 	if kinds := entry.Filter.Records; len(kinds) == 1 && strings.EqualFold(kinds[0], "none") && !entry.Payments {
 		return one, errors.New("filter.records is none, which leaves nothing to export: set payments: true")
 	}
+	if one.updates = entry.PaymentUpdates; one.updates && !entry.Payments {
+		return one, errors.New("paymentUpdates needs payments: true")
+	}
 	if one.masks = c.Mask.Mode == "on"; entry.Mask != nil {
 		one.masks = *entry.Mask
 	}
@@ -117,7 +123,7 @@ func auditExporters(n *node, keys *auditKeys, list []configuredExporter) ([]engi
 	var exporters []enginenode.Exporter
 	for _, one := range list {
 		build := func(key ed25519.PrivateKey) (*audit.Exporter, error) {
-			options := audit.Options{Key: key, Version: gatewayVersion, Payments: one.payments, Keep: one.accept}
+			options := audit.Options{Key: key, Version: gatewayVersion, Payments: one.payments, Updates: one.updates, Keep: one.accept}
 			if one.masks {
 				masker, err := auditMasker(n.Mask, key.Seed())
 				if err != nil {

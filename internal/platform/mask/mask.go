@@ -45,7 +45,7 @@ var Patterns = []string{"pan", "iban", "msisdn", "email", "token"}
 var kept = []string{
 	"transactionId", "clientRefId", "correlationId", "clientCorrelationId", "requestId", "transactionRequestId", "transferId", "quoteId", "batchId",
 	"originalTransactionId", "reference", "businessKey", "amount", "timestamp", "resource", "checksum", "processInstanceKey", "elementInstanceKey",
-	"jobKey", "key", "by", "assignee", "candidateUsers", "candidateUsersList", "createdBy",
+	"jobKey", "key", "by", "assignee", "candidateUsers", "candidateUsersList", "createdBy", "decidedBy",
 }
 
 // Options say what is hidden.

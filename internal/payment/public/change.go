@@ -1,0 +1,54 @@
+package public
+
+import (
+	"fmt"
+	"reflect"
+
+	"github.com/google/uuid"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Change is what a journal entry has done to the payment object.
+type Change int
+
+// The changes.
+const (
+	// Unchanged includes the progress of a running payment's legs, which its next event carries.
+	Unchanged Change = iota
+	// NewState means that the payment has another state.
+	NewState
+	// Updated means that the next action has changed, or any field of a final payment.
+	Updated
+)
+
+// Tracker decides which entries of one journal are events. The zero value is before the first entry.
+type Tracker struct {
+	state  contract.State
+	action *NextAction
+	final  *Payment
+}
+
+// Observe compares a payment with that of the previous call.
+func (t *Tracker) Observe(p *payment.Payment) Change {
+	before := *t
+	*t = Tracker{state: p.Status().State, action: nextAction(p)}
+	if t.state.Final() {
+		t.final = new(Of(p, Auditor()))
+		t.final.Version = 0
+	}
+	switch {
+	case t.state != before.state:
+		return NewState
+	case !reflect.DeepEqual(*t, before):
+		return Updated
+	}
+	return Unchanged
+}
+
+// EventID identifies the event of a journal entry in every stream. A restore reuses keys and sequence numbers, so the entry's time,
+// in ms since the epoch, is part of it.
+func EventID(transactionID string, instance int64, sequence int32, at int64) string {
+	return uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "%s %d %d %d", transactionID, instance, sequence, at)).String()
+}
