@@ -111,6 +111,8 @@ type Capabilities struct {
 	Loans bool
 	// Transfers: the system is a [Transferer].
 	Transfers bool
+	// SerialWrites is true if the writes to one account wait for each other. The hub then lets few batch rows of an account run at once.
+	SerialWrites bool
 	// RequestTimeout is how long the adapter waits for one response. Its callers wait longer. Zero means 8 seconds or less.
 	RequestTimeout time.Duration
 }

@@ -76,7 +76,7 @@ groups:
           description: 'The scheduled run fails or has not finished, so breaks go unnoticed.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#reconciliationoverdue
       - alert: PlaceDown
-        # A place that responds to reads and fails on sends is up for a moment before each trial.
+        # A place that fails most requests is up for a moment after each success.
         expr: 'max by (tenant, place) (avg_over_time(payhub_place_down[2m])) >= 0.5'
         for: 1m
         labels:

@@ -165,6 +165,7 @@ var (
 func (c *core) Can() ams.Capabilities {
 	return ams.Capabilities{
 		NativeHold: true, Reverse: true, Fees: true, Loans: true, Transfers: len(c.options.PaymentTypes) > 0, RequestTimeout: c.options.Timeout,
+		SerialWrites: true,
 	}
 }
 

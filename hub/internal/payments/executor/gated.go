@@ -1,6 +1,7 @@
 package executor
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -51,7 +52,18 @@ func (g gated) sending(o *payment.Operation) gate.Call {
 	}
 	call.Invited = first && o.ParkedAt != 0
 	call.NoLinger = first && g.at.OnRail()
+	if call.Batch && g.writesSerially() {
+		return call.InLaneOf(cmp.Or(o.Account, d.payment.Leg(payment.PayerLeg).Account)) // a transfer names no account
+	}
 	return call
+}
+
+func (g gated) writesSerially() bool {
+	if g.at.OnRail() {
+		return false
+	}
+	system, known := g.delivery.Systems(g.at.Tenant)
+	return known && system.Capabilities().SerialWrites
 }
 
 // shortageTerms returns the kind and the amount by which a shortage covers an operation.

@@ -28,6 +28,8 @@ type Call struct {
 	// Lane names the slots that the call shares with others, such as all holds. Completions therefore never wait behind new work.
 	Lane   string
 	Effect Effect
+	// narrow is true in the lane of an account.
+	narrow bool
 	// Accepted is when the payment was accepted. Single payments go before batch rows, and then the oldest goes first.
 	Accepted time.Time
 	Batch    bool
@@ -93,7 +95,7 @@ func (g *Gate) Enter(ctx context.Context, call Call) (*Slot, *Wait) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.backlog.remove(call.Ticket)
-	l := g.lane(call.Lane)
+	l := g.lane(call)
 	if kept := g.kept[call.Ticket]; kept != nil {
 		delete(g.kept, call.Ticket)
 		return &Slot{gate: g, lane: kept.lane, call: call, entered: kept.entered, began: g.now()}, nil
@@ -176,7 +178,7 @@ func (s *Slot) Leave(response Response, reason string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.now()
-	s.lane.adapt(response, s.entered, now, g.slots)
+	s.lane.adapt(response, s.entered, now)
 	g.meter.add(response, now.Sub(s.began))
 	g.observe(s.call, response, reason)
 	g.release(s.lane)

@@ -121,6 +121,18 @@ func TestAnOutage(t *testing.T) {
 			}
 		}
 	})
+	withGate(t, "operators see it until a send succeeds", func(t *testing.T, g fixture) {
+		g.bringDown()
+		time.Sleep(time.Minute)
+		g.call(query("a"), gate.Responded)
+		if s := g.Status(); s.State != gate.StateDown || !g.admits(payout("b")) {
+			t.Errorf("after a query the status is %+v", s)
+		}
+		g.call(payout("b"), gate.Responded)
+		if s := g.Status(); s.State != gate.StateUp {
+			t.Errorf("after a payout the status is %+v", s)
+		}
+	})
 	withGate(t, "without a read, one payment at a time is the probe", func(t *testing.T, g fixture) {
 		g.bringDown()
 		time.Sleep(time.Minute)

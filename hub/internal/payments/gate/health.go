@@ -53,6 +53,12 @@ type streak struct {
 	readsFail                    bool
 }
 
+// onTrial reports whether a place that was down responds to reads, but has not yet taken a send. Operators still see it as down, or a
+// quiet place that fails every send would raise no alert.
+func (h *health) onTrial(now time.Time) bool {
+	return !h.downSince.IsZero() && now.Sub(h.lastErrorAt) < rareTrialEvery
+}
+
 func (h *health) trialInterval() time.Duration {
 	if h.readsFail {
 		return rareTrialEvery
@@ -126,7 +132,7 @@ func (g *Gate) observe(call Call, response Response, reason string) {
 	if wasDown && !h.down {
 		g.log.Info("a place responds again")
 		for _, l := range g.lanes {
-			l.window = min(l.running+1, g.slots) // calls from before the outage may still hang
+			l.window = min(l.running+1, l.slots) // calls from before the outage may still hang
 		}
 	}
 	if !wasDown && h.down {

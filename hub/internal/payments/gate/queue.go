@@ -2,6 +2,8 @@ package gate
 
 import (
 	"context"
+	"fmt"
+	"hash/crc32"
 	"slices"
 	"time"
 )
@@ -21,6 +23,7 @@ const (
 
 // lane has the slots for one sort of call.
 type lane struct {
+	slots int
 	// window is how many slots may be used. It halves at a rate limit, begins at one after an outage, and grows with each response.
 	window, running int
 	restUntil       time.Time
@@ -36,11 +39,29 @@ type lingering struct {
 	turn chan *Slot
 }
 
-func (g *Gate) lane(name string) *lane {
-	if g.lanes[name] == nil {
-		g.lanes[name] = &lane{window: g.slots}
+func (g *Gate) lane(call Call) *lane {
+	if g.lanes[call.Lane] == nil {
+		slots := g.slots
+		if call.narrow {
+			slots = min(slots, slotsPerAccount)
+		}
+		g.lanes[call.Lane] = &lane{slots: slots, window: slots}
 	}
-	return g.lanes[name]
+	return g.lanes[call.Lane]
+}
+
+const (
+	// slotsPerAccount keeps an account busy: one call writes while the next gets ready.
+	slotsPerAccount = 2
+	// accountLanes bounds the lanes of one sort of call. Accounts share them by their hash.
+	accountLanes = 16
+)
+
+// InLaneOf moves a call into the narrow lane of an account whose writes wait for each other. The rows of a payroll would otherwise
+// hold all slots while they wait for their one account.
+func (c Call) InLaneOf(account string) Call {
+	c.Lane, c.narrow = fmt.Sprint(c.Lane, " ", crc32.ChecksumIEEE([]byte(account))%accountLanes), true
+	return c
 }
 
 func (c Call) goesBefore(other Call) bool {
@@ -71,7 +92,7 @@ func (g *Gate) queueWait(l *lane, call Call) *Wait {
 	estimate := time.Duration(ahead+1) * max(l.took, silence) / time.Duration(l.window)
 	estimate = max(estimate, silence/2) + max(l.restUntil.Sub(now), 0)
 	long := ahead >= overloadRounds*g.slots || ahead >= g.slots && estimate >= overloadWait
-	if l.window < g.slots { // the window doubles with each round, so the turn comes sooner
+	if l.window < l.slots { // the window doubles with each round, so the turn comes sooner
 		estimate = max(estimate/2, l.restUntil.Sub(now))
 	}
 	return &Wait{Reason: "its queue is full", Queued: true, For: min(max(estimate, linger), maxQueueWait), Overloaded: long && !call.Batch}
@@ -124,11 +145,11 @@ func (g *Gate) advance(l *lane) {
 }
 
 // adapt changes the lane's pace after a call.
-func (l *lane) adapt(response Response, entered, now time.Time, slots int) {
+func (l *lane) adapt(response Response, entered, now time.Time) {
 	l.moved = now
 	switch response {
 	case Responded, NoEvidence:
-		l.window = min(l.window+1, slots)
+		l.window = min(l.window+1, l.slots)
 		if l.took == 0 {
 			l.took = now.Sub(entered)
 		}
