@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/sim"
 )
 
-// httpBank is an idempotent adapter of the rail contract that pays at once.
+// httpBank is an idempotent adapter of the rail contract that pays and collects at once.
 type httpBank struct {
 	issuer string
 	client http.Client
@@ -32,13 +32,13 @@ func (b *httpBank) serve(w http.ResponseWriter, r *http.Request) {
 	paid, known := b.paid[r.URL.Path]
 	known = known && fault != sim.Lagging
 	var order struct {
-		Party       struct{ PartyIdentifier string }
-		Amount      struct{ Amount string }
-		CallbackURL string
+		Party             struct{ PartyIdentifier string }
+		Amount            struct{ Amount string }
+		Kind, CallbackURL string
 	}
 	switch {
 	case r.URL.Path == "/capabilities":
-		fmt.Fprintf(w, `{"operations":["payout"],"idempotent":true,"issuer":%q}`, b.issuer)
+		fmt.Fprintf(w, `{"operations":["payout","collect"],"idempotent":true,"issuer":%q}`, b.issuer)
 	case known && paid.returned:
 		fmt.Fprintf(w, `{"state":"returned","returnId":"RT%d"}`, paid.cents)
 	case known:
@@ -51,12 +51,15 @@ func (b *httpBank) serve(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, `{"state":"rejected","code":"LIMIT_EXCEEDED"}`)
 	default:
 		credit := entry{bank, order.Party.PartyIdentifier, cents(order.Amount.Amount)}
+		if order.Kind == "collect" {
+			credit.cents = -credit.cents
+		}
 		b.paid[r.URL.Path] = &bankPayout{entry: credit, callbackURL: order.CallbackURL}
 		fmt.Fprint(w, `{"state":"done"}`)
 	}
 }
 
-// giveBack returns the payout of an amount and calls the hub back twice. It reports whether there is such a payout.
+// giveBack undoes the operation of an amount and calls the hub back twice. It reports whether there is such an operation.
 func (b *httpBank) giveBack(shillings int64) bool {
 	var address string
 	b.mu.Lock()

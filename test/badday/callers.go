@@ -103,7 +103,7 @@ func (c *callers) payAndRefund(original, back *payment) {
 }
 
 // payBatch sends rows that have the same tenant and the same institution.
-func (c *callers) payBatch(rows []*payment) {
+func (c *callers) payBatch(rows []*payment) (batchID string) {
 	var file []string
 	for _, p := range rows {
 		const row = `{"requestId":"%d","debitParty":[{"key":"msisdn","value":%q}],"creditParty":[{"key":"msisdn","value":%q}],` +
@@ -112,8 +112,11 @@ func (c *callers) payBatch(rows []*payment) {
 	}
 	s := c.submit(rows[0], "/batchtransactions", "["+strings.Join(file, ",")+"]")
 	for _, p := range rows {
-		p.submission = s
+		if p.sent.IsZero() { // otherwise an earlier batch had it
+			p.submission = s
+		}
 	}
+	return s.batchID
 }
 
 // submit repeats a request under its idempotency key for as long as the response invites that, and obeys Retry-After.
@@ -128,9 +131,10 @@ func (c *callers) submit(p *payment, path, body string) (s submission) {
 	for s.sent = time.Now(); time.Since(s.sent) < callerTimeout; {
 		c.requests.Add(1)
 		at, got := time.Now(), c.do(p.tenant(), http.MethodPost, path, body, header)
-		var created struct{ TransactionID string }
+		var created struct{ TransactionID, PollingPath string }
 		if got.decode(&created) == nil {
 			s.accepted, s.id = at, created.TransactionID
+			s.batchID = strings.TrimPrefix(created.PollingPath, "/batch/Summary/")
 			if p.shillings%7 == 0 { // this caller missed the response; a second payment would show in the list and the books
 				c.do(p.tenant(), http.MethodPost, path, body, header)
 			}

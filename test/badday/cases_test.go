@@ -99,15 +99,16 @@ var cases = []dayCase{
 		d.inject(sim.Fault{Kind: simhub.Unavailable, Target: "bank/*"}, minute, minute)
 		returnedPayout(d, 0, 70*second)
 	}},
+	{name: "reversed-collection", play: func(d *Day, _ *devHub) { reversedCollection(d, 0, 40*second) }, leastCommitted: 100},
+	{name: "corrected-payroll", play: func(d *Day, _ *devHub) { correctedPayroll(d, 0, 20*second) }, leastCommitted: 75},
+	{name: "cancellations", play: func(d *Day, _ *devHub) { cancellations(d, 0, minute) }},
+	{name: "redeployed-flows", play: redeployedFlows},
+	{name: "wrong-decision", play: wrongDecision, leastCommitted: 100},
 	{name: "unmatched-callback", play: unmatchedCallback},
 }
 
 var largeCases = []dayCase{
-	{name: "busy-account", play: func(d *Day, _ *devHub) {
-		d.declare(trouble{what: "a payroll from one account"}, 0, 2*minute)
-		d.payroll(toBank, 40, 0)
-		d.stream(way{transfer, Cobalt, Amber}, 12, 0, 2*minute)
-	}},
+	{name: "busy-account", play: busyAccount, leastCommitted: 100},
 	{name: "hanging-batches", play: func(d *Day, _ *devHub) {
 		d.latency(Cobalt, "200ms", "400ms")
 		d.inject(sim.Fault{Kind: sim.Hang, Target: "cobalt/*"}, 0, 2*minute)
@@ -189,4 +190,19 @@ func unmatchedCallback(d *Day, h *devHub) {
 	}
 	time.Sleep(15 * second)
 	h.restart(func() { h.data = earlier })
+}
+
+// busyAccount pays a payroll from one Fineract account, while that customer and the others make single payments.
+func busyAccount(d *Day, _ *devHub) {
+	d.declare(trouble{what: "a payroll from one account"}, 0, 4*minute)
+	rows := d.planPayroll(toBank, 100)
+	d.at(0, func() { d.payBatch(rows) })
+	for i := range 24 {
+		p := d.plan(way{transfer, Cobalt, Amber})
+		if i%3 == 0 {
+			p.from = rows[0].from
+		}
+		p.within = minute
+		d.send(time.Duration(i)*10*second, p)
+	}
 }

@@ -79,11 +79,29 @@ func (d *Day) latency(place, least, most string) {
 // drainPerPayment is a place's slowest call, shared among its 32 slots.
 const drainPerPayment = 4 * time.Second / 32
 
+// drainPerRow is the mean time of the four calls of a row during which nothing else can write to its payer's account at Fineract.
+const drainPerRow = 4 * 2100 * time.Millisecond
+
+// drainTime is how long the places need at most for the payments that are still open.
+func (d *Day) drainTime() (total time.Duration) {
+	d.observe()
+	for _, p := range d.payments {
+		switch {
+		case p.listed.final():
+		case p.inBatch && p.from.place == Cobalt:
+			total += drainPerRow
+		default:
+			total += drainPerPayment
+		}
+	}
+	return total
+}
+
 // End waits for the schedule and then for the payments, lets the operator decide what is in doubt, and judges the day.
 func (d *Day) End() *Score {
 	d.running.Wait()
 	d.payments = slices.DeleteFunc(d.payments, func(p *payment) bool { return p.sent.IsZero() }) // refunds of failed payments
-	d.await(d.timeout+time.Duration(len(d.payments))*drainPerPayment, func(p *payment) bool {
+	d.await(d.timeout+d.drainTime(), func(p *payment) bool {
 		return p.listed.final() || p.listed.State == inDoubt && p.unknowable()
 	})
 	d.operate()

@@ -92,6 +92,9 @@ var events = []event{
 	burst,
 	frozenCustomer,
 	returnedPayout,
+	reversedCollection,
+	correctedPayroll,
+	cancellations,
 }
 
 // Events schedules events that begin within a period, last 20 s to 3 minutes and may overlap. None repeats before all have occurred.
@@ -132,16 +135,4 @@ func frozenCustomer(d *Day, from, length time.Duration) {
 			}
 		})
 	}
-}
-
-// returnedPayout has the bank return a payout at the end of the period, if it has been paid by then.
-func returnedPayout(d *Day, from, length time.Duration) {
-	p, server := d.plan(way{payout, Cobalt, bank}), d.world.banks[0]
-	back := d.planReverse(returned, p)
-	d.send(from, p)
-	d.at(from+length, func() {
-		if now := time.Now(); server.giveBack(p.shillings) {
-			back.sent, back.accepted = now, now
-		}
-	})
 }

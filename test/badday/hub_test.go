@@ -19,11 +19,12 @@ type devHub struct {
 	world       *World
 	data        string
 	moreTenants string
+	flags       []string
 	process     atomic.Pointer[dev.Process]
 }
 
-func begin(t *testing.T, seed uint64) (*Day, *devHub) {
-	h := &devHub{world: NewWorld(t), data: t.TempDir()}
+func begin(t *testing.T, seed uint64, flags ...string) (*Day, *devHub) {
+	h := &devHub{world: NewWorld(t), data: t.TempDir(), flags: flags}
 	h.start()
 	engine, err := hubtest.Dial(h.process.Load().Addresses.GRPC)
 	must(t, err)
@@ -36,6 +37,7 @@ func begin(t *testing.T, seed uint64) (*Day, *devHub) {
 func (h *devHub) start() {
 	flags := h.world.Flags("", "")
 	flags[len(flags)-1] += h.moreTenants
+	flags = append(flags, h.flags...)
 	h.process.Store(dev.Start(h.world.t, h.data, append(flags, "--scheme-listen", "127.0.0.1:0")...))
 }
 

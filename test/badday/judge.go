@@ -115,6 +115,8 @@ func (judge) wrongMoney(p *payment) string {
 		return "another amount has moved"
 	case credited != 0 && p.to.account == sanctioned:
 		return "it was paid although the screening rejects it"
+	case !p.cancelled.IsZero() && len(p.calls) > 0 && p.calls[0].from.Sub(p.cancelled) > tolerableDelay:
+		return "it was sent after its cancellation"
 	case slices.ContainsFunc(p.calls, latePrompt):
 		return "the customer was prompted long after the payment's expiry"
 	case !p.listed.final():
@@ -212,7 +214,7 @@ func (j judge) bystander(p *payment) string {
 		return !own && slices.ContainsFunc(j.troubles, func(t trouble) bool { return t.from.Before(during.to) })
 	}
 	for _, r := range p.refusals {
-		if uninvolved(period{r.at, r.at.Add(tolerableDelay)}) {
+		if uninvolved(period{r.at, r.at.Add(tolerableDelay)}) && !j.draining(p, r) {
 			return "it was refused"
 		}
 	}
@@ -220,10 +222,21 @@ func (j judge) bystander(p *payment) string {
 	case p.accepted.IsZero(), p.rejection != "", !uninvolved(p.life()):
 	case p.unattended.State == aborted:
 		return "it failed"
+	case p.within > 0 && p.life().length() > p.within:
+		return fmt.Sprint("it took ", p.life().length())
 	case hubtest.InProcess() && j.idle(p) > tolerableDelay:
 		return fmt.Sprintf("it waited for %v while its places were idle", j.idle(p).Round(time.Millisecond))
 	}
 	return ""
+}
+
+// draining reports whether a request was shed while one of its own places worked off an outage. The callers that were refused
+// meanwhile all return then, which may take as long as the outage did.
+func (j judge) draining(p *payment, r refusal) bool {
+	return r.status == http.StatusTooManyRequests && slices.ContainsFunc(j.troubles, func(t trouble) bool {
+		after := period{t.to, t.to.Add(t.length())}
+		return t.down && slices.Contains(p.places(), t.place) && after.overlaps(period{r.at, r.at})
+	})
 }
 
 // idle returns the part of a payment's life in which none of its places was serving a request or delivering a callback. The hub

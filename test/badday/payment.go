@@ -45,6 +45,10 @@ type payment struct {
 	rejection string
 	// forgotten is set if the hub was reset to a time before the payment.
 	forgotten bool
+	// within is the time after which the payment counts as delayed by others, even if its places were busy. Zero is no limit.
+	within time.Duration
+	// cancelled is when the hub accepted its cancellation.
+	cancelled time.Time
 
 	submission
 	// listed is the payment in the operations API at the day's end, and unattended is the same before the operator began.
@@ -60,7 +64,7 @@ type payment struct {
 type submission struct {
 	sent, accepted time.Time
 	refusals       []refusal
-	id             string
+	id, batchID    string
 }
 
 type refusal struct {

@@ -69,10 +69,14 @@ func (d *Day) stream(w way, count int, from, length time.Duration) {
 	}
 }
 
-// payroll sends a batch whose rows have one payer.
 func (d *Day) payroll(w way, count int, at time.Duration) {
+	rows := d.planPayroll(w, count)
+	d.at(at, func() { d.payBatch(rows) })
+}
+
+// planPayroll adds the rows of a batch that has one payer.
+func (d *Day) planPayroll(w way, count int) (rows []*payment) {
 	employer := partyAt(w.from, d.dice.IntN(customers))
-	var rows []*payment
 	for range count {
 		p := d.plan(w)
 		if p.to == employer {
@@ -81,7 +85,7 @@ func (d *Day) payroll(w way, count int, at time.Duration) {
 		p.from, p.inBatch = employer, true
 		rows = append(rows, p)
 	}
-	d.at(at, func() { d.payBatch(rows) })
+	return rows
 }
 
 // sendAndRefund returns the refund.
@@ -91,7 +95,7 @@ func (d *Day) sendAndRefund(at time.Duration, p *payment) *payment {
 	return back
 }
 
-// Traffic schedules single payments of every kind at random times, and two overlapping payrolls of a tenth as many rows each. A few
+// Traffic schedules single payments of every kind at random times, and overlapping payrolls with a fifth as many rows. A few
 // payments are refunded, mistyped, or bound to be rejected.
 func (d *Day) Traffic(count int, length time.Duration) {
 	for i := range count {
@@ -110,9 +114,12 @@ func (d *Day) Traffic(count int, length time.Duration) {
 		}
 		d.send(at, p)
 	}
-	at := d.within(length / 2)
-	d.payroll(way{payout, Amber, routed}, count/10, at)
-	d.payroll(way{payout, Cobalt, bank}, count/10, at)
+	const maxRows = 100
+	for rows := count / 10; rows > 0; rows -= maxRows {
+		at := d.within(length / 2)
+		d.payroll(way{payout, Amber, routed}, min(rows, maxRows), at)
+		d.payroll(way{payout, Cobalt, bank}, min(rows, maxRows), at)
+	}
 }
 
 func (d *Day) within(length time.Duration) time.Duration {

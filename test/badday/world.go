@@ -116,7 +116,7 @@ func (w *World) startCore() {
 	core := fineractdouble.New(fineractdouble.Options{Tenants: []string{Cobalt}, User: "hub", Password: "hub"})
 	for _, a := range accountsOf(Cobalt) {
 		must(w.t, core.OpenAccount(fineractdouble.Account{
-			Tenant: Cobalt, ExternalID: string(a.Account), Holder: a.Holder, Opening: a.Opening, Aliases: a.Aliases[:1],
+			Tenant: Cobalt, ExternalID: string(a.Account), Holder: a.Holder, Opening: a.Opening, Aliases: a.Aliases,
 		}))
 	}
 	w.cores = append(w.cores, core)
@@ -160,6 +160,7 @@ const tenants = `
 - id: cobalt
   accountSystem: {kind: fineract, url: %q, tenant: cobalt, user: hub, password: hub, paymentTypes: {default: 1}}
   callbacks: {private: true}
+  duplicateBatches: hold
   rails: [{id: bank, kind: http, url: %q}]
 - id: jade
   accountSystem: {url: %q}
