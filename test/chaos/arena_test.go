@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
@@ -59,6 +60,8 @@ type arena struct {
 	note    string          // for the table
 
 	harmedClocks string
+	gateways     []string // the gRPC addresses of the doors
+	connectors   []*exec.Cmd
 }
 
 // enter starts a cluster, its bank and the load, and stops everything at the end of the test.
@@ -80,7 +83,7 @@ func enter(t *testing.T, f form) *arena {
 	a.must(a.cluster.StartThese(a.ctx, a.cluster.Nodes[:len(a.cluster.Nodes)-f.spare]...))
 	a.must(a.cluster.Whole(a.ctx))
 	a.must(a.doors.Deploy(a.ctx))
-	a.bank.Serve(a.doors.Clients(), quiet(a.cluster.Folder, t), a.doors.Workers()...)
+	a.serve()
 	rates := usual
 	if f.rates != nil {
 		rates = *f.rates
@@ -108,6 +111,7 @@ func (a *arena) build(f form) {
 		plan.Factor = f.factor
 	}
 	plan.Settings = map[string]string{"hub.tenants": fmt.Sprintf("[%s, %s]", bank.PayerTenant, bank.PayeeTenant)}
+	plan.Settings["hub.defaultFlows"] = "legs" // nodes without the role connectors would keep the flows without legs
 	if apart := f.spare + f.gateways; apart > 0 {
 		plan.Settings["engine.clusterSize"] = fmt.Sprint(plan.Nodes - apart)
 	}
@@ -141,6 +145,7 @@ func (a *arena) meet(served []*fleet.Node, doors *network.Proxies, record string
 	addresses := make([]work.Address, len(served))
 	for i, n := range served {
 		addresses[i] = work.Address{Node: n.ID, GRPC: a.front(doors, n.ID, n.GRPC), HTTP: a.front(doors, n.ID, n.HTTP)}
+		a.gateways = append(a.gateways, addresses[i].GRPC)
 	}
 	a.doors, err = work.Open(addresses, a.journal)
 	a.must(err)
@@ -149,7 +154,7 @@ func (a *arena) meet(served []*fleet.Node, doors *network.Proxies, record string
 			a.probe.Stop()
 		}
 		a.cluster.Close()
-		if err := a.bank.Close(); err != nil {
+		if err := a.closeBank(); err != nil {
 			a.Errorf("the bank did not end well: %v", err)
 		}
 		if err := a.doors.Close(); err != nil {
@@ -261,7 +266,7 @@ func (a *arena) settle(name string) *judge.Verdict {
 			a.Error(err)
 		}
 	}
-	a.must(a.bank.Close())
+	a.must(a.closeBank())
 	e := judge.Evidence{ClocksWrong: a.harmedClocks != ""}
 	var err error
 	e.Notes, err = a.journal.Close()

@@ -67,7 +67,7 @@ func (a *arena) restored(store string, id int, began time.Time) {
 	b.meet(b.cluster.Nodes, nil, "restored.jsonl")
 	b.restart(b.cluster.Nodes...)
 	b.must(b.cluster.Whole(b.ctx))
-	b.bank.Serve(b.doors.Clients(), quiet(b.cluster.Folder, b.T), b.doors.Workers()...)
+	b.serve()
 	b.journal.Write(history.Note{What: history.Healed})
 	b.load = b.doors.Start(b.ctx, 0, work.Rates{})
 	b.load.Follow(before)
@@ -84,7 +84,7 @@ func (a *arena) restored(store string, id int, began time.Time) {
 	for _, n := range b.cluster.Nodes {
 		b.must(n.Terminate())
 	}
-	b.must(b.bank.Close())
+	b.must(b.closeBank())
 	anew, err := b.journal.Close()
 	b.must(err)
 	e := judge.Evidence{Notes: asRestored(old, anew, before)}
