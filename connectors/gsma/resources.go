@@ -77,8 +77,11 @@ type Answer struct {
 	// Declined says that this one request was refused, and that the provider shows no trace of it (Rejected) or could not be asked for one
 	// (Unknown). A repeat may be taken.
 	Declined bool
-	// Moved is the amount of a completed transaction, as the provider reports it.
+	// Moved is the amount of a completed or reversed transaction, as the provider reports it.
 	Moved contract.Amount
+	// Reversed goes with Rejected if the money had moved, under the reference Receipt, and has come back.
+	Reversed bool
+	Receipt  string
 }
 
 // judge says what a transaction's status means.
@@ -87,7 +90,11 @@ func judge(t Transaction) Answer {
 	case Completed:
 		done := contract.Result{Outcome: contract.Done, Reference: t.Reference, Source: "scheme"}
 		return Answer{Result: done, Moved: contract.Amount{Value: t.Amount, Currency: t.Currency}}
-	case Failed, "reversed", "declined":
+	case "reversed":
+		undone := contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Source: "scheme"}
+		undone.Reason = "the provider has the transaction as reversed"
+		return Answer{Result: undone, Reversed: true, Receipt: t.Reference, Moved: contract.Amount{Value: t.Amount, Currency: t.Currency}}
+	case Failed, "declined":
 		return Answer{Result: contract.Result{Outcome: contract.Rejected, Code: contract.CodeOther, Source: "scheme", Reason: "the provider has the transaction as " + t.Status}}
 	}
 	return Answer{Result: pendingResult, Accepted: true}

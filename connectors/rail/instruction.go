@@ -2,6 +2,7 @@ package rail
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -20,8 +21,19 @@ const (
 	FieldAttribute Field = "attributes."
 )
 
+// Refund is a key of [Capabilities.Requires]. The operation of a refund is a [Payout].
+const Refund Kind = "refund"
+
+// ReadsBankCodes reports whether the rail has declared that it uses a party's bank code.
+func (c Capabilities) ReadsBankCodes(kind Kind) bool {
+	return c.BankCodes != "" || slices.Contains(c.Requires[kind], FieldBankCode)
+}
+
 // Missing lists the required fields that an instruction lacks. A field that this release does not know is always missing.
 func (c Capabilities) Missing(kind Kind, in contract.Instruction) (missing []Field) {
+	if _, listed := c.Requires[kind]; kind == Refund && !listed {
+		kind = Payout
+	}
 	party := in.Payee
 	if kind == Collect {
 		party = in.Payer

@@ -16,6 +16,13 @@ type PartyFinder interface {
 	FindParty(ctx context.Context, party contract.Party) (name string, result Result)
 }
 
+// ChargeQuoter is a Rail that knows its provider's charge before money moves. It sets [Capabilities.QuotesCharge].
+type ChargeQuoter interface {
+	// QuoteCharge returns Done with the [Result.Charge] that the operation will have, in its currency, or Rejected if the provider would
+	// reject it. After any other state it is called again. The operation has no reference yet.
+	QuoteCharge(ctx context.Context, op Operation) Result
+}
+
 // CallbackReader is a Rail whose provider says something in a callback that no query returns. Other rails need no such code.
 type CallbackReader interface {
 	// ReadCallback returns what a request to op.CallbackURL, or one segment below it, proves, and may query the provider to confirm it.

@@ -11,7 +11,8 @@
 // Unknown for silence, a timeout and every code that is not listed.
 //
 // A Rail is safe for concurrent use, and keeps no state about operations. It may also be a [PartyFinder], a [CallbackReader], a
-// [BalanceReader], a [StatementReader], a [Listener], a [Recoverer], a [Registrar], an [Identifier] and a [Quoter].
+// [BalanceReader], a [StatementReader], a [Listener], a [Recoverer], a [Registrar], an [Identifier], an [Authorizer], a [ChargeQuoter]
+// and a [Quoter].
 package rail
 
 import (
@@ -43,6 +44,15 @@ type Capabilities struct {
 	// NeverNone is true if the provider cannot say that it has no such operation. After a restore, a payout that may have been sent is
 	// then put in doubt, so that a callback or an operator can settle it.
 	NeverNone bool
+	// NoQuery is true if the provider has no status query, so that Query is always Unknown and each outcome is a [Push]. Set NeverNone too.
+	NoQuery bool
+	// QuotesCharge is true if the rail is a [ChargeQuoter].
+	QuotesCharge bool
+	// BankCodes names the list that the provider's bank codes come from, such as "BIC". A payment with a bank code falls back only to a
+	// rail with the same list.
+	BankCodes string
+	// ListsFrom is the time from which a [Recoverer] lists every incoming payment. Unless it is zero, payhub checks that it does.
+	ListsFrom time.Time
 	// Statement is true if the rail is a [StatementReader], and this provider serves statements.
 	Statement bool
 	// Quotes is true if the rail is a [Quoter].
@@ -52,6 +62,7 @@ type Capabilities struct {
 	// provider's references are unique only within one account, include that account.
 	Issuer string
 	// Requires lists, by kind, the fields that the provider needs. payhub rejects a request or a batch that lacks one.
+	// A refund needs those of a payout, unless there is an entry for [Refund].
 	Requires map[Kind][]Field
 	// PollEvery is the time between the first queries of a pending operation. payhub lengthens it as the operation gets older.
 	// Zero means 5 seconds.
@@ -74,7 +85,7 @@ const (
 
 // Operation is one instruction to a rail.
 type Operation struct {
-	// Reference is payhub's name for the operation, of at most 128 bytes. It is the same in every call.
+	// Reference is payhub's name for the operation, of at most 128 bytes. It is the same in every call. See also [ShortReference].
 	Reference string
 	Kind      Kind
 	Party     contract.Party
@@ -167,6 +178,8 @@ type Result struct {
 	Receipt string
 	// Return goes with Returned.
 	Return *Return
+	// Action goes with Pending, from Send or Query of a collection.
+	Action Action
 }
 
 // Return is a provider's undoing of an operation. payhub books it as a payment of its own, and the original stays COMMITTED.

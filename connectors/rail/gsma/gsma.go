@@ -121,9 +121,12 @@ func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
 }
 
 func result(op rail.Operation, a api.Answer) rail.Result {
+	// An invalid amount goes to an operator.
+	moved, _ := wire.Amount(json.Number(a.Moved.Value), cmp.Or(a.Moved.Currency, string(op.Amount.Currency)))
 	switch {
+	case a.Reversed:
+		return rail.Result{State: rail.Returned, ProviderReference: a.Receipt, Return: &rail.Return{Amount: moved, Reason: a.Reason}}
 	case a.Outcome == contract.Done && a.Moved.Value != "":
-		moved, _ := wire.Amount(json.Number(a.Moved.Value), cmp.Or(a.Moved.Currency, string(op.Amount.Currency))) // an invalid one is a mismatch
 		return rail.Executed(op, a.Reference, moved)
 	case a.Outcome == contract.Done:
 		return rail.Result{State: rail.Done, ProviderReference: a.Reference}

@@ -56,6 +56,8 @@ type Rail struct {
 	tokens       *oauth.Source // nil without OAuth
 	log          *slog.Logger
 	capabilities cached.Value[capabilities]
+	// noQuery is set once the capabilities say so. A query does not wait for them.
+	noQuery atomic.Bool
 }
 
 // New returns the rail. It sends no request.
@@ -82,6 +84,7 @@ func (r *Rail) Capabilities(ctx context.Context) (rail.Capabilities, error) {
 	can, err := r.capabilities.Get(ctx, r.readCapabilities)
 	return rail.Capabilities{
 		Operations: can.Operations, Idempotent: can.Idempotent, Statement: can.Statement, Issuer: can.Issuer, Requires: can.Requires,
+		NoQuery: can.NoQuery, NeverNone: can.NoQuery, QuotesCharge: can.ChargeQuote, BankCodes: can.BankCodes,
 	}, err
 }
 
@@ -93,6 +96,7 @@ func (r *Rail) readCapabilities(ctx context.Context) (capabilities, error) {
 	if can.Operations == nil { // the response of a catch-all route must not be cached
 		return capabilities{}, errors.New("GET /capabilities returned no list of operations")
 	}
+	r.noQuery.Store(can.NoQuery)
 	return can, nil
 }
 
@@ -106,15 +110,42 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 	return response.resultOf(op)
 }
 
-// Query implements rail.Rail. Its headers let an adapter without a database find the operation at its provider.
+// Query implements rail.Rail.
 func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {
-	header := http.Header{"Payhub-Operation-Kind": {string(op.Kind)}}
+	if r.noQuery.Load() {
+		return rail.Result{Reason: "the provider has no status query, and the adapter has pushed no result"}
+	}
+	return r.followUp(ctx, "GET /operations", wire.Request{Method: http.MethodGet, URL: pathOf(op)}, op)
+}
+
+// Authorize implements rail.Authorizer.
+func (r *Rail) Authorize(ctx context.Context, op rail.Operation, otp string) rail.Result {
+	request := wire.Request{Method: http.MethodPost, URL: pathOf(op) + "/otp", Body: map[string]string{"otp": otp}}
+	return r.followUp(ctx, "POST /operations/otp", request, op)
+}
+
+// QuoteCharge implements rail.ChargeQuoter.
+func (r *Rail) QuoteCharge(ctx context.Context, op rail.Operation) rail.Result {
+	body := orderOf(op)
+	body.Deadline, body.ShortReference = "", ""
+	var response outcome
+	if failed := r.call(ctx, "POST /quotes", wire.Request{Method: http.MethodPost, URL: "/quotes", Body: body}, &response); failed != nil {
+		return rail.Unanswered(failed.result())
+	}
+	return response.result()
+}
+
+// followUp sends a request about an earlier operation. Its headers let an adapter without a database find that at its provider.
+func (r *Rail) followUp(ctx context.Context, route string, request wire.Request, op rail.Operation) rail.Result {
+	request.Header = http.Header{"Payhub-Operation-Kind": {string(op.Kind)}, "Payhub-Short-Reference": {rail.ShortReference(op.Reference)}}
+	if op.Refunds != nil {
+		request.Header.Set("Payhub-Refunds", url.PathEscape(cmp.Or(op.Refunds.ProviderReference, op.Refunds.Reference)))
+	}
 	if op.ProviderReference != "" {
-		header.Set("Payhub-Provider-Reference", url.PathEscape(op.ProviderReference))
+		request.Header.Set("Payhub-Provider-Reference", url.PathEscape(op.ProviderReference))
 	}
 	var response outcome
-	request := wire.Request{Method: http.MethodGet, URL: pathOf(op), Header: header}
-	if failed := r.call(ctx, "GET /operations", request, &response); failed != nil {
+	if failed := r.call(ctx, route, request, &response); failed != nil {
 		return rail.Unanswered(failed.result())
 	}
 	return response.resultOf(op)

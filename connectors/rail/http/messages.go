@@ -3,6 +3,7 @@ package http
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -20,6 +21,9 @@ type capabilities struct {
 	Balance     bool        `json:"balance"`
 	Statement   bool        `json:"statement"`
 	Issuer      string      `json:"issuer"`
+	NoQuery     bool        `json:"noQuery"`
+	ChargeQuote bool        `json:"chargeQuote"`
+	BankCodes   string      `json:"bankCodes"`
 
 	Requires map[rail.Kind][]rail.Field `json:"requires"`
 }
@@ -29,15 +33,16 @@ type order struct {
 	Kind        rail.Kind       `json:"kind"`
 	Party       contract.Party  `json:"party"`
 	Amount      contract.Amount `json:"amount"`
-	Deadline    string          `json:"deadline"`
+	Deadline    string          `json:"deadline,omitempty"`
 	CallbackURL string          `json:"callbackUrl,omitempty"`
 	Alias       string          `json:"alias,omitempty"`
 	Refunds     *original       `json:"refunds,omitempty"`
 
-	Name        string                `json:"name,omitempty"`
-	BankCode    string                `json:"bankCode,omitempty"`
-	Description string                `json:"description,omitempty"`
-	Instruction *contract.Instruction `json:"instruction,omitempty"`
+	ShortReference string                `json:"shortReference,omitempty"`
+	Name           string                `json:"name,omitempty"`
+	BankCode       string                `json:"bankCode,omitempty"`
+	Description    string                `json:"description,omitempty"`
+	Instruction    *contract.Instruction `json:"instruction,omitempty"`
 }
 
 // original is the contract's Original.
@@ -61,6 +66,7 @@ func orderOf(op rail.Operation) order {
 		Kind: op.Kind, Party: op.Party, Amount: wireAmount(op.Amount), Alias: op.Alias, Refunds: refunds,
 		Deadline: op.Deadline.UTC().Format("2006-01-02T15:04:05.000Z"), CallbackURL: op.CallbackURL,
 		Name: op.Name, BankCode: op.BankCode, Description: op.Description, Instruction: op.Instruction,
+		ShortReference: rail.ShortReference(op.Reference),
 	}
 }
 
@@ -78,6 +84,9 @@ type outcome struct {
 	Amount            *decimal    `json:"amount"`
 	ReturnID          scalar.Text `json:"returnId"`
 	ReturnedAmount    *decimal    `json:"returnedAmount"`
+	RedirectURL       string      `json:"redirectUrl"`
+	OTPRequired       bool        `json:"otpRequired"`
+	PayerMessage      string      `json:"payerMessage"`
 }
 
 // decimal is the contract's Amount in a response, where it may be zero.
@@ -93,24 +102,56 @@ var states = map[string]rail.State{
 
 var scopes = []rail.Scope{rail.ScopeOperation, rail.ScopeAmount, rail.ScopeKind, rail.ScopePlace}
 
-// resultOf compares the amounts, because an adapter without a database does not know that of the operation when it is queried.
-func (o outcome) resultOf(op rail.Operation) rail.Result {
-	result := o.result()
-	if result.State == rail.Returned {
-		result.Reason, result.Return = "", &rail.Return{ID: string(o.ReturnID), Amount: op.Amount, Reason: o.Reason}
-		// An adapter that gives only amount may mean what came back, so the operation's own is the last choice.
-		if reported := cmp.Or(o.ReturnedAmount, o.Amount); reported != nil {
-			result.Return.Amount, _ = reported.parse() // an invalid one goes to an operator
+func (o outcome) resultOf(op rail.Operation) rail.Result { return o.push().ResultFor(op) }
+
+// push returns all that an outcome says without its operation.
+func (o outcome) push() rail.Push {
+	push := rail.Push{Result: o.result()}
+	if o.Amount != nil {
+		moved, _ := o.Amount.parse() // an invalid one is a mismatch
+		push.Amount = &moved
+	}
+	if push.Result.State != rail.Returned {
+		return push
+	}
+	push.Result.Reason, push.Result.Return = "", &rail.Return{ID: string(o.ReturnID), Reason: o.Reason}
+	// An adapter that gives only amount may mean what came back, so the operation's own is the last choice.
+	reported := cmp.Or(o.ReturnedAmount, o.Amount)
+	push.ReturnedInFull = reported == nil
+	if reported != nil {
+		push.Result.Return.Amount, _ = reported.parse() // an invalid one goes to an operator
+	}
+	return push
+}
+
+// ReadPush decodes and validates the contract's Push.
+func ReadPush(body []byte) (rail.Push, error) {
+	var message struct {
+		Reference string `json:"reference"`
+		outcome
+	}
+	if err := json.Unmarshal(body, &message); err != nil {
+		return rail.Push{}, fmt.Errorf("the body is not a result in JSON: %w", err)
+	}
+	push := rail.Push{Result: rail.Result{ProviderReference: string(message.ProviderReference)}}
+	if message.State != "" {
+		push = message.push()
+		if push.Result.State == rail.Unknown {
+			return rail.Push{}, errors.New(push.Result.Reason)
 		}
 	}
-	if result.State != rail.Done || o.Amount == nil {
-		return result
+	push.Reference = message.Reference
+	return push, push.Validate()
+}
+
+func (o outcome) action() rail.Action {
+	switch {
+	case o.RedirectURL != "":
+		return rail.Action{Type: rail.ActionRedirect, URL: o.RedirectURL, Message: o.PayerMessage}
+	case o.OTPRequired:
+		return rail.Action{Type: rail.ActionOTP, Message: o.PayerMessage}
 	}
-	moved, _ := o.Amount.parse() // an invalid one is a mismatch
-	if moved == op.Amount {
-		return result
-	}
-	return rail.Executed(op, result.ProviderReference, moved)
+	return rail.Action{}
 }
 
 func (o outcome) result() rail.Result {
@@ -120,6 +161,9 @@ func (o outcome) result() rail.Result {
 	}
 	result := rail.Result{State: state, Code: contract.Code(o.Code), Reason: o.Reason, ProviderReference: string(o.ProviderReference)}
 	result.Halted, result.Busy = o.Halted, o.Busy
+	if state == rail.Pending {
+		result.Action = o.action()
+	}
 	if slices.Contains(scopes, o.Scope) {
 		result.Scope = o.Scope
 	}

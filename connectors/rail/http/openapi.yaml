@@ -50,17 +50,47 @@ paths:
       summary: Query an operation
       description: It moves no money, and may name an operation that was never sent.
       parameters:
-        - name: Payhub-Operation-Kind
+        - {$ref: "#/components/parameters/Kind"}
+        - {$ref: "#/components/parameters/ShortReference"}
+        - {$ref: "#/components/parameters/ProviderReference"}
+        - name: Payhub-Refunds
           in: header
-          required: true
-          schema: {$ref: "#/components/schemas/Kind"}
-        - name: Payhub-Provider-Reference
-          in: header
-          description: The providerReference of an earlier result, percent-encoded. It is absent if payhub has none.
+          description: In a refund, the original's providerReference or else its reference, percent-encoded.
           schema: {type: string}
       responses:
         "200": {$ref: "#/components/responses/Result"}
         default: {description: The outcome is unknown.}
+  /operations/{reference}/otp:
+    post:
+      operationId: authorize
+      summary: Give the provider the payer's one-time password
+      description: payhub calls this only after a result with otpRequired. Return that again if the payer may try another password.
+      parameters:
+        - {name: reference, in: path, required: true, schema: {type: string, maxLength: 128}}
+        - {$ref: "#/components/parameters/Kind"}
+        - {$ref: "#/components/parameters/ShortReference"}
+        - {$ref: "#/components/parameters/ProviderReference"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [otp], properties: {otp: {type: string, maxLength: 32}}}
+      responses:
+        "200": {$ref: "#/components/responses/Result"}
+        default: {description: The outcome is unknown.}
+  /quotes:
+    post:
+      operationId: quoteCharge
+      summary: Quote the provider's charge for an operation
+      description: payhub calls this only if the capabilities have chargeQuote. Return done with the charge, also if it is zero, or rejected.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/QuoteRequest"}
+      responses:
+        "200": {$ref: "#/components/responses/Result"}
+        default: {description: "payhub repeats the request until the payment expires."}
   /parties:
     get:
       operationId: findParty
@@ -149,7 +179,38 @@ paths:
         "401": {description: "The key is not one of the rail's incomingKeys, or there is no such rail."}
         "409": {description: "The providerReference was reported before with another amount, or by another rail with other parties."}
         default: {description: Repeat the request.}
+  /rails/results/{tenant}/{rail}:
+    description: payhub serves this path, and the adapter calls it.
+    servers: [{url: "https://hub.bank.example"}]
+    post:
+      operationId: pushResult
+      summary: Push the result of an operation
+      description: It is idempotent.
+      security: [{incomingKey: []}]
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: rail, in: path, required: true, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Push"}
+            example: {reference: b0a19ee0658a50dca2486862c6c20576p00, state: done, amount: {amount: "10.50", currency: USD}}
+      responses:
+        "200": {description: The operation has it.}
+        "202": {description: "It fits no operation yet, and is durably stored."}
+        "400": {description: The request is invalid.}
+        "401": {description: "The key is not one of the rail's incomingKeys, or there is no such rail."}
+        default: {description: Repeat the request.}
 components:
+  parameters:
+    Kind: {name: Payhub-Operation-Kind, in: header, required: true, schema: {$ref: "#/components/schemas/Kind"}}
+    ShortReference: {name: Payhub-Short-Reference, in: header, schema: {$ref: "#/components/schemas/ShortReference"}}
+    ProviderReference:
+      name: Payhub-Provider-Reference
+      in: header
+      description: The providerReference of an earlier result, percent-encoded. It is absent if payhub has none.
+      schema: {type: string}
   securitySchemes:
     incomingKey: {type: http, scheme: bearer, description: "One of the rail's incomingKeys."}
   responses:
@@ -161,6 +222,31 @@ components:
           example: {state: done, providerReference: RKTQDM7W6S, amount: {amount: "10.50", currency: USD}}
   schemas:
     Kind: {type: string, enum: [payout, collect]}
+    ShortReference:
+      type: string
+      pattern: "^[a-z0-9]{35}$"
+      description: A second name of the operation, as unique and as stable as its reference. payhub accepts it wherever it accepts that.
+    Push:
+      type: object
+      description: >-
+        It has reference or providerReference. With a state it is a Result, and may have its other members. Without one, it makes
+        payhub query the operation.
+      properties:
+        reference: {type: string, maxLength: 128, description: The operation's reference or shortReference.}
+        providerReference: {type: string, maxLength: 128}
+        state: {type: string, enum: [done, rejected, pending, mismatch, returned]}
+    QuoteRequest:
+      type: object
+      required: [kind, party, amount]
+      properties:
+        kind: {$ref: "#/components/schemas/Kind"}
+        party: {$ref: "#/components/schemas/Party"}
+        amount: {$ref: "#/components/schemas/Amount"}
+        refunds: {$ref: "#/components/schemas/Original"}
+        name: {type: string}
+        bankCode: {type: string}
+        description: {type: string}
+        instruction: {$ref: "#/components/schemas/Instruction"}
     Capabilities:
       type: object
       required: [operations]
@@ -170,11 +256,14 @@ components:
         partyLookup: {type: boolean, description: The adapter serves GET /parties.}
         balance: {type: boolean, description: The adapter serves GET /balance.}
         statement: {type: boolean, description: The adapter serves GET /statement.}
+        chargeQuote: {type: boolean, description: The adapter serves POST /quotes.}
+        noQuery: {type: boolean, description: "The provider has no status query, so the adapter pushes each outcome."}
+        bankCodes: {type: string, description: "The list that the provider's bank codes come from, such as BIC."}
         requires:
           type: object
           description: >-
             The fields that the provider needs, by the kind of operation: name, bankCode, description, purpose or attributes.KEY.
-            payhub rejects a request or a batch that lacks one.
+            payhub rejects a request or a batch that lacks one. A refund needs those of a payout, unless there is the key refund.
           additionalProperties: {type: array, items: {type: string}}
         issuer:
           type: string
@@ -205,6 +294,7 @@ components:
         callbackUrl:
           type: string
           description: A POST or PUT to this secret address makes payhub query the operation at once. Its body is ignored.
+        shortReference: {$ref: "#/components/schemas/ShortReference"}
         alias:
           type: string
           maxLength: 12
@@ -256,6 +346,9 @@ components:
             notSent: this request provably did not reach the provider; only the response to a PUT can say that. mismatch: the
             provider reports something else, such as another amount, and an operator has to decide. returned: the money had moved,
             and the provider has undone that in whole or in part.
+        redirectUrl: {type: string, maxLength: 2048, description: "With a pending collection: the page on which the payer pays."}
+        otpRequired: {type: boolean, description: "With a pending collection: the provider waits for the payer's one-time password."}
+        payerMessage: {type: string, description: "With either of those: a text for the payer."}
         returnId: {type: string, description: "With returned: the provider's name for the return, which payhub books once."}
         returnedAmount:
           $ref: "#/components/schemas/Amount"

@@ -61,8 +61,8 @@ func (p statementPage) addTo(all *rail.Statement) error {
 			return fmt.Errorf("movement %d: %w", len(all.Movements)+1, err)
 		}
 		all.Movements = append(all.Movements, rail.Movement{
-			Kind: m.Kind, Reference: string(m.Reference), ProviderReference: string(m.ProviderReference), Original: string(m.Original),
-			Amount: amount,
+			Kind: m.Kind, Reference: rail.ExpandReference(string(m.Reference)), ProviderReference: string(m.ProviderReference),
+			Original: rail.ExpandReference(string(m.Original)), Amount: amount,
 		})
 	}
 	opening, openingErr := p.Opening.parse()

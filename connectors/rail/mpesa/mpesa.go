@@ -128,6 +128,7 @@ func (r *Rail) Identity() (address, account string) { return r.settings.URL, r.s
 // Capabilities implements rail.Rail. A prompt has no idempotency key, and how long Daraja remembers that of a payout is not documented.
 func (r *Rail) Capabilities(context.Context) (rail.Capabilities, error) {
 	can := rail.Capabilities{NeverNone: true, PollEvery: 30 * time.Second, Issuer: "mpesa"} // receipts are unique across shortcodes
+	can.ListsFrom = r.pullFrom
 	if r.settings.Initiator != "" {
 		can.Operations = append(can.Operations, rail.Payout)
 	}

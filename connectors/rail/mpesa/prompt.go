@@ -15,6 +15,9 @@ const maxPromptNote = 13
 
 // prompt asks the customer for the money. M-PESA may confirm it as a paybill payment too, so its account is the operation's alias.
 func (r *Rail) prompt(ctx context.Context, op rail.Operation) rail.Result {
+	if op.Party.Type != "MSISDN" {
+		return rejected(contract.CodePartyNotFound, "M-PESA needs a phone number")
+	}
 	answer, err := r.client.Push(ctx, daraja.PushRequest{
 		TransactionID: op.Reference, Phone: op.Party.ID, Reference: op.Alias, CallbackURL: op.CallbackURL,
 		Note:   plaintext.Of(op.Description, maxPromptNote),

@@ -37,6 +37,8 @@ func (r *Rail) readVerification(op rail.Operation, body []byte) rail.Result {
 	case code != "0" || message.parameter("ReceiptNo") != op.ProviderReference:
 	case unpaidStatuses[status]:
 		return rejected(contract.CodeOther, "M-PESA has the receipt as "+status)
+	case status == "Reversed":
+		return rail.Result{State: rail.Mismatch, Reason: "M-PESA has reversed the receipt, and does not say how much of it"}
 	case status == "Completed" && !ours:
 		return rail.Result{State: rail.Mismatch, Reason: "M-PESA does not confirm that the receipt has credited this shortcode"}
 	case status == "Completed":

@@ -38,6 +38,12 @@ func otherAmount(ctx context.Context, t trial) error {
 			result = t.deliver(ctx, other, first)
 		}
 	}
+	if t.can.NoQuery {
+		var pushed bool
+		if result, pushed = t.lastPush(other); !pushed {
+			return noQuery
+		}
+	}
 	if result.State == rail.Unknown {
 		result = t.Rail.Query(ctx, other)
 	}
@@ -69,7 +75,7 @@ func onStatement(ctx context.Context, t trial) error {
 	listed := func(from, to time.Time) (count int, err error) {
 		statement, err := reader.Statement(ctx, from, to)
 		for _, m := range statement.Movements {
-			named := m.Reference == op.Reference || m.ProviderReference != "" && m.ProviderReference == done.ProviderReference
+			named := rail.ExpandReference(m.Reference) == op.Reference || m.ProviderReference != "" && m.ProviderReference == done.ProviderReference
 			if !named || m.Kind != rail.MovementPayment {
 				continue
 			}

@@ -39,10 +39,15 @@ const (
 	callbackWait = 5 * time.Second
 )
 
-func isFinal(r rail.Result) bool { return r.State == rail.Done || r.State == rail.Rejected }
+func isFinal(r rail.Result) bool {
+	return r.State == rail.Done || r.State == rail.Rejected || r.State == rail.Returned
+}
 
 // query is payhub's: what callbacks have proved takes the place of the rail's query.
 func (t trial) query(ctx context.Context, op rail.Operation) rail.Result {
+	if pushed, found := t.lastPush(op); found && t.can.NoQuery {
+		return pushed
+	}
 	reader, reads := t.Rail.(rail.CallbackReader)
 	if !reads || t.Hub == nil {
 		return t.Rail.Query(ctx, op)
@@ -55,7 +60,7 @@ func (t trial) query(ctx context.Context, op rail.Operation) rail.Result {
 		proven := reader.ReadCallback(ctx, op, c.request, c.body)
 		if proven.State == rail.Unknown {
 			unreadable = &proven
-		} else if !isFinal(notice) || proven.State == rail.Done && notice.State != rail.Done {
+		} else if !isFinal(notice) || proven.State == rail.Done && notice.State == rail.Rejected || proven.State == rail.Returned {
 			notice = proven
 		}
 	}
@@ -109,9 +114,15 @@ func (t trial) calledBack(ctx context.Context, party contract.Party) (op rail.Op
 	if party.ID == "" {
 		return op, sent, first, noParty
 	}
+	if t.pushes() {
+		return op, sent, first, skip("the rail pushes its results instead")
+	}
 	op = t.operation(party)
 	sent = t.Rail.Send(ctx, op)
 	op.ProviderReference = sent.ProviderReference
+	if sent, err = t.act(ctx, op, sent); err != nil {
+		return op, sent, first, err
+	}
 	_, reads := t.Rail.(rail.CallbackReader) // its queries may cause callbacks of their own
 	first, err = t.awaitCallback(ctx, op, !reads)
 	return op, sent, first, err

@@ -28,6 +28,9 @@ type Hub struct {
 	// down makes it fail to store incoming payments. reported has all that were offered to it.
 	down     bool
 	reported []rail.Incoming
+	// pushes are in the order of their arrival. invalidPush is why the latest one was rejected.
+	pushes      []rail.Push
+	invalidPush error
 }
 
 // inbox has the callbacks of one operation.
@@ -48,6 +51,8 @@ const (
 	eventsPath   = "/rails/events"
 	// IncomingPath is where a Hub takes the reports of an HTTP adapter, for any tenant and rail below it.
 	IncomingPath = "/rails/incoming/"
+	// ResultsPath is where it takes the results that an HTTP adapter pushes.
+	ResultsPath = "/rails/results/"
 )
 
 // ServeHTTP implements http.Handler.
@@ -62,6 +67,10 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(io.LimitReader(r.Body, 1<<20)) // the rail has to cope with a part of it
 	if strings.HasPrefix(r.URL.Path, IncomingPath) {
 		h.takeReport(w, r, body)
+		return
+	}
+	if strings.HasPrefix(r.URL.Path, ResultsPath) {
+		h.takePush(w, r, body)
 		return
 	}
 	token, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, callbackPath), "/")

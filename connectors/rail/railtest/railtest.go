@@ -18,6 +18,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -36,6 +38,16 @@ type Subject struct {
 	Lost contract.Party
 	// Unlisted makes the provider respond with a code that the rail does not know.
 	Unlisted contract.Party
+	// Returned makes the provider execute an operation and undo it soon afterwards.
+	Returned contract.Party
+	// Name and BankCode are those of every party, and Attributes are those of every payment. OtherBankCode is a bank that lacks Paid.
+	Name, BankCode, OtherBankCode string
+	Attributes                    map[string]string
+	// Visit plays the payer of a collection with a redirect. OTP is the password that the provider accepts.
+	Visit func(ctx context.Context, url string) error
+	OTP   string
+	// Pushes is true if the rail pushes its results to Hub. A rail without a query always must.
+	Pushes bool
 	// Hub takes callbacks and incoming payments. Without it their checks are skipped.
 	Hub *Hub
 	// Notify makes the provider notify the rail of an incoming payment, the same one each time, and reports whether the rail
@@ -82,11 +94,11 @@ func Checks() []Check {
 		checks = append(checks, Check{Name: r.name, rule: r})
 	}
 	for _, kind := range []rail.Kind{rail.Payout, rail.Collect} {
-		for _, r := range slices.Concat(operationRules, amountRules, callbackRules) {
+		for _, r := range slices.Concat(operationRules, amountRules, callbackRules, instructionRules, pushRules) {
 			checks = append(checks, Check{Name: string(kind) + ": " + r.name, rule: r, kind: kind})
 		}
 	}
-	return checks
+	return append(checks, Check{Name: "collect: " + actionRule.name, rule: actionRule, kind: rail.Collect})
 }
 
 // Run runs the check.
@@ -131,7 +143,7 @@ type trial struct {
 
 func (t trial) operation(party contract.Party) rail.Operation {
 	op := rail.Operation{
-		Reference: "kit-" + rand.Text() + ":" + string(t.kind), Kind: t.kind, Party: party, Amount: t.Amount,
+		Reference: uuid.NewString() + ":" + string(t.kind), Kind: t.kind, Party: party, Amount: t.Amount,
 		SentAt: time.Now(), Deadline: time.Now().Add(30 * time.Second),
 	}
 	if t.kind == rail.Collect {
@@ -140,7 +152,7 @@ func (t trial) operation(party contract.Party) rail.Operation {
 	if t.Hub != nil {
 		op.CallbackURL = t.Hub.newInbox()
 	}
-	return op
+	return t.withFields(op, t.can.Requires[t.kind])
 }
 
 const pollEvery = 250 * time.Millisecond
@@ -148,7 +160,8 @@ const pollEvery = 250 * time.Millisecond
 // settle queries an operation, as payhub does, until the rail knows its outcome. last is the result of Send.
 func (t trial) settle(ctx context.Context, op rail.Operation, last rail.Result) (rail.Result, error) {
 	accepted := false
-	for last.State != rail.Done && last.State != rail.Rejected {
+	var asked rail.ActionType
+	for !isFinal(last) {
 		accepted = accepted || last.State == rail.Pending
 		op.ProviderReference = cmp.Or(last.ProviderReference, op.ProviderReference)
 		if last.State == rail.NotSent {
@@ -157,8 +170,19 @@ func (t trial) settle(ctx context.Context, op rail.Operation, last rail.Result) 
 		if last.State == rail.None && accepted {
 			return last, errors.New("the operation was pending, and a later query is none")
 		}
+		if last.Action.Type != "" && last.Action.Type != asked {
+			asked = last.Action.Type
+			var err error
+			if last, err = t.act(ctx, op, last); err != nil {
+				return last, err
+			}
+			continue
+		}
 		select {
 		case <-ctx.Done():
+			if asked != "" && !t.canAct(asked) {
+				return last, noPayer
+			}
 			return last, fmt.Errorf("the operation is still %s at the timeout", describe(last))
 		case <-time.After(pollEvery):
 		}
@@ -169,8 +193,11 @@ func (t trial) settle(ctx context.Context, op rail.Operation, last rail.Result) 
 
 // pay sends a new operation for the party that can be paid, and waits until it is done.
 func (t trial) pay(ctx context.Context) (rail.Operation, rail.Result, error) {
-	op := t.operation(t.Paid)
-	if t.Paid.ID == "" {
+	return t.execute(ctx, t.operation(t.Paid))
+}
+
+func (t trial) execute(ctx context.Context, op rail.Operation) (rail.Operation, rail.Result, error) {
+	if op.Party.ID == "" {
 		return op, rail.Result{}, noParty
 	}
 	result, err := t.settle(ctx, op, t.Rail.Send(ctx, op))

@@ -54,13 +54,13 @@ func findsParty(ctx context.Context, t trial) error {
 	if t.Paid.ID == "" {
 		return noParty
 	}
-	_, result := finder.FindParty(ctx, t.Paid)
+	_, result := finder.FindParty(rail.WithBankCode(ctx, t.BankCode), t.Paid)
 	return expect("the lookup", result, rail.Done)
 }
 
 func staysDone(ctx context.Context, t trial) error {
 	op, first, err := t.pay(ctx)
-	if err != nil {
+	if err != nil || t.can.NoQuery {
 		return err
 	}
 	op.ProviderReference = first.ProviderReference
@@ -191,8 +191,18 @@ func lostResponse(ctx context.Context, t trial) error {
 		return noParty
 	}
 	op := t.operation(t.Lost)
-	result, err := t.settle(ctx, op, t.Rail.Send(ctx, op))
+	sent := t.Rail.Send(ctx, op)
+	if sent.State == rail.Unknown && t.query(ctx, op).State == rail.Unknown && t.needsReceipt(ctx) {
+		return nil // the provider assigns the ids, so unknown is the truth
+	}
+	result, err := t.settle(ctx, op, sent)
 	return cmp.Or(err, expect("the operation for "+t.Lost.ID, result, rail.Done))
+}
+
+// needsReceipt reports whether the rail finds an operation only by the provider's reference.
+func (t trial) needsReceipt(ctx context.Context) bool {
+	op, _, err := t.pay(ctx)
+	return err == nil && t.query(ctx, op).State == rail.Unknown
 }
 
 func unlistedCode(ctx context.Context, t trial) error {
@@ -205,6 +215,9 @@ func unlistedCode(ctx context.Context, t trial) error {
 		return expect("the operation for "+t.Unlisted.ID, sent, rail.Unknown)
 	}
 	op.ProviderReference = sent.ProviderReference
+	if _, err := t.act(ctx, op, sent); err != nil {
+		return err
+	}
 	// A provider that only acknowledges gives its code to a later query.
 	for ctx.Err() == nil {
 		if result := t.query(ctx, op); result.State != rail.Pending && ctx.Err() == nil {

@@ -35,7 +35,7 @@ func railTestCommand(a *app) *cobra.Command {
 	subject := railtest.Subject{Remote: true}
 	var hub kitHub
 	var partyType, amount, currency, only string
-	parties := []*contract.Party{&subject.Paid, &subject.Rejected, &subject.Pending, &subject.Lost, &subject.Unlisted}
+	parties := []*contract.Party{&subject.Paid, &subject.Rejected, &subject.Pending, &subject.Lost, &subject.Unlisted, &subject.Returned}
 	c := &cobra.Command{
 		Use: "test URL", Short: "run the conformance kit against an adapter", Args: arguments(1, 1, "the URL of one adapter"),
 		Long: "Sends payouts and collections through the adapter. Run it only against a fake provider or a sandbox.\n" +
@@ -85,12 +85,46 @@ func railTestCommand(a *app) *cobra.Command {
 	c.Flags().BoolVar(&subject.WithoutAmounts, "without-amounts", false, "the provider never reports the amount that it has moved")
 	c.Flags().DurationVar(&subject.Timeout, "timeout", railtest.DefaultTimeout, "timeout of one check, with all its polling")
 	c.Flags().StringVar(&only, "run", "", "run only the checks with this text in their name")
+	optionalCheckFlags(c, &subject)
 	hub.flags(c)
 	return c
 }
 
+// optionalCheckFlags adds the flags for what only some providers have.
+func optionalCheckFlags(c *cobra.Command, subject *railtest.Subject) {
+	c.Flags().StringVar(&subject.Returned.ID, "returned-party", "", "a party whose operations the provider executes and soon returns")
+	c.Flags().StringVar(&subject.Name, "name", "", "the name of the parties, if the provider checks it")
+	c.Flags().StringVar(&subject.BankCode, "bank-code", "", "the bank code of the parties")
+	c.Flags().StringVar(&subject.OtherBankCode, "other-bank-code", "", "the code of a bank at which --party has no account")
+	c.Flags().StringToStringVar(&subject.Attributes, "attribute", nil, "an attribute of each payment, as KEY=VALUE")
+	c.Flags().StringVar(&subject.OTP, "otp", "", "the one-time password that the provider accepts")
+	c.Flags().BoolVar(&subject.Pushes, "pushes", false, "the adapter pushes its results to --listen")
+}
+
+// visitWith plays a payer who opens a provider's page.
+func visitWith(client *http.Client) func(context.Context, string) error {
+	return func(ctx context.Context, page string) error {
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, page, nil)
+		if err != nil {
+			return err
+		}
+		response, err := client.Do(request)
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		if response.StatusCode >= http.StatusBadRequest {
+			return fmt.Errorf("the payer's page returned HTTP %d", response.StatusCode)
+		}
+		return nil
+	}
+}
+
 // kitHub has the flags by which the kit stands in for payhub.
-type kitHub struct{ listen, publicURL, notify, notification string }
+type kitHub struct {
+	listen, publicURL, notify, notification string
+	visit                                   bool
+}
 
 func (k *kitHub) flags(c *cobra.Command) {
 	c.Flags().StringVar(&k.listen, "listen", "127.0.0.1:0",
@@ -98,10 +132,14 @@ func (k *kitHub) flags(c *cobra.Command) {
 	c.Flags().StringVar(&k.publicURL, "callback-url", "", "URL at which the provider reaches --listen (default http://ADDRESS)")
 	c.Flags().StringVar(&k.notify, "notify", "", "the adapter's URL for the provider's notification of an incoming payment")
 	c.Flags().StringVar(&k.notification, "notification", "", "file with such a notification in JSON; the adapter must report it to --listen")
+	c.Flags().BoolVar(&k.visit, "visit", false, "play the payer by a GET of each redirectUrl, which a fake provider takes as the payment")
 	c.MarkFlagsRequiredTogether("notify", "notification")
 }
 
 func (k *kitHub) start(subject *railtest.Subject, client *http.Client) (stop func(), err error) {
+	if k.visit {
+		subject.Visit = visitWith(client)
+	}
 	if k.listen == "" {
 		return func() {}, nil
 	}
