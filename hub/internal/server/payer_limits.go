@@ -8,14 +8,17 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/velocity"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// payerLimits returns the executor's check of the tenants' limits. It makes no call for a tenant without any.
-func payerLimits(h *Host) (func(context.Context, *payment.Payment, string) (*payment.Rejection, error), error) {
-	byTenant := map[string]velocity.Limits{}
+// tenantLimits has the limits of the tenants that have any. It makes no call for the others.
+type tenantLimits map[string]velocity.Limits
+
+func payerLimits(h *Host) (tenantLimits, error) {
+	byTenant := tenantLimits{}
 	for _, t := range h.Hub.Tenants {
 		if len(t.PayerLimits) == 0 {
 			continue
@@ -34,13 +37,27 @@ func payerLimits(h *Host) (func(context.Context, *payment.Payment, string) (*pay
 		}
 		byTenant[t.ID] = limits
 	}
-	return func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error) {
-		limits, limited := byTenant[p.Leg(payment.PayerLeg).Tenant]
-		if !limited {
-			return nil, nil
+	return byTenant, nil
+}
+
+func (t tenantLimits) claim(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error) {
+	limits, limited := t[p.Leg(payment.PayerLeg).Tenant]
+	if !limited {
+		return nil, nil
+	}
+	return limits.Claim(ctx, p, account)
+}
+
+// freeing makes each return that is booked free its payer's limits.
+func (t tenantLimits) freeing(book executor.BookReturn) executor.BookReturn {
+	return func(ctx context.Context, p *payment.Payment, r payment.Return) (_ payment.Booking, err error) {
+		r.Booking, err = book(ctx, p, r)
+		limits, limited := t[p.Leg(payment.PayerLeg).Tenant]
+		if err != nil || !limited || r.State != payment.ReturnBooked {
+			return r.Booking, err
 		}
-		return limits.Claim(ctx, p, account)
-	}, nil
+		return r.Booking, limits.Free(ctx, p, r)
+	}
 }
 
 func payerLimit(written config.PayerLimit, retention time.Duration) (limit velocity.Limit, err error) {

@@ -106,9 +106,11 @@ func connectRails(h *Host, e *executor.Executor) error {
 	if err != nil {
 		return err
 	}
-	if e.Limits, err = payerLimits(h); err != nil {
+	limits, err := payerLimits(h)
+	if err != nil {
 		return err
 	}
+	e.Limits, e.BookReturn = limits.claim, limits.freeing(e.BookReturn)
 	e.Rails = func(at payment.Place) (rail.Rail, bool) {
 		if r := opened.Find(at.Tenant, at.Rail); r != nil {
 			return r, true

@@ -35,6 +35,8 @@ type carried struct {
 	Counts map[money.Currency]int   `json:"counts"`
 	Sums   map[money.Currency]int64 `json:"sums"`
 	Open   []claim                  `json:"open,omitempty"`
+	// Returns are those that the totals have, so that none is subtracted twice.
+	Returns []string `json:"returns,omitempty"`
 }
 
 // tally is the fold of a segment.
@@ -74,6 +76,10 @@ func fold(entries []sdk.JournalEntry) (t *tally, err error) {
 		case entryOutcomes:
 			err = errors.Join(err, json.Unmarshal(e.Variables, &final))
 			t.settle(final)
+		case entryReturned:
+			var r returned
+			err = errors.Join(err, json.Unmarshal(e.Variables, &r))
+			t.free(r)
 		case entrySeal:
 			t.sealed = true
 			return t, err
@@ -127,7 +133,7 @@ func (t *tally) settle(final outcomes) {
 
 // carry returns the first entry of the next segment. Of a committed payment it keeps only its part of the totals.
 func (t *tally) carry() carried {
-	next := carried{Counts: t.Counts, Sums: t.Sums}
+	next := carried{Counts: t.Counts, Sums: t.Sums, Returns: t.Returns}
 	for key, amount := range t.counted {
 		if !t.committed[key] {
 			next.Open = append(next.Open, claim{Payment: key, Amount: amount})

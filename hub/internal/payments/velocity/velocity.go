@@ -2,7 +2,7 @@
 //
 // Each account has a register for each period. A payment appends its claim and then reads the register. Whether a claim fits depends
 // only on the entries before it, so concurrent payments need no lock and all nodes agree. A claim counts until an entry frees it, which
-// happens when a later payment does not fit and finds the earlier one ABORTED.
+// happens when a later payment does not fit and finds the earlier one ABORTED, or when a rail returns it.
 //
 // A register is a chain of short segments. Each begins with the totals of those before it, so the cost of a claim depends on the number
 // of payments in flight, and not on the number in the period.
@@ -76,9 +76,7 @@ func (l Limits) Claim(ctx context.Context, p *payment.Payment, account string) (
 		if !slices.ContainsFunc(c.Limits, func(limit Limit) bool { return limit.covers(amount) }) {
 			continue
 		}
-		name := fmt.Sprintf("%s %x", period.name(time.UnixMilli(p.History.AcceptedAt).In(l.Zone)), sha256.Sum256([]byte(account)))
-		key := sdk.OnceKey{Tenant: p.Terms.Owner(), API: "payer.limits", Key: name}
-		fits, err := chain{engine: l.Engine, key: key, heads: l.Heads, outcome: l.outcome}.enter(ctx, c)
+		fits, err := l.chainOf(p, account, period).enter(ctx, c)
 		if err != nil {
 			return nil, err
 		}
@@ -88,6 +86,13 @@ func (l Limits) Claim(ctx context.Context, p *payment.Payment, account string) (
 		}
 	}
 	return nil, nil
+}
+
+// chainOf returns the register of the period in which a payment was accepted.
+func (l Limits) chainOf(p *payment.Payment, account string, period Period) chain {
+	name := fmt.Sprintf("%s %x", period.name(time.UnixMilli(p.History.AcceptedAt).In(l.Zone)), sha256.Sum256([]byte(account)))
+	key := sdk.OnceKey{Tenant: p.Terms.Owner(), API: "payer.limits", Key: name}
+	return chain{engine: l.Engine, key: key, heads: l.Heads, outcome: l.outcome}
 }
 
 // outcome returns the final state of a payment, or nothing if that may still change.
