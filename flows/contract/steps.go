@@ -58,6 +58,8 @@ type Prepared struct {
 	Atomic bool          `json:"atomic"`
 	Payer  PreparedParty `json:"payer"`
 	Payee  PreparedParty `json:"payee"`
+	// RailCharge is set if the rail has quoted what it will take from the tenant's float.
+	RailCharge Amount `json:"railCharge,omitzero"`
 	// Instruction is set if a hook is bound.
 	Instruction *Instruction `json:"instruction,omitempty"`
 }

@@ -114,6 +114,7 @@ func (a *API) routes() []route {
 		{"POST", "/channel/transactionRequest/{transactionId}/consent", a.consent},
 		{"POST", "/channel/transactionRequest/{transactionId}/authorization", a.authorizeRequest},
 		{"POST", "/channel/collection", a.collect},
+		{"POST", "/channel/collection/{transactionId}/otp", collectionOTP(a)},
 		{"POST", "/channel/gsma/transfer", a.gsmaTransfer},
 		{"POST", "/channel/gsma/deposit", a.gsmaDeposit},
 		{"POST", "/channel/gsma/transaction", a.gsmaTransaction},

@@ -1,13 +1,16 @@
 package api
 
 import (
+	"encoding/json"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // CollectionRequest is the body of POST /channel/collection: a customer pays into an account of the tenant.
@@ -49,13 +52,14 @@ func (a *API) collect(r *http.Request) reply {
 	var request CollectionRequest
 	var payer, account contract.Party
 	if decode(in.body, &request, v) {
-		payer, account = request.parties(v)
+		payer, account = request.parties(v, in.caller.HasRail(scheme))
 		validateAmount(v, "amount", request.Amount)
 		text(v, "clientRefId", request.ClientRefID, 128)
 		request.TransactionType.validate(v)
 		validateCustomData(request.CustomData, v)
 	}
 	in.instruction = readInstruction(in.body, v)
+	in.instruction.From = readCollectionPayer(in.body, v)
 	if p := v.problem(); p != nil {
 		return refuse(p)
 	}
@@ -84,22 +88,40 @@ func (a *API) collect(r *http.Request) reply {
 	return a.begin(r.Context(), in, w)
 }
 
-// parties finds the two identifiers: the phone that pays, and the account that is paid into, its kind as its type.
-func (c CollectionRequest) parties(v *violations) (payer, account contract.Party) {
+// readCollectionPayer reads what the list of identifiers has no room for. Like [readInstruction], it skips a name of another type.
+func readCollectionPayer(body []byte, v *violations) payment.Profile {
+	var request struct {
+		PayerDetails partyFields `json:"payerDetails"`
+	}
+	_ = json.Unmarshal(body, &request) // the caller has reported a body that is not JSON
+	return request.PayerDetails.profile(v, "payerDetails")
+}
+
+// parties finds the two identifiers: the payer, and the account that is paid into, its kind as its type. A flow without a rail knows
+// only phones.
+func (c CollectionRequest) parties(v *violations, onRail bool) (payer, account contract.Party) {
+	payerTypes := []string{"MSISDN"}
+	if onRail {
+		payerTypes = partyTypes
+	}
+	wanted := strings.Join(payerTypes, " or ")
 	for _, i := range c.Payer {
 		switch kind := strings.ToUpper(i.Key); {
-		case kind == "MSISDN" && payer.ID == "":
-			payer = contract.Party{Type: "MSISDN", ID: i.Value}
+		case slices.Contains(payerTypes, kind) && payer.ID == "":
+			payer = contract.Party{Type: kind, ID: i.Value}
 		case accountKinds[kind] != "" && account.ID == "":
 			account = contract.Party{Type: kind, ID: i.Value}
 		default:
-			v.add(codeFormat, "payer.key", "must be MSISDN once, and one of ACCOUNTID and FOUNDATIONALID once")
+			v.add(codeFormat, "payer.key", "must be %s once, and one of ACCOUNTID and FOUNDATIONALID once", wanted)
 			return payer, account
 		}
 	}
-	if payer.ID == "" {
-		v.add(codeMissing, "payer", "has no MSISDN: whose money is collected")
-	} else if !msisdn.MatchString(payer.ID) {
+	switch {
+	case payer.ID == "":
+		v.add(codeMissing, "payer", "has no %s: whose money is collected", wanted)
+	case payer.Type != "MSISDN":
+		validateIdentifier(v, "payer.key", payer.Type, "payer.value", payer.ID)
+	case !msisdn.MatchString(payer.ID):
 		v.add(codeFormat, "payer.value", "of MSISDN must be a phone number: 5 to 15 digits, with or without a leading +")
 	}
 	if strings.TrimSpace(account.ID) == "" {

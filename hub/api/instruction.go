@@ -46,6 +46,7 @@ func readInstruction(body []byte, v *violations) payment.Instruction {
 		From: f.Payer.profile(v, "payer"), To: f.Payee.profile(v, "payee"),
 		Description: oneLine(f.Note), Purpose: oneLine(f.Purpose), Attributes: f.ExtensionList.attributes(),
 	}
+	in.To.BankCodeOptional = in.To.BankCode != ""
 	if f.ExpiresAt == nil {
 		return in
 	}

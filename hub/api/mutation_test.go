@@ -51,6 +51,7 @@ var answering = map[string]struct {
 	status int
 }{
 	"/channel/transfer/" + someID + "/consent":                 {`{"accept":true}`, 404},
+	"/channel/collection/" + someID + "/otp":                   {`{"otp":"123456"}`, 404},
 	"/channel/transactionRequest/" + someID + "/consent":       {`{"accept":true}`, 404},
 	"/channel/transactionRequest/" + someID + "/authorization": {`{"response":"ENTERED","otp":"123456"}`, 404},
 	"/channel/transaction/t-1/resolve":                         {decision, 200},

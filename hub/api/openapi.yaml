@@ -266,6 +266,43 @@ paths:
         "501": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/TryAgain"}
         "504": {$ref: "#/components/responses/Problem"}
+  /channel/collection/{transactionId}/otp:
+    post:
+      operationId: consentToCollection
+      tags: [payments]
+      summary: Submit the one-time password of a collection
+      description: "Call it while GET /channel/transfer/{transactionId} shows a nextAction of the type otp. payhub does not store the password."
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Signature"
+        - name: transactionId
+          in: path
+          required: true
+          schema: {type: string}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [otp], properties: {otp: {type: string, minLength: 1, maxLength: 32}}}
+            example: {otp: "123456"}
+      responses:
+        "200":
+          description: The payment. If it has a nextAction, the payer must act again.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Transfer"}
+              example: {clientRefId: "", completedTimestamp: null, transactionId: b0a19ee0-658a-50dc-a248-6862c6c20576, transferId: b0a19ee0-658a-50dc-a248-6862c6c20576, transferState: RECEIVED}
+        "400": {$ref: "#/components/responses/Problem"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "413": {$ref: "#/components/responses/Problem"}
+        "415": {$ref: "#/components/responses/Problem"}
+        "429": {$ref: "#/components/responses/TryAgain"}
+        "500": {$ref: "#/components/responses/Problem"}
+        "501": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/TryAgain"}
+        "504": {$ref: "#/components/responses/Problem"}
   /channel/collection:
     post:
       operationId: collect
@@ -1335,9 +1372,10 @@ components:
       required: [payer, amount]
       properties:
         clientRefId: {type: string, maxLength: 128}
+        payerDetails: {type: object, description: "For a rail that needs them.", properties: {name: {type: string}, bankCode: {type: string, maxLength: 35}}}
         payer:
           type: array
-          description: MSISDN, and one of ACCOUNTID and FOUNDATIONALID.
+          description: MSISDN, and one of ACCOUNTID and FOUNDATIONALID. On a rail, any other partyIdType, such as EMAIL, can replace MSISDN.
           minItems: 2
           maxItems: 2
           items: {$ref: "#/components/schemas/Identifier"}
@@ -1514,6 +1552,15 @@ components:
         legs: {type: array, description: "The payment's debits and credits. A payment of a flow without legs has none.", items: {$ref: "#/components/schemas/Leg"}}
         references: {type: object, description: "The provider's references for the payment, such as mpesaReceiptNumber.", additionalProperties: {type: string}}
         refunds: {type: array, description: "The refunds that passed their check, oldest first.", items: {$ref: "#/components/schemas/RefundState"}}
+        nextAction:
+          type: object
+          description: What the payer of a collection has to do now.
+          required: [type]
+          properties:
+            type: {type: string, enum: [redirect, otp]}
+            url: {type: string, description: "With redirect: the page that the payer opens."}
+            message: {type: string, description: The provider's text for the payer.}
+        railCharge: {$ref: "#/components/schemas/Amount"}
         returnOf: {type: string, description: "In a return: the payment that it undoes."}
         returns:
           type: array

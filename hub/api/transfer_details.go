@@ -20,6 +20,10 @@ type TransferDetails struct {
 	// Returns are what a rail has undone of the payment, oldest first. ReturnOf is set in the payment that books one.
 	Returns  []Return `json:"returns,omitempty"`
 	ReturnOf string   `json:"returnOf,omitempty"`
+	// NextAction is there while a collection waits for its payer.
+	NextAction PayerAction `json:"nextAction,omitzero"`
+	// RailCharge is what the rail has quoted to the tenant.
+	RailCharge contract.Amount `json:"railCharge,omitzero"`
 }
 
 // Return is a rail's undoing of a payment, in whole or in part.
@@ -72,7 +76,10 @@ func detailsOf(p *payment.Payment) *TransferDetails {
 			State: string(l.State), ProviderReference: l.ProviderReference,
 		})
 	}
-	d.ReturnOf = p.Terms.ReturnOf
+	d.ReturnOf, d.NextAction = p.Terms.ReturnOf, PayerAction(payment.NextAction(p))
+	if charge := payment.RailCharge(p); charge.Currency != "" {
+		d.RailCharge = payment.Wire(charge)
+	}
 	for _, r := range payment.ReturnLines(p) {
 		shown := Return{ID: r.ID, TransactionID: r.TransactionID, Amount: r.Amount, State: string(r.State), Reason: r.Reason}
 		d.Returns = append(d.Returns, shown)

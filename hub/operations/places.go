@@ -19,8 +19,9 @@ func Places(directory *places.Directory) Option { return func(a *API) { a.direct
 
 // placeSetup has the places of the hub. The zero value has none.
 type placeSetup struct {
-	directory places.Directory
-	rails     places.Set
+	directory   places.Directory
+	rails       places.Set
+	bookExpired bookReturn
 }
 
 // Place is the state of an account system or a rail. The backlog and a pause are those of the whole hub. The health and the last

@@ -25,7 +25,7 @@ func (a *API) subjects() (s subjects) {
 	s.phee = &pheeAPI{store: a.store, maskers: a.maskers}
 	s.inbox = &inboxAPI{store: a.store, exceptions: a.exceptions, perform: a.perform}
 	s.transfers = &transferAPI{store: a.store, engine: a.engine, refunds: a.refunds, log: a.log, maskers: a.maskers, phee: s.phee}
-	s.transferActions = &transferActions{store: a.store, engine: a.engine, refunds: a.refunds, perform: a.perform}
+	s.transferActions = &transferActions{store: a.store, engine: a.engine, refunds: a.refunds, perform: a.perform, bookExpired: a.bookExpired}
 	s.instances = &instanceAPI{store: a.store}
 	s.instanceActions = &instanceActions{store: a.store, engine: a.engine, gate: a.gate, fourEyes: a.fourEyes, perform: a.perform}
 	s.batches = &batchAPI{store: a.store, engine: a.engine, maskers: a.maskers}

@@ -35,6 +35,8 @@ type transferActions struct {
 	engine  Engine
 	refunds Refunds
 	perform performFunc
+	// bookExpired is nil on a node that serves no payments.
+	bookExpired bookReturn
 }
 
 // decideTransfer serves POST /api/v1/transfers/{id}/decide: a person says what became of an operation that no account system

@@ -16,6 +16,11 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
+type bookReturn = func(context.Context, *payment.Payment, payment.Return) (payment.Booking, error)
+
+// ExpiredReturns lets operators report the return of a payment that has left the engine.
+func ExpiredReturns(book bookReturn) Option { return func(a *API) { a.bookExpired = book } }
+
 // returnTransfer serves POST /api/v1/transfers/{id}/return.
 func (a *transferActions) returnTransfer(r *request) (any, error) {
 	id, err := r.text("id")
@@ -82,7 +87,7 @@ func (a *transferActions) reportReturn(
 		Variables: payment.Signal{Returns: []payment.Return{report}},
 	})
 	if errors.Is(err, sdk.ErrNotFound) {
-		return failed("the payment is older than engine.idempotency.retention, so post the return at the account system"), nil
+		return a.reportExpiredReturn(ctx, t.TransactionID, report)
 	}
 	if err != nil {
 		return contract.ActionItem{}, err
@@ -96,6 +101,21 @@ func (a *transferActions) reportReturn(
 		return report.State != "", err
 	})
 	return describeBooking(report.Booking), nil
+}
+
+func (a *transferActions) reportExpiredReturn(ctx context.Context, id string, report payment.Return) (contract.ActionItem, error) {
+	if a.bookExpired == nil {
+		return failed("the payment is older than engine.idempotency.retention, so report its return to a node with the role hub"), nil
+	}
+	t, err := a.store.Transfer(ctx, id)
+	if err != nil {
+		return contract.ActionItem{}, err
+	}
+	booking, err := a.bookExpired(ctx, t.Payment, report)
+	if err != nil {
+		return failed("the return may not be booked yet, and can safely be reported again: %v", err), nil
+	}
+	return describeBooking(booking), nil
 }
 
 func describeBooking(b payment.Booking) contract.ActionItem {

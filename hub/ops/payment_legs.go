@@ -82,9 +82,12 @@ func providerReferences(p *payment.Payment) []string {
 	if p == nil {
 		return nil
 	}
-	var references []string
+	references := shortReferences(p)
 	for _, o := range p.Operations {
 		references = append(references, o.ProviderReference)
+		if o.Notice != nil {
+			references = append(references, o.Notice.ProviderReference)
+		}
 	}
 	return references
 }

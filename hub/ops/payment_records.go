@@ -28,6 +28,7 @@ func (r *PaymentRecord) References() []string {
 		names = append(names, m.Reference)
 	}
 	names = slices.AppendSeq(names, maps.Values(r.Providers))
+	names = append(names, shortReferences(r.Payment)...)
 	slices.Sort(names)
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" })
 }

@@ -18,6 +18,7 @@ var HTTPRules = map[string]Rule{
 	"POST /rails/callbacks/probe/{kind}":                         public,
 	"PUT /rails/callbacks/probe/{kind}":                          public,
 	"/rails/events/{key}/{path...}":                              public,
+	"POST /rails/results/{tenant}/{rail}":                        public,
 	"POST /rails/incoming/{tenant}/{rail}":                       public,
 
 	// Login and documentation.
@@ -66,6 +67,7 @@ var HTTPRules = map[string]Rule{
 	"POST /channel/transactionRequest/{id}/consent":       byTenant(Pay),
 	"POST /channel/transactionRequest/{id}/authorization": byTenant(Pay),
 	"POST /channel/collection":                            byTenant(Pay),
+	"POST /channel/collection/{id}/otp":                   byTenant(Pay),
 	"POST /channel/gsma/transfer":                         byTenant(Pay),
 	"POST /channel/gsma/deposit":                          byTenant(Pay),
 	"POST /channel/gsma/transaction":                      byTenant(Pay),

@@ -76,7 +76,8 @@ type LookedUpLeg struct {
 	Rejected bool         `json:"rejected,omitempty"`
 	// Rail is the first one of a route that has found the party.
 	Rail string `json:"rail,omitempty"`
-	// Institution and Markup are as in [Leg]. Deferred is true if the quote follows the hooks.
+	// RailCharge, Institution and Markup are as in [Leg]. Deferred is true if the quote follows the hooks.
+	RailCharge  money.Amount `json:"railCharge,omitzero"`
 	Institution string       `json:"institution,omitempty"`
 	Markup      money.Amount `json:"markup,omitzero"`
 	Deferred    bool         `json:"deferred,omitempty"`
@@ -143,6 +144,8 @@ type Signal struct {
 	// Notice is what a callback has proved to its rail. The executor uses it in place of a query.
 	Notice       *Result       `json:"notice,omitempty"`
 	Confirmation *Confirmation `json:"confirmation,omitempty"`
+	// Action replaces that of a pending collection, after its payer has entered a one-time password.
+	Action *Action `json:"action,omitempty"`
 	// Returns are reports of what a rail has undone. Requery has the settlement query a done operation, which may have been returned.
 	Returns []Return `json:"returns,omitempty"`
 	Requery bool     `json:"requery,omitempty"`

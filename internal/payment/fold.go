@@ -244,6 +244,9 @@ func (p *Payment) applySignal(e Entry) error {
 	if s.Notice != nil && s.Notice.Return != nil {
 		noteReturns(p, []Return{*s.Notice.Return})
 	}
+	if s.Action != nil && o.State == Pending {
+		o.Action = *s.Action
+	}
 	o.note(s.Notice)
 	if p.Terms.Ruleset().LateCharges {
 		o.adoptCharge()

@@ -60,6 +60,8 @@ type Profile struct {
 	// BankCode identifies the party's bank on its rail, for example by a sort code or a BIC.
 	BankCode   string            `json:"bankCode,omitempty"`
 	Attributes map[string]string `json:"attributes,omitempty" personal:"true"`
+	// BankCodeOptional is set by the channel API, which has always let its callers send a bank code that nothing reads.
+	BankCodeOptional bool `json:"bankCodeOptional,omitempty"`
 }
 
 // CreatedByRail is the [Instruction.CreatedBy] of a payment that a rail has reported.

@@ -24,6 +24,8 @@ type Leg struct {
 	Bearer Bearer `json:"bearer,omitempty"`
 	// Quoted is what the place expects to charge by itself for this leg.
 	Quoted money.Amount `json:"quoted,omitzero"`
+	// RailCharge is what a rail expects to take from the tenant's float for this leg. No customer pays it, unless a fee passes it on.
+	RailCharge money.Amount `json:"railCharge,omitzero"`
 	// Markup is the part of Amount that a rail's quote has added. It is negative for a commission.
 	Markup money.Amount `json:"markup,omitzero"`
 	// Institution is where a party on a scheme has its account.

@@ -69,6 +69,7 @@ func (p *Payment) applyLookup(found *Lookup) {
 			}
 			l.Account, l.Name = cmp.Or(l.Account, leg.Account), cmp.Or(leg.Name, l.Name)
 			l.Quoted, l.Checked = leg.Quoted, !leg.Rejected && !leg.Deferred
+			l.RailCharge = leg.RailCharge
 			l.Institution = cmp.Or(leg.Institution, l.Institution)
 			l.Route, l.Rail = leg.Route, cmp.Or(leg.Rail, l.Rail)
 		}
@@ -157,6 +158,7 @@ func (p *Payment) progress(o *Operation, r Result, delivery int32, now int64) {
 	switch r.Finding {
 	case FoundPending:
 		o.State, o.Overdue, o.Decision, o.Disputed = Pending, false, nil, false
+		o.Action = cmp.Or(r.Action, o.Action)
 		o.ProviderReference = cmp.Or(r.ProviderReference, o.ProviderReference)
 	case FoundOverdue:
 		o.Overdue, o.Reason = true, r.Reason

@@ -80,6 +80,14 @@ func noteReturns(p *Payment, reports []Return) {
 	}
 }
 
+// WithReturns returns a copy of a payment that has left the engine, with the reports and bookings that have come since.
+func WithReturns(p *Payment, reports []Return) *Payment {
+	later := *p
+	later.Returns = slices.Clone(p.Returns)
+	noteReturns(&later, reports)
+	return &later
+}
+
 // nextReturn returns the oldest return that waits for its booking, once the payment is booked itself; nil if there is none.
 func nextReturn(p *Payment) *Return {
 	i := slices.IndexFunc(p.Returns, func(r Return) bool { return r.State == "" })

@@ -65,6 +65,14 @@ func (p *Payment) charge(l *Leg) money.Amount {
 	return movement.Charge
 }
 
+// RailCharge returns the charge that the payment's rail has quoted; the zero value if it has quoted none.
+func RailCharge(p *Payment) (charge money.Amount) {
+	for _, l := range p.Legs {
+		charge = cmp.Or(charge, l.RailCharge)
+	}
+	return charge
+}
+
 // Wire converts an amount to the form of variables and APIs.
 func Wire(a money.Amount) contract.Amount {
 	return contract.Amount{Value: a.Decimal(), Currency: string(a.Currency)}

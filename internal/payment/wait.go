@@ -40,7 +40,7 @@ func applyWait(p *Payment, o *Operation, r Result, now int64) {
 			p.Lookups.At, p.Lookups.FlowWaited = now, false
 		}
 	case r.Finding == FoundPending && o.Losses > 0 && p.Terms.Ruleset().Queues:
-		o.State, o.Parked, o.ProviderReference = Pending, false, r.ProviderReference
+		o.State, o.Parked, o.ProviderReference, o.Action = Pending, false, r.ProviderReference, r.Action
 	case r.Finding == FoundWithdrawn:
 		withdraw(p, o, r, now)
 	case r.Finding == FoundParked && p.Terms.Ruleset().Queues:

@@ -177,3 +177,36 @@ func TestADayWithAReturnReconciles(t *testing.T) {
 		}
 	})
 }
+
+func TestAReturnFreesThePayersLimits(t *testing.T) {
+	withHub(t, "by what came back", setup{tenant: `, payerLimits: [{period: day, amount: "10", currency: USD}]`}, func(h *hub) {
+		id := h.payOut("10")
+		h.await(id, "COMMITTED")
+		h.reportReturn(returned("A", "4"))
+		h.expectReturns(id, "[{booked}]")
+		h.await(h.payOut("4.01"), "ABORTED")
+		h.await(h.payOut("4"), "COMMITTED")
+	})
+}
+
+func TestAReturnAfterTheRetentionIsBookedOnce(t *testing.T) {
+	withHub(t, "from every source", setup{args: []string{"--engine.idempotency.retention", "1m"}}, func(h *hub) {
+		id := h.payOut("10")
+		h.await(id, "COMMITTED")
+		h.reportReturn(returned("A", "1"))
+		incoming := h.accepted(h.report("I-1", `"account":"green-shop"`, "25"))
+		time.Sleep(90 * time.Second)
+		h.expectAt("/api/v1/transfers/"+id+"/record", `"journalExpired":true`)
+		h.expectAt("/api/v1/transfers/"+incoming+"/record", `"journalExpired":true`)
+		for range 2 {
+			h.reportReturn(returned("A", "1"))
+			h.reportReturn(returned("B", "2"))
+			push(h, returned("C", "3"), http.StatusOK)
+			push(h, strings.Replace(returned("I", "5"), "R-1", "I-1", 1), http.StatusOK)
+			h.run("transfer", "return", id, "--return-id", "D", "--amount", "3.50", "--reason", "it is on the statement")
+		}
+		push(h, returned("too much", "0.75"), http.StatusOK)
+		h.expectAt("/api/v1/inbox?open=true", "rail.return")
+		h.expectBooks("green-1 999.50, green-shop 20.00")
+	})
+}

@@ -3,6 +3,7 @@ package rails
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -33,6 +34,7 @@ const (
 // order is the body of a PUT, with its reference.
 type order struct {
 	Reference, Kind, Deadline, CallbackURL string
+	ShortReference, Name                   string
 	Party                                  map[string]string
 	Amount                                 struct{ Amount, Currency string }
 }
@@ -46,6 +48,8 @@ type adapter struct {
 	orders          []order
 	queries         int
 	capabilityReads int
+	// onPost responds to a quote or a one-time password, by a part of the request's body.
+	onPost map[string]string
 }
 
 func (a *adapter) respond(onSend, onQuery string) {
@@ -75,6 +79,13 @@ func (a *adapter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		a.orders, response = append(a.orders, o), a.onSend
+	case r.Method == http.MethodPost:
+		body, _ := io.ReadAll(r.Body)
+		for part, text := range a.onPost {
+			if strings.Contains(string(body), part) {
+				response = text
+			}
+		}
 	default:
 		a.queries++
 	}
@@ -98,11 +109,14 @@ type setup struct {
 	notIdempotent bool
 	noIssuer      bool
 	args          []string
+	// can has further capabilities, each with a leading comma.
+	can    string
+	onPost map[string]string
 }
 
 func start(t *testing.T, s setup) *hub {
-	a := &adapter{onSend: done, onQuery: none}
-	a.capabilities = fmt.Sprintf(`{"operations":["payout","collect"],"idempotent":%t,"issuer":"acme"}`, !s.notIdempotent)
+	a := &adapter{onSend: done, onQuery: none, onPost: s.onPost}
+	a.capabilities = fmt.Sprintf(`{"operations":["payout","collect"],"idempotent":%t,"issuer":"acme"%s}`, !s.notIdempotent, s.can)
 	if s.noIssuer {
 		a.capabilities = `{"operations":[]}`
 	}

@@ -50,6 +50,7 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	f.OptionalActions = append(f.OptionalActions, auth.ManagementApprovals()...)
 	x.readNode(&f, cluster)
 	f.Reported = append(f.Reported, x.missingRails(ctx)...)
+	f.Reported = append(f.Reported, blindPulls(x)...)
 	f.Reported = append(f.Reported, x.flowsWithoutLegs(ctx)...)
 	// Each reader sets fields of its own.
 	readers := map[string]func(context.Context, *doctor.Facts) error{

@@ -32,3 +32,23 @@ func (x examiner) missingRails(ctx context.Context) (findings []doctor.Finding) 
 	slices.SortFunc(findings, func(a, b doctor.Finding) int { return cmp.Compare(a.Problem, b.Problem) })
 	return findings
 }
+
+// blindPulls reports the rails whose lists lack the incoming payments that they have notified.
+func blindPulls(x examiner) (findings []doctor.Finding) {
+	if x.bindings == nil {
+		return nil
+	}
+	configured, _ := x.rails()
+	for _, c := range configured {
+		missed, faulty := c.Pulls.Missed()
+		if !faulty {
+			continue
+		}
+		const problem = "The pulls of rail %s of tenant %s have not found the last %d confirmed payments, so they would not find a lost one."
+		findings = append(findings, doctor.Finding{
+			Check: "rails", Level: doctor.Error, Problem: fmt.Sprintf(problem, c.Place.Rail, c.Place.Tenant, missed),
+			Fix: "Have the provider enable pulls, and run payhub rail register. Reconcile the days since then with a statement.",
+		})
+	}
+	return findings
+}

@@ -12,10 +12,11 @@ import (
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/ops"
 )
 
 // startInbox serves the jobs and endpoints of inbound messages.
-func startInbox(h *Host, payments *api.API) (*inbox.Inbox, error) {
+func startInbox(h *Host, payments *api.API, store *ops.Store) (*inbox.Inbox, error) {
 	n, client := h.node, h.Client
 	key, err := SigningKey(hubKeyFile(n.Loaded))
 	if err != nil {
@@ -41,6 +42,9 @@ func startInbox(h *Host, payments *api.API) (*inbox.Inbox, error) {
 		inbox.DeliverTo(places.MessageCallback, func(ctx context.Context, m contract.Inbound) (int64, error) {
 			return callbacks.Deliver(ctx, m)
 		}),
+		inbox.DeliverTo(places.MessagePush, func(ctx context.Context, m contract.Inbound) (int64, error) {
+			return callbacks.DeliverPush(ctx, m)
+		}),
 		inbox.Tenants(func(tenant string) bool { return serves[tenant] }),
 		inbox.Peers(key, peers...), inbox.Observe(metrics), inbox.Logger(n.log), inbox.Refunds(payments.RefundOf),
 		inbox.Heeds(func(ctx context.Context, m contract.Inbound) (bool, error) {
@@ -54,7 +58,7 @@ func startInbox(h *Host, payments *api.API) (*inbox.Inbox, error) {
 		inbox.Changed(func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error {
 			return paymentChanged(ctx, client, payment, change)
 		}))
-	callbacks.Receive = box.Receive
+	callbacks.Receive, callbacks.Archive, callbacks.BookExpired = box.Receive, archiveOf(h, store), expiredReturns(h, store, box)
 	callbacks.Register(h.listeners.routes)
 	box.Register(h.listeners.routes)
 	h.listeners.routes.Handle(inbox.MessagesPath, box.Messages())

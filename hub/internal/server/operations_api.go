@@ -37,6 +37,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*ope
 			return nil, err
 		}
 		options = append(options, operations.Rails(all), operations.Places(directory))
+		options = append(options, operations.ExpiredReturns(expiredReturns(h, store, payments.inbox)))
 		options = append(options, operations.Actions(operator{h.Client}, payments.api), operations.Inbox(payments.inbox), operations.Reconciles(reconciler))
 		options = append(options, operations.Tenants(tenantIDs(h.Hub.Tenants)...))
 	}

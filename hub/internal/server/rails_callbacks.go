@@ -5,7 +5,11 @@ import (
 
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payments/returns"
+	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -28,4 +32,10 @@ func railCallbacks(h *Host, peers []inbox.Peer) (*places.Callbacks, error) {
 	return &places.Callbacks{
 		Engine: h.Client, WithLegs: journal.WithLegs, APIs: api.TransferAPIs(), Rails: rails, Addresses: addresses, Now: time.Now, Log: h.log,
 	}, err
+}
+
+// expiredReturns books the returns of the payments that only the operations store still has.
+func expiredReturns(h *Host, store *ops.Store, box *inbox.Inbox) executor.BookReturn {
+	old := archiveOf(h, store)
+	return returns.Service{Engine: h.Client, Refunds: refund.New(h.Client, nil, old, time.Now), Archive: old, Receive: box.Receive}.BookExpired
 }

@@ -59,7 +59,7 @@ func serveRails(h *Host, payments *api.API) ([]string, error) {
 			}
 		})
 	}
-	return []string{api.IncomingPath, places.CallbackPath, places.EventsPath}, nil
+	return []string{api.IncomingPath, places.CallbackPath, places.EventsPath, places.ResultsPath}, nil
 }
 
 // acceptsIncoming reports false only if the account system says that it cannot credit a payment. A node without the role connectors

@@ -42,6 +42,9 @@ func nextAction(p *payment.Payment) *NextAction {
 	if payment.AwaitsConfirmation(p) {
 		return &NextAction{Type: ActionConfirm, Quote: QuoteOf(p), ExpiresAt: timeOf(payment.ConfirmBy(p))}
 	}
+	if a := payment.NextAction(p); a.Type != "" {
+		return &NextAction{Type: ActionType(a.Type), URL: a.URL, Message: a.Message}
+	}
 	return nil
 }
 

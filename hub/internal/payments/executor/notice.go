@@ -24,15 +24,15 @@ func RailOperation(owner int64, p *payment.Payment, o *payment.Operation) rail.O
 	if op.Kind == rail.Collect {
 		op.Alias, op.Incoming = alias(owner), p.Terms.Received != ""
 	}
-	if l.Returns != (payment.Receipt{}) {
-		amount := money.Amount{Minor: l.Returns.Minor, Currency: l.Amount.Currency}
-		op.Refunds = &rail.Original{Reference: l.Returns.Reference, ProviderReference: l.Returns.ProviderReference, Amount: amount}
-	}
 	return withInstruction(op, p, l)
 }
 
 // withInstruction adds the payment's parties and purpose to an operation on one of its legs.
 func withInstruction(op rail.Operation, p *payment.Payment, l *payment.Leg) rail.Operation {
+	if l.Returns != (payment.Receipt{}) {
+		amount := money.Amount{Minor: l.Returns.Minor, Currency: l.Amount.Currency}
+		op.Refunds = &rail.Original{Reference: l.Returns.Reference, ProviderReference: l.Returns.ProviderReference, Amount: amount}
+	}
 	stated := p.Terms.ProfileOf(l.ID)
 	op.Name, op.BankCode = cmp.Or(stated.Name, l.Name), stated.BankCode
 	op.Description, op.Instruction = p.Terms.Description, new(payment.Describe(p))
@@ -65,6 +65,16 @@ func Notice(o *payment.Operation, proven rail.Result) *payment.Result {
 		return nil
 	}
 	return result(o, finding, proven)
+}
+
+// ActionOf converts a payer's action to the form that a journal keeps.
+func ActionOf(a rail.Action) payment.Action {
+	return payment.Action{Type: string(a.Type), URL: a.URL, Message: shorten(a.Message)}
+}
+
+// isNewAction compares only the types, so that a provider which signs its address anew for each query does not grow the journal.
+func isNewAction(o *payment.Operation, a rail.Action) bool {
+	return a.Type != "" && string(a.Type) != o.Action.Type
 }
 
 // noticed returns the outcome that a callback has proved.

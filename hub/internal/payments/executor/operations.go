@@ -169,7 +169,7 @@ func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.C
 	case answer.State == rail.Rejected:
 		return result(o, payment.FoundRejected, answer)
 	case answer.State == rail.Pending && age < traits.MaxPending && !decidedWhilePending:
-		if o.State == payment.Pending && !o.Overdue {
+		if o.State == payment.Pending && !o.Overdue && !isNewAction(o, answer.Action) {
 			return nil
 		}
 		return result(o, payment.FoundPending, answer)
@@ -241,7 +241,7 @@ func result(o *payment.Operation, finding payment.Finding, answer rail.Result) *
 		r.Return = new(ReturnOf(o, *answer.Return))
 	}
 	if finding == payment.FoundPending {
-		r.Receipt = shorten(answer.Receipt)
+		r.Receipt, r.Action = shorten(answer.Receipt), ActionOf(answer.Action)
 	}
 	if finding == payment.FoundRejected || finding == payment.FoundParked || finding == payment.FoundWithdrawn {
 		r.Halted, r.Scope, r.Busy = answer.Halted, string(answer.Scope), answer.Busy

@@ -53,14 +53,45 @@ func (r railPlace) find(ctx context.Context, l *payment.Leg, stage rail.Stage) l
 		reason := "the rail " + l.Rail + " does not support the operation " + string(railKind(l))
 		return lookedUp{Result: rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}}
 	}
+	if fit := checkFit(call, r.delivery, l, l.Rail); fit != railFits {
+		return lookedUp{Result: fit}
+	}
 	if quoter, quotes := r.rail.(rail.Quoter); quotes && can.Quotes {
 		return r.quote(ctx, quoter, l, stage)
 	}
+	found := r.findParty(call, l)
+	if found.State != rail.Done || !can.QuotesCharge || stage != rail.StageQuoting {
+		return found
+	}
+	found.Result, found.quoting = r.quoteCharge(call, l), true
+	found.RailCharge = found.Charge
+	return found
+}
+
+// quoteCharge fails closed, because a fee may depend on the charge.
+func (r railPlace) quoteCharge(ctx context.Context, l *payment.Leg) rail.Result {
+	quoter, quotes := r.rail.(rail.ChargeQuoter)
+	if !quotes {
+		return NoChargeQuote
+	}
+	answer := quoter.QuoteCharge(ctx, withInstruction(rail.Operation{Kind: railKind(l), Party: l.Party, Amount: l.Amount}, r.payment, l))
+	valid := answer.Charge.Currency == l.Amount.Currency && answer.Charge.Minor >= 0
+	if answer.State == rail.Done && !valid {
+		answer = rail.Result{State: rail.Rejected, Reason: "the rail " + l.Rail + " has quoted no charge in " + string(l.Amount.Currency)}
+	}
+	answer.Code = cmp.Or(answer.Code, contract.CodeOther)
+	return answer
+}
+
+// NoChargeQuote is the quote of a rail that is no rail.ChargeQuoter.
+var NoChargeQuote = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: "the rail declares quotes and has none"}
+
+func (r railPlace) findParty(ctx context.Context, l *payment.Leg) lookedUp {
 	finder, finds := r.rail.(rail.PartyFinder)
 	if !finds {
 		return lookedUp{Result: rail.Result{State: rail.Done}}
 	}
-	name, answer := finder.FindParty(rail.WithBankCode(call, r.payment.Terms.ProfileOf(l.ID).BankCode), l.Party)
+	name, answer := finder.FindParty(rail.WithBankCode(ctx, r.payment.Terms.ProfileOf(l.ID).BankCode), l.Party)
 	answer.Code = cmp.Or(answer.Code, contract.CodePartyNotFound)
 	return lookedUp{LookedUpLeg: payment.LookedUpLeg{Name: shorten(name)}, Result: answer}
 }
@@ -87,6 +118,11 @@ func (r railPlace) send(ctx context.Context, o *payment.Operation, deadline time
 	}
 	if can, err := r.rail.Capabilities(ctx); o.Attempt > 0 && (err != nil || !can.Supports(rail.Payout)) { // no lookup has checked this rail
 		return rail.Result{State: rail.NotSent, Reason: "the rail " + o.Rail + " is not known to support payouts"}
+	}
+	if l := r.payment.Leg(o.Leg); o.Attempt > 0 && o.Rail != l.Rail {
+		if fit := checkFit(ctx, r.delivery, l, o.Rail); fit != railFits {
+			return rail.Result{State: rail.NotSent, Scope: rail.ScopeOperation, Reason: fit.Reason}
+		}
 	}
 	answer := r.rail.Send(ctx, r.operation(ctx, o, deadline))
 	if answer.State == rail.None { // only a query can say that

@@ -129,6 +129,9 @@ func prepared(p *payment.Payment) *contract.Prepared {
 	result := &contract.Prepared{
 		AwaitsHooks: p.AwaitsHooks(), Atomic: p.Draft.Atomic, Payer: party(payment.PayerLeg), Payee: party(payment.PayeeLeg),
 	}
+	if charge := payment.RailCharge(p); charge.Currency != "" {
+		result.RailCharge = payment.Wire(charge)
+	}
 	if p.Terms.Hooks {
 		result.Instruction = new(payment.Describe(p))
 	}

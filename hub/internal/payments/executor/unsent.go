@@ -159,7 +159,8 @@ func (u unsent) hasOtherRail(ctx context.Context) bool {
 	}
 	return slices.ContainsFunc(payment.LaterRails(u.payment, u.o), func(id string) bool {
 		other := u.placeAt(payment.Place{Tenant: u.at.at.Tenant, Rail: id})
-		return other.adapter != nil && !other.gate.Down() && !other.payoutsPaused(ctx)
+		works := other.adapter != nil && !other.gate.Down() && !other.payoutsPaused(ctx)
+		return works && checkFit(ctx, u.delivery, u.payment.Leg(u.o.Leg), id) == railFits
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/decision"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -25,7 +26,15 @@ func inputOf(t payment.Terms, payer, payee payment.Leg) map[string]any {
 		"payeeAccount":  decision.Optional(payee.Account),
 		"payeeName":     decision.Optional(cmp.Or(payee.Name, t.To.Name)),
 		"instruction":   instructionOf(t, payer, payee),
+		"railCharge":    optionalAmount(cmp.Or(payer.RailCharge, payee.RailCharge)),
 	}
+}
+
+func optionalAmount(a money.Amount) any {
+	if a.Currency == "" {
+		return nil
+	}
+	return map[string]any{"amount": a.Decimal(), "currency": string(a.Currency)}
 }
 
 func instructionOf(t payment.Terms, payer, payee payment.Leg) map[string]any {

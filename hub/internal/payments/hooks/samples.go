@@ -2,6 +2,7 @@ package hooks
 
 import (
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/decision"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -14,7 +15,7 @@ var (
 
 // SamplePayment returns a hook's variable payment with all its fields.
 func SamplePayment() map[string]any {
-	holder := payment.Leg{Account: "1", Name: "Name"}
+	holder := payment.Leg{Account: "1", Name: "Name", RailCharge: money.Amount{Minor: 25, Currency: "USD"}}
 	terms := payment.Terms{
 		TransactionID: "2", Tenant: "bank", PayeeTenant: "bank", Payer: sampleParty, Payee: sampleParty, Amount: sampleAmount, RefundOf: "1",
 	}

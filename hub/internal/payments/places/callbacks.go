@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/httpguard"
@@ -38,7 +39,11 @@ const (
 	maxSignals            = 60
 )
 
-const callbackTimeout = 10 * time.Second
+const (
+	callbackTimeout = 10 * time.Second
+	// archiveTimeout leaves a callback the time to be stored if the operations store hangs.
+	archiveTimeout = 2 * time.Second
+)
 
 // Engine reads and appends to journals; *sdk.Client is one.
 type Engine interface {
@@ -59,10 +64,17 @@ type Callbacks struct {
 	Addresses Addresses
 	Now       func() time.Time
 	Log       *slog.Logger
+	// Archive finds payments by a provider's reference, and those that have left the engine. BookExpired books a return of the latter.
+	Archive     *archive.Archive
+	BookExpired executor.BookReturn
 }
 
-// Register adds the route to a mux. Some providers call back with PUT.
+// Register adds the routes to a mux, and lets the rails push results. Some providers call back with PUT.
 func (c Callbacks) Register(mux *http.ServeMux) {
+	mux.HandleFunc(http.MethodPost+" "+ResultsPath+"{tenant}/{rail}", pushes{c}.serve)
+	for _, on := range c.Rails {
+		on.push = pushes{c}.accept
+	}
 	for _, method := range []string{http.MethodPost, http.MethodPut} {
 		mux.HandleFunc(method+" "+CallbackPath+"{journal}/{reference}/{token}", c.serve)
 		mux.HandleFunc(method+" "+CallbackPath+"{journal}/{reference}/{token}/{kind}", c.serve)
@@ -81,7 +93,10 @@ var (
 func (c Callbacks) serve(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), callbackTimeout) // the provider may not call again
 	defer cancel()
-	err := c.accept(ctx, r)
+	c.respond(w, c.accept(ctx, r))
+}
+
+func (c Callbacks) respond(w http.ResponseWriter, err error) {
 	switch {
 	case err == nil:
 		w.WriteHeader(http.StatusOK)
@@ -160,6 +175,10 @@ func (c Callbacks) apply(ctx context.Context, view sdk.InstanceView, call callba
 
 // signal records what a callback has proved about an operation.
 func (c Callbacks) signal(ctx context.Context, owner int64, p *payment.Payment, o *payment.Operation, proven rail.Result) error {
+	proven, err := c.requeryRejected(ctx, owner, p, o, proven)
+	if err != nil {
+		return err
+	}
 	notice := executor.Notice(o, proven)
 	namesIt := proven.Receipt != "" || o.ProviderReference == "" && proven.ProviderReference != ""
 	isNews := o.IsNews(notice) && (proven.State != rail.Pending || namesIt)
@@ -231,7 +250,7 @@ func (c Callbacks) read(ctx context.Context, call callback, owner int64, p *paym
 	}
 	ctx, cancel := context.WithTimeout(ctx, callbackTimeout/2) // a rail's own query must leave time to store the result
 	defer cancel()
-	return on.readCallback(ctx, executor.RailOperation(owner, p, o), call.request, call.body)
+	return readCallback(ctx, on, executor.RailOperation(owner, p, o), call.request, call.body)
 }
 
 func appendSignal(ctx context.Context, engine Engine, owner int64, o *payment.Operation, notice *payment.Result) error {

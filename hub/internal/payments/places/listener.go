@@ -89,14 +89,37 @@ func (h hub) Accepts(ctx context.Context, in rail.Incoming) bool {
 	return h.intake.Accepts(ctx, h.on, in)
 }
 
-// Receive outlasts its caller, because a provider that hangs up may never repeat the notification.
 func (h hub) Receive(ctx context.Context, in rail.Incoming) error {
+	if err := h.store(ctx, in); err != nil {
+		return err
+	}
+	can, _ := h.on.Capabilities(ctx) // storing the payment has read them
+	if now := h.on.Now(); !can.ListsFrom.IsZero() && now.After(can.ListsFrom) {
+		h.on.Pulls.notified(in.ProviderReference, now)
+	}
+	return nil
+}
+
+// store outlasts its caller, because a provider that hangs up may never repeat the notification.
+func (h hub) store(ctx context.Context, in rail.Incoming) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callbackTimeout)
 	defer cancel()
 	err := h.intake.Receive(ctx, h.on, in)
 	if err != nil {
 		h.on.Log.Error("an incoming payment was not stored", "providerReference", in.ProviderReference, "error", err)
 	}
+	return err
+}
+
+// Push implements rail.PushHub.
+func (h hub) Push(ctx context.Context, push rail.Push) error {
+	if err := push.Validate(); err != nil {
+		return err
+	}
+	if h.on.push == nil {
+		return errors.New("this node has no inbox, so it takes no results")
+	}
+	_, err := h.on.push(ctx, h.on, push)
 	return err
 }
 
@@ -131,12 +154,13 @@ func (c *Configured) Recover(ctx context.Context, intake Intake) {
 	if err != nil {
 		c.Log.Warn("a rail's incoming payments cannot be listed", "error", err)
 	}
+	c.Pulls.pulled(payments, now)
 	complete := err == nil
 	for _, in := range payments {
 		if ctx.Err() != nil {
 			return
 		}
-		err := hub{c, intake}.Receive(ctx, in)
+		err := hub{c, intake}.store(ctx, in)
 		complete = complete && (err == nil || errors.Is(err, ErrConflict))
 	}
 	if complete {

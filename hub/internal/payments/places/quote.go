@@ -5,6 +5,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
 )
 
 // Quote implements rail.Quoter, for a rail whose capabilities say that it is one.
@@ -21,4 +22,13 @@ func (c *Configured) Decline(ctx context.Context, op rail.Operation, why contrac
 	if quoter, quotes := c.Rail.(rail.Quoter); quotes {
 		quoter.Decline(ctx, op, why)
 	}
+}
+
+// QuoteCharge implements rail.ChargeQuoter, for a rail whose capabilities say that it is one.
+func (c *Configured) QuoteCharge(ctx context.Context, op rail.Operation) rail.Result {
+	quoter, quotes := c.Rail.(rail.ChargeQuoter)
+	if !quotes {
+		return executor.NoChargeQuote
+	}
+	return quoter.QuoteCharge(ctx, op)
 }

@@ -38,6 +38,7 @@ type Configured struct {
 	Engine *sdk.Client
 	Now    func() time.Time
 	Log    *slog.Logger
+	Pulls  PullCheck
 
 	capabilities cached.Value[rail.Capabilities]
 	pause        atomic.Pointer[cachedPause]
@@ -46,6 +47,8 @@ type Configured struct {
 	// listener is the handler of a rail.Listener, and recovered is the time up to which its payments have been pulled.
 	listener  http.Handler
 	recovered time.Time
+	// push takes the results of a rail.Listener. [Callbacks.Register] sets it before anything is served.
+	push func(context.Context, *Configured, rail.Push) (matched bool, err error)
 }
 
 // Set has the rails of all tenants, in the order of the configuration.
@@ -90,7 +93,7 @@ func (c *Configured) Query(ctx context.Context, op rail.Operation) rail.Result {
 }
 
 // readCallback returns Unknown, which makes the executor query, unless the rail reads callbacks.
-func (c *Configured) readCallback(ctx context.Context, op rail.Operation, r *http.Request, body []byte) rail.Result {
+func readCallback(ctx context.Context, c *Configured, op rail.Operation, r *http.Request, body []byte) rail.Result {
 	reader, reads := c.Rail.(rail.CallbackReader)
 	if !reads {
 		return rail.Result{}
@@ -105,6 +108,13 @@ func (c *Configured) readCallback(ctx context.Context, op rail.Operation, r *htt
 func (c *Configured) observe(ctx context.Context, op rail.Operation, result rail.Result) rail.Result {
 	if result.State == rail.Done || result.State == rail.Rejected {
 		c.meter.outcome(op.Reference, result.State == rail.Done)
+	}
+	if err := result.Action.Validate(); err != nil {
+		c.Log.Error("a payer's action is not shown to the caller", "reference", op.Reference, "error", err)
+		result.Action = rail.Action{}
+	}
+	if op.Kind != rail.Collect || result.State != rail.Pending {
+		result.Action = rail.Action{}
 	}
 	if needsOperator(result) && op.Kind == rail.Payout {
 		c.halt(ctx, result.Reason, op.SentAt)

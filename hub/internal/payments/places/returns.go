@@ -3,6 +3,7 @@ package places
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -40,14 +41,14 @@ func (c Callbacks) noteReturn(ctx context.Context, owner int64, p *payment.Payme
 	return err
 }
 
-// queryDone queries a done operation, unless the rail reads its callbacks itself.
+// queryDone queries a done operation, unless the rail reads its callbacks itself or has no query.
 func (c Callbacks) queryDone(ctx context.Context, owner int64, p *payment.Payment, o *payment.Operation) rail.Result {
 	at := p.PlaceOf(o)
 	on := c.Rails.Find(at.Tenant, at.Rail)
 	if on == nil || on.Gate.Down() {
 		return rail.Result{}
 	}
-	if _, reads := on.Rail.(rail.CallbackReader); reads {
+	if provesOutcomes(ctx, on) {
 		return rail.Result{State: rail.Done}
 	}
 	if _, quotes := on.Rail.(rail.Quoter); quotes { // its query needs the executor's memos
@@ -56,4 +57,71 @@ func (c Callbacks) queryDone(ctx context.Context, owner int64, p *payment.Paymen
 	ctx, cancel := context.WithTimeout(ctx, callbackTimeout/2) // the rest is for storing the result
 	defer cancel()
 	return on.Query(ctx, executor.RailOperation(owner, p, o))
+}
+
+// provesOutcomes reports whether a rail's outcomes come with its callbacks, so that a query would add nothing.
+func provesOutcomes(ctx context.Context, on *Configured) bool {
+	_, reads := on.Rail.(rail.CallbackReader)
+	can, _ := on.Capabilities(ctx) // without them, a query is tried
+	return reads || can.NoQuery
+}
+
+var errNoResponse = errors.New("the rail has not responded to the query that the callback needs")
+
+// requeryRejected queries an operation whose rejection was pushed, if a later callback has no outcome. The executor uses that rejection
+// in place of a query, so it would never see a late success.
+func (c Callbacks) requeryRejected(
+	ctx context.Context, owner int64, p *payment.Payment, o *payment.Operation, proven rail.Result,
+) (rail.Result, error) {
+	if proven.State != rail.Unknown || o.Notice == nil || o.Notice.Finding != payment.FoundRejected {
+		return proven, nil
+	}
+	at := p.PlaceOf(o)
+	on := c.Rails.Find(at.Tenant, at.Rail)
+	if on == nil || provesOutcomes(ctx, on) {
+		return proven, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, callbackTimeout/2) // the rest is for storing the result
+	defer cancel()
+	queried := on.Query(ctx, executor.RailOperation(owner, p, o))
+	if queried.State == rail.Unknown {
+		return queried, errNoResponse
+	}
+	return queried, nil
+}
+
+// applyExpired takes news about an operation whose payment has left the engine. It books a return, and accepts a repeated success.
+// Anything else gives errNoOperation, and so reaches an operator. from has no rail if the news may be of any rail of its tenant.
+func (c Callbacks) applyExpired(
+	ctx context.Context, from payment.Place, reference string, read func(*payment.Payment, *payment.Operation) rail.Result,
+) (instance int64, err error) {
+	brief, cancel := context.WithTimeout(ctx, archiveTimeout)
+	defer cancel()
+	record, err := c.Archive.Payment(brief, transactionOf(reference), func(p *payment.Payment) bool {
+		o := payment.Returnable(p)
+		if o == nil || o.Reference != reference {
+			return false
+		}
+		at := p.PlaceOf(o)
+		return at.OnRail() && at == payment.Place{Tenant: from.Tenant, Rail: cmp.Or(from.Rail, at.Rail)}
+	})
+	if err != nil || !c.Archive.Expired(record) { // the inbox keeps the news, also while the store is down
+		return 0, errNoOperation
+	}
+	p, o := record.Payment, payment.Returnable(record.Payment)
+	proven := read(p, o)
+	if proven.State == rail.Unknown {
+		proven = c.queryDone(ctx, record.InstanceKey, p, o)
+	}
+	switch proven.State {
+	case rail.Done:
+		return record.InstanceKey, nil
+	case rail.Returned:
+		_, err := c.BookExpired(ctx, p, executor.ReturnOf(o, *cmp.Or(proven.Return, &rail.Return{})))
+		if err == nil {
+			return record.InstanceKey, nil
+		}
+		c.Log.Warn("a return cannot be booked yet, so it goes to the inbox", "transactionId", p.Terms.TransactionID, "error", err)
+	}
+	return 0, errNoOperation
 }

@@ -98,7 +98,11 @@ func (c Callbacks) Deliver(ctx context.Context, m contract.Inbound) (instance in
 		reference: stored.Reference, request: r.WithContext(ctx), body: []byte(m.Raw.Body),
 		hasToken: func(token string) bool { return hmac.Equal([]byte(stored.Proof), []byte(stored.proof(token, m.Raw))) },
 	}
-	instance, err = c.applyByID(ctx, m.Tenant, call)
+	return delivered(c.applyByID(ctx, m.Tenant, call))
+}
+
+// delivered leaves a message in the inbox if no payment can take it.
+func delivered(instance int64, err error) (int64, error) {
 	if errors.Is(err, errNoOperation) || errors.Is(err, errTooManySignals) {
 		return 0, nil
 	}
@@ -107,17 +111,33 @@ func (c Callbacks) Deliver(ctx context.Context, m contract.Inbound) (instance in
 
 // applyByID finds the payment of a callback by its id. A restore or another hub has given it another key than the address has.
 func (c Callbacks) applyByID(ctx context.Context, tenant string, call callback) (instance int64, err error) {
-	for _, alias := range c.aliases(transactionOf(call.reference)) {
-		view, err := c.Engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: alias.API, Key: alias.Key})
-		if errors.Is(err, sdk.ErrNotFound) {
-			continue
-		}
-		if err != nil {
-			return 0, err
-		}
+	id := transactionOf(call.reference)
+	view, err := c.lookUp(ctx, tenant, id)
+	switch {
+	case err == nil:
 		return view.Key, c.apply(ctx, view, call)
+	case !errors.Is(err, sdk.ErrNotFound):
+		return 0, err
+	case !call.hasToken(c.Addresses.Token(tenant, id)):
+		return 0, errNoOperation
 	}
-	return 0, errNoOperation
+	return c.applyExpired(ctx, payment.Place{Tenant: tenant}, call.reference, func(p *payment.Payment, o *payment.Operation) rail.Result {
+		return c.read(ctx, call, 0, p, o)
+	})
+}
+
+// lookUp finds a payment in the engine, or returns sdk.ErrNotFound.
+func (c Callbacks) lookUp(ctx context.Context, tenant, transactionID string) (sdk.InstanceView, error) {
+	if transactionID == "" {
+		return sdk.InstanceView{}, sdk.ErrNotFound
+	}
+	for _, api := range c.APIs {
+		view, err := c.Engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: api, Key: transactionID})
+		if !errors.Is(err, sdk.ErrNotFound) {
+			return view, err
+		}
+	}
+	return sdk.InstanceView{}, sdk.ErrNotFound
 }
 
 // provesNothing reports whether a callback about an operation that the payment lacks has no outcome. The audit after a restore queries

@@ -15,6 +15,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/payments/start"
@@ -26,6 +27,8 @@ import (
 type Service struct {
 	Engine  *sdk.Client
 	Refunds *refund.Service
+	// Archive is needed only by [Service.BookExpired].
+	Archive *archive.Archive
 	// Receive stores a message in the inbox.
 	Receive func(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
 }

@@ -1,0 +1,168 @@
+package places
+
+import (
+	"cmp"
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/payhub/payhub/connectors/rail"
+	railhttp "github.com/payhub/payhub/connectors/rail/http"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/httpguard"
+)
+
+// ResultsPath begins the path to which an adapter pushes results. The tenant's id and the rail's follow.
+const ResultsPath = "/rails/results/"
+
+// MessagePush is the name of a pushed result in the inbox. It fitted no operation when it came.
+const MessagePush = "rail.result"
+
+// pushes gives the results that rails push to their operations.
+type pushes struct{ Callbacks }
+
+func (c pushes) serve(w http.ResponseWriter, r *http.Request) {
+	on := c.Rails.Find(r.PathValue("tenant"), r.PathValue("rail"))
+	scheme, key, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	if on == nil || !strings.EqualFold(scheme, "Bearer") || !on.HasKey(key) {
+		w.Header().Set("WWW-Authenticate", `Bearer realm="payhub"`)
+		httpguard.Reject(w, http.StatusUnauthorized, "this needs one of the rail's incomingKeys as a bearer token")
+		return
+	}
+	body, unread := io.ReadAll(http.MaxBytesReader(w, r.Body, maxCallbackBytes))
+	push, invalid := railhttp.ReadPush(body)
+	if err := cmp.Or(unread, invalid); err != nil {
+		httpguard.Reject(w, http.StatusBadRequest, err.Error())
+		return
+	}
+	matched, err := c.accept(r.Context(), on, push)
+	if err == nil && !matched {
+		w.WriteHeader(http.StatusAccepted)
+		return
+	}
+	c.respond(w, err)
+}
+
+// accept gives a push to its operation, or else to the inbox.
+func (c pushes) accept(ctx context.Context, on *Configured, push rail.Push) (matched bool, err error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callbackTimeout) // the provider may not call again
+	defer cancel()
+	if _, err := c.apply(ctx, on, push); !errors.Is(err, errNoOperation) {
+		return err == nil, err
+	}
+	return false, c.store(ctx, on, push)
+}
+
+// apply returns the key of the payment that has taken a push, or errNoOperation.
+func (c pushes) apply(ctx context.Context, on *Configured, push rail.Push) (instance int64, err error) {
+	if push.Reference == "" {
+		if push.Reference, err = c.referenceOf(ctx, on, push); err != nil {
+			return 0, err
+		}
+	}
+	reference := rail.ExpandReference(push.Reference)
+	view, err := c.lookUp(ctx, on.Place.Tenant, transactionOf(reference))
+	if errors.Is(err, sdk.ErrNotFound) {
+		return c.applyExpired(ctx, on.Place, reference, func(p *payment.Payment, o *payment.Operation) rail.Result {
+			return push.ResultFor(executor.RailOperation(0, p, o))
+		})
+	}
+	if err != nil {
+		return 0, err
+	}
+	p := c.WithLegs(view)
+	if p == nil {
+		return 0, errNoOperation
+	}
+	o := p.Operation(reference)
+	if o == nil || p.PlaceOf(o) != on.Place {
+		return 0, errNoOperation
+	}
+	op := executor.RailOperation(view.Key, p, o)
+	return view.Key, c.signal(ctx, view.Key, p, o, on.observe(ctx, op, push.ResultFor(op)))
+}
+
+// referenceOf finds the one operation of a rail that has a provider's reference. Only the operations store has such an index.
+func (c pushes) referenceOf(ctx context.Context, on *Configured, push rail.Push) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, archiveTimeout)
+	defer cancel()
+	named, err := c.Archive.Named(ctx, push.Result.ProviderReference)
+	if err != nil {
+		return "", err
+	}
+	var references []string
+	for _, p := range named {
+		if p.Terms.ReturnOf != "" { // a provider may give a return the id of what it undoes
+			continue
+		}
+		for _, o := range p.Operations {
+			if p.PlaceOf(o) == on.Place && push.Names(executor.RailOperation(0, p, o)) {
+				references = append(references, o.Reference)
+			}
+		}
+	}
+	if len(slices.Compact(references)) != 1 {
+		return "", errNoOperation
+	}
+	return references[0], nil
+}
+
+// storedPush has the variables of a [MessagePush], whose body is the push. Proof is made with the rail's key, so that a message from any
+// other source proves nothing.
+type storedPush struct {
+	Rail  string `json:"rail"`
+	State string `json:"state"`
+	Proof string `json:"proof"`
+}
+
+func pushProof(key string, at payment.Place, body string) string {
+	mac := hmac.New(sha256.New, []byte(key))
+	fmt.Fprintf(mac, "%q %q %q", at.Tenant, at.Rail, body)
+	return hex.EncodeToString(mac.Sum(nil))
+}
+
+// store puts a push into the inbox. It may have overtaken the response that has its provider's reference, or belong to a peer hub.
+func (c pushes) store(ctx context.Context, on *Configured, push rail.Push) error {
+	body, err := json.Marshal(pushBodyOf(push))
+	if err != nil {
+		return err
+	}
+	stored := storedPush{Rail: on.Place.Rail, State: push.Result.State.String(), Proof: pushProof(on.Keys[0], on.Place, string(body))}
+	variables, _ := json.Marshal(stored) // strings
+	key := cmp.Or(transactionOf(rail.ExpandReference(push.Reference)), push.Reference, push.Result.ProviderReference)
+	_, err = c.Receive(ctx, contract.Inbound{
+		Tenant: on.Place.Tenant, Channel: channelRail, Source: on.Place.Rail, Name: MessagePush, Key: key,
+		ID: fmt.Sprint(stored.Proof, c.Now().Truncate(unmatchedTTL).Unix()), Variables: variables,
+		Raw:     contract.RawMessage{Method: http.MethodPost, Path: ResultsPath, Body: string(body)},
+		Aliases: c.aliases(key), PatienceSeconds: int(unmatchedTTL.Seconds()),
+	})
+	return err
+}
+
+// DeliverPush is [Callbacks.Deliver] for a [MessagePush].
+func (c Callbacks) DeliverPush(ctx context.Context, m contract.Inbound) (instance int64, err error) {
+	var stored storedPush
+	var body pushBody
+	if json.Unmarshal(m.Variables, &stored) != nil || json.Unmarshal([]byte(m.Raw.Body), &body) != nil {
+		return 0, nil
+	}
+	on := c.Rails.Find(m.Tenant, stored.Rail)
+	proves := func(key string) bool {
+		return hmac.Equal([]byte(stored.Proof), []byte(pushProof(key, on.Place, m.Raw.Body)))
+	}
+	if on == nil || !slices.ContainsFunc(on.Keys, proves) {
+		return 0, nil
+	}
+	return delivered(pushes{c}.apply(ctx, on, body.push()))
+}

@@ -1,0 +1,39 @@
+package ops
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// maxNamed bounds a search by reference. A text that more payments share is a party or an amount.
+const maxNamed = 200
+
+// PaymentsNamed returns the payments with legs that are found by a reference. It returns none if the text is too common to be one.
+func PaymentsNamed(ctx context.Context, s *Store, reference string) (payments []*payment.Payment, err error) {
+	const condition = "instance_key IN (SELECT instance_key FROM payment_names WHERE name = ? LIMIT ?)"
+	named, err := s.transfersWhere(ctx, condition, []any{storable(reference), maxNamed})
+	if err != nil || len(named) == maxNamed {
+		return nil, err
+	}
+	for _, t := range named {
+		if t.Payment != nil && t.Payment.Inferred == nil {
+			payments = append(payments, t.Payment)
+		}
+	}
+	return payments, nil
+}
+
+// shortReferences are the second names of the operations that a payment, which may be nil, has sent to rails.
+func shortReferences(p *payment.Payment) (references []string) {
+	if p == nil || p.Inferred != nil || p.Terms.Received != "" {
+		return nil
+	}
+	for _, o := range p.Operations {
+		if o.Kind == payment.Payout || o.Kind == payment.Collect {
+			references = append(references, rail.ShortReference(o.Reference))
+		}
+	}
+	return references
+}
