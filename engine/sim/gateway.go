@@ -326,7 +326,10 @@ func (g *gateway) send(to int, q *request) {
 
 func lookUp(m *core.Core, q *check.LookupRequest) check.Found {
 	l := m.Lookup(core.LookupRequest{ProcessInstanceKey: q.ProcessInstanceKey, TenantID: q.TenantID, API: q.API, IdempotencyKey: q.IdempotencyKey})
-	return check.Found{Found: l.Found, ProcessInstanceKey: l.ProcessInstanceKey, State: l.State, Variables: l.Variables, Incidents: len(l.Incidents)}
+	return check.Found{
+		Found: l.Found, ProcessInstanceKey: l.ProcessInstanceKey, State: l.State, Variables: l.Variables, Incidents: len(l.Incidents),
+		Journal: l.Journal, Settling: l.Settlement != 0,
+	}
 }
 
 // answered takes a node's answer.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/sim/workload"
 )
 
 // stream is a worker's open stream at a partition's leader.
@@ -132,6 +133,7 @@ func (s *streams) drain(commands []core.Command) []core.Command {
 			s.reserve(st, n)
 			commands = append(commands, core.Command{Record: record.NewCommand(-1, record.JobBatchActivate, &record.JobBatch{
 				Type: r.jobType, Worker: st.worker, Timeout: st.lease, MaxJobsToActivate: int32(n), Stream: st.id,
+				FetchVariables: workload.Fetches(r.jobType),
 			})})
 		}
 	}
@@ -154,7 +156,7 @@ func (s *streams) Acquire(jobType, tenant string) (core.StreamTarget, bool) {
 		for range r.streams {
 			if st := r.turn(); st.credits > 0 {
 				s.reserve(st, 1)
-				return core.StreamTarget{Stream: st.id, Worker: st.worker, Timeout: st.lease}, true
+				return core.StreamTarget{Stream: st.id, Worker: st.worker, Timeout: st.lease, FetchVariables: workload.Fetches(jobType)}, true
 			}
 		}
 	}

@@ -51,7 +51,7 @@ var layers = []layer{
 		"engine/dataformat",
 	}},
 	{"engine/sim/check", []string{"engine/record"}},
-	{"engine/sim/workload", []string{"engine/record", "engine/sim/check", "flows", "flows/contract"}},
+	{"engine/sim/workload", []string{"engine/record", "engine/sim/check", "flows", "flows/contract", "internal/payment"}},
 	{"engine/export", []string{"engine/record"}},
 	{"engine/partition", []string{"engine/core", "engine/export", "engine/record", "engine/state", "engine/steady"}},
 	{"engine/meter", []string{"engine/record"}},

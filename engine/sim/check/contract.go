@@ -34,6 +34,9 @@ type Found struct {
 	State              string // record.InstanceActive, InstanceCompleted, InstanceTerminated
 	Variables          record.Document
 	Incidents          int
+	Journal            []record.JournalEntry
+	// Settling is true while the settlement process of the journal runs.
+	Settling bool
 }
 
 // Entry is one committed log entry of a partition.

@@ -179,7 +179,7 @@ func telling(ops []porcupine.Operation) (kept []porcupine.Operation) {
 	latest := map[string]int64{} // the latest call of those kept, by what was asked and answered
 	for _, op := range ops {
 		answer, created := op.Output.(*record.Record)
-		if created = created && !answer.IsRejection() && answer.Intent == record.CreatedOnceCreated; op.Output == nil || created {
+		if created = created && !answer.IsRejection() && isCreation(answer.Intent); op.Output == nil || created {
 			kept = append(kept, op)
 			continue
 		}

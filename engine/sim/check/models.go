@@ -65,7 +65,7 @@ func onceCreate(s onceState, in *record.CreatedOnce, output any) (bool, any) {
 		return s.made && !same, s
 	case answer.IsRejection(): // the process is not deployed yet, say
 		return !s.made, s
-	case answer.Intent == record.CreatedOnceCreated:
+	case isCreation(answer.Intent):
 		return !s.made, onceState{made: true, instance: answer.Key, body: string(in.BodyHash), state: record.InstanceActive}
 	}
 	if s.made && s.instance == 0 {

@@ -24,6 +24,11 @@ type onceKey struct {
 
 func newOnce(j *Judge) *once { return &once{j: j, keys: map[string]*onceKey{}} }
 
+// isCreation reports whether a response says that its command has created the instance.
+func isCreation(intent record.Intent) bool {
+	return intent == record.CreatedOnceCreated || intent == record.CreatedOnceExtended
+}
+
 // idempotencyKey is a key as a whole.
 func idempotencyKey(tenant, api, key string) string { return tenant + "\x00" + api + "\x00" + key }
 

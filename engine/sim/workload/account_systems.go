@@ -37,6 +37,11 @@ func (u *Users) ask(jobType string, text []byte) any {
 	case contract.JobStatus:
 		return l.status(r.Key)
 	}
+	return u.move(jobType, r)
+}
+
+func (u *Users) move(jobType string, r request) contract.Result {
+	l := u.bank.of(r.Tenant)
 	unknown := contract.Result{Outcome: contract.Unknown}
 	if u.chance(u.plan.Habits.Late) {
 		u.pending++

@@ -87,10 +87,13 @@ func (u *Users) partitionOfKey(key string) int32 {
 
 // create starts an instance once and goes on with its key. A process that the partition does not know yet is waited for.
 func (u *Users) create(key, process string, variables any, then func(instance int64)) {
-	v := createdOnce(key, process, variables, key)
+	u.createOnce(createdOnce(key, process, variables, key), then)
+}
+
+func (u *Users) createOnce(v *record.CreatedOnce, then func(instance int64)) {
 	var try func()
 	try = func() {
-		u.insist(u.partitionOfKey(key), -1, record.CreatedOnceCreate, v, func(answer record.Record) {
+		u.insist(u.partitionOfKey(v.IdempotencyKey), -1, record.CreatedOnceCreate, v, func(answer record.Record) {
 			if answer.IsRejection() {
 				u.w.After(pause, try)
 				return
@@ -108,7 +111,7 @@ func (u *Users) end(key string, then func(found check.Found)) {
 	look = func() {
 		id := u.w.Lookup(u.anyGateway(), u.partitionOfKey(key), check.LookupRequest{TenantID: tenant, API: api, IdempotencyKey: key})
 		u.reads[id] = func(found check.Found, err error) {
-			if err == nil && found.Found && found.State != record.InstanceActive {
+			if err == nil && found.Found && found.State != record.InstanceActive && !found.Settling {
 				then(found)
 				return
 			}

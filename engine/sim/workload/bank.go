@@ -20,7 +20,11 @@ const (
 )
 
 // bank are the ledgers. Their state is durable: no crash in the simulation loses it.
-type bank struct{ ledgers []*ledger }
+type bank struct {
+	ledgers []*ledger
+	// sentFirst has the operations for which a journal has told a delivery that no other can have sent them.
+	sentFirst map[string]bool
+}
 
 // ledger keeps one institution's accounts, and remembers each operation by its key: a repeat gets the first answer, another
 // body under the same key is refused.
@@ -50,7 +54,7 @@ type operation struct {
 }
 
 func newBank() *bank {
-	b := &bank{}
+	b := &bank{sentFirst: map[string]bool{}}
 	for _, name := range []string{payerTenant, payeeTenant} {
 		l := &ledger{name: name, accounts: map[string]*account{clearing: {}}, operations: map[string]operation{}, holds: map[string]*hold{}}
 		for i := range customers {

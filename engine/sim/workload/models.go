@@ -35,7 +35,7 @@ const (
 func deployment(version int) *record.Deployment {
 	d := &record.Deployment{TenantID: record.DefaultTenant}
 	if version == 0 {
-		for _, f := range flows.Catalogue() {
+		for _, f := range append(flows.Catalogue(), flows.WithLegs()...) {
 			d.Resources = append(d.Resources, record.DeploymentResource{ResourceName: f.File, Resource: f.BPMN()})
 		}
 	}

@@ -14,6 +14,17 @@ type payment struct {
 	check.Payment
 	instance int64
 	doors    int // requests under way in a burst
+	withLegs bool
+}
+
+// creation returns the command that starts the payment.
+func (p *payment) creation(start contract.Start, body string) *record.CreatedOnce {
+	if !p.withLegs {
+		return createdOnce(p.Transaction, flows.LocalTransfer, start, body)
+	}
+	v := createdOnce(p.Transaction, contract.PaymentBetweenAccounts, start, body)
+	v.Extras = withJournal(start)
+	return v
 }
 
 // pay makes a transfer by the real flow. Some clients send the same request many times at once to all gateways, some come
@@ -30,6 +41,7 @@ func (u *Users) pay(t *task) {
 	case 2:
 		payee, p.Doomed = "nobody", true
 	}
+	p.withLegs = t.rng.IntN(5) > 0
 	u.payments = append(u.payments, p)
 	start := contract.Start{
 		TransactionID: t.Name(), Tenant: payerTenant, PayeeTenant: payeeTenant,
@@ -41,12 +53,12 @@ func (u *Users) pay(t *task) {
 		u.burst(t, p, start)
 		return
 	}
-	u.create(t.Name(), flows.LocalTransfer, start, func(instance int64) { u.accepted(t, p, instance, start) })
+	u.createOnce(p.creation(start, t.Name()), func(instance int64) { u.accepted(t, p, instance, start) })
 }
 
 // burst sends the same request 50 times at once; whoever is answered first goes on.
 func (u *Users) burst(t *task, p *payment, start contract.Start) {
-	v := createdOnce(t.Name(), flows.LocalTransfer, start, t.Name())
+	v := p.creation(start, t.Name())
 	gone := false
 	p.doors = 50
 	for i := range p.doors {
@@ -59,7 +71,7 @@ func (u *Users) burst(t *task, p *payment, start contract.Start) {
 				u.accepted(t, p, answer.Key, start)
 			case p.doors == 0:
 				gone = true
-				u.create(t.Name(), flows.LocalTransfer, start, func(instance int64) { u.accepted(t, p, instance, start) })
+				u.createOnce(p.creation(start, t.Name()), func(instance int64) { u.accepted(t, p, instance, start) })
 			}
 		})
 	}
@@ -70,16 +82,21 @@ func (u *Users) accepted(t *task, p *payment, instance int64, start contract.Sta
 	p.Acknowledged, p.instance = true, instance
 	t.what = "end"
 	if t.rng.IntN(10) == 0 {
-		other := createdOnce(t.Name(), flows.LocalTransfer, start, t.Name()+" with another body")
+		other := p.creation(start, t.Name()+" with another body")
 		u.insist(u.partitionOfKey(t.Name()), -1, record.CreatedOnceCreate, other, func(answer record.Record) {
 			if !answer.IsRejection() || answer.RejectionType != record.AlreadyExists {
 				u.desk.Complain(check.RuleOnce, "key "+t.Name()+" was used with another body and was not refused")
 			}
 		})
 	}
+	if p.withLegs && t.rng.IntN(4) == 0 { // the settlement must then complete or unwind the payment
+		u.w.After(t.rng.Int64N(300), func() {
+			u.insist(record.PartitionOf(instance), instance, record.ProcessInstanceCancel, &record.ProcessInstance{}, func(record.Record) {})
+		})
+	}
 	again := t.rng.IntN(8) == 0
 	u.end(t.Name(), func(found check.Found) {
-		p.State = string(contract.PaymentState(found.Variables.AppendJSON(nil)).Ended().State)
+		p.State = stateOf(found)
 		if found.ProcessInstanceKey != p.instance {
 			u.desk.Complain(check.RuleOnce, fmt.Sprintf("key %s was instance %d and is %d", t.Name(), p.instance, found.ProcessInstanceKey))
 		}
@@ -88,7 +105,7 @@ func (u *Users) accepted(t *task, p *payment, instance int64, start contract.Sta
 			return
 		}
 		t.what = "come back"
-		u.create(t.Name(), flows.LocalTransfer, start, func(second int64) {
+		u.createOnce(p.creation(start, t.Name()), func(second int64) {
 			if second != p.instance {
 				u.desk.Complain(check.RuleOnce, fmt.Sprintf("key %s was given instance %d, and %d after its end", t.Name(), p.instance, second))
 			}

@@ -165,6 +165,7 @@ func (w *perfect) Lookup(_ int, partition int32, r check.LookupRequest) uint64 {
 			ProcessInstanceKey: r.ProcessInstanceKey, TenantID: r.TenantID, API: r.API, IdempotencyKey: r.IdempotencyKey,
 		})
 		f := check.Found{Found: found.Found, ProcessInstanceKey: found.ProcessInstanceKey, State: found.State, Variables: found.Variables, Incidents: len(found.Incidents)}
+		f.Journal, f.Settling = found.Journal, found.Settlement != 0
 		w.judge.LookedUp(invoked, w.now, partition, r, f)
 		w.client.Found(id, f, nil)
 	})
@@ -214,7 +215,7 @@ func (m *member) Acquire(jobType, _ string) (core.StreamTarget, bool) {
 	for i, c := range m.w.crew {
 		if c.jobType == jobType && c.credit-m.pushed[uint64(i)] > 0 {
 			m.pushed[uint64(i)]++
-			return core.StreamTarget{Stream: uint64(i) + 1, Worker: jobType, Timeout: c.lease}, true
+			return core.StreamTarget{Stream: uint64(i) + 1, Worker: jobType, Timeout: c.lease, FetchVariables: Fetches(jobType)}, true
 		}
 	}
 	m.hungry[jobType] = true
@@ -228,11 +229,12 @@ func (m *member) decide() {
 			delete(m.hungry, c.jobType)
 			m.inbox = append(m.inbox, core.Command{Record: record.NewCommand(-1, record.JobBatchActivate, &record.JobBatch{
 				Type: c.jobType, Worker: c.jobType, Timeout: c.lease, MaxJobsToActivate: int32(c.credit), TenantIDs: []string{record.DefaultTenant}, Stream: uint64(i) + 1,
+				FetchVariables: Fetches(c.jobType),
 			})})
 		}
 	}
 	m.pushed = map[uint64]int{}
-	out := m.core.Decide(core.Input{Now: m.w.now, Format: 2, Seed: m.w.rng.Uint64(), Commands: m.inbox, Streams: m})
+	out := m.core.Decide(core.Input{Now: m.w.now, Format: 4, Seed: m.w.rng.Uint64(), Commands: m.inbox, Streams: m})
 	m.inbox = nil
 	if out.Batch != nil {
 		m.commit(out.Batch)

@@ -30,7 +30,13 @@ const capacity = 16
 
 // hire opens two workers for each job type, at different gateways, and one that polls.
 func (u *Users) hire() {
-	for _, jobType := range append(contract.JobTypes(), workJob, riskyJob, fragileJob, doubleJob, listenerJob) {
+	jobTypes := append(contract.JobTypes(), workJob, riskyJob, fragileJob, doubleJob, listenerJob)
+	for _, step := range []contract.Step{
+		contract.StepPrepare, contract.StepReserve, contract.StepDeliver, contract.StepBook, contract.StepSettle,
+	} {
+		jobTypes = append(jobTypes, string(step))
+	}
+	for _, jobType := range jobTypes {
 		for range 2 {
 			n := len(u.workers)
 			w := &worker{jobType: jobType, gateway: n % u.w.Gateways()}
@@ -76,7 +82,12 @@ func (u *Users) work(key int64, job *record.Job, over func(), alive func() bool)
 		u.say(key, record.JobThrowError, &record.Job{ErrorCode: "REFUSED", ErrorMessage: "no"}, over)
 		return
 	}
-	result := u.serve(job)
+	intent, v := record.JobComplete, &record.Job{}
+	if isStep(job.Type) {
+		intent, v = u.runStep(job)
+	} else {
+		v.Variables = u.serve(job)
+	}
 	if u.chance(h.Forget) {
 		over() // it died and came back: the job stays leased until its time is over
 		return
@@ -89,11 +100,10 @@ func (u *Users) work(key int64, job *record.Job, over func(), alive func() bool)
 		if !alive() {
 			return
 		}
-		v := &record.Job{Variables: result}
 		if u.chance(h.Twice) {
-			u.send(u.anyGateway(), record.PartitionOf(key), key, record.JobComplete, v, func(record.Record, error) {})
+			u.send(u.anyGateway(), record.PartitionOf(key), key, intent, v, func(record.Record, error) {})
 		}
-		u.say(key, record.JobComplete, v, over)
+		u.say(key, intent, v, over)
 	})
 }
 
