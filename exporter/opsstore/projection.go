@@ -139,6 +139,8 @@ func (p projection) variable(r *record.Record, instance int64, process string, e
 		if ops.IsBatchVariable(e.Name) {
 			p.batch(r, instance).Variables[e.Name] = e.Value
 		}
+	case ops.IsHeldBatch(process, e.Name):
+		p.batch(r, instance).Variables[e.Name] = e.Value
 	case ops.IsAboutPayment(process): // the payment has a row of its own
 	default:
 		if fact, matters := ops.Fact(e.Name, e.Value); matters {

@@ -35,10 +35,24 @@ type BatchOrder struct {
 	Checksum string `json:"checksum,omitempty"`
 	// CreatedBy is the key or user that sent the file.
 	CreatedBy string `json:"createdBy,omitempty"`
+	// ExecuteAt is when the first row may start, in ms since 1970 UTC; 0 means at once.
+	ExecuteAt int64 `json:"executeAt,omitempty"`
+	// Draft is true if an operator has prepared the batch. It is held until a second user approves it.
+	Draft bool `json:"draft,omitempty"`
+	// Retry is set if the rows have failed in another batch. They keep their numbers.
+	Retry *BatchRetry `json:"retry,omitempty"`
 
 	// Submitted is the whole file if only its new rows were approved. File, Payments and Amounts are then those of the new rows,
 	// which keep their numbers.
 	Submitted *BatchFile `json:"submitted,omitempty"`
+}
+
+// BatchRetry links a retry to the batches in which its rows have failed.
+type BatchRetry struct {
+	// Of has the id of the file's own batch first, and that of the last attempt last.
+	Of []string `json:"of"`
+	// Since is when the file was accepted, in ms since 1970 UTC.
+	Since int64 `json:"since"`
 }
 
 // BatchFile has the fields of a [BatchOrder] that describe its rows.

@@ -122,6 +122,7 @@ func (a *API) routes() []route {
 		{"POST", "/batchtransactions/{batchId}/approve", a.operators(a.decideBatch("approve"))},
 		{"POST", "/batchtransactions/{batchId}/approve-new-rows", a.operators(a.decideBatch("approve-new-rows"))},
 		{"POST", "/batchtransactions/{batchId}/reject", a.operators(a.decideBatch("reject"))},
+		{"POST", "/batchtransactions/{batchId}/retry", Batches{a}.retry},
 		{"GET", "/batch/Summary/{batchId}", a.showBatch},
 		{"POST", "/channel/partyRegistration", a.registerParty},
 		{"POST", "/channel/partyRegistration/bulk", a.registerParties},
@@ -140,7 +141,7 @@ func (a *API) routes() []route {
 func (a *API) Register(mux *http.ServeMux) {
 	for _, r := range a.routes() {
 		patience := a.patience
-		if r.path == pathBatches || r.path == pathNewRows {
+		if r.path == pathBatches || r.path == pathNewRows || r.path == pathRetry {
 			patience = max(patience, batchPatience)
 		}
 		mux.Handle(r.method+" "+r.path, a.serve(r.endpoint, patience))

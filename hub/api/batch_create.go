@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/tenant"
@@ -17,6 +16,7 @@ import (
 const (
 	pathBatches   = "/batchtransactions"
 	pathNewRows   = pathBatches + "/{batchId}/approve-new-rows"
+	pathRetry     = pathBatches + "/{batchId}/retry"
 	batchPatience = time.Minute // for a file to arrive, and to be in the log
 	filesAtOnce   = 2           // files that one tenant uploads at the same time, and that the hub checks at the same time; others wait
 )
@@ -77,6 +77,7 @@ func (a *API) createBatch(r *http.Request) reply {
 	order := contract.BatchOrder{
 		CorrelationID: in.callerID, CallbackURL: in.callback, Institution: in.institution, Program: in.program, TakenAt: a.now().UnixMilli(),
 		FileName: one(r, v, headerFile), Purpose: one(r, v, headerPurpose), CreatedBy: in.createdBy,
+		ExecuteAt: batchStartTime(v, r.URL.Query().Get("executeAt")),
 	}
 	if order.FileName == "" {
 		order.FileName = file.name
@@ -100,14 +101,35 @@ func (a *API) createBatch(r *http.Request) reply {
 
 // acceptBatch validates and routes the rows of a file, and stores the batch.
 func acceptBatch(a *API, r *http.Request, in intake, order contract.BatchOrder, file batchFile, rows *batchRows) reply {
-	if file.read(rows); rows.problem() != nil {
-		return refuse(rows.problem())
-	}
-	if _, p := flowFor(in.caller, tenant.PurposeTransfer); p != nil {
+	if p := validateBatch(order, file, rows); p != nil {
 		return refuse(p)
 	}
 	order.Amounts = rows.amounts()
 	return a.beginBatch(r, in, order, rows)
+}
+
+// validateBatch reads a file into rows.
+func validateBatch(order contract.BatchOrder, file batchFile, rows *batchRows) *Problem {
+	if order.ExecuteAt > order.TakenAt+batch.MaxDelay.Milliseconds() {
+		return problem(http.StatusBadRequest, codeFormat, "executeAt must be at most 31 days ahead").at("executeAt")
+	}
+	if file.read(rows); rows.problem() != nil {
+		return rows.problem()
+	}
+	_, p := flowFor(rows.caller, tenant.PurposeTransfer)
+	return p
+}
+
+// batchStartTime returns ms since the epoch, or 0 for an empty string.
+func batchStartTime(v *violations, written string) int64 {
+	if written == "" {
+		return 0
+	}
+	at, err := time.Parse(time.RFC3339, written)
+	if err != nil || at.UnixMilli() <= 0 {
+		v.add(codeFormat, "executeAt", "must be a date and time such as 2030-01-31T12:00:00Z")
+	}
+	return at.UnixMilli()
 }
 
 // beginBatch puts the rows into the log, and then the batch.
@@ -115,6 +137,7 @@ func (a *API) beginBatch(r *http.Request, in intake, order contract.BatchOrder, 
 	order.File = rows.rows.Hash()
 	receipt, err := batch.Submit(r.Context(), a.engine, batch.Submission{
 		Tenant: in.caller.ID, Order: order, Rows: &rows.rows, Hash: batch.RequestHash(order), HoldDuplicate: in.caller.HoldDuplicateBatches,
+		Unclaimed: Batches{a}.unclaimed(r.Context(), in.caller.ID, order.TakenAt),
 	})
 	if err == nil && receipt.Created { // the float of a repeat has paid some of the rows already
 		rows.warnOfFloats(r.Context(), a.rails, a.log.With("batchId", order.ID))
@@ -130,7 +153,7 @@ func (a *API) beginBatch(r *http.Request, in intake, order contract.BatchOrder, 
 		p.cause = err
 		return refuse(p.at(headerCorrelation))
 	case err != nil:
-		return refuse(engineProblem(r.Context(), err, flows.Batch))
+		return refuse(batchProblem(r.Context(), err))
 	case !receipt.Created:
 		answer.header = http.Header{headerReplayed: {"true"}}
 	}

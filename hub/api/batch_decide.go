@@ -39,31 +39,26 @@ func (a *API) decideBatch(verb string) func(*http.Request) reply {
 		if len(id) != 36 || !printable(id, 36) {
 			return refuse(noBatch())
 		}
-		if checker, ok := a.operator.(approvals); ok && approve && checker.NeedsApproval(kind) {
+		if checker, ok := a.operator.(approvals); ok && approve {
 			// Only the first decision needs an approval. Any other request is a repeat or an error, and changes nothing below.
 			switch found, err := batch.Find(r.Context(), a.engine, nil, owner.ID, id); {
 			case errors.Is(err, sdk.ErrNotFound):
 				return refuse(noBatch())
 			case err != nil:
 				return refuse(engineProblem(r.Context(), err, flows.Batch))
-			case found.Status == batch.Held:
-				action := contract.OperatorAction{Kind: kind, Targets: []contract.ActionTarget{{Tenant: owner.ID, Batch: id}}}
+			case found.Status == batch.Held && (found.Draft || checker.NeedsApproval(kind)):
+				action := contract.OperatorAction{Kind: kind, Approval: true, Targets: []contract.ActionTarget{{Tenant: owner.ID, Batch: id}}}
 				return a.order(r, action, "approved", "batchId")
 			}
 		}
 		decision := batch.Decision{Approved: approve, By: a.decides(r, ""), NewRowsOnly: kind == contract.ActionApproveNewRows}
-		var busy *sdk.Busy
 		switch err := batch.Decide(r.Context(), a.engine, owner.ID, id, decision); {
 		case errors.Is(err, sdk.ErrNotFound):
 			return refuse(problem(http.StatusNotFound, codeIDNotFound, "this tenant has no such batch that was held"))
 		case errors.Is(err, sdk.ErrKeyReused):
 			return refuse(problem(http.StatusConflict, codeExists, "another decision was already made for this batch"))
-		case errors.As(err, &busy):
-			p := problem(http.StatusServiceUnavailable, codeUnreachable, busy.Cause.Error()+"; repeat the request later")
-			p.retryAfter = busy.After
-			return refuse(p)
 		case err != nil:
-			return refuse(engineProblem(r.Context(), err, flows.Batch))
+			return refuse(batchProblem(r.Context(), err))
 		case approve:
 			return ok(Acted{Outcome: "approved"})
 		}

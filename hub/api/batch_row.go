@@ -50,9 +50,9 @@ type batchRows struct {
 	tenants *tenant.Directory
 	caller  tenant.Tenant
 	payee   string // whose customers are paid when a row does not say
-	// required may be nil. withoutNames reads a file as data format 3 did.
-	required     rowCheck
-	withoutNames bool
+	// required may be nil. stored is set to read a file as data format 3 did: without names, and with the routes of that time.
+	required rowCheck
+	stored   storedRows
 
 	rows     batch.Rows
 	sums     map[string]money.Amount
@@ -97,12 +97,50 @@ func (b *batchRows) addAll(where string, all violations) {
 }
 
 // row checks a row, and keeps it when it is good. where says where it stands, names what its fields are called there.
-func (b *batchRows) row(where string, names *batchFields, f batchFields) {
+func (b *batchRows) row(where string, names *batchFields, f batchFields) contract.BatchRow {
 	var v violations
 	if f.RequestID == "" {
 		f.RequestID = f.ID
 	}
 	b.unique(&v, where, names.RequestID, f.RequestID)
+	payer := batchParty(&v, names.PayerType, f.PayerType, names.Payer, f.Payer)
+	payee := batchParty(&v, names.PayeeType, f.PayeeType, names.Payee, f.Payee)
+	institution, rail := b.route(&v, names, f, payee)
+	payee.FSP = rail
+	if institution == b.caller.ID && sameParty(payer, payee) && payer.ID != "" {
+		v.add(codeSameParties, names.Payee, "is the payer")
+	}
+	amount := contract.Amount{Value: f.Amount, Currency: strings.ToUpper(f.Currency)}
+	before := len(v)
+	validateMoney(&v, names.Amount, names.Currency, amount)
+	if len(v) == before {
+		b.sum(&v, names.Amount, amount)
+	}
+	text(&v, names.Note, f.Note, 256)
+	row := contract.BatchRow{
+		RequestID: f.RequestID, Payer: payer, Payee: payee, PayeeTenant: institution, Amount: amount, Note: f.Note, BankCode: f.BankCode,
+	}
+	if b.stored == nil {
+		row.PayerName, row.PayeeName = f.PayerName, f.PayeeName
+	}
+	b.checkParties(&v, names, row)
+	if len(v) > 0 {
+		b.addAll(where, v)
+		return row
+	}
+	b.countOnRail(institution, amount)
+	if b.count == 0 { // else nothing of the file is paid
+		b.rows.Add(row)
+	}
+	return row
+}
+
+// route returns the institution or rail that pays a row, and the rail again if the row names it. Only such a row has the payee's fspId,
+// so it stays a payout whatever becomes of the configuration.
+func (b *batchRows) route(v *violations, names *batchFields, f batchFields, payee contract.Party) (institution, rail string) {
+	if b.stored != nil {
+		return b.stored.route(f, b.payee)
+	}
 	if f.PayeeFSP == "" && b.caller.HasRail(f.Mode) {
 		f.PayeeFSP = f.Mode
 	}
@@ -116,42 +154,17 @@ func (b *batchRows) row(where string, names *batchFields, f batchFields) {
 	if onRail && f.Mode != "" && !strings.EqualFold(f.Mode, f.PayeeFSP) {
 		v.add(codeFormat, names.Mode, "must be %s, or empty: the row is paid on that rail", f.PayeeFSP)
 	}
-	payer := batchParty(&v, names.PayerType, f.PayerType, names.Payer, f.Payer)
-	payee := batchParty(&v, names.PayeeType, f.PayeeType, names.Payee, f.Payee)
-	institution, err := b.tenants.Payee(b.caller, f.PayeeFSP)
-	if route, routed := b.caller.RouteFor(payee, strings.ToUpper(f.Currency)); routed && f.PayeeFSP == "" && f.Mode == "" {
-		institution, err = tenant.Tenant{ID: route.Rails[0]}, nil
+	if onRail {
+		return f.PayeeFSP, f.PayeeFSP
 	}
-	if onRail { // only such a row has the payee's fspId, so it stays a payout whatever becomes of the configuration
-		institution.ID, payee.FSP = f.PayeeFSP, f.PayeeFSP
-	} else if err != nil {
+	if route, routed := b.caller.RouteFor(payee, strings.ToUpper(f.Currency)); routed && f.PayeeFSP == "" && f.Mode == "" {
+		return route.Rails[0], ""
+	}
+	found, err := b.tenants.Payee(b.caller, f.PayeeFSP)
+	if err != nil {
 		v.add(codePayeeFSP, names.PayeeFSP, "does not name an institution that can be paid from here")
 	}
-	if institution.ID == b.caller.ID && sameParty(payer, payee) && payer.ID != "" {
-		v.add(codeSameParties, names.Payee, "is the payer")
-	}
-	amount := contract.Amount{Value: f.Amount, Currency: strings.ToUpper(f.Currency)}
-	before := len(v)
-	validateMoney(&v, names.Amount, names.Currency, amount)
-	if len(v) == before {
-		b.sum(&v, names.Amount, amount)
-	}
-	text(&v, names.Note, f.Note, 256)
-	row := contract.BatchRow{
-		RequestID: f.RequestID, Payer: payer, Payee: payee, PayeeTenant: institution.ID, Amount: amount, Note: f.Note, BankCode: f.BankCode,
-	}
-	if !b.withoutNames {
-		row.PayerName, row.PayeeName = f.PayerName, f.PayeeName
-	}
-	b.checkParties(&v, names, row)
-	if len(v) > 0 {
-		b.addAll(where, v)
-		return
-	}
-	b.countOnRail(institution.ID, amount)
-	if b.count == 0 { // else nothing of the file is paid
-		b.rows.Add(row)
-	}
+	return found.ID, ""
 }
 
 // unique demands an id that no row before has. Two rows with the same payee and amount are two payments.

@@ -84,6 +84,9 @@ func TestExamplesAreTakenAsTheyStand(t *testing.T) {
 			if op.RequestBody == nil || slices.Contains(op.Tags, "operators") || strings.HasPrefix(op.OperationID, "consent") { // they need something to act on
 				continue
 			}
+			if op.OperationID == "retryBatch" { // it needs a failed row
+				continue
+			}
 			body, err := json.Marshal(op.RequestBody.Value.Content["application/json"].Example)
 			if err != nil {
 				t.Fatal(err)

@@ -156,7 +156,7 @@ func TestEveryFieldOfEveryEndpoint(t *testing.T) {
 		tried[e.schema] += e.tryAll(t)
 	}
 	for path, item := range doc.Paths.Map() {
-		if item.Post == nil || item.Post.RequestBody == nil || path == "/batchtransactions" { // whose rows have tests of their own
+		if item.Post == nil || item.Post.RequestBody == nil || strings.HasPrefix(path, "/batchtransactions") { // rows have their own tests
 			continue
 		}
 		if tried[item.Post.RequestBody.Value.Content["application/json"].Schema.Value] == 0 {

@@ -514,6 +514,7 @@ paths:
         - name: Purpose
           in: header
           schema: {type: string, maxLength: 128}
+        - {name: executeAt, in: query, schema: {type: string, format: date-time}, description: "When the batch starts, at most 31 days ahead."}
       requestBody:
         required: true
         content:
@@ -611,6 +612,40 @@ paths:
         "403": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "429": {$ref: "#/components/responses/TryAgain"}
+        "500": {$ref: "#/components/responses/Problem"}
+        "501": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/TryAgain"}
+        "504": {$ref: "#/components/responses/Problem"}
+  /batchtransactions/{batchId}/retry:
+    post:
+      operationId: retryBatch
+      tags: [payments]
+      summary: Pay failed rows again, as a new batch
+      description: A failed row is retried once. If it fails again, retry the new batch.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Correlation"
+        - {name: batchId, in: path, required: true, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/BatchRetry"}
+            example: {rows: [{row: 10, payeeId: "27713803912"}]}
+      responses:
+        "202":
+          description: The new batch is stored.
+          content:
+            application/json:
+              schema: {type: object, properties: {PollingPath: {type: string}, SuggestedCallbackSeconds: {type: string}}}
+              example: {PollingPath: /batch/Summary/b0a19ee0-658a-50dc-a248-6862c6c20576, SuggestedCallbackSeconds: "120"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "413": {$ref: "#/components/responses/Problem"}
+        "415": {$ref: "#/components/responses/Problem"}
         "429": {$ref: "#/components/responses/TryAgain"}
         "500": {$ref: "#/components/responses/Problem"}
         "501": {$ref: "#/components/responses/Problem"}
@@ -1206,6 +1241,25 @@ components:
         application/json:
           schema: {$ref: "#/components/schemas/Problem"}
   schemas:
+    BatchRetry:
+      type: object
+      additionalProperties: false
+      properties:
+        rows:
+          type: array
+          minItems: 1
+          description: "The rows to retry, with any corrections. Without it, every failed row is retried that was not retried before."
+          items:
+            type: object
+            required: [row]
+            additionalProperties: false
+            properties:
+              row: {type: integer, description: "its number in result.csv"}
+              payeeType: {type: string}
+              payeeId: {type: string}
+              payeeDfspId: {type: string}
+              payeeName: {type: string}
+              bankCode: {type: string}
     BatchRow:
       type: object
       required: [requestId, debitParty, creditParty, amount, currency]
@@ -1229,6 +1283,10 @@ components:
         requestId: {type: string, description: The same as correlationId.}
         correlationId: {type: string, description: The caller's own id.}
         status: {type: string, enum: [IN_PROGRESS, COMPLETED, CANCELLED, HELD], description: "COMPLETED: every payment has a final status."}
+        executeAt: {type: integer, description: "when the first row may start, in ms since 1970"}
+        draft: {type: boolean, description: "an operator has prepared the batch, so it needs a second user"}
+        createdBy: {type: string}
+        retryOf: {type: string, description: "the batch in which the rows have failed"}
         possibleDuplicateOf: {type: string, description: The id of a recent batch with some of the same rows.}
         duplicateRows: {type: integer, description: The rows that recent batches have paid or may still pay.}
         file: {type: string}

@@ -7,8 +7,6 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
@@ -68,44 +66,4 @@ func (r repeat) find(ctx context.Context, engine Engine, in intake) (bool, error
 		}
 	}
 	return false, nil
-}
-
-// repeatedBatch is [repeat] for a file.
-type repeatedBatch struct {
-	order contract.BatchOrder
-	file  batchFile
-	rows  *batchRows
-}
-
-func (r repeatedBatch) or(ctx context.Context, engine Engine, today reply) reply {
-	first, receipt, err := batch.Submitted(ctx, engine, r.rows.caller.ID, r.order.ID)
-	switch {
-	case errors.Is(err, sdk.ErrNotFound), errors.Is(err, sdk.ErrNotSupported):
-		return today
-	case err != nil:
-		return refuse(engineProblem(ctx, err, ""))
-	case !r.repeats(first):
-		return today
-	}
-	return reply{status: http.StatusAccepted, header: http.Header{headerReplayed: {"true"}}, body: batchAccepted{
-		BatchCreated:        BatchCreated{"/batch/Summary/" + first.ID, "120"},
-		PossibleDuplicateOf: receipt.DuplicateOf, DuplicateRows: receipt.DuplicateRows, Held: receipt.Held,
-	}}
-}
-
-func (r repeatedBatch) repeats(first contract.BatchOrder) bool {
-	headers := func(o contract.BatchOrder) [4]string {
-		return [4]string{o.CallbackURL, o.Institution, o.Program, o.Purpose}
-	}
-	if headers(first) != headers(r.order) {
-		return false
-	}
-	if first.Checksum != "" {
-		return first.Checksum == r.order.Checksum
-	}
-	// A release that kept no checksum did not read names either.
-	rows := newBatchRows(r.rows.tenants, r.rows.caller, r.rows.payee)
-	rows.withoutNames = true
-	r.file.read(rows)
-	return rows.problem() == nil && rows.rows.Hash() == first.File
 }

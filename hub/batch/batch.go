@@ -68,7 +68,7 @@ type Rows struct {
 	count int
 
 	fingerprint fingerprint
-	tally       tally
+	index       rowIndex
 }
 
 // Add adds the next row, and gives it its number.
@@ -78,11 +78,8 @@ func (r *Rows) Add(row contract.BatchRow) {
 }
 
 func (r *Rows) addNumbered(row contract.BatchRow) {
-	if r.tally == nil {
-		r.tally = tally{}
-	}
 	r.count++
-	r.tally[identify(row)]++
+	r.index.add(row)
 	r.fingerprint.add(row)
 	if r.last = append(r.last, row); len(r.last) == contract.BatchPart {
 		r.pack()
@@ -133,6 +130,9 @@ func newStart(tenant string, order contract.BatchOrder) start {
 // RequestHash is the hash of the request that has submitted a batch.
 func RequestHash(order contract.BatchOrder) []byte {
 	fields := []string{order.CallbackURL, order.Institution, order.Program, order.Purpose, order.AsSubmitted().File}
+	if order.ExecuteAt != 0 {
+		fields = append(fields, strconv.FormatInt(order.ExecuteAt, 10))
+	}
 	hash := sha256.Sum256([]byte(strings.Join(fields, "\x00")))
 	return hash[:]
 }
@@ -145,6 +145,8 @@ type Submission struct {
 	Hash   []byte // of the request: the same id with another hash is a conflict
 	// HoldDuplicate keeps a batch with duplicate rows from starting until [Decide] approves it.
 	HoldDuplicate bool
+	// Unclaimed are the ids of recent batches that an earlier release has stored. The engine has no list of those.
+	Unclaimed []string
 }
 
 // Receipt says what became of a submission. Apart from Created, a repeat gets the same one.
@@ -187,6 +189,9 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 	}
 	r.DuplicateOf, r.DuplicateRows = before.Start.DuplicateOf, before.Start.DuplicateRows
 	if !known {
+		if err := checkFormat(ctx, engine, s.Order); err != nil {
+			return r, err
+		}
 		if err := keep(ctx, engine, s.Tenant, s.Order, s.Rows); err != nil {
 			return r, err
 		}
@@ -197,12 +202,14 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 		if err != nil {
 			return r, err
 		}
-		r.DuplicateOf, r.DuplicateRows, r.Held = found.of, found.count, s.HoldDuplicate && found.count > 0
+		r.DuplicateOf, r.DuplicateRows = found.of, found.count
+		r.Held = s.Order.Draft || s.HoldDuplicate && found.count > 0
 	}
 	first := newStart(s.Tenant, s.Order)
 	first.DuplicateOf, first.DuplicateRows = r.DuplicateOf, r.DuplicateRows
 	if r.Held {
-		r.Created, err = store(ctx, engine, heldKey(s.Tenant, s.Order.ID), s.Hash, heldBatch{Start: first, Hash: s.Hash})
+		held := heldBatch{Start: first, Hash: s.Hash, Unclaimed: s.Unclaimed}
+		r.Created, err = store(ctx, engine, heldKey(s.Tenant, s.Order.ID), s.Hash, held)
 	} else {
 		r.Created, err = begin(ctx, engine, first, s.Hash)
 	}
@@ -216,7 +223,7 @@ func findDuplicates(ctx context.Context, engine Engine, s Submission) (duplicate
 		return duplicates{}, err
 	}
 	own := claim{Batch: s.Order.ID, File: s.Order.File, Payments: s.Order.Payments}
-	others, err := announce(ctx, engine, s.Tenant, own, dayOf(s.Order.TakenAt))
+	others, err := announceOrder(ctx, engine, s.Tenant, own, s.Order)
 	if errors.Is(err, errNoJournals) {
 		if same == "" {
 			return duplicates{}, nil
@@ -226,7 +233,7 @@ func findDuplicates(ctx context.Context, engine Engine, s Submission) (duplicate
 	if err != nil {
 		return duplicates{}, err
 	}
-	return duplicateSearch{engine: engine, tenant: s.Tenant, rows: s.Rows.tally}.run(ctx, others.with(same))
+	return duplicateSearch{engine: engine, tenant: s.Tenant, rows: s.Rows.index}.run(ctx, others.with(same).with(s.Unclaimed...))
 }
 
 // begin starts the flow that pays the rows.
@@ -312,10 +319,12 @@ func allRows(ctx context.Context, engine Engine, tenant string, order contract.B
 	return selectRows(ctx, engine, tenant, order, func(contract.BatchRow) bool { return true })
 }
 
-// RowNumbers returns the numbers of the rows in a part, and none after the last part. They have gaps where duplicates were skipped.
+// RowNumbers returns the numbers of the rows in a part, and none after the last part. They have gaps in a retry, and
+// where duplicates were skipped.
 func RowNumbers(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, part int) (numbers []int, err error) {
 	first := part * contract.BatchPart
-	if order.Submitted == nil || first >= order.Payments {
+	wholeFile := order.Submitted == nil && order.Retry == nil
+	if wholeFile || first >= order.Payments {
 		for n := first; n < min(first+contract.BatchPart, order.Payments); n++ {
 			numbers = append(numbers, n+1)
 		}

@@ -3,6 +3,7 @@ package batch
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -30,4 +31,13 @@ func WaitingRows(ctx context.Context, engine Engine, instance sdk.InstanceView) 
 		}
 	}
 	return keys, err
+}
+
+// IsCancelled reports whether a batch has been cancelled, by an operator or at the engine.
+func IsCancelled(ctx context.Context, engine Engine, tenant, id string) (bool, error) {
+	view, err := engine.Lookup(ctx, batchKey(tenant, id))
+	if errors.Is(err, sdk.ErrNotFound) { // a recovery may bring a payment back without its batch
+		return false, nil
+	}
+	return view.Ended && !view.Completed, err
 }

@@ -38,6 +38,32 @@ func identify(row contract.BatchRow) identity {
 // tally counts the occurrences of rows.
 type tally map[identity]int
 
+// identifyRequest is the same for a row and its correction, which has another payee.
+func identifyRequest(row contract.BatchRow) identity {
+	return identify(contract.BatchRow{Payer: row.Payer, Payee: contract.Party{ID: row.RequestID}, Amount: row.Amount})
+}
+
+// rowIndex has the identities of a file's rows. The zero value is empty.
+type rowIndex struct {
+	count     tally
+	byRequest map[identity]identity
+}
+
+func (x *rowIndex) add(row contract.BatchRow) {
+	if x.count == nil {
+		x.count, x.byRequest = tally{}, map[identity]identity{}
+	}
+	id := identify(row)
+	x.count[id]++
+	x.byRequest[identifyRequest(row)] = id
+}
+
+// sharedRow is a row of another batch, with the identity of the file's row that it matches.
+type sharedRow struct {
+	number  int
+	matches identity
+}
+
 // duplicates are the rows of a file that other batches have paid or may still pay.
 type duplicates struct {
 	rows  tally
@@ -49,13 +75,15 @@ type duplicates struct {
 type duplicateSearch struct {
 	engine Engine
 	tenant string
-	rows   tally
+	rows   rowIndex
+	// retry is set if the rows are retried.
+	retry *contract.BatchRetry
 	// approving is true if duplicates are about to be skipped. A batch that is only held then does not count, because it may be rejected.
 	approving bool
 }
 
 func (s duplicateSearch) run(ctx context.Context, others recentBatches) (duplicates, error) {
-	shared := make([][]contract.BatchRow, len(others))
+	shared := make([][]sharedRow, len(others))
 	err := each(ctx, batchesAtOnce, len(others), func(ctx context.Context, i int) (err error) {
 		shared[i], err = s.compare(ctx, others[i])
 		return err
@@ -63,7 +91,7 @@ func (s duplicateSearch) run(ctx context.Context, others recentBatches) (duplica
 	found := duplicates{rows: tally{}}
 	for i, rows := range shared {
 		for _, row := range rows {
-			if id := identify(row); found.rows[id] < s.rows[id] {
+			if id := row.matches; found.rows[id] < s.rows.count[id] {
 				found.rows[id]++
 				found.count++
 				found.of = cmp.Or(found.of, others[i].Batch)
@@ -74,7 +102,7 @@ func (s duplicateSearch) run(ctx context.Context, others recentBatches) (duplica
 }
 
 // compare returns the rows of another batch that the file has too, and that are paid or may still be.
-func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]contract.BatchRow, error) {
+func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]sharedRow, error) {
 	view, err := s.engine.Lookup(ctx, batchKey(s.tenant, other.Batch))
 	if errors.Is(err, sdk.ErrNotFound) {
 		return s.compareUnstarted(ctx, other)
@@ -85,6 +113,9 @@ func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]con
 	var b start
 	if err := json.Unmarshal(view.Variables, &b); err != nil {
 		return nil, err
+	}
+	if s.retry != nil && view.CreatedAt.UnixMilli() < s.retry.Since { // the file was accepted in spite of that batch
+		return nil, nil
 	}
 	rows, err := s.sharedRows(ctx, b.Batch)
 	if err != nil || len(rows) == 0 {
@@ -98,30 +129,34 @@ func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]con
 	if err != nil {
 		return nil, err
 	}
-	listsUnpaid := len(b.Progress.Unpaid) == started(b.Progress.Sums)-count(0, b.Progress.Sums, InProgress).Successful
 	void := make([]bool, len(rows))
 	err = each(ctx, paymentsAtOnce, len(rows), func(ctx context.Context, i int) error {
-		row := rows[i].Row
+		row := rows[i].number
 		if row > reached {
 			void[i] = view.Ended
 			return nil
 		}
 		ended := row <= last && !slices.Contains(b.Progress.Open, row)
-		if ended && listsUnpaid && !slices.Contains(b.Progress.Unpaid, row) {
+		if ended && listsUnpaid(b.Progress) && !slices.Contains(b.Progress.Unpaid, row) {
 			return nil
 		}
-		state, err := s.stateOf(ctx, PaymentKey(s.tenant, b.Batch.ID, row))
-		cancelled := state == "" && row > last && view.Ended
-		void[i] = state == contract.Aborted || cancelled
+		status, err := statusOf(ctx, s.engine, PaymentKey(s.tenant, b.Batch.ID, row))
+		cancelled := status.State == "" && row > last && view.Ended
+		void[i] = status.State == contract.Aborted || cancelled
 		return err
 	})
-	var standing []contract.BatchRow
+	var standing []sharedRow
 	for i, row := range rows {
 		if !void[i] {
 			standing = append(standing, row)
 		}
 	}
 	return standing, err
+}
+
+// listsUnpaid reports whether a progress lists every row that has ended in another state than COMMITTED.
+func listsUnpaid(p contract.BatchProgress) bool {
+	return len(p.Unpaid) == started(p.Sums)-count(0, p.Sums, InProgress).Successful
 }
 
 // lastReached returns a row number after which a batch has started no payment, so that a long queue costs no lookups.
@@ -135,24 +170,24 @@ func lastReached(ctx context.Context, engine Engine, b contract.BatchStart) (int
 	return lastStarted(ctx, engine, b)
 }
 
-// stateOf returns the state of a payment, with any late success; "" if there is no such payment.
-func (s duplicateSearch) stateOf(ctx context.Context, key sdk.OnceKey) (contract.State, error) {
-	view, err := s.engine.Lookup(ctx, key)
+// statusOf returns the status of a payment, with any late success. Its state is empty if there is no such payment.
+func statusOf(ctx context.Context, engine Engine, key sdk.OnceKey) (contract.Status, error) {
+	view, err := engine.Lookup(ctx, key)
 	if errors.Is(err, sdk.ErrNotFound) {
-		return "", nil
+		return contract.Status{}, nil
 	}
 	if err != nil {
-		return "", err
+		return contract.Status{}, err
 	}
-	p, err := journal.Load(ctx, s.engine, key.Tenant, key.Key, view)
+	p, err := journal.Load(ctx, engine, key.Tenant, key.Key, view)
 	if err != nil {
-		return "", err
+		return contract.Status{}, err
 	}
-	return p.Status().State, nil
+	return p.Status(), nil
 }
 
-func (s duplicateSearch) compareUnstarted(ctx context.Context, other *recentBatch) ([]contract.BatchRow, error) {
-	claimed := contract.BatchOrder{ID: other.Batch, File: other.File, Payments: other.Payments}
+func (s duplicateSearch) compareUnstarted(ctx context.Context, other *recentBatch) ([]sharedRow, error) {
+	claimed := contract.BatchOrder{ID: other.Batch, File: other.File, Payments: other.Payments, Retry: other.Retry}
 	if other.approvedBefore {
 		return s.sharedRows(ctx, claimed)
 	}
@@ -179,10 +214,24 @@ func (s duplicateSearch) compareUnstarted(ctx context.Context, other *recentBatc
 }
 
 // sharedRows returns the rows of an order that the file has too. An idempotency retention of under two days shortens the window.
-func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrder) ([]contract.BatchRow, error) {
-	rows, err := selectRows(ctx, s.engine, s.tenant, order, func(row contract.BatchRow) bool { return s.rows[identify(row)] > 0 })
+func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrder) ([]sharedRow, error) {
+	if s.retry != nil && s.retry.Of[0] == fileOf(order) { // the attempts at one file are told apart by their row numbers
+		return nil, nil
+	}
+	corrected := s.retry != nil || order.Retry != nil
+	match := func(row contract.BatchRow) identity {
+		if id := identify(row); s.rows.count[id] > 0 || !corrected {
+			return id
+		}
+		return s.rows.byRequest[identifyRequest(row)]
+	}
+	rows, err := selectRows(ctx, s.engine, s.tenant, order, func(row contract.BatchRow) bool { return s.rows.count[match(row)] > 0 })
 	if errors.Is(err, sdk.ErrNotFound) {
 		return nil, nil
 	}
-	return rows, err
+	shared := make([]sharedRow, len(rows))
+	for i, row := range rows {
+		shared[i] = sharedRow{row.Row, match(row)}
+	}
+	return shared, err
 }

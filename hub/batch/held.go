@@ -16,6 +16,8 @@ import (
 type heldBatch struct {
 	Start start  `json:"heldBatch"`
 	Hash  []byte `json:"hash"`
+	// Unclaimed is that of its [Submission].
+	Unclaimed []string `json:"unclaimed,omitempty"`
 }
 
 // Decision is an operator's decision on a held batch.
@@ -24,7 +26,12 @@ type Decision struct {
 	By       string `json:"by"`
 	// NewRowsOnly approves only the rows that are no duplicates when the batch starts.
 	NewRowsOnly bool `json:"newRowsOnly,omitempty"`
+	// Checked is true if a second user has approved the decision.
+	Checked bool `json:"checked,omitempty"`
 }
+
+// ErrDraft means that a draft was approved without a second user.
+var ErrDraft = errors.New("an operator has prepared this batch, so a second user must approve it")
 
 func (d Decision) hash() []byte {
 	if d.Approved && d.NewRowsOnly {
@@ -61,6 +68,10 @@ func Decide(ctx context.Context, engine Engine, tenant, id string, decision Deci
 		return sdk.ErrKeyReused
 	}
 	starts := decision.Approved && !started
+	if starts && held.Start.Batch.Draft && !decision.Checked {
+		return ErrDraft
+	}
+	decision.NewRowsOnly = decision.NewRowsOnly || held.Start.Batch.Retry != nil
 	if starts { // it may have been rejected after a backup
 		if err := restored.Check(ctx, engine, time.UnixMilli(held.Start.Batch.TakenAt)); err != nil {
 			return err
@@ -83,13 +94,13 @@ func beginApproved(ctx context.Context, engine Engine, held heldBatch, decision 
 	if err != nil {
 		return err
 	}
-	own := claim{Batch: s.Batch.ID, File: s.Batch.File, Payments: s.Batch.Payments, Approved: true}
-	others, err := announce(ctx, engine, s.Tenant, own, dayOf(decided.CreatedAt.UnixMilli()), dayOf(s.Batch.TakenAt))
+	own := claim{Batch: s.Batch.ID, File: s.Batch.File, Payments: s.Batch.Payments, Approved: true, Retry: s.Batch.Retry}
+	others, err := announce(ctx, engine, s.Tenant, own, daysOf(s.Batch, dayOf(decided.CreatedAt.UnixMilli()))...)
 	if err != nil && !errors.Is(err, errNoJournals) {
 		return err
 	}
 	if decision.NewRowsOnly {
-		if s.Batch, err = withoutDuplicates(ctx, engine, s, others.with(s.DuplicateOf)); err != nil {
+		if s.Batch, err = withoutDuplicates(ctx, engine, held, others); err != nil {
 			return err
 		}
 		s.DuplicateRows = s.Batch.Submitted.Payments - s.Batch.Payments
@@ -99,25 +110,16 @@ func beginApproved(ctx context.Context, engine Engine, held heldBatch, decision 
 }
 
 // withoutDuplicates stores the new rows of a batch as a file of their own, and returns the order that pays it.
-func withoutDuplicates(ctx context.Context, engine Engine, s start, others recentBatches) (contract.BatchOrder, error) {
-	order := s.Batch
-	all, err := allRows(ctx, engine, s.Tenant, order)
-	if err != nil {
-		return order, err
-	}
-	search := duplicateSearch{engine: engine, tenant: s.Tenant, approving: true, rows: tally{}}
-	for _, row := range all {
-		search.rows[identify(row)]++
-	}
-	found, err := search.run(ctx, others)
+func withoutDuplicates(ctx context.Context, engine Engine, held heldBatch, others recentBatches) (contract.BatchOrder, error) {
+	order := held.Start.Batch
+	all, err := markDuplicates(ctx, engine, held, others)
 	if err != nil {
 		return order, err
 	}
 	var fresh Rows
 	totals := map[money.Currency]int64{} // the whole file's totals did not overflow
 	for _, row := range all {
-		if id := identify(row); found.rows[id] > 0 {
-			found.rows[id]--
+		if row.Duplicate {
 			continue
 		}
 		amount, err := money.Parse(row.Amount.Value, row.Amount.Currency)
@@ -125,14 +127,14 @@ func withoutDuplicates(ctx context.Context, engine Engine, s start, others recen
 			return order, err
 		}
 		totals[amount.Currency] += amount.Minor
-		fresh.addNumbered(row)
+		fresh.addNumbered(row.BatchRow)
 	}
 	order.Submitted = &contract.BatchFile{File: order.File, Payments: order.Payments, Amounts: order.Amounts}
 	order.File, order.Payments, order.Amounts = fresh.Hash(), fresh.Count(), nil
 	for _, total := range order.Submitted.Amounts {
 		order.Amounts = append(order.Amounts, money.Amount{Minor: totals[total.Currency], Currency: total.Currency})
 	}
-	return order, keep(ctx, engine, s.Tenant, order, &fresh)
+	return order, keep(ctx, engine, held.Start.Tenant, order, &fresh)
 }
 
 func readHeld(ctx context.Context, engine Engine, tenant, id string) (held heldBatch, err error) {

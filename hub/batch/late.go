@@ -39,6 +39,17 @@ func RecordChange(ctx context.Context, engine journal.Engine, p contract.EndedPa
 	return err
 }
 
+// changedRows returns the rows that a batch's journal marks.
+func changedRows(batch sdk.InstanceView) (rows []int) {
+	for _, e := range batch.Journal {
+		number, marked := strings.CutPrefix(e.Name, entryChanged)
+		if row, err := strconv.Atoi(number); marked && err == nil {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
 // withChanges moves the payments that a batch's journal marks from the state in which they ended to the one that they have now.
 func withChanges(ctx context.Context, engine Engine, b contract.BatchStart, batch sdk.InstanceView, sums []contract.BatchSum) ([]contract.BatchSum, error) {
 	last, err := lastStarted(ctx, engine, b)
@@ -46,11 +57,8 @@ func withChanges(ctx context.Context, engine Engine, b contract.BatchStart, batc
 		return nil, err
 	}
 	var rows []int
-	for _, e := range batch.Journal {
-		number, marked := strings.CutPrefix(e.Name, entryChanged)
-		row, err := strconv.Atoi(number)
-		counted := batch.Ended || row <= last && !slices.Contains(b.Progress.Open, row)
-		if marked && err == nil && counted {
+	for _, row := range changedRows(batch) {
+		if counted := batch.Ended || row <= last && !slices.Contains(b.Progress.Open, row); counted {
 			rows = append(rows, row)
 		}
 	}

@@ -42,6 +42,7 @@ type payer struct {
 	engine   Engine
 	payments Payments
 	windows  *sync.Map // *window by tenant
+	now      func() time.Time
 }
 
 type (
@@ -51,7 +52,7 @@ type (
 
 // Handler serves contract.JobBatchPay. Whatever a step does, it does once, however often it comes.
 func Handler(engine Engine, payments Payments) sdk.Handler {
-	p := payer{engine, payments, &sync.Map{}}
+	p := payer{engine, payments, &sync.Map{}, time.Now}
 	handling := sdk.Handling[stepInput, stepAnswer]{Do: p.step, Calls: func(in stepInput) string { return "batches of " + in.Request.Tenant }}
 	return sdk.HandleWith(contract.JobBatchPay, handling, sdk.MaxJobs(stepsAtOnce), sdk.Lease(10*time.Second))
 }
@@ -78,6 +79,10 @@ func (p payer) step(ctx context.Context, job sdk.Job[stepInput]) sdk.Outcome[ste
 // advance looks at the payments that had not ended, and pays the next rows unless too many have not.
 func (p payer) advance(ctx context.Context, s contract.BatchStep, instance int64) (contract.BatchProgress, error) {
 	next := s.Progress
+	if seconds := secondsUntilDue(s.Batch, p.now()); seconds > 0 {
+		next.Pause = seconds
+		return next, nil
+	}
 	found := findings{sums: slices.Clone(next.Sums), unpaid: slices.Clone(next.Unpaid)}
 	err := each(ctx, paymentsAtOnce, len(next.Open), func(ctx context.Context, i int) error {
 		seen, err := look(ctx, p.engine, PaymentKey(s.Tenant, s.Batch.ID, next.Open[i]))

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/register"
 )
 
@@ -35,6 +36,8 @@ type claim struct {
 	Payments int    `json:"payments"`
 	Approved bool   `json:"approved,omitempty"`
 
+	Retry *contract.BatchRetry `json:"retry,omitempty"`
+
 	day      int64
 	sequence int32
 	at       time.Time
@@ -51,12 +54,39 @@ type recentBatch struct {
 // recentBatches are in the order of their first claims.
 type recentBatches []*recentBatch
 
-// with adds a batch that has no claim, because an earlier release or data format has stored it. The id may be empty.
-func (r recentBatches) with(id string) recentBatches {
-	if id == "" || slices.ContainsFunc(r, func(b *recentBatch) bool { return b.Batch == id }) {
-		return r
+// with adds batches that may have no claim, because an earlier release or data format has stored them. An id may be empty.
+func (r recentBatches) with(ids ...string) recentBatches {
+	for _, id := range ids {
+		if id != "" && !slices.ContainsFunc(r, func(b *recentBatch) bool { return b.Batch == id }) {
+			r = append(r, &recentBatch{claim: claim{Batch: id}, uploadedBefore: true})
+		}
 	}
-	return append(r, &recentBatch{claim: claim{Batch: id}, uploadedBefore: true})
+	return r
+}
+
+// daysOf returns the days on which other batches may pay the same rows as an order that is approved today. The first is today.
+func daysOf(order contract.BatchOrder, today int64) []int64 {
+	days := []int64{today, dayOf(order.TakenAt)}
+	if order.ExecuteAt != 0 {
+		days = append(days, dayOf(order.ExecuteAt))
+	}
+	if order.Retry != nil {
+		for day := dayOf(order.Retry.Since); day < today; day++ {
+			days = append(days, day)
+		}
+	}
+	return days
+}
+
+// announceOrder appends a claim on the day of the upload, and on the day for which the batch is scheduled.
+func announceOrder(ctx context.Context, engine Engine, tenant string, own claim, order contract.BatchOrder) (recentBatches, error) {
+	taken := dayOf(order.TakenAt)
+	if due := dayOf(order.ExecuteAt); due > taken {
+		if _, err := announce(ctx, engine, tenant, own, due); err != nil {
+			return nil, err
+		}
+	}
+	return announce(ctx, engine, tenant, own, daysOf(order, taken)...)
 }
 
 func dayOf(millis int64) int64 { return millis / (24 * time.Hour).Milliseconds() }

@@ -40,7 +40,7 @@ func Recover(ctx context.Context, engine Engine, tenant string, order contract.B
 		return view, false, fmt.Errorf("read its rows: %w", err)
 	}
 	own := claim{Batch: order.ID, File: order.File, Payments: order.Payments, Approved: true}
-	_, err = announce(ctx, engine, tenant, own, dayOf(order.TakenAt))
+	_, err = announceOrder(ctx, engine, tenant, own, order)
 	if err != nil && !errors.Is(err, errNoJournals) {
 		return view, false, err
 	}

@@ -44,7 +44,7 @@ const (
 	InProgress = "IN_PROGRESS"
 	Completed  = "COMPLETED" // every payment has ended
 	Cancelled  = "CANCELLED" // what was not started then is not paid
-	Held       = "HELD"      // a possible duplicate that waits for an operator's decision
+	Held       = "HELD"      // a draft or a possible duplicate that waits for an operator's decision
 )
 
 // Summary is how far a batch is, with the fields of Payment Hub EE's batches.
@@ -62,6 +62,11 @@ type Summary struct {
 	// PossibleDuplicateOf is the id of a recent batch with some of the same rows, and DuplicateRows counts such rows.
 	PossibleDuplicateOf string `json:"possibleDuplicateOf,omitempty"`
 	DuplicateRows       int    `json:"duplicateRows,omitempty"`
+	// ExecuteAt, Draft and CreatedBy are as in [contract.BatchOrder]. RetryOf is the batch in which the rows have failed.
+	ExecuteAt int64  `json:"executeAt,omitempty"`
+	Draft     bool   `json:"draft,omitempty"`
+	CreatedBy string `json:"createdBy,omitempty"`
+	RetryOf   string `json:"retryOf,omitempty"`
 
 	Counts
 	Sums
@@ -99,6 +104,10 @@ func Summarize(tenant string, order contract.BatchOrder, sums []contract.BatchSu
 	s := Summary{
 		BatchID: order.ID, RequestID: order.CorrelationID, CorrelationID: order.CorrelationID, Status: status, File: order.FileName, Purpose: order.Purpose,
 		Institution: order.Institution, Program: order.Program, PayerFSP: tenant, CreatedAt: order.TakenAt, Amounts: []Sums{},
+		ExecuteAt: order.ExecuteAt, Draft: order.Draft, CreatedBy: order.CreatedBy,
+	}
+	if retry := order.Retry; retry != nil {
+		s.RetryOf = retry.Of[len(retry.Of)-1]
 	}
 	s.Counts = count(order.Payments, sums, status)
 	submitted := order.AsSubmitted()

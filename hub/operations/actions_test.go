@@ -216,6 +216,12 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/breaks/refund":                   operations.Money,
 		"POST /api/v1/day-closes/{tenant}/{date}/sign": operations.Money,
 
+		"POST /api/v1/batches":                            operations.Money,
+		"POST /api/v1/batches/{batchId}/retry":            operations.Money,
+		"POST /api/v1/batches/{batchId}/approve":          operations.Money,
+		"POST /api/v1/batches/{batchId}/approve-new-rows": operations.Money,
+		"POST /api/v1/batches/{batchId}/reject":           operations.Money,
+
 		"POST /api/v1/recovery":      operations.Money,
 		"POST /api/v1/recovery/skip": operations.Money,
 

@@ -91,6 +91,9 @@ func (a *API) answer(w http.ResponseWriter, r *http.Request, body any, err error
 		}
 		return
 	}
+	if invalid, ok := body.(invalidFile); ok {
+		code = invalid.status
+	}
 	if err != nil {
 		p := a.problem(r, err)
 		code, body = p.status, p

@@ -3,15 +3,19 @@ package operations
 import (
 	"context"
 	"errors"
+	"fmt"
+	"net/http"
+	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 )
 
-// approveBatch starts a batch that is held as a possible duplicate.
+// approveBatch starts a batch that is held.
 func (a *API) approveBatch(ctx context.Context, action contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	decision := batch.Decision{Approved: true, By: action.By, NewRowsOnly: action.Kind == contract.ActionApproveNewRows}
+	decision.Checked = action.Approval
 	switch err := batch.Decide(ctx, a.engine, t.Tenant, t.Batch, decision); {
 	case errors.Is(err, sdk.ErrNotFound):
 		return absent(failed("the tenant has no such batch pending approval")), nil
@@ -21,4 +25,49 @@ func (a *API) approveBatch(ctx context.Context, action contract.OperatorAction, 
 		return contract.ActionItem{}, err
 	}
 	return succeeded("the batch is being paid"), nil
+}
+
+// approve serves POST /api/v1/batches/{batchId}/approve and /approve-new-rows.
+func (a *payrollAPI) approve(kind contract.ActionKind) func(*request) (any, error) {
+	return func(r *request) (any, error) {
+		var body why
+		if err := r.read(&body); err != nil {
+			return nil, err
+		}
+		s, err := a.find(r)
+		if err != nil {
+			return nil, err
+		}
+		var totals []string
+		for _, sum := range s.Amounts {
+			totals = append(totals, sum.TotalAmount+" "+sum.Currency)
+		}
+		duplicates := "also those"
+		if kind == contract.ActionApproveNewRows || s.RetryOf != "" {
+			duplicates = "except those"
+		}
+		return a.perform(r, plan{
+			kind: kind, reason: body.Reason, approval: s.Draft, targets: []contract.ActionTarget{{Tenant: s.PayerFSP, Batch: s.BatchID}},
+			effect: fmt.Sprintf("the rows (%d, for %s) are paid, %s that another batch has paid", s.Total, strings.Join(totals, ", "), duplicates),
+		})
+	}
+}
+
+// reject serves POST /api/v1/batches/{batchId}/reject. One operator may stop a payment, so it is no action.
+func (a *payrollAPI) reject(r *request) (any, error) {
+	if err := r.plain(); err != nil {
+		return nil, err
+	}
+	s, err := a.find(r)
+	if err != nil {
+		return nil, err
+	}
+	err = batch.Decide(r.Context(), a.engine, s.PayerFSP, s.BatchID, batch.Decision{By: r.actor})
+	if errors.Is(err, sdk.ErrKeyReused) || errors.Is(err, sdk.ErrNotFound) {
+		return nil, refuse(http.StatusConflict, "cancel it to stop the remaining rows", "the batch has started or was approved")
+	}
+	if err != nil {
+		return nil, err
+	}
+	return a.find(r)
 }

@@ -1737,6 +1737,27 @@ paths:
               schema: {type: array, items: {type: array, items: {type: object}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/batches:
+    post:
+      operationId: uploadBatch
+      tags: [actions]
+      summary: "Validate a file and hold it as a draft"
+      description: "An invalid file gets 400, with each error in violations."
+      parameters:
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/BatchUpload"}
+            example: {tenantId: greenbank, fileName: wages.json, content: W10=}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BatchDraft"}
+        default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listBatches
       tags: [payment-hub-ee]
@@ -1792,6 +1813,145 @@ paths:
           description: OK
           content:
             application/json: {schema: {$ref: "#/components/schemas/SubBatch"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/batches/template.csv:
+    get:
+      operationId: batchTemplate
+      tags: [actions]
+      summary: "An empty batch file"
+      parameters:
+        - {name: bom, in: query, schema: {type: boolean}}
+      responses:
+        "200":
+          description: OK
+          content:
+            text/csv:
+              schema: {type: string}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/batches/held:
+    get:
+      operationId: listHeldBatches
+      tags: [actions]
+      summary: "The batches that wait for a decision"
+      parameters:
+        - {name: tenant, in: query, schema: {type: string}}
+        - {name: limit, in: query, schema: {type: integer}}
+        - {name: after, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, properties: {items: {type: array, items: {$ref: "#/components/schemas/BatchPreview"}}, next: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/batches/{batchId}/preview:
+    get:
+      operationId: previewBatch
+      tags: [actions]
+      summary: "The totals, floats, duplicates and names of a held batch"
+      parameters:
+        - {name: batchId, in: path, required: true, schema: {type: string}}
+        - {name: page, in: query, schema: {type: integer, minimum: 1}, description: "of 100 rows; default 1"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BatchPreview"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/batches/{batchId}/failed-rows:
+    get:
+      operationId: listFailedRows
+      tags: [actions]
+      summary: "The ABORTED rows of a batch"
+      parameters:
+        - {name: batchId, in: path, required: true, schema: {type: string}}
+        - {name: page, in: query, schema: {type: integer, minimum: 1}, description: "of 100 rows; default 1"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, properties: {rows: {type: array, items: {$ref: "#/components/schemas/BatchRow"}}, pages: {type: integer}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/batches/{batchId}/retry:
+    post:
+      operationId: draftRetry
+      tags: [actions]
+      summary: "Hold failed rows as a draft"
+      parameters:
+        - {name: batchId, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/BatchRetry"}
+            example: {rows: [{row: 10, payeeId: "27713803912"}]}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BatchDraft"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/batches/{batchId}/approve:
+    post:
+      operationId: approveBatch
+      tags: [actions]
+      summary: "Pay every row of a held batch"
+      description: "A draft always needs a second user."
+      parameters:
+        - {name: batchId, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            example: {reason: the wages for May}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/batches/{batchId}/approve-new-rows:
+    post:
+      operationId: approveNewRows
+      tags: [actions]
+      summary: "Pay a held batch without its duplicate rows"
+      description: "A draft always needs a second user."
+      parameters:
+        - {name: batchId, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            example: {reason: the wages for May}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/batches/{batchId}/reject:
+    post:
+      operationId: rejectBatch
+      tags: [actions]
+      summary: "Discard a held batch"
+      parameters:
+        - {name: batchId, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/Operator"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BatchPreview"}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/batches/{batchId}/result.csv:
     get:
@@ -2325,6 +2485,68 @@ components:
         totalSubBatches: {type: integer}
         data: {type: array, items: {$ref: "#/components/schemas/BatchShown"}}
         next: {type: string}
+    BatchRetry:
+      type: object
+      additionalProperties: false
+      properties:
+        rows:
+          type: array
+          minItems: 1
+          description: "The rows to retry, with any corrections. Without it, every failed row is retried that was not retried before."
+          items:
+            type: object
+            required: [row]
+            additionalProperties: false
+            properties:
+              row: {type: integer, description: "its number in result.csv"}
+              payeeType: {type: string}
+              payeeId: {type: string}
+              payeeDfspId: {type: string}
+              payeeName: {type: string}
+              bankCode: {type: string}
+    BatchUpload:
+      type: object
+      required: [tenantId, content]
+      properties:
+        tenantId: {type: string}
+        fileName: {type: string, description: "one that ends in .json is read as JSON, any other as CSV or xlsx"}
+        content: {type: string, format: byte}
+        executeAt: {type: string, format: date-time}
+    BatchDraft: {type: object, required: [batchId], properties: {batchId: {type: string}, warnings: {type: array, items: {type: string}}}}
+    BatchRow:
+      type: object
+      properties:
+        row: {type: integer}
+        requestId: {type: string}
+        payer: {type: object}
+        payee: {type: object}
+        payeeName: {type: string, description: "as the file has it"}
+        payeeTenant: {type: string}
+        amount: {type: object}
+        holder: {type: string, description: "preview: the name that the payee's place has"}
+        duplicate: {type: boolean, description: "preview: approve-new-rows would skip it"}
+        code: {type: string, description: "why the payee's place or the payment has rejected it"}
+        reason: {type: string}
+        transactionId: {type: string}
+        retriedBy: {type: string, description: "the batch that has taken a failed row over"}
+    BatchPreview:
+      type: object
+      description: "The fields of GET /batch/Summary/{batchId}. Only the preview of a held batch has totals and rows."
+      properties:
+        batchId: {type: string}
+        status: {type: string, enum: [HELD, IN_PROGRESS, COMPLETED, CANCELLED]}
+        totals:
+          type: array
+          items:
+            type: object
+            properties:
+              payeeFsp: {type: string}
+              all: {type: object}
+              new: {type: object, description: "the amount without duplicates"}
+              float: {type: object}
+              short: {type: boolean, description: "the float does not cover the new rows"}
+        rows: {type: array, items: {$ref: "#/components/schemas/BatchRow"}}
+        pages: {type: integer}
     BatchShown:
       type: object
       required: [batchId, status, total, subBatches, processInstanceKey]
@@ -2334,6 +2556,10 @@ components:
         requestId: {type: string, description: "the same as correlationId"}
         correlationId: {type: string, description: "the caller's X-CorrelationID"}
         status: {type: string, enum: [IN_PROGRESS, COMPLETED, CANCELLED], description: "COMPLETED: every payment has a final status"}
+        executeAt: {type: integer, description: "when the first row may start, in ms since 1970"}
+        draft: {type: boolean, description: "an operator has prepared the batch, so it needs a second user"}
+        createdBy: {type: string}
+        retryOf: {type: string, description: "the batch in which the rows have failed"}
         file: {type: string}
         purpose: {type: string}
         registeringInstitutionId: {type: string}

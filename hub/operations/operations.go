@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/dayclose"
@@ -25,7 +24,7 @@ type API struct {
 	engine     Engine
 	refunds    Refunds
 	exceptions Desk
-	ledgers    map[string]*ledger.Ledger
+	drafts     draftSetup
 	cluster    func(context.Context) Cluster
 	doctor     func(context.Context, *Cluster) Diagnosis
 	gate       Gate
@@ -151,6 +150,7 @@ func (a *API) lists(s subjects) []route {
 // actions are the endpoints that act.
 func (a *API) actions(s subjects) []route {
 	routes := []route{
+		{"GET", "/api/v1/batches/held", Read, s.payroll.listHeld},
 		{"POST", "/api/v1/transfers/{id}/retry", Repair, s.transferActions.retryTransfer},
 		{"POST", "/api/v1/transfers/{id}/decide", Money, s.transferActions.decideTransfer},
 		{"POST", "/api/v1/transfers/{id}/refund", Money, s.transferActions.refundTransfer},
@@ -189,6 +189,14 @@ func (a *API) recorded(s subjects) []route {
 		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/fund", Money, s.ledgers.fundAccount},
 		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/block", Repair, s.ledgers.blockAccount},
 		{"POST", "/api/v1/ledgers/{tenant}/accounts/{account}/unblock", Repair, s.ledgers.unblockAccount},
+		{"GET", "/api/v1/batches/template.csv", Read, batchTemplate},
+		{"GET", "/api/v1/batches/{batchId}/preview", Read, slowly(s.payroll.preview)},
+		{"GET", "/api/v1/batches/{batchId}/failed-rows", Read, slowly(s.payroll.failedRows)},
+		{"POST", "/api/v1/batches", Money, slowly(s.payroll.upload)},
+		{"POST", "/api/v1/batches/{batchId}/retry", Money, slowly(s.payroll.retry)},
+		{"POST", "/api/v1/batches/{batchId}/approve", Money, s.payroll.approve(contract.ActionApproveBatch)},
+		{"POST", "/api/v1/batches/{batchId}/approve-new-rows", Money, s.payroll.approve(contract.ActionApproveNewRows)},
+		{"POST", "/api/v1/batches/{batchId}/reject", Money, s.payroll.reject},
 		{"GET", "/api/v1/places", Read, s.places.listPlaces},
 		{"POST", "/api/v1/places/{tenant}/confirm-move", Money, s.places.requestMove},
 		{"GET", "/api/v1/rails", Read, s.rails.listRails},

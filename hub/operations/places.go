@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/hub/internal/payments/places"
@@ -22,6 +23,7 @@ type placeSetup struct {
 	directory   places.Directory
 	rails       places.Set
 	bookExpired bookReturn
+	ledgers     map[string]*ledger.Ledger
 }
 
 // Place is the state of an account system or a rail. The backlog and a pause are those of the whole hub. The health and the last

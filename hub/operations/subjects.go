@@ -19,6 +19,7 @@ type subjects struct {
 	ledgers         *ledgerAPI
 	rails           *railAPI
 	places          *placeAPI
+	payroll         *payrollAPI
 }
 
 func (a *API) subjects() (s subjects) {
@@ -36,5 +37,8 @@ func (a *API) subjects() (s subjects) {
 	s.ledgers = &ledgerAPI{ledgers: a.ledgers, perform: a.perform}
 	s.rails = &railAPI{store: a.store, rails: a.rails, perform: a.perform}
 	s.places = &placeAPI{store: a.store, directory: &a.directory, log: a.log, perform: a.perform}
+	s.payroll = &payrollAPI{
+		draftSetup: a.drafts, placeSetup: &a.placeSetup, store: a.store, engine: a.engine, tenants: a.tenants, now: a.now, perform: a.perform,
+	}
 	return s
 }

@@ -69,6 +69,10 @@ func (t *transaction) batches(c *Changes) {
 }
 
 func (t *transaction) oneBatch(key int64, change *BatchChange) {
+	if held := change.Variables[varHeldBatch]; held != nil {
+		noteHeldBatch(t, key, held)
+		return
+	}
 	known, text, state := map[string]json.RawMessage{}, "", string(BatchRunning)
 	t.each("SELECT record, state FROM batches WHERE instance_key = ?", []any{key}, func(r row) error { return r.Scan(&text, &state) })
 	if text != "" {

@@ -165,6 +165,18 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/actions/{id}/approve":                   byTenant(Approve),
 	"POST /api/v1/actions/{id}/refuse":                    byTenant(Refuse),
 
+	// Drafts and retries of batches.
+	"POST /batchtransactions/{id}/retry":         byTenant(Pay),
+	"GET /api/v1/batches/template.csv":           byTenant(ReadPayments),
+	"GET /api/v1/batches/held":                   byTenant(ReadPayments),
+	"GET /api/v1/batches/{id}/failed-rows":       byTenant(ReadPayments),
+	"GET /api/v1/batches/{id}/preview":           byTenant(Read),
+	"POST /api/v1/batches":                       byTenant(Money),
+	"POST /api/v1/batches/{id}/retry":            byTenant(Money),
+	"POST /api/v1/batches/{id}/approve":          byTenant(Money),
+	"POST /api/v1/batches/{id}/approve-new-rows": byTenant(Money),
+	"POST /api/v1/batches/{id}/reject":           byTenant(Money),
+
 	// After a restore.
 	"POST /api/v1/recovery":      whole(Money),
 	"POST /api/v1/recovery/skip": whole(Money),

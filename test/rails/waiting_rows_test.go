@@ -36,11 +36,16 @@ func TestRowsWaitForTheirRailUnlessTheirBatchIsCancelled(t *testing.T) {
 		h := startKenya(t, 1000, rail, "")
 		h.onRail("pause", "mpesa")
 		wanted, mistake := sendWages(h, 10), sendWages(h, 100)
+		atEngine := sendWages(h, 20)
 		time.Sleep(10 * time.Minute)
 		cancelBatch(h, mistake)
+		var listed struct{ ProcessInstanceKey string }
+		h.Ask(http.MethodGet, "/api/v1/batches/"+atEngine, "").JSON(t, &listed)
+		h.Ask(http.MethodPost, "/v2/process-instances/"+listed.ProcessInstanceKey+"/cancellation", "{}", asJSON)
 		h.onRail("resume", "mpesa")
 		h.waitFor(3, "/batch/Summary/"+wanted, `"successful":3,`)
 		h.waitFor(3, "/batch/Summary/"+mistake, `"failed":3,`)
+		h.waitFor(3, "/batch/Summary/"+atEngine, `"failed":3,`)
 		if paid := provider.Transactions(); len(paid) != 3 {
 			t.Errorf("M-PESA has paid %+v", paid)
 		}

@@ -23,7 +23,8 @@ import (
 
 func batchCommand(a *app) *cobra.Command {
 	return group("batch", "pay the rows of a file and follow their progress", "  payhub batch create wages.csv --tenant greenbank --watch",
-		batchCreateCommand(a), batchShowCommand(a),
+		batchCreateCommand(a), batchShowCommand(a), batchRetryCommand(a), batchResultCommand(a),
+		batchTemplateCommand(a), batchUploadCommand(a), batchPreviewCommand(a), batchHeldCommand(a),
 		batchDecideCommand(a, "approve-new-rows", "pay a held batch without its duplicate rows"),
 		batchDecideCommand(a, "approve", "pay every row of a held batch, also the duplicates"),
 		batchDecideCommand(a, "reject", "cancel a held batch"))
@@ -46,6 +47,9 @@ func batchCreateCommand(a *app) *cobra.Command {
 			tenant := flagText(c, "tenant")
 			call := batchUpload(filepath.Base(args[0]), content)
 			call.header["Platform-TenantId"], call.header["X-CorrelationID"] = tenant, id
+			if at := flagText(c, "at"); at != "" {
+				call.path += "?executeAt=" + url.QueryEscape(at)
+			}
 			var created struct {
 				PollingPath string
 				Warnings    []string
@@ -62,6 +66,7 @@ func batchCreateCommand(a *app) *cobra.Command {
 			return showBatch(c.Context(), a, "batch create", tenant, path.Base(created.PollingPath), watch)
 		},
 	}
+	c.Flags().String("at", "", batchAtUsage)
 	c.Flags().StringVar(&id, "id", "", "idempotency key of the batch (default: a hash of the file, so that the same file is paid once)")
 	c.Flags().BoolVar(&watch, "watch", false, "print the progress until the batch ends; exit with 1 unless every row was paid")
 	return required(c, "tenant", "the paying tenant")
@@ -143,6 +148,9 @@ func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool)
 		for _, sum := range s.Amounts {
 			fmt.Fprintf(w, "  %s: %s of %s paid, %s failed, %s pending\n", sum.Currency, sum.SuccessfulAmount, sum.TotalAmount, sum.FailedAmount, sum.PendingAmount)
 		}
+		if s.ExecuteAt != 0 {
+			fmt.Fprintf(w, "  scheduled for %s\n", time.UnixMilli(s.ExecuteAt).UTC().Format(time.RFC3339))
+		}
 		if s.PossibleDuplicateOf != "" {
 			fmt.Fprintf(w, "  possible duplicate of batch %s\n", s.PossibleDuplicateOf)
 		}
@@ -155,7 +163,7 @@ func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool)
 	})
 	unpaid := s.Total - s.Skipped - s.Successful
 	if err == nil && watch && unpaid > 0 {
-		return failed(what, fmt.Sprintf("%d of %d rows are not paid", unpaid, s.Total), "GET /api/v1/batches/"+id+"/result.csv lists each row")
+		return failed(what, fmt.Sprintf("%d of %d rows are not paid", unpaid, s.Total), "payhub batch result "+id+" lists each row")
 	}
 	return err
 }

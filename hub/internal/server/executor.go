@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
@@ -30,6 +31,9 @@ func newExecutor(h *Host, systems jobs.Systems) *executor.Executor {
 		Recovered:  func(ctx context.Context, accepted time.Time) error { return restored.Check(ctx, h.Client, accepted) },
 		Recount:    refunds.Recount,
 		BookReturn: returns.Service{Engine: h.Client, Refunds: refunds, Receive: inbox.New(h.Client).Receive}.Book,
+		BatchCancelled: func(ctx context.Context, tenant, id string) (bool, error) {
+			return batch.IsCancelled(ctx, h.Client, tenant, id)
+		},
 		Reopened: func(ctx context.Context, p *payment.Payment) error {
 			t := p.Terms
 			ended := contract.EndedPayment{

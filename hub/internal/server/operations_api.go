@@ -36,6 +36,11 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*ope
 		if err != nil {
 			return nil, err
 		}
+		systems, err := h.accountSystems()
+		if err != nil {
+			return nil, err
+		}
+		options = append(options, operations.Drafts(api.Batches{API: payments.api}, systems))
 		options = append(options, operations.Rails(all), operations.Places(directory))
 		options = append(options, operations.ExpiredReturns(expiredReturns(h, store, payments.inbox)))
 		options = append(options, operations.Actions(operator{h.Client}, payments.api), operations.Inbox(payments.inbox), operations.Reconciles(reconciler))

@@ -23,7 +23,7 @@ type unsent struct {
 // send sends an operation that no other delivery can have sent.
 func (u unsent) send(ctx context.Context) *payment.Result {
 	o := u.o
-	if u.mustPollFirst() {
+	if u.mustPollFirst() || u.mayBeCancelled(ctx) {
 		u.delays.add(u.at.at, u.at.sending(o), gate.Wait{Reason: "it is checked before it is sent"})
 		return result(o, payment.FoundParked, rail.Result{})
 	}
@@ -81,6 +81,12 @@ func (u unsent) poll(ctx context.Context) *payment.Result {
 	}
 	if u.Now >= u.expiresAt(ctx, true) {
 		return u.expire("it has expired")
+	}
+	switch cancelled, err := u.batchCancelled(ctx); {
+	case err != nil:
+		return u.keepWaiting(ctx, gate.Wait{Reason: "its batch cannot be read", Queued: true})
+	case cancelled:
+		return expiry(u.delivery, o, "its batch was cancelled")
 	}
 	if wait := u.obstacle(ctx); wait != nil {
 		return u.waitForPlace(ctx, *wait)

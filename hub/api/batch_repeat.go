@@ -1,0 +1,85 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/tenant"
+)
+
+// repeatedBatch is [repeat] for a file.
+type repeatedBatch struct {
+	order contract.BatchOrder
+	file  batchFile
+	rows  *batchRows
+}
+
+func (r repeatedBatch) or(ctx context.Context, engine Engine, today reply) reply {
+	first, receipt, err := batch.Submitted(ctx, engine, r.rows.caller.ID, r.order.ID)
+	repeated := false
+	if err == nil {
+		repeated, err = r.repeats(ctx, engine, first)
+	}
+	switch {
+	case errors.Is(err, sdk.ErrNotFound), errors.Is(err, sdk.ErrNotSupported):
+		return today
+	case err != nil:
+		return refuse(engineProblem(ctx, err, ""))
+	case !repeated:
+		return today
+	}
+	return reply{status: http.StatusAccepted, header: http.Header{headerReplayed: {"true"}}, body: batchAccepted{
+		BatchCreated:        BatchCreated{"/batch/Summary/" + first.ID, "120"},
+		PossibleDuplicateOf: receipt.DuplicateOf, DuplicateRows: receipt.DuplicateRows, Held: receipt.Held,
+	}}
+}
+
+func (r repeatedBatch) repeats(ctx context.Context, engine Engine, first contract.BatchOrder) (bool, error) {
+	headers := func(o contract.BatchOrder) [4]string {
+		return [4]string{o.CallbackURL, o.Institution, o.Program, o.Purpose}
+	}
+	if headers(first) != headers(r.order) || first.ExecuteAt != r.order.ExecuteAt {
+		return false, nil
+	}
+	if first.Checksum != "" {
+		return first.Checksum == r.order.Checksum, nil
+	}
+	// An earlier release kept no checksum, so the file is read again with the routes that its rows took then.
+	rows := newBatchRows(r.rows.tenants, r.rows.caller, r.rows.payee)
+	rows.stored = storedRows{}
+	for part := 0; part*contract.BatchPart < first.Payments; part++ {
+		stored, err := batch.Part(ctx, engine, r.rows.caller.ID, first, part)
+		if err != nil {
+			return false, err
+		}
+		for _, row := range stored {
+			rows.stored[row.RequestID] = row
+		}
+	}
+	r.file.read(rows)
+	return rows.problem() == nil && rows.rows.Hash() == first.File, nil
+}
+
+// storedRows are the rows of a batch by their request ids.
+type storedRows map[string]contract.BatchRow
+
+// route is [batchRows.route] for a repeated row. It takes its stored route unless it names another one.
+func (s storedRows) route(f batchFields, defaultPayee string) (institution, rail string) {
+	first, named := s[f.RequestID], f.PayeeFSP
+	scheme := strings.EqualFold(f.Mode, paymentModes[tenant.SchemeLocal]) || strings.EqualFold(f.Mode, paymentModes[tenant.SchemeMojaloop])
+	if named == "" && !scheme {
+		named = f.Mode
+	}
+	if named == "" {
+		named = defaultPayee
+	}
+	if named != "" && !strings.EqualFold(named, first.PayeeTenant) {
+		return named, ""
+	}
+	return first.PayeeTenant, first.Payee.FSP
+}

@@ -1,0 +1,128 @@
+package api
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/batch"
+)
+
+// retry serves POST /batchtransactions/{batchId}/retry.
+func (b Batches) retry(r *http.Request) reply {
+	request, p := b.readRetry(r)
+	if p != nil {
+		return refuse(p)
+	}
+	id, created, err := b.HoldRetry(r.Context(), request)
+	if err == nil {
+		err = batch.Decide(r.Context(), b.API.engine, request.Tenant, id, batch.Decision{Approved: true, By: request.Order.CreatedBy})
+	}
+	switch {
+	case errors.Is(err, sdk.ErrNotFound):
+		return refuse(noBatch())
+	case errors.Is(err, sdk.ErrKeyReused):
+		return refuse(problem(http.StatusConflict, codeExists, headerCorrelation+" was used for another retry, or for one that was rejected"))
+	case err != nil:
+		return refuse(batchProblem(r.Context(), err))
+	}
+	answer := reply{status: http.StatusAccepted, body: batchAccepted{BatchCreated: BatchCreated{"/batch/Summary/" + id, "120"}}}
+	if !created {
+		answer.header = http.Header{headerReplayed: {"true"}}
+	}
+	return answer
+}
+
+func (b Batches) readRetry(r *http.Request) (request batch.Retry, p *Problem) {
+	var in intake
+	if in.caller, p = b.API.caller(r); p != nil {
+		return request, p
+	}
+	raw, p := readBody(r)
+	if p != nil {
+		return request, p
+	}
+	if p := b.API.verify(r, in.caller, raw); p != nil {
+		return request, p
+	}
+	if raw, p = canonical(raw); p != nil {
+		return request, p
+	}
+	in.headers(r)
+	var body struct {
+		Rows []batch.Correction `json:"rows"`
+	}
+	decoder := json.NewDecoder(bytes.NewReader(raw))
+	decoder.DisallowUnknownFields() // a misspelt correction would pay the old payee
+	if decoder.Decode(&body) != nil {
+		in.mistakes.add(codeFormat, "rows", "must be the only field: an array of objects with the number row, "+
+			"and the optional strings payeeType, payeeId, payeeDfspId, payeeName and bankCode")
+	}
+	id := r.PathValue("batchId")
+	if len(id) != 36 || !printable(id, 36) {
+		return request, noBatch()
+	}
+	order := contract.BatchOrder{CorrelationID: in.callerID, CallbackURL: in.callback, CreatedBy: in.createdBy}
+	return batch.Retry{Tenant: in.caller.ID, Of: id, Rows: body.Rows, Order: order}, in.mistakes.problem()
+}
+
+// HoldRetry is [batch.HoldRetry] with the tenant's current routes. It sets the order's time and checksum.
+func (b Batches) HoldRetry(ctx context.Context, r batch.Retry) (id string, created bool, err error) {
+	a := b.API
+	if r.Rows != nil && len(r.Rows) == 0 {
+		return "", false, batch.InvalidError{"rows is empty: omit it to retry every failed row"}
+	}
+	owner, known := a.tenants.Get(r.Tenant)
+	if !known {
+		return "", false, sdk.ErrNotFound
+	}
+	original, _, err := batch.Submitted(ctx, a.engine, r.Tenant, r.Of)
+	if err != nil {
+		return "", false, err
+	}
+	corrections, err := json.Marshal(r.Rows)
+	if err != nil {
+		return "", false, err
+	}
+	r.Order.TakenAt, r.Order.Checksum = a.now().UnixMilli(), hex.EncodeToString(hashOf(corrections, r.Order.CallbackURL))
+	r.Unclaimed = b.unclaimed(ctx, r.Tenant, original.TakenAt)
+	correct := func(failed []contract.BatchRow, corrections map[int]batch.Correction) ([]contract.BatchRow, []money.Amount, error) {
+		rows := newBatchRows(a.tenants, owner, "")
+		rows.required = requirements{a.rails}.forRows(ctx, r.Tenant, original)
+		for i, row := range failed {
+			failed[i] = rows.corrected(row, corrections[row.Row])
+		}
+		if p := rows.problem(); p != nil {
+			return nil, nil, invalidBatch(p)
+		}
+		return failed, rows.amounts(), nil
+	}
+	return batch.HoldRetry(ctx, a.engine, r, correct)
+}
+
+// corrected validates and routes a failed row with its correction.
+func (b *batchRows) corrected(row contract.BatchRow, c batch.Correction) contract.BatchRow {
+	f := batchFields{
+		RequestID: row.RequestID, PayerType: row.Payer.Type, Payer: row.Payer.ID, PayerName: row.PayerName,
+		Amount: row.Amount.Value, Currency: row.Amount.Currency, Note: row.Note,
+		PayeeType: cmp.Or(c.PayeeType, row.Payee.Type), Payee: cmp.Or(c.PayeeID, row.Payee.ID), PayeeFSP: cmp.Or(c.PayeeFSP, row.PayeeTenant),
+		PayeeName: cmp.Or(oneLine(c.PayeeName), row.PayeeName), BankCode: cmp.Or(c.BankCode, row.BankCode),
+	}
+	wasRouted := row.Payee.FSP == "" && b.caller.MayRouteTo(row.PayeeTenant)
+	if wasRouted {
+		f.PayeeFSP = c.PayeeFSP
+	}
+	names := rawNames
+	names.PayeeType, names.Payee = "payeeType", "payeeId"
+	valid := b.row(fmt.Sprintf("row %d", row.Row), &names, f)
+	valid.Row = row.Row
+	return valid
+}

@@ -1,0 +1,65 @@
+package batch
+
+import (
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/register"
+)
+
+// HeldRow is a row of a held batch.
+type HeldRow struct {
+	contract.BatchRow
+	// Duplicate is true if another batch has paid the row, or may still pay it.
+	Duplicate bool `json:"duplicate,omitempty"`
+}
+
+// Preview returns the rows of a held batch, and marks those that an approval of the new rows would skip now. It writes nothing.
+func Preview(ctx context.Context, engine Engine, tenant, id string, now time.Time) ([]HeldRow, error) {
+	held, err := readHeld(ctx, engine, tenant, id)
+	if err != nil {
+		return nil, err
+	}
+	var claims []claim
+	if journals, ok := engine.(register.Engine); ok {
+		if claims, err = readClaims(ctx, journals, tenant, daysOf(held.Start.Batch, dayOf(now.UnixMilli()))); err != nil {
+			return nil, err
+		}
+	}
+	others := compareClaims(claim{Batch: id}, claims)
+	for _, other := range others {
+		other.mayBeUploading = false // only an approval must wait for an upload
+	}
+	return markDuplicates(ctx, engine, held, others)
+}
+
+func markDuplicates(ctx context.Context, engine Engine, held heldBatch, others recentBatches) ([]HeldRow, error) {
+	s := held.Start
+	all, err := allRows(ctx, engine, s.Tenant, s.Batch)
+	if err != nil {
+		return nil, err
+	}
+	search := duplicateSearch{engine: engine, tenant: s.Tenant, approving: true, retry: s.Batch.Retry}
+	for _, row := range all {
+		search.rows.add(row)
+	}
+	found, err := search.run(ctx, others.with(s.DuplicateOf).with(held.Unclaimed...))
+	if err != nil {
+		return nil, err
+	}
+	marked := make([]HeldRow, len(all))
+	for i, row := range all {
+		id := identify(row)
+		marked[i] = HeldRow{BatchRow: row, Duplicate: found.rows[id] > 0}
+		found.rows[id]--
+	}
+	if s.Batch.Retry == nil {
+		return marked, nil
+	}
+	return marked, each(ctx, paymentsAtOnce, len(marked), func(ctx context.Context, i int) error {
+		failed, err := stillFailed(ctx, engine, s.Tenant, s.Batch.Retry, marked[i].Row)
+		marked[i].Duplicate = marked[i].Duplicate || !failed
+		return err
+	})
+}

@@ -1,0 +1,75 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"path"
+	"strconv"
+	"strings"
+
+	"github.com/google/uuid"
+	"github.com/spf13/cobra"
+
+	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/batch"
+)
+
+func batchRetryCommand(a *app) *cobra.Command {
+	var rows []string
+	var draft, watch bool
+	c := &cobra.Command{
+		Use: "retry BATCH-ID", Short: "pay the failed rows of a batch again, each once", Args: arguments(1, 1, "one batch id"),
+		Example: "  payhub batch retry 5b1e7c0a-… --tenant greenbank --row 4 --row 10=27713803912 --watch",
+		RunE: func(c *cobra.Command, args []string) error {
+			body := map[string][]batch.Correction{}
+			for _, row := range rows {
+				number, payee, _ := strings.Cut(row, "=")
+				n, err := strconv.Atoi(number)
+				if err != nil {
+					return usage("batch retry", fmt.Sprintf("--row %q does not begin with a row number", row), "write NUMBER or NUMBER=PAYEE")
+				}
+				body["rows"] = append(body["rows"], batch.Correction{Row: n, PayeeID: payee})
+			}
+			if draft {
+				return draftBatch(c, a, batchPath(args[0], "/retry"), body)
+			}
+			tenant := flagText(c, "tenant")
+			call := httpCall{
+				method: http.MethodPost, path: "/batchtransactions/" + url.PathEscape(args[0]) + "/retry", body: body, timeout: batchTimeout,
+				header: map[string]string{"Platform-TenantId": tenant, "X-CorrelationID": cmp.Or(flagText(c, "id"), uuid.NewString())},
+			}
+			var created api.BatchCreated
+			if err := a.callHTTP(c.Context(), "batch retry", call, &created); err != nil {
+				return err
+			}
+			return showBatch(c.Context(), a, "batch retry", tenant, path.Base(created.PollingPath), watch)
+		},
+	}
+	f := c.Flags()
+	f.StringArrayVar(&rows, "row", nil, "a row's number, or NUMBER=PAYEE to correct its payee's identifier (default: every failed row)")
+	f.String("id", "", "idempotency key of the retry; generated if empty")
+	f.BoolVar(&draft, "draft", false, "hold the rows for approval, as an operator must")
+	f.BoolVar(&watch, "watch", false, "print the progress until the retry ends; exit with 1 unless every row was paid")
+	return required(c, "tenant", "the paying tenant")
+}
+
+func batchResultCommand(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use: "result BATCH-ID", Short: "print the result of each row as CSV", Args: arguments(1, 1, "one batch id"),
+		Example: "  payhub batch result 5b1e7c0a-…",
+		RunE: func(c *cobra.Command, args []string) error {
+			var result []byte
+			call := httpCall{method: http.MethodGet, path: batchPath(args[0], "/result.csv"), timeout: batchTimeout}
+			if err := a.callHTTP(c.Context(), "batch result", call, &result); err != nil {
+				return err
+			}
+			if len(result) >= maxAnswer {
+				return failed("batch result", "the result is too large for this command", "download "+call.path)
+			}
+			_, err := a.Out.Write(result)
+			return err
+		},
+	}
+}

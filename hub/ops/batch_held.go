@@ -1,0 +1,45 @@
+package ops
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/payhub/payhub/flows/contract"
+)
+
+const varHeldBatch = "heldBatch"
+
+// IsHeldBatch reports whether a root variable of a process is the record of a held batch.
+func IsHeldBatch(process, name string) bool { return process == "batch-part" && name == varHeldBatch }
+
+// noteHeldBatch adds a row without an id, which [Batches.List] skips. The batch gets another row if it starts.
+func noteHeldBatch(t *transaction, key int64, record json.RawMessage) {
+	var held contract.BatchStart
+	if json.Unmarshal(record, &held) != nil {
+		return
+	}
+	t.exec(`INSERT INTO batches (instance_key, id, correlation_id, tenant, institution, state, started_at, ended_at, record)
+		VALUES (?, '', ?, ?, '', 'HELD', ?, 0, ?) ON CONFLICT DO NOTHING`, key, held.Batch.ID, held.Tenant, held.Batch.TakenAt, string(record))
+}
+
+// Unstarted lists the batches that were held and have not started, newest first. Only the engine knows which of them were rejected.
+func (b Batches) Unstarted(ctx context.Context, tenant string, p Page) (List[Batch], error) {
+	var c condition
+	c.where("id = '' AND state = 'HELD'")
+	c.where("NOT EXISTS (SELECT 1 FROM batches AS started WHERE started.id = batches.correlation_id)")
+	c.equal("tenant", tenant)
+	return list(ctx, b.store, batchList, c, p)
+}
+
+// WithoutChecksum returns the ids of a tenant's batches since a time that a release before data format 4 has accepted.
+func (b Batches) WithoutChecksum(ctx context.Context, tenant string, since int64) (ids []string, err error) {
+	const query = `SELECT id FROM batches WHERE started_at >= ? AND tenant = ? AND id <> '' AND record NOT LIKE '%"checksum":%'
+		ORDER BY started_at`
+	err = b.store.each(ctx, query, []any{since, tenant}, func(r row) error {
+		var id string
+		err := r.Scan(&id)
+		ids = append(ids, id)
+		return err
+	})
+	return ids, err
+}
