@@ -41,8 +41,14 @@ func byKey(key OnceKey) *enginepb.LookupRequest {
 
 // Await is Lookup that waits for the end of an instance that runs, and says after atMost, which is a minute at most, how it is then.
 func (c *Client) Await(ctx context.Context, key OnceKey, atMost time.Duration) (InstanceView, error) {
+	return c.AwaitJournal(ctx, key, 0, atMost)
+}
+
+// AwaitJournal is [Client.Await] that waits for as long as the instance's journal has length entries. If length is 0, or if the engine
+// is of an earlier release, it waits for the instance's end.
+func (c *Client) AwaitJournal(ctx context.Context, key OnceKey, length int, atMost time.Duration) (InstanceView, error) {
 	request := byKey(key)
-	request.Wait = max(0, atMost.Milliseconds())
+	request.Wait, request.JournalLength = max(0, atMost.Milliseconds()), int32(length)
 	return c.lookup(ctx, request)
 }
 

@@ -116,9 +116,12 @@ func codeRequest(c *record.Codec, request *LookupRequest, wait *time.Duration) {
 	if !c.Decoding() || len(c.Bytes()) > 0 { // a node of an earlier version does not know of waiting
 		c.Int((*int64)(wait))
 	}
-	if c.Tail(request.MessageName != "") {
+	if c.Tail(request.MessageName != "" || request.JournalLength > 0) {
 		c.String(&request.MessageName)
 		c.String(&request.CorrelationKey)
+	}
+	if c.Tail(request.JournalLength > 0) {
+		c.Int32(&request.JournalLength)
 	}
 }
 

@@ -15,6 +15,8 @@ type LookupRequest struct {
 	IdempotencyKey     string
 	// MessageName and CorrelationKey, if the name is set, select the receipt of the first indexed message instead.
 	MessageName, CorrelationKey string
+	// JournalLength, if above 0, makes a lookup that waits do so for as long as the journal has this many entries.
+	JournalLength int32
 }
 
 // Lookup is what the partition knows of an instance, as of the last committed batch.

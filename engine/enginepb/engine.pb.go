@@ -1042,7 +1042,10 @@ type LookupRequest struct {
 	By isLookupRequest_By `protobuf_oneof:"by"`
 	// ms to wait for the end of an instance that runs, at most 60,000: the answer comes
 	// when it and its settlement process have ended, or when the time is over and says how it is then. 0 = at once.
-	Wait          int64 `protobuf:"varint,3,opt,name=wait,proto3" json:"wait,omitempty"`
+	Wait int64 `protobuf:"varint,3,opt,name=wait,proto3" json:"wait,omitempty"`
+	// If above 0, the wait lasts until the instance's journal has another number of entries than this, also after the instance's end.
+	// An engine of data format 3 ignores the field.
+	JournalLength int32 `protobuf:"varint,5,opt,name=journal_length,json=journalLength,proto3" json:"journal_length,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1114,6 +1117,13 @@ func (x *LookupRequest) GetFirstMessage() *FirstMessage {
 func (x *LookupRequest) GetWait() int64 {
 	if x != nil {
 		return x.Wait
+	}
+	return 0
+}
+
+func (x *LookupRequest) GetJournalLength() int32 {
+	if x != nil {
+		return x.JournalLength
 	}
 	return 0
 }
@@ -2100,12 +2110,13 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\x0eIdempotencyKey\x12\x1b\n" +
 	"\ttenant_id\x18\x01 \x01(\tR\btenantId\x12\x10\n" +
 	"\x03api\x18\x02 \x01(\tR\x03api\x12\x10\n" +
-	"\x03key\x18\x03 \x01(\tR\x03key\"\xe3\x01\n" +
+	"\x03key\x18\x03 \x01(\tR\x03key\"\x8a\x02\n" +
 	"\rLookupRequest\x122\n" +
 	"\x14process_instance_key\x18\x01 \x01(\x03H\x00R\x12processInstanceKey\x12D\n" +
 	"\x0fidempotency_key\x18\x02 \x01(\v2\x19.payhub.v1.IdempotencyKeyH\x00R\x0eidempotencyKey\x12>\n" +
 	"\rfirst_message\x18\x04 \x01(\v2\x17.payhub.v1.FirstMessageH\x00R\ffirstMessage\x12\x12\n" +
-	"\x04wait\x18\x03 \x01(\x03R\x04waitB\x04\n" +
+	"\x04wait\x18\x03 \x01(\x03R\x04wait\x12%\n" +
+	"\x0ejournal_length\x18\x05 \x01(\x05R\rjournalLengthB\x04\n" +
 	"\x02by\"K\n" +
 	"\fFirstMessage\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12'\n" +

@@ -19,6 +19,7 @@ func (s *Server) Lookup(ctx context.Context, request *enginepb.LookupRequest) (*
 	if err != nil {
 		return nil, err
 	}
+	what.JournalLength = request.GetJournalLength()
 	wait := time.Duration(request.GetWait()) * time.Millisecond
 	if wait < 0 || wait > longestWait {
 		return nil, status.Errorf(codes.InvalidArgument, "wait is %d; it must be from 0 to %d ms: poll again to wait longer", request.GetWait(), longestWait.Milliseconds())
@@ -61,7 +62,7 @@ func (s *Server) lookUp(ctx context.Context, partition int32, what LookupRequest
 	if err != nil {
 		return Instance{}, err
 	}
-	return s.router.Lookup(ctx, home, LookupRequest{ProcessInstanceKey: instance.ProcessInstanceKey}, wait)
+	return s.router.Lookup(ctx, home, LookupRequest{ProcessInstanceKey: instance.ProcessInstanceKey, JournalLength: what.JournalLength}, wait)
 }
 
 // lookupRequest finds the partition to ask and what to ask it for.

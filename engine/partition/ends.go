@@ -6,10 +6,16 @@ import (
 	"github.com/payhub/payhub/engine/record"
 )
 
-// ends are the process instances whose end somebody waits for.
+// milestone is the end of a process instance, or the next entry of its journal.
+type milestone struct {
+	instance int64
+	entry    bool
+}
+
+// ends are the milestones that lookups wait for.
 type ends struct {
 	mu sync.Mutex
-	of map[int64]*end // by key
+	of map[milestone]*end
 }
 
 // end is what those share who wait for one instance.
@@ -18,32 +24,32 @@ type end struct {
 	waiting int
 }
 
-// await has the end of an instance told. It is called between two decisions, so that none falls in between.
-func (e *ends) await(instance int64) *end {
+// await registers a waiter for a milestone. It is called between two decisions, so that none falls in between.
+func (e *ends) await(m milestone) *end {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.of == nil {
-		e.of = map[int64]*end{}
+		e.of = map[milestone]*end{}
 	}
-	awaited := e.of[instance]
+	awaited := e.of[m]
 	if awaited == nil {
 		awaited = &end{came: make(chan struct{})}
-		e.of[instance] = awaited
+		e.of[m] = awaited
 	}
 	awaited.waiting++
 	return awaited
 }
 
 // leave forgets an instance that nobody waits for any more.
-func (e *ends) leave(instance int64, awaited *end) {
+func (e *ends) leave(m milestone, awaited *end) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if awaited.waiting--; awaited.waiting == 0 && e.of[instance] == awaited {
-		delete(e.of, instance)
+	if awaited.waiting--; awaited.waiting == 0 && e.of[m] == awaited {
+		delete(e.of, m)
 	}
 }
 
-// note tells of the instances that ended with a decision.
+// note wakes the waiters for the milestones that a decision has reached.
 func (e *ends) note(records []record.Record) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -51,18 +57,29 @@ func (e *ends) note(records []record.Record) {
 		return
 	}
 	for i := range records {
-		r := &records[i]
-		if r.Type != record.Event || r.Intent != record.ElementCompleted && r.Intent != record.ElementTerminated {
-			continue
-		}
-		if v, ok := r.Value.(*record.ProcessInstance); !ok || v.ProcessInstanceKey != r.Key {
-			continue
-		}
-		if awaited := e.of[r.Key]; awaited != nil {
+		reached := milestoneOf(&records[i])
+		if awaited := e.of[reached]; awaited != nil {
 			close(awaited.came)
-			delete(e.of, r.Key)
+			delete(e.of, reached)
 		}
 	}
+}
+
+// milestoneOf is zero for most records.
+func milestoneOf(r *record.Record) milestone {
+	if r.Type != record.Event {
+		return milestone{}
+	}
+	switch v := r.Value.(type) {
+	case *record.Journal:
+		return milestone{instance: r.Key, entry: true}
+	case *record.ProcessInstance:
+		ended := r.Intent == record.ElementCompleted || r.Intent == record.ElementTerminated
+		if ended && v.ProcessInstanceKey == r.Key {
+			return milestone{instance: r.Key}
+		}
+	}
+	return milestone{}
 }
 
 // all has everybody look again, since this node no longer decides.

@@ -12,10 +12,10 @@ import (
 type LookupRequest = core.LookupRequest
 
 // Lookup reads an instance between two decisions; see Query. Of one that runs it waits for the end, as long as it is told to,
-// and then for the end of its settlement process.
+// and then for the end of its settlement process. With a JournalLength it waits for the next entry instead.
 func (p *Partition) Lookup(ctx context.Context, request LookupRequest, wait time.Duration) (found core.Lookup, err error) {
 	var end *end
-	var awaited int64
+	var awaited milestone
 	deadline := time.Now().Add(wait)
 	err = p.Query(ctx, func(m Machine) {
 		l, ok := m.(interface {
@@ -28,11 +28,8 @@ func (p *Partition) Lookup(ctx context.Context, request LookupRequest, wait time
 		if request.API == record.RestoreAPI {
 			found = withOwnRestore(found, &p.config)
 		}
-		awaited = found.Settlement
-		if found.Found && found.State == record.InstanceActive {
-			awaited = found.ProcessInstanceKey
-		}
-		if wait > 0 && awaited != 0 {
+		awaited = nextMilestone(request, &found)
+		if wait > 0 && awaited.instance != 0 {
 			end = p.ends.await(awaited)
 		}
 	})
@@ -55,6 +52,19 @@ func (p *Partition) Lookup(ctx context.Context, request LookupRequest, wait time
 		return found, ErrStopped
 	}
 	return p.Lookup(ctx, request, 0)
+}
+
+// nextMilestone returns what a lookup waits for; zero if it is complete.
+func nextMilestone(request LookupRequest, found *core.Lookup) milestone {
+	switch {
+	case request.JournalLength > 0 && int(request.JournalLength) == len(found.Journal):
+		return milestone{instance: found.ProcessInstanceKey, entry: true}
+	case request.JournalLength > 0:
+		return milestone{}
+	case found.Found && found.State == record.InstanceActive:
+		return milestone{instance: found.ProcessInstanceKey}
+	}
+	return milestone{instance: found.Settlement}
 }
 
 // withOwnRestore completes the last restore of the state, which lacks this node's until the first decision.

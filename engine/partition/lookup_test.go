@@ -67,7 +67,7 @@ func TestALookupWaitsForTheEndOfAnInstance(t *testing.T) {
 	testkit.Eventually(t, "three wait", func() bool {
 		w.ends.mu.Lock()
 		defer w.ends.mu.Unlock()
-		return w.ends.of[7] != nil && w.ends.of[7].waiting == 3
+		return w.ends.of[milestone{instance: 7}] != nil && w.ends.of[milestone{instance: 7}].waiting == 3
 	})
 	w.Submit(background, complete(1)) // another one's
 	if _, err := w.Submit(background, complete(7)); err != nil {
