@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/netip"
@@ -25,7 +26,6 @@ const (
 	deliveryTime = 10 * time.Second
 	maxAnswer    = 64 << 10 // bytes that are read of an answer, so that its connection can be used again
 	maxWait      = time.Hour
-	perTenant    = 16 // deliveries of one tenant at the same time: slow receivers keep nobody else's waiting
 )
 
 // HeaderEvent carries the id of the event that is told: the same in every delivery of it, for the receiver to know a repeat.
@@ -35,7 +35,7 @@ const HeaderEvent = "X-Event-ID"
 type Caller struct {
 	policies func(tenant string) (Policy, bool)
 	now      func() time.Time
-	places   *limit.Set
+	bulkhead *bulkhead
 	public   *http.Client // refuses addresses that are not public when it connects
 	inner    *http.Client // connects to any
 }
@@ -49,7 +49,7 @@ type Network struct {
 // NewCaller makes a caller for tenants with a policy.
 func NewCaller(policies func(tenant string) (Policy, bool), now func() time.Time, by Network) *Caller {
 	return &Caller{
-		policies: policies, now: now, places: limit.New(limit.Same(limit.Limits{Concurrent: perTenant}), limit.Clock(now)),
+		policies: policies, now: now, bulkhead: &bulkhead{inFlight: map[compartment]int{}},
 		public: client(Policy{}, by), inner: client(Policy{Private: true}, by),
 	}
 }
@@ -65,7 +65,7 @@ func client(p Policy, by Network) *http.Client {
 		return p.checkAddress(to.Addr())
 	}}
 	transport := &http.Transport{
-		DialContext: network.Dialer(dialer), ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 8, MaxConnsPerHost: 32,
+		DialContext: network.Dialer(dialer), ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 32, MaxConnsPerHost: 32,
 		IdleConnTimeout: 30 * time.Second, TLSHandshakeTimeout: deliveryTime / 2, MaxResponseHeaderBytes: maxAnswer,
 	}
 	switch {
@@ -98,25 +98,52 @@ func (r *Refused) Error() string {
 }
 
 // Deliver sends one event. Nil means that the receiver answered 2xx. Errors name neither the address nor the content: both
-// may hold personal data or secrets. An address that may not be called wraps ErrForbidden; *sdk.Busy means that the tenant
-// has as many deliveries under way as it may.
+// may hold personal data or secrets. An address that may not be called wraps ErrForbidden; *sdk.Busy means that the receiver
+// or its tenant has as many deliveries under way as it may.
 func (c *Caller) Deliver(ctx context.Context, d contract.CallbackDelivery) error {
-	policy, known := c.policies(d.Tenant)
-	if !known {
-		return errors.New("the tenant is not configured at this hub any more")
-	}
-	if err := policy.Check(d.URL); err != nil {
-		return err
-	}
-	leave, err := c.places.Enter(limit.Target{Name: "callback", Tenant: d.Tenant})
+	policy, err := c.allow(d.Tenant, d.URL)
 	if err != nil {
 		return err
 	}
-	defer leave(true) // one receiver's failure says nothing about the tenant's others
 	request, err := c.request(ctx, policy, d)
 	if err != nil {
 		return err
 	}
+	leave, err := c.bulkhead.enter(d.Tenant, request.URL.Host)
+	if err != nil {
+		return err
+	}
+	defer leave()
+	_, err = c.send(policy, request)
+	return err
+}
+
+// Post sends JSON that its caller has signed, under a tenant's rules for addresses. It returns the receiver's status, or 0 without a
+// response. The errors are those of [Caller.Deliver], but it does not bound concurrent calls.
+func (c *Caller) Post(ctx context.Context, tenant, address string, header http.Header, body []byte) (status int, err error) {
+	policy, err := c.allow(tenant, address)
+	if err != nil {
+		return 0, err
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
+	if err != nil {
+		return 0, forbidden("it is not a URL")
+	}
+	request.Header = http.Header{"Content-Type": {"application/json"}, "User-Agent": {"payhub"}}
+	maps.Copy(request.Header, header)
+	return c.send(policy, request)
+}
+
+// allow returns a tenant's policy if that allows an address.
+func (c *Caller) allow(tenant, address string) (Policy, error) {
+	policy, known := c.policies(tenant)
+	if !known {
+		return policy, errors.New("the tenant is not configured at this hub any more")
+	}
+	return policy, policy.Check(address)
+}
+
+func (c *Caller) send(policy Policy, request *http.Request) (status int, err error) {
 	by := c.public
 	if policy.Private {
 		by = c.inner
@@ -127,15 +154,15 @@ func (c *Caller) Deliver(ctx context.Context, d contract.CallbackDelivery) error
 		if errors.As(err, &wrapped) {
 			err = wrapped.Err // without the address
 		}
-		return fmt.Errorf("the receiver cannot be reached: %w", err)
+		return 0, fmt.Errorf("the receiver cannot be reached: %w", err)
 	}
 	defer answer.Body.Close()
 	_, _ = io.CopyN(io.Discard, answer.Body, maxAnswer) // what it says beside the status does not count
 	if answer.StatusCode/100 != 2 {
 		after, _ := limit.RetryAfter(answer.Header, c.now())
-		return &Refused{answer.StatusCode, min(after, maxWait)}
+		return answer.StatusCode, &Refused{answer.StatusCode, min(after, maxWait)}
 	}
-	return nil
+	return answer.StatusCode, nil
 }
 
 // request makes the request, signed if there is a key.

@@ -178,7 +178,7 @@ func TestReceiversThatFail(t *testing.T) {
 	}
 }
 
-// Slow receivers of one tenant take sixteen places and no more; the others wait without losing a retry.
+// A slow receiver can take sixteen places and no more; the others wait without losing a retry.
 func TestPlacesOfATenant(t *testing.T) {
 	release, arrived := make(chan struct{}), make(chan struct{}, 16)
 	s := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
@@ -202,6 +202,11 @@ func TestPlacesOfATenant(t *testing.T) {
 	var busy *sdk.Busy
 	if err := c.Deliver(t.Context(), event(s.URL)); !errors.As(err, &busy) {
 		t.Errorf("a seventeenth: %v", err)
+	}
+	healthy := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer healthy.Close()
+	if err := c.Deliver(t.Context(), event(healthy.URL)); err != nil {
+		t.Errorf("another receiver of the tenant: %v", err)
 	}
 	other := event(s.URL)
 	other.Tenant = "bluebank"

@@ -44,34 +44,53 @@ type variables struct {
 // last is the last event that the caller was told, or is being told.
 func (v variables) last() Event { return Event{cmp.Or(v.News.EventID, v.Told), v.News.Number} }
 
-// Check serves contract.JobCallbackCheck.
+// checked is the result of a check.
+type checked = contract.Answer[contract.CallbackNews]
+
+const maxChecks = 64
+
+// Check serves contract.JobCallbackCheck with a single read for each job. [Await] notices a change sooner.
 func Check(engine Engine, payments Payments, now func() time.Time) sdk.Handler {
-	type answer = contract.Answer[contract.CallbackNews]
-	return sdk.Handle(contract.JobCallbackCheck, func(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[answer] {
+	return checkHandler(engine, func(ctx context.Context, q contract.CallbackQuestion, last Event) sdk.Outcome[checked] {
+		status, err := payments.Status(ctx, q.Tenant, q.API, q.Key)
+		return outcomeOf(q.Key, last, status, err, now())
+	})
+}
+
+// checkHandler finds the last event that the caller got, and has check look for the next one.
+func checkHandler(engine Engine, check func(context.Context, contract.CallbackQuestion, Event) sdk.Outcome[checked]) sdk.Handler {
+	return sdk.Handle(contract.JobCallbackCheck, func(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[checked] {
 		q, last := job.Variables.Request, job.Variables.last()
 		if round := job.Variables.Callback.Round; round > 0 && last.ID == "" {
 			before, over, err := told(ctx, engine, q.Tenant, roundKey(q.Key, round-1))
 			switch {
 			case err != nil:
-				return sdk.Retryable[answer](err, 0)
+				return sdk.Retryable[checked](err, 0)
 			case !over: // it will see by itself what has changed
-				return sdk.Done(answer{})
+				return sdk.Done(checked{})
 			}
 			last = before
 		}
-		status, err := payments.Status(ctx, q.Tenant, q.API, q.Key)
-		switch {
-		case errors.Is(err, sdk.ErrNotFound):
-			return sdk.Fatal[answer](errors.New("the payment to call back about is not known: its idempotency key has expired, or the instance was started by hand"))
-		case err != nil:
-			return sdk.Retryable[answer](err, 0)
-		}
-		news, err := NewsOf(q.Key, last, status, now())
-		if err != nil {
-			return sdk.Fatal[answer](err)
-		}
-		return sdk.Done(answer{Result: news})
-	}, sdk.MaxJobs(64))
+		return check(ctx, q, last)
+	}, sdk.MaxJobs(maxChecks))
+}
+
+var errNoPayment = errors.New("the payment to call back about is not known: its idempotency key has expired, " +
+	"or the instance was started by hand")
+
+// outcomeOf turns the result of a status read into that of a check.
+func outcomeOf(transactionID string, last Event, status Status, err error, now time.Time) sdk.Outcome[checked] {
+	switch {
+	case errors.Is(err, sdk.ErrNotFound):
+		return sdk.Fatal[checked](errNoPayment)
+	case err != nil:
+		return sdk.Retryable[checked](err, 0)
+	}
+	news, err := NewsOf(transactionID, last, status, now)
+	if err != nil {
+		return sdk.Fatal[checked](err)
+	}
+	return sdk.Done(checked{Result: news})
 }
 
 // told reads what an earlier round has told last, and whether it looks at the payment no more.

@@ -25,5 +25,5 @@ func Deliver(caller *Caller) sdk.Handler {
 			return sdk.Retryable[answer](err, refused.RetryAfter)
 		}
 		return sdk.Retryable[answer](err, 0) // a forbidden address too: names may point elsewhere tomorrow, and settings be mended
-	}, sdk.MaxJobs(64), sdk.RetryBackoff(sdk.Backoff{Min: time.Second, Max: maxWait, Factor: 2}))
+	}, sdk.MaxJobs(perNode), sdk.RetryBackoff(sdk.Backoff{Min: time.Second, Max: maxWait, Factor: 2}))
 }
