@@ -55,6 +55,11 @@ func (e *Exporter) Open(ctx context.Context) (err error) {
 	if err := checkHistory(ctx, e.settings, e.stored); err != nil {
 		return err
 	}
+	if gap := e.settings.Gap; gap != nil && e.stored.Position < gap.To {
+		if err := ops.NewEventLog(e.writer.store).NoteGap(ctx, e.writer.partition, gap.To); err != nil {
+			return err
+		}
+	}
 	_, err = e.Flush(ctx)
 	return err
 }

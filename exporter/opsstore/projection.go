@@ -94,7 +94,7 @@ func (p projection) payment(key int64) *ops.PaymentChange {
 func (p projection) journal(r *record.Record, v *record.Journal) {
 	if e, ok := entry.OfRecord(r); ok {
 		c := p.payment(v.ProcessInstanceKey)
-		c.Journal, c.ChangedAt = append(c.Journal, e), r.Timestamp
+		c.Journal, c.Positions, c.ChangedAt = append(c.Journal, e), append(c.Positions, r.Position), r.Timestamp
 	}
 }
 

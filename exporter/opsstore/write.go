@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // writer writes records of one partition to the store.
@@ -34,6 +35,11 @@ func (w writer) write(ctx context.Context, stored *ops.Progress, records []*reco
 		}
 		cause, r, empty := err, records[0], ops.NewChanges(w.partition, stored.Position)
 		empty.Progress, empty.Topics = changes.Progress, topics
+		if entry.IsRecord(r) {
+			if err := ops.NewEventLog(w.store).NoteGap(ctx, w.partition, r.Position); err != nil {
+				return err
+			}
+		}
 		if err = w.store.Apply(ctx, empty); err == nil {
 			w.log.Error("the operations store rejects a record, which is skipped; lists lack its change until the store is rebuilt",
 				"partition", w.partition, "position", r.Position, "key", r.Key, "valueType", r.ValueType.String(), "error", cause)

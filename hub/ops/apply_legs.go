@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // legFacts are the facts of a payment with legs. Its variables contribute only labels.
@@ -51,14 +52,18 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	}
 
 	p := f.Payment
+	var changes public.Tracker
 	if p == nil {
 		p = &payment.Payment{}
+	} else {
+		changes.Observe(p)
 	}
-	for _, e := range change.Journal {
+	for i, e := range change.Journal {
 		foldEntry(p, e)
+		p.Terms.CallbackToken = "" // a secret that no reader of the store needs
 		t.noteSettlement(key, e)
+		noteEvent(t, key, change, i, p, changes.Observe(p))
 	}
-	p.Terms.CallbackToken = "" // a secret that no reader of the store needs
 	if len(change.Facts) > 0 {
 		variables, _ := json.Marshal(change.Facts) // they are JSON
 		readLenient(variables, &f.Labels)

@@ -102,6 +102,8 @@ type PaymentChange struct {
 	Facts map[string]json.RawMessage
 	// Journal has the new entries of its journal.
 	Journal []sdk.JournalEntry
+	// Positions are those of the entries in the log. An entry without one gives no event.
+	Positions []int64
 	// Failures counts failed attempts of workers.
 	Failures int64
 	// ChangedAt is the time of the last change.

@@ -23,6 +23,10 @@ func (s *Store) retain(ctx context.Context) {
 			n, err = s.forgetEvaluations(ctx, before)
 			deleted = deleted || n > 0
 		}
+		if err == nil && n < retentionStep {
+			n, err = NewEventLog(s).forget(ctx, before)
+			deleted = deleted || n > 0
+		}
 		if err == nil && n < retentionStep && deleted {
 			deleted = !s.truncateLog(ctx)
 		}

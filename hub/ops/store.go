@@ -41,6 +41,7 @@ type Store struct {
 	texts      map[string]string
 
 	outlines outlineCache
+	blocks   blockCodec
 	anyNamed *sql.Stmt // see lacksNames; nil at a server
 
 	migrating chan struct{} // holds one while somebody does
@@ -68,7 +69,7 @@ func Log(log *slog.Logger) Option { return func(o *options) { o.log = log } }
 // Open opens the store at an address: the path of a SQLite file, which is made when necessary, or postgres://… . It is brought to
 // this version's schema; at a server that happens when it first answers, so that a node starts without it. Close it.
 func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err error) {
-	s = &Store{options: options{log: slog.New(slog.DiscardHandler)}, migrating: make(chan struct{}, 1)}
+	s = &Store{options: options{log: slog.New(slog.DiscardHandler)}, migrating: make(chan struct{}, 1), blocks: newBlockCodec()}
 	for _, choose := range chosen {
 		choose(&s.options)
 	}

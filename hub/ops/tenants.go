@@ -85,6 +85,10 @@ var tenantViews = []struct{ table, condition string }{
 	{"settlements", noRows},
 	{"volumes", noRows},
 	{"positions", noRows},
+	{"event_blocks", noRows},
+	{"event_partitions", noRows},
+	{"webhook_cursors", noRows},
+	{"webhook_deliveries", noRows},
 }
 
 const lineage = `t.key, t.parent_key, (SELECT parent_key FROM @instances AS p WHERE p.key = t.parent_key),

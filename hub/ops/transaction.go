@@ -22,6 +22,8 @@ type transaction struct {
 	conn  *sql.Conn
 	batch *pgx.Batch // nil for a file
 	err   error
+
+	events []PaymentEvent // for writeEvents
 }
 
 // begin starts a transaction; the caller holds the lock. The writer's connection stays open, and with it the statements that

@@ -57,6 +57,15 @@ var HTTPRules = map[string]Rule{
 	"GET /v1/batches/{id}":           byAccount(Pay),
 	"POST /v1/batches/{id}/cancel":   byAccount(Pay),
 
+	// Events and webhooks.
+	"GET /v1/events":                                   byAccount(Pay),
+	"POST /v1/webhooks":                                byAccount(Pay),
+	"GET /v1/webhooks":                                 byAccount(Pay),
+	"DELETE /v1/webhooks/{id}":                         byAccount(Pay),
+	"POST /v1/webhooks/{id}/rotate":                    byAccount(Pay),
+	"GET /v1/webhooks/{id}/deliveries":                 byAccount(Pay),
+	"POST /v1/webhooks/{id}/deliveries/{event}/resend": byAccount(Pay),
+
 	// The payment API of Payment Hub EE.
 	"POST /channel/transfer":                              byTenant(Pay),
 	"GET /channel/transfer/{id}":                          byTenant(Pay),

@@ -97,6 +97,7 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 	s, b := startInWorld(t, world)
 	dice, outage := rand.New(rand.NewPCG(seed, 0)), testkit.Scale(8*time.Second, 40*time.Second)
 	day := world.Begin(b, seed)
+	consumer := day.Consume(badday.Amber)
 	day.Traffic(testkit.Scale(65, 400), 5*outage)
 	day.Events(testkit.Scale(0, 4), 2*outage)
 
@@ -127,7 +128,9 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 	}
 	for _, i := range dice.Perm(len(events)) {
 		time.Sleep(outage / 2)
+		consumer.Read()
 		events[i]()
 	}
 	day.End().Expect(t)
+	consumer.Expect()
 }

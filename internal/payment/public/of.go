@@ -2,6 +2,7 @@ package public
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -33,6 +34,7 @@ func Of(p *payment.Payment, v Viewer) Payment {
 	for _, l := range p.Statement() {
 		shown.Legs = append(shown.Legs, Leg{
 			ID: l.ID, Side: l.Side, Role: l.Role, Amount: l.Amount, Place: l.Place, State: l.State, ProviderReference: l.ProviderReference,
+			Account: accountOf(p, l, v),
 		})
 		if l.ID == payment.PayeeLeg {
 			shown.InSuspense = l.Role == payment.RoleSuspense
@@ -124,6 +126,15 @@ func failureOf(p *payment.Payment, s contract.Status, v Viewer) *Failure {
 		return &Failure{Code: contract.CodePayerRejected, Message: "the payer's institution rejected the payment", Party: "from"}
 	}
 	return f
+}
+
+// accountOf returns the account of a line if it is the viewer's.
+func accountOf(p *payment.Payment, line payment.Line, v Viewer) string {
+	isOwn := func(l payment.Leg) bool { return l.Place == line.Place && l.Account == line.Account && v.owns(l) }
+	if line.OnRail() || !slices.ContainsFunc(p.Legs, isOwn) {
+		return ""
+	}
+	return line.Account
 }
 
 func timeOf(millis int64) time.Time {

@@ -77,13 +77,14 @@ type Fee struct {
 	contract.Amount
 }
 
-// Leg is one debit or credit. It names no account, because that may be another tenant's.
+// Leg is one debit or credit. It names its account only to a viewer that owns it.
 type Leg struct {
 	ID   string       `json:"id"`
 	Side payment.Side `json:"side"`
 	Role payment.Role `json:"role"`
 	contract.Amount
 	payment.Place
+	Account           string           `json:"account,omitempty"`
 	State             payment.LegState `json:"state"`
 	ProviderReference string           `json:"providerReference,omitempty"`
 }

@@ -180,6 +180,126 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Batch'}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/events:
+    get:
+      operationId: listEvents
+      tags: [events]
+      summary: Read the event feed
+      description: |
+        The oldest event comes first. A cursor never skips an event, and gets 410 if a restore or the retention has ended it.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - {name: after, in: query, description: The `next` of the previous page., schema: {type: string}}
+        - {name: since, in: query, description: Where to start without `after`., schema: {type: string, format: date-time}}
+        - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+      responses:
+        '200':
+          description: One page.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/EventList'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/webhooks:
+    post:
+      operationId: createWebhook
+      tags: [webhooks]
+      summary: Create a webhook
+      description: |
+        Each later `Event` is posted to the URL, signed as Standard Webhooks specifies.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/WebhookRequest'}
+      responses:
+        '201':
+          description: The webhook with its secret.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Webhook'}
+        default: {$ref: '#/components/responses/Problem'}
+    get:
+      operationId: listWebhooks
+      tags: [webhooks]
+      summary: List webhooks
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+      responses:
+        '200':
+          description: The webhooks without their secrets.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/WebhookList'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/webhooks/{id}:
+    delete:
+      operationId: deleteWebhook
+      tags: [webhooks]
+      summary: Delete a webhook
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/ID'
+      responses:
+        '204':
+          description: It is deleted.
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/webhooks/{id}/rotate:
+    post:
+      operationId: rotateWebhookSecret
+      tags: [webhooks]
+      summary: Replace a webhook's secret
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/ID'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RotationRequest'}
+      responses:
+        '200':
+          description: The webhook with its new secret.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Webhook'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/webhooks/{id}/deliveries:
+    get:
+      operationId: listDeliveries
+      tags: [webhooks]
+      summary: Read a webhook's delivery log
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/ID'
+        - {name: state, in: query, description: Only this state., schema: {$ref: '#/components/schemas/DeliveryState'}}
+        - {name: after, in: query, description: The `next` of the previous page., schema: {type: string}}
+        - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+      responses:
+        '200':
+          description: One page, with the newest event first.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DeliveryList'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/webhooks/{id}/deliveries/{event}/resend:
+    post:
+      operationId: resendDelivery
+      tags: [webhooks]
+      summary: Send an event again
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/ID'
+        - {name: event, in: path, required: true, schema: {type: string, minLength: 1}}
+      responses:
+        '202':
+          description: The delivery is pending.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Delivery'}
+        default: {$ref: '#/components/responses/Problem'}
 components:
   securitySchemes:
     bearer: {type: http, scheme: bearer, description: An API key or an access token.}
@@ -411,6 +531,7 @@ components:
         currency: {type: string}
         tenant: {type: string}
         rail: {type: string}
+        account: {type: string, description: Present if the account is the caller's own.}
         state: {type: string, enum: [idle, open, held, done]}
         providerReference: {type: string}
     PaymentReturn:
@@ -488,3 +609,71 @@ components:
         total: {type: string}
         committed: {type: string}
         aborted: {type: string}
+    EventType:
+      type: string
+      enum: [payment.received, payment.reserved, payment.committed, payment.aborted, payment.in_doubt, payment.updated]
+    Event:
+      type: object
+      required: [id, type, timestamp, data]
+      properties:
+        id: {type: string}
+        type: {$ref: '#/components/schemas/EventType'}
+        timestamp: {type: string, format: date-time}
+        data: {$ref: '#/components/schemas/Payment'}
+    EventList:
+      type: object
+      required: [items, next, hasMore]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Event'}}
+        next: {type: string, description: Always present. Store it together with the effects of the items.}
+        hasMore: {type: boolean, description: 'If true, continue at once, even after an empty page.'}
+    WebhookRequest:
+      type: object
+      additionalProperties: false
+      required: [url]
+      properties:
+        url: {type: string, pattern: '^https?://[!#-;=?-~]+$', maxLength: 512}
+        types: {type: array, description: The default is all., minItems: 1, uniqueItems: true, items: {$ref: '#/components/schemas/EventType'}}
+    RotationRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        overlapSeconds: {type: integer, minimum: 0, maximum: 604800, default: 86400, description: How long the old secret signs too.}
+    Webhook:
+      type: object
+      required: [id, url]
+      properties:
+        id: {type: string}
+        url: {type: string}
+        types: {type: array, items: {$ref: '#/components/schemas/EventType'}}
+        owner: {type: string, description: The key whose accounts limit the webhook.}
+        secret: {type: string}
+        problem: {type: string, description: Why the node that responds sends nothing to this webhook.}
+    WebhookList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Webhook'}}
+    DeliveryState: {type: string, enum: [pending, succeeded, failed]}
+    Delivery:
+      type: object
+      required: [id, event, state, attempts]
+      properties:
+        id: {type: string, description: That of the event.}
+        event: {$ref: '#/components/schemas/Event'}
+        state: {$ref: '#/components/schemas/DeliveryState'}
+        attempts: {type: array, description: The last ten., items: {$ref: '#/components/schemas/DeliveryAttempt'}}
+        nextAttemptAt: {type: string, format: date-time}
+    DeliveryAttempt:
+      type: object
+      required: [at]
+      properties:
+        at: {type: string, format: date-time}
+        status: {type: integer, description: The receiver's HTTP status.}
+        error: {type: string}
+    DeliveryList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Delivery'}}
+        next: {type: string}

@@ -1,0 +1,43 @@
+package feed
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/public"
+)
+
+// Event is an item of the feed and the body of a webhook. It has the shape that Standard Webhooks recommends.
+type Event struct {
+	ID        string         `json:"id"`
+	Type      string         `json:"type"`
+	Timestamp time.Time      `json:"timestamp"`
+	Data      public.Payment `json:"data"`
+}
+
+// show returns a stored event as a viewer sees it.
+func show(stored *ops.PaymentEvent, viewer public.Viewer) (e Event, visible bool, err error) {
+	if !slices.Contains(stored.Tenants[:], viewer.Tenant) {
+		return Event{}, false, nil
+	}
+	p := &payment.Payment{}
+	if err := json.Unmarshal(stored.Snapshot, p); err != nil {
+		return Event{}, false, fmt.Errorf("decode an event of instance %d: %w", stored.InstanceKey, err)
+	}
+	if !viewer.Sees(p) {
+		return Event{}, false, nil
+	}
+	e = Event{
+		ID:   public.EventID(p.Terms.TransactionID, stored.InstanceKey, p.History.Length, stored.Timestamp),
+		Type: "payment.updated", Timestamp: time.UnixMilli(stored.Timestamp).UTC(), Data: public.Of(p, viewer),
+	}
+	if !stored.Updated {
+		e.Type = "payment." + strings.ToLower(string(e.Data.State))
+	}
+	return e, true, nil
+}

@@ -1,0 +1,160 @@
+// Package feed reads the changes of payments from the operations store, for GET /v1/events and for webhooks.
+//
+//	cursor, err := f.Start(ctx, since)
+//	for err == nil {
+//		page, err = f.Read(ctx, cursor, query)
+//		// Handle page.Events, and then keep page.Next as the cursor.
+//	}
+//
+// An event is named by the log position of its journal entry. A cursor therefore outlives a change of leader, a failover of the
+// database and a rebuild of the store. A read continues exactly behind its cursor, or fails.
+package feed
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment/public"
+)
+
+// ErrGone means that the feed cannot continue from a cursor without skipping events, and never will.
+var ErrGone = errors.New("the cursor has ended")
+
+// ErrBehind means that the store has not reached a cursor yet, as after a failover of its database.
+var ErrBehind = errors.New("the operations store is catching up with this cursor")
+
+var (
+	errDeleted  = fmt.Errorf("%w: the retention has deleted events that follow it", ErrGone)
+	errRestored = fmt.Errorf("%w: the hub was restored from a backup, or its operations store was replaced", ErrGone)
+	errGap      = fmt.Errorf("%w: the operations store has missed records, or was replaced", ErrGone)
+)
+
+// maxScanned bounds the work of one read, whose viewer may see few of the events.
+const maxScanned = 10_000
+
+// Feed is safe for concurrent use.
+type Feed struct {
+	Log ops.EventLog
+	// RestoredAt returns when the engine was last restored from a backup; zero if it never was.
+	RestoredAt func(context.Context) (time.Time, error)
+}
+
+// Query selects events.
+type Query struct {
+	Viewer public.Viewer
+	// Keep narrows what the viewer sees; nil keeps all.
+	Keep  func(Event) bool
+	Limit int
+}
+
+// Page is the result of one read.
+type Page struct {
+	Events []Event
+	Next   Cursor
+	// More is true if the feed continues behind Next. Events may be empty even then.
+	More bool
+}
+
+// Start returns the cursor before the first retained event at or after a time.
+func (f Feed) Start(ctx context.Context, since time.Time) (Cursor, error) {
+	ranges, err := f.Log.Ranges(ctx)
+	if err != nil {
+		return nil, err
+	}
+	cursor := Cursor{}
+	for _, r := range ranges {
+		end, err := f.Log.EndBefore(ctx, r.Partition, since.UnixMilli())
+		if err != nil {
+			return nil, err
+		}
+		if end.Position < r.Deleted.Position {
+			end = r.Deleted
+		}
+		s, err := openStream(ctx, f.Log, r, mark{end, r.Epoch})
+		for err == nil && s.hasNext() && s.peek().Timestamp < since.UnixMilli() {
+			err = s.advance(ctx)
+		}
+		if err != nil {
+			return nil, err
+		}
+		cursor[r.Partition] = s.at
+	}
+	return cursor, nil
+}
+
+// Read returns the next events of a query. Those of one payment are in order, and the others roughly so.
+func (f Feed) Read(ctx context.Context, after Cursor, q Query) (Page, error) {
+	ranges, err := f.check(ctx, after)
+	if err != nil {
+		return Page{}, err
+	}
+	streams := make([]*stream, len(ranges))
+	for i, r := range ranges {
+		if streams[i], err = openStream(ctx, f.Log, r, after[r.Partition]); err != nil {
+			return Page{}, err
+		}
+	}
+	page := Page{Events: []Event{}, Next: Cursor{}}
+	for range maxScanned {
+		s := oldest(streams)
+		if s == nil || len(page.Events) == q.Limit {
+			break
+		}
+		event, visible, err := show(s.peek(), q.Viewer)
+		if err = errors.Join(err, s.advance(ctx)); err != nil {
+			return Page{}, err
+		}
+		if visible && (q.Keep == nil || q.Keep(event)) {
+			page.Events = append(page.Events, event)
+		}
+	}
+	for _, s := range streams {
+		page.Next[s.Partition] = s.at
+	}
+	page.More = oldest(streams) != nil
+	if _, err := f.check(ctx, after); err != nil { // the retention may have deleted a block between two queries
+		return Page{}, err
+	}
+	return page, nil
+}
+
+// check returns the store's ranges if a cursor is within all of them.
+func (f Feed) check(ctx context.Context, cursor Cursor) ([]ops.EventRange, error) {
+	ranges, err := f.Log.Ranges(ctx)
+	if err != nil {
+		return nil, err
+	}
+	all := slices.Clone(ranges)
+	for partition := range cursor {
+		if !slices.ContainsFunc(ranges, func(r ops.EventRange) bool { return r.Partition == partition }) {
+			all = append(all, ops.EventRange{Partition: partition})
+		}
+	}
+	for _, r := range all {
+		switch at := cursor[r.Partition]; {
+		case at.epoch != r.Epoch:
+			return nil, errGap
+		case at.Position < r.Deleted.Position:
+			return nil, errDeleted
+		case at.Position > r.Stored.Position:
+			return nil, f.whyAhead(ctx, at, r)
+		}
+	}
+	return ranges, nil
+}
+
+// whyAhead distinguishes a store that will be refilled up to a mark from a log that has lost the mark.
+func (f Feed) whyAhead(ctx context.Context, at mark, r ops.EventRange) error {
+	if r.Stored.Timestamp > at.Timestamp { // within one log, time never goes back
+		return errRestored
+	}
+	restored, err := f.RestoredAt(ctx)
+	if err == nil && restored.UnixMilli() > at.Timestamp {
+		return errRestored
+	}
+	return errors.Join(ErrBehind, err)
+}

@@ -1,0 +1,51 @@
+package feed
+
+import (
+	"errors"
+	"time"
+
+	"github.com/payhub/payhub/hub/internal/v1/rest"
+)
+
+// Routes returns GET /v1/events.
+func (f Feed) Routes() []rest.Route {
+	return []rest.Route{{Pattern: "GET /v1/events", Query: []string{"after", "since", "limit"}, Handle: f.list}}
+}
+
+type eventList struct {
+	Items   []Event `json:"items"`
+	Next    string  `json:"next"`
+	HasMore bool    `json:"hasMore"`
+}
+
+func (f Feed) list(r *rest.Request) (rest.Response, error) {
+	limit, err := r.Limit(100, 1000)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	after, err := f.cursorOf(r)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	page, err := f.Read(r.Context(), after, Query{Viewer: r.Viewer, Limit: limit})
+	if errors.Is(err, ErrGone) {
+		err = rest.Errorf(rest.CursorExpired, "%v; start again without after, and compare your records with GET /v1/payments", err)
+	}
+	return rest.OK(eventList{Items: page.Events, Next: page.Next.String(), HasMore: page.More}), err
+}
+
+func (f Feed) cursorOf(r *rest.Request) (Cursor, error) {
+	query := r.URL.Query()
+	since, err := time.Parse(time.RFC3339, query.Get("since"))
+	if err != nil && query.Has("since") {
+		return nil, rest.Invalid("since", "must be a time such as 2026-01-31T08:00:00Z")
+	}
+	if query.Get("after") == "" {
+		return f.Start(r.Context(), since)
+	}
+	cursor, err := ParseCursor(query.Get("after"))
+	if err != nil {
+		return nil, rest.Invalid("after", "must be the next of an earlier response")
+	}
+	return cursor, nil
+}

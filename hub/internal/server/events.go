@@ -1,0 +1,45 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/hub/internal/feed"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
+	"github.com/payhub/payhub/hub/internal/v1/rest"
+	"github.com/payhub/payhub/hub/internal/webhook"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// startEvents serves the event feed and the webhooks. store may be nil.
+func startEvents(h *Host, routes *rest.Server, store *ops.Store, network callback.Network) error {
+	key, err := SigningKey(hubKeyFile(h.Loaded))
+	if err != nil {
+		return failed("start", "hub.key: "+err.Error(), "")
+	}
+	events := feed.Feed{Log: ops.NewEventLog(store), RestoredAt: func(ctx context.Context) (time.Time, error) {
+		last, err := restored.Last(ctx, h.Client)
+		return last.At, err
+	}}
+	webhooks := webhook.New(webhook.Config{
+		Engine: h.Client, Store: store, Feed: events, Tenants: routes.Tenants, Network: network, Key: key.Seed(), Now: time.Now, Log: h.log,
+		Accounts: func(owner, tenant string) []string {
+			return h.listeners.access.Guard.AccountsOf(owner, tenant, time.Now())
+		},
+	})
+	for _, route := range append(events.Routes(), webhooks.Routes()...) {
+		if store == nil {
+			route.Handle = needsStore
+		}
+		routes.Add(route)
+	}
+	if store != nil {
+		h.background(webhooks.Run)
+	}
+	return nil
+}
+
+func needsStore(*rest.Request) (rest.Response, error) {
+	return rest.Response{}, rest.Errorf(rest.NotSupported, "events and webhooks need an operations store, and this node has none")
+}

@@ -1,0 +1,190 @@
+package webhook
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/internal/v1/rest"
+	"github.com/payhub/payhub/internal/auth"
+)
+
+// Routes returns the routes below /v1/webhooks.
+func (s *Service) Routes() []rest.Route {
+	return []rest.Route{
+		{Pattern: "POST /v1/webhooks", Handle: s.changing(s.create)},
+		{Pattern: "GET /v1/webhooks", Handle: s.list},
+		{Pattern: "DELETE /v1/webhooks/{id}", Handle: s.changing(s.remove)},
+		{Pattern: "POST /v1/webhooks/{id}/rotate", Handle: s.changing(s.rotate)},
+		{Pattern: "GET /v1/webhooks/{id}/deliveries", Query: []string{"state", "after", "limit"}, Handle: s.listDeliveries},
+		{Pattern: "POST /v1/webhooks/{id}/deliveries/{event}/resend", Handle: s.changing(s.resend)},
+	}
+}
+
+type handler = func(*rest.Request) (rest.Response, error)
+
+// changing repeats a handler that has lost a race for the register, and then notifies the senders.
+func (s *Service) changing(handle handler) handler {
+	return func(r *rest.Request) (rest.Response, error) {
+		defer s.changed.raise()
+		for {
+			if response, err := handle(r); !errors.Is(err, sdk.ErrJournalMoved) {
+				return response, err
+			}
+		}
+	}
+}
+
+// shown is a webhook in a response.
+type shown struct {
+	ID      string   `json:"id"`
+	URL     string   `json:"url"`
+	Types   []string `json:"types,omitempty"`
+	Owner   string   `json:"owner,omitempty"`
+	Secret  string   `json:"secret,omitempty"`
+	Problem string   `json:"problem,omitempty"`
+}
+
+func (s *Service) show(w webhook) shown {
+	return shown{ID: w.ID, URL: w.URL, Types: w.Types, Owner: w.Owner, Problem: s.obstacle(w)}
+}
+
+func (s *Service) showWithSecret(w webhook) shown {
+	object := s.show(w)
+	if s.Key.sealed(w) {
+		object.Secret = s.Key.secretText(w)
+	}
+	return object
+}
+
+// ownerOf is empty for a caller that acts for its whole tenant.
+func ownerOf(r *rest.Request) string {
+	if caller, known := auth.FromContext(r.Context()); known && len(r.Viewer.Accounts) > 0 {
+		return caller.Name
+	}
+	return ""
+}
+
+func isVisible(r *rest.Request, w webhook) bool {
+	owner := ownerOf(r)
+	return !w.Deleted && (owner == "" || owner == w.Owner)
+}
+
+// requestID is the same for each repeat of a request.
+func requestID(r *rest.Request) (string, error) {
+	key, err := r.IdempotencyKey()
+	return uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "webhook %q %q", r.Tenant.ID, key)).String(), err
+}
+
+// named returns the webhook of a request's path.
+func (s *Service) named(r *rest.Request) (*registry, webhook, error) {
+	all, err := readRegistry(r.Context(), s.Engine, r.Tenant.ID)
+	if err != nil {
+		return nil, webhook{}, err
+	}
+	w := all.find(r.PathValue("id"))
+	if w == nil || !isVisible(r, *w) {
+		return nil, webhook{}, rest.Errorf(rest.NotFound, "there is no such webhook")
+	}
+	return all, *w, nil
+}
+
+// requested returns the webhook of a request's body.
+func (s *Service) requested(r *rest.Request) (w webhook, err error) {
+	var body struct {
+		URL   string   `json:"url"`
+		Types []string `json:"types"`
+	}
+	if err := r.Decode("WebhookRequest", &body); err != nil {
+		return w, err
+	}
+	policy, _ := s.policy(r.Tenant.ID)
+	if err := policy.Check(body.URL); err != nil {
+		return w, rest.Invalid("url", "is rejected: %v", err)
+	}
+	w = webhook{Tenant: r.Tenant.ID, Owner: ownerOf(r), URL: body.URL, Types: body.Types, Salt: rand.Text(), By: auth.Origin(r.Context())}
+	w.ID, err = requestID(r)
+	w.Seal = s.Key.seal(w)
+	return w, err
+}
+
+func (s *Service) create(r *rest.Request) (rest.Response, error) {
+	ctx := r.Context()
+	w, err := s.requested(r)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	if err := registerOf(s.Engine, w.Tenant).Append(ctx, register.Pin()); err != nil {
+		return rest.Response{}, err
+	}
+	all, err := readRegistry(ctx, s.Engine, w.Tenant)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	switch earlier := all.find(w.ID); {
+	case earlier == nil:
+		err = all.put(ctx, w)
+	case earlier.Deleted, earlier.URL != w.URL, !slices.Equal(earlier.Types, w.Types):
+		err = rest.Errorf(rest.KeyReused, "the Idempotency-Key belongs to another webhook, or to a deleted one")
+	default:
+		w = *earlier
+	}
+	if err != nil {
+		return rest.Response{}, err
+	}
+	return rest.Response{Status: http.StatusCreated, Body: s.showWithSecret(w)}, s.queueOf(w).Open(ctx)
+}
+
+func (s *Service) list(r *rest.Request) (rest.Response, error) {
+	all, err := readRegistry(r.Context(), s.Engine, r.Tenant.ID)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	items := []shown{}
+	for _, w := range all.webhooks {
+		if isVisible(r, w) {
+			items = append(items, s.show(w))
+		}
+	}
+	return rest.OK(map[string]any{"items": items}), nil
+}
+
+func (s *Service) remove(r *rest.Request) (rest.Response, error) {
+	all, w, err := s.named(r)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	tombstone := webhook{ID: w.ID, Tenant: w.Tenant, Owner: w.Owner, Deleted: true, By: auth.Origin(r.Context())}
+	return rest.Response{Status: http.StatusNoContent}, all.put(r.Context(), tombstone)
+}
+
+func (s *Service) rotate(r *rest.Request) (rest.Response, error) {
+	body := struct {
+		OverlapSeconds int `json:"overlapSeconds"`
+	}{OverlapSeconds: 24 * 60 * 60}
+	if err := r.Decode("RotationRequest", &body); err != nil {
+		return rest.Response{}, err
+	}
+	rotation, err := requestID(r)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	all, w, err := s.named(r)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	if w.Rotation != rotation {
+		w.PreviousSalt, w.PreviousUntil = w.Salt, s.Now().Add(time.Duration(body.OverlapSeconds)*time.Second)
+		w.Salt, w.Rotation, w.By = rand.Text(), rotation, auth.Origin(r.Context())
+		w.Seal = s.Key.seal(w)
+		err = all.put(r.Context(), w)
+	}
+	return rest.OK(s.showWithSecret(w)), err
+}

@@ -1,0 +1,204 @@
+package webhook
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/hub/internal/feed"
+	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/hub/tenant"
+)
+
+const (
+	// tailInterval is how often a node with webhooks looks for the end of the feed.
+	tailInterval = 100 * time.Millisecond
+	// syncInterval is how long a node may overlook a change of a webhook that another node has made.
+	syncInterval = 5 * time.Second
+	// logRetention is how long a delivery is listed after its last attempt.
+	logRetention  = 7 * 24 * time.Hour
+	pruneInterval = 10 * time.Minute
+)
+
+// Config is what a [Service] needs.
+type Config struct {
+	Engine  register.Engine
+	Store   *ops.Store
+	Feed    feed.Feed
+	Tenants *tenant.Directory
+	Network callback.Network
+	Key     Key
+	// Accounts returns those that a caller is limited to now; none once its key has expired or was revoked.
+	Accounts func(owner, tenant string) []string
+	Now      func() time.Time
+	Log      *slog.Logger
+}
+
+// Service manages webhooks through its routes, and delivers to them while it runs.
+type Service struct {
+	Config
+	changed signal // by a request to this node
+
+	// These belong to the goroutine of Run.
+	senders map[string]*sender // by the webhook's id
+	read    map[string]bool    // the tenants whose registers were read
+	running sync.WaitGroup
+}
+
+// signal wakes one goroutine. Signals that it has not taken yet count as one.
+type signal chan struct{}
+
+func (s signal) raise() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
+}
+
+// New returns a service that does not run yet.
+func New(c Config) *Service {
+	return &Service{Config: c, changed: make(signal, 1), senders: map[string]*sender{}, read: map[string]bool{}}
+}
+
+// Run delivers events until ctx ends.
+func (s *Service) Run(ctx context.Context) {
+	defer s.running.Wait()
+	s.running.Go(func() { s.prune(ctx) })
+	syncs := time.Tick(syncInterval)
+	s.changed.raise()
+	var ends []ops.EventRange
+	for {
+		var tail <-chan time.Time
+		if len(s.senders) > 0 {
+			tail = time.After(tailInterval)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-s.changed:
+			s.sync(ctx)
+		case <-syncs:
+			s.sync(ctx)
+		case <-tail:
+			before := ends
+			ends, _ = s.Feed.Log.Ranges(ctx) // the senders report an outage
+			if slices.EqualFunc(before, ends, func(a, b ops.EventRange) bool { return a.Last == b.Last }) {
+				continue
+			}
+		}
+		for _, sender := range s.senders {
+			sender.wake.raise()
+		}
+	}
+}
+
+// sync makes the senders match the registers. A tenant without a queue is read only once, because a new webhook opens one.
+func (s *Service) sync(ctx context.Context) {
+	queues, err := ops.WebhookQueues(ctx, s.Store)
+	if err != nil { // the exporter reports an outage
+		return
+	}
+	due := map[string]bool{}
+	for _, t := range s.Tenants.All() {
+		due[t.ID] = !s.read[t.ID]
+	}
+	for _, q := range queues {
+		due[q.Tenant] = true
+	}
+	for _, sender := range s.senders {
+		due[sender.queue.Tenant] = true
+	}
+	maps.DeleteFunc(due, func(_ string, isDue bool) bool { return !isDue })
+	for tenant := range due {
+		reading, cancel := context.WithTimeout(ctx, time.Second) // a partition without a leader must not stop the other tenants
+		r, err := readRegistry(reading, s.Engine, tenant)
+		cancel()
+		s.read[tenant] = err == nil || errors.Is(err, sdk.ErrNotSupported)
+		if err != nil {
+			s.Log.Debug("a tenant's webhooks cannot be read; retrying", "tenant", tenant, "error", err)
+			continue
+		}
+		for _, w := range r.webhooks {
+			s.apply(ctx, w)
+		}
+	}
+}
+
+// apply starts, updates or stops the sender of a webhook.
+func (s *Service) apply(ctx context.Context, w webhook) {
+	current, runs := s.senders[w.ID]
+	switch {
+	case runs && w.Deleted:
+		current.stop()
+		delete(s.senders, w.ID)
+	case runs:
+		current.webhook.Store(&w)
+	case !w.Deleted:
+		ctx, stop := context.WithCancel(ctx)
+		started := newSender(&s.Config, w, stop)
+		s.senders[w.ID] = started
+		s.running.Go(func() { started.run(ctx) })
+	}
+}
+
+// prune deletes old deliveries, and the queues of deleted webhooks.
+func (s *Service) prune(ctx context.Context) {
+	for sleep(ctx, pruneInterval) {
+		queues, err := ops.WebhookQueues(ctx, s.Store)
+		for _, q := range queues {
+			err = errors.Join(err, s.pruneQueue(ctx, q))
+		}
+		if err != nil && ctx.Err() == nil {
+			s.Log.Warn("old webhook deliveries could not be deleted; retrying", "error", err)
+		}
+	}
+}
+
+func (s *Service) pruneQueue(ctx context.Context, q ops.WebhookQueue) error {
+	r, err := readRegistry(ctx, s.Engine, q.Tenant)
+	if err != nil {
+		return err
+	}
+	if w := r.find(q.Webhook); w == nil || w.Deleted {
+		return q.Drop(ctx)
+	}
+	return q.Prune(ctx, s.Now().Add(-logRetention))
+}
+
+func (c *Config) queueOf(w webhook) ops.WebhookQueue {
+	return ops.WebhookQueue{Store: c.Store, Tenant: w.Tenant, Webhook: w.ID}
+}
+
+// policy returns a tenant's rules for the addresses of callbacks.
+func (c *Config) policy(tenant string) (callback.Policy, bool) {
+	t, known := c.Tenants.Get(tenant)
+	return callback.Policy{Hosts: t.CallbackHosts, Private: t.CallbackPrivate}, known
+}
+
+// obstacle explains why this node sends nothing to a webhook; empty if it does.
+func (c *Config) obstacle(w webhook) string {
+	switch {
+	case !c.Key.sealed(w):
+		return "its secret was made with another hub.key: give all nodes the same one, or rotate the secret"
+	case w.Owner != "" && len(c.Accounts(w.Owner, w.Tenant)) == 0:
+		return "its owner has no valid API key with limited accounts"
+	}
+	return ""
+}
+
+// sleep reports false if ctx ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}

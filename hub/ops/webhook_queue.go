@@ -1,0 +1,189 @@
+package ops
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+)
+
+// The states of a [WebhookDelivery].
+const (
+	DeliveryPending   = "pending"
+	DeliverySucceeded = "succeeded"
+	DeliveryFailed    = "failed"
+)
+
+// WebhookDelivery is one event on its way to one webhook.
+type WebhookDelivery struct {
+	EventID string          `json:"id"`
+	Event   json.RawMessage `json:"event"`
+	State   string          `json:"state"`
+	// Failures counts the failed attempts since the delivery was queued or resent.
+	Failures int              `json:"-"`
+	Attempts []WebhookAttempt `json:"attempts"`
+	// At is the time of the event. DueAt is that of the next attempt, or of the last one unless the delivery is pending.
+	At    time.Time `json:"-"`
+	DueAt time.Time `json:"-"`
+}
+
+// WebhookAttempt is one request to a receiver. Error is empty if it succeeded.
+type WebhookAttempt struct {
+	At     time.Time `json:"at"`
+	Status int       `json:"status,omitempty"`
+	Error  string    `json:"error,omitempty"`
+}
+
+// WebhookQueue has one webhook's cursor in the event feed, and its deliveries. Several nodes may work on it at once.
+type WebhookQueue struct {
+	Store           *Store
+	Tenant, Webhook string
+}
+
+// WebhookQueues lists the queues that were opened and not dropped.
+func WebhookQueues(ctx context.Context, s *Store) (queues []WebhookQueue, err error) {
+	err = s.each(ctx, "SELECT tenant, webhook FROM webhook_cursors", nil, func(r row) error {
+		q := WebhookQueue{Store: s}
+		err := r.Scan(&q.Tenant, &q.Webhook)
+		queues = append(queues, q)
+		return err
+	})
+	return queues, err
+}
+
+// Open creates the queue with an empty cursor, unless it exists.
+func (q WebhookQueue) Open(ctx context.Context) error {
+	return q.Store.update(ctx, func(t *transaction) {
+		t.exec("INSERT INTO webhook_cursors (webhook, tenant, next) VALUES (?, ?, '') ON CONFLICT DO NOTHING", q.Webhook, q.Tenant)
+	})
+}
+
+// Head returns the cursor, and when the next delivery is due; zero if none is pending.
+func (q WebhookQueue) Head(ctx context.Context) (cursor string, dueAt time.Time, err error) {
+	const query = `SELECT coalesce((SELECT next FROM webhook_cursors WHERE webhook = ?), ''),
+		coalesce((SELECT min(due_at) FROM webhook_deliveries WHERE webhook = ? AND state = 'pending'), 0)`
+	var millis int64
+	err = q.Store.one(ctx, query, []any{q.Webhook, q.Webhook}, func(r row) error { return r.Scan(&cursor, &millis) })
+	if millis > 0 {
+		dueAt = time.UnixMilli(millis)
+	}
+	return cursor, dueAt, err
+}
+
+// WebhookClaim is the input of [WebhookQueue.Claim].
+type WebhookClaim struct {
+	// New are the events between the cursors From and To. They are dropped if another node has moved the cursor.
+	From, To string
+	New      []WebhookDelivery
+	// Up to Limit deliveries that are due at Now are leased until LeaseEnd.
+	Now, LeaseEnd time.Time
+	Limit         int
+}
+
+const deliveryColumns = "event_id, event, state, failures, attempts, event_at, due_at"
+
+// Claim queues new events, moves the cursor and leases deliveries, in one transaction. Those with the fewest failures go first, so
+// events that a receiver always rejects block no others.
+func (q WebhookQueue) Claim(ctx context.Context, c WebhookClaim) (leased []WebhookDelivery, err error) {
+	err = q.Store.update(ctx, func(t *transaction) {
+		var cursor string
+		const lock = `INSERT INTO webhook_cursors (webhook, tenant, next) VALUES (?, ?, '')
+			ON CONFLICT (webhook) DO UPDATE SET tenant = excluded.tenant RETURNING next`
+		t.each(lock, []any{q.Webhook, q.Tenant}, func(r row) error { return r.Scan(&cursor) })
+		if cursor == c.From {
+			t.exec("UPDATE webhook_cursors SET next = ? WHERE webhook = ?", c.To, q.Webhook)
+			for _, d := range c.New {
+				t.exec("INSERT INTO webhook_deliveries (webhook, "+deliveryColumns+") VALUES (?, ?, ?, 'pending', 0, '[]', ?, ?) ON CONFLICT DO NOTHING",
+					q.Webhook, d.EventID, string(d.Event), d.At.UnixMilli(), c.Now.UnixMilli())
+			}
+			t.flush()
+		}
+		const lease = `UPDATE webhook_deliveries SET due_at = ? WHERE webhook = ? AND event_id IN (SELECT event_id FROM webhook_deliveries
+			WHERE webhook = ? AND state = 'pending' AND due_at <= ? ORDER BY failures, due_at LIMIT ?) RETURNING ` + deliveryColumns
+		t.each(lease, []any{c.LeaseEnd.UnixMilli(), q.Webhook, q.Webhook, c.Now.UnixMilli(), c.Limit}, collectDeliveries(&leased))
+	})
+	return leased, err
+}
+
+func collectDeliveries(into *[]WebhookDelivery) func(row) error {
+	return func(r row) error {
+		var d WebhookDelivery
+		var event, attempts []byte
+		var at, dueAt int64
+		err := r.Scan(&d.EventID, &event, &d.State, &d.Failures, &attempts, &at, &dueAt)
+		err = errors.Join(err, json.Unmarshal(attempts, &d.Attempts))
+		d.Event, d.At, d.DueAt = event, time.UnixMilli(at).UTC(), time.UnixMilli(dueAt).UTC()
+		*into = append(*into, d)
+		return err
+	}
+}
+
+// Finish stores the results of leased deliveries, except those that were resent or leased again since.
+func (q WebhookQueue) Finish(ctx context.Context, leaseEnd time.Time, deliveries []WebhookDelivery) error {
+	return q.Store.update(ctx, func(t *transaction) {
+		for _, d := range deliveries {
+			attempts, err := json.Marshal(d.Attempts)
+			t.fail(err)
+			t.exec("UPDATE webhook_deliveries SET state = ?, failures = ?, attempts = ?, due_at = ? WHERE webhook = ? AND event_id = ? AND due_at = ?",
+				d.State, d.Failures, string(attempts), d.DueAt.UnixMilli(), q.Webhook, d.EventID, leaseEnd.UnixMilli())
+		}
+	})
+}
+
+// Resend makes a delivery due, whatever its state. It returns [ErrNotFound] for an unknown event.
+func (q WebhookQueue) Resend(ctx context.Context, eventID string, now time.Time) (WebhookDelivery, error) {
+	const resend = "UPDATE webhook_deliveries SET state = 'pending', failures = 0, due_at = ? WHERE webhook = ? AND event_id = ? RETURNING "
+	var found []WebhookDelivery
+	err := q.Store.update(ctx, func(t *transaction) {
+		t.each(resend+deliveryColumns, []any{now.UnixMilli(), q.Webhook, eventID}, collectDeliveries(&found))
+	})
+	switch {
+	case err != nil:
+		return WebhookDelivery{}, err
+	case len(found) == 0:
+		return WebhookDelivery{}, ErrNotFound
+	}
+	return found[0], nil
+}
+
+// List returns deliveries, the newest event first. state may be empty, and after is nil for the first page.
+func (q WebhookQueue) List(ctx context.Context, state string, after *WebhookDelivery, limit int) (found []WebhookDelivery, err error) {
+	query, args := "SELECT "+deliveryColumns+" FROM webhook_deliveries WHERE webhook = ?", []any{q.Webhook}
+	if state != "" {
+		query, args = query+" AND state = ?", append(args, state)
+	}
+	if after != nil {
+		query, args = query+" AND (event_at, event_id) < (?, ?)", append(args, after.At.UnixMilli(), after.EventID)
+	}
+	err = q.Store.each(ctx, query+" ORDER BY event_at DESC, event_id DESC LIMIT ?", append(args, limit), collectDeliveries(&found))
+	return found, err
+}
+
+// Prune deletes the deliveries that ended before a time.
+func (q WebhookQueue) Prune(ctx context.Context, before time.Time) error {
+	return q.delete(ctx, " AND state IN ('succeeded', 'failed') AND due_at < ?", before.UnixMilli())
+}
+
+// Drop deletes the queue.
+func (q WebhookQueue) Drop(ctx context.Context) error {
+	if err := q.delete(ctx, ""); err != nil {
+		return err
+	}
+	return q.Store.update(ctx, func(t *transaction) { t.exec("DELETE FROM webhook_cursors WHERE webhook = ?", q.Webhook) })
+}
+
+// delete works in small transactions, because the exporter waits for each.
+func (q WebhookQueue) delete(ctx context.Context, condition string, args ...any) error {
+	statement := "DELETE FROM webhook_deliveries WHERE webhook = ? AND event_id IN " +
+		"(SELECT event_id FROM webhook_deliveries WHERE webhook = ?" + condition + " LIMIT ?) RETURNING 1"
+	args = append(append([]any{q.Webhook, q.Webhook}, args...), retentionStep)
+	for {
+		n := 0
+		err := q.Store.update(ctx, func(t *transaction) {
+			t.each(statement, args, func(row) error { n++; return nil })
+		})
+		if err != nil || n < retentionStep {
+			return err
+		}
+	}
+}

@@ -1,0 +1,25 @@
+package guard
+
+import (
+	"slices"
+	"time"
+)
+
+// AccountsOf returns the accounts that all valid, limited keys of a caller share, for work that outlasts a request. name is that of
+// the keys' subject. The result is empty if the caller has no such key, or if g is nil.
+func (g *Guard) AccountsOf(name, tenant string, now time.Time) (shared []string) {
+	if g == nil || g.keys == nil {
+		return nil
+	}
+	for _, k := range g.keys.get() {
+		switch {
+		case name != keyNamePrefix+k.Name, !slices.Contains(k.Tenants, tenant):
+		case k.Revoked, !now.Before(k.Expires), len(k.Accounts) == 0:
+		case shared == nil:
+			shared = slices.Clone(k.Accounts)
+		default:
+			shared = slices.DeleteFunc(shared, func(account string) bool { return !slices.Contains(k.Accounts, account) })
+		}
+	}
+	return shared
+}
