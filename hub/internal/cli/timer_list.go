@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 
+	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/spf13/cobra"
 )
@@ -18,7 +19,11 @@ func timerListCommand(a *app) *cobra.Command {
 		filters: map[string]filter{"instance": {"processInstanceKey", "key of an instance"}},
 		heading: []string{"TIMER", "DUE", "ELEMENT", "INSTANCE"},
 		row: func(t *ops.Timer) []string {
-			return []string{fmt.Sprint(t.Key), timeText(t.DueAt), t.ElementID, fmt.Sprint(t.InstanceKey)}
+			due := timeText(t.DueAt)
+			if t.DueAt == bpmn.Never {
+				due = "suspended"
+			}
+			return []string{fmt.Sprint(t.Key), due, t.ElementID, fmt.Sprint(t.InstanceKey)}
 		},
 	})
 }
