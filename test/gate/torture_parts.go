@@ -105,6 +105,7 @@ func tortureParts(seed int64) ([]part, error) {
 	s.add("payments", "200 payments twice", "TRUTH_PAYMENTS=200 TRUTH_SEED=$SEED test/payments/torture")
 	s.add("badday", "one hub", "BADDAY_PAYMENTS=${BADDAY_PAYMENTS:-1000} "+verboseTest+"-run='^TestABadDay$' ./test/badday")
 	s.add("badday-nodes", "three nodes", verboseTest+"-run='^TestABadDayOnThreeNodes$' ./test/production")
+	s.add("badday-nodes", "rolling upgrade", verboseTest+"-run='^TestARollingUpgradeFromTheLastRelease$' ./test/production")
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
 	parts := []part{
 		{name: "console", weight: 1, least: 30 * time.Second},

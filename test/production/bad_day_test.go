@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/badday"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 var badDayTenants = []string{badday.Amber, badday.Cobalt, badday.Jade}
@@ -71,9 +72,11 @@ func (b *balancer) logIn(s *site) {
 	}
 }
 
-func startInWorld(t *testing.T, world *badday.World) (*site, *balancer) {
+func startInWorld(t *testing.T, world *badday.World, binary string) (*site, *balancer) {
 	b := &balancer{db: startPostgres(t), clients: map[string]*http.Client{}, tokens: map[string]string{}}
-	s := initTenants(t, len(b.nodes), strings.Join(badDayTenants, ","), "--postgres '"+b.db.url()+"'")
+	s := newSite(t, len(b.nodes))
+	s.install(binary)
+	initTenants(s, strings.Join(badDayTenants, ","), "--postgres '"+b.db.url()+"'")
 	must(t, b.db.exec(s.sh("", "cat schemas.sql")))
 	for id := range b.nodes {
 		node := badday.Node{API: "https://" + s.http[id], Callbacks: hubtest.FreeAddress(t), Scheme: hubtest.FreeAddress(t)}
@@ -94,7 +97,7 @@ func startInWorld(t *testing.T, world *badday.World) (*site, *balancer) {
 func TestABadDayOnThreeNodes(t *testing.T) {
 	testkit.Integration(t)
 	world, seed := badday.NewWorld(t), testkit.Seed(t)
-	s, b := startInWorld(t, world)
+	s, b := startInWorld(t, world, dev.Binary(t))
 	dice, outage := rand.New(rand.NewPCG(seed, 0)), testkit.Scale(8*time.Second, 40*time.Second)
 	day := world.Begin(b, seed)
 	consumer := day.Consume(badday.Amber)

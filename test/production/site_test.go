@@ -56,11 +56,12 @@ func consecutivePorts(t *testing.T, count int) (first int) {
 }
 
 func initSite(t *testing.T, nodes int, flags string) *site {
-	return initTenants(t, nodes, "greenbank,bluebank", flags)
+	return initTenants(newSite(t, nodes), "greenbank,bluebank", flags)
 }
 
-func initTenants(t *testing.T, nodes int, tenants, flags string) *site {
-	s, firstPort := newSite(t, nodes), consecutivePorts(t, portsPerNode*nodes)
+func initTenants(s *site, tenants, flags string) *site {
+	nodes := len(s.nodes)
+	firstPort := consecutivePorts(s.t, portsPerNode*nodes)
 	for id := range nodes {
 		s.http = append(s.http, fmt.Sprint("127.0.0.1:", firstPort+portsPerNode*id+1))
 		s.management = append(s.management, fmt.Sprint("127.0.0.1:", firstPort+portsPerNode*id+2))
