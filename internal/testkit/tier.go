@@ -2,6 +2,7 @@ package testkit
 
 import (
 	"flag"
+	"fmt"
 	"os"
 	"strconv"
 	"testing"
@@ -22,12 +23,26 @@ func Torture(t testing.TB) {
 	}
 }
 
-// Integration skips a test that needs a real server or another program when it is run by `make test`, which passes -short.
-// The gate runs the tests that were skipped this way in `make test-integration`.
+// slowTestsWanted is false in a plain `go test ./...`, which runs only the quick tests.
+func slowTestsWanted() bool {
+	return os.Getenv("INTEGRATION") != "" || Torturing() || flag.Lookup("test.run").Value.String() != ""
+}
+
+// Integration skips a test that needs a real server or another program, under -short or unless -run or INTEGRATION=1 asks for it.
+// The gate runs such tests in `make test-integration`.
 func Integration(t testing.TB) {
 	t.Helper()
-	if testing.Short() {
+	if testing.Short() || !slowTestsWanted() {
 		t.Skip(OtherTier + "test-integration")
+	}
+}
+
+// SlowPackage ends a TestMain unless -run or INTEGRATION=1 asks for the package's tests.
+func SlowPackage() {
+	flag.Parse()
+	if !slowTestsWanted() {
+		fmt.Println("skipped: these tests are slow; run them with -run or INTEGRATION=1")
+		os.Exit(0)
 	}
 }
 

@@ -9,10 +9,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestMain(m *testing.M) { dev.Main(m) }
+func TestMain(m *testing.M) {
+	testkit.SlowPackage()
+	dev.Main(m)
+}
 
 // good is a transfer that is taken.
 var good = dev.TransferBody("10.50", "USD")

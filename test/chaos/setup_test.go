@@ -10,10 +10,13 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // TestMain runs the tests and prints what became of every fault.
 func TestMain(m *testing.M) {
+	testkit.SlowPackage()
 	code := m.Run()
 	if text := results.String(); text != "" {
 		fmt.Print(text)

@@ -24,6 +24,7 @@ import (
 
 // TestMain removes the programs that were built.
 func TestMain(m *testing.M) {
+	testkit.SlowPackage()
 	code := m.Run()
 	if programs.folder != "" {
 		os.RemoveAll(programs.folder)

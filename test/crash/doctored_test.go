@@ -18,7 +18,10 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) { testkit.Main(m) }
+func TestMain(m *testing.M) {
+	testkit.SlowPackage()
+	testkit.Main(m)
+}
 
 // scene is a small run that kept every rule: three payments that were committed, one that was aborted after a hold, one that
 // was refused. Its books are real ledgers.

@@ -37,7 +37,9 @@ func run(tier string) error {
 	}
 	// By default each test binary sleeps for a second at exit under the race detector, and small heaps are collected constantly.
 	environment := append(os.Environ(), "GORACE=atexit_sleep_ms=0")
-	if tier != "test-integration" {
+	if tier == "test-integration" {
+		environment = append(environment, "INTEGRATION=1")
+	} else {
 		environment = append(environment, "GOGC=400")
 	}
 	r := newReport(os.Stdout)

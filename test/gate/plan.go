@@ -13,7 +13,7 @@ import (
 
 const module = "github.com/payhub/payhub/"
 
-// A package that no pattern matches is a unit test: `make test` runs it with the race detector.
+// A package that no pattern matches is a unit test: `make test` runs it, with the race detector if it is concurrent.
 var (
 	// elsewhere is run by `make check` or `make torture`.
 	elsewhere = anyPackage(`test/tidy`, `test/chaos`)
@@ -67,6 +67,29 @@ func goTest(arguments ...[]string) []string {
 	return append([]string{"go", "test", "-json", "-count=1", "-vet=off", "-timeout=25m"}, slices.Concat(arguments...)...)
 }
 
+// startsPrograms matches tests that run the payhub binary or another program.
+var startsPrograms = regexp.MustCompile(`"os/exec"|PAYHUB_BIN|/test/payments/dev"|/test/chaos/fleet"`)
+
+// withCache is goTest with cached results for the packages whose tests depend only on their sources and files. CI runs every test.
+func withCache(flags, packages []string) (lines stage) {
+	var cached, fresh []string
+	for _, p := range packages {
+		source, err := testSource(p)
+		if err != nil || os.Getenv("CI") == "true" || startsPrograms.MatchString(source) {
+			fresh = append(fresh, p)
+		} else {
+			cached = append(cached, p)
+		}
+	}
+	if len(fresh) > 0 {
+		lines = append(lines, goTest(flags, fresh))
+	}
+	if len(cached) > 0 {
+		lines = append(lines, slices.DeleteFunc(goTest(flags, cached), func(word string) bool { return word == "-count=1" }))
+	}
+	return lines
+}
+
 // testedPackages lists the packages that have tests, the longest first.
 func testedPackages() ([]string, error) {
 	list, err := exec.Command("go", "list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}", "./...").Output()
@@ -84,6 +107,18 @@ func testedPackages() ([]string, error) {
 	return packages, nil
 }
 
+// concurrency matches code that starts goroutines, guards shared state or serves requests.
+var concurrency = regexp.MustCompile(`\tgo |\.Go\(|\bchan\b|"sync|t\.Parallel\(|httptest|hubtest|sdktest|synctest|"context"`)
+
+// isConcurrent reports whether the race detector could find anything in a package. In doubt it could.
+func isConcurrent(pkg string) bool {
+	files, _ := filepath.Glob(pkg + "/*.go") // the pattern is well-formed
+	return slices.ContainsFunc(files, func(file string) bool {
+		source, err := os.ReadFile(file)
+		return err != nil || concurrency.Match(source)
+	})
+}
+
 // plan returns the stages of a tier.
 func plan(tier string) ([]stage, error) {
 	packages, err := testedPackages()
@@ -98,7 +133,7 @@ func plan(tier string) ([]stage, error) {
 			servers = append(servers, p)
 		case clusters.MatchString(p):
 			alone = append(alone, p)
-		case sequential.MatchString(p), slowUnderRace.MatchString(p):
+		case sequential.MatchString(p), slowUnderRace.MatchString(p), !isConcurrent(p):
 			plain, fast = append(plain, p), append(fast, p)
 		default:
 			units, fast = append(units, p), append(fast, p)
@@ -106,7 +141,8 @@ func plan(tier string) ([]stage, error) {
 	}
 	switch tier {
 	case "test":
-		return []stage{{goTest([]string{"-short", "-p=2"}, plain), goTest([]string{"-short", "-p=3"}, race, units)}}, nil
+		raced := withCache(append([]string{"-short", "-p=3"}, race...), units)
+		return []stage{append(withCache([]string{"-short", "-p=2"}, plain), raced...)}, nil
 	case "test-race":
 		selected, err := raceSelection()
 		return []stage{{goTest([]string{"-short", "-p=2"}, race, selected)}}, err

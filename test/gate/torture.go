@@ -194,7 +194,7 @@ func runStep(ctx context.Context, s step, logFile string, seed int64, slice time
 		return "", err
 	}
 	command := exec.CommandContext(ctx, "sh", "-c", s.command)
-	command.Env = append(os.Environ(), "TORTURE=1", "TMPDIR="+scratch,
+	command.Env = append(os.Environ(), "TORTURE=1", "INTEGRATION=1", "TMPDIR="+scratch,
 		fmt.Sprint("SEED=", seed), fmt.Sprint("RAPID_SEED=", seed), fmt.Sprint("SLICE=", int(slice.Seconds())))
 	command.Stdout, command.Stderr = log, log
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

@@ -32,7 +32,10 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestMain(m *testing.M) { dev.Main(m) }
+func TestMain(m *testing.M) {
+	testkit.SlowPackage()
+	dev.Main(m)
+}
 
 // site is a hub with an engine and ledgers of its own, at an address that stays when it is restarted.
 type site struct {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/kafka"
 )
 
@@ -21,6 +22,7 @@ var own struct {
 }
 
 func TestMain(m *testing.M) {
+	testkit.SlowPackage()
 	code := m.Run()
 	if own.broker != nil {
 		_ = own.broker.Stop() // a folder that stays is a temporary one

@@ -19,7 +19,10 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestMain(m *testing.M) { dev.Main(m) }
+func TestMain(m *testing.M) {
+	testkit.SlowPackage()
+	dev.Main(m)
+}
 
 // hub is payhub with a provider for greenbank.
 type hub struct {

@@ -16,11 +16,15 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestMain(m *testing.M) { dev.Main(m) }
+func TestMain(m *testing.M) {
+	testkit.SlowPackage()
+	dev.Main(m)
+}
 
 // scheme is a simulated hub with greenbank and bluebank, two tenants of one payhub, as its participants.
 type scheme struct {

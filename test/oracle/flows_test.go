@@ -23,7 +23,10 @@ var (
 )
 
 // TestMain sees to it that no goroutine outlives the tests.
-func TestMain(m *testing.M) { testkit.Main(m) }
+func TestMain(m *testing.M) {
+	testkit.SlowPackage()
+	testkit.Main(m)
+}
 
 const root = "../.."
 

@@ -35,7 +35,10 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	testkit.SlowPackage()
+	goleak.VerifyTestMain(m)
+}
 
 // corpus is where the published flows are, beside the repository.
 const corpus = "../../../shared/corpora/payment-hub-ee-flows"

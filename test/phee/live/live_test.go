@@ -13,11 +13,15 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestMain(m *testing.M) { dev.Main(m) }
+func TestMain(m *testing.M) {
+	testkit.SlowPackage()
+	dev.Main(m)
+}
 
 // corpus is where the published flows are, beside the repository.
 func corpus(t *testing.T) string {

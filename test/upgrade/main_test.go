@@ -1,0 +1,12 @@
+package upgrade
+
+import (
+	"testing"
+
+	"github.com/payhub/payhub/internal/testkit"
+)
+
+func TestMain(m *testing.M) {
+	testkit.SlowPackage()
+	m.Run()
+}
