@@ -16,7 +16,6 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/httpguard"
@@ -52,6 +51,12 @@ type Engine interface {
 	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
 }
 
+// Archive reads the operations store; *archive.Archive is one.
+type Archive interface {
+	Named(ctx context.Context, reference string) ([]*payment.Payment, error)
+	ExpiredPayment(ctx context.Context, id string, matches func(*payment.Payment) bool) (p *payment.Payment, instance int64, err error)
+}
+
 // Callbacks turns a callback into a signal, which makes the executor query the rail. Only a rail.CallbackReader sees the body.
 type Callbacks struct {
 	Engine Engine
@@ -65,7 +70,7 @@ type Callbacks struct {
 	Now       func() time.Time
 	Log       *slog.Logger
 	// Archive finds payments by a provider's reference, and those that have left the engine. BookExpired books a return of the latter.
-	Archive     *archive.Archive
+	Archive     Archive
 	BookExpired executor.BookReturn
 }
 

@@ -36,8 +36,9 @@ func serve(t *testing.T, handler http.Handler) string {
 
 // passesKit runs each check in parallel on a rail of its own. skips are parts of the names of the checks that cannot apply.
 func passesKit(t *testing.T, open func(*testing.T, *railtest.Subject) (rail.Rail, error), skips ...string) {
-	skips = append(skips, "bank code", "quoted charge", "pushed result", "a return is", "payer's action") // no simulator has these
-	var checks sync.WaitGroup                                                                             // they mostly wait, so t.Parallel would run too few at once
+	// No simulator has these.
+	skips = append(skips, "bank code", "quoted charge", "pushed result", "a return is", "payer's action")
+	var checks sync.WaitGroup // they mostly wait, so t.Parallel would run too few at once
 	defer checks.Wait()
 	for _, check := range railtest.Checks() {
 		run := func(t *testing.T) {

@@ -97,7 +97,7 @@ func (c Callbacks) applyExpired(
 ) (instance int64, err error) {
 	brief, cancel := context.WithTimeout(ctx, archiveTimeout)
 	defer cancel()
-	record, err := c.Archive.Payment(brief, transactionOf(reference), func(p *payment.Payment) bool {
+	p, instance, err := c.Archive.ExpiredPayment(brief, transactionOf(reference), func(p *payment.Payment) bool {
 		o := payment.Returnable(p)
 		if o == nil || o.Reference != reference {
 			return false
@@ -105,21 +105,21 @@ func (c Callbacks) applyExpired(
 		at := p.PlaceOf(o)
 		return at.OnRail() && at == payment.Place{Tenant: from.Tenant, Rail: cmp.Or(from.Rail, at.Rail)}
 	})
-	if err != nil || !c.Archive.Expired(record) { // the inbox keeps the news, also while the store is down
+	if err != nil { // the inbox keeps the news, also while the store is down
 		return 0, errNoOperation
 	}
-	p, o := record.Payment, payment.Returnable(record.Payment)
+	o := payment.Returnable(p)
 	proven := read(p, o)
 	if proven.State == rail.Unknown {
-		proven = c.queryDone(ctx, record.InstanceKey, p, o)
+		proven = c.queryDone(ctx, instance, p, o)
 	}
 	switch proven.State {
 	case rail.Done:
-		return record.InstanceKey, nil
+		return instance, nil
 	case rail.Returned:
 		_, err := c.BookExpired(ctx, p, executor.ReturnOf(o, *cmp.Or(proven.Return, &rail.Return{})))
 		if err == nil {
-			return record.InstanceKey, nil
+			return instance, nil
 		}
 		c.Log.Warn("a return cannot be booked yet, so it goes to the inbox", "transactionId", p.Terms.TransactionID, "error", err)
 	}
