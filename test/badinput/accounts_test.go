@@ -11,7 +11,7 @@ import (
 // Whether an account is there is what the tenant's ledger says; no address of the caller's is asked.
 func TestAccountsAreValidated(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	const in = `{"customData":[{"key":"currency","value":%q},{"key":"amount","value":"1.00"}]}`
 	for i, c := range []struct {
 		identifier, currency string

@@ -130,7 +130,7 @@ func accepted(t *testing.T, tooEarly int, send func() dev.Answer) {
 // A caller hears of the end, signed; a delivery that fails is repeated with the same event.
 func TestACallerIsCalledBack(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	r := newReceiver(t)
 	r.trust(p)
 	r.answer = func(n int) int { return map[bool]int{true: 503, false: 204}[n <= 2] }
@@ -153,7 +153,7 @@ func TestACallerIsCalledBack(t *testing.T) {
 // What is still to be told survives the death of the hub, at whatever point.
 func TestCallbacksSurviveTheHub(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	r := newReceiver(t)
 	r.answer = func(int) int { return 503 } // nobody takes anything for now
 	ids := map[string]bool{}
@@ -181,7 +181,7 @@ func TestCallbacksSurviveTheHub(t *testing.T) {
 // A payment in doubt is told as such, once, and again when a person has ended the doubt.
 func TestACallerHearsOfDoubt(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	r := newReceiver(t)
 	for _, f := range []string{`{"kind":"answer-lost-after-commit","target":"bluebank/credit","count":1}`, `{"kind":"error-5xx","target":"bluebank/status","share":1}`} {
 		if a := p.Ask(http.MethodPost, "/sim/faults", f); a.Status/100 != 2 {
@@ -204,7 +204,7 @@ func TestACallerHearsOfDoubt(t *testing.T) {
 // Who asks for money hears what became of the transfer that the payer's yes led to.
 func TestARequestToPayIsCalledBack(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	r := newReceiver(t)
 	const payee = "Platform-TenantId: bluebank"
 	a := p.Ask(http.MethodPost, "/channel/transactionRequest", good, payee, "X-CorrelationID: please-pay", "Content-Type: application/json", "X-CallbackURL: "+r.url())
@@ -235,7 +235,7 @@ func TestARequestToPayIsCalledBack(t *testing.T) {
 // The log holds neither the address nor what is in it.
 func TestCallbackAddressesAreNotLogged(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	p.Begin("secret", good, "X-CallbackURL: http://127.0.0.1:1/27710101999?token=s3cr3t-canary")
 	for _, url := range []string{"ftp://127.0.0.1/s3cr3t-canary", "http://u:s3cr3t-canary@127.0.0.1/", "s3cr3t-canary", "http://127.0.0.1/#s3cr3t-canary"} {
 		a := p.Ask(http.MethodPost, "/channel/transfer", good, append(headers("refused", ""), "X-CallbackURL: "+url)...)

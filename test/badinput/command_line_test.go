@@ -118,7 +118,7 @@ func TestAUsedPort(t *testing.T) {
 // A second process on a data folder is refused, and the first goes on.
 func TestASecondProcessOnADataFolder(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	expectPayment(t, p, "before")
 	for range 3 {
 		r := dev.Run(t, nil, append([]string{"dev", "--data", p.Data}, dev.FreePorts()...)...)

@@ -29,7 +29,7 @@ func TestATornEndOfTheLog(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := dev.StartWithoutLegs(t, "")
+			p := dev.Start(t, "")
 			var ids []string
 			for round := range 2 {
 				for i := range 5 {
@@ -38,7 +38,7 @@ func TestATornEndOfTheLog(t *testing.T) {
 				p.End(syscall.SIGKILL)
 				file, log, end := lastWritten(t, p.Data)
 				write(t, file, tear(log, end))
-				p = dev.StartWithoutLegs(t, p.Data)
+				p = dev.Start(t, p.Data)
 				for _, id := range ids {
 					if end, _ := p.AwaitEnd(id); end.TransferState != "COMMITTED" {
 						t.Errorf("after tear %d a payment is %s %+v", round, end.TransferState, end.ErrorInformation)
@@ -59,7 +59,7 @@ func TestATornEndOfTheLog(t *testing.T) {
 // with the file and the place, changes nothing, and starts again once the byte is back.
 func TestDamageInTheMiddleOfTheLog(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	id := p.Begin("damaged", good)
 	p.AwaitEnd(id)
 	p.End(syscall.SIGTERM)
@@ -77,7 +77,7 @@ func TestDamageInTheMiddleOfTheLog(t *testing.T) {
 		}
 	}
 	write(t, file, whole)
-	p = dev.StartWithoutLegs(t, p.Data)
+	p = dev.Start(t, p.Data)
 	if shown := p.Show(id); shown.TransferState != "COMMITTED" {
 		t.Errorf("with the byte back the payment is %+v", shown)
 	}
@@ -88,7 +88,7 @@ func TestDamageInTheMiddleOfTheLog(t *testing.T) {
 // Other files of the data folder that are not what they were: each is refused with its name and what to do.
 func TestDamagedFiles(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	p.AwaitEnd(p.Begin("files", good))
 	p.End(syscall.SIGTERM)
 	for _, c := range []struct {
@@ -120,7 +120,7 @@ func TestDamagedFiles(t *testing.T) {
 		expectFailure(t, fmt.Sprintf("%s with %q", c.file, c.content), r, 1, c.want, "")
 		write(t, path, before)
 	}
-	p = dev.StartWithoutLegs(t, p.Data)
+	p = dev.Start(t, p.Data)
 	expectPayment(t, p, "with all files back")
 	p.CheckBooks()
 }

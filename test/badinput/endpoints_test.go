@@ -17,7 +17,7 @@ const canary = "4929123456781234"
 // nothing personal in the log.
 func TestEndpointsThatRefuse(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	gsma := `{"amount":"10.50","currency":"USD","type":"transfer","debitParty":[{"key":"msisdn","value":"27710101999"}],"creditParty":[{"key":"msisdn","value":"27713803912"}]}`
 	request := func(old, new string) string { return strings.Replace(gsma, old, new, 1) }
 	for i, c := range []struct {

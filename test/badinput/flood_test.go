@@ -20,7 +20,7 @@ import (
 // them go through, and the process neither grows without end nor fills its data folder.
 func TestAFloodOfBadRequests(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	g := gatewaypb.NewGatewayClient(p.Dial())
 	const each = 5000
 	before := resident(t, p)

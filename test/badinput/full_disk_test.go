@@ -31,7 +31,7 @@ const (
 func TestAFullDisk(t *testing.T) {
 	t.Parallel()
 	disk := smallDisk(t)
-	p := dev.StartWithoutLegs(t, filepath.Join(disk, "data"))
+	p := dev.Start(t, filepath.Join(disk, "data"))
 	g := gatewaypb.NewGatewayClient(p.Dial())
 	taken := tally{}
 	paid := p.Begin("before", good)
@@ -157,7 +157,7 @@ func moneyAfter(payments int) string {
 func TestADiskFullToItsLastByte(t *testing.T) {
 	t.Parallel()
 	disk := smallDisk(t)
-	p := dev.StartWithoutLegs(t, filepath.Join(disk, "data"))
+	p := dev.Start(t, filepath.Join(disk, "data"))
 	taken := tally{}
 	for i := range 5 {
 		taken.post(p, fmt.Sprint("before-", i))
@@ -175,7 +175,7 @@ func TestADiskFullToItsLastByte(t *testing.T) {
 			if !strings.Contains(strings.ToLower(p.Log()), "no space left") {
 				t.Fatalf("it stopped without saying why:\n%s", p.Log())
 			}
-			p = dev.StartWithoutLegs(t, p.Data)
+			p = dev.Start(t, p.Data)
 		}
 		return taken.post(p, "last")
 	})
@@ -186,7 +186,7 @@ func TestADiskFullToItsLastByte(t *testing.T) {
 func TestAStartOnAFullDisk(t *testing.T) {
 	t.Parallel()
 	disk := smallDisk(t)
-	p := dev.StartWithoutLegs(t, filepath.Join(disk, "data"))
+	p := dev.Start(t, filepath.Join(disk, "data"))
 	taken := tally{}
 	taken.post(p, "before")
 	paid := p.Begin("before", good)

@@ -53,7 +53,7 @@ var badModels = []struct {
 
 func TestModelsThatAreRefused(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	g := gatewaypb.NewGatewayClient(p.Dial())
 	for _, c := range badModels {
 		good := &gatewaypb.Resource{Name: "good.bpmn", Content: []byte(process("never", ""))}
@@ -67,7 +67,7 @@ func TestModelsThatAreRefused(t *testing.T) {
 
 func TestCallsThatAreRefused(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	g := gatewaypb.NewGatewayClient(p.Dial())
 	ctx := t.Context()
 	if _, err := g.DeployResource(ctx, &gatewaypb.DeployResourceRequest{Resources: []*gatewaypb.Resource{{Name: "work.bpmn", Content: []byte(process("work", ""))}}}); err != nil {
@@ -166,7 +166,7 @@ func TestCallsThatAreRefused(t *testing.T) {
 // The largest message that is taken goes through a whole instance; one byte more than the limit is refused.
 func TestAMessageOfTheLargestSize(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	g := gatewaypb.NewGatewayClient(p.Dial())
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

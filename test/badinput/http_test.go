@@ -19,7 +19,7 @@ import (
 // Requests to all that is served over HTTP beside transfers, which are refused and change nothing.
 func TestRequestsThatAreRefused(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	for _, c := range []struct {
 		method, path, body string
 		status             int
@@ -63,7 +63,7 @@ func TestRequestsThatAreRefused(t *testing.T) {
 // What is no HTTP, or is HTTP that never ends, takes a connection for a while and nothing else.
 func TestConnectionsThatAreNoRequests(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	var all sync.WaitGroup
 	for _, address := range []string{p.Addresses.HTTP, p.Addresses.Management, p.Addresses.GRPC} {
 		for _, text := range []string{

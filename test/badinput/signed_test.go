@@ -29,7 +29,7 @@ func TestForgedAndReplayedSignatures(t *testing.T) {
 	if err := os.WriteFile(file, []byte(settings), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p := dev.StartWithoutLegs(t, "", "--config", file)
+	p := dev.Start(t, "", "--config", file)
 
 	sign := func(s *signature.Signer, at time.Time, path, id string) (lines []string) {
 		m := signature.Message{Method: "POST", Path: path, Body: []byte(good), Header: http.Header{}}

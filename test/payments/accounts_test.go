@@ -33,7 +33,7 @@ const (
 
 func TestOperatorManagesLedgerAccounts(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithoutLegs(t, "")
+		p := dev.Start(t, "")
 		run := shell(t, p)
 		run(openAda, 0, "DONE")
 		run(openAda, 0, "DONE")
@@ -65,7 +65,7 @@ func TestOperatorManagesLedgerAccounts(t *testing.T) {
 
 func TestFundingNeedsApprovalWhereMakerCheckerIsOn(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		run := shell(t, dev.StartWithoutLegs(t, "", "--operations.fourEyes", "refund"))
+		run := shell(t, dev.Start(t, "", "--operations.fourEyes", "refund"))
 		run(openAda, 0, "DONE")
 		var waiting struct{ Action struct{ ID string } }
 		if err := json.Unmarshal([]byte(run(fundAda+"--amount 7.00 --reference d-1 --by ann -o json", 0, "WAITING")), &waiting); err != nil {
@@ -93,7 +93,7 @@ func TestLedgerAccountsAreForOperatorsOnly(t *testing.T) {
 
 func TestBatchCommandsPayAFileOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithoutLegs(t, "")
+		p := dev.Start(t, "")
 		run, file := shell(t, p), filepath.Join(t.TempDir(), "wages.csv")
 		rows := "request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,amount,currency\n" +
 			"1,MSISDN," + dev.Payer + ",MSISDN," + dev.Payee + ",2.50,USD\n2,MSISDN," + dev.Payer + ",MSISDN,27000000000,1.00,USD\n"
@@ -153,7 +153,7 @@ func TestDevRedeploysExportedFlowsOnSave(t *testing.T) {
 // Dev's seeded accounts are in USD.
 func TestABatchInACurrencyWithoutDecimalsNeedsAccountsInIt(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithoutLegs(t, "")
+		p := dev.Start(t, "")
 		run := shell(t, p)
 		run("account open ugx-1 --tenant greenbank --holder Ada --currency UGX --alias MSISDN:256700000001 --reason new", 0, "DONE")
 		run("account open ugx-2 --tenant bluebank --holder Bob --currency UGX --alias MSISDN:256700000002 --reason new", 0, "DONE")

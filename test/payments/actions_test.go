@@ -32,7 +32,7 @@ func TestOperatorsMendPayments(t *testing.T) { hubtest.Test(t, testOperatorsMend
 
 func testOperatorsMendPayments(t *testing.T) {
 	four := []string{"--operations.fourEyes", "[refund, decide]"}
-	p := dev.StartWithoutLegs(t, "", four...)
+	p := dev.Start(t, "", four...)
 	setFaults(t, p, dev.Fault{Kind: "answer-lost-after-commit", Target: "bluebank/credit", Count: 1}, dev.Fault{Kind: "error-5xx", Target: "bluebank/status", Share: 1})
 	id := p.Begin("operators", dev.TransferBody("7.00", "USD"))
 	p.Await(id, inDoubtSince(t, p))

@@ -18,7 +18,7 @@ func TestAPaymentSaysHowLongItWaitsForAnswers(t *testing.T) {
 }
 
 func testAPaymentSaysHowLongItWaitsForAnswers(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	setFaults(t, p, dev.Fault{Kind: "stall", Target: "greenbank/lookup-party", Count: 1, Delay: "3s"})
 	engine := enginepb.NewEngineClient(p.Dial())
 	created, err := engine.CreateOnce(t.Context(), &enginepb.CreateOnceRequest{

@@ -31,7 +31,7 @@ func TestAPaymentIsRestoredFromAnEncryptedBackup(t *testing.T) {
 		recipient, key := ageKey(t)
 		_, wrongKey := ageKey(t)
 		store, data := t.TempDir(), t.TempDir()
-		p := dev.StartWithoutLegs(t, "", "--backup.store", store, "--backup.recipients", recipient)
+		p := dev.Start(t, "", "--backup.store", store, "--backup.recipients", recipient)
 		id := p.Begin("kept", dev.TransferBody("1.00", "USD"))
 		p.AwaitEnd(id)
 		if r := dev.Run(t, nil, "backup", "create", "--backup", "7", "--management-address", p.Addresses.Management); r.Code != 0 {
@@ -50,7 +50,7 @@ func TestAPaymentIsRestoredFromAnEncryptedBackup(t *testing.T) {
 		if r := restore("--identity", key, "--old-data", p.Data); r.Code != 0 {
 			t.Fatalf("%+v", r)
 		}
-		if got := dev.StartWithoutLegs(t, data).Show(id); got.TransferState != "COMMITTED" {
+		if got := dev.Start(t, data).Show(id); got.TransferState != "COMMITTED" {
 			t.Errorf("the restored payment is %+v", got)
 		}
 	})

@@ -101,7 +101,7 @@ func TestDoubtEndsByItselfWhenTheAccountSystemAnswersAgain(t *testing.T) {
 func TestAnAnswerThatComesTooLate(t *testing.T) {
 	for _, target := range []string{"greenbank/hold", "bluebank/credit", "greenbank/book"} {
 		hubtest.Run(t, target, func(t *testing.T) {
-			p := dev.StartWithoutLegs(t, "")
+			p := dev.Start(t, "")
 			setFaults(t, p, dev.Fault{Kind: "stall", Target: target, Count: 1, Delay: "20s"})
 			id := p.Begin("late", dev.TransferBody("7.00", "USD"))
 			if end, _ := p.AwaitEnd(id); end.TransferState != "COMMITTED" {

@@ -59,7 +59,7 @@ func TestEveryFaultAtEveryOperation(t *testing.T) {
 func TestAStormOfFaults(t *testing.T) { hubtest.Test(t, testAStormOfFaults) }
 
 func testAStormOfFaults(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	var faults []dev.Fault
 	for _, kind := range []string{"answer-lost-after-commit", "error-5xx", "duplicate-answer"} {
 		faults = append(faults, dev.Fault{Kind: kind, Target: "*/*", Share: 0.05})

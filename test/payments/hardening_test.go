@@ -15,7 +15,7 @@ import (
 
 func TestAForeignPageCannotUseADevHub(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithoutLegs(t, "")
+		p := dev.Start(t, "")
 		before := p.Money()
 		payment := []string{"Platform-TenantId: " + dev.PayerBank, "X-CorrelationID: page", "Content-Type: application/json"}
 		for _, foreign := range []string{"Origin: https://other.example", "Host: other.example"} {
@@ -41,7 +41,7 @@ func TestTheDataFolderIsPrivate(t *testing.T) {
 	if err := os.Chmod(data, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	p := dev.StartWithoutLegs(t, data)
+	p := dev.Start(t, data)
 	p.AwaitEnd(p.Begin("private", dev.TransferBody("1.00", "USD")))
 	files := 0
 	_ = filepath.Walk(data, func(path string, info fs.FileInfo, err error) error {
@@ -60,7 +60,7 @@ func TestTheDataFolderIsPrivate(t *testing.T) {
 
 func TestACallerAboveItsRateGets429(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithoutLegs(t, "", "--gateway.security.rateLimit", "1", "--gateway.security.maxConnections", "100")
+		p := dev.Start(t, "", "--gateway.security.rateLimit", "1", "--gateway.security.maxConnections", "100")
 		for range 100 {
 			if a := p.Ask(http.MethodGet, "/v2/topology", ""); a.Status == http.StatusTooManyRequests && strings.Contains(a.Body, "rateLimit") {
 				return

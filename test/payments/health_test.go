@@ -14,7 +14,7 @@ func TestTheHealthOfConnectorsIsWhatTheyCall(t *testing.T) {
 }
 
 func testTheHealthOfConnectorsIsWhatTheyCall(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	var health struct {
 		Status string
 		Checks []struct{ Name, Status, Error string }

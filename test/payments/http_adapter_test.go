@@ -53,7 +53,7 @@ func TestTenantOnHTTPAdapter(t *testing.T) {
 			if _, err := core.Open("b-1", bank.Account{Name: "Bo", MSISDN: dev.Payee, Currency: "USD", Balance: "0"}); err != nil {
 				t.Fatal(err)
 			}
-			p := dev.StartWithoutLegs(t, "", "--hub.tenants",
+			p := dev.Start(t, "", "--hub.tenants",
 				fmt.Sprintf("[greenbank, {id: bluebank, accountSystem: {%s, holds: %s}}]", serveAdapter(t, core), holds))
 			settle := func(tenant, path, body, state, green, blue string) string {
 				t.Helper()

@@ -19,7 +19,7 @@ const replayed = "X-Idempotency-Replayed"
 func TestOneIDIsOnePayment(t *testing.T) { hubtest.Test(t, testOneIDIsOnePayment) }
 
 func testOneIDIsOnePayment(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	body := dev.TransferBody("10.50", "USD")
 	setFaults(t, p, dev.Fault{Kind: "stall", Target: "greenbank/hold", Count: 1, Delay: "500ms"})
 	first := p.Post("key-1", body)
@@ -74,7 +74,7 @@ func expectReplay(t *testing.T, p *dev.Process, when, want string) {
 func TestAHundredAtOnce(t *testing.T) { hubtest.Test(t, testAHundredAtOnce) }
 
 func testAHundredAtOnce(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	for _, c := range []struct {
 		name  string
 		id    func(i int) string
@@ -119,7 +119,7 @@ func TestAPaymentIsThereRightAfterItsAnswer(t *testing.T) {
 }
 
 func testAPaymentIsThereRightAfterItsAnswer(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	green := "Platform-TenantId: greenbank"
 	for i := range 200 {
 		callerID := fmt.Sprint("at-once-", i)
@@ -162,7 +162,7 @@ func testAPaymentIsThereRightAfterItsAnswer(t *testing.T) {
 func TestTenantsHaveTheirOwnIDs(t *testing.T) { hubtest.Test(t, testTenantsHaveTheirOwnIDs) }
 
 func testTenantsHaveTheirOwnIDs(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	there := p.Begin("shared", dev.TransferBody("5.00", "USD"))
 	p.AwaitEnd(there)
 	turned := strings.NewReplacer(dev.Payer, dev.Payee, dev.Payee, dev.Payer).Replace(dev.TransferBody("2.00", "USD"))

@@ -44,7 +44,7 @@ func TestABankThatHangsStopsNobodyElse(t *testing.T) {
 }
 
 func testABankThatHangsStopsNobodyElse(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "", "--hub.tenants", fmt.Sprintf("[{id: greenbank, defaultPayee: bluebank}, bluebank, "+
+	p := dev.Start(t, "", "--hub.tenants", fmt.Sprintf("[{id: greenbank, defaultPayee: bluebank}, bluebank, "+
 		"{id: redbank, accountSystem: {kind: fineract, url: 'http://%s', tenant: default, user: hub, password: hub}}]", hangingCore(t)))
 	plain := dev.TransferBody("0.10", "USD")
 	var taken, refused, others int // payments to the bank that hangs, and of others those that were not taken at once

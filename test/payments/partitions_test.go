@@ -14,7 +14,7 @@ import (
 func TestEveryPartitionGetsEveryFlowOfADeployment(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		const partitions = 2
-		p := dev.StartWithoutLegs(t, "", "--engine.partitions", fmt.Sprint(partitions))
+		p := dev.Start(t, "", "--engine.partitions", fmt.Sprint(partitions))
 		client, err := hubtest.Dial(p.Addresses.GRPC)
 		if err != nil {
 			t.Fatal(err)

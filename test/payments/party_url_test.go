@@ -22,7 +22,7 @@ func TestAPartyIDStaysOneSegmentOfAURL(t *testing.T) {
 			}
 			books.ServeHTTP(w, r)
 		}))
-		p := dev.StartWithoutLegs(t, "", "--hub.tenants", fmt.Sprintf("[greenbank, {id: bluebank, accountSystem: %s}]", settings(server.URL)))
+		p := dev.Start(t, "", "--hub.tenants", fmt.Sprintf("[greenbank, {id: bluebank, accountSystem: %s}]", settings(server.URL)))
 		to := func(alias string) string {
 			return strings.Replace(dev.TransferBody("1.00", "USD"), `"MSISDN","partyIdentifier":"`+dev.Payee, `"ALIAS","partyIdentifier":"`+alias, 1)
 		}

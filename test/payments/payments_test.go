@@ -17,7 +17,7 @@ func TestMain(m *testing.M) { dev.Main(m) }
 func TestAPaymentGoesThrough(t *testing.T) { hubtest.Test(t, testAPaymentGoesThrough) }
 
 func testAPaymentGoesThrough(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	expectMoney(t, p, "green 1000.00 (held 0.00), blue 0.00")
 	body := strings.Replace(dev.TransferBody("10.50", "USD"), "{", `{"clientRefId":"invoice-7",`, 1)
 	id := p.Begin("first", body)

@@ -85,7 +85,7 @@ func TestAPayoutWithoutARecordedAccountIsNotRefunded(t *testing.T) {
 
 func TestAMisnamedAmountRefundsNothing(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithoutLegs(t, "")
+		p := dev.Start(t, "")
 		id := paid(p, "original")
 		if a := postRefund(p, id, "back", `{"refundAmount":1.00}`); a.Status != http.StatusBadRequest ||
 			!strings.Contains(a.Body, "refundAmount") {
@@ -103,7 +103,7 @@ func TestAMisnamedAmountRefundsNothing(t *testing.T) {
 
 func TestOneCorrelationIDNamesOneRefund(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithoutLegs(t, "")
+		p := dev.Start(t, "")
 		ids := []string{paid(p, "a"), paid(p, "b"), paid(p, "c"), paid(p, "d")}
 		statuses := make([]int, len(ids))
 		var concurrent sync.WaitGroup

@@ -14,7 +14,7 @@ import (
 func TestRefund(t *testing.T) { hubtest.Test(t, testRefund) }
 
 func testRefund(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	paid := p.Begin("refund-original", dev.TransferBody("10.00", "USD"))
 	p.AwaitEnd(paid)
 	refused := p.Begin("refund-refused", dev.TransferBody("5000.00", "USD"))

@@ -14,7 +14,7 @@ import (
 func TestRefusals(t *testing.T) { hubtest.Test(t, testRefusals) }
 
 func testRefusals(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	plain := dev.TransferBody("10.00", "USD")
 	for i, c := range []struct {
 		name         string

@@ -18,7 +18,7 @@ func TestAPartyIsRegisteredWithoutAScheme(t *testing.T) {
 }
 
 func testAPartyIsRegisteredWithoutAScheme(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	engine := enginepb.NewEngineClient(p.Dial())
 	for account, want := range map[string]string{p.AccountOf(dev.PayeeBank).Account: `"outcome":"done"`, "another": `"code":"ACCOUNT_NOT_FOUND"`} {
 		a := p.Ask(http.MethodPost, "/channel/partyRegistration", fmt.Sprintf(`{"accountId":%q,"idType":"MSISDN","idValue":%q}`, account, dev.Payee),

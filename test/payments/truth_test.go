@@ -42,7 +42,7 @@ func TestStatusIsWhatBothLedgersSay(t *testing.T) { hubtest.Test(t, testStatusIs
 func testStatusIsWhatBothLedgersSay(t *testing.T) {
 	count, seed := number(t, "TRUTH_PAYMENTS", truthPayments), uint64(number(t, "TRUTH_SEED", 1))
 	t.Logf("TRUTH_PAYMENTS=%d TRUTH_SEED=%d", count, seed)
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	dice := rand.New(rand.NewPCG(seed, 0))
 	faults := []dev.Fault{{Kind: "stall", Target: "*/*", Share: 0.01, Delay: "300ms"}}
 	for _, kind := range []string{"answer-lost-after-commit", "error-5xx", "duplicate-answer"} {
