@@ -26,7 +26,7 @@ import (
 // The namespaces of idempotency keys, one per API. They never change.
 const (
 	apiTransfer         = journal.APITransfer
-	apiRequest          = "transactionRequest"
+	apiRequest          = journal.APIRequest
 	apiRefund           = journal.APIRefund
 	apiCollection       = journal.APICollection
 	apiGSMATransfer     = "gsma.transfer"
@@ -53,6 +53,7 @@ type work struct {
 	variables any
 	terms     *payment.Terms // nil if it is no payment
 	legacy    *start.Legacy  // nil if only a flow with legs can run the payment
+	request   *payment.Terms // nil unless it is a request to pay or a refund
 	answer    any
 	with      string    // the other institution, if there is one
 	expires   time.Time // from when on it is not begun; zero is never
@@ -106,8 +107,8 @@ func (a *API) begin(ctx context.Context, in intake, w work) reply {
 	answer := ok(w.answer)
 	answer.transactionID = w.id
 	once := sdk.Once{OnceKey: sdk.OnceKey{Tenant: in.caller.ID, API: w.api, Key: w.id}, BodyHash: w.hash, ProcessID: w.flow, Variables: w.variables}
-	if w.api == apiRequest || w.api == apiRefund {
-		once.Journal = journal.OpenRequest()
+	if w.request != nil {
+		once.Journal = journal.OpenRequest(*w.request)
 	}
 	if in.callback != "" {
 		once.Companions = []sdk.Once{callback.Once(flows.CallbackDelivery, in.caller.ID, contract.CallbackOrder{
@@ -166,7 +167,7 @@ func (w work) create(ctx context.Context, a *API, once sdk.Once) (created bool, 
 	}
 	r := start.Request{Once: once, Terms: *w.terms, Legacy: w.legacy}
 	if moved := w.terms.Received != "" || w.terms.ReturnOf != ""; !moved {
-		r.Single, r.Validate = true, requirements{a.rails}.validate
+		r.Single, r.Validate = w.terms.ExecuteAt <= a.now().UnixMilli(), requirements{a.rails}.validate
 	}
 	return start.On(ctx, a.engine, r)
 }

@@ -32,8 +32,9 @@ type intake struct {
 	program     string
 	createdBy   string
 	instruction payment.Instruction
-	trace       trace.Context // of the caller; none when it named none, or one that cannot be read
-	mistakes    violations    // in headers; those of the body are added
+	refunded    *payment.Payment // set by /v1, which rejects an impossible refund at once
+	trace       trace.Context    // of the caller; none when it named none, or one that cannot be read
+	mistakes    violations       // in headers; those of the body are added
 }
 
 // take reads what every POST has and checks its signature. A problem is one that keeps the rest from being looked at.

@@ -54,6 +54,7 @@ func (a *API) starting(in intake, id string) starting {
 func (s *starting) describe(r TransferRequest) {
 	s.Payer, s.Payee, s.Amount = r.Payer.PartyIDInfo, r.Payee.PartyIDInfo, r.Amount
 	s.Currency, s.Note, s.ClientRefID, s.CustomData = r.Amount.Currency, r.Note, r.ClientRefID, r.CustomData
+	s.instruction.Labels.Reference = r.ClientRefID
 	s.Initiator, s.InitiatorType, s.Scenario = r.TransactionType.Initiator, r.TransactionType.InitiatorType, r.TransactionType.Scenario
 }
 

@@ -11,10 +11,14 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // defaultConsentTime is how long a payer may think about a request to pay.
 const defaultConsentTime = contract.Span(time.Hour)
+
+// longestConsentTime bounds the time that a request gives its payer by expiresAt.
+const longestConsentTime = 366 * 24 * time.Hour
 
 // requestTransaction serves POST /channel/transactionRequest: the caller is the payee's institution and asks the payer's for
 // money. Nothing moves before the payer agrees.
@@ -69,9 +73,19 @@ func routeRequest(a *API, r *http.Request, in intake, request TransferRequest) r
 	}
 	s.PayeeTenant, s.DestinationFSP = in.caller.ID, payer.ID
 	s.PartyIDType, s.PartyID = request.Payer.PartyIDInfo.Type, request.Payer.PartyIDInfo.ID
+	if at := in.instruction.ExpiresAt; at != 0 {
+		left := time.UnixMilli(at).Sub(a.now()).Truncate(time.Second)
+		s.ConsentTime = contract.Span(min(max(left, time.Second), longestConsentTime))
+	}
+	terms := s.terms()
+	terms.Kind, terms.CorrelationID, terms.ConfirmMillis = payment.KindRequest, "", time.Duration(s.ConsentTime).Milliseconds()
+	if in.caller.Scheme != tenant.SchemeLocal {
+		terms.PayerRail = in.caller.Scheme
+	}
 	expires, _ := request.expires() // it was validated
 	return a.begin(r.Context(), in, work{
 		api: apiRequest, flow: flow, id: id, hash: in.hash(payer.ID), variables: s, answer: Created{id}, with: payer.ID, expires: expires,
+		request: &terms,
 	})
 }
 

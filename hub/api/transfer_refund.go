@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -104,16 +105,19 @@ func (a *API) startRefund(ctx context.Context, in intake, named string, request 
 	if err != nil {
 		return refuse(engineProblem(ctx, err, flow))
 	}
-	slot, p := a.refundSlot(ctx, in, flow, original, owner)
+	slot, p := a.refundSlot(ctx, in, request, flow, original, owner)
 	if p != nil {
 		return refuse(p)
 	}
 	id := slot.id
+	in.instruction.CreatedBy = auth.Origin(ctx)
+	terms := payment.Terms{TransactionID: id, Tenant: in.caller.ID, RefundOf: original, Instruction: in.instruction}
+	describeRefund(&terms, request, cmp.Or(slot.original, in.refunded))
 	answer := a.begin(ctx, in, work{
-		api: apiRefund, flow: flow, id: id, hash: in.hash(named, in.callerID), answer: Created{id},
+		api: apiRefund, flow: flow, id: id, hash: in.hash(named, in.callerID), answer: Created{id}, request: &terms,
 		variables: refunding{
 			TransactionID: id, Tenant: in.caller.ID, Original: original, Amount: request.Amount, Reason: request.Reason, CallerID: in.callerID,
-			Further: slot.further, ReturnFees: request.ReturnFees, Ordered: payment.Instruction{CreatedBy: auth.Origin(ctx)},
+			Further: slot.further, ReturnFees: request.ReturnFees, Ordered: in.instruction,
 		},
 	})
 	if p := answer.problem; p != nil && errors.Is(p.cause, sdk.ErrKeyReused) && slot.nextNumber && in.caller.PartialRefunds {

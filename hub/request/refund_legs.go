@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // checkWithLegs checks the refund of a payment with legs, and reserves its amount.
@@ -85,7 +86,11 @@ func (s starter) createRefund(ctx context.Context, once sdk.Once, in startInput,
 	original := book.Original.Terms
 	terms.Instruction = payment.Instruction{
 		Kind: payment.KindRefund, From: original.To, To: original.From,
-		Description: strings.TrimSpace("Refund " + original.Description), CreatedBy: in.Ordered.CreatedBy,
+		Description: cmp.Or(in.Ordered.Description, strings.TrimSpace("Refund "+original.Description)),
+		CreatedBy:   in.Ordered.CreatedBy, Labels: in.Ordered.Labels,
+	}
+	if id := public.ID(original); id != original.TransactionID {
+		terms.Original = id
 	}
 	terms = withParties(terms, request)
 	if err := terms.Validate(); err != nil {

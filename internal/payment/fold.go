@@ -140,7 +140,7 @@ func (p *Payment) applyStep(e Entry) {
 	}
 	plan := p.Plan(step)
 	if plan.Lookup && p.Draft.Since == 0 {
-		p.Draft.Since = e.At
+		p.Draft.Since = max(e.At, p.Terms.ExecuteAt)
 	}
 	if plan.Confirm {
 		p.ask(e.At)
@@ -227,6 +227,9 @@ func (p *Payment) applySignal(e Entry) error {
 		acceptLegs(p)
 		p.ExcessAccepted = p.ExcessAccepted || p.Blocked == BlockedByExcess
 		return nil
+	}
+	if e.Name == SignalCancellation {
+		cancel(p)
 	}
 	if s.Confirmation != nil {
 		p.confirm(*s.Confirmation, e.At)

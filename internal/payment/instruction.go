@@ -39,6 +39,8 @@ type Instruction struct {
 	BatchID string `json:"batchId,omitempty"`
 	// ReturnOf is the id of the payment that a return undoes.
 	ReturnOf string `json:"returnOf,omitempty"`
+	// Original is the id that callers know for a refunded payment, if that is not its transaction id.
+	Original string `json:"original,omitempty"`
 	// ExpiresAt is when unsent work expires, in Unix milliseconds; 0 means the default of the payment's kind.
 	ExpiresAt int64 `json:"expiresAt,omitempty"`
 	// CreatedBy is the key, user or rail that ordered the payment.
@@ -47,6 +49,9 @@ type Instruction struct {
 	ExecuteAt int64  `json:"executeAt,omitempty"`
 	Labels    Labels `json:"labels,omitzero"`
 }
+
+// DueAt is when a payment starts, in Unix milliseconds.
+func DueAt(p *Payment) int64 { return max(p.History.AcceptedAt, p.Terms.ExecuteAt) }
 
 // Labels are the caller's own notes on a payment. They go to no place, and the other party does not see them.
 type Labels struct {

@@ -17,6 +17,8 @@ type Ruleset struct {
 	// Queues makes unsent work wait for its place until it expires. Completions wait too, a payment that has waited looks its
 	// parties up again, and an operator can decide a pending operation.
 	Queues bool
+	// Cancels heeds a [SignalCancellation].
+	Cancels bool
 	// Returns has a success queried again if a callback came during its query.
 	Returns bool
 	// VerifiesReceipts heeds [Controls.Unverified].
@@ -39,6 +41,7 @@ type Ruleset struct {
 var rulesets = map[RulesVersion]Ruleset{
 	FirstRules: {},
 	CurrentRules: {
+		Cancels:          true,
 		Queues:           true,
 		Returns:          true,
 		VerifiesReceipts: true,

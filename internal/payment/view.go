@@ -17,6 +17,8 @@ type Inferred struct {
 	Incoming bool `json:"incoming,omitempty"`
 	// Providers are the names that providers have for the payment, by kind.
 	Providers map[string]string `json:"providers,omitempty"`
+	// Request is set for a request to pay or a refund that has no transfer.
+	Request RequestStage `json:"request,omitempty"`
 }
 
 // Line is a leg as callers, operators and the audit stream see it.

@@ -21,6 +21,7 @@ func Entry(e sdk.JournalEntry) payment.Entry { return entry.Convert(e) }
 type Follower struct {
 	legs     *payment.Payment
 	released legacyFollower
+	request  *Request
 }
 
 // Follow folds entries as the engine stores them, from the first one on.
@@ -44,7 +45,21 @@ func (f *Follower) Apply(e sdk.JournalEntry) {
 		f.legs.Apply(converted)
 		return
 	}
+	if OpensRequest(e) {
+		f.request = &Request{}
+	}
+	if f.request != nil {
+		f.request.Apply(e)
+	}
 	f.released.apply(e)
+}
+
+// Request is [Request.Payment], and nil for the journal of anything else.
+func (f *Follower) Request() *payment.Payment {
+	if f.request == nil {
+		return nil
+	}
+	return f.request.Payment()
 }
 
 // IsPayment reports whether the journal is that of a payment.

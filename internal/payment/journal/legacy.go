@@ -85,6 +85,3 @@ func StatusOfVariables(variables []byte) contract.Status {
 func FromVariables(variables []byte, ended bool, status contract.Status) *payment.Payment {
 	return Translate(legacy.FromVariables(variables, ended), status)
 }
-
-// OpenRequest returns the journal of a request to pay or a refund. It only protects the terms of the transfer that follows.
-func OpenRequest() *sdk.Journal { return legacy.RequestJournal() }

@@ -13,9 +13,9 @@ import (
 func Of(p *payment.Payment, v Viewer) Payment {
 	t, status := p.Terms, p.Status()
 	shown := Payment{
-		ID: ID(t), Kind: kindOf(p), State: status.State, Version: p.History.Length, Order: orderOf(p),
+		ID: ID(t), Kind: kindOf(p), State: status.State, Version: versionOf(p), Order: orderOf(p),
 		Failure: failureOf(p, status, v), Fees: []Fee{}, Legs: []Leg{}, CreatedAt: timeOf(p.History.AcceptedAt),
-		Links: Links{Original: cmp.Or(t.ReturnOf, t.RefundOf), Providers: p.ProviderReferences()},
+		Links: Links{Original: cmp.Or(t.Original, t.ReturnOf, t.RefundOf), Providers: p.ProviderReferences()},
 	}
 	if shown.ID != t.TransactionID {
 		shown.Links.Transfer = t.TransactionID
@@ -27,6 +27,12 @@ func Of(p *payment.Payment, v Viewer) Payment {
 		shown.Reference, shown.Metadata = t.Labels.Reference, t.Labels.Metadata
 		shown.CreatedBy, shown.Links.Batch = t.CreatedBy, t.BatchID
 		shown.NextAction = nextAction(p)
+	}
+	if payment.StageOf(p) == payment.RequestAwaitsPayer && t.PayerRail == "" && v.Pays(p) {
+		shown.NextAction = &NextAction{Type: ActionConfirm}
+		if t.ConfirmMillis > 0 {
+			shown.NextAction.ExpiresAt = timeOf(p.History.AcceptedAt + t.ConfirmMillis)
+		}
 	}
 	for _, fee := range p.Fees() {
 		shown.Fees = append(shown.Fees, Fee{Bearer: fee.Bearer, Amount: fee.Amount})
@@ -55,6 +61,17 @@ func ID(t payment.Terms) string {
 		return cmp.Or(t.CorrelationID, t.TransactionID)
 	}
 	return t.TransactionID
+}
+
+// versionOf lets the transfer of a request continue the request's versions.
+func versionOf(p *payment.Payment) int32 {
+	if stage := payment.StageOf(p); stage != 0 {
+		return int32(stage)
+	}
+	if ID(p.Terms) != p.Terms.TransactionID {
+		return int32(payment.RequestFinal) + p.History.Length
+	}
+	return p.History.Length
 }
 
 func kindOf(p *payment.Payment) payment.InstructionKind {
@@ -97,6 +114,11 @@ func legOf(p *payment.Payment, id string) payment.Leg {
 		return *l
 	}
 	t := p.Terms
+	for _, l := range t.Legs {
+		if l.ID == id {
+			return l
+		}
+	}
 	if id == payment.PayerLeg {
 		return payment.Leg{Place: payment.Place{Tenant: t.Owner(), Rail: t.PayerRail}, Party: t.Payer}
 	}

@@ -35,7 +35,7 @@ func canWait(p *payment.Payment, since int64) bool {
 	switch {
 	case p.Leg(payment.PayerLeg).OnRail():
 		return false
-	case p.Leg(payment.PayeeLeg).OnRail(), p.Terms.BatchID != "":
+	case p.Leg(payment.PayeeLeg).OnRail(), p.Terms.BatchID != "", p.Terms.ExecuteAt > p.History.AcceptedAt:
 		return true
 	}
 	// It was scheduled or reviewed.

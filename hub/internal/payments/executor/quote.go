@@ -78,7 +78,7 @@ func describePayment(d *delivery, railID string, stage rail.Stage) *rail.Payment
 	}
 	return &rail.Payment{
 		ID: p.Terms.TransactionID, Journal: d.Owner, Payer: p.Terms.Payer, RefundOf: p.Terms.RefundOf, Details: p.Terms.Details, Stage: stage,
-		Now: time.UnixMilli(d.Now), AcceptedAt: time.UnixMilli(p.History.AcceptedAt), RestoredAt: payment.RestoredAt(d.Entries),
+		Now: time.UnixMilli(d.Now), AcceptedAt: time.UnixMilli(payment.DueAt(p)), RestoredAt: payment.RestoredAt(d.Entries),
 		Memos: &railMemos{Memos: memos, rail: railID, delivery: d},
 	}
 }

@@ -33,6 +33,8 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 	}
 	plan := p.Plan(d.step)
 	switch {
+	case plan.Lookup && d.Now < p.Terms.ExecuteAt && !p.Flow.Ended: // no operation is admitted before the lookup
+		return d.wait(nil, payment.Age(d.Now, p.Terms.ExecuteAt), "the payment is scheduled"), nil
 	case plan.Lookup:
 		return d.runLookup(ctx)
 	case plan.Audit:

@@ -221,12 +221,12 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 	if err := b.recountLate(ctx); err != nil {
 		return wanted, nil, err
 	}
-	r, rejection := b.plan(wanted)
+	r, rejection := b.plan(wanted, b.others(wanted.TransactionID))
 	if rejection != nil && rejection.Code == contract.CodeLimitExceeded {
 		if _, err := b.freeAborted(ctx, wanted.TransactionID); err != nil {
 			return wanted, nil, err
 		}
-		r, rejection = b.plan(wanted)
+		r, rejection = b.plan(wanted, b.others(wanted.TransactionID))
 	}
 	if rejection != nil {
 		return r, rejection, nil
@@ -234,8 +234,7 @@ func (b *Book) reserve(ctx context.Context, wanted payment.Refund) (payment.Refu
 	return r, nil, b.put(ctx, entryReserved, r)
 }
 
-func (b *Book) plan(wanted payment.Refund) (payment.Refund, *payment.Rejection) {
-	others := b.others(wanted.TransactionID)
+func (b *Book) plan(wanted payment.Refund, others []payment.Refund) (payment.Refund, *payment.Rejection) {
 	if owner, _ := b.service.tenants.Get(wanted.Tenant); !owner.PartialRefunds && len(others) > 0 {
 		reason := "a payment is refunded once, and it has the refund " + others[0].TransactionID
 		return wanted, &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason}

@@ -138,3 +138,20 @@ func (b *Book) states(ctx context.Context) ([]State, error) {
 	}
 	return states, nil
 }
+
+// Check returns why a refund could not be reserved now; nil if it could. It reserves nothing.
+func Check(ctx context.Context, b *Book, wanted payment.Refund) (*payment.Rejection, error) {
+	states, err := b.states(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var others []payment.Refund
+	for _, s := range states {
+		if !s.void && s.TransactionID != wanted.TransactionID {
+			others = append(others, s.Refund)
+		}
+	}
+	wanted.Tenant = b.tenant()
+	_, rejection := b.plan(wanted, others)
+	return rejection, nil
+}

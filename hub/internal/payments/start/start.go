@@ -104,6 +104,9 @@ func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
 		return sdk.Once{}, err
 	}
 	r.Terms.Rules = rules
+	if r.Terms.ExecuteAt != 0 && rules == payment.FirstRules { // a node of the older release would pay at once
+		return sdk.Once{}, &hooks.BindingError{Reason: "a later date needs data format 4"}
+	}
 	if err := s.decideRoute(ctx, &r.Terms); err != nil {
 		return sdk.Once{}, err
 	}

@@ -64,7 +64,7 @@ type Limits struct {
 	Heads  *Heads
 }
 
-// Claim counts a payment once, in the periods in which it was accepted, or returns why it does not fit.
+// Claim counts a payment once, in the periods in which it is due, or returns why it does not fit.
 func (l Limits) Claim(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error) {
 	amount, err := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency)
 	if err != nil {
@@ -90,7 +90,7 @@ func (l Limits) Claim(ctx context.Context, p *payment.Payment, account string) (
 
 // chainOf returns the register of the period in which a payment was accepted.
 func (l Limits) chainOf(p *payment.Payment, account string, period Period) chain {
-	name := fmt.Sprintf("%s %x", period.name(time.UnixMilli(p.History.AcceptedAt).In(l.Zone)), sha256.Sum256([]byte(account)))
+	name := fmt.Sprintf("%s %x", period.name(time.UnixMilli(payment.DueAt(p)).In(l.Zone)), sha256.Sum256([]byte(account)))
 	key := sdk.OnceKey{Tenant: p.Terms.Owner(), API: "payer.limits", Key: name}
 	return chain{engine: l.Engine, key: key, heads: l.Heads, outcome: l.outcome}
 }

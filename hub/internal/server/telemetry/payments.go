@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/prometheus/client_golang/prometheus"
 )
@@ -145,7 +146,7 @@ func (m *paymentMetrics) track(owner int64, entry sdk.JournalEntry) *journal.Fol
 	}
 	if f.HasLegs() && !wasFinal && f.Payment().History.First != "" {
 		p := f.Payment()
-		m.observe(paymentEnd{p.Terms.TransactionID, p.Terms.Owner(), owner, p.Status()}, p.History.ChangedAt-p.History.AcceptedAt)
+		m.observe(paymentEnd{p.Terms.TransactionID, p.Terms.Owner(), owner, p.Status()}, max(0, p.History.ChangedAt-payment.DueAt(p)))
 	}
 	return f
 }

@@ -1,0 +1,20 @@
+package payment
+
+// RequestStage says how far a request to pay or a refund has come without a transfer. The stages are in order.
+type RequestStage int32
+
+// The stages.
+const (
+	RequestReceived RequestStage = iota + 1
+	RequestAwaitsPayer
+	RequestDecided
+	RequestFinal
+)
+
+// StageOf returns the stage of a request, and 0 for a payment that moves money itself.
+func StageOf(p *Payment) RequestStage {
+	if p.Inferred == nil {
+		return 0
+	}
+	return p.Inferred.Request
+}
