@@ -67,7 +67,7 @@ func TestRefundsThatAreRefused(t *testing.T) {
 		}
 	}
 	h := newHub(t)
-	if got := h.call("POST", "/channel/transfer/7/refund", `{}`); got.status != 404 {
+	if got := h.call("POST", "/channel/transfer/%01/refund", `{}`); got.status != 404 {
 		t.Errorf("no id: %d %s", got.status, got.text)
 	}
 }

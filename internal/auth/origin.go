@@ -15,6 +15,9 @@ func Origin(ctx context.Context) string {
 		return origin
 	}
 	if a, ok := FromContext(ctx); ok {
+		if a.Via == "key" { // its name has the prefix
+			return a.Name
+		}
 		return a.Via + ":" + a.Name
 	}
 	return "anonymous"

@@ -47,7 +47,7 @@ type Instruction struct {
 	CreatedBy string `json:"createdBy,omitempty"`
 	// ExecuteAt is when the caller wanted the payment to start, in Unix milliseconds; 0 means at once.
 	ExecuteAt int64  `json:"executeAt,omitempty"`
-	Labels    Labels `json:"labels,omitzero"`
+	Labels    Labels `json:"callerLabels,omitzero"`
 }
 
 // DueAt is when a payment starts, in Unix milliseconds.

@@ -55,6 +55,7 @@ func QuoteOf(p *payment.Payment) *Quote {
 	if payer.Quoted.Currency == total.Currency {
 		total.Minor += payer.Quoted.Minor
 	}
+	received.Minor -= max(payee.Markup.Minor, 0) // the payee's institution keeps the fee that it has added
 	if payee.Quoted.Currency == received.Currency {
 		received.Minor -= payee.Quoted.Minor
 	}

@@ -6,7 +6,7 @@ package mask
 // isPaymentObject reports whether a member or a variable describes a payment or its parties.
 func isPaymentObject(name []byte) bool {
 	switch string(name) {
-	case "payer", "payee", "party", "from", "to", "legs", "instruction", "payerLookup", "payeeLookup":
+	case "payer", "payee", "party", "from", "to", "legs", "instruction", "payerLookup", "payeeLookup", "callerLabels":
 		return true
 	}
 	return false
