@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/hub/signature"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // maxFile bounds the body of a batch in bytes: some hundred thousand rows of CSV.
@@ -22,6 +23,7 @@ type batchFile struct {
 	name    string
 	body    []byte // of the request, which is what a signature covers
 	content []byte
+	orders  []public.Order // of a batch of /v1, which has no content
 }
 
 // readFile reads the body of a batch: a multipart form with one file, or a JSON array.
@@ -90,6 +92,10 @@ func (f *batchFile) signed(by *signature.Verifier) []byte {
 
 // read gives the rows of the file to be checked.
 func (f *batchFile) read(rows *batchRows) {
+	if f.orders != nil {
+		readOrders(f.orders, rows)
+		return
+	}
 	if f.kind == "csv" {
 		readTable(f.content, rows)
 		return

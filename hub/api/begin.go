@@ -99,6 +99,9 @@ func (in intake) hash(institution string, more ...string) []byte {
 			headers = append(headers, later)
 		}
 	}
+	if in.order != nil {
+		return hashOf(in.order, headers...)
+	}
 	return hashOf(in.body, headers...)
 }
 

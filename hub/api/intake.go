@@ -26,6 +26,7 @@ type intake struct {
 	id          string // of what it starts; a refund finds its own
 	reusedKey   bool   // the key named an earlier payment, which has expired
 	body        []byte // canonical
+	order       []byte // of a request to /v1, whose body is a translation
 	callback    string // where to call back; may be empty
 	batch       string
 	institution string

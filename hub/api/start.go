@@ -30,7 +30,7 @@ type starting struct {
 	TraceParent string `json:"traceparent,omitempty"` // the caller's place in its trace (W3C): connectors go on from it
 	TraceState  string `json:"tracestate,omitempty"`
 
-	// Ordered is the instruction of the transfer that a request to pay leads to.
+	// Ordered is the instruction of the transfer that a request to pay leads to, or that of an order of /v1 in a flow without legs.
 	Ordered *payment.Instruction `json:"paymentInstruction,omitempty"`
 
 	instruction payment.Instruction
@@ -47,6 +47,9 @@ func (a *API) starting(in intake, id string) starting {
 	s.ClientCorrelationID, s.BatchID, s.RegisteringInst = in.callerID, in.batch, in.institution
 	s.instruction = in.instruction
 	s.instruction.CreatedBy = in.createdBy
+	if in.order != nil {
+		s.Ordered = new(s.instruction)
+	}
 	return s
 }
 

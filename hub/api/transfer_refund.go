@@ -37,6 +37,7 @@ type refunding struct {
 	Amount        *contract.Amount `json:"amount"`
 	Reason        string           `json:"reason,omitempty"`
 	CallerID      string           `json:"clientCorrelationId"`
+	Reference     string           `json:"clientRefId,omitempty"`
 	Further       bool             `json:"furtherRefund,omitempty"` // another refund of the payment has not failed
 	ReturnFees    bool             `json:"returnFees,omitempty"`
 
@@ -117,7 +118,7 @@ func (a *API) startRefund(ctx context.Context, in intake, named string, request 
 		api: apiRefund, flow: flow, id: id, hash: in.hash(named, in.callerID), answer: Created{id}, request: &terms,
 		variables: refunding{
 			TransactionID: id, Tenant: in.caller.ID, Original: original, Amount: request.Amount, Reason: request.Reason, CallerID: in.callerID,
-			Further: slot.further, ReturnFees: request.ReturnFees, Ordered: in.instruction,
+			Further: slot.further, ReturnFees: request.ReturnFees, Ordered: in.instruction, Reference: in.instruction.Labels.Reference,
 		},
 	})
 	if p := answer.problem; p != nil && errors.Is(p.cause, sdk.ErrKeyReused) && slot.nextNumber && in.caller.PartialRefunds {

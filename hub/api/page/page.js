@@ -1,9 +1,10 @@
-const operations = new URLSearchParams(location.search).has('operations');
-document.getElementById(operations ? 'operations' : 'payments').setAttribute('aria-current', 'page');
+const files = { v1: '/v1/openapi.json', operations: '/api/v1/openapi.json', payments: '/openapi.json' };
+const shown = Object.keys(files).find(name => new URLSearchParams(location.search).has(name)) ?? 'payments';
+document.getElementById(shown).setAttribute('aria-current', 'page');
 
 SwaggerUIBundle({
   dom_id: '#reference',
-  url: operations ? '/api/v1/openapi.json' : '/openapi.json',
+  url: files[shown],
   deepLinking: true,
   defaultModelsExpandDepth: 0,
   validatorUrl: null, // the default is an online service

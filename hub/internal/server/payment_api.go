@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/signature"
@@ -40,13 +41,20 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		api.Logger(h.log), api.Signatures(verifiers), api.Authorize(l.access.MayOperate), api.Decides(l.access.Actor), api.Ending(l.draining),
 		api.JobWait(h.Hub.JobWait, admit), api.Archive(archiveOf(h, store)),
 	}
+	var totals batch.Now
 	if store != nil {
-		options = append(options, api.BatchNow(batchTotals(store, h.log)))
+		totals = batchTotals(store, h.log)
+		options = append(options, api.BatchNow(totals))
 	}
 	payments := api.New(h.starter, tenants, options...)
 	payments.Register(l.routes)
 	routes := &rest.Server{Mux: l.routes, Tenants: tenants, Verifiers: verifiers, Now: time.Now, Log: h.log}
 	routes.Start()
+	orders := &v1.API{
+		Intake: api.V1(payments), Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
+		Now: time.Now, Draining: l.draining,
+	}
+	routes.Add(orders.Routes()...)
 
 	var network callback.Network
 	if h.Hub.CallbackProxy != "" {

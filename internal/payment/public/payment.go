@@ -63,6 +63,11 @@ type Party struct {
 	Attributes  map[string]string `json:"attributes,omitempty"`
 }
 
+// Identifier returns the party as terms have it.
+func (p Party) Identifier() contract.Party {
+	return contract.Party{Type: p.Type, ID: p.ID, SubID: p.SubID, FSP: p.Institution}
+}
+
 // Failure is a code with its explanation.
 type Failure struct {
 	Code    contract.Code `json:"code"`

@@ -419,13 +419,14 @@ components:
         reference: {$ref: '#/components/schemas/Text'}
         metadata: {$ref: '#/components/schemas/Metadata'}
         confirm: {type: boolean, description: Stop at the quote until the payment is confirmed.}
-        executeAt: {type: string, format: date-time, description: 'When to start, at most 366 days ahead. A past time means now.'}
+        executeAt: {type: string, format: date-time, description: 'When to start, at most 31 days ahead. A past time means now.'}
         expiresAt: {type: string, format: date-time, description: When to give up a payment that has not been sent.}
       examples:
         - from: {type: MSISDN, id: '27710101999'}
           to: {type: MSISDN, id: '27713803912', institution: bluebank}
           amount: '10.50'
           currency: USD
+    Empty: {type: object, additionalProperties: false}
     ConfirmRequest:
       type: object
       additionalProperties: false
@@ -564,7 +565,7 @@ components:
       properties:
         payments: {type: array, minItems: 1, maxItems: 10000, items: {$ref: '#/components/schemas/BatchPayment'}}
         purpose: {$ref: '#/components/schemas/Code'}
-        executeAt: {type: string, format: date-time, description: 'When to start, at most 366 days ahead. A past time means now.'}
+        executeAt: {type: string, format: date-time, description: 'When to start, at most 31 days ahead. A past time means now.'}
     BatchPayment:
       type: object
       additionalProperties: false

@@ -67,10 +67,8 @@ func (r *Request) Decode(schema string, into any) error {
 	if err := json.Unmarshal(body, &value); err != nil { // it also rejects duplicate names and invalid UTF-8
 		return Errorf(InvalidRequest, "the body is not valid JSON: %v", err)
 	}
-	if invalid, ok := errors.AsType[*jsonschema.ValidationError](schemas()[schema].Validate(value)); ok {
-		all := fieldErrors(invalid)
-		slices.SortStableFunc(all, func(a, b FieldError) int { return cmp.Compare(a.Field, b.Field) })
-		return InvalidFields(all)
+	if err := Check("body", schema, value); err != nil {
+		return err
 	}
 	err := json.Unmarshal(body, into, json.RejectUnknownMembers(true))
 	if wrong, ok := errors.AsType[*json.SemanticError](err); ok {
@@ -79,17 +77,27 @@ func (r *Request) Decode(schema string, into any) error {
 	return err
 }
 
+// Check validates a named JSON value against a schema of the OpenAPI file.
+func Check(name, schema string, value any) error {
+	if invalid, ok := errors.AsType[*jsonschema.ValidationError](schemas()[schema].Validate(value)); ok {
+		all := fieldErrors(invalid, name)
+		slices.SortStableFunc(all, func(a, b FieldError) int { return cmp.Compare(a.Field, b.Field) })
+		return InvalidFields(all)
+	}
+	return nil
+}
+
 var english = message.NewPrinter(language.English)
 
-func fieldErrors(e *jsonschema.ValidationError) (all []FieldError) {
+func fieldErrors(e *jsonschema.ValidationError, root string) (all []FieldError) {
 	add := func(detail string, member ...string) {
-		field := cmp.Or(strings.Join(slices.Concat(e.InstanceLocation, member), "."), "body")
+		field := cmp.Or(strings.Join(slices.Concat(e.InstanceLocation, member), "."), root)
 		all = append(all, FieldError{Field: field, Detail: field + " " + detail})
 	}
 	switch k := e.ErrorKind.(type) {
 	case *kind.Schema, *kind.Group, *kind.Reference, *kind.AllOf:
 		for _, cause := range e.Causes {
-			all = append(all, fieldErrors(cause)...)
+			all = append(all, fieldErrors(cause, root)...)
 		}
 	case *kind.Required:
 		for _, name := range k.Missing {

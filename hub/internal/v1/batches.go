@@ -1,0 +1,140 @@
+package v1
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/v1/rest"
+	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment/public"
+)
+
+// batches serves /v1/batches.
+type batches struct{ *API }
+
+const batchScheduled = "SCHEDULED"
+
+type batchObject struct {
+	ID          string       `json:"id"`
+	State       string       `json:"state"`
+	Purpose     string       `json:"purpose,omitempty"`
+	Counts      batchCounts  `json:"counts"`
+	Totals      []batchTotal `json:"totals"`
+	DuplicateOf string       `json:"duplicateOf,omitempty"`
+	Warnings    []string     `json:"warnings,omitempty"`
+	ExecuteAt   time.Time    `json:"executeAt,omitzero"`
+	CreatedAt   time.Time    `json:"createdAt"`
+}
+
+type batchCounts struct {
+	Total     int `json:"total"`
+	Committed int `json:"committed"`
+	Aborted   int `json:"aborted"`
+	InDoubt   int `json:"inDoubt"`
+	Pending   int `json:"pending"`
+	Cancelled int `json:"cancelled"`
+	Skipped   int `json:"skipped"`
+}
+
+type batchTotal struct {
+	Currency  string `json:"currency"`
+	Total     string `json:"total"`
+	Committed string `json:"committed"`
+	Aborted   string `json:"aborted"`
+}
+
+func (h batches) create(r *rest.Request) (rest.Response, error) {
+	var order BatchRequest
+	if err := r.Decode("BatchRequest", &order); err != nil {
+		return rest.Response{}, err
+	}
+	for i, row := range order.Payments {
+		if err := checkRow(r, fmt.Sprint("payments.", i), row); err != nil {
+			return rest.Response{}, err
+		}
+	}
+	started, err := h.Intake.Batch(r, order)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	b, err := h.read(r, started.Key.Key)
+	b.Warnings = started.Warnings
+	return started.response("/v1/batches/", b), err
+}
+
+// checkRow rejects what a row of a batch cannot hold.
+func checkRow(r *rest.Request, field string, row public.Order) error {
+	switch {
+	case row.From.Institution != "" && row.From.Institution != r.Tenant.ID:
+		return rest.Invalid(field+".from.institution", "must be the caller's tenant: a batch cannot collect")
+	case row.From.BankCode != "":
+		return rest.Invalid(field+".from.bankCode", "is not available in a batch")
+	case row.From.SubID != "", row.To.SubID != "", len(row.From.Attributes) > 0, len(row.To.Attributes) > 0:
+		return rest.Invalid(field, "has a party with subId or attributes, which are not available in a batch")
+	}
+	return checkAccount(r, field+".from", row.From)
+}
+
+func (h batches) get(r *rest.Request) (rest.Response, error) {
+	b, err := h.read(r, r.PathValue("id"))
+	return rest.OK(b), err
+}
+
+func (h batches) cancel(r *rest.Request) (rest.Response, error) {
+	if err := r.Decode("Empty", &struct{}{}); err != nil {
+		return rest.Response{}, err
+	}
+	b, err := h.read(r, r.PathValue("id"))
+	if err != nil {
+		return rest.Response{}, err
+	}
+	if err := batch.Withdraw(r.Context(), h.Engine, r.Tenant.ID, b.ID, auth.Origin(r.Context())); err != nil {
+		return rest.Response{}, err
+	}
+	b, err = h.read(r, b.ID)
+	if b.State == batch.Completed {
+		return rest.Response{}, rest.Errorf(rest.InvalidState, "the batch is COMPLETED, and cannot be cancelled")
+	}
+	return rest.OK(b), err
+}
+
+// read returns a batch. A key with limited accounts finds only those that it has created.
+func (h batches) read(r *rest.Request, id string) (batchObject, error) {
+	missing := rest.Errorf(rest.NotFound, "there is no such batch")
+	if len(id) > maxID {
+		return batchObject{}, missing
+	}
+	order, _, err := batch.Submitted(r.Context(), h.Engine, r.Tenant.ID, id)
+	switch {
+	case errors.Is(err, sdk.ErrNotFound):
+		return batchObject{}, missing
+	case err != nil:
+		return batchObject{}, err
+	case len(r.Viewer.Accounts) > 0 && order.CreatedBy != auth.Origin(r.Context()):
+		return batchObject{}, missing
+	}
+	s, err := batch.Find(r.Context(), h.Engine, h.BatchTotals, r.Tenant.ID, id)
+	if err != nil {
+		return batchObject{}, err
+	}
+	b := batchObject{
+		ID: id, State: s.Status, Purpose: s.Purpose, DuplicateOf: s.PossibleDuplicateOf, CreatedAt: time.UnixMilli(s.CreatedAt).UTC(),
+		Counts: batchCounts{
+			Total: s.Total, Committed: s.Successful, Aborted: s.Failed, InDoubt: s.InDoubt,
+			Pending: s.Ongoing, Cancelled: s.Cancelled, Skipped: s.Skipped,
+		},
+	}
+	for _, sum := range s.Amounts {
+		b.Totals = append(b.Totals, batchTotal{sum.Currency, sum.TotalAmount, sum.SuccessfulAmount, sum.FailedAmount})
+	}
+	if order.ExecuteAt != 0 {
+		b.ExecuteAt = time.UnixMilli(order.ExecuteAt).UTC()
+	}
+	if b.State == batch.InProgress && b.ExecuteAt.After(h.Now()) {
+		b.State = batchScheduled
+	}
+	return b, nil
+}

@@ -1,0 +1,186 @@
+package v1
+
+import (
+	"context"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/v1/rest"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/public"
+)
+
+// payerLookupWait is how long a decision waits for a new request to pay to find its payer.
+const payerLookupWait = 2 * time.Second
+
+type confirmRequest struct {
+	QuoteVersion *int   `json:"quoteVersion"`
+	OTP          string `json:"otp"`
+}
+
+func (h payments) confirm(r *rest.Request) (rest.Response, error) {
+	var body confirmRequest
+	if err := r.Decode("ConfirmRequest", &body); err != nil {
+		return rest.Response{}, err
+	}
+	p, err := h.find.named(r)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	isRequest := p.Terms.Kind == payment.KindRequest
+	switch {
+	case isRequest && !r.Viewer.Pays(p.Payment):
+		err = rest.Errorf(rest.Forbidden, "only the payer's side can accept a request to pay")
+	case !isRequest && !r.Viewer.Ordered(p.Payment):
+		err = rest.Errorf(rest.Forbidden, "only the side that has ordered a payment can confirm it")
+	case body.OTP != "":
+		p, err = h.submitOTP(r, p, body.OTP)
+	case isRequest:
+		p, err = h.accept(r, p)
+	default:
+		p, err = h.confirmQuote(r.Context(), p, body.QuoteVersion)
+	}
+	if err != nil {
+		return rest.Response{}, err
+	}
+	return rest.OK(h.show(r, p)), nil
+}
+
+func (h payments) submitOTP(r *rest.Request, p found, otp string) (found, error) {
+	if next := public.Of(p.Payment, r.Viewer).NextAction; next == nil || next.Type != public.ActionOTP {
+		return p, invalidState(p, "does not wait for a one-time password")
+	}
+	if err := h.Intake.SubmitOTP(r, p.Terms.TransactionID, otp); err != nil {
+		return p, err
+	}
+	return h.find.byKey(r.Context(), p.key)
+}
+
+func (h payments) confirmQuote(ctx context.Context, p found, seen *int) (_ found, err error) {
+	if seen != nil && *seen != p.Draft.Version {
+		return p, invalidState(p, "has another quote than quoteVersion names")
+	}
+	if payment.AwaitsConfirmation(p.Payment) {
+		signal := payment.Signal{Confirmation: &payment.Confirmation{Accept: true, Version: p.Draft.Version}}
+		if p, err = h.signal(ctx, p, payment.SignalConfirmation, signal); err != nil {
+			return p, err
+		}
+	}
+	if !p.Draft.Confirmed {
+		return p, invalidState(p, "does not wait for a confirmation")
+	}
+	return p, nil
+}
+
+func (h payments) accept(r *rest.Request, p found) (found, error) {
+	p, err := h.consent(r, p, true)
+	if err != nil {
+		return p, err
+	}
+	hasTransfer := payment.StageOf(p.Payment) == 0
+	if !hasTransfer && consentOf(p) != contract.Done {
+		return p, invalidState(p, "does not wait for this caller's consent")
+	}
+	return p, nil
+}
+
+func consentOf(request found) contract.Outcome {
+	return journal.ReadRequest(request.view).Results[contract.VarConsent].Outcome
+}
+
+// consent responds to a request to pay if that still waits, and reads it again. The first response counts.
+func (h payments) consent(r *rest.Request, p found, accept bool) (found, error) {
+	if p.Terms.Kind != payment.KindRequest || p.Terms.PayerRail != "" {
+		return p, nil
+	}
+	ctx := r.Context()
+	past := func(stage payment.RequestStage) func(found) bool {
+		return func(p found) bool { return payment.StageOf(p.Payment) != stage }
+	}
+	p = h.find.until(ctx, p, payerLookupWait, past(payment.RequestReceived))
+	if payment.StageOf(p.Payment) != payment.RequestAwaitsPayer {
+		return p, nil
+	}
+	if !r.Viewer.Pays(p.Payment) {
+		if _, _, err := h.Engine.AppendJournal(ctx, sdk.Append{Instance: p.view.Key, Name: journal.EntryWithdrawn, Unique: true}); err != nil {
+			return p, err
+		}
+	}
+	message := sdk.Message{
+		Name: contract.MessagePayerConsent, CorrelationKey: p.key.Key,
+		Variables: contract.ConsentMessage{Consent: contract.Consent{Accept: accept}},
+	}
+	if _, err := h.Engine.PublishWithOutcome(ctx, message); err != nil {
+		return p, err
+	}
+	// The message may have to cross partitions.
+	p = h.find.until(ctx, p, payerLookupWait, past(payment.RequestAwaitsPayer))
+	if payment.StageOf(p.Payment) == payment.RequestAwaitsPayer {
+		return p, rest.Errorf(rest.Unavailable, "the request to pay has not recorded the response yet; repeat the same request")
+	}
+	return p, nil
+}
+
+func (h payments) cancel(r *rest.Request) (rest.Response, error) {
+	if err := r.Decode("Empty", &struct{}{}); err != nil {
+		return rest.Response{}, err
+	}
+	p, err := h.find.named(r)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	if p.Terms.Kind != payment.KindRequest && !r.Viewer.Ordered(p.Payment) {
+		return rest.Response{}, rest.Errorf(rest.Forbidden, "only the side that has ordered a payment can cancel it")
+	}
+	if p, err = h.consent(r, p, false); err != nil {
+		return rest.Response{}, err
+	}
+	if p, err = h.stop(r.Context(), p); err != nil {
+		return rest.Response{}, err
+	}
+	return rest.OK(h.show(r, p)), nil
+}
+
+// stop cancels a payment. The journal decides a race with the executor, so a success means that the payee is not paid.
+func (h payments) stop(ctx context.Context, p found) (_ found, err error) {
+	if payment.MayCancel(p.Payment) {
+		if p, err = h.signal(ctx, p, payment.SignalCancellation, payment.Signal{}); err != nil {
+			return p, err
+		}
+	}
+	state := p.Status().State
+	switch {
+	case payment.Cancelled(p.Payment) && !p.Flow.Ended: // its flow may wait for a review, with money held
+		return p, cancelInstance(ctx, h.Engine, p.view.Key)
+	case payment.Cancelled(p.Payment) && state != contract.Committed, state == contract.Aborted:
+		return p, nil
+	case payment.StageOf(p.Payment) != 0 && p.Terms.PayerRail == "" && consentOf(p) == contract.Rejected:
+		return p, nil
+	}
+	return p, invalidState(p, "cannot be cancelled")
+}
+
+func (h payments) signal(ctx context.Context, p found, name string, s payment.Signal) (found, error) {
+	if _, _, err := h.Engine.AppendJournal(ctx, sdk.Append{Instance: p.view.Key, Name: name, Variables: s, Signal: true}); err != nil {
+		return p, err
+	}
+	return h.find.byKey(ctx, p.key)
+}
+
+// cancelInstance succeeds also if the instance has ended.
+func cancelInstance(ctx context.Context, engine *sdk.Client, key int64) error {
+	err := engine.Cancel(ctx, key)
+	if status.Code(err) == codes.NotFound {
+		return nil
+	}
+	return err
+}
+
+func invalidState(p found, why string) error {
+	return rest.Errorf(rest.InvalidState, "the payment is %s, and %s", p.Status().State, why)
+}

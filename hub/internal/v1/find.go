@@ -1,0 +1,230 @@
+package v1
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/await"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/v1/rest"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/public"
+)
+
+// found is a payment with its instance. key and view are zero once it has left the engine.
+type found struct {
+	*payment.Payment
+	key  sdk.OnceKey
+	view sdk.InstanceView
+}
+
+// finder reads payments.
+type finder struct{ *API }
+
+const maxID = 128
+
+// named returns the payment that a request's path names, if its caller may see it.
+func (f finder) named(r *rest.Request) (p found, err error) {
+	err = sdk.ErrNotFound
+	if id := r.PathValue("id"); len(id) <= maxID {
+		p, err = f.byID(r.Context(), r.Viewer, id)
+	}
+	if errors.Is(err, sdk.ErrNotFound) {
+		return p, rest.Errorf(rest.NotFound, "there is no such payment")
+	}
+	return p, err
+}
+
+func (f finder) byID(ctx context.Context, viewer public.Viewer, id string) (found, error) {
+	for _, key := range f.keysOf(viewer.Tenant, id) {
+		switch p, err := f.byKey(ctx, key); {
+		case errors.Is(err, sdk.ErrNotFound):
+		case err != nil, viewer.Sees(p.Payment):
+			return p, err
+		}
+	}
+	return f.recorded(ctx, viewer, id)
+}
+
+// keysOf lists where the engine may have a payment. The tenant's own come first, and then those in which it is the other side.
+func (f finder) keysOf(tenantID, id string) (keys []sdk.OnceKey) {
+	add := func(owner string, apis ...string) {
+		for _, api := range apis {
+			keys = append(keys, sdk.OnceKey{Tenant: owner, API: api, Key: id})
+		}
+	}
+	add(tenantID, journal.APITransfer, journal.APICollection, journal.APIRequest, journal.APIRefund, contract.APISchemeTransfers)
+	for _, api := range []string{journal.APITransfer, journal.APIRequest, journal.APIRefund} {
+		for _, other := range f.Tenants.All() {
+			if other.ID != tenantID {
+				add(other.ID, api)
+			}
+		}
+	}
+	return keys
+}
+
+func (f finder) byKey(ctx context.Context, key sdk.OnceKey) (found, error) {
+	view, err := f.Engine.Lookup(ctx, key)
+	if err != nil {
+		return found{}, err
+	}
+	return f.read(ctx, key, view)
+}
+
+func (f finder) read(ctx context.Context, key sdk.OnceKey, view sdk.InstanceView) (found, error) {
+	if key.API == journal.APIRequest || key.API == journal.APIRefund {
+		return f.readRequest(ctx, key, view)
+	}
+	p, err := journal.Load(ctx, f.Engine, key.Tenant, key.Key, view)
+	if err == nil && p.Inferred != nil { // the terms of a flow without legs have no instruction
+		variables := struct {
+			Instruction *payment.Instruction `json:"paymentInstruction"`
+		}{&p.Terms.Instruction}
+		_ = json.Unmarshal(view.Variables, &variables) // a tenant's flow may use the name for something else
+	}
+	return found{p, key, view}, err
+}
+
+// readRequest returns the transfer of a request to pay or a refund, and the request itself while it has none.
+func (f finder) readRequest(ctx context.Context, key sdk.OnceKey, view sdk.InstanceView) (found, error) {
+	request := journal.ReadRequest(view)
+	if owner, _ := f.Tenants.Get(key.Tenant); key.API == journal.APIRequest && owner.Scheme != tenant.SchemeLocal {
+		status, err := f.Intake.RequestStatus(ctx, key)
+		request.Terms.PayerRail = owner.Scheme
+		return found{request.WithStatus(status), key, view}, err
+	}
+	// The transfer may have started without the request's knowing, for example just before an operator cancelled the request.
+	payer := request.Terms.Tenant
+	id := cmp.Or(request.Results[contract.VarTransfer].TransactionID, refund.TransferID(payer, key.Key))
+	transfer, err := f.byKey(ctx, sdk.OnceKey{Tenant: payer, API: journal.APITransfer, Key: id})
+	if p := request.Payment(); p != nil && errors.Is(err, sdk.ErrNotFound) {
+		return found{p, key, view}, nil
+	}
+	if err != nil {
+		return found{}, err
+	}
+	if transfer.Terms.Kind == "" { // it has no legs, or is of an earlier release
+		transfer.Terms.Instruction = request.Terms.Instruction
+	}
+	transfer.key, transfer.Terms.CorrelationID = key, key.Key
+	return transfer, nil
+}
+
+// recorded finds a payment through the operations store: one that has left the engine, or whose request has.
+func (f finder) recorded(ctx context.Context, viewer public.Viewer, id string) (found, error) {
+	if f.Store == nil {
+		return found{}, sdk.ErrNotFound
+	}
+	ids := []string{id}
+	for _, t := range f.Tenants.All() {
+		ids = append(ids, refund.TransferID(t.ID, id))
+	}
+	rows, err := ops.TransfersByID(ctx, f.Store, ids...)
+	if err != nil {
+		return found{}, err
+	}
+	var best found
+	for _, row := range rows { // oldest first, so a transfer replaces its request
+		p, err := f.current(ctx, row)
+		if errors.Is(err, sdk.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return found{}, err
+		}
+		if row.TransactionID != id && p.Terms.RefundOf == "" {
+			p.Terms.Kind = payment.KindRequest
+		}
+		// If a key was used again, both payments have the same references, and a COMMITTED one counts.
+		paid := best.Payment != nil && best.Status().State == contract.Committed
+		if viewer.Sees(p.Payment) && !paid {
+			best = p
+		}
+	}
+	if best.Payment == nil {
+		return best, sdk.ErrNotFound
+	}
+	return best, nil
+}
+
+// current returns the payment of a row from the engine, or else the final state that the store has.
+func (f finder) current(ctx context.Context, row ops.Transfer) (found, error) {
+	key := sdk.OnceKey{Tenant: cmp.Or(row.Tenant, row.PayeeTenant), API: journal.APITransfer, Key: row.TransactionID}
+	switch {
+	case row.Payment != nil:
+		key = journal.KeyOf(row.Payment.Terms)
+	case row.Request && row.Details.Original != "":
+		key.API = journal.APIRefund
+	case row.Request:
+		key.Tenant, key.API = row.PayeeTenant, journal.APIRequest
+	}
+	p, err := f.byKey(ctx, key)
+	switch {
+	case !errors.Is(err, sdk.ErrNotFound):
+	case row.Request && row.State == string(contract.RequestRejected):
+		return found{Payment: rejectedRequest(row)}, nil
+	case row.Payment != nil && row.EndedAt > 0:
+		return found{Payment: row.Payment}, nil
+	case row.Payment == nil && !row.Request:
+		p.Payment, _, err = ops.ReadPayment(ctx, f.Store, key.Tenant, key.Key)
+	}
+	return p, err
+}
+
+func rejectedRequest(row ops.Transfer) *payment.Payment {
+	d := row.Details
+	request := journal.Request{
+		Terms: payment.Terms{
+			TransactionID: row.TransactionID, Tenant: row.Tenant, PayeeTenant: row.PayeeTenant, RefundOf: d.Original,
+			Payer: contract.Party{Type: d.Payer.Type, ID: d.Payer.ID}, Payee: contract.Party{Type: d.Payee.Type, ID: d.Payee.ID},
+			Amount:      contract.Amount{Value: row.Amount, Currency: row.Currency},
+			Instruction: payment.Instruction{Description: d.Note, Labels: payment.Labels{Reference: row.ClientRef}},
+		},
+		History: payment.History{AcceptedAt: row.StartedAt, ChangedAt: row.EndedAt},
+	}
+	if d.Original == "" {
+		request.Terms.Kind = payment.KindRequest
+	}
+	return request.WithStatus(contract.Status{State: contract.Aborted, Code: contract.Code(d.Code), Reason: row.Reason})
+}
+
+// until reads a payment again until it satisfies a condition. After the wait, or if a read fails, it returns the latest state.
+func (f finder) until(ctx context.Context, p found, wait time.Duration, reached func(found) bool) found {
+	ctx, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	defer context.AfterFunc(f.Draining, cancel)()
+	for pause := await.FirstPause; p.view.Key != 0 && ctx.Err() == nil && !reached(p); pause = min(2*pause, await.LastPause) {
+		next, err := f.after(ctx, p, pause)
+		if err != nil {
+			break
+		}
+		p = next
+	}
+	return p
+}
+
+// after reads a payment after a pause, or as soon as its flow ends.
+func (f finder) after(ctx context.Context, p found, pause time.Duration) (found, error) {
+	ownFlowRuns := !p.view.Ended && p.key.Key == p.Terms.TransactionID
+	if !ownFlowRuns {
+		select {
+		case <-ctx.Done():
+		case <-time.After(pause):
+		}
+		return f.byKey(ctx, p.key)
+	}
+	view, err := f.Engine.Await(ctx, p.key, pause)
+	if err != nil {
+		return p, err
+	}
+	return f.read(ctx, p.key, view)
+}

@@ -1,0 +1,111 @@
+package v1
+
+import (
+	"errors"
+	"net/url"
+	"strings"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/v1/rest"
+	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/public"
+)
+
+const (
+	defaultPage = 50
+	maxPage     = 200
+)
+
+type paymentList struct {
+	Items []public.Payment `json:"items"`
+	Next  string           `json:"next,omitempty"`
+}
+
+// list narrows the rows in the store, and then applies the exact conditions to each object. So a page may be short.
+func (h payments) list(r *rest.Request) (rest.Response, error) {
+	if h.Store == nil {
+		return rest.Response{}, rest.Errorf(rest.NotSupported, "lists need an operations store, and this node has none")
+	}
+	limit, err := r.Limit(defaultPage, maxPage)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	query := r.URL.Query()
+	filter, err := h.filter(r, query)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	rows, err := ops.CallerPayments(r.Context(), h.Store, filter, ops.Page{Limit: limit, After: query.Get("after")})
+	if errors.Is(err, ops.ErrCursor) {
+		return rest.Response{}, rest.Invalid("after", "must be the next of an earlier page")
+	}
+	if err != nil {
+		return rest.Response{}, err
+	}
+	page := paymentList{Items: []public.Payment{}, Next: rows.Next}
+	for _, row := range rows.Items {
+		p, err := h.listed(r, row)
+		if err != nil {
+			return rest.Response{}, err
+		}
+		if p == nil || !r.Viewer.Sees(p) {
+			continue
+		}
+		if shown := public.Of(p, r.Viewer); matches(shown, query) {
+			page.Items = append(page.Items, shown)
+		}
+	}
+	return rest.OK(page), nil
+}
+
+func (h payments) filter(r *rest.Request, query url.Values) (ops.CallerFilter, error) {
+	f := ops.CallerFilter{Tenant: r.Tenant.ID, State: contract.State(query.Get("state"))}
+	if query.Has("state") {
+		if err := rest.Check("state", "State", query.Get("state")); err != nil {
+			return f, err
+		}
+	}
+	f.Names = []string{query.Get("reference"), query.Get("batch")}
+	if id := query.Get("original"); id != "" && len(id) <= maxID {
+		switch original, err := h.find.byID(r.Context(), r.Viewer, id); {
+		case err == nil:
+			id = original.Terms.TransactionID
+			query.Set("original", public.ID(original.Terms))
+		case !errors.Is(err, sdk.ErrNotFound):
+			return f, err
+		}
+		f.Names = append(f.Names, id)
+	}
+	for _, account := range r.Viewer.Accounts {
+		id, _ := url.PathUnescape(strings.Split(account, "/")[1]) // a malformed one matches nothing anyway
+		f.Customers = append(f.Customers, id)
+	}
+	return f, nil
+}
+
+// listed returns the payment of a row, and nil for a request whose transfer has a row of its own.
+func (h payments) listed(r *rest.Request, row ops.Transfer) (*payment.Payment, error) {
+	if row.Payment != nil {
+		return row.Payment, nil
+	}
+	p, err := h.find.current(r.Context(), row)
+	switch {
+	case errors.Is(err, sdk.ErrNotFound):
+		return nil, nil
+	case err != nil, row.Request && payment.StageOf(p.Payment) == 0:
+		return nil, err
+	}
+	return p.Payment, nil
+}
+
+func matches(p public.Payment, query url.Values) bool {
+	values := map[string]string{"state": string(p.State), "reference": p.Reference, "batch": p.Links.Batch, "original": p.Links.Original}
+	for name, value := range values {
+		if query.Has(name) && query.Get(name) != value {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,95 @@
+package v1
+
+import (
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/payments/await"
+	"github.com/payhub/payhub/hub/internal/v1/rest"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/public"
+)
+
+// payments serves /v1/payments.
+type payments struct {
+	*API
+	find finder
+}
+
+func (h payments) create(r *rest.Request) (rest.Response, error) {
+	var order PaymentRequest
+	if err := r.Decode("PaymentRequest", &order); err != nil {
+		return rest.Response{}, err
+	}
+	if err := order.validate(r, h.Now()); err != nil {
+		return rest.Response{}, err
+	}
+	started, err := h.Intake.Pay(r, order)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	return h.created(r, started)
+}
+
+func (h payments) get(r *rest.Request) (rest.Response, error) {
+	p, err := h.find.named(r)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	return rest.OK(h.show(r, p)), nil
+}
+
+func (h payments) refund(r *rest.Request) (rest.Response, error) {
+	var order RefundRequest
+	if err := r.Decode("RefundRequest", &order); err != nil {
+		return rest.Response{}, err
+	}
+	original, err := h.find.named(r)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	if err := checkRefundable(r.Viewer, original.Payment, order); err != nil {
+		return rest.Response{}, err
+	}
+	started, err := h.Intake.Refund(r, original.Payment, order)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	return h.created(r, started)
+}
+
+// checkRefundable checks what does not depend on the payment's other refunds.
+func checkRefundable(viewer public.Viewer, p *payment.Payment, order RefundRequest) error {
+	shown := public.Of(p, viewer)
+	paid, _ := money.Parse(shown.Amount, shown.Currency)
+	wanted, _ := money.Parse(order.Amount, shown.Currency) // the intake rejects a malformed one
+	switch {
+	case !viewer.Receives(p):
+		return rest.Errorf(rest.NotRefundable, "only the payee's side can refund a payment")
+	case shown.InSuspense && len(viewer.Accounts) > 0:
+		return rest.Errorf(rest.NotRefundable, "the money is in the tenant's suspense account, which this key cannot use")
+	case shown.State != contract.Committed:
+		return rest.Errorf(rest.NotRefundable, "the payment is %s, and only a COMMITTED payment can be refunded", shown.State)
+	case payment.StageOf(p) != 0:
+		return rest.Errorf(rest.NotRefundable, "the request was paid outside this hub's transfers: refund the incoming payment instead")
+	case p.Inferred != nil && wanted.Minor > paid.Minor:
+		return rest.Errorf(rest.NotRefundable, "the refund exceeds the amount paid")
+	}
+	return nil
+}
+
+func (h payments) created(r *rest.Request, started Started) (rest.Response, error) {
+	p, err := h.find.byKey(r.Context(), started.Key)
+	if err != nil {
+		return rest.Response{}, err
+	}
+	return started.response("/v1/payments/", h.show(r, p)), nil
+}
+
+// show returns the payment object, after the wait that the caller prefers.
+func (h payments) show(r *rest.Request, p found) public.Payment {
+	p = h.find.until(r.Context(), p, await.Preferred(r.Header), func(p found) bool {
+		shown := public.Of(p.Payment, r.Viewer)
+		return shown.State.Final() || shown.NextAction != nil || shown.ExecuteAt.After(h.Now().Add(await.Preferred(r.Header)))
+	})
+	return public.Of(p.Payment, r.Viewer)
+}
