@@ -82,7 +82,9 @@ func (a *API) createBatch(r *http.Request) reply {
 	if order.FileName == "" {
 		order.FileName = file.name
 	}
-	if kind := one(r, v, headerType); kind != "" && !strings.EqualFold(kind, file.kind) && (!strings.EqualFold(kind, "xlsx") || file.kind == "raw") {
+	// OpenG2P sends the word "type", so only a value that contradicts the body is an error.
+	kinds := map[string]string{"csv": "csv", "xlsx": "csv", "raw": "raw"}
+	if kind := kinds[strings.ToLower(one(r, v, headerType))]; kind != "" && kind != file.kind {
 		v.add(codeFormat, headerType, "must be csv for a multipart request and raw for a JSON array, as the body is")
 	}
 	rows := newBatchRows(a.tenants, caller, one(r, v, headerPayee))

@@ -31,6 +31,7 @@ type rawRow struct {
 	BankCode    string       `json:"bankCode"`
 	PayerName   string       `json:"payerName"`
 	PayeeName   string       `json:"payeeName"`
+	SubType     string       `json:"subType"`
 }
 
 // readRaw reads a JSON array of payments, one after the other.
@@ -55,6 +56,7 @@ func readRaw(content []byte, rows *batchRows) {
 			rows.add(codeSyntax, where, "%s", err)
 			continue
 		}
+		body = quoteAmount(body, "amount")
 		var row rawRow
 		var wrong violations
 		if decode(body, &row, &wrong) && len(wrong) == 0 {
@@ -63,6 +65,9 @@ func readRaw(content []byte, rows *batchRows) {
 		if len(wrong) > 0 {
 			rows.addAll(where, wrong)
 			continue
+		}
+		if row.SubType != "" {
+			rows.warn("subType is ignored")
 		}
 		if len(row.DebitParty) > 1 || len(row.CreditParty) > 1 {
 			rows.warn("only the first identifier of debitParty and creditParty is used")
@@ -87,7 +92,7 @@ func readRaw(content []byte, rows *batchRows) {
 // rawFields are the keys that a row may have.
 var rawFields = []string{
 	"requestId", "debitParty", "creditParty", "payeeDfspId", "paymentMode", "amount", "currency", "descriptionText",
-	"bankCode", "payerName", "payeeName",
+	"bankCode", "payerName", "payeeName", "subType",
 }
 
 // unknownFields rejects the other keys of a row: ignoring payee_dfsp_id, say, would pay at another institution. Keys without

@@ -148,8 +148,8 @@ func (b *batchRows) route(v *violations, names *batchFields, f batchFields, paye
 		f.PayeeFSP = b.payee
 	}
 	onRail := b.caller.HasRail(f.PayeeFSP)
-	if want := paymentModes[b.caller.Scheme]; !onRail && f.Mode != "" && !strings.EqualFold(f.Mode, want) {
-		v.add(codeFormat, names.Mode, "must be %s, or empty: that is how this tenant pays", want)
+	if !onRail {
+		b.checkMode(v, names, f, payee)
 	}
 	if onRail && f.Mode != "" && !strings.EqualFold(f.Mode, f.PayeeFSP) {
 		v.add(codeFormat, names.Mode, "must be %s, or empty: the row is paid on that rail", f.PayeeFSP)
@@ -239,7 +239,12 @@ func partyType(name string) string {
 func (r TransferRequest) channel() ([]byte, error) {
 	fields := map[string]any{
 		"clientRefId": r.ClientRefID, "payer": r.Payer, "payee": r.Payee, "amount": r.Amount,
-		"transactionType": map[string]string{"scenario": r.TransactionType.Scenario, "initiator": r.TransactionType.Initiator, "initiatorType": r.TransactionType.InitiatorType},
+	}
+	if t := r.TransactionType; t.Scenario != "" {
+		fields["transactionType"] = map[string]string{"scenario": t.Scenario, "initiator": t.Initiator, "initiatorType": t.InitiatorType}
+	}
+	if len(r.ExtensionList.Extension) > 0 {
+		fields["extensionList"] = r.ExtensionList
 	}
 	if r.Note != "" {
 		fields["note"] = r.Note

@@ -163,7 +163,7 @@ func TestWhatIsWrongWithAFile(t *testing.T) {
 		"no payer":             {with("27710101999", ""), "line 3, payer_identifier is missing"},
 		"no phone number":      {with("27710101999", "abc"), "line 3, payer_identifier must be a phone number"},
 		"a strange party":      {with("msisdn", "face"), "line 3, payer_identifier_type must be one of"},
-		"another way to pay":   {with("closedloop", "mojaloop"), "line 3, payment_mode must be closedloop"},
+		"another way to pay":   {with("closedloop", "cheque"), "line 3, payment_mode must be closedloop"},
 		"a huge field":         {with("wages", strings.Repeat("x", 1<<20)), "line 3, note must be printable text of at most 256 bytes"},
 		"a line in a field":    {with("wages", "\"a\nb\""), "line 3, note must be printable text"},
 		"an id twice":          {with("r-2", "r-1"), "line 3, request_id is that of line 2"},
@@ -208,7 +208,7 @@ func TestABatchInJSON(t *testing.T) {
 	for body, where := range map[string]string{
 		"": "the body is not a JSON array", "{}": "the body is not a JSON array", "[]": "no payments", "[" + row: "the body is cut off", "[" + row + "] 7": "the body has data after",
 		"[" + row + "," + row + "]": "row 2, requestId is that of row 1", "[" + row + ",7]": "row 2 is not a JSON object", "[" + row + ",}": "row 2 is not JSON",
-		"[" + strings.Replace(row, `"10.50"`, "10.50", 1) + "]": "row 1, amount must be a string", "[" + strings.Replace(row, `"amount"`, `"Amount"`, 1) + "]": "row 1, ",
+		"[" + strings.Replace(row, `"10.50"`, "true", 1) + "]": "row 1, amount must be a string", "[" + strings.Replace(row, `"amount"`, `"Amount"`, 1) + "]": "row 1, ",
 	} {
 		h := newHub(t)
 		if got := h.call("POST", "/batchtransactions", body); got.status != 400 || !strings.Contains(got.text, where) || h.count() != 0 {

@@ -8,8 +8,6 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/payments/start"
-	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -20,6 +18,8 @@ type CollectionRequest struct {
 	Amount          contract.Amount `json:"amount"`
 	TransactionType TransactionType `json:"transactionType"`
 	CustomData      []CustomDatum   `json:"customData"`
+	// Confirm makes a collection on a rail stop after its lookup and quote, until the caller consents.
+	Confirm bool `json:"confirm,omitempty"`
 }
 
 // Identifier is a named identifier of a party or account, as the GSMA Mobile Money API writes it.
@@ -63,36 +63,22 @@ func (a *API) collect(r *http.Request) reply {
 	if p := v.problem(); p != nil {
 		return refuse(p)
 	}
-	ams := accountKinds[account.Type]
-	purpose := tenant.PurposeCollection
-	if in.caller.HasRail(scheme) {
-		purpose = tenant.PurposeRailCollection
-	}
-	flow, p := flowFor(in.caller, purpose, "{scheme}", scheme, "{ams}", ams)
-	if p != nil {
-		return repeat{api: apiCollection, named: scheme, answer: Created{in.id}}.or(r.Context(), a.engine, in, refuse(p))
-	}
-	id := in.id
-	s := a.starting(in, id)
-	s.describe(TransferRequest{
+	transfer := TransferRequest{
 		ClientRefID: request.ClientRefID, Payer: PartyRef{payer}, Payee: PartyRef{contract.Party{Type: "ACCOUNT_ID", ID: account.ID}},
-		Amount: request.Amount, TransactionType: request.TransactionType, CustomData: request.CustomData,
-	})
-	s.PayeeTenant, s.DestinationFSP, s.PartyIDType, s.PartyID = in.caller.ID, in.caller.ID, payer.Type, payer.ID
-	w := work{api: apiCollection, flow: flow, id: id, hash: in.hash(scheme), variables: s, terms: new(s.terms()), answer: Created{id}}
-	if purpose == tenant.PurposeRailCollection {
-		w.terms.PayerRail = scheme
-	} else {
-		w.legacy = &start.Legacy{}
+		Amount: request.Amount, TransactionType: request.TransactionType, CustomData: request.CustomData, Confirm: request.Confirm,
 	}
-	return a.begin(r.Context(), in, w)
+	today := routeCollection(r.Context(), a, in, transfer, scheme, accountKinds[account.Type])
+	answer := repeat{api: apiCollection, named: scheme, answer: Created{in.id}}.or(r.Context(), a.engine, in, today)
+	return warnOfUnread(answer, in.body, request, instructionFields{}, collectionPayer{})
+}
+
+type collectionPayer struct {
+	PayerDetails partyFields `json:"payerDetails"`
 }
 
 // readCollectionPayer reads what the list of identifiers has no room for. Like [readInstruction], it skips a name of another type.
 func readCollectionPayer(body []byte, v *violations) payment.Profile {
-	var request struct {
-		PayerDetails partyFields `json:"payerDetails"`
-	}
+	var request collectionPayer
 	_ = json.Unmarshal(body, &request) // the caller has reported a body that is not JSON
 	return request.PayerDetails.profile(v, "payerDetails")
 }

@@ -58,6 +58,7 @@ func (a *API) take(r *http.Request, api string, tenantHeaders ...string) (in int
 	if p != nil {
 		return in, p
 	}
+	in.body = quoteAmount(in.body, "amount", "amount")
 	p = a.identify(r.Context(), &in, api)
 	return in, p
 }

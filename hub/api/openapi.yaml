@@ -1381,7 +1381,7 @@ components:
       properties:
         amount:
           type: string
-          description: A positive decimal, with at most as many decimal places as the currency has.
+          description: A positive decimal, with at most as many decimal places as the currency has. A request may also have a JSON number.
           pattern: '^(0|[1-9][0-9]*)(\.[0-9]+)?$'
         currency: {type: string, pattern: "^[A-Z]{3}$"}
     CustomData:
@@ -1430,6 +1430,7 @@ components:
       required: [payer, amount]
       properties:
         clientRefId: {type: string, maxLength: 128}
+        confirm: {type: boolean, description: "On a rail: stop at the quote until the caller consents."}
         payerDetails: {type: object, description: "For a rail that needs them.", properties: {name: {type: string}, bankCode: {type: string, maxLength: 35}}}
         payer:
           type: array

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // Confirmation is what a payer sees before a payment with confirm goes on. Nothing is held meanwhile.
@@ -39,17 +40,9 @@ func confirmationOf(p *payment.Payment) *Confirmation {
 	if !payment.AwaitsConfirmation(p) {
 		return nil
 	}
-	payer, payee := p.Leg(payment.PayerLeg), p.Leg(payment.PayeeLeg)
-	total, received := payer.Amount, payee.Amount
-	if payer.Quoted.Currency == total.Currency {
-		total.Minor += payer.Quoted.Minor
-	}
-	received.Minor -= max(payee.Markup.Minor, 0) // the payee's institution keeps the fee that it has added
-	if payee.Quoted.Currency == received.Currency {
-		received.Minor -= payee.Quoted.Minor
-	}
+	quote := public.QuoteOf(p)
 	return &Confirmation{
-		PayeeName: payee.Name, Total: payment.Wire(total), PayeeAmount: payment.Wire(received),
+		PayeeName: quote.PayeeName, Total: quote.Total, PayeeAmount: quote.PayeeAmount,
 		Expiration: time.UnixMilli(payment.ConfirmBy(p)).UTC().Format(time.RFC3339),
 	}
 }
@@ -64,6 +57,9 @@ func (a *API) confirmTransfer(ctx context.Context, caller tenant.Tenant, id stri
 	}
 	for appended := false; ; appended = true {
 		view, err := a.engine.Lookup(ctx, sdk.OnceKey{Tenant: caller.ID, API: apiTransfer, Key: id})
+		if errors.Is(err, sdk.ErrNotFound) {
+			view, err = a.engine.Lookup(ctx, sdk.OnceKey{Tenant: caller.ID, API: apiCollection, Key: id})
+		}
 		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 			return refuse(engineProblem(ctx, err, "")), true
 		}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"strings"
 
@@ -34,7 +35,8 @@ func (a *API) createTransfer(r *http.Request) reply {
 		return refuse(p)
 	}
 	first := repeat{api: apiTransfer, named: cmp.Or(named, request.Payee.PartyIDInfo.FSP), answer: Created{in.id}}
-	return first.or(r.Context(), a.engine, in, a.routeTransfer(r, in, request, named, payerCurrency))
+	answer := first.or(r.Context(), a.engine, in, a.routeTransfer(r, in, request, named, payerCurrency))
+	return warnOfUnread(answer, in.body, request, instructionFields{})
 }
 
 // routeTransfer starts a valid transfer on its rail, or with the payee's institution.
@@ -80,7 +82,7 @@ func (a *API) routeTransfer(r *http.Request, in intake, request TransferRequest,
 		api: apiTransfer, flow: flow, id: id, hash: in.hash(payee.ID), variables: s, answer: Created{id}, with: payee.ID, expires: expires,
 		terms: new(s.terms()), legacy: &start.Legacy{PayerCurrency: payerCurrency, FeesOnTop: overScheme && request.AmountType == "RECEIVE"},
 	}
-	if request.Confirm { // a flow without legs would not stop, so it must not start
+	if request.Confirm || in.instruction.ExecuteAt != 0 { // a flow without legs would not stop, so it must not start
 		w.legacy, w.terms.ConfirmMillis = nil, request.confirmMillis(in.caller)
 		if overScheme {
 			w.terms.PayeeTenant, w.terms.PayeeRail = "", tenant.SchemeMojaloop
@@ -107,6 +109,9 @@ func (a *API) institutions(request TransferRequest, payer tenant.Tenant, named s
 		return tenant.Tenant{ID: fsp}, nil
 	}
 	payee, err := a.tenants.Payee(payer, fsp)
+	if err != nil && len(payer.Rails) > 0 {
+		err = fmt.Errorf("%w; the tenant's rails are %v", err, payer.Rails)
+	}
 	if err != nil {
 		return tenant.Tenant{}, problem(http.StatusBadRequest, codePayeeFSP, err.Error()).at("payee.partyIdInfo.fspId")
 	}

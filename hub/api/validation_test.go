@@ -31,7 +31,7 @@ func TestBadRequests(t *testing.T) {
 		"hexadecimal":               {replace(`"10.50"`, `"0x10"`), "", 400, "FormatError", "amount.amount"},
 		"other digits":              {replace(`"10.50"`, `"١٠"`), "", 400, "FormatError", "amount.amount"},
 		"blank":                     {replace(`"10.50"`, `" 10"`), "", 400, "FormatError", "amount.amount"},
-		"a JSON number":             {replace(`"10.50"`, `10.50`), "", 400, "FormatError", "amount.amount"},
+		"a number with an exponent": {replace(`"10.50"`, `1e3`), "", 400, "FormatError", "amount.amount"},
 		"too large":                 {replace(`"10.50"`, `"`+strings.Repeat("9", 40)+`"`), "", 400, "FormatError", "amount.amount"},
 		"no amount":                 {replace(`"amount":"10.50",`, ``), "", 400, "MandatoryValueNotSupplied", "amount.amount"},
 		"amount is a list":          {replace(`{"amount":"10.50","currency":"USD"}`, `[]`), "", 400, "FormatError", "amount"},

@@ -46,7 +46,8 @@ func (p payer) tell(ctx context.Context, s contract.BatchStep, now contract.Batc
 		at := strconv.Itoa(mark)
 		news := News{
 			EventID: derived(s.Tenant, "batch.news", s.Batch.ID, at), ClientCorrelationID: s.Batch.CorrelationID, Percentage: mark,
-			Message: fmt.Sprintf("%d %% of the payments of the batch have ended", mark), Summary: summary,
+			// OpenG2P reads the digits at the end.
+			Message: fmt.Sprintf("%d %% of the payments of the batch have ended; progress: %[1]d", mark), Summary: summary,
 		}
 		body, err := json.Marshal(news)
 		if err != nil {

@@ -90,7 +90,11 @@ type batchAPI struct {
 
 // listBatches serves GET /api/v1/batches.
 func (a *batchAPI) listBatches(r *request) (any, error) {
-	q, err := r.parameters("offset", "dateFrom", "dateTo", "registeringInstitutionId", "payerFsp", "batchId", "clientCorrelationId", "state")
+	q, err := r.parameters("offset", "dateFrom", "dateTo", "registeringInstitutionId", "payerFsp", "batchId", "clientCorrelationId", "state",
+		"page", "size", "sortedBy", "sortedOrder")
+	if err == nil {
+		err = q.pheeBatchPaging()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -192,7 +196,7 @@ func (a *batchAPI) showBatch(r *request) (any, error) {
 
 // showSubBatch serves GET /api/v1/batches/{batchId}/subBatches/{subBatchId}.
 func (a *batchAPI) showSubBatch(r *request) (any, error) {
-	if err := r.plain(); err != nil {
+	if _, err := r.query("offset", "limit"); err != nil { // the response has totals, and no rows to page through
 		return nil, err
 	}
 	b, err := a.findBatch(r, r.PathValue("batchId"))

@@ -49,6 +49,7 @@ func (r *request) query(known ...string) (q parameters, err error) {
 		}
 		q.Del(bomParameter)
 	}
+	q.Del(pheeCorrelation)
 	for name, values := range q.Values {
 		switch {
 		case !slices.Contains(known, name) && len(known) == 0:

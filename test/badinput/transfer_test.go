@@ -52,7 +52,7 @@ var badTransfers = []struct {
 	{name: "comma", body: amount(`"10,50"`), status: 400, want: []string{"FormatError", "decimal number"}},
 	{name: "hexadecimal", body: amount(`"0x10"`), status: 400, want: []string{"FormatError", "decimal number"}},
 	{name: "digits of another script", body: amount(`"١٠"`), status: 400, want: []string{"FormatError", "decimal number"}},
-	{name: "amount as a JSON number", body: amount(`10.50`), status: 400, want: []string{"amount"}},
+	{name: "amount as a JSON number with an exponent", body: amount(`1e3`), status: 400, want: []string{"amount"}},
 	{name: "amount beyond all money", body: amount(`"` + strings.Repeat("9", 400) + `"`), status: 400, want: []string{"amount.amount", "too large"}},
 	{name: "no amount", body: amount(`""`), status: 400, want: []string{"MandatoryValueNotSupplied", "amount.amount"}},
 	{name: "unknown currency", body: currency(`"XQQ"`), status: 400, want: []string{"amount.currency", "ISO 4217"}},

@@ -140,7 +140,8 @@ func (l *listeners) serveRoutes() {
 	if l.access.Guard != nil {
 		handler = l.access.Guard.HTTP(handler)
 	}
-	l.serve(listenHTTP, handler)
+	// Payment Hub EE's callers end some of its paths in a slash.
+	l.serve(listenHTTP, httpguard.TrimSlash(handler, "/channel/", "/batch", "/accounts/", "/api/v1/"))
 }
 
 // serveCallbacks serves callbacks.listen, which requires no client certificate. It has only the routes that authenticate callers in their
