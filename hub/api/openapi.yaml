@@ -1329,7 +1329,7 @@ components:
         payer: {$ref: "#/components/schemas/Party"}
         payee: {$ref: "#/components/schemas/Party"}
         amountType: {type: string, enum: [SEND, RECEIVE, ""]}
-        amount: {$ref: "#/components/schemas/Amount"}
+        amount: {$ref: "#/components/schemas/RequestAmount"}
         transactionType: {$ref: "#/components/schemas/TransactionType"}
         note: {type: string, maxLength: 256}
         purpose: {type: string, description: A code such as SALA. Rails and hooks get it.}
@@ -1381,7 +1381,16 @@ components:
       properties:
         amount:
           type: string
-          description: A positive decimal, with at most as many decimal places as the currency has. A request may also have a JSON number.
+          description: A positive decimal, with at most as many decimal places as the currency has.
+          pattern: '^(0|[1-9][0-9]*)(\.[0-9]+)?$'
+        currency: {type: string, pattern: "^[A-Z]{3}$"}
+    RequestAmount:
+      type: object
+      required: [amount, currency]
+      properties:
+        amount:
+          type: [string, number]
+          description: A positive decimal, with at most as many decimal places as the currency has. A number is read from its digits.
           pattern: '^(0|[1-9][0-9]*)(\.[0-9]+)?$'
         currency: {type: string, pattern: "^[A-Z]{3}$"}
     CustomData:
@@ -1417,7 +1426,7 @@ components:
       type: object
       description: Without `amount` the whole payment is refunded, and an unknown field is rejected.
       properties:
-        amount: {$ref: "#/components/schemas/Amount"}
+        amount: {$ref: "#/components/schemas/RequestAmount"}
         reason: {type: string, maxLength: 256, description: "a human-readable reason"}
         returnFees: {type: boolean, description: "also returns the payment's fee legs, in full; one refund of a payment can do so"}
     ConsentRequest:
@@ -1438,7 +1447,7 @@ components:
           minItems: 2
           maxItems: 2
           items: {$ref: "#/components/schemas/Identifier"}
-        amount: {$ref: "#/components/schemas/Amount"}
+        amount: {$ref: "#/components/schemas/RequestAmount"}
         transactionType: {$ref: "#/components/schemas/TransactionType"}
         customData: {$ref: "#/components/schemas/CustomData"}
     GSMATransaction:

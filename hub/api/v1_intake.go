@@ -84,8 +84,9 @@ func (i v1Intake) pull(r *rest.Request, in intake, request TransferRequest) (v1.
 	}
 	// It may repeat an order whose tenant or rail was removed since.
 	invalid := refuse(in.mistakes.problem())
-	if first, err := i.started(ctx, in, apiRequest, from, invalid); err == nil {
-		return first, nil
+	first := repeat{api: apiRequest, named: from}.or(ctx, i.api.engine, in, invalid)
+	if first.problem != invalid.problem {
+		return startedBy(in, apiRequest, first)
 	}
 	if p := i.api.identify(ctx, &in, apiCollection); p != nil {
 		return v1.Started{}, v1Problem(p)

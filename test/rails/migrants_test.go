@@ -70,12 +70,12 @@ func TestACollectionHonoursOrRejectsConfirm(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{})
 		collect := func(scheme string, confirm bool) dev.Answer {
-			body := fmt.Sprintf(`{"payer":[{"key":"MSISDN","value":%q},{"key":"ACCOUNTID","value":"green-1"}],`+
+			body := fmt.Sprintf(`{"payer":[{"key":"MSISDN","value":%q},{"key":"ACCOUNTID","value":"green-shop"}],`+
 				`"amount":{"amount":"5","currency":"USD"},"confirm":%t}`, wallet, confirm)
 			return h.Ask(http.MethodPost, "/channel/collection", body, asJSON, asGreenbank,
 				"X-CorrelationID: "+h.nextID(), "X-Payment-Scheme: "+scheme)
 		}
-		expectResponse(t, "a misspelt rail", collect("acne", false), 400, "[acme]")
+		expectResponse(t, "a misspelt rail", collect("acne", false), 400, "[acme simrail]")
 		expectResponse(t, "a flow without legs", collect("mpesa", true), 400, "confirm needs")
 		status, began := "/channel/transfer/"+h.accepted(collect("acme", true)), time.Now()
 		expectResponse(t, "the quote", h.Ask(http.MethodGet, status, "", asGreenbank, "Prefer: wait=8"), 200, `"confirmation"`)
@@ -84,6 +84,6 @@ func TestACollectionHonoursOrRejectsConfirm(t *testing.T) {
 		}
 		h.expectSends(0)
 		expectResponse(t, "the consent", h.Ask(http.MethodPost, status+"/consent", `{"accept":true}`, asJSON, asGreenbank), 200, "")
-		h.expectBooks("green-1 1005.00")
+		h.expectBooks("green-1 1000.00, green-shop 5.00")
 	})
 }

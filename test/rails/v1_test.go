@@ -63,7 +63,7 @@ func TestV1NamesWhatIsWrongWithARequest(t *testing.T) {
 			{createPayment, v1Order(greenParty, blueParty, "1.001", ""), "more decimal places"},
 			{createPayment, v1Order(greenParty, greenParty, "1", ""), "to is the payer"},
 			{createPayment, v1Order(greenParty, misspelt, "1", ""), `"field":"to.institution"`},
-			{createPayment, v1Order(misspelt, greenParty, "1", ""), "one of the rails [acme]"},
+			{createPayment, v1Order(misspelt, greenParty, "1", ""), "one of the rails [acme simrail]"},
 			{createPayment, v1Order(blueParty, walletParty, "1", ""), "must be the caller's tenant"},
 			{createPayment + "?dryRun=true", with(""), "not a query parameter"},
 			{"POST /batches", `{"payments":[` + v1Order(greenParty, misspelt, "1", "") + `]}`, `"field":"payments.0.to.institution"`},

@@ -23,7 +23,7 @@ const entryOrder = "order"
 // outcome of a request that leads to none.
 func OpenRequest(terms payment.Terms) *sdk.Journal {
 	j := legacy.RequestJournal()
-	j.Name, j.Variables = entryOrder, terms
+	j.Name, j.Variables = entryOrder, struct{ payment.Terms }{terms} // package start takes bare terms for a payment
 	j.Rules.Watched = []string{
 		contract.VarPayerLookup, contract.VarConsent, contract.VarRefundCheck, contract.VarTransfer,
 		contract.VarHold, contract.VarCredit, contract.VarBook, contract.VarRelease, // a tenant's flow may move the money itself
