@@ -197,12 +197,18 @@ func rejectedRequest(row ops.Transfer) *payment.Payment {
 	return request.WithStatus(contract.Status{State: contract.Aborted, Code: contract.Code(d.Code), Reason: row.Reason})
 }
 
+// The bounds of the time between two reads of a payment for whose next change the engine cannot wait.
+const (
+	firstPause = 10 * time.Millisecond
+	lastPause  = 500 * time.Millisecond
+)
+
 // until reads a payment again until it satisfies a condition. After the wait, or if a read fails, it returns the latest state.
 func (f finder) until(ctx context.Context, p found, wait time.Duration, reached func(found) bool) found {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	defer context.AfterFunc(f.Draining, cancel)()
-	for pause := await.FirstPause; p.view.Key != 0 && ctx.Err() == nil && !reached(p); pause = min(2*pause, await.LastPause) {
+	for pause := firstPause; p.view.Key != 0 && ctx.Err() == nil && !reached(p); pause = min(2*pause, lastPause) {
 		next, err := f.after(ctx, p, pause)
 		if err != nil {
 			break
@@ -212,7 +218,7 @@ func (f finder) until(ctx context.Context, p found, wait time.Duration, reached 
 	return p
 }
 
-// after reads a payment after a pause, or as soon as its flow ends.
+// after reads a payment as soon as its flow has news for the caller, or else after a pause.
 func (f finder) after(ctx context.Context, p found, pause time.Duration) (found, error) {
 	ownFlowRuns := !p.view.Ended && p.key.Key == p.Terms.TransactionID
 	if !ownFlowRuns {
@@ -222,7 +228,11 @@ func (f finder) after(ctx context.Context, p found, pause time.Duration) (found,
 		}
 		return f.byKey(ctx, p.key)
 	}
-	view, err := f.Engine.Await(ctx, p.key, pause)
+	length := 0 // waits for the flow's end
+	if await.MayNeedCaller(p.Terms) {
+		length = len(p.view.Journal)
+	}
+	view, err := f.Engine.AwaitJournal(ctx, p.key, length, lastPause)
 	if err != nil {
 		return p, err
 	}

@@ -43,7 +43,8 @@ type lookedUp struct {
 
 func (h parties) get(r *rest.Request) (rest.Response, error) {
 	query := r.URL.Query()
-	party := public.Party{Type: r.PathValue("type"), ID: r.PathValue("id"), Institution: query.Get("institution"), BankCode: query.Get("bankCode")}
+	party := public.Party{Type: r.PathValue("type"), ID: r.PathValue("id")}
+	party.Institution, party.BankCode = query.Get("institution"), query.Get("bankCode")
 	if err := h.Intake.CheckParty(party); err != nil {
 		return rest.Response{}, err
 	}

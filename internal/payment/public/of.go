@@ -105,7 +105,9 @@ func partyOf(d contract.PartyDetails, l payment.Leg) Party {
 	if l.OnRail() {
 		institution = cmp.Or(l.Institution, d.FSP, l.Rail)
 	}
-	return Party{Type: d.Type, ID: d.ID, SubID: d.SubID, Institution: institution, Name: d.Name, BankCode: d.BankCode, Attributes: d.Attributes}
+	return Party{
+		Type: d.Type, ID: d.ID, SubID: d.SubID, Institution: institution, Name: d.Name, BankCode: d.BankCode, Attributes: d.Attributes,
+	}
 }
 
 // legOf returns the payer's or the payee's leg. For a payment without legs, it has what the terms say.

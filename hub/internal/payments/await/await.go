@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
 )
@@ -39,28 +40,34 @@ type Engine interface {
 	Await(ctx context.Context, key sdk.OnceKey, atMost time.Duration) (sdk.InstanceView, error)
 }
 
-// The bounds of the time between two reads of a payment that may stop for its caller.
-const (
-	FirstPause = 20 * time.Millisecond
-	LastPause  = 250 * time.Millisecond
-)
+// journalWaiter is an [Engine] that can also wait for a journal's next entry.
+type journalWaiter interface {
+	AwaitJournal(ctx context.Context, key sdk.OnceKey, length int, atMost time.Duration) (sdk.InstanceView, error)
+}
+
+// firstWait lets a quick payment end, so that it costs one read.
+const firstWait = 50 * time.Millisecond
 
 // Instance reads an instance once it has ended or its payment needs the caller, and otherwise after a wait.
 func Instance(ctx context.Context, engine Engine, key sdk.OnceKey, wait time.Duration) (sdk.InstanceView, error) {
-	for pause := FirstPause; ; {
-		pause = min(pause, wait)
-		view, err := engine.Await(ctx, key, pause)
-		wait -= pause
-		if err != nil || view.Ended || wait <= 0 {
-			return view, err
-		}
-		switch p := journal.WithLegs(view); {
-		case p == nil, p.Terms.ConfirmMillis == 0 && p.Terms.PayerRail == "":
-			pause = wait
-		case public.Of(p, public.Auditor()).NextAction != nil:
-			return view, nil
-		default:
-			pause = min(2*pause, LastPause)
-		}
+	journals, able := engine.(journalWaiter)
+	if !able {
+		return engine.Await(ctx, key, wait)
 	}
+	deadline := time.Now().Add(wait)
+	view, err := engine.Await(ctx, key, min(firstWait, wait))
+	for err == nil && !view.Ended && time.Until(deadline) >= time.Millisecond {
+		p := journal.WithLegs(view)
+		if p == nil || !MayNeedCaller(p.Terms) {
+			return engine.Await(ctx, key, time.Until(deadline))
+		}
+		if public.Of(p, public.Auditor()).NextAction != nil {
+			break
+		}
+		view, err = journals.AwaitJournal(ctx, key, len(view.Journal), time.Until(deadline))
+	}
+	return view, err
 }
+
+// MayNeedCaller reports whether a payment can get a next action. The entries of any other are not worth a read each.
+func MayNeedCaller(t payment.Terms) bool { return t.ConfirmMillis > 0 || t.PayerRail != "" }
