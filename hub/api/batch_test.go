@@ -208,7 +208,8 @@ func TestABatchInJSON(t *testing.T) {
 	for body, where := range map[string]string{
 		"": "the body is not a JSON array", "{}": "the body is not a JSON array", "[]": "no payments", "[" + row: "the body is cut off", "[" + row + "] 7": "the body has data after",
 		"[" + row + "," + row + "]": "row 2, requestId is that of row 1", "[" + row + ",7]": "row 2 is not a JSON object", "[" + row + ",}": "row 2 is not JSON",
-		"[" + strings.Replace(row, `"10.50"`, "true", 1) + "]": "row 1, amount must be a string", "[" + strings.Replace(row, `"amount"`, `"Amount"`, 1) + "]": "row 1, ",
+		"[" + strings.Replace(row, `"10.50"`, "true", 1) + "]":      "row 1, amount must be a string",
+		"[" + strings.Replace(row, `"amount"`, `"Amount"`, 1) + "]": "row 1, ",
 	} {
 		h := newHub(t)
 		if got := h.call("POST", "/batchtransactions", body); got.status != 400 || !strings.Contains(got.text, where) || h.count() != 0 {

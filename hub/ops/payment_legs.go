@@ -41,7 +41,7 @@ func ReadPayment(ctx context.Context, s *Store, tenant, transactionID string) (p
 // factsOf describes a payment with legs.
 func factsOf(p *payment.Payment, l labels) facts {
 	t := p.Terms
-	l.CorrelationID = t.CorrelationID
+	l.CorrelationID, l.ClientRef = t.CorrelationID, cmp.Or(l.ClientRef, t.Labels.Reference)
 	return facts{
 		Payment: p, TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant,
 		Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
