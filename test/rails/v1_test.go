@@ -61,6 +61,7 @@ func TestV1NamesWhatIsWrongWithARequest(t *testing.T) {
 			{createPayment, with(`,"executeAt":"2999-01-01T00:00:00Z"`), "days ahead"},
 			{createPayment, with(inSeconds("expiresAt", -1)), "expiresAt has passed"},
 			{createPayment, v1Order(greenParty, blueParty, "1.001", ""), "more decimal places"},
+			{createPayment, v1Order(greenParty, blueParty, "0", ""), "above zero"},
 			{createPayment, v1Order(greenParty, greenParty, "1", ""), "to is the payer"},
 			{createPayment, v1Order(greenParty, misspelt, "1", ""), `"field":"to.institution"`},
 			{createPayment, v1Order(misspelt, greenParty, "1", ""), "one of the rails [acme simrail]"},

@@ -19,8 +19,8 @@ import (
 const payerLookupWait = 2 * time.Second
 
 type confirmRequest struct {
-	QuoteVersion *int   `json:"quoteVersion"`
-	OTP          string `json:"otp"`
+	QuoteVersion *float64 `json:"quoteVersion"` // JSON Schema takes 2.0 for an integer
+	OTP          string   `json:"otp"`
 }
 
 func (h payments) confirm(r *rest.Request) (rest.Response, error) {
@@ -61,8 +61,8 @@ func (h payments) submitOTP(r *rest.Request, p found, otp string) (found, error)
 	return h.find.byKey(r.Context(), p.key)
 }
 
-func (h payments) confirmQuote(ctx context.Context, p found, seen *int) (_ found, err error) {
-	if seen != nil && *seen != p.Draft.Version {
+func (h payments) confirmQuote(ctx context.Context, p found, seen *float64) (_ found, err error) {
+	if seen != nil && int(*seen) != p.Draft.Version {
 		return p, invalidState(p, "has another quote than quoteVersion names")
 	}
 	if payment.AwaitsConfirmation(p.Payment) {

@@ -85,3 +85,6 @@ func StatusOfVariables(variables []byte) contract.Status {
 func FromVariables(variables []byte, ended bool, status contract.Status) *payment.Payment {
 	return Translate(legacy.FromVariables(variables, ended), status)
 }
+
+// releasedRequestJournal has the rules that protect the variables of a request.
+func releasedRequestJournal() *sdk.Journal { return legacy.RequestJournal() }

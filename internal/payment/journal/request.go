@@ -6,7 +6,6 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -22,7 +21,7 @@ const entryOrder = "order"
 // OpenRequest returns the journal of a request to pay or a refund. It protects the terms of the transfer that follows, and records the
 // outcome of a request that leads to none.
 func OpenRequest(terms payment.Terms) *sdk.Journal {
-	j := legacy.RequestJournal()
+	j := releasedRequestJournal()
 	j.Name, j.Variables = entryOrder, struct{ payment.Terms }{terms} // package start takes bare terms for a payment
 	j.Rules.Watched = []string{
 		contract.VarPayerLookup, contract.VarConsent, contract.VarRefundCheck, contract.VarTransfer,
@@ -63,7 +62,7 @@ func ReadRequest(view sdk.InstanceView) *Request {
 		Original string `json:"originalTransactionId"`
 	}
 	_ = json.Unmarshal(view.Variables, &v) // a request to pay has none
-	r.Terms = translateTerms(legacy.FromVariables(view.Variables, view.Ended).Terms)
+	r.Terms = readLegacy(view).Terms
 	r.Terms.CorrelationID, r.Terms.RefundOf = "", v.Original
 	if v.Original == "" {
 		r.Terms.Kind = payment.KindRequest

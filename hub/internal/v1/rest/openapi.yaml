@@ -373,7 +373,7 @@ components:
     Amount:
       type: string
       description: A decimal number above zero, with no more decimal places than its currency has.
-      pattern: '^(0|[1-9][0-9]{0,17})(\.[0-9]{1,4})?$'
+      pattern: '^([1-9][0-9]{0,17}(\.[0-9]{1,4})?|0\.0{0,3}[1-9][0-9]{0,3})$'
     Currency: {type: string, description: A code of ISO 4217., pattern: '^[A-Z]{3}$'}
     State: {type: string, enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]}
     PartyType: {type: string, enum: [MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS]}

@@ -6,6 +6,7 @@ import (
 	_ "embed" // the OpenAPI file
 	"errors"
 	"net/http"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -87,6 +88,13 @@ func Check(name, schema string, value any) error {
 	return nil
 }
 
+// patternHints say in words what the patterns of some schemas want.
+var patternHints = map[string]string{
+	"Amount":   `must be a decimal number above zero, such as "10.50"`,
+	"Currency": "must be three capital letters, such as USD",
+	"Text":     "must be one line of text",
+}
+
 var english = message.NewPrinter(language.English)
 
 func fieldErrors(e *jsonschema.ValidationError, root string) (all []FieldError) {
@@ -110,7 +118,7 @@ func fieldErrors(e *jsonschema.ValidationError, root string) (all []FieldError) 
 	case *kind.Type:
 		add("must be a JSON " + strings.Join(k.Want, " or "))
 	case *kind.Pattern:
-		add("must match " + k.Want)
+		add(cmp.Or(patternHints[path.Base(e.SchemaURL)], "must match "+k.Want))
 	default:
 		add("is invalid: " + k.LocalizedString(english))
 	}
