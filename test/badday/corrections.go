@@ -45,22 +45,22 @@ func cancellations(d *Day, from, length time.Duration) {
 }
 
 // cancel fails if the payment has ended.
-func (d *Day) cancel(p *payment) error {
+func (c client) cancel(p *payment) error {
 	var listed struct{ ProcessInstanceKey string }
-	if err := d.do(Operator, http.MethodGet, "/api/v1/transfers/"+p.id, "", nil).decode(&listed); err != nil {
+	if err := c.do(Operator, http.MethodGet, "/api/v1/transfers/"+p.id, "", nil).decode(&listed); err != nil {
 		return err
 	}
-	return d.act("/instances/"+listed.ProcessInstanceKey+"/cancel", "")
+	return c.act("/instances/"+listed.ProcessInstanceKey+"/cancel", "")
 }
 
 // insist repeats a request of the staff until it succeeds.
-func (d *Day) insist(request func() error) {
+func (s *schedule) insist(request func() error) {
 	err := request()
-	for began := time.Now(); err != nil && time.Since(began) < callerTimeout && d.sleep(time.Second); {
+	for began := time.Now(); err != nil && time.Since(began) < callerTimeout && s.sleep(time.Second); {
 		err = request()
 	}
 	if err != nil {
-		d.t.Error(err)
+		s.t.Error(err)
 	}
 }
 

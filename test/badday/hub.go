@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/internal/testkit"
 )
@@ -80,14 +81,30 @@ func (c client) get(as, path string, into any) {
 	testkit.Succeeds(c.t, "GET "+path, func() error { return c.do(as, http.MethodGet, path, "", nil).decode(into) })
 }
 
-// act requests an operator's action, and has it approved if the hub asks for that. fields has a leading comma.
+// act requests an operator's action, has it approved if the hub asks for that, and waits for its end. fields has a leading comma.
 func (c client) act(path, fields string) error {
-	var result struct{ Action struct{ ID, State string } }
-	err := c.do(Operator, http.MethodPost, "/api/v1"+path, `{"reason":"a bad day"`+fields+`}`, nil).decode(&result)
-	if err != nil || result.Action.State != "WAITING" {
-		return err
+	var result struct {
+		State  string
+		Action struct{ ID string }
 	}
-	return c.do(Approver, http.MethodPost, "/api/v1/actions/"+result.Action.ID+"/approve", `{"reason":"checked"}`, nil).decode(&struct{}{})
+	got := c.do(Operator, http.MethodPost, "/api/v1"+path, `{"reason":"a bad day"`+fields+`}`, nil)
+	for began := time.Now(); time.Since(began) < callerTimeout; time.Sleep(200 * time.Millisecond) {
+		if err := got.decode(&result); err != nil && result.Action.ID == "" {
+			return err
+		}
+		switch action := "/api/v1/actions/" + result.Action.ID; result.State {
+		case "DONE":
+			return nil
+		case "FAILED":
+			return fmt.Errorf("the action has failed: %s", got.body)
+		case "WAITING":
+			c.do(Approver, http.MethodPost, action+"/approve", `{"reason":"checked"}`, nil) // the next read shows whether it took effect
+			fallthrough
+		default:
+			got = c.do(Operator, http.MethodGet, action, "", nil)
+		}
+	}
+	return fmt.Errorf("the action has not ended: %s", got.body)
 }
 
 // list reads all pages of a list of the operations API. query ends in ? or &.
