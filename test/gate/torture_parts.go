@@ -71,20 +71,8 @@ func (s tortureSteps) addRecordings(test, folder string) {
 	}
 }
 
-// tortureParts returns the parts in their order. The seed shuffles the steps, so that runs differ in what does not fit.
-func tortureParts(seed int64) ([]part, error) {
-	packages, err := testedPackages()
-	if err != nil {
-		return nil, err
-	}
-	s := tortureSteps{}
-	for _, p := range packages {
-		source, err := testSource(p)
-		if err != nil {
-			return nil, err
-		}
-		s.addPackage(p, source)
-	}
+// addSuites adds the steps that no package declares by itself.
+func (s tortureSteps) addSuites() {
 	patches, _ := filepath.Glob("test/planted/patches/*.patch") // the patterns are well-formed
 	for _, patch := range patches {
 		number, _, _ := strings.Cut(filepath.Base(patch), "-")
@@ -107,6 +95,23 @@ func tortureParts(seed int64) ([]part, error) {
 	s.add("badday-nodes", "three nodes", verboseTest+"-run='^TestABadDayOnThreeNodes$' ./test/production")
 	s.add("badday-nodes", "rolling upgrade", verboseTest+"-run='^TestARollingUpgradeFromTheLastRelease$' ./test/production")
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
+}
+
+// tortureParts returns the parts in their order. The seed shuffles the steps, so that runs differ in what does not fit.
+func tortureParts(seed int64) ([]part, error) {
+	packages, err := testedPackages()
+	if err != nil {
+		return nil, err
+	}
+	s := tortureSteps{}
+	for _, p := range packages {
+		source, err := testSource(p)
+		if err != nil {
+			return nil, err
+		}
+		s.addPackage(p, source)
+	}
+	s.addSuites()
 	parts := []part{
 		{name: "console", weight: 1, least: 30 * time.Second},
 		{name: "planted-legs", weight: 3},

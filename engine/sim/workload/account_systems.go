@@ -37,10 +37,10 @@ func (u *Users) ask(jobType string, text []byte) any {
 	case contract.JobStatus:
 		return l.status(r.Key)
 	}
-	return u.move(jobType, r)
+	return move(u, jobType, r)
 }
 
-func (u *Users) move(jobType string, r request) contract.Result {
+func move(u *Users, jobType string, r request) contract.Result {
 	l := u.bank.of(r.Tenant)
 	unknown := contract.Result{Outcome: contract.Unknown}
 	if u.chance(u.plan.Habits.Late) {

@@ -87,10 +87,10 @@ func (u *Users) partitionOfKey(key string) int32 {
 
 // create starts an instance once and goes on with its key. A process that the partition does not know yet is waited for.
 func (u *Users) create(key, process string, variables any, then func(instance int64)) {
-	u.createOnce(createdOnce(key, process, variables, key), then)
+	createOnce(u, createdOnce(key, process, variables, key), then)
 }
 
-func (u *Users) createOnce(v *record.CreatedOnce, then func(instance int64)) {
+func createOnce(u *Users, v *record.CreatedOnce, then func(instance int64)) {
 	var try func()
 	try = func() {
 		u.insist(u.partitionOfKey(v.IdempotencyKey), -1, record.CreatedOnceCreate, v, func(answer record.Record) {

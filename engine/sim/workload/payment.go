@@ -53,7 +53,7 @@ func (u *Users) pay(t *task) {
 		u.burst(t, p, start)
 		return
 	}
-	u.createOnce(p.creation(start, t.Name()), func(instance int64) { u.accepted(t, p, instance, start) })
+	createOnce(u, p.creation(start, t.Name()), func(instance int64) { u.accepted(t, p, instance, start) })
 }
 
 // burst sends the same request 50 times at once; whoever is answered first goes on.
@@ -71,7 +71,7 @@ func (u *Users) burst(t *task, p *payment, start contract.Start) {
 				u.accepted(t, p, answer.Key, start)
 			case p.doors == 0:
 				gone = true
-				u.createOnce(p.creation(start, t.Name()), func(instance int64) { u.accepted(t, p, instance, start) })
+				createOnce(u, p.creation(start, t.Name()), func(instance int64) { u.accepted(t, p, instance, start) })
 			}
 		})
 	}
@@ -105,7 +105,7 @@ func (u *Users) accepted(t *task, p *payment, instance int64, start contract.Sta
 			return
 		}
 		t.what = "come back"
-		u.createOnce(p.creation(start, t.Name()), func(second int64) {
+		createOnce(u, p.creation(start, t.Name()), func(second int64) {
 			if second != p.instance {
 				u.desk.Complain(check.RuleOnce, fmt.Sprintf("key %s was given instance %d, and %d after its end", t.Name(), p.instance, second))
 			}

@@ -26,7 +26,7 @@ const stepBackoff = 100
 
 // runStep serves a money task or the settlement, and returns the command that ends the delivery. It stands in for the hub's executor,
 // which has goroutines, and decides by the same fold of the journal.
-func (u *Users) runStep(job *record.Job) (record.Intent, *record.Job) {
+func runStep(u *Users, job *record.Job) (record.Intent, *record.Job) {
 	var journal struct {
 		Owner, Now int64
 		Step       int32
@@ -51,7 +51,7 @@ func (u *Users) runStep(job *record.Job) (record.Intent, *record.Job) {
 			}
 			u.bank.sentFirst[o.Reference] = true
 		}
-		if result, known := u.sendOperation(p, o); known {
+		if result, known := sendOperation(u, p, o); known {
 			report.Results, report.Owner = append(report.Results, result), journal.Owner
 		}
 	}
@@ -96,10 +96,10 @@ var jobOfKind = map[legs.Kind]string{
 }
 
 // sendOperation needs no query, because a ledger gives a repeated request its first result.
-func (u *Users) sendOperation(p *legs.Payment, o *legs.Operation) (_ legs.Result, known bool) {
+func sendOperation(u *Users, p *legs.Payment, o *legs.Operation) (_ legs.Result, known bool) {
 	l := p.Leg(o.Leg)
 	r := request{Tenant: l.Tenant, Key: o.Reference, HoldKey: o.Target, Account: o.Account, Amount: legs.Wire(l.Amount)}
-	switch got := u.move(jobOfKind[o.Kind], r); got.Outcome {
+	switch got := move(u, jobOfKind[o.Kind], r); got.Outcome {
 	case contract.Done:
 		return legs.Result{Reference: o.Reference, Finding: legs.FoundDone}, true
 	case contract.Rejected:

@@ -84,7 +84,7 @@ func (u *Users) work(key int64, job *record.Job, over func(), alive func() bool)
 	}
 	intent, v := record.JobComplete, &record.Job{}
 	if isStep(job.Type) {
-		intent, v = u.runStep(job)
+		intent, v = runStep(u, job)
 	} else {
 		v.Variables = u.serve(job)
 	}
