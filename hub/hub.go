@@ -17,7 +17,8 @@
 // replaced with the secret. `payhub config show` masks all of these values.
 //
 // A part's constructor validates its settings and must not connect to anything: `payhub config show` calls it too, and a system
-// that is down must not keep the hub from starting. Main panics if a kind is empty or registered twice.
+// that is down must not keep the hub from starting. `payhub config apply` calls the constructors again, and closes the previous parts
+// after their calls have ended. Main panics if a kind is empty or registered twice.
 //
 // # Reading the source
 //

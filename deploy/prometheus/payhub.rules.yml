@@ -242,6 +242,33 @@ groups:
           summary: 'The certificate for {{ $labels.use }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
           description: 'New connections will fail once it expires.'
           runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#certificateexpires
+      - alert: APIKeyExpires
+        expr: 'min by (client) (payhub_api_key_expiry_timestamp_seconds) - time() < 14 * 86400'
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The API key of {{ $labels.client }} expires in {{ $value | humanizeDuration }}'
+          description: 'Its requests get 401 once it expires.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#apikeyexpires
+      - alert: SettingsDiffer
+        expr: 'max(payhub_settings_fingerprint) != min(payhub_settings_fingerprint)'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The nodes run different settings of the tenants'
+          description: 'Equal payments can get different fees, limits and routes.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#settingsdiffer
+      - alert: SettingsNotInForce
+        expr: 'payhub_settings_problems > 0'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Some settings are not in force on {{ $labels.instance }}'
+          description: 'The node needs a restart, has an invalid file, or cannot use the applied settings.'
+          runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#settingsnotinforce
       - alert: BackupOld
         expr: 'time() - max(payhub_backup_newest_timestamp_seconds) > 26 * 3600'
         for: 15m

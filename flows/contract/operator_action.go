@@ -62,7 +62,7 @@ const (
 func ActionKinds() []ActionKind {
 	kinds := append([]ActionKind{
 		ActionRetry, ActionResolve, ActionCancel, ActionSetVariables, ActionMove, ActionMigrate, ActionDecide, ActionRefund, ActionSettle,
-		ActionApproveBatch, ActionEngine,
+		ActionApproveBatch, ActionEngine, ActionApplySettings,
 	}, slices.Concat(accountActions, railActions)...)
 	return append(kinds, ActionAssignBreak, ActionNoteBreak, ActionSignDay, ActionApproveNewRows, ActionRecover, ActionSkipRecovery)
 }

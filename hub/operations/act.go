@@ -114,6 +114,8 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 		return a.approveBatch(ctx, action, t)
 	case contract.ActionRecover, contract.ActionSkipRecovery:
 		return s.recoveries.carryOut(ctx, action)
+	case contract.ActionApplySettings:
+		return s.settings.apply(ctx, action)
 	case contract.ActionEngine:
 		return succeeded("%s may send this command once", action.By), nil
 	case contract.ActionSettle:

@@ -222,6 +222,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/batches/{batchId}/approve-new-rows": operations.Money,
 		"POST /api/v1/batches/{batchId}/reject":           operations.Money,
 
+		"POST /api/v1/settings":      operations.Administer,
 		"POST /api/v1/recovery":      operations.Money,
 		"POST /api/v1/recovery/skip": operations.Money,
 

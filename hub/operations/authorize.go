@@ -17,6 +17,8 @@ const (
 	Repair  Permission = "repair"  // retry, resolve, cancel, set variables, move a token
 	Money   Permission = "money"   // refund a payment, decide about one in doubt or about a message of one, or move its token past money
 	Approve Permission = "approve" // agree to, or refuse, what somebody else wants to do
+
+	Administer Permission = "administer" // change the tenants' settings
 )
 
 // Gate says who sends a request, or why the sender may not do what the permission is for. In a node with authentication, the

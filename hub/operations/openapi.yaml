@@ -1202,6 +1202,58 @@ paths:
         "200": {$ref: "#/components/responses/AccountAction"}
         "202": {$ref: "#/components/responses/AccountAction"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/settings:
+    get:
+      operationId: listSettings
+      tags: [actions]
+      summary: "List the versions of the tenants' settings, newest first"
+      responses:
+        "200":
+          description: The versions. There are none while each node's file applies.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  items:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        version: {type: integer}
+                        digest: {type: string, description: "the SHA-256 of the document"}
+                        actionId: {type: string}
+                        by: {type: string}
+                        reason: {type: string}
+                        requestedAt: {type: string, format: date-time}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: applySettings
+      tags: [actions]
+      summary: "Replace the tenants' settings on all nodes"
+      description: "It needs the role administrator. Under maker-checker it always needs an approval."
+      parameters:
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [reason]
+              properties:
+                reason: {type: string}
+                document: {type: string, description: "YAML or JSON text with hub.tenants"}
+                version: {type: integer, description: "in place of document: the version to roll back to"}
+                allowMove: {type: boolean, description: "a place with open payments may get another address"}
+            example: {document: "hub: {tenants: [greenbank, bluebank]}", reason: bluebank joins}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/rails:
     get:
       operationId: listRails
@@ -2241,7 +2293,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, assign-break, note-break, sign-day, approve-new-rows, recover, skip-recovery]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, sign-day, approve-new-rows, recover, skip-recovery]}
     Target:
       type: object
       additionalProperties: false

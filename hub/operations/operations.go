@@ -183,6 +183,8 @@ func (a *API) recorded(s subjects) []route {
 		{"POST", "/api/v1/inbox/{key}/{action}", Money, s.inbox.settleMessage},
 		{"POST", "/api/v1/recovery", Money, s.recoveries.requestRecovery},
 		{"POST", "/api/v1/recovery/skip", Money, s.recoveries.skipRecovery},
+		{"GET", "/api/v1/settings", Read, s.settings.listVersions},
+		{"POST", "/api/v1/settings", Administer, s.settings.requestChange},
 		// Read is open to all where no operators are named.
 		{"GET", "/api/v1/ledgers/{tenant}/accounts", Repair, s.ledgers.listAccounts},
 		{"POST", "/api/v1/ledgers/{tenant}/accounts", Repair, s.ledgers.openAccount},

@@ -18,12 +18,13 @@ import (
 // Places lets operators see the tenants' account systems and rails, and confirm that one has moved.
 func Places(directory *places.Directory) Option { return func(a *API) { a.directory = *directory } }
 
-// placeSetup has the places of the hub. The zero value has none.
+// placeSetup has the places of the hub, and the settings that define them. The zero value has none.
 type placeSetup struct {
 	directory   places.Directory
 	rails       places.Set
 	bookExpired bookReturn
 	ledgers     map[string]*ledger.Ledger
+	settings    SettingsService
 }
 
 // Place is the state of an account system or a rail. The backlog and a pause are those of the whole hub. The health and the last

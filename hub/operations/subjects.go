@@ -16,6 +16,7 @@ type subjects struct {
 	breaks          *breakAPI
 	dayCloses       *dayCloseAPI
 	recoveries      *recoveryAPI
+	settings        *settingsAPI
 	ledgers         *ledgerAPI
 	rails           *railAPI
 	places          *placeAPI
@@ -34,6 +35,7 @@ func (a *API) subjects() (s subjects) {
 	s.breaks = &breakAPI{store: a.store, exceptions: a.exceptions, now: a.now, perform: a.perform, inbox: s.inbox}
 	s.dayCloses = &dayCloseAPI{store: a.store, perform: a.perform}
 	s.recoveries = &recoveryAPI{recoverySetup: a.recovery, log: a.log, perform: a.perform}
+	s.settings = &settingsAPI{service: a.settings, perform: a.perform}
 	s.ledgers = &ledgerAPI{ledgers: a.ledgers, perform: a.perform}
 	s.rails = &railAPI{store: a.store, rails: a.rails, perform: a.perform}
 	s.places = &placeAPI{store: a.store, directory: &a.directory, log: a.log, perform: a.perform}

@@ -149,3 +149,6 @@ func (p *Policy) Gaps() (gaps []string) {
 	}
 	return gaps
 }
+
+// SettingsEntryPrefix begins the names of the journal entries that hold the tenants' settings. Writing one needs PublishDecision.
+const SettingsEntryPrefix = "payhub.settings."

@@ -187,6 +187,9 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/batches/{id}/reject":           byTenant(Money),
 
 	// After a restore.
+	"GET /api/v1/settings":  whole(Read),
+	"POST /api/v1/settings": whole(Administer),
+
 	"POST /api/v1/recovery":      whole(Money),
 	"POST /api/v1/recovery/skip": whole(Money),
 

@@ -49,6 +49,8 @@ type payment struct {
 	within time.Duration
 	// cancelled is when the hub accepted its cancellation.
 	cancelled time.Time
+	// free is set if staff had removed the fee before the payment.
+	free bool
 
 	submission
 	// listed is the payment in the operations API at the day's end, and unattended is the same before the operator began.
@@ -91,7 +93,7 @@ func (p *payment) arrived() bool { return p.kind == paybill || p.kind == returne
 
 // fee returns the cents that Tariff charges the payer.
 func (p *payment) fee() int64 {
-	if p.from.place == Amber && p.kind != refund {
+	if p.from.place == Amber && p.kind != refund && !p.free {
 		return 25
 	}
 	return 0

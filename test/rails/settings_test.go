@@ -1,94 +1,170 @@
 package rails
 
 import (
-	"context"
-	"errors"
 	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 
-	"github.com/payhub/payhub/connectors/rail"
-	payhub "github.com/payhub/payhub/hub"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestInvalidRailsAreRejected(t *testing.T) {
+const dailyLimit = `payerLimits: [{period: day, amount: "5.00", currency: USD}]`
+
+func writeFile(t *testing.T, path, content string) string {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func tenantsWith(greenbank string) string {
+	return "hub: {tenants: [{id: greenbank, " + greenbank + "}, bluebank]}\n"
+}
+
+func settingsFile(t *testing.T, content string) string {
+	return writeFile(t, filepath.Join(t.TempDir(), "payhub.yaml"), content)
+}
+
+func acmeAt(url string) string { return fmt.Sprintf("rails: [{id: acme, kind: http, url: %q}]", url) }
+
+// expectTransfer pays 10.00 USD to bluebank through one node.
+func expectTransfer(h *hub, node *dev.Process, want string) {
+	h.t.Helper()
+	if end, _ := node.AwaitEnd(node.Begin(h.nextID(), dev.TransferBody("10.00", "USD"))); end.TransferState != want {
+		h.t.Errorf("the payment is %+v, want %s", end, want)
+	}
+}
+
+func TestAnEditThatIsNotInForceIsAFinding(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		const adapter = `kind: http, url: "http://127.0.0.1:1"`
-		const paybill = `kind: mpesa, url: "http://127.0.0.1:1", consumerKey: k, consumerSecret: s, shortcode: 1, c2b: true`
-		for rails, want := range map[string]string{
-			`{id: bluebank, ` + adapter + `}`:                                                         "has the id of a tenant",
-			`{id: a, ` + adapter + `}, {id: a, ` + adapter + `}`:                                      "occurs twice",
-			`{id: "a/b", ` + adapter + `}`:                                                            "an id has 1 to 31",
-			`{id: a, url: "http://127.0.0.1:1"}`:                                                      "has no kind",
-			`{id: a, kind: simulated}`:                                                                `the kind "simulated" is unknown`,
-			`{id: a, kind: http}`:                                                                     "url",
-			`{id: a, pollEvery: 5, ` + adapter + `}`:                                                  "pollEvery",
-			`{id: a, polEvery: 5s, ` + adapter + `}`:                                                  "polEvery",
-			`{id: a, incomingKeys: [short], ` + adapter + `}`:                                         "at least 32 characters",
-			`{id: a, oauth: {clientId: payhub}, ` + adapter + `}`:                                     "oauth needs tokenUrl",
-			`{id: a, tls: {ca: /etc/hosts.crt}, ` + adapter + `}`:                                     "url must begin with https",
-			`{id: a, lowBalance: 5, ` + adapter + `}`:                                                 "lowBalance",
-			`{id: a, references: {rules: [{match: "(", account: x}]}, ` + adapter + `}`:               "rule 1 needs",
-			`{id: a, ` + adapter + `}], routes: [{rails: [b]}`:                                        "is no rail of tenant",
-			`{id: a, ` + adapter + `}], payerLimits: [{period: year, count: 1}`:                       "period must be",
-			`{id: a, kind: mtn, url: "http://127.0.0.1:1", environment: sandbox}`:                     "the rail does nothing",
-			`{id: a, kind: gsma, url: "http://127.0.0.1:1", acount: x}`:                               "the nearest is account",
-			`{id: a, ` + paybill + `}`:                                                                "c2b needs incomingKeys",
-			`{id: a, till: 7, passkey: p, incomingKeys: [` + incomingKey + `], ` + paybill + `}`:      "credited twice",
-			`{id: a, incomingKeys: [` + incomingKey + `], ` + paybill + `}, {id: b, ` + paybill + `}`: "the same shortcode",
-			`{id: a, limits: {concurrent: -1}, ` + adapter + `}`:                                      "negative number",
+		file := settingsFile(t, tenantsWith("scheme: local"))
+		h := startDev(t, "--config", file)
+		for _, step := range []struct{ content, want string }{
+			{tenantsWith(dailyLimit), "not in force (greenbank.payerLimits[0].amount"},
+			{tenantsWith("scheme: local") + "log: {level: warn}", "not in force (log.level)"},
+			{"hub: [", "The configuration file is invalid"},
 		} {
-			got := dev.Run(t, nil, "config", "show", "--callbacks.url", "https://hub.example",
-				"--hub.tenants", "[{id: greenbank, rails: ["+rails+"]}, bluebank]")
-			if got.Code == 0 || !strings.Contains(got.Err, want) {
-				t.Errorf("%s gives %d %s, want %q", rails, got.Code, got.Err, want)
-			}
+			writeFile(t, file, step.content)
+			h.expectAt("/api/v1/doctor", step.want)
 		}
-		valid := fmt.Sprintf("[{id: greenbank, rails: [{id: a, incomingKeys: [%q], %s}]}]", incomingKey, adapter)
-		if got := dev.Run(t, nil, "config", "show", "--hub.tenants", valid); got.Code != 0 || strings.Contains(got.Out, incomingKey) {
-			t.Errorf("valid settings give %+v", got)
+		writeFile(t, file, tenantsWith(dailyLimit))
+		h.run("config", "apply", file)
+		testkit.Contains(t, "payhub_settings_problems 0", func() string { return h.Manage("/metrics").Body })
+		writeFile(t, file, tenantsWith("partialRefunds: true"))
+		h.expectAt("/api/v1/doctor", "was edited, but version 1 is in force")
+	})
+}
+
+func TestSettingsAreApprovedKeptAndRolledBack(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startDev(t, makerChecker...)
+		h.approveAction(h.request("config", "apply", settingsFile(t, "hub: {tenants: [greenbank, bluebank]}")), "DONE")
+		limit := h.request("config", "apply", settingsFile(t, tenantsWith(dailyLimit)))
+		rival := h.request("config", "apply", settingsFile(t, tenantsWith("partialRefunds: true")))
+		if shown := h.run("action", "show", limit); !strings.Contains(shown, `+ greenbank.payerLimits[0].amount is "5.00"`) {
+			t.Errorf("the approver sees %s", shown)
+		}
+		expectTransfer(h, h.Process, "COMMITTED")
+		h.approveAction(limit, "DONE")
+		h.approveAction(rival, "FAILED")
+		expectTransfer(h, h.Process, "ABORTED")
+
+		h.End(syscall.SIGTERM)
+		h.Process = dev.Start(t, h.Data)
+		expectTransfer(h, h.Process, "ABORTED")
+		h.run("config", "rollback", "1", "--reason", "the limit is too low")
+		expectTransfer(h, h.Process, "COMMITTED")
+		if history := h.run("config", "history"); strings.Count(history, "\n") != 4 || !strings.Contains(history, limit) {
+			t.Errorf("the history is %s", history)
 		}
 	})
 }
 
-// vouchers is a rail in Go that only pays out.
-type vouchers struct {
-	Prefix string `koanf:"prefix"`
-}
-
-func (vouchers) Capabilities(context.Context) (rail.Capabilities, error) {
-	return rail.Capabilities{Operations: []rail.Kind{rail.Payout}}, nil
-}
-
-func (v vouchers) Send(context.Context, rail.Operation) rail.Result {
-	return rail.Result{State: rail.Done, ProviderReference: v.Prefix + "1"}
-}
-
-func (vouchers) Query(context.Context, rail.Operation) rail.Result { return rail.Result{} }
-
-func TestARailInGo(t *testing.T) {
+func TestHarmfulSettingsAreRejected(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		if !hubtest.InProcess() {
-			t.Skip("the rail is registered in this process, and the binary does not have it")
-		}
-		part := payhub.WithRail("vouchers", func(e payhub.RailEntry, v vouchers) (rail.Rail, error) {
-			if e.Tenant != dev.PayerBank || e.ID != "acme" {
-				return nil, errors.New("the rail is opened for another entry")
+		secrets := t.TempDir()
+		writeFile(t, filepath.Join(secrets, "WORD"), "swordfish")
+		h := start(t, setup{args: []string{"--connectors.secrets", secrets}})
+		h.onRail("pause", "acme")
+		open := h.payOut("10")
+		time.Sleep(2 * time.Second)
+		acme, moved := acmeAt(h.adapter.url), tenantsWith(acmeAt(h.adapter.url+"/v2"))
+		for _, c := range []struct{ content, want string }{
+			{"", "has no tenant"},
+			{tenantsWith(acme + ", payerLimit: []"), "payerLimit"},
+			{tenantsWith(acme + ", payerLimits: [{period: year, count: 1}]"), "period must be"},
+			{tenantsWith(acme + ", routes: [{rails: [nowhere]}]"), "nowhere"},
+			{tenantsWith(acme + ", hooks: {payer: {fees: {decision: tariff}}}"), "not deployed"},
+			{tenantsWith(acme + ", gsma: {apiKey: swordfish}"), "greenbank.gsma.apiKey holds a secret"},
+			{tenantsWith(acme + `, gsma: {apiKey: "{{secrets.MISSING}}"}`), "MISSING"},
+			{tenantsWith(acme + `, scheme: "{{secrets.WORD}}"`), "must be local"},
+			{tenantsWith("rails: []"), "the rail greenbank/acme has open payments, and would be removed"},
+			{moved, "would get another address"},
+			{"hub: {tenants: [bluebank]}", "the account system of greenbank has open payments"},
+		} {
+			code, out, errs := h.Command("config", "apply", settingsFile(t, c.content))
+			if code == 0 || !strings.Contains(errs, c.want) || strings.Contains(errs, "swordfish") {
+				t.Errorf("%s: exit code %d, want %q:\n%s%s", c.content, code, c.want, out, errs)
 			}
-			return v, nil
-		})
-		const tenants = "[{id: greenbank, rails: [{id: acme, kind: vouchers, pollEvery: 1s, prefix: V-}]}, bluebank]"
-		h := &hub{t: t, Process: dev.StartCustom(t, part, "--hub.tenants", tenants)}
-		id := h.payOut("10")
-		h.await(id, "COMMITTED")
-		if a := h.Ask("GET", "/channel/transfer/"+id, "", asGreenbank); !strings.Contains(a.Body, `"acme":"V-1"`) {
-			t.Errorf("the payment is %s", a.Body)
 		}
-		got := h.await(h.collect("acme", "green-shop", "5"), "ABORTED")
-		if !strings.Contains(got.ErrorInformation.ErrorDescription, "does not support") {
-			t.Errorf("a collection gives %+v", got.ErrorInformation)
+		if diff := h.run("config", "apply", settingsFile(t, moved), "--allow-move", "--dry-run"); strings.Contains(diff, incomingKey) {
+			t.Errorf("the diff has a secret of the file: %s", diff)
 		}
+		h.onRail("resume", "acme")
+		h.await(open, "COMMITTED")
+		time.Sleep(2 * time.Second)
+		h.run("config", "apply", settingsFile(t, tenantsWith("rails: []")))
+	})
+}
+
+func TestANodeThatCannotUseTheSettingsAcceptsNoPayments(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		secrets := t.TempDir()
+		secret := writeFile(t, filepath.Join(secrets, "KEY"), "swordfish")
+		h := startDev(t, "--connectors.secrets", secrets)
+		h.run("config", "apply", settingsFile(t, tenantsWith(dailyLimit+`, gsma: {apiKey: "{{secrets.KEY}}"}`)))
+		if err := os.Remove(secret); err != nil {
+			t.Fatal(err)
+		}
+		h.End(syscall.SIGTERM)
+		h.Process = dev.Start(t, h.Data, "--connectors.secrets", secrets)
+		h.expectAt("/api/v1/doctor", "version 1 cannot be used")
+		if got := h.Post(h.nextID(), dev.TransferBody("10.00", "USD")); got.Status != http.StatusServiceUnavailable {
+			t.Errorf("a payment gets %+v", got)
+		}
+		h.run("config", "apply", settingsFile(t, tenantsWith(dailyLimit)))
+		time.Sleep(5 * time.Second)
+		expectTransfer(h, h.Process, "ABORTED")
+	})
+}
+
+func TestASeparateHubFollowsTheSettings(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h, data := startDev(t), t.TempDir()
+		other := dev.StartCommand(t, data, "server", "--roles", "hub", "--engine.data", data, "--hub.gateway", h.Addresses.GRPC,
+			"--hub.tenants", "[greenbank, bluebank]", "--hub.defaultFlows", "legs", "--operations.store", "none")
+		expectTransfer(h, other, "COMMITTED")
+		h.run("config", "apply", settingsFile(t, tenantsWith(dailyLimit)))
+		expectTransfer(h, other, "ABORTED")
+	})
+}
+
+func TestARecoveryBringsTheSettingsBack(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		backups := t.TempDir()
+		h := startDev(t, "--backup.store", backups)
+		backUp(h)
+		h.run("config", "apply", settingsFile(t, tenantsWith(dailyLimit)))
+		restore(h, backups, "")
+		recoverAll(h)
+		expectTransfer(h, h.Process, "ABORTED")
 	})
 }

@@ -104,7 +104,7 @@ func open(s contract.ActionState) bool {
 // printAction writes what is known of an action.
 func printAction(w io.Writer, r ops.Action) {
 	fmt.Fprintf(w, "%s %s: %s\n  by %s at %s: %s\n", r.Action.Kind, r.Action.ID, r.State, r.Action.By, r.Action.At.Format(time.RFC3339), r.Action.Reason)
-	if r.Action.Kind == contract.ActionEngine {
+	if r.Action.Kind == contract.ActionEngine || r.Action.Kind == contract.ActionApplySettings {
 		printCommand(w, r.Action.Variables)
 	}
 	for _, line := range actiontext.Request(r.Action) {
@@ -128,7 +128,7 @@ func printAction(w io.Writer, r ops.Action) {
 	}
 }
 
-// printCommand writes an engine command, and then what it changes if it is a deployment.
+// printCommand writes an engine command, and then the diff of a deployment or of settings.
 func printCommand(w io.Writer, variables []byte) {
 	var command struct {
 		Request json.RawMessage `json:"request"`
@@ -138,7 +138,9 @@ func printCommand(w io.Writer, variables []byte) {
 		fmt.Fprintf(w, "  %s\n", variables)
 		return
 	}
-	fmt.Fprintf(w, "  %s\n", command.Request)
+	if command.Request != nil {
+		fmt.Fprintf(w, "  %s\n", command.Request)
+	}
 	for _, line := range command.Changes {
 		fmt.Fprintf(w, "  %s\n", strings.ReplaceAll(line, "\n", `\n`))
 	}

@@ -10,7 +10,8 @@ import (
 )
 
 func configCommand(a *app) *cobra.Command {
-	return group("config", "inspect the configuration", "  payhub config show --config payhub.yaml", configShowCommand(a))
+	return group("config", "inspect the configuration, and change the tenants' settings", "  payhub config show --config payhub.yaml",
+		configShowCommand(a), configApplyCommand(a), configHistoryCommand(a), configRollbackCommand(a))
 }
 
 // loadConfig reads the configuration of a command that has config.AddFlags.

@@ -39,7 +39,10 @@ func openLedgers(ctx context.Context, n *node) (map[string]*ledger.Ledger, error
 		if kind := t.AccountSystem.Kind; kind != "" && kind != "ledger" {
 			continue
 		}
-		books, err := startLedger(ctx, n, t)
+		type ledgerKey struct{ tenant, url string }
+		books, err := keep(n, ledgerKey{t.ID, t.AccountSystem.URL}, func(p process) (*ledger.Ledger, error) {
+			return startLedger(ctx, p.node, t)
+		})
 		if err != nil {
 			return nil, err
 		}

@@ -24,10 +24,10 @@ var errNoBatches = status.Error(codes.Unimplemented, "batch operations need a no
 
 // startBatch hands a batch operation of the REST API to the operations API, which checks permissions and approval.
 func (g *ownGateway) startBatch(r *http.Request, b rest.BatchRequest) (string, error) {
-	if g.operations == nil {
+	if g.operations.Load() == nil {
 		return "", errNoBatches
 	}
-	id, err := g.operations.StartBatchOperation(r, operations.BatchOperation{
+	id, err := g.operations.Load().StartBatchOperation(r, operations.BatchOperation{
 		Kind: batchKinds[b.Type], Instances: b.Instances, Target: b.Target, Elements: b.Elements, Request: append([]byte(b.Type), b.Body...),
 	})
 	return id, batchStatus(err)
@@ -35,10 +35,10 @@ func (g *ownGateway) startBatch(r *http.Request, b rest.BatchRequest) (string, e
 
 // controlBatch hands the cancellation, suspension or resumption of a batch operation to the operations API.
 func (g *ownGateway) controlBatch(r *http.Request, key, control string) error {
-	if g.operations == nil {
+	if g.operations.Load() == nil {
 		return errNoBatches
 	}
-	return batchStatus(g.operations.ControlBatchOperation(r, key, operations.BatchControl(control)))
+	return batchStatus(g.operations.Load().ControlBatchOperation(r, key, operations.BatchControl(control)))
 }
 
 func batchStatus(err error) error {

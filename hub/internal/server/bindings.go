@@ -1,12 +1,10 @@
 package server
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -34,33 +32,23 @@ type bindings struct {
 	reloadFailure atomic.Pointer[string]
 }
 
-// configPoll is how often the configuration file is read. Polling also works for a Kubernetes ConfigMap, which is replaced by a link.
-const configPoll = 500 * time.Millisecond
-
 // watchBindings reloads the bindings when the configuration file changes, and reports unusable ones as health warnings.
 func watchBindings(n *node, a *access.Control, tenants *tenant.Directory, store *ops.Store) *bindings {
 	b := &bindings{node: n, access: a, tenants: tenants, store: store}
 	n.tenants.Store(tenants)
-	for _, t := range tenants.All() { // a restart can change them too
-		b.audit(t, "at start")
-	}
+	n.onActive(func() {
+		for _, t := range tenants.All() { // a restart can change them too
+			b.audit(t, "at start")
+		}
+		b.logFlows()
+	})
 	n.onWarnings(b.warnings)
-	b.logFlows()
 	for _, warning := range n.DefaultPayeeWarnings() {
 		if !n.dev {
 			n.log.Warn(warning + ": set defaultPayee")
 		}
 	}
-	if n.options.ConfigFile == "" {
-		return b
-	}
-	var seen []byte // nil, because the file may have changed since the node read it
-	n.poll(configPoll, func(context.Context) {
-		if now, err := os.ReadFile(n.options.ConfigFile); err == nil && !bytes.Equal(now, seen) {
-			seen = now
-			b.reload()
-		}
-	})
+	onFileChange(n, b.reload)
 	return b
 }
 
@@ -125,7 +113,10 @@ func rebind(n *node, tenants *tenant.Directory) (changed []string, err error) {
 			return nil, fmt.Errorf("tenant %q: a change between the built-in flows and those of Payment Hub EE needs a restart", t.ID)
 		}
 	}
-	return tenants.Rebind(next)
+	if changed, err = tenants.Rebind(next); err == nil {
+		n.rebound.Store(loaded)
+	}
+	return changed, err
 }
 
 // bindingCheckTimeout keeps a slow operations store from failing a readiness probe.

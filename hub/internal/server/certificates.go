@@ -18,14 +18,16 @@ func watchCertificates(n *node, files config.Certificates) (*certificate.Source,
 	return source, err
 }
 
-// openCertificates watches the files of the setting KEY.security.
+// openCertificates watches the files of the setting KEY.security until the node stops.
 func openCertificates(n *node, key string, files config.Certificates) (*certificate.Source, error) {
-	source, err := watchCertificates(n, files)
-	if err != nil {
-		return nil, failed("start", key+".security: "+err.Error(), "")
-	}
-	reportCertificates(n, key, source)
-	return source, nil
+	return keep(n, key+".security", func(p process) (*certificate.Source, error) {
+		source, err := watchCertificates(p.node, files)
+		if err != nil {
+			return nil, failed("start", key+".security: "+err.Error(), "")
+		}
+		reportCertificates(p.node, key, source)
+		return source, nil
+	})
 }
 
 // clientTLS configures calls to a host that requires a client certificate or has a private CA. Without files it returns nil, the

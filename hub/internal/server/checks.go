@@ -27,7 +27,7 @@ func checkDecisions(n *node) func(name string, content []byte) error {
 		if len(n.Hub.Tenants) == 0 || !strings.EqualFold(path.Ext(name), ".dmn") {
 			return nil
 		}
-		tenants, err := currentTenants(n)
+		tenants, err := currentTenants(n.generations.node())
 		if err != nil {
 			n.log.Warn("a decision is deployed unchecked, because the tenants' bindings cannot be read", "resource", name, "error", err)
 			return nil

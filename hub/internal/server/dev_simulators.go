@@ -2,6 +2,8 @@ package server
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 
 	"github.com/payhub/payhub/adapters/ams/amssim"
 	"github.com/payhub/payhub/adapters/mojaloop/simhub"
@@ -37,8 +39,8 @@ func simulateScheme(n *node, l *listeners) error {
 	}
 	n.background(hub.Run)
 	handler := hub.Handler()
-	l.routes.Handle("/sim/mojaloop", handler)
-	l.routes.Handle("/sim/mojaloop/", handler)
+	l.handleCommon("/sim/mojaloop", handler)
+	l.handleCommon("/sim/mojaloop/", handler)
 	l.serveTLS(listenMojaloop, handler, nil)
 	return nil
 }
@@ -60,14 +62,31 @@ func simulate(h *Host, listener string, s simulator.System) (url string, err err
 	if !h.dev {
 		return "", nil
 	}
-	if err := h.listeners.bind(listener, "127.0.0.1:0"); err != nil {
-		return "", err
+	return keep(h.node, listener, func(p process) (string, error) {
+		if err := p.listeners.bind(listener, "127.0.0.1:0"); err != nil {
+			return "", err
+		}
+		handler, stop, err := s.Simulate(h.faults, s.Accounts)
+		if err != nil {
+			return "", failed("start", "simulated "+s.Name+": "+err.Error(), "")
+		}
+		p.listeners.serve(listener, handler)
+		p.onClose(stop)
+		return "http://" + p.listeners.address(listener), nil
+	})
+}
+
+// rejoinScheme gives applied tenants the address of the simulated scheme, whose participants are fixed at the start.
+func rejoinScheme(p process, tenants []config.Tenant) error {
+	address := "http://" + p.listeners.address(listenMojaloop)
+	for i, t := range tenants {
+		if t.Scheme != tenant.SchemeMojaloop || t.Mojaloop.Hub != "" {
+			continue
+		}
+		if !slices.ContainsFunc(p.Hub.Tenants, func(first config.Tenant) bool { return first.ID == t.ID && first.Mojaloop.Hub == address }) {
+			return fmt.Errorf("tenant %q can join the simulated scheme only through the configuration that payhub dev starts with", t.ID)
+		}
+		tenants[i].Mojaloop.Hub = address
 	}
-	handler, stop, err := s.Simulate(h.faults, s.Accounts)
-	if err != nil {
-		return "", failed("start", "simulated "+s.Name+": "+err.Error(), "")
-	}
-	h.listeners.serve(listener, handler)
-	h.onClose(stop)
-	return "http://" + h.listeners.address(listener), nil
+	return nil
 }

@@ -52,6 +52,8 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	f.Reported = append(f.Reported, x.missingRails(ctx)...)
 	f.Reported = append(f.Reported, blindPulls(x)...)
 	f.Reported = append(f.Reported, x.flowsWithoutLegs(ctx)...)
+	f.Reported = append(f.Reported, settingsFindings(x.node)...)
+	f.Reported = append(f.Reported, driftFindings(ctx, x.process)...)
 	// Each reader sets fields of its own.
 	readers := map[string]func(context.Context, *doctor.Facts) error{
 		"exporters": x.readExporters, "certificates": x.readCertificates, "api-keys": x.readKeys, "backup": x.readBackups,
@@ -86,7 +88,7 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 }
 
 func (x examiner) readLearned(ctx context.Context, f *doctor.Facts) error {
-	f.Learned = x.expiries.read(ctx)
+	f.Learned = append(x.generations.root.expiries.read(ctx), x.expiries.read(ctx)...)
 	return nil
 }
 

@@ -73,6 +73,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	}
 	p.cluster.engine.Store(engine)
 	engine.Router().Calls().Handle(actuator.CallName, actuator.Answer(actuatorHandler(p)))
+	engine.Router().Calls().Handle(fingerprintsCall, respondWithFingerprints(p))
 	n.onStop("engine", func(context.Context) error { return engine.Close() })
 	if n.Clustered() {
 		n.background(keys.agree)

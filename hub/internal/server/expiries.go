@@ -64,3 +64,22 @@ func watchPeerCertificate(n *node, peer string) func(*tls.ConnectionState) {
 		}
 	}
 }
+
+// watchAPIKeys exports when each client loses its access. During a rotation a name has several keys, and the last one counts.
+func watchAPIKeys(n *node) {
+	n.telemetry.WatchAPIKeys(func() map[string]time.Time {
+		keys, _ := readAPIKeys(n.Gateway.Security.APIKeys) // the guard and the doctor report a file that cannot be read
+		last := map[string]time.Time{}
+		for _, k := range keys {
+			if k.Expires.After(last[k.Name]) {
+				last[k.Name] = k.Expires
+			}
+		}
+		for _, k := range keys {
+			if k.Expires.IsZero() {
+				delete(last, k.Name)
+			}
+		}
+		return last
+	})
+}

@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
+
+	"google.golang.org/grpc"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gateway"
@@ -14,7 +17,6 @@ import (
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/ops/enginequery"
-	"google.golang.org/grpc"
 )
 
 // gatewayVersion is reported to clients. They compare it with Zeebe's versions, so it is the version whose API is served.
@@ -46,7 +48,7 @@ func joinAsGateway(ctx context.Context, p process) error {
 // ownGateway is the gateway of this process.
 type ownGateway struct {
 	*gateway.Server
-	operations *operations.API // runs batch operations; a hub sets it before the HTTP listener serves
+	operations atomic.Pointer[operations.API] // runs batch operations; a hub sets it before the HTTP listener serves
 }
 
 // startGateway serves gRPC and the engine's REST API. store and clock may be nil.
@@ -57,7 +59,7 @@ func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store
 	if err != nil {
 		return nil, startFailure(err)
 	}
-	// A hub reports invalid tenants, and replaces these with the ones that it reloads.
+	// A hub reports invalid tenants, and each generation replaces these.
 	if tenants, invalid := tenantsOf(n, n.Hub.Tenants); invalid == nil && len(n.Hub.Tenants) > 0 {
 		checkDirectStarts(l.access, tenants, deployed.New(store))
 	}
@@ -65,6 +67,7 @@ func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store
 		gateway.InProcess(server, n.telemetry.CountCall, l.access.GuardOwnCall),
 		gateway.InProcessJobs(server, n.telemetry.CountStream, l.access.GuardOwnStream),
 	}
+	l.unmetered = gateway.InProcess(server)
 	listener := l.bound[listenGRPC]
 	go func() {
 		if err := server.Serve(listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {
@@ -84,7 +87,7 @@ func startGateway(n *node, l *listeners, router gateway.Router, store *ops.Store
 	} else {
 		c.NoQueries = "this node has no operations store; set operations.store, or call a node that has one"
 	}
-	l.routes.Handle("/v2/", l.access.REST(c, server, store))
+	l.handleCommon("/v2/", l.access.REST(c, server, store))
 	if !n.HasRole("hub") { // a hub serves the listener once it has added its routes
 		l.serveRoutes()
 	}

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"encoding/json"
 	"net/http"
 )
@@ -33,6 +34,7 @@ func (l *lifecycle) onWarnings(list func() []string) {
 
 // notReady lists the reasons why the node is not ready.
 func (l *lifecycle) notReady() (reasons []string) {
+	l = cmp.Or(l.parent, l)
 	if phase := l.phase.Load(); phase != nil { // read first: a part registers its check before the start ends
 		reasons = append(reasons, "start: "+*phase)
 	}
@@ -67,14 +69,17 @@ func (l *lifecycle) serveStarted(w http.ResponseWriter, r *http.Request) {
 
 // serveReady responds with 200 while the node accepts work.
 func (l *lifecycle) serveReady(w http.ResponseWriter, _ *http.Request) {
-	h := Health{Reasons: l.notReady()}
+	writeHealth(w, Health{Reasons: l.notReady(), Warnings: l.listWarnings()})
+}
+
+func (l *lifecycle) listWarnings() (all []string) {
 	l.mu.Lock()
 	warnings := l.warnings
 	l.mu.Unlock()
 	for _, list := range warnings {
-		h.Warnings = append(h.Warnings, list()...)
+		all = append(all, list()...)
 	}
-	writeHealth(w, h)
+	return all
 }
 
 func writeHealth(w http.ResponseWriter, h Health) {

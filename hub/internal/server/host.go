@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"sync"
 
 	"github.com/payhub/payhub/adapters/ams/amssim"
@@ -42,8 +41,10 @@ type Host struct {
 func newHost(p process, client *sdk.Client) *Host {
 	h := &Host{
 		process: p, Client: client, participants: map[string]func() (*mojaloop.Participant, error){},
-		faults: sim.NewFaults(amssim.Kinds(), amssim.Operations(), simulator.GSMA().System, simulator.MPESA().System),
 	}
+	h.faults, _ = keep(p.node, "faults", func(process) (*sim.Faults, error) {
+		return sim.NewFaults(amssim.Kinds(), amssim.Operations(), simulator.GSMA().System, simulator.MPESA().System), nil
+	})
 	h.accountSystems = sync.OnceValues(func() (jobs.Systems, error) { return openAccountSystems(h) })
 	h.rails = sync.OnceValues(func() (places.Set, error) { return openRails(h) })
 	h.places = sync.OnceValues(func() (*places.Directory, error) { return openPlaces(h) })
@@ -55,19 +56,4 @@ func newHost(p process, client *sdk.Client) *Host {
 		}
 	}
 	return h
-}
-
-// connect opens the node's ledgers and its gateway client.
-func connect(ctx context.Context, p process) (*Host, error) {
-	ledgers, err := openLedgers(ctx, p.node)
-	if err != nil {
-		return nil, err
-	}
-	client, err := dialGateway(p)
-	if err != nil {
-		return nil, err
-	}
-	h := newHost(p, client)
-	h.ledgers = ledgers
-	return h, nil
 }

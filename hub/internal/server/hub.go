@@ -17,12 +17,8 @@ import (
 	"github.com/payhub/payhub/hub/sim"
 )
 
-// startHub deploys the flows and serves the payment API, the scheme connectors, the operations API and the console. gateway and store
-// may be nil.
-func startHub(ctx context.Context, h *Host, gateway *ownGateway, store *ops.Store) (err error) {
-	if err := (flowDeployer{h.node, h.Client, store}).start(ctx); err != nil {
-		return err
-	}
+// startHub serves the payment API, the scheme connectors, the operations API and the console. gateway and store may be nil.
+func startHub(h *Host, gateway *ownGateway, store *ops.Store) (err error) {
 	var payments *paymentParts
 	var callbacks []string
 	if len(h.Hub.Tenants) > 0 {
@@ -39,7 +35,7 @@ func startHub(ctx context.Context, h *Host, gateway *ownGateway, store *ops.Stor
 		return err
 	}
 	if gateway != nil {
-		gateway.operations = operations
+		h.onActive(func() { gateway.operations.Store(operations) })
 	}
 	routes := h.listeners.routes
 	if h.dev {
@@ -55,7 +51,13 @@ func startHub(ctx context.Context, h *Host, gateway *ownGateway, store *ops.Stor
 		return err
 	}
 	h.listeners.serveRoutes()
-	h.onClose(operations.Close) // ends the event streams, which the listener would wait for
+	h.background(func(ctx context.Context) {
+		select {
+		case <-ctx.Done():
+		case <-h.listeners.draining.Done():
+		}
+		operations.Close() // ends the event streams, which the listener would wait for
+	})
 	return nil
 }
 
@@ -80,7 +82,6 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	}
 	h.starter.Defaults = paymentModels(h, store)
 	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
-	checkDirectStarts(h.listeners.access, tenants, models)
 	shareLogouts(h.listeners.access, h.Client)
 	h.workers.serve("hooks", hooks.Handlers(h.Client, time.Now))
 	if p.api, err = startPaymentAPI(h, tenants, gateway, store); err != nil {

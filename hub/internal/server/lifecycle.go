@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +24,13 @@ type lifecycle struct {
 	stops    []stop
 	checks   []check
 	warnings []func() []string
+	// parent is the node's lifecycle, for one that holds only some of its parts.
+	parent *lifecycle
+	// dormant is true until activate, which runs deferred.
+	dormant  bool
+	deferred []func()
+	// halts end the goroutines of background.
+	halts []func()
 
 	phase   atomic.Pointer[string] // what the start is doing; nil once all parts have started
 	started atomic.Bool            // the node has been ready
@@ -62,11 +70,48 @@ func (l *lifecycle) onClose(do func()) {
 func (l *lifecycle) background(run func(context.Context)) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	running.Go(func() { run(ctx) })
-	l.onClose(func() {
+	l.onActive(func() { running.Go(func() { run(ctx) }) })
+	halt := func() {
 		cancel()
 		running.Wait()
-	})
+	}
+	l.onClose(halt)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.halts = append(l.halts, halt)
+}
+
+// haltBackground ends the goroutines of background, and leaves the other parts open.
+func (l *lifecycle) haltBackground() {
+	l.mu.Lock()
+	halts := l.halts
+	l.mu.Unlock()
+	for _, halt := range halts {
+		halt()
+	}
+}
+
+// onActive defers an effect on the rest of the node while the lifecycle is dormant, because its parts may still be discarded.
+func (l *lifecycle) onActive(do func()) {
+	l.mu.Lock()
+	dormant := l.dormant
+	if dormant {
+		l.deferred = append(l.deferred, do)
+	}
+	l.mu.Unlock()
+	if !dormant {
+		do()
+	}
+}
+
+func (l *lifecycle) activate() {
+	l.mu.Lock()
+	deferred := l.deferred
+	l.dormant, l.deferred = false, nil
+	l.mu.Unlock()
+	for _, do := range deferred {
+		do()
+	}
 }
 
 // poll calls do in the background, first after one interval.
@@ -90,6 +135,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 
 // fail stops the node after an error that forbids any further acknowledgement. Any goroutine may call it.
 func (l *lifecycle) fail(err error) {
+	l = cmp.Or(l.parent, l)
 	l.failed.Store(true)
 	select {
 	case l.fatal <- err:
@@ -115,6 +161,10 @@ func (l *lifecycle) drain() error {
 func (l *lifecycle) stop(timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
+	return l.stopParts(ctx)
+}
+
+func (l *lifecycle) stopParts(ctx context.Context) error {
 	l.mu.Lock()
 	stops := l.stops
 	l.stops = nil

@@ -9,8 +9,12 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"sync"
 	"syscall"
 	"time"
+
+	"golang.org/x/net/netutil"
+	"google.golang.org/grpc"
 
 	"github.com/payhub/payhub/engine/cluster/gossip"
 	"github.com/payhub/payhub/hub/internal/server/access"
@@ -19,8 +23,6 @@ import (
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 	"github.com/payhub/payhub/internal/platform/network"
-	"golang.org/x/net/netutil"
-	"google.golang.org/grpc"
 )
 
 // The names of listeners, as in the addresses file.
@@ -47,14 +49,21 @@ const (
 
 // listeners binds a node's addresses and serves HTTP on them.
 type listeners struct {
-	node   *node
-	bound  map[string]net.Listener
-	gossip *gossip.Sockets
-	access *access.Control // set by secure
+	node    *node
+	bound   map[string]net.Listener
+	boundMu *sync.Mutex // a later generation may bind a listener
+	gossip  *gossip.Sockets
+	access  *access.Control // set by secure
 	// inProcess spares the node's own gateway client the socket. It is set by startGateway.
 	inProcess []grpc.DialOption
+	// unmetered is inProcess for the node's own polls, without metrics and access control.
+	unmetered grpc.DialOption
 	// routes are those of the HTTP listener. Parts add theirs before serveRoutes.
 	routes *http.ServeMux
+	// common are the routes that every generation has.
+	common map[string]http.Handler
+	// endpoints collects what a generation serves, by listener. It is nil outside a generation.
+	endpoints map[string]endpoint
 	// draining ends when the first listener stops, so that long polls return.
 	draining context.Context
 	drain    context.CancelFunc
@@ -62,8 +71,15 @@ type listeners struct {
 
 func newListeners(n *node) *listeners {
 	l := &listeners{node: n, bound: map[string]net.Listener{}, access: &access.Control{}, routes: http.NewServeMux()}
+	l.boundMu, l.common = &sync.Mutex{}, map[string]http.Handler{}
 	l.draining, l.drain = context.WithCancel(context.Background())
 	return l
+}
+
+// handleCommon adds a route that does not depend on the tenants' settings.
+func (l *listeners) handleCommon(pattern string, handler http.Handler) {
+	l.routes.Handle(pattern, handler)
+	l.common[pattern] = handler
 }
 
 // bindRoles opens the listeners of the node's roles. It runs first, so that a port in use is found before anything starts.
@@ -95,8 +111,13 @@ func (l *listeners) bindRoles() (err error) {
 	return nil
 }
 
-// bind opens a listener. If the port is in use, the error names its owner.
+// bind opens a listener, once. If the port is in use, the error names its owner.
 func (l *listeners) bind(name, address string) error {
+	l.boundMu.Lock()
+	defer l.boundMu.Unlock()
+	if l.bound[name] != nil {
+		return nil
+	}
 	listener, err := l.listen(name, address)
 	if err != nil {
 		key := name + ".listen"
@@ -178,6 +199,10 @@ func (l *listeners) serve(name string, handler http.Handler) {
 
 // serveTLS is serve with other certificates; nil is plain HTTP.
 func (l *listeners) serveTLS(name string, handler http.Handler, security *tls.Config) {
+	if l.endpoints != nil {
+		l.endpoints[name] = endpoint{handler, security}
+		return
+	}
 	n, s := l.node, l.node.Gateway.Security
 	// Schemes and providers call under names of their choosing, and a rejected callback would leave a payment in doubt.
 	strict := name != listenScheme && name != listenCallbacks && (len(s.Hosts) > 0 || n.dev && security == nil)
@@ -218,6 +243,8 @@ func (l *listeners) close() {
 
 // addresses returns the bound addresses by name.
 func (l *listeners) addresses() map[string]string {
+	l.boundMu.Lock()
+	defer l.boundMu.Unlock()
 	list := map[string]string{}
 	for name, listener := range l.bound {
 		list[name] = listener.Addr().String()

@@ -41,19 +41,19 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*ope
 			return nil, err
 		}
 		options = append(options, operations.Drafts(api.Batches{API: payments.api}, systems))
-		options = append(options, operations.Rails(all), operations.Places(directory))
 		options = append(options, operations.ExpiredReturns(expiredReturns(h, store, payments.inbox)))
+		options = append(options, operations.Rails(all), operations.Places(directory), operations.Settings(h.generations.follower))
 		options = append(options, operations.Actions(operator{h.Client}, payments.api), operations.Inbox(payments.inbox), operations.Reconciles(reconciler))
 		options = append(options, operations.Tenants(tenantIDs(h.Hub.Tenants)...))
 	}
 	a := operations.New(store, append(options, operations.Doctor(doctor.examine))...)
 	a.Register(h.listeners.routes)
 	if access.Guard != nil {
-		access.Guard.SetApprovals(approvals(a, deployed.New(store)))
+		h.onActive(func() { access.Guard.SetApprovals(approvals(a, deployed.New(store))) })
 	}
 	if payments != nil {
 		api.Operators(a)(payments.api) // each needs the other
 	}
-	h.workers.serve("operators", a.Handlers())
+	h.workers.serve(workerOperators, a.Handlers())
 	return a, nil
 }

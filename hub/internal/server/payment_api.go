@@ -65,14 +65,12 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		return p, known
 	}, time.Now, network)
 	h.onClose(caller.Close)
-	stopping, stop := context.WithCancel(context.Background())
-	checks := callback.Await(stopping, h.Client, api.Watches(payments, h.Client), time.Now)
+	checks := callback.Await(h.listeners.draining, h.Client, api.Watches(payments, h.Client), time.Now)
 	h.workers.serve("callbacks", []sdk.Handler{checks, callback.Deliver(caller)})
-	h.onClose(stop) // runs before the worker waits for its jobs
 	if err := startEvents(h, routes, store, network); err != nil {
 		return nil, err
 	}
-	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, api.RowStarter{API: payments})})
+	h.workers.serve(workerBatches, []sdk.Handler{batch.Handler(h.starter, api.RowStarter{API: payments})})
 	return payments, nil
 }
 

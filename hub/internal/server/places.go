@@ -16,7 +16,10 @@ import (
 
 // newGate returns the queue and the health of a place.
 func newGate(h *Host, at payment.Place) *gate.Gate {
-	return gate.New(h.Hub.MaxJobs, time.Now, h.log.With("place", at.String()))
+	kept, _ := keep(h.node, at, func(process) (*gate.Gate, error) {
+		return gate.New(h.Hub.MaxJobs, time.Now, h.log.With("place", at.String())), nil
+	})
+	return kept
 }
 
 // openPlaces lists the account systems and the rails of all tenants.
@@ -87,6 +90,7 @@ func connectStarter(h *Host) error {
 		return err
 	}
 	addresses, err := callbackAddresses(h)
-	h.starter.Available, h.starter.CallbackToken = directory.Available, addresses.Token
+	h.starter.CallbackToken = addresses.Token
+	h.starter.Available = func(t payment.Terms) error { return cmp.Or(h.generations.outdated(), directory.Available(t)) }
 	return err
 }

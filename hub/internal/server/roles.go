@@ -23,16 +23,33 @@ func startRoles(ctx context.Context, p process) error {
 	}
 	p.starting("connectors and the payment API start")
 	if !p.HasRole("hub") && !p.HasRole("connectors") {
+		return followAtGateway(ctx, p, store)
+	}
+	client, err := dialGateway(p)
+	if err == nil && p.HasRole("hub") {
+		err = flowDeployer{p.node, client, store}.start(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return startGenerations(ctx, p, store, func(ctx context.Context, h *Host) (err error) {
+		h.ledgers, err = openLedgers(ctx, h.node)
+		if err == nil && h.HasRole("connectors") {
+			err = startConnectors(ctx, h)
+		}
+		if err == nil && h.HasRole("hub") {
+			err = startHub(h, gateway, store)
+		}
+		return err
+	})
+}
+
+// followAtGateway keeps the checks of a gateway without a hub in step with the tenants' settings.
+func followAtGateway(ctx context.Context, p process, store *ops.Store) error {
+	if !p.HasRole("gateway") {
 		return nil
 	}
-	h, err := connect(ctx, p)
-	if err == nil && p.HasRole("connectors") {
-		err = startConnectors(ctx, h)
-	}
-	if err == nil && p.HasRole("hub") {
-		err = startHub(ctx, h, gateway, store)
-	}
-	return err
+	return startGenerations(ctx, p, store, func(context.Context, *Host) error { return nil })
 }
 
 // startCluster starts the roles engine and gateway. It returns nil for a gateway or an operations store that the node does not have.

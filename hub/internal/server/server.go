@@ -2,7 +2,8 @@
 //
 // startRoles lists the parts. Each is a function or a small type that takes the node and the parts that it depends on, and registers
 // its stop and its health checks with the node's lifecycle. Account systems, connectors, exporters and flows are options
-// (options.go): builtin.go lists those of every binary, and hub.Main adds more.
+// (options.go): builtin.go lists those of every binary, and hub.Main adds more. The parts that depend on the tenants' settings are
+// built again for each version of those (generation.go).
 package server
 
 import (
@@ -58,8 +59,12 @@ type node struct {
 	// devActuator is nil outside `payhub dev`.
 	devActuator *devActuator
 	expiries    expiries
-	// tenants is set once a hub watches their bindings.
+	// tenants is set once a hub watches their bindings, and rebound once it has reloaded them from that configuration.
 	tenants atomic.Pointer[tenant.Directory]
+	rebound atomic.Pointer[config.Loaded]
+	// These two are shared by all views of the node.
+	generations *generations
+	file        *fileWatch
 }
 
 // process has the parts that exist before those of the roles start, because the management listener reports on them.
@@ -76,7 +81,9 @@ func newProcess(o Options) process {
 	if n.dev {
 		n.devActuator = &devActuator{node: n}
 	}
-	return process{node: n, listeners: newListeners(n), cluster: &membership{}, workers: &workers{node: n}}
+	p := process{node: n, listeners: newListeners(n), cluster: &membership{}, workers: &workers{node: n}}
+	n.generations, n.file = &generations{root: p, durable: p, kept: map[any]any{}}, &fileWatch{}
+	return p
 }
 
 // Run runs a node until ctx ends or a fatal error occurs.
@@ -113,6 +120,8 @@ func run(ctx context.Context, o Options, start func(context.Context, process) er
 	if err := startTracing(ctx, n); err != nil {
 		return err
 	}
+	watchFile(p)
+	watchAPIKeys(n)
 	if err := start(ctx, p); err != nil {
 		if ctx.Err() == nil {
 			return err

@@ -63,11 +63,14 @@ func StartConnector(ctx context.Context, o Options, name string) (stop func(), e
 }
 
 func serveBuiltins(ctx context.Context, p process, names []string) error {
-	client, err := dialGateway(p)
-	if err != nil {
+	if _, err := dialGateway(p); err != nil {
 		return err
 	}
-	h, all := newHost(p, client), []sdk.Handler(nil)
+	return startGenerations(ctx, p, nil, func(ctx context.Context, h *Host) error { return startBuiltins(ctx, h, names) })
+}
+
+func startBuiltins(ctx context.Context, h *Host, names []string) error {
+	var all []sdk.Handler
 	for _, name := range names {
 		i := slices.IndexFunc(BuiltinConnectors, func(b BuiltinConnector) bool { return b.Name == name })
 		if i < 0 {
@@ -79,6 +82,6 @@ func serveBuiltins(ctx context.Context, p process, names []string) error {
 		}
 		all = append(all, handlers...)
 	}
-	p.workers.serve(strings.Join(names, "+"), all)
+	h.workers.serve(strings.Join(names, "+"), all)
 	return nil
 }

@@ -2,17 +2,18 @@ package server
 
 import (
 	"context"
+	"maps"
 	"net"
 	"net/http"
 	"slices"
-	"sync"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/platform/network"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/status"
 )
 
 // workers runs the job workers of a node.
@@ -21,17 +22,20 @@ type workers struct {
 	client  *sdk.Client // set by dialGateway, with metrics
 	metrics *sdk.Metrics
 
-	mu      sync.Mutex
-	running []*sdk.Worker
+	// handlers are those of a generation, by the name of their worker.
+	handlers map[string][]sdk.Handler
 }
 
-// serve runs a worker until the node stops.
+// serve adds handlers to a generation. They get jobs while it is the current one.
 func (w *workers) serve(name string, handlers []sdk.Handler) {
+	w.handlers[name] = append(w.handlers[name], handlers...)
+}
+
+// run runs a worker until the node stops.
+func (w *workers) run(name string, handlers []sdk.Handler) {
 	n := w.node
-	worker := w.client.NewWorker(handlers, sdk.Name(name), sdk.Logger(n.log), sdk.Observe(w.metrics), sdk.Secrets(secrets(n.Loaded)), sdk.Trace(n.telemetry.Record))
-	w.mu.Lock()
-	w.running = append(w.running, worker)
-	w.mu.Unlock()
+	worker := w.client.NewWorker(handlers, sdk.Name(name), sdk.Logger(n.log), sdk.Observe(w.metrics), sdk.Secrets(secrets(n.Loaded)),
+		sdk.Trace(n.telemetry.Record))
 	ctx, stop := context.WithCancel(context.Background())
 	stopped := make(chan error, 1)
 	go func() { stopped <- worker.Run(ctx) }()
@@ -43,10 +47,15 @@ func (w *workers) serve(name string, handlers []sdk.Handler) {
 
 // health serves the health checks of all handlers.
 func (w *workers) health() http.Handler {
-	return sdk.HealthOf(func() []*sdk.Worker {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		return slices.Clone(w.running)
+	return sdk.HealthOf(func() (all []*sdk.Worker) {
+		g := w.node.generations.current.Load()
+		if g == nil {
+			return nil
+		}
+		for _, name := range slices.Sorted(maps.Keys(g.workers.handlers)) {
+			all = append(all, g.Client.NewWorker(g.workers.handlers[name], sdk.Redact(&g.generations.secrets)))
+		}
+		return all
 	})
 }
 

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/auth"
@@ -78,7 +79,7 @@ func (g *Guard) Stream(service any, stream grpc.ServerStream, info *grpc.StreamS
 	}}
 	if subject != g.process {
 		var cancel context.CancelFunc
-		checked.ctx, cancel = whileValid(stream.Context(), func() error { _, err := g.caller(stream.Context()); return err })
+		checked.ctx, cancel = whileValid(stream.Context(), subject, func() (*auth.Subject, error) { return g.caller(stream.Context()) })
 		defer cancel()
 	}
 	err = handler(service, checked)
@@ -134,7 +135,7 @@ func (g *Guard) admit(ctx context.Context, method string) (*auth.Subject, error)
 // authorize applies the rule of an RPC to a request.
 func (g *Guard) authorize(ctx context.Context, s *auth.Subject, method string, request any) error {
 	err := check(s, method, request)
-	if err == nil && mustNameMoneyJobs(g.policy, s) {
+	if err == nil && mustNameMoneyJobs(g.Policy(), s) {
 		err = checkMoneyJobs(s, request)
 	}
 	if err == nil {
@@ -162,6 +163,10 @@ func check(s *auth.Subject, method string, request any) error {
 	if err := s.Check(rule.Action, rule.Resource); err != nil {
 		return err
 	}
+	entry, ok := request.(*enginepb.AppendJournalRequest)
+	if ok && strings.HasPrefix(entry.GetName(), auth.SettingsEntryPrefix) {
+		return s.Check(auth.PublishDecision, auth.Resource{})
+	}
 	published, ok := request.(message)
 	if ok && reservedMessages[published.GetName()] != "" {
 		return s.Check(reservedMessages[published.GetName()], auth.Resource{})
@@ -188,18 +193,18 @@ func (g *Guard) call(ctx context.Context, s *auth.Subject, method string, reques
 	}
 	rule, _ := ruleOf(method)
 	supervised := slices.Contains(commands, rule.Action) && s.Supervised(rule.Action, rule.Resource)
-	if mustNameMoneyJobs(g.policy, s) && maySkipApproval(rule.Action, request) {
+	if mustNameMoneyJobs(g.Policy(), s) && maySkipApproval(rule.Action, request) {
 		supervised = true
 	}
 	if rule.Action == auth.FinishJobs {
-		ctx = gateway.WithJobTypes(ctx, jobTypesFor(g.policy, s, request, supervised))
+		ctx = gateway.WithJobTypes(ctx, jobTypesFor(g.Policy(), s, request, supervised))
 	}
 	recorded := supervised || flow != "" || rule.Action == auth.Deploy && !s.Internal
 	if !recorded {
 		return handler(ctx, request)
 	}
 	entry := Entry{Who: s.Name, Via: s.Via, What: strings.TrimSpace(method + " " + flow), Remote: remote(ctx), Outcome: accepted}
-	if supervised && g.policy.EngineFourEyes {
+	if supervised && g.Policy().EngineFourEyes {
 		id, err := g.approved(auth.NewContext(ctx, auth.Access{Subject: s, Action: rule.Action}), s, method, request.(proto.Message))
 		if err != nil {
 			entry.Outcome, entry.Status, entry.Reason = denied, status.Code(err).String(), status.Convert(err).Message()

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -40,8 +41,7 @@ type Config struct {
 
 // Guard is safe for concurrent use.
 type Guard struct {
-	policy    *auth.Policy
-	tenants   []string
+	inForce   atomic.Pointer[policyInForce]
 	ownCert   func(*x509.Certificate) bool
 	provider  *provider
 	sessions  *sessions
@@ -60,11 +60,11 @@ type Guard struct {
 // New reads the files of a configuration. It does not call the identity provider, so a node starts while that is down.
 func New(c Config) (g *Guard, err error) {
 	g = &Guard{
-		policy: c.Policy, ownCert: c.OwnCertificate, Trail: newTrail(c.Log),
+		ownCert: c.OwnCertificate, Trail: newTrail(c.Log),
 		token: rand.Text(), process: auth.NewSubject(processName, "process", auth.Assignment{Role: auth.Hub}),
 	}
 	g.process.Internal = true
-	g.tenants = slices.Collect(maps.Keys(c.Policy.Lists.Clients))
+	g.SetPolicy(c.Policy)
 	if c.RPCRate > 0 {
 		g.rates = httpguard.NewBuckets(c.RPCRate)
 	}
@@ -80,7 +80,7 @@ func New(c Config) (g *Guard, err error) {
 	if c.OIDC == nil {
 		return g, nil
 	}
-	if g.provider, err = newProvider(*c.OIDC, c.Policy, c.Log); err != nil {
+	if g.provider, err = newProvider(*c.OIDC, g.Policy, c.Log); err != nil {
 		return nil, err
 	}
 	if c.OIDC.ClientID != "" {
@@ -90,7 +90,17 @@ func New(c Config) (g *Guard, err error) {
 }
 
 // Policy returns the policy in force.
-func (g *Guard) Policy() *auth.Policy { return g.policy }
+func (g *Guard) Policy() *auth.Policy { return g.inForce.Load().policy }
+
+type policyInForce struct {
+	policy  *auth.Policy
+	tenants []string
+}
+
+// SetPolicy replaces the policy for all further requests. An open stream ends within recheckInterval if its caller's grants change.
+func (g *Guard) SetPolicy(p *auth.Policy) {
+	g.inForce.Store(&policyInForce{p, slices.Collect(maps.Keys(p.Lists.Clients))})
+}
 
 // ProcessToken is the bearer token of the hub and connectors in this process. No other node accepts it.
 func (g *Guard) ProcessToken() string { return g.token }
@@ -115,7 +125,7 @@ func (g *Guard) authenticate(ctx context.Context, state *tls.ConnectionState, au
 	case len(authorization) > 0 && (g.provider != nil || g.keys != nil): // under plain mTLS the header may be a proxy's
 		return g.bearer(ctx, authorization)
 	case certificate != nil:
-		return g.policy.Certificate(certificate.Subject.CommonName, g.ownCert != nil && g.ownCert(certificate)), nil
+		return g.Policy().Certificate(certificate.Subject.CommonName, g.ownCert != nil && g.ownCert(certificate)), nil
 	}
 	return nil, errNoCredential
 }
@@ -128,7 +138,7 @@ func (g *Guard) bearer(ctx context.Context, authorization []string) (*auth.Subje
 	case subtle.ConstantTimeCompare([]byte(token), []byte(g.token)) == 1:
 		return g.process, nil
 	case strings.HasPrefix(token, keyPrefix) || g.provider == nil:
-		return g.keys.get().subject(token, time.Now(), g.tenants)
+		return g.keys.get().subject(token, time.Now(), g.inForce.Load().tenants)
 	}
 	return g.provider.subject(ctx, token)
 }
@@ -136,8 +146,8 @@ func (g *Guard) bearer(ctx context.Context, authorization []string) (*auth.Subje
 // recheckInterval is how long a stream may outlive its credential.
 const recheckInterval = 10 * time.Second
 
-// whileValid returns a context that ends when a credential expires or is revoked.
-func whileValid(ctx context.Context, check func() error) (context.Context, context.CancelFunc) {
+// whileValid returns a context that ends when a credential expires, is revoked, or no longer has the grants of a subject.
+func whileValid(ctx context.Context, was *auth.Subject, authenticate func() (*auth.Subject, error)) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
 		tick := time.NewTicker(recheckInterval)
@@ -147,7 +157,11 @@ func whileValid(ctx context.Context, check func() error) (context.Context, conte
 			case <-ctx.Done():
 				return
 			case <-tick.C:
-				if err := check(); err != nil {
+				now, err := authenticate()
+				if err == nil && !reflect.DeepEqual(now.Grants, was.Grants) {
+					err = errors.New("its roles have changed")
+				}
+				if err != nil {
 					cancel(fmt.Errorf("%w: %w", errLapsed, err))
 				}
 			}

@@ -90,7 +90,7 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ctx = httpguard.WithCaller(context.WithValue(ctx, remoteKey{}, r.RemoteAddr), subject.Name)
 	if r.URL.Path == "/api/v1/events" {
 		var cancel context.CancelFunc
-		ctx, cancel = whileValid(ctx, func() error { _, err := g.subject(nil, r); return err })
+		ctx, cancel = whileValid(ctx, subject, func() (*auth.Subject, error) { return g.subject(nil, r) })
 		defer cancel()
 	}
 	g.serve(w, r.WithContext(ctx), subject, entry)

@@ -131,7 +131,7 @@ func (s *sessions) seal(w http.ResponseWriter, r *http.Request, name string, val
 func (s *sessions) sealSession(w http.ResponseWriter, r *http.Request, current session) error {
 	err := s.seal(w, r, sessionCookie, current, 0)
 	if errors.Is(err, errCookieSize) {
-		current.Groups = s.policy.Bound(current.Groups)
+		current.Groups = s.policy().Bound(current.Groups)
 		err = s.seal(w, r, sessionCookie, current, 0)
 	}
 	return err

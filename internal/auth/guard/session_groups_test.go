@@ -13,8 +13,10 @@ import (
 
 func TestASessionKeepsItsGroupsAsFarAsTheyFit(t *testing.T) {
 	s, err := newSessions(&provider{
-		OIDC:   OIDC{SessionKey: strings.Repeat("k", 32), IdleTimeout: time.Minute, MaxAge: time.Hour},
-		policy: &auth.Policy{Bindings: []auth.Binding{{Groups: []string{"approvers"}}}},
+		OIDC: OIDC{SessionKey: strings.Repeat("k", 32), IdleTimeout: time.Minute, MaxAge: time.Hour},
+		policy: func() *auth.Policy {
+			return &auth.Policy{Bindings: []auth.Binding{{Groups: []string{"approvers"}}}}
+		},
 	}, nil)
 	if err != nil {
 		t.Fatal(err)

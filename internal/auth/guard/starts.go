@@ -67,7 +67,7 @@ func startsOf(request any) (starts []Start) {
 // a remote hub cannot be told from a worker.
 func (g *Guard) paymentFlow(ctx context.Context, s *auth.Subject, request any) (flow string, err error) {
 	check := g.starts.Load()
-	if check == nil || !g.policy.Strict || slices.Contains(s.Roles, auth.Hub) {
+	if check == nil || !g.Policy().Strict || slices.Contains(s.Roles, auth.Hub) {
 		return "", nil
 	}
 	for _, one := range startsOf(request) {

@@ -44,7 +44,7 @@ const (
 // provider verifies access tokens.
 type provider struct {
 	OIDC
-	policy   *auth.Policy
+	policy   func() *auth.Policy
 	keys     *keySet
 	verifier *oidc.IDTokenVerifier
 
@@ -55,9 +55,10 @@ type provider struct {
 type cached struct {
 	subject *auth.Subject
 	until   time.Time
+	policy  *auth.Policy // that gave the subject its roles
 }
 
-func newProvider(c OIDC, policy *auth.Policy, log *slog.Logger) (*provider, error) {
+func newProvider(c OIDC, policy func() *auth.Policy, log *slog.Logger) (*provider, error) {
 	u, err := url.Parse(c.Issuer)
 	if err != nil || u.Host == "" || u.Scheme != "https" && (u.Scheme != "http" || !isLoopback(u.Hostname())) {
 		return nil, fmt.Errorf("oidc.issuer is %q: it must be an https URL, or an http URL on loopback", c.Issuer)
@@ -97,7 +98,7 @@ type identity struct {
 }
 
 func (p *provider) member(id identity, via string) *auth.Subject {
-	s := p.policy.Member(id.Name, via, id.Groups)
+	s := p.policy().Member(id.Name, via, id.Groups)
 	if id.Subject != "" {
 		s.ID = p.Issuer + "#" + id.Subject // an issuer has no fragment
 	}
@@ -106,18 +107,18 @@ func (p *provider) member(id identity, via string) *auth.Subject {
 }
 
 func (p *provider) subject(ctx context.Context, token string) (*auth.Subject, error) {
-	now := time.Now()
+	now, policy := time.Now(), p.policy()
 	p.mu.RLock()
 	hit := p.cache[token]
 	p.mu.RUnlock()
-	if now.Before(hit.until) {
+	if now.Before(hit.until) && hit.policy == policy {
 		return hit.subject, nil
 	}
 	id, err := p.verify(ctx, token)
 	if err != nil {
 		return nil, err
 	}
-	hit = cached{p.member(id, "token"), now.Add(min(cacheTime, id.Expiry.Sub(now)))}
+	hit = cached{p.member(id, "token"), now.Add(min(cacheTime, id.Expiry.Sub(now))), policy}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.cache) >= cacheSize {

@@ -60,7 +60,7 @@ func Request(a contract.OperatorAction) []string {
 	for _, from := range slices.Sorted(maps.Keys(a.Elements)) {
 		add("element", from+" to "+a.Elements[from])
 	}
-	if a.Kind != contract.ActionEngine {
+	if a.Kind != contract.ActionEngine && a.Kind != contract.ActionApplySettings {
 		add("variables", string(a.Variables))
 	}
 	return lines

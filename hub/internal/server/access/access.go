@@ -11,6 +11,12 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"sync"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -20,10 +26,6 @@ import (
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/httpguard"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/peer"
 )
 
 // Options are what Open needs beside the configuration.
@@ -42,11 +44,15 @@ type Control struct {
 	// Guard is nil in the mode none.
 	Guard  *guard.Guard
 	config *config.Config
+
+	mu sync.Mutex
+	// live is config with the roles and the tenants that are in force.
+	live config.Config
 }
 
 // Open validates the settings and logs what they leave open. It connects to nothing.
 func Open(c *config.Config, o Options) (_ *Control, err error) {
-	a, s := &Control{Options: o, config: c}, c.Gateway.Security
+	a, s := &Control{Options: o, config: c, live: *c}, c.Gateway.Security
 	if s.Mode == "none" {
 		return a, nil
 	}

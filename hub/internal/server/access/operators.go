@@ -29,6 +29,9 @@ func (a *Control) Gate() operations.Gate {
 		switch {
 		case !ok:
 			return "", errors.New("the request was not authenticated")
+		case needs == operations.Administer && !slices.Contains(access.Roles, auth.Administrator):
+			// Without roles, any certificate may use the management port, and that must not extend to the tenants' settings.
+			return "", errors.New("it needs the role administrator (without roles: a common name in operations.operators)")
 		case needs == operations.Repair || needs == operations.Money: // a handler may need more than its route
 			return access.Name, access.Check(auth.Action(needs), auth.Resource{AnyTenant: true})
 		}

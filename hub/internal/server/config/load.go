@@ -58,6 +58,8 @@ type Loaded struct {
 	simulators bool
 	// accountSystems are Sources.AccountSystems.
 	accountSystems []string
+	// applied is true if the tenants are not those of the file.
+	applied bool
 }
 
 // Load reads every source, refuses keys that do not exist and values that cannot be, and gives

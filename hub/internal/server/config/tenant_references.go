@@ -7,7 +7,7 @@ import (
 
 // validateRoleTenants rejects a role that is limited to a tenant which does not exist. A gateway without tenants cannot tell.
 func (l *Loaded) validateRoleTenants(refuse func(key, format string, args ...any)) {
-	if len(l.Hub.Tenants) == 0 {
+	if len(l.Hub.Tenants) == 0 || l.applied {
 		return
 	}
 	for i, binding := range l.Gateway.Security.Roles {

@@ -22,7 +22,7 @@ import (
 type paymentMetrics struct {
 	begun   *prometheus.CounterVec
 	took    *prometheus.HistogramVec
-	tenants map[string]bool
+	tenants *sync.Map
 	record  trace.Recorder // nil without tracing
 	ends    chan paymentEnd
 	log     *slog.Logger
@@ -51,10 +51,10 @@ func newPaymentMetrics(t *Telemetry) (*paymentMetrics, error) {
 			Help:    "From the acceptance of a payment to its final state. A released flow counts at its end, by its state then.",
 			Buckets: []float64{0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600},
 		}, []string{"tenant", "state"}),
-		tenants: map[string]bool{}, running: map[int64]*journal.Follower{}, record: t.Record, log: t.Log, ends: make(chan paymentEnd, 256),
+		tenants: &t.live.tenants, running: map[int64]*journal.Follower{}, record: t.Record, log: t.Log, ends: make(chan paymentEnd, 256),
 	}
 	for _, tenant := range t.config.Hub.Tenants {
-		m.tenants[tenant.ID] = true
+		m.tenants.Store(tenant.ID, true)
 		m.begun.WithLabelValues(tenant.ID) // rate() needs a sample before the first payment
 	}
 	return m, errors.Join(t.Metrics.Register(m.begun), t.Metrics.Register(m.took))
@@ -167,7 +167,7 @@ func isPayment(v *record.CreatedOnce) bool {
 
 // tenant returns the label of a tenant. Unknown tenants share one.
 func (m *paymentMetrics) tenant(id string) string {
-	if m.tenants[id] {
+	if _, known := m.tenants.Load(id); known {
 		return id
 	}
 	return "other"

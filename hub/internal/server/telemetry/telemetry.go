@@ -24,19 +24,21 @@ type Telemetry struct {
 	version string
 	masker  masker
 	calls   *callMetrics
+	live    *live
 }
 
 // New returns the telemetry of a node that logs to w.
 func New(c *config.Config, w io.Writer, version string) *Telemetry {
 	t := &Telemetry{Log: newLog(w, c), Metrics: prometheus.NewRegistry(), config: c, version: version, masker: newMasker(c)}
 	t.Metrics.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), buildMetric(version))
+	t.live = &live{}
 	t.calls = newCallMetrics(t.Metrics)
 	return t
 }
 
 // MetricsHandler serves the metrics to Prometheus.
 func (t *Telemetry) MetricsHandler() http.Handler {
-	return promhttp.HandlerFor(t.masker.metrics(t.Metrics), promhttp.HandlerOpts{})
+	return promhttp.HandlerFor(t.masker.metrics(prometheus.GathererFunc(t.gather)), promhttp.HandlerOpts{})
 }
 
 // Instrument measures and traces the requests of routes.

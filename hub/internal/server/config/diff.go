@@ -1,0 +1,103 @@
+package config
+
+import (
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// leaves returns every value by its path, such as greenbank.rails.acme.url. An entry of a list is named by its id, or else by its index.
+func (d Document) leaves() map[string]string {
+	leaves := map[string]string{}
+	var walk func(path string, v any)
+	walk = func(path string, v any) {
+		switch v := v.(type) {
+		case nil:
+		case map[string]any:
+			for key, item := range v {
+				walk(path+"."+key, item)
+			}
+		case []any:
+			for i, item := range v {
+				if id := idOf(item); id != "" {
+					walk(path+"."+id, item)
+				} else {
+					walk(fmt.Sprintf("%s[%d]", path, i), item)
+				}
+			}
+		default:
+			path = strings.TrimPrefix(path, ".")
+			for _, taken := leaves[path]; taken; _, taken = leaves[path] { // a repeated id must not hide a value from the approver
+				path = "'" + path
+			}
+			leaves[path] = fmt.Sprint(v)
+		}
+	}
+	walk("", []any(d))
+	return leaves
+}
+
+func idOf(entry any) string {
+	object, _ := entry.(map[string]any)
+	for key, value := range object {
+		if strings.EqualFold(key, "id") {
+			return fmt.Sprint(value)
+		}
+	}
+	return ""
+}
+
+// ChangedPaths lists the settings in which two documents differ.
+func (d Document) ChangedPaths(next Document) []string {
+	before, after := d.leaves(), next.leaves()
+	all := maps.Clone(before)
+	maps.Copy(all, after)
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(path string) bool {
+		old, had := before[path]
+		now, has := after[path]
+		return had == has && old == now
+	})
+}
+
+// Diff describes the change to another document, with a line for each value that goes and for each that comes. If d is from a node's
+// file, its values are masked as by `payhub config show`.
+func (d Document) Diff(next Document, fromFile bool) (lines []string) {
+	before, after := d.leaves(), next.leaves()
+	visible := Document(masked([]any(d)).([]any)).leaves()
+	for _, path := range d.ChangedPaths(next) {
+		if old, had := before[path]; had {
+			if fromFile && (visible[path] != old || isLiteralSecret(path, old)) {
+				old = covered
+			}
+			lines = append(lines, fmt.Sprintf("- %s is %q", path, old))
+		}
+		if now, has := after[path]; has {
+			lines = append(lines, fmt.Sprintf("+ %s is %q", path, now))
+		}
+	}
+	return lines
+}
+
+// Fingerprint is equal on nodes that treat payments alike. It leaves out secrets and the names of files.
+func (d Document) Fingerprint() uint32 {
+	leaves := d.leaves()
+	maps.DeleteFunc(leaves, func(path, value string) bool { return filePath.MatchString(path) || isLiteralSecret(path, value) })
+	return Fingerprint(leaves)
+}
+
+// Fingerprint is a checksum of plain data that fits into the value of a metric.
+func Fingerprint(v any) uint32 { return crc32.ChecksumIEEE(fmt.Appendf(nil, "%q", v)) }
+
+// NeedRestart lists the settings, apart from the tenants', that differ in a later configuration and are read only at a start.
+func (l *Loaded) NeedRestart(later *Loaded) (keys []string) {
+	live := []string{keyTenants, keyRoles, "gossip.keys"}
+	for _, s := range settings {
+		if !slices.Contains(live, s.Key) && !reflect.DeepEqual(l.values[s.Key], later.values[s.Key]) {
+			keys = append(keys, s.Key)
+		}
+	}
+	return keys
+}

@@ -1,0 +1,131 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/start"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/settings"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Propose implements operations.SettingsService. It calls no address of the document, which has not been approved yet.
+func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Change, error) {
+	next, _, err := config.ParseDocument("the document", []byte(c.Document))
+	if err != nil {
+		return c, f.reject(err)
+	}
+	rules, err := start.Rules(ctx, f.root.workers.client)
+	if err != nil {
+		return c, err
+	}
+	if rules == payment.FirstRules { // a node of an earlier release would stay on its file
+		return c, f.reject(errors.New("they need data format 4: upgrade all nodes, and run payhub cluster raise-format"))
+	}
+	history, err := f.History(ctx)
+	if err != nil {
+		return c, err
+	}
+	base, err := f.read(ctx, history.Latest())
+	if err != nil {
+		return c, err
+	}
+	if base == nil {
+		base = f.current.Load().document()
+	}
+	c.Base, c.Document = history.Latest().Number, next.String()
+	if c.Diff = base.Diff(next, c.Base == 0); len(c.Diff) == 0 {
+		c.Diff = []string{"no value changes"}
+	}
+	if c.AllowMove {
+		c.Diff = append(c.Diff, "! places with open payments may get another address")
+	}
+	return c, f.exclusively(ctx, func() error { return f.reject(f.checkOffline(ctx, next, c.AllowMove)) })
+}
+
+// checkOffline makes the checks of `payhub config show`, and those against what is deployed and what is open.
+func (f *follower) checkOffline(ctx context.Context, next config.Document, allowMove bool) error {
+	p, err := f.dormantView(ctx, next)
+	if err != nil {
+		return err
+	}
+	for i := range p.Hub.Tenants {
+		p.Hub.Tenants[i].Mojaloop.ConnectionManager.URL = "" // its client would fetch keys
+	}
+	h := newHost(p, nil)
+	defer discard(h)
+	var wrong []error
+	checkTenants(h, func(key string, err error) {
+		if err != nil {
+			wrong = append(wrong, fmt.Errorf("%s%w", key, err))
+		}
+	})
+	if len(wrong) > 0 {
+		return errors.Join(wrong...)
+	}
+	return f.checkTransition(ctx, h, allowMove)
+}
+
+// checkTransition rejects settings that would strand open payments, or that add a binding which payments cannot use.
+func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bool) error {
+	current := f.current.Load()
+	tenants, err := tenantsOf(next.node, next.Hub.Tenants)
+	if err != nil {
+		return err
+	}
+	wrong := []error{checkStranding(ctx, f.store, current.Host, next, allowMove)}
+	known := current.listWarnings()
+	for _, warning := range (&bindings{tenants: tenants, store: f.store}).warnings() {
+		if !slices.Contains(known, warning) {
+			wrong = append(wrong, errors.New(warning))
+		}
+	}
+	return errors.Join(wrong...)
+}
+
+// Apply implements operations.SettingsService. It first builds the settings for a trial, which opens their ledgers.
+func (f *follower) Apply(ctx context.Context, action contract.OperatorAction, c settings.Change) (settings.Version, error) {
+	history, err := f.History(ctx)
+	if err != nil {
+		return settings.Version{}, err
+	}
+	if v, applied := history.Find(action.ID); applied {
+		return v, nil
+	}
+	if history.Latest().Number != c.Base {
+		return settings.Version{}, settings.Superseded(history.Latest())
+	}
+	if err := f.exclusively(ctx, func() error { return f.reject(f.try(ctx, c)) }); err != nil {
+		return settings.Version{}, err
+	}
+	v, err := f.Append(ctx, action, c)
+	if err == nil {
+		sleep(ctx, 2*settings.PollInterval) // the nodes follow before the action reports that they have
+	}
+	return v, err
+}
+
+func (f *follower) try(ctx context.Context, c settings.Change) error {
+	next, err := config.DecodeDocument(c.Document)
+	if err != nil {
+		return err
+	}
+	trial, err := f.build(ctx, next)
+	if err != nil {
+		return err
+	}
+	defer discard(trial.Host)
+	return f.checkTransition(ctx, trial.Host, c.AllowMove)
+}
+
+// reject returns nil for nil.
+func (f *follower) reject(cause error) error {
+	if cause == nil {
+		return nil
+	}
+	return fmt.Errorf("%w: %s", settings.ErrRejected, f.explain(cause))
+}

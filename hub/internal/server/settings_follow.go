@@ -1,0 +1,177 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/hub/internal/settings"
+	"github.com/payhub/payhub/internal/platform/network"
+)
+
+const (
+	settingsTimeout = 3 * time.Second
+	// firstReadInterval is the pause between reads while a starting node waits for its engine.
+	firstReadInterval = 100 * time.Millisecond
+	// rebuildInterval is the pause after settings could not be built, for example for a missing secret.
+	rebuildInterval = 5 * time.Second
+)
+
+var errUnread = errors.New("they have not been read from the log yet")
+
+// follower keeps a node on the latest version of the tenants' settings. It implements operations.SettingsService.
+type follower struct {
+	*generations
+	settings.Log
+	// turn is held while a generation is built or swapped. It is a channel so that the wait can be cancelled.
+	turn chan struct{}
+}
+
+// start starts the first generation. If the latest settings cannot be read or built, the node starts on its file, takes no jobs and
+// accepts no payments until they can. A node whose file has no tenants serves none, whatever has been applied.
+func (f *follower) start(ctx context.Context) error {
+	p := f.root
+	if len(p.Hub.Tenants) == 0 {
+		return f.startOnFile(ctx)
+	}
+	if err := f.connect(); err != nil {
+		return err
+	}
+	f.turn = make(chan struct{}, 1)
+	f.behind.Store(&errUnread)
+	pause := f.catchUp(ctx)
+	if f.current.Load() == nil {
+		if err := f.startOnFile(ctx); err != nil {
+			return err
+		}
+	}
+	p.background(func(ctx context.Context) {
+		for sleep(ctx, pause) {
+			pause = f.catchUp(ctx)
+		}
+	})
+	if p.Hub.Gateway == "" { // readiness does not depend on another process
+		p.onReady("settings", f.ready)
+	}
+	p.telemetry.WatchSettings(func() (int, uint32, int) {
+		g := f.current.Load()
+		return g.version.Number, g.document().Fingerprint(), len(settingsFindings(p.node))
+	})
+	return nil
+}
+
+func (f *follower) connect() error {
+	p := f.root
+	f.Engine = p.workers.client
+	if p.Hub.Gateway != "" && p.workers.client != nil {
+		return nil
+	}
+	client, err := sdk.Dial(p.listeners.address(listenGRPC), sdk.WithGRPC(p.listeners.unmetered, network.GRPC()))
+	if err != nil {
+		return startFailure(err)
+	}
+	f.durable.onStop("client for settings", func(context.Context) error { return client.Close() })
+	f.Engine = client
+	return nil
+}
+
+func (f *follower) ready() error {
+	if f.behind.Load() == &errUnread {
+		return errUnread
+	}
+	return nil
+}
+
+func (f *follower) startOnFile(ctx context.Context) error {
+	g, err := f.build(ctx, nil)
+	if err != nil {
+		return err
+	}
+	f.swap(g)
+	f.openFront()
+	return nil
+}
+
+// exclusively runs do while no other generation is built or swapped.
+func (f *follower) exclusively(ctx context.Context, do func() error) error {
+	select {
+	case f.turn <- struct{}{}:
+		defer func() { <-f.turn }()
+		return do()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// catchUp swaps in the latest version, and returns the pause until the next call. While the log cannot be read, the settings stay.
+func (f *follower) catchUp(ctx context.Context) time.Duration {
+	reading, cancel := context.WithTimeout(ctx, settingsTimeout)
+	defer cancel()
+	history, err := f.History(reading)
+	switch {
+	case err != nil && f.ready() != nil:
+		return firstReadInterval
+	case err != nil:
+		return settings.PollInterval
+	}
+	latest := history.Latest()
+	if err = f.exclusively(ctx, func() error { return f.change(ctx, latest) }); err == nil || ctx.Err() != nil {
+		return settings.PollInterval
+	}
+	err = fmt.Errorf("version %d cannot be used: %s", latest.Number, f.explain(err))
+	if before := f.behind.Swap(&err); before == nil || (*before).Error() != err.Error() {
+		f.root.log.Error("this node accepts no payments until it has the latest settings", "error", err)
+	}
+	return rebuildInterval
+}
+
+func (f *follower) change(ctx context.Context, latest settings.Version) error {
+	current := f.current.Load()
+	if current == nil && latest.Number == 0 { // start builds it, and fails if the file is invalid
+		f.behind.Store(nil)
+		return nil
+	}
+	if current != nil && current.version.Action == latest.Action {
+		if f.behind.Swap(nil) != nil {
+			f.openFront()
+		}
+		return nil
+	}
+	document, err := f.read(ctx, latest)
+	if err != nil {
+		return err
+	}
+	next, err := f.build(ctx, document)
+	if err != nil {
+		return err
+	}
+	next.version = latest
+	f.swap(next)
+	f.behind.Store(nil)
+	f.openFront()
+	f.root.log.Info("settings applied", "version", latest.Number, "tenants", next.TenantIDs())
+	return nil
+}
+
+// read returns nil for version 0.
+func (f *follower) read(ctx context.Context, v settings.Version) (config.Document, error) {
+	if v.Number == 0 {
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, settingsTimeout)
+	defer cancel()
+	text, err := f.Document(ctx, v)
+	if err != nil {
+		return nil, err
+	}
+	return config.DecodeDocument(text)
+}
+
+// explain returns the text of an error about settings, without the secrets that it may quote.
+func (f *follower) explain(err error) string {
+	return f.secrets.Redact(strings.ReplaceAll(err.Error(), "start: ", ""))
+}
