@@ -26,6 +26,8 @@ type BackupConfig struct {
 	Interval time.Duration
 	// Retention is how long periodic backups are kept; the newest that is complete stays. 0: for ever.
 	Retention time.Duration
+	// ThinAfter is the age from which only the last complete periodic backup of each day in UTC is kept; 0 keeps all.
+	ThinAfter time.Duration
 }
 
 // Backups takes backups of the cluster, and knows those in the store. All methods may be called from

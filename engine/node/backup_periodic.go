@@ -77,12 +77,13 @@ func (b *Backups) last(ctx context.Context, ids []int64) (time.Time, error) {
 	return time.Time{}, nil
 }
 
-// expire removes periodic backups that are older than the retention, but for the newest one that is complete.
+// expire removes periodic backups that are older than the retention, but for the newest one that is complete. It thins those that
+// are older than ThinAfter.
 func (b *Backups) expire(ctx context.Context, now time.Time, ids []int64) error {
-	if b.config.Retention <= 0 {
+	if b.config.Retention <= 0 && b.config.ThinAfter <= 0 {
 		return nil
 	}
-	complete := false // a newer one is
+	var next time.Time // when the next complete backup was taken; zero if there is none
 	for i := len(ids) - 1; i >= 0; i-- {
 		c, err := backup.ReadCluster(ctx, b.config.Store, ids[i])
 		if err != nil {
@@ -92,14 +93,29 @@ func (b *Backups) expire(ctx context.Context, now time.Time, ids []int64) error 
 		if err != nil {
 			return err
 		}
-		old := now.Sub(time.UnixMilli(c.Created)) > b.config.Retention
-		if complete && old && c.Periodic && s.State != backup.InProgress {
+		created := time.UnixMilli(c.Created)
+		if b.config.expired(created, next, now) && c.Periodic && s.State != backup.InProgress {
 			if err := backup.Delete(ctx, b.config.Store, ids[i]); err != nil {
 				return unreadable(b.config.Store, err)
 			}
 			b.n.config.Logger.Info("an old backup is removed", "backup", ids[i])
 		}
-		complete = complete || s.State == backup.Completed
+		if s.State == backup.Completed {
+			next = created
+		}
 	}
 	return nil
+}
+
+// expired reports whether a periodic backup is no longer kept. next is the time of the following complete one, or zero.
+func (c BackupConfig) expired(created, next, now time.Time) bool {
+	const day = 24 * time.Hour
+	olderThan := func(limit time.Duration) bool { return limit > 0 && now.Sub(created) > limit }
+	if next.IsZero() {
+		return false
+	}
+	if olderThan(c.Retention) {
+		return true
+	}
+	return olderThan(c.ThinAfter) && created.Truncate(day).Equal(next.Truncate(day))
 }

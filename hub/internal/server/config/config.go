@@ -131,6 +131,8 @@ type Backup struct {
 	Store     string        `koanf:"store"`
 	Interval  time.Duration `koanf:"interval"`
 	Retention time.Duration `koanf:"retention"`
+	// ThinAfter is the age from which one backup a day is kept.
+	ThinAfter time.Duration `koanf:"thinAfter"`
 	// Recipients are age public keys.
 	Recipients []string `koanf:"recipients"`
 }

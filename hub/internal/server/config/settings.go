@@ -140,6 +140,7 @@ var settings = []Setting{
 	{"operations.approvalTime", "how long an action waits for approval before it expires", duration, "24h"},
 	{"backup.store", "where backups go: a folder that all nodes share, or s3://bucket/prefix?endpoint=…&region=…; empty is off", text, ""},
 	{"backup.interval", "interval of scheduled backups; 0s is off", duration, "0s"},
+	{"backup.thinAfter", "the age from which only the last periodic backup of each day (UTC) is kept; 0s keeps all", duration, "0s"},
 	{"backup.retention", "how long periodic backups are kept, except the newest complete one; 0s is forever", duration, "0s"},
 	{"backup.recipients", "age public keys (age1…) that backups are encrypted for; empty disables encryption", texts, []string{}},
 	{"roles", "what this process does: engine, gateway, hub, connectors", texts, []string{"engine", "gateway", "hub", "connectors"}},

@@ -103,6 +103,9 @@ func (l *Loaded) validateBackup(refuse func(key, format string, args ...any)) {
 	case b.Interval > 0 && b.Store == "":
 		refuse("backup.interval", "is %s, but backup.store is empty: set the destination of backups", b.Interval)
 	}
+	if b.ThinAfter < 0 {
+		refuse("backup.thinAfter", "is %s: must not be negative", b.ThinAfter)
+	}
 	if b.Retention < 0 {
 		refuse("backup.retention", "is %s: must not be negative", b.Retention)
 	}
