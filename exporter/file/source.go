@@ -25,6 +25,7 @@ import (
 func Sources(dirs []string, exporter string, reading verify.Reading) ([]verify.Source, error) {
 	var sources []verify.Source
 	exporters := map[string]bool{}
+	byPartition := map[string][]*source{}
 	for _, dir := range dirs {
 		folders, err := Streams(dir)
 		if err != nil {
@@ -39,6 +40,7 @@ func Sources(dirs []string, exporter string, reading verify.Reading) ([]verify.S
 			exporters[id] = true
 			s := &source{dir: folder, reading: reading, track: int32(len(sources) + 1)}
 			sources = append(sources, s)
+			byPartition[name] = append(byPartition[name], s)
 		}
 	}
 	switch {
@@ -46,6 +48,11 @@ func Sources(dirs []string, exporter string, reading verify.Reading) ([]verify.S
 		return nil, fmt.Errorf("there are several exporters: %s; name one", strings.Join(slices.Sorted(maps.Keys(exporters)), ", "))
 	case len(sources) == 0:
 		return nil, fmt.Errorf("%s holds no folder of a stream, such as file-1: name an exporter's dir", strings.Join(dirs, ", "))
+	}
+	for _, nodes := range byPartition {
+		if len(nodes) > 1 {
+			alignBeginnings(nodes)
+		}
 	}
 	return sources, nil
 }
@@ -56,6 +63,7 @@ type source struct {
 	dir     string
 	track   int32
 	reading verify.Reading
+	after   int64 // the sequence that precedes the beginning of a stream in several folders
 
 	names  []string // of the files to be read
 	cut    bool     // whether there were more before them
@@ -72,8 +80,7 @@ type source struct {
 // poll is how often a file is looked at for what is new.
 const poll = 200 * time.Millisecond
 
-// Next implements verify.Source.
-func (s *source) Next(ctx context.Context) (*verify.Item, error) {
+func (s *source) nextItem(ctx context.Context) (*verify.Item, error) {
 	if s.reading.Last > 0 {
 		s.catchUp(ctx)
 	}
@@ -217,7 +224,7 @@ func (s *source) list() error {
 		}
 	}
 	for _, f := range m.Files {
-		if f.Removed {
+		if s.skips(f) {
 			s.cut = true
 			delete(found, number(f.Name))
 		} else {

@@ -73,6 +73,8 @@ storage:
   # A fast local or block disk that honours fsync. Never a network file system.
   size: 50Gi
   className: ""
+  # The size of a volume for file exporters at /var/lib/payhub/streams, so that they cannot fill the data volume. Empty is none.
+  streams: ""
 
 resources:
   requests: {cpu: "2", memory: 2Gi}

@@ -19,6 +19,8 @@ type Reading struct {
 	Last int64
 	// Follow waits at the end for what comes, in place of io.EOF.
 	Follow bool
+	// Since lets a source leave out the items that were decided before this time, in ms since the epoch.
+	Since int64
 }
 
 // Merge visits the items of all sources, the oldest first, so that those of one stream come nearly in the order

@@ -25,6 +25,8 @@ func operationsCommand(a *app) *cobra.Command {
 type operationsRebuild struct {
 	auditSource
 	store string
+	// resume accepts a store that has the beginning of the stream.
+	resume bool
 	// backups and backup name the backup that the store is to match.
 	backups string
 	backup  int64
@@ -43,6 +45,7 @@ func operationsRebuildCommand(a *app) *cobra.Command {
 		"the new store, as in operations.store: the path of a SQLite file, or postgres://… (PAYHUB_OPERATIONS_STORE)")
 	c.Flags().Int64Var(&r.backup, "backup", 0, "leave out the records after this backup, for a cluster that is restored from it")
 	c.Flags().StringVar(&r.backups, "from", "", "the backup store that has --backup")
+	c.Flags().BoolVar(&r.resume, "resume", false, "continue an earlier copy of the store, and replay only the records that it lacks")
 	c.MarkFlagsRequiredTogether("backup", "from")
 	return c
 }
@@ -86,12 +89,19 @@ func (r *operationsRebuild) fill(ctx context.Context, reader auditReader, option
 	switch {
 	case err != nil:
 		return nil, failed(r.what, err.Error(), "")
-	case len(now.Partitions) > 0:
-		return nil, failed(r.what, "there are records in this store already", "name a new file, or an empty schema")
+	case len(now.Partitions) > 0 && !r.resume:
+		return nil, failed(r.what, "there are records in this store already", "name a new file or an empty schema, or add --resume")
+	}
+	seams, err := seamsOf(now.Partitions, ends)
+	if err != nil {
+		return nil, failed(r.what, err.Error(), "use a copy of the store from before the backup, or a later backup")
 	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	f := refill{ctx: ctx, store: store, ends: ends, waiting: map[place][]byte{}, exporters: map[int32]*opsstore.Exporter{}}
+	if r.resume {
+		f.seams, reader = seams, seams.tail(reader)
+	}
 	options.Counts = func(partition int32, link audit.Link) {
 		if err := f.write(place{partition, link}); err != nil {
 			stop(err) // the first one is kept
@@ -108,11 +118,14 @@ func (r *operationsRebuild) fill(ctx context.Context, reader auditReader, option
 		return nil, err
 	}
 	report := verifier.Report() // which decides about the last records
-	if err := f.flush(); err != nil {
+	if err := errors.Join(f.flush(), f.seams.checkAllMet()); err != nil {
 		stop(err)
 	}
 	if err := context.Cause(ctx); err != nil {
-		return nil, failed(r.what, err.Error(), "start again with an empty store")
+		return nil, failed(r.what, err.Error(), "start again with an empty store, or with another copy")
+	}
+	if !r.resume && slices.ContainsFunc(report.Streams, func(s verify.Stream) bool { return s.From > 1 }) {
+		r.a.warn("the stream's beginning was deleted, so the store lacks earlier payments and flows; use --resume with a copy of the store")
 	}
 	return &report, nil
 }
@@ -155,6 +168,7 @@ type refill struct {
 	ends      map[int32]int64  // the last position that is wanted of each partition; nil for all
 	waiting   map[place][]byte // records of which that is not decided
 	exporters map[int32]*opsstore.Exporter
+	seams     seams // nil without --resume
 	unsaved   int
 	bytes     int // of the unsaved records
 }
@@ -175,6 +189,9 @@ func (f *refill) write(at place) error {
 	r, _, err := opsstore.ReadRecord(text)
 	if err != nil {
 		return fmt.Errorf("partition %d, sequence %d: %w", at.partition, at.link.Sequence, err)
+	}
+	if err := f.seams.check(at, &r); err != nil {
+		return err
 	}
 	if !opsstore.Uses(&r) || f.ends != nil && r.Position > f.ends[at.partition] {
 		return nil

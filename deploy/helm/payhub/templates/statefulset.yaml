@@ -112,6 +112,9 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/payhub}
+            {{- if .Values.storage.streams }}
+            - {name: streams, mountPath: /var/lib/payhub/streams}
+            {{- end }}
             - {name: config, mountPath: /etc/payhub/config, readOnly: true}
             - {name: tls, mountPath: /etc/payhub/tls, readOnly: true}
             {{- if .Values.hubKey.existing }}
@@ -148,3 +151,12 @@ spec:
         storageClassName: {{ . }}
         {{- end }}
         resources: {requests: {storage: {{ .Values.storage.size }}}}
+    {{- if .Values.storage.streams }}
+    - metadata: {name: streams}
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources: {requests: {storage: {{ .Values.storage.streams }}}}
+    {{- end }}
