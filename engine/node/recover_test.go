@@ -126,3 +126,27 @@ func TestWhatHasAMajorityIsNotRecovered(t *testing.T) {
 		return fmt.Errorf("got %v", err)
 	})
 }
+
+func TestASurvivorThatMissedElectionsTakesNewNodesIn(t *testing.T) {
+	w := newWorld(t, shape{nodes: 3, partitions: 1, factor: 3})
+	lost, survivor := string(w.node(1).log.ServerID()), w.node(0)
+	w.stop(1, 2)
+	w.loseDisk(1)
+	w.loseDisk(2)
+	survivor.router.Announced(1, survivor.partition(1).Replica.Term()+50, lost) // gossip outlives the disks
+	w.waitFor("the recovery", func() error {
+		_, err := survivor.Recover(t.Context(), Loss{Nodes: []int32{1, 2}}, false)
+		return err
+	})
+	w.begin(1, 2)
+	w.waitFor("the new nodes are seen", func() error {
+		if len(survivor.nodes()) < 3 {
+			return errors.New("one is missing")
+		}
+		return nil
+	})
+	c := w.changed(0, Wish{Scale: &Scale{Add: []int32{1, 2}, ReplicationFactor: 3}})
+	if got := fmt.Sprint(placed(c)); got != "[012]" {
+		t.Errorf("the partition is on %s", got)
+	}
+}

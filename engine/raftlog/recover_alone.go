@@ -43,8 +43,18 @@ func (m membership) RecoverAlone(voters []raft.Server) error {
 	if err := r.machine.adopt(); err != nil {
 		return err
 	}
+	if err := r.view.SetUint64(keyCurrentTerm, r.Term()+recoveryTerms); err != nil {
+		return err
+	}
 	return r.startRaft(nil)
 }
+
+// recoveryTerms puts a survivor ahead of the elections that it has missed. Routers follow the leader of the highest term that they have
+// heard of, which would otherwise remain a lost node.
+const recoveryTerms = 10_000
+
+// keyCurrentTerm is where hashicorp/raft keeps the term in its stable store.
+var keyCurrentTerm = []byte("CurrentTerm")
 
 // commitAll applies whatever the log holds.
 func (r *Replica) commitAll() error {

@@ -85,6 +85,7 @@ func (s *site) checkRestored(steps procedure, doctor string, payments map[string
 	}
 }
 
+// The disaster is that of repair-a-partition.md: two disks are lost, and the third lacks a payment.
 func TestFromInitThroughARestoreToACleanDoctor(t *testing.T) {
 	testkit.Integration(t)
 	db, steps := startPostgres(t), readProcedure(t)
@@ -93,24 +94,30 @@ func TestFromInitThroughARestoreToACleanDoctor(t *testing.T) {
 	s.start()
 	s.openAccounts()
 	payments := map[string]string{"first": s.pay("first")}
+	must(t, db.exec("CREATE SCHEMA restored"))
+	stores := fmt.Sprintf("OLD_STORE='%s&search_path=payhub_operations' NEW_STORE='%[1]s&search_path=restored'\n", db.url())
+	s.sh("users/admin", s.backUp()+stores+steps.rebuildStore) // the copy that the restore resumes
+	s.changeSettings()
+
 	s.kill(2)
 	payments["node-down"] = s.pay("node-down")
 	s.until("users/admin", "payhub doctor || true", "1 of 3 nodes are unreachable")
 	s.start()
-	variables := s.backUp()
+	variables := s.backUp() + stores
 	s.until("users/admin", "payhub doctor", "no findings")
+	s.kill(2)
 	payments["after-the-backup"] = s.pay("after-the-backup")
 	s.exported(payments["after-the-backup"])
 	s.killAll()
 
-	must(t, db.exec("CREATE SCHEMA restored"))
-	variables += fmt.Sprintf("OLD_STORE='%s&search_path=payhub_operations' NEW_STORE='%[1]s&search_path=restored'\n", db.url())
+	s.sh("", "rm -r data/node-0 data/node-1; mkdir data/node-0 data/node-1")
 	s.restoreNodes(steps, variables)
 	s.sh("users/admin", variables+steps.rebuildStore)
 	s.sh("", "sed -i.old s/search_path=payhub_operations/search_path=restored/ node-*/payhub.yaml")
 	s.start()
 	s.recoverPayments(steps, variables)
-	s.checkRestored(steps, "payhub doctor", payments)
+	s.checkRestored(steps, "payhub doctor", payments) // the doctor requires three replicas
+	s.until("users/admin", "payhub config history", "lower fees")
 	if logs := s.sh("", "cat "+s.bin+"/*.log node-*/payhub.yaml"); strings.Contains(logs, "canary") {
 		t.Error("the database's password is in a log or a configuration file")
 	}
@@ -167,4 +174,16 @@ func TestTheStoreIsRefilledAfterAFailover(t *testing.T) {
 	testkit.Eventually(t, "both payments are listed again", func() bool { return slices.Equal(s.committed(), want) })
 	s.backUp()
 	s.until("users/admin", "payhub doctor --accept replication", "replication")
+}
+
+// changeSettings edits the file of one node, which the doctor of another reports, and then applies its tenants to all.
+func (s *site) changeSettings() {
+	s.t.Helper()
+	s.sh("", "sed -i.old -e 's/maxPercent: 25/maxPercent: 20/' -e '/role: deployer/d' node-1/payhub.yaml")
+	for _, key := range []string{"hub.tenants", "gateway.security.roles"} {
+		s.until("users/admin", "payhub doctor || true", "differ in "+key)
+	}
+	action := uuid.FindString(s.until("users/admin", "payhub config apply node-1/payhub.yaml --reason 'lower fees' --id fees", "WAITING"))
+	s.until("users/approver", "payhub action approve "+action+" --reason test || true; payhub action show "+action, ": DONE")
+	s.sh("", "mv node-1/payhub.yaml.old node-1/payhub.yaml")
 }
