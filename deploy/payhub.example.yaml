@@ -226,6 +226,8 @@ backup:
   store: ""
   # interval of scheduled backups; 0s is off
   interval: 0s
+  # the age from which only the last periodic backup of each day (UTC) is kept; 0s keeps all
+  thinAfter: 0s
   # how long periodic backups are kept, except the newest complete one; 0s is forever
   retention: 0s
   # age public keys (age1…) that backups are encrypted for; empty disables encryption

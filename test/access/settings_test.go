@@ -1,8 +1,11 @@
 package access
 
 import (
+	"fmt"
 	"net/http"
+	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -27,6 +30,21 @@ func TestOnlyAnAdministratorChangesTheSettings(t *testing.T) {
 		entry := sdk.Append{Instance: history.Key, Name: auth.SettingsEntryPrefix + "version 2", Variables: struct{}{}}
 		if _, _, err := worker.AppendJournal(t.Context(), entry); status.Code(err) != codes.PermissionDenied {
 			t.Errorf("a worker's version gets %v", err)
+		}
+	})
+}
+
+func TestTheExpiryOfAClientsLastKeyIsAMetric(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, newProvider(t))
+		h.apikey("create", "shop", "--tenant", "greenbank", "--expires", "1h")
+		h.apikey("rotate", "shop", "--expires", "240h")
+		metrics := h.send(http.DefaultClient, h.Management, "GET /metrics", "", "Authorization", "Bearer "+h.idp.Token("monitor", "monitor"))
+		_, sample, _ := strings.Cut(metrics.body, `payhub_api_key_expiry_timestamp_seconds{client="shop"} `)
+		var at float64
+		_, err := fmt.Sscan(sample, &at)
+		if left := time.Until(time.Unix(int64(at), 0)).Round(time.Hour); err != nil || left != 240*time.Hour {
+			t.Errorf("the key expires in %s (%v)", left, err)
 		}
 	})
 }

@@ -13,12 +13,12 @@ import (
 var staffCases = []dayCase{
 	{name: "add-rail-and-tenant", play: func(d *Day, _ *devHub) {
 		all := settingsOf(d)
-		d.apply(regexp.MustCompile(`(?m)^  rails: \[{id: bank.*\n`).ReplaceAllString(all, ""))
+		applySettings(d, regexp.MustCompile(`(?m)^  rails: \[{id: bank.*\n`).ReplaceAllString(all, ""))
 		for _, w := range []way{toMPESA, toMojaloop, {prompt, mtn, Amber}, {transfer, Cobalt, Amber}} {
 			d.stream(w, 8, 4*second, 12*second)
 		}
-		d.at(8*second, func() { d.apply(all) })
-		d.at(12*second, func() { d.apply(all + "- id: onyx\n") })
+		d.at(8*second, func() { applySettings(d, all) })
+		d.at(12*second, func() { applySettings(d, all + "- id: onyx\n") })
 		d.stream(toBank, 3, 11*second, 3*second)
 	}, leastCommitted: 100},
 	{name: "change-route-and-fee", play: func(d *Day, _ *devHub) {
@@ -29,7 +29,7 @@ var staffCases = []dayCase{
 		d.latency(mpesa, "4s", "4s")
 		d.send(0, before)
 		time.Sleep(second)
-		d.apply(change.Replace(settingsOf(d)))
+		applySettings(d, change.Replace(settingsOf(d)))
 		d.send(5*second, after)
 		d.t.Cleanup(func() {
 			for p, want := range map[*payment]string{before: mpesa, after: mtn} {
@@ -57,7 +57,7 @@ func settingsOf(d *Day) string {
 	return writtenSecret.ReplaceAllString(flags[len(flags)-1], `$1"{{secrets.$2}}"`)
 }
 
-func (d *Day) apply(tenants string) {
+func applySettings(d *Day, tenants string) {
 	if err := d.act("/settings", fmt.Sprintf(`,"document":%q`, "hub.tenants:"+tenants)); err != nil {
 		d.t.Error(err)
 	}

@@ -40,7 +40,7 @@ func patternsIn(v reflect.Value, seen map[uintptr]bool, found map[string]bool) {
 
 func TestEveryRouteHasAnAccessRule(t *testing.T) {
 	var mux *http.ServeMux
-	inspectDev(t, func(p process) { mux = p.listeners.routes })
+	inspectDev(t, func(p process) { mux = p.generations.current.Load().listeners.routes })
 	routes := map[string]bool{}
 	patternsIn(reflect.ValueOf(mux), map[uintptr]bool{}, routes)
 	if !routes["POST /channel/transfer"] || !routes["POST /v2/process-instances"] {

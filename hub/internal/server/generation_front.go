@@ -4,9 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"maps"
 	"net/http"
-	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 )
@@ -41,7 +39,7 @@ func (s *generations) outdated() error {
 // openFront starts the workers and the listeners that the current generation needs, and that do not run yet.
 func (s *generations) openFront() {
 	g := s.current.Load()
-	for _, name := range slices.Sorted(maps.Keys(g.workers.handlers)) {
+	for _, name := range g.workers.names {
 		if s.behind.Load() == nil || name == workerOperators {
 			s.subscribe(name, g.workers.handlers[name])
 		}

@@ -37,11 +37,17 @@ func inspectDev(t *testing.T, inspect func(process)) {
 func TestPartsStopBeforeThoseThatTheyNeed(t *testing.T) {
 	want := []string{
 		"http listener", "jobs of operators", "jobs of phee", "jobs of mpesa", "jobs of gsma", "jobs of inbox", "jobs of hooks", "jobs of reaper", "jobs of ams",
-		"jobs of connectors", "gateway client", "ledger of greenbank", "gateway", "engine", "operations store", "tracing", "management listener",
+		"jobs of connectors", "tenants' parts", "ledger of greenbank", "gateway client",
+		"gateway", "engine", "operations store", "tracing", "management listener",
 	}
 	var got []string
 	inspectDev(t, func(p process) {
-		for _, s := range slices.Backward(p.stops) {
+		nested := map[string][]stop{"workers and listeners": p.generations.front.stops, "shared parts": p.generations.durable.stops}
+		var stops []stop
+		for _, s := range p.stops {
+			stops = append(append(stops, s), nested[s.what]...)
+		}
+		for _, s := range slices.Backward(stops) {
 			if slices.Contains(want, s.what) {
 				got = append(got, s.what)
 			}

@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"maps"
 	"net"
 	"net/http"
 	"slices"
@@ -22,13 +21,17 @@ type workers struct {
 	client  *sdk.Client // set by dialGateway, with metrics
 	metrics *sdk.Metrics
 
-	// handlers are those of a generation, by the name of their worker.
+	// handlers are those of a generation, by the name of their worker. names has the order in which the workers start.
 	handlers map[string][]sdk.Handler
+	names    []string
 }
 
 // serve adds handlers to a generation. They get jobs while it is the current one.
 func (w *workers) serve(name string, handlers []sdk.Handler) {
-	w.handlers[name] = append(w.handlers[name], handlers...)
+	for w.handlers[name] != nil { // a custom scheme may have the name of a built-in worker
+		name += "+"
+	}
+	w.handlers[name], w.names = handlers, append(w.names, name)
 }
 
 // run runs a worker until the node stops.
@@ -52,7 +55,7 @@ func (w *workers) health() http.Handler {
 		if g == nil {
 			return nil
 		}
-		for _, name := range slices.Sorted(maps.Keys(g.workers.handlers)) {
+		for _, name := range g.workers.names {
 			all = append(all, g.Client.NewWorker(g.workers.handlers[name], sdk.Redact(&g.generations.secrets)))
 		}
 		return all
