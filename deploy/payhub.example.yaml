@@ -104,7 +104,7 @@ gateway:
     ca: ""
     # common names allowed to call gRPC and /v2 under mtls; empty allows all except tenants' clients
     engine: []
-    # role assignments, a list of {role, groups, certificates, tenants, jobTypes}; with any, all else is denied
+    # role assignments, a list of {role, groups, certificates, memberOf, tenants, jobTypes}; with any, all else is denied
     roles: []
     # file of hashed API keys, which payhub apikey writes; reloaded when it changes
     apiKeys: ""

@@ -1373,6 +1373,22 @@ paths:
         "200": {$ref: "#/components/responses/AccountAction"}
         "202": {$ref: "#/components/responses/AccountAction"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/suspense:
+    get:
+      operationId: listSuspense
+      tags: [actions]
+      summary: "The payments that still have money in suspense, oldest first"
+      parameters:
+        - {name: tenant, in: query, schema: {type: string}}
+        - {name: limit, in: query, schema: {type: integer}}
+        - {name: after, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, properties: {items: {type: array, items: {$ref: "#/components/schemas/Transfer"}}, next: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/transfers/{id}/assign:
     post:
       operationId: assignTransfer
@@ -2685,6 +2701,18 @@ components:
         kind: {type: string, description: "transfer, payout, collection, incoming, request, refund, return or assignment"}
         createdBy: {type: string, description: "the key, user or rail that ordered it, such as key:payroll"}
         registeringInstitutionId: {type: string}
+        suspense:
+          type: array
+          description: "what the payment has put in each suspense account"
+          items:
+            type: object
+            properties:
+              tenantId: {type: string}
+              account: {type: string}
+              amount: {type: object}
+              remaining: {type: object, description: "the amount that is still there"}
+              assignable: {type: boolean}
+              exits: {type: array, items: {type: object}, description: "the assignments, refunds and reversals that are not ABORTED"}
         returnOf: {type: string, description: "the payment that a return undoes"}
         returns:
           type: array

@@ -113,6 +113,7 @@ func (a *API) lists(s subjects) []route {
 		{"GET", "/api/v1/transfers.csv", Read, s.transfers.exportTransfers},
 		{"GET", "/api/v1/transfers/{id}", Read, s.transfers.showTransfer},
 		{"GET", "/api/v1/transfers/{id}/record", Read, s.transfers.showRecord},
+		{"GET", "/api/v1/suspense", Read, s.transfers.listSuspense},
 		{"GET", "/api/v1/instances", Read, s.instances.listInstances},
 		{"GET", "/api/v1/instances/{key}", Read, s.instances.showInstance},
 		{"GET", "/api/v1/instances/{key}/history", Read, s.instances.showHistory},

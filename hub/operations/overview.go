@@ -12,12 +12,9 @@ func (a *API) overview(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	ctx := r.Context()
-	if tenant := q.Get("tenant"); tenant != "" {
-		if err := checkTenant(ctx, tenant); err != nil {
-			return nil, err
-		}
-		ctx = ops.WithTenants(ctx, []string{tenant})
+	ctx, err := forTenant(r.Context(), q.Get("tenant"))
+	if err != nil {
+		return nil, err
 	}
 	var body struct {
 		ops.Overview

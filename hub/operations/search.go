@@ -13,15 +13,21 @@ func (a *API) search(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := a.store.Search(r.Context(), q.Get("q"))
-	if err != nil || auth.Masked(r.Context()) { // a hit would reveal a name that the caller may not see
-		return found, err
+	ctx, text := r.Context(), q.Get("q")
+	found, err := a.store.Search(ctx, text)
+	if err != nil {
+		return nil, err
 	}
-	named, err := ops.NewPaymentRecords(a.store).OfHolder(r.Context(), q.Get("q"))
-	for _, t := range named {
-		if !slices.ContainsFunc(found.Transfers, func(o ops.Transfer) bool { return o.InstanceKey == t.InstanceKey }) {
-			found.Transfers = append(found.Transfers, t)
+	if !auth.Masked(ctx) { // a hit would reveal a name that the caller may not see
+		named, err := ops.NewPaymentRecords(a.store).OfHolder(ctx, text)
+		if err != nil {
+			return nil, err
+		}
+		for _, t := range named {
+			if !slices.ContainsFunc(found.Transfers, func(o ops.Transfer) bool { return o.InstanceKey == t.InstanceKey }) {
+				found.Transfers = append(found.Transfers, t)
+			}
 		}
 	}
-	return found, err
+	return found, addSuspense(ctx, a.store, found.Transfers)
 }

@@ -21,6 +21,14 @@ func Isolate(ctx context.Context) context.Context {
 	return ctx
 }
 
+// forTenant limits the reads further to one of the caller's tenants, if one is given.
+func forTenant(ctx context.Context, tenant string) (context.Context, error) {
+	if tenant == "" {
+		return ctx, nil
+	}
+	return ops.WithTenants(ctx, []string{tenant}), checkTenant(ctx, tenant)
+}
+
 // MaskFields names further fields that are masked for viewers.
 func MaskFields(fields []string) Option {
 	return func(a *API) { a.personal = mask.Personal(true, fields) }

@@ -44,7 +44,7 @@ func (a *transferActions) assignTransfer(r *request) (any, error) {
 		held = t.Payment.Leg(payment.PayeeLeg)
 	}
 	if held == nil || held.Role != payment.RoleSuspense {
-		return nil, refuse(http.StatusConflict, "see payhub transfer list --error suspense", "the payment's money is not in a suspense account")
+		return nil, refuse(http.StatusConflict, "see payhub transfer suspense", "the payment's money is not in a suspense account")
 	}
 	return a.perform(r, plan{
 		kind: contract.ActionAssign, reason: body.Reason,

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // refunding is the body of POST /api/v1/transfers/{id}/refund. Payment Hub EE calls the reason comment.
@@ -48,6 +49,9 @@ func (a *transferActions) refundTransfer(r *request) (any, error) {
 		return nil, err
 	}
 	back := contract.Amount{Value: t.Amount, Currency: t.Currency}
+	if t.Payment != nil {
+		back = payment.RefundableAmount(t.Payment, false)
+	}
 	if body.Amount != nil {
 		back = *body.Amount
 	}

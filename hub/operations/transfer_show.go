@@ -36,6 +36,9 @@ func (a *transferAPI) showTransfer(r *request) (any, error) {
 	if err := a.translateLegs(r.Context(), &d.Transfer); err != nil {
 		return nil, err
 	}
+	if err := ops.AddSuspense(r.Context(), a.store, &d.Transfer); err != nil {
+		return nil, err
+	}
 	if d.Instances, d.Incidents, err = familyOf(r.Context(), a.store, d.InstanceKey); err != nil {
 		return nil, err
 	}

@@ -39,7 +39,11 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.store.Transfers(r.Context(), f, q.page)
+	found, err := a.store.Transfers(r.Context(), f, q.page)
+	if err != nil {
+		return nil, err
+	}
+	return found, addSuspense(r.Context(), a.store, found.Items)
 }
 
 // transfers reads the filter of payments. Several states are separated by commas.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // mostExported bounds the rows of one download.
@@ -19,11 +20,11 @@ const mostExported = 100_000
 var transferColumns = []string{
 	"transactionId", "state", "startedAt", "endedAt", "amount", "currency", "tenantId", "payerPartyId", "payeeTenantId", "payeePartyId",
 	"fee", "feeCurrency", "clientRefId", "clientCorrelationId", "batchId", "errorCode", "reason", "endedAs", "changedAfterEndAt", "changedAfterEndBecause",
-	"payerFee", "payerFeeCurrency", "debited", "debitedCurrency",
+	"payerFee", "payerFeeCurrency", "debited", "debitedCurrency", "kind", "rail", "receipt",
 }
 
 func transferRow(t *ops.Transfer) []string {
-	d, late := &t.Details, ops.Late{}
+	d, late := t.Details, ops.Late{}
 	if t.Late != nil {
 		late = *t.Late
 	}
@@ -31,12 +32,29 @@ func transferRow(t *ops.Transfer) []string {
 	if t.State == string(contract.Committed) {
 		debited = d.Debit
 	}
+	if t.State == string(contract.Aborted) { // the fees were planned, and never charged
+		d.Payer.Fee, d.Payer.FeeCurrency, d.Payee.Fee, d.Payee.FeeCurrency = "", "", "", ""
+	}
+	if t.Payment != nil {
+		d.Kind = string(t.Payment.Terms.KindOrDefault())
+	}
+	rail, receipt := railReceipt(d.Legs)
 	return []string{
 		t.TransactionID, t.State, timeOf(t.StartedAt), timeOf(t.EndedAt), withDecimals(t.Amount, t.Currency), t.Currency,
 		t.Tenant, d.Payer.ID, t.PayeeTenant, d.Payee.ID,
 		d.Payee.Fee, d.Payee.FeeCurrency, t.ClientRef, t.CorrelationID, d.BatchID, d.Code, t.Reason, late.EndedAs, timeOf(late.ChangedAt), late.Reason,
-		d.Payer.Fee, d.Payer.FeeCurrency, debited.Value, debited.Currency,
+		d.Payer.Fee, d.Payer.FeeCurrency, debited.Value, debited.Currency, d.Kind, rail, receipt,
 	}
+}
+
+// railReceipt returns the rail of a payment, and its provider's reference.
+func railReceipt(legs []payment.Line) (rail, receipt string) {
+	for _, l := range legs {
+		if l.OnRail() && l.Role != payment.RoleCharge {
+			return l.Rail, l.ProviderReference
+		}
+	}
+	return "", ""
 }
 
 // exportTransfers serves GET /api/v1/transfers.csv, with the filters of the list.
@@ -64,6 +82,9 @@ func (a *transferAPI) writeTransfers(ctx context.Context, w io.Writer, f ops.Tra
 		return err
 	}
 	for n := len(page.Items); ; n += len(page.Items) {
+		if err := addSuspense(ctx, a.store, page.Items); err != nil {
+			return err
+		}
 		for i := range page.Items {
 			if err := out.Write(a.harmless(ctx, transferColumns, transferRow(&page.Items[i]))); err != nil {
 				return err

@@ -43,6 +43,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	}
 	if before.kind == kindTransfer {
 		sums.add(&f, before.state, -1)
+		counted.tenantVolume(&f, before, -1)
 		counted.ended(before.startedAt, before.endedAt, f.Amount, before.state, -1)
 	} else {
 		counted.add(before.startedAt, measureStarted)
@@ -86,6 +87,8 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 		before.startedAt, change.ChangedAt, endedAt, string(text))
 	t.replaceNames(key, named, f.names())
 	sums.add(&f, state, 1)
+	after := storedPayment{kind: kindTransfer, state: state, code: string(status.Code), facts: string(text), endedAt: endedAt}
+	counted.tenantVolume(&f, &after, 1)
 	counted.ended(before.startedAt, endedAt, f.Amount, state, 1)
 }
 

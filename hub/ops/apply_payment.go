@@ -11,7 +11,7 @@ import (
 
 // storedPayment is what the store knows of a payment so far.
 type storedPayment struct {
-	kind, state        string
+	kind, state, code  string
 	facts              string
 	failures           int64
 	startedAt, endedAt int64
@@ -42,11 +42,11 @@ func (t *transaction) payments(c *Changes) (ended []int64) {
 // storedPayments reads the rows of the instances that have one.
 func (t *transaction) storedPayments(keys []int64) map[int64]*storedPayment {
 	stored := map[int64]*storedPayment{}
-	t.keyed("SELECT instance_key, kind, state, facts, failures, started_at, ended_at FROM payments WHERE instance_key",
+	t.keyed("SELECT instance_key, kind, state, code, facts, failures, started_at, ended_at FROM payments WHERE instance_key",
 		keys, func(r row) error {
 			var key int64
 			var p storedPayment
-			err := r.Scan(&key, &p.kind, &p.state, &p.facts, &p.failures, &p.startedAt, &p.endedAt)
+			err := r.Scan(&key, &p.kind, &p.state, &p.code, &p.facts, &p.failures, &p.startedAt, &p.endedAt)
 			stored[key] = &p
 			return err
 		})
@@ -143,6 +143,11 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 		f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency, f.Labels.BatchID, state, reason, code,
 		before.failures+change.Failures, before.startedAt, change.ChangedAt, endedAt, string(text))
 	t.names(key, before, f.names())
+	if before.endedAt > 0 {
+		old := readFacts([]byte(before.facts))
+		counted.tenantVolume(&old, before, -1)
+	}
+	counted.tenantVolume(&f, &storedPayment{kind: kind, state: state, code: code, facts: string(text), endedAt: endedAt}, 1)
 	if f.Labels.BatchRow > 0 {
 		sums.note(before, kind, &f, state)
 	}

@@ -26,6 +26,8 @@ type counted struct {
 	// currency and part are set for a volume, whose measure is a state.
 	currency string
 	part     int
+	// viewers is set for a volume of tenant_volumes.
+	viewers
 }
 
 // counts gathers what one Apply counts.
@@ -46,8 +48,13 @@ func (c counts) move(at int64, from, to string) {
 // count adds to the numbers of a partition.
 func (t *transaction) count(partition int32, all counts) {
 	for _, k := range slices.SortedFunc(maps.Keys(all), func(a, b counted) int {
-		return cmp.Or(cmp.Compare(a.minute, b.minute), cmp.Compare(a.measure, b.measure), cmp.Compare(a.currency, b.currency), cmp.Compare(a.part, b.part))
+		return cmp.Or(cmp.Compare(a.minute, b.minute), cmp.Compare(a.measure, b.measure), cmp.Compare(a.currency, b.currency),
+			cmp.Compare(a.part, b.part), cmp.Compare(a.tenant, b.tenant), cmp.Compare(a.payee, b.payee))
 	}) {
+		if k.viewers != (viewers{}) {
+			addTenantVolume(t, partition, k, all[k])
+			continue
+		}
 		if k.part != 0 {
 			t.addVolume(partition, k, all[k])
 			continue

@@ -71,12 +71,16 @@ func (s *Store) truncateLog(ctx context.Context) bool {
 // final after its instance ended stays that much longer.
 func (s *Store) forget(ctx context.Context, before int64) (int, error) {
 	var keys []int64
-	const expired = `SELECT key FROM (SELECT key FROM instances WHERE ended_at > 0 AND ended_at < ? AND NOT EXISTS
+	kept, err := keptForSuspense(ctx, s, before)
+	if err != nil {
+		return 0, err
+	}
+	expired := `SELECT key FROM (SELECT key FROM instances WHERE ended_at > 0 AND ended_at < ? AND key NOT IN (` + kept + `) AND NOT EXISTS
 			(SELECT 1 FROM payments p WHERE p.instance_key = instances.key AND (p.state = 'IN_DOUBT' OR p.late <> '' AND p.changed_at >= ?
 				OR p.kind = 'TRANSFER' AND (p.ended_at = 0 OR p.ended_at >= ?)))
 		ORDER BY ended_at LIMIT ?) AS ended UNION
 		SELECT instance_key FROM (SELECT instance_key FROM inbound WHERE outcome = 'correlated' AND since < ? AND changed_at < ? ORDER BY since LIMIT ?) AS delivered`
-	err := s.each(ctx, expired, []any{before, before, before, retentionStep, before, before, retentionStep}, func(r row) error {
+	err = s.each(ctx, expired, []any{before, before, before, retentionStep, before, before, retentionStep}, func(r row) error {
 		var key int64
 		err := r.Scan(&key)
 		keys = append(keys, key)
@@ -118,6 +122,8 @@ func (s *Store) forget(ctx context.Context, before int64) (int, error) {
 		t.exec("DELETE FROM instances WHERE key = ?", key)
 	}
 	t.exec("DELETE FROM rates WHERE minute < ?", min(minuteOf(before), minuteOf(time.Now().Add(-24*time.Hour).UnixMilli())))
-	t.exec("DELETE FROM volumes WHERE minute < ?", min(minuteOf(before), minuteOf(time.Now().Add(-longestVolumePeriod).UnixMilli())))
+	for _, table := range []string{"volumes", "tenant_volumes"} {
+		t.exec("DELETE FROM "+table+" WHERE minute < ?", min(minuteOf(before), minuteOf(time.Now().Add(-longestVolumePeriod).UnixMilli())))
+	}
 	return len(keys), t.commit()
 }

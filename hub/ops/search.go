@@ -18,6 +18,8 @@ type Found struct {
 	Incidents []Incident `json:"incidents"`
 	Inbound   []Inbound  `json:"inbound"`
 	Messages  []Message  `json:"messages"`
+	// Others are batches, actions, breaks and reconciliations.
+	Others []Hit `json:"others,omitempty"`
 }
 
 // mostFound is how many of each kind a search gives, shortest how long a text must be that is looked for as the beginning of a
@@ -36,6 +38,9 @@ func (s *Store) Search(ctx context.Context, text string) (found Found, err error
 		return found, fmt.Errorf("%w: the search text is empty", ErrFilter)
 	}
 	found = Found{Transfers: []Transfer{}, Requests: []Transfer{}, Instances: []Instance{}, Incidents: []Incident{}, Inbound: []Inbound{}, Messages: []Message{}}
+	if found.Others, err = searchOthers(ctx, s, text); err != nil {
+		return found, err
+	}
 	return found, errors.Join(s.searchPayments(ctx, text, &found), s.searchKey(ctx, text, &found), s.searchErrors(ctx, text, &found), s.searchMessages(ctx, text, &found))
 }
 
@@ -44,6 +49,7 @@ func (s *Store) searchPayments(ctx context.Context, text string, found *Found) e
 	if _, id, typed := strings.Cut(text, ":"); typed && partyLike(text) {
 		text = id
 	}
+	text = asIndexed(text)
 	amount, currency, _ := strings.Cut(text, " ")
 	from, to := text, text
 	if len(text) >= shortest {

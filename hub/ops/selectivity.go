@@ -35,14 +35,29 @@ func (c *paymentCondition) indexed(value string, columns ...string) {
 	if value == "" {
 		return
 	}
-	var queries []string
-	var args []any
-	for _, column := range columns {
-		queries = append(queries, "SELECT instance_key FROM payments WHERE substr("+column+", 1, 64) = substr(?, 1, 64)")
-		args = append(args, value)
+	l := prefixLookup([]string{value}, columns...)
+	c.where("("+strings.Join(columns, " = ? OR ")+" = ?)", l.args...)
+	c.lookups = append(c.lookups, l)
+}
+
+// ofFewPayments spares a user whose tenants have few payments the reading of all the others, which would never fill a page.
+func (c *paymentCondition) ofFewPayments(ctx context.Context) {
+	if tenants, _ := tenantsOf(ctx); len(tenants) > 0 {
+		c.lookups = append(c.lookups, prefixLookup(tenants, "tenant", "payee_tenant"))
 	}
-	c.where("("+strings.Join(columns, " = ? OR ")+" = ?)", args...)
-	c.lookups = append(c.lookups, lookup{strings.Join(queries, " UNION ALL "), args})
+}
+
+func prefixLookup(values []string, columns ...string) (l lookup) {
+	prefixes := "substr(?, 1, 64)" + strings.Repeat(", substr(?, 1, 64)", len(values)-1)
+	var queries []string
+	for _, column := range columns {
+		queries = append(queries, "SELECT instance_key FROM payments WHERE substr("+column+", 1, 64) IN ("+prefixes+")")
+		for _, value := range values {
+			l.args = append(l.args, value)
+		}
+	}
+	l.query = strings.Join(queries, " UNION ALL ")
+	return l
 }
 
 // plan returns the condition, led by the first of its lookups that is selective.

@@ -84,6 +84,8 @@ var tenantViews = []struct{ table, condition string }{
 	{"element_counts", noRows},
 	{"settlements", noRows},
 	{"volumes", noRows},
+	{"rates", noRows},
+	{"tenant_volumes", ofTenant + " OR payee_tenant IN (SELECT id FROM scope)"},
 	{"positions", noRows},
 	{"event_blocks", noRows},
 	{"event_partitions", noRows},
@@ -96,12 +98,6 @@ const lineage = `t.key, t.parent_key, (SELECT parent_key FROM @instances AS p WH
 	(SELECT h.parent_key FROM @instances AS p JOIN @instances AS g ON g.key = p.parent_key JOIN @instances AS h ON h.key = g.parent_key
 		WHERE p.key = t.parent_key)`
 
-// tenantRates counts a tenant's payments, because the stored rates are of all tenants.
-const tenantRates = `rates (minute, measure, count) AS NOT MATERIALIZED (
-	SELECT started_at / 60000, '` + measureStarted + `', 1 FROM payments WHERE kind = '` + kindTransfer + `'
-	UNION ALL SELECT ended_at / 60000, '` + measureEnded + `' || state, 1 FROM payments WHERE kind = '` + kindTransfer + `' AND ended_at > 0
-	UNION ALL SELECT ended_at / 60000, '` + measureLatency + `' || (ended_at - started_at), 1 FROM payments WHERE kind = '` + kindTransfer + `' AND ended_at > 0)`
-
 // views returns common table expressions that shadow the tables. stored qualifies a table's name: SQLite needs that, while in
 // PostgreSQL an expression does not see itself or later ones.
 func views(stored string) string {
@@ -109,7 +105,7 @@ func views(stored string) string {
 	for _, v := range tenantViews {
 		text.WriteString(", " + v.table + " AS NOT MATERIALIZED (SELECT * FROM @" + v.table + " AS t WHERE " + v.condition + ")")
 	}
-	return strings.ReplaceAll(text.String(), "@", stored) + ", " + tenantRates + " "
+	return strings.ReplaceAll(text.String(), "@", stored) + " "
 }
 
 var sqliteViews, postgresViews = views("main."), views("")

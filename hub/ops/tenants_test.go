@@ -24,7 +24,10 @@ func TestEveryTableIsFilteredByTenantOrKnownToBeShared(t *testing.T) {
 	}
 	defer d.write.Close()
 	defer d.read.Close()
-	known := []string{"rates", "definitions", "decisions", "decision_requirements", "forms", "resources", "chains", "topics", "goose_db_version", "sqlite_sequence"}
+	known := []string{
+		"definitions", "decisions", "decision_requirements", "forms", "resources", "chains", "topics", "goose_db_version", "sqlite_sequence",
+		"tenant_volumes_start",
+	}
 	for _, v := range tenantViews {
 		known = append(known, v.table)
 	}
@@ -113,6 +116,9 @@ func checkTenantViews(t *testing.T, address string) {
 			key, payer, now.UnixMilli()-20, now.UnixMilli())
 		must(err)
 	}
+	// The payments stand for those of an earlier release, which tenant_volumes lacks.
+	_, err = s.write.ExecContext(t.Context(), "UPDATE payments SET changed_at = ended_at; UPDATE tenant_volumes_start SET minute = 99999995")
+	must(err)
 	must(s.Apply(t.Context(), c)) // last, because it keeps SQLite's only writing connection
 	for tenants, want := range map[string]string{"green": "1 1 3 3 0", "blue": "2 2 1 1 1", "blue green": "2 2 4 4 1", "red": "0 0 0 0 0", "": "0 0 0 0 0"} {
 		ctx := WithTenants(t.Context(), strings.Fields(tenants))

@@ -76,6 +76,8 @@ type Lineage struct {
 	Returns []payment.ReturnLine `json:"returns,omitempty"`
 	// ReturnOf is the payment that a return undoes.
 	ReturnOf string `json:"returnOf,omitempty"`
+	// Suspense is set by [AddSuspense].
+	Suspense []Suspense `json:"suspense,omitempty"`
 }
 
 // TransferParty is one side of a payment. The fee is between a party and its own institution.

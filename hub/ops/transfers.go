@@ -90,6 +90,7 @@ func (s *Store) Transfers(ctx context.Context, f TransferFilter, p Page) (List[T
 	if err != nil {
 		return List[Transfer]{}, err
 	}
+	filter.ofFewPayments(ctx)
 	c, err := filter.plan(ctx, s)
 	if err != nil {
 		return List[Transfer]{}, err

@@ -106,24 +106,20 @@ func (s *Store) Volumes(ctx context.Context, period string, now time.Time) (Volu
 
 // eachVolume visits the parts of the volumes from one minute to before another, with the number of their step.
 func (s *Store) eachVolume(ctx context.Context, from, step, to int64, visit func(point int64, currency string, k volumePart, value int64)) error {
-	if _, limited := tenantsOf(ctx); limited { // the stored volumes are of all tenants
-		own := counts{}
-		err := s.each(ctx, "SELECT ended_at, amount, currency, state FROM payments WHERE kind = ? AND ended_at >= ? AND ended_at < ?",
-			[]any{kindTransfer, from * 60_000, to * 60_000}, func(r row) error {
-				var endedAt int64
-				var amount contract.Amount
-				var state string
-				err := r.Scan(&endedAt, &amount.Value, &amount.Currency, &state)
-				own.volume(endedAt, amount, state, 1)
-				return err
-			})
-		for k, value := range own {
+	table, start := "volumes", from
+	if _, limited := tenantsOf(ctx); limited {
+		earlier, counted, err := uncountedVolumes(ctx, s, from, to)
+		if err != nil {
+			return err
+		}
+		for k, value := range earlier {
 			visit((k.minute-from)/step, k.currency, volumePart{contract.State(k.measure), k.part}, value)
 		}
-		return err
+		table, start = "tenant_volumes", counted
 	}
-	return s.each(ctx, `SELECT (minute - ?) / ?, currency, state, part, CAST(sum(value) AS BIGINT) FROM volumes WHERE minute >= ? AND minute < ? GROUP BY 1, 2, 3, 4`,
-		[]any{from, step, from, to}, func(r row) error {
+	return s.each(ctx, "SELECT (minute - ?) / ?, currency, state, part, CAST(sum(value) AS BIGINT) FROM "+table+
+		" WHERE minute >= ? AND minute < ? GROUP BY 1, 2, 3, 4",
+		[]any{from, step, start, to}, func(r row) error {
 			var point, value int64
 			var currency string
 			var k volumePart

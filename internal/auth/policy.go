@@ -9,6 +9,8 @@ import (
 type Binding struct {
 	Assignment
 	Certificates, Groups []string
+	// MemberOf are the groups that the certificates' users are in, for user tasks. They grant no further role.
+	MemberOf []string
 }
 
 // Lists are the settings that name certificates without a role.
@@ -84,6 +86,11 @@ func (p *Policy) Certificate(name string, own bool) *Subject {
 	}
 	s := NewSubject(name, "certificate", assignments...)
 	s.Internal = own
+	for _, b := range p.Bindings {
+		if name != "" && slices.Contains(b.Certificates, name) {
+			s.Groups = append(s.Groups, b.MemberOf...)
+		}
+	}
 	if !p.Strict {
 		p.widen(s, own)
 	}

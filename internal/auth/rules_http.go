@@ -114,6 +114,7 @@ var HTTPRules = map[string]Rule{
 	"GET /api/v1/errorcode/filter":                        byTenant(ReadPayments),
 	"GET /api/v1/errorcode/{id}":                          byTenant(ReadPayments),
 	"GET /api/v1/overview":                                byTenant(Read),
+	"GET /api/v1/suspense":                                byTenant(Read),
 	"GET /api/v1/search":                                  byTenant(Read),
 	"GET /api/v1/events":                                  byTenant(Read),
 	"GET /api/v1/transfers/{id}":                          byTenant(Read),

@@ -13,6 +13,13 @@ export async function confirm(page, reason, answer = 'Completed') {
   await page.getByRole('status').getByText(answer, { exact: true }).first().waitFor();
 }
 
+/** Presses a button, confirms its dialog, and closes it. */
+export async function act(page, button, reason, answer) {
+  await page.getByRole('button', { name: button, exact: true }).click();
+  await confirm(page, reason, answer);
+  await page.keyboard.press('Escape');
+}
+
 export function acts() {
   test('by keyboard alone: find the payment, see why it is stuck, retry it, in five actions', async () => {
     const { id, job } = await stuck('connection refused by redbank');

@@ -103,6 +103,11 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
     tenants: list([{ id: 'greenbank', ledger: true }]), breaks: list([found]), found, day,
     accounts: list([{ account: text('account', 'green-1'), displayName: text('displayName', 'Grace Green'), currency: 'USD', status: 'OPEN', balance: '1', held: '0', available: '1' }]),
     batches: { data: [batch] }, batch,
+    held: list([{ ...batch, status: 'HELD' }]), preview: { ...batch, totals: [], rows: [], pages: 0 }, suspense: list(transfers),
+    'failed-rows': {
+      pages: 1,
+      rows: [{ row: 1, transactionId: 'x', payee: { partyIdentifier: text('payee', '1') }, amount: { amount: '1', currency: 'USD' }, reason: text('reason', 'closed') }],
+    },
     search: { transfers, transactionRequests: [transfer(8, 'RECEIVED')], instances: [instance], incidents: [incident], inbound: [inbound], messages: [] },
   };
 }
@@ -111,7 +116,7 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
 export function answerFor(all, path) {
   const [what, key, more] = path.replace('/api/v1/', '').split('/');
   if (more) return all[more];
-  if (key === 'late') return all.late;
+  if (key === 'late' || key === 'held') return all[key];
   const single = { transfers: 'transfer', instances: 'instance', definitions: 'definition', inbox: 'message', actions: 'action', batches: 'batch', breaks: 'found' }[what];
   return all[key ? single : what];
 }

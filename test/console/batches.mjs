@@ -25,12 +25,12 @@ export function batches() {
     await s.page.getByRole('link', { name: 'wages-june.csv' }).click(); // without loading again
     await s.page.getByText('3 of 3').waitFor();
     await s.page.getByText('2.10 of 3.15 USD').waitFor();
-    await s.page.getByRole('table', { name: 'Failed or in doubt' }).getByRole('link').waitFor();
-    await eventually('two rows are paid', async () => await s.page.getByRole('table', { name: 'Payments' }).getByRole('link').count() === 2);
+    await s.page.getByRole('form', { name: 'Failed rows' }).getByRole('link').waitFor();
+    await eventually('every row is listed', async () => await s.page.getByRole('table', { name: 'Payments' }).getByRole('link').count() === 3);
     const [download] = await Promise.all([s.page.waitForEvent('download'), s.page.getByRole('link', { name: 'Download results' }).click()]);
     assert.match(await readFile(await download.path(), 'utf8'), /\n2,row-2,.*,ABORTED,/);
-    await s.page.getByRole('table', { name: 'Failed or in doubt' }).getByRole('link').click();
-    await s.page.getByRole('link', { name: 'row 2' }).click();
+    await s.page.getByRole('form', { name: 'Failed rows' }).getByRole('link').click();
+    await s.page.getByRole('link', { name: 'row 2', exact: true }).click();
     await s.page.waitForURL(`**/batches/${id}`);
     await visit(s.page, `/batches/${twice}`);
     await s.page.getByRole('button', { name: 'Cancel batch' }).click();

@@ -38,4 +38,14 @@ export function visit(page, path) {
   return page.evaluate(to => { history.pushState(null, '', to); dispatchEvent(new PopStateEvent('popstate')); }, '/console' + path);
 }
 
+/** Checks that a page fits a phone as it stands. With CONSOLE_PICTURES=FOLDER, it also saves the page at both widths. */
+export async function fits(page, name) {
+  const folder = process.env.CONSOLE_PICTURES;
+  for (const size of [{ width: 390, height: 800 }, page.viewportSize()]) {
+    await page.setViewportSize(size);
+    if (folder) await page.screenshot({ path: `${folder}/${name}-${size.width}.png`, fullPage: true });
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} scrolls sideways at ${size.width} px`);
+  }
+}
+
 export const close = () => browser.close();

@@ -39,7 +39,7 @@ export function hostile() {
         return r.fulfill(typeof answer === 'string' ? { body: answer } : { json: answer });
       }),
     });
-    for (const path of ['/', '/payments', '/payments/x', '/payments/late', '/batches', '/batches/x', '/incidents', '/instances/1', '/inbox', '/inbox/x', '/processes', '/processes/7', '/workers', '/actions', '/actions/x', '/cluster', '/breaks', '/breaks/x', '/days/x/day', '/accounts', '/search?q=' + encodeURIComponent(payloads[0])]) {
+    for (const path of ['/', '/payments', '/payments/x', '/payments/late', '/batches', '/batches/x', '/suspense', '/incidents', '/instances/1', '/inbox', '/inbox/x', '/processes', '/processes/7', '/workers', '/actions', '/actions/x', '/cluster', '/breaks', '/breaks/x', '/days/x/day', '/accounts', '/search?q=' + encodeURIComponent(payloads[0])]) {
       await visit(s.page, path);
       await s.page.locator('main').getByText('alert(document.domain)').locator('visible=true').first().waitFor().catch(e => { throw new Error(`${path}: ${e.message}`); });
       if (/payments\/|instances|processes\//.test(path)) await s.page.locator('.djs-shape').first().waitFor();

@@ -49,7 +49,7 @@ export const origin = `http://${addresses.http}`;
 
 /** Runs a command of payhub against the hub and gives its JSON. */
 export async function payhub(...args) {
-  const { stdout } = await promisify(execFile)(bin, [...args, '-o', 'json'], { env: { ...env, PAYHUB_ADDRESS: addresses.grpc } });
+  const { stdout } = await promisify(execFile)(bin, [...args, '-o', 'json'], { env: { ...env, PAYHUB_ADDRESS: addresses.grpc, PAYHUB_HTTP_ADDRESS: addresses.http } });
   return stdout.trim() ? JSON.parse(stdout) : undefined;
 }
 

@@ -78,7 +78,7 @@ if (all) {
     migrate: [instance, 'Notify each recipient', { click: 'Migrate' }], messages: ['/inbox', 'transfer-fulfilled'], message: [`/inbox/${lost}`, 'Possible matches'],
     processes: ['/processes', 'local-transfer'], deploy: ['/processes', 'local-transfer', { click: 'Deploy' }], process: [`/processes/${process_.processDefinitionKey}`, 'Active instances'],
     decisions: ['/decisions', 'Evaluated'], decision: [`/decisions/${evaluation.decisionDefinitionKey}?evaluation=${evaluation.decisionEvaluationInstanceKey}`, 'Hit policy'],
-    batches: ['/batches', 'wages-may.csv'], batch: [`/batches/${wages}`, 'Failed or in doubt'], tasks: ['/tasks', 'Review large payment'], task: [`/tasks/${task.userTaskKey}`, 'Comment'],
+    batches: ['/batches', 'wages-may.csv'], batch: [`/batches/${wages}`, 'Failed rows'], tasks: ['/tasks', 'Review large payment'], task: [`/tasks/${task.userTaskKey}`, 'Comment'],
     reconciliations: ['/reconciliations', 'greenbank'], reconciliation: [`/reconciliations/${run.id}`, 'Totals'], search: ['/search?q=27710101999', '42.00'],
     breaks: ['/breaks', 'Rail simrail'], break: [`/breaks/${mismatch}`, 'in touch'], days: ['/days', date], accounts: ['/accounts', 'green-1'],
     day: [`/days/greenbank/${date}`, 'Closing position', { click: 'Journal for' }], sign: [`/days/greenbank/${date}`, 'Closing position', { click: 'Sign' }],

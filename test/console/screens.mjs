@@ -17,11 +17,11 @@ const wages = await batch('wages-may.csv', ['27713803912', '27719999999']);
 const { items: processes } = await call('GET', '/api/v1/definitions?processDefinitionId=stuck-transfer');
 
 const pages = {
-  '/': 'Needs attention', '/payments': '10.50', [`/payments/${halted.id}`]: 'account 7 is locked', [`/payments/${paid}`]: 'credited', '/payments?requests=true': '31.00', [`/payments/${asked}`]: 'Waiting for the payer', '/batches': 'wages-may.csv', [`/batches/${wages}`]: 'Failed or in doubt', '/incidents': 'account 7 is locked',
+  '/': 'Needs attention', '/payments': '10.50', [`/payments/${halted.id}`]: 'account 7 is locked', [`/payments/${paid}`]: 'credited', '/payments?requests=true': '31.00', [`/payments/${asked}`]: 'Waiting for the payer', '/batches': 'wages-may.csv', [`/batches/${wages}`]: 'Retry selected rows', '/incidents': 'account 7 is locked',
   [`/instances/${halted.instance}`]: 'Post to the ledger', '/inbox': 'transfer-fulfilled', [`/inbox/${lost}`]: 'Possible matches', '/processes': 'A transfer whose worker is the test',
   [`/processes/${processes[0].processDefinitionKey}`]: 'Active instances', '/workers': 'payhub.payment.deliver', '/actions': 'Audit trail', '/cluster': 'Healthy',
   '/decisions': 'Evaluations', '/tasks': 'No tasks.', '/reconciliations': 'Dry run', '/breaks': 'No breaks match.', '/days': 'No reconciled days.', '/accounts': 'green-1',
-  '/places': 'greenbank/simrail', '/search?q=27710101999': '42.00', '/nowhere': 'This page does not exist',
+  '/suspense': 'No money is in suspense.', '/places': 'greenbank/simrail', '/search?q=27710101999': '42.00', '/nowhere': 'This page does not exist',
 };
 
 /** What axe finds that is serious, in words. */

@@ -1,10 +1,14 @@
 package cli
 
 import (
+	"context"
+	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/spf13/cobra"
 )
@@ -18,7 +22,31 @@ func actionShowCommand(a *app) *cobra.Command {
 			if err := a.callHTTP(c.Context(), "action show", httpCall{method: http.MethodGet, path: "/api/v1/actions/" + url.PathEscape(args[0])}, &r); err != nil {
 				return err
 			}
-			return a.print(r, func(w io.Writer) { printAction(w, r) })
+			return a.print(r, func(w io.Writer) {
+				printAction(w, r)
+				if r.State == contract.ActionStateWaiting && len(r.Action.Targets) == 1 {
+					printSubject(c.Context(), a, w, r.Action.Targets[0])
+				}
+			})
 		},
+	}
+}
+
+// printSubject shows an approver the amount and the parties of a payment, or the totals of a batch.
+func printSubject(ctx context.Context, a *app, w io.Writer, target contract.ActionTarget) {
+	read := func(path string, into any) bool {
+		err := a.callHTTP(ctx, "action show", httpCall{method: http.MethodGet, path: path, timeout: batchTimeout}, into)
+		if err != nil {
+			a.warn("the action's target cannot be shown: " + err.Error())
+		}
+		return err == nil
+	}
+	var preview operations.BatchPreview
+	var t ops.Transfer
+	switch {
+	case target.Batch != "" && read(batchPath(target.Batch, "/preview"), &preview):
+		printBatchTotals(w, preview)
+	case target.TransactionID != "" && read("/api/v1/transfers/"+url.PathEscape(target.TransactionID), &t):
+		fmt.Fprintf(w, "payment %s: %s, %s %s from %s to %s\n", t.TransactionID, t.State, t.Amount, t.Currency, t.Payer, t.Payee)
 	}
 }

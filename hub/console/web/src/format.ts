@@ -95,3 +95,21 @@ export function words(id: string): string {
 export function party(text: string): string {
   return text.slice(text.indexOf(':') + 1);
 }
+
+/** Whether a decimal text is more than nothing. */
+export const some = (text?: string) => /[1-9]/.test(text ?? '');
+
+/** The state that a payment is shown in. Money that went to suspense is COMMITTED, but has not reached its payee. */
+export function shownState(x: Transfer): string {
+  if (!x.details?.suspense) return x.state;
+  return x.details.suspense.some(s => some(s.remaining.amount)) ? 'IN_SUSPENSE' : 'LEFT_SUSPENSE';
+}
+
+/** Whether a side of a payment has a fee. That of a failed payment was planned, and never charged. */
+export const hasFee = (x: Transfer, side: 'payer' | 'payee') => x.state !== 'ABORTED' && some(x.details?.[side].fee);
+
+/** The start of a date in the browser's time zone, in which the rows are shown. Any other text stays as it is. */
+export function startOfDay(date: string): string {
+  const start = new Date(date + 'T00:00');
+  return isNaN(start.getTime()) ? date : start.toISOString();
+}

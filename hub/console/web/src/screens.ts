@@ -4,12 +4,8 @@ import type { Overview as Numbers } from './api/types';
 import type { Loaded } from './load.svelte';
 import type { Key } from './texts/index.svelte';
 import Accounts from './screens/Accounts.svelte';
-import Action from './screens/Action.svelte';
 import Actions from './screens/Actions.svelte';
-import Batch from './screens/Batch.svelte';
-import Batches from './screens/Batches.svelte';
 import Breaks from './screens/Breaks.svelte';
-import Cluster from './screens/Cluster.svelte';
 import Days from './screens/Days.svelte';
 import Decision from './screens/Decision.svelte';
 import Decisions from './screens/Decisions.svelte';
@@ -48,7 +44,8 @@ interface Page {
 export const pages: Page[] = [
   { path: '/', title: 'overview', menu: 'operations', shows: Overview },
   { path: '/payments', title: 'payments', menu: 'operations', shows: Payments },
-  { path: '/batches', title: 'batches', menu: 'operations', shows: Batches },
+  { path: '/batches', title: 'batches', menu: 'operations', loads: () => import('./screens/Batches.svelte') },
+  { path: '/suspense', title: 'suspense', menu: 'operations', loads: () => import('./screens/Suspense.svelte') },
   { path: '/tasks', title: 'tasks', menu: 'operations', shows: Tasks },
   { path: '/inbox', title: 'inbox', menu: 'operations', shows: Inbox },
   { path: '/places', title: 'places', menu: 'operations', shows: Places },
@@ -61,10 +58,10 @@ export const pages: Page[] = [
   { path: '/decisions', title: 'decisions', menu: 'development', shows: Decisions },
   { path: '/incidents', title: 'incidents', menu: 'platform', shows: Incidents },
   { path: '/workers', title: 'workers', menu: 'platform', shows: Workers },
-  { path: '/cluster', title: 'cluster', menu: 'platform', shows: Cluster },
+  { path: '/cluster', title: 'cluster', menu: 'platform', loads: () => import('./screens/Cluster.svelte') },
   { path: '/rails', title: 'places', shows: Places }, // for bookmarks
   { path: '/payments/:id', title: 'payment', shows: Payment },
-  { path: '/batches/:id', title: 'payment.batch', shows: Batch },
+  { path: '/batches/:id', title: 'payment.batch', loads: () => import('./screens/Batch.svelte') },
   { path: '/tasks/:id', title: 'task', shows: Task },
   { path: '/reconciliations/:id', title: 'reconciliations', loads: () => import('./screens/Reconciliation.svelte') },
   { path: '/breaks/:id', title: 'break', loads: () => import('./screens/Break.svelte') },
@@ -73,7 +70,7 @@ export const pages: Page[] = [
   { path: '/inbox/:id', title: 'message', shows: Message },
   { path: '/processes/:id', title: 'process', shows: Process },
   { path: '/decisions/:id', title: 'decision', shows: Decision },
-  { path: '/actions/:id', title: 'action', shows: Action },
+  { path: '/actions/:id', title: 'action', loads: () => import('./screens/Action.svelte') },
   { path: '/doctor', title: 'doctor', shows: Doctor },
   { path: '/search', title: 'search', shows: Search },
 ];

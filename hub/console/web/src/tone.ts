@@ -2,12 +2,12 @@
 export type Tone = 'good' | 'wait' | 'bad' | 'busy' | 'calm';
 
 const tones: Record<string, Record<string, Tone>> = {
-  payment: { RECEIVED: 'busy', RESERVED: 'busy', COMMITTED: 'good', IN_DOUBT: 'wait', ABORTED: 'calm' },
+  payment: { RECEIVED: 'busy', RESERVED: 'busy', COMMITTED: 'good', IN_SUSPENSE: 'wait', IN_DOUBT: 'wait', ABORTED: 'calm' },
   request: { RECEIVED: 'busy', PENDING: 'busy', ACCEPTED: 'good', REJECTED: 'calm' },
   instance: { ACTIVE: 'busy', COMPLETED: 'good', INCIDENT: 'bad', TERMINATED: 'calm' },
   action: { WAITING: 'wait', RUNNING: 'busy', DONE: 'good', PARTLY: 'wait', FAILED: 'bad', REFUSED: 'calm', EXPIRED: 'calm', SUSPENDED: 'wait', CANCELLED: 'calm' },
   inbox: { orphaned: 'wait', late: 'wait', buffered: 'busy', correlated: 'good', started: 'good', forwarded: 'good', duplicate: 'calm' },
-  batch: { IN_PROGRESS: 'busy', COMPLETED: 'good', CANCELLED: 'calm' },
+  batch: { HELD: 'wait', IN_PROGRESS: 'busy', COMPLETED: 'good', CANCELLED: 'calm' },
   task: { CREATED: 'wait', CREATING: 'busy', ASSIGNING: 'busy', UPDATING: 'busy', COMPLETING: 'busy', CANCELING: 'busy', COMPLETED: 'good' },
   run: { RUNNING: 'busy', CLEAN: 'good', BREAKS: 'wait', FAILED: 'bad' },
   case: { OPEN: 'wait', CLEARED: 'good', CLOSED: 'calm' },

@@ -94,7 +94,11 @@ func policy(c *config.Config, dev bool) (*auth.Policy, error) {
 	}
 	for i, r := range s.Roles {
 		b := auth.Binding{Assignment: auth.Assignment{Role: auth.Role(r.Role), Tenants: r.Tenants, JobTypes: r.JobTypes}, Certificates: r.Certificates, Groups: r.Groups}
+		b.MemberOf = r.MemberOf
 		err := b.Validate()
+		if err == nil && len(b.MemberOf) > 0 && len(b.Certificates) == 0 {
+			err = errors.New("memberOf applies only to certificates, and it names none")
+		}
 		if err == nil && len(b.Certificates)+len(b.Groups) == 0 {
 			err = errors.New("it names neither certificates nor groups")
 		}

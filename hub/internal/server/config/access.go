@@ -25,4 +25,5 @@ type RoleBinding struct {
 	Groups       []string `koanf:"groups"`
 	Tenants      []string `koanf:"tenants"`
 	JobTypes     []string `koanf:"jobTypes"`
+	MemberOf     []string `koanf:"memberOf"`
 }

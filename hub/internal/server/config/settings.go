@@ -75,7 +75,11 @@ var settings = []Setting{
 	{"gateway.security.key", "private key file of that certificate", text, ""},
 	{"gateway.security.ca", "file of the CAs that sign client certificates", text, ""},
 	{"gateway.security.engine", "common names allowed to call gRPC and /v2 under mtls; empty allows all except tenants' clients", texts, []string{}},
-	{"gateway.security.roles", "role assignments, a list of {role, groups, certificates, tenants, jobTypes}; with any, all else is denied", objects, []any{}},
+	{
+		"gateway.security.roles",
+		"role assignments, a list of {role, groups, certificates, memberOf, tenants, jobTypes}; with any, all else is denied", objects,
+		[]any{},
+	},
 	{"gateway.security.apiKeys", "file of hashed API keys, which payhub apikey writes; reloaded when it changes", text, ""},
 	{"gateway.security.crl", "file of certificate revocation lists (PEM or DER) for client certificates; reloaded when it changes", text, ""},
 	{"gateway.security.oidc.issuer", "URL of the OpenID Connect provider, exactly as in its tokens", text, ""},

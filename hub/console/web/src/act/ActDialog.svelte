@@ -32,7 +32,8 @@
     try { return act.body(values); } catch { return undefined; }
   });
   const complete = $derived(body !== undefined && act.fields.every(f => !f.needed || values[f.name].trim()));
-  const command = $derived(['payhub', ...act.command(values), '--reason', reason || '…', ...(operator.name && !session.user ? ['--by', operator.name] : [])]
+  const why = $derived(['--reason', reason || '…', ...(operator.name && !session.user ? ['--by', operator.name] : [])]);
+  const command = $derived(['payhub', ...act.command(values), ...(act.plainCommand ? [] : why)]
     .map((w, i) => (i === 0 ? w : quoted(w))).join(' '));
 
   let soon: ReturnType<typeof setTimeout> | undefined;

@@ -1,6 +1,6 @@
 // What an operator can do, as calls and as commands. Each is a request that any program may send.
 import { exactly } from '../api/json';
-import type { Action, Inbound, Incident, PaymentRecord, Transfer, Variable } from '../api/types';
+import type { Action, Inbound, Incident, PaymentRecord, Suspense, Transfer, Variable } from '../api/types';
 import type { Token } from '../flow/path';
 import { written } from '../api/json';
 import { amount, idOf } from '../format';
@@ -36,6 +36,8 @@ export interface Act {
   body(v: Values): object;
   /** The words of the same command, without the reason. */
   command(v: Values): string[];
+  /** The command takes neither a reason nor an operator's name. */
+  plainCommand?: boolean;
   /** What happens, where payhub gives no preview of it. */
   effect?: Key;
 }
@@ -73,6 +75,21 @@ export const refund = (x: Transfer, record: PaymentRecord): Act => ({
   command: v => ['transfer', 'refund', idOf(x), ...(v.amount === x.amount ? [] : options({ amount: v.amount, currency: x.currency }))],
 });
 
+export const assign = (x: Transfer): Act => ({
+  title: 'suspense.assign.title', subject: money(x), button: 'suspense.assign', path: `/api/v1/transfers/${enc(idOf(x))}/assign`,
+  fields: [{ name: 'account', label: 'legs.account', kind: 'text', needed: true }],
+  body: v => ({ account: v.account.trim() }), command: v => ['transfer', 'assign', idOf(x), '--account', v.account.trim()],
+});
+
+/** Refunds what a payment still has in suspense. */
+export function sendBack(x: Transfer, held: Suspense): Act {
+  const rest = held.exits.length ? held.remaining : undefined;
+  return {
+    title: 'suspense.return.title', subject: money(x), button: 'suspense.return', path: `/api/v1/transfers/${enc(idOf(x))}/refund`, fields: [],
+    body: () => ({ amount: rest }), command: () => ['transfer', 'refund', idOf(x), ...options({ ...rest })],
+  };
+}
+
 export const cancel = (instance: string, subject: string, button: 'act.cancel' | 'act.cancel.batch' = 'act.cancel'): Act => ({
   title: `${button}.title`, subject, button, dismiss: 'act.cancel.keep', danger: true, path: `/api/v1/instances/${enc(instance)}/cancel`, fields: [],
   body: () => ({}), command: () => ['instance', 'cancel', instance],
@@ -109,8 +126,8 @@ export const move = (instance: string, token: Token, to: string, subject: string
   command: v => ['instance', 'move', instance, '--to', to, '--token', token.key, ...(v.settled ? ['--settled'] : [])],
 });
 
-export const answer = (a: Action, yes: boolean): Act => ({
-  title: yes ? 'act.approve.title' : 'act.refuse.title', subject: `${t(`action.kind.${a.action.kind}`)}: ${a.action.reason}`, button: yes ? 'act.approve' : 'act.refuse', danger: !yes,
+export const answer = (a: Action, yes: boolean, effect = ''): Act => ({
+  title: yes ? 'act.approve.title' : 'act.refuse.title', subject: `${t(`action.kind.${a.action.kind}`)}: ${effect || a.action.reason}`, button: yes ? 'act.approve' : 'act.refuse', danger: !yes,
   path: `/api/v1/actions/${enc(a.action.id)}/${yes ? 'approve' : 'refuse'}`, fields: [], body: () => ({}), command: () => ['action', yes ? 'approve' : 'refuse', a.action.id],
   effect: yes ? 'act.approve.effect' : 'act.refuse.effect',
 });

@@ -12,6 +12,7 @@ export const search = (q: string, s?: AbortSignal) => get<T.Found>(v1 + 'search'
 
 export const transfers = (q: Query, s: AbortSignal) => get<T.List<T.Transfer>>(v1 + 'transfers', q, s);
 export const transfer = (key: string, s: AbortSignal) => get<T.TransferDetail>(v1 + 'transfers/' + id(key), {}, s);
+export const suspense = (q: Query, s: AbortSignal) => get<T.List<T.Transfer>>(v1 + 'suspense', q, s);
 export const record = (key: string, s: AbortSignal) => get<T.PaymentRecord>(v1 + `transfers/${id(key)}/record`, {}, s, exactly);
 
 export const batches = (q: Query, s: AbortSignal) => get<T.BatchPage>(v1 + 'batches', q, s);

@@ -3,7 +3,7 @@ export type ProblemKind = 'lost' | 'session' | 'denied' | 'missing' | 'refused' 
 
 /** Why a request was not answered with what was asked for: what is wrong, and what to do about it. */
 export class Problem extends Error {
-  constructor(readonly kind: ProblemKind, what: string, readonly cure = '', readonly status = 0) {
+  constructor(readonly kind: ProblemKind, what: string, readonly cure = '', readonly status = 0, readonly violations: string[] = []) {
     super(what);
   }
 }

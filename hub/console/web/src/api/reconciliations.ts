@@ -72,7 +72,7 @@ export const run = (id: string, s: AbortSignal) => get<Run>(at(id), {}, s);
 export const breaks = (id: string, after: string, s: AbortSignal) => get<List<Break>>(at(id) + '/breaks', { after, limit: 100 }, s);
 export const report = (id: string) => at(id) + '/report.csv?bom=true';
 
-function base64(file: File): Promise<string> {
+export function base64(file: File): Promise<string> {
   return new Promise((resolve, reject) => {
     const reader = new FileReader();
     reader.onload = () => resolve(String(reader.result).replace(/^data:[^,]*,?/, ''));

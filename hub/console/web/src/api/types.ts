@@ -9,7 +9,7 @@ export const requestStates = ['RECEIVED', 'PENDING', 'ACCEPTED', 'REJECTED'] as 
 
 export type Outcome = 'done' | 'rejected' | 'unknown' | 'none';
 
-export interface Party { partyIdType: string; partyId: string; dfspId: string; account?: string; fee?: string; feeCurrency?: string }
+export interface Party { partyIdType: string; partyId: string; dfspId: string; name?: string; account?: string; fee?: string; feeCurrency?: string }
 
 export interface Movement {
   operation: 'hold' | 'credit' | 'book' | 'release' | 'reverse' | string;
@@ -52,6 +52,16 @@ export interface Return {
   problem?: string;
 }
 
+/** What a payment has put in one suspense account. */
+export interface Suspense {
+  tenantId: string;
+  account: string;
+  amount: Amount;
+  remaining: Amount;
+  assignable: boolean;
+  exits: { transactionId: string; state: State; amount: Amount; account?: string }[];
+}
+
 export interface Transfer {
   transactionId: string;
   processInstanceKey: string;
@@ -87,6 +97,7 @@ export interface Transfer {
     createdBy?: string;
     returns?: Return[];
     returnOf?: string;
+    suspense?: Suspense[];
     batchId?: string;
     batchRow?: number;
     originalTransactionId?: string;
@@ -99,7 +110,7 @@ export interface Batch {
   batchId: string;
   correlationId: string;
   processInstanceKey: string;
-  status: 'IN_PROGRESS' | 'COMPLETED' | 'CANCELLED';
+  status: 'HELD' | 'IN_PROGRESS' | 'COMPLETED' | 'CANCELLED';
   file: string;
   payerFsp: string;
   createdAt: number;
@@ -109,6 +120,10 @@ export interface Batch {
   inDoubt: number;
   ongoing: number;
   cancelled: number;
+  skipped?: number;
+  executeAt?: number;
+  createdBy?: string;
+  retryOf?: string;
   amounts: { currency: string; totalAmount: string; successfulAmount: string }[];
 }
 export interface BatchPage { data: Batch[]; next?: string }
@@ -219,7 +234,8 @@ export interface Overview {
   partitions: { partition: number; position: number; timestamp: number; writtenAt: number; lag: number }[];
 }
 
-export interface Found { transfers: Transfer[]; transactionRequests: Transfer[]; instances: Instance[]; incidents: Incident[]; inbound: Inbound[]; messages: unknown[] }
+export interface Found { transfers: Transfer[]; transactionRequests: Transfer[]; instances: Instance[]; incidents: Incident[]; inbound: Inbound[]; messages: unknown[]; others?: Hit[] }
+export interface Hit { kind: 'batches' | 'actions' | 'breaks' | 'reconciliations'; id: string }
 
 export interface Inbound {
   processInstanceKey: string;

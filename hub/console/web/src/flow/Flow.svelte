@@ -73,7 +73,7 @@
     for (const [element, n] of standing.active) if (n > 1) all.push({ element, text: String(n), title: t('flow.active', { n }), tone: 'busy', side: 'end' });
     for (const element of standing.stuck) all.push({ element, text: '!', title: open.find(i => i.elementId === element)?.errorMessage ?? t('flow.stuck'), tone: 'bad', side: 'end' });
     if (at === events.length) {
-      for (const timer of about.data?.detail.timers ?? []) all.push({ element: timer.elementId, text: relative(timer.dueAt, clockNow()), title: exact(timer.dueAt), tone: 'wait', side: 'end' });
+      for (const timer of timers) all.push({ element: timer.elementId, text: relative(timer.dueAt, clockNow()), title: exact(timer.dueAt), tone: 'wait', side: 'end' });
     }
     return all;
   });
@@ -87,7 +87,7 @@
 
 <Answer of={about} lines={8}>
   {#snippet children({ detail })}
-    {#if (open.length && !known) || detail.timers.length || detail.subscriptions.length || detail.jobs.length || tasks.data?.length}
+    {#if (open.length && !known) || timers.length || detail.subscriptions.length || detail.jobs.length || tasks.data?.length}
       <ul class="waits" aria-label={t('flow.waits')}>
         {#each known ? [] : open as i (i.incidentKey)}
           <li class="bad"><span class="wrap"><strong>{t('flow.incident', { name: name(i.elementId) })}</strong> {i.errorMessage}</span>{#if resolve}<button type="button" onclick={() => resolve(i)}>{t('act.incident')}</button>{/if}</li>
@@ -101,7 +101,7 @@
         {#each detail.subscriptions as s (s.messageSubscriptionKey)}
           <li><span class="wrap"><strong>{name(s.elementId)}</strong> {t('flow.message', { name: s.messageName })} <code>{s.correlationKey}</code></span></li>
         {/each}
-        {#each detail.timers as timer (timer.timerKey)}
+        {#each timers as timer (timer.timerKey)}
           <li><span class="wrap"><strong>{name(timer.elementId)}</strong> <span title={exact(timer.dueAt)}>{t('flow.timer', { time: relative(timer.dueAt, clockNow()) })}</span></span></li>
         {/each}
       </ul>

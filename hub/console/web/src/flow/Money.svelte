@@ -1,7 +1,7 @@
 <script lang="ts">
   // Where the money is: at the payer's ledger, on its way, or at the payee's, in the words of what the ledgers answered.
   import type { Leg, Movement, Transfer } from '../api/types';
-  import { money, party } from '../format';
+  import { money, party, shownState } from '../format';
   import { t, type Key } from '../texts/index.svelte';
 
   let { transfer: x }: { transfer: Transfer } = $props();
@@ -26,6 +26,7 @@
     return { text: 'money.untouched', tone: 'calm' };
   }
   function creditSide(l: Leg | undefined, m?: Movement): Side {
+    if (l?.role === 'suspense' && shownState(x) === 'LEFT_SUSPENSE') return { text: 'money.suspense.left', tone: 'calm' };
     if (l?.state === 'done') return l.role === 'suspense' ? { text: 'money.suspense', tone: 'wait' } : { text: 'money.credited', tone: 'good' };
     if (l?.state === 'open') return { text: 'money.credit.unknown', tone: 'wait' };
     if (m?.state === 'rejected' && m.leg) return { text: 'money.credit.refused', tone: 'calm' };

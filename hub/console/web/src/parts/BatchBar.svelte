@@ -5,7 +5,7 @@
   import { t } from '../texts/index.svelte';
 
   let { batch }: { batch: Batch } = $props();
-  const ended = $derived(batch.successful + batch.failed);
+  const ended = $derived(batch.successful + batch.failed + (batch.skipped ?? 0));
 </script>
 
 <span class="bar"><progress value={ended} max={batch.total} aria-label={t('batch.ended')}></progress><span class="small soft">{t('batch.of', { ended: count(ended), total: count(batch.total) })}</span></span>

@@ -1,7 +1,7 @@
 <script lang="ts">
   // Payments as rows, the same wherever they are listed.
   import type { Transfer } from '../api/types';
-  import { amount, idOf, party, zone } from '../format';
+  import { amount, hasFee, idOf, party, shownState, zone } from '../format';
   import { rows } from '../rows';
   import { part, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
@@ -16,8 +16,8 @@
   <tbody>
     {#each transfers as x (x.processInstanceKey)}
       <tr class="leads">
-        <td><Badge kind={x.request ? 'request' : 'payment'} value={x.state} />{#if x.hasIncident}{' '}<Badge kind="instance" value="INCIDENT" />{/if}</td>
-        <td class="end money"><a data-lead href={to('/payments/' + part(idOf(x)))} aria-label={t('payment.open', { amount: amount(x.amount, x.currency), currency: x.currency, payer: party(x.payer), payee: party(x.payee) })}>{amount(x.amount, x.currency)} <span class="soft">{x.currency}</span></a>{#if /[1-9]/.test(x.details?.payer.fee ?? '')}<span class="soft small fee">{t('payment.fee.plus', { fee: amount(x.details!.payer.fee!, x.details!.payer.feeCurrency) })}</span>{/if}</td>
+        <td><Badge kind={x.request ? 'request' : 'payment'} value={shownState(x)} />{#if x.hasIncident}{' '}<Badge kind="instance" value="INCIDENT" />{/if}</td>
+        <td class="end money"><a data-lead href={to('/payments/' + part(idOf(x)))} aria-label={t('payment.open', { amount: amount(x.amount, x.currency), currency: x.currency, payer: party(x.payer), payee: party(x.payee) })}>{amount(x.amount, x.currency)} <span class="soft">{x.currency}</span></a>{#if hasFee(x, 'payer')}<span class="soft small fee">{t('payment.fee.plus', { fee: amount(x.details!.payer.fee!, x.details!.payer.feeCurrency) })}</span>{/if}</td>
         <td class="who"><span class="cut">{party(x.payer)}</span><span class="soft small cut">{x.tenantId || x.details?.payer.dfspId}</span></td>
         <td class="who"><span class="cut">{party(x.payee)}</span><span class="soft small cut">{x.payeeTenantId || x.details?.payee.dfspId}</span></td>
         <td class="soft why wide"><div class="mono wrap">{x.transactionId}</div><span title={x.late?.reason ?? x.reason}>{x.late?.reason ?? x.reason ?? ''}</span></td>

@@ -6,8 +6,13 @@
 </script>
 
 <div class="trouble" role="alert">
-  <p><strong>{problem.message}</strong></p>
-  {#if problem.cure}<p>{problem.cure}</p>{/if}
+  {#if problem.violations.length}
+    <p><strong>{t('batch.invalid')}</strong></p>
+    <ul>{#each problem.violations as violation, i (i)}<li>{violation}</li>{/each}</ul>
+  {:else}
+    <p><strong>{problem.message}</strong></p>
+    {#if problem.cure}<p>{problem.cure}</p>{/if}
+  {/if}
   {#if again && problem.kind !== 'session'}<button type="button" onclick={again}>{t('again')}</button>{/if}
 </div>
 

@@ -1,9 +1,12 @@
 <script lang="ts">
   import { answer } from '../act/acts';
   import { ask } from '../act/ask.svelte';
+  import { effectOf } from '../act/effect';
+  import * as batches from '../api/batches';
   import * as payhub from '../api/payhub';
   import { placeName } from '../api/rails';
   import type { Target } from '../api/types';
+  import Facts from '../batch/Facts.svelte';
   import { money } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
@@ -11,11 +14,22 @@
   import Command from '../parts/Command.svelte';
   import Id from '../parts/Id.svelte';
   import Time from '../parts/Time.svelte';
+  import TransferRows from '../parts/TransferRows.svelte';
   import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
 
   let { id }: { id: string } = $props();
   const record = load(s => payhub.action(id, s), c => !!c.actions, 5000);
+  const only = $derived(record.data?.action.targets.length === 1 ? record.data.action.targets[0] : undefined);
+  const instance = $derived(only?.processInstanceKey);
+  const transaction = $derived(only?.transactionId);
+  const batchId = $derived(only?.batchId);
+  const payment = load(async s => {
+    if (transaction) return (await payhub.transfers({ reference: transaction }, s)).items.find(x => x.transactionId === transaction);
+    return instance ? (await payhub.paymentOf(instance, s)).payment : undefined;
+  }, c => !!c.actions);
+  const batch = load(async s => (batchId ? batches.preview(batchId, 1, s) : undefined));
+  const outcome = $derived(record.data?.state === 'WAITING' ? effectOf(record.data, payment.data, batch.data) : '');
   const address = (x: Target) => (x.breakId ? to('/breaks/' + part(x.breakId)) : x.day ? to(`/days/${part(x.tenantId ?? '')}/${part(x.day)}`)
     : x.batchId ? to('/batches/' + part(x.batchId)) : x.inboxKey ? to('/inbox/' + part(x.inboxKey)) : x.transactionId ? to('/payments/' + part(x.transactionId)) : to('/instances/' + part(x.processInstanceKey ?? '')));
 </script>
@@ -25,10 +39,11 @@
     <div class="stack">
       <header class="head">
         <div><p class="small"><a href={to('/actions')}>{t('actions')}</a></p><h1 tabindex="-1">{t(`action.kind.${a.action.kind}`)}</h1><p class="row"><Badge kind="action" value={a.state} /></p></div>
-        {#if a.state === 'WAITING'}<div class="row"><button type="button" class="main" onclick={() => ask(answer(a, true), record.again)}>{t('act.approve')}</button><button type="button" onclick={() => ask(answer(a, false), record.again)}>{t('act.refuse')}</button></div>{/if}
+        {#if a.state === 'WAITING'}<div class="row"><button type="button" class="main" onclick={() => ask(answer(a, true, outcome), record.again)}>{t('act.approve')}</button><button type="button" onclick={() => ask(answer(a, false), record.again)}>{t('act.refuse')}</button></div>{/if}
       </header>
       <section class="card">
         <dl class="facts pad">
+          {#if outcome}<dt>{t('action.effect')}</dt><dd class="wrap"><strong>{outcome}</strong></dd>{/if}
           <dt>{t('action.by')}</dt><dd>{a.action.by}, <Time at={a.action.at} /></dd>
           <dt>{t('action.reason')}</dt><dd class="wrap">{a.action.reason}</dd>
           {#if a.action.decision}<dt>{t('action.decision')}</dt><dd>{a.action.operation}: {a.action.decision} {a.action.reference ?? ''}{#if a.action.pending}<div class="bad">{t('action.pending')}</div>{/if}</dd>
@@ -43,6 +58,15 @@
           <dt>{t('action.id')}</dt><dd><Id value={a.action.id} what={t('action.id')} /></dd>
         </dl>
       </section>
+      {#if payment.data}
+        <section class="card"><header><h2>{t('payment')}</h2></header><TransferRows transfers={[payment.data]} label={t('payment')} /></section>
+      {/if}
+      {#if batch.data}
+        <section class="card">
+          <header><h2 class="wrap">{batch.data.file || batch.data.correlationId}</h2></header>
+          <dl class="facts pad"><Facts batch={batch.data} /></dl>
+        </section>
+      {/if}
       <section class="card"><header><h2>{t('action.targets')}</h2></header>
         <ul>{#each a.actionResult?.items ?? a.action.targets as x, i (i)}
           <li>{#if x.account}<span class="mono wrap">{x.tenantId} / {x.account}</span>{:else if x.rail || a.action.kind === 'confirm-move'}<a class="mono wrap" href={to('/places')}>{placeName(x)}</a>{:else}<a class="mono wrap" href={address(x)}>{x.breakId || (x.day && `${x.tenantId}, ${x.day}`) || x.batchId || x.inboxKey || x.transactionId || x.processInstanceKey}</a>{/if}{#if 'detail' in x}{@const done = x as { done: boolean; detail: string }}<span class="wrap" class:bad={!done.done}>{done.detail}</span>{/if}</li>

@@ -1,66 +1,50 @@
 <script lang="ts">
-  import { cancel } from '../act/acts';
-  import { ask } from '../act/ask.svelte';
+  // The engine has a batch from its upload until its retention ends. The operations store has it from its start.
+  import * as batches from '../api/batches';
   import * as payhub from '../api/payhub';
-  import { amount, count } from '../format';
+  import Decide from '../batch/Decide.svelte';
+  import Facts from '../batch/Facts.svelte';
+  import HeldRows from '../batch/HeldRows.svelte';
+  import Progress from '../batch/Progress.svelte';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
-  import BatchBar from '../parts/BatchBar.svelte';
-  import Empty from '../parts/Empty.svelte';
-  import Id from '../parts/Id.svelte';
-  import More from '../parts/More.svelte';
   import Time from '../parts/Time.svelte';
-  import TransferRows from '../parts/TransferRows.svelte';
-  import { part, route, to } from '../route.svelte';
+  import { to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
 
   let { id }: { id: string } = $props();
-  const batch = load(s => payhub.batch(id, s), c => !!c.transfers || !!c.actions, 10_000);
-  const failed = load(s => payhub.transfers({ batchId: id, state: 'IN_DOUBT,ABORTED', limit: 100 }, s), c => !!c.transfers);
-  const others = load(s => payhub.transfers({ batchId: id, state: 'RECEIVED,RESERVED,COMMITTED', after: route.query.get('after') ?? '', limit: 50 }, s), c => !!c.transfers);
+  let page = $state(1);
+  const stored = load(async s => (await payhub.batches({ batchId: id }, s)).data.at(0), c => !!(c.transfers || c.actions), 3000);
+  const started = $derived(stored.data);
+  // A preview calls the payees' places, so it is not polled.
+  const preview = load(s => batches.preview(id, page, s));
+  const b = $derived(started ? { ...preview.data, ...started, totals: [], rows: [], pages: 0 } : preview.data);
 </script>
 
-<Answer of={batch}>
-  {#snippet children(b)}
-    <div class="stack">
-      <header class="head">
-        <div>
-          <p class="small"><a href={to('/batches')}>{t('batches')}</a></p>
-          <h1 tabindex="-1">{b.file || b.correlationId}</h1>
-          <p class="row soft"><Badge kind="batch" value={b.status} /><span>{b.payerFsp}</span><Time at={b.createdAt} /></p>
-        </div>
-        <div class="row">
-          <a class="button" href={`/api/v1/batches/${part(b.batchId)}/result.csv?bom=true`} download="result.csv">{t('batch.result')}</a>
-          {#if b.status === 'IN_PROGRESS'}<button type="button" onclick={() => ask(cancel(b.processInstanceKey, t('batch.subject', { file: b.file || b.correlationId, ongoing: count(b.ongoing) }), 'act.cancel.batch'), batch.again)}>{t('act.cancel.batch')}</button>{/if}
-        </div>
-      </header>
-      <section class="card facts">
-        <BatchBar batch={b} />
-        <dl class="facts">
-          {#each ['successful', 'failed', 'inDoubt', 'ongoing', 'cancelled'] as const as n (n)}{#if b[n]}<dt>{t(`batch.${n}`)}</dt><dd>{count(b[n])}</dd>{/if}{/each}
-          {#each b.amounts as a (a.currency)}<dt>{t('batch.paid')}</dt><dd>{t('batch.money', { paid: amount(a.successfulAmount, a.currency), total: amount(a.totalAmount, a.currency), currency: a.currency })}</dd>{/each}
-          <dt>{t('payment.batch')}</dt><dd><Id value={b.batchId} what={t('payment.batch')} /></dd>
-          <dt>{t('batch.correlation')}</dt><dd><Id value={b.correlationId} what={t('batch.correlation')} /></dd>
-        </dl>
-      </section>
-    </div>
-  {/snippet}
-</Answer>
-{#if failed.data?.items.length}
-  <section class="card"><header><h2>{t('batch.trouble')}</h2></header><TransferRows transfers={failed.data.items} label={t('batch.trouble')} /></section>
+{#if b}
+  <header>
+    <p class="small"><a href={to('/batches')}>{t('batches')}</a></p>
+    <h1 tabindex="-1" class="wrap">{b.retryOf ? `${t('batch.retry')}: ` : ''}{b.file || b.correlationId}</h1>
+    <p class="row soft"><Badge kind="batch" value={b.status} /><span>{b.payerFsp}</span><Time at={b.createdAt} /></p>
+  </header>
 {/if}
-<section class="card"><header><h2>{t('payments')}</h2></header>
-  <Answer of={others}>
-    {#snippet children(page)}
-      {#if page.items.length}<TransferRows transfers={page.items} label={t('payments')} />{:else}<Empty title={t('batch.none')} />{/if}
-      <More next={page.next} />
+{#if started && b}
+  <Answer of={stored}><div class="stack"><Progress batch={started} preview={b} done={stored.again} /></div></Answer>
+{:else}
+  <Answer of={preview}>
+    {#snippet children(batch)}
+      <div class="stack">
+        {#each batches.warnings.get(id) ?? [] as warning (warning)}<p class="wait wrap">{warning}</p>{/each}
+        {#if batch.status === 'HELD'}<Decide {batch} done={preview.again} />{/if}
+        <dl class="card facts"><Facts {batch} /></dl>
+        {#if batch.rows.length}<HeldRows {batch} bind:page />{/if}
+      </div>
     {/snippet}
   </Answer>
-</section>
+{/if}
 
 <style>
-  .head { display: flex; justify-content: space-between; align-items: end; gap: 1rem; flex-wrap: wrap; }
-  .head .row { margin-top: .3rem; }
-  section.facts { display: grid; gap: .8rem; padding: .9rem 1rem; }
+  .row { margin-top: .3rem; }
+  dl { padding: .9rem 1rem; }
 </style>

@@ -6,7 +6,7 @@
   import Flow from '../flow/Flow.svelte';
   import Legs from '../flow/Legs.svelte';
   import Money from '../flow/Money.svelte';
-  import { amount, duration, idOf, party, sameAmount, words } from '../format';
+  import { amount, duration, hasFee, idOf, party, sameAmount, shownState, words } from '../format';
   import { load } from '../load.svelte';
   import ActionRows from '../parts/ActionRows.svelte';
   import Answer from '../parts/Answer.svelte';
@@ -16,6 +16,8 @@
   import Journal from '../parts/Journal.svelte';
   import Refunds from '../parts/Refunds.svelte';
   import Returns from '../parts/Returns.svelte';
+  import SuspenseActions from '../parts/SuspenseActions.svelte';
+  import SuspenseExits from '../parts/SuspenseExits.svelte';
   import Time from '../parts/Time.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { part, to } from '../route.svelte';
@@ -38,8 +40,6 @@
   /** The flow to look at: where it is stuck, else the last one that runs, else the payment's own. */
   const shown = (x: TransferDetail) => picked || open(x)[0]?.processInstanceKey || x.instances.findLast(i => i.state === 'ACTIVE')?.processInstanceKey || x.processInstanceKey;
   const runs = (x: TransferDetail) => !x.endedAt && x.instances.some(i => i.processInstanceKey === x.processInstanceKey && i.state === 'ACTIVE');
-  /** Whether a fee is more than nothing. */
-  const some = (fee?: string) => /[1-9]/.test(fee ?? '');
   const kind = (x: TransferDetail) => (x.request ? 'request' : 'payment');
   const subject = (x: TransferDetail) => `${amount(x.amount, x.currency)} ${x.currency}, ${x.transactionId}`;
 </script>
@@ -51,13 +51,14 @@
         <div>
           <p class="small"><a href={to('/payments')}>{t('payments')}</a></p>
           <h1 tabindex="-1">{amount(x.amount, x.currency)} {x.currency} <span class="soft">{t('payment.from.to', { payer: party(x.payer), payee: party(x.payee) })}</span></h1>
-          <p class="row"><Badge kind={kind(x)} value={x.state} />{#each refundStates as s (s)}<Badge kind="refund" value={s} />{/each}
-            <span class="soft">{record.data?.refunded ? t('refunds.total', { amount: `${amount(record.data.refunded, x.currency)} ${x.currency}` }) : named(kind(x), `${x.state}.means`)}</span></p>
+          <p class="row"><Badge kind={kind(x)} value={shownState(x)} />{#each refundStates as s (s)}<Badge kind="refund" value={s} />{/each}
+            <span class="soft">{record.data?.refunded ? t('refunds.total', { amount: `${amount(record.data.refunded, x.currency)} ${x.currency}` }) : named(kind(x), `${shownState(x)}.means`)}</span></p>
         </div>
         <div class="row acts">
           {#if open(x).length}<button type="button" class="main" data-key="r" aria-keyshortcuts="r" onclick={() => ask(retry(x), payment.again)}>{t('act.retry')}</button>{/if}
           {#if x.state === 'IN_DOUBT' || pendingOperation(x)}<button type="button" class:main={x.state === 'IN_DOUBT' && !open(x).length} data-key="d" aria-keyshortcuts="d" onclick={() => ask(decide(x), payment.again)}>{t('act.decide')}</button>{/if}
-          {#if record.data?.refundable}<button type="button" onclick={() => ask(refund(x, record.data!), () => { payment.again(); record.again(); })}>{t('act.refund')}</button>{/if}
+          {#if x.details?.legs?.some(l => l.id === 'payee' && l.role === 'suspense')}<SuspenseActions transfer={x} done={payment.again} />
+          {:else if record.data?.refundable}<button type="button" onclick={() => ask(refund(x, record.data!), () => { payment.again(); record.again(); })}>{t('act.refund')}</button>{/if}
           {#if runs(x)}<button type="button" onclick={() => ask(cancel(x.processInstanceKey, subject(x)), payment.again)}>{t('act.cancel')}</button>{/if}
         </div>
       </header>
@@ -81,6 +82,7 @@
       {/if}
 
       {#if record.problem && record.problem.kind !== 'lost'}<Trouble problem={record.problem} again={record.again} />{/if}
+      {#each x.details?.suspense ?? [] as held, i (i)}<SuspenseExits {held} />{/each}
       {#if x.details?.returns?.length}<Returns returns={x.details.returns} />{/if}
       {#if record.data?.refunds.length}<Refunds record={record.data} currency={x.currency} />{/if}
 
@@ -120,9 +122,12 @@
             <dt>{t('payment.instance')}</dt><dd><a class="mono" href={to('/instances/' + x.processInstanceKey)}>{x.processInstanceKey}</a></dd>
             <dt>{t('payment.started')}</dt><dd><Time at={x.startedAt} absolute />{#if x.endedAt}<span class="soft">, {t('payment.took', { time: duration(x.endedAt - x.startedAt) })}</span>{/if}</dd>
             {#if x.details?.failedAttempts}<dt>{t('payment.attempts')}</dt><dd>{x.details.failedAttempts}</dd>{/if}
-            {#if some(x.details?.payer.fee)}<dt>{t('payment.fee.payer')}</dt><dd>{amount(x.details!.payer.fee!, x.details!.payer.feeCurrency)} {x.details!.payer.feeCurrency}</dd>{/if}
-            {#if x.details?.debit && some(x.details.payer.fee)}<dt>{t('payment.debit')}</dt><dd>{amount(x.details.debit.amount, x.details.debit.currency)} {x.details.debit.currency}</dd>{/if}
-            {#if some(x.details?.payee.fee)}<dt>{t('payment.fee.payee')}</dt><dd>{amount(x.details!.payee.fee!, x.details!.payee.feeCurrency)} {x.details!.payee.feeCurrency}</dd>{/if}
+            {#if hasFee(x, 'payer')}<dt>{t('payment.fee.payer')}</dt><dd>{amount(x.details!.payer.fee!, x.details!.payer.feeCurrency)} {x.details!.payer.feeCurrency}</dd>{/if}
+            {#if x.details?.debit && hasFee(x, 'payer')}<dt>{t('payment.debit')}</dt><dd>{amount(x.details.debit.amount, x.details.debit.currency)} {x.details.debit.currency}</dd>{/if}
+            {#if hasFee(x, 'payee')}<dt>{t('payment.fee.payee')}</dt><dd>{amount(x.details!.payee.fee!, x.details!.payee.feeCurrency)} {x.details!.payee.feeCurrency}</dd>{/if}
+            {#each ['payer', 'payee'] as const as side (side)}
+              {#if x.details?.[side].name}<dt>{t(`payment.${side}`)}</dt><dd class="wrap">{x.details[side].name}</dd>{/if}
+            {/each}
             {#if x.details?.createdBy}<dt>{t('payment.createdBy')}</dt><dd class="wrap">{x.details.createdBy}</dd>{/if}
             {#if x.details?.note}<dt>{t('payment.note')}</dt><dd class="wrap">{x.details.note}</dd>{/if}
             {#if x.details?.batchId}<dt>{t('payment.batch')}</dt><dd>{#if x.details.batchRow}<a href={to('/batches/' + part(x.details.batchId))}>{t('payment.row', { row: x.details.batchRow })}</a>{:else}<Id value={x.details.batchId} what={t('payment.batch')} />{/if}</dd>{/if}

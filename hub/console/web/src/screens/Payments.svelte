@@ -1,6 +1,7 @@
 <script lang="ts">
   import * as payhub from '../api/payhub';
   import { requestStates, states } from '../api/types';
+  import { startOfDay, zone } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Empty from '../parts/Empty.svelte';
@@ -17,7 +18,7 @@
   const given = (name: string) => route.query.get(name) ?? '';
   const requests = $derived(given('requests') === 'true');
   const title = $derived(t(requests ? 'requests' : 'payments'));
-  const query = $derived({ requests: given('requests'), state: given('state'), after: given('after'), ...Object.fromEntries(fields.map(f => [f.name, given(f.name).trim()])) });
+  const query = $derived({ requests: given('requests'), state: given('state'), after: given('after'), ...Object.fromEntries(fields.map(f => [f.name, f.type ? startOfDay(given(f.name)) : given(f.name).trim()])) });
   const chosen = $derived(given('state').split(',').filter(Boolean));
   const filtered = $derived(requests || chosen.length > 0 || fields.some(f => given(f.name)));
   const list = load(s => payhub.transfers({ ...query, limit: 50 }, s), c => !!(c.transfers || c.incidents));
@@ -45,7 +46,7 @@
     </div>
     <button type="button" class="plain more" aria-expanded={more} onclick={() => { more = !more; }}>{t('payments.more')}</button>
     <div class="fields" class:more>
-      {#each fields as f (f.name)}<label class={f.name}><span>{t(f.label)}</span><input type={f.type ?? 'text'} value={given(f.name)} class:unset={f.type && !given(f.name)} autocomplete="off" spellcheck="false" oninput={e => narrow(f.name, e.currentTarget.value)} /></label>{/each}
+      {#each fields as f (f.name)}<label class={f.name}><span>{t(f.label, { zone: zone(new Date()) })}</span><input type={f.type ?? 'text'} value={given(f.name)} class:unset={f.type && !given(f.name)} autocomplete="off" spellcheck="false" oninput={e => narrow(f.name, e.currentTarget.value)} /></label>{/each}
     </div>
   </form>
   <Answer of={list} lines={12}>

@@ -13,14 +13,16 @@
   const text = $derived(route.query.get('q') ?? '');
   const found = load(s => payhub.search(text, s));
 
-  const size = (f: Found) => f.transfers.length + f.transactionRequests.length + f.instances.length + f.incidents.length + f.inbound.length;
+  const size = (f: Found) => f.transfers.length + f.transactionRequests.length + f.instances.length + f.incidents.length + f.inbound.length + (f.others?.length ?? 0);
   const most = 10; // the server's limit for each list
   const cut = (f: Found) => [f.transfers, f.transactionRequests, f.instances, f.incidents, f.inbound].some(list => list.length >= most);
   // What is found alone is what was looked for. A payment comes with its instance; then the payment counts.
   $effect(() => {
     const f = found.data;
     if (!f || found.busy) return;
-    if (f.transfers.length === 1 && !f.transactionRequests.length && !f.inbound.length) go(to('/payments/' + part(idOf(f.transfers[0]))), true);
+    const other = f.others?.find(hit => hit.id === text.trim() || size(f) === 1);
+    if (other) go(to(`/${other.kind}/${part(other.id)}`), true);
+    else if (!f.others && f.transfers.length === 1 && !f.transactionRequests.length && !f.inbound.length) go(to('/payments/' + part(idOf(f.transfers[0]))), true);
     else if (size(f) === 1 && f.transactionRequests.length) go(to('/payments/' + part(idOf(f.transactionRequests[0]))), true);
     else if (size(f) === 1 && f.instances.length) go(to('/instances/' + f.instances[0].processInstanceKey), true);
     else if (size(f) === 1 && f.inbound.length) go(to('/inbox/' + part(f.inbound[0].key)), true);
@@ -33,6 +35,11 @@
     <div class="stack">
       {#if !size(f)}<section class="card"><Empty title={t('search.none')}>{t('search.none.more')}</Empty></section>{/if}
       {#if cut(f)}<p class="soft">{t('search.cut', { n: most })}</p>{/if}
+      {#if f.others}
+        <section class="card"><ul>
+          {#each f.others as hit (hit.id)}<li>{t(hit.kind)}<a class="mono wrap" href={to(`/${hit.kind}/${part(hit.id)}`)}>{hit.id}</a></li>{/each}
+        </ul></section>
+      {/if}
       {#if f.transfers.length}<section class="card"><header><h2>{t('payments')}</h2></header><TransferRows transfers={f.transfers} label={t('payments')} /></section>{/if}
       {#if f.transactionRequests.length}<section class="card"><header><h2>{t('requests')}</h2></header><TransferRows transfers={f.transactionRequests} label={t('requests')} /></section>{/if}
       {#if f.inbound.length}<section class="card"><header><h2>{t('inbox')}</h2></header><ul>{#each f.inbound as m (m.processInstanceKey)}<li><Badge kind="inbox" value={m.outcome} /><a href={to('/inbox/' + part(m.key))}>{m.name}</a><span class="soft">{m.source}</span></li>{/each}</ul></section>{/if}

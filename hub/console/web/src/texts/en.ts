@@ -1,7 +1,9 @@
 // English texts. {names} are placeholders, and a key that ends in .one is the singular.
+import { payrollEn } from './payroll';
 import { railsEn } from './rails';
 
 export const en = {
+  ...payrollEn,
   ...railsEn,
   'skip': 'Skip to content',
   'menu': 'Menu',
@@ -102,8 +104,8 @@ export const en = {
   'payments.tenant': 'Tenant',
   'payments.reference': 'ID or reference',
   'payments.error': 'Error',
-  'payments.from': 'From (UTC)',
-  'payments.to': 'Before (UTC)',
+  'payments.from': 'From ({zone})',
+  'payments.to': 'Before ({zone})',
   'payments.none': 'No payments match these filters.',
   'payments.none.more': 'Remove a filter, or search by ID, phone number or amount.',
   'payments.empty': 'No payments yet.',
@@ -127,7 +129,6 @@ export const en = {
   'batch.money': '{paid} of {total} {currency}',
   'batch.correlation': 'Correlation ID',
   'batch.result': 'Download results',
-  'batch.trouble': 'Failed or in doubt',
   'batch.none': 'No payments to show.',
   'batch.subject': '{file}: {ongoing} payments pending',
   'payment.row': 'row {row}',

@@ -1,8 +1,10 @@
 // French texts. The type makes the build fail if a key of the English catalogue is missing.
 import type { Texts } from './index.svelte';
+import { payrollFr } from './payroll';
 import { railsFr } from './rails';
 
 export const fr: Texts = {
+  ...payrollFr,
   ...railsFr,
   'skip': 'Aller au contenu',
   'menu': 'Menu',
@@ -103,8 +105,8 @@ export const fr: Texts = {
   'payments.tenant': 'Établissement',
   'payments.reference': 'ID ou référence',
   'payments.error': 'Erreur',
-  'payments.from': 'À partir du (UTC)',
-  'payments.to': 'Avant le (UTC)',
+  'payments.from': 'À partir du ({zone})',
+  'payments.to': 'Avant le ({zone})',
   'payments.none': 'Aucun paiement ne correspond à ces filtres.',
   'payments.none.more': 'Retirez un filtre, ou recherchez par identifiant, téléphone ou montant.',
   'payments.empty': 'Aucun paiement pour le moment.',
@@ -128,7 +130,6 @@ export const fr: Texts = {
   'batch.money': '{paid} sur {total} {currency}',
   'batch.correlation': 'ID de corrélation',
   'batch.result': 'Télécharger les résultats',
-  'batch.trouble': 'En échec ou en suspens',
   'batch.none': 'Aucun paiement à afficher.',
   'batch.subject': '{file} : {ongoing} paiements en attente',
   'payment.row': 'ligne {row}',

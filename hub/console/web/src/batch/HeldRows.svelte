@@ -1,0 +1,40 @@
+<script lang="ts">
+  // The rows of a held batch, with the names that their payees' places have.
+  import { type BatchPreview } from '../api/batches';
+  import { money, words } from '../format';
+  import { t } from '../texts/index.svelte';
+  import Pages from './Pages.svelte';
+
+  let { batch, page = $bindable() }: { batch: BatchPreview; page: number } = $props();
+</script>
+
+<section class="card">
+  <header><h2>{t('batch.rows')}</h2><Pages bind:page pages={batch.pages} /></header>
+  <table class="folds" aria-label={t('batch.rows')}>
+    <thead>
+      <tr>
+        <th>{t('batch.row')}</th><th class="end">{t('payment.amount')}</th><th>{t('payment.payer')}</th><th>{t('payment.payee')}</th>
+        <th>{t('batch.holder')}</th>
+      </tr>
+    </thead>
+    <tbody>
+      {#each batch.rows as r (r.row)}
+        <tr>
+          <td>{r.row} {#if r.duplicate}<span class="count wait">{t('batch.duplicate')}</span>{/if}</td>
+          <td class="end"><strong>{money(r.amount.amount, r.amount.currency)}</strong></td>
+          <td class="wide wrap" data-label={t('payment.payer')}>{r.payer.partyIdentifier}</td>
+          <td class="wide wrap" data-label={t('payment.payee')}>
+            {r.payeeName ?? ''} {r.payee.partyIdentifier} <span class="soft">{r.payeeTenant} {r.bankCode ?? ''}</span>
+          </td>
+          <td class="wide wrap" class:bad={r.code} class:soft={!r.holder} data-label={t('batch.holder')}>
+            {r.code ? words(r.code.toLowerCase()) : r.holder || t('batch.unchecked')}
+          </td>
+        </tr>
+      {/each}
+    </tbody>
+  </table>
+</section>
+
+<style>
+  @media (max-width: 44rem) { td[data-label]::before { content: attr(data-label) ': '; color: var(--soft); } }
+</style>

@@ -1,0 +1,66 @@
+<script lang="ts">
+  // A batch that has started, with its payments.
+  import { cancel } from '../act/acts';
+  import { ask } from '../act/ask.svelte';
+  import * as batches from '../api/batches';
+  import * as payhub from '../api/payhub';
+  import type { Batch } from '../api/types';
+  import { amount, count } from '../format';
+  import { load } from '../load.svelte';
+  import Answer from '../parts/Answer.svelte';
+  import BatchBar from '../parts/BatchBar.svelte';
+  import Empty from '../parts/Empty.svelte';
+  import Id from '../parts/Id.svelte';
+  import More from '../parts/More.svelte';
+  import TransferRows from '../parts/TransferRows.svelte';
+  import { route } from '../route.svelte';
+  import { t } from '../texts/index.svelte';
+  import Facts from './Facts.svelte';
+  import FailedRows from './FailedRows.svelte';
+
+  let { batch: b, preview, done }: { batch: Batch; preview: batches.BatchPreview; done: () => void } = $props();
+  const batchId = $derived(b.batchId);
+  const after = $derived(route.query.get('after') ?? '');
+  const doubts = load(s => payhub.transfers({ batchId, state: 'IN_DOUBT', limit: 100 }, s), c => !!c.transfers);
+  const all = load(s => payhub.transfers({ batchId, after, limit: 50 }, s), c => !!c.transfers);
+  const subject = $derived(t('batch.subject', { file: b.file || b.correlationId, ongoing: count(b.ongoing) }));
+</script>
+
+<div class="row">
+  <a class="button" href={batches.at(batchId) + '/result.csv?bom=true'} download="result.csv">{t('batch.result')}</a>
+  {#if b.status === 'IN_PROGRESS'}
+    <button type="button" onclick={() => ask(cancel(b.processInstanceKey, subject, 'act.cancel.batch'), done)}>{t('act.cancel.batch')}</button>
+  {/if}
+</div>
+<section class="card facts">
+  <BatchBar batch={b} />
+  <dl class="facts">
+    {#each ['successful', 'failed', 'inDoubt', 'ongoing', 'cancelled', 'skipped'] as const as n (n)}
+      {#if b[n]}<dt>{t(`batch.${n}`)}</dt><dd>{count(b[n])}</dd>{/if}
+    {/each}
+    {#each b.amounts as { currency, successfulAmount, totalAmount } (currency)}
+      <dt>{t('batch.paid')}</dt>
+      <dd>{t('batch.money', { paid: amount(successfulAmount, currency), total: amount(totalAmount, currency), currency })}</dd>
+    {/each}
+    <Facts batch={preview} />
+    <dt>{t('batch.correlation')}</dt><dd><Id value={b.correlationId} what={t('batch.correlation')} /></dd>
+  </dl>
+</section>
+{#if doubts.data?.items.length}
+  <section class="card"><header><h2>{t('batch.inDoubt')}</h2></header><TransferRows transfers={doubts.data.items} label={t('batch.inDoubt')} /></section>
+{/if}
+<!-- The list is read again when its number changes. That reads the whole file, so a running batch does it only a few times. -->
+{#if b.failed}<FailedRows id={batchId} failed={b.status === 'IN_PROGRESS' ? Math.min(b.failed, 20) : b.failed} />{/if}
+<section class="card">
+  <header><h2>{t('payments')}</h2></header>
+  <Answer of={all}>
+    {#snippet children(page)}
+      {#if page.items.length}<TransferRows transfers={page.items} label={t('payments')} />{:else}<Empty title={t('batch.none')} />{/if}
+      <More next={page.next} />
+    {/snippet}
+  </Answer>
+</section>
+
+<style>
+  section.facts { display: grid; gap: .8rem; padding: .9rem 1rem; }
+</style>

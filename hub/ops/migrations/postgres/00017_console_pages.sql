@@ -1,0 +1,27 @@
+-- +goose Up
+-- The volumes by the tenants that see their payments; see tenant_volumes.go.
+CREATE TABLE tenant_volumes (
+	minute       BIGINT NOT NULL,
+	partition    BIGINT NOT NULL,
+	tenant       TEXT COLLATE "C" NOT NULL,
+	payee_tenant TEXT COLLATE "C" NOT NULL,
+	currency     TEXT COLLATE "C" NOT NULL,
+	state        TEXT COLLATE "C" NOT NULL,
+	part         BIGINT NOT NULL,
+	value        BIGINT NOT NULL,
+	PRIMARY KEY (minute, partition, tenant, payee_tenant, currency, state, part)
+);
+-- The first minute for which that table has every payment.
+CREATE TABLE tenant_volumes_start (minute BIGINT PRIMARY KEY);
+INSERT INTO tenant_volumes_start SELECT coalesce((max(changed_at) / 300000 + 1) * 5, 0) FROM payments;
+
+CREATE INDEX payments_suspense ON payments (started_at) WHERE reason LIKE '%is in the suspense account%';
+CREATE INDEX actions_id ON actions (substr(id, 1, 64));
+CREATE INDEX actions_state ON actions (state, started_at);
+
+-- +goose Down
+DROP INDEX actions_state;
+DROP INDEX actions_id;
+DROP INDEX payments_suspense;
+DROP TABLE tenant_volumes_start;
+DROP TABLE tenant_volumes;

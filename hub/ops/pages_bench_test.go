@@ -1,0 +1,92 @@
+package ops
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
+)
+
+// millionPayments fills a store with 29 days of payments to blue. Every thousandth is from the tenant "rare", and the others are from
+// green. Every five-hundredth has gone to suspense, and the next one has assigned it. Indexes are built afterwards, which is faster.
+const millionPayments = `DO $$ DECLARE x record; later text := ''; today bigint := extract(epoch FROM now()) * 1000; BEGIN
+FOR x IN SELECT * FROM pg_indexes
+	WHERE schemaname = current_schema() AND tablename IN ('payments', 'instances') AND indexname NOT LIKE '%pkey' LOOP
+	later := later || x.indexdef || ';';
+	EXECUTE 'DROP INDEX ' || x.indexname;
+END LOOP;
+INSERT INTO payments (instance_key, kind, transaction_id, client_ref, correlation_id, tenant, payee_tenant, payer, payee, payer_fsp,
+	payee_fsp, amount, amount_sorted, currency, batch_id, state, reason, code, failures, started_at, changed_at, ended_at, facts)
+SELECT i, 'TRANSFER', 't-' || i, '', '', CASE i % 1000 WHEN 2 THEN 'rare' ELSE 'green' END, 'blue', 'MSISDN:1', 'MSISDN:2', '', '',
+	'1.00', '1', 'USD', '', CASE i % 50 WHEN 3 THEN 'ABORTED' ELSE 'COMMITTED' END,
+	CASE i % 500 WHEN 10 THEN 'leg payee is in the suspense account' ELSE '' END, '', 0, at, at + 20, at + 20,
+	CASE i % 500 WHEN 10 THEN '{"role":"suspense","amount":{"amount":"1.00","currency":"USD"}}'
+		WHEN 11 THEN '{"refundOf":"t-' || i - 1 || '"}' ELSE '{}' END
+	FROM generate_series(1000001::bigint, 2000000) AS i, LATERAL (SELECT today - (2000001 - i) * 2500 AS at) AS started;
+INSERT INTO payment_names SELECT transaction_id, instance_key FROM payments
+	UNION ALL SELECT 't-' || instance_key - 1, instance_key FROM payments WHERE instance_key % 500 = 11;
+INSERT INTO instances (key, process_id, version, definition_key, parent_key, state, started_at, ended_at, parent_element_key,
+	business_id, tags) SELECT instance_key, 'pay', 1, 7, 0, 1, started_at, ended_at, 0, '', '' FROM payments;
+INSERT INTO tenant_volumes SELECT minute, 1, tenant, 'blue', 'USD', state, part, n
+	FROM (SELECT ended_at / 300000 * 5 AS minute, tenant, state, count(*) AS n FROM payments GROUP BY 1, 2, 3) AS sums,
+	generate_series(1, 2) AS part;
+INSERT INTO volumes SELECT minute, 1, 'USD', state, part, sum(value) FROM tenant_volumes GROUP BY 1, 4, 5;
+EXECUTE later;
+ANALYZE;
+END $$`
+
+func errorOf[T any](_ T, err error) error { return err }
+
+// BenchmarkConsolePagesOnPostgreSQL makes the queries of the console's pages over a million payments, for users of all tenants and of one.
+func BenchmarkConsolePagesOnPostgreSQL(b *testing.B) {
+	address, err := ledgertest.PostgresFor(b).Schema(b.Context())
+	if err != nil {
+		b.Fatal(err)
+	}
+	s, err := Open(b.Context(), address)
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer s.Close()
+	loader, err := openPool(address, time.Hour, 1)
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer loader.Close()
+	if err := errors.Join(s.ready(b.Context()), errorOf(loader.ExecContext(b.Context(), millionPayments))); err != nil {
+		b.Fatal(err)
+	}
+	for _, tenant := range []string{"all", "green", "rare", "idle"} {
+		ctx := b.Context()
+		if tenant != "all" {
+			ctx = WithTenants(ctx, []string{tenant})
+		}
+		for name, read := range consolePages(ctx, s) {
+			b.Run(tenant+"/"+name, func(b *testing.B) {
+				for b.Loop() {
+					if err := read(); err != nil {
+						b.Fatal(err)
+					}
+				}
+			})
+		}
+	}
+}
+
+func consolePages(ctx context.Context, s *Store) map[string]func() error {
+	return map[string]func() error{
+		"overview": func() error { return errors.Join(errorOf(s.Overview(ctx)), errorOf(s.Volumes(ctx, "24h", time.Now()))) },
+		"30 days":  func() error { return errorOf(s.Volumes(ctx, "30d", time.Now())) },
+		"payments": func() error { return errorOf(s.Transfers(ctx, TransferFilter{}, Page{})) },
+		"search":   func() error { return errorOf(s.Search(ctx, "t-1500002")) },
+		"suspense": func() error { return errorOf(OpenSuspense(ctx, s, Period{}, Page{})) },
+		"instances": func() error {
+			return errorOf(s.Instances(ctx, InstanceFilter{State: "ACTIVE", ProcessID: "pay"}, Page{}))
+		},
+		"incidents": func() error { return errorOf(s.Incidents(ctx, IncidentFilter{}, Page{})) },
+		"places":    func() error { return errorOf(OpenByRail(ctx, s)) },
+		"events":    func() error { return errorOf(NewJournal(s).Recent(ctx, time.Now().UnixMilli())) },
+	}
+}

@@ -1,0 +1,155 @@
+package ops
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// Suspense is the money that a payment has put in one suspense account.
+type Suspense struct {
+	Tenant  string       `json:"tenantId"`
+	Account string       `json:"account"`
+	Amount  money.Amount `json:"amount"`
+	// Remaining is what no COMMITTED exit has taken.
+	Remaining money.Amount `json:"remaining"`
+	// Assignable is true if it is the payee's own money, and no exit has begun.
+	Assignable bool           `json:"assignable"`
+	Exits      []SuspenseExit `json:"exits"`
+}
+
+// SuspenseExit is an assignment, a refund or a reversal that is not ABORTED.
+type SuspenseExit struct {
+	TransactionID string       `json:"transactionId"`
+	InstanceKey   int64        `json:"processInstanceKey,string"`
+	State         string       `json:"state"`
+	Amount        money.Amount `json:"amount"`
+	// Account is the one that is credited. It is empty if the money goes back over a rail.
+	Account string `json:"account,omitempty"`
+}
+
+const (
+	// suspenseReason is a part of such a payment's reason, and wentToSuspense is the condition of the index payments_suspense.
+	suspenseReason = "is in the suspense account"
+	wentToSuspense = "reason LIKE '%" + suspenseReason + "%'"
+	// leftAtOnce spares the decoding of most settled payments: those with one leg in suspense, whose whole amount one exit has taken.
+	leftAtOnce = `reason LIKE 'leg payee %' AND facts NOT LIKE '%"role":"suspense"%"role":"suspense"%'
+		AND EXISTS (SELECT 1 FROM payment_names AS n WHERE n.name = payments.transaction_id AND EXISTS (
+			SELECT 1 FROM payments AS x WHERE x.instance_key = n.instance_key AND x.state = 'COMMITTED'
+			AND x.facts LIKE '%"refundOf":"' || payments.transaction_id || '"%'
+			AND payments.facts LIKE '%"role":"suspense","amount":{"amount":"' || x.amount || '","currency":"' || x.currency || '"%'))`
+)
+
+// AddSuspense sets what is left of a payment's money in suspense. The payment's own journal does not know how its exits have ended.
+func AddSuspense(ctx context.Context, s *Store, t *Transfer) error {
+	if t.Payment == nil || !strings.Contains(t.Reason, suspenseReason) {
+		return nil
+	}
+	all := suspendedLegs(t.Payment)
+	if tenants, limited := tenantsOf(ctx); limited { // another tenant's exits are hidden
+		all = slices.DeleteFunc(all, func(x Suspense) bool { return !slices.Contains(tenants, x.Tenant) })
+	}
+	var c condition
+	c.where("instance_key IN (SELECT instance_key FROM payment_names WHERE name = ?)", t.TransactionID)
+	err := eachPage(ctx, s, transferList, c, "startedAt", func(exit *Transfer) error {
+		if exit.Payment == nil || exit.Payment.Terms.RefundOf != t.TransactionID || exit.State == string(contract.Aborted) {
+			return nil
+		}
+		for i := range all {
+			all[i].subtract(exit)
+		}
+		return nil
+	})
+	if t.Details.Suspense = all; len(all) > 0 && !inSuspense(t) {
+		t.Reason = strings.Replace(t.Reason, suspenseReason, "has since left the suspense account", 1)
+	}
+	return err
+}
+
+func inSuspense(t *Transfer) bool {
+	return slices.ContainsFunc(t.Details.Suspense, func(s Suspense) bool { return s.Remaining.IsPositive() })
+}
+
+func suspendedLegs(p *payment.Payment) (all []Suspense) {
+	for _, l := range p.Legs {
+		if l.Role != payment.RoleSuspense || l.Side != payment.Credit {
+			continue
+		}
+		i := slices.IndexFunc(all, func(s Suspense) bool { return s.isAccountOf(l) })
+		if i < 0 {
+			i = len(all)
+			all = append(all, Suspense{Tenant: l.Tenant, Account: l.Account, Exits: []SuspenseExit{}})
+		}
+		s := &all[i]
+		s.Amount = money.Amount{Minor: s.Amount.Minor + l.Amount.Minor, Currency: l.Amount.Currency}
+		s.Remaining, s.Assignable = s.Amount, s.Assignable || l.ID == payment.PayeeLeg
+	}
+	return all
+}
+
+func (s *Suspense) isAccountOf(l payment.Leg) bool {
+	return l.Tenant == s.Tenant && l.Account == s.Account && l.Amount.Currency == s.Amount.Currency
+}
+
+func (s *Suspense) subtract(exit *Transfer) {
+	for _, l := range exit.Payment.Legs {
+		if l.Side != payment.Debit || !s.isAccountOf(l) {
+			continue
+		}
+		s.Assignable = false
+		s.Exits = append(s.Exits, SuspenseExit{exit.TransactionID, exit.InstanceKey, exit.State, l.Amount, exit.Details.Payee.Account})
+		if exit.State == string(contract.Committed) {
+			s.Remaining.Minor -= l.Amount.Minor
+		}
+	}
+}
+
+// OpenSuspense lists the payments of a period that still have money in suspense, oldest first. A page may be short before the last one.
+func OpenSuspense(ctx context.Context, s *Store, started Period, p Page) (List[Transfer], error) {
+	open := List[Transfer]{Items: []Transfer{}}
+	for p.Ascending = true; ; p.After = open.Next {
+		var c condition
+		c.where(wentToSuspense)
+		c.where("NOT (" + leftAtOnce + ")")
+		c.within("started_at", started)
+		found, err := list(ctx, s, transferList, c, p)
+		if err != nil {
+			return open, err
+		}
+		for _, t := range found.Items {
+			if err := AddSuspense(ctx, s, &t); err != nil {
+				return open, err
+			}
+			if inSuspense(&t) {
+				open.Items = append(open.Items, t)
+			}
+		}
+		if open.Next = found.Next; open.Next == "" || len(open.Items) > 0 {
+			return open, nil
+		}
+	}
+}
+
+// keptForSuspense returns an SQL list of the instances that must outlive the retention: the open items from before a time, and their exits.
+func keptForSuspense(ctx context.Context, s *Store, before int64) (string, error) {
+	keys := []string{"0"}
+	for page := (Page{Limit: 1000}); ; {
+		open, err := OpenSuspense(ctx, s, Period{To: before}, page)
+		for _, t := range open.Items {
+			keys = append(keys, strconv.FormatInt(t.InstanceKey, 10))
+			for _, held := range t.Details.Suspense {
+				for _, exit := range held.Exits {
+					keys = append(keys, strconv.FormatInt(exit.InstanceKey, 10))
+				}
+			}
+		}
+		if page.After = open.Next; err != nil || open.Next == "" {
+			return strings.Join(keys, ", "), err
+		}
+	}
+}
