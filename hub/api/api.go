@@ -39,6 +39,7 @@ type API struct {
 	ending   context.Context
 	refusals *refusals
 	batchNow batch.Now
+	maxDelay time.Duration // of a batch; 0 is batch.MaxDelay
 	archive  *archive.Archive
 	rails    places.Set
 

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"net/http"
@@ -103,17 +104,22 @@ func (a *API) createBatch(r *http.Request) reply {
 
 // acceptBatch validates and routes the rows of a file, and stores the batch.
 func acceptBatch(a *API, r *http.Request, in intake, order contract.BatchOrder, file batchFile, rows *batchRows) reply {
-	if p := validateBatch(order, file, rows); p != nil {
+	if p := validateBatch(a, order, file, rows); p != nil {
 		return refuse(p)
 	}
 	order.Amounts = rows.amounts()
 	return a.beginBatch(r, in, order, rows)
 }
 
+// KeyRetention says how long the engine keeps idempotency keys, and so the rows of a batch. A batch must start in the first half of that.
+func KeyRetention(d time.Duration) Option {
+	return func(a *API) { a.maxDelay = min(d/2, batch.MaxDelay) }
+}
+
 // validateBatch reads a file into rows.
-func validateBatch(order contract.BatchOrder, file batchFile, rows *batchRows) *Problem {
-	if order.ExecuteAt > order.TakenAt+batch.MaxDelay.Milliseconds() {
-		return problem(http.StatusBadRequest, codeFormat, "executeAt must be at most 31 days ahead").at("executeAt")
+func validateBatch(a *API, order contract.BatchOrder, file batchFile, rows *batchRows) *Problem {
+	if limit := cmp.Or(a.maxDelay, batch.MaxDelay); order.ExecuteAt > order.TakenAt+limit.Milliseconds() {
+		return problem(http.StatusBadRequest, codeFormat, "executeAt must be at most "+limit.String()+" ahead").at("executeAt")
 	}
 	if file.read(rows); rows.problem() != nil {
 		return rows.problem()

@@ -43,7 +43,7 @@ func (b Batches) Draft(
 	}
 	rows := newBatchRows(a.tenants, owner, "")
 	rows.required = requirements{a.rails}.forRows(ctx, tenantID, order)
-	if p := validateBatch(order, file, rows); p != nil {
+	if p := validateBatch(a, order, file, rows); p != nil {
 		return "", nil, invalidBatch(p)
 	}
 	order.File, order.Amounts = rows.rows.Hash(), rows.amounts()

@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// MaxDelay is how far ahead a batch can be scheduled. Its rows are kept for engine.idempotency.retention, which must be longer.
+// MaxDelay is how far ahead a batch can be scheduled.
 const MaxDelay = 31 * 24 * time.Hour
 
 // ErrNeedsFormat means that some node may still ignore a schedule, or start a draft without its approval.

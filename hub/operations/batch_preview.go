@@ -134,11 +134,10 @@ func (a *payrollAPI) findHolder(ctx context.Context, tenant string, row *Preview
 		return
 	}
 	if on := a.rails.Find(tenant, row.PayeeTenant); on != nil {
-		// A lookup has no bank code, and a paused rail may have a credential that further calls would lock.
-		if row.BankCode != "" || on.Paused(ctx) {
+		if on.Paused(ctx) { // it may have a credential that further calls would lock
 			return
 		}
-		name, result := on.FindParty(ctx, row.Payee)
+		name, result := on.FindParty(rail.WithBankCode(ctx, row.BankCode), row.Payee)
 		if row.Holder = name; result.State == rail.Rejected {
 			row.Code = string(result.Code)
 		}

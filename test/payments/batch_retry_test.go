@@ -95,7 +95,12 @@ func TestARetryAndACorrectedFilePayARowOnce(t *testing.T) {
 
 func TestADraftNeedsASecondUserAndWaitsForItsTime(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "")
+		p := dev.Start(t, "", "--engine.idempotency.retention", "240h")
+		tooLate := time.Now().AddDate(0, 0, 6).Format(time.RFC3339)
+		_, _, errs := p.Command("batch", "create", "testdata/wages.csv", "--tenant", dev.PayerBank, "--at", tooLate)
+		if !strings.Contains(errs, "at most 120h") {
+			t.Errorf("a start near the end of the retention: %s", errs)
+		}
 		approve := func(draft string) {
 			var acted struct{ ActionID string }
 			p.Ask(http.MethodPost, "/batchtransactions/"+path.Base(draft)+"/approve", "", "Platform-TenantId: "+dev.PayerBank).JSON(t, &acted)

@@ -1,10 +1,14 @@
 package rails
 
 import (
+	"encoding/base64"
 	"encoding/json"
+	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -38,5 +42,20 @@ func TestACorrectedPayrollPaysEachWalletOnce(t *testing.T) {
 		if paid != 51_000 {
 			t.Errorf("M-PESA has paid %d shillings", paid)
 		}
+	})
+}
+
+func TestAPreviewComparesALargePayrollWithTheFloat(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		_, rail := mpesaRail(t, 1000, "")
+		h := startKenya(t, 0, rail, "")
+		file := []byte(batch.Template)
+		for i := range 10_000 {
+			file = fmt.Appendf(file, "%d,msisdn,%s,msisdn,2547221%05d,,mpesa,,10,KES,\n", i, employer, i)
+		}
+		var draft struct{ BatchID string }
+		body := `{"tenantId":"greenbank","content":"` + base64.StdEncoding.EncodeToString(file) + `"}`
+		h.Ask(http.MethodPost, "/api/v1/batches", body, asJSON).JSON(t, &draft)
+		h.expectAt("/api/v1/batches/"+draft.BatchID+"/preview?page=100", `"float":{"amount":"1000.00"`, `"short":true`, `"row":10000`)
 	})
 }

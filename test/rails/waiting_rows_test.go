@@ -46,6 +46,7 @@ func TestRowsWaitForTheirRailUnlessTheirBatchIsCancelled(t *testing.T) {
 		h.waitFor(3, "/batch/Summary/"+wanted, `"successful":3,`)
 		h.waitFor(3, "/batch/Summary/"+mistake, `"failed":3,`)
 		h.waitFor(3, "/batch/Summary/"+atEngine, `"failed":3,`)
+		h.expectAt("/api/v1/batches/"+atEngine+"/failed-rows", `"code":"CANCELLED"`)
 		if paid := provider.Transactions(); len(paid) != 3 {
 			t.Errorf("M-PESA has paid %+v", paid)
 		}

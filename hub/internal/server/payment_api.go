@@ -39,7 +39,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	l := h.listeners
 	options := []api.Option{
 		api.Logger(h.log), api.Signatures(verifiers), api.Authorize(l.access.MayOperate), api.Decides(l.access.Actor), api.Ending(l.draining),
-		api.JobWait(h.Hub.JobWait, admit), api.Archive(archiveOf(h, store)),
+		api.JobWait(h.Hub.JobWait, admit), api.Archive(archiveOf(h, store)), api.KeyRetention(h.Engine.Idempotency.Retention),
 	}
 	var totals batch.Now
 	if store != nil {

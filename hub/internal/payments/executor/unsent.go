@@ -86,7 +86,7 @@ func (u unsent) poll(ctx context.Context) *payment.Result {
 	case err != nil:
 		return u.keepWaiting(ctx, gate.Wait{Reason: "its batch cannot be read", Queued: true})
 	case cancelled:
-		return expiry(u.delivery, o, "its batch was cancelled")
+		return result(o, payment.FoundWithdrawn, rail.Result{Code: payment.CodeCancelled, Reason: "the batch was cancelled"})
 	}
 	if wait := u.obstacle(ctx); wait != nil {
 		return u.waitForPlace(ctx, *wait)

@@ -18,6 +18,9 @@
     {#if b.possibleDuplicateOf}(<a href={to('/batches/' + part(b.possibleDuplicateOf))}>{t('batch.duplicates.of')}</a>){/if}
   </dd>
 {/if}
+{#if b.totals.length > 1}
+  <dt>{t('payment.amount')}</dt><dd><strong>{b.amounts.map(a => money(a.totalAmount, a.currency)).join(' + ')}</strong></dd>
+{/if}
 {#each b.totals as x, i (i)}
   <dt>{t('batch.total', { place: x.payeeFsp || 'mojaloop' })}</dt>
   <dd>

@@ -22,6 +22,8 @@
   const about = load(
     async s => { const [detail, history] = await Promise.all([payhub.instance(instance, s), payhub.history(instance, s)]); return { detail, events: history.items }; },
     c => !!(c.transfers?.some(x => x.processInstanceKey === instance) || c.incidents?.some(x => x.processInstanceKey === instance)), 5000);
+  // A suspended timer is due at no date, and has an incident instead.
+  const timers = $derived(about.data?.detail.timers.filter(timer => !isNaN(new Date(timer.dueAt).getTime())) ?? []);
 
   let model = $state.raw<Model>({ names: new Map(), lines: [], places: [] });
   let chosen = $state<number>(); // none: now

@@ -40,7 +40,7 @@
   .why span { display: -webkit-box; -webkit-line-clamp: 2; line-clamp: 2; -webkit-box-orient: vertical; overflow: hidden; overflow-wrap: anywhere; }
   @media (max-width: 44rem) {
     .money { padding-right: 0; }
-    .who { max-width: 48%; }
+    .who { max-width: 100%; overflow: hidden; }
     .who span { display: inline; }
     .who .small::before { content: ' '; }
     .who + .who::before { content: '→ ' / ''; color: var(--soft); }

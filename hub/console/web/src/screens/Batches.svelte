@@ -28,7 +28,7 @@
           <td><Badge kind="batch" value={b.status} /></td>
           <td class="file"><a data-lead class="cut" href={to('/batches/' + part(b.batchId))}>{b.file || b.correlationId}</a><span class="soft small cut">{b.payerFsp}{b.retryOf ? `, ${t('batch.retry')}` : ''}</span></td>
           <td class="wide">{#if b.status === 'HELD'}{t('batch.rows.n', { n: b.total })}{:else}<BatchBar batch={b} />{/if}</td>
-          <td class="end">{#if b.failed + b.inDoubt}{count(b.failed + b.inDoubt)}{/if}</td>
+          <td class="end">{#each ['failed', 'inDoubt'] as const as n (n)}{#if b[n]}<span class="sum bad">{count(b[n])} {t(`batch.${n}`).toLowerCase()}</span>{/if}{/each}</td>
           <td class="end">{#each b.amounts as a (a.currency)}<span class="sum">{amount(a.totalAmount, a.currency)} <span class="soft">{a.currency}</span></span>{/each}</td>
           <td class="end soft push"><Time at={b.createdAt} /></td>
         </tr>
