@@ -64,16 +64,17 @@ func (s *Store) Overview(ctx context.Context) (Overview, error) {
 
 // unsettled counts payments that are not over, and finds the oldest.
 func (s *Store) unsettled(ctx context.Context, o *Overview) error {
-	args := []any{kindTransfer, string(contract.Received), string(contract.Reserved), string(contract.InDoubt)}
-	const open = " FROM payments WHERE kind = ? AND state IN (?, ?, ?)"
-	err := s.each(ctx, "SELECT state, count(*)"+open+" GROUP BY state", args, func(r row) error {
+	// With parameters, PostgreSQL's cached plan would not know that these states are rare. "+ 0" rules out a walk in the order of time.
+	const open = " FROM payments WHERE kind = 'TRANSFER' AND state IN ('RECEIVED', 'RESERVED', 'IN_DOUBT')"
+	err := s.each(ctx, "SELECT state, count(*)"+open+" GROUP BY state", nil, func(r row) error {
 		var state string
 		var n int64
 		err := r.Scan(&state, &n)
 		o.Payments[state] = n
 		return err
 	})
-	oldest := s.one(ctx, "SELECT "+transferList.columns+open+" ORDER BY started_at, instance_key LIMIT 1", args, func(r row) error {
+	const first = " FROM payments WHERE instance_key = (SELECT instance_key" + open + " ORDER BY started_at + 0, instance_key LIMIT 1)"
+	oldest := s.one(ctx, "SELECT "+transferList.columns+first, nil, func(r row) error {
 		o.OldestWaiting = &Transfer{}
 		return transferList.scan(r, o.OldestWaiting)
 	})

@@ -35,6 +35,7 @@ INSERT INTO tenant_volumes SELECT minute, 1, tenant, 'blue', 'USD', state, part,
 INSERT INTO volumes SELECT minute, 1, 'USD', state, part, sum(value) FROM tenant_volumes GROUP BY 1, 4, 5;
 EXECUTE later;
 ANALYZE;
+PERFORM pg_stat_force_next_flush();
 END $$`
 
 func errorOf[T any](_ T, err error) error { return err }
@@ -58,6 +59,7 @@ func BenchmarkConsolePagesOnPostgreSQL(b *testing.B) {
 	if err := errors.Join(s.ready(b.Context()), errorOf(loader.ExecContext(b.Context(), millionPayments))); err != nil {
 		b.Fatal(err)
 	}
+	s.read.SetMaxOpenConns(1) // rowsRead flushes the statistics of one connection
 	for _, tenant := range []string{"all", "green", "rare", "idle"} {
 		ctx := b.Context()
 		if tenant != "all" {
@@ -65,14 +67,26 @@ func BenchmarkConsolePagesOnPostgreSQL(b *testing.B) {
 		}
 		for name, read := range consolePages(ctx, s) {
 			b.Run(tenant+"/"+name, func(b *testing.B) {
+				before := rowsRead(b, s)
 				for b.Loop() {
 					if err := read(); err != nil {
 						b.Fatal(err)
 					}
 				}
+				b.ReportMetric((rowsRead(b, s)-before)/float64(b.N), "rows/op")
 			})
 		}
 	}
+}
+
+// rowsRead is the number of rows and index entries that PostgreSQL has read so far.
+func rowsRead(b *testing.B, s *Store) (n float64) {
+	const query = "SELECT (SELECT sum(seq_tup_read) FROM pg_stat_user_tables) + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)"
+	_, err := s.read.ExecContext(b.Context(), "SELECT pg_stat_force_next_flush()")
+	if err := errors.Join(err, s.read.QueryRowContext(b.Context(), query).Scan(&n)); err != nil {
+		b.Fatal(err)
+	}
+	return n
 }
 
 func consolePages(ctx context.Context, s *Store) map[string]func() error {
