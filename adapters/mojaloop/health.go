@@ -13,6 +13,11 @@ import (
 // Health shows that the hub is there and takes our credentials. FSPIOP has no question that is answered at once, so it is the health
 // resource of Mojaloop's own API adapters that is read; a hub without one (404) is well when it answers at all.
 func (p *Participant) Health(ctx context.Context) error {
+	if keys, remote := p.VerifyKeys.(interface{ Health(context.Context) error }); remote {
+		if err := keys.Health(ctx); err != nil {
+			return fmt.Errorf("this node has no keys of the other participants: %w", err)
+		}
+	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, p.hub+"/health", nil)
 	if err != nil {
 		return err

@@ -1,12 +1,15 @@
 package cli
 
 import (
+	"context"
 	"crypto"
 	"crypto/rand"
 	"crypto/rsa"
+	"fmt"
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -19,17 +22,19 @@ func mojaloopCommand(a *app) *cobra.Command {
 }
 
 const enrollExample = "  payhub mojaloop enroll https://mcm.example/api --fsp-id greenbank --folder /etc/payhub/mojaloop \\\n" +
-	"    --endpoint https://greenbank.example:4000/fspiop/greenbank"
+	"    --endpoint https://greenbank.example --egress 192.0.2.1/32"
 
 func mojaloopEnrollCommand(a *app) *cobra.Command {
 	const what, help = "mojaloop enroll", "see payhub mojaloop enroll --help"
 	var e mcm.Enrolment
 	var endpoint string
+	var every time.Duration
 	c := &cobra.Command{
 		Use: "enroll URL", Short: "exchange certificates and keys with a scheme's Connection Manager",
 		Args: arguments(1, 1, "the URL of the Connection Manager's API"), Example: enrollExample,
 		Long: "Creates a CA, TLS keys and a JWS key in a folder, and registers their public parts and the endpoints. Run it again until no\n" +
-			"step waits for the scheme's operator, and then daily to renew certificates. MCM_CLIENT_SECRET holds the OAuth secret.",
+			"step waits for the scheme's operator, or keep it running with --every, which also renews certificates.\n" +
+			"MCM_CLIENT_SECRET holds the OAuth secret.",
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			e.Endpoint, err = url.Parse(endpoint)
 			if err != nil || e.Endpoint.Host == "" || e.FSPID == "" || e.Folder == "" {
@@ -38,11 +43,14 @@ func mojaloopEnrollCommand(a *app) *cobra.Command {
 			e.URL, e.Client, e.Now = args[0], &http.Client{Timeout: time.Minute}, time.Now()
 			e.OAuth.ClientSecret = a.env("MCM_CLIENT_SECRET")
 			e.NewKey = func(bits int) (crypto.Signer, error) { return rsa.GenerateKey(rand.Reader, bits) }
+			if every > 0 {
+				return keepEnrolled(c.Context(), a, e, every, c.ErrOrStderr())
+			}
 			steps, err := mcm.Enroll(c.Context(), e)
 			if err != nil {
 				return failed(what, err.Error(), "")
 			}
-			return a.print(map[string]any{"steps": steps}, func(w io.Writer) { printEnrolment(w, steps) })
+			return printEnrolment(a, steps)
 		},
 	}
 	flags := c.Flags()
@@ -52,14 +60,44 @@ func mojaloopEnrollCommand(a *app) *cobra.Command {
 	flags.StringSliceVar(&e.Egress, "egress", nil, "IP addresses or CIDR blocks from which the DFSP calls the switch")
 	flags.StringVar(&e.OAuth.TokenURL, "token-url", "", "OAuth token endpoint; empty sends no token")
 	flags.StringVar(&e.OAuth.ClientID, "client-id", "", "OAuth client ID")
+	flags.DurationVar(&every, "every", 0, "keep running, and repeat the enrolment at this interval, e.g. 1m")
 	flags.BoolVar(&e.Replace, "replace", false, "overwrite another CA or JWS key that the Connection Manager has for the DFSP")
 	return c
 }
 
-func printEnrolment(w io.Writer, steps []mcm.Step) {
+// keepEnrolled repeats an enrolment until ctx ends. It prints each failure, and the steps when they change.
+func keepEnrolled(ctx context.Context, a *app, e mcm.Enrolment, every time.Duration, failures io.Writer) error {
+	var printed []mcm.Step
+	for {
+		e.Now = time.Now()
+		steps, err := mcm.Enroll(ctx, e)
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case err != nil:
+			fmt.Fprintf(failures, "%s the enrolment failed, and will be repeated: %v\n", e.Now.UTC().Format(time.RFC3339), err)
+			printed = nil
+		case !slices.Equal(steps, printed):
+			if err := printEnrolment(a, steps); err != nil {
+				return err
+			}
+			printed, e.Replace = steps, false // it must not undo a later enrolment from another folder
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(every):
+		}
+	}
+}
+
+func printEnrolment(a *app, steps []mcm.Step) error {
 	var rows [][]string
 	for _, step := range steps {
 		state, expires := "done", ""
+		if step.Warning != "" {
+			state = "warning: " + step.Warning
+		}
 		if step.Waiting {
 			state = "waiting for the scheme's operator"
 		}
@@ -68,5 +106,5 @@ func printEnrolment(w io.Writer, steps []mcm.Step) {
 		}
 		rows = append(rows, []string{step.Name, state, expires})
 	}
-	table(w, []string{"STEP", "STATE", "EXPIRES"}, rows)
+	return a.print(map[string]any{"steps": steps}, func(w io.Writer) { table(w, []string{"STEP", "STATE", "EXPIRES"}, rows) })
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"path/filepath"
 	"time"
 
 	"golang.org/x/oauth2/clientcredentials"
@@ -50,14 +51,29 @@ func openKeys(n *node, t config.Tenant, o *mojaloop.Options) (err error) {
 	if err != nil {
 		return err
 	}
-	peers := mcm.Follow(mcm.Options{Service: service, Spacing: time.Second, Local: o.VerifyKeys, Log: log, Now: time.Now})
+	peers := mcm.Follow(mcm.Options{
+		Service: service, Spacing: time.Second, Local: o.VerifyKeys, File: storedKeys(n, t, "peers"), Log: log, Now: time.Now,
+	})
 	n.onClose(peers.Close)
 	o.VerifyKeys, o.RefreshKeys = peers, peers.Refresh
 	n.expiries.add(func(ctx context.Context) []doctor.Expiry { return peerKeyExpiries(ctx, t, peers) })
+	n.onWarnings(func() []string {
+		if peers.Problem() == nil {
+			return nil
+		}
+		return []string{"tenant " + t.ID + " cannot read its peers' keys from the Connection Manager; run payhub doctor"}
+	})
+	if n.telemetry != nil { // a check of the configuration contacts no service
+		n.background(peers.Run)
+	}
 	if file == nil {
 		return nil
 	}
 	return followOwnKey(n, t, service, file, o)
+}
+
+func storedKeys(n *node, t config.Tenant, whose string) string {
+	return filepath.Join(n.Engine.Data, "mojaloop-"+t.ID+"."+whose+".json")
 }
 
 func connectionManagerOf(n *node, t config.Tenant) (mcm.Service, error) {
@@ -89,7 +105,7 @@ func followOwnKey(n *node, t config.Tenant, service mcm.Service, root *jws.KeyFi
 		return nil
 	}
 	key := mcm.NewOwnKey(mcm.Rotation{
-		Service: service, FSPID: fspIDOf(t), Root: root.Key, Days: manager.RotateDays, At: manager.RotateAt,
+		Service: service, FSPID: fspIDOf(t), Root: root.Key, Days: manager.RotateDays, At: manager.RotateAt, File: storedKeys(n, t, "own"),
 		Propagation: cmp.Or(manager.Propagation, defaultPropagation), Log: n.log.With("tenant", t.ID), Now: time.Now,
 	})
 	n.background(key.Run)

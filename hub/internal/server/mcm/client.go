@@ -72,7 +72,7 @@ func (c *client) call(ctx context.Context, method, path string, body, result any
 	case response.StatusCode == http.StatusNotFound:
 		err = errNotFound
 	case response.StatusCode/100 != 2:
-		err = errors.New(response.Status)
+		err = failureOf(response)
 	default:
 		err = json.NewDecoder(io.LimitReader(response.Body, maxResponseBytes)).Decode(result)
 	}
@@ -80,4 +80,14 @@ func (c *client) call(ctx context.Context, method, path string, body, result any
 		return fmt.Errorf("the Connection Manager's response to %s %s: %w", method, path, err)
 	}
 	return nil
+}
+
+// failureOf adds the Connection Manager's explanation to a status.
+func failureOf(response *http.Response) error {
+	var body struct{ Message string }
+	_ = json.NewDecoder(io.LimitReader(response.Body, 64<<10)).Decode(&body) // a gateway's page has none
+	if body.Message == "" {
+		return errors.New(response.Status)
+	}
+	return fmt.Errorf("%s: %.300q", response.Status, body.Message)
 }

@@ -2,6 +2,7 @@ package mcm
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto"
 	"crypto/rand"
@@ -24,7 +25,7 @@ const (
 	tlsBits = 4096 // the Connection Manager rejects shorter keys by default
 	jwsBits = 2048
 
-	// renewal is how long before its expiry a certificate is replaced.
+	// renewal is how long before its expiry a certificate is replaced, unless that is over a third of its life.
 	renewal = 30 * 24 * time.Hour
 
 	csrLoaded = "CSR_LOADED"
@@ -47,6 +48,8 @@ type Step struct {
 	Name    string    `json:"name"`
 	Waiting bool      `json:"waiting"` // for the scheme's operator
 	Expires time.Time `json:"expires,omitzero"`
+	// Warning says why a scheme with the standard deployment would not work with this enrolment.
+	Warning string `json:"warning,omitempty"`
 }
 
 type enrolment struct {
@@ -68,33 +71,38 @@ type document struct {
 	Validations                      []struct{ Result, Message string }
 }
 
-// Enroll performs every step that does not wait for the scheme's operator, and renews certificates that expire within 30 days. It is
-// idempotent. After an error it returns the steps before the one that failed.
+// Enroll performs every step that does not wait for the scheme's operator, renews certificates, and reports the result to the
+// Connection Manager. It is idempotent. After an error it returns the steps before the one that failed.
 func Enroll(ctx context.Context, o Enrolment) ([]Step, error) {
 	if err := os.MkdirAll(o.Folder, 0o700); err != nil {
 		return nil, err
 	}
 	e := &enrolment{Enrolment: o, client: newClient(o.Service, time.Now), base: "/dfsps/" + url.PathEscape(o.FSPID)}
 	var steps []Step
+	report := statusReport{}
 	for _, part := range []struct {
-		name string
-		run  func(context.Context, *Step) error
+		name, reportedAs string
+		run              func(context.Context, *Step) error
 	}{
-		{"our CA", e.authority},
-		{"our JWS key", e.signingKey},
-		{"our server certificate", e.serverCertificate},
-		{"our client certificate", e.clientCertificate},
-		{"the switch's client certificate", e.switchCertificate},
-		{"the scheme's CA", e.schemeAuthority},
-		{"our endpoints", e.endpoints},
+		{"our CA", "DFSP_CA", e.authority},
+		{"our JWS key", "DFSP_JWS", e.signingKey},
+		{"our server certificate", "DFSP_SERVER_CERT", e.serverCertificate},
+		{"our client certificate", "DFSP_CLIENT_CERT", e.clientCertificate},
+		{"the switch's client certificate", "HUB_CERT", e.switchCertificate},
+		{"the scheme's CA", "HUB_CA", e.schemeAuthority},
+		{"our endpoints", "ENDPOINT_CONFIG", e.endpoints},
+		{"access to the peers' keys", "PEER_JWS", e.peerKeys},
 	} {
 		step := Step{Name: part.name}
-		if err := part.run(ctx, &step); err != nil {
+		err := part.run(ctx, &step)
+		report[part.reportedAs] = statusOf(step, err, o.Now)
+		if err != nil {
+			e.report(ctx, report)
 			return steps, fmt.Errorf("%s: %w", part.name, err)
 		}
 		steps = append(steps, step)
 	}
-	return steps, nil
+	return append(steps, e.report(ctx, report)), nil
 }
 
 // get leaves result empty if the resource does not exist yet.
@@ -207,7 +215,7 @@ func (e *enrolment) serverCertificate(ctx context.Context, step *Step) error {
 		return err
 	}
 	current, err := x509.ParseCertificate(fromPEM(text))
-	if err != nil || current.VerifyHostname(host) != nil || current.NotAfter.Sub(e.Now) < renewal {
+	if err != nil || current.VerifyHostname(host) != nil || e.due(string(text)) {
 		text = fresh
 	}
 	step.Expires = expiryOf(string(text))
@@ -227,57 +235,77 @@ func expiryOf(text string) time.Time {
 	return certificate.NotAfter
 }
 
+// due reports whether a certificate is missing, or has to be renewed.
+func (e *enrolment) due(text string) bool {
+	c, err := x509.ParseCertificate(fromPEM(text))
+	return err != nil || c.NotAfter.Sub(e.Now) < min(renewal, c.NotAfter.Sub(c.NotBefore)/3)
+}
+
 // clientCertificate is the inbound enrolment: the scheme signs the certificate with which we call the switch.
 func (e *enrolment) clientCertificate(ctx context.Context, step *Step) error {
 	key, err := e.key("client.key", tlsBits)
 	if err != nil {
 		return err
 	}
-	request, err := e.keep("client.csr", func() ([]byte, error) {
-		subject := pkix.Name{CommonName: e.FSPID, Organization: []string{e.FSPID}}
-		der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: subject}, key)
-		return toPEM("CERTIFICATE REQUEST", der), err
-	})
+	// The request has no subject, because the standard signing role allows only names in the scheme's own domain.
+	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, key)
 	if err != nil {
 		return err
 	}
+	request := string(toPEM("CERTIFICATE REQUEST", der))
 	var enrolments []document
 	if err := e.get(ctx, e.base+"/enrollments/inbound", &enrolments); err != nil {
 		return err
 	}
-	newest, requested := "", false
+	public, newest := requestOf(request).RawSubjectPublicKeyInfo, ""
 	for _, known := range enrolments {
-		if !bytes.Equal(fromPEM(known.CSR), fromPEM(request)) {
-			continue
-		}
-		requested = requested || known.State == csrLoaded && known.ValidationState != "INVALID"
-		if expires := expiryOf(known.Certificate); expires.After(step.Expires) {
+		expires := expiryOf(known.Certificate)
+		if bytes.Equal(requestOf(known.CSR).RawSubjectPublicKeyInfo, public) && expires.After(step.Expires) {
 			newest, step.Expires = known.Certificate, expires
+			request = known.CSR // a renewal keeps a subject that the scheme has accepted
 		}
+	}
+	if err := e.write("client.csr", []byte(request)); err != nil {
+		return err
 	}
 	if newest != "" {
 		if err := e.write("client.crt", []byte(newest)); err != nil {
 			return err
 		}
 	}
-	step.Waiting = step.Expires.Sub(e.Now) < renewal
+	step.Waiting = e.due(newest)
+	requested := slices.ContainsFunc(enrolments, func(known document) bool {
+		same := bytes.Equal(requestOf(known.CSR).RawTBSCertificateRequest, requestOf(request).RawTBSCertificateRequest)
+		return same && known.State == csrLoaded && known.ValidationState != "INVALID"
+	})
 	if !step.Waiting || requested {
 		return nil
 	}
-	return e.post(ctx, "/enrollments/inbound", map[string]any{"clientCSR": string(request)})
+	return e.post(ctx, "/enrollments/inbound", map[string]any{"clientCSR": request})
 }
 
-// switchCertificate is the outbound enrolment: we sign the certificate with which the switch calls us.
+// requestOf is empty for a text that is not a certificate request.
+func requestOf(text string) *x509.CertificateRequest {
+	request, _ := x509.ParseCertificateRequest(fromPEM(text))
+	return cmp.Or(request, new(x509.CertificateRequest))
+}
+
+// switchCertificate is the outbound enrolment: we sign the certificate with which the switch calls us. Onboarding uses that of the
+// latest request, so only that one is renewed.
 func (e *enrolment) switchCertificate(ctx context.Context, step *Step) error {
 	var enrolments []document
 	if err := e.get(ctx, e.base+"/enrollments/outbound", &enrolments); err != nil {
 		return err
 	}
-	for _, known := range enrolments {
-		if known.State == csrLoaded {
+	slices.SortFunc(enrolments, func(a, b document) int { return cmp.Compare(a.ID, b.ID) })
+	for i, known := range enrolments {
+		if known.State == csrLoaded || i == len(enrolments)-1 && e.outdated(known) {
 			text, err := e.signRequest(known.CSR)
 			if err != nil {
 				return fmt.Errorf("request %d: %w", known.ID, err)
+			}
+			if known.Certificate != "" {
+				step.Warning = "it was replaced, and the switch uses the old one until the scheme's operator onboards the DFSP again"
 			}
 			known.Certificate = string(text)
 			path := fmt.Sprintf("/enrollments/outbound/%d/certificate", known.ID)
@@ -285,12 +313,27 @@ func (e *enrolment) switchCertificate(ctx context.Context, step *Step) error {
 				return err
 			}
 		}
-		if expires := expiryOf(known.Certificate); expires.After(step.Expires) {
-			step.Expires = expires
-		}
+		step.Expires = expiryOf(known.Certificate)
 	}
-	step.Waiting = step.Expires.Sub(e.Now) < renewal
+	step.Waiting = len(enrolments) == 0
 	return nil
+}
+
+// outdated reports whether the switch's certificate is due, is from another CA, or names another host.
+func (e *enrolment) outdated(known document) bool {
+	c, err := x509.ParseCertificate(fromPEM(known.Certificate))
+	if err != nil || e.due(known.Certificate) {
+		return true
+	}
+	return c.CheckSignatureFrom(e.ca) != nil || c.Subject.CommonName != e.subjectFor(requestOf(known.CSR)).CommonName
+}
+
+// subjectFor names our own host if a request has no name, as those of the Connection Manager do. Onboarding takes the address of the
+// switch's callbacks from there.
+func (e *enrolment) subjectFor(request *x509.CertificateRequest) pkix.Name {
+	subject := request.Subject
+	subject.CommonName = cmp.Or(subject.CommonName, e.Endpoint.Hostname())
+	return subject
 }
 
 // signRequest issues a certificate that is valid only for a TLS client, whatever extensions the request has.
@@ -302,12 +345,8 @@ func (e *enrolment) signRequest(text string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	subject := request.Subject
-	if len(subject.Names) == 0 { // the Connection Manager's own requests have no subject, which a certificate needs
-		subject = pkix.Name{CommonName: "switch"}
-	}
 	return e.issue(&x509.Certificate{
-		Subject: subject, KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
+		Subject: e.subjectFor(request), KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}, request.PublicKey, 1)
 }
 
@@ -334,23 +373,6 @@ func (e *enrolment) schemeAuthority(ctx context.Context, step *Step) error {
 	return e.write("scheme-ca.crt", []byte(strings.Join(chain, "\n")))
 }
 
-func (e *enrolment) endpoints(ctx context.Context, step *Step) error {
-	register := func(path, address string, value map[string]any) error {
-		var endpoints []document
-		if err := e.get(ctx, e.base+path, &endpoints); err != nil {
-			return err
-		}
-		i := slices.IndexFunc(endpoints, func(d document) bool { return d.Value.URL == address || d.Value.Address == address })
-		step.Waiting = step.Waiting || i < 0 || endpoints[i].State != "CONFIRMED"
-		if i >= 0 {
-			return nil
-		}
-		return e.post(ctx, path, map[string]any{"value": value})
-	}
-	for _, address := range e.Egress {
-		if err := register("/endpoints/egress/ips", address, map[string]any{"address": address, "ports": []string{"443"}}); err != nil {
-			return err
-		}
-	}
-	return register("/endpoints/ingress/urls", e.Endpoint.String(), map[string]any{"url": e.Endpoint.String()})
+func (e *enrolment) peerKeys(ctx context.Context, _ *Step) error {
+	return e.get(ctx, peersPath, new([]entry))
 }

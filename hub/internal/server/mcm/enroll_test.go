@@ -8,7 +8,9 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
+	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -33,7 +35,7 @@ func (s *simulator) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.Lock()
 	defer s.Unlock()
 	path := strings.TrimPrefix(r.URL.Path, "/dfsps/green")
-	isList := strings.HasSuffix(path, "bound") || strings.HasPrefix(path, "/endpoints")
+	isList := strings.HasSuffix(path, "bound") || strings.Contains(path, "gress/")
 	var result any = s.documents[path]
 	switch {
 	case r.Method == http.MethodPost:
@@ -49,7 +51,7 @@ func (s *simulator) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			s.lists[path] = append(s.lists[path], map[string]any{"csr": body["clientCSR"], "value": body["value"], "state": csrLoaded})
 		}
 		if path == "/enrollments/outbound/7/certificate" {
-			s.lists["/enrollments/outbound"][0] = map[string]any{"state": "CERT_SIGNED", "certificate": body["certificate"]}
+			maps.Copy(s.lists["/enrollments/outbound"][0], map[string]any{"state": "CERT_SIGNED", "certificate": body["certificate"]})
 		}
 	case isList:
 		result = s.lists[path]
@@ -57,6 +59,21 @@ func (s *simulator) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusNotFound)
 	}
 	_ = json.NewEncoder(w).Encode(result)
+}
+
+// expectOnboarding reads what the real service's onboarding reads.
+func (s *simulator) expectOnboarding(host string, now time.Time) {
+	s.t.Helper()
+	c := must(x509.ParseCertificate(fromPEM(s.lists["/enrollments/outbound"][0]["certificate"].(string))))
+	if c.Subject.CommonName != host || c.NotAfter.Before(now.Add(renewal)) {
+		s.t.Errorf("the switch would call %s until %s", c.Subject.CommonName, c.NotAfter)
+	}
+	if list := fmt.Sprint(s.documents["/endpoints/egress"]["ipList"]); list != "[map[address:192.0.2.1/32 ports:[443]]]" {
+		s.t.Errorf("the gateway would admit %s", list)
+	}
+	if status := fmt.Sprint(s.documents["/states"]["HUB_CERT"]); !strings.Contains(status, "completed") {
+		s.t.Errorf("the operator sees %s", status)
+	}
 }
 
 func must[T any](value T, err error) T {
@@ -89,22 +106,28 @@ func TestEnrolmentInBothDirections(t *testing.T) {
 	}
 	file := func(name string) string { return filepath.Join(o.Folder, name) }
 	for range 2 {
-		expectWaiting("our client certificate", "the switch's client certificate", "the scheme's CA", "our endpoints")
+		expectWaiting("our client certificate", "the switch's client certificate", "the scheme's CA")
 	}
 	inbound := s.lists["/enrollments/inbound"]
 	if len(inbound) != 1 || len(s.lists["/endpoints/ingress/urls"]) != 1 || must(os.Stat(file("jws.key"))).Mode().Perm() != 0o600 {
 		t.Fatalf("a second run repeated a request, or a key is readable: %v", s.lists)
 	}
 
-	// The scheme's operator signs our request, makes one for the switch and confirms the endpoints.
+	// The scheme's operator signs our request and makes one for the switch.
+	if subject := requestOf(inbound[0]["csr"].(string)).Subject; len(subject.Names) > 0 {
+		t.Errorf("the standard role does not sign a request for %s", subject)
+	}
 	scheme := &enrolment{Enrolment: o, caKey: must(o.NewKey(0))}
 	root := must(scheme.issue(&x509.Certificate{IsCA: true, BasicConstraintsValid: true}, scheme.caKey.Public(), 5))
 	scheme.ca, s.documents["/hub/ca"] = must(x509.ParseCertificate(fromPEM(root))), map[string]any{"rootCertificate": string(root)}
 	inbound[0]["state"], inbound[0]["certificate"] = "CERT_SIGNED", string(must(scheme.signRequest(inbound[0]["csr"].(string))))
 	request := toPEM("CERTIFICATE REQUEST", must(x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, scheme.caKey)))
 	s.lists["/enrollments/outbound"] = []map[string]any{{"id": 7, "state": csrLoaded, "csr": string(request)}}
-	s.lists["/endpoints/ingress/urls"][0]["state"], s.lists["/endpoints/egress/ips"][0]["state"] = "CONFIRMED", "CONFIRMED"
 	expectWaiting()
+	s.expectOnboarding("green.example", o.Now)
+	o.Endpoint.Host = "moved.example"
+	expectWaiting()
+	s.expectOnboarding("moved.example", o.Now)
 
 	ours := x509.NewCertPool()
 	ours.AppendCertsFromPEM(must(os.ReadFile(file("ca.crt"))))
@@ -113,9 +136,10 @@ func TestEnrolmentInBothDirections(t *testing.T) {
 	must(tls.LoadX509KeyPair(file("client.crt"), file("client.key")))
 
 	o.Now = o.Now.AddDate(0, 0, 350)
-	expectWaiting("our client certificate", "the switch's client certificate")
+	expectWaiting("our client certificate")
+	s.expectOnboarding("moved.example", o.Now)
 	server := must(tls.LoadX509KeyPair(file("server.crt"), file("server.key"))).Leaf
-	must(server.Verify(x509.VerifyOptions{Roots: ours, CurrentTime: o.Now.AddDate(0, 6, 0), DNSName: "green.example"}))
+	must(server.Verify(x509.VerifyOptions{Roots: ours, CurrentTime: o.Now.AddDate(0, 6, 0), DNSName: "moved.example"}))
 	if len(s.lists["/enrollments/inbound"]) != 2 {
 		t.Error("no new client certificate was requested before the expiry")
 	}
@@ -123,5 +147,8 @@ func TestEnrolmentInBothDirections(t *testing.T) {
 	o.Folder = t.TempDir()
 	if _, err := Enroll(t.Context(), o); err == nil || !strings.Contains(err.Error(), "--replace") {
 		t.Errorf("an enrolment from another folder: %v", err)
+	}
+	if status := fmt.Sprint(s.documents["/states"]["DFSP_CA"]); !strings.Contains(status, "inError") {
+		t.Errorf("the failure was reported as %s", status)
 	}
 }

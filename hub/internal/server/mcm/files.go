@@ -11,8 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"time"
-
-	"github.com/payhub/payhub/internal/platform/atomicfile"
 )
 
 // keep returns a file of the enrolment's folder, and creates it first if it is missing.
@@ -29,7 +27,7 @@ func (e *enrolment) keep(name string, create func() ([]byte, error)) ([]byte, er
 }
 
 func (e *enrolment) write(name string, text []byte) error {
-	return atomicfile.Write(filepath.Join(e.Folder, name), text)
+	return writeIfChanged(filepath.Join(e.Folder, name), text)
 }
 
 // key returns a private key of the folder. A key that exists is never replaced.

@@ -1,7 +1,7 @@
 // Package mcm is a client of Mojaloop's Connection Manager. Enroll onboards a DFSP, Follow tracks the participants' JWS keys,
 // and [OwnKey] rotates the DFSP's own.
 //
-// Each node reads the keys itself and stores nothing. A participant signs with a new key as soon as it has uploaded it, so polling alone
+// Each node reads the keys itself, and stores them. A participant signs with a new key as soon as it has uploaded it, so polling alone
 // would reject its first messages. The caller therefore calls Refresh when a signature does not verify, and then verifies once more.
 package mcm
 
@@ -25,6 +25,8 @@ const (
 	overlap = 10 * time.Minute
 
 	timeout = 5 * time.Second
+
+	peersPath = "/dfsps/jwscerts"
 )
 
 // Options say where the keys are.
@@ -34,22 +36,26 @@ type Options struct {
 	Spacing time.Duration
 	// Local are keys that are valid besides the Connection Manager's. It may be nil.
 	Local jws.Keys
-	Log   *slog.Logger
-	Now   func() time.Time
+	// File keeps the keys across a restart. It may be empty.
+	File string
+	Log  *slog.Logger
+	Now  func() time.Time
 }
 
 // Peers are the participants' public keys. It is safe for concurrent use.
 type Peers struct {
 	options    Options
 	client     *client
+	stored     stored[[]entry]
 	life       context.Context
 	end        context.CancelFunc
 	background sync.WaitGroup
 
 	mu      sync.Mutex
-	peers   map[string]peer
-	started time.Time // of the last read
-	next    *read     // the read that has not started yet, which callers share
+	peers   map[string]peer // nil until there is a list
+	problem error           // of the last read
+	started time.Time       // of the last read
+	next    *read           // the read that has not started yet, which callers share
 	last    *read
 }
 
@@ -68,6 +74,10 @@ type read struct {
 // Follow returns keys that are read when they are first needed. Close it at the end.
 func Follow(o Options) *Peers {
 	p := &Peers{options: o, client: newClient(o.Service, o.Now)}
+	p.stored = stored[[]entry]{path: o.File, source: o.URL + peersPath, log: o.Log}
+	if entries, found := p.stored.load(); found {
+		p.adopt(entries)
+	}
 	p.life, p.end = context.WithCancel(context.Background())
 	return p
 }
@@ -112,6 +122,36 @@ func (p *Peers) Refresh(ctx context.Context) error {
 	}
 }
 
+// Run keeps the stored keys current while no messages arrive, until ctx ends.
+func (p *Peers) Run(ctx context.Context) {
+	for {
+		_ = p.Refresh(ctx) // Problem reports it
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(maxAge):
+		}
+	}
+}
+
+// Problem returns the error of the last read.
+func (p *Peers) Problem() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.problem
+}
+
+// Health fails if no signature can be verified.
+func (p *Peers) Health(ctx context.Context) error {
+	p.mu.Lock()
+	known := p.peers != nil
+	p.mu.Unlock()
+	if known || p.options.Local != nil {
+		return nil
+	}
+	return p.Refresh(ctx)
+}
+
 // schedule returns the next read. The lock is held.
 func (p *Peers) schedule() *read {
 	if p.next != nil {
@@ -130,6 +170,9 @@ func (p *Peers) schedule() *read {
 		}
 		p.awaitTurn()
 		r.err = p.load()
+		p.mu.Lock()
+		p.problem = r.err
+		p.mu.Unlock()
 		if r.err != nil {
 			p.options.Log.Warn("the Connection Manager's keys cannot be read; the known keys stay in use", "error", r.err)
 		}
@@ -195,9 +238,15 @@ func (p *Peers) load() error {
 	ctx, cancel := context.WithTimeout(p.life, timeout)
 	defer cancel()
 	var entries []entry
-	if err := p.client.call(ctx, http.MethodGet, "/dfsps/jwscerts", nil, &entries); err != nil {
+	if err := p.client.call(ctx, http.MethodGet, peersPath, nil, &entries); err != nil {
 		return err
 	}
+	p.adopt(entries)
+	p.stored.save(entries)
+	return nil
+}
+
+func (p *Peers) adopt(entries []entry) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	peers := make(map[string]peer, len(entries))
@@ -217,5 +266,4 @@ func (p *Peers) load() error {
 		peers[e.DFSPID] = known
 	}
 	p.peers = peers
-	return nil
 }

@@ -6,9 +6,12 @@ import (
 	"crypto/elliptic"
 	"crypto/rand"
 	"encoding/json"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -81,5 +84,40 @@ func TestPeersFollowTheConnectionManager(t *testing.T) {
 				t.Errorf("%s: key %d is another one", step.name, i)
 			}
 		}
+	}
+}
+
+func TestStoredKeysBelongToOneConnectionManager(t *testing.T) {
+	_, text := newKey(t)
+	var down atomic.Bool
+	manager := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if down.Load() {
+			http.Error(w, `{"message":"Vault is sealed"}`, http.StatusInternalServerError)
+			return
+		}
+		_ = json.NewEncoder(w).Encode([]entry{{"green", text, 1}})
+	}))
+	defer manager.Close()
+	file := filepath.Join(t.TempDir(), "peers.json")
+	for _, start := range []struct {
+		name, path string
+		down       bool
+		keys       int
+	}{
+		{"the first start, in an outage", "", true, 0},
+		{"the manager responds", "", false, 1},
+		{"a restart in an outage", "", true, 1},
+		{"another scheme", "/other", true, 0},
+	} {
+		down.Store(start.down)
+		peers := Follow(Options{
+			Service: Service{URL: manager.URL + start.path, Client: manager.Client()},
+			File:    file, Log: slog.New(slog.DiscardHandler), Now: time.Now,
+		})
+		err := peers.Health(t.Context())
+		if keys := len(peers.Keys("green")); keys != start.keys || strings.Contains(fmt.Sprint(err), "Vault is sealed") != (keys == 0) {
+			t.Errorf("%s: %d keys, health %v", start.name, keys, err)
+		}
+		peers.Close()
 	}
 }

@@ -41,8 +41,10 @@ type Rotation struct {
 	At   time.Duration
 	// Propagation is the time that peers need to learn a key.
 	Propagation time.Duration
-	Log         *slog.Logger
-	Now         func() time.Time
+	// File keeps the published entry across a restart. It may be empty.
+	File string
+	Log  *slog.Logger
+	Now  func() time.Time
 }
 
 // OwnKey is the key that a DFSP signs with. It is safe for concurrent use.
@@ -53,13 +55,14 @@ type OwnKey struct {
 	options Rotation
 	client  *client
 	path    string
+	stored  stored[entry]
 
 	mu    sync.Mutex
 	state ownState // only Run changes it
 }
 
 type ownState struct {
-	read      bool // the Connection Manager has responded since the start
+	read      bool // the Connection Manager has responded since the start, or its stored entry stands in
 	published entry
 	// current is the last key of ours that was published, and previous the one before it.
 	current, previous crypto.Signer
@@ -74,7 +77,9 @@ type ownState struct {
 
 // NewOwnKey returns a key that follows the Connection Manager while Run runs.
 func NewOwnKey(o Rotation) *OwnKey {
-	return &OwnKey{options: o, client: newClient(o.Service, o.Now), path: "/dfsps/" + url.PathEscape(o.FSPID) + "/jwscerts"}
+	k := &OwnKey{options: o, client: newClient(o.Service, o.Now), path: "/dfsps/" + url.PathEscape(o.FSPID) + "/jwscerts"}
+	k.stored = stored[entry]{path: o.File, source: o.URL + k.path, log: o.Log}
+	return k
 }
 
 func (k *OwnKey) snapshot() ownState {
@@ -164,6 +169,9 @@ func (k *OwnKey) Run(ctx context.Context) {
 func (k *OwnKey) step(ctx context.Context, s ownState) ownState {
 	root := k.options.Root()
 	s.problem = k.read(ctx, &s, root)
+	if !s.read {
+		k.adoptStored(&s, root)
+	}
 	at := k.nextRotation(s, k.options.Now())
 	if s.problem != nil || at.IsZero() { // another's key is never overwritten
 		return s
@@ -226,9 +234,22 @@ func (k *OwnKey) upload(ctx context.Context, key crypto.Signer, at time.Time, wi
 	return body, k.client.call(ctx, http.MethodPost, k.path, body, new(document))
 }
 
+// adoptStored continues with the key that this node used before its restart.
+func (k *OwnKey) adoptStored(s *ownState, root crypto.Signer) {
+	published, found := k.stored.load()
+	if !found {
+		return
+	}
+	if key, err := privateKeyOf(published, root, k.options.FSPID); err == nil { // otherwise the root key has been replaced
+		s.read = true
+		k.adopt(s, published, key)
+	}
+}
+
 // adopt makes a published key the current one.
 func (k *OwnKey) adopt(s *ownState, published entry, key crypto.Signer) {
 	now := k.options.Now()
+	k.stored.save(published)
 	s.published, s.created = published, published.created()
 	s.current, s.previous = key, s.current
 	visible := now
