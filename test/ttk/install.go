@@ -27,6 +27,9 @@ func (s *suite) install(ctx context.Context) error {
 			return fmt.Errorf("%w: %s is not installed", errAbsent, program)
 		}
 	}
+	if err := os.RemoveAll(s.home); err != nil { // npm would trust what an interrupted installation has left
+		return err
+	}
 	if err := os.MkdirAll(s.home, 0o755); err != nil {
 		return err
 	}

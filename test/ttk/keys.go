@@ -36,7 +36,7 @@ func writeKeys(dir string) error {
 		if name != "testingtoolkitdfsp" {
 			continue
 		}
-		for _, source := range []string{name, "proxyttk", "nonexistentpayeefsp", "ttkpayeefsp"} {
+		for _, source := range []string{name, "switch", "proxyttk", "nonexistentpayeefsp", "ttkpayeefsp"} {
 			if err := os.WriteFile(filepath.Join(trusted, source+".pem"), text, 0o644); err != nil {
 				return err
 			}

@@ -15,6 +15,8 @@ import (
 const (
 	wantTotal  = 564
 	wantPassed = 540
+	// wantCredited is the number of valid transfers in the collections. Each is of 100 USD.
+	wantCredited = 9
 )
 
 // missing is an assertion that is not passed, and why.
@@ -28,18 +30,19 @@ var collections = []string{
 	"negative_scenarios/quotes_negative.json", "negative_scenarios/transfers_negative.json",
 }
 
-// runPayee runs the golden path with bluebank as payee. What is not passed must be what was written down, with its reason. The toolkit
-// waits three seconds for an answer and ten for a callback: on a machine that is busy with other things it gets a second chance.
+// runPayee runs the golden path with bluebank as payee. What is not passed must be what was written down, with its reason.
 func (s *suite) runPayee(ctx context.Context, h *hub, update bool) error {
 	if err := configure(ctx, map[string]any{"CALLBACK_ENDPOINT": h.scheme + "bluebank"}); err != nil {
 		return err
 	}
-	err := s.goldenPath(ctx, update)
-	if err != nil && ctx.Err() == nil {
-		fmt.Println("ttk: payee  once more, because", err)
-		err = s.goldenPath(ctx, update)
+	if err := s.goldenPath(ctx, update); err != nil {
+		return err
 	}
-	return err
+	if err := h.awaitBalance(ctx, "bluebank", "blue-1", wantCredited*100_00); err != nil {
+		return err
+	}
+	fmt.Printf("ttk: payee  all %d transfers are credited\n", wantCredited)
+	return nil
 }
 
 // goldenPath runs all collections once.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -32,7 +33,7 @@ func rows() []row {
 		{name: "full success, with decimals", id: goodPayee, amount: "10.50", state: "COMMITTED"},
 		{name: "transfer refused with 2000", id: goodPayee, amount: "13", state: "ABORTED", code: "2000"},
 		{name: "wrong fulfilment", id: goodPayee, amount: "15"},
-		{name: "no answer to the transfer", id: goodPayee, amount: "16"},
+		{name: "no answer to the transfer", id: goodPayee, amount: "16", state: "ABORTED"},
 	}
 	for _, code := range []string{"3100", "2001", "3001", "4001", "5001", "5101", "5201"} {
 		list = append(list, row{name: "look-up refused with " + code, idType: "ACCOUNT_ID", id: code, amount: "20", state: "ABORTED", code: code})
@@ -76,14 +77,11 @@ func (s *suite) runPayer(ctx context.Context, h *hub, phase string, list []row) 
 		return err
 	}
 	p := &payer{hub: h, phase: phase}
-	if err := s.fund(ctx); err != nil { // the toolkit waits only three seconds for a response
-		fmt.Println("ttk: payer  once more, because", err)
-		if err := s.fund(ctx); err != nil {
-			return err
-		}
+	if err := s.fund(ctx); err != nil {
+		return err
 	}
-	before, err := p.account(ctx)
-	if err != nil {
+	before := account{Balance: 21_000_00}
+	if err := h.awaitBalance(ctx, "greenbank", "green-1", before.Balance); err != nil {
 		return err
 	}
 	failures, ids := make([]error, len(list)), make([]string, len(list))
@@ -97,17 +95,10 @@ func (s *suite) runPayer(ctx context.Context, h *hub, phase string, list []row) 
 		}
 		fmt.Printf("ttk: payer  %-10s %-30s %s\n", phase, r.name, verdict)
 	}
-	for range 5 { // a payment in doubt may end between the reads of its state and of the account
-		if err = p.books(ctx, list, ids, before); err == nil {
-			break
-		}
-		time.Sleep(time.Second)
-	}
-	return errors.Join(append(failures, err)...)
+	return errors.Join(append(failures, p.books(ctx, list, ids, before))...)
 }
 
-// books holds the payer's account against what the payments say now. One that got no answer may have been answered since: the
-// toolkit draws a state by chance when it is asked what became of a transfer.
+// books compares the payer's account with the payments' states.
 func (p *payer) books(ctx context.Context, list []row, ids []string, before account) error {
 	var debited, held int64
 	for i, r := range list {
@@ -125,7 +116,7 @@ func (p *payer) books(ctx context.Context, list []row, ids []string, before acco
 			held += amount
 		}
 	}
-	after, err := p.account(ctx)
+	after, err := p.account(ctx, "greenbank", "green-1")
 	if err != nil {
 		return err
 	}
@@ -231,12 +222,25 @@ func (t transfer) String() string {
 	return t.State + " (" + t.Error.Code + ": " + t.Error.Description + ")"
 }
 
-// account is the payer's, in cents.
+// account is in cents.
 type account struct{ Balance, Held int64 }
 
-// account reads the payer's account.
-func (p *payer) account(ctx context.Context) (account, error) {
-	_, text, err := call(ctx, http.MethodGet, p.http+"/sim/ledgers/greenbank/accounts", nil, nil)
+// awaitBalance waits for the credits that follow the toolkit's confirmations.
+func (h *hub) awaitBalance(ctx context.Context, tenant, id string, want int64) error {
+	var now account
+	var failure error
+	err := h.await(ctx, time.Minute, func() bool {
+		now, failure = h.account(ctx, tenant, id)
+		return now.Balance == want
+	})
+	if err != nil {
+		return fmt.Errorf("account %s has %d cents, want %d: %w", id, now.Balance, want, cmp.Or(failure, err))
+	}
+	return nil
+}
+
+func (h *hub) account(ctx context.Context, tenant, id string) (account, error) {
+	_, text, err := call(ctx, http.MethodGet, h.http+"/sim/ledgers/"+tenant+"/accounts", nil, nil)
 	if err != nil {
 		return account{}, err
 	}
@@ -247,13 +251,13 @@ func (p *payer) account(ctx context.Context) (account, error) {
 		return account{}, err
 	}
 	for _, a := range list.Accounts {
-		if a.Account == "green-1" {
+		if a.Account == id {
 			balance, err := cents(a.Balance)
 			held, err2 := cents(a.Held)
 			return account{balance, held}, errors.Join(err, err2)
 		}
 	}
-	return account{}, fmt.Errorf("greenbank has no account green-1: %s", text)
+	return account{}, fmt.Errorf("%s has no account %s: %s", tenant, id, text)
 }
 
 // fund has the toolkit pay greenbank's customer, so that the largest amounts of the rules can be held.

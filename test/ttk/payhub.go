@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// hubIDs are the names that the toolkit's rules refuse transfers under, whoever was asked, and say who exchanges currencies.
-var hubIDs = []string{"proxyttk", "ttkpayeefsp", exchangeOracle}
+// hubIDs are the names under which the toolkit's rules speak for the switch.
+var hubIDs = []string{"switch", "proxyttk", "ttkpayeefsp", exchangeOracle}
 
 // hub is a running payhub with the tenants greenbank, which pays, and bluebank, which is paid.
 type hub struct {
@@ -24,21 +24,21 @@ func (s *suite) startPayhub(ctx context.Context, dir string, settings func(tenan
 	}
 	var tenants []map[string]any
 	for _, id := range []string{"greenbank", "bluebank"} {
-		mojaloop := map[string]any{"hub": toolkitHub, "version": "1.0", "hubIds": hubIDs}
+		mojaloop := map[string]any{"hub": toolkitHub, "version": "1.0", "hubIds": hubIDs, "expiry": "15s"}
 		for name, value := range settings(id) {
 			mojaloop[name] = value
 		}
-		tenants = append(tenants, map[string]any{"id": id, "scheme": "mojaloop", "mojaloop": mojaloop})
+		times := map[string]any{"patchTimeout": "2s"} // the toolkit confirms a transfer only when it is queried
+		tenants = append(tenants, map[string]any{"id": id, "scheme": "mojaloop", "mojaloop": mojaloop, "times": times})
 	}
 	text, err := json.Marshal(tenants)
 	if err != nil {
 		return nil, err
 	}
 	addresses := filepath.Join(dir, "addresses.json")
-	// The flows with legs move money only on the switch's word. The toolkit confirms no transfer, and responds to a query at random.
 	p, err := startProcess("payhub", dir, nil, s.payhub, "dev", "--data", filepath.Join(dir, "data"), "--addresses-file", addresses,
 		"--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0", "--scheme-listen", "127.0.0.1:0",
-		"--hub.tenants", string(text), "--hub.defaultFlows", "released")
+		"--hub.tenants", string(text))
 	if err != nil {
 		return nil, err
 	}

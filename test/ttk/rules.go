@@ -2,10 +2,12 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 )
 
 // exchangeOracle is the name under which the toolkit says who exchanges currencies.
@@ -24,7 +26,7 @@ func (s *suite) writeRules(dir string) error {
 			return err
 		}
 		if name == "rules_callback" {
-			if text, err = s.withExchange(text); err != nil {
+			if text, err = s.callbackRules(text); err != nil {
 				return err
 			}
 		}
@@ -35,7 +37,8 @@ func (s *suite) writeRules(dir string) error {
 	return nil
 }
 
-func (s *suite) withExchange(text []byte) ([]byte, error) {
+// callbackRules puts the shipped rules first, because the first match counts.
+func (s *suite) callbackRules(text []byte) ([]byte, error) {
 	for _, change := range [][2]string{
 		{`"expiration": "2025-`, `"expiration": "2099-`},
 		{`conversionTerms.sourceAmount.amount || 500`, `conversionTerms.sourceAmount.amount || fxQuoteBody.conversionTerms.targetAmount.amount`},
@@ -49,7 +52,11 @@ func (s *suite) withExchange(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var hub, toolkit []json.RawMessage
+	var shipped, hub, toolkit []json.RawMessage
+	ours, err := os.ReadFile(filepath.Join(s.folder, "../../deploy/mojaloop/toolkit-rules.json"))
+	if err = cmp.Or(err, json.Unmarshal(ours, &shipped)); err != nil {
+		return nil, err
+	}
 	if err := json.Unmarshal(text, &hub); err != nil {
 		return nil, err
 	}
@@ -58,7 +65,7 @@ func (s *suite) withExchange(text []byte) ([]byte, error) {
 	}
 	for _, rule := range toolkit {
 		if bytes.Contains(rule, []byte(asksForProvider)) {
-			return json.Marshal(append(hub, rule))
+			return json.Marshal(append(slices.Concat(shipped, hub), rule))
 		}
 	}
 	return nil, fmt.Errorf("the toolkit's own rules have none for %s", asksForProvider)

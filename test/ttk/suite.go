@@ -30,6 +30,12 @@ func (s *suite) run(ctx context.Context, update bool) error {
 		return err
 	}
 	defer toolkit.stop()
+	// The toolkit's own limits of 3 and 10 seconds would test the machine's load.
+	const limit = 60_000
+	limits := map[string]any{"DEFAULT_REQUEST_TIMEOUT": limit, "CALLBACK_TIMEOUT": limit, "SCRIPT_TIMEOUT": limit}
+	if err := configure(ctx, limits); err != nil {
+		return err
+	}
 	if err := s.plain(ctx, filepath.Join(dir, "plain"), update); err != nil {
 		return err
 	}

@@ -30,7 +30,8 @@ func (s *suite) startToolkit(ctx context.Context, dir, keys string) (*process, e
 	}
 	p, err := startProcess("the toolkit", dir, []string{
 		`TTK_SYSTEM_CONFIG={"SERVER_LOGS":{"ENABLED":false}}`, "TTK_KEYS=" + keys, "TTK_HOME=" + s.toolkit(),
-	}, "node", "-r", filepath.Join(s.folder, "preload.js"), filepath.Join(s.toolkit(), "src/index.js"))
+	}, "node", "-r", filepath.Join(s.folder, "preload.js"), "-r", filepath.Join(s.folder, "../../deploy/mojaloop/toolkit-preload.js"),
+		filepath.Join(s.toolkit(), "src/index.js"))
 	if err != nil {
 		return nil, err
 	}
