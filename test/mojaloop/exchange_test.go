@@ -56,6 +56,7 @@ func testPaymentsInAnotherCurrency(t *testing.T, s *scheme) {
 		{"100.00", "true", "COMMITTED", "COMMITTED"},
 		{"100.00", "true", "COMMITTED", "COMMITTED"},
 		{"13.00", "true", "ABORTED", "ABORTED"}, // the payee refuses the transfer
+		{"1000000.00", "true", "ABORTED", ""},   // the payer does not have 8,000 USD
 		{"100.00", "false", "ABORTED", ""},
 	}
 	var ids []string
@@ -85,6 +86,9 @@ func testPaymentsInAnotherCurrency(t *testing.T, s *scheme) {
 		if got := s.hub.ExchangeState(id); got != c.exchange {
 			t.Errorf("%s KES: the exchange is %q, want %q", c.amount, got, c.exchange)
 		}
+	}
+	if code := s.Show(ids[5]).Code(); code != "PayerInsufficientBalance" {
+		t.Errorf("the uncovered conversion ended with %s", code)
 	}
 	awaitMoney(t, s, "green 996.80 (held 0.00), blue 0.00")
 	if accounts, _ := s.hub.Accounts("pinkbank"); accounts[0].Balance != kes(400_00) {

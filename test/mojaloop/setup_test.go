@@ -66,7 +66,7 @@ func startScheme(t *testing.T, settings, more map[string]any, flags ...string) *
 	front := &front{}
 	hub, err := simhub.New(simhub.Options{
 		Seed: 1, Key: key, Now: front.now, CoreOnly: settings["fxProviders"] != nil, ISO20022: settings["format"] == "iso20022",
-		SignedRemovals: true,
+		SignedRemovals: true, NoOnUs: settings["ownCustomersFirst"] != nil,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -80,6 +80,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	if err := connectStarter(h); err != nil {
 		return nil, err
 	}
+	h.starter.OwnCustomer = ownCustomers(h)
 	h.starter.Defaults = paymentModels(h, store)
 	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
 	shareLogouts(h.listeners.access, h.Client)

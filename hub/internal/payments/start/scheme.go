@@ -82,18 +82,23 @@ func withDetails(terms payment.Terms, variables any) payment.Terms {
 	if terms.PayeeRail != tenant.SchemeMojaloop && !slices.Contains(terms.Route, tenant.SchemeMojaloop) {
 		return terms
 	}
-	var given contract.Compat
+	given := compatOf(variables)
 	var all struct {
 		details
 		TransactionRequestID string `json:"transactionRequestId,omitempty"`
 	}
 	// The callers have validated these. A refund or a request to pay has no request of a caller.
-	text, _ := json.Marshal(variables)
-	_ = json.Unmarshal(text, &given)
 	_ = json.Unmarshal([]byte(given.ChannelRequest), &all.details)
 	if given.IsRtpRequest {
 		all.TransactionRequestID = given.ClientCorrelationID
 	}
 	terms.Details, _ = json.Marshal(all)
 	return terms
+}
+
+// compatOf reads the variables of a caller's request. Those that a payment lacks stay empty.
+func compatOf(variables any) (given contract.Compat) {
+	text, _ := json.Marshal(variables)
+	_ = json.Unmarshal(text, &given)
+	return given
 }

@@ -36,6 +36,8 @@ type Starter struct {
 	Available func(payment.Terms) error
 	// CallbackToken signs the callback addresses of a payment. If it is nil, they get a random token.
 	CallbackToken func(tenant, transactionID string) string
+	// OwnCustomer reports whether the payee of a Mojaloop tenant has its account there. Its FSP is the one named, if any. It may be nil.
+	OwnCustomer func(ctx context.Context, tenant string, payee contract.Party, currency string) (bool, error)
 
 	// ranWithLegs has, by process id, whether the latest start of a flow got legs.
 	ranWithLegs sync.Map
@@ -48,6 +50,9 @@ func New(client *sdk.Client, tenants *tenant.Directory, models *deployed.Models,
 
 // Start starts a payment, once for its key. created is false for a repeated request.
 func (s *Starter) Start(ctx context.Context, r Request) (_ sdk.Instance, created bool, err error) {
+	if err := s.bypassScheme(ctx, &r); err != nil {
+		return s.repeat(ctx, r.Once, err)
+	}
 	if err := s.pin(ctx, &r.Once); err != nil {
 		return sdk.Instance{}, false, err
 	}

@@ -1,0 +1,75 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/server/config"
+	"github.com/payhub/payhub/internal/payment/amscall"
+)
+
+// accountReadTimeout limits the reads of this file, for which a caller or a leased job waits.
+const accountReadTimeout = 4 * time.Second
+
+func hasAccountSystems(h *Host) bool { return h.dev || h.HasRole("connectors") }
+
+func accountSystemOfTenant(h *Host, tenantID string) (ams.System, bool) {
+	systems, err := h.accountSystems()
+	if err != nil { // it has failed the node's start
+		return nil, false
+	}
+	return systems(tenantID)
+}
+
+// ownCustomers returns [start.Starter.OwnCustomer].
+func ownCustomers(h *Host) func(context.Context, string, contract.Party, string) (bool, error) {
+	tenants := map[string]config.Tenant{}
+	for _, t := range h.Hub.Tenants {
+		tenants[t.ID] = t
+	}
+	unknown := status.Error(codes.Unavailable, "the account system cannot say whether the payee is the tenant's own customer")
+	return func(ctx context.Context, tenantID string, payee contract.Party, currency string) (bool, error) {
+		t := tenants[tenantID]
+		if payee.FSP != "" {
+			return payee.FSP == t.ID || payee.FSP == fspIDOf(t), nil
+		}
+		if !t.Mojaloop.OwnCustomersFirst {
+			return false, nil
+		}
+		system, open := accountSystemOfTenant(h, tenantID)
+		if !open {
+			return false, unknown
+		}
+		ctx, cancel := context.WithTimeout(ctx, accountReadTimeout)
+		defer cancel()
+		outcome := amscall.FindParty(ctx, system, payee)
+		if party, found := outcome.Value(); found {
+			return amscall.Unusable(party, money.Currency(currency)) == nil, nil
+		}
+		if _, rejected := outcome.Rejection(); rejected {
+			return false, nil
+		}
+		return false, unknown
+	}
+}
+
+// lacksFunds returns [mojaloop.Participant.LacksFunds].
+func lacksFunds(h *Host, tenantID string) func(context.Context, string, money.Amount) bool {
+	return func(ctx context.Context, account string, amount money.Amount) bool {
+		system, open := accountSystemOfTenant(h, tenantID)
+		if !open {
+			return false
+		}
+		ctx, cancel := context.WithTimeout(ctx, accountReadTimeout)
+		defer cancel()
+		request := ams.ValidateRequest{Account: ams.Account(account), Direction: ams.DirectionDebit, Amount: amount}
+		rejection, rejected := system.Validate(ctx, request).Rejection()
+		return rejected && contract.Code(rejection.Code) == contract.CodeInsufficientFunds
+	}
+}

@@ -1,0 +1,36 @@
+package mojaloop
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+func TestATenantPaysItsOwnCustomerWithoutTheSwitch(t *testing.T) {
+	const own = "27710100001"
+	for first, unnamed := range map[bool]string{false: "ABORTED at the switch", true: "COMMITTED"} {
+		hubtest.Run(t, fmt.Sprint("ownCustomersFirst ", first), func(t *testing.T) {
+			s := newSchemeWithLegs(t, map[string]any{"ownCustomersFirst": first}, nil)
+			s.run(t, "account open other --tenant greenbank --holder Other --currency USD --alias MSISDN:"+own+" --reason test")
+			s.hub.RegisterParty("MSISDN", own, "", dev.PayerBank)
+			for _, c := range []struct{ name, payee, want string }{
+				{"named", own + `","fspId":"greenbank`, "COMMITTED"},
+				{"unnamed", own, unnamed},
+				{"another's customer", dev.Payee, "COMMITTED at the switch"},
+			} {
+				end, _ := s.AwaitEnd(s.Begin(c.name, strings.Replace(dev.TransferBody("2.00", "USD"), dev.Payee, c.payee, 1)))
+				got := end.TransferState
+				if _, sent := s.hub.Transfer(end.TransactionID); sent {
+					got += " at the switch"
+				}
+				if got != c.want {
+					t.Errorf("%s: %s with %+v, want %s", c.name, got, end.ErrorInformation, c.want)
+				}
+			}
+			s.CheckBooks()
+		})
+	}
+}
