@@ -91,6 +91,12 @@ if (all) {
   await picture(docs + 'console-payment.png', `/payments/${paid[0]}`, 'Partially refunded', { height: 1130 });
   await picture(docs + 'console-payments.png', '/payments', '42.00', { dark: true, height: 900 });
   await picture(docs + 'console-day-close.png', `/days/greenbank/${date}`, 'Closing position', { height: 660 });
+  const file = `request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,payee_name,payee_dfsp_id,amount,currency
+1,msisdn,27710101999,msisdn,27713803912,Ben Blue,bluebank,120.00,USD
+2,msisdn,27710101999,msisdn,27719999999,Sipho Dlamini,bluebank,95.50,USD
+3,msisdn,27710101999,msisdn,254700000111,Sam Simulated,simrail,80.00,USD`;
+  const draft = await call('POST', '/api/v1/batches', { tenantId: 'greenbank', fileName: 'wages-may.csv', content: btoa(file) }, { 'X-Operator': 'ada' });
+  await picture(docs + 'console-payroll.png', `/batches/${draft.batchId}`, 'Party not found', { height: 720 });
   await picture(docs + 'console-telephone.png', `/payments/${halted.id}`, 'account 7 is locked', { width: 390, dark: true, height: 860 });
 }
 await close();
