@@ -20,7 +20,7 @@ func hubFlows() []Flow {
 	return []Flow{
 		{
 			ProcessID: CallbackDelivery, File: "hub/callback-delivery.bpmn", files: &hubFiles,
-			Summary: "polls a payment's status until it is final, and sends the callback",
+			Summary: "waits until a payment is final, and sends the callback",
 		},
 		{
 			ProcessID: AccountValidation, File: "hub/account-validation.bpmn", files: &hubFiles,
