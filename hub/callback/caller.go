@@ -49,7 +49,7 @@ type Network struct {
 // NewCaller makes a caller for tenants with a policy.
 func NewCaller(policies func(tenant string) (Policy, bool), now func() time.Time, by Network) *Caller {
 	return &Caller{
-		policies: policies, now: now, bulkhead: &bulkhead{inFlight: map[compartment]int{}},
+		policies: policies, now: now, bulkhead: &bulkhead{now: now, loads: map[compartment]*load{}},
 		public: client(Policy{}, by), inner: client(Policy{Private: true}, by),
 	}
 }
@@ -113,8 +113,8 @@ func (c *Caller) Deliver(ctx context.Context, d contract.CallbackDelivery) error
 	if err != nil {
 		return err
 	}
-	defer leave()
-	_, err = c.send(policy, request)
+	status, err := c.send(policy, request)
+	leave(status != 0)
 	return err
 }
 

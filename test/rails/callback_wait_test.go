@@ -1,6 +1,8 @@
 package rails
 
 import (
+	"fmt"
+	"io"
 	"net/http"
 	"syscall"
 	"testing"
@@ -8,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestACallbackLeavesWhenItsPaymentChanges(t *testing.T) {
@@ -19,7 +22,11 @@ func TestACallbackLeavesWhenItsPaymentChanges(t *testing.T) {
 		h.payOut("10", "X-CallbackURL: "+receiver.URL)
 		h.payOut("10", "X-CallbackURL: "+receiver.URL) // still waits when the hub stops
 		address := h.awaitOrder().CallbackURL
-		time.Sleep(250 * time.Second) // longer than one delivery of the check waits
+		time.Sleep(time.Second)
+		cost := h.Cost(func() { time.Sleep(250 * time.Second) }) // longer than one delivery of the check waits
+		if t.Log(cost); cost.Commands > 2*20 {
+			t.Errorf("two waiting callbacks cost %s", cost)
+		}
 
 		h.adapter.respond(pending, done)
 		changed := time.Now()
@@ -30,6 +37,48 @@ func TestACallbackLeavesWhenItsPaymentChanges(t *testing.T) {
 		stopping := time.Now()
 		if code, took := h.End(syscall.SIGTERM), time.Since(stopping); code != 0 || took > 3*time.Second {
 			t.Errorf("the hub stopped with code %d after %s", code, took)
+		}
+	})
+}
+
+func TestACallbackOutlivesTheNodeThatWaitedForIt(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		acme := &adapter{onSend: pending, onQuery: pending, capabilities: `{"operations":["payout"],"idempotent":true}`}
+		args := greenbankWith(fmt.Sprintf("rails: [{id: acme, kind: http, url: %q}]", hubtest.NewServer(t, acme).URL))
+		h := startDev(t, args...)
+		header, states := listen(t)
+		h.payOut("10", header)
+		time.Sleep(time.Second)
+		h.End(syscall.SIGKILL)
+		killed := time.Now()
+		acme.respond(done, done)
+		dev.Start(t, h.Data, args...)
+		testkit.Contains(t, "COMMITTED", states)
+		late := time.Since(killed)
+		if t.Log(late); late > time.Minute {
+			t.Errorf("the callback came %s after the crash", late)
+		}
+	})
+}
+
+func TestCallbacksBackOffBehindAReceiverThatHangs(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		const callbacks = 32
+		h := start(t, setup{})
+		receiver := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			_, _ = io.Copy(io.Discard, r.Body) // only then does the server notice that the hub has hung up
+			select {
+			case <-r.Context().Done():
+			case <-t.Context().Done():
+			}
+		}))
+		h.adapter.respond(done, done)
+		for range callbacks {
+			h.await(h.payOut("1", "X-CallbackURL: "+receiver.URL), "COMMITTED")
+		}
+		cost := h.Cost(func() { time.Sleep(30 * time.Second) })
+		if t.Log(cost); cost.Commands > 20*callbacks {
+			t.Errorf("half a minute costs %s", cost)
 		}
 	})
 }
