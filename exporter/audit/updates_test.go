@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // paidWithLateReceipt is the journal of a payout whose callback comes after its end, and then once more.
@@ -55,5 +56,19 @@ func TestALateReceiptIsAnEventOnlyOnRequest(t *testing.T) {
 				t.Fatalf("updates %t, restart at %d: %v, the last with %s", c.updates, restart, types, event.Data)
 			}
 		}
+	}
+}
+
+func TestAnEventNamesTheOperatorWhoDecided(t *testing.T) {
+	decided := &payment.Operation{Reference: "t:payout", Decision: &payment.Decision{Decision: contract.DecideDone, By: "grace"}}
+	result, _ := json.Marshal(payment.DecisionResult(decided))
+	items := exportJournal(t, slices.Concat(paidWithLateReceipt[:6], [][3]string{
+		{record.JournalReport, "", `{"step":6,"results":[{"reference":"t:payout","finding":"overdue"}]}`},
+		{record.JournalSignal, "decision 1", `{"reference":"t:payout","decision":{"decision":"done","by":"grace"}}`},
+		{record.JournalStep, string(contract.StepDeliver), `{}`},
+		{record.JournalReport, "", `{"step":9,"results":[` + string(result) + `]}`},
+	}), 0, false)
+	if last := items[len(items)-1]; last.ValueType != audit.PaymentEvent || !strings.Contains(string(last.JSON), `"decidedBy":"grace"`) {
+		t.Errorf("the last item is %s", last.JSON)
 	}
 }

@@ -149,6 +149,7 @@ func TestOpenPaymentsWaitUntilTheMoveOfTheirAccountSystemIsConfirmed(t *testing.
 		h := startDev(t, greenbankWith(before.settings+rails)...)
 		held := h.payOut("10")
 		h.await(held, "RESERVED")
+		time.Sleep(time.Millisecond) // makes it the older one
 		before.losesWrites.Store(true)
 		sent := h.payOut("100")
 		h.Await(sent, inDoubt("greenbank"))
