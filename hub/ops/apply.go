@@ -32,6 +32,7 @@ func (s *Store) Apply(ctx context.Context, c *Changes) error {
 	t.definitions(c)
 	ended := t.payments(c) // it reads histories as they were
 	writeEvents(t, c)
+	writeWebhookChanges(t, c)
 	t.instances(c)
 	t.adoptSettlements(c)
 	t.elements(c)

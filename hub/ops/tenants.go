@@ -89,6 +89,7 @@ var tenantViews = []struct{ table, condition string }{
 	{"positions", noRows},
 	{"event_blocks", noRows},
 	{"event_partitions", noRows},
+	{"webhook_changes", noRows},
 	{"webhook_cursors", noRows},
 	{"webhook_deliveries", noRows},
 }

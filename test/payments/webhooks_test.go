@@ -49,8 +49,8 @@ func (m *merchant) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	m.received <- got
 }
 
-func startMerchant(t *testing.T) *merchant {
-	m := &merchant{Process: dev.Start(t, ""), t: t, received: make(chan posted, 100)}
+func startMerchant(t *testing.T, flags ...string) *merchant {
+	m := &merchant{Process: dev.Start(t, "", flags...), t: t, received: make(chan posted, 100)}
 	m.AwaitEnd(m.pay("before the webhook"))
 	time.Sleep(time.Millisecond)
 	m.request = fmt.Sprintf(`{"url":%q,"types":["payment.committed"]}`, hubtest.NewServer(t, m).URL)
@@ -152,6 +152,38 @@ func TestAWebhookIsRotatedAndDeleted(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		if len(m.received) > 0 || strings.Contains(m.Log(), "whsec_") {
 			t.Error("a deleted webhook was called, or a secret was logged")
+		}
+	})
+}
+
+func TestARecoveryBringsBackTheChangesOfWebhooks(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		d := &disaster{t: t, backups: t.TempDir()}
+		m := startMerchant(t, "--backup.store", d.backups)
+		d.backUp(m.Process)
+		m.call("DELETE /v1/webhooks/{id}", "", "", http.StatusNoContent, nil)
+		m.call("POST /v1/webhooks", "second", m.request, http.StatusCreated, &m.webhook)
+		m.call("POST /v1/webhooks/{id}/rotate", "rotation", "", http.StatusOK, &m.webhook)
+		lost := m.pay("lost")
+		m.expect(lost)
+		var page struct{ Next string }
+		m.call("GET /v1/events", "", "", http.StatusOK, &page)
+
+		m.Process = d.restore(m.Process)
+		early := m.pay("before the recovery")
+		m.AwaitEnd(early)
+		time.Sleep(time.Second)
+		m.call("GET /v1/events?after="+page.Next, "", "", http.StatusGone, nil)
+		d.recover(m.Process, 0)
+		for missing := map[string]bool{lost: true, early: true}; len(missing) > 0; {
+			got := testkit.Receive(t, "a webhook", m.received)
+			if !missing[got.Data.ID] || !got.signedWith(m.webhook.Secret) {
+				t.Fatalf("got %s", got.body)
+			}
+			delete(missing, got.Data.ID)
+		}
+		if time.Sleep(time.Second); len(m.received) > 0 {
+			t.Error("the deleted webhook was called")
 		}
 	})
 }

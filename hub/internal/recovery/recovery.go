@@ -136,7 +136,7 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 	r.since = Since(r.restore, backupTime)
 	// A payment gets its recorded operations before it is cancelled, and a batch starts after its payments are back.
 	steps := []func(context.Context) error{
-		r.checkStore, r.recoverSettings,
+		r.checkStore, r.recoverSettings, r.recoverWebhooks,
 		r.recoverPayments, r.recoverCancellations, r.recoverRefusals, r.recoverBatchRecords, r.recoverBatches, r.recoverPauses,
 	}
 	for _, step := range steps {

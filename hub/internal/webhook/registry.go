@@ -9,9 +9,8 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
+	"github.com/payhub/payhub/hub/ops"
 )
-
-const entryName = "webhook"
 
 // A register only grows, and is read in one message. The second bound keeps one key from using up its tenant's.
 const (
@@ -33,29 +32,32 @@ func registerOf(engine register.Engine, tenant string) register.Register {
 }
 
 func readRegistry(ctx context.Context, engine register.Engine, tenant string) (*registry, error) {
-	r := &registry{Register: registerOf(engine, tenant), changes: map[string]int{}}
+	r := &registry{Register: registerOf(engine, tenant)}
 	entries, err := r.Read(ctx)
 	if err != nil {
 		return nil, err
 	}
-	r.length = int32(len(entries))
+	return r, r.fold(entries)
+}
+
+func (r *registry) fold(entries []sdk.JournalEntry) error {
+	r.length, r.changes = int32(len(entries)), map[string]int{}
 	for _, e := range entries {
-		if e.Name != entryName {
+		if e.Name != ops.WebhookEntry {
 			continue
 		}
-		w := webhook{createdAt: e.At}
+		w := webhook{CreatedAt: e.At, changedAt: e.At}
 		if err := json.Unmarshal(e.Variables, &w); err != nil {
-			return nil, fmt.Errorf("entry %d of the webhooks of %s: %w", e.Sequence, tenant, err)
+			return fmt.Errorf("entry %d of a register of webhooks: %w", e.Sequence, err)
 		}
 		r.changes[w.Owner]++
 		if earlier := r.find(w.ID); earlier != nil {
-			w.createdAt = earlier.createdAt
 			*earlier = w
 		} else {
 			r.webhooks = append(r.webhooks, w)
 		}
 	}
-	return r, nil
+	return nil
 }
 
 // find returns nil for an unknown id.
@@ -83,5 +85,5 @@ func (r *registry) put(ctx context.Context, w webhook) error {
 	case w.Owner != "" && r.changes[w.Owner] >= maxChangesOfKey:
 		return rest.Errorf(rest.InvalidState, "the key has used up its %d changes of webhooks", maxChangesOfKey)
 	}
-	return r.Append(ctx, sdk.Append{Name: entryName, Variables: w, Sequence: r.length + 1})
+	return r.Append(ctx, sdk.Append{Name: ops.WebhookEntry, Variables: w, Sequence: r.length + 1})
 }

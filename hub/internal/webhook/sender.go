@@ -137,7 +137,7 @@ func (s *sender) readFeed(ctx context.Context, w webhook, stored string) (feed.P
 		s.Log.Error("a webhook may have missed events, and continues with those of the last three days", "webhook", w.ID, "error", err)
 	}
 	// The webhook is new, or the store is. The queue ignores the events that it has had.
-	since := slices.MaxFunc([]time.Time{w.createdAt, s.Now().Add(-retryPeriod)}, time.Time.Compare)
+	since := slices.MaxFunc([]time.Time{w.CreatedAt, s.Now().Add(-retryPeriod)}, time.Time.Compare)
 	cursor, err := s.Feed.Start(ctx, since)
 	if err != nil {
 		return feed.Page{}, err

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/feed"
 	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
 )
@@ -69,6 +70,12 @@ func New(c Config) *Service {
 
 // Run delivers events until ctx ends.
 func (s *Service) Run(ctx context.Context) {
+	// A backup may have a webhook that was deleted since.
+	for restored.Check(ctx, s.Engine, time.Time{}) != nil {
+		if !sleep(ctx, syncInterval) {
+			return
+		}
+	}
 	defer s.running.Wait()
 	s.running.Go(func() { s.prune(ctx) })
 	syncs := time.Tick(syncInterval)

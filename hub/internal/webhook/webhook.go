@@ -37,12 +37,14 @@ type webhook struct {
 	Seal    string `json:"seal"`
 	Deleted bool   `json:"deleted,omitempty"`
 	By      string `json:"by"`
+	// CreatedAt defaults to the time of the entry, which is by the engine's clock like the times of events.
+	CreatedAt time.Time `json:"createdAt,omitzero"`
 
-	createdAt time.Time // by the engine's clock, like the times of events
+	changedAt time.Time
 }
 
 func (w webhook) wants(e feed.Event) bool {
-	if e.Timestamp.Before(w.createdAt) {
+	if e.Timestamp.Before(w.CreatedAt) {
 		return false
 	}
 	return len(w.Types) == 0 || slices.Contains(w.Types, e.Type)

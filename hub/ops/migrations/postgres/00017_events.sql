@@ -18,6 +18,14 @@ CREATE TABLE event_partitions (
 	deleted_timestamp BIGINT NOT NULL DEFAULT 0
 );
 
+CREATE TABLE webhook_changes (
+	register  BIGINT NOT NULL,
+	sequence  INTEGER NOT NULL,
+	timestamp BIGINT NOT NULL,
+	entry     TEXT COLLATE "C" NOT NULL,
+	PRIMARY KEY (register, sequence)
+);
+
 CREATE TABLE webhook_cursors (
 	webhook TEXT COLLATE "C" PRIMARY KEY,
 	tenant  TEXT COLLATE "C" NOT NULL,
@@ -41,5 +49,6 @@ CREATE INDEX webhook_deliveries_by_time ON webhook_deliveries (webhook, event_at
 -- +goose Down
 DROP TABLE webhook_deliveries;
 DROP TABLE webhook_cursors;
+DROP TABLE webhook_changes;
 DROP TABLE event_partitions;
 DROP TABLE event_blocks;

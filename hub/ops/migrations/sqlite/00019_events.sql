@@ -18,6 +18,14 @@ CREATE TABLE event_partitions (
 	deleted_timestamp INTEGER NOT NULL DEFAULT 0
 ) STRICT;
 
+CREATE TABLE webhook_changes (
+	register  INTEGER NOT NULL,
+	sequence  INTEGER NOT NULL,
+	timestamp INTEGER NOT NULL,
+	entry     TEXT NOT NULL,
+	PRIMARY KEY (register, sequence)
+) STRICT;
+
 CREATE TABLE webhook_cursors (
 	webhook TEXT PRIMARY KEY,
 	tenant  TEXT NOT NULL,
@@ -41,5 +49,6 @@ CREATE INDEX webhook_deliveries_by_time ON webhook_deliveries (webhook, event_at
 -- +goose Down
 DROP TABLE webhook_deliveries;
 DROP TABLE webhook_cursors;
+DROP TABLE webhook_changes;
 DROP TABLE event_partitions;
 DROP TABLE event_blocks;
