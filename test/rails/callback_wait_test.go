@@ -13,19 +13,26 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
+// commandsIn counts the engine's commands during a period. They include the polls of idle workers.
+func commandsIn(h *hub, period time.Duration) int {
+	cost := h.Cost(func() { time.Sleep(period - time.Second) }) // Cost waits for another second
+	h.t.Log(period, cost)
+	return cost.Commands
+}
+
 func TestACallbackLeavesWhenItsPaymentChanges(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{rail: ", pollEvery: 1h"})
 		arrivals := make(chan time.Time, 1)
 		receiver := hubtest.NewServer(t, http.HandlerFunc(func(http.ResponseWriter, *http.Request) { arrivals <- time.Now() }))
+		const period = 250 * time.Second // longer than one delivery of the check waits
+		idle := commandsIn(h, period)
 		h.adapter.respond(pending, pending)
 		h.payOut("10", "X-CallbackURL: "+receiver.URL)
 		h.payOut("10", "X-CallbackURL: "+receiver.URL) // still waits when the hub stops
 		address := h.awaitOrder().CallbackURL
-		time.Sleep(time.Second)
-		cost := h.Cost(func() { time.Sleep(250 * time.Second) }) // longer than one delivery of the check waits
-		if t.Log(cost); cost.Commands > 2*20 {
-			t.Errorf("two waiting callbacks cost %s", cost)
+		if n := commandsIn(h, period) - idle; n > 250 {
+			t.Errorf("two waiting callbacks cost %d commands", n)
 		}
 
 		h.adapter.respond(pending, done)
@@ -72,13 +79,13 @@ func TestCallbacksBackOffBehindAReceiverThatHangs(t *testing.T) {
 			case <-t.Context().Done():
 			}
 		}))
+		idle := commandsIn(h, 30*time.Second)
 		h.adapter.respond(done, done)
 		for range callbacks {
 			h.await(h.payOut("1", "X-CallbackURL: "+receiver.URL), "COMMITTED")
 		}
-		cost := h.Cost(func() { time.Sleep(30 * time.Second) })
-		if t.Log(cost); cost.Commands > 20*callbacks {
-			t.Errorf("half a minute costs %s", cost)
+		if n := commandsIn(h, 30*time.Second) - idle; n > 20*callbacks {
+			t.Errorf("half a minute costs %d commands", n)
 		}
 	})
 }
