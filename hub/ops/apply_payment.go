@@ -117,6 +117,7 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 	}
 	maps.Copy(known, change.Facts)
 	noteLegacyEvents(t, key, known[factJournal], before.startedAt, change)
+	noteRequestEvents(t, key, known, change)
 	applyJournal(known, change.Journal)
 	noteReferences(known, change.Journal)
 	text, err := json.Marshal(known)

@@ -82,3 +82,18 @@ func TestACursorOfAnotherLogIsGone(t *testing.T) {
 		}
 	})
 }
+
+func TestAPayerLearnsOfARequestFromTheFeed(t *testing.T) {
+	const request = `{"from":{"type":"MSISDN","id":"` + dev.Payer + `","institution":"greenbank"},
+		"to":{"type":"MSISDN","id":"` + dev.Payee + `"},"amount":"1.00","currency":"USD"}`
+	hubtest.Test(t, func(t *testing.T) {
+		payee := &merchant{Process: dev.Start(t, ""), t: t}
+		for decision, last := range map[string]string{"cancel": "payment.aborted", "confirm": "payment.committed"} {
+			var created struct{ ID string }
+			payee.call("POST /v1/payments", decision, request, http.StatusCreated, &created)
+			awaitEvents(t, payee.Process, dev.PayerBank, created.ID, "payment.updated")
+			payee.Ask(http.MethodPost, "/v1/payments/"+created.ID+"/"+decision, "", "Platform-TenantId: "+dev.PayerBank)
+			awaitEvents(t, payee.Process, dev.PayeeBank, created.ID, last)
+		}
+	})
+}

@@ -25,15 +25,16 @@ const (
 
 // Tracker decides which entries of one journal are events. The zero value is before the first entry.
 type Tracker struct {
-	state  contract.State
-	action *NextAction
-	final  *Payment
+	state       contract.State
+	awaitsPayer bool
+	action      *NextAction
+	final       *Payment
 }
 
 // Observe compares a payment with that of the previous call.
 func (t *Tracker) Observe(p *payment.Payment) Change {
 	before := *t
-	*t = Tracker{state: p.Status().State, action: nextAction(p)}
+	*t = Tracker{state: p.Status().State, awaitsPayer: payment.StageOf(p) == payment.RequestAwaitsPayer, action: nextAction(p)}
 	if t.state.Final() {
 		t.final = new(Of(p, Auditor()))
 		t.final.Version = 0
