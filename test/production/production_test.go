@@ -129,6 +129,10 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 	s, steps := initSite(t, 1, ""), readProcedure(t)
 	s.start()
 	s.openAccounts()
+	const withNodeKey = "payhub instance create payment-record --cert node-0/gateway.crt --key node-0/gateway.key"
+	if _, err := s.try("users/admin", withNodeKey); err == nil || !strings.Contains(err.Error(), "role") {
+		t.Errorf("a command with the key of the node's listeners: %v", err)
+	}
 	payments := map[string]string{"first": s.pay("first")}
 	variables := s.backUp() + "OLD_STORE=data/node-0.old/operations.db NEW_STORE=data/node-0/operations.db\n"
 	payments["after-the-backup"] = s.pay("after-the-backup")

@@ -122,6 +122,8 @@ func (g *Guard) authenticate(ctx context.Context, state *tls.ConnectionState, au
 		}
 	}
 	switch {
+	case len(authorization) == 1 && subtle.ConstantTimeCompare([]byte(authorization[0]), []byte("Bearer "+g.token)) == 1:
+		return g.process, nil
 	case len(authorization) > 0 && (g.provider != nil || g.keys != nil): // under plain mTLS the header may be a proxy's
 		return g.bearer(ctx, authorization)
 	case certificate != nil:
@@ -135,8 +137,6 @@ func (g *Guard) bearer(ctx context.Context, authorization []string) (*auth.Subje
 	switch {
 	case len(authorization) > 1 || !strings.EqualFold(scheme, "Bearer") || token == "":
 		return nil, errors.New("the request needs one Authorization header with a Bearer token")
-	case subtle.ConstantTimeCompare([]byte(token), []byte(g.token)) == 1:
-		return g.process, nil
 	case strings.HasPrefix(token, keyPrefix) || g.provider == nil:
 		return g.keys.get().subject(token, time.Now(), g.inForce.Load().tenants)
 	}

@@ -57,7 +57,7 @@ func Open(c *config.Config, o Options) (_ *Control, err error) {
 		return a, nil
 	}
 	g := guard.Config{KeyFile: s.APIKeys, CRLFile: s.CRL, RPCRate: s.GRPCRateLimit, Log: o.Log}
-	if s.Mode == "mtls" && o.Certificates != nil {
+	if !usesProcessToken(s) && o.Certificates != nil {
 		g.OwnCertificate = o.Certificates.SameNames
 	}
 	if p := s.OIDC; s.Mode == "oidc" {
@@ -192,7 +192,7 @@ func (s ownStream) Context() context.Context { return s.ctx }
 
 // asOwnProcess adds the credentials of this process to the context of a call.
 func (a *Control) asOwnProcess(ctx context.Context) context.Context {
-	if a.config.Gateway.Security.Mode == "oidc" {
+	if usesProcessToken(a.config.Gateway.Security) {
 		sent, _ := metadata.FromIncomingContext(ctx)
 		ctx = metadata.NewIncomingContext(ctx, metadata.Join(sent, metadata.Pairs("authorization", "Bearer "+a.Guard.ProcessToken())))
 	} else if a.Certificates != nil {
@@ -203,7 +203,8 @@ func (a *Control) asOwnProcess(ctx context.Context) context.Context {
 }
 
 // OwnCredentials are those with which the hub and the connectors call the gateway of their own process. Under oidc that is a token
-// which only this process knows, so payments continue while the identity provider is down. Under mtls it is the listeners' certificate.
+// which only this process knows, so payments continue while the identity provider is down. Under mtls it is the listeners' certificate,
+// with that token if money jobs are granted by name.
 func (a *Control) OwnCredentials() ([]sdk.ClientOption, error) {
 	if a.config.Gateway.Security.Mode == "oidc" {
 		options := []sdk.ClientOption{sdk.WithToken(a.Guard.ProcessToken())}
@@ -218,5 +219,15 @@ func (a *Control) OwnCredentials() ([]sdk.ClientOption, error) {
 	if err := a.Certificates.CheckMutual(); err != nil {
 		return nil, fmt.Errorf("gateway.security: hub and connectors call this node's gateway with its own certificate: %w", err)
 	}
-	return []sdk.ClientOption{sdk.WithTLS(credentials.NewTLS(a.Certificates.Client()))}, nil
+	options := []sdk.ClientOption{sdk.WithTLS(credentials.NewTLS(a.Certificates.Client()))}
+	if usesProcessToken(a.config.Gateway.Security) {
+		options = append(options, sdk.WithToken(a.Guard.ProcessToken()))
+	}
+	return options, nil
+}
+
+// usesProcessToken reports whether the listeners' certificate lacks the role hub. Anyone who can read its key could otherwise move
+// money with no approval and no access record.
+func usesProcessToken(s config.Security) bool {
+	return s.Mode == "oidc" || s.Mode == "mtls" && s.MoneyJobs == "named"
 }
