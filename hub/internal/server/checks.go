@@ -1,9 +1,12 @@
 package server
 
 import (
+	"bytes"
 	"path"
+	"slices"
 	"strings"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/decisionlint"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/tenant"
@@ -32,8 +35,18 @@ func checkDecisions(n *node) func(name string, content []byte) error {
 			n.log.Warn("a decision is deployed unchecked, because the tenants' bindings cannot be read", "resource", name, "error", err)
 			return nil
 		}
-		return decisionlint.CheckDeployment(tenants, name, content)
+		err = decisionlint.CheckDeployment(tenants, name, content)
+		if err != nil && isStartupFlow(n, content) { // A rejection would stop the node, and with it the payments of every tenant.
+			n.log.Error("a faulty decision is deployed, and the payments that reach its fault will fail", "cause", err)
+			return nil
+		}
+		return err
 	}
+}
+
+func isStartupFlow(n *node, content []byte) bool {
+	own, err := startupFlows(n)
+	return err == nil && slices.ContainsFunc(own, func(r sdk.Resource) bool { return bytes.Equal(r.Content, content) })
 }
 
 func newScreener(h *Host) hooks.Screener {

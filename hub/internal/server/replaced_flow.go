@@ -49,31 +49,44 @@ func paymentModels(h *Host, store *ops.Store) *start.Models {
 		rules, err := start.Rules(ctx, h.Client)
 		return rules != payment.FirstRules, err
 	}
-	return &start.Models{Engine: h.Client, Infer: inferModel(h.node, store), Stores: stores, Log: h.log}
+	configured, replaced := legsByDefault(h.node, h.Hub.Tenants), watchReplacedFlows(h.node, store)
+	return &start.Models{
+		Engine: h.Client, Stores: stores, Log: h.log,
+		Infer: func(ctx context.Context, scheme string) (legs, certain bool) {
+			if !configured[scheme] {
+				return false, true
+			}
+			found, certain := replaced(ctx, scheme)
+			return !found, certain
+		},
+		Replaced: func(ctx context.Context, scheme string) bool {
+			found, _ := replaced(ctx, scheme)
+			return found
+		},
+	}
 }
 
-// inferModel returns [start.Models.Infer]. store may be nil.
-func inferModel(n *node, store *ops.Store) func(ctx context.Context, scheme string) (legs, certain bool) {
-	configured := legsByDefault(n, n.Hub.Tenants)
+// watchReplacedFlows returns a query for whether any superseded flow of a scheme is replaced. store may be nil.
+func watchReplacedFlows(n *node, store *ops.Store) func(ctx context.Context, scheme string) (found, certain bool) {
 	watched := map[string][]*replacedFlow{}
 	for scheme, ids := range supersededFlows {
 		for _, id := range ids {
 			watched[scheme] = append(watched[scheme], &replacedFlow{node: n, store: store, processID: id})
 		}
 	}
-	return func(ctx context.Context, scheme string) (legs, certain bool) {
-		if !configured[scheme] || store == nil {
-			return configured[scheme], true
+	return func(ctx context.Context, scheme string) (found, certain bool) {
+		if store == nil {
+			return false, true
 		}
 		certain = true
 		for _, flow := range watched[scheme] {
 			replaced, known := flow.isReplaced(ctx)
 			if replaced {
-				return false, true
+				return true, true
 			}
 			certain = certain && known
 		}
-		return true, certain
+		return false, certain
 	}
 }
 
@@ -104,7 +117,7 @@ func (r *replacedFlow) read(ctx context.Context) error {
 	}
 	r.latest, r.replaced = definition.Key, !isBuiltIn(versionOf(definition))
 	if r.replaced {
-		r.node.log.Info("tenants without a flow or a stored model pay with the deployed copy of "+r.processID, "version", definition.Version)
+		r.node.log.Info("tenants without a flow pay with the deployed copy of "+r.processID, "version", definition.Version)
 	}
 	return nil
 }

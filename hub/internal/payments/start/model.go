@@ -23,11 +23,13 @@ type modelEntry struct {
 }
 
 // Models decides whether the default flows of a tenant have legs, where the configuration does not say. The choice is made at the
-// tenant's first payment and stored in the engine's log, so that every node follows it and no later deployment changes it.
+// tenant's first payment and stored in the engine's log, so that every node follows it whatever its roles.
 type Models struct {
 	Engine register.Engine
 	// Infer returns the model that an installation has relied on. certain is false if that cannot be read now.
 	Infer func(ctx context.Context, scheme string) (legs, certain bool)
+	// Replaced reports whether a user's copy of a released default flow is deployed. Its checks must run, so it overrides the choice.
+	Replaced func(ctx context.Context, scheme string) bool
 	// Stores reports whether choices are stored. They are not while a node of an older release may ignore them.
 	Stores func(context.Context) (bool, error)
 	Log    *slog.Logger
@@ -40,6 +42,11 @@ func (m *Models) HasLegs(ctx context.Context, t tenant.Tenant) (bool, error) {
 	if t.Limited { // a flow without legs would reject every payment
 		return true, nil
 	}
+	legs, err := m.choice(ctx, t)
+	return legs && !m.Replaced(ctx, t.Scheme), err
+}
+
+func (m *Models) choice(ctx context.Context, t tenant.Tenant) (bool, error) {
 	if legs, known := m.stored.Load(t.ID); known {
 		return legs.(bool), nil
 	}
@@ -58,7 +65,7 @@ func (m *Models) HasLegs(ctx context.Context, t tenant.Tenant) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if _, known := m.stored.LoadOrStore(t.ID, legs); !known && certain && legs != inferred {
+	if _, known := m.stored.LoadOrStore(t.ID, legs); !known && certain && legs != inferred && !m.Replaced(ctx, t.Scheme) {
 		m.Log.Warn("a tenant keeps its stored payment model; bind a flow or set hub.defaultFlows to change it", "tenant", t.ID, "legs", legs)
 	}
 	return legs, nil

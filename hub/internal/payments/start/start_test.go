@@ -31,21 +31,23 @@ func TestEveryNodeFollowsTheFirstCertainModel(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		client := startEngine(t)
 		for _, step := range []struct {
-			name, tenant                         string
-			inferred, uncertain, oldFormat, want bool
+			name, tenant                                   string
+			inferred, uncertain, oldFormat, replaced, want bool
 		}{
 			{name: "an older format stores nothing", tenant: "a", oldFormat: true},
 			{name: "an uncertain inference stores nothing", tenant: "a", uncertain: true},
 			{name: "the first certain one is stored", tenant: "a", inferred: true, want: true},
-			{name: "a later deployment changes nothing", tenant: "a", want: true},
+			{name: "a node with other roles follows", tenant: "a", want: true},
+			{name: "a later copy of the released flow runs", tenant: "a", replaced: true},
 			{name: "a node without its store follows", tenant: "a", uncertain: true, want: true},
 			{name: "another tenant has its own model", tenant: "b"},
 			{name: "and keeps it", tenant: "b", inferred: true},
 		} {
 			node := start.Models{
 				Engine: client, Log: slog.New(slog.DiscardHandler),
-				Infer:  func(context.Context, string) (bool, bool) { return step.inferred, !step.uncertain },
-				Stores: func(context.Context) (bool, error) { return !step.oldFormat, nil },
+				Infer:    func(context.Context, string) (bool, bool) { return step.inferred, !step.uncertain },
+				Replaced: func(context.Context, string) bool { return step.replaced },
+				Stores:   func(context.Context) (bool, error) { return !step.oldFormat, nil },
 			}
 			if legs, err := node.HasLegs(t.Context(), tenant.Tenant{ID: step.tenant, Scheme: tenant.SchemeLocal}); legs != step.want || err != nil {
 				t.Errorf("%s: got %t and %v", step.name, legs, err)
