@@ -19,8 +19,7 @@ type postings struct {
 // withPostingsChecked returns a final status only if the postings bear it out. It checks the payments that have [Terms.CheckPostings],
 // and whose payer pays through a hold of the hub's with no scheme or provider involved.
 func withPostingsChecked(p *Payment, s contract.Status) contract.Status {
-	served := !p.External && p.Intent(contract.OpHold) != nil
-	if !p.Terms.CheckPostings || !served || !s.State.Final() {
+	if !checksPostings(p) || !s.State.Final() {
 		return s
 	}
 	made := postingsOf(p)
@@ -36,6 +35,35 @@ func withPostingsChecked(p *Payment, s contract.Status) contract.Status {
 		return doubt(contract.VarBook, fault)
 	}
 	return contract.Status{State: contract.Reserved, Step: contract.VarBook} // The flow may still make the missing posting.
+}
+
+// BeyondHoldCheck returns why booking or releasing the hold of an ended payment would not make its postings right; empty if it would,
+// or if an operator has decided. The hold check ends only that one hold, and its outcome becomes the payment's status.
+func BeyondHoldCheck(p *Payment) string {
+	if !checksPostings(p) || p.Decided() != "" {
+		return ""
+	}
+	made := postingsOf(p)
+	fault := cmp.Or(made.openHold(), made.furtherPosting())
+	if p.Steps().Credit.Outcome == contract.Rejected || p.Intent(contract.OpCredit) == nil {
+		return fault
+	}
+	return cmp.Or(fault, made.misplaced())
+}
+
+func checksPostings(p *Payment) bool {
+	return p.Terms.CheckPostings && !p.External && p.Intent(contract.OpHold) != nil
+}
+
+// furtherPosting names a credit or a booking beside the payment's own that has moved money, or may have.
+func (m postings) furtherPosting() string {
+	for _, i := range m.all {
+		moves := i.Operation == contract.OpCredit || i.Operation == contract.OpBook
+		if moves && i.Result.Outcome != contract.Rejected && i.Key != m.payment.Intent(i.Operation).Key {
+			return "the flow has also ordered the operation " + i.Key
+		}
+	}
+	return ""
 }
 
 func postingsOf(p *Payment) postings {

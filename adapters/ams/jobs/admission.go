@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/flows/contract"
@@ -17,14 +18,6 @@ type admitting struct {
 	legacy.Admission
 	systems Systems
 }
-
-// journaled is what a call knows of its payment.
-type journaled struct {
-	owner   int64
-	payment *legacy.Payment
-}
-
-type journaledKey struct{}
 
 // admit returns the system through which a job sends, and the key that its receipt must have. An engine that gives a job no journal,
 // such as Zeebe, leaves both as they are.
@@ -42,8 +35,14 @@ func admit(ctx context.Context, systems Systems, system ams.System, carried json
 	if admission.Joins != "" {
 		key = admission.Joins
 	}
-	ctx = context.WithValue(ctx, journaledKey{}, journaled{journal.Owner, admission.Payment})
+	ctx = legacy.WithJob(ctx, legacy.Job{Owner: journal.Owner, AcceptedAt: time.UnixMilli(journal.Entries[0].At), Payment: admission.Payment})
 	return ctx, admitting{system, admission, systems}, key
+}
+
+// withPayment returns a context that has the payment of a job which only queries.
+func withPayment(ctx context.Context, carried json.RawMessage) context.Context {
+	ctx, _, _ = admit(ctx, nil, nil, carried, "", "")
+	return ctx
 }
 
 // Credit sends a credit that is covered.

@@ -73,6 +73,7 @@ func (m movement[In]) handler(systems Systems) sdk.Handler {
 	type input = movementInput[In]
 	resolver := func(ctx context.Context, job sdk.Job[input]) sdk.MaybeUnknown[resultAnswer] {
 		tenant, key := m.of(job.Variables.Request)
+		ctx = withPayment(ctx, job.Variables.Journal)
 		status, _ := askStatus(ctx, systems, contract.StatusRequest{Tenant: tenant, Operation: m.operation, Key: key})
 		if status.Outcome == contract.None && last(job.JobInfo) {
 			return sdk.Done(resultAnswer{Result: contract.Result{Outcome: contract.None, Reason: noTrace}})

@@ -12,14 +12,16 @@ import (
 // Status serves contract.JobStatus: what became of an operation? A question that gets no trustworthy answer is answered as
 // unknown, for the flow to ask later: it is the flow that knows how long that may go on.
 func Status(systems Systems) sdk.Handler {
-	type input = contract.Request[contract.StatusRequest]
-	return sdk.HandleWith(contract.JobStatus, sdk.Handling[input, resultAnswer]{
+	type input = movementInput[contract.StatusRequest]
+	h := sdk.HandleWith(contract.JobStatus, sdk.Handling[input, resultAnswer]{
 		Calls: func(in input) string { return in.Request.Tenant },
 		Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[resultAnswer] {
-			status, _ := askStatus(ctx, systems, job.Variables.Request)
+			status, _ := askStatus(withPayment(ctx, job.Variables.Journal), systems, job.Variables.Request)
 			return sdk.Done(resultAnswer{Result: status})
 		},
 	}, sdk.Lease(lease), sdk.Urgent())
+	h.Input().Properties = h.Input().Properties[:1] // A model sets only the request.
+	return h
 }
 
 // askStatus asks what became of the operation with a key. It never fails: what cannot be found out is unknown.

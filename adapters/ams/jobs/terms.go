@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -37,8 +38,8 @@ type bounded struct {
 // Credit checks a credit under a payment's standard key. Further credits, such as fees, have keys of their own.
 func (b bounded) Credit(ctx context.Context, request ams.CreditRequest) ams.Outcome[ams.Receipt] {
 	id, own := strings.CutSuffix(string(request.Reference), ":"+string(contract.OpCredit))
-	if of, ok := ctx.Value(journaledKey{}).(journaled); ok { // the job has brought its payment
-		if err := breach(of.payment, request.Account, request.Amount); err != nil && own && id == of.payment.Terms.TransactionID {
+	if of, ok := legacy.JobOf(ctx); ok { // the job has brought its payment
+		if err := breach(of.Payment, request.Account, request.Amount); err != nil && own && id == of.Payment.Terms.TransactionID {
 			return invalid[ams.Receipt](err)
 		}
 		return b.withOwnKey(ctx, request.Reference, func() ams.Outcome[ams.Receipt] { return b.System.Credit(ctx, request) })
@@ -63,24 +64,51 @@ func (b bounded) Hold(ctx context.Context, request ams.HoldRequest) ams.Outcome[
 // apiOperationKey is the namespace in which a payment claims the key of an operation.
 const apiOperationKey = "ams.key"
 
-// withOwnKey sends an operation unless another payment has used its key: the account system would replay that payment's receipt. A key
-// with the payment's id needs no claim.
+var keyTaken = ams.Rejection{
+	Code: ams.Code(contract.CodeNotAdmitted), Reason: "another payment has used this key: put transactionId into it",
+}
+
+// Status reports a hold or a credit as rejected if another payment has its key. The account system would report that payment's success.
+func (b bounded) Status(ctx context.Context, key ams.Reference) ams.Outcome[ams.Status] {
+	claims := func(i legacy.Intent) bool {
+		return i.Key == string(key) && (i.Operation == contract.OpHold || i.Operation == contract.OpCredit)
+	}
+	if of, known := legacy.JobOf(ctx); !known || !slices.ContainsFunc(of.Payment.Intents, claims) {
+		return b.System.Status(ctx, key)
+	}
+	switch err := b.claim(ctx, key); {
+	case errors.Is(err, sdk.ErrKeyReused):
+		return ams.Done(ams.Status{Reference: key, State: ams.StateRejected, Rejection: keyTaken})
+	case err != nil:
+		return ams.NotSent[ams.Status](err)
+	}
+	return b.System.Status(ctx, key)
+}
+
+// withOwnKey sends an operation unless another payment has used its key: the account system would replay that payment's receipt.
 func (b bounded) withOwnKey(ctx context.Context, key ams.Reference, send func() ams.Outcome[ams.Receipt]) ams.Outcome[ams.Receipt] {
-	of, known := ctx.Value(journaledKey{}).(journaled)
+	switch err := b.claim(ctx, key); {
+	case errors.Is(err, sdk.ErrKeyReused):
+		return ams.Rejected[ams.Receipt](keyTaken.Code, "%s", keyTaken.Reason)
+	case err != nil:
+		return ams.NotSent[ams.Receipt](err)
+	}
+	return send()
+}
+
+// claim returns sdk.ErrKeyReused if a key belongs to another payment. A key with the payment's id needs no claim.
+func (b bounded) claim(ctx context.Context, key ams.Reference) error {
+	of, known := legacy.JobOf(ctx)
 	binder, binds := b.engine.(interface {
 		Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
 	})
-	if !known || !binds || key.Check() != nil || strings.Contains(string(key), of.payment.Terms.TransactionID) {
-		return send()
+	if !known || !binds || key.Check() != nil || strings.Contains(string(key), of.Payment.Terms.TransactionID) {
+		return nil
 	}
-	err := binder.Bind(ctx, sdk.OnceKey{Tenant: b.tenant, API: apiOperationKey, Key: string(key)}, of.owner)
-	if errors.Is(err, sdk.ErrKeyReused) {
-		return ams.Rejected[ams.Receipt](ams.Code(contract.CodeNotAdmitted), "another payment has used this key: put transactionId into it")
+	if err := binder.Bind(ctx, sdk.OnceKey{Tenant: b.tenant, API: apiOperationKey, Key: string(key)}, of.Owner); err != nil {
+		return fmt.Errorf("claim the key %s: %w", key, err)
 	}
-	if err != nil {
-		return ams.NotSent[ams.Receipt](fmt.Errorf("claim the key %s: %w", key, err))
-	}
-	return send()
+	return nil
 }
 
 // breach says how a credit differs from the terms. Fees may lower the credit and raise the hold, but not the reverse.

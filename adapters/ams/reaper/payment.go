@@ -53,6 +53,7 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 	overdue := root.AtProvider != "" && root.Credit.Outcome == contract.Unknown && root.Book.Outcome == ""
 	awaitsScheme := sent.Destination != "" && !paid
 	holdCanEnd := p.HoldOpen() && (p.CreditedLocally() || p.Decided() != "")
+	fault := legacy.BeyondHoldCheck(p)
 	switch {
 	case status.State == contract.Committed:
 		return contract.HoldPaymentResult{Result: contract.Result{Outcome: contract.Done}, PayeeTenant: root.PayeeTenant}
@@ -60,6 +61,8 @@ func judge(view sdk.InstanceView) contract.HoldPaymentResult {
 		return unknown("the payment is still running: " + string(status.State))
 	case !status.State.Final() && p.UnknownPayout() != "" && p.Decided() == "" && !p.CreditedLocally():
 		return unknown("the job " + p.UnknownPayout() + " may have paid the payee: an operator must decide")
+	case !status.State.Final() && fault != "":
+		return unknown(fault + ": an operator must correct the accounts and decide")
 	// what the payment does not know, its scheme is asked
 	case awaitsScheme, overdue, holdCanEnd:
 		return contract.HoldPaymentResult{
