@@ -92,6 +92,8 @@ type Restore struct {
 	// LegsOpen is true if the legs may have changed after the backup. A reference does not say what amount it was sent with, so an
 	// operation that an audit finds may then belong to other legs.
 	LegsOpen bool `json:"legsOpen,omitempty"`
+	// FirstAcceptedAt is when the old cluster accepted a payment whose operations were recovered.
+	FirstAcceptedAt int64 `json:"firstAcceptedAt,omitempty"`
 }
 
 // Rejection says why a step cannot be done. It becomes a BPMN error.

@@ -54,9 +54,10 @@ func (p *Payment) applyRestore(e Entry) error {
 	if err := json.Unmarshal(e.Variables, &model); err != nil {
 		return err
 	}
-	stillOpen := p.Restore != nil && p.Restore.LegsOpen
+	before := cmp.Or(p.Restore, &Restore{})
 	p.requireAudit(e, at)
-	p.Restore.LegsOpen = stillOpen || mayChangeLegs(p, model.Steps)
+	p.Restore.LegsOpen = before.LegsOpen || mayChangeLegs(p, model.Steps)
+	p.Restore.FirstAcceptedAt = before.FirstAcceptedAt
 	return nil
 }
 
@@ -134,6 +135,7 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 	p.Legs, p.Operations, p.Failure, p.Closing = recorded.Legs, recorded.Operations, recorded.Failure, recorded.Closing
 	p.Draft, p.Dropped, p.Blocked = recorded.Draft, recorded.Dropped, ""
 	p.requireAudit(e, e.At)
+	p.Restore.FirstAcceptedAt = recorded.History.AcceptedAt
 	return nil
 }
 

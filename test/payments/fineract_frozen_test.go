@@ -40,3 +40,25 @@ func TestAFineractAccountThatIsFrozenDuringAReviewStopsThePayment(t *testing.T) 
 		})
 	}
 }
+
+func TestABookingThatFineractRejectsIsInDoubtUntilItSucceeds(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startFineractHub(t, "", "flows: {payment-transfer: own}")
+		setPayer := func(standing ams.Standing) {
+			if err := h.core.SetStanding(dev.PayerBank, dev.PayerBank+dev.Payer, standing); err != nil {
+				t.Fatal(err)
+			}
+		}
+		h.deployModels(process("own", onRejection, step("reserve", ""), step("deliver", ""), tenSeconds, step("book", "")))
+		id := h.Begin("blocked", dev.TransferBody("800.00", "USD"), "X-PayeeDFSP-ID: "+dev.PayeeBank)
+		time.Sleep(5 * time.Second)
+		setPayer(ams.StandingFrozen)
+		time.Sleep(10 * time.Second)
+		if got := h.Show(id); got.Code() != "IN_DOUBT" {
+			t.Errorf("the payment is %s (%+v)", got.TransferState, got.ErrorInformation)
+		}
+		setPayer(ams.StandingOpen)
+		time.Sleep(time.Minute)
+		h.expectEnd(id, "COMMITTED")
+	})
+}

@@ -3,6 +3,7 @@ package rails
 import (
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -54,12 +55,20 @@ func splitTo(tenant, phone string) string {
 var (
 	prepareTask  = moneyTask("prepare", "")
 	transferTask = moneyTask("transfer", "")
+	reviewTask   = `<userTask ID><extensionElements><z:userTask/></extensionElements></userTask>`
 	checksCall   = `<callActivity ID><extensionElements><z:calledElement processId="payment-checks"/></extensionElements></callActivity>`
 )
 
 func openCustomer(h *hub, tenant, account, phone string) {
 	h.run("account", "open", account, "--tenant", tenant, "--holder", account, "--currency", "USD",
 		"--alias", "MSISDN:"+phone, "--reason", "r")
+}
+
+func cancelPayment(h *hub, id string) {
+	time.Sleep(2 * time.Second) // The operations store catches up.
+	var listed struct{ ProcessInstanceKey string }
+	h.Ask(http.MethodGet, "/api/v1/transfers/"+id, "").JSON(h.t, &listed)
+	h.run("instance", "cancel", listed.ProcessInstanceKey, "--reason", "fraud")
 }
 
 func payTen(h *hub) string { return outcome(h, h.Begin(h.nextID(), dev.TransferBody("10", "USD"))) }
@@ -138,7 +147,7 @@ func TestTheLastReviewDecides(t *testing.T) {
 			hubtest.Test(t, func(t *testing.T) {
 				h := start(t, setup{tenant: ", hooks: {payer: {screening: {process: review}}}, " + ownFlow})
 				openCustomer(h, "bluebank", "partner", partner)
-				deploy(h, flowOf(t, "review", `<userTask ID><extensionElements><z:userTask/></extensionElements></userTask>`))
+				deploy(h, flowOf(t, "review", reviewTask))
 				deploy(h, flowOf(t, "own", prepareTask, checksCall, c.second, transferTask))
 				id := h.Begin(h.nextID(), dev.TransferBody("10", "USD"))
 				review(h, `{"allowed":true}`)
@@ -206,5 +215,15 @@ func TestAScheduledPaymentIsRefunded(t *testing.T) {
 		h.await(id, "COMMITTED")
 		h.accepted(h.Ask(http.MethodPost, "/channel/transfer/"+id+"/refund", "{}", asJSON, "Platform-TenantId: bluebank", "X-CorrelationID: r"))
 		h.expectBooks("green-1 1000.00")
+	})
+}
+
+func TestAFaultyTableAmongANodesOwnFlowsFailsOnlyItsPayments(t *testing.T) {
+	folder := filepath.Dir(table(t, "screen", "payment.amount.amount", "> 5", "false", "true"))
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{tenant: ", hooks: {payer: {screening: {decision: screen}}}", args: []string{"--flows", folder}})
+		if got := payTen(h); got != "ABORTED HOOK_FAILED" {
+			t.Errorf("the payment is %s", got)
+		}
 	})
 }

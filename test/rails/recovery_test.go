@@ -2,6 +2,7 @@ package rails
 
 import (
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -18,12 +19,15 @@ func backUp(h *hub) {
 
 // restore replaces the hub with its backup, beside the same ledgers and rails.
 func restore(h *hub, backups, rails string) {
+	restoreWith(h, backups, fmt.Sprintf("[{id: greenbank, suspenseAccounts: {KES: suspense}, rails: [%s]}, bluebank]", rails))
+}
+
+func restoreWith(h *hub, backups, tenants string) {
 	time.Sleep(5 * time.Second) // the operations store catches up
 	h.End(syscall.SIGTERM)
 	old, data := h.Data, h.t.TempDir()
 	h.run("backup", "restore", "--from", backups, "--backup", "7", "--data", data, "--old-data", old)
-	h.Process = dev.Start(h.t, data, "--operations.previousStore", filepath.Join(old, "operations.db"),
-		"--hub.tenants", fmt.Sprintf("[{id: greenbank, suspenseAccounts: {KES: suspense}, rails: [%s]}, bluebank]", rails))
+	h.Process = dev.Start(h.t, data, "--operations.previousStore", filepath.Join(old, "operations.db"), "--hub.tenants", tenants)
 }
 
 func recoverAll(h *hub) { h.run("backup", "recover", "--reason", "a fire", "--watch") }
@@ -90,5 +94,52 @@ func TestARecoveryBringsAReturnBack(t *testing.T) {
 		recoverAll(h)
 		h.expectReturns(id, "[{booked}]")
 		h.expectBooks("green-1 996.00")
+	})
+}
+
+func TestARecoveryBringsBackTheControlsOfAfterTheBackup(t *testing.T) {
+	const tenants = `[{id: greenbank, hooks: {payer: {screening: {decision: screen}}}, ` + ownFlow +
+		`, payerLimits: [{period: day, amount: "100", currency: USD}]}, bluebank]`
+	blocking := func(amount string) string {
+		return table(t, "screen", "number(payment.amount.amount)", amount, "false", "true")
+	}
+	reviewed := flowOf(t, "own", prepareTask, checksCall, reviewTask, transferTask)
+	hubtest.Test(t, func(t *testing.T) {
+		backups := t.TempDir()
+		h := startDev(t, "--hub.tenants", tenants, "--backup.store", backups)
+		pay := func(amount string) string { return h.Begin("pay "+amount, dev.TransferBody(amount, "USD")) }
+		deploy(h, blocking("1"))
+		deploy(h, flowOf(t, "own", prepareTask, checksCall, transferTask))
+		h.await(pay("5"), "COMMITTED")
+		backUp(h)
+		h.await(pay("60"), "COMMITTED")
+		deploy(h, blocking("2"))
+		deploy(h, reviewed)
+		cancelPayment(h, pay("7"))
+
+		restoreWith(h, backups, tenants)
+		pay("5") // The backup has its key.
+		if repeated := h.Post("pay 7", dev.TransferBody("7", "USD")); repeated.Status != http.StatusServiceUnavailable {
+			t.Errorf("the repeat of a cancelled payment gets %d %s", repeated.Status, repeated.Body)
+		}
+		_, result, _ := h.Command("backup", "recover", "--reason", "a fire", "--watch")
+		if !strings.Contains(result, "own.bpmn (version 2) was not recovered") || !strings.Contains(result, "still waits") {
+			t.Errorf("the recovery without the review step: %s", result)
+		}
+		deploy(h, reviewed)
+		recoverAll(h)
+		time.Sleep(5 * time.Second)
+		for _, c := range []struct{ amount, want string }{
+			{"7", "ABORTED CANCELLED"},
+			{"2", "ABORTED SCREENING_REJECTED"},
+			{"36", "ABORTED ServiceDenied"},
+		} {
+			if got := outcome(h, pay(c.amount)); got != c.want {
+				t.Errorf("the payment of %s is %s, want %s", c.amount, got, c.want)
+			}
+		}
+		rest := pay("35")
+		review(h, "{}")
+		h.await(rest, "COMMITTED")
 	})
 }

@@ -78,6 +78,9 @@ func (b *backupClient) recoverPayments(ctx context.Context, address string, sinc
 	if err != nil {
 		return failed(recoverName, "the recovery is incomplete: "+err.Error(), "run the command again")
 	}
+	if len(report.LostModels) > 0 {
+		return failed(recoverName, "models that were deployed after the backup are missing", "deploy them, and run the command again")
+	}
 	if n := len(report.Failed) + len(report.Released); n > 0 {
 		return failed(recoverName, fmt.Sprintf("%d payments were not recovered", n),
 			"run the command again for those that failed, and reconcile the others before their callers retry")

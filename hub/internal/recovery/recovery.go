@@ -44,6 +44,9 @@ type Report struct {
 	// Batches were recreated, and LostBatches could not be.
 	Batches     int    `json:"batches"`
 	LostBatches []Item `json:"lostBatches,omitempty"`
+	// Decisions counts the DMN files that were deployed again. LostModels must be deployed before the restored work continues.
+	Decisions  int    `json:"decisions"`
+	LostModels []Item `json:"lostModels,omitempty"`
 	// Cancelled counts the instances that were cancelled again, and Pauses the rails that were paused after the backup.
 	Cancelled int `json:"cancelled"`
 	Pauses    int `json:"pauses"`
@@ -58,12 +61,14 @@ func (r Report) String() string {
 		next = "the restored work continues"
 	}
 	const format = "payments: %d recreated, %d updated, %d unchanged; refunds reserved again: %d; " +
-		"batches recreated: %d; instances cancelled again: %d; rails paused: %d; %s"
-	return fmt.Sprintf(format, r.Recreated, r.Updated, r.Unchanged, r.Reservations, r.Batches, r.Cancelled, r.Pauses, next)
+		"batches recreated: %d; instances cancelled again: %d; rails paused: %d; DMN files deployed again: %d; %s"
+	return fmt.Sprintf(format, r.Recreated, r.Updated, r.Unchanged, r.Reservations, r.Batches, r.Cancelled, r.Pauses, r.Decisions, next)
 }
 
 // NotRecovered lists all that needs an operator.
-func (r Report) NotRecovered() []Item { return slices.Concat(r.Failed, r.Released, r.LostBatches) }
+func (r Report) NotRecovered() []Item {
+	return slices.Concat(r.LostModels, r.Failed, r.Released, r.LostBatches)
+}
 
 // Item is a payment that needs an operator, with its recorded state.
 type Item struct {
@@ -127,7 +132,7 @@ type run struct {
 }
 
 // Run recovers what changed in an old store after a backup was taken. The restored work continues unless a payment has failed, because
-// that one may have been stopped or refunded.
+// that one may have been stopped or refunded, or unless a model is lost, because that may have had a check.
 func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime time.Time) (_ Report, err error) {
 	r := &run{Report: Report{Released: []Item{}, Failed: []Item{}}, engine: engine, old: old}
 	if r.restore, err = restored.Last(ctx, engine); err != nil {
@@ -136,7 +141,7 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 	r.since = Since(r.restore, backupTime)
 	// A payment gets its recorded operations before it is cancelled, and a batch starts after its payments are back.
 	steps := []func(context.Context) error{
-		r.checkStore, r.recoverSettings, r.recoverWebhooks,
+		r.checkStore, r.recoverModels, r.recoverSettings, r.recoverWebhooks,
 		r.recoverPayments, r.recoverCancellations, r.recoverRefusals, r.recoverBatchRecords, r.recoverBatches, r.recoverPauses,
 	}
 	for _, step := range steps {
@@ -145,7 +150,7 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 		}
 	}
 	r.Cancelled = int(r.cancelled.Load())
-	if err == nil && len(r.Failed) == 0 {
+	if err == nil && len(r.Failed)+len(r.LostModels) == 0 {
 		err = restored.End(ctx, engine)
 		r.Ended = err == nil
 	}

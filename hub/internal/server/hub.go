@@ -81,7 +81,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 		return nil, err
 	}
 	h.starter.OwnCustomer = ownCustomers(h)
-	h.starter.Defaults = paymentModels(h, store)
+	h.starter.Defaults, h.starter.Recovery = paymentModels(h, store), recoveryBarrier(h)
 	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
 	shareLogouts(h.listeners.access, h.Client)
 	h.workers.serve("hooks", hooks.Handlers(h.Client, time.Now))

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/legacy/watch"
@@ -69,6 +70,7 @@ func fenced(h *Host, systems jobs.Systems) jobs.Systems {
 	outcomes := mojaloop.NewOutcomes(participants, client, api.TransferAPIs()...)
 	systems = watch.RejectReusedKeys(systems, client, n.Engine.Idempotency.Retention, time.Now, api.TransferAPIs()...)
 	systems = jobs.WithinTerms(systems, client, api.TransferAPIs()...)
+	systems = watch.AwaitRecovery(systems, restored.NewBarrier(client).Check)
 	systems = reaper.FenceBeforeRelease(systems, client, outcomes.Query, api.TransferAPIs()...)
 	return watch.ProtectLegs(systems, client, tenantIDs(n.Hub.Tenants), api.TransferAPIs()...)
 }

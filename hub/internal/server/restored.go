@@ -11,6 +11,8 @@ import (
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/raftlog"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/server/config"
 )
 
@@ -53,4 +55,13 @@ func checkRestoredLedgers(c *config.Loaded, dev bool) error {
 	}
 	return failed("start", "a backup has no ledgers, and the restored data folder lacks "+strings.Join(missing, ", "),
 		"copy each file with its -wal file from the old data folder; an empty file starts a tenant with empty books")
+}
+
+// recoveryBarrier returns nil unless the settings say that a recovery follows a restore. An installation whose procedure has none
+// would never accept a payment again.
+func recoveryBarrier(h *Host) *restored.Barrier {
+	if h.Operations.PreviousStore == "" && !slices.Contains(h.Operations.FourEyes, string(contract.ActionRecover)) {
+		return nil
+	}
+	return restored.NewBarrier(h.Client)
 }

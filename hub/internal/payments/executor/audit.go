@@ -58,6 +58,9 @@ func endAudit(ctx context.Context, d *delivery, report payment.Report) Verdict {
 		err = d.Recovered(ctx, time.UnixMilli(p.History.AcceptedAt))
 	}
 	if err == nil {
+		err = recoverClaim(ctx, d)
+	}
+	if err == nil {
 		report.Audited = true
 		return d.again(report)
 	}

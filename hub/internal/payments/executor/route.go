@@ -34,11 +34,27 @@ func (d *delivery) lookUp(ctx context.Context, l payment.Leg) lookedUp {
 // applyLimits counts a payment whose parties were found against its payer's limits, and rejects the lookup if it does not fit.
 func (d *delivery) applyLimits(ctx context.Context, lookup *payment.Lookup) (err error) {
 	payer := d.payment.Leg(payment.PayerLeg)
-	exempt := payer.OnRail() || d.payment.Terms.Refund != nil
-	if d.Limits == nil || lookup.Rejection != nil || exempt {
+	if !isLimited(d) || lookup.Rejection != nil || d.payment.Flow.Ended {
 		return nil
 	}
 	account := cmp.Or(payer.Account, lookup.Legs[payment.PayerLeg].Account)
 	lookup.Rejection, err = d.Limits(ctx, d.payment, account)
+	return err
+}
+
+func isLimited(d *delivery) bool {
+	exempt := d.payment.Leg(payment.PayerLeg).OnRail() || d.payment.Terms.Refund != nil
+	return d.Limits != nil && !exempt
+}
+
+// recoverClaim counts a recovered payment against its payer's limits, in the periods in which the old cluster accepted it. It has
+// passed them once, so it goes on even if it no longer fits.
+func recoverClaim(ctx context.Context, d *delivery) error {
+	original := *d.payment
+	original.History.AcceptedAt = original.Restore.FirstAcceptedAt
+	if !isLimited(d) || original.History.AcceptedAt == 0 || original.Failure != nil {
+		return nil
+	}
+	_, err := d.Limits(ctx, &original, original.Leg(payment.PayerLeg).Account)
 	return err
 }

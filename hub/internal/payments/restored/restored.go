@@ -8,6 +8,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -16,7 +17,7 @@ import (
 )
 
 // ErrAwaitsRecovery is why work from before a restore waits.
-var ErrAwaitsRecovery = errors.New("the hub was restored from a backup, and earlier work waits for payhub backup recover")
+var ErrAwaitsRecovery = errors.New("the hub was restored from a backup, and this waits for payhub backup recover")
 
 const (
 	entryRecovered = "recovered"
@@ -78,11 +79,33 @@ func Last(ctx context.Context, engine Engine) (Restore, error) {
 // Check returns [ErrAwaitsRecovery] if work that was accepted at a time must wait. The zero time stands for work of unknown age.
 // The error is also an [sdk.Busy], so a job that waits loses no retry.
 func Check(ctx context.Context, engine Engine, accepted time.Time) error {
-	last, err := Last(ctx, engine)
-	if last.AwaitsRecovery && !accepted.After(last.At) {
+	return NewBarrier(engine).Check(ctx, accepted)
+}
+
+// Barrier is [Check] for the path of every payment. It stops reading once no recovery is awaited, because a restore restarts each node.
+type Barrier struct {
+	engine Engine
+	lifted atomic.Bool
+}
+
+// NewBarrier returns a barrier that has read nothing yet.
+func NewBarrier(engine Engine) *Barrier { return &Barrier{engine: engine} }
+
+// Check is like the function [Check].
+func (b *Barrier) Check(ctx context.Context, accepted time.Time) error {
+	if b.lifted.Load() {
+		return nil
+	}
+	last, err := Last(ctx, b.engine)
+	switch {
+	case err != nil:
+		return err
+	case !last.AwaitsRecovery:
+		b.lifted.Store(true)
+	case !accepted.After(last.At):
 		return &sdk.Busy{After: pollInterval, Cause: ErrAwaitsRecovery}
 	}
-	return err
+	return nil
 }
 
 // End lets earlier work continue. It does nothing unless a restore awaits its recovery.

@@ -45,11 +45,14 @@ func On(ctx context.Context, engine Engine, r Request) (created bool, err error)
 	return created, err
 }
 
-// UnavailableError means that a payment was not started because a place that it needs is down.
+// UnavailableError means that a payment was not started because a place that it needs is down, or a restore is not recovered.
 type UnavailableError struct{ Cause error }
 
 // Error implements error.
 func (e *UnavailableError) Error() string { return e.Cause.Error() }
+
+// Unwrap returns the cause.
+func (e *UnavailableError) Unwrap() error { return e.Cause }
 
 // Probe returns a start that only compares a hash with that of a known key. It can create nothing, because no process id has a space.
 func Probe(key sdk.OnceKey, hash []byte) sdk.Once {

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/authoring/deployed"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -32,6 +33,8 @@ type Starter struct {
 	deploy func(context.Context) error
 	// Defaults chooses the flows of a tenant that binds none. It is nil if the configuration has chosen.
 	Defaults *Models
+	// Recovery keeps new payments out between a restore and its recovery. It may be nil.
+	Recovery *restored.Barrier
 	// Available returns an error if a place that a routed payment needs is down. Only a [Request.Single] is checked. It may be nil.
 	Available func(payment.Terms) error
 	// CallbackToken signs the callback addresses of a payment. If it is nil, they get a random token.
@@ -50,6 +53,9 @@ func New(client *sdk.Client, tenants *tenant.Directory, models *deployed.Models,
 
 // Start starts a payment, once for its key. created is false for a repeated request.
 func (s *Starter) Start(ctx context.Context, r Request) (_ sdk.Instance, created bool, err error) {
+	if err := checkRecovered(ctx, s.Recovery, r.Terms); err != nil {
+		return s.repeat(ctx, r.Once, err)
+	}
 	if err := s.bypassScheme(ctx, &r); err != nil {
 		return s.repeat(ctx, r.Once, err)
 	}
