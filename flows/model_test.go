@@ -118,6 +118,7 @@ var (
 	stringLiteral = regexp.MustCompile(`"[^"]*"`)
 	contextKey    = regexp.MustCompile(`([{,]\s*)[A-Za-z]\w*\s*:`)
 	path          = regexp.MustCompile(`[A-Za-z]\w*(\.\w+)*\(?`)
+	itemField     = regexp.MustCompile(`\]\.\w+`)
 	keywords      = []string{"if", "then", "else", "and", "or", "not", "null", "true", "false", "item"}
 )
 
@@ -125,7 +126,7 @@ var (
 func paths(expression string) (found []string) {
 	expression = strings.NewReplacer("date and time(", "time(", "context merge(", "merge(").Replace(expression)
 	bare := contextKey.ReplaceAllString(stringLiteral.ReplaceAllString(expression, `""`), "$1")
-	for _, p := range path.FindAllString(bare, -1) {
+	for _, p := range path.FindAllString(itemField.ReplaceAllString(bare, "]"), -1) {
 		if !slices.Contains(keywords, p) && !strings.HasSuffix(p, "(") {
 			found = append(found, p)
 		}

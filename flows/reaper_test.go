@@ -23,7 +23,8 @@ func reaperVariables() map[string]reflect.Type {
 		contract.VarForgotten: reflect.TypeFor[contract.ForgottenHold](),
 		contract.VarPayment: reflect.TypeFor[struct {
 			contract.HoldPaymentResult
-			ID string `json:"transactionId"` // in payment-hooks
+			ID     string          `json:"transactionId"` // in payment-hooks
+			Amount contract.Amount `json:"amount"`
 		}](),
 		contract.VarScheme: reflect.TypeFor[contract.Result](),
 	}

@@ -29,17 +29,18 @@ var nodeKinds = map[string]nodeKind{
 
 // node is an element of the decision requirements graph.
 type node struct {
-	kind      nodeKind
-	id, name  string
-	variable  string // what expressions call it
-	qualifier string // the path of imports to its model, as "a.b."
-	typ       *feel.Type
-	requires  []requirement // of a service: its inputs
-	outputs   []requirement // of a service
-	params    []feel.Field
-	logic     expression // nil when the value is given with the variables
-	logicType string
-	depth     int // of its requirements; -1 while that is being found
+	kind       nodeKind
+	id, name   string
+	variable   string // what expressions call it
+	qualifier  string // the path of imports to its model, as "a.b."
+	typ        *feel.Type
+	requires   []requirement // of a service: its inputs
+	outputs    []requirement // of a service
+	params     []feel.Field
+	logic      expression // nil when the value is given with the variables
+	logicType  string
+	onlyOutput string // of a table with one output: its name
+	depth      int    // of its requirements; -1 while that is being found
 }
 
 // requirement is a node under the name that it has in the requiring model.
@@ -276,6 +277,9 @@ func (m *Model) compileLogic(n *node, e *element) error {
 	n.logicType = "UNKNOWN"
 	if logic != nil {
 		n.logicType = cmp.Or(logicTypes[logic.name], n.logicType)
+		if outputs := logic.all("output"); len(outputs) == 1 {
+			n.onlyOutput = outputs[0].attr("name")
+		}
 	}
 	switch {
 	case n.kind != decisionNode || logic == nil && m.standard:

@@ -66,9 +66,20 @@ func EvaluateDecision(s *step.Step, d *record.Decision, scope feel.Scope, v *rec
 func evaluateModel(env *feel.Env, model *dmn.Model, id string, scope feel.Scope) (dmn.Result, error) {
 	asked, _ := scope.Lookup(record.StrictVariable)
 	strict, isBoolean := asked.AsBool()
-	env.Strict = strict && isBoolean
-	defer func() { env.Strict = false }()
-	return model.Evaluate(env, id, scope)
+	options, hasOptions := asked.AsContext()
+	env.Strict = strict && isBoolean || hasOptions
+	defer func() { env.Strict, env.Numeral = false, "" }()
+	if !hasOptions {
+		return model.Evaluate(env, id, scope)
+	}
+	amount, _ := options.Get(record.StrictAmount)
+	env.Numeral, _ = amount.AsString()
+	result, err := model.Evaluate(env, id, scope)
+	named, _ := options.Get(record.StrictNames)
+	if name := model.OnlyOutput(id); err == nil && name != "" && named.Equal(feel.Bool(true)) {
+		result.Output = feel.NewContext(feel.Entry{Key: name, Value: result.Output})
+	}
+	return result, err
 }
 
 // trace turns the steps of an evaluation into their records and counts the bytes.

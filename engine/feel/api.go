@@ -47,6 +47,8 @@ type Env struct {
 	// Strict ends an evaluation with [ErrStrict] where an unknown name or a type error would give null. A null value is no error.
 	// A strict evaluation keeps only its last warning.
 	Strict bool
+	// Numeral is a string of the input that stands for a number. A strict evaluation ends where it would be misordered.
+	Numeral string
 
 	machine machine
 }
@@ -186,7 +188,7 @@ func (p *Program) Eval(env *Env, scope Scope) (Value, error) {
 func (p *Program) EvalTests(env *Env, scope Scope, input Value) (Value, error) {
 	m := &env.machine
 	if m.hosts > 0 {
-		if c := p.constants; c != nil && c.kind == input.kind {
+		if c := p.constants; c != nil && c.kind == input.kind && !isNumeral(m, input) {
 			m.steps -= p.cost // the host's next step notices when none are left
 			return Bool(c.match(input)), nil
 		}

@@ -133,6 +133,7 @@ func (m *machine) order(a, b Value) (int, bool) {
 	case a.kind != b.kind:
 	case a.kind == KindString:
 		m.steps -= int(min(a.n, b.n) / bytesPerStep)
+		checkNumeral(m, a, b)
 	case m.frame.standard && (a.kind == KindTime || a.kind == KindDateTime) && (a.p == nil) == (b.p == nil):
 		if a.p != nil {
 			a.n, b.n = a.n-int64(a.zone().offset), b.n-int64(b.zone().offset)

@@ -68,6 +68,23 @@ func checkSearch(m *machine, items []Value, wanted Value) {
 	}
 }
 
+func isNumeral(m *machine, v Value) bool {
+	declared := m.strict && m.env.Numeral != ""
+	return declared && v.kind == KindString && v.str() == m.env.Numeral
+}
+
+// checkNumeral ends a strict evaluation that would get a wrong order for [Env.Numeral], as in "100" < "50".
+func checkNumeral(m *machine, a, b Value) {
+	if !isNumeral(m, a) && !isNumeral(m, b) {
+		return
+	}
+	x, isNumber := parseNumber(a.str())
+	y, isNumberToo := parseNumber(b.str())
+	if !isNumber || !isNumberToo || compareNumbers(x, y) != strings.Compare(a.str(), b.str()) {
+		failStrict(m, "the amount is compared as a string: convert it with number(), and write the limit without quotes")
+	}
+}
+
 func describeKinds(values []Value) string {
 	var names []string
 	for _, v := range values[:min(len(values), 4)] {

@@ -2,8 +2,12 @@ package record
 
 // A strict evaluation of a decision fails at an unknown name or a type error. It needs no change to Zeebe's protocol.
 const (
-	// StrictVariable is the variable that makes an evaluation strict if it is true.
+	// StrictVariable is the variable that makes an evaluation strict if it is true, or an object with the options below.
 	StrictVariable = "payhubStrict"
+	// StrictAmount is the option with a string of the input that must not be ordered alphabetically.
+	StrictAmount = "amount"
+	// StrictNames is the option that makes a table with one output return it under its name.
+	StrictNames = "names"
 	// StrictFailure precedes the cause in the failure message of such an evaluation. That cause quotes no values.
 	StrictFailure = "the expression is not valid for its input: "
 )

@@ -80,6 +80,8 @@ type HookCall struct {
 	// Rounding is the tenant's rule for a fee, and Legs is true if the hub executes the payment's legs.
 	Rounding string `json:"rounding,omitempty"`
 	Legs     bool   `json:"legs,omitempty"`
+	// Strict is the tenant's checks.strict.
+	Strict bool `json:"strict,omitempty"`
 	// QuotedFee replaces the fee that the hook returns, because a quote has promised it.
 	QuotedFee string `json:"quotedFee,omitempty"`
 }
@@ -134,6 +136,7 @@ func hookJobTypes() []string { return []string{JobHooksRun, JobHooksNotify} }
 func hookVariables() []string {
 	return []string{
 		VarPaymentHooks, VarHookFee, VarHookRun, VarHookOutput, VarNotification, "role", "allowed", "fee", "feeBearer", "errorCode",
+		"payhubStrict",
 		"errorMessage",
 	}
 }

@@ -19,7 +19,7 @@ func (t Tenant) BoundHooks(role string) (bound []contract.HookCall) {
 		{Hook: contract.HookNotification, Binding: h.Notification},
 	} {
 		if call.Binding != (contract.Binding{}) {
-			call.Tenant, call.Role = t.ID, role
+			call.Tenant, call.Role, call.Strict = t.ID, role, t.Checks.Strict
 			bound = append(bound, call)
 		}
 	}

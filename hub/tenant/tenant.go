@@ -64,6 +64,8 @@ type Tenant struct {
 	FallbackFlow string
 	// Fees are the rules for the fees that its hooks and flows add.
 	Fees Fees
+	// Checks guard against mistakes in its flows and hooks.
+	Checks Checks
 	// Rails are the ids of its rails.
 	Rails []string
 	// Routes pick the rails of a payment whose caller names no institution.
@@ -186,7 +188,7 @@ func (t Tenant) check() error {
 	case t.ConflictStatus != http.StatusConflict && t.ConflictStatus != http.StatusBadRequest:
 		return fmt.Errorf("tenant %q: conflict status %d is neither 409 nor 400", t.ID, t.ConflictStatus)
 	}
-	if err := cmp.Or(t.Times.Check(), t.checkHooks(), t.Fees.check()); err != nil {
+	if err := cmp.Or(t.Times.Check(), t.checkHooks(), t.Fees.check(), t.Checks.check()); err != nil {
 		return fmt.Errorf("tenant %q: %w", t.ID, err)
 	}
 	return nil
@@ -226,7 +228,7 @@ func (d *Directory) Rebind(next *Directory) (changed []string, err error) {
 	for _, source := range next.All() {
 		t := byID[source.ID]
 		t.Flow, t.FallbackFlow, t.Flows = source.Flow, source.FallbackFlow, source.Flows
-		t.Hooks, t.Fees, t.Pins = source.Hooks, source.Fees, source.Pins
+		t.Hooks, t.Fees, t.Checks, t.Pins = source.Hooks, source.Fees, source.Checks, source.Pins
 		if !reflect.DeepEqual(t, byID[t.ID]) {
 			byID[t.ID], changed = t, append(changed, t.ID)
 		}

@@ -23,6 +23,7 @@ func decodeTerms(text []byte) (Terms, error) {
 	t.Legs = slices.Clone(t.Legs)
 	t.Instruction = t.Instruction.clone()
 	t.Screenings = slices.Clone(t.Screenings)
+	t.RateBands = slices.Clone(t.RateBands)
 	t.Route = slices.Clone(t.Route)
 	t.Details = slices.Clone(t.Details)
 	t.Key.BodyHash = slices.Clone(t.Key.BodyHash)

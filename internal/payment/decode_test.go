@@ -53,6 +53,7 @@ func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
 			".Legs", ".Refund", ".Refund.Parts", ".Key.BodyHash", ".Controls.Route", ".Controls.Details",
 			".Instruction.From.Attributes", ".Instruction.To.Attributes", ".Instruction.Attributes", ".Instruction.Labels.Metadata",
 			".Settings.Checks.Screenings",
+			".Settings.Checks.RateBands",
 		},
 		reflect.TypeFor[Result]():      {".Return"}, // the payment keeps a copy
 		reflect.TypeFor[LookedUpLeg](): nil,

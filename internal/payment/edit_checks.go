@@ -15,14 +15,33 @@ type editInput struct {
 	// Element and LoopCounter tell another task, or another instance of a multi-instance task, from a task that runs again.
 	Element     string          `json:"element"`
 	LoopCounter json.RawMessage `json:"loopCounter"`
+	// Job tells a task that runs again from a job that is delivered again.
+	Job int64 `json:"job"`
 }
 
-// addedBy returns [Leg.AddedBy] for the id that the request has given.
-func (in editInput) addedBy(t Terms, id string) string {
+// Provenance says how a flow has added a leg.
+type Provenance struct {
+	// AddedBy is the task that has added the leg without giving it an id. Under strict checks, AddedByJob is the job of that task.
+	AddedBy    string `json:"addedBy,omitempty"`
+	AddedByJob int64  `json:"addedByJob,omitempty"`
+	// MayBeCustomer is true under strict checks if the flow has chosen the account of a fee or an exchange.
+	MayBeCustomer bool `json:"mayBeCustomer,omitempty"`
+}
+
+// repeats reports whether an edit is the one that has added a leg.
+func (o Provenance) repeats(first Provenance) bool {
+	sameRun := o.AddedByJob == 0 || o.AddedByJob == first.AddedByJob
+	return sameRun && o.AddedBy == first.AddedBy
+}
+
+func isStrict(t Terms) bool { return t.Strict && t.Ruleset().StrictEdits }
+
+// provenance returns that of a leg with the id that the request has given.
+func (in editInput) provenance(t Terms, id string) Provenance {
 	if id != "" || !t.Ruleset().StrictEdits {
-		return ""
+		return Provenance{}
 	}
-	return in.Element + "#" + string(in.LoopCounter)
+	return Provenance{AddedBy: in.Element + "#" + string(in.LoopCounter), AddedByJob: in.Job}
 }
 
 // checkNulls rejects a null where a default would take its place. FEEL gives null for a misspelt name, and for a text without quotes.
@@ -32,7 +51,9 @@ func (in editInput) checkNulls() error {
 		return err
 	}
 	// A split names a party or an account, so the other one may be null.
-	if fields["party"] != nil {
+	party, _ := fields["party"].(map[string]any)
+	for name, value := range party {
+		fields["party."+name] = value
 		delete(fields, "account")
 	}
 	delete(fields, "party")
@@ -40,6 +61,19 @@ func (in editInput) checkNulls() error {
 		if fields[name] == nil {
 			return fmt.Errorf(`request.%s is null: check its expression, or give "" for the default`, name)
 		}
+	}
+	return nil
+}
+
+// checkRate holds the owner's band for an exchange.
+func checkRate(t Terms, sold, bought money.Amount) error {
+	i := slices.IndexFunc(t.RateBands, func(b money.RateBand) bool { return b.To == string(bought.Currency) })
+	switch {
+	case !t.Ruleset().StrictEdits:
+	case i < 0 && t.Strict:
+		return fmt.Errorf("the tenant's checks.exchangeRates has no entry from %s to %s", sold.Currency, bought.Currency)
+	case i >= 0 && !t.RateBands[i].Allows(sold, bought):
+		return fmt.Errorf("%s for %s is outside the tenant's checks.exchangeRates", bought, sold)
 	}
 	return nil
 }

@@ -37,8 +37,7 @@ type Leg struct {
 	Checked bool `json:"checked,omitempty"`
 	// Screened is the [Fingerprint] with which the screening hooks have allowed a credit.
 	Screened string `json:"screened,omitempty"`
-	// AddedBy is the task that has added the leg without giving it an id.
-	AddedBy string `json:"addedBy,omitempty"`
+	Provenance
 	// Returns is set in a refund to a payer on a rail.
 	Returns Receipt `json:"returns,omitzero"`
 }

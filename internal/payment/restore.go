@@ -33,7 +33,8 @@ func MayBeginMovement(p *Payment) bool {
 
 // recordedFailure returns why a recorded payment cannot go forward; nil if it can.
 func recordedFailure(recorded *Payment) *Rejection {
-	if !WasStopped(recorded) || recorded.MustComplete() {
+	goesOn := recorded.MustComplete() && !rejectedCollection(recorded)
+	if !WasStopped(recorded) || goesOn {
 		return recorded.Failure
 	}
 	s := recorded.aborted()

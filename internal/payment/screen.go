@@ -29,7 +29,7 @@ func unscreened(p *Payment) []*Leg {
 	}
 	var legs []*Leg
 	for _, l := range p.side(Credit) {
-		customer := l.ID == PayeeLeg || l.Role == RoleSplit
+		customer := l.ID == PayeeLeg || l.Role == RoleSplit || l.MayBeCustomer
 		mayHaveHooks := len(p.Terms.Screenings) > 0 || AtFurtherTenant(p, l)
 		if customer && mayHaveHooks && l.Screened != Fingerprint(p, l) {
 			legs = append(legs, l)

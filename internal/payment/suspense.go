@@ -26,11 +26,14 @@ func undelivered(p *Payment) []*Leg {
 	return legs
 }
 
-// rejectedCollection reports whether a hook or the flow has rejected a collection. A rail's rejection that a late success has overturned
-// does not count, and neither does a flow that has ended without an error.
+// rejectedCollection reports whether a hook, the flow or a cancellation has stopped a collection. A rail's rejection that a late success
+// has overturned does not count, and neither does a flow that has ended without an error.
 func rejectedCollection(p *Payment) bool {
 	if !takesAll(p, p.Leg(PayeeLeg)) {
 		return false
+	}
+	if p.Flow.Cancelled {
+		return true
 	}
 	if p.Failure != nil {
 		return p.Failure.Step == StepFlow

@@ -62,7 +62,7 @@ type Settings struct {
 	CallbackToken string `json:"callbackToken,omitempty"`
 }
 
-// Checks say which hooks are bound.
+// Checks say which hooks are bound, and what a flow may add.
 type Checks struct {
 	// Hooks is true if the payment must pass screening or fee hooks before money moves.
 	Hooks bool `json:"hooks,omitempty"`
@@ -70,6 +70,9 @@ type Checks struct {
 	FeeHooks bool `json:"feeHooks,omitempty"`
 	// Screenings are the screening hooks among them, which also see the customers that the flow adds.
 	Screenings []contract.HookCall `json:"screenings,omitempty"`
+	// Strict is the owner's checks.strict, and RateBands are its bands for an exchange out of the payment's currency.
+	Strict    bool             `json:"strict,omitempty"`
+	RateBands []money.RateBand `json:"rateBands,omitempty"`
 }
 
 // Key is the idempotency key of a payment, with the hash of its request. Tenant and ID are empty if they are the payment's own.

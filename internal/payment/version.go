@@ -32,9 +32,9 @@ type Ruleset struct {
 	// ScreensEveryCredit screens the customers of splits, and a payee whose name or account was found after the hooks had run.
 	// It also lets a second run of the hooks reject the payment.
 	ScreensEveryCredit bool
-	// WholeSuspense sends a rejected collection to suspense, and drops the fees, splits and exchange of money that goes there.
+	// WholeSuspense sends a rejected or cancelled collection to suspense, and drops the fees, splits and exchange of money that goes there.
 	WholeSuspense bool
-	// StrictEdits rejects a null input of a leg, a second task that uses a default id, and fees above [Settings.MaxFees].
+	// StrictEdits rejects a second task that uses a default id, and heeds [Settings.MaxFees], [Checks.Strict] and [Checks.RateBands].
 	StrictEdits bool
 }
 

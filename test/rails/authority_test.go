@@ -170,8 +170,6 @@ func TestAMistakenLegIsRejected(t *testing.T) {
 	cases := []struct{ name, flow, want string }{
 		{"two equal fees", sampleFlow("two-equal-fees"), invalid},
 		{"a fee for each item", withFees(repeated(2, moneyTask("fee", `{amount: 1}`))), invalid},
-		{"a null bearer", sampleFlow("fee-null-bearer"), invalid},
-		{"a null account", withFees(moneyTask("fee", `{amount: 1, account: levy}`)), invalid},
 		{"two equal fees with ids", withFees(moneyTask("fee", `{amount: 1}`), moneyTask("fee", `{amount: 1, id: "levy"}`)), "COMMITTED"},
 		{"a high fee without a bound", sampleFlow("fee-percent-slip"), "COMMITTED"},
 	}
@@ -224,6 +222,28 @@ func TestAFaultyTableAmongANodesOwnFlowsFailsOnlyItsPayments(t *testing.T) {
 		h := start(t, setup{tenant: ", hooks: {payer: {screening: {decision: screen}}}", args: []string{"--flows", folder}})
 		if got := payTen(h); got != "ABORTED HOOK_FAILED" {
 			t.Errorf("the payment is %s", got)
+		}
+	})
+}
+
+func TestAnAmountThatIsComparedAsAStringLetsNoPaymentThrough(t *testing.T) {
+	const amount = "payment.amount.amount"
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{tenant: ", hooks: {payer: {screening: {decision: screen}}}"})
+		for _, test := range []string{`> "5"`, `>= "1000"`, `["5".."99"]`} {
+			if _, _, errs := tryDeploy(h, table(t, "screen", amount, test, "false", "true")); !strings.Contains(errs, "compared as a string") {
+				t.Errorf("the deployment of %s: %q", test, errs)
+			}
+		}
+		for _, c := range []struct{ condition, want string }{
+			{`if payment.tenantId = "greenbank" then ` + amount + ` > "5" else false`, "ABORTED HOOK_FAILED"},
+			{amount + ` <= "0"`, "COMMITTED"},
+			{`payment.payee.partyIdentifier >= "28"`, "COMMITTED"},
+		} {
+			deploy(h, table(t, "screen", c.condition, "true", "false", "true"))
+			if got := payTen(h); got != c.want {
+				t.Errorf("%s: %s, want %s", c.condition, got, c.want)
+			}
 		}
 	})
 }

@@ -27,6 +27,7 @@ func TestAFallbackRailMustFindTheConfirmedName(t *testing.T) {
 	}{
 		{"WANJIKU  mary", "COMMITTED", "green-1 990.00", 1},
 		{"John Otieno", "ABORTED", "green-1 1000.00", 0},
+		{"", "ABORTED", "green-1 1000.00", 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			hubtest.Test(t, func(t *testing.T) {

@@ -49,7 +49,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || dev,
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
 			PartialRefunds: t.PartialRefunds, Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
-			Fees: feesOf(t.Fees),
+			Fees: feesOf(t.Fees), Checks: checksOf(t.Checks),
 		}
 		for currency := range t.SuspenseAccounts {
 			if _, err := money.ParseCurrency(currency); err != nil {
@@ -170,4 +170,12 @@ func feesOf(f config.Fees) tenant.Fees {
 	return tenant.Fees{
 		Accounts: f.Accounts, Rounding: money.Rounding(f.Rounding), Refundable: f.Refundable, MaxPercent: f.MaxPercent, MaxFlat: f.MaxFlat,
 	}
+}
+
+func checksOf(c config.Checks) tenant.Checks {
+	checks := tenant.Checks{Strict: c.Strict}
+	for _, band := range c.ExchangeRates {
+		checks.ExchangeRates = append(checks.ExchangeRates, money.RateBand(band))
+	}
+	return checks
 }

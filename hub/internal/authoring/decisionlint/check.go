@@ -4,6 +4,7 @@ package decisionlint
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 
 	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/engine/feel"
@@ -15,7 +16,20 @@ import (
 
 // Check evaluates every rule of a decision for a sample of its input.
 func Check(model *dmn.Model, id string, sample decision.Input) error {
-	return model.Check(id, scope(sample))
+	payment, isHook := sample["payment"].(map[string]any)
+	if !isHook {
+		return model.Check(id, scope(sample), "")
+	}
+	sample, payment = maps.Clone(sample), maps.Clone(payment)
+	sample["payment"] = payment
+	// As strings, a small amount that sorts late and a large one that sorts early are on the wrong side of a limit.
+	for _, amount := range []string{"10.50", "9.99", "1000000000.01"} {
+		payment["amount"] = map[string]any{"amount": amount, "currency": "USD"}
+		if err := model.Check(id, scope(sample), amount); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 type scope decision.Input

@@ -16,6 +16,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/server/config"
 )
 
@@ -59,7 +60,13 @@ type tenantSpec struct {
 		MaxPercent int               `yaml:"maxPercent"`
 		MaxFlat    map[string]string `yaml:"maxFlat"`
 	} `yaml:"fees"`
+	Checks           *checksSpec       `yaml:"checks"`
 	SuspenseAccounts map[string]string `yaml:"suspenseAccounts"`
+}
+
+type checksSpec struct {
+	Strict        bool             `yaml:"strict"`
+	ExchangeRates []money.RateBand `yaml:"exchangeRates"`
 }
 
 // over returns the tenant with what it leaves out taken from another.
@@ -67,6 +74,7 @@ func (t tenantSpec) over(below tenantSpec) tenantSpec {
 	t.Scheme, t.Hooks, t.Accounts = cmp.Or(t.Scheme, below.Scheme), cmp.Or(t.Hooks, below.Hooks), merged(below.Accounts, t.Accounts)
 	t.Fees.Accounts, t.Fees.Rounding = merged(below.Fees.Accounts, t.Fees.Accounts), cmp.Or(t.Fees.Rounding, below.Fees.Rounding)
 	t.Fees.MaxPercent, t.Fees.MaxFlat = cmp.Or(t.Fees.MaxPercent, below.Fees.MaxPercent), merged(below.Fees.MaxFlat, t.Fees.MaxFlat)
+	t.Checks = cmp.Or(t.Checks, below.Checks)
 	t.SuspenseAccounts = merged(below.SuspenseAccounts, t.SuspenseAccounts)
 	return t
 }

@@ -47,7 +47,7 @@ func (r *run) directory() (*tenant.Directory, error) {
 		t := r.Setup.Tenants[id]
 		list = append(list, tenant.Tenant{
 			ID: id, Flow: flows.LocalTransfer, Scheme: cmp.Or(t.Scheme, tenant.SchemeLocal), AccountSystem: "ledger",
-			Hooks: *cmp.Or(t.Hooks, &contract.Hooks{}),
+			Hooks: *cmp.Or(t.Hooks, &contract.Hooks{}), Checks: tenant.Checks(*cmp.Or(t.Checks, &checksSpec{})),
 			Fees: tenant.Fees{
 				Accounts: t.Fees.Accounts, Rounding: money.Rounding(t.Fees.Rounding), MaxPercent: t.Fees.MaxPercent, MaxFlat: t.Fees.MaxFlat,
 			},

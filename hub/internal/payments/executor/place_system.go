@@ -96,6 +96,11 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 	if _, known := quote.Fee.Currency.Scale(); known {
 		found.Quoted = quote.Fee
 	}
+	fromSuspense := l.ID == payment.PayerLeg && payment.LeavesSuspense(s.payment.Terms)
+	if fromSuspense && found.Quoted.IsPositive() && !s.payment.MustComplete() {
+		reason := "the account system would charge the suspense account, which has the money of other payments: remove its withdrawal charges"
+		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeInvalidLeg, Reason: reason}
+	}
 	return found
 }
 

@@ -54,7 +54,7 @@ var planted = []struct {
 	{"legs change after money has moved", model + "edit.go", "\tif p.started() {\n", "\tif false {\n", randomCase(81)},
 	{"a restore needs no audit", model + "restore.go", "\tif p.History.Final != \"\" {\n", "\tif true {\n", randomCase(126)},
 	{
-		"an audit trusts legs that may have changed", model + "restore.go", "stillOpen || mayChangeLegs(p, model.Steps)", "stillOpen",
+		"an audit trusts legs that may have changed", model + "restore.go", "before.LegsOpen || mayChangeLegs(p, model.Steps)", "before.LegsOpen",
 		witness{test: "TestAnAuditWaitsForTheLegsThatTheBackupLacks"},
 	},
 	{

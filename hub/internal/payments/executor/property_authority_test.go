@@ -21,6 +21,7 @@ type authority struct {
 	cleared    map[string]bool
 	// maxFees is in cents; 0 is no bound.
 	maxFees int64
+	strict  bool
 }
 
 func drawAuthority(random *rand.Rand) *authority {
@@ -33,11 +34,16 @@ func drawAuthority(random *rand.Rand) *authority {
 		a.sanctioned = []string{"", "partner", "agent"}[a.IntN(3)]
 	}
 	a.maxFees = []int64{0, 0, 50}[a.IntN(3)]
+	a.strict = a.maxFees > 0
 	return a
 }
 
 func (a *authority) bind(terms payment.Terms) payment.Terms {
 	terms.Rules, terms.Hooks = a.rules, a.verdict != ""
+	terms.Strict = a.strict
+	if a.strict {
+		terms.RateBands = []money.RateBand{{From: "USD", To: "KES", Min: "100", Max: "150"}}
+	}
 	if terms.Hooks {
 		terms.Screenings = []contract.HookCall{{Hook: contract.HookScreening}}
 	}
@@ -74,12 +80,12 @@ func (a *authority) violation(moved map[string]money.Amount) string {
 	var fees int64
 	for account, amount := range moved {
 		_, name, _ := strings.Cut(account, "/")
-		isSplit := name == "partner" || name == "agent"
+		mayBeCustomer := name == "partner" || name == "agent" || a.strict && name == "fees"
 		switch {
 		case amount.Minor < 0 || name == "suspense":
 		case a.verdict == contract.Rejected:
 			return account + " was credited although the hooks reject the payment"
-		case a.verdict != "" && isSplit && !a.cleared[account]:
+		case a.verdict != "" && mayBeCustomer && !a.cleared[account]:
 			return account + " was credited without screening"
 		case name == "fees" && amount.Currency == "USD":
 			fees += amount.Minor

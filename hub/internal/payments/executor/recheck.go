@@ -19,6 +19,10 @@ func (u unsent) recheck(ctx context.Context) (news *payment.Result, passed bool)
 	each(len(legs), func(i int) { answers[i] = u.findAgain(ctx, legs[i]) })
 	for i, l := range legs {
 		answer := answers[i]
+		if answer.State == rail.Done && answer.Name == "" && needsName(u.payment, l) {
+			reason := l.Place.String() + " cannot verify the name that was checked"
+			answer.Result = rail.Result{State: rail.Rejected, Code: contract.CodePartyChanged, Reason: reason}
+		}
 		if answer.State == rail.Rejected && l.OnRail() && len(payment.LaterRails(u.payment, u.o)) > 0 {
 			return result(u.o, payment.FoundParked, rail.Result{Halted: true, Code: answer.Code, Reason: answer.Reason}), false
 		}
@@ -63,6 +67,13 @@ func (u unsent) findAgain(ctx context.Context, l payment.Leg) lookedUp {
 	call := at.read(laneRecheck, lookupTicket(u.payment, l.ID))
 	call.Invited = l.Place == u.at.at // the operation has a slot there
 	return at.find(ctx, call, place.recheck, &l)
+}
+
+// needsName reports whether a fallback rail must find the payee's name. The same number may have another holder there.
+func needsName(p *payment.Payment, l payment.Leg) bool {
+	screened := p.Terms.Strict && len(p.Terms.Screenings) > 0
+	checked := p.Terms.ConfirmMillis > 0 || screened
+	return checked && l.Name != "" && l.Rail != p.Leg(l.ID).Rail
 }
 
 // compareParty rejects a party that is no longer the one that was checked. A name counts only if a hook or the payer has seen it.

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"strings"
 
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/decision"
@@ -51,8 +53,9 @@ func instructionOf(t payment.Terms, payer, payee payment.Leg) map[string]any {
 	}
 }
 
-// decisionInput returns the variables of a hook's decision. A declared field that the flow has left out is null.
-func decisionInput(given json.RawMessage, role string) ([]byte, error) {
+// decisionInputs returns the variables of a hook's decision. A declared field that the flow has left out is null. A phone number
+// reaches the same account without its plus sign, so strict screening gets a second input with that spelling.
+func decisionInputs(call contract.HookCall, given json.RawMessage, amount contract.Amount) ([][]byte, error) {
 	var fields map[string]any
 	d := json.NewDecoder(bytes.NewReader(given))
 	d.UseNumber()
@@ -60,7 +63,28 @@ func decisionInput(given json.RawMessage, role string) ([]byte, error) {
 		return nil, err
 	}
 	declare(fields, SamplePayment())
-	return decision.Input{"payment": fields, "role": role}.Strict()
+	options := map[string]any{record.StrictAmount: amount.Value, record.StrictNames: call.Strict}
+	variables := map[string]any{"payment": fields, "role": call.Role, record.StrictVariable: options}
+	asGiven, err := json.Marshal(variables)
+	bothSpellings := call.Strict && call.Hook == contract.HookScreening
+	if err != nil || !bothSpellings || !trimPlusSigns(fields) {
+		return [][]byte{asGiven}, err
+	}
+	trimmed, err := json.Marshal(variables)
+	return [][]byte{asGiven, trimmed}, err
+}
+
+// trimPlusSigns removes the plus sign from the phone number of each party in an object, and reports whether there was any.
+func trimPlusSigns(object map[string]any) (found bool) {
+	if number, isString := object["partyIdentifier"].(string); isString && object["partyIdType"] == "MSISDN" {
+		object["partyIdentifier"], found = strings.CutPrefix(number, "+")
+	}
+	for _, value := range object {
+		if inner, isObject := value.(map[string]any); isObject && trimPlusSigns(inner) {
+			found = true
+		}
+	}
+	return found
 }
 
 // declare adds a null for each field of the sample that an object lacks.

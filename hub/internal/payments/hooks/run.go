@@ -1,6 +1,7 @@
 package hooks
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -20,21 +21,16 @@ type Evaluate func(ctx context.Context, decision string, variables []byte) (outp
 // Run continues a payment's hooks until one is a process, one rejects the payment, or none is left. It has no side effects but the
 // evaluations, so it may be repeated.
 func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contract.HookRun, error) {
-	var terms struct {
-		Amount contract.Amount `json:"amount"`
-	}
-	if err := json.Unmarshal(r.Payment, &terms); err != nil {
-		return contract.HookRun{}, fmt.Errorf("the variable payment is not valid: %w", err)
+	amount, err := amountOf(r)
+	if err != nil {
+		return contract.HookRun{}, err
 	}
 	run := contract.HookRun{Index: r.Run.Index, HookFee: r.Run.HookFee, PayeeFee: r.Run.PayeeFee}
 	for ; run.Index < len(r.Hooks); run.Index++ {
 		call, output, failure := r.Hooks[run.Index], []byte(r.Output), ""
 		switch {
 		case call.Decision != "":
-			input, err := decisionInput(r.Payment, call.Role)
-			if err == nil {
-				output, failure, err = evaluate(ctx, call.Decision, input)
-			}
+			output, failure, err = decide(ctx, evaluate, call, r.Payment, amount)
 			if status.Code(err) == codes.NotFound {
 				err = &BindingError{NotDeployed(call)}
 			}
@@ -49,7 +45,7 @@ func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contra
 		if call.Role == contract.RolePayee {
 			fee = &run.PayeeFee
 		}
-		if rejection := apply(call, output, failure, terms.Amount, fee); rejection.Code != "" {
+		if rejection := apply(call, output, failure, amount, fee); rejection.Code != "" {
 			if call.Confidential && rejection.Code != contract.CodeHookFailed {
 				rejection = contract.Result{Code: contract.CodePayeeRejected, Reason: "the payee's institution rejected the payment"}
 			}
@@ -59,6 +55,33 @@ func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contra
 	}
 	run.Outcome = contract.Done
 	return run, nil
+}
+
+func amountOf(r contract.HookRequest) (contract.Amount, error) {
+	var terms struct {
+		Amount contract.Amount `json:"amount"`
+	}
+	if err := json.Unmarshal(r.Payment, &terms); err != nil {
+		return contract.Amount{}, fmt.Errorf("the variable payment is not valid: %w", err)
+	}
+	return terms.Amount, nil
+}
+
+// decide evaluates a hook's decision for each of its inputs, until one is not allowed.
+func decide(ctx context.Context, evaluate Evaluate, call contract.HookCall, payment json.RawMessage, amount contract.Amount) (
+	output []byte, failure string, err error,
+) {
+	inputs, err := decisionInputs(call, payment, amount)
+	if err != nil {
+		return nil, "", err
+	}
+	for _, input := range inputs {
+		output, failure, err = evaluate(ctx, call.Decision, input)
+		if err != nil || apply(call, output, failure, amount, &contract.HookFee{}).Code != "" {
+			break
+		}
+	}
+	return output, failure, err
 }
 
 // result is what a hook returns.
@@ -100,7 +123,16 @@ func parse(call contract.HookCall, output []byte) (r result, err error) {
 			return r, errors.New("allowed must be true or false, fee a number, and feeBearer, errorCode and errorMessage strings")
 		}
 	}
+	if call.Strict && call.Decision != "" && bytes.HasPrefix(output, []byte("{")) {
+		d := json.NewDecoder(bytes.NewReader(output))
+		d.DisallowUnknownFields()
+		if err := d.Decode(&result{}); err != nil {
+			return r, fmt.Errorf("its outputs must be named allowed, fee, feeBearer, errorCode or errorMessage (%w)", err)
+		}
+	}
 	switch {
+	case call.Strict && call.Hook == contract.HookScreening && r.Fee != "":
+		return r, errors.New("it returned a fee, which only a fees hook can charge")
 	case r.Allowed == nil && call.Hook == contract.HookScreening:
 		return r, errors.New("it did not return allowed")
 	case r.Allowed == nil && r.Fee == "":

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
@@ -128,8 +129,16 @@ func (s Screener) call(ctx context.Context, key sdk.OnceKey, r contract.HookRequ
 	if !errors.Is(err, sdk.ErrNotFound) {
 		return view, err
 	}
+	variables := map[string]any{"payment": r.Payment, "role": r.Run.Role}
+	if r.Hooks[r.Run.Index].Strict {
+		amount, err := amountOf(r)
+		if err != nil {
+			return view, err
+		}
+		variables[record.StrictVariable] = map[string]string{record.StrictAmount: amount.Value}
+	}
 	_, _, err = s.Engine.CreateOnce(ctx, sdk.Once{
-		OnceKey: key, BodyHash: []byte{1}, ProcessID: r.Run.Process, Variables: map[string]any{"payment": r.Payment, "role": r.Run.Role},
+		OnceKey: key, BodyHash: []byte{1}, ProcessID: r.Run.Process, Variables: variables,
 		Journal: protectInputs(sdk.Journal{Name: apiScreening, Variables: struct{}{}}),
 	})
 	if err != nil {

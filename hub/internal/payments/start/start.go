@@ -177,6 +177,7 @@ func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk
 	calls := hooks.Bind(&once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true})
 	terms.Kind = terms.KindOrDefault()
 	calls, terms.Checks = hooks.Require(terms, calls)
+	terms.Strict, terms.RateBands = owner.Checks.Strict, owner.Checks.BandsFrom(terms.Amount.Currency)
 	terms.MaxFees = owner.Fees.Max(terms.Amount)
 	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
 	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.Amount.Currency), owner.Fees.Rounding

@@ -88,7 +88,7 @@ func (l *Loaded) WithDocument(d Document) (*Loaded, error) {
 // WithBindingsOf returns a copy that has the keys from another document which a node reloads from its file.
 func (d Document) WithBindingsOf(other Document) Document {
 	isBinding := func(key string, _ any) bool {
-		return slices.Contains([]string{"flows", "hooks", "fees"}, strings.ToLower(key))
+		return slices.Contains([]string{"flows", "hooks", "fees", "checks"}, strings.ToLower(key))
 	}
 	merged := slices.Clone(d)
 	for _, entry := range other {

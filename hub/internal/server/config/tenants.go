@@ -25,6 +25,8 @@ type Tenant struct {
 	Hooks Hooks `koanf:"hooks"`
 	// Fees are the rules for the fees that hooks and flows add to its payments.
 	Fees Fees `koanf:"fees"`
+	// Checks guard against mistakes in its flows and hooks.
+	Checks Checks `koanf:"checks"`
 	// SuspenseAccounts maps currencies to the accounts that get money which has arrived and cannot be credited, e.g. USD: suspense-usd.
 	SuspenseAccounts map[string]string `koanf:"suspenseAccounts"`
 	// DefaultPayee is the tenant that is paid when a caller names no institution.
@@ -74,6 +76,26 @@ type Fees struct {
 	MaxPercent int `koanf:"maxPercent"`
 	// MaxFlat maps currencies to a bound that applies where it is higher than that of maxPercent, e.g. USD: "5.00".
 	MaxFlat map[string]string `koanf:"maxFlat"`
+}
+
+// Checks are a tenant's guards against mistakes in flows and hooks.
+type Checks struct {
+	// Strict rejects what is usually a mistake, such as a null input of a leg or an unknown output of a hook.
+	Strict bool `koanf:"strict"`
+	// ExchangeRates bound the rates of the exchanges that flows add. With strict, any other exchange is rejected.
+	ExchangeRates []RateBand `koanf:"exchangeRates"`
+}
+
+// RateBand bounds the rate between two currencies.
+type RateBand struct {
+	// From is the payer's currency.
+	From string `koanf:"from"`
+	// To is the payee's currency.
+	To string `koanf:"to"`
+	// Min is the least that one unit of the payer's currency buys, e.g. "120".
+	Min string `koanf:"min"`
+	// Max is the most that it buys, e.g. "140".
+	Max string `koanf:"max"`
 }
 
 // Hooks are a tenant's bindings for screening, fees and limits, and notification.

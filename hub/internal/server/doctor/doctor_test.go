@@ -13,6 +13,7 @@ var now = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func healthy() Facts {
 	daily := config.Reconciliation{Daily: "02:00"}
+	strict := config.Checks{Strict: true}
 	c := &config.Config{
 		Roles: []string{"engine", "gateway", "hub", "connectors"}, Engine: config.Engine{ClusterSize: 3},
 		Node:       config.Peer{Security: config.Certificates{Cert: "node.crt"}},
@@ -23,8 +24,8 @@ func healthy() Facts {
 		Connectors: config.Connectors{HTTP: config.REST{Hosts: []string{"api.example"}}},
 		Hub: config.Hub{
 			Tenants: []config.Tenant{
-				{ID: "a", DefaultPayee: "b", Reconciliation: daily, DuplicateBatches: "hold", Fees: config.Fees{MaxPercent: 25}},
-				{ID: "b", DefaultPayee: "a", Reconciliation: daily, DuplicateBatches: "hold", Fees: config.Fees{MaxPercent: 25}},
+				{ID: "a", DefaultPayee: "b", Reconciliation: daily, DuplicateBatches: "hold", Fees: config.Fees{MaxPercent: 25}, Checks: strict},
+				{ID: "b", DefaultPayee: "a", Reconciliation: daily, DuplicateBatches: "hold", Fees: config.Fees{MaxPercent: 25}, Checks: strict},
 			},
 		},
 	}
@@ -48,6 +49,7 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 	for want, harm := range map[string]func(*Facts){
 		"error access: Clients are not":                              func(f *Facts) { f.Config.Gateway.Security.Mode = "none" },
 		"warning money-jobs":                                         func(f *Facts) { f.Config.Gateway.Security.MoneyJobs = "" },
+		"warning strict-checks":                                      func(f *Facts) { f.Config.Hub.Tenants[0].Checks.Strict = false },
 		"warning unbounded-fees":                                     func(f *Facts) { f.Config.Hub.Tenants[0].Fees.MaxPercent = 0 },
 		"warning duplicate-batches":                                  func(f *Facts) { f.Config.Hub.Tenants[0].DuplicateBatches = "" },
 		"error recovery":                                             func(f *Facts) { f.AwaitsRecovery = true },

@@ -42,6 +42,10 @@ func (e *examination) authority() {
 			e.find("unbounded-fees", Warning, "Set the tenant's fees.maxPercent, and fees.maxFlat if it has flat fees.",
 				"A mistake in a flow or a tariff of tenant %q can charge a fee of any size.", t.ID)
 		}
+		if !t.Checks.Strict {
+			e.find("strict-checks", Warning, "Test the tenant's flows and hooks with checks.strict, and then set it.",
+				"A misspelt name in a flow or a table of tenant %q can charge the wrong party or let a payment through.", t.ID)
+		}
 		if t.DuplicateBatches != "hold" {
 			e.find("duplicate-batches", Warning, "Set the tenant's duplicateBatches to hold.",
 				"If tenant %q sends a corrected payroll, the rows that were paid are paid again.", t.ID)

@@ -44,3 +44,19 @@ cases:
   - name: a flow cannot skip a hook
     tenants: {greenbank: {hooks: {payer: {screening: {decision: screening}}}}}
     expect: {incident: HOOK_FAILED, balances: {green-1: 1000}}
+---
+flow: payment-collection
+payment: {amount: 10 USD, payerRail: acme}
+tenants:
+  bluebank:
+    suspenseAccounts: {USD: suspense}
+    accounts:
+      suspense: {balance: 0 USD}
+cases:
+  - name: a cancelled collection that its payer approves goes to suspense
+    mocks:
+      payer.collect: {fault: pending}
+    steps:
+      - cancel: true
+      - respond: {payer.collect: {fault: none}}
+    expect: {state: COMMITTED, balances: {blue-1: 0, suspense: 10}}
