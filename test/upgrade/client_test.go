@@ -40,6 +40,7 @@ type client struct {
 	*hub
 	format    int
 	variables map[string]string
+	rail      *callingRail
 
 	mu        sync.Mutex
 	callbacks []string
@@ -106,6 +107,8 @@ func (c *client) perform(r request) (response string) {
 		return byField(c.callbacks, r.path, "transferState")
 	case "EVENTS":
 		return byField(c.events(), `"subject":"`+r.path, "type")
+	case "FINISH":
+		return c.rail.finish(c.hub, r.path)
 	case "DEPLOY":
 		file, err := filepath.Abs(r.path)
 		must(c.t, err)

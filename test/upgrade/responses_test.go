@@ -20,8 +20,13 @@ type exchange struct {
 	Facts   []string `json:"facts"`
 }
 
-func recordingOf(format int) string {
-	return fmt.Sprintf("testdata/responses/format%d.json.gz", format)
+// script is a set of requests with the settings that they need.
+type script struct {
+	// recording is the pattern of its files, and formats are the data formats that have one.
+	recording string
+	formats   []int
+	start     func(t *testing.T, binary string, format int) *client
+	record    func(*client) []exchange
 }
 
 const (
@@ -33,16 +38,25 @@ const (
 )
 
 func TestResponsesOfTheRelease(t *testing.T) {
+	testScript(t, script{
+		recording: "testdata/responses/format%d.json.gz", formats: releasedFormats, start: newClient,
+		record: func(c *client) []exchange {
+			return append(c.recordScript("testdata/requests.txt"), c.recordRoutes()...)
+		},
+	})
+}
+
+func testScript(t *testing.T, s script) {
 	if *release != "" {
-		writeResponses(t, *release)
+		writeResponses(t, s, *release)
 	}
 	binary := program(t)
 	differences := regexp.MustCompile("^(" + strings.Join(linesOf(t, "testdata/responses/differences.txt"), "|") + ")$")
-	for _, format := range releasedFormats {
+	for _, format := range s.formats {
 		t.Run(fmt.Sprint("format ", format), func(t *testing.T) {
 			t.Parallel()
-			c := newClient(t, binary, format)
-			for _, e := range readResponses(t, format) {
+			c := s.start(t, binary, format)
+			for _, e := range readResponses(t, fmt.Sprintf(s.recording, format)) {
 				e.Facts = slices.DeleteFunc(e.Facts, func(fact string) bool {
 					return differences.MatchString(fmt.Sprintf("%d %s => %s", format, e.Request, fact))
 				})
@@ -75,8 +89,8 @@ func (c *client) replay(e exchange) {
 	})
 }
 
-func readResponses(t *testing.T, format int) (exchanges []exchange) {
-	file, err := os.Open(recordingOf(format))
+func readResponses(t *testing.T, recording string) (exchanges []exchange) {
+	file, err := os.Open(recording)
 	must(t, err)
 	defer file.Close()
 	text, err := gzip.NewReader(file)
@@ -86,7 +100,7 @@ func readResponses(t *testing.T, format int) (exchanges []exchange) {
 }
 
 // writeResponses records a release twice, and keeps the facts that do not depend on chance.
-func writeResponses(t *testing.T, binary string) {
+func writeResponses(t *testing.T, s script, binary string) {
 	probe := &hub{t: t, binary: binary, dir: t.TempDir()}
 	probe.start("--data", "data")
 	format := probe.format()
@@ -96,9 +110,7 @@ func writeResponses(t *testing.T, binary string) {
 		for i := range runs {
 			t.Run("", func(t *testing.T) {
 				t.Parallel()
-				c := newClient(t, binary, format)
-				runs[i] = c.recordScript()
-				runs[i] = append(runs[i], c.recordRoutes()...)
+				runs[i] = s.record(s.start(t, binary, format))
 			})
 		}
 	})
@@ -108,7 +120,7 @@ func writeResponses(t *testing.T, binary string) {
 	for i, e := range runs[0] {
 		runs[0][i].Facts = without(e.Facts, without(e.Facts, runs[1][i].Facts))
 	}
-	file, err := os.Create(recordingOf(format))
+	file, err := os.Create(fmt.Sprintf(s.recording, format))
 	must(t, err)
 	packed := gzip.NewWriter(file)
 	must(t, json.NewEncoder(packed).Encode(runs[0]))
@@ -117,9 +129,9 @@ func writeResponses(t *testing.T, binary string) {
 }
 
 // recordScript leaves out the requests that do not work in the release.
-func (c *client) recordScript() (exchanges []exchange) {
+func (c *client) recordScript(file string) (exchanges []exchange) {
 	var written time.Time
-	for _, line := range linesOf(c.t, "testdata/requests.txt") {
+	for _, line := range linesOf(c.t, file) {
 		r, complete := c.parse(line)
 		if !complete {
 			c.t.Logf("not recorded: %.80s: it depends on what this release lacks", line)

@@ -1,0 +1,69 @@
+package upgrade
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"path"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/payhub/payhub/connectors/gsma/gsmasim"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+func TestControlsOfTheRelease(t *testing.T) {
+	testScript(t, script{
+		recording: "testdata/responses/controls%d.json.gz", formats: releasedFormats[legsFormat-1:], start: newControlledClient,
+		record: func(c *client) []exchange { return c.recordScript("testdata/controls.txt") },
+	})
+}
+
+// newControlledClient starts a hub with maker-checker, a GSMA provider, and a rail that is not polled.
+func newControlledClient(t *testing.T, binary string, format int) *client {
+	c := &client{hub: &hub{t: t, binary: binary, dir: t.TempDir()}, format: format, rail: &callingRail{}}
+	c.variables = map[string]string{"payer": payer, "payee": payee}
+	serve := func(h http.Handler) string {
+		server := httptest.NewServer(h)
+		t.Cleanup(server.Close)
+		return server.URL
+	}
+	wallets := gsmasim.New()
+	t.Cleanup(wallets.Close)
+	wallets.Open("27713803912", money.Amount{Currency: "USD"})
+	c.start("--data", "data", "--operations.fourEyes", "[refund]", "--hub.tenants", fmt.Sprintf(
+		"[{id: greenbank, gsma: {url: %q}, rails: [{id: acme, kind: http, url: %q, pollEvery: 1h}]}, bluebank]", serve(wallets), serve(c.rail)))
+	return c
+}
+
+// callingRail is an adapter whose operations are pending until it calls back. Its maps are by transaction id.
+type callingRail struct{ addresses, done sync.Map }
+
+func (rail *callingRail) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == "/capabilities" {
+		fmt.Fprint(w, `{"operations":["payout","collect"],"idempotent":true,"issuer":"acme"}`)
+		return
+	}
+	id, _, _ := strings.Cut(path.Base(r.URL.Path), ":")
+	var order struct{ CallbackURL string }
+	if json.NewDecoder(r.Body).Decode(&order) == nil {
+		rail.addresses.Store(id, order.CallbackURL)
+	}
+	state := "pending"
+	if _, done := rail.done.Load(id); done {
+		state = "done"
+	}
+	fmt.Fprintf(w, `{"state":%q,"providerReference":%q}`, state, id)
+}
+
+// finish completes the operation of a payment, and returns the hub's response to its callback.
+func (rail *callingRail) finish(h *hub, id string) string {
+	callback := h.await(`^http://[^/]+(/.*)`, func() string {
+		address, _ := rail.addresses.Load(id)
+		return fmt.Sprint(address)
+	})
+	rail.done.Store(id, true)
+	return h.send(http.MethodPost, callback, "{}")
+}
