@@ -19,7 +19,8 @@ type Backlog struct {
 // if there are more.
 func Backlogs(ctx context.Context, s *Store, limit int) (backlogs map[payment.Place]Backlog, partial bool, err error) {
 	// The "+ 0" keeps the planner from walking all payments in the order of their start.
-	const query = `SELECT facts FROM payments WHERE kind = ? AND state IN (?, ?, ?) AND facts LIKE ? ORDER BY started_at + 0 LIMIT ?`
+	const query = `SELECT facts FROM payments WHERE kind = ? AND state IN (?, ?, ?) AND facts LIKE ?
+		ORDER BY started_at + 0, instance_key LIMIT ?`
 	args := []any{
 		kindTransfer, string(contract.Received), string(contract.Reserved), string(contract.InDoubt), legFactsPrefix + "%", limit + 1,
 	}
@@ -57,7 +58,7 @@ func awaitedPlaces(p *payment.Payment) map[payment.Place]bool {
 			awaited[p.PlaceOf(o)] = true
 		}
 	}
-	lookingUp := p.Draft.Since != 0
+	lookingUp := p.Draft.Since > p.Terms.ExecuteAt // a scheduled payment waits for its date, and not for a place
 	for _, l := range p.Legs {
 		if lookingUp && !l.Checked {
 			awaited[l.Place] = true

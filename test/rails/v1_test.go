@@ -180,3 +180,16 @@ func TestV1RequestsAndRefundsHaveOneID(t *testing.T) {
 		}
 	})
 }
+
+func TestV1ServesAFlowWithoutLegsAndNeverPaysEarly(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		green, blue := v1Clients(start(t, setup{tenant: ", flows: {payment-transfer: local-transfer}"}))
+		green.problem(createPayment, v1Order(greenParty, blueParty, "1", inSeconds("executeAt", 60)), "not_supported")
+		paid := green.payment(createPayment, v1Order(greenParty, blueParty, "10", `,"metadata":{"a":"b"}`), isCommitted, `"a":"b"`)
+		time.Sleep(time.Second)
+		blue.problem("POST /payments/"+paid.ID+"/refunds", `{"amount":"11"}`, "not_refundable")
+		refund := blue.payment("POST /payments/"+paid.ID+"/refunds", `{"amount":"4"}`, isCommitted, `"kind":"refund"`)
+		green.expectList("", refund.ID, paid.ID)
+		green.expectBooks("green-1 994.00")
+	})
+}
