@@ -193,3 +193,18 @@ func TestV1ServesAFlowWithoutLegsAndNeverPaysEarly(t *testing.T) {
 		green.expectBooks("green-1 994.00")
 	})
 }
+
+func TestV1PassesOnThePayersPassword(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		green, _ := v1Clients(start(t, setup{onPost: map[string]string{"right": pending}}))
+		green.adapter.respond(`{"state":"pending","providerReference":"R-1","otpRequired":true}`, pending)
+		path := "POST /payments/" + green.payment(createPayment, v1Order(walletParty, greenParty, "7", ""), `"type":"otp"`).ID
+		green.problem(path+"/cancel", "", "invalid_state")
+		green.problem(path+"/confirm", "", "invalid_state")
+		if p := green.payment(path+"/confirm", `{"otp":"right"}`); p.NextAction != nil {
+			t.Errorf("the payment still needs %+v", p.NextAction)
+		}
+		green.adapter.respond(pending, done)
+		green.expectBooks("green-1 1007.00")
+	})
+}

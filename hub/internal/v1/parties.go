@@ -84,7 +84,9 @@ func (h parties) lookUp(ctx context.Context, caller tenant.Tenant, party public.
 		return lookedUp{}, rest.Invalid("bankCode", "needs a rail: name one as institution")
 	}
 	if caller.Scheme == tenant.SchemeMojaloop && at != caller.ID {
-		return h.byFlow(ctx, caller.ID, flows.MojaloopPartyLookup, map[string]any{"tenant": caller.ID, "party": party.Identifier()})
+		return h.byFlow(ctx, caller.ID, flows.MojaloopPartyLookup, map[string]any{
+			"tenant": caller.ID, "party": party.Identifier(), "partyTimeout": lookupTimeout.Seconds(),
+		})
 	}
 	holder, err := h.Tenants.Payee(caller, at)
 	if err != nil {

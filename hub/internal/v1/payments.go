@@ -43,6 +43,9 @@ func (h payments) refund(r *rest.Request) (rest.Response, error) {
 	if err := r.Decode("RefundRequest", &order); err != nil {
 		return rest.Response{}, err
 	}
+	if _, err := r.IdempotencyKey(); err != nil { // a malformed request is reported before the state of the payment
+		return rest.Response{}, err
+	}
 	original, err := h.find.named(r)
 	if err != nil {
 		return rest.Response{}, err
