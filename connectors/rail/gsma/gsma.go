@@ -124,8 +124,8 @@ func result(op rail.Operation, a api.Answer) rail.Result {
 	// An invalid amount goes to an operator.
 	moved, _ := wire.Amount(json.Number(a.Moved.Value), cmp.Or(a.Moved.Currency, string(op.Amount.Currency)))
 	switch {
-	case a.Reversed:
-		return rail.Result{State: rail.Returned, ProviderReference: a.Receipt, Return: &rail.Return{Amount: moved, Reason: a.Reason}}
+	case a.Reversed: // a reversal may be partial, and the transaction has only its original amount
+		return rail.Result{State: rail.Returned, ProviderReference: a.Receipt, Return: &rail.Return{Reason: a.Reason}}
 	case a.Outcome == contract.Done && a.Moved.Value != "":
 		return rail.Executed(op, a.Reference, moved)
 	case a.Outcome == contract.Done:

@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
-func TestAReversedTransactionIsAReturn(t *testing.T) {
+func TestAReversedTransactionIsAReturnOfAnUnknownAmount(t *testing.T) {
 	provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case strings.HasPrefix(r.URL.Path, "/responses/"):
@@ -29,7 +29,7 @@ func TestAReversedTransactionIsAReturn(t *testing.T) {
 		t.Fatal(err)
 	}
 	op := rail.Operation{Reference: "p:payout", ProviderReference: "T1", Kind: rail.Payout, Amount: money.Amount{Minor: 1000, Currency: "KES"}}
-	if got := r.Query(t.Context(), op); got.State != rail.Returned || got.Return.Amount != op.Amount || got.ProviderReference != "T1" {
+	if got := r.Query(t.Context(), op); got.State != rail.Returned || got.Return.Amount.Minor != 0 || got.ProviderReference != "T1" {
 		t.Errorf("the query gives %+v", got)
 	}
 }
