@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -13,12 +14,15 @@ import (
 func TestAStatementIsReadFromItsRail(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		a := &adapter{onSend: done, capabilities: `{"operations":["payout"],"statement":true}`}
+		var secondPages atomic.Int32
 		server := hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			switch {
 			case r.URL.Path != "/statement":
 				a.ServeHTTP(w, r)
 			case r.FormValue("after") == "":
 				fmt.Fprint(w, `{"movements":[{"kind":"payment","providerReference":"R-1","amount":{"amount":"-10","currency":"USD"}}],"next":"2"}`)
+			case secondPages.Add(1)%3 != 0:
+				w.WriteHeader(http.StatusBadGateway)
 			default:
 				fmt.Fprint(w, `{"movements":[{"kind":"charge","original":"R-1","amount":{"amount":"-0.20","currency":"USD"}}]}`)
 			}

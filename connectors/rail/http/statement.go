@@ -32,10 +32,9 @@ func (r *Rail) Statement(ctx context.Context, from, to time.Time) (rail.Statemen
 	query := url.Values{"from": {from.UTC().Format(time.RFC3339)}, "to": {to.UTC().Format(time.RFC3339)}}
 	cursors := map[scalar.Text]bool{}
 	for {
-		var page statementPage
-		failed := r.call(ctx, "GET /statement", wire.Request{Method: http.MethodGet, URL: "/statement?" + query.Encode()}, &page)
-		if failed != nil {
-			return all, errors.New(failed.reason)
+		page, err := r.readPage(ctx, query)
+		if err != nil {
+			return all, err
 		}
 		if err := page.addTo(&all); err != nil {
 			return all, fmt.Errorf("GET /statement: %w", err)
@@ -48,6 +47,30 @@ func (r *Rail) Statement(ctx context.Context, from, to time.Time) (rail.Statemen
 		}
 		cursors[page.Next] = true
 		query.Set("after", string(page.Next))
+	}
+}
+
+// A page is requested again after a pause that doubles, or a long statement of an unreliable provider would hardly ever be read whole.
+const (
+	pageRetries = 3
+	pagePause   = 250 * time.Millisecond
+)
+
+func (r *Rail) readPage(ctx context.Context, query url.Values) (statementPage, error) {
+	for retry := 0; ; retry++ {
+		var page statementPage
+		failed := r.call(ctx, "GET /statement", wire.Request{Method: http.MethodGet, URL: "/statement?" + query.Encode()}, &page)
+		if failed == nil {
+			return page, nil
+		}
+		if retry == pageRetries {
+			return page, errors.New(failed.reason)
+		}
+		select {
+		case <-ctx.Done():
+			return page, errors.New(failed.reason)
+		case <-time.After(pagePause << retry):
+		}
 	}
 }
 
