@@ -94,6 +94,8 @@ type Outcome struct {
 	Halted bool `json:"halted,omitempty"`
 	// Scope is what else that cause concerns, in the terms of package rail; empty if the rail has not said.
 	Scope string `json:"scope,omitempty"`
+	// Pinned goes with Halted if no later rail of the route can carry the payout, so that its further attempts stay on this one.
+	Pinned bool `json:"pinned,omitempty"`
 	// Action is set only while a collection is pending.
 	Action Action `json:"action,omitzero"`
 }

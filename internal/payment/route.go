@@ -31,14 +31,14 @@ func maxHalts(p *Payment) int {
 // Shortage returns the attempt before a payout, if the same rail has rejected that for a cause which passes without an operator, such
 // as a low float. left is the number of attempts that remain, this one included.
 func Shortage(p *Payment, o *Operation) (rejected *Operation, left int) {
-	before := p.last(func(other *Operation) bool { return isPayout(other) && other.Attempt == o.Attempt-1 })
+	before := p.last(func(other *Operation) bool { return isPayout(other) && other.Attempt < o.Attempt })
 	if !isPayout(o) || before == nil {
 		return nil, 0
 	}
 	if before.Rail != o.Rail || before.Scope == "" {
 		return nil, 0
 	}
-	return before, len(p.route()) + maxHalts(p) - o.Attempt
+	return before, lastAttempt(p, o.Attempt) + 1 - o.Attempt
 }
 
 // LaterRails lists the rails that follow that of an operation on its route.
@@ -59,9 +59,8 @@ func (p *Payment) route() []string {
 
 // payout returns an attempt to pay the payee. Its number alone gives its rail and its reference, so an audit can find it.
 func (p *Payment) payout(attempt int) *Operation {
-	route := p.route()
 	return &Operation{
-		Kind: Payout, Leg: PayeeLeg, Attempt: attempt, Rail: route[min(attempt, len(route)-1)],
+		Kind: Payout, Leg: PayeeLeg, Attempt: attempt, Rail: p.route()[railIndex(p, attempt)],
 		Reference: reference(p.Terms.TransactionID, PayeeLeg, Payout, attempt),
 	}
 }
@@ -71,7 +70,7 @@ func isPayout(o *Operation) bool { return o.Kind == Payout }
 // nextPayout begins on the rail that has found the payee.
 func (p *Payment) nextPayout() *Operation {
 	if last := p.last(isPayout); last != nil {
-		return p.payout(last.Attempt + 1)
+		return p.payout(attemptAfter(p, last))
 	}
 	return p.payout(max(slices.Index(p.route(), p.Leg(PayeeLeg).Rail), 0))
 }
@@ -84,7 +83,7 @@ func (p *Payment) mayPayAgain(o *Operation) bool {
 	if o.Kind != Payout || !o.failed() || o.ByOperator || o.Disputed {
 		return false
 	}
-	return p.hasNextRail(o) || o.Halted && o.Attempt < len(p.route())-1+maxHalts(p)
+	return p.hasNextRail(o) || o.Halted && o.Attempt < lastAttempt(p, o.Attempt)
 }
 
 // planPayout continues a leg whose attempts have all failed. A failure that a callback or another delivery may contradict is
@@ -116,13 +115,18 @@ func (p *Payment) laterPayouts() []*Operation {
 	if !p.Leg(PayeeLeg).OnRail() || !p.covered() || accepted != nil {
 		return nil
 	}
-	first := 0
+	first, reached := 0, 0
 	if last := p.last(isPayout); last != nil {
-		first = last.Attempt + 1
+		first = attemptAfter(p, last)
+		if !last.Overdue { // an audit may only suspect it
+			reached = railIndex(p, last.Attempt)
+		}
 	}
 	var attempts []*Operation
-	for attempt := first; attempt < len(p.route())+maxHalts(p); attempt++ {
-		attempts = append(attempts, p.payout(attempt))
+	for attempt := first; attempt < attemptCount(p); attempt++ {
+		if railIndex(p, attempt) >= reached {
+			attempts = append(attempts, p.payout(attempt))
+		}
 	}
 	return attempts
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -33,6 +34,28 @@ func TestAPayoutFallsBackOnlyToARailThatFits(t *testing.T) {
 			testkit.Contains(t, c.want, statusOf(h, h.Begin(h.nextID(), body)))
 		}
 		h.expectBooks("green-1 990.00")
+	})
+}
+
+func TestAPayoutWaitsForFloatIfNoFallbackFits(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		const lowFloat = `{"state":"rejected","halted":true,"scope":"amount"}`
+		second := &adapter{onSend: done, onQuery: none, capabilities: `{"operations":["payout"],"bankCodes":"BIC"}`}
+		h := start(t, setup{
+			can:    `,"bankCodes":"NG"`,
+			rail:   fmt.Sprintf("}, {id: second, kind: http, url: %q", hubtest.NewServer(t, second).URL),
+			tenant: ", routes: [{currency: USD, rails: [acme, second]}]",
+		})
+		h.adapter.respond(lowFloat, lowFloat)
+		id := h.Begin("p", strings.Replace(bankBody(adaAtHerBank, ""), `,"fspId":"acme"`, "", 1))
+		time.Sleep(10 * time.Second)
+		h.expectBooks("green-1 1000.00 (held 10.00)")
+		h.expectSends(1)
+
+		h.adapter.respond(done, none)
+		h.onRail("resume", "acme")
+		h.await(id, "COMMITTED")
+		h.expectSends(2)
 	})
 }
 

@@ -28,6 +28,7 @@ func (d *delivery) runOperations(ctx context.Context, planned []*payment.Operati
 	var report payment.Report
 	for _, result := range news {
 		if result != nil {
+			pin(ctx, d, result)
 			noteShortage(d, *result)
 			report.Results = append(report.Results, *result)
 		}

@@ -277,6 +277,8 @@ type provider struct {
 	paused map[string]bool
 	// neverNone is the rail that cannot deny an operation.
 	neverNone string
+	// misfit is the rail that requires a field which no payment has.
+	misfit string
 }
 
 // onRail is one of the provider's rails. They share its books, and none knows the requests of another.
@@ -290,6 +292,9 @@ func (r onRail) Paused(context.Context) bool { return r.paused[r.id] }
 func (r onRail) Capabilities(ctx context.Context) (rail.Capabilities, error) {
 	can, err := r.provider.Capabilities(ctx)
 	can.NeverNone = r.id == r.neverNone
+	if r.id == r.misfit {
+		can.Requires = map[rail.Kind][]rail.Field{rail.Payout: {"purpose"}}
+	}
 	return can, err
 }
 

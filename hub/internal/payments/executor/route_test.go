@@ -72,3 +72,35 @@ func TestTheSettlementEndsOnceADoublePayoutIsRecovered(t *testing.T) {
 		t.Errorf("the settlement still runs:\n%s", h.describe())
 	}
 }
+
+func TestAHaltedPayoutStaysOnTheLastRailThatFits(t *testing.T) {
+	for name, c := range map[string]struct {
+		route []string
+		want  string
+	}{
+		"the only fallback does not fit": {[]string{"acme", "misfit"}, "acme"},
+		"the last fallback does not fit": {[]string{"acme", "second", "misfit"}, "second"},
+		"the last fallback fits":         {[]string{"acme", "misfit", "second"}, "second"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			payout := terms()
+			payout.PayeeTenant, payout.PayeeRail, payout.Route = "", "acme", c.route
+			payout.Rules = payment.CurrentRules
+			h := startReady(t, contract.PaymentPayout, payout)
+			backup := slices.Clone(h.rows)
+			h.provider.misfit, h.provider.first, h.provider.halts = "misfit", rail.Rejected, true
+			h.run(time.Minute)
+			h.provider.first, h.provider.halts = rail.Done, false
+			h.run(10 * time.Minute)
+			h.expect(contract.Committed, "")
+			sent := len(h.provider.requests)
+
+			h.restore(backup)
+			h.run(5 * time.Minute)
+			h.expect(contract.Committed, "")
+			if len(h.provider.requests) != sent || h.payment().Leg(payment.PayeeLeg).Rail != c.want {
+				t.Errorf("after a restore, want the same %d requests and the rail %s:\n%s", sent, c.want, h.describe())
+			}
+		})
+	}
+}
