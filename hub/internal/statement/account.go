@@ -12,6 +12,7 @@ import (
 
 // account checks the totals and balances of one currency against the rows.
 type account struct {
+	name             string
 	currency         money.Currency
 	opening, closing figure
 	// all has every row, and settled those that moved money. Files differ in which their totals add up.
@@ -121,7 +122,8 @@ func (a *account) finish(s *Summary) {
 	if a.closing.minor != a.opening.minor+moved-a.settled.fees && len(s.Discrepancies) == found {
 		s.check(a.closing.line, "closing balance", a.amount(a.closing.minor), a.amount(a.opening.minor+moved))
 	}
-	s.Balances = append(s.Balances, Balance{a.amount(a.opening.minor), a.amount(a.closing.minor)})
+	s.FeesIncluded = s.FeesIncluded || a.settled.fees > 0 && a.closing.minor == a.opening.minor+moved
+	s.Balances = append(s.Balances, Balance{a.name, a.amount(a.opening.minor), a.amount(a.closing.minor)})
 }
 
 // followBalance checks that the running balances form one chain, and takes from its ends the balances that no line states.

@@ -10,6 +10,8 @@ import (
 type bankFile struct {
 	summary Summary
 	visit   func(Row) error
+	// name is that of the current statement's account.
+	name string
 	// accounts are those of the current statement, one for each of its currencies.
 	accounts []*account
 }
@@ -32,27 +34,45 @@ func (b *bankFile) setBalance(l label, line int, amount money.Amount) {
 
 func (b *bankFile) count(r Row) error { return b.account(r.Amount.Currency).add(r, number{}) }
 
-// endStatement checks the balances. The statements of a currency share one balance: a page continues it, another account adds to it.
+// endStatement checks the balances of the current statement.
 func (b *bankFile) endStatement() {
-	earlier := b.summary.Balances
-	b.summary.Balances = nil
 	for _, a := range b.accounts {
 		if (a.opening.line == 0) != (a.closing.line == 0) {
 			b.summary.warn("the balance in line %d was not checked: the statement lacks its other one", a.opening.line+a.closing.line)
 		}
+		a.name = b.name
 		a.finish(&b.summary)
 	}
-	for _, next := range b.summary.Balances {
-		i := slices.IndexFunc(earlier, func(e Balance) bool { return e.Opening.Currency == next.Opening.Currency })
-		switch {
-		case i < 0:
-			earlier = append(earlier, next)
-		case earlier[i].Closing == next.Opening:
-			earlier[i].Closing = next.Closing
-		default:
-			earlier[i].Opening.Minor += next.Opening.Minor
-			earlier[i].Closing.Minor += next.Closing.Minor
+	b.accounts = nil
+}
+
+// joinPages leaves one balance for each account and currency. Its pages may come in any order, and a gap between two is a discrepancy.
+func (s *Summary) joinPages() {
+	pages := s.Balances
+	s.Balances = nil
+	for len(pages) > 0 {
+		whole := pages[0]
+		for pages = pages[1:]; ; {
+			same := func(b Balance) bool {
+				return b.Account == whole.Account && b.Opening.Currency == whole.Opening.Currency
+			}
+			next := slices.IndexFunc(pages, func(b Balance) bool { return same(b) && b.Opening == whole.Closing })
+			previous := slices.IndexFunc(pages, func(b Balance) bool { return same(b) && b.Closing == whole.Opening })
+			if next < 0 && previous >= 0 {
+				whole.Opening = pages[previous].Opening
+				pages = slices.Delete(pages, previous, previous+1)
+				continue
+			}
+			if next < 0 {
+				next = slices.IndexFunc(pages, same)
+			}
+			if next < 0 {
+				break
+			}
+			s.check(1, "opening balance of a further page", pages[next].Opening, whole.Closing)
+			whole.Closing = pages[next].Closing
+			pages = slices.Delete(pages, next, next+1)
 		}
+		s.Balances = append(s.Balances, whole)
 	}
-	b.summary.Balances, b.accounts = earlier, nil
 }

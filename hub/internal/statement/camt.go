@@ -54,7 +54,37 @@ type camtTotals struct {
 
 type camtCharges struct {
 	Amounts []camtAmount `xml:"Amt"` // before version 3
-	Records []camtAmount `xml:"Rcrd>Amt"`
+	Records []struct {
+		Amount   camtAmount `xml:"Amt"`
+		Included *bool      `xml:"ChrgInclInd"`
+	} `xml:"Rcrd"`
+}
+
+// includedFee adds up the charges in a currency, without those that the bank books as entries of their own.
+func includedFee(all []camtCharges, currency money.Currency) (minor int64, err error) {
+	for _, charges := range all {
+		amounts := slices.Clone(charges.Amounts)
+		for _, record := range charges.Records {
+			if record.Included == nil || *record.Included {
+				amounts = append(amounts, record.Amount)
+			}
+		}
+		for _, charge := range amounts {
+			fee, err := parseDecimal(charge.Value, charge.Currency)
+			if err != nil {
+				return 0, err
+			}
+			if fee.Currency == currency {
+				minor += fee.Minor
+			}
+		}
+	}
+	return minor, nil
+}
+
+type camtAccount struct {
+	IBAN  string `xml:"Id>IBAN"`
+	Other string `xml:"Id>Othr>Id"`
 }
 
 type camtEntry struct {
@@ -115,6 +145,7 @@ func readCamt(content []byte, visit func(Row) error) (Summary, error) {
 	}
 	c := &camtReader{bankFile: bankFile{summary: Summary{Format: Camt}, visit: visit}, decoder: xml.NewDecoder(bytes.NewReader(text))}
 	c.decoder.CharsetReader = func(_ string, converted io.Reader) (io.Reader, error) { return converted, nil }
+	c.summary.FeesIncluded = true
 	reports := 0
 	for {
 		token, err := c.decoder.Token()
@@ -146,6 +177,11 @@ func readCamt(content []byte, visit func(Row) error) (Summary, error) {
 
 func (c *camtReader) readElement(start xml.StartElement, line int) error {
 	switch start.Name.Local {
+	case "Acct":
+		var a camtAccount
+		err := c.decoder.DecodeElement(&a, &start)
+		c.name = accountName(cmp.Or(a.IBAN, a.Other))
+		return err
 	case "Bal":
 		var b camtBalance
 		if err := c.decoder.DecodeElement(&b, &start); err != nil {
@@ -191,6 +227,7 @@ func (c *camtReader) endReport() error {
 	}
 	c.totals = camtTotals{}
 	c.endStatement()
+	c.name = ""
 	return nil
 }
 
@@ -201,6 +238,7 @@ func (c *camtReader) readEntry(e camtEntry, line int) error {
 		return err
 	}
 	entry := Row{Line: line, Amount: amount, Directed: true, Date: cmp.Or(e.Date, e.Time), Kind: camtKinds[strings.TrimSpace(e.SubFamily)]}
+	entry.Account = c.name
 	switch status := strings.TrimSpace(e.Status.Text + e.Status.Code); status {
 	case "BOOK":
 	case "PDNG", "INFO", "FUTR":
@@ -226,45 +264,72 @@ func (c *camtReader) readEntry(e camtEntry, line int) error {
 		if len(only.Charges) == 0 {
 			only.Charges = e.Charges
 		}
-		return c.visitTransaction(entry, e, only)
+		entry.EntryID = firstReference(e.ServicerReference, only.References.Servicer)
+		if err := only.describe(&entry, e); err != nil {
+			return err
+		}
+		return c.visit(entry)
 	}
-	sum := money.Amount{Currency: amount.Currency}
-	for _, d := range e.Details {
+	return c.readBatch(entry, e)
+}
+
+// readBatch passes on the transactions of an entry. Their amounts may lack the charges that the entry's amount includes.
+func (c *camtReader) readBatch(entry Row, e camtEntry) (err error) {
+	parts := make([]Row, len(e.Details))
+	sum, fees := money.Amount{Currency: entry.Amount.Currency}, int64(0)
+	for i, d := range e.Details {
 		part := entry
+		part.EntryID = firstReference(d.References.Servicer)
 		if part.Amount, err = cmp.Or(d.Amount, d.OldAmount).signed(cmp.Or(d.Indicator, e.Indicator)); err != nil {
 			return err
 		}
 		if sum, err = sum.Add(part.Amount); err != nil {
 			return err
 		}
-		if err := c.visitTransaction(part, e, d); err != nil {
+		if err := d.describe(&part, e); err != nil {
+			return err
+		}
+		parts[i], fees = part, fees+part.Fee
+	}
+	shared, err := includedFee(e.Charges, sum.Currency)
+	if err != nil {
+		return err
+	}
+	switch sum.Minor - entry.Amount.Minor {
+	case 0:
+	case fees:
+		for i := range parts {
+			parts[i].Amount.Minor -= parts[i].Fee
+		}
+	case shared:
+		entry.Amount.Minor, entry.Kind = -shared, Charge
+		entry.addReferences(e.ServicerReference, e.Reference)
+		parts = append(parts, entry)
+	default:
+		c.summary.check(entry.Line, "amount of the batch entry", entry.Amount, sum)
+	}
+	for _, part := range parts {
+		if err := c.visit(part); err != nil {
 			return err
 		}
 	}
-	c.summary.check(line, "amount of the batch entry", amount, sum)
 	return nil
 }
 
-func (c *camtReader) visitTransaction(r Row, e camtEntry, d camtTransaction) error {
+// describe adds the references, the text and the fee of a transaction to its row.
+func (d camtTransaction) describe(r *Row, e camtEntry) (err error) {
 	refs := d.References
 	r.addReferences(refs.EndToEnd, refs.UETR, refs.Instruction, refs.Transaction, refs.Servicer, refs.Clearing)
 	r.addReferences(d.Structured...)
 	r.addReferences(e.ServicerReference, e.Reference)
+	r.Receipt = cmp.Or(r.EntryID, firstReference(r.References...))
 	r.addText(strings.TrimSpace(strings.Join(append(d.Texts, e.Text), " ")))
 	if d.Return != nil {
 		r.Kind = Reversal
 	}
-	r.Kind = cmp.Or(r.Kind, kindOf(Camt, e.Text, r.Amount))
-	for _, charges := range d.Charges {
-		for _, charge := range slices.Concat(charges.Amounts, charges.Records) {
-			fee, err := parseDecimal(charge.Value, charge.Currency)
-			if err != nil {
-				return err
-			}
-			if fee.Currency == r.Amount.Currency && r.Kind == Payment {
-				r.Fee += fee.Minor
-			}
-		}
+	r.suggest(kindOf(Camt, e.Text, r.Amount))
+	if r.Kind == Payment {
+		r.Fee, err = includedFee(d.Charges, r.Amount.Currency)
 	}
-	return c.visit(r)
+	return err
 }

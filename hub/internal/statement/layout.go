@@ -78,7 +78,8 @@ func (c columns) has(name string) bool {
 
 // complete reports whether there are enough columns for a statement.
 func (c columns) complete() bool {
-	return c.has("id") && (c.has("amount") || c.has("debit") || c.has("credit"))
+	named := c.has("id") || c.has("description") && c.has("date")
+	return named && (c.has("amount") || c.has("debit") || c.has("credit"))
 }
 
 var headingCurrency = regexp.MustCompile(`^(.+?)[ (\[]+([A-Z]{3})[)\]]?$`)
@@ -164,7 +165,7 @@ var directionWords = map[string]int64{
 	"cr": 1, "c": 1, "credit": 1, "crdt": 1, "in": 1, "incoming": 1, "inbound": 1,
 }
 
-// A payer may write anything into a description, "school fees" for example. So only whole phrases of banks and providers explain a row.
+// A payer may write anything into a description, "school fees" for example. So only whole phrases of banks and providers count.
 var (
 	bankCharge = regexp.MustCompile(`^((monthly|quarterly|annual) )?` +
 		`((bank|ledger|account|maintenance|account maintenance|service|transaction|transfer|statement) )?` +
@@ -193,4 +194,13 @@ func kindOf(format Format, text string, amount money.Amount) Kind {
 		return Sweep
 	}
 	return Payment
+}
+
+// suggest records what a description says. Only a reversal counts, because that needs a second row which undoes it.
+func (r *Row) suggest(kind Kind) {
+	if kind == Reversal && r.Kind == Payment {
+		r.Kind = kind
+		return
+	}
+	r.Hint = kind
 }

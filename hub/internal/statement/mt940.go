@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/payhub/payhub/internal/platform/xmltext"
@@ -14,12 +15,21 @@ var (
 	mt940Start   = regexp.MustCompile(`(?s)(^|[\r\n:])\s*:20:.*[\r\n]\s*:25P?:`)
 	mt940Tag     = regexp.MustCompile(`^:(\d\d[A-Z]?|NS):`)
 	mt940Balance = regexp.MustCompile(`^([CD])\d{6}([A-Z]{3})(\d+(?:,\d*)?)$`)
-	// mt940Entry has the value date, the mark, the amount, the transaction type and the references.
-	mt940Entry = regexp.MustCompile(`^(\d{6})(?:\d{4}| {4})?(R?[CD])[A-Z]?(\d+(?:,\d*)?)[NFS]([A-Z0-9 ]{3})(.*)$`)
+	// mt940Entry has the value date, the booking date, the mark, the amount, the transaction type and the references.
+	mt940Entry = regexp.MustCompile(`^(\d{6})(\d{4}| {4})?(R?[CD])[A-Z]?(\d+(?:,\d*)?) *[NFS]([A-Z0-9 ]{3})(.*)$`)
 	// German banks divide a description into subfields, and continue its purpose in the next one even inside a reference.
 	mt940Subfield     = regexp.MustCompile(`\?\d\d|[A-Z]{4}\+`)
-	mt940Continuation = regexp.MustCompile(`\?2[1-9]`)
+	mt940Continuation = regexp.MustCompile(`\?(2[1-9]|6[0-3])`)
+	// mt940Tagged finds the references that a description declares, in the Dutch and in the German style. Each ends at the next tag.
+	mt940Tagged = []*regexp.Regexp{
+		regexp.MustCompile(`/(?:EREF|KREF|PREF|IREF)/(.+?)(?:/+(?:` + mt940Words + `)/|/*$)`),
+		regexp.MustCompile(`EREF(?:\+|: )(.+?)(?:(?:` + mt940Words + `)[+:]|\?\d\d|$)`),
+		regexp.MustCompile(`KREF(?:\+|: )(.+?)(?:(?:` + mt940Words + `)[+:]|\?\d\d|$)`),
+	}
 )
+
+const mt940Words = "[EKMPI]REF|MARF|CSID|CNTP|REMI|PURP|ULT[BCD]|BENM|ORDP|NAME|ADDR|ISDT|RTRN|TRTP|TRCD|IBAN|BIC|ACCW|EXCH|CHGS|OCMT|" +
+	"SVCL|CRED|DEBT|SVWZ|ABW[AE]|COAM|OAMT"
 
 // mt940Kinds are the transaction types that are no payments.
 var mt940Kinds = map[string]Kind{
@@ -31,6 +41,8 @@ type mt940Field struct {
 	tag   string
 	line  int
 	lines []string
+	// whole is the lines with their spaces, which a reference may have where a line ends.
+	whole []string
 }
 
 type mt940Reader struct {
@@ -51,15 +63,16 @@ func readMT940(content []byte, visit func(Row) error) (Summary, error) {
 		trimmed := strings.Trim(line, " \t\x01\x03\x1a")
 		tag := mt940Tag.FindStringSubmatch(trimmed)
 		if tag == nil {
-			if trimmed != "" {
-				field.lines = append(field.lines, trimmed)
+			if trimmed != "" && trimmed != "-" && !strings.HasPrefix(trimmed, "-}") {
+				field.lines, field.whole = append(field.lines, trimmed), append(field.whole, line)
 			}
 			continue
 		}
 		if err := m.readField(field); err != nil {
 			return m.summary, fmt.Errorf("line %d: %w", field.line, err)
 		}
-		field = mt940Field{tag[1], number, []string{trimmed[len(tag[0]):]}}
+		_, rest, _ := strings.Cut(line, tag[0])
+		field = mt940Field{tag[1], number, []string{trimmed[len(tag[0]):]}, []string{rest}}
 	}
 	if m.accounts != nil || field.tag != "20" {
 		return m.summary, errors.New("the file ends before the closing balance (:62F:), so it may be cut off")
@@ -77,18 +90,15 @@ func (m *mt940Reader) readField(f mt940Field) error {
 	if entry := m.entry; entry != nil {
 		m.entry = nil
 		if f.tag == "86" {
-			// Lines are cut at a fixed width, so a reference may continue on the next one, or end with its own.
-			for _, separator := range []string{"", " "} {
-				text := mt940Continuation.ReplaceAllString(strings.Join(f.lines, separator), "")
-				entry.addText(mt940Subfield.ReplaceAllString(text, " "))
-			}
-			entry.Kind = cmp.Or(entry.Kind, kindOf(MT940, entry.Text, entry.Amount))
+			f.describe(entry)
 		}
 		if err := m.visit(*entry); err != nil {
 			return err
 		}
 	}
 	switch f.tag {
+	case "25", "25P":
+		m.name = accountName(f.lines[0])
 	case "60F", "60M":
 		if m.accounts != nil {
 			return errors.New("the statement before this one has no closing balance (:62F:)")
@@ -132,21 +142,54 @@ func (m *mt940Reader) readEntry(f mt940Field) error {
 	if m.accounts == nil {
 		return errors.New("the entry is not between an opening balance (:60F:) and a closing balance (:62F:)")
 	}
-	amount, err := parseDecimal(strings.Replace(parts[3], ",", ".", 1), string(m.accounts[0].currency))
+	amount, err := parseDecimal(strings.Replace(parts[4], ",", ".", 1), string(m.accounts[0].currency))
 	if err != nil {
 		return err
 	}
-	mark := parts[2]
+	mark := parts[3]
 	if mark == "D" || mark == "RC" {
 		amount = amount.Neg()
 	}
-	r := Row{Line: f.line, Amount: amount, Directed: true, Date: parts[1], Kind: mt940Kinds[parts[4]]}
+	r := Row{Line: f.line, Amount: amount, Directed: true, Account: m.name, Date: bookingDate(parts[1], parts[2]), Kind: mt940Kinds[parts[5]]}
 	if strings.HasPrefix(mark, "R") {
 		r.Kind = cmp.Or(r.Kind, Reversal)
 	}
-	own, banks, _ := strings.Cut(parts[5], "//")
+	own, banks, _ := strings.Cut(parts[6], "//")
 	r.addReferences(own, banks)
+	r.Receipt = firstReference(banks, own)
 	r.addText(strings.Join(f.lines[1:], " "))
 	m.entry = &r
 	return m.count(r)
+}
+
+// bookingDate gives a booking date (MMDD) the year of its value date (YYMMDD), or the adjacent one around New Year.
+func bookingDate(value, booked string) string {
+	if strings.TrimSpace(booked) == "" {
+		return value
+	}
+	year, _ := strconv.Atoi(value[:2]) // mt940Entry has matched digits
+	year += map[string]int{"1201": 1, "0112": 99}[value[2:4]+booked[:2]]
+	return fmt.Sprintf("%02d%s", year%100, booked)
+}
+
+// describe adds the references and the text of a field :86: to its entry.
+func (f mt940Field) describe(entry *Row) {
+	if entry.Receipt == "" { // the words of its supplementary details rank below a declared reference
+		words := entry.References
+		entry.References = nil
+		defer entry.addReferences(words...)
+	}
+	whole := mt940Continuation.ReplaceAllString(strings.Join(f.whole, ""), "")
+	for _, style := range mt940Tagged {
+		for _, match := range style.FindAllStringSubmatch(whole, -1) {
+			entry.addReferences(match[1])
+			entry.Receipt = firstReference(entry.Receipt, match[1])
+		}
+	}
+	// Lines are cut at a fixed width, so a reference may continue on the next one, or end with its own.
+	for _, separator := range []string{"", " "} {
+		text := mt940Continuation.ReplaceAllString(strings.Join(f.lines, separator), "")
+		entry.addText(mt940Subfield.ReplaceAllString(text, " "))
+	}
+	entry.suggest(kindOf(MT940, entry.Text, entry.Amount))
 }

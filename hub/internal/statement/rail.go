@@ -30,13 +30,14 @@ func ReadRail(s rail.Statement, date string, visit func(Row) error) (Summary, er
 			}
 		}
 		row := Row{Line: i + 1, Amount: m.Amount, Directed: true, Kind: kind, Date: date}
+		row.Receipt, row.EntryID = firstReference(m.ProviderReference, m.Reference, m.Original), m.ProviderReference
 		row.addReferences(m.Original, m.ProviderReference, m.Reference)
 		if err := visit(row); err != nil {
 			return summary, err
 		}
 	}
 	if balanced {
-		summary.Balances = []Balance{{s.Opening, s.Closing}}
+		summary.Balances = []Balance{{Opening: s.Opening, Closing: s.Closing}}
 		summary.check(len(s.Movements)+1, "closing balance", s.Closing, computed)
 	}
 	return summary, nil

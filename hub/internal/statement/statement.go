@@ -1,5 +1,5 @@
 // Package statement reads the statements of schemes, providers and banks: tables in CSV or xlsx, ISO 20022 camt.052, camt.053 and
-// camt.054, and SWIFT MT940. [Read] detects the format from the content.
+// camt.054, SWIFT MT940, and zip archives of the last two kinds. [Read] detects the format from the content.
 //
 // No line is dropped. Each is passed on as a [Row], is a total, balance, heading or note, or stops the reading with an error that
 // names it. Totals and balances are checked against the rows.
@@ -20,8 +20,15 @@ import (
 // Row is one movement on a statement.
 type Row struct {
 	Line int `json:"line"`
+	// File is the name of its file within an archive. Such files may overlap.
+	File string `json:"file,omitempty"`
 	// References are the names that may identify its payment, best first. Those of a reversal begin with that of the original.
 	References []string `json:"references,omitempty"`
+	// Receipt is the reference that the file declares as the row's own. EntryID is set if the provider gives each entry an id.
+	Receipt string `json:"receipt,omitempty"`
+	EntryID string `json:"entryId,omitempty"`
+	// Account is the one at the provider, if the file names it.
+	Account string `json:"account,omitempty"`
 	// Amount is positive for money that the holder of the statement received. Unless Directed is set, the file does not say so, and
 	// may list payments of both directions as positive.
 	Amount   money.Amount `json:"amount"`
@@ -30,6 +37,8 @@ type Row struct {
 	Fee    int64  `json:"fee,omitempty"`
 	Status Status `json:"status,omitempty"`
 	Kind   Kind   `json:"kind,omitempty"`
+	// Hint is the kind that the description suggests. Anyone can write a description, so it explains nothing.
+	Hint Kind `json:"hint,omitempty"`
 	// Date is as the file writes it.
 	Date string `json:"date,omitempty"`
 
@@ -37,7 +46,7 @@ type Row struct {
 	Sender   string `json:"-"`
 	Receiver string `json:"-"`
 	// Text is the description. It may hold personal data.
-	Text string `json:"-"`
+	Text string `json:"text,omitempty"`
 }
 
 // Status is what a statement says became of a movement.
@@ -86,13 +95,18 @@ type Summary struct {
 	// Skipped counts totals, balances, headings, notes, and the rows of other settlement windows.
 	Skipped  int64
 	Balances []Balance
+	// FeesIncluded reports that the amounts are known to be all that the rows have moved, whatever their fees.
+	FeesIncluded bool
 	// Discrepancies are the totals and balances that do not agree with the rows.
 	Discrepancies []Discrepancy
 	Warnings      []string
 }
 
-// Balance is the balance in one currency before and after the rows.
-type Balance struct{ Opening, Closing money.Amount }
+// Balance is the balance of one account and currency before and after the rows.
+type Balance struct {
+	Account          string
+	Opening, Closing money.Amount
+}
 
 // Discrepancy is a figure of a statement that its rows contradict.
 type Discrepancy struct {
@@ -124,6 +138,8 @@ type Options struct {
 	Saved  []Layout
 	// Window selects the rows of one settlement window.
 	Window string
+	// UsualCurrency is assumed, with a warning, for a table that names none.
+	UsualCurrency string
 }
 
 // Read visits the rows of a statement. It returns the first error of visit unchanged.
@@ -136,6 +152,8 @@ func Read(content []byte, options Options, visit func(Row) error) (Summary, erro
 	var summary Summary
 	var err error
 	switch head := headOf(content); {
+	case isArchive(content):
+		summary, err = readArchive(content, forward)
 	case strings.HasPrefix(head, "<"):
 		summary, err = readCamt(content, forward)
 	case mt940Start.MatchString(head):
@@ -146,6 +164,7 @@ func Read(content []byte, options Options, visit func(Row) error) (Summary, erro
 	if err != nil && visitErr == nil {
 		return summary, fmt.Errorf("statement: %w", err)
 	}
+	summary.joinPages()
 	return summary, visitErr
 }
 
@@ -158,8 +177,29 @@ func headOf(content []byte) string {
 // Bounds on the references of a row.
 const (
 	maxReferenceBytes = 200
-	maxReferences     = 12
+	maxReferences     = 16
 )
+
+// placeholders stand where a reference is absent, or is given elsewhere in the row.
+var placeholders = []string{"", "nonref", "noref", "notprovided", "na", "eref", "kref", "mref", "pref", "marf"}
+
+// firstReference returns the first name that is no placeholder.
+func firstReference(names ...string) string {
+	for _, name := range names {
+		if !slices.Contains(placeholders, fold(name)) && len(name) <= maxReferenceBytes {
+			return strings.TrimSpace(name)
+		}
+	}
+	return ""
+}
+
+// accountName removes the spaces that files put into an account's number.
+func accountName(text string) string {
+	if strings.ContainsFunc(text, unicode.IsLower) {
+		return strings.Join(strings.Fields(text), " ")
+	}
+	return strings.Join(strings.Fields(text), "")
+}
 
 // addReferences adds names to a row. Banks have room for 35 characters, so a UUID may have lost its hyphens.
 func (r *Row) addReferences(names ...string) {
@@ -170,7 +210,7 @@ func (r *Row) addReferences(names ...string) {
 			spellings = []string{id.String(), name}
 		}
 		for _, s := range spellings {
-			placeholder := slices.Contains([]string{"", "nonref", "notprovided", "na"}, fold(s))
+			placeholder := slices.Contains(placeholders, fold(s))
 			usable := len(s) <= maxReferenceBytes && !strings.ContainsFunc(s, unicode.IsControl)
 			if usable && !placeholder && len(r.References) < maxReferences && !slices.Contains(r.References, s) {
 				r.References = append(r.References, s)
@@ -179,12 +219,26 @@ func (r *Row) addReferences(names ...string) {
 	}
 }
 
-var referenceLike = regexp.MustCompile(`[A-Za-z0-9][A-Za-z0-9:_-]{6,}[A-Za-z0-9]`)
+var (
+	referenceLike = regexp.MustCompile(`[A-Za-z0-9][A-Za-z0-9:_-]{6,}[A-Za-z0-9]`)
+	// wholeWord also has the punctuation that is either part of a reference, as in INV/2026/17, or between two.
+	wholeWord  = regexp.MustCompile(`[A-Za-z0-9][A-Za-z0-9:_./-]{6,}[A-Za-z0-9]`)
+	longNumber = regexp.MustCompile(`\b\d{8,}\b`)
+)
+
+// Names returns the references, and for a row without one of its own, the long numbers in its description. These may be phone numbers,
+// so they serve only to look for a payment.
+func (r *Row) Names() []string {
+	if r.Receipt != "" {
+		return r.References
+	}
+	return slices.Concat(r.References, longNumber.FindAllString(r.Text, maxReferences))
+}
 
 // addText sets the description, and adds the words in it that may be references. Bare numbers are left out: they may be phone numbers.
 func (r *Row) addText(text string) {
 	r.Text = text
-	for _, word := range referenceLike.FindAllString(text, maxReferences) {
+	for _, word := range slices.Concat(referenceLike.FindAllString(text, -1), wholeWord.FindAllString(text, -1)) {
 		if strings.ContainsFunc(word, unicode.IsDigit) && strings.ContainsFunc(word, unicode.IsLetter) {
 			r.addReferences(word)
 		}

@@ -59,7 +59,7 @@ var samples = map[string]string{
 		"TLQ0000002 500.00 KES; TLQ0000001 1000.00 KES; TLQ0000001 -15.00 KES charge; from 100.00 to 185.00 KES",
 	"mojaloop-settlement.csv":     "t1 -10.00 USD; t2 50.00 USD; t3 -1250.00 KES",
 	"mojaloop-reconciliation.csv": "t1 10.00 USD undirected; t2 5.00 USD failed undirected; t3 5.00 USD failed undirected; window 12",
-	"bank-columns.csv":            "p1 -10.00 USD; p2 1250.50 USD; -2.50 USD charge; " + id + " -7.00 USD; from 100.00 to 1331.00 USD",
+	"bank-columns.csv":            "p1 -10.00 USD; p2 1250.50 USD; -2.50 USD; " + id + " -7.00 USD; from 100.00 to 1331.00 USD",
 	"bank-drcr.csv":               "p1 -10.00 USD; p2 1250.50 USD; p1 10.00 USD",
 	"camt053.xml": id + "|" + short + "|B1 -10.00 EUR; p2|B2 20.00 EUR; p3|B2 30.50 EUR; B3 -1.25 EUR charge; p4|B4 5.00 EUR reversal; " +
 		"from 100.00 to 144.25 EUR",
@@ -117,6 +117,12 @@ func TestTablesAreReadAsPeopleSaveThem(t *testing.T) {
 			"the USD balance column does not change with each row, so it was not checked",
 		"id,amount,currency,x,y\n,,,EUR,heading\na,1,,,\n": "a 1.00 EUR undirected",
 		plain: "",
+
+		"Date,Details,Debit,Credit,Balance (USD)\nd,Paid INV/2026/17,1,,9\n": "INV/2026/17 -1.00 USD; from 10.00 to 9.00 USD",
+
+		bank + "d,Total Energies,,5,,,USD\n":      "-5.00 USD",
+		bank + "d,x,a,-5,,,USD\nd,x,b,-1,,,USD\n": "a -5.00 USD; b -1.00 USD",
+		bank + "d,x,a,5,,,USD\nd,x,a,-5,,,USD\n":  "a -5.00 USD; a 5.00 USD",
 	} {
 		if got := read(content, Options{}); got != want {
 			t.Errorf("%q is read as %q, want %q", content, got, want)
@@ -134,7 +140,8 @@ func TestAnUnreadableStatementNamesTheLineAndTheCause(t *testing.T) {
 		plain + "a,1.23457E+06,USD\n":                  "has an exponent",
 		plain + "a,1,USD\n,2,USD\n":                    "line 3: the id is empty",
 		plain + "4.00173E+11,1,USD\n":                  "reformatted as a number",
-		plain + "a,,USD\n":                             "empty or zero",
+		plain + "a,,USD\n":                             "the amount is empty",
+		plain + "a,€1,USD\n":                           "symbol of another currency",
 		plain + "a,1,XXQ\n":                            "XXQ",
 		plain + "a,1,USD\nb;5000;USD;unknown debit\n":  "line 3: it has another separator",
 		plain + "a,1,USD\nb 5000.00 USD\n":             "line 3: it has an amount",

@@ -34,11 +34,20 @@ type table struct {
 	// labelled are the balances and totals outside the columns. They are read when the currency is known.
 	labelled []labelled
 	windows  map[string]bool
+	// accountName is what the lines above the header call the account.
+	accountName string
+	// debitSign is the sign with which the debit column writes money out.
+	debitSign int64
+}
+
+func newTable(options Options, visit func(Row) error) *table {
+	return &table{options: options, visit: visit, accounts: map[money.Currency]*account{}, windows: map[string]bool{}}
 }
 
 // readTable stops at the first row that it cannot read, because a skipped row would hide a break or cause one.
 func readTable(content []byte, options Options, visit func(Row) error) (Summary, error) {
-	t := &table{options: options, visit: visit, accounts: map[money.Currency]*account{}, windows: map[string]bool{}}
+	t := newTable(options, visit)
+	t.debitSign = debitSignOf(content, options)
 	problem := sheet.Read(content, t)
 	switch own := options.Layout.Columns; {
 	case problem == sheet.ErrNoHeader:
@@ -83,9 +92,19 @@ func (t *table) Header(format sheet.Format, header sheet.Row, above []sheet.Row)
 	t.fallback = cmp.Or(t.options.Layout.Currency, t.layout.Currency, t.currency)
 	for _, row := range above {
 		t.readLabels(row)
+		t.accountName = strings.TrimSpace(t.accountName + " " + accountIn(row))
 	}
 	if t.summary.Format == MPESA {
 		t.fallback = cmp.Or(t.fallback, "KES")
+	}
+	if t.has("id") && t.has("description") && t.at["id"] == t.at["description"] {
+		t.layout.Columns = maps.Clone(t.layout.Columns)
+		delete(t.layout.Columns, "id")
+		delete(t.at, "id")
+	}
+	if usual := t.options.UsualCurrency; !t.has("currency") && t.fallback == "" && usual != "" {
+		t.fallback = usual
+		t.summary.warn("the file names no currency, so it was read as %s like the day's payments", usual)
 	}
 	t.err = t.checkHeader()
 	t.names = slices.Sorted(maps.Keys(t.at))
@@ -157,6 +176,10 @@ func (t *table) readRow(row sheet.Row) error {
 		return err
 	}
 	t.last = r.Amount.Currency
+	if r.Amount.Minor == 0 && r.Fee == 0 && r.Status == Settled { // it moves nothing
+		t.summary.Skipped++
+		return nil
+	}
 	if err := t.count(row, r); err != nil {
 		return err
 	}
@@ -232,8 +255,12 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 	if err := t.readAmounts(row, &r); err != nil {
 		return r, err
 	}
-	r.Kind = cmp.Or(kindOf(t.summary.Format, kind, r.Amount), kindOf(t.summary.Format, description, r.Amount))
-	if r.Kind != Payment {
+	r.Account, r.Receipt, r.Kind = t.accountName, firstReference(id), kindOf(t.summary.Format, kind, r.Amount)
+	r.suggest(kindOf(t.summary.Format, description, r.Amount))
+	if t.summary.Format != Table { // these providers write the description of their own movements themselves
+		r.Kind, r.EntryID = cmp.Or(r.Kind, r.Hint), r.Receipt
+	}
+	if r.Kind != Payment || r.Hint != Payment {
 		linked, err := t.identifier(row, "linked")
 		if err != nil {
 			return r, err
@@ -242,7 +269,7 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 	}
 	r.addReferences(schemeid.FromULID(id)) // a scheme that uses ISO 20022 knows our payments by their ULIDs
 	for i, heading := range t.header.Cells[:min(len(row.Cells), len(t.header.Cells))] {
-		if i != t.at["id"] && row.Cells[i] != "" && slices.Contains(furtherReferences, fold(heading)) {
+		if row.Cells[i] != id && row.Cells[i] != "" && slices.Contains(furtherReferences, fold(heading)) {
 			r.addReferences(row.Cells[i])
 		}
 	}

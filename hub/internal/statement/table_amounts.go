@@ -1,10 +1,13 @@
 package statement
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
 	"unicode"
+
+	iso "golang.org/x/text/currency"
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/sheet"
@@ -21,8 +24,10 @@ func abs(n int64) int64 { return max(n, -n) }
 
 // readAmounts reads the fee, and the amount from its one column or from the debit and credit columns.
 func (t *table) readAmounts(row sheet.Row, r *Row) error {
+	stated := false
 	for _, name := range amountColumns {
 		n, err := t.number(row, name, r.Amount.Currency)
+		stated = stated || n.stated && name != "fee"
 		switch {
 		case err != nil:
 			return err
@@ -31,6 +36,8 @@ func (t *table) readAmounts(row sheet.Row, r *Row) error {
 			r.Fee = abs(n.minor)
 		case r.Amount.Minor != 0:
 			return errors.New("it has both a debit and a credit")
+		case name == "debit" && !n.marked && n.minor*t.debitSign < 0: // a debit that is taken back
+			r.Amount.Minor, r.Directed = abs(n.minor), true
 		case name == "debit":
 			r.Amount.Minor, r.Directed = -abs(n.minor), true
 		case name == "credit" && t.summary.Format == Mojaloop: // what a participant receives lowers its position at the switch
@@ -39,8 +46,8 @@ func (t *table) readAmounts(row sheet.Row, r *Row) error {
 			r.Amount.Minor, r.Directed = n.minor, name == "credit" || n.marked || t.has("balance")
 		}
 	}
-	if r.Amount.Minor == 0 && r.Status == Settled {
-		return errors.New("the amount is empty or zero")
+	if !stated && r.Status == Settled {
+		return errors.New("the amount is empty")
 	}
 	if !t.has("amount") || r.Amount.Minor == 0 {
 		return nil
@@ -74,6 +81,9 @@ func (t *table) number(row sheet.Row, name string, currency money.Currency) (num
 }
 
 func (t *table) numberAt(row sheet.Row, i int, currency money.Currency) (number, error) {
+	if strings.ContainsFunc(row.Cells[i], func(r rune) bool { return isForeignSymbol(r, currency) }) {
+		return number{}, fmt.Errorf("has the symbol of another currency than %s", currency)
+	}
 	text, sign, marked := unsigned(row.Cells[i], currency)
 	if text == "" {
 		return number{}, nil
@@ -129,3 +139,41 @@ func unsigned(text string, currency money.Currency) (digits string, sign int64, 
 	}
 	return text, 1, false
 }
+
+// furtherSymbols are in use beside those that package currency has.
+var furtherSymbols = map[money.Currency]string{"GHS": "₵¢", "JPY": "￥", "CNY": "￥", "INR": "₨", "PKR": "₨", "LKR": "₨", "NPR": "₨"}
+
+func isForeignSymbol(r rune, currency money.Currency) bool {
+	if !unicode.Is(unicode.Sc, r) {
+		return false
+	}
+	unit, _ := iso.ParseISO(string(currency)) // an unknown currency has no symbol
+	return !strings.ContainsRune(fmt.Sprint(iso.NarrowSymbol(unit))+furtherSymbols[currency], r)
+}
+
+// debitSignOf returns the sign that most cells of a table's debit column have. Some banks write every debit as negative.
+func debitSignOf(content []byte, options Options) int64 {
+	counter := &debitCounter{table: newTable(options, nil)}
+	_ = sheet.Read(content, counter)     // the second reading reports it
+	if counter.summary.Format != Table { // providers list a reversal in the other column
+		return 0
+	}
+	return cmp.Or(int64(cmp.Compare(counter.surplus, 0)), counter.first)
+}
+
+// debitCounter is a sheet.Visitor that counts how many more debits are positive than negative.
+type debitCounter struct {
+	*table
+	surplus, first int64
+}
+
+func (c *debitCounter) Row(row sheet.Row) bool {
+	currency, _ := c.currencyOf(row) // it is only stripped
+	digits, sign, marked := unsigned(c.cell(row, "debit"), currency)
+	if l, _ := c.labelOf(row); l == noLabel && !marked && strings.ContainsAny(digits, "123456789") {
+		c.surplus, c.first = c.surplus+sign, cmp.Or(c.first, sign)
+	}
+	return c.has("debit") && c.summary.Format == Table
+}
+
+func (*debitCounter) Elsewhere(string, bool, sheet.Row) bool { return false }

@@ -41,6 +41,32 @@ func labelIn(cell string) label {
 	return noLabel
 }
 
+// labelSuffix matches what may follow a label: a date or the name of a column.
+var labelSuffix = regexp.MustCompile(`^((?i:as|at|of|on|for|the|day|period|debits?|credits?|amount|b/f|c/f)|[\d\W])*$`)
+
+// isOnlyLabel tells a label from a description that begins like one, such as "Final balance invoice 12".
+func isOnlyLabel(cell string) bool {
+	for _, l := range labels {
+		cell = l.pattern.ReplaceAllString(cell, "")
+	}
+	return labelSuffix.MatchString(cell) || isCurrency(strings.Trim(cell, " ()"))
+}
+
+// accountLabels name the account in the lines above the header. M-PESA has several accounts under one short code.
+var accountLabels = []string{"account", "accountno", "accountnumber", "accounttype", "iban", "shortcode"}
+
+// accountIn returns what a line above the header says of the account's name.
+func accountIn(row sheet.Row) string {
+	var parts []string
+	cells := filledCells(row)
+	for i := 1; i < len(cells); i++ {
+		if slices.Contains(accountLabels, fold(cells[i-1])) {
+			parts = append(parts, accountName(cells[i]))
+		}
+	}
+	return strings.Join(parts, " ")
+}
+
 // labelOf returns the label of a row and its cell. A row with an id is a movement, whatever its description says.
 func (t *table) labelOf(row sheet.Row) (label, int) {
 	if id := t.cell(row, "id"); id != "" && !plainNumber.MatchString(id) {
@@ -49,6 +75,10 @@ func (t *table) labelOf(row sheet.Row) (label, int) {
 	for i, cell := range row.Cells {
 		l := labelIn(cell)
 		if l == noLabel {
+			continue
+		}
+		moves := t.cell(row, "date") != "" && t.cell(row, "amount")+t.cell(row, "debit")+t.cell(row, "credit") != ""
+		if moves && t.cell(row, "date") != cell && !isOnlyLabel(cell) {
 			continue
 		}
 		// A number in the id column is the value of a label only if it directly follows that label, at the start of the line.
@@ -65,7 +95,11 @@ var amountInText = regexp.MustCompile(`(^|[^\d.,])\d[\d,']*[.,]\d{2}($|[^\d.,]|,
 
 // readDecoration reads a row that is no movement: a repeated header, a total, a balance, a currency heading or a note.
 func (t *table) readDecoration(row sheet.Row) (is bool, err error) {
-	if fold(t.cell(row, "id")) == fold(t.cell(t.header, "id")) {
+	naming := "id"
+	if !t.has(naming) {
+		naming = "description"
+	}
+	if fold(t.cell(row, naming)) == fold(t.cell(t.header, naming)) {
 		if !maps.Equal(t.layout.locate(row.Cells).at, t.layout.locate(t.header.Cells).at) {
 			return true, errors.New("it is a header with other columns than the first: send each table as a file of its own")
 		}
@@ -237,6 +271,7 @@ func (t *table) finish() error {
 		}
 	}
 	for _, currency := range slices.Sorted(maps.Keys(t.accounts)) {
+		t.accounts[currency].name = t.accountName
 		t.accounts[currency].finish(&t.summary)
 	}
 	return nil
