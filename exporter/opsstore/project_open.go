@@ -104,6 +104,9 @@ func (p projection) dropJob(key int64) {
 func (p projection) message(r *record.Record, v *record.Message) {
 	switch r.Intent {
 	case record.MessagePublished:
+		if v.Name == contract.MessageReconciliationArchive {
+			p.Archive = append(p.Archive, v.Variables.AppendJSON(nil))
+		}
 		if v.TimeToLive > 0 {
 			p.Messages[r.Key] = &ops.Message{
 				Key: r.Key, Name: v.Name, CorrelationKey: v.CorrelationKey, MessageID: v.MessageID, PublishedAt: r.Timestamp, Deadline: v.Deadline,

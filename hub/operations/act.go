@@ -125,6 +125,8 @@ func (a *API) actOn(ctx context.Context, action contract.OperatorAction, t contr
 		return s.inbox.settle(ctx, action, t)
 	case contract.ActionAssignBreak, contract.ActionNoteBreak: // the store applies them when it gets the result
 		return succeeded("it is recorded with the break"), nil
+	case contract.ActionBook:
+		return s.bookings.book(ctx, action, t)
 	case contract.ActionSignDay:
 		return s.dayCloses.closeDay(ctx, action, t)
 	}

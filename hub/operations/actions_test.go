@@ -210,6 +210,9 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/transactionRequests":       operations.Read,
 
 		"POST /api/v1/breaks/assign":                   operations.Repair,
+		"POST /api/v1/statements/preview":              operations.Repair,
+		"POST /api/v1/breaks/book":                     operations.Money,
+		"POST /api/v1/booking-rules/{tenant}/{id}/end": operations.Money,
 		"POST /api/v1/breaks/note":                     operations.Repair,
 		"POST /api/v1/breaks/dismiss":                  operations.Money,
 		"POST /api/v1/breaks/compensate":               operations.Money,

@@ -6,8 +6,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
 	"slices"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -73,7 +75,11 @@ func (a *dayCloseAPI) pendingSignature(ctx context.Context, tenant string) (*ops
 
 // listDayCloses serves GET /api/v1/day-closes/{tenant}: the days that are reconciled or signed, newest first.
 func (a *dayCloseAPI) listDayCloses(r *request) (any, error) {
-	q, err := r.query("limit", "after")
+	q, err := r.query("limit", "after", "from", "to")
+	if err != nil {
+		return nil, err
+	}
+	from, to, err := dateRange(q)
 	if err != nil {
 		return nil, err
 	}
@@ -91,6 +97,7 @@ func (a *dayCloseAPI) listDayCloses(r *request) (any, error) {
 	}
 	page := ops.List[dayLine]{Items: []dayLine{}}
 	dates := slices.DeleteFunc(calendar.Dates(), func(date string) bool { return q.Get("after") != "" && date >= q.Get("after") })
+	dates = slices.DeleteFunc(dates, func(date string) bool { return date < from || to != "" && date > to })
 	if len(dates) > limit {
 		dates, page.Next = dates[:limit], dates[limit-1]
 	}
@@ -165,17 +172,90 @@ func (a *dayCloseAPI) showDayClose(r *request) (any, error) {
 	return a.dayClose(r)
 }
 
-// exportDayClose serves one part of a day close as CSV.
+// dateRange reads the parameters from and to. Each is a day that the range includes, or empty.
+func dateRange(q parameters) (from, to string, err error) {
+	for _, name := range []string{"from", "to"} {
+		if _, err := time.Parse(time.DateOnly, q.Get(name)); err != nil && q.Get(name) != "" {
+			return "", "", wrong("%s is %q: must be a day such as 2026-05-31", name, short(q.Get(name)))
+		}
+	}
+	return q.Get("from"), q.Get("to"), nil
+}
+
+// exportedDays returns the day in the path of a request or, with the parameter from, the signed days up to it. Two drafts may have the
+// same adjustment, so a range has none.
+func (a *dayCloseAPI) exportedDays(r *request) (days []dayclose.Close, err error) {
+	q, err := r.query("from")
+	if err != nil {
+		return nil, err
+	}
+	from, _, err := dateRange(q)
+	if err != nil {
+		return nil, err
+	}
+	last, err := a.dayClose(r)
+	switch {
+	case err != nil, from == "":
+		return []dayclose.Close{last.Close}, err
+	case from > last.Date:
+		return nil, wrong("from is after %s", last.Date)
+	case last.Signature == nil:
+		return nil, refuse(http.StatusConflict, "end the range with a signed day", "%s is not signed", last.Date)
+	}
+	calendar, err := a.calendar(r.Context(), last.Tenant)
+	if err != nil {
+		return nil, err
+	}
+	for _, date := range slices.Backward(calendar.Dates()) {
+		if day, signed := calendar.Signed(date); signed && from <= date && date <= last.Date {
+			days = append(days, day)
+		}
+	}
+	return days, nil
+}
+
+// listItems serves GET /api/v1/day-closes/{tenant}/{date}/items: what one figure adds up, as of the day's latest run.
+func (a *dayCloseAPI) listItems(r *request) (any, error) {
+	q, err := r.query("place", "currency", "category", "after")
+	if err != nil {
+		return nil, err
+	}
+	page, err := q.number("after", 0, math.MaxInt32)
+	if err != nil {
+		return nil, err
+	}
+	days, err := ops.NewDays(a.store).Figures(r.Context(), r.PathValue("tenant"))
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(days, func(d ops.DayFigures) bool { return d.Date == r.PathValue("date") })
+	if i < 0 {
+		return nil, refuse(http.StatusNotFound, "reconcile the day first", "the day %q is not reconciled", short(r.PathValue("date")))
+	}
+	figure := ops.Figure{Place: q.Get("place"), Currency: q.Get("currency"), Category: ops.Category(q.Get("category"))}
+	if figure.Place == "" || figure.Currency == "" || figure.Category == "" {
+		return nil, wrong("place, currency and category must name a figure, as the day's entries do")
+	}
+	found, err := ops.NewDays(a.store).Items(r.Context(), days[i].Run, figure, page)
+	for _, b := range days[i].Bookings {
+		if page == 0 && figure == (ops.Figure{Place: b.Place, Currency: b.Amount.Currency, Category: b.Category()}) {
+			found.Items = append(found.Items, ops.DayItem{Reference: b.Key, Amount: b.Amount.Value, Break: b.Break, Text: b.Text})
+		}
+	}
+	return found, err
+}
+
+// exportDayClose serves one part of a day close, or of a range of them, as CSV.
 func (a *dayCloseAPI) exportDayClose(part func(*dayclose.Close) dayclose.Table) func(*request) (any, error) {
 	return func(r *request) (any, error) {
-		if err := r.plain(); err != nil {
-			return nil, err
-		}
-		d, err := a.dayClose(r)
+		days, err := a.exportedDays(r)
 		if err != nil {
 			return nil, err
 		}
-		table := part(&d.Close)
+		table := part(&dayclose.Close{})
+		for i := range days {
+			table.Rows = append(table.Rows, part(&days[i]).Rows[1:]...)
+		}
 		for _, row := range table.Rows[1:] {
 			for i := range row {
 				if !slices.Contains(table.Numbers, table.Rows[0][i]) {
@@ -226,10 +306,14 @@ func (a *dayCloseAPI) signDay(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	effect := fmt.Sprintf("the figures of %s are fixed, and later changes become adjustments; open breaks: %d", d.Date, d.OpenBreaks)
+	for _, difference := range d.Differences() {
+		effect += "; " + difference
+	}
 	return a.perform(r, plan{
 		kind: contract.ActionSignDay, reason: body.Reason, details: contract.ActionDetails{DayClose: figures},
 		targets: []contract.ActionTarget{{Tenant: d.Tenant, Day: d.Date}},
-		effect:  fmt.Sprintf("the figures of %s are fixed, and later changes become adjustments; open breaks: %d", d.Date, d.OpenBreaks),
+		effect:  effect,
 	})
 }
 

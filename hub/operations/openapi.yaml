@@ -572,6 +572,115 @@ paths:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/breaks/book:
+    post:
+      operationId: bookBreaks
+      tags: [actions]
+      summary: "Book the statement rows of breaks"
+      description: "The kind must be among the bookings of each break's item. It always needs an approval."
+      parameters:
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/BookingRequest"}
+            example: {ids: [3f9a], as: charge, reason: stamp duty}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
+        "202":
+          description: "Accepted and durably stored; the action is running or pending approval"
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/booking-rules/{tenant}/{id}/end:
+    post:
+      operationId: endBookingRule
+      tags: [actions]
+      summary: "Stop a rule from booking later statements"
+      description: "The id is that of the break whose booking made the rule."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], additionalProperties: false, properties: {reason: {type: string}}}
+            example: {reason: the duty is abolished}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
+        "202":
+          description: "Accepted and durably stored; the action is running or pending approval"
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/booking-rules/{tenant}:
+    get:
+      operationId: listBookingRules
+      tags: [lists]
+      summary: "The bookings whose rules are in force"
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Booking"}}, next: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/day-closes/{tenant}/{date}/items:
+    get:
+      operationId: listDayItems
+      tags: [lists]
+      summary: "The payments, rows and bookings within one figure, as of the day's latest run"
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: date, in: path, required: true, schema: {type: string}}
+        - {name: place, in: query, schema: {type: string}, description: "as in an entry of the day; needed, like currency and category"}
+        - {name: currency, in: query, schema: {type: string}}
+        - {name: category, in: query, schema: {type: string}, description: "that of an entry, or inFlight"}
+        - {$ref: "#/components/parameters/After"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/DayItem"}}, next: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/statements/preview:
+    post:
+      operationId: previewStatement
+      tags: [actions]
+      summary: "The first rows of a file whose columns must be named"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [tenantId, statement], additionalProperties: false, properties: {tenantId: {type: string}, statement: {$ref: "#/components/schemas/Statement"}}}
+            example: {tenantId: greenbank, statement: {content: QmVsZWc7U29sbAo=}}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, properties: {problem: {type: string}, headings: {type: array, items: {type: string}}, rows: {type: array, items: {type: array, items: {type: string}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/breaks/compensate:
     post:
       operationId: compensateBreaks
@@ -634,6 +743,8 @@ paths:
       tags: [lists]
       summary: "The days that are reconciled or signed, newest first"
       parameters:
+        - {name: from, in: query, schema: {type: string, format: date}, description: "the first day"}
+        - {name: to, in: query, schema: {type: string, format: date}, description: "the last day"}
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/After"}
@@ -665,6 +776,7 @@ paths:
       tags: [lists]
       summary: "The positions of a day"
       parameters:
+        - {name: from, in: query, schema: {type: string, format: date}, description: "exports the signed days from this one on"}
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: date, in: path, required: true, schema: {type: string}}
         - {name: bom, in: query, schema: {type: boolean}, description: "true: begin with a byte order mark, which Excel needs to read UTF-8"}
@@ -681,6 +793,7 @@ paths:
       tags: [lists]
       summary: "The journal of a day for the general ledger"
       parameters:
+        - {name: from, in: query, schema: {type: string, format: date}, description: "exports the signed days from this one on"}
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: date, in: path, required: true, schema: {type: string}}
         - {name: bom, in: query, schema: {type: boolean}, description: "true: begin with a byte order mark, which Excel needs to read UTF-8"}
@@ -2309,7 +2422,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, sign-day, approve-new-rows, recover, skip-recovery]}
+    Kind: {type: string, enum: [retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, confirm-move, open-account, fund, block-account, unblock-account, engine, apply-settings, assign-break, note-break, book, sign-day, approve-new-rows, recover, skip-recovery]}
     Target:
       type: object
       additionalProperties: false
@@ -2325,6 +2438,7 @@ components:
         inboxKey: {type: string, description: "an inbound message"}
         batchId: {type: string}
         breakId: {type: string}
+        booking: {$ref: "#/components/schemas/Booking"}
         day: {type: string, format: date}
         rail: {type: string}
     Place:
@@ -2400,6 +2514,7 @@ components:
         inboxKey: {type: string}
         batchId: {type: string}
         breakId: {type: string}
+        booking: {$ref: "#/components/schemas/Booking"}
         day: {type: string, format: date}
         rail: {type: string}
         done: {type: boolean}
@@ -2992,6 +3107,8 @@ components:
         covers: {type: array, items: {type: string, enum: [incoming, outgoing, external]}, description: "narrows the payments that must be on the statement"}
         rail: {type: string, description: "the one rail whose payments must be on it"}
         window: {type: string, description: "the settlement window whose rows are read"}
+        account: {type: string, description: "the rail's account; selects one of a file's several"}
+        replace: {type: boolean, description: "withdraws the day's earlier statements of the account"}
         saveAs: {type: string, description: "saves columns, currency, covers and rail under this name, for later files with these headings"}
     Reconciliation:
       type: object
@@ -3043,7 +3160,7 @@ components:
         statement: {$ref: "#/components/schemas/Sum"}
         statementFees: {$ref: "#/components/schemas/Sum"}
     Sum: {type: object, required: [count, amount], additionalProperties: false, properties: {count: {type: integer}, amount: {type: string}}}
-    BreakKind: {type: string, enum: [missing-in-books, missing-in-statement, missing-in-hub, duplicate, different-amount, different-account, different-state, stale-hold, different-direction, wrong-total]}
+    BreakKind: {type: string, enum: [missing-in-books, missing-in-statement, missing-in-hub, duplicate, different-amount, different-account, different-state, stale-hold, different-direction, wrong-total, balance-gap]}
     Break:
       type: object
       required: [number, kind, source, transactionId, detail, fingerprint, open]
@@ -3062,6 +3179,7 @@ components:
         foundCurrency: {type: string}
         account: {type: string}
         place: {type: string, description: "books, tenants or rail:ID"}
+        item: {$ref: "#/components/schemas/BreakItem"}
         compensable: {type: boolean, description: "the payer of this ABORTED payment can still be debited"}
         evidence: {type: string, description: "the postings, the hold or the lines of the statement"}
         detail: {type: string}
@@ -3083,13 +3201,14 @@ components:
         matched: {type: integer}
         carried: {type: integer, description: "rows of payments in flight"}
         reported: {type: integer, description: "rows that are part of a break"}
+        repeated: {type: integer, description: "rows that an earlier statement has too"}
         otherLines: {type: integer, description: "totals, balances, headings, notes, and rows of other windows"}
         explained:
           type: array
           items:
             type: object
-            properties: {kind: {type: string, enum: [charge, interest, sweep, reversal, unsettled]}, currency: {type: string}, count: {type: integer}, amount: {type: string}}
-        balances: {type: array, items: {type: object, properties: {currency: {type: string}, opening: {type: string}, closing: {type: string}}}}
+            properties: {kind: {type: string, enum: [charge, interest, sweep, reversal, unsettled, booked]}, currency: {type: string}, count: {type: integer}, amount: {type: string}}
+        balances: {type: array, items: {type: object, properties: {account: {type: string}, currency: {type: string}, opening: {type: string}, closing: {type: string}}}}
     BreakCase:
       type: object
       required: [id, tenantId, date, reconciliationId, state, openedAt, break, actions]
@@ -3103,6 +3222,7 @@ components:
         owner: {type: string}
         openedAt: {$ref: "#/components/schemas/Time"}
         closedAt: {$ref: "#/components/schemas/Time"}
+        booked: {type: boolean}
         closedBy: {type: string, description: "the operator who closed it, or the run that cleared it"}
         break: {$ref: "#/components/schemas/Break"}
         actions: {type: array, items: {type: string, enum: [dismiss, compensate, refund]}, description: "those that fit it now"}
@@ -3111,6 +3231,69 @@ components:
           items:
             type: object
             properties: {actionId: {type: string}, at: {$ref: "#/components/schemas/Time"}, by: {type: string}, what: {type: string}, assignee: {type: string}, text: {type: string}}
+    BookingKind: {type: string, enum: [match, credit, return, charge, transfer, write-off, end-rule]}
+    BookingRequest:
+      type: object
+      required: [ids, reason, as]
+      additionalProperties: false
+      properties:
+        ids: {type: array, minItems: 1, maxItems: 200, items: {type: string}}
+        reason: {type: string}
+        as: {$ref: "#/components/schemas/BookingKind"}
+        transactionId: {type: string, description: "match, return: the payment"}
+        account: {type: string, description: "credit: the account, as the customer should have typed it"}
+        reference: {type: string, description: "credit: the receipt; return: the provider's id of it"}
+        ruleLimit: {type: string, description: "charge, transfer: makes a rule for later rows up to this amount"}
+        ruleText: {type: string, description: "what their description contains"}
+    Booking:
+      type: object
+      properties:
+        kind: {$ref: "#/components/schemas/BookingKind"}
+        id: {type: string, description: "the row's"}
+        key: {type: string}
+        place: {type: string}
+        day: {type: string}
+        amount: {type: object, properties: {amount: {type: string}, currency: {type: string}}}
+        descriptionText: {type: string}
+        reference: {type: string}
+        rule: {type: object, properties: {descriptionText: {type: string}, limit: {type: string}}}
+        breakId: {type: string}
+        actionId: {type: string}
+        by: {type: string}
+        at: {$ref: "#/components/schemas/Time"}
+    BreakItem:
+      type: object
+      properties:
+        id: {type: string, description: "the row's; absent if a row is missing"}
+        key: {type: string}
+        place: {type: string}
+        day: {type: string}
+        amount: {type: string, description: "what the provider has beyond the hub"}
+        currency: {type: string}
+        direction: {type: string, enum: [in, out]}
+        date: {type: string}
+        descriptionText: {type: string}
+        account: {type: string}
+        reference: {type: string, description: "the row's own"}
+        bookings: {type: array, items: {$ref: "#/components/schemas/BookingKind"}}
+    OpenItem:
+      type: object
+      properties:
+        place: {type: string}
+        currency: {type: string}
+        date: {type: string}
+        reference: {type: string, description: "empty for the sum of those that are not listed"}
+        amount: {type: string}
+        breakId: {type: string}
+        paidOn: {type: string}
+    DayItem:
+      type: object
+      properties:
+        reference: {type: string}
+        amount: {type: string}
+        processInstanceKey: {type: string}
+        breakId: {type: string}
+        descriptionText: {type: string}
     BreakSelection:
       type: object
       required: [ids, reason]
@@ -3142,7 +3325,7 @@ components:
         date: {type: string, format: date}
         place: {type: string}
         currency: {type: string}
-        category: {type: string, enum: [in, out, refunds, fees, suspense, charges, transfers]}
+        category: {type: string, enum: [in, out, refunds, fees, suspense, charges, transfers, write-offs]}
         count: {type: integer}
         amount: {type: string, description: "negative if it lowers the position"}
         bookedOn: {type: string, format: date, description: "of a change: the later signed day that has it"}
@@ -3185,6 +3368,8 @@ components:
           type: array
           items: {type: object, properties: {ledgerAccount: {type: string}, currency: {type: string}, debit: {type: string}, credit: {type: string}, memo: {type: string}}}
         openBreaks: {type: integer}
+        openItems: {type: array, items: {$ref: "#/components/schemas/OpenItem"}, description: "they add up to the difference of each position"}
+        accountCodes: {type: object, additionalProperties: {type: string}}
         withoutStatement: {type: array, items: {type: string}, description: "rails that have payments and no statement"}
         warnings: {type: array, items: {type: string}}
         obstacle: {type: string, description: "why it cannot be signed now"}

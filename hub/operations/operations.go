@@ -136,6 +136,8 @@ func (a *API) lists(s subjects) []route {
 		{"GET", "/api/v1/reconciliations/{id}/report.csv", Read, s.reconciliations.exportReconciliation},
 		{"GET", "/api/v1/breaks", Read, s.breaks.listBreakCases},
 		{"GET", "/api/v1/breaks/{id}", Read, s.breaks.showBreakCase},
+		{"GET", "/api/v1/booking-rules/{tenant}", Read, s.bookings.listRules},
+		{"GET", "/api/v1/day-closes/{tenant}/{date}/items", Read, s.dayCloses.listItems},
 		{"GET", "/api/v1/day-closes/{tenant}", Read, s.dayCloses.listDayCloses},
 		{"GET", "/api/v1/day-closes/{tenant}/{date}", Read, s.dayCloses.showDayClose},
 		{"GET", "/api/v1/day-closes/{tenant}/{date}/positions.csv", Read, s.dayCloses.exportDayClose((*dayclose.Close).PositionTable)},
@@ -169,6 +171,9 @@ func (a *API) actions(s subjects) []route {
 		{"POST", "/api/v1/breaks/note", Repair, s.breaks.noteBreaks},
 		{"POST", "/api/v1/breaks/dismiss", Money, s.breaks.resolveBreaks},
 		{"POST", "/api/v1/breaks/compensate", Money, s.breaks.resolveBreaks},
+		{"POST", "/api/v1/breaks/book", Money, s.bookings.bookBreaks},
+		{"POST", "/api/v1/booking-rules/{tenant}/{id}/end", Money, s.bookings.endRule},
+		{"POST", "/api/v1/statements/preview", Repair, s.reconciliations.previewStatement},
 		{"POST", "/api/v1/breaks/refund", Money, s.breaks.resolveBreaks},
 		{"POST", "/api/v1/day-closes/{tenant}/{date}/sign", Money, s.dayCloses.signDay},
 	}

@@ -60,7 +60,7 @@ type reconciliationAPI struct {
 // startReconciliation serves POST /api/v1/reconciliations.
 func (a *reconciliationAPI) startReconciliation(r *request) (any, error) {
 	if a.reconciler == nil {
-		return nil, refuse(http.StatusNotImplemented, "use a node with the role hub, tenants and an operations store", "this node cannot reconcile")
+		return nil, cannotReconcile()
 	}
 	q, err := r.query("dryRun")
 	if err != nil {
@@ -84,8 +84,8 @@ func (a *reconciliationAPI) startReconciliation(r *request) (any, error) {
 	var content []byte
 	if s := body.Statement; s != nil {
 		unprintable := func(text string) bool { return !printable(text, maxParameter) }
-		if len(s.Content) == 0 && s.Rail == "" || slices.ContainsFunc([]string{s.Name, s.Rail, s.Window, s.SaveAs}, unprintable) {
-			return nil, wrong("a statement needs content or a rail; its name, rail, window and saveAs have at most %d printable bytes", maxParameter)
+		if len(s.Content) == 0 && s.Rail == "" || slices.ContainsFunc([]string{s.Name, s.Rail, s.Account, s.Window, s.SaveAs}, unprintable) {
+			return nil, wrong("a statement needs content or a rail; each of its options has at most %d printable bytes", maxParameter)
 		}
 		run.Statement, content = &s.StatementOptions, s.Content
 	}
@@ -99,6 +99,35 @@ func (a *reconciliationAPI) startReconciliation(r *request) (any, error) {
 		return nil, refuse(http.StatusConflict, "use a new one", "%s was already used for a different reconciliation", headerCorrelation)
 	}
 	return accepted{started}, nil
+}
+
+func cannotReconcile() error {
+	return refuse(http.StatusNotImplemented, "use a node with the role hub, tenants and an operations store", "this node cannot reconcile")
+}
+
+// previewStatement serves POST /api/v1/statements/preview. It stores nothing.
+func (a *reconciliationAPI) previewStatement(r *request) (any, error) {
+	if a.reconciler == nil {
+		return nil, cannotReconcile()
+	}
+	if err := r.plain(); err != nil {
+		return nil, err
+	}
+	var body struct {
+		Tenant    string        `json:"tenantId"`
+		Statement StatementFile `json:"statement"`
+	}
+	if err := r.readUpTo(MaxStatement/3*4+maxBody, &body); err != nil {
+		return nil, err
+	}
+	if err := checkTenant(r.Context(), body.Tenant); err != nil {
+		return nil, err
+	}
+	preview, err := a.reconciler.Inspect(r.Context(), body.Tenant, body.Statement.StatementOptions, body.Statement.Content)
+	if errors.As(err, new(reconcile.InvalidError)) {
+		return nil, wrong("%v", err)
+	}
+	return preview, err
 }
 
 // listReconciliations serves GET /api/v1/reconciliations.

@@ -14,6 +14,7 @@ type subjects struct {
 	batches         *batchAPI
 	reconciliations *reconciliationAPI
 	breaks          *breakAPI
+	bookings        *bookingAPI
 	dayCloses       *dayCloseAPI
 	recoveries      *recoveryAPI
 	settings        *settingsAPI
@@ -33,6 +34,7 @@ func (a *API) subjects() (s subjects) {
 	s.batches = &batchAPI{store: a.store, engine: a.engine, maskers: a.maskers}
 	s.reconciliations = &reconciliationAPI{store: a.store, reconciler: a.reconciler, maskers: a.maskers}
 	s.breaks = &breakAPI{store: a.store, exceptions: a.exceptions, now: a.now, perform: a.perform, inbox: s.inbox}
+	s.bookings = &bookingAPI{breakAPI: s.breaks, transfers: s.transferActions, reconciler: a.reconciler, rails: a.rails}
 	s.dayCloses = &dayCloseAPI{store: a.store, perform: a.perform}
 	s.recoveries = &recoveryAPI{recoverySetup: a.recovery, log: a.log, perform: a.perform}
 	s.settings = &settingsAPI{service: a.settings, perform: a.perform}

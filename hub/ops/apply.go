@@ -46,6 +46,7 @@ func (s *Store) Apply(ctx context.Context, c *Changes) error {
 			told = append(told, payment)
 		}
 	}
+	restoreArchive(t, c.Archive)
 	t.actions(c)
 	t.batches(c)
 	t.late(told, ended)

@@ -27,6 +27,8 @@ type BreakCase struct {
 	Break Break `json:"break"`
 	// Actions are those that fit the break now: dismiss, and compensate or refund where these would make the records agree.
 	Actions []contract.InboxAction `json:"actions"`
+	// Booked reports that its difference has a booking. That of a dismissed break can still get one.
+	Booked bool `json:"booked"`
 	// Notes are set for a single break, oldest first.
 	Notes []BreakNote `json:"notes,omitempty"`
 }
@@ -46,7 +48,7 @@ type BreakNote struct {
 	ActionID string `json:"actionId"`
 	At       int64  `json:"at"`
 	By       string `json:"by"`
-	// What is note, assign, dismiss, compensate or refund.
+	// What is note, assign, dismiss, compensate, refund or the kind of a booking.
 	What     string `json:"what"`
 	Assignee string `json:"assignee,omitempty"`
 	Text     string `json:"text"`
@@ -59,11 +61,14 @@ type BreakCases struct{ store *Store }
 func NewBreakCases(s *Store) BreakCases { return BreakCases{s} }
 
 var caseList = listing[BreakCase]{
-	columns: "record, id, tenant, day, run, state, owner, inbox_key, opened_at, closed_at, closed_by", table: "break_cases", key: "seq",
+	columns: "record, id, tenant, day, run, state, owner, inbox_key, opened_at, closed_at, closed_by, " +
+		"EXISTS (SELECT 1 FROM bookings WHERE break_id = break_cases.id)",
+	table: "break_cases", key: "seq",
 	sorts: map[string]order{"openedAt": {column: "opened_at"}, "date": {"day", true}}, first: "openedAt",
 	scan: func(r row, c *BreakCase) error {
 		var inboxKey string
-		err := scanJSON(r, &c.Break, &c.ID, &c.Tenant, &c.Date, &c.Run, &c.State, &c.Owner, &inboxKey, &c.OpenedAt, &c.ClosedAt, &c.ClosedBy)
+		err := scanJSON(r, &c.Break, &c.ID, &c.Tenant, &c.Date, &c.Run, &c.State, &c.Owner, &inboxKey,
+			&c.OpenedAt, &c.ClosedAt, &c.ClosedBy, &c.Booked)
 		c.Break.InboxKey, c.Break.Open = inboxKey, c.State == BreakOpen
 		c.Actions = actionsFor(c.Break)
 		return err
@@ -167,6 +172,12 @@ func (b BreakCases) CountOpen(ctx context.Context, tenant, date string) (n int64
 	return n, err
 }
 
+// OpenOnStatements counts a tenant's open differences to statements, by day.
+func (b BreakCases) OpenOnStatements(ctx context.Context, tenant string) (map[string]int64, error) {
+	const query = "SELECT day, count(*) FROM break_cases WHERE state = 'OPEN' AND tenant = ? AND source = 'statement' GROUP BY day"
+	return b.store.countBy(ctx, query, tenant)
+}
+
 // countBy reads a query for a text and a count.
 func (s *Store) countBy(ctx context.Context, query string, args ...any) (map[string]int64, error) {
 	counts := map[string]int64{}
@@ -188,6 +199,9 @@ func (t *transaction) putCase(run Reconciliation, b Break, seq int64, record str
 		state = 'OPEN', closed_at = 0, closed_by = '' WHERE break_cases.state <> 'CLOSED'`,
 		b.Fingerprint, seq, run.Tenant, run.Date, run.ID, string(b.Kind), b.Source, b.Place, b.TransactionID, b.InboxKey,
 		run.CreatedAt, record)
+	if b.Item != nil && !b.Open { // a dismissed break can still be booked, so its difference must be current
+		t.exec("UPDATE break_cases SET run = ?, record = ? WHERE id = ?", run.ID, record, b.Fingerprint)
+	}
 }
 
 // closeCaseOfMessage closes the break whose entry has left the exception queue.
@@ -211,17 +225,29 @@ func (t *transaction) noteAction(record contract.ActionRecord, at int64) {
 			continue
 		}
 		note := BreakNote{ActionID: action.ID, At: at, By: action.By, What: "note", Text: action.Reason}
-		switch action.Kind {
-		case contract.ActionAssignBreak:
+		switch {
+		case action.Kind == contract.ActionAssignBreak:
 			note.What, note.Assignee = "assign", action.Assignee
-			t.exec("UPDATE break_cases SET owner = ? WHERE id = ?", action.Assignee, item.Break)
-		case contract.ActionSettle:
+		case action.Kind == contract.ActionSettle:
 			note.What = string(action.Settle)
-			t.exec("UPDATE break_cases SET state = 'CLOSED', closed_at = ?, closed_by = ? WHERE id = ? AND state = 'OPEN'",
-				at, action.By, item.Break)
+		case action.Kind == contract.ActionBook && item.Booking != nil:
+			note.What = string(item.Booking.Kind)
+			putBooking(t, action, item.ActionTarget, at)
 		}
+		note.apply(t, item.Break)
 		text, _ := json.Marshal(note) // strings and numbers only
 		t.exec("INSERT INTO break_notes (break_id, action_id, noted_at, record) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING",
 			item.Break, action.ID, at, string(text))
+	}
+}
+
+// apply changes a break as the note says.
+func (n BreakNote) apply(t *transaction, id string) {
+	switch n.What {
+	case "note":
+	case "assign":
+		t.exec("UPDATE break_cases SET owner = ? WHERE id = ?", n.Assignee, id)
+	default:
+		t.exec("UPDATE break_cases SET state = 'CLOSED', closed_at = ?, closed_by = ? WHERE id = ? AND state = 'OPEN'", n.At, n.By, id)
 	}
 }

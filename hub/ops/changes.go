@@ -58,6 +58,8 @@ type Format2Changes struct {
 	Tasks TaskChanges
 	// Models are decisions, their evaluations, deletions and migrations.
 	Models ModelChanges
+	// Archive has the variables of the messages that carry an [ArchivePart], in their order.
+	Archive []json.RawMessage
 }
 
 // DefinitionElement names an element of a process definition.

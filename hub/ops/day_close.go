@@ -19,7 +19,7 @@ const (
 // Category says what moved a position.
 type Category string
 
-// The categories. The last two are a provider's own movements, which its statement reports.
+// The categories. The last three are movements at a provider that belong to no payment.
 const (
 	CategoryIn        Category = "in"
 	CategoryOut       Category = "out"
@@ -28,6 +28,7 @@ const (
 	CategorySuspense  Category = "suspense"
 	CategoryCharges   Category = "charges"
 	CategoryTransfers Category = "transfers"
+	CategoryWriteOffs Category = "write-offs"
 )
 
 // DayEntry is the sum of a day's movements of one category at one place. It is negative if it lowers the position.
@@ -54,6 +55,40 @@ type DayFigures struct {
 	// Statements are the day's.
 	Statements []StoredStatement `json:"statements"`
 	Warnings   []string          `json:"warnings"`
+	// Stated are the charges and transfers among the day's rows. It is nil in data format 3, which has them in Statements.
+	Stated []DayEntry `json:"stated,omitzero"`
+	// Accounts are those with rows or balances on the day. Open is what the day adds to the differences to their balances.
+	Accounts []AccountDay `json:"accounts,omitempty"`
+	Open     []OpenItem   `json:"open,omitempty"`
+	// AccountCodes are the tenant's names for the accounts of the journal, at the time of the run.
+	AccountCodes map[string]string `json:"accountCodes,omitempty"`
+	// Bookings are those of the day's differences, also if they were made after the run.
+	Bookings []Booking `json:"-"`
+}
+
+// AccountDay is a day of an account at a provider. Account is a [StatementAccount.Key], and Moved is the sum of the day's rows.
+// Opening and Closing are empty unless a statement of the day has balances.
+type AccountDay struct {
+	Place    string `json:"place"`
+	Account  string `json:"accountId"`
+	Currency string `json:"currency"`
+	Moved    string `json:"moved"`
+	Opening  string `json:"opening,omitempty"`
+	Closing  string `json:"closing,omitempty"`
+}
+
+// OpenItem is what a provider has beyond the hub's position, under one payment or reference.
+type OpenItem struct {
+	Place    string `json:"place"`
+	Currency string `json:"currency"`
+	Date     string `json:"date,omitempty"`
+	// Reference is empty for the sum of the items that are not listed.
+	Reference string `json:"reference"`
+	Amount    string `json:"amount"`
+	// Break is the id of its break. Without one, the payment and its row are of different days, or one of them is still to come.
+	Break string `json:"breakId,omitempty"`
+	// PaidOn is the day of the payment, if the item is the matched row of an earlier day's payment.
+	PaidOn string `json:"paidOn,omitempty"`
 }
 
 // DaySignature is a signed day close.
@@ -76,7 +111,19 @@ func NewDays(s *Store) Days { return Days{s} }
 
 // Figures returns the reconciled days of a tenant, oldest first.
 func (d Days) Figures(ctx context.Context, tenant string) ([]DayFigures, error) {
-	return allJSON[DayFigures](ctx, d.store, "SELECT record FROM day_figures WHERE tenant = ? ORDER BY day", tenant)
+	days, err := allJSON[DayFigures](ctx, d.store, "SELECT record FROM day_figures WHERE tenant = ? ORDER BY day", tenant)
+	if err != nil {
+		return nil, err
+	}
+	bookings, err := NewBookings(d.store).List(ctx, tenant)
+	byDay := map[string][]Booking{}
+	for _, b := range bookings {
+		byDay[b.Day] = append(byDay[b.Day], b)
+	}
+	for i := range days {
+		days[i].Bookings = byDay[days[i].Date]
+	}
+	return days, err
 }
 
 // Signatures returns the signed days of a tenant, oldest first.

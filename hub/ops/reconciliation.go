@@ -1,5 +1,7 @@
 package ops
 
+import "github.com/payhub/payhub/flows/contract"
+
 // Reconciliation is the report of one comparison of a tenant's day with its books and, optionally, with a statement.
 type Reconciliation struct {
 	ID     string `json:"id"`
@@ -47,6 +49,10 @@ type StatementOptions struct {
 	Covers []string `json:"covers,omitempty"`
 	// Rail is the id of the one rail whose payments must be on it. Without it, that follows from the payments that its rows match.
 	Rail string `json:"rail,omitempty"`
+	// Account names the rail's account at its provider. In a file with several accounts, it selects one.
+	Account string `json:"account,omitempty"`
+	// Replace withdraws the day's earlier statements of the same account, for a file that corrects them.
+	Replace bool `json:"replace,omitempty"`
 	// Window selects the rows of one settlement window.
 	Window string `json:"window,omitempty"`
 	// SaveAs saves Columns, Currency, Covers and Rail under a name. They then apply to the tenant's later files with these headings.
@@ -111,13 +117,14 @@ const (
 	BreakStaleHold          BreakKind = "stale-hold"
 	BreakDifferentDirection BreakKind = "different-direction"
 	BreakWrongTotal         BreakKind = "wrong-total"
+	BreakBalanceGap         BreakKind = "balance-gap"
 )
 
 // BreakKinds lists every kind.
 func BreakKinds() []BreakKind {
 	return []BreakKind{
 		BreakMissingInBooks, BreakMissingInStatement, BreakMissingInHub, BreakDuplicate, BreakDifferentAmount, BreakDifferentAccount,
-		BreakDifferentState, BreakStaleHold, BreakDifferentDirection, BreakWrongTotal,
+		BreakDifferentState, BreakStaleHold, BreakDifferentDirection, BreakWrongTotal, BreakBalanceGap,
 	}
 }
 
@@ -148,11 +155,33 @@ type Break struct {
 	// Evidence locates the postings, the hold or the lines of the statement.
 	Evidence string `json:"evidence,omitempty"`
 	Detail   string `json:"detail"`
+	// Item is set for a difference to a statement that can be booked.
+	Item *BreakItem `json:"item,omitempty"`
 	// Fingerprint is the same in every run that finds this break.
 	Fingerprint string `json:"fingerprint"`
 	// InboxKey is its entry in the exception queue, and Open reports whether the break waits for an operator.
 	InboxKey string `json:"inboxKey,omitempty"`
 	Open     bool   `json:"open"`
+}
+
+// BreakItem is the row that a break is about, or the lack of one.
+type BreakItem struct {
+	// Row is the row's id, and Key the reference that it is stored under. Place and Day are those of the position.
+	Row   string `json:"id,omitempty"`
+	Key   string `json:"key"`
+	Place string `json:"place"`
+	Day   string `json:"day"`
+	// Amount is what the provider has beyond the hub. Direction is the row's: in, out, or empty if its statement does not say.
+	Amount    string `json:"amount"`
+	Currency  string `json:"currency"`
+	Direction string `json:"direction,omitempty"`
+	// Date, Text, Account and Receipt are as the statement has them.
+	Date    string `json:"date,omitempty"`
+	Text    string `json:"descriptionText,omitempty"`
+	Account string `json:"account,omitempty"`
+	Receipt string `json:"reference,omitempty"`
+	// Bookings are those that fit, the likeliest first.
+	Bookings []contract.BookingKind `json:"bookings"`
 }
 
 // BreakSource is the Source of the messages by which breaks enter the exception queue.

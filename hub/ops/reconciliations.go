@@ -13,7 +13,7 @@ import (
 // ErrLeaseLost means that another node has taken over a reconciliation run.
 var ErrLeaseLost = errors.New("operations store: another node has taken over the reconciliation")
 
-// Reconciliations stores reconciliation runs and their breaks. Unlike the other tables they do not derive from the log. The nodes that
+// Reconciliations stores reconciliation runs and their breaks. A run writes them first, and the log gets a copy later. The nodes that
 // share a store use it as a work queue: a run belongs to the node that holds its lease.
 type Reconciliations struct{ store *Store }
 
@@ -74,6 +74,8 @@ func (r Reconciliations) Claim(ctx context.Context, tenants []string, now, until
 	var c condition
 	c.where("state = 'RUNNING' AND lease_until <= ?", now.UnixMilli())
 	c.among("tenant", tenants)
+	// A run must see the rows that the one before it has stored.
+	c.where("tenant NOT IN (SELECT tenant FROM reconciliations WHERE state = 'RUNNING' AND lease_until > ?)", now.UnixMilli())
 	const query = "SELECT id, attempt + 1, coalesce(content, statement) FROM reconciliations LEFT JOIN reconciliation_files ON run = id"
 	err = r.store.one(ctx, query+c.sql()+" ORDER BY created_at, seq LIMIT 1", c.args, func(r row) error {
 		return r.Scan(&lease.ID, &lease.Attempt, &statement)
@@ -84,6 +86,7 @@ func (r Reconciliations) Claim(ctx context.Context, tenants []string, now, until
 	return lease, statement, r.store.update(ctx, func(t *transaction) {
 		t.expectRow("UPDATE reconciliations SET attempt = attempt + 1, lease_until = ? WHERE id = ? AND attempt = ? AND state = 'RUNNING' AND lease_until <= ? RETURNING id",
 			until.UnixMilli(), lease.ID, lease.Attempt-1, now.UnixMilli())
+		t.exec("DELETE FROM day_items WHERE run = ?", lease.ID)
 		t.exec("DELETE FROM breaks WHERE run = ?", lease.ID)
 		t.exec("DELETE FROM statement_rows WHERE run = ?", lease.ID)
 	})
@@ -133,13 +136,15 @@ func (r Reconciliations) Forget(ctx context.Context, before time.Time) error {
 		return err
 	}
 	return r.store.update(ctx, func(t *transaction) {
-		for _, table := range []string{"breaks", "statements", "statement_rows", "reconciliation_files"} {
-			t.exec("DELETE FROM "+table+" WHERE run IN (SELECT id"+old+")", args...)
+		// An open break needs its row to be booked.
+		const settled = old + " AND (tenant, day) NOT IN (SELECT tenant, day FROM break_cases WHERE state = 'OPEN' AND source = 'statement')"
+		for _, table := range []string{"breaks", "statements", "statement_rows", "reconciliation_files", "day_items"} {
+			t.exec("DELETE FROM "+table+" WHERE run IN (SELECT id"+settled+")", args...)
 		}
 		const closed = " FROM break_cases WHERE state <> 'OPEN' AND closed_at < ? AND opened_at < ?"
 		t.exec("DELETE FROM break_notes WHERE break_id IN (SELECT id"+closed+")", args[0], args[0])
 		t.exec("DELETE"+closed, args[0], args[0])
-		t.exec("DELETE"+old, args...)
+		t.exec("DELETE"+settled, args...)
 	})
 }
 

@@ -20,6 +20,8 @@ type StatementSummary struct {
 	Directed bool  `json:"directed"`
 	Rows     int64 `json:"rows"`
 	Matched  int64 `json:"matched"`
+	// Repeated counts those among Rows that an earlier statement has too.
+	Repeated int64 `json:"repeated"`
 	// Carried counts the rows of payments in flight, which a later run compares.
 	Carried  int64 `json:"carried"`
 	Reported int64 `json:"reported"`
@@ -29,7 +31,7 @@ type StatementSummary struct {
 	Balances   []StatementBalance `json:"balances"`
 }
 
-// ExplainedRows are rows of one kind that need no payment: charge, interest, sweep, reversal or unsettled.
+// ExplainedRows are rows of one kind that need no payment: charge, interest, sweep, reversal, unsettled or booked.
 type ExplainedRows struct {
 	Kind     string `json:"kind"`
 	Currency string `json:"currency"`
@@ -39,6 +41,7 @@ type ExplainedRows struct {
 
 // StatementBalance is a statement's balance in one currency before and after its rows.
 type StatementBalance struct {
+	Account  string `json:"account,omitempty"`
 	Currency string `json:"currency"`
 	Opening  string `json:"opening"`
 	Closing  string `json:"closing"`
@@ -56,6 +59,24 @@ type StoredStatement struct {
 	Summary StatementSummary `json:"summary"`
 	// Fees are the sums of its fee column, as negative amounts.
 	Fees []ExplainedRows `json:"fees,omitempty"`
+	// StoredAt is when its run began. It is 0 for a statement of data format 3, whose rows have no ids.
+	StoredAt int64 `json:"storedAt,omitempty"`
+	// Accounts are those that it has rows or balances of.
+	Accounts []StatementAccount `json:"accounts,omitempty"`
+	// List reports that it is a list of payments, and no account's statement. The next list of its day replaces it.
+	List bool `json:"list,omitempty"`
+	// FeesIncluded reports that the amounts of its rows include their fees.
+	FeesIncluded bool `json:"feesIncluded,omitempty"`
+	// Replaces are the runs whose statements it has replaced.
+	Replaces []string `json:"replaces,omitempty"`
+}
+
+// StatementAccount is an account at a provider. Key is its name, or empty for a place's first account in a currency: files need not
+// name that one.
+type StatementAccount struct {
+	Name     string `json:"account"`
+	Currency string `json:"currency"`
+	Key      string `json:"accountId"`
 }
 
 // StatementRow is a stored row. Key is that of its payment, or else the row's own reference.
@@ -64,6 +85,8 @@ type StatementRow struct {
 	Number int64
 	Key    string
 	Record json.RawMessage
+	// Entry is a digest of the provider's id of the entry; empty if it has none.
+	Entry string
 }
 
 // Statements stores the statements that were compared, and the layouts that tenants have saved.
@@ -78,16 +101,36 @@ func (s Statements) List(ctx context.Context, tenant string) ([]StoredStatement,
 }
 
 // Rows returns the rows of any tenant and run that have one of up to a few thousand keys.
-func (s Statements) Rows(ctx context.Context, keys []string) (rows []StatementRow, err error) {
+func (s Statements) Rows(ctx context.Context, keys []string) ([]StatementRow, error) {
 	if len(keys) == 0 {
 		return nil, nil
 	}
 	var c condition
 	c.among("key", keys)
-	err = s.store.each(ctx, "SELECT run, number, key, record FROM statement_rows"+c.sql(), c.args, func(r row) error {
+	return s.rows(ctx, c.sql(), c.args...)
+}
+
+// Entries is like Rows, for the digests of entries.
+func (s Statements) Entries(ctx context.Context, entries []string) ([]StatementRow, error) {
+	if len(entries) == 0 {
+		return nil, nil
+	}
+	var c condition
+	c.where("entry <> ''")
+	c.among("entry", entries)
+	return s.rows(ctx, c.sql(), c.args...)
+}
+
+// RowsOf returns the next rows that a run has stored after a number.
+func (s Statements) RowsOf(ctx context.Context, run string, after int64) ([]StatementRow, error) {
+	return s.rows(ctx, " WHERE run = ? AND number > ? ORDER BY number LIMIT 500", run, after)
+}
+
+func (s Statements) rows(ctx context.Context, where string, args ...any) (rows []StatementRow, err error) {
+	err = s.store.each(ctx, "SELECT run, number, key, entry, record FROM statement_rows"+where, args, func(r row) error {
 		var found StatementRow
 		var record string
-		err := r.Scan(&found.Run, &found.Number, &found.Key, &record)
+		err := r.Scan(&found.Run, &found.Number, &found.Key, &found.Entry, &record)
 		found.Record = json.RawMessage(record)
 		rows = append(rows, found)
 		return err
@@ -100,7 +143,8 @@ func (s Statements) AddRows(ctx context.Context, lease Lease, rows []StatementRo
 	return s.store.update(ctx, func(t *transaction) {
 		t.expectRow("UPDATE reconciliations SET attempt = attempt WHERE id = ? AND attempt = ? RETURNING id", lease.ID, lease.Attempt)
 		for _, r := range rows {
-			t.exec("INSERT INTO statement_rows (run, number, key, record) VALUES (?, ?, ?, ?)", lease.ID, r.Number, r.Key, string(r.Record))
+			t.exec("INSERT INTO statement_rows (run, number, key, entry, record) VALUES (?, ?, ?, ?, ?)",
+				lease.ID, r.Number, r.Key, r.Entry, string(r.Record))
 		}
 	})
 }
@@ -129,10 +173,9 @@ func (r Reconciliations) Finish(ctx context.Context, lease Lease, run Reconcilia
 			t.exec("UPDATE break_cases SET state = 'CLEARED', closed_at = ?, closed_by = ?, inbox_key = '' WHERE id = ? AND state = 'OPEN'",
 				run.EndedAt, run.ID, id)
 		}
-		for _, replaced := range outcome.Replaced {
-			t.exec("DELETE FROM statements WHERE run = ?", replaced)
-			t.exec("DELETE FROM statement_rows WHERE run = ?", replaced)
-		}
+		deleteStatements(t, outcome.Replaced)
+		t.exec(`DELETE FROM day_items WHERE run IN
+			(SELECT id FROM reconciliations WHERE tenant = ? AND day = ? AND id <> ? AND state <> 'RUNNING')`, run.Tenant, run.Date, run.ID)
 		if outcome.Statement != nil {
 			t.exec("INSERT INTO statements (run, tenant, record) VALUES (?, ?, ?)", run.ID, run.Tenant, t.encode(outcome.Statement))
 		}
@@ -145,6 +188,13 @@ func (r Reconciliations) Finish(ctx context.Context, lease Lease, run Reconcilia
 			DO UPDATE SET read_at = excluded.read_at, record = excluded.record WHERE day_figures.read_at <= excluded.read_at`,
 			run.Tenant, run.Date, outcome.Figures.ReadAt, t.encode(outcome.Figures))
 	})
+}
+
+func deleteStatements(t *transaction, runs []string) {
+	for _, run := range runs {
+		t.exec("DELETE FROM statements WHERE run = ?", run)
+		t.exec("DELETE FROM statement_rows WHERE run = ?", run)
+	}
 }
 
 // encode returns a value as JSON, or fails the transaction.

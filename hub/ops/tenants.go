@@ -75,6 +75,8 @@ var tenantViews = []struct{ table, condition string }{
 	{"statement_rows", noRows},
 	{"reconciliation_files", noRows},
 	{"statement_layouts", ofTenant},
+	{"bookings", ofTenant},
+	{"day_items", "EXISTS (SELECT 1 FROM reconciliations AS own WHERE own.id = t.run)"},
 	{"day_figures", ofTenant},
 	{"day_signatures", ofTenant},
 	{"actions", "instance_key IN (SELECT instance_key FROM @action_targets WHERE name IN (SELECT '" + tenantTarget + "' || id FROM scope))"},

@@ -39,17 +39,29 @@ export function finance() {
     await amina.page.getByRole('link', { name: 'Different amount' }).click();
     assert.match(await amina.page.getByRole('region', { name: 'In the hub' }).innerText(), /20\.00 USD/);
     assert.match(await amina.page.getByRole('region', { name: 'On the statement' }).innerText(), /21\.00 USD[^]*line 2/);
-    assert.deepEqual(await amina.page.locator('main header button').allInnerTexts(), ['Assign', 'Add note', 'Dismiss']);
+    assert.deepEqual(await amina.page.locator('main header button').allInnerTexts(), ['Book', 'Assign', 'Add note', 'Dismiss']);
     await act(amina.page, 'Add note', { Note: 'asked the provider' });
     await amina.page.locator('main').getByText('asked the provider').waitFor();
     await amina.page.goBack();
+    await amina.page.getByRole('row').filter({ hasText: 'Bank charges' }).getByRole('link').click();
+    assert.match(await amina.page.getByRole('region', { name: 'On the statement' }).innerText(), /Money out[^]*Bank charges/);
+    await amina.page.getByRole('button', { name: 'Book', exact: true }).click();
+    await act(amina.page, 'Charge or tax', { 'Book later rows': '1.00', Reason: 'the monthly charge' });
+    await approve('the monthly charge');
+    await amina.page.locator('main header').getByText('Closed').waitFor();
+    await eventually('the day was reconciled again', async () => (await call('GET', '/api/v1/reconciliations')).items.some(r => r.by === 'booking' && r.result));
+    await amina.page.goBack();
+    await amina.page.getByRole('link', { name: 'Different amount' }).waitFor();
     await amina.page.getByLabel('Select all on this page').check();
     await act(amina.page, 'Dismiss', { Reason: 'the provider corrects them tomorrow' });
     await amina.page.getByText('No breaks match.').waitFor();
 
     await amina.page.getByRole('link', { name: 'Day close' }).click();
+    await amina.page.getByRole('table', { name: 'Booking rules' }).getByText('Bank charges').waitFor();
     await amina.page.getByRole('link', { name: date }).click();
-    await amina.page.getByRole('table', { name: 'Positions in USD' }).getByRole('row').filter({ hasText: 'Fees and charges' }).getByText('-0.50').waitFor();
+    await amina.page.getByRole('table', { name: 'Positions in USD' }).getByRole('row').filter({ hasText: 'Fees and charges' }).getByText('-0.50').click();
+    await amina.page.getByRole('dialog').getByText('Bank charges').waitFor();
+    await amina.page.keyboard.press('Escape');
     await act(amina.page, 'Sign', { Reason: 'checked against the bank' });
     await amina.page.getByText('Needs a second signature').waitFor();
     assert.equal(await amina.page.getByRole('button', { name: 'Countersign' }).count(), 0);
@@ -65,6 +77,18 @@ export function finance() {
     await grace.page.getByRole('table', { name: 'Changes since the signature' }).getByRole('row').filter({ hasText: 'Rail simrail' }).getByText('-3.00 USD').waitFor();
     await amina.done();
     await grace.done();
+  });
+
+  test('the columns of an unknown statement are chosen from its rows', async () => {
+    const s = await open('/reconciliations?tenant=goldbank', { name: 'amina' });
+    await s.page.locator('input[type=file]').setInputFiles({ name: 'auszug.csv', mimeType: 'text/csv', buffer: Buffer.from('Beleg;Soll;Haben\nB-17;1,50;\n') });
+    await s.page.getByRole('cell', { name: 'B-17' }).waitFor();
+    for (const [heading, label] of [['Beleg', 'Reference'], ['Soll', 'Money out'], ['Haben', 'Money in']]) await s.page.getByLabel(heading).selectOption({ label });
+    await s.page.getByLabel('Currency of all rows').fill('EUR');
+    await s.page.getByLabel('Dry run').check();
+    await s.page.getByRole('button', { name: 'Reconcile' }).click();
+    await s.page.getByText('1.50 EUR').first().waitFor();
+    await s.done();
   });
 
   test('a failed payment whose hold was released after its flow shows no hold', async () => {

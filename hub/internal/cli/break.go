@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,7 +17,7 @@ const breaksPath = "/api/v1/breaks"
 
 func breakCommand(a *app) *cobra.Command {
 	return group("break", "inspect and resolve reconciliation breaks", "  payhub break list --state OPEN",
-		breakListCommand(a), breakShowCommand(a),
+		breakListCommand(a), breakShowCommand(a), breakBookCommand(a), breakRulesCommand(a), breakEndRuleCommand(a),
 		breakActionCommand(a, "assign", "give breaks an owner", "--to amina --reason 'she has the statement'"),
 		breakActionCommand(a, "note", "add the reason to breaks as a note", "--reason 'the provider is looking into it'"),
 		breakActionCommand(a, "dismiss", "close breaks without moving money", "--reason 'corrected by the bank'"),
@@ -68,6 +69,10 @@ func breakShowCommand(a *app) *cobra.Command {
 					{"in the hub", strings.TrimSpace(b.Amount + " " + b.Currency + " " + b.State)},
 					{"in the " + b.Source, strings.TrimSpace(b.FoundAmount + " " + b.FoundCurrency + " " + b.Evidence)},
 					{"actions", strings.Trim(fmt.Sprint(found.Actions), "[]")},
+				}
+				if item := b.Item; item != nil {
+					rows = append(rows, []string{"difference", item.Amount + " " + item.Currency}, []string{"direction", item.Direction},
+						[]string{"text", strconv.Quote(item.Text)}, []string{"bookings", strings.Trim(fmt.Sprint(item.Bookings), "[]")})
 				}
 				for _, n := range found.Notes {
 					rows = append(rows, []string{n.What, fmt.Sprintf("%s, %s: %s", n.By, timeText(n.At), n.Text)})

@@ -32,24 +32,29 @@ func dayShowCommand(a *app) *cobra.Command {
 		Example: "  payhub day show --tenant greenbank --date 2026-05-31 --xlsx close.xlsx --journal journal.csv",
 	}
 	path := dayFlags(c)
+	from := c.Flags().String("from", "", "with --csv or --journal: export the signed days from this one up to --date")
 	exports := []struct {
 		flag, resource string
 		file           *string
 	}{
-		{"--csv", "/positions.csv?bom=true", c.Flags().String("csv", "", "write the positions to this CSV file")},
-		{"--journal", "/journal.csv", c.Flags().String("journal", "", "write the journal for the general ledger to this CSV file")},
-		{"--xlsx", "/close.xlsx", c.Flags().String("xlsx", "", "write the whole close to this workbook")},
+		{"--csv", "/positions.csv?bom=true&", c.Flags().String("csv", "", "write the positions to this CSV file")},
+		{"--journal", "/journal.csv?", c.Flags().String("journal", "", "write the journal for the general ledger to this CSV file")},
+		{"--xlsx", "/close.xlsx?", c.Flags().String("xlsx", "", "write the whole close to this workbook")},
 	}
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var day operations.DayClose
 		if err := a.callHTTP(c.Context(), "day show", httpCall{method: http.MethodGet, path: path()}, &day); err != nil {
 			return err
 		}
+		query := url.Values{}
+		if *from != "" {
+			query.Set("from", *from)
+		}
 		for _, e := range exports {
 			if *e.file == "" {
 				continue
 			}
-			if err := a.download(c.Context(), path()+e.resource, *e.file); err != nil {
+			if err := a.download(c.Context(), path()+e.resource+query.Encode(), *e.file); err != nil {
 				return failed(e.flag, err.Error(), "")
 			}
 		}
@@ -75,6 +80,12 @@ func printDay(w io.Writer, d *operations.DayClose) {
 		"CURRENCY", "PLACE", "OPENING", "IN", "OUT", "REFUNDS", "FEES", "SUSPENSE", "TRANSFERS", "ADJUSTMENTS", "CLOSING", "IN FLIGHT",
 		"STATEMENT", "DIFFERENCE",
 	}, rows)
+	for _, item := range d.OpenItems {
+		fmt.Fprintln(w, "open item:", item.Place, item.Date, cmp.Or(item.Reference, "not itemised"), item.Amount, item.Currency)
+	}
+	for _, warning := range d.Warnings {
+		fmt.Fprintln(w, "warning:", warning)
+	}
 	for _, change := range d.Changes {
 		fmt.Fprintf(w, "changed since: %s %s %s %s\n", change.Place, change.Category, change.Amount, change.Currency)
 	}

@@ -58,12 +58,14 @@ func reconcileCommand(a *app) *cobra.Command {
 	flags := c.Flags()
 	flags.StringVar(&f.request.Tenant, "tenant", "", "the tenant")
 	flags.StringVar(&f.request.Date, "date", "", "the day, such as 2026-05-31, in the tenant's time zone")
-	flags.StringVar(&f.file, "statement", "", "the statement of a scheme, provider or bank: CSV, xlsx, camt or MT940")
+	flags.StringVar(&f.file, "statement", "", "the statement of a scheme, provider or bank: CSV, xlsx, camt, MT940, or a zip of the last two")
 	flags.StringArrayVar(&f.columns, "column", nil,
 		"NAME=HEADING: the statement's heading for a column such as id, amount or status; may be repeated")
 	flags.StringVar(&f.statement.Currency, "currency", "", "currency of statement rows that name none")
 	flags.StringSliceVar(&f.statement.Covers, "covers", nil, "the payments that must be on the statement: incoming or outgoing, external; all by default")
 	flags.StringVar(&f.statement.Rail, "rail", "", "the rail that the statement is about; without --statement, it is read from that rail")
+	flags.StringVar(&f.statement.Account, "account", "", "the rail's account that the statement is about; selects one of a file's several")
+	flags.BoolVar(&f.statement.Replace, "replace", false, "the statement corrects the day's earlier ones of its account, which are withdrawn")
 	flags.StringVar(&f.statement.Window, "window", "", "read only the rows of this settlement window")
 	flags.StringVar(&f.statement.SaveAs, "save-layout", "",
 		"save --column, --currency, --covers and --rail under a name, for later files like this one")
@@ -81,6 +83,9 @@ func (f *reconcileFlags) readStatement() error {
 		if len(f.columns)+len(f.statement.Covers) > 0 || f.statement.Currency+f.statement.Window+f.statement.SaveAs != "" {
 			const what = "--column, --currency, --covers, --window and --save-layout describe a statement"
 			return usage("reconcile", what, "name its file with --statement")
+		}
+		if f.statement.Rail == "" && (f.statement.Account != "" || f.statement.Replace) {
+			return usage("reconcile", "--account and --replace describe a statement", "name it with --statement or --rail")
 		}
 		if f.statement.Rail != "" {
 			f.statement.Name = f.statement.Rail
@@ -246,11 +251,14 @@ func printStatement(w io.Writer, r *ops.ReconciliationResult) {
 	s := r.Statement
 	fmt.Fprintf(w, "statement (%s): %d rows, %d matched, %d of payments in flight, %d in breaks\n",
 		strings.Join(append([]string{s.Format}, s.Places...), ", "), s.Rows, s.Matched, s.Carried, s.Reported)
+	if s.Repeated > 0 {
+		fmt.Fprintf(w, "  %d rows were on an earlier statement, and count once\n", s.Repeated)
+	}
 	for _, e := range s.Explained {
 		fmt.Fprintf(w, "  %s: %s %s (%d)\n", e.Kind, e.Amount, e.Currency, e.Count)
 	}
 	for _, b := range s.Balances {
-		fmt.Fprintf(w, "  balance: from %s to %s %s\n", b.Opening, b.Closing, b.Currency)
+		fmt.Fprintf(w, "  balance: from %s to %s %s\n", b.Opening, b.Closing, strings.TrimSpace(b.Currency+" "+b.Account))
 	}
 	if !s.Directed && s.Rows > 0 {
 		fmt.Fprintln(w, "  the statement does not mark its rows as money in or money out, so directions were not compared")

@@ -35,6 +35,10 @@ type Figures struct {
 	// Unreconciled are the rails that have payments and no statement.
 	Unreconciled []string `json:"withoutStatement"`
 	Warnings     []string `json:"warnings"`
+	// OpenItems add up to the Difference of each position that has one.
+	OpenItems []ops.OpenItem `json:"openItems,omitempty"`
+	// AccountCodes are the tenant's own names for the accounts of the journal.
+	AccountCodes map[string]string `json:"accountCodes,omitempty"`
 }
 
 // Position is one place and currency. Closing is Opening plus the sums between them.
@@ -48,7 +52,7 @@ type Position struct {
 	// Fees are the tenant's income in the books, and the provider's charges at a rail.
 	Fees     ops.Sum `json:"fees"`
 	Suspense ops.Sum `json:"suspense"`
-	// Transfers are a statement's sweeps and interest.
+	// Transfers are sweeps, top-ups and interest. Adjustments are write-offs, and changes of signed days.
 	Transfers   ops.Sum `json:"transfers"`
 	Adjustments ops.Sum `json:"adjustments"`
 	Closing     string  `json:"closing"`
@@ -151,6 +155,7 @@ func (c *Calendar) Close(date string, openBreaks int64) (Close, bool) {
 	result := Close{Changes: []Change{}, Figures: Figures{
 		Tenant: c.tenant, Date: date, TimeZone: day.TimeZone, Run: day.Run, ReadAt: day.ReadAt, EndsAt: day.EndsAt, OpenBreaks: openBreaks,
 		Entries: entriesOf(day), Unreconciled: withoutStatement(day), Warnings: append([]string{}, day.Warnings...),
+		AccountCodes: day.AccountCodes,
 	}}
 	sheet := positions{}
 	if at > 0 {
@@ -163,7 +168,17 @@ func (c *Calendar) Close(date string, openBreaks int64) (Close, bool) {
 	if at < len(c.signed) {
 		result.Obstacle = fmt.Sprintf("the later day %s is signed", c.signed[at].Date)
 	}
+	floats := c.floats(date)
+	for key := range floats {
+		sheet.at(key.place, key.currency)
+	}
 	result.Positions = sheet.complete(day, result.Entries)
+	for i := range result.Positions {
+		p := &result.Positions[i]
+		if f := floats[positionKey{p.Place, p.Currency}]; f != nil {
+			f.settle(&result.Figures, p)
+		}
+	}
 	return result, true
 }
 
@@ -173,6 +188,9 @@ func (c *Calendar) carry(result *Close, sheet positions) {
 	for i := range c.days {
 		if day := &c.days[i]; day.Date >= c.signed[0].Date && day.Date <= result.Previous {
 			adjustments = append(adjustments, c.unbooked(day)...)
+			if day.ReadAt < day.EndsAt {
+				result.Warnings = append(result.Warnings, day.Date+" was last reconciled before its end, so its later payments are in no journal yet")
+			}
 		}
 	}
 	for date := nextDay(result.Previous); date < result.Date; date = nextDay(date) {

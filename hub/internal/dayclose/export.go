@@ -1,6 +1,7 @@
 package dayclose
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -28,11 +29,14 @@ var (
 	// bookAccounts are the accounts within the books. Any other category is the customers'.
 	bookAccounts = map[ops.Category]string{ops.CategoryFees: "fee-income", ops.CategorySuspense: "suspense"}
 	// contraAccounts take the other side of a provider's own movements.
-	contraAccounts = map[ops.Category]string{ops.CategoryCharges: "provider-charges", ops.CategoryTransfers: "provider-transfers"}
+	contraAccounts = map[ops.Category]string{
+		ops.CategoryCharges: "provider-charges", ops.CategoryTransfers: "provider-transfers", ops.CategoryWriteOffs: "write-offs",
+	}
 
 	memos = map[ops.Category]string{
 		ops.CategoryIn: "Payments in", ops.CategoryOut: "Payments out", ops.CategoryRefunds: "Refunds", ops.CategoryFees: "Fees",
 		ops.CategorySuspense: "Suspense", ops.CategoryCharges: "Provider's charges", ops.CategoryTransfers: "Sweeps and interest",
+		ops.CategoryWriteOffs: "Write-offs",
 	}
 )
 
@@ -45,6 +49,8 @@ func (f *Figures) Journal() []JournalLine {
 			memo = "Adjustment of " + e.Date + ": " + strings.ToLower(memo)
 		}
 		debit := func(account, amount string) {
+			ofRail := account + ":" + strings.TrimPrefix(e.Place, ops.PlaceRailPrefix)
+			account = cmp.Or(f.AccountCodes[ofRail], f.AccountCodes[account], account)
 			l := JournalLine{Account: account, Currency: e.Currency, Debit: amount, Memo: memo}
 			if credit, negative := strings.CutPrefix(amount, "-"); negative {
 				l.Debit, l.Credit = "", credit
@@ -120,6 +126,15 @@ func (c *Close) changeTable() Table {
 	return t
 }
 
+func (c *Close) openItemTable() Table {
+	t := Table{Name: "Open items", Numbers: []string{"amount"}}
+	t.Rows = [][]string{{"place", "currency", "date", "reference", "amount", "breakId"}}
+	for _, item := range c.OpenItems {
+		t.Rows = append(t.Rows, []string{item.Place, item.Currency, item.Date, cmp.Or(item.Reference, "not itemised"), item.Amount, item.Break})
+	}
+	return t
+}
+
 func (c *Close) summaryTable() Table {
 	at := func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339) }
 	t := Table{Name: "Summary", Rows: [][]string{
@@ -141,11 +156,11 @@ func (c *Close) summaryTable() Table {
 	return t
 }
 
-// WriteWorkbook writes the summary, the positions, the journal and the later changes as xlsx.
+// WriteWorkbook writes the summary, the positions, the journal, the later changes and the open items as xlsx.
 func (c *Close) WriteWorkbook(w io.Writer) error {
 	book := excelize.NewFile()
 	defer book.Close()
-	for _, t := range []Table{c.summaryTable(), c.PositionTable(), c.JournalTable(), c.changeTable()} {
+	for _, t := range []Table{c.summaryTable(), c.PositionTable(), c.JournalTable(), c.changeTable(), c.openItemTable()} {
 		if err := t.addTo(book); err != nil {
 			return fmt.Errorf("worksheet %s: %w", t.Name, err)
 		}

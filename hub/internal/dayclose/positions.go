@@ -65,8 +65,8 @@ func placeOf(s ops.StoredStatement) string {
 	return s.Summary.Places[0]
 }
 
-// unknownPlace has the charges and sweeps of a statement that names no place.
-const unknownPlace = "statement"
+// UnknownPlace has the charges and sweeps of a statement that names no place.
+const UnknownPlace = "statement"
 
 // statementCategories are the kinds of explained rows that move a position.
 var statementCategories = map[string]ops.Category{
@@ -74,17 +74,31 @@ var statementCategories = map[string]ops.Category{
 	"sweep": ops.CategoryTransfers, "interest": ops.CategoryTransfers,
 }
 
-// entriesOf returns the entries of a day's payments and statements. A statement's charges replace those that the rail reported with
-// each payment, because they include them.
-func entriesOf(day *ops.DayFigures) []ops.DayEntry {
-	entries := slices.Clone(day.Entries)
-	var stated []ops.DayEntry
+// statedEntries returns the charges and transfers among a day's rows.
+func statedEntries(day *ops.DayFigures) (stated []ops.DayEntry) {
+	if day.Stated != nil {
+		return slices.Clone(day.Stated)
+	}
 	for _, s := range day.Statements {
 		for _, rows := range slices.Concat(s.Summary.Explained, s.Fees) {
 			if category, moves := statementCategories[rows.Kind]; moves {
-				place := cmp.Or(placeOf(s), unknownPlace)
+				place := cmp.Or(placeOf(s), UnknownPlace)
 				stated = append(stated, ops.DayEntry{Date: day.Date, Place: place, Currency: rows.Currency, Category: category, Sum: rows.Sum})
 			}
+		}
+	}
+	return stated
+}
+
+// entriesOf returns the entries of a day's payments, rows and bookings. A statement's charges replace those that the rail reported
+// with each payment, because they include them.
+func entriesOf(day *ops.DayFigures) []ops.DayEntry {
+	entries := slices.Clone(day.Entries)
+	stated := statedEntries(day)
+	for _, b := range day.Bookings {
+		if b.Category() != "" {
+			sum := ops.Sum{Count: 1, Amount: b.Amount.Value}
+			stated = append(stated, ops.DayEntry{Date: day.Date, Place: b.Place, Currency: b.Amount.Currency, Category: b.Category(), Sum: sum})
 		}
 	}
 	entries = slices.DeleteFunc(entries, func(e ops.DayEntry) bool {
@@ -110,7 +124,7 @@ func withoutStatement(day *ops.DayFigures) []string {
 
 type positionKey struct{ place, currency string }
 
-// positions are those of one day while they are worked out. Opening is empty for one that begins on that day.
+// positions are those of one day while they are worked out.
 type positions map[positionKey]*Position
 
 func (s positions) at(place, currency string) *Position {
@@ -134,6 +148,8 @@ func (p *Position) column(category ops.Category) *ops.Sum {
 		return &p.Fees
 	case ops.CategorySuspense:
 		return &p.Suspense
+	case ops.CategoryWriteOffs:
+		return &p.Adjustments
 	}
 	return &p.Transfers
 }
@@ -143,8 +159,7 @@ func (p *Position) movements() []*ops.Sum {
 	return []*ops.Sum{&p.In, &p.Out, &p.Refunds, &p.Fees, &p.Suspense, &p.Transfers, &p.Adjustments}
 }
 
-// complete books the entries, and returns the positions by currency with the books first. A rail's position begins with the opening
-// balance of its statement.
+// complete books the entries, and returns the positions by currency with the books first.
 func (s positions) complete(day *ops.DayFigures, entries []ops.DayEntry) []Position {
 	for _, e := range entries {
 		p := s.at(e.Place, e.Currency)
@@ -158,16 +173,6 @@ func (s positions) complete(day *ops.DayFigures, entries []ops.DayEntry) []Posit
 		p := s.at(e.Place, e.Currency)
 		p.InFlight = plus(e.Currency, p.InFlight, e.Sum)
 	}
-	byStart := func(a, b ops.StoredStatement) int { return cmp.Compare(a.From, b.From) }
-	for _, statement := range slices.SortedFunc(slices.Values(day.Statements), byStart) {
-		if len(statement.Summary.Places) != 1 || !strings.HasPrefix(placeOf(statement), ops.PlaceRailPrefix) {
-			continue // its balance is not that of one position
-		}
-		for _, b := range statement.Summary.Balances {
-			p := s.at(placeOf(statement), b.Currency)
-			p.Opening, p.Statement = cmp.Or(p.Opening, b.Opening), b.Closing
-		}
-	}
 	all := []Position{}
 	for _, p := range slices.Collect(maps.Values(s)) {
 		p.Opening = add(p.Currency, p.Opening)
@@ -175,9 +180,6 @@ func (s positions) complete(day *ops.DayFigures, entries []ops.DayEntry) []Posit
 		for _, sum := range p.movements() {
 			sum.Amount = add(p.Currency, sum.Amount)
 			p.Closing = add(p.Currency, p.Closing, sum.Amount)
-		}
-		if p.Statement != "" {
-			p.Difference = add(p.Currency, p.Statement, minus(p.Closing))
 		}
 		all = append(all, *p)
 	}

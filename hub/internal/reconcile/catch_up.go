@@ -16,9 +16,9 @@ const catchUpTime = 2 * time.Minute
 // markerMessage is the name of messages that no flow waits for.
 const markerMessage = "reconciliation-marker"
 
-// catchUp returns when the store has a record from after the call on every partition, and so everything before it. An idle partition
+// CatchUp returns when the store has a record from after the call on every partition, and so everything before it. An idle partition
 // writes no records, so marker messages are published under varying correlation keys, which select the partition.
-func (s *Service) catchUp(ctx context.Context) error {
+func (s *Service) CatchUp(ctx context.Context) error {
 	since, markers := s.Now(), 0
 	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
 		select {

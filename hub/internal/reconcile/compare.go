@@ -32,6 +32,7 @@ type group struct {
 	holds    []hold
 	lines    []line
 	breaks   []openBreak
+	gaps     []gap
 }
 
 // posting is a movement in the books.
@@ -57,6 +58,8 @@ type finding struct {
 	owner string
 	// carried reports that only an open break or a stored statement has brought it up.
 	carried bool
+	// subject tells it from other breaks of its kind under the same reference. It is usually the id of a row.
+	subject string
 }
 
 // verdict is the result of comparing one group.
@@ -75,10 +78,12 @@ type rules struct {
 	day    period
 	// began is when the run began. What changed later may be ahead of the books that were read.
 	began time.Time
-	// statements are the stored ones, and last the run's own, which is current too. signed is as in [survey.signed].
+	// statements are the stored ones, and last the run's own, which is current too.
 	statements []ops.StoredStatement
 	current    *ops.StoredStatement
-	signed     bool
+	bookings   bookings
+	// floats are the positions whose provider's balance is known.
+	floats map[position]bool
 }
 
 func (r *rules) judge(g *group) (v verdict) {
@@ -103,7 +108,7 @@ func (r *rules) judgeBooks(g *group, v *verdict) {
 	ofTheDay := len(g.holds) > 0 ||
 		slices.ContainsFunc(g.payments, func(p payment) bool { return p.Today || r.day.has(time.UnixMilli(p.Completed)) }) ||
 		slices.ContainsFunc(g.postings, func(p posting) bool { return p.Today }) ||
-		slices.ContainsFunc(g.lines, func(l line) bool { return l.Run == "" })
+		slices.ContainsFunc(g.lines, func(l line) bool { return l.Listed > 0 })
 	for i := range v.findings {
 		v.findings[i].carried = !ofTheDay
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/ops"
 )
 
-// rowFate is what became of a row of the run's statement: one of these, or the kind of a row that needs no payment.
+// rowFate is what became of a row: one of these, or the kind of a row that needs no payment.
 type rowFate string
 
 const (
@@ -19,12 +19,14 @@ const (
 	rowReported  rowFate = "reported"
 	rowReversal  rowFate = "reversal"
 	rowUnsettled rowFate = "unsettled"
+	rowBooked    rowFate = "booked"
 )
 
-// accountedRow is a row of the run's statement with its fate.
+// accountedRow is a row with its fate. rule is the break whose booking's rule has booked it.
 type accountedRow struct {
 	line
 	fate rowFate
+	rule string
 }
 
 // rowSet has a group's rows by what they say.
@@ -39,20 +41,33 @@ type rowSet struct {
 
 func (s *rowSet) ofPayment() []line { return slices.Concat(s.paid, s.reversed, s.orphans, s.unsettled) }
 
-// distinctRows returns a group's rows, without those that an overlapping statement repeats.
-func (r *rules) distinctRows(g *group) (rows []line) {
-	for _, l := range g.lines { // those of the run's own statement come first
-		l.Directed = l.Directed || l.Run == "" && r.signed
-		repeats := func(o line) bool {
-			sameSign := o.Amount == l.Amount || o.Directed != l.Directed
-			sameDate := o.Date == l.Date || r.statementOf(o).Summary.Format != r.statementOf(l).Summary.Format
-			sameRow := o.size() == l.size() && o.Status == l.Status && o.Kind == l.Kind
-			return o.Run != l.Run && sameRow && sameSign && sameDate
+// unbookedRows accounts for the rows that bookings and rules explain, and returns the others. p may be nil.
+func (r *rules) unbookedRows(g *group, p *payment, v *verdict) (rows []line) {
+	for _, l := range g.lines {
+		if l.Discrepancy != nil {
+			continue
 		}
-		if l.Discrepancy == nil && (l.Run == "" || !slices.ContainsFunc(rows, repeats)) {
+		l.booked = r.bookings.amounts[l.ID]
+		l.Amount.Minor -= l.booked
+		var rule *ops.Booking
+		if l.booked == 0 && l.Kind == statement.Payment && l.moves() && (p == nil || !p.matches(l)) {
+			rule = r.bookings.ruleFor(l, r.statementOf(l))
+		}
+		switch {
+		case l.Elsewhere, l.booked != 0 && l.Amount.Minor == 0:
+			v.rows = append(v.rows, accountedRow{l, rowBooked, ""})
+		case rule != nil && rule.Kind == contract.BookCharge:
+			v.rows = append(v.rows, accountedRow{l, rowFate(statement.Charge), rule.Break})
+		case rule != nil:
+			v.rows = append(v.rows, accountedRow{l, rowFate(statement.Sweep), rule.Break})
+		default:
 			rows = append(rows, l)
 		}
 	}
+	slices.SortStableFunc(rows, func(a, b line) int {
+		first, second := r.statementOf(a), r.statementOf(b)
+		return cmp.Or(cmp.Compare(first.Date, second.Date), cmp.Compare(first.StoredAt, second.StoredAt))
+	})
 	return rows
 }
 
@@ -66,6 +81,7 @@ func (r *rules) statementOf(l line) *ops.StoredStatement {
 // sortRows pairs each reversal with the row that it undoes. p may be nil.
 func sortRows(rows []line, p *payment) (s rowSet) {
 	hasPayment := slices.ContainsFunc(rows, func(l line) bool { return l.Kind == statement.Payment })
+	mixed := slices.ContainsFunc(rows, func(l line) bool { return (l.Amount.Minor < 0) != (rows[0].Amount.Minor < 0) })
 	var reversals []line
 	for _, l := range rows {
 		// A payer can write "service charge" on a payment.
@@ -77,7 +93,9 @@ func sortRows(rows []line, p *payment) (s rowSet) {
 			reversals = append(reversals, l)
 		case l.Kind != statement.Payment && !misnamed:
 			s.own = append(s.own, l)
-		case !s.reverse(l, func(o line) bool { return o.Directed == l.Directed && o.Amount == l.Amount.Neg() }):
+		case p == nil && l.Receipt == "" && l.Text != "": // a word that two descriptions share does not make one undo the other
+			s.paid = append(s.paid, l)
+		case !mixed || !s.reverse(l, func(o line) bool { return o.Directed == l.Directed && o.Amount == l.Amount.Neg() }):
 			s.paid = append(s.paid, l)
 		}
 	}
@@ -116,25 +134,27 @@ func (s *rowSet) reverse(l line, undoes func(line) bool) bool {
 	return true
 }
 
-// judgeStatements compares the tenant's signed leg of a payment with the rows of all statements. It accounts for the rows
-// of the run's own.
+// judgeStatements compares the tenant's signed leg of a payment with the rows of all statements, and accounts for each row.
 func (r *rules) judgeStatements(g *group, v *verdict) {
 	r.reportDiscrepancies(g, v)
+	r.reportGaps(g, v)
 	p := r.principal(g)
-	s := sortRows(r.distinctRows(g), p)
-	fate := rowCarried
+	s := sortRows(r.unbookedRows(g, p, v), p)
+	fate, found := rowCarried, len(v.findings)
 	if !v.inFlight {
 		fate = rowMatched
-		if kind, detail := r.compareRows(p, &s, v); kind != "" {
-			fate = rowReported
+		if p == nil {
+			r.reportStrays(g, &s, v)
+		} else if kind, detail := r.compareRows(p, &s, v); kind != "" {
 			v.findings = append(v.findings, r.statementFinding(g, p, &s, kind, detail))
 		}
 	}
+	if len(v.findings) > found {
+		fate = rowReported
+	}
 	account := func(rows []line, explained rowFate) {
 		for _, l := range rows {
-			if l.Run == "" {
-				v.rows = append(v.rows, accountedRow{l, explained})
-			}
+			v.rows = append(v.rows, accountedRow{l, explained, ""})
 		}
 	}
 	unlessOpen := func(explained rowFate) rowFate {
@@ -152,15 +172,57 @@ func (r *rules) judgeStatements(g *group, v *verdict) {
 	v.countRows(&s)
 }
 
-// compareRows returns the kind and the detail of a break, or nothing if the rows agree with the payment. p may be nil.
+// reportStrays reports each row that has no payment.
+func (r *rules) reportStrays(g *group, s *rowSet, v *verdict) {
+	for i, l := range slices.Concat(s.paid, s.orphans) {
+		detail := "the statement has a payment that the hub does not have for this tenant"
+		if i >= len(s.paid) {
+			detail = "the statement reverses a payment that the hub does not have for this tenant"
+		}
+		v.findings = append(v.findings, r.statementFinding(g, nil, &rowSet{paid: []line{l}}, ops.BreakMissingInHub, detail))
+	}
+}
+
+// culprit returns the row that a break is about: a reversal, or else the last row that is not the payment's own. p may be nil.
+func (s *rowSet) culprit(p *payment) (l line, found bool) {
+	suspects := slices.Concat(s.paid, s.orphans)
+	if len(suspects) == 0 {
+		suspects = s.reversed
+	}
+	for _, l := range slices.Backward(suspects) {
+		if p == nil || !p.matches(l) || p.opposes(l) {
+			return l, true
+		}
+	}
+	if len(suspects) == 0 {
+		return l, false
+	}
+	return suspects[len(suspects)-1], true
+}
+
+// subjectOf returns what tells the break of a row from those of other rows. Data format 3 had one break for each reference, which stays
+// that of its first row.
+func (r *rules) subjectOf(g *group, l line, p *payment) string {
+	ofFormat3 := func(o line) bool { return r.statementOf(o).StoredAt == 0 }
+	if !ofFormat3(l) {
+		return l.ID
+	}
+	first := g.lines[slices.IndexFunc(g.lines, ofFormat3)]
+	untouched := !slices.ContainsFunc(g.lines, func(o line) bool { return r.bookings.amounts[o.ID] != 0 })
+	if p == nil && first.ID == l.ID || p != nil && untouched {
+		return ""
+	}
+	return l.ID
+}
+
+// compareRows returns the kind and the detail of a break, or nothing if the rows agree with the payment.
 func (r *rules) compareRows(p *payment, s *rowSet, v *verdict) (ops.BreakKind, string) {
+	writtenOff := r.bookings.amounts[p.Key] != 0
 	onlyPending := !slices.ContainsFunc(s.ofPayment(), func(l line) bool { return l.Status != statement.Pending })
 	switch {
-	case p == nil && len(s.paid) > 0:
-		return ops.BreakMissingInHub, "the statement has a payment that the hub does not have for this tenant"
-	case p == nil && len(s.orphans) > 0:
-		return ops.BreakMissingInHub, "the statement reverses a payment that the hub does not have for this tenant"
-	case p == nil, p.State == contract.Aborted && len(s.paid) == 0:
+	case writtenOff && len(s.paid) > 0:
+		return ops.BreakDuplicate, "the payment was written off as missing, but is on the statement now"
+	case writtenOff, p.State == contract.Aborted && len(s.paid) == 0:
 	case p.State == contract.Aborted:
 		return ops.BreakDifferentState, "the payment is ABORTED, but the statement shows it as paid"
 	case onlyPending && !r.due(p):
@@ -199,9 +261,16 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 		f.Place = placeOf(r.statementOf(l))
 	}
 	f.found(amounts...)
-	f.Evidence, f.carried = listOf(names), len(rows) == 0 || rows[0].Run != ""
+	f.Evidence, f.carried = listOf(names), !slices.ContainsFunc(rows, func(l line) bool { return l.Listed > 0 })
+	l, hasRow := s.culprit(p)
+	if hasRow {
+		f.Item, f.subject = r.itemOf(l, p, kind), r.subjectOf(g, l, p)
+	}
 	if p == nil {
 		return f
+	}
+	if !hasRow {
+		f.Item = r.missingItem(p)
 	}
 	f.Place = cmp.Or(p.Transit.Place, f.Place)
 	if p.Transferred.Currency != "" {
@@ -217,10 +286,14 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 
 // cite locates a row for a reader who has the files.
 func (r *rules) cite(l line) string {
-	if l.Run == "" {
-		return fmt.Sprint("line ", l.Line)
+	place := fmt.Sprint("line ", l.Line)
+	if l.File != "" {
+		place += " in " + l.File
 	}
-	return fmt.Sprintf("line %d of the statement of %s", l.Line, r.statementOf(l).Date)
+	if l.Run == "" {
+		return place
+	}
+	return place + " of the statement of " + r.statementOf(l).Date
 }
 
 func (r *rules) reportDiscrepancies(g *group, v *verdict) {
@@ -232,8 +305,9 @@ func (r *rules) reportDiscrepancies(g *group, v *verdict) {
 		detail := fmt.Sprintf("the statement's %s is %s, but its rows give %s", d.What, d.Stated, d.Computed)
 		f := newFinding(g, nil, ops.BreakWrongTotal, sourceStatement, "", detail)
 		f.found(amount(d.Stated))
-		f.Evidence, f.Place, f.carried = r.cite(l), placeOf(r.statementOf(l)), l.Run != ""
-		v.add(f)
+		f.Evidence, f.Place, f.carried = r.cite(l), placeOf(r.statementOf(l)), l.Listed == 0
+		f.subject = r.subjectOf(g, l, nil)
+		v.findings = append(v.findings, f)
 	}
 }
 
@@ -262,6 +336,16 @@ func (p *payment) opposes(l line) bool {
 		return p.Transit.Incoming
 	}
 	return l.Directed && !p.Transit.Incoming
+}
+
+// moved returns what the payment adds to the position at its place of transit; the zero value if it has none there.
+func (p *payment) moved() amount {
+	for _, m := range p.Moves {
+		if m.Place == p.Transit.Place && m.Category != ops.CategoryCharges {
+			return m.Amount
+		}
+	}
+	return amount{}
 }
 
 // matches reports whether a row has the payment's amount. Statements give amounts gross or net of their fee.

@@ -82,7 +82,17 @@ func (s *Service) execute(ctx context.Context, lease ops.Lease, statement []byte
 // storedHistory implements history.
 type storedHistory struct {
 	ops.Statements
-	cases ops.BreakCases
+	ops.Days
+	cases    ops.BreakCases
+	bookings ops.Bookings
+}
+
+func historyOf(s *ops.Store) storedHistory {
+	return storedHistory{ops.NewStatements(s), ops.NewDays(s), ops.NewBreakCases(s), ops.NewBookings(s)}
+}
+
+func (h storedHistory) Bookings(ctx context.Context, tenant string) ([]ops.Booking, error) {
+	return h.bookings.List(ctx, tenant)
 }
 
 func (h storedHistory) EachOpen(ctx context.Context, tenant, run string, visit func(*ops.BreakCase) error) error {
@@ -105,8 +115,8 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 	r := &run{
 		rules: rules{tenant: request.Tenant, rails: e.Rails[request.Tenant], date: request.Date, day: day, began: e.Now()},
 		id:    request.ID, options: request.Statement, recorder: e,
-		payments: ops.NewPaymentRecords(e.store), history: storedHistory{ops.NewStatements(e.store), ops.NewBreakCases(e.store)},
-		system: tenant.System, catchUp: e.catchUp,
+		payments: ops.NewPaymentRecords(e.store), history: historyOf(e.store),
+		system: tenant.System, catchUp: e.CatchUp,
 	}
 	if request.Statement != nil && len(statement) == 0 {
 		r.rail = tenant.Statements[request.Statement.Rail]
@@ -117,6 +127,7 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 	if err := r.execute(ctx, e.Folder, statement); err != nil {
 		return nil, err
 	}
+	r.outcome.Figures.AccountCodes = tenant.AccountCodes
 	if r.result.Raised = e.raised; e.heldBack > 0 {
 		r.warn(fmt.Sprintf("%d breaks are listed only as breaks, because a run adds at most %d to the exception queue", e.heldBack, mostRaised))
 	}
@@ -146,26 +157,21 @@ func (e *execution) dismiss(ctx context.Context, keys []string) error {
 	return nil
 }
 
-// repeatChangedDays queues a run for each earlier day whose figures a late outcome has outdated. The day close shows the difference.
+// repeatChangedDays queues a run for each other day whose figures a late outcome or statement has outdated. The day close shows the
+// difference.
 func (e *execution) repeatChangedDays(ctx context.Context, changed map[string]int64) error {
 	if len(changed) == 0 {
 		return nil
 	}
-	days, err := ops.NewDays(e.store).Figures(ctx, e.request.Tenant)
-	if err != nil {
-		return err
-	}
+	tenant := e.request.Tenant
+	days, err := ops.NewDays(e.store).Figures(ctx, tenant)
 	for _, day := range days {
-		if changed[day.Date] <= day.ReadAt {
-			continue
-		}
-		id := fmt.Sprintf("late-%s-%s-%d", e.request.Tenant, day.Date, changed[day.Date])
-		_, err := e.Start(ctx, ops.Reconciliation{ID: id, Tenant: e.request.Tenant, Date: day.Date, By: "late outcome"}, nil)
-		if err != nil && !errors.As(err, new(InvalidError)) { // the day may be past the retention
-			return err
+		if day.Date != e.request.Date && changed[day.Date] > day.ReadAt {
+			id := fmt.Sprintf("late-%s-%s-%d", tenant, day.Date, changed[day.Date])
+			err = errors.Join(err, e.repeat(ctx, ops.Reconciliation{ID: id, Tenant: tenant, Date: day.Date, By: "late outcome"}))
 		}
 	}
-	return nil
+	return err
 }
 
 // finish stores the result with what it leaves for later runs.
@@ -177,10 +183,17 @@ func (e *execution) finish(ctx context.Context, o outcome) error {
 }
 
 func (e *execution) storeRows(ctx context.Context, rows []ops.StatementRow) error {
-	if e.request.DryRun {
+	if e.request.DryRun || len(rows) == 0 {
 		return nil
 	}
 	return ops.NewStatements(e.store).AddRows(ctx, e.lease, rows)
+}
+
+func (e *execution) storeItems(ctx context.Context, pages []ops.ItemPage) error {
+	if e.request.DryRun || len(pages) == 0 {
+		return nil
+	}
+	return ops.NewDays(e.store).AddItems(ctx, e.lease, pages)
 }
 
 func (e *execution) progress(phase string) {
@@ -201,6 +214,7 @@ func (e *execution) record(ctx context.Context, f finding, known *ops.BreakCase)
 			id = fmt.Sprint(id, "-", known.ClosedAt)
 		}
 	}
+	f.Open = !closed
 	switch {
 	case f.InboxKey != "" || closed || e.request.DryRun:
 	case e.raised == mostRaised:

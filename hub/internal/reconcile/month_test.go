@@ -153,6 +153,8 @@ func (m *month) plant(kind int, date string) (slip int64) {
 		expect("green", id, ops.BreakMissingInBooks, ops.BreakCleared)
 	case 10:
 		expect("green", "rail:mpesa statement of "+date+", line 1", ops.BreakWrongTotal, ops.BreakOpen)
+		next := time.Now().UTC().AddDate(0, 0, 1).Format(time.DateOnly) // it does not continue the wrong balance
+		expect("green", "rail:mpesa balance of "+next+" in USD", ops.BreakBalanceGap, ops.BreakOpen)
 		return 1
 	}
 	return 0
@@ -186,6 +188,9 @@ func (m *month) sign(date string) dayclose.Close {
 	}
 	if balance != 0 || day.Obstacle != "" || len(day.Unreconciled) > 0 {
 		m.t.Fatalf("the journal of %s is off by %d: %+v", date, balance, day)
+	}
+	if slices.ContainsFunc(day.OpenItems, func(item ops.OpenItem) bool { return item.Reference == "" }) {
+		m.t.Errorf("the open items of %s do not add up to its differences: %+v", date, day.OpenItems)
 	}
 	figures, err := json.Marshal(day.Figures)
 	must(m.t, err)
@@ -275,7 +280,7 @@ func (m *month) payOutNow() (id string, row providerRow) {
 	return p.Terms.TransactionID, row
 }
 
-func TestACorrectedStatementReplacesTheWrongOneAndItsLayoutIsSaved(t *testing.T) {
+func TestACorrectedListReplacesTheWrongOneAndItsLayoutIsSaved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newMonth(t)
 		id, row := m.payOutNow()
@@ -286,7 +291,7 @@ func TestACorrectedStatementReplacesTheWrongOneAndItsLayoutIsSaved(t *testing.T)
 			Columns: map[string]string{"id": "Beleg", "debit": "Soll"}, Currency: "USD", Rail: "bank", SaveAs: "own",
 		}
 		m.reconcile("green", "2000-01-01", layout, file("other"))
-		if again := m.reconcile("green", "2000-01-01", nil, ""); again.Breaks+again.Cleared != 0 {
+		if again := m.reconcile("green", "2000-01-01", nil, ""); again.Breaks != 2 || again.Cleared != 0 {
 			t.Errorf("a run without a statement: %+v", again)
 		}
 		result := m.reconcile("green", "2000-01-01", &ops.StatementOptions{}, file(row.reference))

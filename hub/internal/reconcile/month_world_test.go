@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -47,6 +48,8 @@ type journaled struct {
 	entries []sdk.JournalEntry
 	// lost is a leg whose account system confirms it and posts nothing.
 	lost string
+	// receipt replaces the usual one.
+	receipt string
 }
 
 func (p *journaled) append(kind, name string, variables any) {
@@ -133,7 +136,7 @@ func (b *business) step(p *journaled, step contract.Step, finding model.Finding)
 	p.append(record.JournalReport, "", report)
 }
 
-func receiptOf(p *journaled) string { return fmt.Sprintf("RCP%07d", p.key) }
+func receiptOf(p *journaled) string { return cmp.Or(p.receipt, fmt.Sprintf("RCP%07d", p.key)) }
 
 // execute makes an operation's posting or statement row, and returns the place's reference.
 func (b *business) execute(p *journaled, o *model.Operation) string {
@@ -229,13 +232,13 @@ var statementFormats = map[string]statementFormat{
 		foot: func(closing string) string { return ":62F:C000101USD" + strings.Replace(closing, ".", ",", 1) },
 	},
 	"debit and credit": {
-		head: fixed("Reference,Description,Debit,Credit,Balance,Currency\n"),
+		head: fixed("Reference,Type,Debit,Credit,Balance,Currency\n"),
 		row: func(r providerRow, amount, balance string) string {
 			return strings.Join([]string{r.reference, descriptions[r.kind], r.pick(amount+",", ","+amount), balance, "USD"}, ",")
 		},
 	},
 	"Dr/Cr": {
-		head: fixed("Reference;Narrative;Amount;Dr/Cr;Currency\n"),
+		head: fixed("Reference;Type;Amount;Dr/Cr;Currency\n"),
 		row: func(r providerRow, amount, _ string) string {
 			return strings.Join([]string{r.reference, descriptions[r.kind], strings.Replace(amount, ".", ",", 1), r.pick("DR", "CR"), "USD"}, ";")
 		},

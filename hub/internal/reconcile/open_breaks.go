@@ -28,6 +28,9 @@ func (r *run) loadOpenBreaks(ctx context.Context) error {
 		if day.from.Before(r.expired) || c.Break.Source == sourceBooks && c.Date > r.date {
 			return nil
 		}
+		if c.Break.Kind == ops.BreakBalanceGap && c.Date != r.date { // a run checks only the balances of its own day
+			return nil
+		}
 		if c.Break.Source == sourceBooks {
 			r.lifetimes.include(day.from)
 			r.addAccount(ams.Account(c.Break.Account))
@@ -69,7 +72,7 @@ func (r *run) addOpenBreaks(ctx context.Context, cases []ops.BreakCase) error {
 // clear closes the open breaks of a group that was compared and no longer has them.
 func (r *run) clear(g *group, v *verdict) {
 	for _, b := range g.breaks {
-		remains := slices.ContainsFunc(v.findings, func(f finding) bool { return fingerprint(r.tenant, f.Break) == b.ID })
+		remains := slices.ContainsFunc(v.findings, func(f finding) bool { return fingerprint(r.tenant, f) == b.ID })
 		unread := b.HasPayment && len(g.payments) == 0 || b.Kind == ops.BreakStaleHold && !r.allHolds
 		if remains || unread || v.inFlight {
 			continue

@@ -169,6 +169,11 @@ type period struct{ from, to time.Time }
 
 func (p period) has(t time.Time) bool { return !t.Before(p.from) && t.Before(p.to) }
 
+// dateOf returns the day of a time, in the period's time zone.
+func (p period) dateOf(ms int64) string {
+	return time.UnixMilli(ms).In(p.from.Location()).Format(time.DateOnly)
+}
+
 // include extends the period up to a time.
 func (p *period) include(t time.Time) {
 	if t.Before(p.from) {

@@ -54,6 +54,13 @@ func TestReconciliationAndVolumesOnPostgreSQL(t *testing.T) {
 		}
 		expect(t, fmt.Sprint(report.State, " ", report.Result.Raised, " ", found), want)
 	}
+	rebuiltAddress, err := server.Schema(ctx)
+	must(t, errors.Join(err, s.archive(ctx)))
+	rebuilt := clusterAt(t, rebuiltAddress)
+	rebuilt.apply(t, func(changes *ops.Changes) { changes.Archive = c.archive })
+	open, err := ops.NewBreakCases(rebuilt.store).CountOpen(ctx, "green", date)
+	expect(t, fmt.Sprint(open, err), "2 <nil>")
+
 	_, err = s.Health(ctx)
 	must(t, errors.Join(err, s.runs.Forget(ctx, time.Now().Add(time.Hour))))
 	left, err := s.runs.List(ctx, ops.ReconciliationFilter{}, ops.Page{})

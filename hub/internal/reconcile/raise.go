@@ -18,8 +18,8 @@ const mostRaised = 200
 const breakMessage = "reconciliation-break"
 
 // fingerprint identifies a break across runs and days.
-func fingerprint(tenant string, b ops.Break) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q %q", tenant, b.Source, b.Kind, b.Side, b.TransactionID))
+func fingerprint(tenant string, f finding) string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q %q%s", tenant, f.Source, f.Kind, f.Side, f.TransactionID, f.subject))
 	return fmt.Sprintf("%x", sum[:16])
 }
 

@@ -36,7 +36,7 @@ func TestSignedLegsAreMatchedAndEveryRowIsAccountedFor(t *testing.T) {
 		bank + "out,,10,\nin,10,,\n":            "in different-direction, out different-direction, 0 matched",
 		clean + "out,,10,\n":                    "out different-state, 1 matched",
 		clean + "x,3,,\nx,,3,\n":                "2 matched, reversal 0.00",
-		clean + ",2.50,,Monthly ledger fee\n":   "2 matched, charge -2.50",
+		clean + "f,2.50,,Monthly ledger fee\n":  "f missing-in-hub, 2 matched",
 		clean + "x,50,,school fees\n":           "x missing-in-hub, 2 matched",
 		bank + "out,10,,Service fee\nin,,10,\n": "2 matched",
 		clean + "Total,11,10,\n":                "rail:mpesa statement of 2026-05-31, line 4 wrong-total, 2 matched",

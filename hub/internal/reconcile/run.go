@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -35,6 +37,10 @@ type history interface {
 	Layouts(ctx context.Context, tenant string) ([]ops.StatementOptions, error)
 	List(ctx context.Context, tenant string) ([]ops.StoredStatement, error)
 	Rows(ctx context.Context, keys []string) ([]ops.StatementRow, error)
+	Entries(ctx context.Context, entries []string) ([]ops.StatementRow, error)
+	RowsOf(ctx context.Context, run string, after int64) ([]ops.StatementRow, error)
+	Bookings(ctx context.Context, tenant string) ([]ops.Booking, error)
+	Figures(ctx context.Context, tenant string) ([]ops.DayFigures, error)
 	EachOpen(ctx context.Context, tenant, run string, visit func(*ops.BreakCase) error) error
 	Find(ctx context.Context, ids []string) ([]ops.BreakCase, error)
 }
@@ -45,8 +51,9 @@ type recorder interface {
 	progress(phase string)
 	// record gets each break, and its case if an earlier run has found it.
 	record(ctx context.Context, f finding, known *ops.BreakCase) error
-	// storeRows gets the rows of the run's statement.
+	// storeRows gets the new rows of the run's statement, and storeItems the items of the day's figures.
 	storeRows(ctx context.Context, rows []ops.StatementRow) error
+	storeItems(ctx context.Context, pages []ops.ItemPage) error
 }
 
 // run is one comparison.
@@ -70,6 +77,8 @@ type run struct {
 	lifetimes period
 	// accounts are the tenant's accounts that the payments name, up to the first listing of postings.
 	accounts map[ams.Account]bool
+	// currencies are those of the day's payments.
+	currencies []money.Currency
 	// byAccount reports that the postings come from the statements of these accounts, because the system cannot list them all.
 	byAccount bool
 	// unlisted reports that it has no statements either, and allHolds that it has listed every hold.
@@ -84,7 +93,7 @@ type outcome struct {
 	ops.RunOutcome
 	// dismissed are the entries of the cleared breaks in the exception queue.
 	dismissed []string
-	// changedDays has, for each earlier day, when a payment of it last changed its state.
+	// changedDays has, for other days, when a payment, row or balance of theirs last changed.
 	changedDays map[string]int64
 }
 
@@ -94,6 +103,11 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 		return fmt.Errorf("scratch file: %w", err)
 	}
 	defer func() { err = errors.Join(err, r.scratch.close()) }()
+	rows := &intake{run: r, survey: survey{places: map[string]int64{}, settled: map[string]int64{}}}
+	if rows.stage, err = openScratch(ctx, folder); err != nil {
+		return fmt.Errorf("scratch file: %w", err)
+	}
+	defer func() { err = errors.Join(err, rows.stage.close()) }()
 	r.lifetimes, r.result = r.day, ops.ReconciliationResult{ByKind: map[ops.BreakKind]int64{}, Warnings: []string{}}
 	r.accounts, r.outcome.changedDays = map[ams.Account]bool{}, map[string]int64{}
 	listed := period{r.day.from.Add(-clockSkew), r.day.to.Add(correctionWindow)}
@@ -101,11 +115,9 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 		r.catchUp,
 		r.loadPayments,
 		r.loadOpenBreaks,
-		func(ctx context.Context) (err error) { // after the breaks, so that it has the statement of each
-			r.statements, err = r.history.List(ctx, r.tenant)
-			return err
-		},
-		func(ctx context.Context) error { return r.loadStatement(ctx, statement) },
+		rows.loadHistory, // after the breaks, so that it has the statement of each
+		func(ctx context.Context) error { return rows.loadStatement(ctx, statement) },
+		rows.loadRowsOfDay,
 		func(ctx context.Context) error { return r.loadPostings(ctx, listed, false) },
 		r.loadHolds,
 		r.catchUp, // for payments that began while the books were read
@@ -116,7 +128,8 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 		func(ctx context.Context) error {
 			return r.loadPostings(ctx, period{listed.to, r.lifetimes.to.Add(clockSkew)}, true)
 		},
-		r.loadStoredRows,
+		rows.loadRowsOfOtherDays,
+		rows.merge,
 		r.compare,
 	} {
 		if err := step(ctx); err != nil {
@@ -139,7 +152,7 @@ func (r *run) loadPayments(ctx context.Context) error {
 			return nil
 		}
 		if p.Completed > 0 {
-			date := time.UnixMilli(p.Started).In(r.day.from.Location()).Format(time.DateOnly)
+			date := r.day.dateOf(p.Started)
 			r.outcome.changedDays[date] = max(r.outcome.changedDays[date], p.Completed)
 		}
 		return r.addRecord(t)
@@ -151,6 +164,9 @@ func (r *run) addRecord(t *ops.PaymentRecord) error {
 	r.progress(phasePayments)
 	if p := r.paymentOf(t); p.concerns(r.tenant) {
 		r.addPayment(t, p, true)
+		if currency := cmp.Or(p.Transferred, p.Amount).Currency; !slices.Contains(r.currencies, currency) {
+			r.currencies = append(r.currencies, currency)
+		}
 	}
 	return r.scratch.err
 }

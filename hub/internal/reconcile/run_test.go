@@ -94,7 +94,11 @@ func (w *world) Named(_ context.Context, names []string, visit func(*ops.Payment
 }
 
 // noHistory is the history before the first run.
-type noHistory struct{}
+type noHistory struct{ history }
+
+func (noHistory) Bookings(context.Context, string) ([]ops.Booking, error) { return nil, nil }
+
+func (noHistory) Figures(context.Context, string) ([]ops.DayFigures, error) { return nil, nil }
 
 func (noHistory) Layouts(context.Context, string) ([]ops.StatementOptions, error) { return nil, nil }
 
@@ -108,6 +112,7 @@ func (noHistory) EachOpen(context.Context, string, string, func(*ops.BreakCase) 
 	return nil
 }
 
+func (*world) storeItems(context.Context, []ops.ItemPage) error    { return nil }
 func (*world) progress(string)                                     {}
 func (*world) storeRows(context.Context, []ops.StatementRow) error { return nil }
 

@@ -22,6 +22,7 @@ const (
 	holdItem
 	lineItem
 	breakItem
+	gapItem
 )
 
 // scratch is a temporary SQLite file that groups items by payment. After an error it does nothing, and err holds the first one.
@@ -213,6 +214,8 @@ func (g *group) add(kind itemKind, data []byte) error {
 		return appendJSON(&g.postings, data)
 	case holdItem:
 		return appendJSON(&g.holds, data)
+	case gapItem:
+		return appendJSON(&g.gaps, data)
 	case breakItem:
 		return appendJSON(&g.breaks, data)
 	}

@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/statement"
 	"github.com/payhub/payhub/hub/ops"
 )
 
@@ -26,6 +28,8 @@ type Tenant struct {
 	Daily string
 	// Statements has the rails that may offer a statement, by their ids.
 	Statements map[string]StatementRail
+	// AccountCodes are its own names for the accounts of the journal.
+	AccountCodes map[string]string
 }
 
 // Engine is what the service needs of the engine. An *sdk.Client implements it.
@@ -34,7 +38,7 @@ type Engine interface {
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
 }
 
-// Options configure a Service. All but Rails, Retention and Decide are required.
+// Options configure a Service. All but Rails, Retention, Decide and Upgrading are required.
 type Options struct {
 	Tenants map[string]Tenant
 	// Rails has the ids of each tenant's rails.
@@ -47,6 +51,8 @@ type Options struct {
 	Receive func(context.Context, contract.Inbound) (contract.Receipt, error)
 	// Decide takes a message out of it again.
 	Decide func(ctx context.Context, key string, d contract.InboxDecision) (got string, settled bool, err error)
+	// Upgrading reports whether some node may not know bookings yet. Its store would drop them.
+	Upgrading func(context.Context) (bool, error)
 	// PaymentAPIs are the namespaces of idempotency keys under which payments are found.
 	PaymentAPIs []string
 	// Folder holds the scratch files. The service empties it.
@@ -82,16 +88,89 @@ func (s *Service) Start(ctx context.Context, request ops.Reconciliation, stateme
 	if err := s.validate(request, statement); err != nil {
 		return request, InvalidError{err}
 	}
-	request.State, request.Phase, request.CreatedAt = ops.ReconciliationRunning, phaseWaiting, s.Now().UnixMilli()
-	request.TimeZone = s.Tenants[request.Tenant].Zone.String()
-	if err := s.runs.Add(ctx, request, statement); err != nil {
+	request.CreatedAt = s.Now().UnixMilli()
+	if err := s.completeEarlierDays(ctx, request); err != nil {
 		return request, err
 	}
+	if err := s.enqueue(ctx, request, statement); err != nil {
+		return request, err
+	}
+	return s.runs.Get(ctx, request.ID)
+}
+
+func (s *Service) enqueue(ctx context.Context, request ops.Reconciliation, statement []byte) error {
+	request.State, request.Phase = ops.ReconciliationRunning, phaseWaiting
+	request.CreatedAt, request.TimeZone = cmp.Or(request.CreatedAt, s.Now().UnixMilli()), s.Tenants[request.Tenant].Zone.String()
+	if err := s.runs.Add(ctx, request, statement); err != nil {
+		return err
+	}
+	s.wakeUp()
+	return nil
+}
+
+// completeEarlierDays queues a run for each earlier day whose figures are incomplete. These go ahead of a request, so that its day can
+// be signed as soon as it has ended.
+func (s *Service) completeEarlierDays(ctx context.Context, request ops.Reconciliation) error {
+	if request.DryRun {
+		return nil
+	}
+	tenant := request.Tenant
+	open, err := ops.NewBreakCases(s.store).OpenOnStatements(ctx, tenant)
+	if err != nil {
+		return err
+	}
+	days, err := ops.NewDays(s.store).Figures(ctx, tenant)
+	for _, day := range days {
+		again := ops.Reconciliation{Tenant: tenant, Date: day.Date, CreatedAt: request.CreatedAt - 1}
+		switch {
+		case day.Date >= request.Date:
+			continue
+		case day.ReadAt < day.EndsAt: // the hour in the id lets a failed run be tried again
+			again.ID, again.By = fmt.Sprintf("ended-%s-%s-%d", tenant, day.Date, s.Now().Truncate(retryAfter).Unix()), "end of day"
+		case day.Stated == nil && open[day.Date] > 0: // the breaks of data format 3 get their rows, so that they can be booked
+			again.ID, again.By = fmt.Sprintf("upgraded-%s-%s", tenant, day.Date), "upgrade"
+		default:
+			continue
+		}
+		err = errors.Join(err, s.repeat(ctx, again))
+	}
+	return err
+}
+
+func (s *Service) wakeUp() {
 	select {
 	case s.wake <- struct{}{}:
 	default:
 	}
-	return s.runs.Get(ctx, request.ID)
+}
+
+// repeat queues a further run of a day, unless one has its ID or the day is past the retention.
+func (s *Service) repeat(ctx context.Context, request ops.Reconciliation) error {
+	if s.validate(request, nil) != nil {
+		return nil
+	}
+	_, err := s.runs.Get(ctx, request.ID)
+	if errors.Is(err, ops.ErrNotFound) {
+		return s.enqueue(ctx, request, nil)
+	}
+	return err
+}
+
+// Inspect returns the beginning of a tenant's file, if that cannot be read without naming its columns.
+func (s *Service) Inspect(ctx context.Context, tenant string, o ops.StatementOptions, content []byte) (statement.Preview, error) {
+	if err := layoutOf(o).Validate(); err != nil {
+		return statement.Preview{}, InvalidError{err}
+	}
+	saved, err := ops.NewStatements(s.store).Layouts(ctx, tenant)
+	return statement.Inspect(content, readOptions(o, saved)), err
+}
+
+// archive copies the finished runs into the log. One correlation key keeps their parts in one partition, and so in order.
+func (s *Service) archive(ctx context.Context) error {
+	return s.runs.Archive(ctx, func(part ops.ArchivePart) error {
+		const name = contract.MessageReconciliationArchive
+		return s.Engine.Publish(ctx, sdk.Message{Name: name, CorrelationKey: name, Variables: part})
+	})
 }
 
 func (s *Service) validate(request ops.Reconciliation, statement []byte) error {
@@ -124,7 +203,7 @@ func (s *Service) Serve(ctx context.Context) {
 		s.Log.Warn("cannot delete old scratch files of reconciliation", "error", err)
 	}
 	for failed := false; ; {
-		err := errors.Join(s.schedule(ctx), s.drain(ctx))
+		err := errors.Join(s.schedule(ctx), s.drain(ctx), s.archive(ctx))
 		if s.Retention > 0 {
 			err = errors.Join(err, s.runs.Forget(ctx, s.Now().Add(-s.Retention)))
 		}

@@ -34,6 +34,8 @@ type cluster struct {
 	position  int64
 	received  int
 	dismissed []string
+	// archive has what the log has of the runs.
+	archive []json.RawMessage
 }
 
 func newCluster(t testing.TB) *cluster {
@@ -61,7 +63,23 @@ func (c *cluster) export(ctx context.Context, payments map[int64]*ops.PaymentCha
 	return c.store.Apply(ctx, changes)
 }
 
-func (c *cluster) Publish(ctx context.Context, _ sdk.Message) error { return c.export(ctx, nil) }
+func (c *cluster) Publish(ctx context.Context, m sdk.Message) error {
+	if m.Name != contract.MessageReconciliationArchive {
+		return c.export(ctx, nil)
+	}
+	variables, err := json.Marshal(m.Variables)
+	c.archive = append(c.archive, variables)
+	return err
+}
+
+// apply exports other changes than those of payments.
+func (c *cluster) apply(t testing.TB, fill func(*ops.Changes)) {
+	changes := ops.NewChanges(1, c.position)
+	c.position++
+	changes.Progress = ops.Progress{Position: c.position, Timestamp: time.Now().UnixMilli()}
+	fill(changes)
+	must(t, c.store.Apply(t.Context(), changes))
+}
 
 func (c *cluster) LookupInstance(_ context.Context, key int64) (sdk.InstanceView, error) {
 	return sdk.InstanceView{Variables: fmt.Appendf(nil, `{"inbound":{"key":"m%d"}}`, key)}, nil

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/statement"
@@ -22,17 +22,6 @@ const (
 	coversOutgoing = "outgoing"
 	coversExternal = "external"
 )
-
-// line is a row of a statement, or a total or balance that its rows contradict.
-type line struct {
-	statement.Row
-	Number      int64
-	Discrepancy *statement.Discrepancy `json:",omitempty"`
-	// Run is that of a stored statement, and empty for the run's own.
-	Run string `json:",omitempty"`
-}
-
-func (l line) size() amount { return amount(l.Amount).abs() }
 
 func layoutOf(o ops.StatementOptions) statement.Layout {
 	return statement.Layout{Name: o.SaveAs, Columns: o.Columns, Currency: o.Currency}
@@ -57,6 +46,7 @@ func checkStatementOptions(o *ops.StatementOptions) error {
 // survey is what the rows of the run's statement show as a whole.
 type survey struct {
 	rows, directed int64
+	dated          bool
 	// places counts the rows by the place of their payment.
 	places map[string]int64
 	// settled counts only the settled ones: a failed attempt may be on the statement of a rail that the payment then left.
@@ -72,6 +62,11 @@ type survey struct {
 func (s *survey) signed() bool { return s.negativeOut > 0 || s.negativeIn > 0 }
 
 func (s *survey) add(row statement.Row, match alias) {
+	s.rows++
+	s.dated = s.dated || row.Date != ""
+	if row.Directed {
+		s.directed++
+	}
 	if match.Place == "" || row.Kind != statement.Payment {
 		return
 	}
@@ -91,8 +86,28 @@ func (s *survey) add(row statement.Row, match alias) {
 	*surplus -= int64(cmp.Compare(row.Amount.Minor, 0))
 }
 
+// intake collects the rows that a run compares: those of its own statement, and the stored ones. It sorts them in a scratch file of its
+// own, in which the copies of a row meet.
+type intake struct {
+	*run
+	stage  *scratch
+	survey survey
+	// accounts are those of the run's statement, and otherRows counts the rows of the file that are not the selected account's.
+	accounts  []ops.StatementAccount
+	otherRows int64
+}
+
+// readOptions returns how a tenant's file is read.
+func readOptions(o ops.StatementOptions, saved []ops.StatementOptions) statement.Options {
+	options := statement.Options{Layout: layoutOf(o), Window: o.Window}
+	for _, layout := range saved {
+		options.Saved = append(options.Saved, layoutOf(layout))
+	}
+	return options
+}
+
 // loadStatement copies the rows of the run's statement, each under the key of its payment.
-func (r *run) loadStatement(ctx context.Context, content []byte) error {
+func (r *intake) loadStatement(ctx context.Context, content []byte) error {
 	if r.options == nil {
 		return nil
 	}
@@ -100,29 +115,15 @@ func (r *run) loadStatement(ctx context.Context, content []byte) error {
 	if err != nil {
 		return err
 	}
-	options := statement.Options{Layout: layoutOf(*r.options), Window: r.options.Window}
-	for _, o := range saved {
-		options.Saved = append(options.Saved, layoutOf(o))
+	options := readOptions(*r.options, saved)
+	if len(r.currencies) == 1 {
+		options.UsualCurrency = string(r.currencies[0])
 	}
-	s := &survey{places: map[string]int64{}, settled: map[string]int64{}}
-	var batch []statement.Row
-	summary, err := readStatement(ctx, r, content, options, func(row statement.Row) error {
-		r.progress(phaseStatement)
-		batch = append(batch, row)
-		if len(batch) < batchSize {
-			return nil
-		}
-		err := r.addRows(ctx, s, batch)
-		batch = batch[:0]
-		return err
-	})
+	summary, err := r.readRows(ctx, content, options)
 	if err != nil {
 		return err
 	}
-	if err := r.addRows(ctx, s, batch); err != nil {
-		return err
-	}
-	declared := *r.options
+	declared, s := *r.options, &r.survey
 	i := slices.IndexFunc(saved, func(o ops.StatementOptions) bool { return o.SaveAs == summary.Layout })
 	if i >= 0 && len(declared.Columns) == 0 {
 		declared.Rail = cmp.Or(declared.Rail, saved[i].Rail)
@@ -133,43 +134,74 @@ func (r *run) loadStatement(ctx context.Context, content []byte) error {
 	if err := cmp.Or(s.checkRail(declared.Rail), s.checkDay(r.day)); err != nil {
 		return err
 	}
-	r.describe(summary, s, declared)
+	if err := r.describe(summary, declared); err != nil {
+		return err
+	}
 	for i, d := range summary.Discrepancies {
 		key := fmt.Sprintf("statement of %s, line %d", r.date, d.Line)
 		if place := placeOf(r.current); place != "" {
 			key = place + " " + key
 		}
-		r.addLine(key, line{Row: statement.Row{Line: d.Line, Amount: d.Stated}, Number: s.rows + int64(i) + 1, Discrepancy: &d})
+		r.stage.addLine(key, true, line{Row: statement.Row{Line: d.Line, Amount: d.Stated}, Number: s.rows + int64(i) + 1, Discrepancy: &d})
 	}
 	r.result.Warnings = append(r.result.Warnings, summary.Warnings...)
 	if r.current.From >= r.day.from.UnixMilli() {
-		return r.scratch.err
+		return r.stage.err
 	}
 	return r.payments.Started(ctx, r.tenant, ops.Period{From: r.current.From, To: r.day.from.UnixMilli()}, r.addRecord)
 }
 
-func (r *run) addLine(key string, l line) {
-	r.scratch.add(key, lineItem, fmt.Sprintf("%s %012d", l.Run, l.Number), l.Run == "", l)
+// readRows reads the rows and the balances of the accounts that the run is about.
+func (r *intake) readRows(ctx context.Context, content []byte, options statement.Options) (statement.Summary, error) {
+	selects, err := selectsAccount(r.options.Account, content, options)
+	if err != nil {
+		return statement.Summary{}, err
+	}
+	var batch []statement.Row
+	summary, err := readStatement(ctx, r.run, content, options, func(row statement.Row) error {
+		r.progress(phaseStatement)
+		if selects && row.Account != r.options.Account {
+			r.otherRows++
+			return nil
+		}
+		row.Account = r.noteAccount(row.Account, row.Amount.Currency)
+		batch = append(batch, row)
+		if len(batch) < batchSize {
+			return nil
+		}
+		err := r.addRows(ctx, batch)
+		batch = batch[:0]
+		return err
+	})
+	if err != nil {
+		return summary, err
+	}
+	summary.Balances = slices.DeleteFunc(summary.Balances, func(b statement.Balance) bool { return selects && b.Account != r.options.Account })
+	for i, b := range summary.Balances {
+		summary.Balances[i].Account = r.noteAccount(b.Account, b.Opening.Currency)
+	}
+	return summary, r.addRows(ctx, batch)
 }
 
 // addRows finds the payments of some rows. Only the references of reversals, and of rows without a payment of the day, are looked up in
 // the store.
-func (r *run) addRows(ctx context.Context, s *survey, rows []statement.Row) error {
+func (r *intake) addRows(ctx context.Context, rows []statement.Row) error {
 	matches := make([]alias, len(rows))
 	var unknown []string
 	for i, row := range rows {
-		matches[i] = r.scratch.resolve(row.References...)
+		matches[i] = r.scratch.resolve(row.Names()...)
 		if matches[i].Key == "" || row.Kind == statement.Reversal {
-			unknown = append(unknown, row.References...)
+			unknown = append(unknown, row.Names()...)
 		}
 	}
 	found, err := r.loadNamed(ctx, unknown)
 	if err != nil {
 		return err
 	}
+	lines := make([]line, len(rows))
 	for i, row := range rows {
 		if matches[i].Key == "" && found {
-			matches[i] = r.scratch.resolve(row.References...)
+			matches[i] = r.scratch.resolve(row.Names()...)
 		}
 		sends, receives := row.Sender == r.tenant, row.Receiver == r.tenant
 		if sends != receives && !row.Directed {
@@ -181,16 +213,19 @@ func (r *run) addRows(ctx context.Context, s *survey, rows []statement.Row) erro
 		if refund, ok := refundMadeBy(row, r.scratch); ok {
 			matches[i], row.Kind = refund, statement.Payment
 		}
-		s.rows++
-		if row.Directed {
-			s.directed++
-		}
-		s.add(row, matches[i])
-		key := cmp.Or(matches[i].Key, r.keyOf(row))
-		row.References = nil
-		r.addLine(key, line{Row: row, Number: s.rows})
+		r.survey.add(row, matches[i])
+		l := line{Row: row, Number: r.survey.rows, Day: row.Day(r.day.from)}
+		l.Key = cmp.Or(matches[i].Key, r.keyOf(l))
+		l.Text = strings.ToValidUTF8(l.Text[:min(len(l.Text), maxText)], "")
+		lines[i] = l
 	}
-	return errors.Join(r.scratch.err, ctx.Err())
+	if err := r.joinEntries(ctx, lines); err != nil {
+		return err
+	}
+	for _, l := range lines {
+		r.stage.addLine(l.Key, true, l)
+	}
+	return errors.Join(r.scratch.err, r.stage.err, ctx.Err())
 }
 
 // refundMadeBy returns the refund that a rail has made by a reversal. Such a row names the refund and moves money the same way, whereas
@@ -209,36 +244,52 @@ func refundMadeBy(row statement.Row, payments *scratch) (alias, bool) {
 	return alias{}, false
 }
 
-// keyOf names a row without a payment, the same in every run.
-func (r *run) keyOf(row statement.Row) string {
-	if len(row.References) > 0 {
-		return row.References[0]
+// keyOf names a row without a payment, the same in every file.
+func (r *intake) keyOf(l line) string {
+	if len(l.References) > 0 {
+		return l.References[0]
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %s", r.date, row.Date, row.Text, row.Amount))
+	content := fmt.Appendf(nil, "%q %s", l.Day, l.Amount)
+	ofFormat3 := func(s ops.StoredStatement) bool { return s.StoredAt == 0 && s.Date == r.date }
+	if l.Day == "" || slices.ContainsFunc(r.statements, ofFormat3) {
+		content = fmt.Appendf(nil, "%q %q %q %s", r.date, l.Date, l.Text, l.Amount)
+	}
+	sum := sha256.Sum256(content)
 	return fmt.Sprintf("no reference %x", sum[:6])
 }
 
-// describe works out which payments the run's statement must have, and which stored statements it replaces.
-func (r *run) describe(summary statement.Summary, s *survey, declared ops.StatementOptions) {
-	r.signed = s.signed()
-	c := &ops.StoredStatement{Run: r.id, Date: r.date, Name: declared.Name, Covers: declared.Covers, Summary: ops.StatementSummary{
-		Format: string(summary.Format), Layout: summary.Layout, Window: summary.Window, Rows: s.rows, OtherLines: summary.Skipped,
-		Directed: r.signed || s.directed > 0, Places: []string{}, Balances: []ops.StatementBalance{},
-	}}
-	for _, b := range summary.Balances {
-		balance := ops.StatementBalance{Currency: string(b.Opening.Currency), Opening: b.Opening.Decimal(), Closing: b.Closing.Decimal()}
-		c.Summary.Balances = append(c.Summary.Balances, balance)
+// describe works out the accounts of the run's statement, which payments it must have, and which stored statements it replaces.
+func (r *intake) describe(summary statement.Summary, declared ops.StatementOptions) error {
+	s := &r.survey
+	c := &ops.StoredStatement{
+		Run: r.id, Date: r.date, Name: declared.Name, Covers: declared.Covers, StoredAt: r.began.UnixMilli(),
+		Accounts: r.accounts, FeesIncluded: summary.FeesIncluded,
+		Summary: ops.StatementSummary{
+			Format: string(summary.Format), Layout: summary.Layout, Window: summary.Window, Rows: s.rows, OtherLines: summary.Skipped + r.otherRows,
+			Directed: s.signed() || s.directed > 0, Places: []string{}, Balances: []ops.StatementBalance{},
+		},
 	}
+	for _, b := range summary.Balances {
+		c.Summary.Balances = append(c.Summary.Balances, ops.StatementBalance{
+			Account: b.Account, Currency: string(b.Opening.Currency), Opening: b.Opening.Decimal(), Closing: b.Closing.Decimal(),
+		})
+	}
+	ofAccount := s.dated && c.Summary.Directed || len(summary.Balances) > 0 || len(namesOfAccounts(c.Accounts)) > 0
+	c.List = summary.Format == statement.Mojaloop || summary.Format == statement.Table && !ofAccount
 	r.choosePlaces(c, s, declared.Rail)
+	if err := assignAccounts(c, r.statements); err != nil {
+		return err
+	}
 	c.From, c.To = r.day.from.UnixMilli(), min(r.day.to.UnixMilli(), r.began.Add(cutoffMargin).UnixMilli()+1)
 	if summary.Window != "" && s.first > 0 {
 		c.From, c.To = s.first-cutoffMargin.Milliseconds(), s.last+cutoffMargin.Milliseconds()+1
 	}
 	r.statements = slices.DeleteFunc(r.statements, func(old ops.StoredStatement) bool {
-		if !replaces(c, &old) {
+		if !replaces(c, &old, declared.Replace) {
 			return false
 		}
-		r.outcome.Replaced = append(r.outcome.Replaced, old.Run)
+		c.Replaces = append(c.Replaces, old.Run)
+		r.outcome.changedDays[old.Date] = c.StoredAt
 		return true
 	})
 	// A settlement window begins where the one before it ended.
@@ -247,13 +298,14 @@ func (r *run) describe(summary statement.Summary, s *survey, declared ops.Statem
 			c.From = min(c.From, old.To-2*cutoffMargin.Milliseconds())
 		}
 	}
-	r.current = c
+	r.current, r.outcome.Replaced = c, c.Replaces
 	r.statements = append(r.statements, *c)
+	return nil
 }
 
 // choosePlaces takes the declared rail, or else the places of the payments that the rows match. A statement that matches none is
-// about the same places as the last one of its kind.
-func (r *run) choosePlaces(c *ops.StoredStatement, s *survey, rail string) {
+// about the same places as the last one of its account or, if it names none, of its kind.
+func (r *intake) choosePlaces(c *ops.StoredStatement, s *survey, rail string) {
 	byRows := func(a, b string) int { return cmp.Or(cmp.Compare(s.places[b], s.places[a]), cmp.Compare(a, b)) }
 	places := slices.SortedFunc(maps.Keys(s.places), byRows)
 	if rail != "" {
@@ -262,6 +314,9 @@ func (r *run) choosePlaces(c *ops.StoredStatement, s *survey, rail string) {
 	isTable, latest := c.Summary.Format == string(statement.Table), ""
 	for _, old := range r.statements {
 		alike := old.Summary.Format == c.Summary.Format && old.Summary.Layout == c.Summary.Layout && (!isTable || c.Summary.Layout != "")
+		if names := namesOfAccounts(c.Accounts); len(names) > 0 && len(namesOfAccounts(old.Accounts)) > 0 {
+			alike = slices.Contains(namesOfAccounts(old.Accounts), names[0])
+		}
 		unplaced := rail == "" && len(s.places) == 0
 		if alike && unplaced && len(old.Summary.Places) > 0 && old.Date >= latest {
 			places, latest = old.Summary.Places, old.Date
@@ -282,8 +337,10 @@ func sharePlace(a, b *ops.StoredStatement) bool {
 	return slices.ContainsFunc(a.Summary.Places, func(place string) bool { return slices.Contains(b.Summary.Places, place) })
 }
 
-// replaces reports whether a statement is a further version of an older one.
-func replaces(c, old *ops.StoredStatement) bool {
+// replaces reports whether a statement is a further version of an older one. Only for a list does that go without saying.
+func replaces(c, old *ops.StoredStatement, declared bool) bool {
+	wasList := old.List || old.StoredAt == 0 && old.Summary.Format == c.Summary.Format && len(old.Summary.Balances) == 0
+	corrects := c.List && wasList || declared && hasAccountsOf(c, old)
 	sameTime := old.Date == c.Date
 	if c.Summary.Window != "" && old.Summary.Window != "" {
 		sameTime = old.Summary.Window == c.Summary.Window
@@ -291,7 +348,7 @@ func replaces(c, old *ops.StoredStatement) bool {
 	opposite := func(one, other string) bool {
 		return slices.Contains(c.Covers, one) && slices.Contains(old.Covers, other)
 	}
-	if !sameTime || opposite(coversIncoming, coversOutgoing) || opposite(coversOutgoing, coversIncoming) {
+	if !corrects || !sameTime || opposite(coversIncoming, coversOutgoing) || opposite(coversOutgoing, coversIncoming) {
 		return false
 	}
 	return sharePlace(c, old) || len(old.Summary.Places) == 0
@@ -303,37 +360,6 @@ func placeOf(s *ops.StoredStatement) string {
 		return ""
 	}
 	return s.Summary.Places[0]
-}
-
-// loadStoredRows adds the rows that earlier statements have for the payments and references of the run.
-func (r *run) loadStoredRows(ctx context.Context) error {
-	stored := map[string]bool{}
-	for _, s := range r.statements {
-		if s.Run != r.id {
-			stored[s.Run] = true
-		}
-	}
-	if len(stored) == 0 {
-		return nil
-	}
-	return r.scratch.eachName(func(names []string) error {
-		rows, err := r.history.Rows(ctx, names)
-		if err != nil {
-			return err
-		}
-		for _, row := range rows {
-			if !stored[row.Run] {
-				continue
-			}
-			var l line
-			if err := json.Unmarshal(row.Record, &l); err != nil {
-				return fmt.Errorf("row %d of the statement of run %s: %w", row.Number, row.Run, err)
-			}
-			l.Run = row.Run
-			r.addLine(cmp.Or(r.scratch.resolve(row.Key).Key, row.Key), l)
-		}
-		return nil
-	})
 }
 
 // cutoffMargin is how close to the end of a statement a payment may be on either that or the next, because clocks differ.

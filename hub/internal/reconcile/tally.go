@@ -2,27 +2,24 @@ package reconcile
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/ops"
 )
 
 // tally adds up the verdicts of a run.
 type tally struct {
-	totals          totals
-	moves, inFlight moveSums
+	totals  totals
+	figures *figures
 	// explained has the rows that need no payment, with their fate as the category.
 	explained, fees moveSums
-	// findings and rows wait until there is a batch of them.
+	// findings wait until there is a batch of them.
 	findings []finding
-	rows     []ops.StatementRow
 }
 
 func (r *run) compare(ctx context.Context) error {
-	t := &tally{totals: totals{}, moves: moveSums{}, inFlight: moveSums{}, explained: moveSums{}, fees: moveSums{}}
+	t := &tally{totals: totals{}, figures: newFigures(&r.rules), explained: moveSums{}, fees: moveSums{}}
 	err := r.scratch.eachGroup(func(g *group) error {
 		r.progress(phaseComparing)
 		v, err := r.verdictOf(ctx, g)
@@ -31,11 +28,14 @@ func (r *run) compare(ctx context.Context) error {
 		}
 		r.clear(g, &v)
 		r.countPayments(t, g, &v)
-		if err := r.countRows(t, g, &v); err != nil {
-			return err
+		t.figures.add(g, &v)
+		for _, row := range v.rows {
+			if row.Listed > 0 {
+				t.countRow(&r.current.Summary, row)
+			}
 		}
 		t.findings = append(t.findings, v.findings...)
-		if len(t.findings) >= batchSize || len(t.rows) >= 4*batchSize {
+		if len(t.findings) >= batchSize || len(t.figures.full)*itemsPerPage >= 10*batchSize {
 			return r.flush(ctx, t)
 		}
 		return ctx.Err()
@@ -56,12 +56,6 @@ func (r *run) countPayments(t *tally, g *group, v *verdict) {
 		}
 		today = today || p.Today
 		carried = carried || p.Started < r.day.from.UnixMilli() && r.day.has(time.UnixMilli(p.Completed))
-		switch {
-		case p.Today && p.State == contract.Committed:
-			t.moves.add(p.Moves...)
-		case !p.State.Final() && p.Started < r.day.to.UnixMilli():
-			t.inFlight.add(p.Moves...)
-		}
 	}
 	count := func(n *int64, is bool) {
 		if is {
@@ -75,10 +69,14 @@ func (r *run) countPayments(t *tally, g *group, v *verdict) {
 	count(&r.result.Uncovered, v.uncovered)
 }
 
-// countRows accounts for the rows of the run's statement, and queues them to be stored.
-func (r *run) countRows(t *tally, g *group, v *verdict) error {
-	for _, row := range v.rows {
-		switch summary := &r.current.Summary; row.fate {
+// countRow accounts for a row of the run's statement.
+func (t *tally) countRow(summary *ops.StatementSummary, row accountedRow) {
+	summary.Repeated += row.Listed
+	if row.Run == "" {
+		summary.Repeated--
+	}
+	for range row.Listed {
+		switch row.fate {
 		case rowMatched:
 			summary.Matched++
 		case rowCarried:
@@ -86,32 +84,34 @@ func (r *run) countRows(t *tally, g *group, v *verdict) error {
 		case rowReported:
 			summary.Reported++
 		default:
-			t.explained.add(move{Category: ops.Category(row.fate), Amount: amount(row.Amount)})
-		}
-		if row.Fee != 0 && row.fate != rowUnsettled {
-			t.fees.add(move{Category: ops.CategoryCharges, Amount: amount{-row.Fee, row.Amount.Currency}})
+			t.explained.add(move{Category: ops.Category(row.fate), Amount: amount{row.Amount.Minor + row.booked, row.Amount.Currency}})
 		}
 	}
-	for _, l := range g.lines {
-		if l.Run != "" {
-			continue
-		}
-		l.Directed = l.Directed || r.signed
-		record, err := json.Marshal(l)
-		if err != nil {
-			return err
-		}
-		t.rows = append(t.rows, ops.StatementRow{Number: l.Number, Key: g.key, Record: record})
+	if row.Fee != 0 && row.fate != rowUnsettled {
+		t.fees.add(move{Category: ops.CategoryCharges, Amount: amount{-row.Fee, row.Amount.Currency}})
 	}
-	return nil
 }
 
-// flush reports the waiting findings. One that is only carried is reported when it is new, and again by the runs of that same day.
+// reports decides whether a finding is part of the run's report. One that is only carried is reported when it is new, and again by the
+// runs of its own day, so that a day with an open break is never CLEAN. The statement of another place does not report it.
+func (r *rules) reports(f finding, known *ops.BreakCase) bool {
+	switch {
+	case !f.carried, known == nil, known.State == ops.BreakCleared:
+		return true
+	case known.Date != r.date:
+		return false
+	case f.Source == sourceBooks, known.Break.Item == nil && f.Item != nil: // the latter is of data format 3, and now gets its row
+		return true
+	}
+	return known.State == ops.BreakOpen && (r.current == nil || f.Place == "" || slices.Contains(r.current.Summary.Places, f.Place))
+}
+
+// flush reports the waiting findings, and stores the full pages of items.
 func (r *run) flush(ctx context.Context, t *tally) error {
 	for batch := range slices.Chunk(t.findings, batchSize) {
 		ids := make([]string, len(batch))
 		for i := range batch {
-			ids[i] = fingerprint(r.tenant, batch[i].Break)
+			ids[i] = fingerprint(r.tenant, batch[i])
 		}
 		cases, err := r.history.Find(ctx, ids)
 		if err != nil {
@@ -123,8 +123,7 @@ func (r *run) flush(ctx context.Context, t *tally) error {
 		}
 		for i, f := range batch {
 			c := known[ids[i]]
-			reported := c != nil && c.State != ops.BreakCleared
-			if f.carried && reported && (c.Date != r.date || f.Source == sourceStatement) {
+			if !r.reports(f, c) {
 				continue
 			}
 			r.result.Breaks++
@@ -136,27 +135,21 @@ func (r *run) flush(ctx context.Context, t *tally) error {
 		}
 	}
 	t.findings = t.findings[:0]
-	if len(t.rows) == 0 {
-		return nil
-	}
-	err := r.storeRows(ctx, t.rows)
-	t.rows = t.rows[:0]
+	err := r.storeItems(ctx, t.figures.full)
+	t.figures.full = nil
 	return err
 }
 
 // sumUp completes the result and the figures of the day close.
 func (r *run) sumUp(t *tally) {
 	r.result.Totals = t.totals.list()
-	r.outcome.Figures = ops.DayFigures{
-		Date: r.date, TimeZone: r.day.from.Location().String(), Run: r.id, ReadAt: r.began.UnixMilli(), EndsAt: r.day.to.UnixMilli(),
-		Entries: t.moves.entries(r.date), InFlight: t.inFlight.entries(r.date), Warnings: r.result.Warnings,
-	}
 	if c := r.current; c != nil {
 		c.Summary.Explained, c.Fees = t.explained.rows(), t.fees.rows()
 		r.statements[len(r.statements)-1] = *c
 		r.result.Statement, r.outcome.Statement = &c.Summary, c
 	}
-	r.outcome.Figures.Statements = slices.DeleteFunc(slices.Clone(r.statements), func(s ops.StoredStatement) bool { return s.Date != r.date })
+	r.outcome.Figures.Run, r.outcome.Figures.Warnings = r.id, r.result.Warnings
+	t.figures.finish(&r.outcome.Figures)
 }
 
 func (s moveSums) rows() []ops.ExplainedRows {

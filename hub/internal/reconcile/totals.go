@@ -59,7 +59,7 @@ func (v *verdict) countSide(side string, p *payment, posted, all []posting) {
 // countRows counts the payments and the fees of the run's statement.
 func (v *verdict) countRows(s *rowSet) {
 	for _, l := range s.paid {
-		if l.Run != "" {
+		if l.Listed == 0 {
 			continue
 		}
 		v.entries = append(v.entries, entry{statementAmounts, l.size()})
@@ -68,7 +68,7 @@ func (v *verdict) countRows(s *rowSet) {
 		}
 	}
 	for _, l := range s.own {
-		if l.Run == "" && l.Kind == statement.Charge {
+		if l.Listed > 0 && l.Kind == statement.Charge {
 			v.entries = append(v.entries, entry{statementFees, amount(l.Amount.Neg())})
 		}
 	}

@@ -10,9 +10,11 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // startReconciliation executes the reconciliations of the tenants whose books this node can read. It returns nil without a store or tenants.
@@ -40,6 +42,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 		system, _ := systems(t.ID)
 		tenants[t.ID] = operations.ReconciledTenant{
 			System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID),
+			AccountCodes: t.Reconciliation.AccountCodes,
 		}
 		rails[t.ID] = railIDs(t)
 		if t.Scheme == tenant.SchemeMojaloop {
@@ -53,6 +56,10 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*operatio
 		Tenants: tenants, Rails: rails, Engine: client, Receive: box.Receive, Decide: box.Decide,
 		PaymentAPIs: append(api.TransferAPIs(), contract.APISchemeTransfers),
 		Folder:      filepath.Join(n.Engine.Data, "reconciliation.tmp"), Retention: n.Operations.Retention, Log: n.log, Now: time.Now,
+		Upgrading: func(ctx context.Context) (bool, error) {
+			rules, err := start.Rules(ctx, client)
+			return rules == payment.FirstRules, err
+		},
 		Partitions: func(ctx context.Context) (int, error) {
 			topology, err := client.Gateway().Topology(ctx, &gatewaypb.TopologyRequest{})
 			return int(topology.GetPartitionsCount()), err

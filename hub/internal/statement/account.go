@@ -32,7 +32,7 @@ type figure struct {
 	minor int64
 }
 
-// sums are not negative.
+// sums are those of the columns.
 type sums struct{ debits, credits, fees int64 }
 
 func newAccount(currency money.Currency) *account {
@@ -44,9 +44,13 @@ func (a *account) amount(minor int64) money.Amount {
 }
 
 func (s *sums) add(r Row) {
+	s.fees += r.Fee
+	if r.takenBack {
+		s.debits -= r.Amount.Minor
+		return
+	}
 	s.debits += max(-r.Amount.Minor, 0)
 	s.credits += max(r.Amount.Minor, 0)
-	s.fees += r.Fee
 }
 
 // maxSum leaves room to add a few sums without an overflow.

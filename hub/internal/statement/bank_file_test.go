@@ -63,6 +63,7 @@ func TestThePagesOfAnArchiveAreJoinedByAccount(t *testing.T) {
 func TestEachSpellingOfADateGivesTheSameDay(t *testing.T) {
 	for _, date := range []string{
 		"2026-05-03", "2026-05-03T23:00:00+03:00", "03/05/2026", "5/3/2026, 8:00:00 PM", "03.05.26", "260503", "03-MAY-2026", "May 3, 2026",
+		"46145",
 	} {
 		if got := (&Row{Date: date}).Day(time.Date(2026, 5, 4, 0, 0, 0, 0, time.UTC)); got != "2026-05-03" {
 			t.Errorf("%s is read as %q", date, got)

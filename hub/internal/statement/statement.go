@@ -47,6 +47,8 @@ type Row struct {
 	Receiver string `json:"-"`
 	// Text is the description. It may hold personal data.
 	Text string `json:"text,omitempty"`
+	// takenBack reports that it is money in, written into the debit column.
+	takenBack bool
 }
 
 // Status is what a statement says became of a movement.

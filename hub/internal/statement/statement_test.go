@@ -120,9 +120,9 @@ func TestTablesAreReadAsPeopleSaveThem(t *testing.T) {
 
 		"Date,Details,Debit,Credit,Balance (USD)\nd,Paid INV/2026/17,1,,9\n": "INV/2026/17 -1.00 USD; from 10.00 to 9.00 USD",
 
-		bank + "d,Total Energies,,5,,,USD\n":      "-5.00 USD",
-		bank + "d,x,a,-5,,,USD\nd,x,b,-1,,,USD\n": "a -5.00 USD; b -1.00 USD",
-		bank + "d,x,a,5,,,USD\nd,x,a,-5,,,USD\n":  "a -5.00 USD; a 5.00 USD",
+		bank + "d,Total Energies,,5,,,USD\n":                    "-5.00 USD",
+		bank + "d,x,a,-5,,,USD\nd,x,b,-1,,,USD\n":               "a -5.00 USD; b -1.00 USD",
+		bank + "d,x,a,5,,,USD\nd,x,a,-5,,,USD\nTotal,,,0,,,USD": "a -5.00 USD; a 5.00 USD",
 	} {
 		if got := read(content, Options{}); got != want {
 			t.Errorf("%q is read as %q, want %q", content, got, want)

@@ -176,7 +176,7 @@ func (t *table) readRow(row sheet.Row) error {
 		return err
 	}
 	t.last = r.Amount.Currency
-	if r.Amount.Minor == 0 && r.Fee == 0 && r.Status == Settled { // it moves nothing
+	if r.Amount.Minor == 0 && r.Status == Settled { // it moves nothing
 		t.summary.Skipped++
 		return nil
 	}
@@ -255,7 +255,7 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 	if err := t.readAmounts(row, &r); err != nil {
 		return r, err
 	}
-	r.Account, r.Receipt, r.Kind = t.accountName, firstReference(id), kindOf(t.summary.Format, kind, r.Amount)
+	r.Account, r.Receipt, r.Kind = t.accountName, firstReference(id), cmp.Or(r.Kind, kindOf(t.summary.Format, kind, r.Amount))
 	r.suggest(kindOf(t.summary.Format, description, r.Amount))
 	if t.summary.Format != Table { // these providers write the description of their own movements themselves
 		r.Kind, r.EntryID = cmp.Or(r.Kind, r.Hint), r.Receipt

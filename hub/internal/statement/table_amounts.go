@@ -37,7 +37,7 @@ func (t *table) readAmounts(row sheet.Row, r *Row) error {
 		case r.Amount.Minor != 0:
 			return errors.New("it has both a debit and a credit")
 		case name == "debit" && !n.marked && n.minor*t.debitSign < 0: // a debit that is taken back
-			r.Amount.Minor, r.Directed = abs(n.minor), true
+			r.Amount.Minor, r.Directed, r.takenBack = abs(n.minor), true, true
 		case name == "debit":
 			r.Amount.Minor, r.Directed = -abs(n.minor), true
 		case name == "credit" && t.summary.Format == Mojaloop: // what a participant receives lowers its position at the switch
@@ -45,6 +45,10 @@ func (t *table) readAmounts(row sheet.Row, r *Row) error {
 		default:
 			r.Amount.Minor, r.Directed = n.minor, name == "credit" || n.marked || t.has("balance")
 		}
+	}
+	if stated && r.Amount.Minor == 0 && r.Fee != 0 {
+		r.Amount.Minor, r.Fee, r.Directed, r.Kind = -r.Fee, 0, true, Charge
+		return nil
 	}
 	if !stated && r.Status == Settled {
 		return errors.New("the amount is empty")

@@ -27,7 +27,7 @@ var commands = []auth.Action{auth.Deploy, auth.Start, auth.Modify, auth.FinishJo
 
 // reservedMessages are the messages that need more than the permission to publish.
 var reservedMessages = func() map[string]auth.Action {
-	reserved := map[string]auth.Action{AuditMessage: auth.PublishAudit}
+	reserved := map[string]auth.Action{AuditMessage: auth.PublishAudit, contract.MessageReconciliationArchive: auth.PublishAudit}
 	for _, name := range contract.Messages() {
 		reserved[name] = auth.PublishScheme
 	}

@@ -5,8 +5,6 @@ import type { Loaded } from './load.svelte';
 import type { Key } from './texts/index.svelte';
 import Accounts from './screens/Accounts.svelte';
 import Actions from './screens/Actions.svelte';
-import Breaks from './screens/Breaks.svelte';
-import Days from './screens/Days.svelte';
 import Decision from './screens/Decision.svelte';
 import Decisions from './screens/Decisions.svelte';
 import Doctor from './screens/Doctor.svelte';
@@ -51,8 +49,8 @@ export const pages: Page[] = [
   { path: '/places', title: 'places', menu: 'operations', shows: Places },
   { path: '/actions', title: 'actions', menu: 'operations', shows: Actions },
   { path: '/reconciliations', title: 'reconciliations', menu: 'finance', shows: Reconciliations },
-  { path: '/breaks', title: 'breaks', menu: 'finance', shows: Breaks },
-  { path: '/days', title: 'days', menu: 'finance', shows: Days },
+  { path: '/breaks', title: 'breaks', menu: 'finance', loads: () => import('./screens/Breaks.svelte') },
+  { path: '/days', title: 'days', menu: 'finance', loads: () => import('./screens/Days.svelte') },
   { path: '/accounts', title: 'accounts', menu: 'finance', shows: Accounts },
   { path: '/processes', title: 'processes', menu: 'development', shows: Processes },
   { path: '/decisions', title: 'decisions', menu: 'development', shows: Decisions },

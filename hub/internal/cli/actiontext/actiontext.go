@@ -24,6 +24,12 @@ func Request(a contract.OperatorAction) []string {
 	}
 	for _, t := range a.Targets {
 		add("target", Target(t))
+		if b := t.Booking; b != nil {
+			add(string(b.Kind), strings.Join(strings.Fields(fmt.Sprintln(b.Place, b.Amount.Value, b.Amount.Currency, b.Reference, b.Text)), " "))
+			if b.Rule != nil {
+				add("rule", fmt.Sprintf("rows with %q, up to %s each", b.Rule.Text, b.Rule.Limit))
+			}
+		}
 	}
 	if a.Amount != nil {
 		add("amount", a.Amount.Value+" "+a.Amount.Currency)

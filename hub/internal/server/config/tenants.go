@@ -134,6 +134,8 @@ type Reconciliation struct {
 	TimeZone string `koanf:"timeZone"`
 	// Daily is the time of day, such as 02:00, at which the previous day is reconciled; empty turns the schedule off.
 	Daily string `koanf:"daily"`
+	// AccountCodes maps accounts of the day's journal, such as rail:mpesa or provider-charges:mpesa, to those of your general ledger.
+	AccountCodes map[string]string `koanf:"accountCodes"`
 }
 
 // validate checks the settings of a tenant.
@@ -375,6 +377,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		choice("callbacks.method", t.Callbacks.Method, "POST", "PUT")
 		choice("signature.mode", t.Signature.Mode, "off", "phee-v1", "jws")
 		t.Reconciliation.validate(t.ID, refuse)
+		validateAccountCodes(t, refuse)
 		if t.Scheme == "mojaloop" {
 			simulated := l.simulators && t.Mojaloop.Hub == ""
 			if u, err := url.Parse(t.Mojaloop.Hub); !simulated && (err != nil || u.Host == "") {

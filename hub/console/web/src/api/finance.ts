@@ -1,7 +1,7 @@
 // Breaks, day closes and the built-in ledger's accounts.
 import { get, type Query } from './call';
 import type { Break } from './reconciliations';
-import type { Action, List, Sum } from './types';
+import type { Action, Booking, List, Sum } from './types';
 
 export type Resolution = 'compensate' | 'refund' | 'dismiss';
 
@@ -17,6 +17,7 @@ export interface BreakCase {
   closedBy?: string;
   break: Break;
   actions: Resolution[];
+  booked?: boolean;
   notes?: { actionId: string; at: number; by: string; what: string; assignee?: string; text: string }[];
 }
 
@@ -39,6 +40,8 @@ export interface DayClose extends Day {
   positions: Position[];
   changes: (Sum & { place: string; currency: string; category: string; bookedOn?: string })[];
   journal: { ledgerAccount: string; currency: string; debit?: string; credit?: string; memo: string }[];
+  entries?: (Sum & { date: string; place: string; currency: string; category: string })[];
+  openItems?: { place: string; currency: string; date?: string; reference: string; amount: string; breakId?: string }[];
   openBreaks: number;
   withoutStatement: string[];
   warnings: string[];
@@ -68,8 +71,15 @@ export const breaks = (q: Query, s: AbortSignal) => get<List<BreakCase>>(v1 + 'b
 export const breakCase = (key: string, s: AbortSignal) => get<BreakCase>(v1 + 'breaks/' + id(key), {}, s);
 
 export const dayPath = (tenant: string, date: string) => `${v1}day-closes/${id(tenant)}/${id(date)}`;
-export const days = (tenant: string, after: string, s: AbortSignal) => get<List<Day>>(v1 + 'day-closes/' + id(tenant), { after }, s);
+export const days = (tenant: string, q: Query, s: AbortSignal) => get<List<Day>>(v1 + 'day-closes/' + id(tenant), q, s);
 export const day = (tenant: string, date: string, s: AbortSignal) => get<DayClose>(dayPath(tenant, date), {}, s);
+
+export interface DayItem { reference: string; amount: string; processInstanceKey?: string; breakId?: string; descriptionText?: string }
+export const dayItems = (d: DayClose, q: Query, s: AbortSignal) => get<List<DayItem>>(dayPath(d.tenantId, d.date) + '/items', q, s);
+
+export type Rule = Required<Booking> & { breakId: string };
+export const rulesPath = (tenant: string) => `${v1}booking-rules/${id(tenant)}`;
+export const rules = async (tenant: string, s: AbortSignal) => (await get<List<Rule>>(rulesPath(tenant), {}, s)).items;
 
 export const accountsPath = (tenant: string) => `${v1}ledgers/${id(tenant)}/accounts`;
 export const accounts = (tenant: string, after: string, s: AbortSignal) => get<List<Account>>(accountsPath(tenant), { after }, s);

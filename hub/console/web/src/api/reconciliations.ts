@@ -1,12 +1,12 @@
 // Reconciliation runs and their breaks.
 import { get, post } from './call';
-import type { List, Sum } from './types';
+import type { BookingKind, List, Sum } from './types';
 
 export const sums = ['hubDebits', 'booksDebits', 'hubCredits', 'booksCredits', 'booksFees', 'statement', 'statementFees'] as const;
 
 export const kinds = [
   'missing-in-books', 'missing-in-statement', 'missing-in-hub', 'duplicate', 'different-amount', 'different-direction', 'different-account',
-  'different-state', 'stale-hold', 'wrong-total',
+  'different-state', 'stale-hold', 'wrong-total', 'balance-gap',
 ];
 
 export interface Statement {
@@ -15,10 +15,11 @@ export interface Statement {
   directed: boolean;
   rows: number;
   matched: number;
+  repeated?: number;
   carried: number;
   reported: number;
   explained: (Sum & { kind: string; currency: string })[];
-  balances: { currency: string; opening: string; closing: string }[];
+  balances: { account?: string; currency: string; opening: string; closing: string }[];
 }
 
 export interface Run {
@@ -60,6 +61,10 @@ export interface Break {
   currency?: string;
   foundAmount?: string;
   foundCurrency?: string;
+  item?: {
+    amount: string; currency: string; direction?: 'in' | 'out'; date?: string; descriptionText?: string; account?: string; reference?: string;
+    bookings: BookingKind[];
+  };
   detail: string;
   open: boolean;
 }
@@ -82,7 +87,13 @@ export function base64(file: File): Promise<string> {
 }
 
 /** What a file does not say by itself. */
-export interface Layout { columns: Record<string, string>; currency: string; rail: string; window: string; saveAs: string }
+export interface Layout { columns: Record<string, string>; currency: string; rail: string; account: string; window: string; saveAs: string; replace: boolean }
+
+/** The beginning of a file that cannot be read as it is. */
+export interface Sample { problem?: string; headings: string[]; rows: string[][] }
+
+export const sample = async (tenantId: string, file: File) =>
+  post<Sample>('/api/v1/statements/preview', { tenantId, statement: { content: await base64(file) } });
 
 export async function start(tenantId: string, date: string, dryRun: boolean, file: File | undefined, layout: Layout, key: string) {
   const columns = Object.fromEntries(Object.entries(layout.columns).filter(([, heading]) => heading));

@@ -254,11 +254,11 @@ export interface Inbound {
   matches?: { transfer: Transfer; because: string[] }[];
 }
 
-export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'approve-new-rows' | 'recover' | 'skip-recovery' | 'assign-break' | 'note-break' | 'sign-day' | 'migrate' | 'engine'
+export type ActionKind = 'retry' | 'resolve' | 'cancel' | 'set-variables' | 'move' | 'decide' | 'refund' | 'settle' | 'open-account' | 'fund' | 'block-account' | 'unblock-account' | 'approve-batch' | 'approve-new-rows' | 'recover' | 'skip-recovery' | 'assign-break' | 'note-break' | 'book' | 'sign-day' | 'migrate' | 'engine'
   | 'pause-rail' | 'resume-rail' | 'register-rail' | 'assign' | 'confirm-move' | 'return';
 export type ActionState = 'WAITING' | 'RUNNING' | 'DONE' | 'PARTLY' | 'FAILED' | 'REFUSED' | 'EXPIRED' | 'SUSPENDED' | 'CANCELLED';
 
-export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; batchId?: string; breakId?: string; day?: string; rail?: string }
+export interface Target { transactionId?: string; tenantId?: string; processInstanceKey?: string; incidentKey?: string; jobKey?: string; inboxKey?: string; account?: string; batchId?: string; breakId?: string; booking?: Booking; day?: string; rail?: string }
 
 export interface Action {
   processInstanceKey: string;
@@ -297,3 +297,14 @@ export interface Volume {
 }
 
 export interface Volumes { step: number; total: Volume; points: Volume[] }
+
+export type BookingKind = 'match' | 'credit' | 'return' | 'charge' | 'transfer' | 'write-off';
+
+export interface Booking {
+  kind: BookingKind | 'end-rule';
+  place: string;
+  amount?: { amount: string; currency: string };
+  descriptionText?: string;
+  reference?: string;
+  rule?: { descriptionText: string; limit: string };
+}

@@ -43,6 +43,13 @@
           <p class="sum" class:soft={!b.foundAmount}>{money(b.foundAmount, b.foundCurrency) || t('breaks.nothing')}</p>
           <dl class="facts">
             {#if !b.processInstanceKey}<dt>{t('money.reference')}</dt><dd class="mono wrap">{b.transactionId}</dd>{/if}
+            {#if b.item}
+              {#if b.item.direction}<dt>{t('item.direction')}</dt><dd>{t(`item.${b.item.direction}`)}</dd>{/if}
+              {#if b.item.descriptionText}<dt>{t('column.description')}</dt><dd class="wrap">{b.item.descriptionText}</dd>{/if}
+              {#if b.item.date}<dt>{t('column.date')}</dt><dd>{b.item.date}</dd>{/if}
+              {#if b.item.account}<dt>{t('accounts.account')}</dt><dd class="mono wrap">{b.item.account}</dd>{/if}
+              <dt>{t('position.difference')}</dt><dd>{money(b.item.amount, b.item.currency)}</dd>
+            {/if}
             {#if b.account}<dt>{t('accounts.account')}</dt><dd class="mono wrap">{b.account}</dd>{/if}
             {#if b.evidence}<dt>{t('breaks.evidence')}</dt><dd class="wrap">{b.evidence}</dd>{/if}
           </dl>

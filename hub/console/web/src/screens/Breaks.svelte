@@ -67,9 +67,9 @@
                 <td class="pick"><input type="checkbox" value={c.id} bind:group={picked} aria-label={t('breaks.select', { id: b.transactionId })} /></td>
                 <td><a data-lead href={to('/breaks/' + part(c.id))}>{named('break', b.kind)}</a>{#if c.state !== 'OPEN'}{' '}<Badge kind="case" value={c.state} />{/if}
                   <div class="soft small">{c.tenantId} · {c.date} · {place(b.place || b.source)}</div></td>
-                <td class="mono small wrap wide">{b.transactionId}</td>
-                <td class="end sum">{money(b.amount, b.currency) || '–'}</td>
-                <td class="end sum">{money(b.foundAmount, b.foundCurrency) || '–'}</td>
+                <td class="wrap wide">{b.item?.descriptionText ?? ''}<div class="mono small">{b.transactionId}</div></td>
+                <td class="end sum">{money(b.amount, b.currency)}</td>
+                <td class="end sum">{money(b.foundAmount, b.foundCurrency)}{#if b.item?.direction}<div class="soft small">{t(`item.${b.item.direction}`)}</div>{/if}</td>
                 <td class="wrap">{c.owner ?? ''}</td>
                 <td class="end soft push sum">{duration(Math.max(1000, (c.closedAt || clockNow()) - c.openedAt))}</td>
               </tr>
@@ -85,6 +85,6 @@
 <style>
   select { width: auto; max-width: 100%; }
   .bulk { padding: .5rem 1rem; gap: 1rem; background: var(--info-back); border-bottom: 1px solid var(--line); }
-  .pick { width: 1%; }
+  .pick { width: 1%; min-width: 1.25rem; }
   .sum { white-space: nowrap; }
 </style>

@@ -1,6 +1,9 @@
 <script lang="ts">
+  import { ask } from '../act/ask.svelte';
+  import { endRule } from '../act/bookings';
   import * as finance from '../api/finance';
   import type { List } from '../api/types';
+  import { money, place } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
@@ -9,17 +12,23 @@
   import TenantChoice from '../parts/TenantChoice.svelte';
   import Time from '../parts/Time.svelte';
   import { rows } from '../rows';
-  import { part, route, to } from '../route.svelte';
+  import { filter, part, route, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
 
   const tenants = load(finance.tenants);
   const tenant = $derived(route.query.get('tenant') ?? tenants.data?.[0]?.id ?? '');
-  const list = load(s => (tenant ? finance.days(tenant, route.query.get('after') ?? '', s) : Promise.resolve<List<finance.Day>>({ items: [] })), c => !!c.actions, 10_000);
+  const given = (name: string) => route.query.get(name) ?? '';
+  const list = load(s => (tenant ? finance.days(tenant, { after: given('after'), from: given('from'), to: given('to') }, s) : Promise.resolve<List<finance.Day>>({ items: [] })), c => !!c.actions, 10_000);
+  const rules = load(s => (tenant ? finance.rules(tenant, s) : Promise.resolve([])), c => !!c.actions, 10_000);
+  const lastSigned = $derived(list.data?.items.find(d => d.signature)?.date);
 </script>
 
 <h1 tabindex="-1">{t('days')}</h1>
 <section class="card">
-  <header><TenantChoice tenants={tenants.data} value={tenant} /><a class="button" href={to('/reconciliations', { tenant })}>{t('days.reconcile')}</a></header>
+  <header><TenantChoice tenants={tenants.data} value={tenant} />
+    {#each ['from', 'to'] as const as name (name)}<label class="row">{t(`days.${name}`)}<input type="date" value={given(name)} onchange={e => filter({ [name]: e.currentTarget.value, after: '' })} /></label>{/each}
+    {#if given('from') && lastSigned}<a class="button" href="{finance.dayPath(tenant, lastSigned)}/journal.csv?bom=true&from={part(given('from'))}" download="{tenant}-{given('from')}-{lastSigned}-journal.csv">{t('days.journal')}</a>{/if}
+    <a class="button" href={to('/reconciliations', { tenant })}>{t('days.reconcile')}</a></header>
   <Answer of={list}>
     {#snippet children(page)}
       {#if page.items.length}
@@ -42,7 +51,18 @@
     {/snippet}
   </Answer>
 </section>
+{#if rules.data?.length}
+  <section class="card rules"><header><h2>{t('rules')}</h2></header>
+    <table aria-label={t('rules')}><tbody>{#each rules.data as r (r.breakId)}
+      <tr><td class="wrap"><a href={to('/breaks/' + part(r.breakId))}>{r.rule.descriptionText}</a>
+        <div class="soft small">{place(r.place)} · {t(`breaks.${r.kind}`)} · {t('rules.limit')} {money(r.rule.limit, r.amount.currency)}</div></td>
+        <td class="end"><button type="button" onclick={() => ask(endRule(tenant, r), rules.again)}>{t('breaks.end-rule')}</button></td></tr>
+    {/each}</tbody></table>
+  </section>
+{/if}
 
 <style>
-  .button { margin-left: auto; }
+  .rules { margin-top: 1rem; }
+  input { width: auto; }
+  .button:last-child { margin-left: auto; }
 </style>

@@ -45,7 +45,8 @@
               {#if s.reported}<dt>{t('rows.reported')}</dt><dd>{count(s.reported)}</dd>{/if}
               {#if s.carried}<dt>{t('rows.carried')}</dt><dd>{count(s.carried)}</dd>{/if}
               {#each s.explained as e, i (i)}<dt>{named('rows', e.kind)}</dt><dd>{count(e.count)} <span class="soft">({money(e.amount, e.currency)})</span></dd>{/each}
-              {#each s.balances as b (b.currency)}<dt>{t('accounts.balance')}</dt><dd>{amount(b.opening, b.currency)} → {money(b.closing, b.currency)}</dd>{/each}
+              {#if s.repeated}<dt>{t('rows.repeated')}</dt><dd>{count(s.repeated)}</dd>{/if}
+              {#each s.balances as b, i (i)}<dt class="wrap">{t('accounts.balance')} {b.account ?? ''}</dt><dd>{amount(b.opening, b.currency)} → {money(b.closing, b.currency)}</dd>{/each}
             </dl>
             {#if s.rows && !s.directed}<p class="remark soft">{t('rows.undirected')}</p>{/if}
             {#if r.result.uncovered}<p class="remark soft">{t('rows.uncovered', { n: r.result.uncovered })}</p>{/if}

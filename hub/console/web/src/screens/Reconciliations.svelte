@@ -18,13 +18,29 @@
   const list = load(s => api.runs(route.query.get('after') ?? '', s), () => false, 5000);
   const tenants = load(finance.tenants);
   const columns = ['id', 'amount', 'debit', 'credit', 'direction', 'status', 'currency', 'fee', 'balance', 'description'] as const;
-  const layout = $state<api.Layout>({ columns: {}, currency: '', rail: '', window: '', saveAs: '' });
+  const layout = $state<api.Layout>({ columns: {}, currency: '', rail: '', account: '', window: '', saveAs: '', replace: false });
   let tenant = $state(route.query.get('tenant') ?? '');
   let date = $state(new Date(Date.now() - 86_400_000).toISOString().slice(0, 10));
   let files = $state<FileList>();
   let dryRun = $state(false);
   let busy = $state(false);
   let problem = $state.raw<Problem>();
+  let sample = $state.raw<api.Sample>();
+
+  $effect(() => {
+    const file = files?.[0], id = tenant.trim();
+    sample = undefined;
+    if (!file || !tenants.data?.some(x => x.id === id)) return;
+    api.sample(id, file).then(found => { if (file === files?.[0] && found.headings.length) sample = found; }, thrown => { problem = problemOf(thrown); });
+  });
+
+  const columnOf = (heading: string) => Object.keys(layout.columns).find(name => layout.columns[name] === heading) ?? '';
+
+  function choose(heading: string, name: string) {
+    delete layout.columns[columnOf(heading)];
+    if (name) layout.columns[name] = heading;
+    layout.saveAs ||= files?.[0].name ?? '';
+  }
 
   async function start(e: SubmitEvent) {
     e.preventDefault();
@@ -43,16 +59,28 @@
       <label><span>{t('run.tenant')}</span><input required list="tenants" bind:value={tenant} /></label>
       <datalist id="tenants">{#each tenants.data ?? [] as x (x.id)}<option value={x.id}></option>{/each}</datalist>
       <label><span>{t('run.date')}</span><input required type="date" bind:value={date} /></label>
-      <label><span>{t('run.file')}</span><input type="file" bind:files /></label>
+      <label><span>{t('run.file')}</span><input type="file" bind:files onchange={() => { layout.columns = {}; layout.saveAs = ''; }} /></label>
       <label class="row"><input type="checkbox" bind:checked={dryRun} />{t('run.dry')}</label>
       <button class="main" disabled={busy}>{t('run.start')}</button>
       {#if files?.length}
-        <details><summary>{t('layout')}</summary>
-          <p class="soft small">{t('layout.about')}</p>
+        <details open={!!sample}><summary>{t('layout')}</summary>
+          <p class="soft small">{t(sample ? 'layout.ask' : 'layout.about')}</p>
+          {#if sample}
+            <div class="scroll"><table aria-label={t('layout')}>
+              <thead><tr>{#each sample.headings as heading, i (i)}
+                <th>{#if heading}<label><span>{heading}</span><select value={columnOf(heading)} onchange={e => choose(heading, e.currentTarget.value)}>
+                  <option value="">–</option>
+                  {#each ['date', ...columns] as const as name (name)}<option value={name}>{t(`column.${name}`)}</option>{/each}
+                </select></label>{/if}</th>
+              {/each}</tr></thead>
+              <tbody>{#each sample.rows as cells, i (i)}<tr>{#each cells as cell, j (j)}<td>{cell}</td>{/each}</tr>{/each}</tbody>
+            </table></div>
+          {/if}
           <div class="fields">
-            {#each columns as name (name)}<label><span>{t(`layout.column.${name}`)}</span><input bind:value={layout.columns[name]} /></label>{/each}
-            {#each ['currency', 'rail', 'window', 'saveAs'] as const as name (name)}<label><span>{t(`layout.${name}`)}</span><input bind:value={layout[name]} /></label>{/each}
+            {#each sample ? [] : columns as name (name)}<label><span>{t(`layout.column.${name}`)}</span><input bind:value={layout.columns[name]} /></label>{/each}
+            {#each ['currency', 'rail', 'account', 'window', 'saveAs'] as const as name (name)}<label><span>{t(`layout.${name}`)}</span><input bind:value={layout[name]} /></label>{/each}
           </div>
+          <label class="row replace"><input type="checkbox" bind:checked={layout.replace} />{t('layout.replace')}</label>
         </details>
       {/if}
     </form>
@@ -86,7 +114,9 @@
 
 <style>
   form { display: flex; flex-wrap: wrap; align-items: end; gap: .75rem 1rem; padding: .9rem 1rem; }
-  details { flex-basis: 100%; }
+  details { flex-basis: 100%; min-width: 0; }
+  select { min-width: 8rem; }
+  .replace { margin-top: .6rem; }
   summary { cursor: pointer; }
   .fields { display: grid; grid-template-columns: repeat(auto-fill, minmax(12rem, 1fr)); gap: .6rem 1rem; margin-top: .6rem; }
   label { max-width: 100%; }

@@ -1,10 +1,12 @@
 // English texts. {names} are placeholders, and a key that ends in .one is the singular.
 import { payrollEn } from './payroll';
 import { railsEn } from './rails';
+import { statementsEn } from './statements';
 
 export const en = {
   ...payrollEn,
   ...railsEn,
+  ...statementsEn,
   'skip': 'Skip to content',
   'menu': 'Menu',
   'menu.operations': 'Operations',
@@ -817,8 +819,8 @@ export const en = {
   'position.fees': 'Fees and charges',
   'position.charges': 'Provider’s charges',
   'position.suspense': 'Suspense',
-  'position.transfers': 'Sweeps and interest',
-  'position.adjustments': 'Adjustments of earlier days',
+  'position.transfers': 'Top-ups, sweeps and interest',
+  'position.adjustments': 'Adjustments and write-offs',
   'position.closing': 'Closing position',
   'position.inFlight': 'Open items: payments in flight',
   'position.statement': 'Balance on the statement',

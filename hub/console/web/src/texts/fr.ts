@@ -2,10 +2,12 @@
 import type { Texts } from './index.svelte';
 import { payrollFr } from './payroll';
 import { railsFr } from './rails';
+import { statementsFr } from './statements';
 
 export const fr: Texts = {
   ...payrollFr,
   ...railsFr,
+  ...statementsFr,
   'skip': 'Aller au contenu',
   'menu': 'Menu',
   'menu.operations': 'Opérations',
@@ -818,8 +820,8 @@ export const fr: Texts = {
   'position.fees': 'Frais et commissions',
   'position.charges': 'Frais du prestataire',
   'position.suspense': 'Compte d’attente',
-  'position.transfers': 'Virements de trésorerie et intérêts',
-  'position.adjustments': 'Ajustements de journées précédentes',
+  'position.transfers': 'Virements et intérêts',
+  'position.adjustments': 'Ajustements, pertes et profits',
   'position.closing': 'Position de clôture',
   'position.inFlight': 'Opérations en suspens : paiements en cours',
   'position.statement': 'Solde du relevé',

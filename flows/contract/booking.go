@@ -1,0 +1,48 @@
+package contract
+
+// ActionBook accounts for the rows of statements that have a break. Each target has a [Booking].
+const ActionBook ActionKind = "book"
+
+// MessageReconciliationArchive carries what a reconciliation has stored into the log. No flow waits for it.
+const MessageReconciliationArchive = "payhub-reconciliation"
+
+// BookingKind says what the row of a statement is.
+type BookingKind string
+
+// The kinds of bookings.
+const (
+	BookMatch    BookingKind = "match"     // the row is that of an existing payment
+	BookCredit   BookingKind = "credit"    // it is an incoming payment whose notification was lost
+	BookReturn   BookingKind = "return"    // it undoes a payment
+	BookCharge   BookingKind = "charge"    // it is the provider's charge, or a tax
+	BookTransfer BookingKind = "transfer"  // it is a top-up, a sweep, interest or a payment made outside the hub
+	BookWriteOff BookingKind = "write-off" // it is a loss or a gain
+	BookEndRule  BookingKind = "end-rule"  // the rule that was made with the break books no later statement
+)
+
+// NamesPayment reports whether the row becomes that of a payment. The other kinds are entries of the day's journal.
+func (k BookingKind) NamesPayment() bool { return k == BookMatch || k == BookCredit || k == BookReturn }
+
+// Booking is what an operator has decided about one difference to a statement.
+type Booking struct {
+	Kind BookingKind `json:"kind"`
+	// Row is the id of the row, and empty if the difference is that a row is missing. Key is the reference that it is stored under.
+	Row string `json:"id,omitempty"`
+	Key string `json:"key,omitempty"`
+	// Place and Day are those of the position. Amount is negative for money that has left it.
+	Place  string `json:"place,omitempty"`
+	Day    string `json:"day,omitempty"`
+	Amount Amount `json:"amount,omitzero"`
+	// Text is the row's description.
+	Text string `json:"descriptionText,omitempty"`
+	// Reference finds the payment: its id for a match, its receipt for a credit, and the provider's id for a return.
+	Reference string       `json:"reference,omitempty"`
+	Rule      *BookingRule `json:"rule,omitempty"`
+}
+
+// BookingRule books later rows in the same way, if they have the same place, currency and direction.
+type BookingRule struct {
+	// Text must be part of the description, in any case. Limit is the largest amount of one row.
+	Text  string `json:"descriptionText"`
+	Limit string `json:"limit"`
+}

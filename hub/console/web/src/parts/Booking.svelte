@@ -1,0 +1,11 @@
+<script lang="ts">
+  // What an approver must see of a booking.
+  import type { Booking } from '../api/types';
+  import { money, place } from '../format';
+  import { t } from '../texts/index.svelte';
+
+  let { booking: b }: { booking: Booking } = $props();
+</script>
+
+<span class="wrap"><strong>{t(`breaks.${b.kind}`)}</strong>: {[money(b.amount?.amount, b.amount?.currency), place(b.place), b.descriptionText, b.reference].filter(Boolean).join(' · ')}</span>
+{#if b.rule}<span class="wrap wait">{t('rules.made', { text: b.rule.descriptionText, limit: b.rule.limit })}</span>{/if}
