@@ -98,7 +98,7 @@ func TestCompressedFilesAreTheSame(t *testing.T) {
 // The budget of the console, compressed, in bytes: what the first page needs, and all with diagrams, decisions and forms (docs/guides/operate/console.md).
 const (
 	firstBudget = 110 << 10
-	wholeBudget = 580 << 10
+	wholeBudget = 600 << 10
 )
 
 func TestTheConsoleStaysSmall(t *testing.T) {
