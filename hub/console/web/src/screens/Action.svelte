@@ -39,7 +39,7 @@
   {#snippet children(a)}
     <div class="stack">
       <header class="head">
-        <div><p class="small"><a href={to('/actions')}>{t('actions')}</a></p><h1 tabindex="-1">{t(`action.kind.${a.action.kind}`)}</h1><p class="row"><Badge kind="action" value={a.state} /></p></div>
+        <div><p class="small"><a href={to('/actions')}>{t('actions')}</a></p><h1 tabindex="-1">{named('action.kind', a.action.kind)}</h1><p class="row"><Badge kind="action" value={a.state} /></p></div>
         {#if a.state === 'WAITING'}<div class="row"><button type="button" class="main" onclick={() => ask(answer(a, true, outcome), record.again)}>{t('act.approve')}</button><button type="button" onclick={() => ask(answer(a, false), record.again)}>{t('act.refuse')}</button></div>{/if}
       </header>
       <section class="card">
@@ -53,7 +53,7 @@
           {#if a.action.targetProcessDefinitionKey}<dt>{t('migrate.target')}</dt><dd><a class="mono" href={to('/processes/' + part(a.action.targetProcessDefinitionKey))}>{a.action.targetProcessDefinitionKey}</a></dd>{/if}
           {#if a.action.elements}<dt>{t('migrate.mapping')}</dt><dd class="mono wrap">{Object.entries(a.action.elements).map(([from, target]) => `${from} → ${target}`).join(', ')}</dd>{/if}
           {#if a.action.amount}<dt>{t('payment.amount')}</dt><dd>{money(a.action.amount.amount, a.action.amount.currency)}</dd>{/if}
-          {#if a.action.variables}<dt>{t('variables')}</dt><dd><Command variables={a.action.variables} deploys={a.action.kind === 'engine'} /></dd>{/if}
+          {#if a.action.variables}<dt>{t('variables')}</dt><dd><Command variables={a.action.variables} deploys={['engine', 'apply-settings'].includes(a.action.kind)} /></dd>{/if}
           {#if a.approval}<dt>{a.approval.approve ? t('action.approved') : t('action.refused')}</dt><dd class="wrap">{a.approval.by}, <Time at={a.approval.at} />: {a.approval.reason}</dd>
           {:else if a.action.approval}<dt>{t('action.approval')}</dt><dd>{t('action.approval.needed')}{#if a.action.until}, {t('action.approval.until')} <Time at={a.action.until} />{/if}</dd>{/if}
           <dt>{t('action.id')}</dt><dd><Id value={a.action.id} what={t('action.id')} /></dd>

@@ -507,6 +507,7 @@ export const en = {
   'action.kind.recover': 'Recovery after a restore',
   'action.kind.skip-recovery': 'Continuation without recovery',
   'action.kind.approve-batch': 'Batch approval',
+  'action.kind.apply-settings': 'Change of settings',
   'action.kind.migrate': 'Migration',
   'action.kind.open-account': 'Account opening',
   'action.kind.fund': 'Account funding',

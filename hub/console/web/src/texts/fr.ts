@@ -508,6 +508,7 @@ export const fr: Texts = {
   'action.kind.recover': 'Récupération après restauration',
   'action.kind.skip-recovery': 'Reprise sans récupération',
   'action.kind.approve-batch': 'Approbation de lot',
+  'action.kind.apply-settings': 'Modification des paramètres',
   'action.kind.migrate': 'Migration',
   'action.kind.open-account': 'Ouverture de compte',
   'action.kind.fund': 'Approvisionnement de compte',
