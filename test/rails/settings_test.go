@@ -107,6 +107,7 @@ func TestHarmfulSettingsAreRejected(t *testing.T) {
 			{tenantsWith(acme + `, gsma: {apiKey: "{{secrets.MISSING}}"}`), "MISSING"},
 			{tenantsWith(acme + `, scheme: "{{secrets.WORD}}"`), "must be local"},
 			{tenantsWith("rails: []"), "the rail greenbank/acme has open payments, and would be removed"},
+			{"hub: {tenants: [greenbank, bluebank, redbank]}", `would stop paying "bluebank" by default`},
 			{moved, "would get another address"},
 			{"hub: {tenants: [bluebank]}", "the account system of greenbank has open payments"},
 		} {
@@ -133,6 +134,11 @@ func TestANodeThatCannotUseTheSettingsAcceptsNoPayments(t *testing.T) {
 		h.run("config", "apply", settingsFile(t, tenantsWith(dailyLimit+`, gsma: {apiKey: "{{secrets.KEY}}"}`)))
 		if err := os.Remove(secret); err != nil {
 			t.Fatal(err)
+		}
+		h.End(syscall.SIGTERM)
+		h.Process = dev.StartWithoutLegs(t, h.Data, "--connectors.secrets", secrets)
+		if got := h.Post(h.nextID(), dev.TransferBody("10.00", "USD")); got.Status != http.StatusServiceUnavailable {
+			t.Errorf("a payment without legs gets %+v", got)
 		}
 		h.End(syscall.SIGTERM)
 		h.Process = dev.Start(t, h.Data, "--connectors.secrets", secrets)

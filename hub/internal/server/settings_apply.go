@@ -70,7 +70,7 @@ func (f *follower) checkOffline(ctx context.Context, next config.Document, allow
 	return f.checkTransition(ctx, h, allowMove)
 }
 
-// checkTransition rejects settings that would strand open payments, or that add a binding which payments cannot use.
+// checkTransition rejects settings that would strand open payments, or make the requests fail that work now.
 func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bool) error {
 	current := f.current.Load()
 	tenants, err := tenantsOf(next.node, next.Hub.Tenants)
@@ -78,6 +78,15 @@ func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bo
 		return err
 	}
 	wrong := []error{checkStranding(ctx, f.store, current.Host, next, allowMove)}
+	for _, written := range current.Hub.Tenants {
+		before, _ := current.tenants.Load().Get(written.ID)
+		after, stays := tenants.Get(written.ID)
+		_, payeeStays := tenants.Get(before.DefaultPayee)
+		implied := written.DefaultPayee == "" && payeeStays // only a pair of tenants pay each other without the setting
+		if implied && stays && after.DefaultPayee == "" {
+			wrong = append(wrong, fmt.Errorf("tenant %q would stop paying %q by default: set its defaultPayee", written.ID, before.DefaultPayee))
+		}
+	}
 	known := current.listWarnings()
 	for _, warning := range (&bindings{tenants: tenants, store: f.store}).warnings() {
 		if !slices.Contains(known, warning) {
