@@ -31,16 +31,16 @@ func (g *Guard) HTTP(next http.Handler) http.Handler {
 		mux.HandleFunc("GET /auth/callback", g.sessions.callback)
 		mux.HandleFunc("POST /auth/logout", g.sessions.logout)
 	}
-	return g.route(auth.HTTPRules, g.sessions, mux)
+	return route(g, auth.HTTPRules, g.sessions, mux)
 }
 
 // Management guards the management listener. It accepts no session, because browsers send cookies to every port of a host.
 func (g *Guard) Management(next http.Handler) http.Handler {
-	return g.route(auth.ManagementRules, nil, next)
+	return route(g, auth.ManagementRules, nil, next)
 }
 
 // route finds a request's rule as the handler's own mux finds its route.
-func (g *Guard) route(rules map[string]auth.Rule, s *sessions, next http.Handler) http.Handler {
+func route(g *Guard, rules map[string]auth.Rule, s *sessions, next http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	for pattern, rule := range rules {
 		mux.Handle(pattern, &gate{g, rule, s, next})
