@@ -90,7 +90,7 @@ func connectStarter(h *Host) error {
 		return err
 	}
 	addresses, err := callbackAddresses(h)
-	h.starter.CallbackToken = addresses.Token
-	h.starter.Available = func(t payment.Terms) error { return cmp.Or(h.generations.outdated(), directory.Available(t)) }
+	h.starter.Available, h.starter.CallbackToken = directory.Available, addresses.Token
+	h.starter.Outdated = h.generations.outdated
 	return err
 }
