@@ -53,12 +53,15 @@ func TestAnEditThatIsNotInForceIsAFinding(t *testing.T) {
 			{"hub: [", "The configuration file is invalid"},
 		} {
 			writeFile(t, file, step.content)
+			time.Sleep(time.Second)
 			h.expectAt("/api/v1/doctor", step.want)
 		}
 		writeFile(t, file, tenantsWith(dailyLimit))
+		time.Sleep(time.Second)
 		h.run("config", "apply", file)
 		testkit.Contains(t, "payhub_settings_problems 0", func() string { return h.Manage("/metrics").Body })
 		writeFile(t, file, tenantsWith("partialRefunds: true"))
+		time.Sleep(time.Second)
 		h.expectAt("/api/v1/doctor", "was edited, but version 1 is in force")
 	})
 }
