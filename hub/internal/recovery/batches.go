@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -16,11 +15,7 @@ import (
 func (r *run) recoverBatchRecords(ctx context.Context) error {
 	filter := ops.InstanceFilter{ProcessID: flows.BatchPart, Started: r.period()}
 	return eachItem(ctx, r.old.Instances, filter, func(i ops.Instance) error {
-		variables := map[string]json.RawMessage{}
-		err := eachItem(ctx, r.old.Variables, ops.VariableFilter{InstanceKey: i.Key}, func(v ops.Variable) error {
-			variables[v.Name] = v.Value
-			return nil
-		})
+		variables, err := r.variablesOf(ctx, i)
 		if err == nil {
 			err = batch.RecoverRecord(ctx, r.engine, variables)
 		}

@@ -7,6 +7,7 @@ package recovery
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -143,6 +144,7 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 	steps := []func(context.Context) error{
 		r.checkStore, r.recoverModels, r.recoverSettings, r.recoverWebhooks,
 		r.recoverPayments, r.recoverCancellations, r.recoverRefusals, r.recoverBatchRecords, r.recoverBatches, r.recoverPauses,
+		r.recoverCallbacks,
 	}
 	for _, step := range steps {
 		if err = step(ctx); err != nil {
@@ -179,6 +181,15 @@ func (r *run) checkStore(ctx context.Context) error {
 
 // period is the time whose records the backup may lack.
 func (r *run) period() ops.Period { return ops.Period{From: r.since.Add(-margin).UnixMilli()} }
+
+// variablesOf returns the variables that an instance had in the old cluster.
+func (r *run) variablesOf(ctx context.Context, i ops.Instance) (map[string]json.RawMessage, error) {
+	variables := map[string]json.RawMessage{}
+	return variables, eachItem(ctx, r.old.Variables, ops.VariableFilter{InstanceKey: i.Key}, func(v ops.Variable) error {
+		variables[v.Name] = v.Value
+		return nil
+	})
+}
 
 // eachItem visits all pages of a list.
 func eachItem[F, T any](
