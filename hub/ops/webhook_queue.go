@@ -93,7 +93,8 @@ func (q WebhookQueue) Claim(ctx context.Context, c WebhookClaim) (leased []Webho
 		if cursor == c.From {
 			t.exec("UPDATE webhook_cursors SET next = ? WHERE webhook = ?", c.To, q.Webhook)
 			for _, d := range c.New {
-				t.exec("INSERT INTO webhook_deliveries (webhook, "+deliveryColumns+") VALUES (?, ?, ?, 'pending', 0, '[]', ?, ?) ON CONFLICT DO NOTHING",
+				t.exec("INSERT INTO webhook_deliveries (webhook, "+deliveryColumns+") "+
+					"VALUES (?, ?, ?, 'pending', 0, '[]', ?, ?) ON CONFLICT DO NOTHING",
 					q.Webhook, d.EventID, string(d.Event), d.At.UnixMilli(), c.Now.UnixMilli())
 			}
 			t.flush()
@@ -124,7 +125,8 @@ func (q WebhookQueue) Finish(ctx context.Context, leaseEnd time.Time, deliveries
 		for _, d := range deliveries {
 			attempts, err := json.Marshal(d.Attempts)
 			t.fail(err)
-			t.exec("UPDATE webhook_deliveries SET state = ?, failures = ?, attempts = ?, due_at = ? WHERE webhook = ? AND event_id = ? AND due_at = ?",
+			t.exec("UPDATE webhook_deliveries SET state = ?, failures = ?, attempts = ?, due_at = ? "+
+				"WHERE webhook = ? AND event_id = ? AND due_at = ?",
 				d.State, d.Failures, string(attempts), d.DueAt.UnixMilli(), q.Webhook, d.EventID, leaseEnd.UnixMilli())
 		}
 	})

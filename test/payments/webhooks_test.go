@@ -73,7 +73,8 @@ func (m *merchant) pay(key string) string { return m.Begin(key, dev.TransferBody
 func (m *merchant) expect(payment string) posted {
 	m.t.Helper()
 	got := testkit.Receive(m.t, "a webhook", m.received)
-	if got.Data.ID != payment || got.Type != "payment.committed" || got.header.Get("Webhook-Id") != got.ID || !got.signedWith(m.webhook.Secret) {
+	signed := got.header.Get("Webhook-Id") == got.ID && got.signedWith(m.webhook.Secret)
+	if got.Data.ID != payment || got.Type != "payment.committed" || !signed {
 		m.t.Fatalf("for %s, got %v %s", payment, got.header, got.body)
 	}
 	return got

@@ -29,11 +29,14 @@ func settledPayment(t *testing.T) []record.Record {
 		}}
 	}
 	ended := func(key int64, element string) record.Record {
-		return record.Record{Key: key, Intent: record.ElementCompleted, Value: &record.ProcessInstance{ProcessInstanceKey: key, ElementID: element}}
+		value := &record.ProcessInstance{ProcessInstanceKey: key, ElementID: element}
+		return record.Record{Key: key, Intent: record.ElementCompleted, Value: value}
 	}
 	opened := &record.Journal{ProcessInstanceKey: 10, Sequence: 1, Kind: record.JournalClient, Name: "payment", Variables: terms}
 	return []record.Record{
-		named(10, "pay", "tx-1"), {Key: 10, Intent: record.JournalAppended, Value: opened}, ended(10, "rejected"),
+		named(10, "pay", "tx-1"),
+		{Key: 10, Intent: record.JournalAppended, Value: opened},
+		ended(10, "rejected"),
 		named(20, contract.PaymentSettlement, "tx-2"), ended(20, "unrelated"),
 		named(30, contract.PaymentSettlement, "tx-1"), ended(30, "paid-later"),
 	}

@@ -54,7 +54,8 @@ func (s *store) fill(partition int32, ends ...int64) {
 		for position := stored.Position + 1; position <= end; position++ {
 			at := position + s.shift
 			c.Progress = ops.Progress{Position: position, Timestamp: at}
-			c.Payments[record.Key(partition, position)] = &ops.PaymentChange{ChangedAt: at, Positions: []int64{position}, Journal: []sdk.JournalEntry{{
+			key := record.Key(partition, position)
+			c.Payments[key] = &ops.PaymentChange{ChangedAt: at, Positions: []int64{position}, Journal: []sdk.JournalEntry{{
 				Sequence: 1, At: time.UnixMilli(at), Kind: record.JournalClient, Name: "terms",
 				Variables: fmt.Appendf(nil, terms, partition, position, position%3),
 			}}}

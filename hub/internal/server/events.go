@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/internal/webhook"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/auth/guard"
 )
 
 // startEvents serves the event feed and the webhooks. store may be nil.
@@ -25,7 +26,7 @@ func startEvents(h *Host, routes *rest.Server, store *ops.Store, network callbac
 	webhooks := webhook.New(webhook.Config{
 		Engine: h.Client, Store: store, Feed: events, Tenants: routes.Tenants, Network: network, Key: key.Seed(), Now: time.Now, Log: h.log,
 		Accounts: func(owner, tenant string) []string {
-			return h.listeners.access.Guard.AccountsOf(owner, tenant, time.Now())
+			return guard.AccountsOf(h.listeners.access.Guard, owner, tenant, time.Now())
 		},
 	})
 	for _, route := range append(events.Routes(), webhooks.Routes()...) {

@@ -7,7 +7,7 @@ import (
 
 // AccountsOf returns the accounts that all valid, limited keys of a caller share, for work that outlasts a request. name is that of
 // the keys' subject. The result is empty if the caller has no such key, or if g is nil.
-func (g *Guard) AccountsOf(name, tenant string, now time.Time) (shared []string) {
+func AccountsOf(g *Guard, name, tenant string, now time.Time) (shared []string) {
 	if g == nil || g.keys == nil {
 		return nil
 	}
