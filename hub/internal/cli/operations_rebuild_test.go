@@ -214,6 +214,10 @@ func rows(t *testing.T, driver, address string) (all []string) {
 	}
 	defer func() { _ = tx.Rollback() }()
 	for _, table := range texts(t, tx, tables[driver]) {
+		if table == "event_blocks" {
+			all = append(all, storedEvents(t, tx)...)
+			continue
+		}
 		found, err := tx.QueryContext(t.Context(), "SELECT * FROM "+table)
 		if err != nil {
 			t.Fatal(err)
