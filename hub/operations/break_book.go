@@ -198,6 +198,10 @@ func (a *bookingAPI) paymentOf(ctx context.Context, body *bookingRequest, c ops.
 	if body.As == contract.BookMatch && t.InstanceKey == c.Break.InstanceKey {
 		return t, wrong("the row is compared with that payment already")
 	}
+	namesAnother := c.Break.InstanceKey != 0 && t.InstanceKey != c.Break.InstanceKey
+	if body.As == contract.BookReturn && namesAnother {
+		return t, wrong("the row names the payment %s: if it returns another one, match it to that first", c.Break.TransactionID)
+	}
 	id, onRail := strings.CutPrefix(c.Break.Item.Place, ops.PlaceRailPrefix)
 	if onRail && t.Payment != nil && !slices.ContainsFunc(t.Payment.Legs, func(l payment.Leg) bool { return l.Rail == id }) {
 		return t, wrong("the payment was not made on the rail %s", id)

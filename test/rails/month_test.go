@@ -54,6 +54,8 @@ type backOffice struct {
 	wallet, shop int64
 	// bookings has the flags that book a row, by its description.
 	bookings map[string]string
+	// payouts has the id of each day's first payout.
+	payouts []string
 }
 
 func startBackOffice(t *testing.T) *backOffice {
@@ -98,7 +100,8 @@ func (o *backOffice) notify(receipt string, cents int64) {
 // trade makes a day's payments, and one kind of difference. It returns what happens after the day is signed.
 func (o *backOffice) trade(day int) (afterwards func()) {
 	name := func(prefix string) string { return fmt.Sprint(prefix, "-", day) }
-	_, cents := o.pay(name("OUT"))
+	payout, cents := o.pay(name("OUT"))
+	o.payouts = append(o.payouts, payout)
 	o.acme.post(name("OUT"), "Payout", -cents)
 	o.acme.post("", "Stamp duty", -25)
 	o.notify(name("IN"), cents)
@@ -148,6 +151,12 @@ func (o *backOffice) bookAndSign() {
 		if item := c.Break.Item; item != nil && item.Row != "" {
 			book := append([]string{"break", "book", c.ID, "--as"}, strings.Fields(o.bookings[item.Text])...)
 			delete(o.bookings, item.Text)
+			if item.Text == "Account closed" {
+				_, _, errs := o.Command(append(book, "--payment", o.payouts[0], "--reason", "a slip")...)
+				if !strings.Contains(errs, "the row names the payment") {
+					o.t.Errorf("a return of another payment gives %q", errs)
+				}
+			}
 			o.approveAction(o.request(book...), "DONE")
 			o.expectAt("/api/v1/breaks/"+c.ID, `"booked":true`)
 			if _, _, errs := o.Command(append(book, "--reason", "again")...); !strings.Contains(errs, "booked already") {
