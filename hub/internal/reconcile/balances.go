@@ -110,14 +110,15 @@ func (r *intake) closeAccount(a dayclose.Account, sum *accountSum, last string) 
 	}
 	opening, closing := sum.span(starts)
 	day.Opening, day.Closing = decimal(opening), decimal(closing)
-	if missing := closing - opening - sum.moved; missing != 0 {
-		key := fmt.Sprintf("%s balance of %s in %s", a.Place, r.date, a.Currency)
-		if a.Key != "" { // the number of an account is masked, and a reference is not
-			key += ", account " + digest(a.Key)[:6]
-		}
+	key := fmt.Sprintf("%s balance of %s in %s", a.Place, r.date, a.Currency)
+	if a.Key != "" { // the number of an account is masked, and a reference is not
+		key += ", account " + digest(a.Key)[:6]
+	}
+	booked := r.bookings.amounts[key] != 0 // if the missing statement has come since, the journal has its rows twice
+	if missing := closing - opening - sum.moved; missing != 0 || booked {
 		// One statement that continues the balance has its own check. Further rows are then notifications that are ahead of it.
 		continues := len(slices.Compact(sum.closings)) == 1 && sum.openings[0] == opening
-		r.scratch.add(key, gapItem, "", true, gap{day, amount{missing, currency}, continues})
+		r.scratch.add(key, gapItem, "", true, gap{AccountDay: day, Missing: amount{missing, currency}, Continues: continues && !booked})
 	}
 	return day
 }
@@ -128,15 +129,24 @@ type gap struct {
 	Missing amount
 	// Continues reports that the day's statement opens at the last balance, so that the gap is an open item and no break.
 	Continues bool
+	// Withdrawn is set in place of the other fields if the journal has a booking whose row is gone.
+	Withdrawn *contract.Booking
 }
 
 func (r *rules) reportGaps(g *group, v *verdict) {
 	for _, gap := range g.gaps {
+		if gap.Withdrawn != nil {
+			v.findings = append(v.findings, r.bookings.withdrawnFinding(g, gap.Withdrawn, r.current))
+			continue
+		}
 		if gap.Continues || r.bookings.amounts[g.key] == gap.Missing.Minor {
 			continue
 		}
 		detail := fmt.Sprintf("the account had %s and its rows add %s, but it closes at %s: a statement is missing, or is another account's",
 			gap.Opening, gap.Moved, gap.Closing)
+		if gap.Missing.Minor == 0 {
+			detail = "a gap was booked, but the rows explain the balance now: book this break in the same way to cancel that"
+		}
 		f := newFinding(g, nil, ops.BreakBalanceGap, sourceStatement, "", detail)
 		open := amount{gap.Missing.Minor - r.bookings.amounts[g.key], gap.Missing.Currency}
 		f.found(open)

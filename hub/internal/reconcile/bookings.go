@@ -24,17 +24,22 @@ type bookings struct {
 	links map[string]ops.Booking
 	// amounts has what the journal has booked, in minor units: by row, or by key for a difference without one.
 	amounts map[string]int64
-	rules   []ops.Booking
+	// ofRows has the latest of these bookings, by row.
+	ofRows map[string]ops.Booking
+	rules  []ops.Booking
 }
 
 func indexBookings(all []ops.Booking) bookings {
-	x := bookings{links: map[string]ops.Booking{}, amounts: map[string]int64{}}
+	x := bookings{links: map[string]ops.Booking{}, amounts: map[string]int64{}, ofRows: map[string]ops.Booking{}}
 	for _, b := range all {
 		if b.Kind.NamesPayment() {
 			x.links[b.Row] = b
 			continue
 		}
 		x.amounts[cmp.Or(b.Row, b.Key)] += signedMinor(b.Amount.Value, b.Amount.Currency)
+		if b.Row != "" {
+			x.ofRows[b.Row] = b
+		}
 		if b.Rule != nil {
 			x.rules = append(x.rules, b)
 		}
@@ -96,11 +101,16 @@ func (r *rules) itemOf(l line, p *payment, kind ops.BreakKind) *ops.BreakItem {
 	offer(l.Hint == statement.Charge, contract.BookCharge)
 	offer(l.Hint == statement.Sweep || l.Hint == statement.Interest, contract.BookTransfer)
 	offer(onRail && p != nil && p.HasLegs && p.State == contract.Committed && p.opposes(l), contract.BookReturn)
-	offer(onRail && p == nil && l.Amount.Minor > 0, contract.BookCredit)
+	offer(onRail && (p == nil || r.bookings.mismatched(l, p)) && l.Amount.Minor > 0, contract.BookCredit)
 	offer(true, contract.BookCharge, contract.BookTransfer, contract.BookMatch)
 	offer(onRail && p == nil, contract.BookReturn)
 	offer(true, contract.BookWriteOff)
 	return item
+}
+
+// mismatched reports whether an operator has matched a row to a payment that cannot be its own.
+func (x bookings) mismatched(l line, p *payment) bool {
+	return x.links[l.ID].Kind == contract.BookMatch && (p.State == contract.Aborted || p.opposes(l))
 }
 
 // missingItem describes the difference that a payment without a row makes.
@@ -152,7 +162,7 @@ func (s *Service) CheckBooking(ctx context.Context, tenant string, b contract.Bo
 		}
 	}
 	if !stored {
-		return "the row's statement was replaced", nil
+		return s.checkWithdrawn(ctx, tenant, b)
 	}
 	if b.Kind != contract.BookCredit && b.Kind != contract.BookReturn {
 		return "", nil

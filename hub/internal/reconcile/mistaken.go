@@ -44,3 +44,33 @@ func (s *survey) checkDay(day period) error {
 	return fmt.Errorf("the statement is not that of %s: the first of its payments started on %s",
 		day.from.Format(time.DateOnly), first.Format(time.DateOnly))
 }
+
+// hasNewAccount reports whether the run's statement adds a further account to its rail, and the operator has not named that.
+func (r *intake) hasNewAccount() bool {
+	if r.current == nil || r.options.Account != "" {
+		return false
+	}
+	return slices.ContainsFunc(r.current.Accounts, func(a ops.StatementAccount) bool {
+		hasIt := func(s ops.StoredStatement) bool { return s.Run != r.id && slices.Contains(s.Accounts, a) }
+		return a.Key != "" && !slices.ContainsFunc(r.statements, hasIt)
+	})
+}
+
+// checkSpelling rejects a new account that repeats another account's row of a payment. It is probably the same account, whose balance
+// and charges would count twice. rows are the distinct ones of a key.
+func (r *intake) checkSpelling(key string, rows []*sourced) error {
+	if len(rows) < 2 || r.scratch.resolve(key).Key == "" {
+		return nil
+	}
+	for _, s := range rows {
+		repeated := func(o *sourced) bool {
+			sameMovement := o.moves() && o.Amount == s.Amount && o.Day == s.Day
+			return sameMovement && o.Run != "" && sharePlace(s.from, o.from)
+		}
+		if s.Run == "" && s.moves() && slices.ContainsFunc(rows, repeated) {
+			return fmt.Errorf("the file has a new account, but another account has the payment of line %d: "+
+				"give --account with the earlier spelling if they are the same, or with the new one if not", s.Line)
+		}
+	}
+	return nil
+}

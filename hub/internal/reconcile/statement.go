@@ -219,6 +219,9 @@ func (r *intake) addRows(ctx context.Context, rows []statement.Row) error {
 		l.Text = strings.ToValidUTF8(l.Text[:min(len(l.Text), maxText)], "")
 		lines[i] = l
 	}
+	if err := r.joinEarlierCopies(ctx, lines, matches); err != nil {
+		return err
+	}
 	if err := r.joinEntries(ctx, lines); err != nil {
 		return err
 	}

@@ -137,10 +137,19 @@ func (r *intake) stageStored(rows []ops.StatementRow) error {
 
 // merge passes one copy of each row on to the comparison, stores those that are new, and checks the day's balances.
 func (r *intake) merge(ctx context.Context) error {
-	moved := accountSums{}
+	moved, booked, newAccount := accountSums{}, map[string]bool{}, r.hasNewAccount()
 	var fresh []ops.StatementRow
 	err := r.stage.eachGroup(func(g *group) error {
-		for _, s := range r.distinctRows(g) {
+		rows := r.distinctRows(g)
+		if newAccount {
+			if err := r.checkSpelling(g.key, rows); err != nil {
+				return err
+			}
+		}
+		for _, s := range rows {
+			if r.bookings.amounts[s.ID] != 0 {
+				booked[s.ID] = true
+			}
 			if s.from.Date == r.date {
 				moved.add(s)
 			}
@@ -165,7 +174,7 @@ func (r *intake) merge(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(r.storeRows(ctx, fresh), r.chainBalances(ctx, moved), r.scratch.err)
+	return errors.Join(r.storeRows(ctx, fresh), r.chainBalances(ctx, moved), r.findWithdrawn(ctx, booked), r.scratch.err)
 }
 
 func (r *intake) distinctRows(g *group) []*sourced {

@@ -1,0 +1,104 @@
+package reconcile
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	model "github.com/payhub/payhub/internal/payment"
+)
+
+// settle completes a payment, and returns its id.
+func (m *month) settle(p *journaled) string {
+	m.end(p, model.FoundDone)
+	time.Sleep(time.Hour)
+	return p.Terms.TransactionID
+}
+
+func (m *month) payTen() string {
+	return m.settle(m.begin("", m.leg("payer", "green/a", -10_00), m.leg("payee", "green/bank", 10_00)))
+}
+
+const paidTen = "Date,Reference,Details,Amount,Balance\n2000-01-05,RCP0000001,Payout,-10,90\n"
+
+func TestARowCountsOnceAfterItsBookingHasMadeAPayment(t *testing.T) {
+	for kind, row := range map[contract.BookingKind]string{
+		contract.BookReturn: "2000-01-05,RCP0000002,Unpaid RCP0000001,9,99\n",
+		contract.BookCredit: "2000-01-05,BANK0001,Paybill RCP0000002,9,99\n",
+	} {
+		withBank(t, string(kind), false, func(t *testing.T, m *month) {
+			original := m.payTen()
+			if kind == contract.BookCredit {
+				original = ""
+			}
+			m.upload(upload{day: 5, file: paidTen + row})
+			m.settle(m.begin(original, m.leg("payer", "green/bank", -9_00), m.leg("payee", "green/a", 9_00)))
+			m.decide(m.openBreaks()[0], &contract.Booking{Kind: kind, Reference: "RCP0000002"})
+			booked := m.standing()
+			expect(t, m.upload(upload{day: 5, file: paidTen + row})+" "+m.standing(), "CLEAN "+booked)
+			time.Sleep(24 * time.Hour)
+			expect(t, m.upload(upload{day: 6, file: paidTen + row})+" "+m.standing(), "CLEAN "+booked+", 2: 99.00 of 99.00")
+		})
+	}
+}
+
+func TestABookingThatALaterStatementContradictsCanBeCancelled(t *testing.T) {
+	const stray = "01/01/2000,X1,,7,93\n"
+	corrected := func(rows string) upload { return upload{day: 1, file: heading + rows, replace: true} }
+	for _, c := range []struct {
+		name       string
+		before     []upload
+		later      upload
+		open, want string
+	}{
+		{"a withdrawn row", []upload{on(1, stray)}, corrected(sweep1), "[7.00]", swept1},
+		{"a kept row", []upload{on(1, stray)}, corrected(stray), "[]", "1: transfers -7.00, 1: 93.00 of 93.00"},
+		{"a filled gap", []upload{on(1, sweep1), on(3, sweep3)}, on(2, sweep2), "[10.00]", swept2 + ", 3: transfers -10.00, 3: 70.00 of 70.00"},
+	} {
+		withBank(t, c.name, false, func(t *testing.T, m *month) {
+			for _, u := range c.before {
+				m.upload(u)
+			}
+			m.decide(m.openBreaks()[0], &contract.Booking{Kind: contract.BookTransfer})
+			time.Sleep(time.Minute)
+			m.upload(c.later)
+			var open []string
+			for _, found := range m.openBreaks() {
+				item := found.Break.Item
+				b := contract.Booking{Kind: item.Bookings[0], Row: item.Row, Key: item.Key}
+				b.Amount = contract.Amount{Value: item.Amount, Currency: item.Currency}
+				problem, err := m.service.CheckBooking(t.Context(), "green", b)
+				must(t, err)
+				open = append(open, item.Amount+problem)
+				m.decide(found, &b)
+			}
+			expect(t, fmt.Sprint(open), c.open)
+			expect(t, m.standing(), c.want)
+		})
+	}
+}
+
+func TestASecondSpellingOfAnAccountFailsTheRun(t *testing.T) {
+	withBank(t, "an IBAN", false, func(t *testing.T, m *month) {
+		m.payTen()
+		m.upload(upload{day: 5, file: "Account:,600\n" + paidTen})
+		const respelled = "Account:,KE00600\n" + paidTen
+		expect(t, m.upload(upload{day: 5, file: respelled}),
+			"FAILED the file has a new account, but another account has the payment of line 3: "+
+				"give --account with the earlier spelling if they are the same, or with the new one if not")
+		expect(t, m.upload(upload{day: 5, file: respelled, account: "600"})+" "+m.standing(), "CLEAN 1: 90.00 of 90.00")
+		expect(t, m.upload(upload{day: 5, file: respelled, account: "KE00600"}), "BREAKS")
+	})
+}
+
+func TestMoneyInCanBeCreditedAfterAWrongMatch(t *testing.T) {
+	withBank(t, "to a payout", false, func(t *testing.T, m *month) {
+		payout := m.payTen()
+		m.upload(upload{day: 5, file: paidTen + "2000-01-05,LOST0001,Paybill,7,97\n"})
+		m.decide(m.openBreaks()[0], &contract.Booking{Kind: contract.BookMatch, Reference: payout})
+		item := m.openBreaks()[0].Break.Item
+		expect(t, fmt.Sprint(item.Amount, " ", slices.Contains(item.Bookings, contract.BookCredit)), "7.00 true")
+	})
+}

@@ -1,0 +1,56 @@
+package reconcile
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// findWithdrawn adds a gap for each of the day's bookings whose row a corrected statement no longer has. present has the ids of the
+// booked rows that the run has read.
+func (r *intake) findWithdrawn(ctx context.Context, present map[string]bool) error {
+	corrects := func(s ops.StoredStatement) bool { return s.Date == r.date && len(s.Replaces) > 0 }
+	if !slices.ContainsFunc(r.statements, corrects) {
+		return nil
+	}
+	for row, b := range r.bookings.ofRows {
+		if b.Day != r.date || present[row] || r.bookings.amounts[row] == 0 {
+			continue
+		}
+		onOtherDay := false
+		if err := r.eachStored(ctx, []string{b.Key}, func(l line) { onOtherDay = onOtherDay || l.ID == row }); err != nil {
+			return err
+		}
+		if !onOtherDay {
+			r.scratch.add("booking of break "+b.Break, gapItem, "", true, gap{Withdrawn: &b.Booking})
+		}
+	}
+	return r.scratch.err
+}
+
+// withdrawnFinding returns the break whose booking cancels that of a withdrawn row.
+func (x bookings) withdrawnFinding(g *group, b *contract.Booking, current *ops.StoredStatement) finding {
+	detail := fmt.Sprintf("the row %s is booked as a %s, but its statement was replaced: book this break to cancel that", b.Key, b.Kind)
+	f := newFinding(g, nil, ops.BreakBalanceGap, sourceStatement, "", detail)
+	f.found(amount{-x.amounts[b.Row], money.Currency(b.Amount.Currency)})
+	f.Place, f.carried = b.Place, placeOf(current) != b.Place
+	f.Item = &ops.BreakItem{
+		Row: b.Row, Key: b.Key, Place: b.Place, Day: b.Day, Amount: f.FoundAmount, Currency: b.Amount.Currency,
+		Bookings: []contract.BookingKind{b.Kind},
+	}
+	return f
+}
+
+// checkWithdrawn allows only one booking of a withdrawn row: the one that cancels its others.
+func (s *Service) checkWithdrawn(ctx context.Context, tenant string, b contract.Booking) (problem string, err error) {
+	all, err := ops.NewBookings(s.store).List(ctx, tenant)
+	left := indexBookings(all).amounts[b.Row] + signedMinor(b.Amount.Value, b.Amount.Currency)
+	if b.Kind.NamesPayment() || left != 0 {
+		problem = "the row's statement was replaced"
+	}
+	return problem, err
+}
