@@ -15,8 +15,17 @@ func storedEvents(t *testing.T, tx *sql.Tx) (all []string) {
 	t.Helper()
 	decoder, _ := zstd.NewReader(nil) // it fails only for invalid options
 	defer decoder.Close()
-	for _, block := range texts(t, tx, "SELECT events FROM event_blocks ORDER BY partition, position") {
-		text, err := decoder.DecodeAll([]byte(block), nil)
+	blocks, err := tx.QueryContext(t.Context(), "SELECT events FROM event_blocks ORDER BY partition, position")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer blocks.Close()
+	for blocks.Next() {
+		var block []byte
+		if err := blocks.Scan(&block); err != nil {
+			t.Fatal(err)
+		}
+		text, err := decoder.DecodeAll(block, nil)
 		lines := strings.Split(string(text), "\n")
 		var events []json.RawMessage
 		if err == nil {
@@ -28,6 +37,9 @@ func storedEvents(t *testing.T, tx *sql.Tx) (all []string) {
 		for i, event := range events {
 			all = append(all, fmt.Sprintf("event_blocks: %s %s", event, lines[i+1]))
 		}
+	}
+	if err := blocks.Err(); err != nil {
+		t.Fatal(err)
 	}
 	return all
 }
