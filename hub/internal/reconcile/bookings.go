@@ -174,7 +174,30 @@ func (s *Service) CheckBooking(ctx context.Context, tenant string, b contract.Bo
 	if slices.ContainsFunc(all, func(o ops.Booking) bool { return o.Row == b.Row && o.Kind != contract.BookMatch }) {
 		return "the row is booked under another break", nil
 	}
-	return s.findLatePayment(ctx, tenant, b, names)
+	problem, err = s.findLatePayment(ctx, tenant, b, names)
+	if problem != "" || err != nil || b.Kind != contract.BookCredit {
+		return problem, err
+	}
+	return s.findOpenCollection(ctx, tenant, b)
+}
+
+// findOpenCollection looks for an unfinished collection that a row may be the money of. Its outcome would credit that money again.
+func (s *Service) findOpenCollection(ctx context.Context, tenant string, b contract.Booking) (problem string, err error) {
+	day, err := dayOf(b.Day, cmp.Or(s.Tenants[tenant].Zone, time.UTC))
+	if err != nil {
+		return "", err
+	}
+	r := &rules{tenant: tenant, rails: s.Rails[tenant]}
+	err = ops.NewPaymentRecords(s.store).Unfinished(ctx, tenant, day.to.UnixMilli(), func(t *ops.PaymentRecord) error {
+		p := r.paymentOf(t)
+		sameMoney := p.Transit.Place == b.Place && p.moved() == parseAmount(b.Amount.Value, b.Amount.Currency)
+		hasReceipt := t.Payment != nil && t.Payment.Terms.Received != ""
+		if sameMoney && !hasReceipt && !p.State.Final() {
+			problem = "the row may be the unfinished collection " + p.ID + ": match it to that, or decide that first"
+		}
+		return nil
+	})
+	return problem, err
 }
 
 // findLatePayment looks for a payment with the amount and one of the references of a row. Its notification may have come after the

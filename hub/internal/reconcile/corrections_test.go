@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	model "github.com/payhub/payhub/internal/payment"
 )
@@ -101,4 +102,28 @@ func TestMoneyInCanBeCreditedAfterAWrongMatch(t *testing.T) {
 		item := m.openBreaks()[0].Break.Item
 		expect(t, fmt.Sprint(item.Amount, " ", slices.Contains(item.Bookings, contract.BookCredit)), "7.00 true")
 	})
+}
+
+func TestARowIsNotCreditedWhileItMayBeAnUnfinishedCollection(t *testing.T) {
+	for cents, want := range map[int64]string{
+		7_00: "the row may be the unfinished collection prompt: match it to that, or decide that first",
+		8_00: "",
+	} {
+		withBank(t, fmt.Sprint(cents), false, func(t *testing.T, m *month) {
+			p, legs := &journaled{key: 1}, []model.Leg{m.leg("payer", "green/bank", -cents), m.leg("payee", "green/a", cents)}
+			p.append(record.JournalClient, model.EntryTerms, model.Terms{
+				TransactionID: "prompt", Tenant: "green", PayeeTenant: "green", Amount: model.Wire(usd(cents)), Legs: legs,
+			})
+			m.step(p, contract.StepPrepare, model.FoundDone)
+			m.step(p, contract.StepReserve, model.FoundPending)
+			m.save(p)
+			m.upload(upload{day: 5, file: "Date,Reference,Credit,Balance\n2000-01-05,LOST0001,7,97\n"})
+			item := m.openBreaks()[0].Break.Item
+			problem, err := m.service.CheckBooking(t.Context(), "green", contract.Booking{
+				Kind: contract.BookCredit, Row: item.Row, Key: item.Key, Place: item.Place, Day: item.Day, Amount: model.Wire(usd(7_00)),
+			})
+			must(t, err)
+			expect(t, problem, want)
+		})
+	}
 }
