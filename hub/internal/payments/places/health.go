@@ -45,10 +45,14 @@ func (c *Configured) Health(ctx context.Context) (Health, error) {
 	return h, err
 }
 
-// Alerts reports whether the rail is paused, and whether its float is low. It reads the engine only to see that a pause has ended.
+// Alerts reports whether the rail is paused, and whether its float is low. While the engine cannot be read, the last known pause stands.
 func (c *Configured) Alerts(ctx context.Context) (paused, low bool) {
-	seen, balance := c.pause.Load(), c.balance.Load()
-	return seen != nil && (seen.pause != nil || seen.readAt.IsZero()) && c.Paused(ctx), balance != nil && balance.Low
+	state, err := c.pauseState(ctx)
+	if seen := c.pause.Load(); err != nil && seen != nil {
+		state = *seen
+	}
+	balance := c.balance.Load()
+	return state.pause != nil, balance != nil && balance.Low
 }
 
 // NeedsChecks reports whether ReadBalance or Recover can do anything.
