@@ -49,11 +49,10 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	}
 	f.OptionalActions = append(f.OptionalActions, auth.ManagementApprovals()...)
 	x.readNode(&f, cluster)
-	f.Reported = append(f.Reported, x.missingRails(ctx)...)
 	f.Reported = append(f.Reported, blindPulls(x)...)
-	f.Reported = append(f.Reported, x.flowsWithoutLegs(ctx)...)
 	f.Reported = append(f.Reported, settingsFindings(x.node)...)
-	f.Reported = append(f.Reported, driftFindings(ctx, x.process)...)
+	drift := func(ctx context.Context) []doctor.Finding { return driftFindings(ctx, x.process) }
+	awaitFindings := startChecks(ctx, x.troubledPlaces, x.missingRails, x.flowsWithoutLegs, drift)
 	// Each reader sets fields of its own.
 	readers := map[string]func(context.Context, *doctor.Facts) error{
 		"exporters": x.readExporters, "certificates": x.readCertificates, "api-keys": x.readKeys, "backup": x.readBackups,
@@ -66,6 +65,7 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 		reading.Go(func() { errs[i] = readers[check](ctx, &f) })
 	}
 	reading.Wait()
+	f.Reported = append(f.Reported, awaitFindings()...)
 	for i, err := range errs {
 		if err != nil {
 			f.Reported = append(f.Reported, doctor.Finding{
@@ -85,6 +85,19 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 		})
 	}
 	return diagnosis
+}
+
+// startChecks runs checks in parallel, so that one whose database hangs does not use up the time of the others.
+func startChecks(ctx context.Context, checks ...func(context.Context) []doctor.Finding) (await func() []doctor.Finding) {
+	findings := make([][]doctor.Finding, len(checks))
+	var running sync.WaitGroup
+	for i, check := range checks {
+		running.Go(func() { findings[i] = check(ctx) })
+	}
+	return func() []doctor.Finding {
+		running.Wait()
+		return slices.Concat(findings...)
+	}
 }
 
 func (x examiner) readLearned(ctx context.Context, f *doctor.Facts) error {
