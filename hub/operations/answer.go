@@ -128,7 +128,9 @@ func (a *API) problem(r *http.Request, err error) *Problem {
 	case errors.Is(err, ops.ErrTooMuch):
 		return refuse(http.StatusUnprocessableEntity, "filter by time, id or state", "the query was aborted because it reads too many rows")
 	case errors.Is(err, ops.ErrUnavailable):
-		p = refuse(http.StatusServiceUnavailable, "payments are not affected; see payhub's log for the database error", "the operations store is unavailable")
+		p = refuse(http.StatusServiceUnavailable,
+			"payments are not affected unless their ledger is on the same server; see payhub place list, and the log for the error",
+			"the operations store is unavailable")
 	case errors.Is(err, sdk.ErrNotSupported):
 		p = refuse(http.StatusNotImplemented, "use payhub's own engine", "this hub runs on Zeebe, which does not support this operation")
 	case errors.Is(err, context.DeadlineExceeded), r.Context().Err() != nil, code == codes.DeadlineExceeded:
