@@ -132,6 +132,12 @@ func TestAWebhookIsRotatedAndDeleted(t *testing.T) {
 		if m.expect(m.pay("after")).signedWith(old.Secret) {
 			t.Error("the old secret signs after the overlap")
 		}
+		m.call("POST /v1/webhooks/{id}/rotate", "next-rotation", "", http.StatusOK, &m.webhook)
+		latest := m.webhook
+		m.call("POST /v1/webhooks/{id}/rotate", "rotation", `{"overlapSeconds":5}`, http.StatusOK, &m.webhook)
+		if m.webhook != latest {
+			t.Error("the repeat of an earlier rotation has replaced the secret")
+		}
 		for _, c := range []struct {
 			route, key, body string
 			status           int

@@ -22,9 +22,10 @@ const (
 // registry is a tenant's register as it was read.
 type registry struct {
 	register.Register
-	length   int32
-	webhooks []webhook      // oldest first, with the deleted ones
-	changes  map[string]int // by owner
+	length    int32
+	webhooks  []webhook           // oldest first, with the deleted ones
+	changes   map[string]int      // by owner
+	rotations map[string][]string // the ids of their requests, by webhook
 }
 
 func registerOf(engine register.Engine, tenant string) register.Register {
@@ -41,7 +42,7 @@ func readRegistry(ctx context.Context, engine register.Engine, tenant string) (*
 }
 
 func (r *registry) fold(entries []sdk.JournalEntry) error {
-	r.length, r.changes = int32(len(entries)), map[string]int{}
+	r.length, r.changes, r.rotations = int32(len(entries)), map[string]int{}, map[string][]string{}
 	for _, e := range entries {
 		if e.Name != ops.WebhookEntry {
 			continue
@@ -51,6 +52,7 @@ func (r *registry) fold(entries []sdk.JournalEntry) error {
 			return fmt.Errorf("entry %d of a register of webhooks: %w", e.Sequence, err)
 		}
 		r.changes[w.Owner]++
+		r.rotations[w.ID] = append(r.rotations[w.ID], w.Rotation)
 		if earlier := r.find(w.ID); earlier != nil {
 			*earlier = w
 		} else {

@@ -180,7 +180,7 @@ func (s *Service) rotate(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	if w.Rotation != rotation {
+	if !slices.Contains(all.rotations[w.ID], rotation) {
 		w.PreviousSalt, w.PreviousUntil = w.Salt, s.Now().Add(time.Duration(body.OverlapSeconds)*time.Second)
 		w.Salt, w.Rotation, w.By = rand.Text(), rotation, auth.Origin(r.Context())
 		w.Seal = s.Key.seal(w)
