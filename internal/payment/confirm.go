@@ -23,7 +23,13 @@ func AwaitsConfirmation(p *Payment) bool {
 }
 
 // ConfirmBy is the deadline of the confirmation, in ms since the epoch.
-func ConfirmBy(p *Payment) int64 { return p.Draft.AskedAt + p.Terms.ConfirmMillis }
+func ConfirmBy(p *Payment) int64 {
+	deadline := p.Draft.AskedAt + p.Terms.ConfirmMillis
+	if p.Terms.ExpiresAt != 0 && p.Terms.Ruleset().Queues {
+		return min(deadline, p.Terms.ExpiresAt)
+	}
+	return deadline
+}
 
 // ask starts the wait for the confirmation, and ends the payment when its deadline has passed.
 func (p *Payment) ask(now int64) {

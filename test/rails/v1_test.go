@@ -208,3 +208,16 @@ func TestV1PassesOnThePayersPassword(t *testing.T) {
 		green.expectBooks("green-1 1007.00")
 	})
 }
+
+func TestV1QuoteEndsWhenItsPaymentExpires(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		green, _ := v1Clients(startDev(t))
+		p := green.payment(createPayment, v1Order(greenParty, blueParty, "1", `,"confirm":true`+inSeconds("expiresAt", 4)))
+		if p.NextAction == nil || !p.NextAction.ExpiresAt.Equal(p.ExpiresAt) {
+			t.Errorf("the payment expires at %s, and its next action is %+v", p.ExpiresAt, p.NextAction)
+		}
+		time.Sleep(5 * time.Second)
+		green.payment("GET /payments/"+p.ID, "", isAborted, "not confirmed in time")
+		green.problem("POST /payments/"+p.ID+"/confirm", "", "invalid_state")
+	})
+}
