@@ -71,15 +71,15 @@ func (u unsent) findAgain(ctx context.Context, l payment.Leg) lookedUp {
 
 // needsName reports whether a fallback rail must find the payee's name. The same number may have another holder there.
 func needsName(p *payment.Payment, l payment.Leg) bool {
-	screened := p.Terms.Strict && len(p.Terms.Screenings) > 0
+	screened := p.Terms.Strict && payment.MayBeScreened(p)
 	checked := p.Terms.ConfirmMillis > 0 || screened
 	return checked && l.Name != "" && l.Rail != p.Leg(l.ID).Rail
 }
 
-// compareParty rejects a party that is no longer the one that was checked. A name counts only if a hook or the payer has seen it.
+// compareParty rejects a party that is no longer the one that was checked. A name counts only if a hook or the payer may have seen it.
 func compareParty(p *payment.Payment, l payment.Leg, now payment.LookedUpLeg) rail.Result {
 	changed := rail.Result{State: rail.Rejected, Code: contract.CodePartyChanged}
-	nameWasChecked := p.Terms.Hooks || p.Terms.ConfirmMillis > 0
+	nameWasChecked := p.Terms.Hooks || payment.MayBeScreened(p) || p.Terms.ConfirmMillis > 0
 	switch {
 	case !l.OnRail() && now.Account != l.Account:
 		changed.Reason = "the party has another account than when it was looked up"

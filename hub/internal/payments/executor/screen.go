@@ -35,5 +35,5 @@ func runScreening(ctx context.Context, d *delivery, legs []*payment.Leg) (Verdic
 	if len(verdict.Allowed) > 0 {
 		return d.again(payment.Report{Screening: verdict}), nil
 	}
-	return d.wait(nil, payment.PollBackoff(d.payment.History.AcceptedAt, d.Now), waitsFor), nil
+	return d.wait(nil, payment.PollBackoff(payment.DueAt(d.payment), d.Now), waitsFor), nil
 }

@@ -3,6 +3,7 @@ package hooks
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -38,7 +39,7 @@ func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.H
 type Screener struct {
 	Engine   Engine
 	Evaluate Evaluate
-	// Tenants is called only for a credit at another tenant than the payee's.
+	// Tenants is called only for a scheduled payment, or for a credit at another tenant than the payee's.
 	Tenants func() (*tenant.Directory, error)
 }
 
@@ -52,8 +53,9 @@ func (s Screener) Screen(ctx context.Context, p *payment.Payment, l *payment.Leg
 	if request.Payment, err = json.Marshal(inputOf(termsTo(p.Terms, l), *p.Leg(payment.PayerLeg), *l)); err != nil {
 		return contract.Result{}, err
 	}
-	run, err := s.run(ctx, request, func(role string) string {
-		return fmt.Sprintf("%s:%d:%s:%s", p.Terms.TransactionID, p.History.AcceptedAt, role, payment.Fingerprint(p, l))
+	run, err := s.run(ctx, request, func(c contract.HookCall) string {
+		process := sha256.Sum256([]byte(c.Process)) // a scheduled payment can have two for one role
+		return fmt.Sprintf("%s:%d:%s:%s:%.8x", p.Terms.TransactionID, p.History.AcceptedAt, c.Role, payment.Fingerprint(p, l), process[:])
 	})
 	return run.Result, err
 }
@@ -68,18 +70,20 @@ func (s Screener) Quote(
 	if request.Payment, err = json.Marshal(inputOf(terms, payment.Leg{}, payee)); err != nil {
 		return contract.HookRun{}, err
 	}
-	return s.run(ctx, request, func(string) string { return "quote:" + id })
+	return s.run(ctx, request, func(contract.HookCall) string { return "quote:" + id })
 }
 
-// run continues until a hook's process is running, or the hooks have a result. id gives the idempotency key of a role's process.
-func (s Screener) run(ctx context.Context, request contract.HookRequest, id func(role string) string) (_ contract.HookRun, err error) {
+// run continues until a hook's process is running, or the hooks have a result. id gives the idempotency key of a hook's process.
+func (s Screener) run(
+	ctx context.Context, request contract.HookRequest, id func(contract.HookCall) string,
+) (_ contract.HookRun, err error) {
 	for {
 		request.Run, err = Run(ctx, s.Evaluate, request)
 		if err != nil || request.Run.Process == "" {
 			return request.Run, err
 		}
 		call := request.Hooks[request.Run.Index]
-		view, err := s.call(ctx, sdk.OnceKey{Tenant: call.Tenant, API: apiScreening, Key: id(call.Role)}, request)
+		view, err := s.call(ctx, sdk.OnceKey{Tenant: call.Tenant, API: apiScreening, Key: id(call)}, request)
 		if err != nil || !view.Ended {
 			return contract.HookRun{}, err
 		}
@@ -91,21 +95,47 @@ func (s Screener) run(ctx context.Context, request contract.HookRequest, id func
 	}
 }
 
-// callsFor returns the screening hooks of the payer's tenant and of the tenant that is credited.
-func (s Screener) callsFor(p *payment.Payment, l *payment.Leg) ([]contract.HookCall, error) {
-	if !payment.AtFurtherTenant(p, l) {
-		return p.Terms.Screenings, nil
+// callsFor returns the screening hooks that a credit has yet to pass, of the payer's tenant and of the tenant that is credited.
+func (s Screener) callsFor(p *payment.Payment, l *payment.Leg) (calls []contract.HookCall, err error) {
+	var ofPayer, ofPayee []contract.HookCall
+	if payment.IsScheduled(p) {
+		if ofPayer, err = s.boundNow(p, p.Leg(payment.PayerLeg), contract.RolePayer); err != nil {
+			return nil, err
+		}
+	}
+	if payment.IsScheduled(p) || payment.AtFurtherTenant(p, l) {
+		if ofPayee, err = s.boundNow(p, l, contract.RolePayee); err != nil {
+			return nil, err
+		}
+	}
+	ofTerms := slices.DeleteFunc(slices.Clone(p.Terms.Screenings), func(c contract.HookCall) bool {
+		return c.Role == contract.RolePayee && payment.AtFurtherTenant(p, l)
+	})
+	if !payment.PassedTerms(p, l) {
+		calls = ofTerms
+	}
+	for _, call := range slices.Concat(ofPayer, ofPayee) {
+		if !slices.Contains(ofTerms, call) {
+			calls = append(calls, call)
+		}
+	}
+	return calls, nil
+}
+
+// boundNow returns the screening hooks that a leg's tenant binds for a role. A party on a rail has none.
+func (s Screener) boundNow(p *payment.Payment, l *payment.Leg, role string) (calls []contract.HookCall, _ error) {
+	if l.OnRail() {
+		return nil, nil
 	}
 	tenants, err := s.Tenants()
 	if err != nil {
 		return nil, err
 	}
-	credited, known := tenants.Get(l.Tenant)
+	t, known := tenants.Get(l.Tenant)
 	if !known {
 		return nil, fmt.Errorf("this node has no tenant %q", l.Tenant)
 	}
-	calls := slices.DeleteFunc(slices.Clone(p.Terms.Screenings), func(c contract.HookCall) bool { return c.Role == contract.RolePayee })
-	for _, call := range credited.BoundHooks(contract.RolePayee) {
+	for _, call := range t.BoundHooks(role) {
 		if call.Hook == contract.HookScreening {
 			call.Confidential = call.Tenant != p.Terms.Owner()
 			calls = append(calls, call)

@@ -1,0 +1,56 @@
+package rails
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+func TestAScheduledPaymentPassesTheScreeningOfItsDueDate(t *testing.T) {
+	const (
+		onRail   = `{"type":"MSISDN","id":"` + wallet + `","institution":"simrail"}`
+		rejected = "SCREENING_REJECTED"
+	)
+	script := func(allowed string) string {
+		return `<scriptTask ID><extensionElements><z:script expression="=` + allowed + `" resultVariable="allowed"/>` +
+			`</extensionElements></scriptTask>`
+	}
+	bind := func(role, process string) string { return role + ": {screening: {process: " + process + "}}" }
+	// A second run of this hook would not end before the payment is read.
+	const pause = `<intermediateCatchEvent ID><timerEventDefinition><timeDuration>PT6S</timeDuration></timerEventDefinition>` +
+		`</intermediateCatchEvent>`
+	cases := []struct{ name, before, after, from, to, want string }{
+		{"a new hook of the payer", "", bind("payer", "deny"), greenParty, blueParty, rejected},
+		{"a new hook of the payee", "", bind("payee", "deny"), greenParty, blueParty, "PAYEE_REJECTED"},
+		{"a new hook that allows", "", bind("payer", "allow"), greenParty, blueParty, isCommitted},
+		{"a replaced hook", bind("payer", "allow"), bind("payer", "deny"), greenParty, onRail, rejected},
+		{"an unchanged hook runs once", bind("payer", "slow"), bind("payer", "slow"), greenParty, blueParty, isCommitted},
+		{"a collection", "", bind("payee", "deny"), onRail, greenParty, isAborted},
+		{"a payout has no payee hook", "", bind("payee", "deny"), greenParty, onRail, isCommitted},
+	}
+	hubtest.Test(t, func(t *testing.T) {
+		h := startDev(t)
+		green, _ := v1Clients(h)
+		deploy(h, flowOf(t, "allow", script("true")))
+		deploy(h, flowOf(t, "deny", script("false")))
+		deploy(h, flowOf(t, "slow", pause, script("true")))
+		apply := func(hooks string) {
+			const settings = "hub: {tenants: [{id: greenbank, hooks: {%s}}, {id: bluebank, hooks: {%[1]s}}]}"
+			h.run("config", "apply", settingsFile(t, fmt.Sprintf(settings, hooks)))
+			time.Sleep(2 * time.Second)
+		}
+		for _, c := range cases {
+			t.Log(c.name)
+			apply(c.before)
+			p := green.payment(createPayment, v1Order(c.from, c.to, "1", inSeconds("executeAt", 6)), isReceived)
+			if c.after != c.before {
+				apply(c.after)
+			}
+			time.Sleep(time.Until(p.ExecuteAt) + 7*time.Second)
+			green.payment("GET /payments/"+p.ID, "", c.want)
+		}
+		green.expectBooks("green-1 997.00")
+	})
+}
