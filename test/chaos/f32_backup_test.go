@@ -67,6 +67,7 @@ func (a *arena) restored(store string, id int, began time.Time) {
 	b.meet(b.cluster.Nodes, nil, "restored.jsonl")
 	b.restart(b.cluster.Nodes...)
 	b.must(b.cluster.Whole(b.ctx))
+	b.skipRecovery()
 	b.serve()
 	b.journal.Write(history.Note{What: history.Healed})
 	b.load = b.doors.Start(b.ctx, 0, work.Rates{})
@@ -94,6 +95,16 @@ func (a *arena) restored(store string, id int, began time.Time) {
 	b.Logf("%d payments and waiting instances were acknowledged before the backup; of all payments %d were committed, %d timed out", known, v.Committed, v.TimedOut)
 	b.blame(v)
 	results.add(row{fault: "F32 restored", faults: 1, verdict: v})
+}
+
+// skipRecovery lets the restored work continue. These nodes have no operations store to recover from.
+func (a *arena) skipRecovery() {
+	a.Helper()
+	c := exec.CommandContext(a.ctx, a.cluster.Binary, "backup", "recover", "--nothing", "--direct", "--address", a.anyone().GRPC)
+	c.Env = fleet.Environment()
+	if out, err := c.CombinedOutput(); err != nil {
+		a.Fatalf("skip the recovery: %v\n%s", err, out)
+	}
 }
 
 // restore takes the disks of all nodes away and fills new ones from a backup, as an operator does.

@@ -135,6 +135,20 @@ func TestEarlierPaymentsAreNotRefundedBeforeTheRecovery(t *testing.T) {
 	})
 }
 
+func TestRestoredWorkContinuesWithoutAStore(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		d, p := startDelaying(t, "prepare")
+		p.Begin("restored", dev.TransferBody("1.00", "USD"))
+		d.backUp(p)
+		p = d.restore(p, "--hub.tenants", delayingTenants, "--operations.store", "none")
+		time.Sleep(2 * time.Minute)
+		expectMoney(t, p, money(0))
+		expectOutput(t, p, "backup recover --nothing --direct --address "+p.Addresses.GRPC, "the restored work continues")
+		time.Sleep(time.Minute)
+		expectMoney(t, p, money(100))
+	})
+}
+
 func TestRestoredWorkWaitsForAnApprovedAction(t *testing.T) {
 	for name, flags := range map[string][]string{"recover": nil, "nothing to recover": {"--nothing"}} {
 		hubtest.Run(t, name, func(t *testing.T) {

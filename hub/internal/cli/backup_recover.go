@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	restoredwork "github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/internal/recovery"
 	"github.com/spf13/cobra"
 )
@@ -16,7 +17,7 @@ const recoverName = "backup recover"
 
 func (b *backupClient) recoverCommand() *cobra.Command {
 	var store, since string
-	var nothing bool
+	var nothing, direct bool
 	var action act
 	c := &cobra.Command{
 		Use: "recover", Short: "bring what happened since a backup into the restored cluster", Args: noArguments,
@@ -25,6 +26,12 @@ func (b *backupClient) recoverCommand() *cobra.Command {
 		Example: "  payhub backup recover --reason 'restored after the fire' --watch\n" +
 			"  payhub backup recover --nothing --reason 'the hub was stopped after the backup'",
 		RunE: func(c *cobra.Command, _ []string) error {
+			if direct && !nothing {
+				return usage(recoverName, "--direct needs --nothing", "to recover without operators, give --store and --since")
+			}
+			if direct {
+				return b.skipRecovery(c.Context())
+			}
 			if nothing {
 				return b.a.perform(c.Context(), recoverName, "/api/v1/recovery/skip", action, nil)
 			}
@@ -43,13 +50,43 @@ func (b *backupClient) recoverCommand() *cobra.Command {
 	}
 	action.flags(c)
 	c.Flags().BoolVar(&nothing, "nothing", false, "declare that there is nothing to recover, so that the restored work continues")
+	c.Flags().BoolVar(&direct, "direct", false, "with --nothing, for a cluster without an operations store: write to the engine directly")
 	c.Flags().StringVar(&since, "since", "", "recover from this time (RFC 3339) if it is before the backup; required with --store")
 	c.Flags().StringVar(&store, "store", "",
 		"for a cluster without operators: read this SQLite file or postgres://… here, and write to the engine directly")
 	c.MarkFlagsMutuallyExclusive("nothing", "store")
 	c.MarkFlagsMutuallyExclusive("nothing", "since")
 	c.MarkFlagsMutuallyExclusive("dry-run", "store")
+	c.MarkFlagsMutuallyExclusive("dry-run", "direct")
 	return c
+}
+
+// dialEngine fails at once if the cluster is unreachable, and not once for each payment.
+func (b *backupClient) dialEngine(ctx context.Context) (*sdk.Client, error) {
+	if err := b.a.withGateway(ctx, recoverName, reachGateway); err != nil {
+		return nil, err
+	}
+	options, err := b.a.gatewayOptions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	client, err := sdk.Dial("passthrough:///"+bareAddress(b.a.address), sdk.WithGRPC(options...))
+	if err != nil {
+		return nil, failed(recoverName, err.Error(), "")
+	}
+	return client, nil
+}
+
+func (b *backupClient) skipRecovery(ctx context.Context) error {
+	client, err := b.dialEngine(ctx)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	if err := restoredwork.End(ctx, client); err != nil {
+		return failed(recoverName, err.Error(), "where the cluster has operators, omit --direct")
+	}
+	return b.a.print(map[string]bool{"ended": true}, func(w io.Writer) { fmt.Fprintln(w, "the restored work continues without a recovery") })
 }
 
 func (b *backupClient) recoverPayments(ctx context.Context, address string, since time.Time) error {
@@ -58,17 +95,9 @@ func (b *backupClient) recoverPayments(ctx context.Context, address string, sinc
 		return failed(recoverName, err.Error(), "name the old cluster's store, or rebuild one with payhub operations rebuild")
 	}
 	defer old.Close()
-	// This fails at once if the cluster is unreachable, and not once for each payment.
-	if err := b.a.withGateway(ctx, recoverName, reachGateway); err != nil {
-		return err
-	}
-	options, err := b.a.gatewayOptions(ctx)
+	client, err := b.dialEngine(ctx)
 	if err != nil {
 		return err
-	}
-	client, err := sdk.Dial("passthrough:///"+bareAddress(b.a.address), sdk.WithGRPC(options...))
-	if err != nil {
-		return failed(recoverName, err.Error(), "")
 	}
 	defer client.Close()
 	report, err := recovery.Run(ctx, client, old, since)
