@@ -85,6 +85,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 		partyText(f.Payer), partyText(f.Payee), f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency,
 		f.Labels.BatchID, state, status.Reason, string(status.Code), before.failures+change.Failures,
 		before.startedAt, change.ChangedAt, endedAt, string(text))
+	noteSchedule(t, key, f.Payment)
 	t.replaceNames(key, named, f.names())
 	sums.add(&f, state, 1)
 	after := storedPayment{kind: kindTransfer, state: state, code: string(status.Code), facts: string(text), endedAt: endedAt}

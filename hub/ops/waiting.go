@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Waiting is what is not finished: payments by tenant and state, open incidents by partition.
@@ -23,7 +24,8 @@ type WaitingPayments struct {
 // ReadWaiting counts what is not finished. It reads what waits, not what has ended.
 func ReadWaiting(ctx context.Context, s *Store) (w Waiting, err error) {
 	w.Incidents = map[string]int64{}
-	err = s.each(ctx, `SELECT CASE tenant WHEN '' THEN payee_tenant ELSE tenant END, state, count(*), min(started_at) FROM payments
+	err = s.each(ctx, `SELECT CASE tenant WHEN '' THEN payee_tenant ELSE tenant END, state, count(*),
+		min(CASE WHEN execute_at > started_at THEN execute_at ELSE started_at END) FROM payments
 		WHERE kind = 'TRANSFER' AND state IN ('`+string(contract.Received)+`', '`+string(contract.Reserved)+`', '`+string(contract.InDoubt)+`') GROUP BY 1, state`, nil,
 		func(r row) error {
 			var p WaitingPayments
@@ -41,4 +43,11 @@ func ReadWaiting(ctx context.Context, s *Store) (w Waiting, err error) {
 		return err
 	})
 	return w, err
+}
+
+// noteSchedule keeps a payment from counting as stuck before it is due.
+func noteSchedule(t *transaction, key int64, p *payment.Payment) {
+	if p.Terms.ExecuteAt != 0 {
+		t.exec("UPDATE payments SET execute_at = ? WHERE instance_key = ?", p.Terms.ExecuteAt, key)
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -52,5 +53,16 @@ func TestAScheduledPaymentPassesTheScreeningOfItsDueDate(t *testing.T) {
 			green.payment("GET /payments/"+p.ID, "", c.want)
 		}
 		green.expectBooks("green-1 997.00")
+	})
+}
+
+func TestAScheduledPaymentHasNoAgeBeforeItIsDue(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{})
+		green, _ := v1Clients(h)
+		green.payment(createPayment, v1Order(greenParty, blueParty, "8", inSeconds("executeAt", 3600)), isReceived)
+		time.Sleep(10 * time.Second)
+		const ageless = `payhub_payments_open_oldest_seconds{state="RECEIVED",tenant="greenbank"} 0` + "\n"
+		testkit.Contains(t, ageless, func() string { return h.Manage("/metrics").Body })
 	})
 }

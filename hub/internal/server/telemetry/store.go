@@ -82,7 +82,8 @@ func (m *storeMetrics) Collect(out chan<- prometheus.Metric) {
 	}
 	for _, p := range waiting.Payments {
 		out <- prometheus.MustNewConstMetric(m.open, prometheus.GaugeValue, float64(p.Count), p.Tenant, p.State)
-		out <- prometheus.MustNewConstMetric(m.oldest, prometheus.GaugeValue, time.Since(time.UnixMilli(p.Oldest)).Seconds(), p.Tenant, p.State)
+		age := max(0, time.Since(time.UnixMilli(p.Oldest))) // a scheduled payment has none until it is due
+		out <- prometheus.MustNewConstMetric(m.oldest, prometheus.GaugeValue, age.Seconds(), p.Tenant, p.State)
 	}
 	for partition, count := range topics.Missing {
 		out <- prometheus.MustNewConstMetric(m.missing, prometheus.GaugeValue, float64(count), strconv.Itoa(int(partition)))

@@ -1,4 +1,7 @@
 -- +goose Up
+-- When a scheduled payment is due, or 0.
+ALTER TABLE payments ADD COLUMN execute_at BIGINT NOT NULL DEFAULT 0;
+
 -- The volumes by the tenants that see their payments; see tenant_volumes.go.
 CREATE TABLE tenant_volumes (
 	minute       BIGINT NOT NULL,
@@ -20,6 +23,7 @@ CREATE INDEX actions_id ON actions (substr(id, 1, 64));
 CREATE INDEX actions_state ON actions (state, started_at);
 
 -- +goose Down
+ALTER TABLE payments DROP COLUMN execute_at;
 DROP INDEX actions_state;
 DROP INDEX actions_id;
 DROP INDEX payments_suspense;
