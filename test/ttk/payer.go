@@ -32,7 +32,6 @@ func rows() []row {
 		{name: "full success", id: goodPayee, amount: "100", state: "COMMITTED"},
 		{name: "full success, with decimals", id: goodPayee, amount: "10.50", state: "COMMITTED"},
 		{name: "transfer refused with 2000", id: goodPayee, amount: "13", state: "ABORTED", code: "2000"},
-		{name: "wrong fulfilment", id: goodPayee, amount: "15"},
 		{name: "no answer to the transfer", id: goodPayee, amount: "16", state: "ABORTED"},
 	}
 	for _, code := range []string{"3100", "2001", "3001", "4001", "5001", "5101", "5201"} {
@@ -42,7 +41,8 @@ func rows() []row {
 	for _, r := range [][2]string{{"3100", "3100"}, {"5101", "3100"}, {"5201", "5201"}} {
 		list = append(list, row{name: "transfer of " + r[0] + " refused", id: goodPayee, amount: r[0], state: "ABORTED", code: r[1]})
 	}
-	return list
+	// This one is last because it is queried from then on, and a query's script can overwrite the variables of a quote's.
+	return append(list, row{name: "wrong fulfilment", id: goodPayee, amount: "15"})
 }
 
 // exchanges are the rules for payments in another currency. An exchange that fails, or whose answer proves nothing, ends a payment before

@@ -52,7 +52,7 @@ func (s *suite) plain(ctx context.Context, dir string, update bool) error {
 	if err := s.runPayee(ctx, h, update); err != nil {
 		return err
 	}
-	return s.runPayer(ctx, h, "plain", append(rows(), exchanges()...))
+	return s.runPayer(ctx, h, "plain", append(exchanges(), rows()...))
 }
 
 // strict runs it with every check that it has, and everything signed.
