@@ -196,6 +196,9 @@ func unmatchedCallback(d *Day, h *devHub) {
 func busyAccount(d *Day, _ *devHub) {
 	d.declare(trouble{what: "a payroll from one account"}, 0, 4*minute)
 	rows := d.planPayroll(toBank, 100)
+	for _, row := range rows {
+		row.isTheEvent, row.within = true, 20*minute
+	}
 	d.at(0, func() { d.payBatch(rows) })
 	for i := range 24 {
 		p := d.plan(way{transfer, Cobalt, Amber})
@@ -203,6 +206,9 @@ func busyAccount(d *Day, _ *devHub) {
 			p.from = rows[0].from
 		}
 		p.within = minute
+		if p.from == rows[0].from { // it competes for the account's lock, but must not wait for the whole payroll
+			p.isTheEvent, p.within = true, 4*minute
+		}
 		d.send(time.Duration(i)*10*second, p)
 	}
 }

@@ -154,7 +154,14 @@ func (d *Day) observe() (surplus []listing) {
 		}
 	}
 	listed := list[listing](d.client, "/transfers?")
-	slices.SortFunc(listed, func(a, b listing) int { return cmp.Compare(a.StartedAt, b.StartedAt) })
+	// A recovery recreates a payment and its refund in any order, so the originals are known by their ids where they have one.
+	rank := map[string]int{}
+	for _, group := range groups {
+		rank[group[0].id] = -1
+	}
+	slices.SortFunc(listed, func(a, b listing) int {
+		return cmp.Or(cmp.Compare(rank[a.TransactionID], rank[b.TransactionID]), cmp.Compare(a.StartedAt, b.StartedAt))
+	})
 	for _, l := range listed {
 		shillings := cents(l.Amount) / 100
 		if group := groups[shillings]; len(group) > 0 {

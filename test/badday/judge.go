@@ -224,7 +224,7 @@ func (j judge) bystander(p *payment) string {
 		return "it failed"
 	case p.within > 0 && p.life().length() > p.within:
 		return fmt.Sprint("it took ", p.life().length())
-	case hubtest.InProcess() && j.idle(p) > tolerableDelay:
+	case hubtest.InProcess() && !p.isTheEvent && j.idle(p) > tolerableDelay:
 		return fmt.Sprintf("it waited for %v while its places were idle", j.idle(p).Round(time.Millisecond))
 	}
 	return ""

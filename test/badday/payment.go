@@ -47,6 +47,8 @@ type payment struct {
 	forgotten bool
 	// within is the time after which the payment counts as delayed by others, even if its places were busy. Zero is no limit.
 	within time.Duration
+	// isTheEvent marks a part of the load under test, which is no bystander when it waits behind the rest.
+	isTheEvent bool
 	// cancelled is when the hub accepted its cancellation.
 	cancelled time.Time
 	// free is set if staff had removed the fee before the payment.

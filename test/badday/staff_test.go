@@ -18,7 +18,7 @@ var staffCases = []dayCase{
 			d.stream(w, 8, 4*second, 12*second)
 		}
 		d.at(8*second, func() { applySettings(d, all) })
-		d.at(12*second, func() { applySettings(d, all + "- id: onyx\n") })
+		d.at(12*second, func() { applySettings(d, all+"- id: onyx\n") })
 		d.stream(toBank, 3, 11*second, 3*second)
 	}, leastCommitted: 100},
 	{name: "change-route-and-fee", play: func(d *Day, _ *devHub) {
