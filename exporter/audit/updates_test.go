@@ -16,7 +16,7 @@ import (
 var paidWithLateReceipt = [][3]string{
 	{record.JournalClient, "terms", `{"transactionId":"t","tenantId":"green","payeeRail":"acme","rules":1,"kind":"payout","batchId":"b-1",
 		"payer":{"partyIdType":"MSISDN","partyIdentifier":"1"},"payee":{"partyIdType":"MSISDN","partyIdentifier":"2"},
-		"amount":{"amount":"10.00","currency":"USD"},"labels":{"clientRefId":"order-17"}}`},
+		"amount":{"amount":"10.00","currency":"USD"},"callerLabels":{"clientRefId":"order-17"}}`},
 	{record.JournalStep, string(contract.StepPrepare), `{}`},
 	{record.JournalReport, "", `{"step":2,"lookup":{"legs":{"payer":{"account":"A-1"},"payee":{}}}}`},
 	{record.JournalStep, string(contract.StepReserve), `{}`},

@@ -33,7 +33,7 @@ func TestStaffSeeAHooksFeeAndTheTotalDebited(t *testing.T) {
 			expectOutput(t, h.Process, "transfer show "+id,
 				"payer debit 50.75 USD greenbank green-1 done", "payee credit 50.00 USD bluebank blue-1 done", "credit 0.75 USD greenbank fees done")
 			for path, want := range map[string]string{
-				"/api/v1/transfers.csv": ",0.75,USD,50.75,USD\n", "/api/v1/transfers": `"debit":{"amount":"50.75","currency":"USD"}`,
+				"/api/v1/transfers.csv": ",0.75,USD,50.75,USD,", "/api/v1/transfers": `"debit":{"amount":"50.75","currency":"USD"}`,
 				"/api/v1/transfers?page=0&size=10": `"payerFee":"0.75"`,
 			} {
 				var header []string

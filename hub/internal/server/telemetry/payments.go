@@ -48,7 +48,7 @@ func newPaymentMetrics(t *Telemetry) (*paymentMetrics, error) {
 		}, []string{"tenant"}),
 		took: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "payhub_payment_duration_seconds",
-			Help:    "From the acceptance of a payment to its final state. A released flow counts at its end, by its state then.",
+			Help:    "From the acceptance of a payment to its final state.",
 			Buckets: []float64{0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600},
 		}, []string{"tenant", "state"}),
 		tenants: &t.live.tenants, running: map[int64]*journal.Follower{}, record: t.Record, log: t.Log, ends: make(chan paymentEnd, 256),
