@@ -67,7 +67,7 @@ func mustWait(signing jws.Signing, m message) bool {
 // rejectsNewKey reports whether a callback only says that a peer does not have our new key yet. Such an error decides nothing: a
 // request for a quote is sent again, and a response was also sent with the other key.
 func rejectsNewKey(s *Server, r *request) bool {
-	movesNoMoney := r.Resource == fspiop.Quotes || r.Resource == fspiop.Parties
+	movesNoMoney := r.Resource == fspiop.Quotes || r.Resource == fspiop.FXQuotes || r.Resource == fspiop.Parties
 	if !r.IsError || !movesNoMoney || !signingOf(s.Participant).Recent {
 		return false
 	}

@@ -18,7 +18,6 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
 )
 
 // minSecret is the least length of a secret, in bytes: that of the hash made with it.
@@ -86,8 +85,6 @@ type Participant struct {
 	FXProviders []FXProvider
 	// Paused reports whether the scheme's rail is paused. It may be nil. Set it before the participant is used.
 	Paused func(context.Context) bool
-	// LacksFunds reports whether an account is known not to cover an amount. It may be nil. Set it before the participant is used.
-	LacksFunds func(ctx context.Context, account string, amount money.Amount) bool
 	// NeverReserve makes payments with legs respond COMMITTED. Set it before the participant is used.
 	NeverReserve bool
 	rejections

@@ -177,7 +177,11 @@ func (s *railServer) storeNotice(ctx context.Context, j *journal, said report) e
 		reference = o.Reference
 	}
 	var why contract.SchemeResult
-	if said.code != "" {
+	switch {
+	case said.code == "":
+	case j.Terms.Converts(): // its transfer counts against the provider's net debit cap, and not against ours
+		why = rejection(said.code)
+	default:
 		why = s.rejectionIn(fspiop.Transfers, said.source, said.code)
 	}
 	return s.storeMemo(ctx, j.key, reference, kind.memo(said.id), why, kind != noticeAbsent)

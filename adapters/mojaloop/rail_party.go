@@ -25,40 +25,56 @@ type foundParty struct {
 	Name string `json:"name,omitempty"`
 }
 
-// findParty looks up the payee once for each payment. The response names no request and so no journal, which is why the call waits.
+// findParty looks up the payee once for each payment.
 func (r *Rail) findParty(ctx context.Context, op rail.Operation) (foundParty, rail.Result) {
 	var party foundParty
 	if _, known := op.Payment.Memos.Get(memoParty, &party); known {
 		return party, rail.Result{State: rail.Done}
 	}
-	key := partyKey(op.Party)
-	responses, stop := r.parties.await(key)
-	defer stop()
-	ctx, cancel := context.WithTimeout(ctx, orDefault(r.Times.Party, defaultPartyTimeout))
-	defer cancel()
-	what, err := r.send(ctx, message{
-		method: http.MethodGet, resource: fspiop.Parties, path: partyPath(op.Party), version: r.Version, destination: op.Party.FSP,
-	})
-	if what == refused {
-		return party, rejectedWith(codeOf(err))
+	m := message{method: http.MethodGet, resource: fspiop.Parties, path: partyPath(op.Party), version: r.Version, destination: op.Party.FSP}
+	l := lookup{message: m, key: partyKey(op.Party), subject: "the payee", timeout: orDefault(r.Times.Party, defaultPartyTimeout)}
+	response, result := lookUp(ctx, r, l, op.Payment.Now)
+	if result.State != rail.Done {
+		return party, result
 	}
-	if what == notSent {
-		return party, resultOf(what, err, "")
-	}
-	response, responded := r.awaitParty(ctx, key, responses, op.Payment.Now)
-	switch {
-	case !responded && what != accepted:
-		return party, resultOf(what, err, "")
-	case !responded: // the switch works, and the payee's institution does not
-		return party, rail.Result{Scope: rail.ScopeOperation, Reason: "the scheme did not respond to the lookup of the payee"}
-	case response.Outcome == contract.Rejected:
-		return party, rejectedWith(response.SchemeCode)
-	case response.FSP == "":
+	if response.FSP == "" {
 		return party, rail.Result{State: rail.Rejected, Code: contract.CodePartyNotFound, Reason: "the payee has no institution"}
 	}
 	party = foundParty{FSP: response.FSP, Name: response.Name}
 	op.Payment.Memos.Put(memoParty, party)
-	return party, rail.Result{State: rail.Done}
+	return party, result
+}
+
+// lookup is a request for a party or a currency provider. key is the path of its response.
+type lookup struct {
+	message
+	key, subject string
+	timeout      time.Duration
+}
+
+// lookUp waits for the response, because that names no request and so no journal.
+func lookUp(ctx context.Context, r *Rail, l lookup, now time.Time) (none contract.SchemeAnswer, _ rail.Result) {
+	responses, stop := r.parties.await(l.key)
+	defer stop()
+	ctx, cancel := context.WithTimeout(ctx, l.timeout)
+	defer cancel()
+	what, err := r.send(ctx, l.message)
+	if what == refused {
+		return none, rejectedWith(codeOf(err))
+	}
+	if what == notSent {
+		return none, resultOf(what, err, "")
+	}
+	response, responded := r.awaitParty(ctx, l.key, responses, now)
+	switch {
+	case !responded && what != accepted:
+		return none, resultOf(what, err, "")
+	case !responded: // the switch works, and the institution behind it does not
+		return none, rail.Result{Scope: rail.ScopeOperation, Reason: "the scheme did not respond to the lookup of " + l.subject}
+	case response.Outcome == contract.Rejected:
+		return none, rejectedWith(response.SchemeCode)
+	}
+	return response, rail.Result{State: rail.Done}
 }
 
 func partyKey(party contract.Party) string {

@@ -1,6 +1,7 @@
 package mojaloop
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 )
 
 // sentPayout is the memo of a transfer that was sent.
@@ -28,6 +30,11 @@ func (r *Rail) sendTransfer(ctx context.Context, op rail.Operation) rail.Result 
 	if result.State == rail.Done {
 		response, _, result = n.run(ctx)
 	}
+	send := func(ctx context.Context) (delivery, error) { return r.postTransfer(ctx, op, party.FSP, response) }
+	if result.State == rail.Done && converts(op) {
+		c := conversion{Rail: r, op: op, validAt: op.SentAt}
+		send, result = c.reserve, c.checkRate(ctx)
+	}
 	switch {
 	case result.State == rail.Rejected:
 		return result
@@ -42,7 +49,7 @@ func (r *Rail) sendTransfer(ctx context.Context, op rail.Operation) rail.Result 
 	if err := r.bindID(ctx, p, id); err != nil {
 		return rail.Result{State: rail.NotSent, Busy: true, Reason: "the transfer's id cannot be stored"}
 	}
-	what, err := r.postTransfer(ctx, op, party.FSP, response)
+	what, err := send(ctx)
 	// No other request has had this id, unless a restore has lost its record.
 	if code := codeOf(err); what == refused && p.RestoredAt.IsZero() && code != fspiop.CodeModifiedRequest {
 		return abortedBy(op, id, rejection(code))
@@ -50,8 +57,11 @@ func (r *Rail) sendTransfer(ctx context.Context, op rail.Operation) rail.Result 
 	return resultOf(what, err, id)
 }
 
+// amountDue is the amount of a payout in the currency of its transfer.
+func amountDue(op rail.Operation) money.Amount { return cmp.Or(op.Payment.Target, op.Amount) }
+
 func agreedTo(op rail.Operation) agreed {
-	amounts := agreed{Asked: op.Amount, Transfer: op.Amount}
+	amounts := agreed{Asked: amountDue(op), Transfer: amountDue(op)}
 	op.Payment.Memos.Get(memoAgreed, &amounts)
 	return amounts
 }
@@ -66,8 +76,8 @@ func fitsLegs(op rail.Operation, terms fspiop.QuotesPut) bool {
 	if payeeReceives(terms).Minor < first.Received.Minor {
 		return false
 	}
-	transfer := first.Transfer
-	return terms.TransferAmount == amountOf(wire(transfer)) && transfer.Currency == op.Amount.Currency && transfer.Minor <= op.Amount.Minor
+	transfer, due := first.Transfer, amountDue(op)
+	return terms.TransferAmount == amountOf(wire(transfer)) && transfer.Currency == due.Currency && transfer.Minor <= due.Minor
 }
 
 // postTransfer sends POST /transfers. The body follows from the journal, so a resend has the same bytes.
@@ -81,10 +91,16 @@ func (r *Rail) postTransfer(ctx context.Context, op rail.Operation, fsp string, 
 			ILPPacket: quote.Terms.ILPPacket, Condition: quote.Terms.Condition, Expiration: fspiop.FormatDateTime(expiration),
 		},
 	})
-	if _, known := p.Memos.Get(sentMemo(id), nil); !known && what != notSent {
-		p.Memos.Put(sentMemo(id), sentPayout{expiration})
-	}
+	noteSent(p, what, expiration)
 	return what, err
+}
+
+// noteSent keeps the expiration of a payout's first request.
+func noteSent(p *rail.Payment, what delivery, expiration time.Time) {
+	name := sentMemo(transferIDOf(p.ID, p.Attempt))
+	if _, known := p.Memos.Get(name, nil); !known && what != notSent {
+		p.Memos.Put(name, sentPayout{expiration})
+	}
 }
 
 // expirationOf is when a payout expires. The memo keeps that across a change of the setting. For a payout that an audit looks for, it is
@@ -108,6 +124,9 @@ func (r *Rail) queryOutgoing(ctx context.Context, op rail.Operation) rail.Result
 	}
 	if err := r.bindID(ctx, p, t.id); err != nil {
 		return rail.Result{Reason: "the transfer's id cannot be stored"}
+	}
+	if converts(op) {
+		return conversion{Rail: r, op: op, validAt: op.SentAt}.pursue(ctx, t)
 	}
 	if p.Stage == rail.StageSending && p.Now.Before(t.expiration) {
 		_, quote := r.negotiationOf(op, party.FSP).current()

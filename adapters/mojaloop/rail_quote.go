@@ -42,10 +42,11 @@ type requestedQuote struct {
 	Sent   int          `json:"sent"`
 }
 
-// quoteResponse is the memo of a response, under [responseMemo]. It has terms or the code of an error.
+// quoteResponse is the memo of a response, under [responseMemo]. It has terms, a rate or the code of an error.
 type quoteResponse struct {
-	Terms *fspiop.QuotesPut `json:"terms,omitempty"`
-	Error string            `json:"error,omitempty"`
+	Terms *fspiop.QuotesPut   `json:"terms,omitempty"`
+	Rate  *fspiop.FXQuotesPut `json:"rate,omitempty"`
+	Error string              `json:"error,omitempty"`
 	echoed
 }
 
@@ -74,6 +75,11 @@ func (r *Rail) quotePayout(ctx context.Context, op rail.Operation) (rail.Quote, 
 	if result.State != rail.Done || op.Payment.Stage == rail.StageScreening {
 		return quote, result
 	}
+	if op.Payment.Stage == rail.StagePricing {
+		quote.Cost, quote.Wait, result = conversion{Rail: r, op: op, validAt: op.Payment.Now}.price(ctx)
+		return quote, result
+	}
+	op.Amount = amountDue(op)
 	n := negotiation{Rail: r, op: op, fsp: party.FSP, asked: op.Amount, validAt: op.Payment.Now}
 	response, wait, result := n.run(ctx)
 	if result.State != rail.Done {
@@ -86,10 +92,13 @@ func (r *Rail) quotePayout(ctx context.Context, op rail.Operation) (rail.Quote, 
 	if tooHigh != nil {
 		return quote, rail.Result{State: rail.Rejected, Code: contract.CodeLimitExceeded, Reason: tooHigh.Error()}
 	}
-	if err != nil || transfer != op.Amount && debit.Value == "" {
+	mayDiffer := debit.Value != "" && !converts(op) // a conversion buys exactly the amount
+	if err != nil || transfer != op.Amount && !mayDiffer {
 		return quote, rail.Result{State: rail.Rejected, Code: contract.CodeOther, Reason: "the quote is about another amount"}
 	}
-	quote.Amount = transfer
+	if transfer != op.Amount {
+		quote.Amount = transfer
+	}
 	received := payeeReceives(*response.Terms)
 	if short := min(transfer.Minor, op.Amount.Minor) - received.Minor; short > 0 { // the payer bears what exceeds the amount
 		quote.Fee = money.Amount{Minor: short, Currency: transfer.Currency}
@@ -140,10 +149,7 @@ func (n negotiation) current() (id string, response quoteResponse) {
 			continue
 		}
 		response, _ = responseTo(p.Memos, id, n.fsp)
-		if response.Terms == nil {
-			return id, response
-		}
-		if ends, _ := fspiop.ParseDateTime(response.Terms.Expiration); ends.Sub(n.validAt) >= minValidity {
+		if response.Terms == nil || isValid(response.Terms.Expiration, n.validAt) {
 			return id, response
 		}
 	}
@@ -154,37 +160,62 @@ func (n negotiation) current() (id string, response quoteResponse) {
 func (n negotiation) run(ctx context.Context) (response quoteResponse, wait time.Duration, result rail.Result) {
 	p := n.op.Payment
 	id, response := n.current()
-	request := requestedQuote{Amount: n.asked}
-	sentAt, sent := p.Memos.Get(requestMemo(id), &request)
-	resendAfter := n.quotes.resendAfter(orDefault(n.Times.Quote, defaultQuoteTimeout), n.Now())
-	switch left := resendAfter - p.Now.Sub(sentAt); {
+	switch {
 	case id == "":
 		return response, 0, rail.Result{State: rail.Rejected, Code: contract.CodeTimeout, Reason: "the quote has expired"}
 	case response.Error != "":
 		return response, 0, rejectedWith(response.Error)
 	case response.Terms != nil:
-		if !sent { // a crash has lost the memo of the request
-			p.Memos.Put(requestMemo(id), request)
+		if _, sent := p.Memos.Get(requestMemo(id), nil); !sent { // a crash has lost the memo of the request
+			p.Memos.Put(requestMemo(id), requestedQuote{Amount: n.asked})
 		}
 		return response, 0, rail.Result{State: rail.Done}
-	case sent && left > 0:
-		return response, left, rail.Result{State: rail.Pending}
-	case request.Sent >= maxQuoteRequests && !signingOf(n.Participant).Recent:
-		return response, 0, rail.Result{State: rail.Rejected, Code: contract.CodeTimeout, Reason: "no quote came in time"}
 	}
-	what, err := n.request(ctx, id)
+	wait, result = awaitedQuote{
+		Rail: n.Rail, id: id, amount: n.asked, timeout: orDefault(n.Times.Quote, defaultQuoteTimeout),
+		request: func() (delivery, error) { return n.request(ctx, id) },
+	}.poll(p)
+	return response, wait, result
+}
+
+func isValid(expiration string, at time.Time) bool {
+	ends, _ := fspiop.ParseDateTime(expiration)
+	return ends.Sub(at) >= minValidity
+}
+
+// awaitedQuote is a quote of a payee or of a currency provider that has no response yet.
+type awaitedQuote struct {
+	*Rail
+	id      string
+	amount  money.Amount
+	timeout time.Duration
+	request func() (delivery, error)
+}
+
+// poll sends the request if that is due. wait goes with Pending.
+func (q awaitedQuote) poll(p *rail.Payment) (wait time.Duration, _ rail.Result) {
+	request := requestedQuote{Amount: q.amount}
+	sentAt, sent := p.Memos.Get(requestMemo(q.id), &request)
+	resendAfter := q.quotes.resendAfter(q.timeout, q.Now())
+	switch left := resendAfter - p.Now.Sub(sentAt); {
+	case sent && left > 0:
+		return left, rail.Result{State: rail.Pending}
+	case request.Sent >= maxQuoteRequests && !signingOf(q.Participant).Recent:
+		return 0, rail.Result{State: rail.Rejected, Code: contract.CodeTimeout, Reason: "no quote came in time"}
+	}
+	what, err := q.request()
 	var busy *sdk.Busy
 	switch {
 	case what == refused:
-		return response, 0, rejectedWith(codeOf(err))
+		return 0, rejectedWith(codeOf(err))
 	case errors.As(err, &busy):
-		return response, busy.After, rail.Result{State: rail.Pending}
+		return busy.After, rail.Result{State: rail.Pending}
 	case what != accepted: // an outage must not use up the quote's requests
-		return response, 0, resultOf(what, err, "")
+		return 0, resultOf(what, err, "")
 	}
 	request.Sent++
-	p.Memos.Put(requestMemo(id), request)
-	return response, resendAfter, rail.Result{State: rail.Pending}
+	p.Memos.Put(requestMemo(q.id), request)
+	return resendAfter, rail.Result{State: rail.Pending}
 }
 
 // request sends POST /quotes.

@@ -46,6 +46,12 @@ func (s *railServer) dispatch(r *request, released handle) *fspiop.Error {
 		err = s.receiveParty(r)
 	case r.Resource == fspiop.Quotes && callback:
 		err = s.receiveQuote(r)
+	case r.Resource == fspiop.Services:
+		err = s.receiveProviders(r)
+	case r.Resource == fspiop.FXQuotes:
+		err = s.receiveRate(r)
+	case r.Resource == fspiop.FXTransfers:
+		err = s.receiveReservation(r)
 	case r.Resource == fspiop.Transfers && callback:
 		err = s.receiveNotice(r)
 	case r.Resource == fspiop.Transfers && r.Method == http.MethodPost:

@@ -28,6 +28,8 @@ type Quote struct {
 	Amount money.Amount
 	// Fee is what the payee's institution takes from the payee.
 	Fee money.Amount
+	// Cost goes with [StagePricing]. It is what [Payment.Target] costs in the currency of the operation.
+	Cost money.Amount
 	// Wait goes with Pending. It is the time until the next call, unless a memo arrives first.
 	Wait time.Duration
 }
@@ -41,6 +43,8 @@ type Payment struct {
 	RefundOf string
 	// Details are what the payment's caller, or the rail itself, has said about it at its start.
 	Details json.RawMessage
+	// Target is set if the rail converts a payout. The payee gets it, and the operation's amount is its cost.
+	Target money.Amount
 	// Attempt numbers the payouts of the payment. With ID it gives the operation's reference.
 	Attempt int
 	Stage   Stage
@@ -66,6 +70,8 @@ const (
 	StageAccepted
 	// StageDeciding is the last query before an operator's decision takes effect.
 	StageDeciding
+	// StagePricing is the first quote of a conversion. It finds the party and the cost, so the operation's amount has only its currency.
+	StagePricing
 )
 
 // Memos are JSON values that a rail keeps in the journal of a payment.

@@ -60,6 +60,8 @@ type Prepared struct {
 	Payee  PreparedParty `json:"payee"`
 	// RailCharge is set if the rail has quoted what it will take from the tenant's float.
 	RailCharge Amount `json:"railCharge,omitzero"`
+	// Cost is set if the rail converts the amount. It is what that costs in the payer's currency, before fees.
+	Cost Amount `json:"cost,omitzero"`
 	// Instruction is set if a hook is bound.
 	Instruction *Instruction `json:"instruction,omitempty"`
 }

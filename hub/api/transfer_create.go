@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/flows"
@@ -43,7 +44,9 @@ func (a *API) createTransfer(r *http.Request) reply {
 func (a *API) routeTransfer(r *http.Request, in intake, request TransferRequest, named, payerCurrency string) reply {
 	route, routed := in.caller.RouteFor(request.Payee.PartyIDInfo, request.Amount.Currency)
 	unnamed := named == "" && request.Payee.PartyIDInfo.FSP == ""
-	routed = routed && unnamed
+	// Only the scheme converts, so the other rails of its route cannot take a conversion.
+	converts := payerCurrency != "" && route.Decision == "" && slices.Contains(route.Rails, tenant.SchemeMojaloop)
+	routed = routed && unnamed && !converts
 	if routed {
 		named = route.Rails[0]
 	}
@@ -58,7 +61,10 @@ func (a *API) routeTransfer(r *http.Request, in intake, request TransferRequest,
 	case in.instruction.To.BankCode != "" && unnamed && in.caller.FallbackFlow != "": // a tenant's own flow may read the code
 		in.mistakes.add(codeFormat, "payee.bankCode", "needs a rail, and no route matches: name one as payee.partyIdInfo.fspId")
 		return refuse(in.mistakes.problem())
-	case request.Confirm && (in.caller.Flow == flows.MojaloopTransfer || payerCurrency != ""):
+	case request.Confirm && payerCurrency != "":
+		in.mistakes.add(codeFormat, "confirm", "must be absent: a payment with payerCurrency always waits for the payer's consent")
+		return refuse(in.mistakes.problem())
+	case request.Confirm && in.caller.Flow == flows.MojaloopTransfer:
 		in.mistakes.add(codeFormat, "confirm", "must be absent: the flow mojaloop-transfer cannot stop for a confirmation")
 		return refuse(in.mistakes.problem())
 	}

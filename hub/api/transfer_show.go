@@ -113,7 +113,7 @@ func (a *API) lookWithLegs(ctx context.Context, p *payment.Payment, view sdk.Ins
 	s = seen{status: p.Status(), ended: final, since: view.CreatedAt, callerID: p.Terms.CorrelationID}
 	s.answer = Transfer{TransactionID: id, TransferID: id, ClientRefID: callersOwn(view.Variables).Reference}
 	s.answer.State, s.answer.Error = channelState(s.status)
-	s.answer.Confirmation = confirmationOf(p)
+	s.answer.Confirmation, s.answer.Exchange = confirmationOf(p), conversionOf(p)
 	changedAt := time.UnixMilli(p.History.ChangedAt).UTC()
 	if final {
 		at := changedAt.Format(time.RFC3339Nano)

@@ -16,7 +16,7 @@ func harmless(ctx context.Context, w *work, owner *owner) (string, error) {
 		return "", nil
 	}
 	switch w.m.Name {
-	case contract.MessageParties: // it names no payment, so it never has an owner
+	case contract.MessageParties, contract.MessageServices: // it names no payment, so it never has an owner
 		return "a late response to a party lookup moves no money", nil
 	case contract.MessageQuotes, contract.MessageFXQuotes: // the payee gets one without an owner if the payer is unreachable
 		return "a late response to a quote request moves no money", nil

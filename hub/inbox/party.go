@@ -13,9 +13,11 @@ type sharedBinder interface {
 	BindShared(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) ([]int64, error)
 }
 
-// aboutParty reports whether the message is a response to a party lookup. It names the party and not the request, so the next
-// lookup of that party would take it if it stayed buffered.
-func (w *work) aboutParty() bool { return w.m.Name == contract.MessageParties }
+// aboutParty reports whether the message is a response to the lookup of a party or a currency provider. It does not name the request,
+// so the next such lookup would take it if it stayed buffered.
+func (w *work) aboutParty() bool {
+	return w.m.Name == contract.MessageParties || w.m.Name == contract.MessageServices
+}
 
 // offerBriefly gives a buffered party response contract.UnclaimedPartyTTL to be taken, and withdraws it then. New lookups of the party
 // wait for the end of this job before they send their request.

@@ -44,7 +44,7 @@ func factsOf(p *payment.Payment, l labels) facts {
 	l.CorrelationID, l.ClientRef = t.CorrelationID, cmp.Or(l.ClientRef, t.Labels.Reference)
 	return facts{
 		Payment: p, TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant,
-		Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
+		Payer: t.Payer, Payee: t.Payee, Amount: payment.Principal(p),
 		Original: cmp.Or(t.RefundOf, t.ReturnOf), Labels: l,
 		PayerLookup: partyOf(p.Leg(payment.PayerLeg), railOf(t.PayerRail, t.Payer), t.From.Name),
 		PayeeLookup: partyOf(p.Leg(payment.PayeeLeg), railOf(payeeRail(p), t.Payee), t.To.Name),

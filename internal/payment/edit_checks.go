@@ -80,7 +80,7 @@ func checkRate(t Terms, sold, bought money.Amount) error {
 
 // checkFees holds the owner's bound. The payee's tariff is that of another institution, and does not count.
 func checkFees(p *Payment) error {
-	bound := p.Terms.MaxFees
+	bound := maxFees(p)
 	if !p.Terms.Ruleset().StrictEdits || bound.Currency == "" {
 		return nil
 	}

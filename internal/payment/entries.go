@@ -81,6 +81,8 @@ type LookedUpLeg struct {
 	Institution string       `json:"institution,omitempty"`
 	Markup      money.Amount `json:"markup,omitzero"`
 	Deferred    bool         `json:"deferred,omitempty"`
+	// Cost prices a [Conversion].
+	Cost money.Amount `json:"cost,omitzero"`
 }
 
 // Result is news about one operation.

@@ -62,12 +62,12 @@ func (p *Payment) applyRestore(e Entry) error {
 	return nil
 }
 
-// mayChangeLegs reports whether a fee hook, or one of the steps of the flow, can still add a leg.
+// mayChangeLegs reports whether a rate, a fee hook or one of the steps of the flow can still change the legs.
 func mayChangeLegs(p *Payment, steps []contract.Step) bool {
 	if p.started() {
 		return false
 	}
-	if p.Terms.FeeHooks && !p.Draft.Screened {
+	if Unpriced(p) || p.Terms.FeeHooks && !p.Draft.Screened {
 		return true
 	}
 	addsLeg := func(s contract.Step) bool { return edits[s] != nil }

@@ -58,6 +58,8 @@ type Settings struct {
 	QuotedFee string `json:"quotedFee,omitempty"`
 	// MaxFees bounds the sum of the fees; the zero value is no bound.
 	MaxFees money.Amount `json:"maxFees,omitzero"`
+	// Conversion is set if the payer's account has another currency than the amount.
+	Conversion Conversion `json:"conversion,omitzero"`
 	// CallbackToken is the secret part of the address at which a rail reports news about this payment.
 	CallbackToken string `json:"callbackToken,omitempty"`
 }

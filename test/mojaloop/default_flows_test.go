@@ -1,8 +1,6 @@
 package mojaloop
 
 import (
-	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,10 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -36,11 +32,6 @@ func TestADeployedCopyKeepsTheReleasedFlows(t *testing.T) {
 			s.expectTheSwitchsBooks(t, paid)
 		})
 	}
-}
-
-func TestAConversionRunsBesideTheLegs(t *testing.T) {
-	testkit.Integration(t)
-	hubtest.Test(t, func(t *testing.T) { testPaymentsInAnotherCurrency(t, newSchemeWithLegs(t, nil, nil)) })
 }
 
 const openFeeAccount = "account open fees --tenant greenbank --holder Fees --currency USD --alias ACCOUNT_ID:fees --reason test"
@@ -81,55 +72,6 @@ func TestHooksLimitsAndRoutesApplyToTheScheme(t *testing.T) {
 		if transfers := s.hub.Transfers(); len(transfers) != 1 || transfers[0].Amount.Amount != "40" {
 			t.Errorf("the switch has %+v, want one transfer of 40", transfers)
 		}
-	})
-}
-
-// convert starts a payment of 125 KES, which costs 10.00 USD, and consents to its rate.
-func (s *scheme) convert(t *testing.T, key string) dev.Transfer {
-	t.Helper()
-	id := s.Begin(key, `{"payerCurrency":"USD",`+strings.Replace(dev.TransferBody("125.00", "KES"), dev.Payee, abroad, 1)[1:])
-	s.awaitExchange(t, id)
-	s.Ask(http.MethodPost, "/channel/transfer/"+id+"/consent", `{"accept":true}`,
-		"Platform-TenantId: "+dev.PayerBank, "Content-Type: application/json")
-	end, _ := s.AwaitEnd(id)
-	return end
-}
-
-// A conversion has no legs, but its fee account, its position and its pause are those of the other payments.
-func TestAConversionIsOnTheSchemesRail(t *testing.T) {
-	testkit.Integration(t)
-	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, tariff(), "--flows", filepath.Join(dev.Root(), "examples", "fees-and-limits"))
-		s.run(t, openFeeAccount)
-		shillings := simhub.PeerAccount{PartyIDType: "MSISDN", PartyIdentifier: abroad, Balance: money.Amount{Currency: "KES"}}
-		for _, peer := range []simhub.PeerOptions{
-			{FSPID: "pinkbank", Accounts: []simhub.PeerAccount{shillings}},
-			{FSPID: "fxbank", Rates: []simhub.PeerRate{{Source: "USD", Target: "KES", Rate: "12.5"}}},
-		} {
-			if _, err := s.hub.AddPeer(peer); err != nil {
-				t.Fatal(err)
-			}
-		}
-		const beyondCutoff = 70 * time.Second // a payment within a minute of a statement's start or end may be on another one
-		time.Sleep(beyondCutoff)
-		converted := s.convert(t, "converted")
-		plain, _ := s.AwaitEnd(s.Begin("plain", dev.TransferBody("5.00", "USD")))
-		awaitMoney(t, s, "green 984.75 (held 0.00), blue 5.00")
-
-		time.Sleep(beyondCutoff)
-		statement := "Transfer ID,Amount,Currency\n" + plain.TransactionID + ",5,USD\n"
-		if report := s.Reconcile(dev.PayerBank, statement, "--rail", "mojaloop", "--dry-run"); report.State != "BREAKS" {
-			t.Errorf("a statement without the conversion gives %+v", report)
-		}
-		s.ExpectReconciled(dev.PayerBank, statement+converted.TransactionID+",125,KES\n", "--rail", "mojaloop")
-
-		s.run(t, "rail pause mojaloop --tenant greenbank --reason test --watch")
-		if end := s.convert(t, "paused"); end.TransferState != "ABORTED" || !strings.Contains(fmt.Sprint(end.ErrorInformation), "is paused") {
-			t.Errorf("a conversion on the paused rail is %s with %+v", end.TransferState, end.ErrorInformation)
-		}
-		s.Begin("waits", dev.TransferBody("5.00", "USD"))
-		awaitMoney(t, s, "green 984.75 (held 5.00), blue 5.00")
-		testkit.Contains(t, `"open":1`, func() string { return s.Ask(http.MethodGet, "/api/v1/rails", "").Body })
 	})
 }
 

@@ -23,11 +23,13 @@ func TestPaymentsInAnotherCurrency(t *testing.T) {
 		"the switch lists providers": nil,
 		"providers are configured":   {"fxProviders": configured},
 	} {
-		hubtest.Run(t, name, func(t *testing.T) { testPaymentsInAnotherCurrency(t, newSchemeWith(t, settings)) })
+		hubtest.Run(t, name, func(t *testing.T) { testPaymentsInAnotherCurrency(t, newSchemeWithLegs(t, settings, nil), "") })
+		hubtest.Run(t, name+", without legs", func(t *testing.T) { testPaymentsInAnotherCurrency(t, newSchemeWith(t, settings), "RESERVED") })
 	}
 }
 
-func testPaymentsInAnotherCurrency(t *testing.T, s *scheme) {
+// uncovered is the state at the switch of a conversion that its payer cannot afford.
+func testPaymentsInAnotherCurrency(t *testing.T, s *scheme, uncovered string) {
 	kes := func(minor int64) money.Amount { return money.Amount{Minor: minor, Currency: "KES"} }
 	for _, peer := range []simhub.PeerOptions{
 		{FSPID: "pinkbank", Accounts: []simhub.PeerAccount{{PartyIDType: "MSISDN", PartyIdentifier: abroad, Balance: kes(0)}}, Rejects: []simhub.Rejection{{Resource: "transfers", Amount: "13", Code: "5104"}}},
@@ -55,8 +57,8 @@ func testPaymentsInAnotherCurrency(t *testing.T, s *scheme) {
 		{"100.00", "true", "COMMITTED", "COMMITTED"},
 		{"100.00", "true", "COMMITTED", "COMMITTED"},
 		{"100.00", "true", "COMMITTED", "COMMITTED"},
-		{"13.00", "true", "ABORTED", "ABORTED"}, // the payee refuses the transfer
-		{"1000000.00", "true", "ABORTED", ""},   // the payer does not have 8,000 USD
+		{"13.00", "true", "ABORTED", "ABORTED"},      // the payee refuses the transfer
+		{"1000000.00", "true", "ABORTED", uncovered}, // the payer does not have 8,000 USD
 		{"100.00", "false", "ABORTED", ""},
 	}
 	var ids []string

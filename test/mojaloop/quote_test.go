@@ -34,13 +34,18 @@ func newPlayedWithLegs(t *testing.T, part, more string) *played {
 }
 
 // quote requests the terms on which bluebank's customer receives 100 USD. The quote has the id of its transaction.
-func (p *played) quote(id, payerName, response string) (terms fspiop.QuotesPut) {
+func (p *played) quote(id, payerName, response string) fspiop.QuotesPut {
 	p.t.Helper()
-	p.say(http.MethodPost, "pinkbank", fspiop.Quotes, "", fmt.Sprintf(`{"quoteId":%q,"transactionId":%[1]q,"amountType":"RECEIVE",
+	return p.quoteOfType("RECEIVE", id, payerName, response)
+}
+
+func (p *played) quoteOfType(amountType, id, payerName, response string) (terms fspiop.QuotesPut) {
+	p.t.Helper()
+	p.say(http.MethodPost, "pinkbank", fspiop.Quotes, "", fmt.Sprintf(`{"quoteId":%q,"transactionId":%[1]q,"amountType":%q,
 		"amount":{"amount":"100","currency":"USD"},"transactionType":{"scenario":"PAYMENT","initiator":"PAYER","initiatorType":"CONSUMER"},
 		"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q,"fspId":"bluebank"},"merchantClassificationCode":"5411"},
 		"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q,"fspId":"pinkbank"},"name":%q},
-		"note":"invoice 4711","extensionList":{"extension":[{"key":"till","value":"7"}]}}`, id, dev.Payee, dev.Payer, payerName))
+		"note":"invoice 4711","extensionList":{"extension":[{"key":"till","value":"7"}]}}`, id, amountType, dev.Payee, dev.Payer, payerName))
 	if err := json.Unmarshal([]byte(p.hears("/quotes/"+id, response)), &terms); err != nil {
 		p.t.Fatal(err)
 	}

@@ -35,14 +35,21 @@ func newPlayed(t *testing.T, more string) *played {
 // startPlayed is newPlayed with settings of bluebank's part in the scheme, and flags.
 func startPlayed(t *testing.T, part, more string, flags ...string) *played {
 	t.Helper()
+	p, own := playSwitch(t, part, more)
+	p.Process = dev.StartWithoutLegs(t, "", append(flags, own...)...)
+	return p
+}
+
+// playSwitch starts only the switch, and returns the flags of a hub that uses it.
+func playSwitch(t *testing.T, part, more string) (_ *played, flags []string) {
+	t.Helper()
 	p := &played{t: t, version: fspiop.V1_1}
 	hub := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // what is cut short is not what the test waits for
 		p.heard.Store(strings.TrimSuffix(r.URL.Path, "/error"), string(body))
 	}))
 	tenants := fmt.Sprintf(`[greenbank, {id: bluebank, scheme: mojaloop, mojaloop: {hub: %q, %s}, %s}]`, hub.URL, part, more)
-	p.Process = dev.StartWithoutLegs(t, "", append(flags, "--hub.tenants", tenants, "--scheme-listen", "127.0.0.1:0")...)
-	return p
+	return p, []string{"--hub.tenants", tenants, "--scheme-listen", "127.0.0.1:0"}
 }
 
 func (p *played) say(method, from string, resource fspiop.Resource, path, body string) {

@@ -354,6 +354,9 @@ func (p *payment) matches(l line) bool {
 	if p.Transferred.Currency == got.Currency || p.HasLegs && p.External {
 		want = p.Transferred
 	}
+	if p.Target.Minor != 0 && p.Target.Currency == got.Currency {
+		want = p.Target
+	}
 	difference := got.Minor - want.Minor
 	explained := difference == 0 || difference == l.Fee || difference == -l.Fee
 	return want.Currency == "" || want.Currency == got.Currency && explained

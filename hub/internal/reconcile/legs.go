@@ -29,7 +29,7 @@ type accountLeg struct {
 
 // addLegs derives what the books and a rail's statement should have from the legs.
 func (p *payment) addLegs(source *model.Payment) {
-	p.HasLegs = true
+	p.HasLegs, p.Target = true, amount(model.Target(source.Terms))
 	for _, line := range source.Statement() {
 		charge := line.Role == model.RoleCharge
 		if line.OnRail() && !charge {

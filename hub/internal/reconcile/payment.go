@@ -31,6 +31,8 @@ type payment struct {
 	State contract.State
 	// Amount has no currency if the flow does not record one.
 	Amount amount
+	// Target is what a rail has converted the payment's leg into. Its statement may have either amount.
+	Target amount `json:",omitzero"`
 	// Transferred is the scheme's amount after a currency exchange, or with a fee or commission.
 	Transferred   amount `json:",omitzero"`
 	Debit, Credit leg

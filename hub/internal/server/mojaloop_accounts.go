@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
-// accountReadTimeout limits the reads of this file, for which a caller or a leased job waits.
+// accountReadTimeout limits the lookup of a payee, for which a caller waits.
 const accountReadTimeout = 4 * time.Second
 
 func hasAccountSystems(h *Host) bool { return h.dev || h.HasRole("connectors") }
@@ -56,20 +56,5 @@ func ownCustomers(h *Host) func(context.Context, string, contract.Party, string)
 			return false, nil
 		}
 		return false, unknown
-	}
-}
-
-// lacksFunds returns [mojaloop.Participant.LacksFunds].
-func lacksFunds(h *Host, tenantID string) func(context.Context, string, money.Amount) bool {
-	return func(ctx context.Context, account string, amount money.Amount) bool {
-		system, open := accountSystemOfTenant(h, tenantID)
-		if !open {
-			return false
-		}
-		ctx, cancel := context.WithTimeout(ctx, accountReadTimeout)
-		defer cancel()
-		request := ams.ValidateRequest{Account: ams.Account(account), Direction: ams.DirectionDebit, Amount: amount}
-		rejection, rejected := system.Validate(ctx, request).Rejection()
-		return rejected && contract.Code(rejection.Code) == contract.CodeInsufficientFunds
 	}
 }

@@ -22,6 +22,7 @@ const (
 var supersededFlows = map[string][]string{
 	tenant.SchemeLocal:    {flows.LocalTransfer},
 	tenant.SchemeMojaloop: {flows.MojaloopTransfer, flows.MojaloopPartyLookup, flows.MojaloopIncomingTransfer},
+	start.ConversionFlows: {flows.MojaloopExchangeRate, flows.MojaloopExchangeReserve},
 }
 
 // replacedFlow notices that a changed copy of a superseded flow was deployed. An installation that does so relies on its payments running

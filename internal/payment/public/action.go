@@ -1,6 +1,7 @@
 package public
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -51,7 +52,7 @@ func nextAction(p *payment.Payment) *NextAction {
 // QuoteOf returns the quote of a payment whose legs were looked up.
 func QuoteOf(p *payment.Payment) *Quote {
 	payer, payee := p.Leg(payment.PayerLeg), p.Leg(payment.PayeeLeg)
-	total, received := payer.Amount, payee.Amount
+	total, received := payer.Amount, cmp.Or(payment.Target(p.Terms), payee.Amount)
 	if payer.Quoted.Currency == total.Currency {
 		total.Minor += payer.Quoted.Minor
 	}

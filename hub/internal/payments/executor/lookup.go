@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -49,7 +50,8 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 		}
 	}
 	payee, quoted := lookup.Legs[payment.PayeeLeg]
-	if quoted && lookup.Rejection == nil && payee.Markup != p.Leg(payment.PayeeLeg).Markup { // the legs that change are looked up again
+	changes := payee.Cost.IsPositive() || payee.Markup != p.Leg(payment.PayeeLeg).Markup
+	if quoted && lookup.Rejection == nil && changes { // the legs that change are looked up again
 		lookup.Partial = true
 		return d.again(payment.Report{Lookup: lookup}), nil
 	}
@@ -72,6 +74,9 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 func lookUpAll(ctx context.Context, d *delivery, legs []payment.Leg) []lookedUp {
 	lookups := make([]func() lookedUp, len(legs))
 	for i, l := range legs {
+		if payment.Unpriced(d.payment) {
+			l.Amount = money.Amount{Currency: d.payment.Terms.Conversion.From}
+		}
 		lookups[i] = sync.OnceValue(func() lookedUp { return d.lookUp(ctx, l) })
 		if l.ID == payment.PayerLeg && !l.OnRail() {
 			d.payer = lookups[i]

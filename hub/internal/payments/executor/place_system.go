@@ -76,6 +76,9 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 		}
 	}
 	found.State = rail.Done
+	if payment.Unpriced(s.payment) { // there is no amount to quote yet
+		return found
+	}
 	if l.Side == payment.Debit && !s.system.Capabilities().Fees { // the hold validates the rest
 		return found
 	}

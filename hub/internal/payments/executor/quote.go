@@ -20,7 +20,7 @@ func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg
 	op.Amount.Minor -= l.Markup.Minor
 	op.Payment.Attempt = max(slices.Index(p.Terms.Route, l.Rail), 0)
 	// Screening comes before the payee's institution learns of the payment, and a review may outlast a quote.
-	deferred := op.Kind == rail.Payout && (p.AwaitsHooks() || stage == rail.StageScreening)
+	deferred := op.Kind == rail.Payout && (p.AwaitsHooks() || payment.Unpriced(p) || stage == rail.StageScreening)
 	op = withInstruction(op, p, l)
 	if !deferred && r.payer != nil { // a quote has the account holder's name, and its repeat must have the same
 		payer := r.payer()
@@ -30,12 +30,15 @@ func (r railPlace) quote(ctx context.Context, quoter rail.Quoter, l *payment.Leg
 	if deferred {
 		op.Payment.Stage = rail.StageScreening
 	}
+	if payment.Unpriced(p) {
+		op.Payment.Stage = rail.StagePricing
+	}
 	ctx, cancel := context.WithTimeout(ctx, p.Terms.Timeout())
 	defer cancel()
 	quote, answer := quoter.Quote(ctx, op)
 	found := lookedUp{Result: answer, quoting: quote.Institution != ""}
 	found.Name, found.Institution, found.Deferred = shorten(quote.Name), shorten(quote.Institution), deferred
-	found.Quoted, found.Markup = quote.Fee, l.Markup
+	found.Quoted, found.Markup, found.Cost = quote.Fee, l.Markup, quote.Cost
 	if answer.State == rail.Pending && payment.Age(p.Draft.Since, r.Now) < r.traits(ctx).MaxPending {
 		found.pending = cmp.Or(quote.Wait, time.Second)
 	}
@@ -79,7 +82,7 @@ func describePayment(d *delivery, railID string, stage rail.Stage) *rail.Payment
 	return &rail.Payment{
 		ID: p.Terms.TransactionID, Journal: d.Owner, Payer: p.Terms.Payer, RefundOf: p.Terms.RefundOf, Details: p.Terms.Details, Stage: stage,
 		Now: time.UnixMilli(d.Now), AcceptedAt: time.UnixMilli(payment.DueAt(p)), RestoredAt: payment.RestoredAt(d.Entries),
-		Memos: &railMemos{Memos: memos, rail: railID, delivery: d},
+		Memos: &railMemos{Memos: memos, rail: railID, delivery: d}, Target: payment.Target(p.Terms),
 	}
 }
 

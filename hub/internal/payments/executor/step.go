@@ -134,6 +134,9 @@ func prepared(p *payment.Payment) *contract.Prepared {
 	if charge := payment.RailCharge(p); charge.Currency != "" {
 		result.RailCharge = payment.Wire(charge)
 	}
+	if p.Terms.Converts() {
+		result.Cost = payment.Principal(p)
+	}
 	if p.Terms.Hooks {
 		result.Instruction = new(payment.Describe(p))
 	}

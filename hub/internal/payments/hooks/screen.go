@@ -50,7 +50,9 @@ func (s Screener) Screen(ctx context.Context, p *payment.Payment, l *payment.Leg
 		return contract.Result{}, err
 	}
 	request := contract.HookRequest{Hooks: calls}
-	if request.Payment, err = json.Marshal(inputOf(termsTo(p.Terms, l), *p.Leg(payment.PayerLeg), *l)); err != nil {
+	terms := termsTo(p.Terms, l)
+	terms.Amount = payment.Principal(p)
+	if request.Payment, err = json.Marshal(inputOf(terms, *p.Leg(payment.PayerLeg), *l)); err != nil {
 		return contract.Result{}, err
 	}
 	run, err := s.run(ctx, request, func(c contract.HookCall) string {

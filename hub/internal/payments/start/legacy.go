@@ -43,7 +43,14 @@ func (s *Starter) startEither(ctx context.Context, r Request) (sdk.Instance, boo
 		return sdk.Instance{}, false, err
 	}
 	r.Once.ProcessID = flow
-	if withLegs, possible := r.withLegs(owner); possible {
+	withLegs, possible := r.withLegs(owner)
+	if possible && r.Legacy.PayerCurrency != "" {
+		withLegs.Terms = withConversion(withLegs.Terms, owner, r.Legacy.PayerCurrency)
+		if possible, err = s.convertsWithLegs(ctx); err != nil {
+			return sdk.Instance{}, false, err
+		}
+	}
+	if possible {
 		instance, created, err := s.withLegs(ctx, withLegs)
 		needsLegs := owner.FallbackFlow == "" && hasLegs(r.Once.ProcessID)
 		if needsLegs || !errors.Is(err, sdk.ErrNoSteps) {
@@ -58,10 +65,10 @@ func (s *Starter) startEither(ctx context.Context, r Request) (sdk.Instance, boo
 	return s.withoutLegs(ctx, owner, r.Unprepared())
 }
 
-// withLegs returns the request for a flow with legs. A conversion, a GSMA transaction and a collection outside a rail have none, and
+// withLegs returns the request for a flow with legs. A GSMA transaction and a collection outside a rail have none, and
 // neither has the refund over a scheme of a payment without legs.
 func (r Request) withLegs(owner tenant.Tenant) (_ Request, possible bool) {
-	if r.Once.API != journal.APITransfer || r.Legacy.PayerCurrency != "" {
+	if r.Once.API != journal.APITransfer {
 		return r, false
 	}
 	if owner.Scheme != tenant.SchemeMojaloop {

@@ -181,13 +181,13 @@ func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk
 	if terms.PayeeRail == "" {
 		payee, _ = tenants.Get(terms.PayeeTenant)
 	}
-	calls := hooks.Bind(&once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true})
+	calls := hooks.Bind(&once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.PayerCurrency(), Legs: true})
 	terms.Kind = terms.KindOrDefault()
 	calls, terms.Checks = hooks.Require(terms, calls)
 	terms.Strict, terms.RateBands = owner.Checks.Strict, owner.Checks.BandsFrom(terms.Amount.Currency)
-	terms.MaxFees = owner.Fees.Max(terms.Amount)
+	terms.MaxFees = maxFees(terms, owner)
 	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
-	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.Amount.Currency), owner.Fees.Rounding
+	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.PayerCurrency()), owner.Fees.Rounding
 	if terms.CallbackToken == "" && onRail(terms) {
 		terms.CallbackToken = payment.CallbackToken(rand.Text())
 	}

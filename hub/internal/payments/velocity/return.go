@@ -34,7 +34,8 @@ func (t *tally) free(r returned) {
 // Free gives the payer of a payout back what a booked return has brought, in the periods that counted the payout. It is idempotent.
 // The payment's returns must not have that booking yet.
 func (l Limits) Free(ctx context.Context, p *payment.Payment, r payment.Return) error {
-	claimed, err := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency)
+	principal := payment.Principal(p)
+	claimed, err := money.Parse(principal.Value, principal.Currency)
 	payer := p.Leg(payment.PayerLeg)
 	if err != nil || payer.OnRail() || claimed.Currency != r.Amount.Currency {
 		return err

@@ -66,7 +66,8 @@ type Limits struct {
 
 // Claim counts a payment once, in the periods in which it is due, or returns why it does not fit.
 func (l Limits) Claim(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error) {
-	amount, err := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency)
+	principal := payment.Principal(p)
+	amount, err := money.Parse(principal.Value, principal.Currency)
 	if err != nil {
 		return nil, err
 	}

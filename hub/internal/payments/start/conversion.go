@@ -1,0 +1,39 @@
+package start
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// ConversionFlows stands in [Models.Replaced] for the released flows that only a conversion calls.
+const ConversionFlows = "conversion"
+
+const defaultAgreeTime = 5 * time.Minute
+
+// convertsWithLegs is false while an older node may run the payment, or if a user's copy of a conversion's flow has to.
+func (s *Starter) convertsWithLegs(ctx context.Context) (bool, error) {
+	if rules, err := Rules(ctx, s.Client); rules == payment.FirstRules {
+		return false, err
+	}
+	return s.Defaults == nil || !s.Defaults.Replaced(ctx, ConversionFlows), nil
+}
+
+// withConversion makes a payout buy its amount with another currency, at a cost that the payer has to confirm.
+func withConversion(terms payment.Terms, owner tenant.Tenant, from string) payment.Terms {
+	terms.Conversion = payment.Conversion{From: money.Currency(from), MaxFeePercent: owner.Fees.MaxPercent}
+	terms.ConfirmMillis = cmp.Or(time.Duration(owner.Times.Agree), defaultAgreeTime).Milliseconds()
+	return terms
+}
+
+// maxFees returns the owner's bound. A conversion starts with that of the lowest cost.
+func maxFees(terms payment.Terms, owner tenant.Tenant) money.Amount {
+	if terms.Converts() {
+		return owner.Fees.Max(payment.Wire(money.Amount{Minor: 1, Currency: terms.Conversion.From}))
+	}
+	return owner.Fees.Max(terms.Amount)
+}
