@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -75,8 +74,7 @@ func flowFor(t tenant.Tenant, purpose string, pairs ...string) (string, *Problem
 // move once. A UUID of version 5 (RFC 9562): schemes take it as their transfer id, and FSPIOP 1.x takes no later version.
 // Nobody but the tenant chooses the callerID, so a collision that is made on purpose harms its maker alone.
 func transactionID(tenantID, api, callerID string) string {
-	name := tenantID + "\x00" + api + "\x00" + callerID // no part can hold a zero byte
-	return uuid.NewSHA1(uuid.Nil, []byte(name)).String()
+	return journal.TransactionID(tenantID, api, callerID)
 }
 
 // hashOf tells requests apart: the canonical body and the headers that change what is done.

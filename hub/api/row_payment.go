@@ -29,6 +29,9 @@ func (s RowStarter) StartRow(ctx context.Context, tenantID string, order contrac
 		return err
 	}
 	_, err = start.On(ctx, s.engine, r)
+	if errors.Is(err, sdk.ErrKeyReused) { // only this row has its key, so a recovery has recorded that it was stopped
+		return nil
+	}
 	return err
 }
 

@@ -8,6 +8,8 @@ package legacy
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
@@ -127,4 +129,15 @@ var externalMoneyJobs = []string{
 	contract.JobTransferPrepare, contract.JobTransferAnswer, contract.JobWalletTransfer, contract.JobCollect,
 	"block-funds", "book-funds", "send-transfer-request", "payee-commit", "payee-deposit", "payee-loan", "transfer-settlement", "transfer-clearing",
 	"initiateTransfer", "initiateIntTransfer", "initiatePayeeDeposit", "init-transfer", "mockPayerBlock", "mockBook", "mockInitiate",
+}
+
+// sendingJobs are those among them that hold a payer's money, send it to a scheme or provider, or prompt a payer.
+var sendingJobs = []string{
+	contract.JobTransferPrepare, contract.JobWalletTransfer, contract.JobCollect,
+	"block-funds", "send-transfer-request", "initiateTransfer", "initiateIntTransfer", "init-transfer",
+}
+
+// BeginsMovement reports whether a connector's job moves money that has not moved before.
+func BeginsMovement(jobType string) bool {
+	return slices.ContainsFunc(sendingJobs, func(prefix string) bool { return strings.HasPrefix(jobType, prefix) })
 }

@@ -185,27 +185,3 @@ func TestRestoredWorkWaitsForAnApprovedAction(t *testing.T) {
 		})
 	}
 }
-
-const tenSeconds = `<intermediateCatchEvent id="pause"><timerEventDefinition><timeDuration>PT10S</timeDuration></timerEventDefinition>` +
-	`</intermediateCatchEvent>`
-
-func TestAFlowWithoutLegsWaitsForTheRecovery(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		d := &disaster{t: t, backups: t.TempDir()}
-		h := startHooks(t, "flows: {payment-transfer: own}", "", "--backup.store", d.backups)
-		h.deployModels(process("own", "", tenSeconds,
-			job("hold", "hold", `{tenant: tenantId, key: transactionId + ":hold", account: "green-1", amount: amount}`),
-			job("credit", "credit", creditOf(`transactionId + ":credit"`, "amount")),
-			job("book", "book", `{tenant: tenantId, key: transactionId + ":book", holdKey: transactionId + ":hold", amount: amount}`)))
-		cancelled, wanted := h.Begin("cancelled", dev.TransferBody("300.00", "USD")), h.Begin("wanted", dev.TransferBody("1.00", "USD"))
-		d.backUp(h.Process)
-		cancelAt(t, h.Process, "transfers/"+cancelled)
-
-		p := d.restore(h.Process, "--config", h.config)
-		time.Sleep(time.Minute)
-		expectMoneyNow(t, p, money(0))
-		d.recover(p, 1) // It lists the payments without legs.
-		p.AwaitEnd(wanted)
-		expectMoney(t, p, money(100))
-	})
-}

@@ -20,6 +20,8 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
+var errPaidSince = errors.New("it was ABORTED before the restore, and has been paid since")
+
 // recoverPayments recovers the payments that changed after the backup, and then the reservations of their refunds.
 func (r *run) recoverPayments(ctx context.Context) error {
 	var refunds []ops.Transfer
@@ -39,8 +41,8 @@ func (r *run) recoverPayments(ctx context.Context) error {
 				if err := r.cancelRestored(ctx, t.InstanceKey, t.StartedAt); err != nil {
 					return err
 				}
-			case t.Payment == nil && !t.Request && t.ChangedAt >= r.since.UnixMilli():
-				r.Released = append(r.Released, itemOf(t, errors.New("its flow recorded no legs")))
+			case t.Payment == nil && !t.Request:
+				r.recoverWithoutLegs(ctx, t)
 			case t.Payment != nil && t.Payment.Terms.Refund != nil && !void(t.Payment):
 				refunds = append(refunds, t)
 			}
@@ -126,7 +128,7 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 			return unchanged, r.keepAlias(ctx, t, view.Key)
 		}
 		if current.History.Final == contract.Committed && void(recorded) {
-			return unchanged, errors.New("it was ABORTED before the restore, and has been paid since")
+			return unchanged, errPaidSince
 		}
 	}
 	if err == nil {
@@ -171,22 +173,27 @@ func (r *run) keepAlias(ctx context.Context, t ops.Transfer, instance int64) err
 
 // recreation is the start of a payment that the engine has lost.
 func recreation(t ops.Transfer) sdk.Once {
-	terms, d := t.Payment.Terms, t.Details
+	terms := t.Payment.Terms
 	// The settlement starts before the signal arrives, and must not complete the payment without its fees and splits.
 	terms.Legs = t.Payment.Legs
 	if terms.PayerRail != "" || terms.PayeeRail != "" {
 		// The store does not keep the old token, so the executor polls for operations that had it.
 		terms.CallbackToken = payment.CallbackToken(rand.Text())
 	}
-	variables := map[string]any{
+	return sdk.Once{
+		OnceKey: journal.KeyOf(terms), BodyHash: terms.Key.BodyHash, ProcessID: flows.PaymentRecord, Variables: startVariables(t, terms),
+		Journal: journal.Open(terms), Calls: terms.Targets(),
+	}
+}
+
+// startVariables are those by which the operations store lists a recreated payment.
+func startVariables(t ops.Transfer, terms payment.Terms) map[string]any {
+	d := t.Details
+	return map[string]any{
 		contract.VarTransactionID: terms.TransactionID, contract.VarTenant: terms.Owner(), contract.VarPayeeTenant: terms.PayeeTenant,
 		contract.VarPayer: terms.Payer, contract.VarPayee: terms.Payee, contract.VarAmount: terms.Amount, contract.VarRefundOf: terms.RefundOf,
 		"clientCorrelationId": terms.CorrelationID, "clientRefId": t.ClientRef, "note": d.Note, "scenario": d.Scenario,
 		"initiator": d.Initiator, "initiatorType": d.InitiatorType, "batchId": d.BatchID, contract.VarBatchRow: d.BatchRow,
 		"X-Registering-Institution-ID": d.Institution,
-	}
-	return sdk.Once{
-		OnceKey: journal.KeyOf(terms), BodyHash: terms.Key.BodyHash, ProcessID: flows.PaymentRecord, Variables: variables,
-		Journal: journal.Open(terms), Calls: terms.Targets(),
 	}
 }

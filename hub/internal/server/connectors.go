@@ -105,7 +105,7 @@ func startSchemes(h *Host) (paths []string, err error) {
 			paths = append(paths, path)
 		}
 		if len(c.Handlers) > 0 {
-			h.workers.serve(name, c.Handlers)
+			h.workers.serve(name, awaitRecovery(h, c.Handlers))
 		}
 	})
 	return paths, startFailure(err)

@@ -2,11 +2,16 @@ package server
 
 import (
 	"context"
+	"slices"
+	"time"
 
 	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/payments/restored"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/notes"
 	"github.com/payhub/payhub/internal/legacy/watch"
 )
@@ -23,4 +28,31 @@ func legacyNotes(h *Host, tenantID string) guard.Notes {
 // sweepLegacyPayments watches for payments without legs that have stalled.
 func sweepLegacyPayments(h *Host, store *ops.Store) {
 	h.background(func(ctx context.Context) { watch.Sweep(ctx, h.Client, store, h.Hub.StallTimeout, h.log) })
+}
+
+// awaitRecovery keeps a restored flow without legs from paying through a connector, because it may have been cancelled after the backup.
+func awaitRecovery(h *Host, handlers []sdk.Handler) []sdk.Handler {
+	barrier, expectsRecovery := restored.NewBarrier(h.Client), recoveryBarrier(h) != nil
+	check := func(ctx context.Context, instance int64) error {
+		if barrier.Check(ctx, time.Time{}) == nil {
+			return nil
+		}
+		view, err := h.Client.LookupInstance(ctx, instance)
+		// Only an instance with an idempotency key has an age. Where no recovery follows, the others would wait for ever.
+		mayWait := view.CreatedAt.UnixMilli() > 0 || expectsRecovery
+		if err == nil && mayWait {
+			err = barrier.Check(ctx, view.CreatedAt)
+		}
+		if err != nil && !sdk.IsBusy(err) {
+			return &sdk.Busy{Cause: err}
+		}
+		return err
+	}
+	guarded := slices.Clone(handlers)
+	for i, handler := range guarded {
+		if legacy.BeginsMovement(handler.Type()) {
+			guarded[i] = handler.Guard(check)
+		}
+	}
+	return guarded
 }

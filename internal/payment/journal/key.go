@@ -3,6 +3,8 @@ package journal
 import (
 	"cmp"
 
+	"github.com/google/uuid"
+
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
@@ -31,4 +33,10 @@ func RecordKey(once sdk.Once, terms payment.Terms) payment.Key {
 // KeyOf returns the idempotency key that the terms of a payment with legs have recorded.
 func KeyOf(terms payment.Terms) sdk.OnceKey {
 	return sdk.OnceKey{Tenant: cmp.Or(terms.Key.Tenant, terms.Owner()), API: terms.Key.API, Key: cmp.Or(terms.Key.ID, terms.TransactionID)}
+}
+
+// TransactionID derives the id of a payment from the first use of its caller's key.
+func TransactionID(tenantID, api, callerID string) string {
+	name := tenantID + "\x00" + api + "\x00" + callerID // no part can hold a zero byte
+	return uuid.NewSHA1(uuid.Nil, []byte(name)).String()
 }
