@@ -10,8 +10,8 @@ import (
 )
 
 type acmeSettings struct {
-	URL    string `koanf:"url"`
-	APIKey string `koanf:"apiKey"`
+	URL    string `koanf:"url" setting:"url"`
+	APIKey string `koanf:"apiKey" setting:"secret"`
 }
 
 // openAcme connects a core that serves the REST contract behind an API key. For another protocol, implement guard.Core and return

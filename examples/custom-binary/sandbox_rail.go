@@ -11,7 +11,7 @@ import (
 // sandboxRail stands in for the client of a provider. It accepts every payout, and pays nobody.
 type sandboxRail struct {
 	// ReceiptPrefix comes from the rail's entry in the configuration.
-	ReceiptPrefix string `koanf:"receiptPrefix"`
+	ReceiptPrefix string `koanf:"receiptPrefix" setting:"public"`
 }
 
 func openSandboxRail(_ hub.RailEntry, settings sandboxRail) (rail.Rail, error) {

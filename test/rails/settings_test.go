@@ -107,6 +107,8 @@ func TestHarmfulSettingsAreRejected(t *testing.T) {
 			{tenantsWith(acme + ", routes: [{rails: [nowhere]}]"), "nowhere"},
 			{tenantsWith(acme + ", hooks: {payer: {fees: {decision: tariff}}}"), "not deployed"},
 			{tenantsWith(acme + ", gsma: {apiKey: swordfish}"), "greenbank.gsma.apiKey holds a secret"},
+			{tenantsWith(acme + `, gsma: {apiKey: "swordfish{{secrets.WORD}}"}`), "greenbank.gsma.apiKey holds a secret"},
+			{tenantsWith(acme + `, gsma: {url: "http://127.0.0.1:27001?code=swordfish"}`), "greenbank.gsma.url may hold a secret"},
 			{tenantsWith(acme + `, gsma: {apiKey: "{{secrets.MISSING}}"}`), "MISSING"},
 			{tenantsWith(acme + `, scheme: "{{secrets.WORD}}"`), "must be local"},
 			{tenantsWith("rails: []"), "the rail greenbank/acme has open payments, and would be removed"},

@@ -29,15 +29,15 @@ import (
 
 // Settings are the keys of a rail of the kind gsma.
 type Settings struct {
-	URL string `koanf:"url"`
+	URL string `koanf:"url" setting:"url"`
 	// Account is the accountid of the tenant at the provider. Payouts debit it, and collections credit it.
-	Account  string `koanf:"account"`
-	APIKey   string `koanf:"apiKey"`
-	ClientID string `koanf:"clientId"`
+	Account  string `koanf:"account" setting:"public"`
+	APIKey   string `koanf:"apiKey" setting:"secret"`
+	ClientID string `koanf:"clientId" setting:"public"`
 	OAuth    struct {
-		TokenURL     string `koanf:"tokenUrl"`
-		ClientID     string `koanf:"clientId"`
-		ClientSecret string `koanf:"clientSecret"`
+		TokenURL     string `koanf:"tokenUrl" setting:"url"`
+		ClientID     string `koanf:"clientId" setting:"public"`
+		ClientSecret string `koanf:"clientSecret" setting:"secret"`
 	} `koanf:"oauth"`
 	// Statement says that the provider serves the statement entries of Account.
 	Statement bool `koanf:"statement"`

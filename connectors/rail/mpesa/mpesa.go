@@ -24,33 +24,33 @@ import (
 
 // Settings are the keys of a rail of the kind mpesa.
 type Settings struct {
-	URL            string `koanf:"url"`
-	ConsumerKey    string `koanf:"consumerKey"`
-	ConsumerSecret string `koanf:"consumerSecret"`
-	Shortcode      string `koanf:"shortcode"`
+	URL            string `koanf:"url" setting:"url"`
+	ConsumerKey    string `koanf:"consumerKey" setting:"secret"`
+	ConsumerSecret string `koanf:"consumerSecret" setting:"secret"`
+	Shortcode      string `koanf:"shortcode" setting:"public"`
 	// Till is the Buy Goods till under Shortcode; empty means that Shortcode is a paybill.
-	Till string `koanf:"till"`
+	Till string `koanf:"till" setting:"public"`
 	// Passkey turns on prompts.
-	Passkey string `koanf:"passkey"`
+	Passkey string `koanf:"passkey" setting:"secret"`
 	// Initiator and SecurityCredential turn on payouts, reversals and the balance. Command is the kind of the payouts.
-	Initiator          string `koanf:"initiator"`
-	SecurityCredential string `koanf:"securityCredential"`
-	Command            string `koanf:"command"`
+	Initiator          string `koanf:"initiator" setting:"public"`
+	SecurityCredential string `koanf:"securityCredential" setting:"secret"`
+	Command            string `koanf:"command" setting:"public"`
 	// ResendWithin is how long a payout that M-PESA has not acknowledged is repeated under its key; the default is an hour.
 	ResendWithin time.Duration `koanf:"resendWithin"`
 	// C2B turns on paybill or till payments. ResponseType is what M-PESA does if a validation gets no response.
 	C2B          bool   `koanf:"c2b"`
-	ResponseType string `koanf:"responseType"`
+	ResponseType string `koanf:"responseType" setting:"public"`
 	// VerifyConfirmations has each confirmation verified by a status query before it is credited.
 	VerifyConfirmations bool `koanf:"verifyConfirmations"`
 	// B2CVersion is v3 (the default) or v1, and C2BVersion is v2 (the default) or v1. An app is subscribed to one version of each.
-	B2CVersion string `koanf:"b2cVersion"`
-	C2BVersion string `koanf:"c2bVersion"`
+	B2CVersion string `koanf:"b2cVersion" setting:"public"`
+	C2BVersion string `koanf:"c2bVersion" setting:"public"`
 	// PullFrom turns on the recovery of lost confirmations, for payments after this time. NominatedNumber registers for it.
-	PullFrom        string `koanf:"pullFrom"`
-	NominatedNumber string `koanf:"nominatedNumber"`
+	PullFrom        string `koanf:"pullFrom" setting:"public"`
+	NominatedNumber string `koanf:"nominatedNumber" setting:"public"`
 	// Sources are the networks from which Safaricom calls; empty allows all.
-	Sources []string `koanf:"sources"`
+	Sources []string `koanf:"sources" setting:"public"`
 }
 
 // Rail is one shortcode.

@@ -26,9 +26,9 @@ import (
 
 // Settings are the keys of a rail of the kind mtn.
 type Settings struct {
-	URL string `koanf:"url"`
+	URL string `koanf:"url" setting:"url"`
 	// Environment is X-Target-Environment, such as mtnuganda or sandbox.
-	Environment string `koanf:"environment"`
+	Environment string `koanf:"environment" setting:"public"`
 	// Collection turns on collections. Disbursement turns on payouts, refunds and the balance.
 	Collection   Credentials `koanf:"collection"`
 	Disbursement Credentials `koanf:"disbursement"`
@@ -38,9 +38,9 @@ type Settings struct {
 
 // Credentials are those of one product.
 type Credentials struct {
-	SubscriptionKey string `koanf:"subscriptionKey"`
-	APIUser         string `koanf:"apiUser"`
-	APIKey          string `koanf:"apiKey"`
+	SubscriptionKey string `koanf:"subscriptionKey" setting:"secret"`
+	APIUser         string `koanf:"apiUser" setting:"public"`
+	APIKey          string `koanf:"apiKey" setting:"secret"`
 }
 
 // Rail is MTN MoMo.

@@ -20,21 +20,10 @@ type endpoint struct {
 // subscription names the jobs of one type at one worker.
 type subscription struct{ worker, jobType string }
 
-const (
-	// workerOperators runs even on outdated settings, because a rollback is an operator's action.
-	workerOperators = "operators"
-	// workerBatches starts payments, which would keep outdated fees and routes.
-	workerBatches = "batches"
-)
+// workerOperators runs even on outdated settings, because a rollback is an operator's action.
+const workerOperators = "operators"
 
-var errBehind = errors.New("this node does not have the latest settings")
-
-func (s *generations) outdated() error {
-	if s.behind.Load() != nil {
-		return errBehind
-	}
-	return nil
-}
+const workerBatches = "batches"
 
 // openFront starts the workers and the listeners that the current generation needs, and that do not run yet.
 func (s *generations) openFront() {
@@ -71,9 +60,6 @@ func (s *generations) subscribe(worker string, handlers []sdk.Handler) {
 
 func (s *generations) handler(key subscription) (_ sdk.Handler, release func()) {
 	g, release := s.acquire()
-	if key.worker == workerBatches && s.behind.Load() != nil {
-		return postpone(key.jobType, errBehind), release
-	}
 	for _, h := range g.workers.handlers[key.worker] {
 		if h.Type() == key.jobType {
 			return h, release
@@ -84,9 +70,10 @@ func (s *generations) handler(key subscription) (_ sdk.Handler, release func()) 
 
 // postpone returns a handler that gives its jobs back without using up a retry.
 func postpone(jobType string, cause error) sdk.Handler {
-	return sdk.Handle(jobType, func(context.Context, sdk.Job[struct{}]) sdk.Outcome[struct{}] {
-		return sdk.NotSent[struct{}](&sdk.Busy{After: rebuildInterval, Cause: cause})
-	})
+	busy := &sdk.Busy{After: rebuildInterval, Cause: cause}
+	never := func(context.Context, sdk.Job[struct{}]) sdk.Outcome[struct{}] { return sdk.NotSent[struct{}](busy) }
+	// The guard keeps the mark of an unknown outcome, which NotSent would clear.
+	return sdk.Handle(jobType, never).Guard(func(context.Context, int64) error { return busy })
 }
 
 func (s *generations) dispatch(listener string) http.Handler {

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
+	"github.com/payhub/payhub/hub/internal/settings"
 	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/hub/tenant"
 )
@@ -22,6 +23,8 @@ type Host struct {
 	process
 	Client *sdk.Client
 	faults *sim.Faults // of the simulators in dev
+	// lease says whether the settings of these parts are still the latest.
+	lease settings.Lease
 	// ledgers are the built-in account systems that this node keeps, by tenant.
 	ledgers map[string]*ledger.Ledger
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -21,6 +22,7 @@ var (
 	accountSystemKinds = registry[func(Tenant, map[string]any) (ams.System, error)]{}
 	connectorKinds     = registry[connectorKind]{}
 	sinkKinds          = registry[func(map[string]any) (func() audit.Sink, error)]{}
+	settingsKinds      = config.Kinds{AccountSystems: map[string]reflect.Type{}, Rails: map[string]reflect.Type{}}
 	flowSources        []Flows
 )
 
@@ -39,7 +41,7 @@ func Register(options ...Option) (remove func()) {
 
 // WithAccountSystem adds a value of accountSystem.kind. A system that implements io.Closer is closed when the node stops.
 func WithAccountSystem[C any](kind string, open func(Tenant, C) (ams.System, error)) Option {
-	return accountSystemKinds.option("account system", kind, func(t Tenant, settings map[string]any) (ams.System, error) {
+	add := accountSystemKinds.option("account system", kind, func(t Tenant, settings map[string]any) (ams.System, error) {
 		typed, err := decode[C](settings)
 		if err != nil {
 			return nil, err
@@ -50,6 +52,12 @@ func WithAccountSystem[C any](kind string, open func(Tenant, C) (ams.System, err
 		}
 		return system, err
 	})
+	return declaring[C](add, settingsKinds.AccountSystems, kind)
+}
+
+// declaring makes an option also register the type of its settings, whose tags say which of them are public.
+func declaring[C any](add Option, types registry[reflect.Type], kind string) Option {
+	return func() func() { return Register(add, types.option("settings", kind, reflect.TypeFor[C]())) }
 }
 
 // WithConnector adds job handlers for the role connectors.

@@ -91,6 +91,6 @@ func connectStarter(h *Host) error {
 	}
 	addresses, err := callbackAddresses(h)
 	h.starter.Available, h.starter.CallbackToken = directory.Available, addresses.Token
-	h.starter.Outdated = h.generations.outdated
+	h.starter.AwaitSettings = h.lease.Await
 	return err
 }

@@ -28,7 +28,7 @@ var railKinds = registry[func(RailEntry, map[string]any) (rail.Rail, error)]{}
 
 // WithRail adds a value of a rail's kind. A rail that implements io.Closer is closed when the node stops.
 func WithRail[C any](kind string, open func(RailEntry, C) (rail.Rail, error)) Option {
-	return railKinds.option("rail", kind, func(e RailEntry, settings map[string]any) (rail.Rail, error) {
+	add := railKinds.option("rail", kind, func(e RailEntry, settings map[string]any) (rail.Rail, error) {
 		typed, err := decode[C](settings)
 		if err != nil {
 			return nil, err
@@ -39,6 +39,7 @@ func WithRail[C any](kind string, open func(RailEntry, C) (rail.Rail, error)) Op
 		}
 		return opened, err
 	})
+	return declaring[C](add, settingsKinds.Rails, kind)
 }
 
 // openRails opens the rails of all tenants.
@@ -111,6 +112,7 @@ func connectRails(h *Host, e *executor.Executor) error {
 		return err
 	}
 	e.Limits, e.BookReturn = limits.claim, limits.freeing(e.BookReturn)
+	requireLease(e, &h.lease)
 	e.Rails = func(at payment.Place) (rail.Rail, bool) {
 		if r := opened.Find(at.Tenant, at.Rail); r != nil {
 			return r, true

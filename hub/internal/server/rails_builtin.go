@@ -28,7 +28,7 @@ func openHTTPRail(e RailEntry, r config.Rail) (rail.Rail, error) {
 // connection has the keys that every built-in provider has beside its own.
 type connection struct {
 	TLS    config.Certificates `koanf:"tls"`
-	Limits config.Limits       `koanf:"limits"`
+	Limits config.Limits       `koanf:"limits" setting:"public"`
 }
 
 func (c connection) client(e RailEntry, address string) (*http.Client, error) {

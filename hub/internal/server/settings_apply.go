@@ -19,6 +19,9 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 	if err != nil {
 		return c, f.reject(err)
 	}
+	if err := next.CheckSecrets(settingsKinds); err != nil {
+		return c, f.reject(err)
+	}
 	rules, err := start.Rules(ctx, f.root.workers.client)
 	if err != nil {
 		return c, err
@@ -38,7 +41,7 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 		base = f.current.Load().document()
 	}
 	c.Base, c.Document = history.Latest().Number, next.String()
-	if c.Diff = base.Diff(next, c.Base == 0); len(c.Diff) == 0 {
+	if c.Diff = base.Diff(next, settingsKinds); len(c.Diff) == 0 {
 		c.Diff = []string{"no value changes"}
 	}
 	if c.AllowMove {
@@ -113,7 +116,7 @@ func (f *follower) Apply(ctx context.Context, action contract.OperatorAction, c 
 	}
 	v, err := f.Append(ctx, action, c)
 	if err == nil {
-		sleep(ctx, 2*settings.PollInterval) // the nodes follow before the action reports that they have
+		sleep(ctx, settings.LeaseTerm) // the action reports success only when no lease of an older version is left
 	}
 	return v, err
 }

@@ -27,7 +27,7 @@ type fingerprints struct {
 func fingerprintsOf(p process) fingerprints {
 	own := fingerprints{Settings: map[string]uint32{}, Findings: settingsFindings(p.node)}
 	if g := p.generations.current.Load(); g != nil && len(g.Hub.Tenants) > 0 {
-		own.Settings["hub.tenants"] = g.document().Fingerprint()
+		own.Settings["hub.tenants"] = g.document().Fingerprint(settingsKinds)
 	}
 	if p.HasRole("hub") {
 		own.Settings["gateway.security.roles"] = config.Fingerprint(p.listeners.access.Roles())

@@ -70,6 +70,9 @@ func settingsFindings(n *node) []doctor.Finding {
 	if cause := n.generations.behind.Load(); cause != nil {
 		findings = append(findings, settingsFinding(doctor.Error, "Fix the cause, or run payhub config rollback.",
 			"The node accepts no payments, because it lacks the latest settings: %v.", *cause))
+	} else if g := n.generations.current.Load(); g != nil && len(g.Hub.Tenants) > 0 && g.lease.Lost() {
+		findings = append(findings, settingsFinding(doctor.Error, "Check that every partition has a leader which the node can reach.",
+			"The node accepts no payments, because it cannot read the settings from the log."))
 	}
 	return findings
 }

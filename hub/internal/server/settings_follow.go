@@ -15,8 +15,8 @@ import (
 
 const (
 	settingsTimeout = 3 * time.Second
-	// firstReadInterval is the pause between reads while a starting node waits for its engine.
-	firstReadInterval = 100 * time.Millisecond
+	// rereadInterval is the pause after a failed read. It is short, because new payments wait for the next one.
+	rereadInterval = 100 * time.Millisecond
 	// rebuildInterval is the pause after settings could not be built, for example for a missing secret.
 	rebuildInterval = 5 * time.Second
 )
@@ -43,10 +43,14 @@ func (f *follower) start(ctx context.Context) error {
 	}
 	f.turn = make(chan struct{}, 1)
 	f.behind.Store(&errUnread)
+	readAt := time.Now()
 	pause := f.catchUp(ctx)
 	if f.current.Load() == nil {
 		if err := f.startOnFile(ctx); err != nil {
 			return err
+		}
+		if f.behind.Load() == nil {
+			f.current.Load().lease.Renew(readAt)
 		}
 	}
 	p.background(func(ctx context.Context) {
@@ -59,7 +63,7 @@ func (f *follower) start(ctx context.Context) error {
 	}
 	p.telemetry.WatchSettings(func() (int, uint32, int) {
 		g := f.current.Load()
-		return g.version.Number, g.document().Fingerprint(), len(settingsFindings(p.node))
+		return g.version.Number, g.document().Fingerprint(settingsKinds), len(settingsFindings(p.node))
 	})
 	return nil
 }
@@ -107,19 +111,23 @@ func (f *follower) exclusively(ctx context.Context, do func() error) error {
 	}
 }
 
-// catchUp swaps in the latest version, and returns the pause until the next call. While the log cannot be read, the settings stay.
+// catchUp swaps in the latest version, and returns the pause until the next call. While the log cannot be read, the lease runs out.
 func (f *follower) catchUp(ctx context.Context) time.Duration {
 	reading, cancel := context.WithTimeout(ctx, settingsTimeout)
 	defer cancel()
+	readAt := time.Now()
 	history, err := f.History(reading)
-	switch {
-	case err != nil && f.ready() != nil:
-		return firstReadInterval
-	case err != nil:
-		return settings.PollInterval
+	if err != nil {
+		return rereadInterval
 	}
 	latest := history.Latest()
-	if err = f.exclusively(ctx, func() error { return f.change(ctx, latest) }); err == nil || ctx.Err() != nil {
+	if g := f.current.Load(); g != nil && g.version.Action == latest.Action {
+		g.lease.Renew(readAt)
+		if f.behind.Load() == nil { // a slow trial of other settings must not delay the next renewal
+			return settings.PollInterval
+		}
+	}
+	if err = f.exclusively(ctx, func() error { return f.change(ctx, latest, readAt) }); err == nil || ctx.Err() != nil {
 		return settings.PollInterval
 	}
 	err = fmt.Errorf("version %d cannot be used: %s", latest.Number, f.explain(err))
@@ -129,7 +137,7 @@ func (f *follower) catchUp(ctx context.Context) time.Duration {
 	return rebuildInterval
 }
 
-func (f *follower) change(ctx context.Context, latest settings.Version) error {
+func (f *follower) change(ctx context.Context, latest settings.Version, readAt time.Time) error {
 	current := f.current.Load()
 	if current == nil && latest.Number == 0 { // start builds it, and fails if the file is invalid
 		f.behind.Store(nil)
@@ -150,6 +158,7 @@ func (f *follower) change(ctx context.Context, latest settings.Version) error {
 		return err
 	}
 	next.version = latest
+	next.lease.Renew(readAt)
 	f.swap(next)
 	f.behind.Store(nil)
 	f.openFront()

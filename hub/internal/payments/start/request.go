@@ -45,7 +45,8 @@ func On(ctx context.Context, engine Engine, r Request) (created bool, err error)
 	return created, err
 }
 
-// UnavailableError means that a payment was not started because a place that it needs is down, or a restore is not recovered.
+// UnavailableError means that a payment was not started for now: its place is down, a restore is not recovered, or the settings may
+// be outdated.
 type UnavailableError struct{ Cause error }
 
 // Error implements error.

@@ -17,6 +17,11 @@ import (
 // StartIncoming starts the payment of a transfer that a Mojaloop scheme offers. It returns sdk.ErrNoSteps if the released flow has to
 // take the transfer instead.
 func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error) {
+	if err := s.checkSettings(ctx, terms); err != nil {
+		if err := s.UnlessRepeated(ctx, once.OnceKey, err); err != nil {
+			return false, err
+		}
+	}
 	owner, _ := s.tenants.Get(terms.Owner())
 	if once.ProcessID, err = s.incomingFlow(ctx, owner); err != nil {
 		return false, err

@@ -37,8 +37,8 @@ type Starter struct {
 	Recovery *restored.Barrier
 	// Available returns an error if a place that a routed payment needs is down. Only a [Request.Single] is checked. It may be nil.
 	Available func(payment.Terms) error
-	// Outdated returns an error while the node lacks the latest settings. Only a [Request.Single] is checked. It may be nil.
-	Outdated func() error
+	// AwaitSettings returns an error unless the node can confirm in time that it has the latest settings. It may be nil.
+	AwaitSettings func(context.Context) error
 	// CallbackToken signs the callback addresses of a payment. If it is nil, they get a random token.
 	CallbackToken func(tenant, transactionID string) string
 	// OwnCustomer reports whether the payee of a Mojaloop tenant has its account there. Its FSP is the one named, if any. It may be nil.
@@ -61,10 +61,8 @@ func (s *Starter) Start(ctx context.Context, r Request) (_ sdk.Instance, created
 	if err := s.bypassScheme(ctx, &r); err != nil {
 		return s.repeat(ctx, r.Once, err)
 	}
-	if r.Single && s.Outdated != nil {
-		if err := s.Outdated(); err != nil {
-			return s.repeat(ctx, r.Once, &UnavailableError{Cause: err})
-		}
+	if err := s.checkSettings(ctx, r.Terms); err != nil {
+		return s.repeat(ctx, r.Once, err)
 	}
 	if err := s.pin(ctx, &r.Once); err != nil {
 		return sdk.Instance{}, false, err

@@ -117,9 +117,9 @@ type Gossip struct {
 // Certificates are three files: a certificate, its private key, and the certificates that sign
 // those of the other side. All are empty, or none.
 type Certificates struct {
-	Cert string `koanf:"cert"`
-	Key  string `koanf:"key"`
-	CA   string `koanf:"ca"`
+	Cert string `koanf:"cert" setting:"file"`
+	Key  string `koanf:"key" setting:"file"`
+	CA   string `koanf:"ca" setting:"file"`
 }
 
 // On tells whether any of the files is named.

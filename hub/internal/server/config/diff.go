@@ -9,23 +9,29 @@ import (
 	"strings"
 )
 
+// leaf is one value of a document.
+type leaf struct {
+	value string
+	declaration
+}
+
 // leaves returns every value by its path, such as greenbank.rails.acme.url. An entry of a list is named by its id, or else by its index.
-func (d Document) leaves() map[string]string {
-	leaves := map[string]string{}
-	var walk func(path string, v any)
-	walk = func(path string, v any) {
+func (d Document) leaves(kinds Kinds) map[string]leaf {
+	leaves := map[string]leaf{}
+	var walk func(path string, v any, declared declaration)
+	walk = func(path string, v any, declared declaration) {
 		switch v := v.(type) {
 		case nil:
 		case map[string]any:
 			for key, item := range v {
-				walk(path+"."+key, item)
+				walk(path+"."+key, item, kinds.member(declared, v, key))
 			}
 		case []any:
 			for i, item := range v {
 				if id := idOf(item); id != "" {
-					walk(path+"."+id, item)
+					walk(path+"."+id, item, declared)
 				} else {
-					walk(fmt.Sprintf("%s[%d]", path, i), item)
+					walk(fmt.Sprintf("%s[%d]", path, i), item, declared)
 				}
 			}
 		default:
@@ -33,10 +39,10 @@ func (d Document) leaves() map[string]string {
 			for _, taken := leaves[path]; taken; _, taken = leaves[path] { // a repeated id must not hide a value from the approver
 				path = "'" + path
 			}
-			leaves[path] = fmt.Sprint(v)
+			leaves[path] = leaf{fmt.Sprint(v), declared}
 		}
 	}
-	walk("", []any(d))
+	walk("", []any(d), declaration{of: reflect.TypeFor[Tenant]()})
 	return leaves
 }
 
@@ -52,40 +58,43 @@ func idOf(entry any) string {
 
 // ChangedPaths lists the settings in which two documents differ.
 func (d Document) ChangedPaths(next Document) []string {
-	before, after := d.leaves(), next.leaves()
+	before, after := d.leaves(Kinds{}), next.leaves(Kinds{})
 	all := maps.Clone(before)
 	maps.Copy(all, after)
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(path string) bool {
 		old, had := before[path]
 		now, has := after[path]
-		return had == has && old == now
+		return had == has && old.value == now.value
 	})
 }
 
-// Diff describes the change to another document, with a line for each value that goes and for each that comes. If d is from a node's
-// file, its values are masked as by `payhub config show`.
-func (d Document) Diff(next Document, fromFile bool) (lines []string) {
-	before, after := d.leaves(), next.leaves()
-	visible := Document(masked([]any(d)).([]any)).leaves()
+// Diff describes the change to another document, with a line for each value that goes and for each that comes. d may be from a node's
+// file, so its secrets are masked.
+func (d Document) Diff(next Document, kinds Kinds) (lines []string) {
+	before, after := d.leaves(kinds), next.leaves(kinds)
 	for _, path := range d.ChangedPaths(next) {
 		if old, had := before[path]; had {
-			if fromFile && (visible[path] != old || isLiteralSecret(path, old)) {
-				old = covered
+			if old.risk() != "" {
+				old.value = covered
 			}
-			lines = append(lines, fmt.Sprintf("- %s is %q", path, old))
+			lines = append(lines, fmt.Sprintf("- %s is %q", path, old.value))
 		}
 		if now, has := after[path]; has {
-			lines = append(lines, fmt.Sprintf("+ %s is %q", path, now))
+			lines = append(lines, fmt.Sprintf("+ %s is %q", path, now.value))
 		}
 	}
 	return lines
 }
 
 // Fingerprint is equal on nodes that treat payments alike. It leaves out secrets and the names of files.
-func (d Document) Fingerprint() uint32 {
-	leaves := d.leaves()
-	maps.DeleteFunc(leaves, func(path, value string) bool { return filePath.MatchString(path) || isLiteralSecret(path, value) })
-	return Fingerprint(leaves)
+func (d Document) Fingerprint(kinds Kinds) uint32 {
+	shared := map[string]string{}
+	for path, l := range d.leaves(kinds) {
+		if l.class != classFile && l.risk() == "" {
+			shared[path] = l.value
+		}
+	}
+	return Fingerprint(shared)
 }
 
 // Fingerprint is a checksum of plain data that fits into the value of a metric.

@@ -5,11 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/payhub/payhub/connectors/sdk/secret"
 )
 
 const (
@@ -20,8 +17,7 @@ const (
 // Document is the value of hub.tenants as it was written, with references in place of secrets. It is what `payhub config apply` replaces.
 type Document []any
 
-// ParseDocument reads hub.tenants from the text of a configuration file, and lists the file's other settings. It rejects a secret that
-// is not a reference, because a document reaches the log, its backups and its exporters.
+// ParseDocument reads hub.tenants from the text of a configuration file, and lists the file's other settings.
 func ParseDocument(name string, text []byte) (d Document, others []string, err error) {
 	found, wrong := parseFile(name, text)
 	for _, v := range found {
@@ -42,13 +38,7 @@ func ParseDocument(name string, text []byte) (d Document, others []string, err e
 	if _, err := json.Marshal(d); err != nil {
 		return nil, nil, fmt.Errorf("%s: hub.tenants: %w", name, err)
 	}
-	leaves := d.leaves()
-	for _, path := range slices.Sorted(maps.Keys(leaves)) {
-		if isLiteralSecret(path, leaves[path]) {
-			wrong = append(wrong, fmt.Errorf(`%s holds a secret: write "{{secrets.NAME}}" in its place`, path))
-		}
-	}
-	return d, others, errors.Join(wrong...)
+	return d, others, nil
 }
 
 // DecodeDocument is the inverse of Document.String. It applies no rule of ParseDocument, which may be stricter than when it was stored.
@@ -106,24 +96,4 @@ func (d Document) WithBindingsOf(other Document) Document {
 		merged[i] = tenant
 	}
 	return merged
-}
-
-var (
-	// secretPath matches the settings that hold a secret. One that is called just "key" names a file.
-	secretPath = regexp.MustCompile(`(?i)(password|secrets?|token|credential|[a-z_]keys?)(\[\d+\])?$`)
-	// filePath matches the names of files, which may differ between nodes.
-	filePath = regexp.MustCompile(`(?i)\.(cert|key|ca|signKey|verifyKeys)$`)
-	// publicPath matches public keys, and maps whose keys the user chooses.
-	publicPath    = regexp.MustCompile(`(?i)\.(publicKey$|paymentTypes\.|clearingAccounts\.)`)
-	queryPassword = regexp.MustCompile(`(?i)[?&]\w*password=`)
-)
-
-func isLiteralSecret(path, value string) bool {
-	if value == "" || secret.Refers(value) {
-		return false
-	}
-	if maskURL(value) != value || queryPassword.MatchString(value) {
-		return true
-	}
-	return secretPath.MatchString(path) && !filePath.MatchString(path) && !publicPath.MatchString(path)
 }

@@ -1,7 +1,9 @@
 package config
 
 import (
+	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 )
 
@@ -19,18 +21,47 @@ func TestADocumentIsStoredAsItWasWritten(t *testing.T) {
 }
 
 func TestADocumentHoldsNoSecret(t *testing.T) {
+	type custom struct {
+		PIN     int               `koanf:"pin"`
+		Headers map[string]string `koanf:"headers"`
+		SortKey string            `koanf:"sortKey" setting:"public"`
+		Live    bool              `koanf:"live"`
+	}
+	acme := map[string]reflect.Type{"acme": reflect.TypeFor[custom]()}
 	for setting, rejected := range map[string]bool{
-		`accountSystem: {password: 1234}`:                            true,
-		`accountSystem: {url: "postgres://hub:word@db/books"}`:       true,
-		`accountSystem: {url: "postgres://db/books?password=word"}`:  true,
-		`rails: [{id: a, incomingKeys: [word]}]`:                     true,
-		`rails: [{id: a, passkey: word}]`:                            true,
-		`accountSystem: {url: "postgres://hub:{{secrets.A}}@db/b"}`:  false,
-		`accountSystem: {tls: {key: a.pem}, oauth: {tokenUrl: url}}`: false,
-		`accountSystem: {paymentTypes: {turkey: 1}}`:                 false,
+		`accountSystem: {password: 1234}`:                                  true,
+		`AccountSystem: {PASSWORD: 1234}`:                                  true,
+		`accountSystem: {pasword: 1234}`:                                   true,
+		`accountSystem: {password: "1234{{secrets.A}}"}`:                   true,
+		`accountSystem: {url: "postgres://hub:1234@db/books"}`:             true,
+		`accountSystem: {url: "postgres://hub:1234/5@db/books"}`:           true,
+		`accountSystem: {url: "postgres://hub:1234@{{secrets.A}}/b"}`:      true,
+		`accountSystem: {url: "postgres://db/books?password=1234"}`:        true,
+		`accountSystem: {url: "host=db password=1234"}`:                    true,
+		`accountSystem: {url: "https://1234@core.example"}`:                true,
+		`accountSystem: {url: "https://core.example?code=1234"}`:           true,
+		`accountSystem: {kind: acme, pin: 1234}`:                           true,
+		`rails: [{id: a, incomingKeys: [1234]}]`:                           true,
+		`rails: [{id: a, kind: acme, headers: {X-Auth: 1234}}]`:            true,
+		`rails: [{id: a, kind: unknown, scopes: [1234]}]`:                  true,
+		`rails: [{id: a, kind: acme, pin: "{{secrets.A}}"}]`:               false,
+		`rails: [{id: a, kind: acme, sortKey: name, live: true}]`:          false,
+		`accountSystem: {url: "postgres://hub:{{secrets.A}}@db/b"}`:        false,
+		`accountSystem: {url: "postgres://hub@a:1,b:2/b?sslmode=require"}`: false,
+		`accountSystem: {tls: {key: a.pem}, timeout: 5s}`:                  false,
+		`accountSystem: {paymentTypes: {turkey: 1}}`:                       false,
+		`reconciliation: {accountCodes: {"rail:turkey": "1"}}`:             false,
 	} {
-		if _, _, err := ParseDocument("file", []byte("hub.tenants: [{id: a, "+setting+"}]")); (err != nil) != rejected {
+		d, _, err := ParseDocument("file", []byte("hub.tenants: [{id: a, "+setting+"}]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		kinds := Kinds{AccountSystems: acme, Rails: acme}
+		if err = d.CheckSecrets(kinds); (err != nil) != rejected {
 			t.Errorf("%s: %v", setting, err)
+		}
+		if shown := fmt.Sprint(err, d.Diff(nil, kinds)); strings.Contains(shown, "1234") {
+			t.Errorf("%s: the secret is shown in %s", setting, shown)
 		}
 	}
 }

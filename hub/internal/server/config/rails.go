@@ -12,30 +12,30 @@ import (
 // Rail is a scheme or provider through which a tenant pays and collects from parties outside the hub.
 type Rail struct {
 	// ID is what callers name the rail by. It must not be the id of a tenant.
-	ID string `koanf:"id"`
+	ID string `koanf:"id" setting:"public"`
 	// Kind is http (an adapter of the rail contract), mpesa, mtn, gsma, or one that a custom binary registers.
 	// All but http define their own keys.
-	Kind string `koanf:"kind"`
+	Kind string `koanf:"kind" setting:"public"`
 	// PollEvery is the time between the first queries of a pending operation; the default is 5 s.
 	PollEvery time.Duration `koanf:"pollEvery"`
 	// MaxPending is how long an operation may be pending before its payment is in doubt; the default is 24 h.
 	MaxPending time.Duration `koanf:"maxPending"`
 	// IncomingKeys are the bearer tokens, of at least 32 characters, with which the adapter reports incoming payments; empty accepts none.
-	IncomingKeys []string `koanf:"incomingKeys"`
+	IncomingKeys []string `koanf:"incomingKeys" setting:"secret"`
 	// References maps what the customer typed in an incoming payment to an account; empty takes it as the account's id.
-	References References `koanf:"references"`
+	References References `koanf:"references" setting:"public"`
 	// LowBalance is the float below which the rail raises an alert, such as "50000 KES".
-	LowBalance string `koanf:"lowBalance"`
+	LowBalance string `koanf:"lowBalance" setting:"public"`
 	// URL is the adapter's http:// or https:// address. It and the following keys are for the kind http.
-	URL string `koanf:"url"`
+	URL string `koanf:"url" setting:"url"`
 	// OAuth gets the bearer token for the adapter; empty sends none.
 	OAuth OAuth `koanf:"oauth"`
 	// Scopes are requested with the OAuth token.
-	Scopes []string `koanf:"scopes"`
+	Scopes []string `koanf:"scopes" setting:"public"`
 	// TLS is the client certificate for the adapter, and the CA of the adapter and its token endpoint.
 	TLS Certificates `koanf:"tls"`
 	// Limits apply to the adapter, like accountSystem.limits.
-	Limits Limits `koanf:"limits"`
+	Limits Limits `koanf:"limits" setting:"public"`
 }
 
 // References maps the reference of an incoming payment to an account. Money whose reference maps to none goes to suspense.

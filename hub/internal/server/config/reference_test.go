@@ -133,7 +133,7 @@ type row struct {
 // fields appends a row per field, recursively. A field without a comment shares the row of the comment before it.
 func fields(rows []row, all map[string]*ast.StructType, name, prefix string) []row {
 	for _, f := range all[name].Fields.List {
-		key := prefix + strings.TrimSuffix(strings.TrimPrefix(f.Tag.Value, "`koanf:\""), "\"`")
+		key := prefix + reflect.StructTag(strings.Trim(f.Tag.Value, "`")).Get("koanf")
 		if f.Doc != nil {
 			rows = append(rows, row{description: strings.Join(strings.Fields(f.Doc.Text()), " ")})
 		}

@@ -13,31 +13,31 @@ import (
 // local scheme has defaults.
 type Tenant struct {
 	// ID is what callers send as Platform-TenantId.
-	ID string `koanf:"id"`
+	ID string `koanf:"id" setting:"public"`
 	// Clients are the common names allowed to call the payment API for this tenant under mtls. Empty allows any certificate.
-	Clients []string `koanf:"clients"`
+	Clients []string `koanf:"clients" setting:"public"`
 	// Scheme selects how payments reach other institutions: local (the default) or mojaloop.
-	Scheme string `koanf:"scheme"`
+	Scheme string `koanf:"scheme" setting:"public"`
 	// Flows maps purposes to process ids, e.g. payment-transfer: PayerFundTransfer-{dfspid}. ID@3 or ID@TAG pins a version.
 	// Other purposes use the scheme's built-in flows.
-	Flows map[string]string `koanf:"flows"`
+	Flows map[string]string `koanf:"flows" setting:"public"`
 	// Hooks binds processes and decisions to its payments. Flows and Hooks are reloaded when the configuration file changes.
-	Hooks Hooks `koanf:"hooks"`
+	Hooks Hooks `koanf:"hooks" setting:"public"`
 	// Fees are the rules for the fees that hooks and flows add to its payments.
-	Fees Fees `koanf:"fees"`
+	Fees Fees `koanf:"fees" setting:"public"`
 	// Checks guard against mistakes in its flows and hooks.
-	Checks Checks `koanf:"checks"`
+	Checks Checks `koanf:"checks" setting:"public"`
 	// SuspenseAccounts maps currencies to the accounts that get money which has arrived and cannot be credited, e.g. USD: suspense-usd.
-	SuspenseAccounts map[string]string `koanf:"suspenseAccounts"`
+	SuspenseAccounts map[string]string `koanf:"suspenseAccounts" setting:"public"`
 	// DefaultPayee is the tenant that is paid when a caller names no institution.
-	DefaultPayee string `koanf:"defaultPayee"`
+	DefaultPayee string `koanf:"defaultPayee" setting:"public"`
 	// ConflictStatus is the HTTP status for an idempotency key reused with a different request: 409 (the default) or 400.
-	ConflictStatus int `koanf:"conflictStatus"`
+	ConflictStatus int `koanf:"conflictStatus" setting:"public"`
 	// LatePolicy handles a success that arrives after its payment ended: book, reverse or operator (the default).
-	LatePolicy string `koanf:"latePolicy"`
+	LatePolicy string `koanf:"latePolicy" setting:"public"`
 	// DuplicateBatches handles a batch that repeats a row of one of the same or the previous day: report (the default: it is
 	// paid, and the response names the other batch) or hold (it waits for an operator's approval).
-	DuplicateBatches string `koanf:"duplicateBatches"`
+	DuplicateBatches string `koanf:"duplicateBatches" setting:"public"`
 	// PartialRefunds allows several refunds of a payment, up to its amount. By default a payment has one refund.
 	PartialRefunds bool `koanf:"partialRefunds"`
 	// Times overrides the flows' timeouts for all payments of the tenant.
@@ -47,9 +47,9 @@ type Tenant struct {
 	// Rails are the schemes and providers through which it pays and collects from parties outside the hub.
 	Rails []Rail `koanf:"rails"`
 	// Routes pick the rails of a payment whose caller names no institution.
-	Routes []Route `koanf:"routes"`
+	Routes []Route `koanf:"routes" setting:"public"`
 	// PayerLimits bound the number and the sum of the payments from each of its accounts.
-	PayerLimits []PayerLimit `koanf:"payerLimits"`
+	PayerLimits []PayerLimit `koanf:"payerLimits" setting:"public"`
 	// Mojaloop configures the tenant as a DFSP in a Mojaloop scheme.
 	Mojaloop Mojaloop `koanf:"mojaloop"`
 	// GSMA is the tenant's mobile money provider.
@@ -59,9 +59,9 @@ type Tenant struct {
 	// Signature configures the signing of requests and callbacks.
 	Signature Signature `koanf:"signature"`
 	// Callbacks restricts the callback URLs of the tenant's clients.
-	Callbacks Callbacks `koanf:"callbacks"`
+	Callbacks Callbacks `koanf:"callbacks" setting:"public"`
 	// Reconciliation sets the time zone of its days and its daily run.
-	Reconciliation Reconciliation `koanf:"reconciliation"`
+	Reconciliation Reconciliation `koanf:"reconciliation" setting:"public"`
 }
 
 // Fees are a tenant's rules for fees.
@@ -182,71 +182,71 @@ type Times struct {
 type AccountSystem struct {
 	// Kind is ledger (the default: payhub's own books), fineract, blnk, http (an adapter of the REST contract), or a kind that a custom
 	// binary registers, which defines its own keys.
-	Kind string `koanf:"kind"`
+	Kind string `koanf:"kind" setting:"public"`
 	// URL is the system's http:// or https:// address. For a ledger it is postgres://…, or empty for a file in engine.data.
-	URL string `koanf:"url"`
+	URL string `koanf:"url" setting:"url"`
 	// SingleNode is for a ledger in a file, on a member of a cluster. It declares that no other process has the role connectors.
 	SingleNode bool `koanf:"singleNode"`
 	// Tenant is the tenant's id at Fineract (Fineract-Platform-TenantId).
-	Tenant string `koanf:"tenant"`
+	Tenant string `koanf:"tenant" setting:"public"`
 	// TimeZone is the Fineract tenant's time zone, such as Africa/Nairobi, in which its days begin; the default is UTC.
-	TimeZone string `koanf:"timeZone"`
+	TimeZone string `koanf:"timeZone" setting:"public"`
 	// PaymentTypes are the ids of Fineract's payment types by the id of a rail or of another tenant, internal, or default, which is
 	// required. With them, a payment inside the bank is one atomic posting, and each rail reaches its own clearing account.
-	PaymentTypes map[string]int64 `koanf:"paymentTypes"`
+	PaymentTypes map[string]int64 `koanf:"paymentTypes" setting:"public"`
 	// ClearingAccounts are the ids of the ledger accounts that those payment types are mapped to. A fee account gl:ID needs them.
-	ClearingAccounts map[string]int64 `koanf:"clearingAccounts"`
+	ClearingAccounts map[string]int64 `koanf:"clearingAccounts" setting:"public"`
 	// Timeout bounds one request to the kinds fineract, blnk and http; 8 s.
 	Timeout time.Duration `koanf:"timeout"`
 	// Precision is for the kind blnk: that of all its balances, such as 10000. 0 is each currency's minor unit.
-	Precision int `koanf:"precision"`
+	Precision int `koanf:"precision" setting:"public"`
 	// User and Password are for basic authentication.
-	User     string `koanf:"user"`
-	Password string `koanf:"password"`
+	User     string `koanf:"user" setting:"public"`
+	Password string `koanf:"password" setting:"secret"`
 	// OAuth replaces basic authentication with the client credentials grant.
 	OAuth OAuth `koanf:"oauth"`
 	// Scopes are requested with the OAuth token, for the kind http.
-	Scopes []string `koanf:"scopes"`
+	Scopes []string `koanf:"scopes" setting:"public"`
 	// TLS is the client certificate for the kind http, and the CA of the adapter and its token endpoint.
 	TLS Certificates `koanf:"tls"`
 	// Holds is for the kind http: native (the default), or debit for a core without holds, where a hold is a debit and a release credits it back.
-	Holds string `koanf:"holds"`
+	Holds string `koanf:"holds" setting:"public"`
 	// SendInstruction is for the kind http: each write also has the payment's parties and description.
 	SendInstruction bool `koanf:"sendInstruction"`
 	// Limits are each node's rate limit, bulkhead and circuit breaker (10 s pause) for the account system. 0 is off.
-	Limits Limits `koanf:"limits"`
+	Limits Limits `koanf:"limits" setting:"public"`
 }
 
 // OAuth is a client's registration at an authorization server, for the client credentials grant.
 type OAuth struct {
-	TokenURL     string `koanf:"tokenUrl"`
-	ClientID     string `koanf:"clientId"`
-	ClientSecret string `koanf:"clientSecret"`
+	TokenURL     string `koanf:"tokenUrl" setting:"url"`
+	ClientID     string `koanf:"clientId" setting:"public"`
+	ClientSecret string `koanf:"clientSecret" setting:"secret"`
 }
 
 // Mojaloop is a tenant's part in a Mojaloop scheme. Its own endpoints are below scheme.listen.
 type Mojaloop struct {
 	// FSPID is the tenant's name in the scheme; empty is its ID.
-	FSPID string `koanf:"fspId"`
+	FSPID string `koanf:"fspId" setting:"public"`
 	// Hub is the scheme's address; in payhub dev, empty is a simulated scheme.
-	Hub string `koanf:"hub"`
+	Hub string `koanf:"hub" setting:"url"`
 	// HubIDs are the FSPIOP-Source names of the switch and its proxies, which may report on any payment; default switch and Hub.
-	HubIDs []string `koanf:"hubIds"`
+	HubIDs []string `koanf:"hubIds" setting:"public"`
 	// Format is the scheme's message format: fspiop (the default) or iso20022, which implies version 2.0 and ILP v4.
-	Format string `koanf:"format"`
+	Format string `koanf:"format" setting:"public"`
 	// Version is the preferred FSPIOP version: 1.0, 1.1 (the default) or 2.0. If the switch rejects it for a resource, another is used.
-	Version string `koanf:"version"`
+	Version string `koanf:"version" setting:"public"`
 	// Flows selects the flows that receive the scheme's messages: payhub or phee (Payment Hub EE's). The default is phee if the payment-transfer flow's id
 	// starts with PayerFundTransfer or payer-fund-transfer.
-	Flows string `koanf:"flows"`
+	Flows string `koanf:"flows" setting:"public"`
 	// ILP is the packet version in the tenant's quotes: v1 (the default) or v4. Both are accepted, and earlier quotes stay valid after a change.
-	ILP string `koanf:"ilp"`
+	ILP string `koanf:"ilp" setting:"public"`
 	// Secret derives fulfilments and needs at least 32 bytes; if empty, one is generated in the data folder.
-	Secret string `koanf:"secret"`
+	Secret string `koanf:"secret" setting:"secret"`
 	// SignKey is the file of the private key that requests are signed with, reread every ten seconds; empty signs none.
-	SignKey string `koanf:"signKey"`
+	SignKey string `koanf:"signKey" setting:"file"`
 	// VerifyKeys is the folder of the other participants' public keys, NAME.pem each; empty verifies nothing.
-	VerifyKeys string `koanf:"verifyKeys"`
+	VerifyKeys string `koanf:"verifyKeys" setting:"file"`
 	// ConnectionManager provides the other participants' current keys, besides those in VerifyKeys.
 	ConnectionManager ConnectionManager `koanf:"connectionManager"`
 	// UnsignedParties accepts PUT /parties without a signature, as Mojaloop's reference SDK sends it by default.
@@ -260,13 +260,13 @@ type Mojaloop struct {
 	// OwnCustomersFirst looks a payee up at the tenant's account system before the scheme, if the payment names no institution.
 	OwnCustomersFirst bool `koanf:"ownCustomersFirst"`
 	// MaxFeePercent is the highest fee that a payee's DFSP may add to a RECEIVE amount, in percent of it; 0 is 10.
-	MaxFeePercent int `koanf:"maxFeePercent"`
+	MaxFeePercent int `koanf:"maxFeePercent" setting:"public"`
 	// FXProviders are the participants that convert currencies, in order of preference; without a match the switch is queried for one.
-	FXProviders []FXProvider `koanf:"fxProviders"`
+	FXProviders []FXProvider `koanf:"fxProviders" setting:"public"`
 	// Expiry is the time until an outgoing transfer expires (expirySeconds); 0 is 30 s.
 	Expiry time.Duration `koanf:"expiry"`
 	// Passwords is the webhook that delivers one-time passwords to payers, signed with connectors.webhook.key; empty disables them.
-	Passwords string `koanf:"passwords"`
+	Passwords string `koanf:"passwords" setting:"url"`
 }
 
 // FXProvider is a participant of a Mojaloop scheme that converts currencies.
@@ -280,13 +280,13 @@ type FXProvider struct {
 // ConnectionManager is a Mojaloop scheme's service for keys and certificates.
 type ConnectionManager struct {
 	// URL is its API, e.g. https://mcm.example/api; empty is none.
-	URL string `koanf:"url"`
+	URL string `koanf:"url" setting:"url"`
 	// OAuth gets its token; empty sends none.
 	OAuth OAuth `koanf:"oauth"`
 	// TLS is the client certificate for it, and its CA.
 	TLS Certificates `koanf:"tls"`
 	// RotateDays is the age in days at which the hub replaces its signing key with one derived from signKey; 0 is never.
-	RotateDays int `koanf:"rotateDays"`
+	RotateDays int `koanf:"rotateDays" setting:"public"`
 	// RotateAt is the time of day of a rotation, after midnight UTC, e.g. 2h30m. Outgoing payments wait for about two minutes then.
 	RotateAt time.Duration `koanf:"rotateAt"`
 	// Propagation is the time that the other participants need to learn a new key; 0 is 90 s.
@@ -296,44 +296,44 @@ type ConnectionManager struct {
 // GSMA is a mobile money provider with the GSMA Mobile Money API.
 type GSMA struct {
 	// URL is the provider's API, e.g. https://provider.example/v1.2/mm; empty is none.
-	URL string `koanf:"url"`
+	URL string `koanf:"url" setting:"url"`
 	// CallbackURL is where the provider reaches this hub's listener callbacks.listen; empty polls for results.
-	CallbackURL string `koanf:"callbackUrl"`
+	CallbackURL string `koanf:"callbackUrl" setting:"url"`
 	// APIKey and ClientID are sent when set (X-API-Key, X-Client-Id).
-	APIKey   string `koanf:"apiKey"`
-	ClientID string `koanf:"clientId"`
+	APIKey   string `koanf:"apiKey" setting:"secret"`
+	ClientID string `koanf:"clientId" setting:"public"`
 	// OAuth gets the bearer token for the provider; empty sends none.
 	OAuth OAuth `koanf:"oauth"`
 	// Limits apply to the provider, like accountSystem.limits.
-	Limits Limits `koanf:"limits"`
+	Limits Limits `koanf:"limits" setting:"public"`
 }
 
 // MPESA is a business at M-PESA's Daraja API. All of it is needed where there is a URL.
 type MPESA struct {
 	// URL is the API, e.g. https://api.safaricom.co.ke; empty is none.
-	URL string `koanf:"url"`
+	URL string `koanf:"url" setting:"url"`
 	// CallbackURL is where M-PESA reaches this hub's listener callbacks.listen.
-	CallbackURL string `koanf:"callbackUrl"`
+	CallbackURL string `koanf:"callbackUrl" setting:"url"`
 	// Shortcode is the business that is paid, Passkey its secret for pushes.
-	Shortcode string `koanf:"shortcode"`
-	Passkey   string `koanf:"passkey"`
+	Shortcode string `koanf:"shortcode" setting:"public"`
+	Passkey   string `koanf:"passkey" setting:"secret"`
 	// Till is the Buy Goods till that is paid, with Shortcode as its store or head office number; empty is a Pay Bill.
-	Till string `koanf:"till"`
+	Till string `koanf:"till" setting:"public"`
 	// ConsumerKey and ConsumerSecret are exchanged for bearer tokens.
-	ConsumerKey    string `koanf:"consumerKey"`
-	ConsumerSecret string `koanf:"consumerSecret"`
+	ConsumerKey    string `koanf:"consumerKey" setting:"secret"`
+	ConsumerSecret string `koanf:"consumerSecret" setting:"secret"`
 	// Limits apply to M-PESA, like accountSystem.limits.
-	Limits Limits `koanf:"limits"`
+	Limits Limits `koanf:"limits" setting:"public"`
 }
 
 // Signature says how the requests of a tenant's callers are signed.
 type Signature struct {
 	// Mode is off (the default), phee-v1 (as Payment Hub EE signs) or jws (a detached JWS).
-	Mode string `koanf:"mode"`
+	Mode string `koanf:"mode" setting:"public"`
 	// Key is the file of the callers' certificate or public key (PEM).
-	Key string `koanf:"key"`
+	Key string `koanf:"key" setting:"file"`
 	// SignKey is the file of the private key that callbacks to them are signed with.
-	SignKey string `koanf:"signKey"`
+	SignKey string `koanf:"signKey" setting:"file"`
 }
 
 // Callbacks says where a tenant's callers may be called back.

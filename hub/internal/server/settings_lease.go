@@ -1,0 +1,30 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/internal/settings"
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// requireLease covers the settings that an executor reads itself: the payer's limits, and the hooks of a scheduled payment. Another
+// node may have started the payment on a version that this one has not seen.
+func requireLease(e *executor.Executor, lease *settings.Lease) {
+	claim, screen := e.Limits, e.Screen
+	check := func(p *payment.Payment) error { return lease.Check(time.UnixMilli(payment.DueAt(p))) }
+	e.Limits = func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error) {
+		if err := check(p); err != nil {
+			return nil, err
+		}
+		return claim(ctx, p, account)
+	}
+	e.Screen = func(ctx context.Context, p *payment.Payment, l *payment.Leg) (contract.Result, error) {
+		if err := check(p); err != nil && payment.IsScheduled(p) {
+			return contract.Result{}, err
+		}
+		return screen(ctx, p, l)
+	}
+}
