@@ -23,7 +23,7 @@ func writeWebhookChanges(t *transaction, c *Changes) {
 	}
 }
 
-// WebhookChanges returns the entries of all tenants' webhooks, each tenant's in order.
+// WebhookChanges returns the entries of all tenants' webhooks, each register's in order.
 func WebhookChanges(ctx context.Context, s *Store) (entries []sdk.JournalEntry, err error) {
 	err = s.each(ctx, "SELECT sequence, timestamp, entry FROM webhook_changes ORDER BY register, sequence", nil, func(r row) error {
 		e := sdk.JournalEntry{Kind: record.JournalClient, Name: WebhookEntry}

@@ -194,3 +194,34 @@ func TestARecoveryBringsBackTheChangesOfWebhooks(t *testing.T) {
 		}
 	})
 }
+
+func TestWebhooksOutliveTheCompactionOfTheirRegister(t *testing.T) {
+	testkit.Integration(t)
+	hubtest.Test(t, func(t *testing.T) {
+		d := &disaster{t: t, backups: t.TempDir()}
+		m := startMerchant(t, "--backup.store", d.backups)
+		var deleted, busy struct{ ID, Secret string }
+		m.call("POST /v1/webhooks", "deleted", m.request, http.StatusCreated, &deleted)
+		m.call("POST /v1/webhooks", "busy", strings.Replace(m.request, "committed", "aborted", 1), http.StatusCreated, &busy)
+		d.backUp(m.Process)
+		m.call("DELETE /v1/webhooks/"+deleted.ID, "", "", http.StatusNoContent, nil)
+		rotate, rotations := "POST /v1/webhooks/"+busy.ID+"/rotate", testkit.Scale(250, 2100)
+		for n := range rotations {
+			m.call(rotate, fmt.Sprint(n), "", http.StatusOK, &busy)
+		}
+		expectUnchanged := func(repeated int) {
+			latest := busy
+			m.call(rotate, fmt.Sprint(repeated), "", http.StatusOK, &busy)
+			var list struct{ Items []struct{ ID string } }
+			m.call("GET /v1/webhooks", "", "", http.StatusOK, &list)
+			if want := fmt.Sprintf("[{%s} {%s}]", m.webhook.ID, busy.ID); busy != latest || fmt.Sprint(list.Items) != want {
+				t.Errorf("the secret has changed, or the webhooks are %v and not %s", list.Items, want)
+			}
+		}
+		expectUnchanged(rotations - 90)
+		m.expect(m.pay("after the compaction"))
+		m.Process = d.restore(m.Process)
+		d.recover(m.Process, 0)
+		expectUnchanged(rotations - 1)
+	})
+}

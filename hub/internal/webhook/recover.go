@@ -2,6 +2,7 @@ package webhook
 
 import (
 	"context"
+	"errors"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/register"
@@ -19,24 +20,32 @@ func Recover(ctx context.Context, engine register.Engine, old *ops.Store) error 
 		return err
 	}
 	for _, w := range recorded.webhooks {
-		current, err := readRegistry(ctx, engine, w.Tenant)
-		if err == nil && supersedes(w, current.find(w.ID)) {
-			err = current.Append(ctx, register.Pin(), sdk.Append{Name: ops.WebhookEntry, Variables: w})
-		}
-		if err != nil {
+		if err := recoverOne(ctx, engine, w); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+func recoverOne(ctx context.Context, engine register.Engine, w webhook) error {
+	for {
+		current, err := readRegistry(ctx, engine, w.Tenant)
+		if err != nil || !supersedes(w, current.find(w.ID)) {
+			return err
+		}
+		if err := current.append(ctx, w); !errors.Is(err, sdk.ErrJournalMoved) {
+			return err
+		}
+	}
+}
+
 // supersedes reports whether a recorded webhook replaces the engine's, which may be nil. A deletion on either side is final.
 func supersedes(recorded webhook, current *webhook) bool {
 	switch {
 	case current == nil:
-		return true
+		return !recorded.Deleted
 	case current.Deleted:
 		return false
 	}
-	return recorded.Deleted || recorded.changedAt.After(current.changedAt)
+	return recorded.Deleted || recorded.ChangedAt.After(current.ChangedAt)
 }

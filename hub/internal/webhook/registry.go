@@ -1,39 +1,44 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/ops"
 )
 
-// A register only grows, and is read in one message. The second bound keeps one key from using up its tenant's.
 const (
-	maxChanges      = 2000
-	maxChangesOfKey = 100
-	maxPerOwner     = 16
+	maxPerOwner = 16
+	// maxPerTenant keeps a snapshot within one message.
+	maxPerTenant = 2000
+	// maxHourlyChanges keeps a key with limited accounts from filling its tenant's index of generations.
+	maxHourlyChanges = keptChanges / 2
 )
 
-// registry is a tenant's register as it was read.
+// registry is the current generation of a tenant's register, as it was read.
 type registry struct {
 	register.Register
-	length    int32
-	webhooks  []webhook           // oldest first, with the deleted ones
-	changes   map[string]int      // by owner
-	rotations map[string][]string // the ids of their requests, by webhook
-}
-
-func registerOf(engine register.Engine, tenant string) register.Register {
-	return register.Register{Engine: engine, Key: sdk.OnceKey{Tenant: tenant, API: "webhooks", Key: "all"}}
+	length int32
+	pinned bool
+	next   string // the generation that follows, once this one is closed
+	// changes are in order. webhooks has the last change of each webhook, also of a recently deleted one, oldest webhook first.
+	changes, webhooks []webhook
 }
 
 func readRegistry(ctx context.Context, engine register.Engine, tenant string) (*registry, error) {
-	r := &registry{Register: registerOf(engine, tenant)}
+	index, err := registerOf(engine, tenant, generationIndex).Read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r := &registry{Register: registerOf(engine, tenant, cmp.Or(successor(index), firstGeneration))}
 	entries, err := r.Read(ctx)
 	if err != nil {
 		return nil, err
@@ -41,24 +46,35 @@ func readRegistry(ctx context.Context, engine register.Engine, tenant string) (*
 	return r, r.fold(entries)
 }
 
-func (r *registry) fold(entries []sdk.JournalEntry) error {
-	r.length, r.changes, r.rotations = int32(len(entries)), map[string]int{}, map[string][]string{}
+func (r *registry) fold(entries []sdk.JournalEntry) (err error) {
+	r.length, r.next = int32(len(entries)), successor(entries)
 	for _, e := range entries {
-		if e.Name != ops.WebhookEntry {
-			continue
+		var read snapshot
+		switch e.Name {
+		case record.JournalPin:
+			r.pinned = true
+		case entrySnapshot:
+			err = json.Unmarshal(e.Variables, &read)
+		case ops.WebhookEntry:
+			read.Changes = []webhook{{CreatedAt: e.At, ChangedAt: e.At}}
+			err = json.Unmarshal(e.Variables, &read.Changes[0])
 		}
-		w := webhook{CreatedAt: e.At, changedAt: e.At}
-		if err := json.Unmarshal(e.Variables, &w); err != nil {
+		if err != nil {
 			return fmt.Errorf("entry %d of a register of webhooks: %w", e.Sequence, err)
 		}
-		r.changes[w.Owner]++
-		r.rotations[w.ID] = append(r.rotations[w.ID], w.Rotation)
-		if earlier := r.find(w.ID); earlier != nil {
-			*earlier = w
-		} else {
-			r.webhooks = append(r.webhooks, w)
-		}
+		r.changes = append(r.changes, read.Changes...)
 	}
+	slices.SortStableFunc(r.changes, func(a, b webhook) int { return cmp.Compare(a.Serial, b.Serial) })
+	positions := map[string]int{}
+	for _, w := range r.changes {
+		if i, known := positions[w.ID]; known {
+			r.webhooks[i] = w
+			continue
+		}
+		positions[w.ID] = len(r.webhooks)
+		r.webhooks = append(r.webhooks, w)
+	}
+	slices.SortStableFunc(r.webhooks, func(a, b webhook) int { return a.CreatedAt.Compare(b.CreatedAt) })
 	return nil
 }
 
@@ -70,22 +86,46 @@ func (r *registry) find(id string) *webhook {
 	return nil
 }
 
-// put appends a webhook, or returns [sdk.ErrJournalMoved] if the register has changed since it was read.
-func (r *registry) put(ctx context.Context, w webhook) error {
-	others := 0
-	for _, other := range r.webhooks {
-		if other.Owner == w.Owner && other.ID != w.ID && !other.Deleted {
-			others++
+func (r *registry) hasRotation(id, rotation string) bool {
+	return slices.ContainsFunc(r.changes, func(w webhook) bool { return w.ID == id && w.Rotation == rotation })
+}
+
+// put is append within the limits of a caller.
+func (r *registry) put(ctx context.Context, w webhook, now time.Time) error {
+	isOther := func(o webhook) bool { return o.ID != w.ID && !o.Deleted }
+	isSibling := func(o webhook) bool { return isOther(o) && o.Owner == w.Owner }
+	isRecent := func(o webhook) bool { return o.Owner == w.Owner && now.Sub(o.ChangedAt) < time.Hour }
+	switch {
+	case count(r.webhooks, isSibling) >= maxPerOwner:
+		return rest.Errorf(rest.InvalidState, "there are %d webhooks already: delete one", maxPerOwner)
+	case count(r.webhooks, isOther) >= maxPerTenant:
+		return rest.Errorf(rest.InvalidState, "the tenant and its keys have %d webhooks already: delete one", maxPerTenant)
+	case w.Owner != "" && count(r.changes, isRecent) >= maxHourlyChanges:
+		return rest.Errorf(rest.TooManyRequests, "a key may change its webhooks %d times an hour", maxHourlyChanges)
+	}
+	return r.append(ctx, w)
+}
+
+// append appends a change. After [sdk.ErrJournalMoved], the caller reads the registry again and repeats its decision.
+func (r *registry) append(ctx context.Context, w webhook) error {
+	switch {
+	case !r.pinned:
+		return cmp.Or(r.Append(ctx, register.Pin()), sdk.ErrJournalMoved)
+	case r.next != "", r.length >= generationLength:
+		return cmp.Or(r.compact(ctx), sdk.ErrJournalMoved)
+	}
+	if n := len(r.changes); n > 0 {
+		w.Serial = max(w.Serial, r.changes[n-1].Serial)
+	}
+	w.Serial, w.ChangedAt = w.Serial+1, time.Time{}
+	return r.Append(ctx, sdk.Append{Name: ops.WebhookEntry, Variables: w, Sequence: r.length + 1})
+}
+
+func count(all []webhook, matches func(webhook) bool) (n int) {
+	for _, w := range all {
+		if matches(w) {
+			n++
 		}
 	}
-	switch {
-	case w.Deleted: // always possible
-	case others >= maxPerOwner:
-		return rest.Errorf(rest.InvalidState, "there are %d webhooks already: delete one", others)
-	case r.length >= maxChanges:
-		return rest.Errorf(rest.InvalidState, "the tenant has used up its %d changes of webhooks", maxChanges)
-	case w.Owner != "" && r.changes[w.Owner] >= maxChangesOfKey:
-		return rest.Errorf(rest.InvalidState, "the key has used up its %d changes of webhooks", maxChangesOfKey)
-	}
-	return r.Append(ctx, sdk.Append{Name: ops.WebhookEntry, Variables: w, Sequence: r.length + 1})
+	return n
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/internal/auth"
 )
@@ -121,16 +120,13 @@ func (s *Service) create(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	if err := registerOf(s.Engine, w.Tenant).Append(ctx, register.Pin()); err != nil {
-		return rest.Response{}, err
-	}
 	all, err := readRegistry(ctx, s.Engine, w.Tenant)
 	if err != nil {
 		return rest.Response{}, err
 	}
 	switch earlier := all.find(w.ID); {
 	case earlier == nil:
-		err = all.put(ctx, w)
+		err = all.put(ctx, w, s.Now())
 	case earlier.Deleted, earlier.URL != w.URL, !slices.Equal(earlier.Types, w.Types):
 		err = rest.Errorf(rest.KeyReused, "the Idempotency-Key belongs to another webhook, or to a deleted one")
 	default:
@@ -162,12 +158,12 @@ func (s *Service) remove(r *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	tombstone := webhook{ID: w.ID, Tenant: w.Tenant, Owner: w.Owner, Deleted: true, By: auth.Origin(r.Context())}
-	return rest.Response{Status: http.StatusNoContent}, all.put(r.Context(), tombstone)
+	return rest.Response{Status: http.StatusNoContent}, all.append(r.Context(), tombstone)
 }
 
 func (s *Service) rotate(r *rest.Request) (rest.Response, error) {
 	body := struct {
-		OverlapSeconds int `json:"overlapSeconds"`
+		OverlapSeconds float64 `json:"overlapSeconds"` // JSON Schema takes 2.0 for an integer
 	}{OverlapSeconds: 24 * 60 * 60}
 	if err := r.Decode("RotationRequest", &body); err != nil {
 		return rest.Response{}, err
@@ -180,11 +176,11 @@ func (s *Service) rotate(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	if !slices.Contains(all.rotations[w.ID], rotation) {
+	if !all.hasRotation(w.ID, rotation) {
 		w.PreviousSalt, w.PreviousUntil = w.Salt, s.Now().Add(time.Duration(body.OverlapSeconds)*time.Second)
 		w.Salt, w.Rotation, w.By = rand.Text(), rotation, auth.Origin(r.Context())
 		w.Seal = s.Key.seal(w)
-		err = all.put(r.Context(), w)
+		err = all.put(r.Context(), w, s.Now())
 	}
 	return rest.OK(s.showWithSecret(w)), err
 }

@@ -135,6 +135,11 @@ func (s *Service) sync(ctx context.Context) {
 		for _, w := range r.webhooks {
 			s.apply(ctx, w)
 		}
+		for id, sender := range s.senders {
+			if sender.queue.Tenant == tenant && r.find(id) == nil { // a compaction has dropped its deletion
+				s.apply(ctx, webhook{ID: id, Deleted: true})
+			}
+		}
 	}
 }
 

@@ -37,10 +37,11 @@ type webhook struct {
 	Seal    string `json:"seal"`
 	Deleted bool   `json:"deleted,omitempty"`
 	By      string `json:"by"`
-	// CreatedAt defaults to the time of the entry, which is by the engine's clock like the times of events.
+	// Serial orders a tenant's changes across the generations of its register.
+	Serial int64 `json:"serial"`
+	// CreatedAt and ChangedAt default to the time of the entry, which is by the engine's clock like the times of events.
 	CreatedAt time.Time `json:"createdAt,omitzero"`
-
-	changedAt time.Time
+	ChangedAt time.Time `json:"changedAt,omitzero"`
 }
 
 func (w webhook) wants(e feed.Event) bool {
