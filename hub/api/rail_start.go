@@ -30,6 +30,7 @@ func (a *API) createPayout(r *http.Request, in intake, request TransferRequest, 
 	s := a.starting(in, id)
 	s.describe(request)
 	terms := s.payoutTerms(route)
+	terms.Reroute = terms.ExecuteAt != 0 && named == ""
 	terms.ConfirmMillis = request.confirmMillis(in.caller)
 	expires, _ := request.expires() // it was validated
 	return a.begin(r.Context(), in, work{

@@ -40,6 +40,7 @@ type Report struct {
 	Closed bool  `json:"closed,omitempty"`
 	Owner  int64 `json:"owner,omitempty"`
 
+	Due     *Due     `json:"due,omitempty"`
 	Lookup  *Lookup  `json:"lookup,omitempty"`
 	Results []Result `json:"results,omitempty"`
 	// Audited is true if Results have every operation that ran before the restore.

@@ -9,6 +9,8 @@ import (
 // Payment is what a journal says so far. It can be stored as JSON between two calls of [Payment.Apply].
 type Payment struct {
 	Terms Terms `json:"terms"`
+	// Due is set once a scheduled payment has taken the settings of its date. It must not be changed.
+	Due *Due `json:"due,omitempty"`
 	// Legs balance in each currency. Their amounts do not change once the payment has started, unless all its money goes to suspense.
 	Legs []Leg `json:"legs"`
 	// Dropped are the legs that were removed or changed then, and that have operations. The settlement undoes what those have done.

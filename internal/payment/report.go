@@ -18,6 +18,7 @@ func (p *Payment) Assume(r Report, now int64) error {
 func (p *Payment) applyReport(r Report, now int64) error {
 	p.Lookups.noteReport(r, now)
 	noteReturns(p, r.Returns)
+	applyDue(p, r.Due)
 	if r.Lookup != nil {
 		p.applyLookup(r.Lookup)
 	}

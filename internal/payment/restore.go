@@ -70,6 +70,9 @@ func mayChangeLegs(p *Payment, steps []contract.Step) bool {
 	if Unpriced(p) || p.Terms.FeeHooks && !p.Draft.Screened {
 		return true
 	}
+	if AwaitsDue(p) && p.Restore.At >= p.Terms.ExecuteAt { // it may have taken other fees, or another route
+		return true
+	}
 	addsLeg := func(s contract.Step) bool { return edits[s] != nil }
 	return p.Terms.Refund == nil && slices.ContainsFunc(steps, addsLeg)
 }
@@ -135,6 +138,7 @@ func (p *Payment) recover(recorded *Payment, e Entry) error {
 	}
 	p.Legs, p.Operations, p.Failure, p.Closing = recorded.Legs, recorded.Operations, recorded.Failure, recorded.Closing
 	p.Draft, p.Dropped, p.Blocked = recorded.Draft, recorded.Dropped, ""
+	adoptDue(p, recorded.Due)
 	p.requireAudit(e, e.At)
 	p.Restore.FirstAcceptedAt = recorded.History.AcceptedAt
 	return nil

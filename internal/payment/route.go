@@ -12,6 +12,8 @@ type Controls struct {
 	Route []string `json:"route,omitempty"`
 	// RoutedBy is the decision that was asked for the route.
 	RoutedBy string `json:"routedBy,omitempty"`
+	// Reroute is true if a scheduled payout names no rail, and so takes the route of its date.
+	Reroute bool `json:"reroute,omitempty"`
 	// ConfirmMillis is how long the caller has to confirm the payment after its lookup; 0 needs no confirmation.
 	ConfirmMillis int64 `json:"confirmMillis,omitempty"`
 	// Unverified is true if the rail must confirm the money that was received before anything else happens.

@@ -38,17 +38,8 @@ func unscreened(p *Payment) []*Leg {
 	return legs
 }
 
-// IsScheduled reports whether a payment was ordered for a later time. Its tenants may bind other screening hooks until then.
-func IsScheduled(p *Payment) bool { return p.Terms.ExecuteAt != 0 }
-
 // MayBeScreened reports whether a screening hook may see the payee.
-func MayBeScreened(p *Payment) bool { return len(p.Terms.Screenings) > 0 || IsScheduled(p) }
-
-// onlyTerms precedes the fingerprint of a scheduled payment's payee until the hooks that were bound later have allowed it too.
-const onlyTerms = "terms:"
-
-// PassedTerms reports whether an unscreened credit has passed the hooks of the terms, so that their reviews need not be repeated.
-func PassedTerms(p *Payment, l *Leg) bool { return l.Screened == onlyTerms+Fingerprint(p, l) }
+func MayBeScreened(p *Payment) bool { return len(p.Terms.Screenings) > 0 }
 
 // AtFurtherTenant reports whether a credit is at another tenant than the payee's. The terms do not have that tenant's payee hooks.
 func AtFurtherTenant(p *Payment, l *Leg) bool { return l.Place != p.Leg(PayeeLeg).Place }
@@ -58,9 +49,6 @@ func notePayeeScreened(p *Payment) {
 	if p.Terms.Ruleset().ScreensEveryCredit && len(p.Terms.Screenings) > 0 {
 		payee := p.Leg(PayeeLeg)
 		payee.Screened = Fingerprint(p, payee)
-		if IsScheduled(p) {
-			payee.Screened = onlyTerms + payee.Screened
-		}
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// Terms say who pays whom how much. They are the first entry of the journal and never change. The JSON names of the first block are
-// those of the flow's variables.
+// Terms say who pays whom how much. They are the first entry of the journal, and only [Due] changes any. The JSON names of the first
+// block are those of the flow's variables.
 type Terms struct {
 	TransactionID string          `json:"transactionId"`
 	Tenant        string          `json:"tenantId,omitempty"`      // the payer's, or the one that collects; empty for an incoming payment

@@ -2,6 +2,7 @@ package rails
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -64,5 +65,51 @@ func TestAScheduledPaymentHasNoAgeBeforeItIsDue(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		const ageless = `payhub_payments_open_oldest_seconds{state="RECEIVED",tenant="greenbank"} 0` + "\n"
 		testkit.Contains(t, ageless, func() string { return h.Manage("/metrics").Body })
+	})
+}
+
+func TestAScheduledPaymentTakesTheSettingsOfItsDueDate(t *testing.T) {
+	const (
+		unnamed = `{"type":"MSISDN","id":"` + wallet + `"}`
+		noFee   = `"role":"payer","amount":"10.00"`
+		feeOf2  = `"role":"payer","amount":"12.00"`
+	)
+	fees := func(decision string) string { return ", hooks: {payer: {fees: {decision: " + decision + "}}}" }
+	route := func(fields string) string { return ", routes: [{currency: USD, " + fields + "}]" }
+	toAcme, toSecond := route("rails: [acme]"), route("rails: [second]")
+	cases := []struct{ name, before, after, to, state, want string }{
+		{"a new fee", "", fees("two"), blueParty, isCommitted, feeOf2},
+		{"another fee", fees("one"), fees("two"), walletParty, isCommitted, feeOf2},
+		{"a removed fee", fees("one"), "", blueParty, isCommitted, noFee},
+		{"a new bound", fees("two"), fees("two") + `, fees: {maxFlat: {USD: "1"}}`, blueParty, isAborted, "HOOK_FAILED"},
+		{"a flow that hides the hooks", ", " + ownFlow, fees("two"), blueParty, isAborted, "HOOK_FAILED"},
+		{"another route", toAcme, toSecond, unnamed, isCommitted, `"rail":"second"`},
+		{"a routing decision", toAcme, route("rails: [acme], decision: pick"), unnamed, isCommitted, `"rail":"second"`},
+		{"a named rail", toAcme, toSecond, walletParty, isCommitted, `"rail":"acme"`},
+		{"a removed route", toAcme, "", unnamed, isAborted, "no route"},
+		{"a new limit", "", ", " + dailyLimit, blueParty, isAborted, "LIMIT"},
+	}
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{})
+		green, _ := v1Clients(h)
+		for id, result := range map[string]string{"one": "1", "two": "2", "pick": `"second"`} {
+			deploy(h, table(t, id, "1", "-", result, result))
+		}
+		const onlyPrepared = `<z:ioMapping><z:output source="=prepared" target="prepared"/></z:ioMapping></extensionElements>`
+		deploy(h, flowOf(t, "own", strings.Replace(prepareTask, "</extensionElements>", onlyPrepared, 1), checksCall, transferTask))
+		apply := func(more string) {
+			const settings = "hub: {tenants: [{id: greenbank, rails: [{id: acme, %s}, {id: second, %[1]s}]%s}, {id: bluebank}]}"
+			h.run("config", "apply", settingsFile(t, fmt.Sprintf(settings, fmt.Sprintf("kind: http, url: %q", h.adapter.url), more)))
+			time.Sleep(2 * time.Second)
+		}
+		for _, c := range cases {
+			t.Log(c.name)
+			apply(c.before)
+			p := green.payment(createPayment, v1Order(greenParty, c.to, "10", inSeconds("executeAt", 6)), isReceived)
+			apply(c.after)
+			time.Sleep(time.Until(p.ExecuteAt))
+			green.payment("GET /payments/"+p.ID, "", c.state, c.want)
+		}
+		green.expectBooks("green-1 936.00, green-fees 4.00")
 	})
 }

@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"context"
 	"path"
 	"slices"
 	"strings"
@@ -9,7 +10,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/decisionlint"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // currentTenants returns the tenants with their latest bindings. Only a hub watches its configuration file, so another node reads it now.
@@ -52,4 +55,15 @@ func isStartupFlow(n *node, content []byte) bool {
 func newScreener(h *Host) hooks.Screener {
 	tenants := func() (*tenant.Directory, error) { return currentTenants(h.node) }
 	return hooks.Screener{Engine: h.Client, Evaluate: hooks.EvaluateAt(h.Client), Tenants: tenants}
+}
+
+// dueSettings gives a scheduled payment the settings that the node has on its date.
+func dueSettings(h *Host) func(context.Context, *payment.Payment) (payment.Due, error) {
+	return func(ctx context.Context, p *payment.Payment) (payment.Due, error) {
+		tenants, err := currentTenants(h.node)
+		if err != nil {
+			return payment.Due{}, err
+		}
+		return start.Due(ctx, h.Client, tenants, p.Terms)
+	}
 }

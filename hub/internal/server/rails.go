@@ -112,6 +112,7 @@ func connectRails(h *Host, e *executor.Executor) error {
 		return err
 	}
 	e.Limits, e.BookReturn = limits.claim, limits.freeing(e.BookReturn)
+	e.Due = dueSettings(h)
 	requireLease(e, &h.lease)
 	e.Rails = func(at payment.Place) (rail.Rail, bool) {
 		if r := opened.Find(at.Tenant, at.Rail); r != nil {

@@ -4,16 +4,15 @@ import (
 	"context"
 	"time"
 
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/settings"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// requireLease covers the settings that an executor reads itself: the payer's limits, and the hooks of a scheduled payment. Another
+// requireLease covers the settings that an executor reads itself: the payer's limits, and those of a scheduled payment. Another
 // node may have started the payment on a version that this one has not seen.
 func requireLease(e *executor.Executor, lease *settings.Lease) {
-	claim, screen := e.Limits, e.Screen
+	claim, due := e.Limits, e.Due
 	check := func(p *payment.Payment) error { return lease.Check(time.UnixMilli(payment.DueAt(p))) }
 	e.Limits = func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error) {
 		if err := check(p); err != nil {
@@ -21,10 +20,10 @@ func requireLease(e *executor.Executor, lease *settings.Lease) {
 		}
 		return claim(ctx, p, account)
 	}
-	e.Screen = func(ctx context.Context, p *payment.Payment, l *payment.Leg) (contract.Result, error) {
-		if err := check(p); err != nil && payment.IsScheduled(p) {
-			return contract.Result{}, err
+	e.Due = func(ctx context.Context, p *payment.Payment) (payment.Due, error) {
+		if err := check(p); err != nil {
+			return payment.Due{}, err
 		}
-		return screen(ctx, p, l)
+		return due(ctx, p)
 	}
 }

@@ -38,6 +38,8 @@ type Executor struct {
 	CallbackURL func(owner int64, p *payment.Payment, o *payment.Operation) string
 	// Screen is required for payments with screening hooks, or with a split at a further tenant.
 	Screen Screen
+	// Due returns the settings that a scheduled payment takes now.
+	Due func(ctx context.Context, p *payment.Payment) (payment.Due, error)
 	// Limits counts a payment against the limits of its payer's account, once, or returns why it does not fit.
 	Limits func(ctx context.Context, p *payment.Payment, account string) (*payment.Rejection, error)
 	// Reopened tells those who have learned a payment's final state that it has changed. It must be idempotent.
@@ -76,6 +78,7 @@ type Verdict struct {
 	// Report is nil if the delivery has learned nothing.
 	Report    *payment.Report
 	Prepared  *contract.Prepared
+	Hooks     []contract.HookCall
 	Rejection *payment.Rejection
 	Wait      *Wait
 }

@@ -32,8 +32,9 @@ func (in *input) UnmarshalJSON(text []byte) error {
 
 // Output is what a money task sends to the engine, which takes the report out before it sets variables.
 type Output struct {
-	Report   *payment.Report    `json:"payhubReport,omitempty"`
-	Prepared *contract.Prepared `json:"prepared,omitempty"`
+	Report   *payment.Report     `json:"payhubReport,omitempty"`
+	Prepared *contract.Prepared  `json:"prepared,omitempty"`
+	Hooks    []contract.HookCall `json:"paymentHooks,omitempty"`
 }
 
 // Handlers serve every step.
@@ -54,7 +55,7 @@ func (e *Executor) Handlers() []sdk.Handler {
 }
 
 func outcome(v Verdict, err error) sdk.Outcome[Output] {
-	out := Output{Report: v.Report, Prepared: v.Prepared}
+	out := Output{Report: v.Report, Prepared: v.Prepared, Hooks: v.Hooks}
 	switch {
 	case err != nil:
 		return sdk.Fatal[Output](err)

@@ -7,10 +7,10 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-func TestAScheduledPayoutKeepsToTheNameThatALaterHookMayHaveSeen(t *testing.T) {
+func TestAPayoutKeepsToTheNameThatWasScreened(t *testing.T) {
 	payee := payment.Leg{ID: payment.PayeeLeg, Name: "Ada Obi", Place: payment.Place{Tenant: "greenbank", Rail: "first"}}
 	p := &payment.Payment{}
-	p.Legs, p.Terms.ExecuteAt, p.Terms.Strict = []payment.Leg{payee}, 1, true
+	p.Legs, p.Terms.Screenings, p.Terms.Strict = []payment.Leg{payee}, []contract.HookCall{{Hook: contract.HookScreening}}, true
 	payee.Rail = "fallback"
 	if got := compareParty(p, payee, payment.LookedUpLeg{Name: "Ben Blue"}); got.Code != contract.CodePartyChanged {
 		t.Errorf("another name gives %+v", got)

@@ -33,8 +33,8 @@ func (d *delivery) run(ctx context.Context) (Verdict, error) {
 	}
 	plan := p.Plan(d.step)
 	switch {
-	case plan.Lookup && d.Now < p.Terms.ExecuteAt && !p.Flow.Ended: // no operation is admitted before the lookup
-		return d.wait(nil, payment.Age(d.Now, p.Terms.ExecuteAt), "the payment is scheduled"), nil
+	case plan.Lookup && payment.AwaitsDue(p) && !p.Flow.Ended: // no operation is admitted before the lookup
+		return runDue(ctx, d)
 	case plan.Lookup:
 		return d.runLookup(ctx)
 	case plan.Audit:
@@ -74,7 +74,7 @@ func (d *delivery) end(r payment.Report, rejection *payment.Rejection) Verdict {
 	v := Verdict{Report: &r, Rejection: rejection}
 	informs := d.step == contract.StepPrepare || d.step == contract.StepHooks
 	if informs && rejection == nil {
-		v.Prepared = prepared(d.payment)
+		v.Prepared, v.Hooks = prepared(d.payment), payment.DueHooks(d.payment)
 	}
 	return v
 }

@@ -39,7 +39,7 @@ func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.H
 type Screener struct {
 	Engine   Engine
 	Evaluate Evaluate
-	// Tenants is called only for a scheduled payment, or for a credit at another tenant than the payee's.
+	// Tenants is called only for a credit at another tenant than the payee's.
 	Tenants func() (*tenant.Directory, error)
 }
 
@@ -56,7 +56,7 @@ func (s Screener) Screen(ctx context.Context, p *payment.Payment, l *payment.Leg
 		return contract.Result{}, err
 	}
 	run, err := s.run(ctx, request, func(c contract.HookCall) string {
-		process := sha256.Sum256([]byte(c.Process)) // a scheduled payment can have two for one role
+		process := sha256.Sum256([]byte(c.Process)) // a further tenant may bind another one meanwhile
 		return fmt.Sprintf("%s:%d:%s:%s:%.8x", p.Terms.TransactionID, p.History.AcceptedAt, c.Role, payment.Fingerprint(p, l), process[:])
 	})
 	return run.Result, err
@@ -98,37 +98,11 @@ func (s Screener) run(
 }
 
 // callsFor returns the screening hooks that a credit has yet to pass, of the payer's tenant and of the tenant that is credited.
-func (s Screener) callsFor(p *payment.Payment, l *payment.Leg) (calls []contract.HookCall, err error) {
-	var ofPayer, ofPayee []contract.HookCall
-	if payment.IsScheduled(p) {
-		if ofPayer, err = s.boundNow(p, p.Leg(payment.PayerLeg), contract.RolePayer); err != nil {
-			return nil, err
-		}
+func (s Screener) callsFor(p *payment.Payment, l *payment.Leg) ([]contract.HookCall, error) {
+	if !payment.AtFurtherTenant(p, l) {
+		return p.Terms.Screenings, nil
 	}
-	if payment.IsScheduled(p) || payment.AtFurtherTenant(p, l) {
-		if ofPayee, err = s.boundNow(p, l, contract.RolePayee); err != nil {
-			return nil, err
-		}
-	}
-	ofTerms := slices.DeleteFunc(slices.Clone(p.Terms.Screenings), func(c contract.HookCall) bool {
-		return c.Role == contract.RolePayee && payment.AtFurtherTenant(p, l)
-	})
-	if !payment.PassedTerms(p, l) {
-		calls = ofTerms
-	}
-	for _, call := range slices.Concat(ofPayer, ofPayee) {
-		if !slices.Contains(ofTerms, call) {
-			calls = append(calls, call)
-		}
-	}
-	return calls, nil
-}
-
-// boundNow returns the screening hooks that a leg's tenant binds for a role. A party on a rail has none.
-func (s Screener) boundNow(p *payment.Payment, l *payment.Leg, role string) (calls []contract.HookCall, _ error) {
-	if l.OnRail() {
-		return nil, nil
-	}
+	calls := slices.DeleteFunc(slices.Clone(p.Terms.Screenings), func(c contract.HookCall) bool { return c.Role == contract.RolePayee })
 	tenants, err := s.Tenants()
 	if err != nil {
 		return nil, err
@@ -137,7 +111,7 @@ func (s Screener) boundNow(p *payment.Payment, l *payment.Leg, role string) (cal
 	if !known {
 		return nil, fmt.Errorf("this node has no tenant %q", l.Tenant)
 	}
-	for _, call := range t.BoundHooks(role) {
+	for _, call := range t.BoundHooks(contract.RolePayee) {
 		if call.Hook == contract.HookScreening {
 			call.Confidential = call.Tenant != p.Terms.Owner()
 			calls = append(calls, call)

@@ -8,8 +8,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/decision"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -27,20 +29,20 @@ func (l *railList) UnmarshalJSON(text []byte) error {
 }
 
 // decideRoute replaces the route of a payout with the result of its decision, if that has one.
-func (s *Starter) decideRoute(ctx context.Context, terms *payment.Terms) error {
+func decideRoute(ctx context.Context, client *sdk.Client, tenants *tenant.Directory, terms *payment.Terms) error {
 	if terms.RoutedBy == "" {
 		return nil
 	}
 	input := decision.RouteInput(terms.Owner(), terms.Payer, terms.Payee, terms.Amount)
 	var rails railList
-	err := decision.Evaluate(ctx, s.Gateway(), terms.RoutedBy, input, &rails)
+	err := decision.Evaluate(ctx, client.Gateway(), terms.RoutedBy, input, &rails)
 	if code := status.Code(err); code != codes.OK && code != codes.Unknown && code != codes.NotFound {
 		return err // the engine is not available
 	}
 	if err == nil && len(rails) == 0 {
 		return nil
 	}
-	if owner, _ := s.tenants.Get(terms.Owner()); err == nil {
+	if owner, _ := tenants.Get(terms.Owner()); err == nil {
 		err = owner.CheckRoute(rails)
 	}
 	if err != nil {

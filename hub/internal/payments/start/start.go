@@ -123,7 +123,7 @@ func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
 	if r.Terms.ExecuteAt != 0 && rules == payment.FirstRules { // a node of the older release would pay at once
 		return sdk.Once{}, &hooks.BindingError{Reason: "a later date needs data format 4"}
 	}
-	if err := s.decideRoute(ctx, &r.Terms); err != nil {
+	if err := decideRoute(ctx, s.Client, s.tenants, &r.Terms); err != nil {
 		return sdk.Once{}, err
 	}
 	r.Terms.Kind = r.Terms.KindOrDefault()
@@ -171,21 +171,7 @@ func (s *Starter) repeat(ctx context.Context, once sdk.Once, obstacle error) (sd
 // Prepare turns a start into that of a payment with legs. It completes the terms by the tenants' rules, and adds the hooks that they
 // have bound. It also returns the hooks that the payment has to pass.
 func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk.Once, []contract.HookCall, error) {
-	owner, _ := tenants.Get(terms.Owner())
-	var payer, payee tenant.Tenant
-	if terms.PayerRail == "" {
-		payer = owner
-	}
-	if terms.PayeeRail == "" {
-		payee, _ = tenants.Get(terms.PayeeTenant)
-	}
-	calls := hooks.Bind(&once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.PayerCurrency(), Legs: true})
-	terms.Kind = terms.KindOrDefault()
-	calls, terms.Checks = hooks.Require(terms, calls)
-	terms.Strict, terms.RateBands = owner.Checks.Strict, owner.Checks.BandsFrom(terms.Amount.Currency)
-	terms.MaxFees = maxFees(terms, owner)
-	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
-	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.PayerCurrency()), owner.Fees.Rounding
+	calls := bind(tenants, &once, &terms)
 	if terms.CallbackToken == "" && onRail(terms) {
 		terms.CallbackToken = payment.CallbackToken(rand.Text())
 	}
@@ -195,8 +181,31 @@ func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk
 		return once, nil, status.Error(codes.InvalidArgument, err.Error())
 	}
 	variables, err := variablesOf(once.Variables, terms, calls)
+	if terms.ExecuteAt != 0 { // the variable can be set only once, so that is left to the due date
+		variables.Hooks = nil
+	}
 	once.Variables = variables
 	return once, calls, err
+}
+
+// bind puts the tenants' settings into the terms, and returns the hooks that the payment has to pass.
+func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) []contract.HookCall {
+	owner, _ := tenants.Get(terms.Owner())
+	var payer, payee tenant.Tenant
+	if terms.PayerRail == "" {
+		payer = owner
+	}
+	if terms.PayeeRail == "" {
+		payee, _ = tenants.Get(terms.PayeeTenant)
+	}
+	calls := hooks.Bind(once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.PayerCurrency(), Legs: true})
+	terms.Kind = terms.KindOrDefault()
+	calls, terms.Checks = hooks.Require(*terms, calls)
+	terms.Strict, terms.RateBands = owner.Checks.Strict, owner.Checks.BandsFrom(terms.Amount.Currency)
+	terms.MaxFees = maxFees(*terms, owner)
+	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
+	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.PayerCurrency()), owner.Fees.Rounding
+	return calls
 }
 
 func onRail(t payment.Terms) bool { return t.PayerRail != "" || t.PayeeRail != "" }

@@ -1,0 +1,63 @@
+package payment
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// Due is what the tenants' settings say about a scheduled payment on its date. It replaces those parts of the [Terms].
+type Due struct {
+	Checks
+	// Calls are the hooks that the flow must run.
+	Calls      []contract.HookCall `json:"calls,omitempty"`
+	FeeAccount string              `json:"feeAccount,omitempty"`
+	Rounding   money.Rounding      `json:"rounding,omitempty"`
+	MaxFees    money.Amount        `json:"maxFees,omitzero"`
+	// Route is empty unless the terms have [Controls.Reroute].
+	Route    []string `json:"route,omitempty"`
+	RoutedBy string   `json:"routedBy,omitempty"`
+	// Rejection is set if the settings no longer allow the payment.
+	Rejection Rejection `json:"rejection,omitzero"`
+}
+
+// AwaitsDue reports whether a scheduled payment has yet to take the settings of its date. That precedes its first lookup.
+func AwaitsDue(p *Payment) bool { return p.Terms.ExecuteAt != 0 && p.Due == nil && !p.started() }
+
+// applyDue applies the first report of the settings.
+func applyDue(p *Payment, due *Due) {
+	if due == nil || !AwaitsDue(p) {
+		return
+	}
+	adoptDue(p, due)
+	p.Draft.Screened, p.Leg(PayeeLeg).Screened = false, "" // a flow that has called its hooks before now has run none
+	if len(due.Route) > 0 {
+		p.Leg(PayeeLeg).Rail = due.Route[0]
+	}
+	if due.Rejection.Code != "" {
+		p.Failure = cmp.Or(p.Failure, new(due.Rejection))
+	}
+}
+
+// adoptDue changes the terms. due may be nil.
+func adoptDue(p *Payment, due *Due) {
+	if due == nil {
+		return
+	}
+	p.Due = due
+	t := &p.Terms
+	t.Checks, t.FeeAccount, t.Rounding, t.MaxFees = due.Checks, due.FeeAccount, due.Rounding, due.MaxFees
+	if len(due.Route) > 0 {
+		t.PayeeRail, t.Route, t.RoutedBy = due.Route[0], slices.Clone(due.Route), due.RoutedBy
+	}
+}
+
+// DueHooks returns the hooks that a scheduled payment has taken. Its flow gets them from the task prepare, and not at its start.
+func DueHooks(p *Payment) []contract.HookCall {
+	if p.Due == nil {
+		return nil
+	}
+	return p.Due.Calls
+}
