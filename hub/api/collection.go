@@ -67,7 +67,7 @@ func (a *API) collect(r *http.Request) reply {
 		ClientRefID: request.ClientRefID, Payer: PartyRef{payer}, Payee: PartyRef{contract.Party{Type: "ACCOUNT_ID", ID: account.ID}},
 		Amount: request.Amount, TransactionType: request.TransactionType, CustomData: request.CustomData, Confirm: request.Confirm,
 	}
-	today := routeCollection(r.Context(), a, in, transfer, scheme, accountKinds[account.Type])
+	today := routeCollection(r.Context(), a, in, transfer, apiCollection, scheme, accountKinds[account.Type])
 	answer := repeat{api: apiCollection, named: scheme, answer: Created{in.id}}.or(r.Context(), a.engine, in, today)
 	return warnOfUnread(answer, in.body, request, instructionFields{}, collectionPayer{})
 }

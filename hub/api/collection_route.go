@@ -9,8 +9,9 @@ import (
 	"github.com/payhub/payhub/hub/tenant"
 )
 
-// routeCollection starts a valid collection on a rail, or in the tenant's flow for a scheme and an account system.
-func routeCollection(ctx context.Context, a *API, in intake, request TransferRequest, scheme, ams string) reply {
+// routeCollection starts a valid collection on a rail, or in the tenant's flow for a scheme and an account system. api is the
+// namespace of its key.
+func routeCollection(ctx context.Context, a *API, in intake, request TransferRequest, api, scheme, ams string) reply {
 	onRail, purpose := in.caller.HasRail(scheme), tenant.PurposeCollection
 	if onRail {
 		purpose = tenant.PurposeRailCollection
@@ -28,7 +29,7 @@ func routeCollection(ctx context.Context, a *API, in intake, request TransferReq
 	s := a.starting(in, in.id)
 	s.describe(request)
 	s.PayeeTenant, s.DestinationFSP, s.PartyIDType, s.PartyID = in.caller.ID, in.caller.ID, s.Payer.Type, s.Payer.ID
-	w := work{api: apiCollection, flow: flow, id: in.id, hash: in.hash(scheme), variables: s, terms: new(s.terms()), answer: Created{in.id}}
+	w := work{api: api, flow: flow, id: in.id, hash: in.hash(scheme), variables: s, terms: new(s.terms()), answer: Created{in.id}}
 	if onRail {
 		w.terms.PayerRail, w.terms.ConfirmMillis = scheme, request.confirmMillis(in.caller)
 		return a.begin(ctx, in, w)

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -100,6 +101,9 @@ func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) 
 	view, err := a.engine.Lookup(ctx, sdk.OnceKey{Tenant: tenantID, API: api, Key: id})
 	if err != nil {
 		return seen{}, err
+	}
+	if start.IsClaim(view) {
+		return seen{}, sdk.ErrNotFound
 	}
 	if p := journal.WithLegs(view); p != nil {
 		return a.lookWithLegs(ctx, p, view)

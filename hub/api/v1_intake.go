@@ -52,46 +52,50 @@ func (i v1Intake) Pay(r *rest.Request, order v1.PaymentRequest) (v1.Started, err
 	if in.body, err = request.channel(); err != nil {
 		return v1.Started{}, err
 	}
-	if order.Pulls(in.caller.ID) {
-		return i.pull(r, in, request)
+	ctx, from := r.Context(), order.From.Institution
+	pulls := order.Pulls(in.caller.ID)
+	if pulls && !in.caller.HasRail(from) {
+		return i.request(r, in, request)
 	}
-	if p := i.api.identify(r.Context(), &in, apiTransfer); p != nil {
+	if p := i.api.identify(ctx, &in, apiTransfer); p != nil {
 		return v1.Started{}, v1Problem(p)
 	}
-	return i.started(r.Context(), in, apiTransfer, order.To.Institution, i.api.routeTransfer(r.Request, in, request, "", ""))
+	if pulls {
+		return i.started(ctx, in, apiTransfer, from, routeCollection(ctx, i.api, in, request, apiTransfer, from, ""))
+	}
+	return i.started(ctx, in, apiTransfer, order.To.Institution, i.api.routeTransfer(r.Request, in, request, "", ""))
 }
 
-// pull starts a collection or a request to pay.
-func (i v1Intake) pull(r *rest.Request, in intake, request TransferRequest) (v1.Started, error) {
-	ctx, from, api := r.Context(), request.Payer.PartyIDInfo.FSP, apiRequest
-	if in.caller.HasRail(from) {
-		api = apiCollection
-	}
-	if p := i.api.identify(ctx, &in, api); p != nil {
+// request starts a request to pay.
+func (i v1Intake) request(r *rest.Request, in intake, request TransferRequest) (v1.Started, error) {
+	ctx, from := r.Context(), request.Payer.PartyIDInfo.FSP
+	if p := i.api.identify(ctx, &in, apiRequest); p != nil {
 		return v1.Started{}, v1Problem(p)
 	}
 	switch _, unknown := i.api.tenants.Payee(in.caller, from); {
-	case api == apiCollection:
-		return i.started(ctx, in, api, from, routeCollection(ctx, i.api, in, request, from, ""))
 	case unknown != nil:
 		in.mistakes.add(codeFormat, "from.institution", "must be a tenant of this hub, or one of the rails %v", in.caller.Rails)
 	case request.Confirm:
 		in.mistakes.add(codeFormat, "confirm", "must be absent: the payer confirms a request to pay")
 	case in.instruction.ExecuteAt != 0:
 		in.mistakes.add(codeFormat, "executeAt", "must be absent: a request to pay is paid when its payer confirms it")
-	default:
-		return i.started(ctx, in, api, from, routeRequest(i.api, r.Request, in, request))
 	}
-	// It may repeat an order whose tenant or rail was removed since.
-	invalid := refuse(in.mistakes.problem())
-	first := repeat{api: apiRequest, named: from}.or(ctx, i.api.engine, in, invalid)
-	if first.problem != invalid.problem {
+	obstacle := in.mistakes.problem()
+	if obstacle == nil {
+		obstacle = i.claimKey(ctx, in, apiRequest)
+	}
+	if obstacle == nil {
+		return i.started(ctx, in, apiRequest, from, routeRequest(i.api, r.Request, in, request))
+	}
+	// It may repeat a request whose tenant, or a collection whose rail, was removed since.
+	first := repeat{api: apiRequest, named: from}.or(ctx, i.api.engine, in, refuse(obstacle))
+	if first.problem != obstacle {
 		return startedBy(in, apiRequest, first)
 	}
-	if p := i.api.identify(ctx, &in, apiCollection); p != nil {
+	if p := i.api.identify(ctx, &in, apiTransfer); p != nil {
 		return v1.Started{}, v1Problem(p)
 	}
-	return i.started(ctx, in, apiCollection, from, invalid)
+	return i.started(ctx, in, apiTransfer, from, refuse(obstacle))
 }
 
 // started returns the outcome of an order. A repeated one gets its payment, whatever today's configuration says.
@@ -148,6 +152,9 @@ func (i v1Intake) Refund(r *rest.Request, original *payment.Payment, order v1.Re
 		validateMoney(&in.mistakes, "amount", "currency", *request.Amount)
 	}
 	if p := in.mistakes.problem(); p != nil {
+		return v1.Started{}, v1Problem(p)
+	}
+	if p := i.claimKey(r.Context(), in, apiRefund); p != nil {
 		return v1.Started{}, v1Problem(p)
 	}
 	in.refunded = original

@@ -21,7 +21,7 @@ func noteEvent(t *transaction, key int64, change *PaymentChange, i int, p *payme
 	t.fail(err)
 	t.events = append(t.events, PaymentEvent{
 		Progress:    Progress{Position: change.Positions[i], Timestamp: change.Journal[i].At.UnixMilli()},
-		InstanceKey: key, Updated: kind == public.Updated, Tenants: [2]string{p.Terms.Tenant, p.Terms.PayeeTenant}, Snapshot: snapshot,
+		InstanceKey: key, Updated: kind == public.Updated, Tenants: public.Tenants(p), Snapshot: snapshot,
 	})
 }
 

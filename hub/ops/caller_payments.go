@@ -12,7 +12,7 @@ import (
 
 // CallerFilter narrows the rows from which a caller's list is made. It may let more through than the caller may see.
 type CallerFilter struct {
-	// Tenant is on either side.
+	// Tenant is on either side, or has another leg.
 	Tenant string
 	State  contract.State
 	// Names are ids and references that a payment must all have. Empty ones are ignored.
@@ -64,7 +64,7 @@ func (f CallerFilter) list(ctx context.Context, s *Store, kind string, p Page) (
 			filter.named(name)
 		}
 	}
-	filter.indexed(f.Tenant, "tenant", "payee_tenant")
+	filter.withLegAt(f.Tenant)
 	if len(f.Customers) > 0 && kind == kindTransfer { // the row of a refund's request has no parties
 		var args []any
 		for _, id := range f.Customers {
@@ -78,4 +78,13 @@ func (f CallerFilter) list(ctx context.Context, s *Store, kind string, p Page) (
 		return List[Transfer]{}, err
 	}
 	return list(ctx, s, transferList, c, p)
+}
+
+// withLegAt requires a tenant to be on either side, or to have another leg.
+func (c *paymentCondition) withLegAt(tenant string) {
+	const further = "SELECT instance_key FROM payment_names WHERE name = ?"
+	l := prefixLookup([]string{tenant}, "tenant", "payee_tenant")
+	l.query, l.args = l.query+" UNION ALL "+further, append(l.args, legTenantName+tenant)
+	c.where("(tenant = ? OR payee_tenant = ? OR EXISTS ("+further+" AND instance_key = payments.instance_key LIMIT 1))", l.args...)
+	c.lookups = append(c.lookups, l)
 }

@@ -15,7 +15,7 @@ type PaymentEvent struct {
 	// Updated is true if the payment's state is that of its previous event.
 	Updated bool `json:"updated,omitempty"`
 	// Tenants let a reader skip the events of others without decoding their snapshots.
-	Tenants [2]string `json:"tenants"`
+	Tenants []string `json:"tenants"`
 	// Snapshot is the folded journal after the change, as JSON.
 	Snapshot []byte `json:"-"`
 }

@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -21,8 +22,8 @@ type Event struct {
 }
 
 // show returns a stored event as a viewer sees it.
-func show(stored *ops.PaymentEvent, viewer public.Viewer) (e Event, visible bool, err error) {
-	if !slices.Contains(stored.Tenants[:], viewer.Tenant) {
+func (f Feed) show(ctx context.Context, stored *ops.PaymentEvent, viewer public.Viewer) (e Event, visible bool, err error) {
+	if !slices.Contains(stored.Tenants, viewer.Tenant) {
 		return Event{}, false, nil
 	}
 	p := &payment.Payment{}
@@ -38,6 +39,8 @@ func show(stored *ops.PaymentEvent, viewer public.Viewer) (e Event, visible bool
 	}
 	if !stored.Updated {
 		e.Type = "payment." + strings.ToLower(string(e.Data.State))
+	} else if f.Payments != nil { // a late change must not put money back into suspense
+		e.Data, err = f.Payments.Show(ctx, p, viewer)
 	}
-	return e, true, nil
+	return e, true, err
 }

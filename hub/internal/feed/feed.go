@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
@@ -41,6 +42,16 @@ type Feed struct {
 	Log ops.EventLog
 	// RestoredAt returns when the engine was last restored from a backup; zero if it never was.
 	RestoredAt func(context.Context) (time.Time, error)
+	// Payments may be nil.
+	Payments Payments
+}
+
+// Payments knows what a payment's own journal does not.
+type Payments interface {
+	// Resolve adds the ids of the accounts that a viewer names by an alias.
+	Resolve(ctx context.Context, viewer public.Viewer) (public.Viewer, error)
+	// Show is [public.Of], with what other payments have changed.
+	Show(ctx context.Context, p *payment.Payment, viewer public.Viewer) (public.Payment, error)
 }
 
 // Query selects events.
@@ -98,13 +109,18 @@ func (f Feed) Read(ctx context.Context, after Cursor, q Query) (Page, error) {
 			return Page{}, err
 		}
 	}
+	if f.Payments != nil && oldest(streams) != nil { // an idle feed causes no lookups
+		if q.Viewer, err = f.Payments.Resolve(ctx, q.Viewer); err != nil {
+			return Page{}, err
+		}
+	}
 	page := Page{Events: []Event{}, Next: Cursor{}}
 	for range maxScanned {
 		s := oldest(streams)
 		if s == nil || len(page.Events) == q.Limit {
 			break
 		}
-		event, visible, err := show(s.peek(), q.Viewer)
+		event, visible, err := f.show(ctx, s.peek(), q.Viewer)
 		if err = errors.Join(err, s.advance(ctx)); err != nil {
 			return Page{}, err
 		}

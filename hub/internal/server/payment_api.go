@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	v1 "github.com/payhub/payhub/hub/internal/v1"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/ops"
@@ -52,7 +53,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	routes.Start()
 	orders := &v1.API{
 		Intake: api.V1(payments), Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
-		Now: time.Now, Draining: l.draining,
+		Refunds: refund.New(h.Client, tenants, archiveOf(h, store), time.Now), Now: time.Now, Draining: l.draining,
 	}
 	routes.Add(orders.Routes()...)
 
@@ -67,7 +68,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	h.onClose(caller.Close)
 	checks := callback.Await(h.listeners.draining, h.Client, api.Watches(payments, h.Client), time.Now)
 	h.workers.serve("callbacks", []sdk.Handler{checks, callback.Deliver(caller)})
-	if err := startEvents(h, routes, store, network); err != nil {
+	if err := startEvents(h, routes, orders, store, network); err != nil {
 		return nil, err
 	}
 	h.workers.serve(workerBatches, []sdk.Handler{batch.Handler(h.starter, api.RowStarter{API: payments})})

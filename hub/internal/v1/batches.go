@@ -72,8 +72,6 @@ func checkRow(r *rest.Request, field string, row public.Order) error {
 		return rest.Invalid(field+".from.institution", "must be the caller's tenant: a batch cannot collect")
 	case row.From.BankCode != "":
 		return rest.Invalid(field+".from.bankCode", "is not available in a batch")
-	case row.From.SubID != "", row.To.SubID != "", len(row.From.Attributes) > 0, len(row.To.Attributes) > 0:
-		return rest.Invalid(field, "has a party with subId or attributes, which are not available in a batch")
 	}
 	return checkAccount(r, field+".from", row.From)
 }

@@ -48,7 +48,7 @@ func (h payments) confirm(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return rest.OK(h.show(r, p)), nil
+	return h.show(r, p)
 }
 
 func (h payments) submitOTP(r *rest.Request, p found, otp string) (found, error) {
@@ -134,7 +134,8 @@ func (h payments) cancel(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	if p.Terms.Kind != payment.KindRequest && !r.Viewer.Ordered(p.Payment) {
+	declines := p.Terms.Kind == payment.KindRequest && r.Viewer.Pays(p.Payment)
+	if !declines && !r.Viewer.Ordered(p.Payment) {
 		return rest.Response{}, rest.Errorf(rest.Forbidden, "only the side that has ordered a payment can cancel it")
 	}
 	if p, err = h.consent(r, p, false); err != nil {
@@ -143,7 +144,7 @@ func (h payments) cancel(r *rest.Request) (rest.Response, error) {
 	if p, err = h.stop(r.Context(), p); err != nil {
 		return rest.Response{}, err
 	}
-	return rest.OK(h.show(r, p)), nil
+	return h.show(r, p)
 }
 
 // stop cancels a payment. The journal decides a race with the executor, so a success means that the payee is not paid.

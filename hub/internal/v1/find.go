@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/await"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
+	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
@@ -33,12 +34,14 @@ const maxID = 128
 
 // named returns the payment that a request's path names, if its caller may see it.
 func (f finder) named(r *rest.Request) (p found, err error) {
+	var unresolved error // while the account system is down, a key still finds the payments that name its aliases
+	r.Viewer, unresolved = f.Resolve(r.Context(), r.Viewer)
 	err = sdk.ErrNotFound
 	if id := r.PathValue("id"); len(id) <= maxID {
 		p, err = f.byID(r.Context(), r.Viewer, id)
 	}
 	if errors.Is(err, sdk.ErrNotFound) {
-		return p, rest.Errorf(rest.NotFound, "there is no such payment")
+		return p, cmp.Or[error](unresolved, rest.Errorf(rest.NotFound, "there is no such payment"))
 	}
 	return p, err
 }
@@ -51,7 +54,10 @@ func (f finder) byID(ctx context.Context, viewer public.Viewer, id string) (foun
 			return p, err
 		}
 	}
-	return f.recorded(ctx, viewer, id)
+	if p, err := f.recorded(ctx, viewer, id); !errors.Is(err, sdk.ErrNotFound) {
+		return p, err
+	}
+	return f.byOutsideID(ctx, viewer, id)
 }
 
 // keysOf lists where the engine may have a payment. The tenant's own come first, and then those in which it is the other side.
@@ -76,6 +82,9 @@ func (f finder) byKey(ctx context.Context, key sdk.OnceKey) (found, error) {
 	view, err := f.Engine.Lookup(ctx, key)
 	if err != nil {
 		return found{}, err
+	}
+	if start.IsClaim(view) {
+		return found{}, sdk.ErrNotFound
 	}
 	return f.read(ctx, key, view)
 }

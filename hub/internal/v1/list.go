@@ -3,7 +3,6 @@ package v1
 import (
 	"errors"
 	"net/url"
-	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -32,6 +31,9 @@ func (h payments) list(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
+	if r.Viewer, err = h.Resolve(r.Context(), r.Viewer); err != nil {
+		return rest.Response{}, err
+	}
 	query := r.URL.Query()
 	filter, err := h.filter(r, query)
 	if err != nil {
@@ -53,7 +55,11 @@ func (h payments) list(r *rest.Request) (rest.Response, error) {
 		if p == nil || !r.Viewer.Sees(p) {
 			continue
 		}
-		if shown := public.Of(p, r.Viewer); matches(shown, query) {
+		shown, err := h.Show(r.Context(), p, r.Viewer)
+		if err != nil {
+			return rest.Response{}, err
+		}
+		if matches(shown, query) {
 			page.Items = append(page.Items, shown)
 		}
 	}
@@ -79,8 +85,7 @@ func (h payments) filter(r *rest.Request, query url.Values) (ops.CallerFilter, e
 		f.Names = append(f.Names, id)
 	}
 	for _, account := range r.Viewer.Accounts {
-		id, _ := url.PathUnescape(strings.Split(account, "/")[1]) // a malformed one matches nothing anyway
-		f.Customers = append(f.Customers, id)
+		f.Customers = append(f.Customers, public.ParseAccount(account).ID)
 	}
 	return f, nil
 }

@@ -39,6 +39,11 @@ type lookedUp struct {
 	contract.Result
 	Name        string `json:"name"`
 	Institution string `json:"fspId"`
+	Account     string `json:"account"`
+}
+
+func (l lookedUp) isRejected() bool {
+	return l.Outcome == contract.Rejected && l.Code != contract.CodeTimeout
 }
 
 func (h parties) get(r *rest.Request) (rest.Response, error) {
@@ -64,7 +69,7 @@ func (h parties) get(r *rest.Request) (rest.Response, error) {
 	case result.Outcome == contract.Done:
 		party.Name, party.Institution = result.Name, result.Institution
 		return rest.OK(party), nil
-	case result.Outcome == contract.Rejected && result.Code != contract.CodeTimeout:
+	case result.isRejected():
 		return rest.Response{}, rest.Errorf(rest.NotFound, "the party cannot be paid: %s", cmp.Or(result.Reason, string(result.Code)))
 	}
 	return rest.Response{}, rest.Errorf(rest.Unavailable, "the party's institution did not respond; repeat the request")
@@ -92,10 +97,14 @@ func (h parties) lookUp(ctx context.Context, caller tenant.Tenant, party public.
 	if err != nil {
 		return lookedUp{}, rest.Invalid("institution", "must be a tenant of this hub, or one of the rails %v", caller.Rails)
 	}
-	result, err := h.byFlow(ctx, caller.ID, flows.AccountValidation, map[string]any{
-		contract.VarTenant: holder.ID, contract.VarPayee: id, contract.VarAmount: contract.Amount{Currency: currency},
+	return h.atTenant(ctx, caller.ID, holder.ID, id, currency)
+}
+
+func (h parties) atTenant(ctx context.Context, caller, holder string, id contract.Party, currency string) (lookedUp, error) {
+	result, err := h.byFlow(ctx, caller, flows.AccountValidation, map[string]any{
+		contract.VarTenant: holder, contract.VarPayee: id, contract.VarAmount: contract.Amount{Currency: currency},
 	})
-	result.Institution = holder.ID
+	result.Institution = holder
 	return result, err
 }
 

@@ -1,6 +1,8 @@
 package v1
 
 import (
+	"context"
+
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/await"
@@ -35,7 +37,7 @@ func (h payments) get(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return rest.OK(h.show(r, p)), nil
+	return h.show(r, p)
 }
 
 func (h payments) refund(r *rest.Request) (rest.Response, error) {
@@ -85,14 +87,29 @@ func (h payments) created(r *rest.Request, started Started) (rest.Response, erro
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return started.response("/v1/payments/", h.show(r, p)), nil
+	shown, err := h.show(r, p)
+	return started.response("/v1/payments/", shown.Body), err
 }
 
-// show returns the payment object, after the wait that the caller prefers.
-func (h payments) show(r *rest.Request, p found) public.Payment {
+// show responds with the payment object, after the wait that the caller prefers.
+func (h payments) show(r *rest.Request, p found) (rest.Response, error) {
 	p = h.find.until(r.Context(), p, await.Preferred(r.Header), func(p found) bool {
 		shown := public.Of(p.Payment, r.Viewer)
 		return shown.State.Final() || shown.NextAction != nil || shown.ExecuteAt.After(h.Now().Add(await.Preferred(r.Header)))
 	})
-	return public.Of(p.Payment, r.Viewer)
+	shown, err := h.Show(r.Context(), p.Payment, r.Viewer)
+	return rest.OK(shown), err
+}
+
+// Show is [public.Of], except that money which other payments have taken out of suspense is no longer shown there.
+func (a *API) Show(ctx context.Context, p *payment.Payment, viewer public.Viewer) (public.Payment, error) {
+	shown := public.Of(p, viewer)
+	if !shown.InSuspense {
+		return shown, nil
+	}
+	left, err := a.Refunds.LeftSuspense(ctx, p)
+	if left {
+		shown.InSuspense, shown.Version = false, shown.Version+1
+	}
+	return shown, err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/refund"
 	"github.com/payhub/payhub/hub/internal/v1/rest"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/hub/tenant"
@@ -47,11 +48,14 @@ type API struct {
 	Engine      *sdk.Client
 	Tenants     *tenant.Directory
 	Rails       func() (places.Set, error)
+	Refunds     *refund.Service
 	Store       *ops.Store
 	BatchTotals batch.Now
 	Now         func() time.Time
 	// Draining ends every wait when the node stops.
 	Draining context.Context
+
+	aliases aliasCache
 }
 
 // Routes lists the routes.

@@ -52,7 +52,22 @@ func Of(p *payment.Payment, v Viewer) Payment {
 			Payment: r.TransactionID, ProviderReference: r.ID,
 		})
 	}
+	if !v.IsParty(p) {
+		return shareOf(shown)
+	}
 	return shown
+}
+
+// shareOf reduces a payment to what the holder of a split or a fee needs: its own legs, and nothing that identifies the parties.
+func shareOf(p Payment) Payment {
+	share := Payment{
+		ID: p.ID, Kind: p.Kind, State: p.State, Version: p.Version, CreatedAt: p.CreatedAt, CompletedAt: p.CompletedAt,
+		Fees: []Fee{}, Legs: slices.DeleteFunc(p.Legs, func(l Leg) bool { return l.Account == "" }),
+		Links: Links{Original: p.Links.Original, Transfer: p.Links.Transfer},
+	}
+	share.From.Institution, share.To.Institution = p.From.Institution, p.To.Institution
+	share.Amount, share.Currency = p.Amount, p.Currency
+	return share
 }
 
 // ID returns the id that a payment's caller was given. The transfer of a refund or of a request to pay has the id of its request.

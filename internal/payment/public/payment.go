@@ -25,7 +25,7 @@ type Payment struct {
 	NextAction *NextAction `json:"nextAction,omitempty"`
 	// Failure says why the payment is ABORTED or IN_DOUBT.
 	Failure *Failure `json:"failure,omitempty"`
-	// InSuspense is true if the money went to a suspense account instead of the payee's.
+	// InSuspense is true while some of the payee's money is in a suspense account. [Of] knows only that it went there.
 	InSuspense  bool      `json:"inSuspense,omitempty"`
 	Fees        []Fee     `json:"fees"`
 	Legs        []Leg     `json:"legs"`

@@ -1,6 +1,7 @@
 package public
 
 import (
+	"net/url"
 	"slices"
 	"strings"
 
@@ -32,6 +33,20 @@ func Account(party contract.Party) string {
 	return name
 }
 
+// ParseAccount is the inverse of [Account].
+func ParseAccount(name string) (party contract.Party) {
+	for _, field := range []*string{&party.Type, &party.ID, &party.SubID} {
+		*field, name, _ = strings.Cut(name, "/")
+		if plain, err := url.PathUnescape(*field); err == nil {
+			*field = plain
+		}
+	}
+	return party
+}
+
+// AccountID is the type of a party that is named by the id of its account.
+const AccountID = "ACCOUNT_ID"
+
 var escapeSlash = strings.NewReplacer("%", "%25", "/", "%2F")
 
 // Covers reports whether the viewer may act for a customer of its tenant.
@@ -39,8 +54,24 @@ func (v Viewer) Covers(party contract.Party) bool {
 	return len(v.Accounts) == 0 || slices.Contains(v.Accounts, Account(party))
 }
 
-// Sees reports whether the viewer is on either side of a payment.
-func (v Viewer) Sees(p *payment.Payment) bool { return v.Pays(p) || v.Receives(p) }
+// Sees reports whether the viewer is on either side of a payment, or has another of its legs, such as a split or a fee.
+func (v Viewer) Sees(p *payment.Payment) bool {
+	return v.IsParty(p) || slices.ContainsFunc(p.Legs, v.owns) || slices.ContainsFunc(p.Dropped, v.owns)
+}
+
+// Tenants lists the tenants whose viewers may see a payment.
+func Tenants(p *payment.Payment) []string {
+	tenants := []string{p.Terms.Tenant, p.Terms.PayeeTenant}
+	for _, l := range slices.Concat(p.Legs, p.Dropped) {
+		if !slices.Contains(tenants, l.Tenant) {
+			tenants = append(tenants, l.Tenant)
+		}
+	}
+	return tenants
+}
+
+// IsParty reports whether the viewer is on either side of a payment.
+func (v Viewer) IsParty(p *payment.Payment) bool { return v.Pays(p) || v.Receives(p) }
 
 // Pays reports whether the viewer is on the payer's side.
 func (v Viewer) Pays(p *payment.Payment) bool { return v.owns(legOf(p, payment.PayerLeg)) }
@@ -67,5 +98,5 @@ func (v Viewer) owns(l payment.Leg) bool {
 	case l.OnRail(): // the same number on a rail is another account
 		return false
 	}
-	return v.Covers(l.Party) || v.Covers(contract.Party{Type: "ACCOUNT_ID", ID: l.Account})
+	return v.Covers(l.Party) || v.Covers(contract.Party{Type: AccountID, ID: l.Account})
 }

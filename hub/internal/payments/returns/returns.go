@@ -21,6 +21,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/payments/start"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // Service books returns. It has no state of its own.
@@ -63,6 +64,9 @@ func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return
 			return booking, err
 		}
 		key.API, terms = journal.APITransfer, payment.ReversedCollectionTerms(p, r, reserved)
+	}
+	if original := public.ID(p.Terms); original != p.Terms.TransactionID {
+		terms.Original = original
 	}
 	terms.TimeoutMillis = p.Terms.TimeoutMillis
 	err := start.Return(ctx, s.Engine, key, terms)

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/internal/payment"
@@ -153,6 +154,9 @@ func (m *paymentMetrics) track(owner int64, entry sdk.JournalEntry) *journal.Fol
 
 // isPayment reports whether an instance moves money. A request to pay or a refund does not; the transfer that follows it does.
 func isPayment(v *record.CreatedOnce) bool {
+	if v.BpmnProcessID == flows.PaymentRecord { // it holds a key, or a payment that began before a restore
+		return false
+	}
 	if v.API == contract.APISchemeTransfers || slices.Contains(api.TransferAPIs(), v.API) {
 		return true
 	}

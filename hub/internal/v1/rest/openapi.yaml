@@ -42,10 +42,10 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Tenant'
         - {name: state, in: query, description: Only this state., schema: {$ref: '#/components/schemas/State'}}
-        - {name: reference, in: query, description: The caller's reference., schema: {type: string}}
-        - {name: batch, in: query, description: The id of a batch., schema: {type: string}}
-        - {name: original, in: query, description: The refunds and returns of this payment., schema: {type: string}}
-        - {name: after, in: query, description: The `next` of the previous page., schema: {type: string}}
+        - {name: reference, in: query, description: The caller's reference., schema: {$ref: '#/components/schemas/Line'}}
+        - {name: batch, in: query, description: The id of a batch., schema: {$ref: '#/components/schemas/Line'}}
+        - {name: original, in: query, description: A refunded or returned payment., schema: {$ref: '#/components/schemas/Line'}}
+        - {name: after, in: query, description: The `next` of the previous page., schema: {$ref: '#/components/schemas/Cursor'}}
         - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
       responses:
         '200':
@@ -123,14 +123,14 @@ paths:
       tags: [parties]
       summary: Look up a name
       description: |
-        Each caller may make 10 lookups a second at each node.
+        Each caller may make 10 lookups a second at each node. The default `institution` is that of a payment.
       parameters:
         - $ref: '#/components/parameters/Tenant'
         - {name: type, in: path, required: true, schema: {$ref: '#/components/schemas/PartyType'}}
         - $ref: '#/components/parameters/ID'
-        - {name: institution, in: query, description: A tenant or a rail. The default is that of a payment., schema: {type: string}}
+        - {name: institution, in: query, description: A tenant or a rail., schema: {$ref: '#/components/schemas/Line'}}
         - {name: currency, in: query, description: That of the account., schema: {$ref: '#/components/schemas/Currency'}}
-        - {name: bankCode, in: query, description: The party's bank on a rail., schema: {type: string}}
+        - {name: bankCode, in: query, description: The party's bank on a rail., schema: {$ref: '#/components/schemas/Line'}}
       responses:
         '200':
           description: The party.
@@ -189,7 +189,7 @@ paths:
         The oldest event comes first. A cursor never skips an event, and gets 410 if a restore or the retention has ended it.
       parameters:
         - $ref: '#/components/parameters/Tenant'
-        - {name: after, in: query, description: The `next` of the previous page., schema: {type: string}}
+        - {name: after, in: query, description: The `next` of the previous page., schema: {$ref: '#/components/schemas/Cursor'}}
         - {name: since, in: query, description: Where to start without `after`., schema: {type: string, format: date-time}}
         - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
       responses:
@@ -217,6 +217,10 @@ paths:
       responses:
         '201':
           description: The webhook with its secret.
+          links:
+            listDeliveries: {operationId: listDeliveries, parameters: {id: '$response.body#/id'}}
+            rotateWebhookSecret: {operationId: rotateWebhookSecret, parameters: {id: '$response.body#/id'}}
+            deleteWebhook: {operationId: deleteWebhook, parameters: {id: '$response.body#/id'}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Webhook'}
@@ -275,11 +279,13 @@ paths:
         - $ref: '#/components/parameters/Tenant'
         - $ref: '#/components/parameters/ID'
         - {name: state, in: query, description: Only this state., schema: {$ref: '#/components/schemas/DeliveryState'}}
-        - {name: after, in: query, description: The `next` of the previous page., schema: {type: string}}
+        - {name: after, in: query, description: The `next` of the previous page., schema: {$ref: '#/components/schemas/Cursor'}}
         - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
       responses:
         '200':
           description: One page, with the newest event first.
+          links:
+            resendDelivery: {operationId: resendDelivery, parameters: {id: $request.path.id, event: '$response.body#/items/0/id'}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/DeliveryList'}
@@ -330,6 +336,11 @@ components:
   responses:
     Payment:
       description: The payment.
+      links:
+        getPayment: {operationId: getPayment, parameters: {id: '$response.body#/id'}}
+        confirmPayment: {operationId: confirmPayment, parameters: {id: '$response.body#/id'}}
+        cancelPayment: {operationId: cancelPayment, parameters: {id: '$response.body#/id'}}
+        refundPayment: {operationId: refundPayment, parameters: {id: '$response.body#/id'}}
       headers:
         Idempotent-Replayed: {$ref: '#/components/headers/Replayed'}
       content:
@@ -337,6 +348,9 @@ components:
           schema: {$ref: '#/components/schemas/Payment'}
     Batch:
       description: The batch.
+      links:
+        getBatch: {operationId: getBatch, parameters: {id: '$response.body#/id'}}
+        cancelBatch: {operationId: cancelBatch, parameters: {id: '$response.body#/id'}}
       headers:
         Idempotent-Replayed: {$ref: '#/components/headers/Replayed'}
       content:
@@ -377,7 +391,9 @@ components:
     Currency: {type: string, description: A code of ISO 4217., pattern: '^[A-Z]{3}$'}
     State: {type: string, enum: [RECEIVED, RESERVED, COMMITTED, ABORTED, IN_DOUBT]}
     PartyType: {type: string, enum: [MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS]}
-    Text: {type: string, maxLength: 140, pattern: '^[^\x00-\x1f\x7f]*$'}
+    Text: {type: string, maxLength: 140, pattern: "^[^\\x00-\\x1f\\x7f-\\x9f\uFFFD]*$"}
+    Line: {type: string, pattern: '^[^\x00-\x1f\x7f-\x9f]*$'}
+    Cursor: {type: string, pattern: '^[!-~]*$'}
     Code: {type: string, pattern: '^[!-~]{1,35}$'}
     Strings: {type: object, additionalProperties: {type: string}}
     Attributes:
@@ -418,7 +434,7 @@ components:
         attributes: {$ref: '#/components/schemas/Attributes'}
         reference: {$ref: '#/components/schemas/Text'}
         metadata: {$ref: '#/components/schemas/Metadata'}
-        confirm: {type: boolean, description: Stop at the quote until the payment is confirmed.}
+        confirm: {type: boolean, description: Stop at the quote until the payment is confirmed. Not with `executeAt`.}
         executeAt: {type: string, format: date-time, description: 'When to start, at most 31 days ahead. A past time means now.'}
         expiresAt: {type: string, format: date-time, description: When to give up a payment that has not been sent.}
       examples:
@@ -480,7 +496,7 @@ components:
         expiresAt: {type: string, format: date-time}
         nextAction: {$ref: '#/components/schemas/NextAction'}
         failure: {$ref: '#/components/schemas/Failure'}
-        inSuspense: {type: boolean, description: The money went to a suspense account instead of the payee's.}
+        inSuspense: {type: boolean, description: Some of the payee's money is in a suspense account.}
         fees: {type: array, items: {$ref: '#/components/schemas/Fee'}}
         legs: {type: array, items: {$ref: '#/components/schemas/Leg'}}
         returns: {type: array, items: {$ref: '#/components/schemas/PaymentReturn'}}
@@ -566,18 +582,32 @@ components:
         payments: {type: array, minItems: 1, maxItems: 10000, items: {$ref: '#/components/schemas/BatchPayment'}}
         purpose: {$ref: '#/components/schemas/Code'}
         executeAt: {type: string, format: date-time, description: 'When to start, at most 31 days ahead. A past time means now.'}
+      examples:
+        - payments:
+            - {from: {type: MSISDN, id: '27710101999'}, to: {type: MSISDN, id: '27713803912'}, amount: '10.50', currency: USD}
+    BatchParty:
+      type: object
+      additionalProperties: false
+      description: Only a payee on a rail may have a `bankCode`.
+      required: [type, id]
+      properties:
+        type: {$ref: '#/components/schemas/PartyType'}
+        id: {type: string, minLength: 1, maxLength: 128}
+        institution: {type: string, pattern: '^[!-~]{1,64}$', description: 'A tenant, a rail or a DFSP.'}
+        name: {$ref: '#/components/schemas/Text'}
+        bankCode: {$ref: '#/components/schemas/Code'}
     BatchPayment:
       type: object
       additionalProperties: false
-      description: A transfer or a payout. Its parties have no `subId` or `attributes`, and its `reference` is unique in the batch.
+      description: A transfer or a payout. Its `reference` is unique in the batch, and its `description` has at most 256 bytes.
       required: [from, to, amount, currency]
       properties:
-        from: {$ref: '#/components/schemas/PartyRequest'}
-        to: {$ref: '#/components/schemas/PartyRequest'}
+        from: {$ref: '#/components/schemas/BatchParty'}
+        to: {$ref: '#/components/schemas/BatchParty'}
         amount: {$ref: '#/components/schemas/Amount'}
         currency: {$ref: '#/components/schemas/Currency'}
         description: {$ref: '#/components/schemas/Text'}
-        reference: {$ref: '#/components/schemas/Text'}
+        reference: {type: string, pattern: '^[ -~]{1,128}$'}
     Batch:
       type: object
       required: [id, state, counts, totals, createdAt]
