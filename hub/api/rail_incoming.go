@@ -136,12 +136,17 @@ func (a *API) receive(ctx context.Context, on *places.Configured, report incomin
 	if p != nil {
 		return refuse(p)
 	}
+	amount, _ := money.Parse(report.Amount.Value, report.Amount.Currency) // it was validated
+	receipt, err := places.Synonym{Place: on.Place, Reference: report.ProviderReference, Amount: amount}.Receipt(ctx, on.Engine)
+	if err != nil {
+		return refuse(engineProblem(ctx, err, flow))
+	}
+	report.ProviderReference = receipt
 	id, p := incomingID(ctx, on, report.ProviderReference)
 	if p != nil {
 		return refuse(p)
 	}
 	key := sdk.OnceKey{Tenant: receiver.ID, API: apiCollection, Key: id}
-	amount, _ := money.Parse(report.Amount.Value, report.Amount.Currency) // it was validated
 	if report.Account != nil {
 		in := rail.Incoming{ProviderReference: report.ProviderReference, Payer: report.Payer, Account: *report.Account, Amount: amount}
 		in.Unverified = report.unverified

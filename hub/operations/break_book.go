@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/register"
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
@@ -149,8 +150,13 @@ func (a *bookingAPI) addTarget(ctx context.Context, p *plan, body *bookingReques
 	target := contract.ActionTarget{Tenant: c.Tenant, Break: c.ID, Message: c.Break.InboxKey, Account: body.Account, Booking: b}
 	switch {
 	case body.As == contract.BookCredit:
-		if b.Reference = cmp.Or(body.Reference, item.Receipt); b.Reference == "" {
-			return wrong("the row has no receipt: give as reference the one that the provider's notification would have")
+		b.Reference = cmp.Or(body.Reference, item.Receipt)
+		problem, err := reconcile.NewCredit(a.reconciler, target).Check(ctx)
+		if err != nil {
+			return err
+		}
+		if problem != "" {
+			return refuse(http.StatusConflict, "see payhub break show "+c.ID, "%s", problem)
 		}
 	case body.As.NamesPayment():
 		t, err := a.paymentOf(ctx, body, c)
@@ -303,7 +309,11 @@ func (a *bookingAPI) recheck(ctx context.Context, action contract.OperatorAction
 			return "the payment has got a return meanwhile, which may be this row", err
 		}
 	}
-	return a.reconciler.CheckBooking(ctx, t.Tenant, *t.Booking)
+	problem, err := a.reconciler.CheckBooking(ctx, t.Tenant, *t.Booking)
+	if problem != "" || err != nil || t.Booking.Kind != contract.BookCredit {
+		return problem, err
+	}
+	return reconcile.NewCredit(a.reconciler, t).Check(ctx)
 }
 
 // receiver starts incoming payments; the payment API is one.
@@ -326,6 +336,15 @@ func (a *bookingAPI) credit(ctx context.Context, t contract.ActionTarget) (contr
 	if err != nil {
 		return failed("the amount: %v", err), nil
 	}
+	switch receipt, err := (places.Synonym{Place: on.Place, Reference: b.Reference, Amount: amount}).Receipt(ctx, on.Engine); {
+	case err != nil:
+		return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
+	case receipt != b.Reference:
+		return failed("nothing is credited: the row that was credited as %s has this reference and amount too", receipt), nil
+	}
+	if err := a.declareSynonyms(ctx, t, places.Synonym{Place: on.Place, Amount: amount}); err != nil {
+		return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
+	}
 	err = payments.ReceiveIncoming(ctx, on, rail.Incoming{
 		ProviderReference: b.Reference, Payer: contract.Party{Type: "ALIAS"}, Description: b.Text, Account: t.Account, Amount: amount,
 	})
@@ -336,6 +355,21 @@ func (a *bookingAPI) credit(ctx context.Context, t contract.ActionTarget) (contr
 		return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
 	}
 	return succeeded("the incoming payment with the receipt %s is stored", b.Reference), nil
+}
+
+// declareSynonyms makes a notification under any of the row's references a repeat of the credit.
+func (a *bookingAPI) declareSynonyms(ctx context.Context, t contract.ActionTarget, synonym places.Synonym) error {
+	engine, keepsJournals := a.transfers.engine.(register.Engine)
+	if !keepsJournals {
+		return errors.New("the engine keeps no journals")
+	}
+	references, err := reconcile.NewCredit(a.reconciler, t).References(ctx)
+	for _, synonym.Reference = range references {
+		if err == nil && synonym.Reference != t.Booking.Reference {
+			err = synonym.Declare(ctx, engine, t.Booking.Reference)
+		}
+	}
+	return err
 }
 
 // rulesOf returns the bookings whose rules are in force for the tenant in the path of a request.

@@ -178,6 +178,18 @@ func (b BreakCases) OpenOnStatements(ctx context.Context, tenant string) (map[st
 	return b.store.countBy(ctx, query, tenant)
 }
 
+// PaymentsWithoutRows returns the ids of the payments that the statements of a place lack, also if their breaks were dismissed.
+func (b BreakCases) PaymentsWithoutRows(ctx context.Context, tenant, place string) (map[string]bool, error) {
+	const query = "SELECT transaction_id FROM break_cases WHERE state <> 'CLEARED' AND tenant = ? AND place = ? AND kind = ?"
+	ids := map[string]bool{}
+	return ids, b.store.each(ctx, query, []any{tenant, place, string(BreakMissingInStatement)}, func(r row) error {
+		var id string
+		err := r.Scan(&id)
+		ids[id] = true
+		return err
+	})
+}
+
 // countBy reads a query for a text and a count.
 func (s *Store) countBy(ctx context.Context, query string, args ...any) (map[string]int64, error) {
 	counts := map[string]int64{}

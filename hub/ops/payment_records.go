@@ -105,6 +105,14 @@ func (p PaymentRecords) Started(ctx context.Context, tenant string, when Period,
 	return p.visit(ctx, tenant, "startedAt", c, visit)
 }
 
+// OfAmount is Started for the payments of one decimal amount.
+func (p PaymentRecords) OfAmount(ctx context.Context, tenant, amount string, when Period, visit func(*PaymentRecord) error) error {
+	var c condition
+	c.where("kind = ? AND amount_sorted = ?", kindTransfer, sortedAmount(amount))
+	c.within("started_at", when)
+	return p.visit(ctx, tenant, "startedAt", c, visit)
+}
+
 // slowMillis is the duration from which the index payments_slow has a payment.
 const slowMillis = 60_000
 

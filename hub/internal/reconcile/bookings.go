@@ -3,7 +3,6 @@ package reconcile
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -147,18 +146,14 @@ func (s *Service) CheckBooking(ctx context.Context, tenant string, b contract.Bo
 	if b.Row == "" {
 		return "", nil
 	}
-	rows, err := ops.NewStatements(s.store).Rows(ctx, []string{b.Key})
+	rows, err := storedLines(ctx, s.store, b.Key)
 	if err != nil {
 		return "", err
 	}
 	names, stored := []string{b.Key}, false
-	for _, row := range rows {
-		var l line
-		if err := json.Unmarshal(row.Record, &l); err != nil {
-			return "", err
-		}
-		if l.ID == b.Row || l.ID == "" {
-			names, stored = append(names, l.References...), true
+	for _, l := range rows {
+		if l.is(b.Row) {
+			names, stored = append(names, l.Names()...), true
 		}
 	}
 	if !stored {
@@ -174,30 +169,7 @@ func (s *Service) CheckBooking(ctx context.Context, tenant string, b contract.Bo
 	if slices.ContainsFunc(all, func(o ops.Booking) bool { return o.Row == b.Row && o.Kind != contract.BookMatch }) {
 		return "the row is booked under another break", nil
 	}
-	problem, err = s.findLatePayment(ctx, tenant, b, names)
-	if problem != "" || err != nil || b.Kind != contract.BookCredit {
-		return problem, err
-	}
-	return s.findOpenCollection(ctx, tenant, b)
-}
-
-// findOpenCollection looks for an unfinished collection that a row may be the money of. Its outcome would credit that money again.
-func (s *Service) findOpenCollection(ctx context.Context, tenant string, b contract.Booking) (problem string, err error) {
-	day, err := dayOf(b.Day, cmp.Or(s.Tenants[tenant].Zone, time.UTC))
-	if err != nil {
-		return "", err
-	}
-	r := &rules{tenant: tenant, rails: s.Rails[tenant]}
-	err = ops.NewPaymentRecords(s.store).Unfinished(ctx, tenant, day.to.UnixMilli(), func(t *ops.PaymentRecord) error {
-		p := r.paymentOf(t)
-		sameMoney := p.Transit.Place == b.Place && p.moved() == parseAmount(b.Amount.Value, b.Amount.Currency)
-		hasReceipt := t.Payment != nil && t.Payment.Terms.Received != ""
-		if sameMoney && !hasReceipt && !p.State.Final() {
-			problem = "the row may be the unfinished collection " + p.ID + ": match it to that, or decide that first"
-		}
-		return nil
-	})
-	return problem, err
+	return s.findLatePayment(ctx, tenant, b, names)
 }
 
 // findLatePayment looks for a payment with the amount and one of the references of a row. Its notification may have come after the

@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/ops"
 	model "github.com/payhub/payhub/internal/payment"
 )
 
@@ -104,26 +105,51 @@ func TestMoneyInCanBeCreditedAfterAWrongMatch(t *testing.T) {
 	})
 }
 
-func TestARowIsNotCreditedWhileItMayBeAnUnfinishedCollection(t *testing.T) {
-	for cents, want := range map[int64]string{
-		7_00: "the row may be the unfinished collection prompt: match it to that, or decide that first",
-		8_00: "",
+func TestARowIsNotCreditedIfThatMayPayItTwice(t *testing.T) {
+	const receipt = "LOST0001"
+	for _, c := range []struct {
+		name            string
+		cents           int64
+		committed       bool
+		reference, want string
+	}{
+		{"unfinished", 7_00, false, receipt, "the row may be the unfinished collection prompt: match it to that, or decide that first"},
+		{"unfinished, another amount", 8_00, false, receipt, ""},
+		{
+			"committed without its receipt", 7_00, true, receipt,
+			"the row may be the payment prompt, which no statement has: match it to that, or book that payment's own break first",
+		},
+		{"committed, another amount", 8_00, true, receipt, ""},
+		{"a typo", 8_00, false, "LOST001", `the row has no reference "LOST001", so a late notification would credit it again`},
 	} {
-		withBank(t, fmt.Sprint(cents), false, func(t *testing.T, m *month) {
-			p, legs := &journaled{key: 1}, []model.Leg{m.leg("payer", "green/bank", -cents), m.leg("payee", "green/a", cents)}
+		withBank(t, c.name, false, func(t *testing.T, m *month) {
+			p, legs := &journaled{key: 1}, []model.Leg{m.leg("payer", "green/bank", -c.cents), m.leg("payee", "green/a", c.cents)}
 			p.append(record.JournalClient, model.EntryTerms, model.Terms{
-				TransactionID: "prompt", Tenant: "green", PayeeTenant: "green", Amount: model.Wire(usd(cents)), Legs: legs,
+				TransactionID: "prompt", Tenant: "green", PayeeTenant: "green", Amount: model.Wire(usd(c.cents)), Legs: legs,
 			})
 			m.step(p, contract.StepPrepare, model.FoundDone)
-			m.step(p, contract.StepReserve, model.FoundPending)
+			if c.committed {
+				m.step(p, contract.StepReserve, model.FoundDone)
+				m.step(p, contract.StepDeliver, model.FoundDone)
+				m.step(p, contract.StepBook, model.FoundDone)
+			} else {
+				m.step(p, contract.StepReserve, model.FoundPending)
+			}
 			m.save(p)
 			m.upload(upload{day: 5, file: "Date,Reference,Credit,Balance\n2000-01-05,LOST0001,7,97\n"})
-			item := m.openBreaks()[0].Break.Item
-			problem, err := m.service.CheckBooking(t.Context(), "green", contract.Booking{
+			open := m.openBreaks()
+			item := open[slices.IndexFunc(open, func(c ops.BreakCase) bool { return c.Break.InstanceKey == 0 })].Break.Item
+			for _, other := range open {
+				if other.Break.InstanceKey != 0 {
+					m.decide(other, nil) // a dismissal needs no approval, and so must not allow the credit
+				}
+			}
+			problem, err := NewCredit(m.service, contract.ActionTarget{Tenant: "green", Booking: &contract.Booking{
 				Kind: contract.BookCredit, Row: item.Row, Key: item.Key, Place: item.Place, Day: item.Day, Amount: model.Wire(usd(7_00)),
-			})
+				Reference: c.reference,
+			}}).Check(t.Context())
 			must(t, err)
-			expect(t, problem, want)
+			expect(t, problem, c.want)
 		})
 	}
 }

@@ -22,7 +22,7 @@ func RailOperation(owner int64, p *payment.Payment, o *payment.Operation) rail.O
 		op.ProviderReference = cmp.Or(op.ProviderReference, o.Notice.ProviderReference)
 	}
 	if op.Kind == rail.Collect {
-		op.Alias, op.Incoming = alias(owner), p.Terms.Received != ""
+		op.Alias, op.Incoming = Alias(owner), p.Terms.Received != ""
 	}
 	return withInstruction(op, p, l)
 }
@@ -39,14 +39,15 @@ func withInstruction(op rail.Operation, p *payment.Payment, l *payment.Leg) rail
 	return op
 }
 
-func alias(owner int64) string { return strings.ToUpper(strconv.FormatInt(owner, 36)) }
+// Alias returns the account text by which an incoming payment finds the collection that has a journal.
+func Alias(owner int64) string { return strings.ToUpper(strconv.FormatInt(owner, 36)) }
 
 // JournalOfAlias returns the key of the journal that a text names if it is the alias of a collection; 0 if it cannot be one.
 func JournalOfAlias(text string) int64 {
 	const partitionShift, maxCounter = 51, 1 << 44 // a key is a partition's number and its counter
 	text = strings.ToUpper(strings.TrimSpace(text))
 	owner, err := strconv.ParseInt(text, 36, 64)
-	if err != nil || alias(owner) != text || owner>>partitionShift < 1 || owner%(1<<partitionShift) >= maxCounter {
+	if err != nil || Alias(owner) != text || owner>>partitionShift < 1 || owner%(1<<partitionShift) >= maxCounter {
 		return 0
 	}
 	return owner

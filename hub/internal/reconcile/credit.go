@@ -1,0 +1,166 @@
+package reconcile
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/payments/executor"
+	"github.com/payhub/payhub/hub/ops"
+	model "github.com/payhub/payhub/internal/payment"
+)
+
+// Credit is a booking that gives the money of a row to a customer.
+type Credit struct {
+	service *Service
+	target  contract.ActionTarget
+}
+
+// NewCredit returns the credit of an action's target, which must have a booking.
+func NewCredit(s *Service, target contract.ActionTarget) Credit { return Credit{s, target} }
+
+// wordWithDigit finds the words of a description that may be a receipt, also those that are too short to find a payment by.
+var wordWithDigit = regexp.MustCompile(`[\w-]*\d[\w-]*`)
+
+// References returns those of the row's references that a notification of it may have. It leaves out the receipts of other rows.
+func (c Credit) References(ctx context.Context) ([]string, error) {
+	b := c.target.Booking
+	rows, err := storedLines(ctx, c.service.store, b.Key)
+	if err != nil {
+		return nil, err
+	}
+	var own, names []string
+	for _, l := range rows {
+		if l.is(b.Row) {
+			own, names = append(own, l.Receipt), slices.Concat(names, l.Names(), wordWithDigit.FindAllString(l.Text, -1))
+		}
+	}
+	others, err := storedLines(ctx, c.service.store, names...)
+	for _, l := range others {
+		names = slices.DeleteFunc(names, func(name string) bool { return name == l.Receipt })
+	}
+	names = slices.DeleteFunc(append(names, own...), func(name string) bool { return name == "" })
+	slices.Sort(names)
+	return slices.Compact(names), err
+}
+
+// Check returns how the credit could give the row's money to a customer twice, or "".
+func (c Credit) Check(ctx context.Context) (problem string, err error) {
+	b := c.target.Booking
+	references, err := c.References(ctx)
+	switch {
+	case err != nil:
+		return "", err
+	case len(references) == 0:
+		return "the row has no reference, so a late notification would credit it again: " +
+			"have the provider repeat its notification, and match the row to that payment", nil
+	case b.Reference == "":
+		return "the row declares no receipt: give as reference the word of its description that the provider's notification would have", nil
+	case !slices.Contains(references, b.Reference):
+		return fmt.Sprintf("the row has no reference %q, so a late notification would credit it again", b.Reference), nil
+	}
+	all, err := ops.NewBookings(c.service.store).List(ctx, c.target.Tenant)
+	if err != nil {
+		return "", err
+	}
+	for _, o := range all {
+		if o.Kind == contract.BookCredit && o.Place == b.Place && o.Reference == b.Reference {
+			return "the break " + o.Break + " was credited with that reference, so it is not this row's receipt", nil
+		}
+	}
+	return c.findPayment(ctx, indexBookings(all))
+}
+
+// findPayment looks for a payment that has credited the row's money, or may still do so.
+func (c Credit) findPayment(ctx context.Context, booked bookings) (problem string, err error) {
+	s, tenant, b := c.service, c.target.Tenant, c.target.Booking
+	day, err := dayOf(b.Day, cmp.Or(s.Tenants[tenant].Zone, time.UTC))
+	if err != nil {
+		return "", err
+	}
+	missing, err := ops.NewBreakCases(s.store).PaymentsWithoutRows(ctx, tenant, b.Place)
+	if err != nil {
+		return "", err
+	}
+	r := &rules{tenant: tenant, rails: s.Rails[tenant]}
+	visit := func(t *ops.PaymentRecord) (err error) {
+		p := r.paymentOf(t)
+		sameMoney := p.Transit.Place == b.Place && p.moved() == parseAmount(b.Amount.Value, b.Amount.Currency)
+		notified := t.Payment != nil && t.Payment.Terms.Received != ""
+		switch {
+		case problem != "", !sameMoney, !p.concerns(tenant):
+		case notified && (!missing[p.ID] || t.Payment.Terms.Received == b.Reference):
+		case !p.State.Final():
+			problem = "the row may be the unfinished collection " + p.ID + ": match it to that, or decide that first"
+		case p.State == contract.Aborted:
+			problem = c.checkRejected(t)
+		case missing[p.ID], p.Completed >= day.from.Add(-cutoffMargin).UnixMilli():
+			problem, err = c.checkCommitted(ctx, t, p, booked)
+		}
+		return err
+	}
+	records := ops.NewPaymentRecords(s.store)
+	for id := range missing {
+		if err := records.Named(ctx, []string{id}, visit); err != nil {
+			return "", err
+		}
+	}
+	recent := ops.Period{From: day.from.AddDate(0, 0, -1).UnixMilli(), To: day.to.UnixMilli()}
+	err = errors.Join(records.Unfinished(ctx, tenant, recent.To, visit), records.OfAmount(ctx, tenant, b.Amount.Value, recent, visit))
+	return problem, err
+}
+
+// checkRejected covers a collection for the same account that only an operator has called failed. A late success would credit it.
+func (c Credit) checkRejected(t *ops.PaymentRecord) (problem string) {
+	decided := func(o *model.Operation) bool { return o.Kind == model.Collect && o.ByOperator }
+	if t.Payment == nil || !slices.ContainsFunc(t.Payment.Operations, decided) {
+		return ""
+	}
+	payee, account := t.Details.Payee, strings.TrimSpace(c.target.Account)
+	if !strings.EqualFold(account, payee.Account) && !strings.EqualFold(account, payee.ID) {
+		return ""
+	}
+	return fmt.Sprintf("the row may be the collection %s, which an operator has rejected: credit it to the account %s, which completes that",
+		t.TransactionID, executor.Alias(t.InstanceKey))
+}
+
+// checkCommitted covers a payment that no row accounts for, such as a collection that was decided without its receipt.
+func (c Credit) checkCommitted(ctx context.Context, t *ops.PaymentRecord, p payment, booked bookings) (problem string, err error) {
+	if writtenOff := booked.amounts[p.Key] != 0; writtenOff {
+		return "", nil
+	}
+	names := namesOf(t, p.Key)
+	for _, link := range booked.links {
+		if slices.Contains(names, link.Reference) {
+			return "", nil
+		}
+	}
+	rows, err := storedLines(ctx, c.service.store, names...)
+	if err != nil || slices.ContainsFunc(rows, func(l line) bool { return l.moves() && p.matches(l) }) {
+		return "", err
+	}
+	return "the row may be the payment " + p.ID + ", which no statement has: match it to that, or book that payment's own break first", nil
+}
+
+// storedLines returns the rows that are stored under some keys.
+func storedLines(ctx context.Context, store *ops.Store, keys ...string) ([]line, error) {
+	if len(keys) == 0 {
+		return nil, nil
+	}
+	rows, err := ops.NewStatements(store).Rows(ctx, keys)
+	lines := make([]line, len(rows))
+	for i, row := range rows {
+		err = errors.Join(err, json.Unmarshal(row.Record, &lines[i]))
+	}
+	return lines, err
+}
+
+// is reports whether a stored row may have an id. One of data format 3 has none.
+func (l line) is(id string) bool { return l.ID == id || l.ID == "" }
