@@ -49,9 +49,11 @@ func rowPayment(a *API, tenantID string, order contract.BatchOrder, row contract
 		return start.Request{}, err
 	}
 	key := batch.PaymentKey(tenantID, order.ID, row.Row)
+	instruction := rowInstruction(order, row)
+	instruction.RetryOf = batch.EarlierAttempts(tenantID, order, row.Row)
 	s := a.starting(intake{
 		caller: caller, callerID: row.RequestID, body: body, batch: order.ID, institution: order.Institution, program: order.Program,
-		createdBy: order.CreatedBy, instruction: rowInstruction(order, row),
+		createdBy: order.CreatedBy, instruction: instruction,
 	}, key.Key)
 	s.describe(request)
 	s.BatchRow, s.PayeeTenant, s.DestinationFSP = row.Row, row.PayeeTenant, row.PayeeTenant

@@ -33,6 +33,20 @@ func WaitingRows(ctx context.Context, engine Engine, instance sdk.InstanceView) 
 	return keys, err
 }
 
+// WhyNotSend returns why the payment of a row must no longer be sent, or "". attempts are its [EarlierAttempts].
+func WhyNotSend(ctx context.Context, engine Engine, tenant, id string, attempts []string) (reason string, err error) {
+	switch cancelled, err := IsCancelled(ctx, engine, tenant, id); {
+	case err != nil:
+		return "", err
+	case cancelled:
+		return "the batch was cancelled", nil
+	}
+	if failed, err := stillFailed(ctx, engine, tenant, attempts); err != nil || failed {
+		return "", err
+	}
+	return "an earlier attempt at the row has succeeded late, or may have", nil
+}
+
 // IsCancelled reports whether a batch has been cancelled, by an operator or at the engine.
 func IsCancelled(ctx context.Context, engine Engine, tenant, id string) (bool, error) {
 	view, err := engine.Lookup(ctx, batchKey(tenant, id))

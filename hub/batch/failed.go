@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -17,6 +18,8 @@ type FailedRow struct {
 	Reason        string        `json:"reason,omitempty"`
 	// RetriedBy is the batch that has taken the row over. If the row fails there too, it is retried from there.
 	RetriedBy string `json:"retriedBy,omitempty"`
+	// SkippedBy is the last retry that left the row out as a duplicate. The row can be retried again.
+	SkippedBy string `json:"skippedBy,omitempty"`
 }
 
 // FailedRows returns the failed rows of a batch that has started, or sdk.ErrNotFound.
@@ -47,7 +50,7 @@ func readFailed(ctx context.Context, engine Engine, tenant, id string, earlier r
 		key := PaymentKey(tenant, id, rows[i].Row)
 		status, err := statusOf(ctx, engine, key)
 		if status.State == contract.Aborted {
-			failed[i] = FailedRow{rows[i], key.Key, status.Code, status.Reason, earlier.owners[rows[i].Row]}
+			failed[i] = FailedRow{rows[i], key.Key, status.Code, status.Reason, earlier.owners[rows[i].Row], earlier.skipped[rows[i].Row]}
 		}
 		return err
 	})
@@ -73,10 +76,21 @@ func possiblyFailed(ctx context.Context, engine Engine, b contract.BatchStart, c
 	})
 }
 
+// EarlierAttempts returns the ids of the payments that a row of a retry repeats, and none for any other batch.
+func EarlierAttempts(tenant string, order contract.BatchOrder, row int) (ids []string) {
+	if order.Retry == nil {
+		return nil
+	}
+	for _, attempt := range order.Retry.Of {
+		ids = append(ids, PaymentKey(tenant, attempt, row).Key)
+	}
+	return ids
+}
+
 // stillFailed reports whether every earlier attempt at a row is ABORTED. A late success may have reopened one.
-func stillFailed(ctx context.Context, engine Engine, tenant string, retry *contract.BatchRetry, row int) (bool, error) {
-	for _, attempt := range retry.Of {
-		status, err := statusOf(ctx, engine, PaymentKey(tenant, attempt, row))
+func stillFailed(ctx context.Context, engine Engine, tenant string, attempts []string) (bool, error) {
+	for _, id := range attempts {
+		status, err := statusOf(ctx, engine, sdk.OnceKey{Tenant: tenant, API: apiPayment, Key: id})
 		if err != nil || status.State != contract.Aborted {
 			return false, err
 		}
@@ -88,8 +102,8 @@ func stillFailed(ctx context.Context, engine Engine, tenant string, retry *contr
 // all earlier ones. That makes a compare-and-append, so two retries never own the same row.
 type retries struct {
 	orders []contract.BatchOrder
-	// owners has the retry of each row. One that was rejected owns none.
-	owners map[int]string
+	// owners has the retry of each row. One that was rejected owns none, and one that has started owns none that it has skipped.
+	owners, skipped map[int]string
 }
 
 func (r retries) nextID(tenant, of string) string {
@@ -97,7 +111,7 @@ func (r retries) nextID(tenant, of string) string {
 }
 
 func readRetries(ctx context.Context, engine Engine, tenant, of string) (retries, error) {
-	all := retries{owners: map[int]string{}}
+	all := retries{owners: map[int]string{}, skipped: map[int]string{}}
 	for {
 		id := all.nextID(tenant, of)
 		var held heldBatch
@@ -113,12 +127,28 @@ func readRetries(ctx context.Context, engine Engine, tenant, of string) (retries
 		if decided && !decision.Approved {
 			continue
 		}
-		rows, err := allRows(ctx, engine, tenant, held.Start.Batch)
-		if err != nil {
+		if err := all.addRows(ctx, engine, tenant, held.Start.Batch); err != nil {
 			return all, err
 		}
-		for _, row := range rows {
-			all.owners[row.Row] = id
-		}
 	}
+}
+
+func (r retries) addRows(ctx context.Context, engine Engine, tenant string, requested contract.BatchOrder) error {
+	rows, err := allRows(ctx, engine, tenant, requested)
+	if err != nil {
+		return err
+	}
+	var b start
+	started, err := read(ctx, engine, batchKey(tenant, requested.ID), &b)
+	if err == nil && started && b.Batch.Payments < requested.Payments {
+		for _, row := range rows {
+			r.skipped[row.Row] = requested.ID
+		}
+		rows, err = allRows(ctx, engine, tenant, b.Batch)
+	}
+	for _, row := range rows {
+		r.owners[row.Row] = requested.ID
+		delete(r.skipped, row.Row)
+	}
+	return err
 }

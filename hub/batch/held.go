@@ -71,7 +71,9 @@ func Decide(ctx context.Context, engine Engine, tenant, id string, decision Deci
 	if starts && held.Start.Batch.Draft && !decision.Checked {
 		return ErrDraft
 	}
-	decision.NewRowsOnly = decision.NewRowsOnly || held.Start.Batch.Retry != nil
+	if order := held.Start.Batch; order.Retry != nil && !order.Draft { // only two operators may have a retry repeat another file's row
+		decision.NewRowsOnly = true
+	}
 	if starts { // it may have been rejected after a backup
 		if err := restored.Check(ctx, engine, time.UnixMilli(held.Start.Batch.TakenAt)); err != nil {
 			return err
@@ -99,8 +101,8 @@ func beginApproved(ctx context.Context, engine Engine, held heldBatch, decision 
 	if err != nil && !errors.Is(err, errNoJournals) {
 		return err
 	}
-	if decision.NewRowsOnly {
-		if s.Batch, err = withoutDuplicates(ctx, engine, held, others); err != nil {
+	if decision.NewRowsOnly || s.Batch.Retry != nil {
+		if s.Batch, err = withoutDuplicates(ctx, engine, held, others, decision); err != nil {
 			return err
 		}
 		s.DuplicateRows = s.Batch.Submitted.Payments - s.Batch.Payments
@@ -109,8 +111,8 @@ func beginApproved(ctx context.Context, engine Engine, held heldBatch, decision 
 	return err
 }
 
-// withoutDuplicates stores the new rows of a batch as a file of their own, and returns the order that pays it.
-func withoutDuplicates(ctx context.Context, engine Engine, held heldBatch, others recentBatches) (contract.BatchOrder, error) {
+// withoutDuplicates stores the rows that a decision pays as a file of their own, and returns the order that pays it.
+func withoutDuplicates(ctx context.Context, engine Engine, held heldBatch, others recentBatches, d Decision) (contract.BatchOrder, error) {
 	order := held.Start.Batch
 	all, err := markDuplicates(ctx, engine, held, others)
 	if err != nil {
@@ -119,7 +121,7 @@ func withoutDuplicates(ctx context.Context, engine Engine, held heldBatch, other
 	var fresh Rows
 	totals := map[money.Currency]int64{} // the whole file's totals did not overflow
 	for _, row := range all {
-		if row.Duplicate {
+		if row.SucceededLate || row.Duplicate && d.NewRowsOnly {
 			continue
 		}
 		amount, err := money.Parse(row.Amount.Value, row.Amount.Currency)

@@ -16,16 +16,19 @@ import (
 // entryChanged, followed by a row number, names the entry of a batch's journal that marks a payment as changed after its end.
 const entryChanged = "changed "
 
+// rowName has the variables by which a payment names its row.
+type rowName struct {
+	Batch  string `json:"batchId"`
+	Number int    `json:"batchRow"`
+}
+
 // RecordChange marks a payment in the journal of its batch, so that [Find] reads its status again. It does nothing for a payment that
 // is in no batch, or if the engine keeps no journals. It is idempotent.
 func RecordChange(ctx context.Context, engine journal.Engine, p contract.EndedPayment) error {
 	if p.Tenant == "" {
 		return nil // an incoming transfer
 	}
-	var row struct {
-		Batch  string `json:"batchId"`
-		Number int    `json:"batchRow"`
-	}
+	var row rowName
 	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiPayment, Key: p.TransactionID})
 	if err == nil && json.Unmarshal(view.Variables, &row) == nil && row.Number > 0 {
 		view, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiBatch, Key: row.Batch})

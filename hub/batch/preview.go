@@ -13,6 +13,8 @@ type HeldRow struct {
 	contract.BatchRow
 	// Duplicate is true if another batch has paid the row, or may still pay it.
 	Duplicate bool `json:"duplicate,omitempty"`
+	// SucceededLate is true for a duplicate whose own earlier attempt is no longer ABORTED. No decision pays it.
+	SucceededLate bool `json:"succeededLate,omitempty"`
 }
 
 // Preview returns the rows of a held batch, and marks those that an approval of the new rows would skip now. It writes nothing.
@@ -21,17 +23,26 @@ func Preview(ctx context.Context, engine Engine, tenant, id string, now time.Tim
 	if err != nil {
 		return nil, err
 	}
+	others, err := readRecent(ctx, engine, tenant, held.Start.Batch, now)
+	if err != nil {
+		return nil, err
+	}
+	return markDuplicates(ctx, engine, held, others)
+}
+
+// readRecent returns the batches that may have the rows of an order, and appends no claim.
+func readRecent(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, now time.Time) (_ recentBatches, err error) {
 	var claims []claim
 	if journals, ok := engine.(register.Engine); ok {
-		if claims, err = readClaims(ctx, journals, tenant, daysOf(held.Start.Batch, dayOf(now.UnixMilli()))); err != nil {
+		if claims, err = readClaims(ctx, journals, tenant, daysOf(order, dayOf(now.UnixMilli()))); err != nil {
 			return nil, err
 		}
 	}
-	others := compareClaims(claim{Batch: id}, claims)
+	others := compareClaims(claim{Batch: order.ID}, claims)
 	for _, other := range others {
 		other.mayBeUploading = false // only an approval must wait for an upload
 	}
-	return markDuplicates(ctx, engine, held, others)
+	return others, nil
 }
 
 func markDuplicates(ctx context.Context, engine Engine, held heldBatch, others recentBatches) ([]HeldRow, error) {
@@ -58,8 +69,8 @@ func markDuplicates(ctx context.Context, engine Engine, held heldBatch, others r
 		return marked, nil
 	}
 	return marked, each(ctx, paymentsAtOnce, len(marked), func(ctx context.Context, i int) error {
-		failed, err := stillFailed(ctx, engine, s.Tenant, s.Batch.Retry, marked[i].Row)
-		marked[i].Duplicate = marked[i].Duplicate || !failed
+		failed, err := stillFailed(ctx, engine, s.Tenant, EarlierAttempts(s.Tenant, s.Batch, marked[i].Row))
+		marked[i].Duplicate, marked[i].SucceededLate = marked[i].Duplicate || !failed, !failed
 		return err
 	})
 }

@@ -43,7 +43,7 @@ func (a *payrollAPI) approve(kind contract.ActionKind) func(*request) (any, erro
 			totals = append(totals, sum.TotalAmount+" "+sum.Currency)
 		}
 		duplicates := "also those"
-		if kind == contract.ActionApproveNewRows || s.RetryOf != "" {
+		if kind == contract.ActionApproveNewRows || s.RetryOf != "" && !s.Draft {
 			duplicates = "except those"
 		}
 		return a.perform(r, plan{

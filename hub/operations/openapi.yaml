@@ -2711,6 +2711,8 @@ components:
         code: {type: string, description: "why the payee's place or the payment has rejected it"}
         reason: {type: string}
         transactionId: {type: string}
+        succeededLate: {type: boolean, description: "preview: an earlier attempt is no longer ABORTED, so no decision pays it"}
+        skippedBy: {type: string, description: "the retry that left a failed row out as a duplicate; it can be retried again"}
         retriedBy: {type: string, description: "the batch that has taken a failed row over"}
     BatchPreview:
       type: object

@@ -3,6 +3,7 @@ package payment
 import (
 	"cmp"
 	"maps"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -37,6 +38,8 @@ type Instruction struct {
 	Attributes map[string]string `json:"extensionList,omitempty" personal:"true"`
 	// BatchID is set for every row of a batch, and only for those.
 	BatchID string `json:"batchId,omitempty"`
+	// RetryOf has the ids of the failed payments that a retried row repeats.
+	RetryOf []string `json:"retryOf,omitempty"`
 	// ReturnOf is the id of the payment that a return undoes.
 	ReturnOf string `json:"returnOf,omitempty"`
 	// Original is the id that callers know for a refunded payment, if that is not its transaction id.
@@ -77,6 +80,7 @@ func (in Instruction) clone() Instruction {
 	in.To.Attributes = maps.Clone(in.To.Attributes)
 	in.Attributes = maps.Clone(in.Attributes)
 	in.Labels.Metadata = maps.Clone(in.Labels.Metadata)
+	in.RetryOf = slices.Clone(in.RetryOf)
 	return in
 }
 

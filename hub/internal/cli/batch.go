@@ -161,6 +161,10 @@ func showBatch(ctx context.Context, a *app, what, tenant, id string, watch bool)
 			fmt.Fprintf(w, "  an operator pays the other rows with: payhub batch approve-new-rows %s --tenant %s\n", id, tenant)
 		}
 	})
+	if err == nil && watch && s.RetryOf != "" && s.Skipped > 0 {
+		return failed(what, fmt.Sprintf("%d of %d rows were skipped, because another payment equals them", s.Skipped, s.Total),
+			"if they are still owed, run payhub batch retry "+s.RetryOf+" --draft, and then payhub batch approve")
+	}
 	unpaid := s.Total - s.Skipped - s.Successful
 	if err == nil && watch && unpaid > 0 {
 		return failed(what, fmt.Sprintf("%d of %d rows are not paid", unpaid, s.Total), "payhub batch result "+id+" lists each row")

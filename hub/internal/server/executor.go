@@ -31,8 +31,8 @@ func newExecutor(h *Host, systems jobs.Systems) *executor.Executor {
 		Recovered:  func(ctx context.Context, accepted time.Time) error { return restored.Check(ctx, h.Client, accepted) },
 		Recount:    refunds.Recount,
 		BookReturn: returns.Service{Engine: h.Client, Refunds: refunds, Receive: inbox.New(h.Client).Receive}.Book,
-		BatchCancelled: func(ctx context.Context, tenant, id string) (bool, error) {
-			return batch.IsCancelled(ctx, h.Client, tenant, id)
+		WhyNotSend: func(ctx context.Context, row payment.Terms) (string, error) {
+			return batch.WhyNotSend(ctx, h.Client, row.Tenant, row.BatchID, row.RetryOf)
 		},
 		Reopened: func(ctx context.Context, p *payment.Payment) error {
 			t := p.Terms

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/payments/archive"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
 	"github.com/payhub/payhub/hub/internal/payments/refund"
@@ -83,6 +84,13 @@ func archiveOf(h *Host, store *ops.Store) *archive.Archive {
 // paymentChanged reports a late change of an ended payment to its batch, its notification hook and its client.
 func paymentChanged(ctx context.Context, client *sdk.Client, p contract.EndedPayment, change contract.Change) error {
 	if err := batch.RecordChange(ctx, client, p); err != nil {
+		return err
+	}
+	exception, err := batch.PaidTwice(ctx, client, p, time.Now())
+	if err == nil && exception != nil {
+		_, err = inbox.New(client).Receive(ctx, *exception)
+	}
+	if err != nil {
 		return err
 	}
 	if err := hooks.NotifyAgain(ctx, client, p); err != nil {

@@ -49,8 +49,8 @@ type Executor struct {
 	// Recovered returns an error while a payment that was accepted at a time must wait for the recovery after a restore.
 	Recovered  func(ctx context.Context, accepted time.Time) error
 	BookReturn BookReturn
-	// BatchCancelled reports whether a batch has been cancelled, so that its waiting rows must not be sent.
-	BatchCancelled func(ctx context.Context, tenant, id string) (bool, error)
+	// WhyNotSend returns why the row of a batch must no longer be sent, or "".
+	WhyNotSend func(ctx context.Context, row payment.Terms) (string, error)
 	// Retention is how long the engine keeps idempotency keys. A much older receipt belongs to an earlier payment with the same id.
 	Retention time.Duration
 	// Clock ends a request at its deadline; nil is time.Now.

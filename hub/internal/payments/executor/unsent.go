@@ -82,11 +82,11 @@ func (u unsent) poll(ctx context.Context) *payment.Result {
 	if u.Now >= u.expiresAt(ctx, true) {
 		return u.expire("it has expired")
 	}
-	switch cancelled, err := u.batchCancelled(ctx); {
+	switch reason, err := u.whyNotSend(ctx); {
 	case err != nil:
 		return u.keepWaiting(ctx, gate.Wait{Reason: "its batch cannot be read", Queued: true})
-	case cancelled:
-		return result(o, payment.FoundWithdrawn, rail.Result{Code: payment.CodeCancelled, Reason: "the batch was cancelled"})
+	case reason != "":
+		return result(o, payment.FoundWithdrawn, rail.Result{Code: payment.CodeCancelled, Reason: reason})
 	}
 	if wait := u.obstacle(ctx); wait != nil {
 		return u.waitForPlace(ctx, *wait)

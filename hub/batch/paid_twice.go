@@ -1,0 +1,95 @@
+package batch
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+)
+
+// messagePaidTwice is the name of a message that no flow waits for, so it goes to the exception queue.
+const messagePaidTwice = "batch.row-paid-twice"
+
+// PaidTwice returns an entry for the exception queue if a payment is a row that has succeeded after it failed, and a retry or a later
+// file has paid that row again or may do so. Otherwise it returns nil. A repeated call gives the same entry.
+func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now time.Time) (*contract.Inbound, error) {
+	if p.Tenant == "" {
+		return nil, nil // an incoming transfer
+	}
+	key := sdk.OnceKey{Tenant: p.Tenant, API: apiPayment, Key: p.TransactionID}
+	row, other, err := findRepeat(ctx, engine, key, now)
+	if errors.Is(err, sdk.ErrNotFound) { // it is no transfer, or its batch is past the retention
+		return nil, nil
+	}
+	if err != nil || other == "" {
+		return nil, err
+	}
+	reason := fmt.Sprintf("row %d of the batch %s has succeeded late, and the batch %s has that row too: if both are paid, recover one",
+		row.Number, row.Batch, other)
+	variables, err := json.Marshal(map[string]string{"reason": reason, "batchId": other})
+	return &contract.Inbound{
+		Tenant: p.Tenant, Channel: contract.ChannelOperator, Source: "batch " + other, Name: messagePaidTwice,
+		Key: key.Key, ID: derived(key.Key, other), Variables: variables, Raw: contract.RawMessage{Body: reason},
+		Aliases: []contract.Alias{{API: key.API, Key: key.Key}}, Facts: contract.Facts{State: "paid twice"},
+	}, err
+}
+
+// findRepeat returns the row of a payment that has succeeded late, and the id of another batch that pays it. The id may be empty.
+func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Time) (row rowName, other string, err error) {
+	view, err := engine.Lookup(ctx, key)
+	if err != nil || json.Unmarshal(view.Variables, &row) != nil || row.Number == 0 {
+		return row, "", err
+	}
+	if first, err := rowOf(key, view); err != nil || first.state == contract.Committed {
+		return row, "", err
+	}
+	if status, err := statusOf(ctx, engine, key); err != nil || status.State == contract.Aborted {
+		return row, "", err
+	}
+	if other, err = row.findRetry(ctx, engine, key.Tenant); other == "" && err == nil {
+		other, err = row.findLaterFile(ctx, engine, key.Tenant, now)
+	}
+	return row, other, err
+}
+
+// findRetry returns the retry that has started a payment for the row which has not failed, or "".
+func (r rowName) findRetry(ctx context.Context, engine Engine, tenant string) (string, error) {
+	for id := r.Batch; ; {
+		later, err := readRetries(ctx, engine, tenant, id)
+		if id = later.owners[r.Number]; err != nil || id == "" {
+			return "", err
+		}
+		status, err := statusOf(ctx, engine, PaymentKey(tenant, id, r.Number))
+		if err != nil || status.State == "" {
+			return "", err
+		}
+		if status.State != contract.Aborted {
+			return id, nil
+		}
+	}
+}
+
+// findLaterFile returns the batch because of which a retry would skip the row, or "".
+func (r rowName) findLaterFile(ctx context.Context, engine Engine, tenant string, now time.Time) (string, error) {
+	var b start
+	if found, err := read(ctx, engine, batchKey(tenant, r.Batch), &b); err != nil || !found {
+		return "", err
+	}
+	rows, err := selectRows(ctx, engine, tenant, b.Batch, func(row contract.BatchRow) bool { return row.Row == r.Number })
+	if err != nil || len(rows) == 0 {
+		return "", err
+	}
+	asRetry := Retry{Order: b.Batch}.orderAfter(b.Batch, r.Batch)
+	others, err := readRecent(ctx, engine, tenant, asRetry, now)
+	if err != nil {
+		return "", err
+	}
+	search := duplicateSearch{engine: engine, tenant: tenant, approving: true, retry: asRetry.Retry}
+	search.rows.add(rows[0])
+	found, err := search.run(ctx, others)
+	return found.of, err
+}

@@ -1,0 +1,102 @@
+package rails
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"path"
+	"testing"
+	"time"
+
+	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
+)
+
+// postBatch returns the id of the batch that a request makes.
+func (h *hub) postBatch(address, body string) string {
+	var created struct{ PollingPath string }
+	h.Ask(http.MethodPost, address, body, asJSON, asGreenbank, "X-CorrelationID: "+h.nextID()).JSON(h.t, &created)
+	return path.Base(created.PollingPath)
+}
+
+func (h *hub) sendWage() string {
+	return h.postBatch("/batchtransactions", fmt.Sprintf(`[{"requestId":%q,"debitParty":[{"key":"msisdn","value":%q}],"payeeDfspId":"acme",`+
+		`"creditParty":[{"key":"msisdn","value":%q}],"amount":"10","currency":"USD"}]`, h.nextID(), dev.Payer, wallet))
+}
+
+func (h *hub) retryWage(id string) string {
+	return h.postBatch("/batchtransactions/"+id+"/retry", "{}")
+}
+
+// failWage sends a batch whose only row the rail rejects. The rail pays later ones.
+func (h *hub) failWage() string {
+	h.adapter.respond(rejected, rejected)
+	id := h.sendWage()
+	h.expectAt("/batch/Summary/"+id, `"failed":1,`)
+	h.adapter.respond(done, rejected)
+	return id
+}
+
+func (h *hub) succeedLate(id string) {
+	h.adapter.respond(done, `{"state":"done","providerReference":"LATE-1"}`)
+	h.callBack(h.awaitOrder().CallbackURL)
+	h.await(batch.PaymentKey("greenbank", id, 1).Key, "COMMITTED")
+}
+
+func TestARetryIsNotSentAfterItsRowHasSucceededLate(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{})
+		first := h.failWage()
+		h.onRail("pause", "acme")
+		time.Sleep(10 * time.Second)
+		retry := h.retryWage(first)
+		time.Sleep(10 * time.Second)
+		h.succeedLate(first)
+		h.onRail("resume", "acme")
+		h.waitFor(1, "/batch/Summary/"+retry, `"status":"COMPLETED"`)
+		h.expectSends(1)
+		h.expectAt("/api/v1/batches/"+retry+"/failed-rows", "earlier attempt")
+		h.expectAt("/batch/Summary/"+h.retryWage(retry), `"skipped":1,`)
+		h.expectBooks("green-1 990.00")
+	})
+}
+
+func TestARowThatSucceedsAfterItWasPaidAgainIsAnException(t *testing.T) {
+	for name, payAgain := range map[string]func(h *hub, first string) string{
+		"by a retry":          (*hub).retryWage,
+		"by a corrected file": func(h *hub, _ string) string { return h.sendWage() },
+	} {
+		hubtest.Run(t, name, func(t *testing.T) {
+			h := start(t, setup{})
+			first := h.failWage()
+			second := payAgain(h, first)
+			h.expectAt("/batch/Summary/"+second, `"successful":1,`)
+			h.succeedLate(first)
+			time.Sleep(time.Minute)
+			h.expectAt("/api/v1/inbox?open=true", "batch.row-paid-twice", second)
+		})
+	}
+}
+
+func TestARowThatARetryHasSkippedCanStillBePaid(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{})
+		first := h.failWage()
+		h.expectAt("/batch/Summary/"+h.sendWage(), `"successful":1,`) // a bonus of the same amount
+		if code, out, errs := h.Command("batch", "retry", first, "--tenant", "greenbank", "--watch"); code != 1 {
+			t.Errorf("a retry that skips its row exits with %d: %s%s", code, out, errs)
+		}
+		h.expectAt("/api/v1/batches/"+first+"/failed-rows", `"skippedBy"`)
+
+		var draft struct{ BatchID string }
+		if err := json.Unmarshal([]byte(h.run("batch", "retry", first, "--tenant", "greenbank", "--draft", "-o", "json")), &draft); err != nil {
+			t.Fatal(err)
+		}
+		var acted struct{ ActionID string }
+		h.Ask(http.MethodPost, "/batchtransactions/"+draft.BatchID+"/approve", "", asGreenbank).JSON(t, &acted)
+		h.approveAction(acted.ActionID, "DONE")
+		h.expectAt("/batch/Summary/"+draft.BatchID, `"successful":1,`)
+		h.expectBooks("green-1 980.00")
+	})
+}
