@@ -18,6 +18,7 @@ const (
 	BookTransfer BookingKind = "transfer"  // it is a top-up, a sweep, interest or a payment made outside the hub
 	BookWriteOff BookingKind = "write-off" // it is a loss or a gain
 	BookEndRule  BookingKind = "end-rule"  // the rule that was made with the break books no later statement
+	BookReversal BookingKind = "reversal"  // the booking of the break was wrong, and no longer counts
 )
 
 // NamesPayment reports whether the row becomes that of a payment. The other kinds are entries of the day's journal.
@@ -38,6 +39,10 @@ type Booking struct {
 	// Reference finds the payment: its id for a match, its receipt for a credit, and the provider's id for a return.
 	Reference string       `json:"reference,omitempty"`
 	Rule      *BookingRule `json:"rule,omitempty"`
+	// Reverses is the kind of the booking that a reversal undoes. The other fields are then that booking's.
+	Reverses BookingKind `json:"reverses,omitempty"`
+	// Reversals counts the bookings of the difference that were reversed before its break opened.
+	Reversals int `json:"reversals,omitempty"`
 }
 
 // BookingRule books later rows in the same way, if they have the same place, currency and direction.

@@ -212,6 +212,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/breaks/assign":                   operations.Repair,
 		"POST /api/v1/statements/preview":              operations.Repair,
 		"POST /api/v1/breaks/book":                     operations.Money,
+		"POST /api/v1/breaks/reverse":                  operations.Money,
 		"POST /api/v1/booking-rules/{tenant}/{id}/end": operations.Money,
 		"POST /api/v1/breaks/note":                     operations.Repair,
 		"POST /api/v1/breaks/dismiss":                  operations.Money,

@@ -109,7 +109,9 @@ func (p *BatchPreview) addUp(rows []batch.HeldRow) error {
 			zero := money.Amount{Currency: amount.Currency}
 			i, p.Totals = len(p.Totals), append(p.Totals, PreviewTotal{PayeeFSP: row.PayeeTenant, All: zero, New: zero})
 		}
-		p.Totals[i].All.Minor += amount.Minor // the file's totals did not overflow
+		if !row.SucceededLate {
+			p.Totals[i].All.Minor += amount.Minor // the file's totals did not overflow
+		}
 		if row.Duplicate {
 			p.DuplicateRows++
 		} else {

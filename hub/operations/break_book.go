@@ -130,6 +130,8 @@ func (a *bookingAPI) checkFormat(ctx context.Context) error {
 // whyNotBookable returns "" if a break can get a booking of a kind.
 func whyNotBookable(c ops.BreakCase, kind contract.BookingKind) string {
 	switch item := c.Break.Item; {
+	case c.Reversed:
+		return "its booking was reversed, so book the new break of its row"
 	case c.Booked:
 		return "it is booked already"
 	case c.State == ops.BreakCleared:
@@ -146,6 +148,7 @@ func (a *bookingAPI) addTarget(ctx context.Context, p *plan, body *bookingReques
 	item := c.Break.Item
 	b := &contract.Booking{
 		Kind: body.As, Row: item.Row, Key: item.Key, Place: item.Place, Day: item.Day, Amount: payment.Wire(amount), Text: item.Text,
+		Reversals: item.Reversals,
 	}
 	target := contract.ActionTarget{Tenant: c.Tenant, Break: c.ID, Message: c.Break.InboxKey, Account: body.Account, Booking: b}
 	switch {
@@ -250,6 +253,8 @@ func (a *bookingAPI) book(ctx context.Context, action contract.OperatorAction, t
 		return failed("the action has no booking, or no approval"), nil
 	case a.reconciler == nil:
 		return contract.ActionItem{}, status.Error(codes.Unavailable, "this node cannot reconcile")
+	case t.Booking.Kind == contract.BookReversal:
+		return a.reverse(ctx, action, t)
 	}
 	problem, err := a.recheck(ctx, action, t)
 	if err != nil {

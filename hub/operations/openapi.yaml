@@ -600,6 +600,34 @@ paths:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/breaks/reverse:
+    post:
+      operationId: reverseBookings
+      tags: [actions]
+      summary: "Reverse the bookings of breaks"
+      description: "Each difference opens as a new break. A credit or a return has moved money, and gets 409. It always needs an approval."
+      parameters:
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/BreakSelection"}
+            example: {ids: [3f9a], reason: it was no charge}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
+        "202":
+          description: "Accepted and durably stored; the action is running or pending approval"
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/booking-rules/{tenant}/{id}/end:
     post:
       operationId: endBookingRule
@@ -3225,6 +3253,7 @@ components:
         openedAt: {$ref: "#/components/schemas/Time"}
         closedAt: {$ref: "#/components/schemas/Time"}
         booked: {type: boolean}
+        reversed: {type: boolean, description: "its booking was reversed, and the difference has a new break"}
         closedBy: {type: string, description: "the operator who closed it, or the run that cleared it"}
         break: {$ref: "#/components/schemas/Break"}
         actions: {type: array, items: {type: string, enum: [dismiss, compensate, refund]}, description: "those that fit it now"}
@@ -3233,7 +3262,7 @@ components:
           items:
             type: object
             properties: {actionId: {type: string}, at: {$ref: "#/components/schemas/Time"}, by: {type: string}, what: {type: string}, assignee: {type: string}, text: {type: string}}
-    BookingKind: {type: string, enum: [match, credit, return, charge, transfer, write-off, end-rule]}
+    BookingKind: {type: string, enum: [match, credit, return, charge, transfer, write-off, end-rule, reversal]}
     BookingRequest:
       type: object
       required: [ids, reason, as]
@@ -3251,6 +3280,8 @@ components:
       type: object
       properties:
         kind: {$ref: "#/components/schemas/BookingKind"}
+        reverses: {$ref: "#/components/schemas/BookingKind"}
+        reversals: {type: integer, description: "as in the break's item"}
         id: {type: string, description: "the row's"}
         key: {type: string}
         place: {type: string}
@@ -3267,6 +3298,7 @@ components:
       type: object
       properties:
         id: {type: string, description: "the row's; absent if a row is missing"}
+        reversals: {type: integer, description: "how many earlier bookings of the difference were reversed"}
         key: {type: string}
         place: {type: string}
         day: {type: string}

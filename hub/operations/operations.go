@@ -172,6 +172,7 @@ func (a *API) actions(s subjects) []route {
 		{"POST", "/api/v1/breaks/dismiss", Money, s.breaks.resolveBreaks},
 		{"POST", "/api/v1/breaks/compensate", Money, s.breaks.resolveBreaks},
 		{"POST", "/api/v1/breaks/book", Money, s.bookings.bookBreaks},
+		{"POST", "/api/v1/breaks/reverse", Money, s.bookings.reverseBookings},
 		{"POST", "/api/v1/booking-rules/{tenant}/{id}/end", Money, s.bookings.endRule},
 		{"POST", "/api/v1/statements/preview", Repair, s.reconciliations.previewStatement},
 		{"POST", "/api/v1/breaks/refund", Money, s.breaks.resolveBreaks},

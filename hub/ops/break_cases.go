@@ -29,6 +29,8 @@ type BreakCase struct {
 	Actions []contract.InboxAction `json:"actions"`
 	// Booked reports that its difference has a booking. That of a dismissed break can still get one.
 	Booked bool `json:"booked"`
+	// Reversed reports that the booking was reversed. The difference then has a new break.
+	Reversed bool `json:"reversed,omitempty"`
 	// Notes are set for a single break, oldest first.
 	Notes []BreakNote `json:"notes,omitempty"`
 }
@@ -62,13 +64,14 @@ func NewBreakCases(s *Store) BreakCases { return BreakCases{s} }
 
 var caseList = listing[BreakCase]{
 	columns: "record, id, tenant, day, run, state, owner, inbox_key, opened_at, closed_at, closed_by, " +
-		"EXISTS (SELECT 1 FROM bookings WHERE break_id = break_cases.id)",
+		"EXISTS (SELECT 1 FROM bookings WHERE break_id = break_cases.id), " +
+		"EXISTS (SELECT 1 FROM bookings WHERE break_id = break_cases.id AND step = 'reversal')",
 	table: "break_cases", key: "seq",
 	sorts: map[string]order{"openedAt": {column: "opened_at"}, "date": {"day", true}}, first: "openedAt",
 	scan: func(r row, c *BreakCase) error {
 		var inboxKey string
 		err := scanJSON(r, &c.Break, &c.ID, &c.Tenant, &c.Date, &c.Run, &c.State, &c.Owner, &inboxKey,
-			&c.OpenedAt, &c.ClosedAt, &c.ClosedBy, &c.Booked)
+			&c.OpenedAt, &c.ClosedAt, &c.ClosedBy, &c.Booked, &c.Reversed)
 		c.Break.InboxKey, c.Break.Open = inboxKey, c.State == BreakOpen
 		c.Actions = actionsFor(c.Break)
 		return err

@@ -182,6 +182,8 @@ type BreakItem struct {
 	Receipt string `json:"reference,omitempty"`
 	// Bookings are those that fit, the likeliest first.
 	Bookings []contract.BookingKind `json:"bookings"`
+	// Reversals counts the earlier bookings of the difference that were reversed.
+	Reversals int `json:"reversals,omitempty"`
 }
 
 // BreakSource is the Source of the messages by which breaks enter the exception queue.

@@ -207,6 +207,7 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/booking-rules/{tenant}/{id}/end":         byTenant(Money),
 	"POST /api/v1/statements/preview":                      byTenant(Repair),
 	"POST /api/v1/breaks/book":                             byTenant(Money),
+	"POST /api/v1/breaks/reverse":                          byTenant(Money),
 	"POST /api/v1/breaks/assign":                           byTenant(Repair),
 	"POST /api/v1/breaks/note":                             byTenant(Repair),
 	"POST /api/v1/breaks/dismiss":                          byTenant(Money),

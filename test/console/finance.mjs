@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { open } from './browser.mjs';
+import { fits, open, visit } from './browser.mjs';
 import { approve, call, eventually, paid } from './hub.mjs';
 
 /** Reconciles a tenant's day with a statement, and returns the finished run. */
@@ -33,9 +33,11 @@ async function act(page, button, fields) {
 export function finance() {
   test('two users close a day, after its breaks were handled', async () => {
     const { date, receipt } = await payOut('20.00');
-    await reconcile('greenbank', date, `Reference,Description,Debit,Credit,Currency\n${receipt},Payout,21.00,,USD\nX1,Payout,7.00,,USD\n,Bank charges,0.50,,USD\n`);
+    const run = await reconcile('greenbank', date, `Reference,Description,Debit,Credit,Currency\n${receipt},Payout,21.00,,USD\nX1,Payout,7.00,,USD\n,Bank charges,0.50,,USD\n`);
 
     const amina = await open('/breaks?tenant=greenbank&source=statement', { name: 'amina' });
+    await amina.page.getByRole('link', { name: 'Different amount' }).waitFor();
+    await fits(amina.page, 'breaks');
     await amina.page.getByRole('link', { name: 'Different amount' }).click();
     assert.match(await amina.page.getByRole('region', { name: 'In the hub' }).innerText(), /20\.00 USD/);
     assert.match(await amina.page.getByRole('region', { name: 'On the statement' }).innerText(), /21\.00 USD[^]*line 2/);
@@ -45,11 +47,30 @@ export function finance() {
     await amina.page.goBack();
     await amina.page.getByRole('row').filter({ hasText: 'Bank charges' }).getByRole('link').click();
     assert.match(await amina.page.getByRole('region', { name: 'On the statement' }).innerText(), /Money out[^]*Bank charges/);
+    await fits(amina.page, 'break');
+    await amina.page.getByRole('button', { name: 'Book', exact: true }).click();
+    await fits(amina.page, 'book');
+    await act(amina.page, 'Write-off', { Reason: 'nobody knows it' });
+    await approve('nobody knows it');
+    await act(amina.page, 'Reverse booking', { Reason: 'it is no loss' });
+    const grace = await open('/actions?state=WAITING', { name: 'grace' });
+    const reversal = grace.page.getByRole('row', { name: 'it is no loss' }).getByRole('link');
+    await reversal.waitFor();
+    await fits(grace.page, 'approvals');
+    await reversal.click();
+    await grace.page.getByText(/Reversal: Write-off · -0\.50 USD/).waitFor();
+    await fits(grace.page, 'reversal');
+    await act(grace.page, 'Approve', { Reason: 'agreed' });
+    await amina.page.getByText('The booking was reversed').waitFor();
+    await fits(amina.page, 'reversed');
+    await amina.page.goBack();
+    await amina.page.getByRole('row').filter({ hasText: 'Bank charges' }).getByRole('link').click();
+    const bookedAt = Date.now();
     await amina.page.getByRole('button', { name: 'Book', exact: true }).click();
     await act(amina.page, 'Charge or tax', { 'Book later rows': '1.00', Reason: 'the monthly charge' });
     await approve('the monthly charge');
     await amina.page.locator('main header').getByText('Closed').waitFor();
-    await eventually('the day was reconciled again', async () => (await call('GET', '/api/v1/reconciliations')).items.some(r => r.by === 'booking' && r.result));
+    await eventually('the day was reconciled again', async () => (await call('GET', '/api/v1/reconciliations')).items.some(r => r.by === 'booking' && r.createdAt > bookedAt && r.result));
     await amina.page.goBack();
     await amina.page.getByRole('link', { name: 'Different amount' }).waitFor();
     await amina.page.getByLabel('Select all on this page').check();
@@ -58,15 +79,17 @@ export function finance() {
 
     await amina.page.getByRole('link', { name: 'Day close' }).click();
     await amina.page.getByRole('table', { name: 'Booking rules' }).getByText('Bank charges').waitFor();
+    await fits(amina.page, 'days');
     await amina.page.getByRole('link', { name: date }).click();
     await amina.page.getByRole('table', { name: 'Positions in USD' }).getByRole('row').filter({ hasText: 'Fees and charges' }).getByText('-0.50').click();
     await amina.page.getByRole('dialog').getByText('Bank charges').waitFor();
+    await fits(amina.page, 'day-items');
     await amina.page.keyboard.press('Escape');
     await act(amina.page, 'Sign', { Reason: 'checked against the bank' });
     await amina.page.getByText('Needs a second signature').waitFor();
     assert.equal(await amina.page.getByRole('button', { name: 'Countersign' }).count(), 0);
 
-    const grace = await open(`/days/greenbank/${date}`, { name: 'grace' });
+    await visit(grace.page, `/days/greenbank/${date}`);
     await act(grace.page, 'Countersign', { Reason: 'agreed' });
     await amina.page.getByText('Prepared by amina, signed by grace').waitFor();
     const [download] = await Promise.all([grace.page.waitForEvent('download'), grace.page.getByRole('link', { name: 'Journal (CSV)' }).click()]);
@@ -75,6 +98,10 @@ export function finance() {
     await payOut('3.00');
     await reconcile('greenbank', date);
     await grace.page.getByRole('table', { name: 'Changes since the signature' }).getByRole('row').filter({ hasText: 'Rail simrail' }).getByText('-3.00 USD').waitFor();
+    await fits(grace.page, 'day-close');
+    await visit(grace.page, `/reconciliations/${run.id}`);
+    await grace.page.getByText('Totals').first().waitFor();
+    await fits(grace.page, 'statement');
     await amina.done();
     await grace.done();
   });
@@ -85,6 +112,7 @@ export function finance() {
     await s.page.getByRole('cell', { name: 'B-17' }).waitFor();
     for (const [heading, label] of [['Beleg', 'Reference'], ['Soll', 'Money out'], ['Haben', 'Money in']]) await s.page.getByLabel(heading).selectOption({ label });
     await s.page.getByLabel('Currency of all rows').fill('EUR');
+    await fits(s.page, 'columns');
     await s.page.getByLabel('Dry run').check();
     await s.page.getByRole('button', { name: 'Reconcile' }).click();
     await s.page.getByText('1.50 EUR').first().waitFor();

@@ -18,6 +18,8 @@ const breaksPath = "/api/v1/breaks"
 func breakCommand(a *app) *cobra.Command {
 	return group("break", "inspect and resolve reconciliation breaks", "  payhub break list --state OPEN",
 		breakListCommand(a), breakShowCommand(a), breakBookCommand(a), breakRulesCommand(a), breakEndRuleCommand(a),
+		breakActionCommand(a, "reverse", "undo the bookings of breaks, and reopen their rows; a second operator approves the action",
+			"--reason 'it was no charge'"),
 		breakActionCommand(a, "assign", "give breaks an owner", "--to amina --reason 'she has the statement'"),
 		breakActionCommand(a, "note", "add the reason to breaks as a note", "--reason 'the provider is looking into it'"),
 		breakActionCommand(a, "dismiss", "close breaks without moving money", "--reason 'corrected by the bank'"),

@@ -26,16 +26,27 @@ type bookings struct {
 	// ofRows has the latest of these bookings, by row.
 	ofRows map[string]ops.Booking
 	rules  []ops.Booking
+	// reversals counts the reversed bookings, with the keys of amounts. formerMatches has the payments of the reversed matches, by day.
+	reversals     map[string]int
+	formerMatches map[string][]string
 }
 
 func indexBookings(all []ops.Booking) bookings {
 	x := bookings{links: map[string]ops.Booking{}, amounts: map[string]int64{}, ofRows: map[string]ops.Booking{}}
+	x.reversals, x.formerMatches = map[string]int{}, map[string][]string{}
 	for _, b := range all {
+		if b.ReversedAt != 0 {
+			x.reversals[differenceOf(b.Booking)]++
+			if b.Kind == contract.BookMatch {
+				x.formerMatches[b.Day] = append(x.formerMatches[b.Day], b.Reference)
+			}
+			continue
+		}
 		if b.Kind.NamesPayment() {
 			x.links[b.Row] = b
 			continue
 		}
-		x.amounts[cmp.Or(b.Row, b.Key)] += signedMinor(b.Amount.Value, b.Amount.Currency)
+		x.amounts[differenceOf(b.Booking)] += signedMinor(b.Amount.Value, b.Amount.Currency)
 		if b.Row != "" {
 			x.ofRows[b.Row] = b
 		}
@@ -48,6 +59,9 @@ func indexBookings(all []ops.Booking) bookings {
 
 // ruleFor returns the booking whose rule books a row, or nil. The rows that a rule has booked stay booked when it ends.
 func (x bookings) ruleFor(l line, from *ops.StoredStatement) *ops.Booking {
+	if x.reversals[l.ID] > 0 { // operators have reopened it, and so they decide
+		return nil
+	}
 	for i, b := range x.rules {
 		inForce := from.Date >= b.Day && (b.RuleEndedAt == 0 || from.StoredAt < b.RuleEndedAt)
 		sameWay := l.Directed && (l.Amount.Minor < 0) == strings.HasPrefix(b.Amount.Value, "-")
@@ -143,6 +157,14 @@ func (s *Service) repeatBookedDays(ctx context.Context, tenant string) error {
 // CheckBooking returns what stands against a booking in the stored rows and payments, or "". No run judges a dismissed break again, so
 // its row may have been withdrawn or booked since.
 func (s *Service) CheckBooking(ctx context.Context, tenant string, b contract.Booking) (problem string, err error) {
+	all, err := ops.NewBookings(s.store).History(ctx, tenant)
+	if err != nil {
+		return "", err
+	}
+	booked := indexBookings(all)
+	if booked.reversals[differenceOf(b)] != b.Reversals {
+		return "a reversal has replaced the break with a new one", nil
+	}
 	if b.Row == "" {
 		return "", nil
 	}
@@ -157,16 +179,12 @@ func (s *Service) CheckBooking(ctx context.Context, tenant string, b contract.Bo
 		}
 	}
 	if !stored {
-		return s.checkWithdrawn(ctx, tenant, b)
+		return booked.checkWithdrawn(b), nil
 	}
 	if b.Kind != contract.BookCredit && b.Kind != contract.BookReturn {
 		return "", nil
 	}
-	all, err := ops.NewBookings(s.store).List(ctx, tenant)
-	if err != nil {
-		return "", err
-	}
-	if slices.ContainsFunc(all, func(o ops.Booking) bool { return o.Row == b.Row && o.Kind != contract.BookMatch }) {
+	if slices.ContainsFunc(all, func(o ops.Booking) bool { return o.Row == b.Row && o.ReversedAt == 0 && o.Kind != contract.BookMatch }) {
 		return "the row is booked under another break", nil
 	}
 	return s.findLatePayment(ctx, tenant, b, names)

@@ -96,6 +96,7 @@ func (r *rules) judge(g *group) (v verdict) {
 		r.judgeBooks(g, &v)
 	}
 	r.judgeStatements(g, &v)
+	r.bookings.reopen(v.findings)
 	return v
 }
 

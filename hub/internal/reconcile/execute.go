@@ -92,7 +92,7 @@ func historyOf(s *ops.Store) storedHistory {
 }
 
 func (h storedHistory) Bookings(ctx context.Context, tenant string) ([]ops.Booking, error) {
-	return h.bookings.List(ctx, tenant)
+	return h.bookings.History(ctx, tenant)
 }
 
 func (h storedHistory) EachOpen(ctx context.Context, tenant, run string, visit func(*ops.BreakCase) error) error {

@@ -58,6 +58,9 @@ func (r *intake) joinEntries(ctx context.Context, lines []line) error {
 
 // loadRowsOfDay copies the rows that the day's other statements have stored, and their payments. The day's figures need them all.
 func (r *intake) loadRowsOfDay(ctx context.Context) error {
+	if err := r.loadFormerMatches(ctx); err != nil {
+		return err
+	}
 	var linked []string
 	for _, b := range r.bookings.links {
 		if b.Day == r.date {

@@ -46,11 +46,10 @@ func (x bookings) withdrawnFinding(g *group, b *contract.Booking, current *ops.S
 }
 
 // checkWithdrawn allows only one booking of a withdrawn row: the one that cancels its others.
-func (s *Service) checkWithdrawn(ctx context.Context, tenant string, b contract.Booking) (problem string, err error) {
-	all, err := ops.NewBookings(s.store).List(ctx, tenant)
-	left := indexBookings(all).amounts[b.Row] + signedMinor(b.Amount.Value, b.Amount.Currency)
+func (x bookings) checkWithdrawn(b contract.Booking) (problem string) {
+	left := x.amounts[b.Row] + signedMinor(b.Amount.Value, b.Amount.Currency)
 	if b.Kind.NamesPayment() || left != 0 {
-		problem = "the row's statement was replaced"
+		return "the row's statement was replaced"
 	}
-	return problem, err
+	return ""
 }

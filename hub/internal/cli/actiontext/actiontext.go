@@ -26,6 +26,7 @@ func Request(a contract.OperatorAction) []string {
 		add("target", Target(t))
 		if b := t.Booking; b != nil {
 			add(string(b.Kind), strings.Join(strings.Fields(fmt.Sprintln(b.Place, b.Amount.Value, b.Amount.Currency, b.Reference, b.Text)), " "))
+			add("reverses", string(b.Reverses))
 			if b.Rule != nil {
 				add("rule", fmt.Sprintf("rows with %q, up to %s each", b.Rule.Text, b.Rule.Limit))
 			}

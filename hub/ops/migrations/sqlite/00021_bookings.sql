@@ -9,15 +9,17 @@ CREATE INDEX reconciliations_unarchived ON reconciliations (created_at) WHERE ar
 CREATE INDEX break_cases_run ON break_cases (run, seq);
 CREATE INDEX break_cases_cleared ON break_cases (closed_by, seq) WHERE state = 'CLEARED';
 
--- Bookings derive from operators' actions, and do not expire. ends_rule is 1 for the action that ends the rule of a booking.
+-- Bookings derive from operators' actions, and do not expire. step is booking, end-rule or reversal.
+-- A step has the days from day to last_day reconciled again.
 CREATE TABLE bookings (
 	break_id  TEXT NOT NULL,
-	ends_rule INTEGER NOT NULL,
+	step      TEXT NOT NULL,
 	tenant    TEXT NOT NULL,
 	day       TEXT NOT NULL,
+	last_day  TEXT NOT NULL,
 	booked_at INTEGER NOT NULL,
 	record    TEXT NOT NULL,
-	PRIMARY KEY (break_id, ends_rule)
+	PRIMARY KEY (break_id, step)
 );
 
 -- The payments and rows behind each figure of a day's latest run, in pages.

@@ -44,6 +44,14 @@ export function bookBreaks(cases: BreakCase[], as: BookingKind): Act {
   };
 }
 
+export function reverseBookings(cases: BreakCase[]): Act {
+  const ids = cases.map(c => c.id);
+  return {
+    title: 'book.reverse', subject: subjectOf(cases), button: 'book.reverse', path: '/api/v1/breaks/reverse', fields: [],
+    body: () => ({ ids }), command: () => ['break', 'reverse', ...ids],
+  };
+}
+
 export const endRule = (tenant: string, r: Rule): Act => ({
   title: 'breaks.end-rule', subject: r.rule.descriptionText, button: 'breaks.end-rule', fields: [],
   path: `${rulesPath(tenant)}/${encodeURIComponent(r.breakId)}/end`, body: () => ({}), command: () => ['break', 'end-rule', r.breakId, '--tenant', tenant],

@@ -7,7 +7,7 @@ import { t } from '../texts/index.svelte';
 /** It is empty for an action whose own fields say it all, and while its payment or batch is not known. */
 export function effectOf({ action }: Action, payment?: Transfer, batch?: BatchPreview): string {
   if (batch?.status === 'HELD') {
-    const all = action.kind === 'approve-batch' && !batch.retryOf;
+    const all = action.kind === 'approve-batch' && (batch.draft || !batch.retryOf);
     const amount = batch.totals.map(x => money((all ? x.all : x.new).amount, x.all.currency)).join(' + ');
     return t(all ? 'effect.approve-batch' : 'effect.approve-new-rows', { amount });
   }

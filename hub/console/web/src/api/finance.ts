@@ -18,6 +18,7 @@ export interface BreakCase {
   break: Break;
   actions: Resolution[];
   booked?: boolean;
+  reversed?: boolean;
   notes?: { actionId: string; at: number; by: string; what: string; assignee?: string; text: string }[];
 }
 

@@ -301,7 +301,8 @@ export interface Volumes { step: number; total: Volume; points: Volume[] }
 export type BookingKind = 'match' | 'credit' | 'return' | 'charge' | 'transfer' | 'write-off';
 
 export interface Booking {
-  kind: BookingKind | 'end-rule';
+  kind: BookingKind | 'end-rule' | 'reversal';
+  reverses?: BookingKind;
   place: string;
   amount?: { amount: string; currency: string };
   descriptionText?: string;

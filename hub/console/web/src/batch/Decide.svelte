@@ -37,7 +37,7 @@
 {:else}
   <div class="row">
     <button type="button" class="main" onclick={() => pay('approve-new-rows', usual)}>{t(usual)}</button>
-    {#if b.duplicateRows && !b.retryOf}<button type="button" onclick={() => pay('approve', 'batch.pay.all')}>{t('batch.pay.all')}</button>{/if}
+    {#if b.duplicateRows && (b.draft || !b.retryOf)}<button type="button" onclick={() => pay('approve', 'batch.pay.all')}>{t('batch.pay.all')}</button>{/if}
     <button type="button" onclick={() => { discarding = true; }}>{t('batch.discard')}</button>
   </div>
 {/each}

@@ -48,6 +48,7 @@
             <p class="wrap">
               <a href={to('/payments/' + part(r.transactionId))}>{t('batch.row')} {r.row}: {money(r.amount.amount, r.amount.currency)}</a><br />
               <span class="soft small">{r.reason ?? r.code}</span>
+              {#if r.skippedBy}<br /><a class="wait small" href={to('/batches/' + part(r.skippedBy))}>{t('batch.retry.skipped')}</a>{/if}
             </p>
             {#if r.retriedBy}
               <a href={to('/batches/' + part(r.retriedBy))}>{t('batch.retried')}</a>

@@ -1,7 +1,7 @@
 <script lang="ts">
   // The actions that fit every one of some breaks.
   import { ask } from '../act/ask.svelte';
-  import { bookBreaks, bookingsFor, subjectOf } from '../act/bookings';
+  import { bookBreaks, bookingsFor, reverseBookings, subjectOf } from '../act/bookings';
   import { assignBreaks, noteBreaks, resolveBreaks } from '../act/finance';
   import type { BreakCase } from '../api/finance';
   import { t } from '../texts/index.svelte';
@@ -15,6 +15,7 @@
 
 <div class="row">
   {#if bookings.length}<button type="button" class="main" onclick={() => { choosing = true; }}>{t('book')}</button>{/if}
+  {#if cases.every(c => c.booked && !c.reversed)}<button type="button" onclick={() => ask(reverseBookings(cases), done)}>{t('book.reverse')}</button>{/if}
   {#if fitting.length}<button type="button" onclick={() => ask(assignBreaks(cases), done)}>{t('breaks.assign')}</button>{/if}
   <button type="button" onclick={() => ask(noteBreaks(cases), done)}>{t('breaks.note')}</button>
   {#each fitting as what (what)}<button type="button" onclick={() => ask(resolveBreaks(cases, what), done)}>{t(`breaks.${what}`)}</button>{/each}

@@ -28,6 +28,7 @@
         </div>
         <BreakActions cases={[c]} done={() => { found.again(); waiting.again(); }} />
       </header>
+      {#if c.reversed}<p class="effect">{t('book.reversed')} <a href={to('/breaks?tenant=' + part(c.tenantId))}>{t('book.reversed.next')}</a></p>{/if}
       {#if waiting.data?.items.length}<section class="card"><header><h2>{t('breaks.waiting')}</h2></header><ActionRows actions={waiting.data.items} /></section>{/if}
       <div class="two">
         <section class="card" aria-label={t('break.hub')}><header><h2>{t('break.hub')}</h2></header>

@@ -1,0 +1,84 @@
+package reconcile
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/ops"
+)
+
+// differenceOf names what a booking accounts for: its row, or the key of a difference without one.
+func differenceOf(b contract.Booking) string { return cmp.Or(b.Row, b.Key) }
+
+// PlanReversal returns the booking that reverses that of a break, or else what stands against it.
+func PlanReversal(ctx context.Context, s *Service, tenant, breakID string) (reversal contract.Booking, problem string, err error) {
+	all, err := ops.NewBookings(s.store).History(ctx, tenant)
+	if err != nil {
+		return reversal, "", err
+	}
+	i := slices.IndexFunc(all, func(b ops.Booking) bool { return b.Break == breakID })
+	if i < 0 {
+		return reversal, "it has no booking", nil
+	}
+	b := all[i]
+	switch {
+	case b.ReversedAt != 0:
+		return reversal, "its booking is reversed already", nil
+	case b.Kind == contract.BookReturn:
+		return reversal, "its return has moved a customer's money, and a return cannot be refunded: " +
+			"make a new payment between that account and the right one", nil
+	case b.Kind == contract.BookCredit:
+		id, err := creditedPayment(ctx, s, tenant, b.Reference)
+		return reversal, "its credit has moved a customer's money: give that back to the payer with payhub transfer refund " + id +
+			", or make a new payment from that account to the right one", err
+	}
+	for _, later := range all[i+1:] {
+		if later.ReversedAt == 0 && differenceOf(later.Booking) == differenceOf(b.Booking) {
+			return reversal, "the later booking of the break " + later.Break + " builds on it, so reverse that first", nil
+		}
+	}
+	if invalid := s.validate(ops.Reconciliation{Tenant: tenant, Date: b.Day}, nil); invalid != nil { // no run could reopen the row
+		return reversal, invalid.Error(), nil
+	}
+	reversal = b.Booking
+	reversal.Kind, reversal.Reverses = contract.BookReversal, b.Kind
+	return reversal, "", nil
+}
+
+// creditedPayment returns the id of the payment with a receipt, or a placeholder if the store lacks it.
+func creditedPayment(ctx context.Context, s *Service, tenant, receipt string) (string, error) {
+	id := "ID"
+	err := ops.NewPaymentRecords(s.store).Named(ctx, []string{receipt}, func(t *ops.PaymentRecord) error {
+		if t.PayeeTenant == tenant && t.Details.Original == "" {
+			id = t.TransactionID
+		}
+		return nil
+	})
+	return id, err
+}
+
+// reopen gives each difference whose booking was reversed a new break. A break that an operator has closed never opens again, so a
+// store can apply runs and decisions in any order.
+func (x bookings) reopen(findings []finding) {
+	for i := range findings {
+		f := &findings[i]
+		if f.Item == nil {
+			continue
+		}
+		if f.Item.Reversals = x.reversals[cmp.Or(f.Item.Row, f.Item.Key)]; f.Item.Reversals > 0 {
+			f.subject += fmt.Sprint(" after reversal ", f.Item.Reversals)
+		}
+	}
+}
+
+// loadFormerMatches adds the payments to which the day's rows are no longer matched. They may lack a row again, and be of another day.
+func (r *intake) loadFormerMatches(ctx context.Context) error {
+	return r.lookUp(ctx, r.bookings.formerMatches[r.date], func(t *ops.PaymentRecord, p payment) {
+		if p.concerns(r.tenant) {
+			r.addPayment(t, p, true)
+		}
+	})
+}
