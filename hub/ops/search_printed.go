@@ -59,9 +59,10 @@ func searchOthers(ctx context.Context, s *Store, text string) (hits []Hit, err e
 			WHERE correlation_id = ? OR lower(record) LIKE lower(?) ESCAPE '!'
 		UNION SELECT 'actions', id FROM actions WHERE substr(id, 1, 64) = ?
 		UNION SELECT 'breaks', id FROM break_cases WHERE id = ?
+		UNION SELECT 'breaks', id FROM break_cases WHERE state = 'OPEN' AND kind = 'missing-in-hub' AND transaction_id = ?
 		UNION SELECT 'reconciliations', id FROM reconciliations WHERE id = ? LIMIT ?`
 	file := `%"fileName":"` + likeText(text) + "%"
-	err = s.each(ctx, query, []any{text, text, file, text, text, text, mostFound}, func(r row) error {
+	err = s.each(ctx, query, []any{text, text, file, text, text, text, text, mostFound}, func(r row) error {
 		var hit Hit
 		err := r.Scan(&hit.Kind, &hit.ID)
 		hits = append(hits, hit)

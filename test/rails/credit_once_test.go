@@ -98,3 +98,11 @@ func TestTheRowOfADecidedCollectionIsCreditedOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestTheReceiptOfALostPaybillFindsItsBreak(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{})
+		id := h.lostPaybill("RCP0001", "Paybill")
+		h.expectAt("/api/v1/search?q=RCP0001", `"kind":"breaks"`, `"id":"`+id)
+	})
+}

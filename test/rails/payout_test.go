@@ -195,6 +195,19 @@ func TestLateSuccessAfterAborted(t *testing.T) {
 	})
 }
 
+func TestAFailedPayoutIsExportedWithoutItsFee(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{
+			tenant: ", hooks: {payer: {fees: {decision: fees-and-limits}}}", args: []string{"--flows", dev.Root() + "/examples/fees-and-limits"},
+		})
+		h.await(h.payOut("20"), "COMMITTED")
+		h.adapter.respond(rejected, rejected)
+		h.await(h.payOut("20"), "ABORTED")
+		h.expectAt("/api/v1/transfers.csv?state=COMMITTED", ",0.30,USD,20.30,USD,payout,acme,R-1")
+		h.expectAt("/api/v1/transfers.csv?state=ABORTED", ",,,,,payout,acme,")
+	})
+}
+
 func TestPayoutRunsHooks(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{
