@@ -7,11 +7,6 @@ package payment
 // firstPinned is the number that begins the block of the rail at an index of the route.
 func firstPinned(p *Payment, index int) int { return len(p.route()) + (1+index)*maxHalts(p) }
 
-// IsPinnedRetry reports whether a payout is a further attempt on a rail that is not the last of its route.
-func IsPinnedRetry(p *Payment, o *Operation) bool {
-	return isPayout(o) && o.Attempt >= firstPinned(p, 0)
-}
-
 // attemptCount is how many numbers the payouts of a payment can have.
 func attemptCount(p *Payment) int {
 	if !p.Terms.Ruleset().Queues {

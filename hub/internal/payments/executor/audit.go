@@ -99,9 +99,6 @@ func (d *delivery) audit(ctx context.Context, o *payment.Operation) (found *paym
 		}
 		return nil, "a request for " + o.Reference + " may still be on its way"
 	}
-	if o.State == "" && payment.IsPinnedRetry(p, o) && hasFallback(ctx, d, o, rail.Done) { // the payout would have gone there instead
-		return nil, ""
-	}
 	if o.Kind == payment.Payout && at.traits(ctx).NeverNone && d.expired(p.Restore.At) && !p.AwaitsPlace() {
 		if o.State == "" && p.Undecided() != nil { // an earlier attempt is in doubt, and the operator looks for any payout
 			return nil, ""

@@ -279,6 +279,8 @@ type provider struct {
 	neverNone string
 	// misfit is the rail that requires a field which no payment has.
 	misfit string
+	// silentAbout is the reference of an operation whose queries fail.
+	silentAbout string
 }
 
 // onRail is one of the provider's rails. They share its books, and none knows the requests of another.
@@ -311,7 +313,7 @@ func (r onRail) Query(ctx context.Context, op rail.Operation) rail.Result {
 	if slices.ContainsFunc(r.requests, func(q *railRequest) bool { return q.Reference == op.Reference && q.Party.FSP != r.id }) {
 		answer = rail.Result{State: rail.None}
 	}
-	if answer.State == rail.None && r.id == r.neverNone {
+	if answer.State == rail.None && r.id == r.neverNone || op.Reference == r.silentAbout {
 		return rail.Result{}
 	}
 	return answer

@@ -81,14 +81,13 @@ func pin(ctx context.Context, d *delivery, r *payment.Result) {
 		return
 	}
 	o := d.payment.Operation(r.Reference)
-	r.Pinned = len(payment.LaterRails(d.payment, o)) > 0 && !hasFallback(ctx, d, o, rail.Done, rail.Unknown)
+	r.Pinned = len(payment.LaterRails(d.payment, o)) > 0 && !hasFallback(ctx, d, o)
 }
 
-// hasFallback reports whether checkFit gives one of some states for a rail that follows that of a payout.
-func hasFallback(ctx context.Context, d *delivery, o *payment.Operation, fits ...rail.State) bool {
-	route := d.payment.Terms.Route
-	return slices.ContainsFunc(route[slices.Index(route, o.Rail)+1:], func(id string) bool {
-		return slices.Contains(fits, checkFit(ctx, d, d.payment.Leg(o.Leg), id).State)
+// hasFallback reports whether a rail that follows that of a payout may be able to carry it.
+func hasFallback(ctx context.Context, d *delivery, o *payment.Operation) bool {
+	return slices.ContainsFunc(payment.LaterRails(d.payment, o), func(id string) bool {
+		return checkFit(ctx, d, d.payment.Leg(o.Leg), id).State != rail.Rejected
 	})
 }
 

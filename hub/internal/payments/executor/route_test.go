@@ -104,3 +104,27 @@ func TestAHaltedPayoutStaysOnTheLastRailThatFits(t *testing.T) {
 		})
 	}
 }
+
+// The fallback did not fit before the restore, so the first rail has paid at a retry. It fits now, which proves nothing about the past.
+func TestAnAuditDoesNotPassOverARetryWhoseQueryFails(t *testing.T) {
+	payout := terms()
+	payout.PayeeTenant, payout.PayeeRail, payout.Route = "", "acme", []string{"acme", "second"}
+	payout.Rules = payment.CurrentRules
+	h := startReady(t, contract.PaymentPayout, payout)
+	backup := slices.Clone(h.rows)
+	h.provider.misfit, h.provider.first, h.provider.halts = "second", rail.Rejected, true
+	h.run(time.Minute)
+	h.provider.first, h.provider.halts = rail.Done, false
+	h.run(10 * time.Minute)
+	sent := len(h.provider.requests)
+
+	h.provider.misfit, h.provider.silentAbout = "", h.provider.requests[sent-1].Reference
+	h.restore(backup)
+	h.run(5 * time.Minute)
+	h.provider.silentAbout = ""
+	h.run(10 * time.Minute)
+	h.expect(contract.Committed, "")
+	if len(h.provider.requests) != sent {
+		t.Errorf("got %d requests, want the %d from before the restore:\n%s", len(h.provider.requests), sent, h.describe())
+	}
+}
