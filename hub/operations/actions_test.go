@@ -15,8 +15,10 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	rails "github.com/payhub/payhub/hub/internal/payments/places"
 	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 const because = `{"reason":"the ledger is back"}`
@@ -423,5 +425,15 @@ func TestACopiedRequestIsWorthNothing(t *testing.T) {
 	copied.TLS = &tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{Subject: pkix.Name{CommonName: "grace"}}}}}
 	if actor, err := operations.Certificates("ada")(copied, operations.Read); err == nil {
 		t.Errorf("taken out of the list, it is %q", actor)
+	}
+}
+
+func TestAPauseCanBeRequestedWhileTheStoreIsDown(t *testing.T) {
+	rail := &rails.Configured{}
+	rail.Place = payment.Place{Tenant: "greenbank", Rail: "acme"}
+	d := newDesk(t, operations.Rails(rails.Set{rail}), operations.FourEyes(time.Hour, contract.ActionPauseRail))
+	d.store.Close()
+	if got := d.acts(202, "/api/v1/rails/greenbank/acme/pause", because, "X-Operator: grace"); got.State != contract.ActionStateWaiting {
+		t.Errorf("the action is %s, want it to wait for its approval", got.State)
 	}
 }

@@ -101,8 +101,11 @@ func (a *API) alone(ctx context.Context, action contract.OperatorAction) error {
 	}
 	for _, t := range action.Targets[:min(len(action.Targets), 10)] {
 		target := cmp.Or(t.TransactionID, t.Message, t.Batch, t.Break)
-		if target == "" {
-			target = strconv.FormatInt(cmp.Or(t.Incident, t.Instance), 10)
+		if key := cmp.Or(t.Incident, t.Instance); target == "" && key != 0 {
+			target = strconv.FormatInt(key, 10)
+		}
+		if target == "" { // the store has no name for a place, and its outage must not keep an operator from pausing one
+			continue
 		}
 		waiting, err := ops.NewJournal(a.store).Actions(ctx, ops.ActionFilter{State: string(contract.ActionStateWaiting), Kind: string(action.Kind), Target: target}, ops.Page{Limit: 1})
 		if err != nil {
