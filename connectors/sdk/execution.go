@@ -118,7 +118,7 @@ func (e *execution) send(ctx context.Context, v verdict) error {
 		return err
 	case kindPending:
 		_, err := gateway.FailJob(ctx, &gatewaypb.FailJobRequest{
-			JobKey: e.job.Key, Retries: max(e.job.Retries, 1), ErrorMessage: v.message, RetryBackOff: v.after.Milliseconds(), Variables: v.variables,
+			JobKey: e.job.Key, Retries: max(e.job.Retries, 1), ErrorMessage: v.message, RetryBackOff: backoffMillis(v.after), Variables: v.variables,
 		})
 		return err
 	case kindNotSent:
@@ -151,7 +151,7 @@ func (e *execution) send(ctx context.Context, v verdict) error {
 		}
 		_, err = gateway.FailJob(ctx, &gatewaypb.FailJobRequest{
 			JobKey: e.job.Key, Retries: retries, ErrorMessage: v.message,
-			RetryBackOff: v.after.Milliseconds(), Variables: string(local),
+			RetryBackOff: backoffMillis(v.after), Variables: string(local),
 		})
 		return err
 	}
@@ -162,4 +162,12 @@ func (e *execution) send(ctx context.Context, v verdict) error {
 // transient says whether the same command may succeed later.
 func transient(c codes.Code) bool {
 	return c == codes.Unavailable || c == codes.ResourceExhausted || c == codes.DeadlineExceeded || c == codes.Aborted
+}
+
+// backoffMillis rounds up. A job that waits for a deadline would otherwise spin through the last millisecond.
+func backoffMillis(after time.Duration) int64 {
+	if after%time.Millisecond > 0 {
+		return after.Milliseconds() + 1
+	}
+	return after.Milliseconds()
 }
