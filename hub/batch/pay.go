@@ -98,21 +98,23 @@ func (p payer) advance(ctx context.Context, s contract.BatchStep, instance int64
 		}
 		next.Started += started
 	}
-	moved := len(found.open) < len(next.Open) || next.Started > s.Progress.Started
+	ended := len(next.Open) + next.Started - s.Progress.Started - len(found.open)
 	next.Open, next.Sums, next.Unpaid = append([]int{}, found.open...), found.sums, found.unpaid
 	slices.Sort(next.Open)
 	next.Over = next.Started == s.Batch.Payments && len(next.Open) == 0
-	next.Pause = pause(next, s.Batch.Payments, moved)
+	next.Pause = pause(next, s.Batch.Payments, ended)
 	return next, nil
 }
 
 // pause is how many seconds to wait before the next step: none while there are rows to pay, else ever longer until something moves.
-func pause(p contract.BatchProgress, payments int, moved bool) int {
+func pause(p contract.BatchProgress, payments int, ended int) int {
 	switch {
 	case p.Over, p.Started < payments && len(p.Open) < mostOpen:
 		return 0
-	case moved:
+	case 10*ended >= len(p.Open):
 		return 1
+	case ended > 0: // each step reads all open rows, which is wasteful while a slow place pays them one by one
+		return min(max(1, 2*p.Pause), 15)
 	}
 	return min(max(1, 2*p.Pause), 60)
 }
