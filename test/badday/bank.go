@@ -25,6 +25,8 @@ type bankPayout struct {
 	returned    bool
 }
 
+const bankDone = `{"state":"done","providerReference":"BK%d"}`
+
 func (b *httpBank) serve(w http.ResponseWriter, r *http.Request) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -40,9 +42,9 @@ func (b *httpBank) serve(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path == "/capabilities":
 		fmt.Fprintf(w, `{"operations":["payout","collect"],"idempotent":true,"issuer":%q}`, b.issuer)
 	case known && paid.returned:
-		fmt.Fprintf(w, `{"state":"returned","returnId":"RT%d"}`, paid.cents)
+		fmt.Fprintf(w, `{"state":"returned","providerReference":"BK%d","returnId":"RT%[1]d"}`, paid.shillings())
 	case known:
-		fmt.Fprint(w, `{"state":"done"}`)
+		fmt.Fprintf(w, bankDone, paid.shillings())
 	case r.Method == http.MethodGet:
 		fmt.Fprint(w, `{"state":"none"}`)
 	case json.NewDecoder(r.Body).Decode(&order) != nil:
@@ -55,7 +57,7 @@ func (b *httpBank) serve(w http.ResponseWriter, r *http.Request) {
 			credit.cents = -credit.cents
 		}
 		b.paid[r.URL.Path] = &bankPayout{entry: credit, callbackURL: order.CallbackURL}
-		fmt.Fprint(w, `{"state":"done"}`)
+		fmt.Fprintf(w, bankDone, credit.shillings())
 	}
 }
 
@@ -80,13 +82,13 @@ func (b *httpBank) giveBack(shillings int64) bool {
 	return true
 }
 
-func (b *httpBank) entries() (all []entry) {
+func (b *httpBank) rows() (all []row) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, paid := range b.paid {
-		all = append(all, paid.entry)
+		all = append(all, row{paid.entry, fmt.Sprint("BK", paid.shillings())})
 		if paid.returned {
-			all = append(all, entry{bank, paid.account, -paid.cents})
+			all = append(all, row{entry{bank, paid.account, -paid.cents}, fmt.Sprint("RT", paid.shillings())})
 		}
 	}
 	return all

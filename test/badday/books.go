@@ -72,21 +72,29 @@ func (w *World) readBooks(hub Hub) *books {
 	return b
 }
 
-func (b *books) readRails(w *World) {
+// railRows returns what the rails that send statements have executed.
+func (w *World) railRows() (rows []row) {
 	for _, moved := range w.mpesa.Transactions() {
 		if moved.Kind == "prompt" || moved.Kind == "paybill" {
 			moved.Shillings = -moved.Shillings
 		}
-		b.entries = append(b.entries, entry{mpesa, moved.Phone, 100 * moved.Shillings})
+		rows = append(rows, row{entry{mpesa, moved.Phone, 100 * moved.Shillings}, moved.Receipt})
 	}
 	for _, moved := range w.mtn.Transactions() {
 		if moved.Kind == "requesttopay" {
 			moved.Amount = moved.Amount.Neg()
 		}
-		b.entries = append(b.entries, entry{mtn, moved.Phone, moved.Amount.Minor})
+		rows = append(rows, row{entry{mtn, moved.Phone, moved.Amount.Minor}, moved.Receipt})
 	}
 	for _, server := range w.banks {
-		b.entries = append(b.entries, server.entries()...)
+		rows = append(rows, server.rows()...)
+	}
+	return rows
+}
+
+func (b *books) readRails(w *World) {
+	for _, r := range w.railRows() {
+		b.entries = append(b.entries, r.entry)
 	}
 	for _, transfer := range w.scheme.Transfers() {
 		if transfer.State == committed {

@@ -102,6 +102,7 @@ var cases = []dayCase{
 	{name: "reversed-collection", play: func(d *Day, _ *devHub) { reversedCollection(d, 0, 40*second) }, leastCommitted: 100},
 	{name: "corrected-payroll", play: func(d *Day, _ *devHub) { correctedPayroll(d, 0, 20*second) }, leastCommitted: 75},
 	{name: "cancellations", play: func(d *Day, _ *devHub) { cancellations(d, 0, minute) }},
+	{name: "reviews", play: reviews, leastCommitted: 33},
 	{name: "redeployed-flows", play: redeployedFlows},
 	{name: "wrong-decision", play: wrongDecision, leastCommitted: 100},
 	{name: "unmatched-callback", play: unmatchedCallback},

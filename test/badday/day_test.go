@@ -14,7 +14,7 @@ func TestACalmDay(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		d, _ := begin(t, testkit.Seed(t))
 		d.Traffic(52, time.Minute)
-		d.End().Expect(t)
+		d.CloseBooks(d.End()).Expect(t)
 	})
 }
 
@@ -31,6 +31,6 @@ func TestABadDay(t *testing.T) {
 		length := 3*time.Minute + time.Duration(payments)*time.Second/2
 		d.Traffic(payments, length)
 		d.Events(8+payments/250, length)
-		d.End().Expect(t)
+		d.CloseBooks(d.End()).Expect(t)
 	})
 }

@@ -113,8 +113,8 @@ func (judge) wrongMoney(p *payment) string {
 	switch amount := 100 * p.shillings; {
 	case debited != 0 && debited != amount+p.fee(), credited != 0 && credited != amount:
 		return "another amount has moved"
-	case credited != 0 && p.to.account == sanctioned:
-		return "it was paid although the screening rejects it"
+	case credited != 0 && p.forbidden:
+		return "it was paid although " + p.rejection
 	case !p.cancelled.IsZero() && len(p.calls) > 0 && p.calls[0].from.Sub(p.cancelled) > tolerableDelay:
 		return "it was sent after its cancellation"
 	case slices.ContainsFunc(p.calls, latePrompt):

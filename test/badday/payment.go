@@ -41,8 +41,23 @@ type payment struct {
 	from, to  party
 	shillings int64
 	inBatch   bool
+	circumstances
+	submission
+	// listed is the payment in the operations API at the day's end, and unattended is the same before the operator began.
+	listed, unattended listing
+	status             string // in the payment API
+	decision           string
+	webhooks           []webhook
+	calls              []call
+	entries, holds     []entry
+}
+
+// circumstances are what the script knows about a payment, and the judge needs.
+type circumstances struct {
 	// rejection is the reason for which a place or a check may reject the payment.
 	rejection string
+	// forbidden is set if the payee must not be paid.
+	forbidden bool
 	// forgotten is set if the hub was reset to a time before the payment.
 	forgotten bool
 	// within is the time after which the payment counts as delayed by others, even if its places were busy. Zero is no limit.
@@ -53,15 +68,6 @@ type payment struct {
 	cancelled time.Time
 	// free is set if staff had removed the fee before the payment.
 	free bool
-
-	submission
-	// listed is the payment in the operations API at the day's end, and unattended is the same before the operator began.
-	listed, unattended listing
-	status             string // in the payment API
-	decision           string
-	webhooks           []webhook
-	calls              []call
-	entries, holds     []entry
 }
 
 // submission is what the caller saw.

@@ -80,3 +80,16 @@ func TestAPlantedFaultRaisesItsCount(t *testing.T) {
 		})
 	}
 }
+
+func TestARowThatNothingExplainsIsCountedAtTheClose(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		d, _ := begin(t, 1)
+		d.Traffic(len(ways), second)
+		score := d.End()
+		d.timeout = second
+		d.world.banks[0].paid["made in the portal"] = &bankPayout{entry: entry{bank, "254700000000", 900_00}}
+		if found := d.CloseBooks(score).findings[unexplained]; len(found) != 2 {
+			t.Errorf("got %q, want the row's break and the bank's position", found)
+		}
+	})
+}

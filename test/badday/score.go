@@ -27,9 +27,9 @@ type Score struct {
 	troubles []trouble
 	findings map[count][]string
 
-	payments, committed, unattended int64
-	requests, refused               int64
-	openMessages                    int
+	payments, committed, unattended, repeated int64
+	requests, refused                         int64
+	openMessages, matchedByHand               int
 }
 
 func (s *Score) add(c count, finding string) { s.findings[c] = append(s.findings[c], finding) }
@@ -41,6 +41,9 @@ func (s *Score) addPayment(p *payment, reasons map[count]string) {
 	}
 	if p.unattended.final() {
 		s.unattended++
+	}
+	if len(p.refusals) > 0 {
+		s.repeated++
 	}
 	for c, reason := range reasons {
 		if reason != "" {
@@ -55,9 +58,10 @@ func (s *Score) String() string {
 	for _, c := range counts {
 		parts = append(parts, fmt.Sprint(c, " ", len(s.findings[c])))
 	}
-	return fmt.Sprintf("%s; %d of %d payments committed, %d%% ended without an operator, %d%% of %d requests refused, %d messages open",
-		strings.Join(parts, ", "), s.committed, s.payments, 100*s.unattended/max(s.payments, 1),
-		100*s.refused/max(s.requests, 1), s.requests, s.openMessages)
+	const format = "%s; %d of %d payments committed, %d%% ended without an operator, %d%% were refused at first, " +
+		"%d%% of %d requests refused, %d messages open, %d rows matched by hand"
+	return fmt.Sprintf(format, strings.Join(parts, ", "), s.committed, s.payments, 100*s.unattended/max(s.payments, 1),
+		100*s.repeated/max(s.payments, 1), 100*s.refused/max(s.requests, 1), s.requests, s.openMessages, s.matchedByHand)
 }
 
 // Expect logs the score and the events, and fails the test with the story of each counted payment.

@@ -105,7 +105,7 @@ func (d *Day) Traffic(count int, length time.Duration) {
 		case p.kind == paybill:
 			p.to.account = suspenseAccount
 		case p.to.place == routed:
-			p.to.account, p.rejection = sanctioned, "the payee is sanctioned"
+			p.to.account, p.rejection, p.forbidden = sanctioned, "the payee is sanctioned", true
 		case p.kind == payout:
 			p.to.account, p.rejection = p.to.account[:8]+fullWallet, "the wallet is full"
 		case p.to.atTenant():

@@ -92,6 +92,8 @@ func (s tortureSteps) addSuites() {
 	s.add("mojaloop", "50 payments each way", "MOJALOOP_PAYMENTS=50 MOJALOOP_SEED=$SEED test/mojaloop/torture")
 	s.add("payments", "200 payments twice", "TRUTH_PAYMENTS=200 TRUTH_SEED=$SEED test/payments/torture")
 	s.add("badday", "one hub", "BADDAY_PAYMENTS=${BADDAY_PAYMENTS:-1000} "+verboseTest+"-run='^TestABadDay$' ./test/badday")
+	// Payrolls, refunds and events add the rest.
+	s.add("badday-large", "100,000 payments", "BADDAY_PAYMENTS=77000 "+verboseTest+"-run='^TestABadDay$' ./test/badday")
 	s.add("badday-nodes", "three nodes", verboseTest+"-run='^TestABadDayOnThreeNodes$' ./test/production")
 	s.add("badday-nodes", "rolling upgrade", verboseTest+"-run='^TestARollingUpgradeFromTheLastRelease$' ./test/production")
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
@@ -113,6 +115,7 @@ func tortureParts(seed int64) ([]part, error) {
 	}
 	s.addSuites()
 	parts := []part{
+		{name: "badday-large", weight: 1, least: 50 * time.Minute}, // it needs a run of its own
 		{name: "console", weight: 1, least: 30 * time.Second},
 		{name: "planted-legs", weight: 3},
 		{name: "kafka", weight: 3, least: 150 * time.Second},
