@@ -110,6 +110,7 @@ var cases = []dayCase{
 
 var largeCases = []dayCase{
 	{name: "busy-account", play: busyAccount, leastCommitted: 100},
+	{name: "two-busy-accounts", play: twoBusyAccounts, leastCommitted: 100},
 	{name: "hanging-batches", play: func(d *Day, _ *devHub) {
 		d.latency(Cobalt, "200ms", "400ms")
 		d.inject(sim.Fault{Kind: sim.Hang, Target: "cobalt/*"}, 0, 2*minute)
@@ -211,5 +212,23 @@ func busyAccount(d *Day, _ *devHub) {
 			p.isTheEvent, p.within = true, 4*minute
 		}
 		d.send(time.Duration(i)*10*second, p)
+	}
+}
+
+// twoBusyAccounts makes transfers between two Fineract accounts that each pay a payroll. A transfer needs both locks at once.
+func twoBusyAccounts(d *Day, _ *devHub) {
+	d.declare(trouble{what: "two payrolls"}, 0, 3*minute)
+	employers := []party{partyAt(Cobalt, 0), partyAt(Cobalt, 1)}
+	for _, employer := range employers {
+		rows := d.planPayroll(toBank, 40)
+		for _, row := range rows {
+			row.from, row.isTheEvent = employer, true
+		}
+		d.at(0, func() { d.payBatch(rows) })
+	}
+	for i := range 12 {
+		p := d.plan(way{transfer, Cobalt, Cobalt})
+		p.from, p.to, p.isTheEvent = employers[0], employers[1], true
+		d.send(time.Duration(i+1)*15*second, p)
 	}
 }

@@ -61,6 +61,9 @@ func (c client) do(as, method, path, body string, header map[string]string) resp
 	if as != Operator && as != Approver {
 		r.Header.Set("Platform-TenantId", as)
 	}
+	if header["X-CorrelationID"] != "" {
+		r.Header["Idempotency-Key"] = nil // it is not sent, but lets net/http repeat a request whose idle connection has just been closed
+	}
 	for name, value := range header {
 		r.Header.Set(name, value)
 	}

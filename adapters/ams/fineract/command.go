@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 const (
@@ -174,7 +175,7 @@ func (l accountLocks) lockLeaving(ctx context.Context, accounts []ams.Account, r
 	ctx, cancel := context.WithDeadline(ctx, deadline.Add(-reserve))
 	defer cancel()
 	if unlock, err = l.lock(ctx, accounts); err != nil {
-		return nil, &sdk.Busy{Cause: fmt.Errorf("other postings to the account are queued: %w", err)}
+		return nil, &sdk.Busy{Cause: amscall.ErrAccountBusy}
 	}
 	return unlock, nil
 }

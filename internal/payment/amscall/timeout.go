@@ -1,10 +1,14 @@
 package amscall
 
 import (
+	"errors"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 )
+
+// ErrAccountBusy is why an adapter did not send a write within its timeout, although the account system works.
+var ErrAccountBusy = errors.New("other postings to the account are queued")
 
 // Timeout bounds one call of an account system: a quarter more than its adapter gives one request, and at least 10 seconds.
 func Timeout(system ams.System) time.Duration {

@@ -1,7 +1,6 @@
 package executor
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/gate"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // gated is a place behind its gate. Every call of the executor passes here. One that must wait reaches no adapter: it is noted in the
@@ -33,6 +33,9 @@ const (
 // tooLate is the result of a delivery that has stalled. The place is not at fault.
 var tooLate = rail.Result{State: rail.NotSent, Busy: true, Reason: "the deadline passed before the request was sent"}
 
+// accountBusy is the result of a write that did not get the lock of its account in time.
+var accountBusy = rail.Result{State: rail.NotSent, Busy: true, Reason: amscall.ErrAccountBusy.Error()}
+
 func (g gated) read(lane, ticket string) gate.Call {
 	p := g.delivery.payment
 	return gate.Call{
@@ -52,10 +55,21 @@ func (g gated) sending(o *payment.Operation) gate.Call {
 	}
 	call.Invited = first && o.ParkedAt != 0
 	call.NoLinger = first && g.at.OnRail()
-	if call.Batch && g.writesSerially() {
-		return call.InLaneOf(cmp.Or(o.Account, d.payment.Leg(payment.PayerLeg).Account)) // a transfer names no account
+	if g.writesSerially() {
+		return call.OnAccounts(accountsOf(d.payment, o)...)
 	}
 	return call
+}
+
+// accountsOf lists the accounts that an operation writes to. For a transfer, the payer's comes first.
+func accountsOf(p *payment.Payment, o *payment.Operation) (accounts []string) {
+	if o.Kind != payment.Transfer {
+		return []string{o.Account}
+	}
+	for _, l := range p.Legs {
+		accounts = append(accounts, l.Account)
+	}
+	return accounts
 }
 
 func (g gated) writesSerially() bool {
@@ -112,6 +126,8 @@ func ResponseOf(r rail.Result, undeclared gate.Response) gate.Response {
 		return gate.Responded
 	case r.Halted, r == tooLate:
 		return gate.NoEvidence
+	case r == accountBusy:
+		return gate.Contended
 	case r.Busy:
 		return gate.Throttled
 	case r.State == rail.NotSent:

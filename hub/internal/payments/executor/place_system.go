@@ -298,6 +298,9 @@ func failure[T any](s systemPlace, outcome ams.Outcome[T]) rail.Result {
 	if rejection, ok := outcome.Rejection(); ok {
 		return rejected(rejection)
 	}
+	if outcome.Kind() == ams.KindNotSent && errors.Is(outcome.Err(), amscall.ErrAccountBusy) {
+		return accountBusy
+	}
 	throttled := sdk.IsBusy(outcome.Err()) && !errors.Is(outcome.Err(), limit.ErrOpen)
 	if throttled && outcome.Kind() == ams.KindNotSent {
 		return rail.Result{State: rail.NotSent, Busy: true, Reason: "the account system's rate limit is reached"}

@@ -28,8 +28,8 @@ type Call struct {
 	// Lane names the slots that the call shares with others, such as all holds. Completions therefore never wait behind new work.
 	Lane   string
 	Effect Effect
-	// narrow is true in the lane of an account.
-	narrow bool
+	// accounts are set by OnAccounts.
+	accounts []string
 	// Accepted is when the payment was accepted. Single payments go before batch rows, and then the oldest goes first.
 	Accepted time.Time
 	Batch    bool
@@ -74,6 +74,7 @@ type Gate struct {
 	lanes     map[string]*lane
 	kept      map[string]*Slot // by ticket
 	backlog   backlog
+	claims    claims
 	health    health
 	shortages shortages
 	meter     meter
@@ -83,7 +84,7 @@ type Gate struct {
 func New(slots int, now func() time.Time, log *slog.Logger) *Gate {
 	return &Gate{
 		slots: slots, now: now, log: log, fell: make(chan struct{}, 1),
-		lanes: map[string]*lane{}, kept: map[string]*Slot{}, shortages: shortages{byKind: map[string]*shortage{}},
+		lanes: map[string]*lane{}, kept: map[string]*Slot{}, claims: claims{}, shortages: shortages{byKind: map[string]*shortage{}},
 	}
 }
 
@@ -163,6 +164,8 @@ const (
 	Responded
 	// Throttled means that a rate limit has held the request back.
 	Throttled
+	// Contended means that other writes to its accounts have held the request back.
+	Contended
 	// Failed means that there was no usable response. The cause may be this one payment.
 	Failed
 	// Unavailable means that the connection, the credentials or the place as a whole has failed.
@@ -178,6 +181,10 @@ func (s *Slot) Leave(response Response, reason string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.now()
+	g.claims.note(s.call, response, now)
+	if response == Contended && s.call.narrow() { // a wider lane has the calls of other accounts too, and keeps its pace
+		response = Throttled
+	}
 	s.lane.adapt(response, s.entered, now)
 	g.meter.add(response, now.Sub(s.began))
 	g.observe(s.call, response, reason)

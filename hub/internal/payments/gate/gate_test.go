@@ -217,3 +217,27 @@ func TestAShortageHoldsBackOnlyWhatItCovers(t *testing.T) {
 		})
 	}
 }
+
+func TestBatchRowsYieldAContendedAccount(t *testing.T) {
+	row := payout("row")
+	row.Batch = true
+	single := payout("single").OnAccounts("rent", "wages")
+	for name, end := range map[string]func(fixture){
+		"until the single payment has had its turn": func(g fixture) { g.call(single, gate.Responded) },
+		"until it seems to have gone":               func(fixture) { time.Sleep(time.Minute) },
+	} {
+		withGate(t, name, func(t *testing.T, g fixture) {
+			g.call(single, gate.Contended)
+			if !g.admits(payout("other").OnAccounts("shop")) || !g.admits(row.OnAccounts("shop")) {
+				t.Error("the calls of another account wait")
+			}
+			if g.admits(row.OnAccounts("wages")) {
+				t.Error("a row of the account is admitted")
+			}
+			end(g)
+			if !g.admits(row.OnAccounts("wages")) {
+				t.Error("the row still waits")
+			}
+		})
+	}
+}

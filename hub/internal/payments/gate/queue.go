@@ -2,8 +2,6 @@ package gate
 
 import (
 	"context"
-	"fmt"
-	"hash/crc32"
 	"slices"
 	"time"
 )
@@ -42,26 +40,12 @@ type lingering struct {
 func (g *Gate) lane(call Call) *lane {
 	if g.lanes[call.Lane] == nil {
 		slots := g.slots
-		if call.narrow {
+		if call.narrow() {
 			slots = min(slots, slotsPerAccount)
 		}
 		g.lanes[call.Lane] = &lane{slots: slots, window: slots}
 	}
 	return g.lanes[call.Lane]
-}
-
-const (
-	// slotsPerAccount keeps an account busy: one call writes while the next gets ready.
-	slotsPerAccount = 2
-	// accountLanes bounds the lanes of one sort of call. Accounts share them by their hash.
-	accountLanes = 16
-)
-
-// InLaneOf moves a call into the narrow lane of an account whose writes wait for each other. The rows of a payroll would otherwise
-// hold all slots while they wait for their one account.
-func (c Call) InLaneOf(account string) Call {
-	c.Lane, c.narrow = fmt.Sprint(c.Lane, " ", crc32.ChecksumIEEE([]byte(account))%accountLanes), true
-	return c
 }
 
 func (c Call) goesBefore(other Call) bool {
@@ -74,6 +58,9 @@ func (c Call) goesBefore(other Call) bool {
 // hasRoom reports whether a call can have a slot. A batch row leaves one free for each single payment that waits in the engine.
 func (g *Gate) hasRoom(l *lane, call Call) bool {
 	now := g.now()
+	if call.Batch && g.claims.cover(call, now) {
+		return false
+	}
 	free := l.window - l.running
 	if free > 0 && call.Batch {
 		free -= g.backlog.queuedBefore(Call{Lane: call.Lane, Batch: true}, now)
