@@ -25,6 +25,8 @@ type Settings struct {
 	// this size together. 0 keeps all.
 	Keep    time.Duration `koanf:"keep"`
 	KeepMiB int           `koanf:"keepMiB"`
+	// Compact closes files with zstd, and without the hashes that a reader can compute.
+	Compact bool `koanf:"compact"`
 }
 
 // New gives what makes sinks with these settings.

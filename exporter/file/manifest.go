@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
@@ -70,11 +69,8 @@ func (f *File) add(items []audit.Item, bytes int64) {
 	}
 }
 
-// suffixes of a file that is written to, and of one that is closed.
-const (
-	openSuffix   = ".jsonl"
-	closedSuffix = ".jsonl.gz"
-)
+// openSuffix ends the name of a file that is written to.
+const openSuffix = ".jsonl"
 
 // next names the next file: they are numbered, and no number comes twice.
 func (m *Manifest) next() string {
@@ -96,7 +92,7 @@ func (m *Manifest) head() (h audit.Head) {
 // has tells whether a file that was written to is closed and noted.
 func (m *Manifest) has(open string) bool {
 	for i := range m.Files {
-		if m.Files[i].Name == open+".gz" {
+		if number(m.Files[i].Name) == number(open) {
 			return true
 		}
 	}
@@ -127,7 +123,7 @@ func readManifest(dir string) (m Manifest, err error) {
 	for _, f := range m.Files {
 		number := 0
 		_, bad := fmt.Sscanf(f.Name, "%d", &number)
-		if _, err := audit.ParseHash(f.Last.Hash); err != nil || bad != nil || !strings.HasSuffix(f.Name, closedSuffix) || filepath.Base(f.Name) != f.Name {
+		if _, err := audit.ParseHash(f.Last.Hash); err != nil || bad != nil || !isClosed(f.Name) || filepath.Base(f.Name) != f.Name {
 			return m, fmt.Errorf("%s: the entry %q was not written by payhub (move the folder away to start over)", name, f.Name)
 		}
 	}

@@ -3,7 +3,6 @@ package file
 import (
 	"bufio"
 	"bytes"
-	"compress/gzip"
 	"context"
 	"encoding/json"
 	"errors"
@@ -142,28 +141,33 @@ func Read(folder string, visit func(document []byte) error) error {
 		return err
 	}
 	for _, name := range slices.DeleteFunc(names, m.has) {
-		err := readFile(filepath.Join(folder, name), visit)
-		if errors.Is(err, fs.ErrNotExist) { // it was closed just now
-			err = readFile(filepath.Join(folder, name+".gz"), visit)
-		}
-		if err != nil {
+		if err := readFile(filepath.Join(folder, name), visit); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func readFile(name string, visit func([]byte) error) error {
+// openOrClosed opens a file, which may have been closed since it was listed.
+func openOrClosed(name string) (*os.File, error) {
 	f, err := os.Open(name)
+	for _, extension := range []string{gzipExtension, compactExtension} {
+		if errors.Is(err, fs.ErrNotExist) && !isClosed(name) {
+			f, err = os.Open(name + extension)
+		}
+	}
+	return f, err
+}
+
+func readFile(name string, visit func([]byte) error) error {
+	f, err := openOrClosed(name)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	var from io.Reader = f
-	if strings.HasSuffix(name, closedSuffix) {
-		if from, err = gzip.NewReader(f); err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
+	from, err := linesOf(f.Name(), f)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
 	}
 	for in := bufio.NewReaderSize(from, 1<<20); ; {
 		line, err := in.ReadBytes('\n')

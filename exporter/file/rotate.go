@@ -1,14 +1,12 @@
 package file
 
 import (
-	"compress/gzip"
 	"context"
 	"errors"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 )
 
 // closeFile compresses the file that was written to and notes it in the manifest. Whatever interrupts it, it can be
@@ -18,8 +16,12 @@ func (s *sink) closeFile(ctx context.Context) error {
 		return nil
 	}
 	closed, open := s.held, filepath.Join(s.dir, s.held.Name)
-	closed.Name = strings.TrimSuffix(closed.Name, openSuffix) + closedSuffix
-	size, err := compress(ctx, filepath.Join(s.dir, closed.Name), io.NewSectionReader(s.current, 0, s.held.Bytes))
+	extension, write := gzipExtension, writeGzip
+	if s.settings.Compact {
+		extension, write = compactExtension, writeCompact
+	}
+	closed.Name += extension
+	size, err := compress(ctx, filepath.Join(s.dir, closed.Name), io.NewSectionReader(s.current, 0, s.held.Bytes), write)
 	if err != nil {
 		return err
 	}
@@ -37,17 +39,16 @@ func (s *sink) closeFile(ctx context.Context) error {
 }
 
 // compress writes a file that has its name only when it is whole and on the disk.
-func compress(ctx context.Context, name string, from io.Reader) (size int64, err error) {
+func compress(ctx context.Context, name string, from io.Reader, write func(io.Writer, io.Reader) error) (size int64, err error) {
 	f, err := os.OpenFile(name+".tmp", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return 0, err
 	}
 	defer f.Close()
-	packed := gzip.NewWriter(f)
-	if _, err := io.Copy(packed, patient{ctx, from}); err != nil {
+	if err := write(f, patient{ctx, from}); err != nil {
 		return 0, err
 	}
-	if err := errors.Join(packed.Close(), f.Sync()); err != nil {
+	if err := f.Sync(); err != nil {
 		return 0, err
 	}
 	about, err := f.Stat()

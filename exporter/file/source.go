@@ -2,7 +2,6 @@ package file
 
 import (
 	"bufio"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -173,23 +172,18 @@ func (s *source) open() error {
 		return io.EOF
 	}
 	s.name, s.names = s.names[0], s.names[1:]
-	f, err := os.Open(filepath.Join(s.dir, s.name))
-	if errors.Is(err, fs.ErrNotExist) && strings.HasSuffix(s.name, openSuffix) { // it was closed just now
-		s.name += ".gz"
-		f, err = os.Open(filepath.Join(s.dir, s.name))
-	}
+	f, err := openOrClosed(filepath.Join(s.dir, s.name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return errors.New("it is missing, and the manifest names it")
 	}
 	if err != nil {
 		return err
 	}
-	var from io.Reader = f
-	if s.ending = strings.HasSuffix(s.name, closedSuffix); s.ending {
-		if from, err = gzip.NewReader(f); err != nil {
-			f.Close()
-			return err
-		}
+	s.name, s.ending = filepath.Base(f.Name()), isClosed(f.Name())
+	from, err := linesOf(s.name, f)
+	if err != nil {
+		f.Close()
+		return err
 	}
 	s.file, s.lines, s.part = f, bufio.NewReaderSize(from, 256<<10), nil
 	return nil
@@ -219,7 +213,7 @@ func (s *source) list() error {
 	}
 	found := map[string]string{} // by number
 	for _, e := range entries {
-		if name := e.Name(); strings.HasSuffix(name, openSuffix) || strings.HasSuffix(name, closedSuffix) {
+		if name := e.Name(); strings.HasSuffix(name, openSuffix) || isClosed(name) {
 			found[number(name)] = name
 		}
 	}
@@ -244,5 +238,6 @@ func (s *source) list() error {
 
 // number is a file's name without what tells whether it is closed.
 func number(name string) string {
-	return strings.TrimSuffix(strings.TrimSuffix(name, ".gz"), openSuffix)
+	digits, _, _ := strings.Cut(name, openSuffix)
+	return digits
 }
