@@ -38,11 +38,6 @@ func newBench(ctx context.Context, o options) (*bench, error) {
 		return nil, fmt.Errorf("find the repository: %w (run it inside the payhub repository)", err)
 	}
 	b.root = strings.TrimSpace(string(out))
-	if b.data == "" { // not the temporary folder: that may be in memory, where an fsync costs nothing
-		if b.data, err = os.UserCacheDir(); err != nil {
-			return nil, err
-		}
-	}
 	if err := os.MkdirAll(b.data, 0o755); err != nil {
 		return nil, err
 	}

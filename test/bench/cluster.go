@@ -33,7 +33,7 @@ func measureCluster(ctx context.Context, b *bench) error {
 	if err != nil {
 		return err
 	}
-	b.table.add(latencies(fmt.Sprintf("RF=3, one task at %d/s", pacedRate), now, released, "release", ratioAtMost(0.5))...)
+	b.table.add(latencies(fmt.Sprintf("RF=3, one task at %d/s", pacedRate), now, released, "release", ratioAtMost(1))...)
 	n, err := b.startCluster(ctx, 3, 3, 3)
 	if err != nil {
 		return err

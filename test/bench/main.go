@@ -3,7 +3,7 @@
 //
 //	go run ./test/bench                      every figure
 //	go run ./test/bench -only throughput     one group: see -list
-//	go run ./test/bench -summary             the figures of payments, within 20 minutes
+//	go run ./test/bench -summary             the figures of docs/benchmarks.md, within five minutes
 //	go run ./test/bench -quick               short windows and small sizes
 package main
 
@@ -49,22 +49,20 @@ var groups = []group{
 	{"batch", "rows/s of a payroll on the built-in ledgers, against the last release", measureBatch},
 	{"runaway", "payments/s beside a faulty model that never ends", measureRunaway},
 	{"replicated", "Fineract payments/s with three replicas, against one node", measureReplicatedPayments},
-	{"production", "Fineract payments on three nodes with an exporter, against the last release: the basis of sizing", measureProduction},
+	{"production", "three nodes from payhub init with PostgreSQL, against the last release: the basis of sizing", measureProduction},
+	{"one-node", "a local payment, a Mojaloop payment and a one-task instance, against the last release", measureOneNode},
 	{"scheme", "payments/s through a simulated Mojaloop scheme, every message signed and checked", measureScheme},
 	{"mojaloop", "the protocol of one Mojaloop payment per side, signed and checked, beside raw RSA", measureMojaloop},
 	{"core", "the pure core alone, without log, state and network", measureCore},
 	{"soak", "three nodes with an exporter at half their capacity: memory, disk and latency over time", measureSoak},
 }
 
-// summary sets the flags that -summary stands for. Its sizes fit into 20 minutes on two cores.
-var summary = map[string]string{
-	"only":   "payments,guard,scheme,production,replicated,throughput,batch,exporters,slow",
-	"window": "7s", "rows": "10000", "timeout": "5m",
-}
+// summary sets the flags that -summary stands for. Its groups fit into five minutes on two cores.
+var summary = map[string]string{"only": "production,one-node", "window": "6s", "alone": "true"}
 
 func main() {
 	var o options
-	flag.BoolFunc("summary", "measure payments at small sizes; flags after it override its groups and sizes", func(string) error {
+	flag.BoolFunc("summary", "measure what docs/benchmarks.md shows; flags after it override its groups and sizes", func(string) error {
 		var errs []error
 		for name, value := range summary {
 			errs = append(errs, flag.Set(name, value))
@@ -85,7 +83,7 @@ func main() {
 	flag.BoolVar(&o.noZeebe, "no-zeebe", false, "leave the real Zeebe out")
 	flag.BoolVar(&o.alone, "alone", false, "measure payhub alone, as if ../shared were absent")
 	flag.StringVar(&o.binary, "payhub", "", "binary to measure (default: built from this tree)")
-	flag.StringVar(&o.data, "data", "", "folder for servers' data, on the disk to measure (default: below the user's cache folder)")
+	flag.StringVar(&o.data, "data", "/var/tmp", "folder for servers' data, on the disk to measure")
 	flag.BoolVar(&o.profile, "profile", false, "keep a CPU profile of each measured window of payhub, see the log")
 	list := flag.Bool("list", false, "list the groups")
 	flag.Parse()

@@ -77,11 +77,11 @@ func (n nodes) settle(ctx context.Context, partitions int) error {
 
 // rebalance spreads the leaders now; the nodes would do it only after some 20 s.
 func (s *payhub) rebalance(ctx context.Context) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+s.addresses["management"]+"/actuator/rebalance", nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.scheme+s.addresses["management"]+"/actuator/rebalance", nil)
 	if err != nil {
 		return err
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := s.management.Do(request)
 	if err != nil {
 		return err
 	}
@@ -194,7 +194,7 @@ func (n nodes) spent(ctx context.Context) (s spent, err error) {
 // paymentAPIs are where the nodes take payments.
 func (n nodes) paymentAPIs() (bases []string) {
 	for _, s := range n {
-		bases = append(bases, "http://"+s.addresses["http"])
+		bases = append(bases, s.scheme+s.addresses["http"])
 	}
 	return bases
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -36,6 +37,7 @@ func to(payee string) parties {
 type payer struct {
 	bases   []string
 	tenant  string
+	apiKey  string
 	parties parties
 	http    *http.Client
 	run     int64        // keeps the keys apart from those of other clients of the same servers
@@ -47,9 +49,10 @@ type payer struct {
 func (n nodes) newPayer(between parties) *payer {
 	// The client closes an idle connection before the server does, so that no request races with that.
 	transport := &http.Transport{MaxIdleConnsPerHost: overloadPayers, IdleConnTimeout: 5 * time.Second}
+	transport.TLSClientConfig = &tls.Config{RootCAs: n[0].roots}
 	return &payer{
 		bases: n.paymentAPIs(), tenant: bank.PayerTenant, parties: between, run: time.Now().UnixNano(),
-		http: &http.Client{Transport: transport},
+		http: &http.Client{Transport: transport}, apiKey: n[0].apiKey,
 	}
 }
 
@@ -97,6 +100,9 @@ func (c *payer) call(ctx context.Context, method, url, id, body string, into any
 	request.Header.Set("X-CorrelationID", id)
 	request.Header.Set("Type", "raw") // of a batch
 	request.Header.Set("Prefer", "wait=8")
+	if c.apiKey != "" {
+		request.Header.Set("Authorization", "Bearer "+c.apiKey)
+	}
 	answer, err := c.http.Do(request)
 	if errors.Is(err, io.EOF) && c.dropped.Add(1) <= maxDropped { // the idempotency key makes the retry safe
 		return c.call(ctx, method, url, id, body, into)

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,11 +22,20 @@ import (
 // payhub is a payhub that this run started.
 type payhub struct {
 	*process
+	access
 	bench     *bench
 	command   []string
 	data      string
 	addresses map[string]string
 	mostLog   float64 // bytes of the log on disk, at most
+}
+
+// access is what a client needs to call a server. Without TLS, there are no roots and no API key.
+type access struct {
+	scheme     string
+	management *http.Client
+	roots      *x509.CertPool
+	apiKey     string
 }
 
 // startPayhub starts `payhub server` with engine and gateway, or `payhub dev`, on free ports, in a folder of its own.
@@ -49,7 +59,7 @@ func (b *bench) newPayhub(command ...string) (*payhub, error) {
 			command = append(command, "--roles", "[engine, gateway]")
 		}
 	}
-	return &payhub{bench: b, command: command, data: data}, nil
+	return &payhub{bench: b, command: command, data: data, access: access{scheme: "http://", management: http.DefaultClient}}, nil
 }
 
 // restart starts it and says how long it took until it was ready.
@@ -102,15 +112,18 @@ func (s *payhub) end() {
 
 // metrics reads every figure of the management listener: by its name and labels, and summed by its name alone.
 func (s *payhub) metrics(ctx context.Context) (map[string]float64, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+s.addresses["management"]+"/metrics", nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.scheme+s.addresses["management"]+"/metrics", nil)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := http.DefaultClient.Do(request)
+	answer, err := s.management.Do(request)
 	if err != nil {
 		return nil, err
 	}
 	defer answer.Body.Close()
+	if answer.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("read the metrics: %s", answer.Status)
+	}
 	figures := map[string]float64{}
 	for lines := bufio.NewScanner(answer.Body); lines.Scan(); {
 		fields := strings.Fields(lines.Text())
@@ -148,7 +161,7 @@ func (s *payhub) profile(ctx context.Context, name string, w work) (wait func())
 // keepProfile writes a CPU profile of the next seconds into the current folder.
 func (s *payhub) keepProfile(name string, window time.Duration) {
 	file := "bench-" + name + ".prof"
-	answer, err := http.Get(fmt.Sprintf("http://%s/debug/pprof/profile?seconds=%d", s.addresses["management"], int(window.Seconds())))
+	answer, err := s.management.Get(fmt.Sprint(s.scheme, s.addresses["management"], "/debug/pprof/profile?seconds=", int(window.Seconds())))
 	if err != nil {
 		s.bench.say("profile: %v", err)
 		return

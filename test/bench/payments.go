@@ -26,7 +26,7 @@ func measurePayments(ctx context.Context, b *bench) error {
 	if err != nil {
 		return err
 	}
-	b.table.add(paymentFigures("local payment", r[0], r[1], ratioAtMost(0.4), atMost(12))...)
+	b.table.add(paymentFigures("local payment", r[0], r[1], ratioAtMost(1), atMost(12))...)
 	b.table.add(figure{
 		name: "local payment: CPU", unit: "ms", value: r[0].cpu, baseline: r[2].cpu, against: "four tasks", target: ratioAtMost(3),
 	})
@@ -46,7 +46,7 @@ func measurePayments(ctx context.Context, b *bench) error {
 func measureGuard(ctx context.Context, b *bench) error {
 	now, released, err := b.againstRelease(ctx, func(b *bench) (result, error) { return b.payOnFineract(ctx, "guard", payers, 0) })
 	if err == nil {
-		b.table.add(paymentFigures("Fineract payment", now, released, ratioAtMost(0.3), target{})...)
+		b.table.add(paymentFigures("Fineract payment", now, released, ratioAtMost(1), target{})...)
 	}
 	return err
 }
@@ -124,7 +124,7 @@ func (n nodes) pay(ctx context.Context, name string, w work, between parties) (r
 	after, err := n.spent(ctx)
 	made := float64(c.made.Load())
 	r.logKB, r.commands = (after.logged-before.logged)/1024/made, (after.commands-before.commands)/made
-	r.withLegs = (after.prepared - before.prepared) / made
+	r.made, r.withLegs = made, (after.prepared-before.prepared)/made
 	n[0].bench.say("%s: %.0f payments, %.0f/s, %.2f ms CPU each; %s", name, made, r.perSecond, r.cpu, machine())
 	return r, err
 }

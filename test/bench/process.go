@@ -92,15 +92,36 @@ func (p *process) status(key string) float64 {
 
 // cpu is the user and system time it has used.
 func (p *process) cpu() time.Duration {
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.pid()))
+	_, used := readStat(fmt.Sprintf("/proc/%d/stat", p.pid()))
+	return used
+}
+
+// readStat returns the parent of a process, and the CPU time of the process and its ended children. Both are 0 if it is gone.
+func readStat(file string) (parent int, used time.Duration) {
+	text, _ := os.ReadFile(file)
 	_, rest, _ := strings.Cut(string(text), ") ")
 	fields := strings.Fields(rest)
-	if len(fields) < 13 {
-		return 0
+	if len(fields) < 15 {
+		return 0, 0
 	}
-	user, _ := strconv.Atoi(fields[11])
-	system, _ := strconv.Atoi(fields[12])
-	return time.Duration(user+system) * 10 * time.Millisecond // Linux counts in hundredths of a second
+	for _, field := range fields[11:15] {
+		ticks, _ := strconv.Atoi(field)
+		used += time.Duration(ticks) * 10 * time.Millisecond // Linux counts in hundredths of a second.
+	}
+	parent, _ = strconv.Atoi(fields[1])
+	return parent, used
+}
+
+// cpuOfTree returns the CPU time of a process and all its children.
+func cpuOfTree(pid int) time.Duration {
+	_, sum := readStat(fmt.Sprintf("/proc/%d/stat", pid))
+	files, _ := filepath.Glob("/proc/[0-9]*/stat") // The pattern is valid.
+	for _, file := range files {
+		if parent, used := readStat(file); parent == pid {
+			sum += used
+		}
+	}
+	return sum
 }
 
 // pids are the processes' numbers, comma separated.

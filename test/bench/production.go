@@ -2,84 +2,66 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"time"
 )
 
-// measureProduction measures what a bank runs: three nodes that pay on Fineract and export to Kafka. Both builds run at their
-// capacity, and then at half of the capacity that the release had in its first turn.
+// measureProduction compares what `payhub init` sets up in this tree and in the last release: three nodes with TLS, the operations
+// store and two ledgers in PostgreSQL, and two streams in files.
 func measureProduction(ctx context.Context, b *bench) error {
-	release, err := b.release(ctx)
+	now, released, err := b.againstRelease(ctx, func(b *bench) (result, error) { return b.payOnInstallation(ctx) })
 	if err != nil {
 		return err
 	}
-	broker, err := b.startWarmKafka(ctx)
-	if err != nil {
-		return err
+	compare := func(name, unit string, value, baseline float64, t target) figure {
+		return figure{name: "production: " + name, unit: unit, value: value, baseline: baseline, against: "release", target: t}
 	}
-	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
-	p := production{broker: broker.Address, paced: map[*bench][]result{}}
-	r, err := b.inTurns(func() (result, error) { return p.run(ctx, release) }, func() (result, error) { return p.run(ctx, b) })
-	if err != nil {
-		return err
+	sum := func(name, unit string, t target, parts ...resource) figure {
+		f := compare(name, unit, 0, 0, t)
+		for _, part := range parts {
+			f.value += now.used[part]
+			f.baseline += released.used[part]
+		}
+		return f
 	}
-	const name, against = "production at capacity", "release"
-	released, now := r[0], r[1]
+	b.table.add(compare("payments", "/s", now.perSecond, released.perSecond, ratioAtLeast(1.5)))
+	b.table.add(latencies("production", now, released, "release", target{})...)
 	b.table.add(
-		figure{name: name + ": rate", unit: "/s", value: now.perSecond, baseline: released.perSecond, against: against, target: ratioAtLeast(4)},
-		figure{name: name + ": CPU of all nodes", unit: "ms", value: now.cpu, baseline: released.cpu, against: against},
-		legsFigure(name, now),
+		compare("CPU of all nodes", "ms", now.cpu, released.cpu, ratioAtMost(1)),
+		sum("CPU of PostgreSQL", "ms", ratioAtMost(1), databaseCPU),
+		sum("PostgreSQL", "KB", ratioAtMost(0.5), storeSize, ledgerSize),
+		sum("PostgreSQL, operations store", "KB", target{}, storeSize),
+		sum("PostgreSQL, both ledgers", "KB", target{}, ledgerSize),
+		sum("PostgreSQL's WAL, written", "KB", target{}, databaseWAL),
+		sum("streams", "KB", ratioAtMost(0.5), auditSize, recoverySize),
+		sum("streams, audit", "KB", target{}, auditSize),
+		sum("streams, recovery", "KB", target{}, recoverySize),
+		sum("data folder of a node", "KB", target{}, dataSize),
+		compare("log of a node, written", "KB", now.logKB/installedNodes, released.logKB/installedNodes, target{}),
+		sum("one backup", "KB", target{}, backupSize),
+		legsFigure("production", now),
 	)
-	b.table.add(latencies(name, now, released, against, target{})...)
-	paced := fmt.Sprintf("production at %d/s", p.rate)
-	released, now = mean(p.paced[release]), mean(p.paced[b])
-	b.table.add(figure{name: paced + ": CPU of all nodes", unit: "ms", value: now.cpu, baseline: released.cpu, against: against})
-	b.table.add(latencies(paced, now, released, against, ratioAtMost(0.4))...)
 	return nil
 }
 
-// production holds what the turns of the group share.
-type production struct {
-	broker string
-	turns  int
-	rate   int // of the paced load; set by the first turn
-	paced  map[*bench][]result
-}
-
-// run returns the capacity of a new cluster, and keeps its result under the paced load.
-func (p *production) run(ctx context.Context, b *bench) (result, error) {
-	core, err := startFineract(payers, 0)
+// payOnInstallation runs a new installation at its capacity.
+func (b *bench) payOnInstallation(ctx context.Context) (result, error) {
+	s, err := b.install(ctx)
 	if err != nil {
 		return result{}, err
 	}
-	defer core.Close()
-	p.turns++
-	n, err := b.startProduction(ctx, p.broker, fmt.Sprint("production-", p.turns), "--roles", allRoles, "--hub.tenants", core.tenants())
+	defer s.end()
+	before, err := s.usage(ctx)
 	if err != nil {
 		return result{}, err
 	}
-	defer n.end()
-	w := work{servers: n.processes(), inFlight: payers, warm: b.window(5 * time.Second), window: b.window(15 * time.Second)}
-	capacity, err := n.pay(ctx, "production", w, core.ownAccounts)
+	w := work{servers: s.processes(), inFlight: payers, warm: b.window(5 * time.Second), window: b.window(25 * time.Second)}
+	r, err := s.pay(ctx, "production", w, func(caller int) (string, string) { return phone(0, caller), phone(1, caller) })
 	if err != nil {
-		return result{}, err
+		return r, err
 	}
-	if p.rate == 0 {
-		p.rate = max(int(capacity.perSecond/2), 1)
+	r.used, err = s.usageSince(ctx, before)
+	for i := range r.used {
+		r.used[i] /= r.made
 	}
-	w.rate, w.warm = p.rate, time.Second
-	paced, err := callAtARate(ctx, w, n.newPayer(core.ownAccounts).next(ctx))
-	p.paced[b] = append(p.paced[b], paced)
-	return capacity, err
-}
-
-// startProduction starts three nodes with three replicas of three partitions, which export records and payment events to a broker.
-func (b *bench) startProduction(ctx context.Context, broker, topic string, settings ...string) (nodes, error) {
-	return b.startCluster(ctx, 3, 3, 3, append(settings, "--exporters", kafkaExporter(broker, topic, "payments: true"))...)
-}
-
-// capacity returns the rate of payments that the nodes sustain. The warm-up is long enough for a new broker's JVM.
-func (b *bench) capacity(ctx context.Context, n nodes, c *payer) (result, error) {
-	w := work{servers: n.processes(), inFlight: payers, warm: b.window(20 * time.Second), window: b.window(20 * time.Second)}
-	return n.exported(ctx, func() (result, error) { return callInALoop(ctx, w, c.next(ctx)) })
+	return r, err
 }

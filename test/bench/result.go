@@ -14,6 +14,8 @@ type result struct {
 	logKB, commands float64 // per unit
 	withLegs        float64 // share of the payments
 	refused, failed int
+	made            float64 // payments, including those of the warm-up
+	used            usage   // per payment
 }
 
 // resultOf summarizes the durations of the units that ended in a window. There must be at least one.
@@ -33,7 +35,10 @@ func mean(results []result) (m result) {
 		m = result{
 			perSecond: m.perSecond + r.perSecond/n, cpu: m.cpu + r.cpu/n, p50: m.p50 + r.p50/n, p99: m.p99 + r.p99/n,
 			logKB: m.logKB + r.logKB/n, commands: m.commands + r.commands/n, withLegs: m.withLegs + r.withLegs/n,
-			refused: m.refused + r.refused, failed: m.failed + r.failed,
+			refused: m.refused + r.refused, failed: m.failed + r.failed, used: m.used,
+		}
+		for i, amount := range r.used {
+			m.used[i] += amount / n
 		}
 	}
 	return m

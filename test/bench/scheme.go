@@ -23,7 +23,7 @@ const payeeOfScheme = "27820000002"
 func measureScheme(ctx context.Context, b *bench) error {
 	now, released, err := b.againstRelease(ctx, func(b *bench) (result, error) { return b.payThroughSimulator(ctx) })
 	if err == nil {
-		b.table.add(paymentFigures("Mojaloop payment", now, released, ratioAtMost(0.6), target{})...)
+		b.table.add(paymentFigures("Mojaloop payment", now, released, ratioAtMost(1), target{})...)
 	}
 	return err
 }

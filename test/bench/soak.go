@@ -27,7 +27,7 @@ func measureSoak(ctx context.Context, b *bench) error {
 	}
 	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
 	window := max(b.window(b.soak)/soakWindows, time.Second).Round(time.Second)
-	n, err := b.startProduction(ctx, broker.Address, "soak", "--roles", "[engine, gateway, hub]", "--hub.tenants", bothTenants,
+	n, err := b.startExporting(ctx, broker.Address, "soak", "--roles", "[engine, gateway, hub]", "--hub.tenants", bothTenants,
 		"--engine.idempotency.retention", window.String(), "--engine.snapshot.interval", window.String())
 	if err != nil {
 		return err
@@ -83,4 +83,15 @@ func meanSample(samples []sample) (m sample) {
 	}
 	m.result = mean(results)
 	return m
+}
+
+// startExporting starts three nodes with three replicas of three partitions, which export records and payment events to a broker.
+func (b *bench) startExporting(ctx context.Context, broker, topic string, settings ...string) (nodes, error) {
+	return b.startCluster(ctx, 3, 3, 3, append(settings, "--exporters", kafkaExporter(broker, topic, "payments: true"))...)
+}
+
+// capacity returns the rate of payments that the nodes sustain. The warm-up is long enough for a new broker's JVM.
+func (b *bench) capacity(ctx context.Context, n nodes, c *payer) (result, error) {
+	w := work{servers: n.processes(), inFlight: payers, warm: b.window(20 * time.Second), window: b.window(20 * time.Second)}
+	return n.exported(ctx, func() (result, error) { return callInALoop(ctx, w, c.next(ctx)) })
 }

@@ -3,12 +3,13 @@ package main
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/payhub/payhub/internal/platform/freeport"
 )
 
 // startZeebe starts one durable Zeebe broker with one partition, and returns it with its address.
@@ -61,27 +62,15 @@ func warmed(load variant) (best result, err error) {
 }
 
 // freePorts finds consecutive ports that are free on loopback and gives the first.
-func freePorts(count int) (int, error) {
-	for range 100 {
-		first, err := net.Listen("tcp", "127.0.0.1:0")
+func freePorts(count int) (first int, _ error) {
+	for have := 0; have < count; have++ {
+		port, err := freeport.Port()
 		if err != nil {
 			return 0, err
 		}
-		base := first.Addr().(*net.TCPAddr).Port
-		held := []net.Listener{first}
-		for i := 1; i < count; i++ {
-			next, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", base+i))
-			if err != nil {
-				break
-			}
-			held = append(held, next)
-		}
-		for _, l := range held {
-			l.Close()
-		}
-		if len(held) == count {
-			return base, nil
+		if port != first+have {
+			first, have = port, 0
 		}
 	}
-	return 0, fmt.Errorf("no %d consecutive free ports", count)
+	return first, nil
 }

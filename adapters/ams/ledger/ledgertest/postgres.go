@@ -35,16 +35,28 @@ type Postgres struct {
 
 // StartPostgres starts a server of its own in a folder that Stop removes. The error is ErrNoPostgres when there is none.
 func StartPostgres(ctx context.Context) (*Postgres, error) {
+	return startPostgres(ctx, memoryDisk(), "-c", "fsync=off", "-c", "max_connections=200", "-c", "shared_buffers=32MB")
+}
+
+// StartDurablePostgres is like StartPostgres, with the server's default settings and with its files below a folder.
+func StartDurablePostgres(ctx context.Context, parent string) (*Postgres, error) {
+	return startPostgres(ctx, parent)
+}
+
+// PID returns the id of the server's main process.
+func (p *Postgres) PID() int { return p.server.Process.Pid }
+
+func startPostgres(ctx context.Context, parent string, settings ...string) (*Postgres, error) {
 	initdb, server := program("initdb"), program("postgres")
 	if initdb == "" || server == "" {
 		return nil, ErrNoPostgres
 	}
-	folder, err := os.MkdirTemp(memoryDisk(), "payhub-postgres-")
+	folder, err := os.MkdirTemp(parent, "payhub-postgres-")
 	if err != nil {
 		return nil, err
 	}
 	p := &Postgres{folder: folder}
-	if err := p.start(ctx, initdb, server); err != nil {
+	if err := p.start(ctx, initdb, server, settings); err != nil {
 		return nil, errors.Join(err, p.Stop())
 	}
 	return p, nil
@@ -78,7 +90,7 @@ func program(name string) string {
 	return path
 }
 
-func (p *Postgres) start(ctx context.Context, initdb, server string) error {
+func (p *Postgres) start(ctx context.Context, initdb, server string, settings []string) error {
 	if err := p.own(); err != nil {
 		return err
 	}
@@ -92,7 +104,8 @@ func (p *Postgres) start(ctx context.Context, initdb, server string) error {
 		return err
 	}
 	p.port = port
-	p.server = p.command(context.WithoutCancel(ctx), server, "-D", data, "-h", "127.0.0.1", "-p", strconv.Itoa(port), "-k", "", "-c", "fsync=off", "-c", "max_connections=200", "-c", "shared_buffers=32MB")
+	p.server = p.command(context.WithoutCancel(ctx), server, "-D", data, "-h", "127.0.0.1", "-p", strconv.Itoa(port), "-k", "")
+	p.server.Args = append(p.server.Args, settings...)
 	var log bytes.Buffer
 	p.server.Stdout, p.server.Stderr = &log, &log
 	if err := p.server.Start(); err != nil {

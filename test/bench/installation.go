@@ -1,0 +1,133 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
+)
+
+const (
+	installedNodes = 3
+	portsPerNode   = 5
+)
+
+// installation is a running cluster that `payhub init` has written, with its PostgreSQL server.
+type installation struct {
+	nodes
+	bench    *bench
+	dir      string
+	database *ledgertest.Postgres
+}
+
+// install starts a new installation in which each caller has an account at both banks. The caller ends it.
+func (b *bench) install(ctx context.Context) (_ *installation, err error) {
+	s := &installation{bench: b}
+	if s.dir, err = os.MkdirTemp(b.folder, "init-"); err != nil {
+		return nil, err
+	}
+	if s.database, err = ledgertest.StartDurablePostgres(ctx, b.data); err != nil {
+		return nil, err
+	}
+	for _, step := range []func(context.Context) error{s.writeFiles, s.startNodes, s.openAccounts} {
+		if err := step(ctx); err != nil {
+			s.end()
+			return nil, err
+		}
+	}
+	return s, nil
+}
+
+func (s *installation) end() {
+	for _, node := range s.nodes {
+		node.stop(syscall.SIGKILL)
+	}
+	_ = s.database.Stop() // At worst, a temporary folder stays.
+	os.RemoveAll(s.dir)
+}
+
+// shell runs a script in the installation's folder, with the measured binary in $HUB.
+func (s *installation) shell(ctx context.Context, script string) (string, error) {
+	c := exec.CommandContext(ctx, "sh", "-ec", script)
+	c.Dir, c.Env = s.dir, append(os.Environ(), "HUB="+s.bench.binary)
+	out, err := c.CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("%s: %w\n%s", script, err, out)
+	}
+	return strings.TrimSpace(string(out)), nil
+}
+
+// writeFiles changes one setting of init: the streams rotate sooner, so that a short window has the cost of their compression.
+func (s *installation) writeFiles(ctx context.Context) error {
+	port, err := freePorts(installedNodes * portsPerNode)
+	if err != nil {
+		return err
+	}
+	const script = `"$HUB" init . --first-port %d --tenants %s --postgres '%s' >/dev/null
+		sed -i 's/^    kind: file$/&\n    fileMiB: 2/' node-*/payhub.yaml
+		ln -s "$HUB" payhub
+		cat schemas.sql`
+	schemas, err := s.shell(ctx, fmt.Sprintf(script, port, strings.Join(banks[:], ","), s.database.URL("")))
+	if err != nil {
+		return err
+	}
+	return s.database.Exec(ctx, schemas)
+}
+
+func (s *installation) startNodes(ctx context.Context) error {
+	access, err := s.credentials(ctx)
+	if err != nil {
+		return err
+	}
+	env := []string{"PATH=" + s.dir + ":" + os.Getenv("PATH")}
+	for id := range installedNodes {
+		node := &payhub{bench: s.bench, access: access, data: filepath.Join(s.dir, fmt.Sprint("node-", id))}
+		node.process, err = s.bench.start(filepath.Join(s.dir, "start.sh"), filepath.Join(node.data, "log"), env,
+			strconv.Itoa(id), "--addresses-file", node.addressesFile())
+		if err != nil {
+			return err
+		}
+		s.nodes = append(s.nodes, node)
+	}
+	return s.settle(ctx, installedNodes)
+}
+
+// credentials returns the administrator's certificate and the API key of the paying tenant.
+func (s *installation) credentials(ctx context.Context) (access, error) {
+	ca, err := os.ReadFile(filepath.Join(s.dir, "ca.crt"))
+	if err != nil {
+		return access{}, err
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(ca)
+	admin, err := tls.LoadX509KeyPair(filepath.Join(s.dir, "users/admin.crt"), filepath.Join(s.dir, "users/admin.key"))
+	if err != nil {
+		return access{}, err
+	}
+	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{admin}}}
+	key, err := s.shell(ctx, ". tenants/"+bank.PayerTenant+`.env; echo "$PAYHUB_TOKEN"`)
+	return access{scheme: "https://", management: &http.Client{Transport: transport}, roots: roots, apiKey: key}, err
+}
+
+// openAccounts writes to the ledgers' tables, because the API needs two approvals for each account.
+func (s *installation) openAccounts(ctx context.Context) error {
+	const open = `INSERT INTO %[1]s.accounts VALUES ('account-%[2]d', 'CUSTOMER', 'Ada Obi', 'USD', 'OPEN', 100000000, 0);
+		INSERT INTO %[1]s.aliases VALUES ('MSISDN', '%[3]s', '', 'account-%[2]d');`
+	var statements strings.Builder
+	for side, tenant := range banks {
+		for caller := range payers {
+			fmt.Fprintf(&statements, open, ledgerSchemas+tenant, caller, phone(side, caller))
+		}
+	}
+	return s.database.Exec(ctx, statements.String())
+}
