@@ -21,6 +21,8 @@ type batch struct {
 	touched  []*account
 	changes  changes
 	seq      int64
+	// prefetched replaces all queries, unless it is nil.
+	prefetched *prefetched
 }
 
 func newBatch(w *writer, now time.Time) *batch {
@@ -63,27 +65,47 @@ func (b *batch) load(id ams.Account) (*account, error) {
 	if a, known := b.accounts[id]; known {
 		return a, nil
 	}
-	a, err := scanAccount(id, b.account.QueryRowContext(b.ctx, id))
+	a, err := b.readAccount(id)
 	if err == nil && a != nil {
 		b.accounts[id], a.read = a, new(*a)
 	}
 	return a, err
 }
 
+func (b *batch) readAccount(id ams.Account) (*account, error) {
+	if b.prefetched == nil {
+		return scanAccount(id, b.account.QueryRowContext(b.ctx, id))
+	}
+	row, err := declared(b.prefetched.Accounts, id)
+	return row.account(id), err
+}
+
+// storedAccount has the columns of accounts.
+type storedAccount struct {
+	Kind, Holder  string
+	Currency      money.Currency
+	Standing      ams.Standing
+	Balance, Held int64
+}
+
+func (a storedAccount) account(id ams.Account) *account {
+	return &account{
+		id: id, internal: a.Kind == "INTERNAL", holder: a.Holder, standing: a.Standing,
+		balance: money.Amount{Minor: a.Balance, Currency: a.Currency}, held: money.Amount{Minor: a.Held, Currency: a.Currency},
+	}
+}
+
 // scanAccount reads (kind, holder, currency, standing, balance, held), nil when there is no row.
 func scanAccount(id ams.Account, row *sql.Row) (*account, error) {
-	a := &account{id: id}
-	var kind string
-	var currency money.Currency
-	err := row.Scan(&kind, &a.holder, &currency, &a.standing, &a.balance.Minor, &a.held.Minor)
+	var a storedAccount
+	err := row.Scan(&a.Kind, &a.Holder, &a.Currency, &a.Standing, &a.Balance, &a.Held)
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read account %q: %w", id, err)
 	}
-	a.internal, a.balance.Currency, a.held.Currency = kind == "INTERNAL", currency, currency
-	return a, nil
+	return a.account(id), nil
 }
 
 // customer reads a customer's account; the institution's own accounts do not exist for the outside.
@@ -100,6 +122,10 @@ const (
 	clearing = "clearing:" // what the institution owes to, or is owed by, the scheme
 	opening  = "opening:"  // where opening balances came from
 )
+
+func clearingOf(amount money.Amount) ams.Account {
+	return ams.Account(clearing + string(amount.Currency))
+}
 
 // internal reads or makes the institution's own account of a currency.
 func (b *batch) internal(prefix string, currency money.Currency) (*account, error) {

@@ -18,6 +18,10 @@ func (l *Ledger) Book(ctx context.Context, request ams.BookRequest) ams.Outcome[
 	op := operation{
 		reference: request.Reference, operation: ams.OperationBook, target: request.Hold,
 		body: fmt.Sprintf("%s of hold %q", request.Amount, request.Hold),
+		reads: &readSet{
+			References: []ams.Reference{request.Reference}, Holds: []ams.Reference{request.Hold},
+			Accounts: []ams.Account{clearingOf(request.Amount)},
+		},
 	}
 	return l.once(ctx, op, func(b *batch) (effect, *ams.Rejection, error) { return b.book(request) })
 }

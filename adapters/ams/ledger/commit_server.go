@@ -32,35 +32,43 @@ var errConflict = errors.New("a concurrent operation conflicts with this one")
 
 // transactOnServer is transact for PostgreSQL.
 func (w *writer) transactOnServer(requests []request, now time.Time) error {
+	b := newBatch(w, now)
 	err := w.failed
 	if err == nil {
-		err = w.takeSnapshot(requests)
+		b.prefetched, err = w.takeSnapshot(requests)
 	}
 	if err != nil { // the connection may have broken while it was idle
 		if err = w.connect(context.Background()); err == nil {
-			err = w.takeSnapshot(requests)
+			b.prefetched, err = w.takeSnapshot(requests)
 		}
 	}
 	if err != nil {
 		w.failed = err
 		return fmt.Errorf("no connection to the books: %w", err)
 	}
-	b := newBatch(w, now)
 	err = decideAll(requests, b)
-	w.failed = w.call(`ROLLBACK`)
+	if b.prefetched == nil {
+		w.failed = w.call(`ROLLBACK`)
+	}
 	if err := errors.Join(err, w.failed); err != nil {
 		return err
 	}
 	return w.postChanges(b)
 }
 
-func (w *writer) takeSnapshot(requests []request) error {
-	if slices.ContainsFunc(requests, func(r request) bool { return r.barrier }) {
-		if err := w.call(`SELECT post_changes('{}')`); err != nil {
-			return err
+// takeSnapshot returns all the rows that the requests need, or else begins a transaction in which they can query.
+func (w *writer) takeSnapshot(requests []request) (*prefetched, error) {
+	if reads := readsOf(requests); reads != nil {
+		if rows, err := w.prefetch(reads); rows != nil || err != nil {
+			return rows, err
 		}
 	}
-	return w.call(beginSnapshot)
+	if slices.ContainsFunc(requests, func(r request) bool { return r.barrier }) {
+		if err := w.call(`SELECT post_changes('{}')`); err != nil {
+			return nil, err
+		}
+	}
+	return nil, w.call(beginSnapshot)
 }
 
 func decideAll(requests []request, b *batch) error {

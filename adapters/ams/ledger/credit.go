@@ -14,7 +14,8 @@ func (l *Ledger) Credit(ctx context.Context, request ams.CreditRequest) ams.Outc
 	}
 	op := operation{
 		reference: request.Reference, operation: ams.OperationCredit,
-		body: fmt.Sprintf("%s to account %q", request.Amount, request.Account),
+		body:  fmt.Sprintf("%s to account %q", request.Amount, request.Account),
+		reads: &readSet{References: []ams.Reference{request.Reference}, Accounts: []ams.Account{request.Account, clearingOf(request.Amount)}},
 	}
 	return l.once(ctx, op, func(b *batch) (effect, *ams.Rejection, error) {
 		to, err := b.customer(request.Account)

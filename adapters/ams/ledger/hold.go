@@ -18,7 +18,8 @@ func (l *Ledger) Hold(ctx context.Context, request ams.HoldRequest) ams.Outcome[
 	}
 	op := operation{
 		reference: request.Reference, operation: ams.OperationHold,
-		body: fmt.Sprintf("%s of account %q", request.Amount, request.Account),
+		body:  fmt.Sprintf("%s of account %q", request.Amount, request.Account),
+		reads: &readSet{References: []ams.Reference{request.Reference}, Accounts: []ams.Account{request.Account}},
 	}
 	return l.once(ctx, op, func(b *batch) (effect, *ams.Rejection, error) {
 		a, err := b.customer(request.Account)
@@ -53,27 +54,42 @@ type hold struct {
 	endedBy   ams.Reference
 }
 
+// storedHold has the columns of holds.
+type storedHold struct {
+	Account                 ams.Account
+	Amount, Booked, Expires int64
+	State                   ams.State
+	EndedBy                 ams.Reference `json:"ended_by"`
+}
+
+func (b *batch) readHold(reference ams.Reference) (h storedHold, err error) {
+	if b.prefetched != nil {
+		return declared(b.prefetched.Holds, reference)
+	}
+	err = b.hold.QueryRowContext(b.ctx, reference).Scan(&h.Account, &h.Amount, &h.Booked, &h.State, &h.Expires, &h.EndedBy)
+	return h, err
+}
+
 // findHold reads a hold and its account, nil when there is none.
 func (b *batch) findHold(reference ams.Reference) (*hold, error) {
-	h := &hold{reference: reference}
-	var id ams.Account
-	var expires int64
-	err := b.hold.QueryRowContext(b.ctx, reference).Scan(&id, &h.amount.Minor, &h.booked.Minor, &h.state, &expires, &h.endedBy)
+	row, err := b.readHold(reference)
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read hold %s: %w", reference, err)
 	}
-	if expires != 0 {
-		h.expires = fromMillis(expires)
+	h := &hold{reference: reference, state: row.State, endedBy: row.EndedBy}
+	if row.Expires != 0 {
+		h.expires = fromMillis(row.Expires)
 	}
-	if h.account, err = b.load(id); err != nil {
+	if h.account, err = b.load(row.Account); err != nil {
 		return nil, err
 	}
 	if h.account == nil {
-		return nil, fmt.Errorf("hold %s is on account %q, which is missing: the books are damaged", reference, id)
+		return nil, fmt.Errorf("hold %s is on account %q, which is missing: the books are damaged", reference, row.Account)
 	}
+	h.amount.Minor, h.booked.Minor = row.Amount, row.Booked
 	h.amount.Currency, h.booked.Currency = h.account.currency(), h.account.currency()
 	return h, nil
 }

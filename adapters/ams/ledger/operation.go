@@ -31,6 +31,8 @@ type operation struct {
 	amount  money.Amount
 	target  ams.Reference
 	at      time.Time
+	// reads is what the decision may read, if that is known beforehand. It is not stored.
+	reads *readSet
 }
 
 // effect is what a decision does beside its own row: a movement from one account to another, when there is one.
@@ -53,7 +55,7 @@ func (l *Ledger) once(ctx context.Context, op operation, decide decide) ams.Outc
 	if op.target == op.reference {
 		return ams.Rejected[ams.Receipt](ams.CodeInvalidRequest, "%s: reference and target are both %s", op.operation, op.reference)
 	}
-	return submit(ctx, l, func(b *batch) (ams.Outcome[ams.Receipt], error) {
+	return enqueue(ctx, l, false, op.reads, func(b *batch) (ams.Outcome[ams.Receipt], error) {
 		var none ams.Outcome[ams.Receipt]
 		op := op // a second run must not inherit the verdict of the first
 		known, err := b.find(op.reference)
@@ -117,6 +119,10 @@ func (o *operation) receipt() ams.Receipt {
 func (b *batch) find(reference ams.Reference) (*operation, error) {
 	if b.changes.concern(reference) { // a read does not see them
 		return nil, errConflict
+	}
+	if b.prefetched != nil {
+		_, err := declared(b.prefetched.unused, reference)
+		return nil, err
 	}
 	o := &operation{reference: reference}
 	var at int64

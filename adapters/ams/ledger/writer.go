@@ -21,7 +21,9 @@ type request struct {
 	done chan error
 	// barrier makes it wait for the commits that are under way on a server, and fail if that server takes no writes.
 	barrier bool
-	state   *atomic.Int32
+	// reads is nil unless it is known beforehand what run may read.
+	reads *readSet
+	state *atomic.Int32
 }
 
 // The states of a request. The first of the writer and the caller moves it out of waiting, so a withdrawn request has no effect.
@@ -50,21 +52,21 @@ type uncertain struct{ error }
 
 // submit has the writer run an operation and waits until it is committed.
 func submit[T any](ctx context.Context, l *Ledger, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
-	return enqueue(ctx, l, false, run)
+	return enqueue(ctx, l, false, nil, run)
 }
 
 // query has the writer run a read after every write that has reached the books.
 func query[T any](ctx context.Context, l *Ledger, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
-	return enqueue(ctx, l, true, run)
+	return enqueue(ctx, l, true, nil, run)
 }
 
-func enqueue[T any](ctx context.Context, l *Ledger, barrier bool, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
+func enqueue[T any](ctx context.Context, l *Ledger, barrier bool, reads *readSet, run func(*batch) (ams.Outcome[T], error)) ams.Outcome[T] {
 	var outcome ams.Outcome[T]
 	r := newRequest(func(b *batch) (err error) {
 		outcome, err = run(b)
 		return err
 	})
-	r.barrier = barrier
+	r.barrier, r.reads = barrier, reads
 	select {
 	case <-l.stop:
 		return ams.NotSent[T](ErrClosed)
@@ -172,8 +174,22 @@ func (l *Ledger) write(w *writer) {
 			}
 			break
 		}
+		began := time.Now()
 		w.commit(batch, l.now().UTC().Truncate(time.Millisecond))
+		if w.store.remote {
+			time.Sleep(commitDelay(len(batch), time.Since(began)))
+		}
 	}
+}
+
+// commitDelay is how long operations collect after a commit on a server, where a commit costs as much as several operations do.
+// There is no delay while operations come one by one, or once the commits are large.
+func commitDelay(operations int, took time.Duration) time.Duration {
+	const large, longest = 32, 20 * time.Millisecond
+	if operations == 1 || operations >= large {
+		return 0
+	}
+	return min(3*took, longest)
 }
 
 // commit carries out requests in one transaction and responds to each. When one of them fails, each half is tried again, until that one
