@@ -10,16 +10,16 @@ import (
 // sharedEntries is how many log entries one exporter may be behind another and still use its batches.
 const sharedEntries = 1024
 
-// decodedBatches lets the exporters of a partition decode each log entry once. It holds weak pointers, so it keeps no batch in memory.
+// DecodedBatches lets the exporters of a partition decode each log entry once. It holds weak pointers, so it keeps no batch in memory.
 // It is safe for concurrent use.
-type decodedBatches [sharedEntries]struct {
+type DecodedBatches [sharedEntries]struct {
 	mu    sync.Mutex
 	index uint64
 	batch weak.Pointer[record.Batch]
 }
 
 // decode returns the batch of a committed entry. The caller must not change it.
-func (d *decodedBatches) decode(index uint64, entry []byte) (*record.Batch, error) {
+func (d *DecodedBatches) decode(index uint64, entry []byte) (*record.Batch, error) {
 	slot := &d[index%sharedEntries]
 	slot.mu.Lock()
 	defer slot.mu.Unlock()

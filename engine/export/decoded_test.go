@@ -8,7 +8,7 @@ import (
 )
 
 func TestExportersShareOnlyTheBatchOfTheSameEntry(t *testing.T) {
-	var batches decodedBatches
+	var batches DecodedBatches
 	decode := func(index uint64) *record.Batch {
 		batch, err := batches.decode(index, (&record.Batch{Now: int64(index)}).Append(nil))
 		if err != nil || batch.Now != int64(index) {

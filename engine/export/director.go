@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,8 @@ type Config struct {
 	Source      Source
 	Acknowledge Acknowledge
 	Exporters   []Entry
+	// Batches is shared by the directors of one log. It may be nil.
+	Batches *DecodedBatches
 	// Restored is handed to the exporters; nil: the partition did not begin with a backup.
 	Restored *Restored
 	// Journal is handed to the exporters.
@@ -46,9 +49,11 @@ type Entry struct {
 	// Accept tells which records are exported; nil takes all. The others are acknowledged as if
 	// they were.
 	Accept func(*record.Record) bool
-	// BusyFlushInterval is how long records wait for Flush once a thousand of them do, for an exporter that has less to write the more
+	// BusyFlushInterval is how long records wait for Flush once BusyRecords of them do, for an exporter that has less to write the more
 	// it sees together; 0: as long as otherwise.
 	BusyFlushInterval time.Duration
+	// BusyRecords is 1,000 if it is 0.
+	BusyRecords int
 	// Acknowledged is how far it has come, read from the partition's state.
 	Acknowledged Position
 	// Gap is handed to the exporter; nil: it never skipped records.
@@ -68,7 +73,7 @@ func Start(config Config) (*Director, error) {
 	config.applyDefaults()
 	ctx, cancel := context.WithCancel(context.Background())
 	d := &Director{cancel: cancel}
-	batches := new(decodedBatches)
+	batches := cmp.Or(config.Batches, new(DecodedBatches))
 	seen := map[string]bool{}
 	for _, entry := range config.Exporters {
 		if entry.ID == "" || seen[entry.ID] {

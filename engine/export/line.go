@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,7 +23,7 @@ type line struct {
 	config  Config
 	entry   Entry
 	log     *slog.Logger
-	batches *decodedBatches // shared with the other lines
+	batches *DecodedBatches // shared with the other lines
 
 	next  uint64    // index of the entry to read
 	taken mark      // the last record that was passed, exported or filtered
@@ -43,7 +44,7 @@ type mark struct {
 	index    uint64
 }
 
-func newLine(config Config, entry Entry, log *slog.Logger, batches *decodedBatches) *line {
+func newLine(config Config, entry Entry, log *slog.Logger, batches *DecodedBatches) *line {
 	start := mark{entry.Acknowledged.Record, entry.Acknowledged.Index}
 	return &line{
 		config: config, entry: entry, log: log, batches: batches,
@@ -147,12 +148,12 @@ func (l *line) due() bool {
 	return !l.since.IsZero() && time.Since(l.since) >= l.interval()
 }
 
-// busyRecords is from how many waiting records on Entry.BusyFlushInterval counts.
+// busyRecords is the default of Entry.BusyRecords.
 const busyRecords = 1000
 
 // interval is how long the records that wait for Flush now may do so.
 func (l *line) interval() time.Duration {
-	if l.count >= busyRecords {
+	if l.count >= cmp.Or(l.entry.BusyRecords, busyRecords) {
 		return max(l.config.FlushInterval, l.entry.BusyFlushInterval)
 	}
 	return l.config.FlushInterval

@@ -21,8 +21,9 @@ type Exporter struct {
 	Settings map[string]any
 	// Accept tells which records it gets; nil takes all.
 	Accept func(*record.Record) bool
-	// BusyFlushInterval is that of export.Entry.
+	// BusyFlushInterval and BusyRecords are those of export.Entry.
 	BusyFlushInterval time.Duration
+	BusyRecords       int
 	// Required says that what it lacks is worth more than new work: it is never given up for room on the disk.
 	Required bool
 }
@@ -36,6 +37,7 @@ type exporting struct {
 	journal   func(ctx context.Context, owner int64) ([]record.JournalEntry, error)
 	submit    func(context.Context, record.Record) (record.Record, error)
 	log       *slog.Logger
+	batches   export.DecodedBatches
 
 	mu        sync.Mutex
 	directors map[string]*export.Director // one for each exporter that runs
@@ -137,9 +139,10 @@ func (x *exporting) settle() {
 		x.acked.Unlock()
 		director, err := export.Start(export.Config{
 			Partition: x.partition, Source: exportedLog{x.replica, x.log.With("exporter", e.ID)}, Log: x.log,
-			Acknowledge: x.acknowledge, Restored: x.restored, Journal: x.journal,
+			Acknowledge: x.acknowledge, Restored: x.restored, Journal: x.journal, Batches: &x.batches,
 			Exporters: []export.Entry{{
-				ID: e.ID, Exporter: e.New(), Settings: e.Settings, Accept: e.Accept, BusyFlushInterval: e.BusyFlushInterval, Acknowledged: known,
+				ID: e.ID, Exporter: e.New(), Settings: e.Settings, Accept: e.Accept, Acknowledged: known,
+				BusyFlushInterval: e.BusyFlushInterval, BusyRecords: e.BusyRecords,
 				Gap: x.gap(e.ID),
 			}},
 		})
