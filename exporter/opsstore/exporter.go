@@ -99,8 +99,21 @@ func Uses(r *record.Record) bool {
 	return r.ValueType == record.ProcessInstanceValue && r.Intent == record.SequenceFlowTaken
 }
 
-// Export keeps a record for the next Flush.
-func (e *Exporter) Export(_ context.Context, r *record.Record) error {
+// UsesFromLog is Uses plus the checkpoints of backups.
+func UsesFromLog(r *record.Record) bool {
+	return Uses(r) || r.Type == record.Event && r.ValueType == record.CheckpointValue
+}
+
+// Export keeps a record for the next Flush. A checkpoint becomes a savepoint. It does not advance the store's position, which a
+// store that is rebuilt from a stream must be able to reach.
+func (e *Exporter) Export(ctx context.Context, r *record.Record) error {
+	if backup, ok := r.Value.(*record.Checkpoint); ok {
+		if _, err := e.Flush(ctx); err != nil {
+			return err
+		}
+		at := ops.Progress{Position: r.Position, Timestamp: r.Timestamp}
+		return ops.SetSavepoint(ctx, e.writer.store, e.writer.partition, backup.Number, at)
+	}
 	if r.Position > e.stored.Position {
 		e.waiting = append(e.waiting, r)
 	}

@@ -72,5 +72,5 @@ func sameLog(stored ops.Progress, r *record.Record) error {
 
 func otherLog(stored ops.Progress) error {
 	return fmt.Errorf("operations store: it holds records of another log up to position %d, so it is not filled any further "+
-		"(the engine was restored or replaced: docs/guides/operate/backup.md explains how to rebuild the store)", stored.Position)
+		"(the engine was restored or replaced: docs/guides/operate/backup.md explains how to rewind the store)", stored.Position)
 }

@@ -49,14 +49,16 @@ func result(reference, finding, more string) string {
 }
 
 // heldPayout runs up to the payer's hold.
-func heldPayout() *legStream {
+func heldPayout() *legStream { return heldPayoutUnder(payment.FirstRules) }
+
+func heldPayoutUnder(rules payment.RulesVersion) *legStream {
 	s := &legStream{stream: stream{now: 1000}}
 	s.variables(paymentInstance, `{"transactionId":"t-1","tenantId":"green","amount":{"amount":"10.00","currency":"USD"},"clientRefId":"c-1"}`)
 	s.now--
 	s.start(paymentInstance)
 	s.entry(record.JournalClient, "terms", 0, `{"transactionId":"t-1","tenantId":"green","payeeRail":"acme","callbackToken":"SECRET",
 		"payer":{"partyIdType":"MSISDN","partyIdentifier":"1"},"payee":{"partyIdType":"MSISDN","partyIdentifier":"2"},
-		"amount":{"amount":"10.00","currency":"USD"},"feeAccount":"fees"}`)
+		"amount":{"amount":"10.00","currency":"USD"},"feeAccount":"fees","rules":`+fmt.Sprint(rules)+`}`)
 	s.job(11, paymentInstance, record.JobCreated, func(j *record.Job) { j.Type = string(contract.StepFee) })
 	s.entry(record.JournalStep, string(contract.StepFee), 0, `{"request":{"amount":0.5}}`)
 	s.job(11, paymentInstance, record.JobCompleted, nil)

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/testkit"
 	"pgregory.net/rapid"
 )
@@ -43,6 +44,9 @@ func TestPostgreSQL(t *testing.T) {
 		defer store.Close()
 		hostileSearches(t, store)
 	})
+	t.Run("packed rows", func(t *testing.T) { packedRows(t, schema(t), payment.CurrentRules) })
+	t.Run("plain rows before data format 4", func(t *testing.T) { packedRows(t, schema(t), payment.FirstRules) })
+	t.Run("a rewind", func(t *testing.T) { rewinds(t, 4, schema) })
 	t.Run("long histories", func(t *testing.T) { longHistories(t, func() string { return schema(t) }) })
 	t.Run("texts too long for an index", func(t *testing.T) { awkwardTexts(t, schema(t)) })
 	t.Run("a record that the server rejects", func(t *testing.T) { unstorableRecord(t, schema(t)) })

@@ -29,6 +29,7 @@ func (s *Store) Apply(ctx context.Context, c *Changes) error {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
 	t.claim(c)
+	keepImages(t, c.Partition, c.keys())
 	t.definitions(c)
 	ended := t.payments(c) // it reads histories as they were
 	writeEvents(t, c)
@@ -137,12 +138,15 @@ func (t *transaction) keyed(text string, keys []int64, visit func(row) error) {
 		t.err = err
 		return
 	}
-	if t.store.server {
-		text += " IN (SELECT value::bigint FROM json_array_elements_text(?::json))"
-	} else {
-		text += " IN (SELECT value FROM json_each(?))"
+	t.each(text+t.store.amongKeys(), []any{string(list)}, visit)
+}
+
+// amongKeys is the condition that a column is in a JSON array of numbers.
+func (d database) amongKeys() string {
+	if d.server {
+		return " = ANY (ARRAY(SELECT value::bigint FROM json_array_elements_text(?::json)))"
 	}
-	t.each(text, []any{string(list)}, visit)
+	return " IN (SELECT value FROM json_each(?))"
 }
 
 // elements writes which elements are active, and counts those that ended.

@@ -48,6 +48,7 @@ func (t *transaction) called(c *Changes, stored map[int64]*storedPayment, counte
 			continue
 		}
 		if c.Payments[caller] == nil {
+			keepImages(t, c.Partition, []int64{caller})
 			stored[caller] = t.storedOf(stored, caller)
 			c.Payments[caller] = &PaymentChange{Facts: map[string]json.RawMessage{}}
 		}

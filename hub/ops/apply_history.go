@@ -1,9 +1,11 @@
 package ops
 
+import "strings"
+
 // historyTailSize is the most bytes in histories.events, which every append rewrites. A longer tail moves to history_parts.
 const historyTailSize = 64 << 10
 
-// wholeHistory is the SQL expression for the text of the history in a row of histories.
+// wholeHistory is the SQL expression for the text of the history in a row of histories. Scan it into a historyText.
 const wholeHistory = `CASE WHEN parts_size = 0 THEN events ELSE (SELECT string_agg(p.events, '' ORDER BY p.byte_offset)
 	FROM history_parts AS p WHERE p.instance_key = histories.instance_key) || events END`
 
@@ -39,7 +41,7 @@ func (t *transaction) history(key int64, change *InstanceChange, sizes map[int64
 	if !stored && change.New == nil && !change.Early {
 		return
 	}
-	lines := storable(string(change.Events))
+	lines := strings.ReplaceAll(storable(string(change.Events)), packedLines, "\uFFFD") // A job's type can have any character.
 	total := size.parts + size.tail + len(lines)
 	ended := change.State != Active
 	switch {
@@ -50,6 +52,8 @@ func (t *transaction) history(key int64, change *InstanceChange, sizes map[int64
 		t.exec(`INSERT INTO history_parts (instance_key, byte_offset, events)
 			SELECT instance_key, parts_size, events FROM histories WHERE instance_key = ?`, key)
 		t.exec("UPDATE histories SET parts_size = parts_size + octet_length(events), events = '' WHERE instance_key = ?", key)
+	case t.packed[key] && lines != "":
+		t.appendHistory(key, change.LastKey, packHistory(lines, size))
 	case lines != "" || !stored:
 		t.appendHistory(key, change.LastKey, lines)
 	}
@@ -67,7 +71,9 @@ func (t *transaction) appendHistory(key, lastKey int64, lines string) {
 // rewriteHistory reads a history, extends and shortens it, and stores it as one part.
 func (t *transaction) rewriteHistory(key int64, change *InstanceChange, lines string, size historySize) {
 	var text string
-	t.each("SELECT "+wholeHistory+" FROM histories WHERE instance_key = ?", []any{key}, func(r row) error { return r.Scan(&text) })
+	t.each("SELECT "+wholeHistory+" FROM histories WHERE instance_key = ?", []any{key}, func(r row) error {
+		return r.Scan((*historyText)(&text))
+	})
 	text, shortened := extendHistory(text, lines, size.shortened, key)
 	if change.State != Active && len(text) > mostHistory {
 		text = shortenHistory(text, key)

@@ -80,15 +80,18 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	if status.State.Final() {
 		endedAt = p.History.ChangedAt
 	}
-	state := string(status.State)
+	state, stored := string(status.State), string(text)
+	if t.store.mayPack(p) {
+		stored, t.packed[key] = packFacts(p, text), true
+	}
 	t.exec(putPayment, key, kindTransfer, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant,
 		partyText(f.Payer), partyText(f.Payee), f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency,
 		f.Labels.BatchID, state, status.Reason, string(status.Code), before.failures+change.Failures,
-		before.startedAt, change.ChangedAt, endedAt, string(text))
+		before.startedAt, change.ChangedAt, endedAt, stored)
 	noteSchedule(t, key, f.Payment)
 	t.replaceNames(key, named, f.names())
 	sums.add(&f, state, 1)
-	after := storedPayment{kind: kindTransfer, state: state, code: string(status.Code), facts: string(text), endedAt: endedAt}
+	after := storedPayment{kind: kindTransfer, state: state, code: string(status.Code), facts: stored, endedAt: endedAt}
 	counted.tenantVolume(&f, &after, 1)
 	counted.ended(before.startedAt, endedAt, f.Amount, state, 1)
 }

@@ -75,7 +75,7 @@ func (t *transaction) begun(c *Changes, stored map[int64]*storedPayment) {
 	t.keyed(histories+" LEFT JOIN instances ON key = instance_key WHERE instance_key", late, func(r row) error {
 		var key, startedAt int64
 		var events string
-		if err := r.Scan(&key, &startedAt, &events); err != nil {
+		if err := r.Scan(&key, &startedAt, (*historyText)(&events)); err != nil {
 			return err
 		}
 		known, failures := map[string]json.RawMessage{}, int64(0)

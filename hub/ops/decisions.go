@@ -129,6 +129,10 @@ var decisionInstanceFields = fields{
 
 // DecisionInstances lists the evaluated decisions that match, without their traces.
 func (f Finder) DecisionInstances(ctx context.Context, t Terms, p Page) (List[DecisionInstance], error) {
+	t, err := ofFewInstances(ctx, f.store, t)
+	if err != nil {
+		return List[DecisionInstance]{}, err
+	}
 	return find(ctx, f.store, decisionInstanceList, decisionInstanceFields, t, p)
 }
 

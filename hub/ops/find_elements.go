@@ -149,11 +149,11 @@ func (s *Store) eachElement(ctx context.Context, scope condition, t Terms, visit
 	if err != nil {
 		return err
 	}
-	var needles []string
+	var wanted sieve
 	if id, ok := t.equal("elementId").(string); ok {
-		needles = []string{"\t" + id + "\t"}
+		wanted.needles = [][]string{{"\t" + id + "\t"}}
 	}
-	return s.eachHistory(ctx, scope, needles, func(owner historyOwner, events []Event) error {
+	return s.eachHistory(ctx, scope, wanted, func(owner historyOwner, events []Event) error {
 		e := Element{InstanceKey: owner.key, ProcessID: owner.processID, DefinitionKey: owner.definitionKey}
 		for _, step := range stepsOf(events) {
 			// The clones keep a search from holding on to the text of every history.

@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 )
 
@@ -15,27 +16,53 @@ type historyOwner struct {
 	processID          string
 }
 
-// eachHistory visits the histories of the instances in a scope, in the order of their keys. It skips those that lack one of the needles.
-func (s *Store) eachHistory(ctx context.Context, scope condition, needles []string, visit func(historyOwner, []Event) error) error {
-	c := scope.and(containing(needles))
+// eachHistory visits the histories of the instances in a scope, in the order of their keys. It skips those that fail a sieve.
+func (s *Store) eachHistory(ctx context.Context, scope condition, wanted sieve, visit func(historyOwner, []Event) error) error {
+	c := scope.and(wanted.condition())
 	text := "SELECT key, definition_key, process_id, " + wholeHistory +
 		" FROM instances JOIN histories ON instance_key = key" + c.sql() + " ORDER BY key"
 	return s.each(ctx, text, c.args, func(r row) error {
 		var owner historyOwner
 		var history string
-		if err := r.Scan(&owner.key, &owner.definitionKey, &owner.processID, &history); err != nil {
+		if err := r.Scan(&owner.key, &owner.definitionKey, &owner.processID, (*historyText)(&history)); err != nil || !wanted.passes(history) {
 			return err
 		}
 		return visit(owner, readHistory(history, owner.key))
 	})
 }
 
-// containing selects the histories that have every needle. It saves parsing those that cannot match.
-func containing(needles []string) (c condition) {
-	for _, needle := range needles {
-		c.where(wholeHistory+" LIKE ? ESCAPE '!'", needlePattern(needle))
+// sieve saves parsing the histories that cannot match a search. The zero value passes all.
+type sieve struct {
+	// needles has groups of strings. A history must contain one string of each group.
+	needles [][]string
+	// digits must be in the history once its decimal points are removed.
+	digits string
+}
+
+// condition applies the sieve in the database, which cannot look into packed histories.
+func (s sieve) condition() (c condition) {
+	const like = " LIKE ? ESCAPE '!'"
+	packed := needlePattern(packedLines)
+	for _, group := range s.needles {
+		args := []any{packed}
+		for _, needle := range group {
+			args = append(args, needlePattern(needle))
+		}
+		c.where("("+wholeHistory+like+strings.Repeat(" OR "+wholeHistory+like, len(group))+")", args...)
+	}
+	if s.digits != "" {
+		c.where("("+wholeHistory+like+" OR replace("+wholeHistory+", '.', '')"+like+")", packed, needlePattern(s.digits))
 	}
 	return c
+}
+
+func (s sieve) passes(history string) bool {
+	for _, group := range s.needles {
+		if !slices.ContainsFunc(group, func(needle string) bool { return strings.Contains(history, needle) }) {
+			return false
+		}
+	}
+	return s.digits == "" || strings.Contains(strings.ReplaceAll(history, ".", ""), s.digits)
 }
 
 func needlePattern(needle string) string {

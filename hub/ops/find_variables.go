@@ -70,23 +70,21 @@ func variableField(mask Masker) func(*Variable, string) any {
 
 // mayHaveVariable selects the histories in which a variable can match the terms of byValue. A pseudonym is not in the history,
 // so a search for one finds nothing.
-func mayHaveVariable(t Terms) (c condition) {
+func mayHaveVariable(t Terms) (s sieve) {
 	prefix := "\t"
 	if name, ok := t.equal("name").(string); ok {
 		prefix += string(jsonText(name)) + "\t"
-		c = containing([]string{prefix})
+		s.needles = [][]string{{prefix}}
 	}
 	value, _ := t.equal(canonicalValue).(string)
 	switch {
 	case value == "", value[0] == '{', value[0] == '[':
 	case strings.Contains("-0123456789", value[:1]): // every spelling of a number has its significant digits
-		digits, _, _ := strings.Cut(strings.TrimPrefix(value, "-"), "e")
-		c.where("replace("+wholeHistory+", '.', '') LIKE ? ESCAPE '!'", needlePattern(digits))
+		s.digits, _, _ = strings.Cut(strings.TrimPrefix(value, "-"), "e")
 	default: // every other spelling of a string has one of these two escapes
-		spellings := containing([]string{prefix + value + "\n", `\u`, `\/`})
-		c.where("("+strings.Join(spellings.text, " OR ")+")", spellings.args...)
+		s.needles = append(s.needles, []string{prefix + value + "\n", `\u`, `\/`})
 	}
-	return c
+	return s
 }
 
 // Variables lists the variables that match the terms, with their latest values.
@@ -101,7 +99,7 @@ func (f Finder) Variables(ctx context.Context, t Terms, p Page) (List[Variable],
 	var found []Variable
 	var held budget
 	t, of := byValue(t), variableField(t.Mask)
-	err = f.store.eachHistory(ctx, scope.and(mayHaveVariable(t)), nil, func(owner historyOwner, events []Event) error {
+	err = f.store.eachHistory(ctx, scope, mayHaveVariable(t), func(owner historyOwner, events []Event) error {
 		for _, v := range variablesOf(events, owner.key) {
 			if !t.hold(func(field string) any { return of(&v, field) }) {
 				continue
@@ -191,7 +189,8 @@ func hasVariables(instance, scope string) *relation {
 // keysWithVariable returns the keys of the items that have a variable that matches the terms.
 func (q *query) keysWithVariable(ctx context.Context, within condition, columns string, t Terms) (keys []int64, err error) {
 	t = byValue(t)
-	needles := mayHaveVariable(t)
+	wanted := mayHaveVariable(t)
+	needles := wanted.condition()
 	items := "SELECT " + q.key + " AS item, " + columns + " FROM " + q.table + within.sql()
 	text := "SELECT item, item_instance, item_scope, " + wholeHistory + " FROM (" + items + ") AS items " +
 		"JOIN histories ON instance_key = item_instance" + needles.sql() + " ORDER BY item_instance"
@@ -202,7 +201,7 @@ func (q *query) keysWithVariable(ctx context.Context, within condition, columns 
 	err = q.store.each(ctx, text, slices.Concat(within.args, needles.args), func(r row) error {
 		var key, instance, scope int64
 		var history string
-		if err := r.Scan(&key, &instance, &scope, &history); err != nil {
+		if err := r.Scan(&key, &instance, &scope, (*historyText)(&history)); err != nil || !wanted.passes(history) {
 			return err
 		}
 		if instance != last {

@@ -93,7 +93,7 @@ func (s *Store) Instance(ctx context.Context, key int64) (i Instance, err error)
 func (s *Store) History(ctx context.Context, instance int64) ([]Event, error) {
 	const query = "SELECT " + wholeHistory + " FROM histories WHERE instance_key = ?"
 	var text string
-	err := s.one(ctx, query, []any{instance}, func(r row) error { return r.Scan(&text) })
+	err := s.one(ctx, query, []any{instance}, func(r row) error { return r.Scan((*historyText)(&text)) })
 	if errors.Is(err, ErrNotFound) {
 		err = nil
 	}

@@ -121,6 +121,7 @@ func (t *transaction) late(told, ended []int64) {
 	t.flush() // what follows reads what was written
 	slices.Sort(told)
 	for _, key := range slices.Compact(told) {
+		keepImages(t, partitionOf(key), []int64{key})
 		t.after(key)
 	}
 }
@@ -164,7 +165,7 @@ func (t *transaction) after(key int64) {
 	if state == string(now.State) {
 		return
 	}
-	partition, counted, sums := int32(key>>partitionBits), counts{}, batchTallies{}
+	partition, counted, sums := partitionOf(key), counts{}, batchTallies{}
 	counted.move(endedAt, measureEnded+state, measureEnded+string(now.State))
 	counted.volume(endedAt, f.Amount, state, -1)
 	counted.volume(endedAt, f.Amount, string(now.State), 1)

@@ -10,10 +10,12 @@ import (
 )
 
 // millionPayments fills a store with 29 days of payments to blue. Every thousandth is from the tenant "rare", and the others are from
-// green. Every five-hundredth has gone to suspense, and the next one has assigned it. Indexes are built afterwards, which is faster.
+// green. Every five-hundredth has gone to suspense, and the next one has assigned it. Each has a decision, and every fifth a task.
+// Indexes are built afterwards, which is faster.
 const millionPayments = `DO $$ DECLARE x record; later text := ''; today bigint := extract(epoch FROM now()) * 1000; BEGIN
 FOR x IN SELECT * FROM pg_indexes
-	WHERE schemaname = current_schema() AND tablename IN ('payments', 'instances') AND indexname NOT LIKE '%pkey' LOOP
+	WHERE schemaname = current_schema() AND tablename IN ('payments', 'instances', 'decision_instances', 'user_tasks')
+	AND indexname NOT LIKE '%key' LOOP
 	later := later || x.indexdef || ';';
 	EXECUTE 'DROP INDEX ' || x.indexname;
 END LOOP;
@@ -29,6 +31,10 @@ INSERT INTO payment_names SELECT transaction_id, instance_key FROM payments
 	UNION ALL SELECT 't-' || instance_key - 1, instance_key FROM payments WHERE instance_key % 500 = 11;
 INSERT INTO instances (key, process_id, version, definition_key, parent_key, state, started_at, ended_at, parent_element_key,
 	business_id, tags) SELECT instance_key, 'pay', 1, 7, 0, 1, started_at, ended_at, 0, '', '' FROM payments;
+INSERT INTO decision_instances OVERRIDING SYSTEM VALUE
+	SELECT key, key, key, 8, 'fee', '', 1, '', 7, key, 0, started_at, '', '', '' FROM instances;
+INSERT INTO user_tasks SELECT key, key, 0, 7, 'pay', 1, 'review', CASE WHEN key > 1999900 THEN 'CREATED' ELSE 'COMPLETED' END,
+	'', '', '', 0, 0, 0, 0, '', '', started_at, ended_at FROM instances WHERE key % 5 = 2;
 INSERT INTO tenant_volumes SELECT minute, 1, tenant, 'blue', 'USD', state, part, n
 	FROM (SELECT ended_at / 300000 * 5 AS minute, tenant, state, count(*) AS n FROM payments GROUP BY 1, 2, 3) AS sums,
 	generate_series(1, 2) AS part;
@@ -90,12 +96,32 @@ func rowsRead(b *testing.B, s *Store) (n float64) {
 }
 
 func consolePages(ctx context.Context, s *Store) map[string]func() error {
+	find, latest := NewFinder(s), Page{Sort: "evaluationDate", Total: true}
+	where := func(field string, is Operator, values ...any) Terms { return Terms{All: []Term{{field, is, values}}} }
+	payments := func(f TransferFilter) func() error {
+		return func() error { return errorOf(s.Transfers(ctx, f, Page{})) }
+	}
+	tasks := func(ended Operator, p Page) func() error {
+		return func() error { return errorOf(find.UserTasks(ctx, where("state", ended, "COMPLETED", "CANCELED"), p)) }
+	}
 	return map[string]func() error{
-		"overview": func() error { return errors.Join(errorOf(s.Overview(ctx)), errorOf(s.Volumes(ctx, "24h", time.Now()))) },
-		"30 days":  func() error { return errorOf(s.Volumes(ctx, "30d", time.Now())) },
-		"payments": func() error { return errorOf(s.Transfers(ctx, TransferFilter{}, Page{})) },
-		"search":   func() error { return errorOf(s.Search(ctx, "t-1500002")) },
-		"suspense": func() error { return errorOf(OpenSuspense(ctx, s, Period{}, Page{})) },
+		"decisions": func() error { return errorOf(find.DecisionInstances(ctx, Terms{}, latest)) },
+		"unused decision": func() error {
+			return errorOf(find.DecisionInstances(ctx, where("decisionDefinitionKey", Equal, int64(9)), latest))
+		},
+		"open tasks":  tasks(NotIn, Page{Sort: "creationDate", Ascending: true, Total: true}),
+		"ended tasks": tasks(In, Page{Sort: "completionDate", Total: true}),
+		"by state":    payments(TransferFilter{States: []string{"IN_DOUBT", "RESERVED"}}),
+		"by party":    payments(TransferFilter{PartyID: "3"}),
+		"by currency": payments(TransferFilter{Currency: "KES"}),
+		"by error":    payments(TransferFilter{Error: "closed"}),
+		"requests":    payments(TransferFilter{Requests: true}),
+		"processes":   func() error { return errorOf(s.Definitions(ctx, DefinitionFilter{Latest: true}, Page{})) },
+		"overview":    func() error { return errors.Join(errorOf(s.Overview(ctx)), errorOf(s.Volumes(ctx, "24h", time.Now()))) },
+		"30 days":     func() error { return errorOf(s.Volumes(ctx, "30d", time.Now())) },
+		"payments":    payments(TransferFilter{}),
+		"search":      func() error { return errorOf(s.Search(ctx, "t-1500002")) },
+		"suspense":    func() error { return errorOf(OpenSuspense(ctx, s, Period{}, Page{})) },
 		"instances": func() error {
 			return errorOf(s.Instances(ctx, InstanceFilter{State: "ACTIVE", ProcessID: "pay"}, Page{}))
 		},

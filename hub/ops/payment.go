@@ -108,6 +108,9 @@ func readFacts(text []byte) (f facts) {
 	if len(text) == 0 {
 		return f
 	}
+	if bytes.HasPrefix(text, []byte(packedFactsPrefix)) {
+		return readPackedFacts(string(text))
+	}
 	if bytes.HasPrefix(text, []byte(legFactsPrefix)) {
 		stored, _ := fastjson.Decode[legFacts](text) // as lenient as readLenient
 		if stored.Payment != nil {

@@ -9,8 +9,11 @@ import (
 
 // TransfersByID returns the payments and requests that have one of some transaction ids, oldest first and without their steps.
 func TransfersByID(ctx context.Context, s *Store, ids ...string) ([]Transfer, error) {
-	if len(ids) == 0 || lacksNames(ctx, s, ids) {
+	if len(ids) == 0 {
 		return nil, nil
+	}
+	if lacks, err := lacksNames(ctx, s, ids); lacks || err != nil {
+		return nil, err
 	}
 	var args []any
 	for _, id := range ids {
@@ -23,16 +26,24 @@ func TransfersByID(ctx context.Context, s *Store, ids ...string) ([]Transfer, er
 
 const anyNamed = "SELECT EXISTS (SELECT 1 FROM json_each(?) AS wanted JOIN payment_names ON name = wanted.value)"
 
-// lacksNames reports whether a SQLite store certainly has no payment under these names. Each new payment asks for ids that are almost
-// never there, and parsing the whole query would cost four times as much as running it. PostgreSQL's driver caches statements itself.
-func lacksNames(ctx context.Context, s *Store, names []string) bool {
-	if s.anyNamed == nil || slices.ContainsFunc(names, func(name string) bool { return storable(name) != name }) {
-		return false
+// anyNamedOnServer has the same plan for any names, so PostgreSQL plans it once.
+const anyNamedOnServer = `SELECT count((SELECT 1 FROM payment_names WHERE name = wanted ORDER BY instance_key LIMIT 1)) > 0
+	FROM json_array_elements_text(?::json) AS wanted`
+
+// lacksNames reports whether the store certainly has no payment under these names. Each new payment asks for ids that are almost
+// never there, and planning the whole query would cost several times as much as running it.
+func lacksNames(ctx context.Context, s *Store, names []string) (bool, error) {
+	if slices.ContainsFunc(names, func(name string) bool { return storable(name) != name }) {
+		return false, nil
 	}
 	list, _ := json.Marshal(names) // strings only
 	var found bool
+	if s.server {
+		err := s.one(ctx, anyNamedOnServer, []any{string(list)}, func(r row) error { return r.Scan(&found) })
+		return !found, err
+	}
 	err := s.anyNamed.QueryRowContext(ctx, string(list)).Scan(&found)
-	return err == nil && !found // after an error, the whole query reports the cause
+	return err == nil && !found, nil // after an error, the whole query reports the cause
 }
 
 // RefundsOf returns the payments with legs that refund a payment, oldest first and without their steps.

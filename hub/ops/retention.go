@@ -121,6 +121,7 @@ func (s *Store) forget(ctx context.Context, before int64) (int, error) {
 		t.exec("DELETE FROM payee_instances WHERE instance_key = ?", key)
 		t.exec("DELETE FROM instances WHERE key = ?", key)
 	}
+	forgetSavepoints(t, before) // Their images may have copies of these rows.
 	t.exec("DELETE FROM rates WHERE minute < ?", min(minuteOf(before), minuteOf(time.Now().Add(-24*time.Hour).UnixMilli())))
 	for _, table := range []string{"volumes", "tenant_volumes"} {
 		t.exec("DELETE FROM "+table+" WHERE minute < ?", min(minuteOf(before), minuteOf(time.Now().Add(-longestVolumePeriod).UnixMilli())))

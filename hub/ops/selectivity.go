@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"slices"
 	"strings"
 )
 
@@ -73,4 +74,35 @@ func (c *paymentCondition) plan(ctx context.Context, s *Store) (condition, error
 		}
 	}
 	return c.condition, nil
+}
+
+// ofFewInstances names the instances that a user may see, if the user's tenants have few. A list of the parts of instances would otherwise
+// test the rows of all other tenants. The tenant views still decide what is shown.
+func ofFewInstances(ctx context.Context, s *Store, t Terms) (Terms, error) {
+	const most = 5 * maxSelective
+	tenants, _ := tenantsOf(ctx)
+	if len(tenants) == 0 || t.equal("processInstanceKey") != nil {
+		return t, nil
+	}
+	payments := prefixLookup(tenants, "tenant", "payee_tenant")
+	var batches condition
+	batches.among("tenant", tenants)
+	roots, args := payments.query+" UNION ALL SELECT instance_key FROM batches"+batches.sql(), slices.Concat(payments.args, batches.args)
+	ctx = context.WithValue(ctx, tenantsKey{}, nil) // A tenant need not see the callers of its own hook.
+	if n, err := s.countUpTo(ctx, roots, args, most+1); err != nil || n > most {
+		return t, err
+	}
+	query := "WITH RECURSIVE own (id) AS (" + roots + ` UNION ALL SELECT key FROM instances JOIN own ON parent_key = id AND parent_key > 0)
+		SELECT id FROM own LIMIT ?`
+	var keys []any
+	err := s.each(ctx, query, append(args, most+1), func(r row) error {
+		var key int64
+		err := r.Scan(&key)
+		keys = append(keys, key)
+		return err
+	})
+	if len(keys) <= most {
+		t.All = append(slices.Clip(t.All), Term{"processInstanceKey", In, keys})
+	}
+	return t, err
 }

@@ -10,7 +10,7 @@ import (
 func (f Finder) SequenceFlows(ctx context.Context, instance int64) (ids []string, err error) {
 	var history string
 	err = f.store.one(ctx, "SELECT "+wholeHistory+" FROM histories WHERE instance_key = ?", []any{instance}, func(r row) error {
-		return r.Scan(&history)
+		return r.Scan((*historyText)(&history))
 	})
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil

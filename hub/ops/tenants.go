@@ -89,6 +89,8 @@ var tenantViews = []struct{ table, condition string }{
 	{"rates", noRows},
 	{"tenant_volumes", ofTenant + " OR payee_tenant IN (SELECT id FROM scope)"},
 	{"positions", noRows},
+	{"savepoints", noRows},
+	{"before_images", noRows},
 	{"event_blocks", noRows},
 	{"event_partitions", noRows},
 	{"webhook_changes", noRows},

@@ -24,6 +24,7 @@ type transaction struct {
 	err   error
 
 	events []PaymentEvent // for writeEvents
+	packed map[int64]bool // the instances whose histories are packed
 }
 
 // begin starts a transaction; the caller holds the lock. The writer's connection stays open, and with it the statements that
@@ -37,10 +38,11 @@ func (s *Store) begin(ctx context.Context) (t *transaction, err error) {
 			}
 			s.statements = map[string]*sql.Stmt{}
 		}
-		t = &transaction{ctx: ctx, store: s, conn: s.writer}
+		t = &transaction{ctx: ctx, store: s, conn: s.writer, packed: map[int64]bool{}}
 		start := "BEGIN IMMEDIATE"
 		if s.server {
-			start, t.batch = "BEGIN", &pgx.Batch{}
+			// A writer finds its rows by their keys. A plan that was cached while a table was small would scan it until the next ANALYZE.
+			start, t.batch = "BEGIN; SET LOCAL enable_seqscan = off; SET LOCAL jit = off", &pgx.Batch{}
 		}
 		if _, err = t.conn.ExecContext(ctx, start); err == nil {
 			return t, nil

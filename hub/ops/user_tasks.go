@@ -109,7 +109,12 @@ var userTaskFields = fields{
 }
 
 // UserTasks lists the user tasks that match the terms.
-func (f Finder) UserTasks(ctx context.Context, t Terms, p Page) (List[UserTask], error) {
+func (f Finder) UserTasks(ctx context.Context, t Terms, p Page) (_ List[UserTask], err error) {
+	if p.Sort == "completionDate" { // Only ended tasks are many.
+		if t, err = ofFewInstances(ctx, f.store, t); err != nil {
+			return List[UserTask]{}, err
+		}
+	}
 	return find(ctx, f.store, userTaskList, userTaskFields, t, p)
 }
 

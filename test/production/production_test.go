@@ -16,7 +16,7 @@ import (
 )
 
 // procedure has the commands of the section Restore in the backup guide, in the order of its steps.
-type procedure struct{ restoreNode, rebuildStore, requestRecovery, approveRecovery, check string }
+type procedure struct{ restoreNode, rewindStore, requestRecovery, approveRecovery, check, rebuildStore string }
 
 func readProcedure(t *testing.T) procedure {
 	page, err := os.ReadFile(filepath.Join(dev.Root(), "docs/guides/operate/backup.md"))
@@ -24,10 +24,10 @@ func readProcedure(t *testing.T) procedure {
 	_, section, _ := strings.Cut(string(page), "\n## Restore\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	blocks := regexp.MustCompile("(?s)```sh\n(.*?) *```").FindAllStringSubmatch(section, -1)
-	if len(blocks) != 5 {
-		t.Fatalf("the procedure has %d blocks of commands, and this test follows 5", len(blocks))
+	if len(blocks) != 6 {
+		t.Fatalf("the procedure has %d blocks of commands, and this test follows 6", len(blocks))
 	}
-	return procedure{blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1], blocks[4][1]}
+	return procedure{blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1], blocks[4][1], blocks[5][1]}
 }
 
 // backUp takes a backup, and returns the assignments of the guide's variables that describe it.
@@ -94,9 +94,8 @@ func TestFromInitThroughARestoreToACleanDoctor(t *testing.T) {
 	s.start()
 	s.openAccounts()
 	payments := map[string]string{"first": s.pay("first")}
-	must(t, db.exec("CREATE SCHEMA restored"))
-	stores := fmt.Sprintf("OLD_STORE='%s&search_path=payhub_operations' NEW_STORE='%[1]s&search_path=restored'\n", db.url())
-	s.sh("users/admin", s.backUp()+stores+steps.rebuildStore) // the copy that the restore resumes
+	must(t, db.exec("CREATE SCHEMA tail"))
+	stores := fmt.Sprintf("STORE='%s&search_path=payhub_operations' OLD_STORE='%[1]s&search_path=tail'\n", db.url())
 	s.changeSettings()
 
 	s.kill(2)
@@ -112,8 +111,7 @@ func TestFromInitThroughARestoreToACleanDoctor(t *testing.T) {
 
 	s.sh("", "rm -r data/node-0 data/node-1; mkdir data/node-0 data/node-1")
 	s.restoreNodes(steps, variables)
-	s.sh("users/admin", variables+steps.rebuildStore)
-	s.sh("", "sed -i.old s/search_path=payhub_operations/search_path=restored/ node-*/payhub.yaml")
+	s.sh("users/admin", variables+steps.rewindStore)
 	s.start()
 	s.recoverPayments(steps, variables)
 	s.checkRestored(steps, "payhub doctor", payments) // the doctor requires three replicas

@@ -1,8 +1,8 @@
 package production
 
 import (
+	"database/sql"
 	"fmt"
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -10,12 +10,12 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// BenchmarkRestore times the replay of a restore, into an empty store and into a copy that lacks the same tail of payments.
+// BenchmarkRestore times both ways to bring the store to a backup, after histories of two lengths and the same tail of payments.
 func BenchmarkRestore(b *testing.B) {
 	const tail = 100
-	streams := b.TempDir()
-	const exporter = "[{kind: file, dir: %q, fileMiB: 4, mask: false, filter: {include: [usual, job_batch, journal, message_memory]}}]"
-	hub := dev.Start(b, "", "--exporters", fmt.Sprintf(exporter, streams))
+	streams, backups := b.TempDir(), b.TempDir()
+	const exporter = "[{kind: file, dir: %q, compact: true, mask: false, filter: {include: [usual, job_batch, journal, message_memory]}}]"
+	hub := dev.Start(b, "", "--exporters", fmt.Sprintf(exporter, streams), "--backup.store", backups)
 	paid := 0
 	payUpTo := func(count int) {
 		for ; paid < count; paid++ {
@@ -23,29 +23,41 @@ func BenchmarkRestore(b *testing.B) {
 		}
 		time.Sleep(2 * time.Second) // the exporter catches up
 	}
-	replay := func(b *testing.B, store string) {
-		if code, out, errs := hub.Command("operations", "rebuild", streams, "--data", hub.Data, "--store", store, "--resume"); code != 0 {
+	run := func(b *testing.B, args ...string) {
+		if code, out, errs := hub.Command(args...); code != 0 {
 			b.Fatal(out, errs)
 		}
 	}
-	const name = "operations.db"
-	copied := b.TempDir()
-	for _, history := range []int{400, 4000} {
-		payUpTo(history - tail)
-		replay(b, filepath.Join(copied, name))
+	newFile := func() string { return filepath.Join(b.TempDir(), "operations.db") }
+	for _, history := range []int{500, 5000} {
+		backup := fmt.Sprint("--backup=", history)
 		payUpTo(history)
-		for _, from := range []struct{ name, dir string }{{"empty", b.TempDir()}, {"copy", copied}} {
-			b.Run(fmt.Sprintf("payments=%d/from=%s", history, from.name), func(b *testing.B) {
-				for b.Loop() {
-					b.StopTimer()
-					dir := b.TempDir()
-					if err := os.CopyFS(dir, os.DirFS(from.dir)); err != nil {
-						b.Fatal(err)
-					}
-					b.StartTimer()
-					replay(b, filepath.Join(dir, name))
-				}
-			})
-		}
+		run(b, "backup", "create", backup)
+		payUpTo(history + tail)
+		b.Run(fmt.Sprintf("payments=%d/rewind", history), func(b *testing.B) {
+			for b.Loop() {
+				b.StopTimer()
+				store := newFile()
+				copyStore(b, filepath.Join(hub.Data, "operations.db"), store)
+				b.StartTimer()
+				run(b, "operations", "rewind", "--from", backups, backup, "--store", store, "--tail", newFile())
+			}
+		})
+		b.Run(fmt.Sprintf("payments=%d/rebuild", history), func(b *testing.B) {
+			for b.Loop() {
+				run(b, "operations", "rebuild", streams, "--data", hub.Data, "--from", backups, backup, "--store", newFile())
+			}
+		})
+	}
+}
+
+func copyStore(b *testing.B, from, to string) {
+	db, err := sql.Open("sqlite", from)
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer db.Close()
+	if _, err := db.ExecContext(b.Context(), "VACUUM INTO ?", to); err != nil {
+		b.Fatal(err)
 	}
 }

@@ -18,7 +18,7 @@ import (
 
 func operationsCommand(a *app) *cobra.Command {
 	return group("operations", "manage the operations store behind lists and the console",
-		"  payhub operations rebuild /var/lib/payhub/audit --store operations.db", operationsRebuildCommand(a))
+		"  payhub operations rebuild /var/lib/payhub/audit --store operations.db", operationsRebuildCommand(a), operationsRewindCommand(a))
 }
 
 // operationsRebuild fills a new operations store from the audit stream.
@@ -81,7 +81,7 @@ func (r *operationsRebuild) run(c *cobra.Command, places []string) error {
 
 // fill writes the records that count into the store, and tells what the stream is like.
 func (r *operationsRebuild) fill(ctx context.Context, reader auditReader, options verify.Options, store *ops.Store) (*verify.Report, error) {
-	ends, err := r.backupEnds(ctx)
+	ends, err := backupEnds(ctx, r.a, r.what, r.backups, r.backup)
 	if err != nil {
 		return nil, err
 	}
@@ -131,23 +131,23 @@ func (r *operationsRebuild) fill(ctx context.Context, reader auditReader, option
 }
 
 // backupEnds returns the last position of each partition in --backup, or nil without that flag.
-func (r *operationsRebuild) backupEnds(ctx context.Context) (map[int32]int64, error) {
-	if r.backups == "" {
+func backupEnds(ctx context.Context, a *app, what, backups string, id int64) (map[int32]int64, error) {
+	if backups == "" {
 		return nil, nil
 	}
-	store, err := (&backupClient{managementClient{a: r.a}}).openStore(r.what, r.backups)
+	store, err := (&backupClient{managementClient{a: a}}).openStore(what, backups)
 	if err != nil {
 		return nil, err
 	}
-	cluster, err := backup.ReadCluster(ctx, store, r.backup)
+	cluster, err := backup.ReadCluster(ctx, store, id)
 	if err != nil {
-		return nil, failed(r.what, fmt.Sprintf("backup %d in %s: %v", r.backup, store, err), "payhub backup list --from STORE prints the backups")
+		return nil, failed(what, fmt.Sprintf("backup %d in %s: %v", id, store, err), "payhub backup list --from STORE prints the backups")
 	}
 	ends := map[int32]int64{}
 	for partition := int32(1); partition <= cluster.Partitions; partition++ {
 		manifest, err := backup.ReadManifest(ctx, store, &cluster, partition)
 		if err != nil {
-			return nil, failed(r.what, fmt.Sprintf("backup %d, partition %d: %v", r.backup, partition, err), "name a COMPLETED backup")
+			return nil, failed(what, fmt.Sprintf("backup %d, partition %d: %v", id, partition, err), "name a COMPLETED backup")
 		}
 		ends[partition] = manifest.Position
 	}

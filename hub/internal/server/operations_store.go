@@ -29,14 +29,21 @@ func openStore(ctx context.Context, n *node) (*ops.Store, error) {
 	return store, nil
 }
 
+// busyRecordsOnPostgres makes a partition busy from about 15 payments a second. PostgreSQL keeps a copy of a row for each write, so it
+// gains more from waiting than SQLite does.
+const busyRecordsOnPostgres = 200
+
 // storeExporters returns the exporter that fills the store, or none if store is nil.
 func storeExporters(ctx context.Context, n *node, store *ops.Store) (_ []enginenode.Exporter, err error) {
 	if store == nil {
 		return nil, nil
 	}
 	e := enginenode.Exporter{
-		ID: opsstore.ID, Accept: opsstore.Uses, New: func() export.Exporter { return opsstore.New(store) },
+		ID: opsstore.ID, Accept: opsstore.UsesFromLog, New: func() export.Exporter { return opsstore.New(store) },
 		BusyFlushInterval: opsstore.BusyFlushInterval,
+	}
+	if n.Operations.Store != "sqlite" {
+		e.BusyRecords = busyRecordsOnPostgres
 	}
 	if n.Operations.Source == "kafka" {
 		e.BusyFlushInterval = 0    // Kafka already adds that delay

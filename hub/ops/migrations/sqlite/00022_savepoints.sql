@@ -1,0 +1,27 @@
+-- +goose Up
+-- Where each partition was at a backup; see savepoint.go.
+CREATE TABLE savepoints (
+	partition   INTEGER NOT NULL,
+	backup      INTEGER NOT NULL,
+	position    INTEGER NOT NULL,
+	timestamp   INTEGER NOT NULL,
+	taken_at    INTEGER NOT NULL,
+	highest_key INTEGER NOT NULL,
+	image       TEXT NOT NULL,
+	-- From the start of a rewind until the next record, this identifies the store that has got the tail.
+	tail        TEXT NOT NULL DEFAULT '',
+	PRIMARY KEY (partition, backup)
+);
+
+-- The rows that a key had before its first change after a savepoint.
+CREATE TABLE before_images (
+	key    INTEGER NOT NULL,
+	backup INTEGER NOT NULL,
+	image  TEXT NOT NULL,
+	PRIMARY KEY (key, backup)
+);
+CREATE INDEX before_images_backup ON before_images (backup);
+
+-- +goose Down
+DROP TABLE before_images;
+DROP TABLE savepoints;

@@ -1,0 +1,134 @@
+package ops
+
+import (
+	_ "embed" // for the dictionary
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/payhub/payhub/internal/payment"
+)
+
+// PostgreSQL compresses no row below 2 KB, and keeps each earlier version of a row until a vacuum. The store therefore packs the facts
+// and the history of a payment itself. Packed text is a zstd frame in base64, so that it shares a column with the plain text of other rows.
+
+// dictionary has the text that most payments have in common. It is a stored format: never change it, but add one with another id.
+//
+//go:embed packed.dict
+var dictionary []byte
+
+const dictionaryID = 1
+
+// The constructors fail only for invalid options.
+var (
+	packer = sync.OnceValue(func() *zstd.Encoder {
+		e, _ := zstd.NewWriter(nil, zstd.WithEncoderDictRaw(dictionaryID, dictionary), zstd.WithEncoderLevel(zstd.SpeedFastest),
+			zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<17))
+		return e
+	})
+	unpacker = sync.OnceValue(func() *zstd.Decoder {
+		d, _ := zstd.NewReader(nil, zstd.WithDecoderDictRaw(dictionaryID, dictionary))
+		return d
+	})
+)
+
+func pack(text []byte) string {
+	return base64.RawStdEncoding.EncodeToString(packer().EncodeAll(text, nil))
+}
+
+func unpack(packed string) (text []byte, err error) {
+	frame, err := base64.RawStdEncoding.DecodeString(packed)
+	if err == nil {
+		text, err = unpacker().DecodeAll(frame, nil)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("operations store: a packed row is corrupt: %w", err)
+	}
+	return text, nil
+}
+
+// mayPack reports whether all nodes can read a payment's packed rows. Its rules show that the cluster has data format 4.
+func (d database) mayPack(p *payment.Payment) bool {
+	return d.server && p.Terms.Rules != payment.FirstRules
+}
+
+const packedFactsPrefix = legFactsPrefix + `"`
+
+// packFacts returns the stored form of a payment's legFacts. What SQL searches for stays plain: the ids of the customers, and all facts
+// of a rejection, of money in suspense and of a refund.
+func packFacts(p *payment.Payment, text []byte) string {
+	status := p.Status()
+	if status.Code != "" || p.Terms.RefundOf != "" || strings.Contains(status.Reason, suspenseReason) {
+		return string(text)
+	}
+	customers, _ := json.Marshal(customerIDs(p)) // Strings always have a JSON form.
+	return packedFactsPrefix + pack(text) + `","ids":` + string(customers) + "}"
+}
+
+// customerIDs returns what [CallerFilter.Customers] can match.
+func customerIDs(p *payment.Payment) []string {
+	ids := []string{p.Terms.Payer.ID, p.Terms.Payee.ID}
+	for _, l := range p.Legs {
+		ids = append(ids, l.Account, l.Party.ID)
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// readPackedFacts puts a payment in doubt if its facts are corrupt.
+func readPackedFacts(stored string) facts {
+	packed, _, _ := strings.Cut(strings.TrimPrefix(stored, packedFactsPrefix), `"`)
+	text, err := unpack(packed)
+	if err != nil {
+		return factsOf(&payment.Payment{Unreadable: err.Error()}, labels{})
+	}
+	return readFacts(text)
+}
+
+// packedLines begins a line of a history that stands for several.
+const packedLines = "\x01"
+
+// packHistory returns the stored form of lines that extend a history. It packs only a history's beginning, because the limits of a long
+// one are in stored bytes.
+func packHistory(lines string, stored historySize) string {
+	const shortest, longest, beginning = 100, 16 << 10, 2 << 10
+	if len(lines) < shortest || len(lines) > longest || stored.parts+stored.tail > beginning {
+		return lines
+	}
+	return packedLines + pack([]byte(lines)) + "\n"
+}
+
+// historyText is the destination for wholeHistory in a query.
+type historyText string
+
+// Scan implements sql.Scanner, and unpacks the history.
+func (h *historyText) Scan(column any) error {
+	stored, ok := column.(string)
+	if !ok {
+		return fmt.Errorf("operations store: a history has the type %T", column)
+	}
+	if !strings.Contains(stored, packedLines) {
+		*h = historyText(stored)
+		return nil
+	}
+	var text strings.Builder
+	for line := range strings.Lines(stored) {
+		packed, ok := strings.CutPrefix(line, packedLines)
+		if !ok {
+			text.WriteString(line)
+			continue
+		}
+		lines, err := unpack(packed)
+		if err != nil {
+			return err
+		}
+		text.Write(lines)
+	}
+	*h = historyText(text.String())
+	return nil
+}

@@ -1,0 +1,38 @@
+package ops
+
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+func TestARewindAccountsForEveryTable(t *testing.T) {
+	s, err := Open(t.Context(), filepath.Join(t.TempDir(), "operations.db"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	corrected := []string{
+		"payment_names", "rates", "volumes", "tenant_volumes", "batch_sums", "event_blocks", "event_partitions", "webhook_cursors",
+		"webhook_deliveries", "savepoints", "before_images",
+	}
+	kept := []string{
+		"reconciliations", "reconciliation_files", "breaks", "break_cases", "break_notes", "statements", "statement_rows", "statement_layouts",
+		"bookings", "day_items", "day_figures", "day_signatures", "tenant_volumes_start", "topics", "goose_db_version",
+	}
+	known := slices.Concat(corrected, kept)
+	for _, table := range slices.Concat(entityTables, partitionTables, progressTables) {
+		known = append(known, table.name)
+	}
+	err = s.each(t.Context(), "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite%'", nil, func(r row) error {
+		var table string
+		err := r.Scan(&table)
+		if !slices.Contains(known, table) {
+			t.Errorf("add the table %s to entityTables, or to this test if a rewind corrects or keeps it", table)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
