@@ -31,7 +31,7 @@ type installation struct {
 }
 
 // install starts a new installation in which each caller has an account at both banks. The caller ends it.
-func (b *bench) install(ctx context.Context) (_ *installation, err error) {
+func install(ctx context.Context, b *bench) (_ *installation, err error) {
 	s := &installation{bench: b}
 	if s.dir, err = os.MkdirTemp(b.folder, "init-"); err != nil {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 // measureProduction compares what `payhub init` sets up in this tree and in the last release: three nodes with TLS, the operations
 // store and two ledgers in PostgreSQL, and two streams in files.
 func measureProduction(ctx context.Context, b *bench) error {
-	now, released, err := b.againstRelease(ctx, func(b *bench) (result, error) { return b.payOnInstallation(ctx) })
+	now, released, err := b.againstRelease(ctx, func(b *bench) (result, error) { return payOnInstallation(ctx, b) })
 	if err != nil {
 		return err
 	}
@@ -44,8 +44,8 @@ func measureProduction(ctx context.Context, b *bench) error {
 }
 
 // payOnInstallation runs a new installation at its capacity.
-func (b *bench) payOnInstallation(ctx context.Context) (result, error) {
-	s, err := b.install(ctx)
+func payOnInstallation(ctx context.Context, b *bench) (result, error) {
+	s, err := install(ctx, b)
 	if err != nil {
 		return result{}, err
 	}
