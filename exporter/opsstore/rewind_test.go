@@ -75,7 +75,8 @@ func TestTheTailHasWhatChangedAndWhatItRefunds(t *testing.T) {
 		s.variables(key, fmt.Sprintf(`{"transactionId":"t-%d","amount":{"amount":"1.00","currency":"EUR"}%s}`, key, more))
 	}
 	const refund = `,"originalTransactionId":"t-3"`
-	for key, more := range []string{"", "", "", refund} {
+	const reused = `,"clientCorrelationId":"k"`
+	for key, more := range []string{"", "", "", refund, reused} {
 		pay(int64(key+1), more)
 	}
 	store, _ := newStore(t)
@@ -83,15 +84,15 @@ func TestTheTailHasWhatChangedAndWhatItRefunds(t *testing.T) {
 	atBackup := content(t, store)
 	s.end(2, record.ElementTerminated)
 	for key := range int64(600) { // This takes more than one transaction.
-		s.start(5 + key)
+		s.start(6 + key)
 	}
-	pay(700, refund)
+	pay(700, refund+reused)
 	backUpAfter(t, store, s.records, 2)
 
 	tail, _ := newStore(t)
 	check(t, ops.Rewind(t.Context(), store, tail, 1, ends))
-	found, err := ops.TransfersByID(t.Context(), tail, "t-1", "t-2", "t-3", "t-4", "t-700")
-	if err != nil || len(found) != 4 || found[0].TransactionID != "t-2" || found[0].EndedAt == 0 {
+	found, err := ops.TransfersByID(t.Context(), tail, "t-1", "t-2", "t-3", "t-4", "t-5", "t-700")
+	if err != nil || len(found) != 5 || found[0].TransactionID != "t-2" || found[0].EndedAt == 0 {
 		t.Errorf("the tail has %+v (%v), want all but t-1", found, err)
 	}
 	if diff := cmp.Diff(atBackup, content(t, store)); diff != "" {

@@ -138,6 +138,7 @@ func connection(address string, longest time.Duration) (c *pgx.ConnConfig, setti
 	}
 	c.RuntimeParams["application_name"] = "payhub operations"
 	settings = maps.Clone(abandoned)
+	settings["jit"] = "off" // Compiling a query of the tenant views takes longer than running it.
 	for name, value := range c.RuntimeParams {
 		if name != "application_name" && name != "options" && name != "client_encoding" {
 			settings[name] = value

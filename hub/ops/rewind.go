@@ -16,7 +16,7 @@ const rewindStep = 500
 // Rewind takes the store of a stopped cluster back to a backup. ends has the backup's last position in each partition.
 //
 // It first fills the empty store tail with what a recovery reads: all that has changed since the backup, the payments that those
-// changes refund, and the deployed models. Its work does not depend on the older history. If it is interrupted, call it again with the
+// changes refer to, and the deployed models. Its work does not depend on the older history. If it is interrupted, call it again with the
 // same stores.
 func Rewind(ctx context.Context, s, tail *Store, backup int64, ends map[int32]int64) error {
 	r := &rewind{store: s, tail: tail}

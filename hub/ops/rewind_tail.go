@@ -60,15 +60,25 @@ func (r *rewind) saveTail(ctx context.Context) error {
 	})
 }
 
-// copyToTail copies the rows of some keys. A refund brings its original along, and that payment's other refunds, because the recovery
-// reserves it against them.
+// relatedKeys returns the older payments that the recovery of a payment reads. A refund is reserved against its original and that payment's
+// other refunds. The id of a payment without legs is found through the earlier uses of its idempotency key.
+func relatedKeys(t *transaction, f facts) (keys []int64) {
+	if f.Original != "" {
+		keys = readKeys(t, "SELECT instance_key FROM payment_names WHERE name = ?", storable(f.Original))
+	}
+	if f.Payment == nil && f.Labels.CorrelationID != "" {
+		const sameKey = "SELECT instance_key FROM payment_names JOIN payments USING (instance_key) WHERE name = ? AND correlation_id = name"
+		keys = append(keys, readKeys(t, sameKey, storable(f.Labels.CorrelationID))...)
+	}
+	return keys
+}
+
+// copyToTail copies the rows of some keys, and those of the related payments.
 func (r *rewind) copyToTail(ctx context.Context, keys []int64) error {
 	var images map[int64]image
 	err := r.update(ctx, func(t *transaction) {
 		for _, p := range t.storedPayments(keys) {
-			if original := readFacts([]byte(p.facts)).Original; original != "" {
-				keys = append(keys, readKeys(t, "SELECT instance_key FROM payment_names WHERE name = ?", storable(original))...)
-			}
+			keys = append(keys, relatedKeys(t, readFacts([]byte(p.facts)))...)
 		}
 		images = readImages(t, entityTables, keys)
 	})

@@ -42,7 +42,7 @@ func (s *Store) begin(ctx context.Context) (t *transaction, err error) {
 		start := "BEGIN IMMEDIATE"
 		if s.server {
 			// A writer finds its rows by their keys. A plan that was cached while a table was small would scan it until the next ANALYZE.
-			start, t.batch = "BEGIN; SET LOCAL enable_seqscan = off; SET LOCAL jit = off", &pgx.Batch{}
+			start, t.batch = "BEGIN; SET LOCAL enable_seqscan = off", &pgx.Batch{}
 		}
 		if _, err = t.conn.ExecContext(ctx, start); err == nil {
 			return t, nil

@@ -115,7 +115,15 @@ func (f Finder) UserTasks(ctx context.Context, t Terms, p Page) (_ List[UserTask
 			return List[UserTask]{}, err
 		}
 	}
-	return find(ctx, f.store, userTaskList, userTaskFields, t, p)
+	tasks := userTaskList
+	if slices.ContainsFunc(t.All, excludesEndedTasks) { // A cached plan uses the index user_tasks_open only if the query has its condition.
+		tasks.table = "(SELECT * FROM user_tasks WHERE state NOT IN ('COMPLETED', 'CANCELED')) AS user_tasks"
+	}
+	return find(ctx, f.store, tasks, userTaskFields, t, p)
+}
+
+func excludesEndedTasks(t Term) bool {
+	return t.Field == "state" && t.check(texts) == nil && !t.holds("COMPLETED") && !t.holds("CANCELED")
 }
 
 // Form finds a form by its key.

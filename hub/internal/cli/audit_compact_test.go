@@ -26,6 +26,7 @@ func TestAStreamThatBecameCompactIsVerified(t *testing.T) {
 	var err error
 	r.make, err = file.New(file.Settings{Dir: r.files(), FileAge: 5 * time.Second, Compact: true})
 	check(err)
+	r.delivery = 5
 	heads := r.run(head, "pay", 11, 30)
 	head = heads[len(heads)-1]
 	if got := r.verify(head); got.code != 0 || !strings.Contains(got.out, "complete from 1 to 30") {

@@ -21,9 +21,11 @@ import (
 
 // rotated writes records as a file exporter does, five to a file. Each run goes on at what an acknowledgement says.
 type rotated struct {
-	t    *testing.T
-	dir  string
-	make func() audit.Sink
+	// delivery is how many records are delivered together; 0 means one.
+	delivery int64
+	t        *testing.T
+	dir      string
+	make     func() audit.Sink
 }
 
 func newRotated(t *testing.T) *rotated {
@@ -48,6 +50,9 @@ func (r *rotated) run(acknowledged export.Position, history string, from, to int
 		err = errors.Join(err, e.Export(r.t.Context(), &record.Record{
 			Position: at, Key: at, Timestamp: 1797618802000 + 1000*at, ValueType: record.JobValue, Intent: record.JobCreated, Value: &record.Job{Type: history, ProcessInstanceKey: 7},
 		}))
+		if at%max(r.delivery, 1) != 0 {
+			continue
+		}
 		metadata, failed := e.Flush(r.t.Context())
 		if at == to || !errors.Is(failed, export.ErrLater) { // the sink may have these already: that shows where its files end
 			err = errors.Join(err, failed)

@@ -3,11 +3,13 @@ package cli
 import (
 	"context"
 	"database/sql"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -119,10 +121,35 @@ func TestTheOperationsStoreIsItsRebuild(t *testing.T) {
 			t.Fatal(err)
 		}
 		rebuild(t, address, recorded.records, 50)
-		if diff := cmp.Diff(live, rows(t, "pgx", address)); diff != "" {
+		if diff := cmp.Diff(unpacked(t, livePath, live), unpacked(t, address, rows(t, "pgx", address))); diff != "" {
 			t.Error(diff)
 		}
 	})
+}
+
+// unpacked replaces the columns that PostgreSQL has in packed form by what the store reads from them.
+func unpacked(t *testing.T, address string, rows []string) (all []string) {
+	t.Helper()
+	packed := regexp.MustCompile(`(?s) facts=.* (failures=)| events=.* (instance_key=)`)
+	for _, row := range rows {
+		all = append(all, packed.ReplaceAllString(row, " $1$2"))
+	}
+	add := func(read any, err error) {
+		text, encodeErr := json.Marshal(read)
+		if err := errors.Join(err, encodeErr); err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, string(text))
+	}
+	store, page := openStore(t, address), ops.Page{Limit: 1000}
+	add(store.Transfers(t.Context(), ops.TransferFilter{}, page))
+	instances, err := store.Instances(t.Context(), ops.InstanceFilter{}, page)
+	add(instances, err)
+	for _, i := range instances.Items {
+		add(store.History(t.Context(), i.Key))
+	}
+	slices.Sort(all)
+	return all
 }
 
 // rebuiltByCommand fills a store from the files in a folder, and compares it with the rows of the node's own.
