@@ -32,7 +32,7 @@ func BenchmarkRestore(b *testing.B) {
 	for _, history := range []int{500, 5000} {
 		backup := fmt.Sprint("--backup=", history)
 		payUpTo(history)
-		run(b, "backup", "create", backup)
+		run(b, "backup", "create", backup, "--management-address", hub.Addresses.Management)
 		payUpTo(history + tail)
 		b.Run(fmt.Sprintf("payments=%d/rewind", history), func(b *testing.B) {
 			for b.Loop() {

@@ -53,11 +53,15 @@ func TestAStreamThatBecameCompactIsVerified(t *testing.T) {
 		t.Fatalf("every line has its hash:\n%s", text)
 	}
 	with := func(line []byte) []byte { return encoder.EncodeAll(bytes.Replace(text, bare, line, 1), nil) }
+	// As in a gzipped file, a further line before a seal looks like the rest of a delivery that was cut off.
+	check(os.WriteFile(name, with(bytes.Repeat(bare, 2)), 0o600))
+	if got := r.verify(head); !strings.Contains(got.out, "not covered by a seal: 20") {
+		t.Errorf("a repeated line: %+v", got)
+	}
 	for damage, content := range map[string][]byte{
-		"a changed line":  with(bytes.Replace(bare, []byte("pay"), []byte("rob"), 1)),
-		"a removed line":  with(nil),
-		"a repeated line": with(bytes.Repeat(bare, 2)),
-		"a cut file":      packed[:len(packed)/2],
+		"a changed line": with(bytes.Replace(bare, []byte("pay"), []byte("rob"), 1)),
+		"a removed line": with(nil),
+		"a cut file":     packed[:len(packed)/2],
 	} {
 		check(os.WriteFile(name, content, 0o600))
 		if got := r.verify(head); got.code != 1 {
