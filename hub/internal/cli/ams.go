@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/payhub/payhub/hub/internal/cli/scaffold"
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/payhub/payhub/internal/sim/amskit"
 )
@@ -23,12 +24,12 @@ func amsCommand(a *app) *cobra.Command {
 
 func amsNewCommand(a *app) *cobra.Command {
 	var name, dir string
-	known := strings.Join(slices.Sorted(maps.Keys(amskit.Languages)), ", ")
+	known := strings.Join(slices.Sorted(maps.Keys(scaffold.AccountSystem.Languages)), ", ")
 	c := &cobra.Command{
 		Use: "new NAME", Short: "write an adapter that passes the conformance kit", Args: arguments(1, 1, "one name"),
 		Example: "  payhub ams new acme --language python",
 		RunE: func(_ *cobra.Command, args []string) error {
-			language, ok := amskit.Languages[name]
+			language, ok := scaffold.AccountSystem.Languages[name]
 			switch {
 			case !ok:
 				return usage("ams new", fmt.Sprintf("unknown language %q", name), "use one of "+known)
@@ -37,13 +38,13 @@ func amsNewCommand(a *app) *cobra.Command {
 			case dir == "":
 				dir = args[0]
 			}
-			files, err := language.Scaffold(args[0], dir)
+			files, err := scaffold.AccountSystem.Write(args[0], name, dir)
 			if err != nil {
 				return failed("ams new", err.Error(), "choose another folder with --dir")
 			}
 			return a.print(map[string]any{"dir": dir, "files": files, "run": language.Run}, func(w io.Writer) {
 				fmt.Fprintf(w, "%s: %s\nstart:  cd %s && %s\ntest:   payhub ams test http://127.0.0.1:9100\nedit:   %s\n",
-					dir, strings.Join(files, ", "), dir, language.Run, language.Core)
+					dir, strings.Join(files, ", "), dir, language.Run, language.Edit)
 			})
 		},
 	}

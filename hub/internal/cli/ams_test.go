@@ -8,15 +8,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/hub/internal/cli/scaffold"
 	"github.com/payhub/payhub/internal/platform/freeport"
-	"github.com/payhub/payhub/internal/sim/amskit"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
 // Each scaffold is started as its README says, and passes the kit unedited.
 func TestScaffoldedAdaptersPassTheKit(t *testing.T) {
 	testkit.Integration(t)
-	for name, language := range amskit.Languages {
+	for name, language := range scaffold.AccountSystem.Languages {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			if r := payhub(nil, "ams", "new", "acme", "--language", name, "--dir", dir); r.code != 0 {

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/hub/internal/cli/scaffold"
 	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/internal/testkit"
 )
@@ -68,7 +69,7 @@ func TestScaffoldedRailsPassTheKit(t *testing.T) {
 	testkit.Integration(t)
 	var languages sync.WaitGroup // the checks mostly wait
 	defer languages.Wait()
-	for name, language := range railLanguages {
+	for name, language := range scaffold.Rail.Languages {
 		languages.Go(func() {
 			t.Run(name, func(t *testing.T) {
 				dir := t.TempDir()
@@ -79,7 +80,7 @@ func TestScaffoldedRailsPassTheKit(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				adapter := startAdapter(t, dir, language.run,
+				adapter := startAdapter(t, dir, language.Run,
 					"PROVIDER_SECRET=s", "PAYHUB_INCOMING_KEY=k", "PAYHUB_INCOMING_URL=http://"+kit+"/rails/incoming/greenbank/acme")
 				r := payhub(nil, "rail", "test", adapter, "--timeout", "2m", "--listen", kit,
 					"--notify", adapter+"/provider/payments/s", "--notification", dir+"/notification.json")
@@ -93,14 +94,14 @@ func TestScaffoldedRailsPassTheKit(t *testing.T) {
 
 func TestAScaffoldedRailHasItsOwnIssuer(t *testing.T) {
 	issuer := regexp.MustCompile(`issuer"?[:,] "apex"`)
-	for language, scaffold := range railLanguages {
+	for language, project := range scaffold.Rail.Languages {
 		dir := t.TempDir()
 		if r := payhub(nil, "rail", "new", "apex", "--language", language, "--dir", dir); r.code != 0 {
 			t.Fatal(r.err)
 		}
-		source, err := os.ReadFile(dir + "/" + scaffold.edit)
+		source, err := os.ReadFile(dir + "/" + project.Edit)
 		if err != nil || !issuer.Match(source) {
-			t.Errorf("%s does not name apex as its issuer (%v)", scaffold.edit, err)
+			t.Errorf("%s does not name apex as its issuer (%v)", project.Edit, err)
 		}
 	}
 }
@@ -108,8 +109,8 @@ func TestAScaffoldedRailHasItsOwnIssuer(t *testing.T) {
 const airtelExample = "../../../examples/airtel-money"
 
 func TestTheAirtelExampleHasTheScaffoldsServer(t *testing.T) {
-	scaffold, _ := railScaffold.ReadFile("railscaffold/python/server.py.tmpl")
-	if example, err := os.ReadFile(airtelExample + "/server.py"); err != nil || string(example) != string(scaffold) {
+	template, _ := os.ReadFile("scaffold/templates/rail/python/server.py.tmpl")
+	if example, err := os.ReadFile(airtelExample + "/server.py"); err != nil || string(example) != string(template) {
 		t.Errorf("copy the scaffold's server.py to the example (%v)", err)
 	}
 }

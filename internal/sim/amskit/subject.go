@@ -1,4 +1,4 @@
-// Package amskit tests and scaffolds adapters of the account system contract in adapters/ams/http.
+// Package amskit tests adapters of the account system contract in adapters/ams/http.
 package amskit
 
 import (
