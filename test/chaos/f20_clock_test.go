@@ -3,13 +3,13 @@ package chaos
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/test/chaos/fleet"
+	"github.com/payhub/payhub/test/executable"
 )
 
 // TestF20Clock sets leaders' clocks an hour and a day ahead and back, and lets one run fast. At most that costs an election, because a node
@@ -51,11 +51,5 @@ func (a *arena) setClock(n *fleet.Node, by time.Duration) error {
 // harmedClock builds a payhub whose clock can be made wrong: processes of one machine share its own.
 func harmedClock(t *testing.T) string {
 	t.Helper()
-	program := filepath.Join(t.TempDir(), "payhub")
-	build := exec.CommandContext(t.Context(), "go", "build", "-tags", "harmedclock", "-o", program, "./cmd/payhub")
-	build.Dir = filepath.Join("..", "..")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build payhub: %v\n%s", err, out)
-	}
-	return program
+	return executable.Build(t, "harmedclock", "./cmd/payhub", "-tags", "harmedclock")
 }

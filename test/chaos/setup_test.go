@@ -3,15 +3,13 @@ package chaos
 import (
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/test/executable"
 )
 
 // TestMain runs the tests and prints what became of every fault.
@@ -21,43 +19,10 @@ func TestMain(m *testing.M) {
 	if text := results.String(); text != "" {
 		fmt.Print(text)
 	}
-	if built.folder != "" {
-		os.RemoveAll(built.folder)
-	}
 	os.Exit(code)
 }
 
-// built is the program to test.
-var built struct {
-	once           sync.Once
-	folder, binary string
-	err            error
-}
-
-// binary gives the program to test: PAYHUB_BIN, or one that is built now, once.
-func binary(t *testing.T) string {
-	t.Helper()
-	if program := os.Getenv("PAYHUB_BIN"); program != "" {
-		return program
-	}
-	built.once.Do(func() {
-		if built.folder, built.err = os.MkdirTemp("", "payhub-chaos-"); built.err != nil {
-			return
-		}
-		built.binary = filepath.Join(built.folder, "payhub")
-		build := exec.Command("go", "build",
-			"-ldflags", "-X github.com/payhub/payhub/hub/internal/cli.linkedVersion=chaos-test", "-o", built.binary, "./cmd/payhub")
-		build.Dir = filepath.Join("..", "..")
-		build.Env = append(os.Environ(), "CGO_ENABLED=1")
-		if out, err := build.CombinedOutput(); err != nil {
-			built.err = fmt.Errorf("build payhub: %w\n%s", err, out)
-		}
-	})
-	if built.err != nil {
-		t.Fatal(built.err)
-	}
-	return built.binary
-}
+func binary(t *testing.T) string { return executable.Path(t) }
 
 // long tells whether the long forms are to be run.
 func long() bool { return os.Getenv("CHAOS_LONG") != "" }

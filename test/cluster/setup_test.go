@@ -4,11 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -20,57 +16,13 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/fleet"
+	"github.com/payhub/payhub/test/executable"
 )
 
-// TestMain removes the programs that were built.
 func TestMain(m *testing.M) {
 	testkit.SlowPackage()
-	code := m.Run()
-	if programs.folder != "" {
-		os.RemoveAll(programs.folder)
-	}
-	os.Exit(code)
+	m.Run()
 }
-
-// programs are those that were built, by version.
-var programs struct {
-	sync.Mutex
-	folder string
-	built  map[string]string
-}
-
-// program builds payhub with a version of its own, once.
-func program(t *testing.T, version string) string {
-	t.Helper()
-	if binary := os.Getenv("PAYHUB_BIN"); binary != "" && version == standard {
-		return binary
-	}
-	programs.Lock()
-	defer programs.Unlock()
-	if file := programs.built[version]; file != "" {
-		return file
-	}
-	if programs.folder == "" {
-		folder, err := os.MkdirTemp("", "payhub-cluster-")
-		if err != nil {
-			t.Fatal(err)
-		}
-		programs.folder, programs.built = folder, map[string]string{}
-	}
-	file := filepath.Join(programs.folder, "payhub-"+version)
-	build := exec.Command("go", "build",
-		"-ldflags", "-X github.com/payhub/payhub/hub/internal/cli.linkedVersion="+version, "-o", file, "./cmd/payhub")
-	build.Dir = filepath.Join("..", "..")
-	build.Env = append(os.Environ(), "CGO_ENABLED=1")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build payhub: %v\n%s", err, out)
-	}
-	programs.built[version] = file
-	return file
-}
-
-// standard is the version of the program that most tests run.
-const standard = "1.0.0-test"
 
 // shape says what a cluster looks like. Its zero value is three nodes and three partitions, each on all of them.
 type shape struct {
@@ -108,7 +60,7 @@ func lay(t *testing.T, s shape) *group {
 		s.factor = s.nodes
 	}
 	if s.program == "" {
-		s.program = program(t, standard)
+		s.program = executable.Path(t)
 	}
 	settings := map[string]string{"roles": "[engine, gateway]", "engine.clusterSize": fmt.Sprint(s.nodes)}
 	for key, value := range s.settings {

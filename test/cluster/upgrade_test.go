@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/engine/cluster/link"
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/test/executable"
 )
 
 // next is the version of the program that nodes are upgraded to: the same code with another name.
@@ -23,11 +24,12 @@ const next = "1.0.1-next"
 // TestARollingUpgradeFailsNoRequest replaces the program of node after node, as docs/guides/operate/upgrade.md says it, while clients start
 // instances and workers serve jobs; then it goes back to the program of before in the same way.
 func TestARollingUpgradeFailsNoRequest(t *testing.T) {
-	before, after := program(t, standard), program(t, next)
+	before := executable.Path(t)
+	after := executable.Build(t, next, "./cmd/payhub", "-ldflags", "-X github.com/payhub/payhub/hub/internal/cli.linkedVersion="+next)
 	g := form(t, shape{program: before})
 	g.deploy(0)
 	busy := g.busy(true)
-	for _, to := range []struct{ binary, version string }{{after, next}, {before, standard}} {
+	for _, to := range []struct{ binary, version string }{{after, next}, {before, "the first version"}} {
 		g.Binary = to.binary
 		for _, n := range g.members {
 			from := len(n.Log())

@@ -12,11 +12,12 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/inbound"
 	"github.com/payhub/payhub/connectors/sdktest"
+	"github.com/payhub/payhub/test/executable"
 )
 
 // checkOnAHub runs the generated connector and the probe against payhub dev, where the other checks use the kit's gateway.
 func checkOnAHub(p project, probeCommand []string) {
-	t, payhub := p.T, payhubBinary(p.T)
+	t, payhub := p.T, executable.Path(p.T)
 	hub := startDev(t, payhub)
 	p.must(payhub, "deploy", "process.bpmn", filepath.Join(p.tests, "testdata", "probe.bpmn"), "--address", hub.GRPC)
 	t.Run("the generated connector on a hub", func(t *testing.T) { checkGenerated(t, p.dir, hub.GRPC) })

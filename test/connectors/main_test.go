@@ -1,6 +1,7 @@
 package connectors
 
 import (
+	"os"
 	"testing"
 
 	"github.com/payhub/payhub/internal/testkit"
@@ -8,5 +9,6 @@ import (
 
 func TestMain(m *testing.M) {
 	testkit.SlowPackage()
+	os.Unsetenv("PAYHUB_BIN") // payhub would reject it as an unknown setting
 	m.Run()
 }

@@ -13,13 +13,14 @@ import (
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/test/executable"
 )
 
 const lookup = `{"request":{"tenant":"greenbank","party":{"partyIdType":"MSISDN","partyIdentifier":"27000000000"},"currency":"USD"}}`
 
 // Built-in connectors run alone against a gateway that is somewhere else, and end on SIGTERM.
 func TestBuiltInConnectorsRunAlone(t *testing.T) {
-	payhub := payhubBinary(t)
+	payhub := executable.Path(t)
 	gateway, err := sdktest.Serve("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -53,7 +54,7 @@ func TestBuiltInConnectorsRunAlone(t *testing.T) {
 
 // One job of a built-in connector from JSON, without an engine.
 func TestTryABuiltInConnector(t *testing.T) {
-	payhub, dir := payhubBinary(t), t.TempDir()
+	payhub, dir := executable.Path(t), t.TempDir()
 	job := filepath.Join(dir, "job.json")
 	if err := os.WriteFile(job, fmt.Appendf(nil, `{"type":"ams.lookup","variables":%s}`, lookup), 0o600); err != nil {
 		t.Fatal(err)

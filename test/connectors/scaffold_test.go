@@ -2,15 +2,12 @@ package connectors
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -18,29 +15,8 @@ import (
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/test/executable"
 )
-
-// binary gives the payhub to test: the one that PAYHUB_BIN names, or one that is built now, once.
-var binary = sync.OnceValues(func() (string, error) {
-	if file := os.Getenv("PAYHUB_BIN"); file != "" {
-		return file, os.Unsetenv("PAYHUB_BIN") // it is no setting of payhub, which would refuse it
-	}
-	dir, err := filepath.Abs(filepath.Join(root, ".cache", "connectors", "bin"))
-	if err != nil {
-		return "", err
-	}
-	file := filepath.Join(dir, "payhub")
-	return file, command(root, "go", "build", "-o", file, "./cmd/payhub")
-})
-
-func payhubBinary(t *testing.T) string {
-	t.Helper()
-	file, err := binary()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return file
-}
 
 // run runs a program and gives what it printed.
 func run(t *testing.T, dir string, environ []string, program string, arguments ...string) (string, error) {
@@ -57,7 +33,7 @@ func run(t *testing.T, dir string, environ []string, program string, arguments .
 // From a name to a served job of a running payhub: what a connector's author does first, and how long it takes.
 func TestANewConnectorServesAJobWithinAMinute(t *testing.T) {
 	needs(t, "go")
-	payhub := payhubBinary(t)
+	payhub := executable.Path(t)
 	address := startDev(t, payhub).GRPC
 	target, err := sdktest.NewTarget(sdktest.Payments())
 	if err != nil {
@@ -145,40 +121,9 @@ func answerOf(out string) string {
 }
 
 // startDev starts payhub dev on free ports and returns its addresses.
-func startDev(t *testing.T, payhub string) (addresses struct{ GRPC, HTTP string }) {
+func startDev(t *testing.T, payhub string) executable.Addresses {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "addresses.json")
-	c := exec.Command(payhub, "dev", "--temporary", "--addresses-file", file,
-		"--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0")
-	var log strings.Builder
-	c.Stdout, c.Stderr = &log, &log
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	ended := make(chan error, 1)
-	go func() { ended <- c.Wait() }()
-	t.Cleanup(func() {
-		_ = c.Process.Signal(syscall.SIGTERM) // it may have ended
-		select {
-		case <-ended:
-		case <-time.After(20 * time.Second):
-			_ = c.Process.Kill()
-			<-ended
-		}
-	})
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(50 * time.Millisecond) {
-		if text, err := os.ReadFile(file); err == nil && json.Unmarshal(text, &addresses) == nil {
-			return addresses
-		}
-		select {
-		case err := <-ended:
-			ended <- err
-			t.Fatalf("payhub dev ended with %v:\n%s", err, log.String())
-		default:
-		}
-	}
-	t.Fatal("payhub dev was not ready within a minute")
-	return addresses
+	return executable.Start(t, executable.Command(payhub, executable.Dev("--data", t.TempDir())...)).Addresses
 }
 
 // runProcess runs one instance to its end and gives its variables.

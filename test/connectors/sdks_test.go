@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/connectors/sdktest"
+	"github.com/payhub/payhub/test/executable"
 )
 
 // project is a generated connector.
@@ -43,7 +44,7 @@ func (p project) add(file string) {
 // Each language's project passes the kit unedited. Then a probe is built against the SDK's package, the linters check the SDK, the
 // template and the probe, and the probe shows the behaviour that the kit cannot see.
 func TestSDKs(t *testing.T) {
-	payhub := payhubBinary(t)
+	payhub := executable.Path(t)
 	tests, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)
@@ -109,7 +110,7 @@ func javaProbe(p project) []string {
 	const jars = "connector/target/lib/*"
 	p.add("java/Probe.java")
 	p.must("env", quickJVM, "javac", "-Xlint:all", "-Werror", "-encoding", "UTF-8", "-cp", jars, "-d", "probe", "Probe.java")
-	p.must(payhubBinary(p.T), "ams", "new", "adapter", "--language", "java") // Checkstyle sees that template too
+	p.must(executable.Path(p.T), "ams", "new", "adapter", "--language", "java") // Checkstyle sees that template too
 	p.lint("env", quickJVM, "mvn", "-q", "-B", "-f", p.tests+"/java/pom.xml", "-Dsources="+p.dir, "checkstyle:check")
 	return []string{"env", quickJVM, "java", "-cp", "probe:" + jars, "Probe"}
 }

@@ -3,22 +3,28 @@
 package crash
 
 import (
-	"context"
+	"bytes"
 	"encoding/json"
-	"errors"
-	"fmt"
-	"math/rand/v2"
+	"io"
 	"net/http"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
+	"syscall"
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/judge"
+	"github.com/payhub/payhub/internal/sim/chaos/work"
 	"github.com/payhub/payhub/internal/testkit"
 )
+
+func TestMain(m *testing.M) {
+	testkit.SlowPackage()
+	testkit.Main(m)
+}
 
 // defaultKills is the short form: every phase is aimed at once.
 const defaultKills = 12
@@ -30,154 +36,87 @@ func TestNothingIsLostOrDoubledByKills(t *testing.T) {
 	}
 	kills, seed := setting(t, "CRASH_KILLS", defaultKills), setting(t, "CRASH_SEED", testkit.Seed(t))
 	t.Logf("CRASH_KILLS=%d CRASH_SEED=%d", kills, seed)
-	r := &run{t: t, dice: rand.New(rand.NewPCG(seed, 0)), binary: buildPayhub(t), folder: workFolder(t), killed: map[phase]int{}}
-	var err error
-	if r.anatomy, err = dissect(r.binary); err != nil {
-		t.Fatal(err)
-	}
-	record := filepath.Join(r.folder, "record.jsonl")
-	j, err := newJournal(record)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.load = &load{caller: newCaller(j), weight: 2 << 10, pause: 80 * time.Millisecond, stop: make(chan struct{})}
-	ctx, cancel := context.WithCancel(t.Context())
-	defer func() { // the program and the clients end with the test
-		cancel()
-		if r.program != nil {
-			_ = r.program.command.Process.Kill()
-		}
-		r.load.clients.Wait()
-		r.load.http.CloseIdleConnections()
-	}()
-	r.load.start(ctx, seed, 6)
+	r := newRun(t, seed)
+	// The payer has 1,000 USD, and the padding fills the log's segments.
+	r.load = r.doors.Start(t.Context(), seed, work.Rates{Payments: 60, MaxClients: 6, MaxCents: 3, Padding: 2 << 10})
 	for n := range int(kills) {
-		if err := r.life(ctx, n); err != nil {
-			t.Fatal(err)
-		}
+		r.life(n)
 	}
-	e := r.end(ctx)
-	if err := j.close(); err != nil {
-		t.Fatal(err)
+	r.begin(plan{flush: time.Second, snapshot: 2 * time.Second})
+	r.load.Finish(time.Now().Add(testkit.Timeout))
+	verdict := judge.Judge(r.collectEvidence())
+
+	slices.Sort(r.restart)
+	t.Logf("kills by phase: %v; restart: median %s, longest %s", r.killed, r.restart[len(r.restart)/2], slices.Max(r.restart))
+	t.Logf("%d payments acknowledged, %d committed, %d timed out", verdict.Total(), verdict.Committed, verdict.TimedOut)
+	if verdict.Committed <= verdict.Total()/2 {
+		t.Error("a run with so few committed payments proves little")
 	}
-	if e.notes, err = readJournal(record); err != nil {
-		t.Fatal(err)
+	for _, finding := range verdict.Findings[:min(30, len(verdict.Findings))] {
+		t.Error(finding)
 	}
-	r.judge(e)
 }
 
-// end lets all payments end, stops the program in order and collects what it left.
-func (r *run) end(ctx context.Context) (e evidence) {
-	err := r.settle(ctx)
-	if err == nil {
-		err = r.lists(ctx, &e)
-	}
-	if err == nil {
-		err = r.program.terminate()
-	}
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	var payer, payee error
-	e.payer, payer = r.books(ctx, payerTenant)
-	e.payee, payee = r.books(ctx, payeeTenant)
-	if err := errors.Join(payer, payee); err != nil {
-		r.t.Fatal(err)
-	}
-	return e
-}
-
-// listWithin is how far the operations store may be behind.
-var listWithin = testkit.Scale(testkit.Timeout, 15*time.Second)
-
-// lists reads the operations store, once it lists no payment as under way.
-func (r *run) lists(ctx context.Context, e *evidence) error {
-	for end := time.Now().Add(listWithin); ; time.Sleep(250 * time.Millisecond) {
-		var err error
-		if e.listed, err = list[listedTransfer](ctx, r.load.caller, "/api/v1/transfers?limit=1000"); err != nil {
-			return err
-		}
-		open := slices.ContainsFunc(e.listed, func(l listedTransfer) bool { return !final(l.State) })
-		if !open && len(e.listed) >= len(r.load.promised.all()) || time.Now().After(end) {
+// collectEvidence reads the operations store, stops the program, and reads the history and the books.
+func (r *run) collectEvidence() (e judge.Evidence) {
+	isOpen := func(l judge.Listed) bool { return l.State != "COMMITTED" && l.State != "ABORTED" }
+	maxLag := testkit.Scale(testkit.Timeout, 15*time.Second)
+	for end := time.Now().Add(maxLag); time.Now().Before(end); time.Sleep(250 * time.Millisecond) {
+		e.Listed = list[judge.Listed](r, "transfers")
+		if len(e.Listed) >= r.load.Acknowledged() && !slices.ContainsFunc(e.Listed, isOpen) {
 			break
 		}
 	}
-	incidents, err := list[struct {
-		ResolvedAt int64  `json:"resolvedAt"`
-		Error      string `json:"errorMessage"`
-	}](ctx, r.load.caller, "/api/v1/incidents?limit=1000")
-	for _, i := range incidents {
+	type incident struct {
+		ResolvedAt   int64
+		ErrorMessage string
+	}
+	for _, i := range list[incident](r, "incidents") {
 		if i.ResolvedAt == 0 {
-			e.incidents++
-			r.t.Logf("open incident: %s", i.Error)
+			r.t.Errorf("an incident is open: %s", i.ErrorMessage)
 		}
 	}
-	return err
+	if !bytes.Contains(r.call(http.MethodGet, "/api/v1/instances", nil), []byte(contract.PaymentBetweenAccounts)) {
+		r.t.Error("the payments did not run the default flow")
+	}
+	r.end(syscall.SIGTERM, 0)
+	notes, err := r.history.Close()
+	r.must(err)
+	e.Notes, e.Payer, e.Payee = notes, r.books(bank.PayerTenant), r.books(bank.PayeeTenant)
+	return e
 }
 
 // list reads all pages of a list of the operations API.
-func list[T any](ctx context.Context, c *caller, path string) (all []T, err error) {
+func list[T any](r *run, name string) []T {
+	all := []T{}
 	for after := ""; ; {
-		status, answer, err := c.call(ctx, http.MethodGet, path+after, "", "")
-		if err == nil && status != http.StatusOK {
-			err = fmt.Errorf("GET %s: %d %s", path, status, answer)
-		}
-		if err != nil {
-			return nil, err
-		}
 		var page struct {
-			Items []T    `json:"items"`
-			Next  string `json:"next"`
+			Items []T
+			Next  string
 		}
-		if err := json.Unmarshal(answer, &page); err != nil {
-			return nil, fmt.Errorf("GET %s: %w", path, err)
-		}
+		r.must(json.Unmarshal(r.call(http.MethodGet, "/api/v1/"+name+"?limit=1000"+after, nil), &page))
 		all = append(all, page.Items...)
 		if page.Next == "" {
-			return all, nil
+			return all
 		}
 		after = "&after=" + page.Next
 	}
 }
 
-// judge prints what the run was and fails with what the checker finds.
-func (r *run) judge(e evidence) {
-	states, acknowledged, lost := map[string]int{}, 0, 0
-	histories, seen := recount(e.notes, func(string, string, ...any) {})
-	for _, h := range histories {
-		if h.acknowledged {
-			acknowledged++
-		}
-		for _, transaction := range h.transactions {
-			states[seen.state(transaction)]++
-			if !h.order.Refused && seen.state(transaction) == "ABORTED" {
-				states["ABORTED though it could succeed"]++
-			}
-		}
+// call makes a request that must succeed, and returns the body of the response.
+func (r *run) call(method, path string, body []byte) []byte {
+	request, err := http.NewRequestWithContext(r.t.Context(), method, "http://"+r.address.HTTP+path, bytes.NewReader(body))
+	r.must(err)
+	request.Close = true // the connection would not survive the next kill
+	request.Header.Set("Content-Type", "application/json")
+	response, err := http.DefaultClient.Do(request)
+	r.must(err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	if err != nil || response.StatusCode != http.StatusOK {
+		r.t.Fatalf("%s %s: %s %s %v", method, path, response.Status, text, err)
 	}
-	for _, n := range e.notes {
-		if n.What == eventLost {
-			lost++
-		}
-	}
-	slices.Sort(r.restart)
-	r.t.Logf("kills by phase: %v", r.killed)
-	r.t.Logf("payments acknowledged: %d of %d, by state: %v; answers that never came: %d; notes: %d", acknowledged, len(histories), states, lost, len(e.notes))
-	r.t.Logf("restart until it serves: median %s, longest %s", r.restart[len(r.restart)/2].Round(time.Millisecond), r.restart[len(r.restart)-1].Round(time.Millisecond))
-	if acknowledged == 0 || states["COMMITTED"] < acknowledged/2 {
-		r.t.Errorf("%d of %d payments are COMMITTED: a run with so few proves little", states["COMMITTED"], acknowledged)
-	}
-	if log, err := os.ReadFile(filepath.Join(r.folder, "payhub.log")); err != nil || strings.Contains(string(log), "panic") {
-		r.t.Errorf("the program's log has a panic in it, or cannot be read: %v", err)
-	}
-	found := check(e)
-	for i, f := range found {
-		if i == 30 {
-			r.t.Errorf("… and %d more", len(found)-i)
-			break
-		}
-		r.t.Errorf("%s: %s", f.rule, f.what)
-	}
+	return text
 }
 
 // setting reads a number of the environment.

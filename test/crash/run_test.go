@@ -3,21 +3,25 @@
 package crash
 
 import (
-	"context"
-	"errors"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/platform/freeport"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
 	"github.com/payhub/payhub/internal/sim/chaos/books"
-	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/sim/chaos/history"
+	"github.com/payhub/payhub/internal/sim/chaos/work"
+	"github.com/payhub/payhub/test/executable"
 )
 
 // run is one crash test: lives of one program on one folder, under load.
@@ -27,25 +31,52 @@ type run struct {
 	binary  string
 	anatomy *anatomy
 	folder  string
-	load    *load
-	program *program
+	address work.Address // stays the same over all lives
+	history *history.Journal
+	doors   *work.Doors
+	load    *work.Load
+	program *executable.Process
 	killed  map[phase]int // kills by phase; one may have hit several
 	restart []time.Duration
-	served  time.Time // since when the last life serves
+}
+
+func newRun(t *testing.T, seed uint64) *run {
+	r := &run{t: t, dice: rand.New(rand.NewPCG(seed, 0)), binary: executable.Path(t), folder: workFolder(t), killed: map[phase]int{}}
+	var err error
+	r.anatomy, err = dissect(r.binary)
+	r.must(err)
+	r.history, err = history.Create(filepath.Join(r.folder, "record.jsonl"))
+	r.must(err)
+	for _, address := range []*string{&r.address.GRPC, &r.address.HTTP} {
+		*address, err = freeport.Address("127.0.0.1")
+		r.must(err)
+	}
+	r.doors, err = work.Open([]work.Address{r.address}, r.history)
+	r.must(err)
+	t.Cleanup(func() { r.must(r.doors.Close()) })
+	return r
+}
+
+func (r *run) must(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
 }
 
 // plan is what a life is for.
 type plan struct {
-	pace
+	// flush and snapshot are the intervals of the state.
+	flush, snapshot time.Duration
 	// target is the phase to kill in; "" is a random moment, starting before it serves.
 	target phase
 	// faults are set in this life.
-	faults []fault
+	faults []sim.Fault
 }
 
 // draw makes the plan of the n-th life. Each target has its turn; every third life has faults, also over several lives.
 func (r *run) draw(n int) plan {
-	p := plan{pace: pace{flush: 200 * time.Millisecond, snapshot: 2 * time.Second}}
+	p := plan{flush: 200 * time.Millisecond, snapshot: 2 * time.Second}
 	turns := []phase{"", logCommit, snapshot, "", stateFlush, ledgerCommit, segmentMade, "", memtableWrite, logTruncation, storeWrite, starting}
 	p.target = turns[n%len(turns)]
 	switch p.target {
@@ -60,142 +91,77 @@ func (r *run) draw(n int) plan {
 	return p
 }
 
-// life lets the program live for a while and kills it. It says in which phases.
-func (r *run) life(ctx context.Context, n int) error {
+// life starts the program, kills it, and checks that its books are balanced at that moment.
+func (r *run) life(n int) {
 	p := r.draw(n)
-	if err := r.begin(ctx, p); err != nil {
-		return err
-	}
-	if p.target != starting {
-		time.Sleep(time.Duration(300+r.dice.IntN(900)) * time.Millisecond)
-	}
-	hit, err := r.strike(p.target)
-	if err != nil {
-		return err
-	}
-	r.load.serving("")
+	r.begin(p)
+	hit := r.aim(p.target)
+	r.history.Write(history.Note{What: history.Fault, Detail: fmt.Sprint("kill in ", hit)})
+	r.end(os.Kill, -1)
 	for _, h := range hit {
 		r.killed[h]++
 	}
-	r.load.journal.write(note{What: eventKilled, Detail: fmt.Sprint(hit)})
-	r.t.Logf("kill %d, %s after the start: %v (aimed at %q, %d faults)", n+1, time.Since(r.program.began).Round(time.Millisecond), hit, p.target, len(p.faults))
-	return r.inspect(ctx)
+	r.t.Logf("kill %d: %v (aimed at %q, %d faults)", n+1, hit, p.target, len(p.faults))
+	for _, tenant := range []string{bank.PayerTenant, bank.PayeeTenant} {
+		books.Conserved(tenant, r.books(tenant), r.t.Fatalf)
+	}
 }
 
-// begin starts the next life. Of one that shall die while it starts nothing more is awaited.
-func (r *run) begin(ctx context.Context, p plan) (err error) {
-	if r.program, err = launch(r.binary, r.folder, p.pace); err != nil || p.target == starting {
-		return err
+// begin starts the program. Unless it is to be killed while it starts, begin waits for it and repeats some earlier requests.
+func (r *run) begin(p plan) {
+	c := executable.Command(r.binary, executable.Dev(
+		"--data", filepath.Join(r.folder, "data"), "--grpc-listen", r.address.GRPC, "--http-listen", r.address.HTTP,
+		"--engine.flush.interval", p.flush.String(), "--engine.snapshot.interval", p.snapshot.String())...)
+	if p.target == starting {
+		r.program = executable.Launch(r.t, c)
+		return
 	}
-	return r.await(ctx, p.faults)
+	began := time.Now()
+	r.program = executable.Start(r.t, c)
+	r.restart = append(r.restart, time.Since(began).Round(time.Millisecond))
+	r.history.Write(history.Note{What: history.Healed})
+	r.load.Repeat(r.dice, 3)
+	faults, err := json.Marshal(map[string]any{"faults": append([]sim.Fault{}, p.faults...)})
+	r.must(err)
+	r.call(http.MethodPut, "/sim/faults", faults)
 }
 
-// await waits until the program serves, and repeats what was acknowledged before.
-func (r *run) await(ctx context.Context, faults []fault) error {
-	if err := r.program.wait(); err != nil {
-		return err
+// end ends the program, which must not have ended by itself, and keeps its log.
+func (r *run) end(signal os.Signal, wantCode int) {
+	wasRunning, code, log := r.program.Running(), r.program.End(signal), r.program.Log()
+	r.must(os.WriteFile(filepath.Join(r.folder, fmt.Sprintf("payhub-%d.log", r.program.Pid())), []byte(log), 0o600))
+	if !wasRunning || code != wantCode || strings.Contains(log, "panic") {
+		r.t.Fatalf("process %d has failed: exit code %d after %v", r.program.Pid(), code, signal)
 	}
-	r.served = time.Now()
-	r.restart = append(r.restart, r.served.Sub(r.program.began))
-	r.load.journal.write(note{What: eventServing})
-	r.load.serving(r.program.HTTP)
-	r.load.repeat(ctx, r.dice, 3)
-	return r.load.setFaults(ctx, faults)
 }
 
 // huntFor is how long a phase is waited for.
 const huntFor = 6 * time.Second
 
-// strike kills the program in a phase, or, when it does not come or none is asked for, in whatever it does. The program is
-// stopped, looked at, and goes on if it is elsewhere; it never runs between the look and its end.
-func (r *run) strike(target phase) ([]phase, error) {
+// aim freezes the program in a phase, and returns the phases of its threads. If that phase does not come, any moment will do.
+func (r *run) aim(target phase) []phase {
 	if target == starting {
 		time.Sleep(time.Duration(r.dice.IntN(400)) * time.Millisecond)
-		return []phase{starting}, r.program.kill()
+		return []phase{starting}
 	}
-	pid := r.program.command.Process.Pid
+	time.Sleep(time.Duration(300+r.dice.IntN(900)) * time.Millisecond)
+	pid := r.program.Pid()
 	for end := time.Now().Add(huntFor); ; {
-		if err := freeze(pid); err != nil {
-			return nil, errors.Join(err, r.program.kill())
-		}
+		r.must(freeze(pid))
 		hit, err := r.anatomy.look(pid)
-		if err != nil || target == "" || slices.Contains(hit, target) || time.Now().After(end) {
-			return hit, errors.Join(err, r.program.kill())
+		r.must(err)
+		if target == "" || slices.Contains(hit, target) || time.Now().After(end) {
+			return hit
 		}
-		if err := syscall.Kill(pid, syscall.SIGCONT); err != nil {
-			return nil, errors.Join(err, r.program.kill())
-		}
+		r.must(syscall.Kill(pid, syscall.SIGCONT))
 		time.Sleep(time.Duration(200+r.dice.IntN(2000)) * time.Microsecond)
 	}
 }
 
-// inspect proves what the dead program's books must keep at any moment.
-func (r *run) inspect(ctx context.Context) error {
-	var found []string
-	for _, tenant := range []string{payerTenant, payeeTenant} {
-		b, err := r.books(ctx, tenant)
-		if err != nil {
-			return err
-		}
-		books.Conserved(tenant, b, func(format string, args ...any) {
-			found = append(found, ruleConserved+": "+fmt.Sprintf(format, args...))
-		})
-	}
-	if len(found) > 0 {
-		return fmt.Errorf("right after the kill: %s", strings.Join(found, "; "))
-	}
-	return nil
-}
-
-func (r *run) books(ctx context.Context, tenant string) (books.Books, error) {
-	return books.Read(ctx, filepath.Join(r.folder, "data", "ledger-"+tenant+".db"), r.folder)
-}
-
-// endWithin is how long a payment may take after the last start (I1).
-var endWithin = testkit.Scale(testkit.Timeout, 60*time.Second)
-
-// settle ends the load, heals everything and waits until every payment has ended.
-func (r *run) settle(ctx context.Context) error {
-	p := plan{pace: pace{flush: time.Second, snapshot: 2 * time.Second}}
-	if err := r.begin(ctx, p); err != nil {
-		return err
-	}
-	close(r.load.stop)
-	r.load.clients.Wait()
-	var mu sync.Mutex
-	var all sync.WaitGroup
-	var open []string
-	promises := r.load.promised.all()
-	for share := range slices.Chunk(promises, len(promises)/4+1) {
-		all.Go(func() {
-			for _, p := range share {
-				if state := r.outcome(ctx, p.transaction); !final(state) {
-					mu.Lock()
-					open = append(open, p.key+" is "+state)
-					mu.Unlock()
-				}
-			}
-		})
-	}
-	all.Wait()
-	r.t.Logf("every payment was looked at %s after the last start; open: %d", time.Since(r.served).Round(time.Millisecond), len(open))
-	for _, p := range promises { // again: what has ended stays as it is
-		if _, err := r.load.poll(ctx, p.transaction); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// outcome polls a payment until it has ended or its time is over.
-func (r *run) outcome(ctx context.Context, transaction string) (state string) {
-	for {
-		state, err := r.load.poll(ctx, transaction)
-		if err == nil && final(state) || time.Since(r.served) > endWithin || ctx.Err() != nil {
-			return state
-		}
-		time.Sleep(200 * time.Millisecond)
-	}
+func (r *run) books(tenant string) books.Books {
+	b, err := books.Read(r.t.Context(), filepath.Join(r.folder, "data", "ledger-"+tenant+".db"), r.folder)
+	r.must(err)
+	return b
 }
 
 // workFolder is where a run keeps its things.

@@ -4,15 +4,14 @@ package demo
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/test/executable"
 )
 
 // Program returns the command that runs payhub with arguments.
@@ -21,11 +20,7 @@ type Program func(args ...string) *exec.Cmd
 // Built is the binary that PAYHUB_BIN names, or else one built from the checkout.
 func Built(t testing.TB) Program {
 	t.Helper()
-	binary := os.Getenv("PAYHUB_BIN")
-	if binary == "" {
-		binary = Build(t, "cmd/payhub")
-	}
-	return At(binary)
+	return At(executable.Path(t))
 }
 
 // At is the binary at a path. It gets an empty environment, because payhub rejects variables such as PAYHUB_BIN.
@@ -35,14 +30,6 @@ func At(binary string) Program {
 		c.Env = []string{}
 		return c
 	}
-}
-
-// Build compiles a main package of the module and returns the path of the binary.
-func Build(t testing.TB, pkg string) string {
-	t.Helper()
-	binary := filepath.Join(t.TempDir(), filepath.Base(pkg))
-	Output(t, exec.CommandContext(t.Context(), "go", "build", "-o", binary, "github.com/payhub/payhub/"+pkg))
-	return binary
 }
 
 // Output runs a command that must succeed and returns its standard output.
@@ -70,31 +57,18 @@ type Hub struct {
 func Start(t testing.TB, program Program, flags ...string) *Hub {
 	t.Helper()
 	h := &Hub{HTTP: address(t), Management: address(t), t: t, program: program}
-	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := program(append([]string{"dev", "--grpc-listen", address(t), "--http-listen", h.HTTP, "--management-listen", h.Management}, flags...)...)
-	c.Stdout, c.Stderr = log, log
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	ended := make(chan error, 1)
-	go func() { ended <- c.Wait() }()
+	listeners := []string{"dev", "--grpc-listen", address(t), "--http-listen", h.HTTP, "--management-listen", h.Management}
+	p := executable.Launch(t, program(append(listeners, flags...)...)) // a container could not write the file of addresses
 	t.Cleanup(func() {
-		defer log.Close()
-		_ = c.Process.Signal(syscall.SIGTERM) // fails only if it has ended, which Wait reports
-		if err := <-ended; err != nil || t.Failed() {
-			text, _ := os.ReadFile(log.Name())
-			t.Errorf("payhub dev ended with %v; its log ends:\n%s", err, text[max(0, len(text)-4000):])
+		if code := p.End(syscall.SIGTERM); code != 0 {
+			t.Errorf("payhub dev ended with exit code %d", code)
 		}
 	})
 	testkit.Eventually(t, "payhub dev is ready", func() bool {
-		if len(ended) > 0 {
+		if !p.Running() {
 			t.Fatal("payhub dev ended before it was ready")
 		}
-		text, _ := os.ReadFile(log.Name())
-		return bytes.Contains(text, []byte(h.HTTP)) && program("health", "--management-address", h.Management).Run() == nil
+		return strings.Contains(p.Log(), h.HTTP) && program("health", "--management-address", h.Management).Run() == nil
 	})
 	return h
 }

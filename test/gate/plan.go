@@ -68,7 +68,7 @@ func goTest(arguments ...[]string) []string {
 }
 
 // startsPrograms matches tests that run the payhub binary or another program.
-var startsPrograms = regexp.MustCompile(`"os/exec"|PAYHUB_BIN|/test/payments/dev"|/test/chaos/fleet"`)
+var startsPrograms = regexp.MustCompile(`"os/exec"|PAYHUB_BIN|/test/payments/dev"|/test/(chaos/fleet|demo|executable)"`)
 
 // withCache is goTest with cached results for the packages whose tests depend only on their sources and files. CI runs every test.
 func withCache(flags, packages []string) (lines stage) {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/test/chaos/fleet"
+	"github.com/payhub/payhub/test/executable"
 	"github.com/payhub/payhub/test/kafka"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -90,7 +91,7 @@ func start(t *testing.T, address string) *fleet.Node {
 	t.Helper()
 	entry := fmt.Sprintf(`kind: kafka, brokers: ["%s"], create: {partitions: 3}, filter: %s`, address, kafka.Everything())
 	cluster, err := fleet.New(fleet.Plan{
-		Binary: program(t), Folder: t.TempDir(), Nodes: 1, Partitions: 1, Factor: 1,
+		Binary: executable.Path(t), Folder: t.TempDir(), Nodes: 1, Partitions: 1, Factor: 1,
 		Settings: map[string]string{"exporters": fmt.Sprintf(`[{id: one, topic: at-least-once, %s}, {id: two, topic: exactly-once, delivery: exactly-once, %s}]`, entry, entry)},
 	})
 	if err != nil {

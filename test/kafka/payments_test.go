@@ -15,6 +15,7 @@ import (
 
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/demo"
+	"github.com/payhub/payhub/test/executable"
 )
 
 // messages reads a topic with kcat. A topic that does not exist yet has none.
@@ -93,7 +94,7 @@ func paymentEvents(t *testing.T, address string) {
 }
 
 func paymentsTable(t *testing.T, address string) {
-	binary := demo.Build(t, "examples/payments-table")
+	binary := executable.Build(t, "standard", "./examples/payments-table")
 	ctx, stop := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer stop()
 	table := exec.CommandContext(ctx, binary, "-brokers", address)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"sync"
 	"testing"
 
@@ -42,21 +41,6 @@ func broker(t *testing.T) *kafka.Broker {
 		t.Fatal(own.err)
 	}
 	return own.broker
-}
-
-// program gives the program to test: PAYHUB_BIN, or one that is built now.
-func program(t *testing.T) string {
-	t.Helper()
-	if binary := os.Getenv("PAYHUB_BIN"); binary != "" {
-		return binary
-	}
-	binary := filepath.Join(t.TempDir(), "payhub")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "./cmd/payhub")
-	build.Dir = filepath.Join("..", "..")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build payhub: %v\n%s", err, out)
-	}
-	return binary
 }
 
 // kcat runs Debian's client, which shares no code with payhub's.

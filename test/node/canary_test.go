@@ -56,8 +56,8 @@ func TestPersonalDataStaysInside(t *testing.T) {
 	}
 	last, _, _, _ := canaries(payments - 1)
 	testkit.Eventually(t, "the operations store has the last payee", func() bool { return strings.Contains(content(t, data, "operations.db"), last) })
-	_, metrics := p.get("http://" + p.addresses.Management + "/metrics")
-	if code := p.end(syscall.SIGTERM); code != 0 {
+	_, metrics := p.get("http://" + p.Addresses.Management + "/metrics")
+	if code := p.End(syscall.SIGTERM); code != 0 {
 		t.Errorf("exit code %d", code)
 	}
 	files := content(t, outside, "")
@@ -69,7 +69,7 @@ func TestPersonalDataStaysInside(t *testing.T) {
 		phone, mail, card, holder := canaries(i)
 		known[phone], known[mail], known[card], known[holder] = true, true, true, true
 	}
-	for where, text := range map[string]string{"log": p.log.String(), "metrics": metrics, "exported files": files} {
+	for where, text := range map[string]string{"log": p.Log(), "metrics": metrics, "exported files": files} {
 		if canary, at := first(text, known); canary != "" {
 			t.Errorf("%s is in the %s: …%s…", canary, where, text[max(0, at-200):min(len(text), at+100)])
 		}
@@ -79,7 +79,7 @@ func TestPersonalDataStaysInside(t *testing.T) {
 // post sends a transfer. It returns false if the hub sheds load.
 func (p *process) post(id, body string) (admitted bool) {
 	p.t.Helper()
-	request, err := http.NewRequest(http.MethodPost, "http://"+p.addresses.HTTP+"/channel/transfer", strings.NewReader(body))
+	request, err := http.NewRequest(http.MethodPost, "http://"+p.Addresses.HTTP+"/channel/transfer", strings.NewReader(body))
 	if err != nil {
 		p.t.Fatal(err)
 	}

@@ -32,7 +32,7 @@ var peakLine = regexp.MustCompile(`VmHWM:\s*(\d+) kB`)
 
 // peakMemory is the most resident memory of the process so far, in MB; 0 if it has ended.
 func (p *process) peakMemory() int {
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.Pid()))
 	found := peakLine.FindSubmatch(text)
 	if found == nil {
 		return 0
@@ -51,7 +51,7 @@ func startLoop(t *testing.T, elements string, variables map[string]any) (*proces
 		for t.Context().Err() == nil {
 			if peak := p.peakMemory(); peak > 2**loopMemory {
 				t.Errorf("the node is killed at %d MB", peak)
-				p.cmd.Process.Kill()
+				p.End(os.Kill)
 				return
 			}
 			time.Sleep(50 * time.Millisecond)
@@ -65,7 +65,7 @@ func startLoop(t *testing.T, elements string, variables map[string]any) (*proces
 			t.Errorf("the node's peak memory is %d MB, want 1 to %d", peak, *loopMemory)
 		}
 	})
-	client, err := sdk.Dial(p.addresses.GRPC)
+	client, err := sdk.Dial(p.Addresses.GRPC)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +84,7 @@ func startLoop(t *testing.T, elements string, variables map[string]any) (*proces
 
 // query reads a response of the operations API.
 func (p *process) query(path string, into any) error {
-	response, err := http.Get("http://" + p.addresses.HTTP + "/api/v1/" + path)
+	response, err := http.Get("http://" + p.Addresses.HTTP + "/api/v1/" + path)
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@
 package node_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,83 +17,25 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/test/executable"
 )
-
-// binary is the payhub to test: the one that PAYHUB_BIN names, or one that is built now, once.
-var binary string
-
-func TestMain(m *testing.M) {
-	if binary = os.Getenv("PAYHUB_BIN"); binary != "" {
-		os.Unsetenv("PAYHUB_BIN") // it is no setting of payhub, which would refuse it
-		os.Exit(m.Run())
-	}
-	dir, err := os.MkdirTemp("", "payhub-node-test-")
-	if err != nil {
-		panic(err)
-	}
-	binary = filepath.Join(dir, "payhub")
-	if out, err := exec.Command("go", "build", "-o", binary, "../../cmd/payhub").CombinedOutput(); err != nil {
-		fmt.Printf("payhub cannot be built: %v\n%s", err, out)
-		os.Exit(1)
-	}
-	code := m.Run()
-	os.RemoveAll(dir)
-	os.Exit(code)
-}
 
 // process is a running payhub dev.
 type process struct {
-	t         *testing.T
-	cmd       *exec.Cmd
-	log       bytes.Buffer
-	addresses struct{ GRPC, HTTP, Management string }
+	*executable.Process
+	t *testing.T
 }
 
 // start runs payhub dev on a data folder and free ports, with further arguments, and waits until it is ready.
 func start(t *testing.T, data string, more ...string) *process {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "addresses.json")
-	p := &process{t: t, cmd: exec.Command(binary, devArgs(data, append(more, "--addresses-file", file)...)...)}
-	p.cmd.Stderr = &p.log
-	if err := p.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		p.cmd.Process.Kill()
-		p.cmd.Wait()
-		if t.Failed() {
-			t.Logf("the log ends:\n%s", p.log.Bytes()[max(0, p.log.Len()-4000):])
-		}
-	})
-	testkit.Succeeds(t, "payhub dev is ready", func() error {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			return err
-		}
-		return json.Unmarshal(text, &p.addresses)
-	})
-	return p
-}
-
-func devArgs(data string, more ...string) []string {
-	return append([]string{
-		"dev", "--data", data, "--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0",
-	}, more...)
-}
-
-// end sends a signal and gives the exit code.
-func (p *process) end(signal os.Signal) int {
-	p.t.Helper()
-	if err := p.cmd.Process.Signal(signal); err != nil {
-		p.t.Fatal(err)
-	}
-	p.cmd.Wait()
-	return p.cmd.ProcessState.ExitCode()
+	args := append(executable.Dev("--data", data), more...)
+	return &process{executable.Start(t, executable.Command(executable.Path(t), args...)), t}
 }
 
 // run runs a command that ends by itself.
-func run(args ...string) (code int, output string) {
-	out, err := exec.Command(binary, args...).CombinedOutput()
+func run(t *testing.T, args ...string) (code int, output string) {
+	out, err := executable.Command(executable.Path(t), args...).CombinedOutput()
 	var exit *exec.ExitError
 	if errors.As(err, &exit) {
 		return exit.ExitCode(), string(out)
@@ -106,7 +47,7 @@ func run(args ...string) (code int, output string) {
 func (p *process) pay(id, amount string) (code int, output string) {
 	p.t.Helper()
 	testkit.Eventually(p.t, "the payment is admitted", func() bool {
-		code, output = run("transfer", "create", "--http-address", p.addresses.HTTP, "--payer", "27710101999", "--payee", "27713803912",
+		code, output = run(p.t, "transfer", "create", "--http-address", p.Addresses.HTTP, "--payer", "27710101999", "--payee", "27713803912",
 			"--currency", "USD", "--amount", amount, "--id", id, "--watch", "--wait", testkit.Timeout.String())
 		return code == 0 || !strings.Contains(output, "HTTP 429")
 	})
@@ -122,7 +63,7 @@ func (p *process) balance() string {
 			Aliases []struct{ Identifier string }
 		}
 	}
-	_, body := p.get("http://" + p.addresses.HTTP + "/sim/ledgers/greenbank/accounts")
+	_, body := p.get("http://" + p.Addresses.HTTP + "/sim/ledgers/greenbank/accounts")
 	if err := json.Unmarshal([]byte(body), &ledger); err != nil {
 		p.t.Fatal(err)
 	}
@@ -168,11 +109,11 @@ func TestAPaymentGoesThroughOnceAndIsListed(t *testing.T) {
 		t.Errorf("more than there is: exit code %d:\n%s", code, out)
 	}
 	testkit.Eventually(t, "both payments are listed", func() bool {
-		code, out := run("transfer", "list", "--http-address", p.addresses.HTTP)
+		code, out := run(p.t, "transfer", "list", "--http-address", p.Addresses.HTTP)
 		return code == 0 && strings.Count(out, "27710101999") == 2 && strings.Contains(out, "COMMITTED") && strings.Contains(out, "ABORTED")
 	})
 	testkit.Eventually(t, "both instances are listed", func() bool {
-		code, out := run("instance", "list", "--http-address", p.addresses.HTTP, "--state", "COMPLETED")
+		code, out := run(p.t, "instance", "list", "--http-address", p.Addresses.HTTP, "--state", "COMPLETED")
 		return code == 0 && strings.Count(out, "COMPLETED") >= 2
 	})
 }
@@ -183,7 +124,7 @@ func TestKilledAndStartedAgainItKnowsEverything(t *testing.T) {
 	if code, out := p.pay("before", "10.00"); code != 0 {
 		t.Fatalf("exit code %d:\n%s", code, out)
 	}
-	p.end(syscall.SIGKILL)
+	p.End(syscall.SIGKILL)
 	p = start(t, data)
 	if code, out := p.pay("before", "10.00"); code != 0 || p.balance() != "990.00" {
 		t.Errorf("the same payment after the kill: exit code %d, balance %s:\n%s", code, p.balance(), out)
@@ -197,25 +138,18 @@ func TestItEndsWithinTenSecondsWithoutComplaint(t *testing.T) {
 	for _, signal := range []os.Signal{syscall.SIGTERM, os.Interrupt} {
 		p := start(t, t.TempDir())
 		started := time.Now()
-		if code := p.end(signal); code != 0 || testkit.TooSlow(time.Since(started), 10*time.Second) {
-			t.Errorf("%s: exit code %d after %s; its log:\n%s", signal, code, time.Since(started), p.log.String())
+		if code := p.End(signal); code != 0 || testkit.TooSlow(time.Since(started), 10*time.Second) {
+			t.Errorf("%s: exit code %d after %s; its log:\n%s", signal, code, time.Since(started), p.Log())
 		}
 	}
 }
 
 func TestATemporaryFolderIsGoneAtTheEnd(t *testing.T) {
 	home := t.TempDir()
-	file := filepath.Join(t.TempDir(), "addresses.json")
-	cmd := exec.Command(binary, "dev", "--temporary", "--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0", "--addresses-file", file)
-	cmd.Env = append(os.Environ(), "TMPDIR="+home, "PAYHUB_ENGINE_DATA="+filepath.Join(home, "elsewhere"))
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer cmd.Process.Kill()
-	testkit.Eventually(t, "it is ready", func() bool { _, err := os.Stat(file); return err == nil })
-	cmd.Process.Signal(syscall.SIGTERM)
-	if err := cmd.Wait(); err != nil {
-		t.Error(err)
+	cmd := executable.Command(executable.Path(t), executable.Dev("--temporary")...)
+	cmd.Env = append(cmd.Env, "TMPDIR="+home, "PAYHUB_ENGINE_DATA="+filepath.Join(home, "elsewhere"))
+	if code := executable.Start(t, cmd).End(syscall.SIGTERM); code != 0 {
+		t.Errorf("exit code %d", code)
 	}
 	left, err := os.ReadDir(home)
 	if err != nil || len(left) > 0 {
@@ -226,15 +160,15 @@ func TestATemporaryFolderIsGoneAtTheEnd(t *testing.T) {
 func TestTwoProcessesDoNotShareAFolderOrAPort(t *testing.T) {
 	data := t.TempDir()
 	p := start(t, data)
-	code, out := run(devArgs(data)...)
+	code, out := run(p.t, executable.Dev("--data", data)...)
 	if code != 1 || !strings.Contains(out, data) || !strings.Contains(out, "used by another process") {
 		t.Errorf("the same folder: exit code %d:\n%s", code, out)
 	}
-	code, out = run("dev", "--data", t.TempDir(), "--grpc-listen", p.addresses.GRPC, "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0")
-	if want := fmt.Sprintf("in use by process %d (payhub)", p.cmd.Process.Pid); code != 1 || !strings.Contains(out, want) {
+	code, out = run(p.t, executable.Dev("--data", t.TempDir(), "--grpc-listen", p.Addresses.GRPC)...)
+	if want := fmt.Sprintf("in use by process %d (payhub)", p.Pid()); code != 1 || !strings.Contains(out, want) {
 		t.Errorf("the same port: exit code %d, want %q in:\n%s", code, want, out)
 	}
-	if code, body := p.get("http://" + p.addresses.Management + "/health/ready"); code != http.StatusOK {
+	if code, body := p.get("http://" + p.Addresses.Management + "/health/ready"); code != http.StatusOK {
 		t.Errorf("the first process is not ready any more: %d %s", code, body)
 	}
 }

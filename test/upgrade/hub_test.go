@@ -1,14 +1,12 @@
 package upgrade
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -16,6 +14,7 @@ import (
 
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/chaos/fleet"
+	"github.com/payhub/payhub/test/executable"
 )
 
 // hub is a process of payhub dev in a folder that holds its data, audit stream and backups.
@@ -23,8 +22,8 @@ type hub struct {
 	t         *testing.T
 	binary    string
 	dir       string
-	process   *exec.Cmd
-	addresses struct{ GRPC, HTTP, Management string }
+	process   *executable.Process
+	addresses executable.Addresses
 }
 
 func must(t *testing.T, err error) {
@@ -36,30 +35,13 @@ func must(t *testing.T, err error) {
 
 func (h *hub) start(args ...string) {
 	h.t.Helper()
-	scratch := h.t.TempDir()
-	addresses := filepath.Join(scratch, "addresses.json")
-	log, err := os.Create(filepath.Join(scratch, "log"))
-	must(h.t, err)
-	defer log.Close()
-	h.process = exec.Command(h.binary, append([]string{
-		"dev", "--addresses-file", addresses, "--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0",
-		"--engine.idempotency.retention", century,
-	}, args...)...)
-	h.process.Dir, h.process.Env, h.process.SysProcAttr, h.process.Stderr = h.dir, fleet.Environment(), fleet.DieWithParent(), log
-	must(h.t, h.process.Start())
-	h.t.Cleanup(func() {
-		h.kill()
-		if text, err := os.ReadFile(log.Name()); err == nil && h.t.Failed() {
-			h.t.Logf("log:\n%s", text)
-		}
-	})
-	text := h.await(`"grpc"`, func() string { text, _ := os.ReadFile(addresses); return string(text) })
-	must(h.t, json.Unmarshal([]byte(text), &h.addresses))
+	c := executable.Command(h.binary, append(executable.Dev("--engine.idempotency.retention", century), args...)...)
+	c.Dir = h.dir
+	h.process = executable.Start(h.t, c)
+	h.addresses = h.process.Addresses
 }
 
-func (h *hub) kill() {
-	_, _ = h.process.Process.Kill(), h.process.Wait() // it may have ended before
-}
+func (h *hub) kill() { h.process.End(os.Kill) }
 
 // await polls until a text matches a pattern, and returns the pattern's group, or else the whole text.
 func (h *hub) await(pattern string, read func() string) (found string) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/test/executable"
 )
 
 // exchange is a request that worked in a release, with the facts of its response.
@@ -50,7 +51,7 @@ func testScript(t *testing.T, s script) {
 	if *release != "" {
 		writeResponses(t, s, *release)
 	}
-	binary := program(t)
+	binary := executable.Path(t)
 	differences := regexp.MustCompile("^(" + strings.Join(linesOf(t, "testdata/responses/differences.txt"), "|") + ")$")
 	for _, format := range s.formats {
 		t.Run(fmt.Sprint("format ", format), func(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -13,24 +12,14 @@ import (
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/test/executable"
 )
-
-func program(t *testing.T) string {
-	if binary := os.Getenv("PAYHUB_BIN"); binary != "" {
-		return binary
-	}
-	binary := filepath.Join(t.TempDir(), "payhub")
-	if out, err := exec.Command("go", "build", "-o", binary, "../../cmd/payhub").CombinedOutput(); err != nil {
-		t.Fatalf("build payhub: %v\n%s", err, out)
-	}
-	return binary
-}
 
 func TestDataOfTheRelease(t *testing.T) {
 	if *release != "" {
 		writeArchive(t, *release)
 	}
-	binary := program(t)
+	binary := executable.Path(t)
 	for _, format := range releasedFormats {
 		t.Run(fmt.Sprint("format ", format), func(t *testing.T) {
 			t.Parallel()

@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"sync"
 	"testing"
 	"time"
 
@@ -18,28 +16,8 @@ import (
 	"github.com/payhub/payhub/hub"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/executable"
 )
-
-// buildDir is where the binary is built when PAYHUB_BIN names none.
-var buildDir string
-
-// binary finds or builds the payhub binary, when the first test needs it.
-var binary = sync.OnceValues(func() (string, error) {
-	if file := os.Getenv("PAYHUB_BIN"); file != "" {
-		return file, nil
-	}
-	var err error
-	if buildDir, err = os.MkdirTemp("", "payhub-test-"); err != nil {
-		return "", err
-	}
-	file := filepath.Join(buildDir, "payhub")
-	build := exec.Command("go", "build", "-o", file, "./cmd/payhub")
-	build.Dir = Root()
-	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("payhub cannot be built: %w\n%s", err, out)
-	}
-	return file, nil
-})
 
 // atOnce is how many tests of the binary run at the same time: most of them wait for timers of flows, not for a processor.
 const atOnce = "6"
@@ -55,7 +33,6 @@ func run(m *testing.M) int {
 	}
 	running := goleak.IgnoreCurrent()
 	code := m.Run()
-	os.RemoveAll(buildDir)
 	sharedTransport.CloseIdleConnections()
 	if err := goleak.Find(running); code == 0 && err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -64,17 +41,11 @@ func run(m *testing.M) int {
 	return code
 }
 
-// Root is the folder of the repository: tests run in the folder of their package, somewhere below it.
-func Root() string {
-	folder, err := os.Getwd()
-	for err == nil && folder != filepath.Dir(folder) {
-		if module, err := os.ReadFile(filepath.Join(folder, "go.mod")); err == nil && bytes.HasPrefix(module, []byte("module github.com/payhub/payhub\n")) {
-			return folder
-		}
-		folder = filepath.Dir(folder)
-	}
-	panic("the tests do not run inside the repository")
-}
+// Root is the folder of the repository.
+func Root() string { return executable.Root() }
+
+// Binary returns the path of the payhub binary.
+func Binary(t testing.TB) string { return executable.Path(t) }
 
 // Result is what a command line came to.
 type Result struct {
@@ -112,11 +83,7 @@ func Run(t testing.TB, environ []string, args ...string) Result {
 // command makes a payhub process with an environment that holds nothing of the caller's payhub.
 func command(t testing.TB, environ, args []string) *exec.Cmd {
 	t.Helper()
-	file, err := binary()
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := exec.Command(file, args...)
+	c := executable.Command(Binary(t), args...)
 	c.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + os.TempDir(), "TMPDIR=" + os.TempDir()}, environ...)
 	return c
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -15,18 +14,19 @@ import (
 	"github.com/payhub/payhub/hub"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/executable"
 )
 
 // Process is a running payhub.
 type Process struct {
 	// Addresses are those of --addresses-file.
-	Addresses struct{ GRPC, HTTP, Management, Scheme, Callbacks string }
+	Addresses executable.Addresses
 	// Data is its data folder.
 	Data string
 
 	t     testing.TB
-	cmd   *exec.Cmd    // the binary, or
-	hub   *hubtest.Hub // the hub in this process
+	child *executable.Process // the binary, or
+	hub   *hubtest.Hub        // the hub in this process
 	log   buffer
 	ended <-chan struct{}
 	legs  bool // Start has started it
@@ -74,9 +74,7 @@ func StartCustom(t testing.TB, part hub.Option, args ...string) *Process {
 }
 
 // FreePorts are the flags that let payhub take free ports.
-func FreePorts() []string {
-	return []string{"--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--management-listen", "127.0.0.1:0"}
-}
+func FreePorts() []string { return executable.FreePorts() }
 
 // launch starts payhub and waits until it is ready or has ended.
 func launch(t testing.TB, data string, args []string, parts ...hub.Option) (*Process, bool) {
@@ -88,7 +86,8 @@ func launch(t testing.TB, data string, args []string, parts ...hub.Option) (*Pro
 		p.hub = hubtest.Start(args, &p.log, parts...)
 		p.ended = p.hub.Done()
 	} else {
-		p.startBinary(args)
+		p.child = executable.Launch(t, command(t, nil, args))
+		p.ended = p.child.Done()
 	}
 	t.Cleanup(p.check)
 	var text []byte
@@ -97,21 +96,6 @@ func launch(t testing.TB, data string, args []string, parts ...hub.Option) (*Pro
 		return text != nil || !p.Running()
 	})
 	return p, json.Unmarshal(text, &p.Addresses) == nil
-}
-
-func (p *Process) startBinary(args []string) {
-	p.t.Helper()
-	p.cmd = command(p.t, nil, args)
-	p.cmd.Stdout, p.cmd.Stderr = &p.log, &p.log
-	if err := p.cmd.Start(); err != nil {
-		p.t.Fatal(err)
-	}
-	ended := make(chan struct{})
-	p.ended = ended
-	go func() {
-		defer close(ended)
-		p.cmd.Wait() // the exit code is in ProcessState
-	}()
 }
 
 // check ends a process that still runs, and looks for panics.
@@ -134,17 +118,10 @@ func (p *Process) End(signal os.Signal) int {
 	if p.hub != nil {
 		return p.endInProcess(signal)
 	}
-	if err := p.cmd.Process.Signal(signal); err != nil {
-		p.t.Errorf("payhub cannot be ended: %v; its log ends:\n%s", err, tail(p.Log()))
+	if !p.Running() {
+		p.t.Error("payhub had already ended")
 	}
-	select {
-	case <-p.ended:
-	case <-time.After(testkit.Timeout):
-		p.t.Errorf("payhub did not end within %v after %v; its log ends:\n%s", testkit.Timeout, signal, tail(p.Log()))
-		p.cmd.Process.Kill()
-		<-p.ended
-	}
-	return p.cmd.ProcessState.ExitCode()
+	return p.child.End(signal)
 }
 
 // drainLimit is the documented time within which SIGTERM ends payhub. It is checked on the fake clock only.
@@ -188,10 +165,15 @@ func (p *Process) Running() bool {
 }
 
 // Log is what it wrote so far.
-func (p *Process) Log() string { return p.log.String() }
+func (p *Process) Log() string {
+	if p.child != nil {
+		return p.child.Log()
+	}
+	return p.log.String()
+}
 
 // Pid is the process id of the binary.
-func (p *Process) Pid() int { return p.cmd.Process.Pid }
+func (p *Process) Pid() int { return p.child.Pid() }
 
 func tail(log string) string { return log[max(0, len(log)-4000):] }
 

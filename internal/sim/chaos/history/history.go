@@ -47,6 +47,8 @@ type Order struct {
 	Cents int64 `json:"cents"`
 	// Refused says that the payment cannot succeed: the payer has too little, or nobody knows the payee.
 	Refused bool `json:"refused,omitempty"`
+	// Padding is the number of bytes of custom data in the request.
+	Padding int `json:"padding,omitempty"`
 }
 
 // Note is a line of the record.

@@ -17,6 +17,8 @@ type Evidence struct {
 	Notes []history.Note
 	// Payer and Payee are the ledgers' books at the end.
 	Payer, Payee books.Books
+	// Listed is the operations store at the end; nil if there is none.
+	Listed []Listed
 	// ClocksWrong says that leaders' clocks were: timers follow those, and may be early by the record's.
 	ClocksWrong bool
 }
@@ -99,6 +101,9 @@ func Judge(e Evidence) *Verdict {
 	c.payments()
 	c.promises()
 	c.money(e)
+	if e.Listed != nil {
+		c.listed(e.Listed)
+	}
 	for _, w := range []history.Work{history.Timer, history.Message, history.Start} {
 		c.waiting(w)
 	}

@@ -29,6 +29,7 @@ type scene struct {
 	folder string
 	now    time.Time
 	notes  []history.Note
+	listed []Listed
 }
 
 func play(t *testing.T) *scene {
@@ -101,6 +102,7 @@ func (s *scene) paid(key string, o history.Order, state, detail string) (transac
 	polled.State, polled.Detail = state, detail
 	s.add(1e6, polled)
 	s.add(1e6, polled)
+	s.listed = append(s.listed, Listed{transaction, state, fmt.Sprintf("%d.%02d", o.Cents/100, o.Cents%100)})
 	return transaction
 }
 
@@ -143,7 +145,7 @@ func did(t *testing.T, outcome ams.Outcome[ams.Receipt]) {
 // judged reads the books and judges.
 func (s *scene) judged(t *testing.T) *Verdict {
 	t.Helper()
-	e := Evidence{Notes: s.notes}
+	e := Evidence{Notes: s.notes, Listed: s.listed}
 	var err error
 	if e.Payer, err = books.Read(t.Context(), s.file(payer), s.folder); err != nil {
 		t.Fatal(err)
@@ -210,6 +212,7 @@ func TestEachKindOfHarmIsFound(t *testing.T) {
 		harm   Harm
 		rule   string
 		record func([]history.Note) []history.Note
+		list   func([]Listed) []Listed
 		payer  string // doctors the payer's books
 		payee  string // doctors the payee's books
 	}{
@@ -311,11 +314,28 @@ func TestEachKindOfHarmIsFound(t *testing.T) {
 		"money for nobody":           {harm: Wrong, rule: RuleInvented, payee: twice("tx-paid-0:credit", "tx-other:credit")},
 		"money stays on the way":     {harm: Wrong, rule: RuleConserved, payee: undo("tx-paid-0:credit")},
 		"an account has a cent more": {harm: Wrong, rule: RuleConserved, payee: "UPDATE accounts SET balance = balance + 1 WHERE id = 'blue-1'"},
+
+		"an account keeps a hold":  {harm: Stuck, rule: RuleHeld, payer: "UPDATE accounts SET held = 42 WHERE id = 'green-1'"},
+		"a credit of another sum":  {harm: Lost, rule: RuleMoved, payee: "UPDATE entries SET amount = 2 * amount" + settleBalances},
+		"an entry has a cent more": {harm: Wrong, rule: RuleConserved, payer: "UPDATE entries SET amount = amount + 1" + oneEntry},
+		"an entry on no account":   {harm: Wrong, rule: RuleConserved, payer: "UPDATE entries SET account = 'gone'" + oneEntry},
+		"a debit is there twice": {
+			harm: Doubled, rule: RuleMoved, payer: "DROP INDEX one_booking_per_hold;" + twice("tx-paid-1:book", "tx-paid-1:book-2"),
+		},
+
+		"a row is missing":      {harm: Wrong, rule: RuleListed, list: func(l []Listed) []Listed { return l[1:] }},
+		"a row is behind":       {harm: Wrong, rule: RuleListed, list: func(l []Listed) []Listed { l[0].State = "RESERVED"; return l }},
+		"a row has another sum": {harm: Wrong, rule: RuleListed, list: func(l []Listed) []Listed { l[0].Amount = "1.06"; return l }},
+		"a row is there twice":  {harm: Doubled, rule: RuleLost, list: func(l []Listed) []Listed { return append(l, l[0]) }},
+		"a row was not ordered": {harm: Wrong, rule: RuleInvented, list: func(l []Listed) []Listed { return append(l, Listed{}) }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := play(t)
 			if c.record != nil {
 				s.notes = c.record(s.notes)
+			}
+			if c.list != nil {
+				s.listed = c.list(s.listed)
 			}
 			doctor(t, s.file(payer), c.payer)
 			doctor(t, s.file(payee), c.payee)
@@ -382,3 +402,5 @@ func twice(reference, other string) string {
 		"INSERT INTO operations SELECT 1000, '$other', operation, body, code, reason, account, amount, currency, target, at FROM operations WHERE reference = '$ref';"+
 			"INSERT INTO entries SELECT account, 1000, amount, 0 FROM entries WHERE operation = (SELECT seq FROM operations WHERE reference = '$ref')") + settleBalances
 }
+
+const oneEntry = " WHERE account = 'green-1' AND operation = 3"

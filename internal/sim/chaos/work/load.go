@@ -6,13 +6,22 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/internal/sim/chaos/history"
 )
 
 // Rates say how much is asked for per second, of each kind.
-type Rates struct{ Payments, Timers, Messages, Starts float64 }
+type Rates struct {
+	Payments, Timers, Messages, Starts float64
+	// MaxClients bounds the requests of one kind that are in flight; 0 is no bound.
+	MaxClients int64
+	// MaxCents bounds the amounts; 0 is 999.
+	MaxCents int64
+	// Padding is that of each payment that can succeed.
+	Padding int
+}
 
 // LongestWait is how long the longest timers and the latest messages are waited for.
 const LongestWait = 8 * time.Second
@@ -20,6 +29,7 @@ const LongestWait = 8 * time.Second
 // Load is clients at work. Each request is begun when its time has come, however long earlier ones take.
 type Load struct {
 	*Doors
+	rates   Rates
 	ctx     context.Context
 	stop    chan struct{}
 	sources sync.WaitGroup // of new work
@@ -29,6 +39,12 @@ type Load struct {
 	payments []string // transactions that were acknowledged
 	followed map[string]bool
 	waiting  []waiting
+	orders   []keyedOrder // of the load's own acknowledged payments
+}
+
+type keyedOrder struct {
+	key string
+	history.Order
 }
 
 // waiting is an instance that waits, or a message that starts one.
@@ -39,7 +55,7 @@ type waiting struct {
 
 // Start lets clients work at the given rates until Finish. The seed makes the choices.
 func (d *Doors) Start(ctx context.Context, seed uint64, r Rates) *Load {
-	l := &Load{Doors: d, ctx: ctx, stop: make(chan struct{}), followed: map[string]bool{}}
+	l := &Load{Doors: d, rates: r, ctx: ctx, stop: make(chan struct{}), followed: map[string]bool{}}
 	l.source(seed, 1, r.Payments, "pay", l.pay)
 	l.source(seed, 2, r.Timers, "timer", func(dice *rand.Rand, key string) {
 		l.Begin(ctx, dice, history.Timer, key, time.Duration(dice.Int64N(int64(LongestWait))))
@@ -61,6 +77,7 @@ func (l *Load) source(seed, stream uint64, rate float64, name string, do func(*r
 	}
 	dice := rand.New(rand.NewPCG(seed, stream))
 	l.sources.Go(func() {
+		var inFlight atomic.Int64
 		next := time.Now()
 		for n := 0; ; n++ {
 			next = next.Add(time.Duration(dice.ExpFloat64() / rate * float64(time.Second)))
@@ -72,24 +89,46 @@ func (l *Load) source(seed, stream uint64, rate float64, name string, do func(*r
 			case <-time.After(time.Until(next)):
 			}
 			own, key := rand.New(rand.NewPCG(dice.Uint64(), uint64(n))), fmt.Sprintf("%s-%d", name, n)
-			l.clients.Go(func() { do(own, key) })
+			if l.rates.MaxClients > 0 && inFlight.Load() >= l.rates.MaxClients {
+				continue
+			}
+			inFlight.Add(1)
+			l.clients.Go(func() {
+				defer inFlight.Add(-1)
+				do(own, key)
+			})
 		}
 	})
 }
 
 // pay makes one payment; some are sent again, with the same or another body.
 func (l *Load) pay(dice *rand.Rand, key string) {
-	o := draw(dice)
+	o := draw(dice, l.rates)
 	transaction := l.PayUntilAcknowledged(l.ctx, dice, key, o)
 	if transaction == "" {
 		return
 	}
 	l.follow(transaction)
+	l.mu.Lock()
+	l.orders = append(l.orders, keyedOrder{key, o})
+	l.mu.Unlock()
 	switch dice.IntN(20) {
 	case 0:
 		l.Pay(l.ctx, l.pick(dice), key, body(key, o), nil)
 	case 1:
 		l.Pay(l.ctx, l.pick(dice), key, body(key, history.Order{Cents: o.Cents + 1}), nil)
+	}
+}
+
+// Repeat sends n earlier payments again, each with another body and with its own. A restart must not have changed the responses.
+func (l *Load) Repeat(dice *rand.Rand, n int) {
+	l.mu.Lock()
+	orders := l.orders
+	l.mu.Unlock()
+	for range min(n, len(orders)) {
+		o := orders[max(0, len(orders)-1-dice.IntN(200))]
+		l.Pay(l.ctx, l.pick(dice), o.key, body(o.key, history.Order{Cents: o.Cents + 1}), nil)
+		l.Pay(l.ctx, l.pick(dice), o.key, body(o.key, o.Order), nil)
 	}
 }
 

@@ -2,6 +2,7 @@ package work
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -31,20 +32,24 @@ func body(key string, o history.Order) string {
 	if o.Refused && o.Cents < overdraft {
 		payee = bank.NobodyPhone
 	}
+	var padding string
+	if o.Padding > 0 {
+		padding = fmt.Sprintf(`,"customData":[{"key":"padding","value":%q}]`, strings.Repeat("w", o.Padding))
+	}
 	return fmt.Sprintf(`{"clientRefId":%q,"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}},`+
-		`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}},"amount":{"amount":"%d.%02d","currency":"USD"}}`,
-		key, bank.PayerPhone, payee, o.Cents/100, o.Cents%100)
+		`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}},"amount":{"amount":"%d.%02d","currency":"USD"}%s}`,
+		key, bank.PayerPhone, payee, o.Cents/100, o.Cents%100, padding)
 }
 
 // draw draws what a client asks for next: mostly what can be paid.
-func draw(dice *rand.Rand) history.Order {
+func draw(dice *rand.Rand, r Rates) history.Order {
 	switch dice.IntN(20) {
 	case 0:
 		return history.Order{Cents: overdraft + dice.Int64N(100), Refused: true}
 	case 1:
 		return history.Order{Cents: 1 + dice.Int64N(9), Refused: true}
 	}
-	return history.Order{Cents: 1 + dice.Int64N(999)}
+	return history.Order{Cents: 1 + dice.Int64N(cmp.Or(r.MaxCents, 999)), Padding: r.Padding}
 }
 
 // call makes one HTTP request at a door, with a header; an error means that no answer came.
