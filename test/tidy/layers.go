@@ -80,6 +80,7 @@ var layers = []layer{
 	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel"}},
 	{"connectors/sdktest", []string{"connectors/sdk", "engine/gatewaypb", "engine/enginepb"}},
 	{"connectors/rail", []string{"adapters/ams/wire", "connectors", "flows/contract"}},
+	{"connectors/mpesa/mpesasim", []string{"internal/sim/darajasim"}},
 	{"connectors/phee", []string{"adapters", "connectors", "flows/contract", "internal/legacy"}},
 	{"internal/payment/.", []string{"engine/record", "flows/contract"}}, // the pure model alone
 	{"internal/payment", []string{"adapters/ams", "connectors/sdk", "engine/enginepb", "engine/record", "flows/contract", "internal/legacy"}},

@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"time"
+
+	"github.com/payhub/payhub/internal/sim/darajasim"
 )
 
 // Fault is what goes wrong with one push.
@@ -36,13 +37,9 @@ func Faults() []Fault {
 
 // Provider is the simulator; it is an http.Handler. Close it.
 type Provider struct {
-	mux    *http.ServeMux
-	client *http.Client
+	daraja *darajasim.Simulator
 
-	singleToken bool
-	tokens      atomic.Int64 // the number of the valid token
-
-	mu       sync.Mutex
+	mu       sync.Locker      // the simulator's
 	balances map[string]int64 // of customers by phone, in whole shillings
 	takings  int64            // of the business
 	pushes   []*push          // in their order
@@ -56,10 +53,9 @@ type Provider struct {
 
 // push is one that was taken.
 type push struct {
-	id, phone, callback string
-	amount              int64
-	fault               Fault
-	result              string // the result code; empty while the customer has not answered
+	*darajasim.Transaction
+	callback string
+	fault    Fault
 }
 
 // Option changes a provider.
@@ -87,23 +83,20 @@ func Told(by func(*http.Request) (Fault, time.Duration)) Option {
 }
 
 // SingleToken makes each new access token invalidate the previous one, as Daraja does for the tokens of one app.
-func SingleToken() Option { return func(p *Provider) { p.singleToken = true } }
+func SingleToken() Option { return func(p *Provider) { p.daraja.SingleToken = true } }
 
 // Through sends the callbacks through a transport.
 func Through(transport http.RoundTripper) Option {
-	return func(p *Provider) { p.client.Transport = transport }
+	return func(p *Provider) { p.daraja.CallBackThrough(transport) }
 }
 
 // New makes a provider without customers.
 func New(options ...Option) *Provider {
-	p := &Provider{
-		mux: http.NewServeMux(), balances: map[string]int64{}, closed: make(chan struct{}),
-		client: &http.Client{Timeout: 5 * time.Second, Transport: http.DefaultTransport.(*http.Transport).Clone()},
-	}
+	p := &Provider{daraja: darajasim.New(0), balances: map[string]int64{}, closed: make(chan struct{})}
+	p.mu, p.daraja.Customer = p.daraja.Locker(), p.prompt
 	for _, o := range options {
 		o(p)
 	}
-	p.routes()
 	return p
 }
 
@@ -111,7 +104,7 @@ func New(options ...Option) *Provider {
 func (p *Provider) Close() {
 	close(p.closed)
 	p.pending.Wait()
-	p.client.CloseIdleConnections()
+	p.daraja.Close()
 }
 
 // Open makes a customer with so many shillings.
@@ -164,7 +157,7 @@ func (p *Provider) Settle() {
 
 // settle has a customer answer whose answer is still open. The caller holds the lock.
 func (p *Provider) settle(s *push) {
-	if s.result == "" {
+	if s.Code == "" {
 		p.answer(s)
 		p.callBack(s, 1)
 	}
@@ -203,26 +196,16 @@ func (p *Provider) next(r *http.Request) (Fault, time.Duration) {
 
 // answer has the customer pay, or not. The caller holds the lock.
 func (p *Provider) answer(s *push) {
-	switch has, known := p.balances[s.phone]; {
+	switch has, known := p.balances[s.Phone]; {
 	case s.fault == Cancelled || s.fault == Contradicts:
-		s.result = "1032"
+		s.Code = "1032"
 	case !known || s.fault == Expired:
-		s.result = "1037"
-	case has < s.amount:
-		s.result = "1"
+		s.Code = "1037"
+	case has < s.Shillings:
+		s.Code = "1"
 	default:
-		p.balances[s.phone], p.takings, s.result = has-s.amount, p.takings+s.amount, "0"
+		p.balances[s.Phone], p.takings, s.Code = has-s.Shillings, p.takings+s.Shillings, "0"
 	}
-}
-
-// find is the push with an id; nil when there is none. The caller holds the lock.
-func (p *Provider) find(id string) *push {
-	for _, s := range p.pushes {
-		if s.id == id {
-			return s
-		}
-	}
-	return nil
 }
 
 func (p *Provider) nextID() string { return "ws_CO_" + strconv.Itoa(len(p.pushes)+1) }

@@ -10,7 +10,7 @@ func simCommand(a *app) *cobra.Command {
 	return group("sim", "run simulators of external systems",
 		"  payhub sim mojaloop --participants '[{fspId: greenbank, url: \"http://127.0.0.1:4000\"}]'\n"+
 			"  payhub sim fineract --faults '[{kind: unanswered, target: fineract/create, share: 0.1}]'",
-		simMojaloopCommand(a), simGSMACommand(a), simMPESACommand(a), simFineractCommand(a), simBlnkCommand(a))
+		simMojaloopCommand(a), simRailCommand(a), simGSMACommand(a), simMPESACommand(a), simFineractCommand(a), simBlnkCommand(a))
 }
 
 func simGSMACommand(a *app) *cobra.Command {

@@ -9,12 +9,14 @@ package darajasim
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/hub/sim"
@@ -27,13 +29,20 @@ type Transaction struct {
 	Shillings                     int64
 	// Code is the result code, and empty while the transaction is being processed.
 	Code string
+	// ID is the CheckoutRequestID of a prompt, and otherwise the id of the conversation.
+	ID string
 
-	conversation string
-	reversed     bool
+	reversed bool
 }
 
 // Simulator is an http.Handler. Close it.
 type Simulator struct {
+	// Customer replaces what the phone number selects for a prompt. It may be nil.
+	Customer Customer
+	// SingleToken makes each new access token invalidate the previous one, as Daraja does for the tokens of one app.
+	SingleToken bool
+
+	tokens  atomic.Int64 // the number of the valid token
 	mux     *http.ServeMux
 	client  *http.Client
 	running sync.WaitGroup
@@ -50,9 +59,7 @@ type Simulator struct {
 func New(float int64) *Simulator {
 	s := &Simulator{mux: http.NewServeMux(), float: float, byID: map[string]*Transaction{}}
 	s.client = &http.Client{Timeout: 15 * time.Second, Transport: http.DefaultTransport.(*http.Transport).Clone()}
-	s.mux.HandleFunc("GET /oauth/v1/generate", func(w http.ResponseWriter, _ *http.Request) {
-		respond(w, http.StatusOK, object{"access_token": "simulated", "expires_in": "3599"})
-	})
+	s.mux.HandleFunc("GET /oauth/v1/generate", s.issueToken)
 	for path, serve := range map[string]func(fields) (int, any){
 		"/mpesa/stkpush/v1/processrequest": s.prompt, "/mpesa/stkpushquery/v1/query": s.queryPrompt,
 		"/mpesa/b2c/v3/paymentrequest": s.payOut, "/mpesa/reversal/v1/request": s.reverse,
@@ -65,12 +72,29 @@ func New(float int64) *Simulator {
 	return s
 }
 
+func (s *Simulator) issueToken(w http.ResponseWriter, r *http.Request) {
+	key, secret, _ := r.BasicAuth()
+	if key == "" || secret == "" || r.FormValue("grant_type") != "client_credentials" {
+		status, body := fault(http.StatusBadRequest, "400.008.01", "Invalid Authentication passed")
+		respond(w, status, body)
+		return
+	}
+	var number int64
+	if s.SingleToken {
+		number = s.tokens.Add(1)
+	}
+	respond(w, http.StatusOK, object{"access_token": token(number), "expires_in": "3599"})
+}
+
+func token(number int64) string { return fmt.Sprint("simulated-", number) }
+
 type object = map[string]any
 
 // fields is the body of a request, with the kind of fault that is injected into it.
 type fields struct {
-	values object
-	fault  string
+	values  object
+	fault   string
+	request *http.Request
 }
 
 func (f fields) text(name string) string {
@@ -85,12 +109,12 @@ func (s *Simulator) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.mux.Se
 
 // Two statuses that a route can return beside those of HTTP.
 const (
-	noResponse   = 0
+	NoResponse   = 0
 	slowResponse = 1
 )
 
 func (s *Simulator) serve(w http.ResponseWriter, r *http.Request, route func(fields) (int, any)) {
-	var body fields
+	body := fields{request: r}
 	body.fault, _ = sim.Due(r)
 	decoder := json.NewDecoder(r.Body)
 	decoder.UseNumber()
@@ -99,14 +123,17 @@ func (s *Simulator) serve(w http.ResponseWriter, r *http.Request, route func(fie
 	case body.fault == sim.Unauthorized:
 	case body.fault == InternalError:
 		status, response = fault(http.StatusInternalServerError, "500.002.1001", "Internal Server Error")
-	case r.Header.Get("Authorization") == "Bearer simulated":
+	case r.Header.Get("Authorization") == "Bearer "+token(s.tokens.Load()):
 		_ = decoder.Decode(&body.values) // a route rejects the missing fields
 		s.mu.Lock()
 		status, response = route(body)
 		s.mu.Unlock()
 	}
-	if status == noResponse {
+	if status == NoResponse {
 		panic(http.ErrAbortHandler)
+	}
+	if status == http.StatusTooManyRequests {
+		w.Header().Set("Retry-After", "1")
 	}
 	if status == slowResponse {
 		time.Sleep(time.Second)
@@ -131,8 +158,8 @@ func (s *Simulator) Close() {
 	s.client.CloseIdleConnections()
 }
 
-// post sends a callback once, and returns the ResultCode of a response with the status 200.
-func (s *Simulator) post(address string, body any) (code string, delivered bool) {
+// Post sends a callback once, and returns the ResultCode of the response.
+func (s *Simulator) Post(address string, body any) (code string, delivered bool) {
 	text, _ := json.Marshal(body) // plain maps
 	response, err := s.client.Post(address, "application/json", bytes.NewReader(text))
 	if err != nil {
@@ -141,7 +168,7 @@ func (s *Simulator) post(address string, body any) (code string, delivered bool)
 	defer func() { _ = response.Body.Close() }()
 	var result fields
 	_ = json.NewDecoder(response.Body).Decode(&result.values) // the body is optional
-	return result.text("ResultCode"), response.StatusCode == http.StatusOK
+	return result.text("ResultCode"), response.StatusCode/100 == 2
 }
 
 // Transactions lists those that have moved money, in order.
@@ -165,12 +192,10 @@ func (s *Simulator) TopUp(shillings int64) {
 
 // add stores a transaction. The caller holds the lock.
 func (s *Simulator) add(t *Transaction) *Transaction {
-	t.Receipt = fmt.Sprintf("SIM%07d", len(s.transactions)+1)
-	if t.conversation == "" {
-		t.conversation = "ws_CO_" + t.Receipt
-	}
+	t.Receipt = cmp.Or(t.Receipt, fmt.Sprintf("SIM%07d", len(s.transactions)+1))
+	t.ID = cmp.Or(t.ID, "ws_CO_"+t.Receipt)
 	s.transactions = append(s.transactions, t)
-	s.byID[t.conversation], s.byID[t.Receipt] = t, t
+	s.byID[t.ID], s.byID[t.Receipt] = t, t
 	return t
 }
 
@@ -195,19 +220,19 @@ func (s *Simulator) process(t *Transaction, address string, outcome func() (code
 		paidPrompt := t.Kind == "prompt" && t.Code == "0"
 		s.mu.Unlock()
 		if !t.ends("0006") {
-			s.post(address, body)
+			s.Post(address, body)
 		}
 		if t.ends("0007") {
 			time.Sleep(2 * time.Second)
-			s.post(address, body)
+			s.Post(address, body)
 		}
 		if paidPrompt && confirmation != "" {
-			s.post(confirmation, confirmed)
+			s.Post(confirmation, confirmed)
 		}
 	})
 	switch {
 	case t.ends("0004"):
-		return noResponse
+		return NoResponse
 	case t.ends("0007"):
 		return slowResponse
 	}

@@ -12,24 +12,6 @@ import (
 
 func badRequest() (int, any) { return fault(http.StatusBadRequest, "400.002.02", "Bad Request") }
 
-func (s *Simulator) prompt(f fields) (int, any) {
-	shillings, ok := shillingsOf(f)
-	if !ok || f.text("CallBackURL") == "" || f.text("Password") == "" || len(f.text("AccountReference")) > 12 {
-		return badRequest()
-	}
-	t := s.add(&Transaction{Kind: "prompt", Phone: f.text("PhoneNumber"), Account: f.text("AccountReference"), Shillings: shillings})
-	outcome := func() string { return t.codeByPhone("1037", "4") }
-	status := s.process(t, f.text("CallBackURL"), outcome, func(reported int64) any {
-		callback := object{"CheckoutRequestID": t.conversation, "ResultCode": t.Code}
-		if t.Code == "0" {
-			items := []object{{"Name": "Amount", "Value": reported}, {"Name": "MpesaReceiptNumber", "Value": t.Receipt}, {"Name": "Balance"}}
-			callback["CallbackMetadata"] = object{"Item": items}
-		}
-		return object{"Body": object{"stkCallback": callback}}
-	})
-	return status, object{"CheckoutRequestID": t.conversation, "ResponseCode": "0"}
-}
-
 func (t *Transaction) codeByPhone(unregistered, overLimit string) string {
 	for digits, code := range map[string]string{"0001": unregistered, "0002": overLimit, "0005": "4711"} {
 		if t.ends(digits) {
@@ -37,14 +19,6 @@ func (t *Transaction) codeByPhone(unregistered, overLimit string) string {
 		}
 	}
 	return "0"
-}
-
-func (s *Simulator) queryPrompt(f fields) (int, any) {
-	t := s.byID[f.text("CheckoutRequestID")]
-	if t == nil || t.Code == "" || f.fault == sim.Lagging {
-		return fault(http.StatusInternalServerError, "500.001.1001", "The transaction is being processed")
-	}
-	return http.StatusOK, object{"ResponseCode": "0", "CheckoutRequestID": t.conversation, "ResultCode": t.Code}
 }
 
 func acknowledge(conversation string) object {
@@ -92,7 +66,7 @@ func (s *Simulator) payOut(f fields) (int, any) {
 	if s.byID[key] != nil {
 		return fault(http.StatusInternalServerError, "500.002.1001", "Duplicate OriginatorConversationID.")
 	}
-	t := s.add(&Transaction{Kind: "payout", Phone: f.text("PartyB"), Shillings: shillings, conversation: key})
+	t := s.add(&Transaction{Kind: "payout", Phone: f.text("PartyB"), Shillings: shillings, ID: key})
 	outcome := func() string {
 		code := t.codeByPhone("2040", "8")
 		switch {
@@ -130,13 +104,13 @@ func (s *Simulator) reverse(f fields) (int, any) {
 		return "0"
 	}
 	return s.process(t, f.text("ResultURL"), outcome, func(reported int64) any {
-		return result(t.conversation, t.Code, t.Receipt, object{"Amount": reported})
-	}), acknowledge(t.conversation)
+		return result(t.ID, t.Code, t.Receipt, object{"Amount": reported})
+	}), acknowledge(t.ID)
 }
 
 // answer calls back with the result of a query.
 func (s *Simulator) answer(f fields, code string, parameters object) (int, any) {
-	s.running.Go(func() { s.post(f.text("ResultURL"), result("query", code, "SIM0000000", parameters)) })
+	s.running.Go(func() { s.Post(f.text("ResultURL"), result("query", code, "SIM0000000", parameters)) })
 	return http.StatusOK, acknowledge("query")
 }
 
@@ -158,7 +132,7 @@ func (s *Simulator) status(f fields) (int, any) {
 	}
 	return s.answer(f, "0", object{
 		"CreditPartyName":   credited + " - Simulated",
-		"TransactionStatus": status, "ReceiptNo": t.Receipt, "Amount": t.Shillings, "OriginatorConversationID": t.conversation,
+		"TransactionStatus": status, "ReceiptNo": t.Receipt, "Amount": t.Shillings, "OriginatorConversationID": t.ID,
 	})
 }
 
@@ -192,7 +166,7 @@ func (s *Simulator) PayBill(phone, account string, shillings int64, validate boo
 	validation, confirmation, body := s.validation, s.confirmation, t.confirmation()
 	s.mu.Unlock()
 	if validate {
-		if code, delivered := s.post(validation, body); delivered && code != "0" {
+		if code, delivered := s.Post(validation, body); delivered && code != "0" {
 			return ""
 		}
 	}
@@ -200,10 +174,10 @@ func (s *Simulator) PayBill(phone, account string, shillings int64, validate boo
 	t.Code = "0"
 	s.mu.Unlock()
 	if !t.ends("0006") {
-		s.post(confirmation, body)
+		s.Post(confirmation, body)
 	}
 	if t.ends("0007") {
-		s.post(confirmation, body)
+		s.Post(confirmation, body)
 	}
 	return t.Receipt
 }

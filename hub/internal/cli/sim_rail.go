@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -17,14 +18,22 @@ import (
 
 var simulatedProviders = map[string]sim.System{"mpesa": darajasim.System(), "mtn": mtnsim.System()}
 
+// railSimulateCommand is the earlier name of sim rail.
 func railSimulateCommand(a *app) *cobra.Command {
-	server := simServer{command: "rail simulate", name: "provider"}
+	c := simRailCommand(a)
+	c.Use, c.Short = "simulate mpesa|mtn", "an alias of payhub sim rail"
+	c.Example = strings.ReplaceAll(c.Example, "sim rail", "rail simulate")
+	return c
+}
+
+func simRailCommand(a *app) *cobra.Command {
+	server := simServer{command: "sim rail", name: "provider"}
 	var float, currency string
 	c := &cobra.Command{
-		Use: "simulate mpesa|mtn", Short: "run a simulated provider for a built-in rail", Args: arguments(1, 1, "mpesa or mtn"),
+		Use: "rail mpesa|mtn", Short: "run a simulated provider for a built-in rail", Args: arguments(1, 1, "mpesa or mtn"),
 		Long: "It takes any credentials, and the last four digits of a phone number select the outcome.\n" +
 			"payhub sim gsma simulates a GSMA provider.",
-		Example: "  payhub rail simulate mpesa --listen 127.0.0.1:4400\n  payhub rail simulate mtn --listen 127.0.0.1:4500 --currency UGX",
+		Example: "  payhub sim rail mpesa --listen 127.0.0.1:4400\n  payhub sim rail mtn --listen 127.0.0.1:4500 --currency UGX",
 		RunE: func(c *cobra.Command, args []string) error {
 			balance, err := money.Parse(float, currency)
 			if err != nil {
