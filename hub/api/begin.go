@@ -28,9 +28,9 @@ const (
 	apiRequest          = journal.APIRequest
 	apiRefund           = journal.APIRefund
 	apiCollection       = journal.APICollection
-	apiGSMATransfer     = "gsma.transfer"
-	apiGSMADeposit      = "gsma.deposit"
-	apiGSMATransaction  = "gsma.transaction"
+	apiGSMATransfer     = journal.APIGSMATransfer
+	apiGSMADeposit      = journal.APIGSMADeposit
+	apiGSMATransaction  = journal.APIGSMATransaction
 	apiRegistration     = "partyRegistration"
 	apiBulkRegistration = "partyRegistration.bulk"
 	apiRemoval          = "partyRegistration.removal"

@@ -43,6 +43,9 @@ func (a *API) beginGSMA(r *http.Request, in intake, w gsmaWork) reply {
 }
 
 func routeGSMA(a *API, r *http.Request, in intake, w gsmaWork) reply {
+	if flow, onRail := w.railFlow(in.caller); onRail {
+		return routeGSMAOnRail(a, r, in, w, flow)
+	}
 	flow, noFlow := flowFor(in.caller, w.purpose, w.pairs...)
 	payee, p := a.institutions(w.request, in.caller, w.named)
 	switch {

@@ -399,6 +399,7 @@ paths:
       summary: Deposit to a customer (GSMA format)
       description: "GET /channel/transfer with the serverCorrelationId returns its status."
       parameters:
+        - {name: X-Payment-Scheme, in: header, description: The rail that collects the money., schema: {type: string}}
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
         - $ref: "#/components/parameters/Callback"

@@ -50,6 +50,7 @@ func (x examiner) examine(ctx context.Context, cluster *operations.Cluster) oper
 	f.OptionalActions = append(f.OptionalActions, auth.ManagementApprovals()...)
 	x.readNode(&f, cluster)
 	f.Reported = append(f.Reported, blindPulls(x)...)
+	f.Reported = append(f.Reported, supersededProviders(x.Hub.Tenants)...)
 	f.Reported = append(f.Reported, settingsFindings(x.node)...)
 	drift := func(ctx context.Context) []doctor.Finding { return driftFindings(ctx, x.process) }
 	awaitFindings := startChecks(ctx, x.troubledPlaces, x.missingRails, x.flowsWithoutLegs, drift)

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
+	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/hub/ops"
 )
@@ -51,4 +52,21 @@ func latestDefinitions(ctx context.Context, store *ops.Store, id string) (latest
 			return latest, nil
 		}
 	}
+}
+
+// supersededProviders names the rail that replaces each of the tenant keys gsma and mpesa.
+func supersededProviders(tenants []config.Tenant) (findings []doctor.Finding) {
+	for _, t := range tenants {
+		for _, provider := range []struct{ key, url string }{{"gsma", t.GSMA.URL}, {"mpesa", t.MPESA.URL}} {
+			if provider.url == "" {
+				continue
+			}
+			findings = append(findings, doctor.Finding{
+				Check: "flows-without-legs", Level: doctor.Warning,
+				Problem: "Tenant " + t.ID + " has the key " + provider.key + ", whose payments have no legs.",
+				Fix:     "Replace it with a rail of the kind " + provider.key + ", unless flows of Payment Hub EE need it.",
+			})
+		}
+	}
+	return findings
 }

@@ -75,6 +75,7 @@ func (f finder) keysOf(tenantID, id string) (keys []sdk.OnceKey) {
 			}
 		}
 	}
+	add(tenantID, journal.APIGSMATransfer, journal.APIGSMADeposit, journal.APIGSMATransaction)
 	return keys
 }
 

@@ -15,6 +15,10 @@ const (
 	APITransfer   = entry.APITransfer
 	APIRefund     = entry.APIRefund
 	APICollection = entry.APICollection
+
+	APIGSMATransfer    = "gsma.transfer"
+	APIGSMADeposit     = "gsma.deposit"
+	APIGSMATransaction = "gsma.transaction"
 )
 
 // RecordKey returns the idempotency key of a start in the form that its terms keep. Every job carries the terms, so it leaves out what

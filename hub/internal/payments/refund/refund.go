@@ -81,7 +81,7 @@ func (s *Service) find(ctx context.Context, tenantID, id string, payers []string
 			keys = append(keys, sdk.OnceKey{Tenant: payer, API: apiTransfer, Key: id})
 		}
 	}
-	for _, api := range []string{contract.APISchemeTransfers, apiCollection} {
+	for _, api := range []string{contract.APISchemeTransfers, apiCollection, journal.APIGSMADeposit} {
 		keys = append(keys, sdk.OnceKey{Tenant: tenantID, API: api, Key: id})
 	}
 	released := false
