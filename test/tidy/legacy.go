@@ -14,10 +14,10 @@ var (
 	legPackages = []string{
 		"connectors/rail", "hub/internal/payments/executor", "internal/payment", "hub/internal/payments/places",
 	}
-	// inferringPackages read a status from variables, or keep notes, attempt keys or late instances.
-	inferringPackages = []string{
-		"adapters/ams/guard", "adapters/ams/jobs", "adapters/ams/reaper", "connectors/phee", "flows/late", "internal/legacy",
-	}
+	// legacyPackages serve only flows without legs.
+	legacyPackages = []string{"adapters/ams/jobs", "adapters/ams/reaper", "flows/late", "internal/legacy"}
+	// inferringPackages also has the workers of Payment Hub EE. They are a supported feature, but none of its flows has legs.
+	inferringPackages = append([]string{"connectors/phee"}, legacyPackages...)
 )
 
 // checkLegacy keeps the mechanisms of released flows away from payments with legs. Unlike the house table, it follows imports to any depth.
@@ -60,7 +60,7 @@ func checkLegacyFiles(h *House) (found []Offence) {
 			}
 			found = append(found, Offence{
 				Where: h.at(f.Syntax.Imports[i].Pos()), Name: f.Path,
-				What: "imports internal/legacy: use package journal, or move that code to a file named legacy*.go",
+				What: "imports the code of flows without legs: use package journal, or move that code to a file named legacy*.go",
 			})
 		}
 	}
@@ -69,7 +69,7 @@ func checkLegacyFiles(h *House) (found []Offence) {
 
 func importsLegacy(spec *ast.ImportSpec) bool {
 	path, _ := strconv.Unquote(spec.Path.Value)
-	return within(path, module+"/internal/legacy")
+	return withinAny(strings.TrimPrefix(path, module+"/"), legacyPackages)
 }
 
 // chainToLegacy returns the imports that lead from a package to an inferring one; nil if there are none.

@@ -56,6 +56,8 @@ const (
 )
 
 // Handlers serves the reaper's job types.
+//
+// Deprecated: Only flows without legs leave holds to these jobs. Write a flow with money tasks, whose holds the hub ends itself.
 func Handlers(options Options) []sdk.Handler {
 	if options.Now == nil {
 		options.Now = time.Now

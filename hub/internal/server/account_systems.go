@@ -19,7 +19,6 @@ import (
 	"github.com/payhub/payhub/adapters/ams/fineract"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	amshttp "github.com/payhub/payhub/adapters/ams/http"
-	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/server/config"
@@ -115,8 +114,11 @@ func checkLedgerFiles(c *config.Loaded) error {
 	return nil
 }
 
+// systemsByTenant finds the account system of a tenant.
+type systemsByTenant = func(tenant string) (ams.System, bool)
+
 // openAccountSystems opens the account systems of all tenants, in dev with fault injection.
-func openAccountSystems(h *Host) (jobs.Systems, error) {
+func openAccountSystems(h *Host) (systemsByTenant, error) {
 	return perTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
 		memos := admitted.Routed{Otherwise: legacyNotes(h, t.ID)}
 		system, err := openAccountSystem(h.node, t, memos, h.ledgers[t.ID])
@@ -163,13 +165,7 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	systems = fenced(h, systems)
-	//lint:ignore SA1019 Deployed flows without legs still need these jobs.
-	handlers := jobs.Handlers(systems)
-	for i, handler := range handlers {
-		handlers[i] = handler.With(jobs.Reads(systems, tenantIDs(h.Hub.Tenants)...)...)
-	}
-	return append(handlers, steps...), nil
+	return append(legacyHandlers(fenced(h, systems), tenantIDs(h.Hub.Tenants)...), steps...), nil
 }
 
 // Tenant is what a kind of account system is given beside its settings.

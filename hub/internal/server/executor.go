@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
@@ -17,7 +16,7 @@ import (
 )
 
 // newExecutor returns the executor of the money tasks of all tenants.
-func newExecutor(h *Host, systems jobs.Systems) *executor.Executor {
+func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	suspense := map[string]map[string]string{}
 	for _, t := range h.Hub.Tenants {
 		suspense[t.ID] = t.SuspenseAccounts

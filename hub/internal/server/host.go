@@ -4,7 +4,6 @@ import (
 	"sync"
 
 	"github.com/payhub/payhub/adapters/ams/amssim"
-	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/adapters/mojaloop"
 	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
@@ -29,7 +28,7 @@ type Host struct {
 	ledgers map[string]*ledger.Ledger
 
 	// Several parts call the same outside systems. Each client is opened on first use.
-	accountSystems func() (jobs.Systems, error)
+	accountSystems func() (systemsByTenant, error)
 	wallets        func() (pheegsma.Providers, error)
 	businesses     func() (pheempesa.Providers, error)
 	rails          func() (places.Set, error)
@@ -48,7 +47,7 @@ func newHost(p process, client *sdk.Client) *Host {
 	h.faults, _ = keep(p.node, "faults", func(process) (*sim.Faults, error) {
 		return sim.NewFaults(amssim.Kinds(), amssim.Operations(), simulator.GSMA().System, simulator.MPESA().System), nil
 	})
-	h.accountSystems = sync.OnceValues(func() (jobs.Systems, error) { return openAccountSystems(h) })
+	h.accountSystems = sync.OnceValues(func() (systemsByTenant, error) { return openAccountSystems(h) })
 	h.rails = sync.OnceValues(func() (places.Set, error) { return openRails(h) })
 	h.places = sync.OnceValues(func() (*places.Directory, error) { return openPlaces(h) })
 	h.wallets = sync.OnceValues(func() (pheegsma.Providers, error) { return openWallets(h) })

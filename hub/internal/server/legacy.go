@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/api"
 	"github.com/payhub/payhub/hub/internal/payments/restored"
@@ -55,4 +56,13 @@ func awaitRecovery(h *Host, handlers []sdk.Handler) []sdk.Handler {
 		}
 	}
 	return guarded
+}
+
+// legacyHandlers serves the ams.* jobs, with a health check for each tenant.
+func legacyHandlers(systems jobs.Systems, tenants ...string) []sdk.Handler {
+	handlers := jobs.Handlers(systems) //lint:ignore SA1019 Deployed flows without legs still need these jobs.
+	for i, handler := range handlers {
+		handlers[i] = handler.With(jobs.Reads(systems, tenants...)...)
+	}
+	return handlers
 }

@@ -44,6 +44,7 @@ func startReaper(ctx context.Context, h *Host) error {
 		}
 	}
 	scheme := carriers(n.Hub.Tenants, gsma.Connector{Providers: wallets, Engine: client}, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems))
+	//lint:ignore SA1019 Deployed flows without legs still need these jobs.
 	handlers := reaper.Handlers(reaper.Options{
 		Systems: systems, Engine: client, Log: n.log, Payments: reaper.Lookups(client, api.TransferAPIs()...),
 		Scheme:   watch.Decided(scheme, client, api.TransferAPIs()...),

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/jobs"
 	adapter "github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/phee"
 	"github.com/payhub/payhub/connectors/phee/mojaloop"
@@ -67,7 +66,7 @@ func schemeServer(t config.Tenant, p *adapter.Participant, starter *start.Starte
 }
 
 // directory finds a party's tenant by querying each account system in order.
-func directory(tenants []string, systems jobs.Systems) switchsim.Directory {
+func directory(tenants []string, systems systemsByTenant) switchsim.Directory {
 	return func(ctx context.Context, party contract.Party) (string, bool) {
 		for _, id := range tenants {
 			if system, ok := systems(id); ok {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -29,7 +28,7 @@ var BuiltinConnectors = []BuiltinConnector{
 		}
 		return accountSystemHandlers(h)
 	}, func() []sdk.Handler {
-		return jobs.Handlers(nil) //lint:ignore SA1019 Deployed flows without legs still need these jobs.
+		return legacyHandlers(nil)
 	}},
 	{"general", "HTTP calls, webhooks and e-mail", func(_ context.Context, h *Host) ([]sdk.Handler, error) {
 		return generalHandlers(h)

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/hooks"
@@ -132,12 +130,25 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 	return err
 }
 
+// evaluate evaluates the decision of a hook, unless it has a mock.
+func (r *run) evaluate(_ context.Context, decision string, variables []byte) (output []byte, failure string, err error) {
+	mock, ok := r.mocked(decision, false)
+	if !ok {
+		return r.engine.evaluate(decision, variables)
+	}
+	if mock.Response != nil {
+		return nil, "", fmt.Errorf("the mock of the decision %s must use complete or fail, not response", decision)
+	}
+	output, err = json.Marshal(mock.Complete)
+	return output, mock.Fail, err
+}
+
 // result is that of a built-in worker, after a fault.
 func (r *run) result(ctx context.Context, w *work, with response) (any, error) {
 	unknown := contract.Result{Outcome: contract.Unknown, Reason: "the account system did not respond"}
 	switch {
 	case with.Reject != "":
-		return jobs.Refused(ams.Code(with.Reject)), nil
+		return rejection(with.Reject), nil
 	case with.Fault == faultLostRequest:
 		return unknown, nil
 	case with.Fault == faultLostResponse:
@@ -157,17 +168,4 @@ func (r *run) result(ctx context.Context, w *work, with response) (any, error) {
 		return hooks.Notify(ctx, r.engine, time.UnixMilli(r.engine.now), n)
 	}
 	return r.books.do(ctx, w.jobType, w.request)
-}
-
-// evaluate evaluates the decision of a hook, unless it has a mock.
-func (r *run) evaluate(_ context.Context, decision string, variables []byte) (output []byte, failure string, err error) {
-	mock, ok := r.mocked(decision, false)
-	if !ok {
-		return r.engine.evaluate(decision, variables)
-	}
-	if mock.Response != nil {
-		return nil, "", fmt.Errorf("the mock of the decision %s must use complete or fail, not response", decision)
-	}
-	output, err = json.Marshal(mock.Complete)
-	return output, mock.Fail, err
 }

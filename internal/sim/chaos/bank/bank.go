@@ -12,7 +12,6 @@ import (
 	"sync"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/jobs"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -69,12 +68,7 @@ func customer(name, holder, phone string, cents int64) ledger.AccountSpec {
 func (b *Bank) Serve(clients []*sdk.Client, log *slog.Logger, more ...sdk.Handler) {
 	ctx, cancel := context.WithCancel(context.Background())
 	b.stop = cancel
-	system := func(tenant string) (ams.System, bool) {
-		l, ok := b.ledgers[tenant]
-		return l, ok
-	}
-	//lint:ignore SA1019 Deployed flows without legs still need these jobs.
-	handlers := append(jobs.Handlers(system), more...)
+	handlers := append(b.legacyHandlers(), more...)
 	for i, client := range clients {
 		w := client.NewWorker(handlers, sdk.Name(fmt.Sprintf("bank-%d", i)), sdk.Logger(log))
 		b.workers.Go(func() {

@@ -1,0 +1,83 @@
+package scenario
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/jobs"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+)
+
+// amsRequest has the fields of every account system job.
+type amsRequest struct {
+	Tenant, Key, HoldKey, OriginalKey, Account, Currency, Reason string
+	Operation                                                    contract.Operation
+	Party                                                        contract.Party
+	Amount                                                       contract.Amount
+}
+
+// serves reports whether a job type is that of an account system.
+func serves(jobType string) bool {
+	switch jobType {
+	case contract.JobLookup, contract.JobQuote, contract.JobStatus, contract.JobHold, contract.JobCredit, contract.JobBook, contract.JobRelease, contract.JobReverse:
+		return true
+	}
+	return false
+}
+
+// do executes a job and returns its result.
+func (b books) do(ctx context.Context, jobType string, request json.RawMessage) (any, error) {
+	var r amsRequest
+	if err := json.Unmarshal(request, &r); err != nil {
+		return nil, fmt.Errorf("the variable request is not valid: %w", err)
+	}
+	if _, known := b.tenants[r.Tenant]; !known {
+		return jobs.Refused(ams.Code(contract.CodeUnknownTenant)), nil
+	}
+	prefix, systems := b.prefix(r.Tenant), func(string) (ams.System, bool) { return b.ledger, true }
+	key, account := ams.Reference(prefix+r.Key), ams.Account(prefix+r.Account)
+	amount, err := money.Parse(r.Amount.Value, r.Amount.Currency)
+	switch jobType {
+	case contract.JobLookup:
+		r.Party.ID = prefix + r.Party.ID
+		outcome := jobs.FindAccount(ctx, systems, contract.LookupRequest{Party: r.Party, Currency: r.Currency})
+		party, _ := outcome.Value()
+		return contract.LookupResult{Result: resultOf(outcome, ""), Account: strings.TrimPrefix(string(party.Account), prefix), Name: party.Name}, nil
+	case contract.JobStatus:
+		result, _ := jobs.Became(ctx, systems, contract.StatusRequest{Operation: r.Operation, Key: string(key)})
+		result.Reference = strings.TrimPrefix(result.Reference, prefix)
+		return result, nil
+	case contract.JobRelease:
+		return resultOf(b.ledger.Release(ctx, ams.ReleaseRequest{Reference: key, Hold: ams.Reference(prefix + r.HoldKey)}), r.Key), nil
+	case contract.JobReverse:
+		return resultOf(b.ledger.Reverse(ctx, ams.ReverseRequest{Reference: key, Original: ams.Reference(prefix + r.OriginalKey), Reason: r.Reason}), r.Key), nil
+	}
+	switch {
+	case err != nil:
+		return jobs.Refused(ams.CodeInvalidRequest), nil
+	case jobType == contract.JobQuote:
+		outcome := b.ledger.Quote(ctx, ams.QuoteRequest{Reference: key, Account: account, Direction: ams.DirectionCredit, Amount: amount})
+		return contract.QuoteResult{Result: resultOf(outcome, r.Key), Fee: contract.Amount{Value: "0", Currency: r.Amount.Currency}}, nil
+	case jobType == contract.JobHold:
+		return resultOf(b.ledger.Hold(ctx, ams.HoldRequest{Reference: key, Account: account, Amount: amount}), r.Key), nil
+	case jobType == contract.JobCredit:
+		return resultOf(b.ledger.Credit(ctx, ams.CreditRequest{Reference: key, Account: account, Amount: amount}), r.Key), nil
+	}
+	return resultOf(b.ledger.Book(ctx, ams.BookRequest{Reference: key, Hold: ams.Reference(prefix + r.HoldKey), Amount: amount}), r.Key), nil
+}
+
+func resultOf[T any](outcome ams.Outcome[T], reference string) contract.Result {
+	if rejection, rejected := outcome.Rejection(); rejected {
+		return jobs.Refused(rejection.Code)
+	}
+	if outcome.Err() != nil {
+		return contract.Result{Outcome: contract.Unknown, Reason: outcome.Err().Error()}
+	}
+	return contract.Result{Outcome: contract.Done, Reference: reference}
+}
+
+func rejection(code string) contract.Result { return jobs.Refused(ams.Code(code)) }

@@ -1,0 +1,16 @@
+package bank
+
+import (
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/jobs"
+	"github.com/payhub/payhub/connectors/sdk"
+)
+
+// legacyHandlers serves the ams.* jobs at the bank's ledgers.
+func (b *Bank) legacyHandlers() []sdk.Handler {
+	//lint:ignore SA1019 Deployed flows without legs still need these jobs.
+	return jobs.Handlers(func(tenant string) (ams.System, bool) {
+		l, ok := b.ledgers[tenant]
+		return l, ok
+	})
+}
