@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,7 +18,7 @@ var updatePage = flag.Bool("update", false, "write the pages of docs that show t
 const paymentPageHead = `# Payment flows
 
 Generated from the models in ` + "`flows/payment`" + `. These flows are made of [money tasks](money-tasks.md), so the hub executes their
-[legs](../concepts/payment-lifecycle.md). They need data format 3.
+[legs](../concepts/payment-lifecycle.md).
 A box is an event sub-process, which interrupts its flow when a task throws an error.
 
 For screening, fees and notifications, bind a [hook](hooks.md).
@@ -28,13 +29,8 @@ your own, and how to export a copy.
 const pageHead = `# Other built-in flows
 
 Generated from the models in ` + "`flows/`" + `.
-These are the supporting flows, and the payment [flows without legs](../concepts/flows-without-legs.md).
-The [payment flows with legs](payment-flows.md) and the [Mojaloop flows](mojaloop-flows.md) have their own pages.
+These flows support payments. The [payment flows](payment-flows.md) and the [Mojaloop flows](mojaloop-flows.md) have their own pages.
 Dotted lines lead to timeout and error events.
-
-For screening, fees and notifications, bind a [hook](hooks.md). To change a flow, edit a copy in any BPMN modeler, deploy it, and name it in the tenant's ` + "`flows`" + ` (` + "`{payment-transfer: my-transfer}`" + `). A flow that
-pays another tenant can call ` + "`local-transfer`" + ` with ` + "`transactionId`" + `, ` + "`tenantId`" + `, ` + "`payeeTenantId`" + `, ` + "`payer`" + `, ` + "`payee`" + ` and ` + "`amount`" + `, or start it without
-waiting through the job ` + "`hub.transfer.start`" + `.
 
 [Timeouts](configuration.md#tenants) are set per tenant (` + "`times: {answerTime: 45s}`" + `) and can be overridden per instance with a variable (` + "`PT45S`" + `).
 `
@@ -45,15 +41,27 @@ Generated from the models in ` + "`flows/mojaloop`" + `. See [Mojaloop flows](mo
 and error events.
 `
 
-// Three pages show every flow as it is: those with legs, those over a Mojaloop scheme, and all others.
+const legacyPageHead = `# Diagrams of the flows without legs
+
+Generated from the built-in models. These are the [flows without legs](../concepts/flows-without-legs.md), and those that only they need.
+Dotted lines lead to timeout and error events.
+
+` + "A flow that pays another tenant can call `local-transfer` with `transactionId`, `tenantId`, `payeeTenantId`, `payer`, `payee` and\n" +
+	"`amount`, or start it without waiting through the job `hub.transfer.start`.\n"
+
+// legacyFiles matches the models of that page.
+var legacyFiles = regexp.MustCompile(`^(local/|mobile/|inbox/late-|hooks/(fee-|payment-hooks)|mojaloop/(transfer|incoming-|late-))`)
+
+// Four pages show every flow as it is: those with legs, those without, those over a Mojaloop scheme, and all others.
 func TestThePagesShowEveryFlow(t *testing.T) {
-	payments, mojaloop, others := &strings.Builder{}, &strings.Builder{}, &strings.Builder{}
+	payments, mojaloop, legacy, others := &strings.Builder{}, &strings.Builder{}, &strings.Builder{}, &strings.Builder{}
 	pages := map[string]*strings.Builder{
 		"../docs/reference/payment-flows.md": payments, "../docs/reference/mojaloop-flow-diagrams.md": mojaloop,
-		"../docs/reference/flows.md": others,
+		"../docs/reference/flows.md": others, "../docs/compatibility/flow-diagrams.md": legacy,
 	}
 	payments.WriteString(paymentPageHead)
 	mojaloop.WriteString(mojaloopPageHead)
+	legacy.WriteString(legacyPageHead)
 	others.WriteString(pageHead)
 	// A reader looks for the payment flows before the flows that they call.
 	withLegs := allModels(t)[len(flows.Catalogue()):]
@@ -64,6 +72,8 @@ func TestThePagesShowEveryFlow(t *testing.T) {
 		page := others
 		if slices.Contains(flows.WithLegs(), m.flow) {
 			page = payments
+		} else if legacyFiles.MatchString(m.flow.File) {
+			page = legacy
 		} else if strings.HasPrefix(m.flow.File, "mojaloop/") {
 			page = mojaloop
 		}
