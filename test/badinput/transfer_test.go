@@ -92,7 +92,7 @@ var badTransfers = []struct {
 
 func TestTransfersThatAreRefused(t *testing.T) {
 	t.Parallel()
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	for i, c := range badTransfers {
 		id := fmt.Sprint("bad-", i)
 		a := p.Ask(http.MethodPost, "/channel/transfer", c.body, headers(id, c.header)...)

@@ -130,7 +130,7 @@ func TestDevRedeploysExportedFlowsOnSave(t *testing.T) {
 			}
 		}
 		save(string(model) + "<!-- 1 -->")
-		p := dev.StartWithoutLegs(t, "", "--flows", dir)
+		p := dev.Start(t, "", "--flows", dir)
 		runs := func(version string) {
 			t.Helper()
 			p.AwaitEnd(p.Begin("on-"+version, dev.TransferBody("1.00", "USD")))

@@ -154,7 +154,7 @@ func TestSupportFindsAPaymentByAnySpellingOfAPhoneNumberAndByName(t *testing.T) 
 
 func TestAHooksInstanceLeadsToItsPayment(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := startHooks(t, "", "hooks: {payee: {screening: {process: screen}}}", "--hub.defaultFlows", "")
+		h := startHooks(t, "", "hooks: {payee: {screening: {process: screen}}}")
 		h.deployWorkerHook("screen")
 		id := h.Begin("screened", dev.TransferBody("10.00", "USD"))
 		path := fmt.Sprintf("/api/v1/instances/%d/payment", h.nextJob("screen").ProcessInstanceKey)

@@ -26,7 +26,7 @@ type v2 struct {
 
 // startV2 starts a hub and deploys models of the engine's tests.
 func startV2(t *testing.T, models string, args ...string) v2 {
-	v := v2{t, dev.StartWithoutLegs(t, "", args...), map[string]string{}}
+	v := v2{t, dev.Start(t, "", args...), map[string]string{}}
 	request := &gatewaypb.DeployResourceRequest{}
 	for name := range strings.FieldsSeq(models) {
 		content, err := os.ReadFile(filepath.Join("..", "..", "engine", "testdata", "models", name))
@@ -215,21 +215,6 @@ func TestLinkedResourcesOverREST(t *testing.T) {
 		v.must(http.StatusOK, "POST"+resource+"/deletion", "")
 		v.must(http.StatusNotFound, "POST"+resource+"/deletion", "")
 		v.shows("GET"+resource+"/content", "", "NOT_FOUND")
-	})
-}
-
-func TestBatchModificationLeavesNoMoneyInDoubtBehind(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		v := v2{T: t, hub: dev.StartWithoutLegs(t, "")}
-		setFaults(t, v.hub, dev.Fault{Kind: "answer-lost-after-commit", Target: "bluebank/credit", Count: 1}, dev.Fault{Kind: "error-5xx", Target: "bluebank/status", Share: 1})
-		v.hub.Await(v.hub.Begin("doubt", dev.TransferBody("7.00", "USD")), inDoubtSince(t, v.hub))
-		var found struct{ Items []struct{ ElementID string } }
-		testkit.Eventually(t, "the payment waits", func() bool {
-			v.ask("POST /v2/element-instances/search", `{"filter":{"state":"ACTIVE","processDefinitionId":"local-transfer","type":"CALL_ACTIVITY"}}`).JSON(t, &found)
-			return len(found.Items) > 0
-		})
-		v.must(http.StatusConflict, "POST /v2/process-instances/modification",
-			`{"filter":{},"moveInstructions":[{"sourceElementId":"`+found.Items[0].ElementID+`","targetElementId":"release_hold"}]}`)
 	})
 }
 

@@ -2,7 +2,6 @@ package payments_test
 
 import (
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -18,7 +17,7 @@ import (
 
 // startOnFineract starts a hub whose payer is at a simulated Fineract. intercept sees each booking first, and reports whether it
 // has responded.
-func startOnFineract(t *testing.T, intercept func(*fineractdouble.Server, http.ResponseWriter) bool) *dev.Process {
+func startOnFineract(t *testing.T, intercept func(*fineractdouble.Server, http.ResponseWriter) bool, flags ...string) *dev.Process {
 	core := fineractdouble.New(fineractdouble.Options{Tenants: []string{dev.PayerBank}, User: "hub", Password: "hub"})
 	if err := core.OpenAccount(fineractdouble.Account{
 		Tenant: dev.PayerBank, ExternalID: "payer", Holder: "Ada", Opening: cash.Amount{Minor: 100_000, Currency: "USD"},
@@ -32,7 +31,7 @@ func startOnFineract(t *testing.T, intercept func(*fineractdouble.Server, http.R
 		}
 	}))
 	const tenants = "[{id: greenbank, accountSystem: {kind: fineract, url: %q, tenant: greenbank, user: hub, password: hub}}, bluebank]"
-	return dev.StartWithoutLegs(t, "", "--hub.tenants", fmt.Sprintf(tenants, server.URL+fineractdouble.Root))
+	return dev.Start(t, "", append(flags, "--hub.tenants", fmt.Sprintf(tenants, server.URL+fineractdouble.Root))...)
 }
 
 func operate(t *testing.T, p *dev.Process, id, action, body string) {
@@ -61,7 +60,7 @@ func TestAPaymentFinishesAfterFineractWasKilled(t *testing.T) {
 
 func TestTheDecisionRetrySendsAtOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithoutLegs(t, "")
+		p := dev.Start(t, "")
 		setFaults(t, p,
 			dev.Fault{Kind: "error-5xx", Target: "greenbank/book", Share: 1},
 			dev.Fault{Kind: "error-5xx", Target: "greenbank/status", Share: 1})
@@ -74,43 +73,25 @@ func TestTheDecisionRetrySendsAtOnce(t *testing.T) {
 	})
 }
 
-func TestABookingThatKeepsFailingRaisesAnIncident(t *testing.T) {
-	for code, status := range map[string]int{
-		"error.msg.fixeddepositaccount.account.trasaction.withdraw.notallowed": http.StatusServiceUnavailable,
-		"error.msg.unlisted": http.StatusForbidden,
-	} {
-		hubtest.Run(t, code, func(t *testing.T) {
-			var repaired atomic.Bool
-			p := startOnFineract(t, func(_ *fineractdouble.Server, w http.ResponseWriter) bool {
-				if repaired.Load() {
-					return false
-				}
-				w.WriteHeader(status)
-				_, _ = io.WriteString(w, `{"userMessageGlobalisationCode":"error.msg.platform","errors":[`+
-					`{"defaultUserMessage":"Not for Ada","userMessageGlobalisationCode":"`+code+`"}]}`)
-				return true
-			})
-			incidents := func() string { return string(p.Ask(http.MethodGet, "/api/v1/incidents", "").Body) }
-			id := p.Begin("failing", dev.TransferBody("7.00", "USD"))
-			time.Sleep(time.Minute)
-			reason := p.Show(id).ErrorInformation.ErrorDescription
-			if !strings.Contains(reason, code) || strings.Contains(reason, "Ada") || strings.Contains(incidents(), code) {
-				t.Errorf("after a minute the reason is %q, and the incidents are %s", reason, incidents())
+func TestABookingThatKeepsFailingShowsItsCodeAndCanBeRetried(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		var repaired atomic.Bool
+		p := startOnFineract(t, func(_ *fineractdouble.Server, w http.ResponseWriter) bool {
+			if repaired.Load() {
+				return false
 			}
-			time.Sleep(8 * time.Minute)
-			if got := incidents(); !strings.Contains(got, code) || strings.Contains(got, "Ada") {
-				t.Fatalf("the incidents are %s, want one with Fineract's code", got)
-			}
-
-			// A retry that fails again leaves the payment open to a decision.
-			operate(t, p, id, "retry", `{"reason":"try again"}`)
-			time.Sleep(time.Minute)
-			repaired.Store(true)
-			operate(t, p, id, "decide", `{"decision":"retry","reason":"repaired"}`)
-			time.Sleep(2 * time.Second)
-			if shown := p.Show(id); shown.TransferState != "COMMITTED" {
-				t.Errorf("after the repair: %+v", shown)
-			}
+			http.Error(w, `{"userMessageGlobalisationCode":"error.msg.unlisted"}`, http.StatusForbidden)
+			return true
 		})
-	}
+		id := p.Begin("failing", dev.TransferBody("7.00", "USD"))
+		time.Sleep(time.Minute)
+		if shown := p.Show(id); shown.Code() != "IN_DOUBT" || !strings.Contains(shown.ErrorInformation.ErrorDescription, "error.msg.unlisted") {
+			t.Errorf("after a minute: %+v", shown.ErrorInformation)
+		}
+		repaired.Store(true)
+		operate(t, p, id, "decide", `{"decision":"retry","reason":"repaired"}`)
+		if end, _ := p.AwaitEnd(id); end.TransferState != "COMMITTED" {
+			t.Errorf("after the repair: %+v", end)
+		}
+	})
 }

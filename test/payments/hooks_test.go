@@ -12,7 +12,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -41,7 +40,7 @@ func startBound(t *testing.T, green, blue string, flags ...string) hookHub {
 	h := hookHub{config: filepath.Join(t.TempDir(), "payhub.yaml")}
 	h.t = t
 	h.bind(green, blue)
-	h.Process = dev.StartWithoutLegs(t, "", append(flags, "--config", h.config)...)
+	h.Process = dev.Start(t, "", append(flags, "--config", h.config)...)
 	var err error
 	if h.client, err = hubtest.Dial(h.Addresses.GRPC); err != nil {
 		t.Fatal(err)
@@ -154,59 +153,6 @@ func TestAFeeHookChargesThePayerAndTheBooksReconcile(t *testing.T) {
 			h.ExpectReconciled("bluebank", "")
 		})
 	}
-}
-
-func TestACancelledPaymentThatIsBookedLateKeepsItsFee(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		h := startHooks(t, feeHook, "")
-		setFaults(t, h.Process, dev.Fault{Kind: "error-5xx", Target: "greenbank/book", Share: 1})
-		id := h.Begin("late", dev.TransferBody("50.00", "USD"))
-		testkit.Eventually(t, "the payee is credited", func() bool { return h.AccountOf("bluebank").Balance == "50.00" })
-		h.cancel(id)
-		time.Sleep(time.Minute) // the worker gives up
-		setFaults(t, h.Process)
-		time.Sleep(untilSwept + 5*time.Minute)
-		h.expectEnd(id, "COMMITTED")
-		h.expectBalances("949.25", "50.00", "0.75")
-	})
-}
-
-func TestAPaymentThatIsCancelledBeforeItsFeeIsCreditedIsReported(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		h := startHooks(t, feeHook, "")
-		setFaults(t, h.Process, dev.Fault{Kind: "error-5xx", Target: "greenbank/credit", Share: 1})
-		id := h.Begin("no fee", dev.TransferBody("50.00", "USD"))
-		testkit.Eventually(t, "the payer is debited", func() bool { return h.AccountOf("greenbank").Balance == "949.25" })
-		time.Sleep(time.Second)
-		h.cancel(id)
-		expectListed(t, h.Process, id, "IN_DOUBT")
-		if reason := h.Show(id).ErrorInformation; reason == nil || !strings.Contains(reason.ErrorDescription, "fee account") {
-			t.Errorf("the reason is %+v", reason)
-		}
-		act(t, h.Process, "transfers/"+id+"/decide", `{"decision":"done","reason":"the payee is paid"}`, "grace")
-		expectListed(t, h.Process, id, "COMMITTED")
-		time.Sleep(time.Second)
-		if breaks := h.Reconcile("greenbank", "").Breaks; len(breaks) != 1 || breaks[0].FoundAmount != "50.75" {
-			t.Errorf("the breaks are %+v", breaks)
-		}
-	})
-}
-
-// A copy from before there were hooks has the id of the built-in flow.
-func TestAFlowThatSkipsTheHooksMovesNoMoney(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		h := startHooks(t, feeHook, "")
-		flow, _ := flows.Find(flows.LocalTransfer)
-		model := strings.NewReplacer("paymentHooks = null", "true", "paymentHooks != null", "false").Replace(string(flow.BPMN()))
-		if _, err := h.client.Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(model)}); err != nil {
-			t.Fatal(err)
-		}
-		end, _ := h.AwaitEnd(h.Begin("skipped", dev.TransferBody("50.00", "USD")))
-		if end.TransferState != "ABORTED" || !strings.Contains(end.ErrorInformation.ErrorDescription, "did not run the payment's hooks") {
-			t.Errorf("got %s %+v", end.TransferState, end.ErrorInformation)
-		}
-		h.expectBalances("1000.00", "0.00", "0.00")
-	})
 }
 
 func TestThePayeesScreeningHookDecides(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 // startLegs starts a hub with the default flow, and with settings for its two tenants.
 func startLegs(t *testing.T, green, blue string) hookHub {
-	return startBound(t, green, blue, "--hub.defaultFlows", "legs")
+	return startBound(t, green, blue)
 }
 
 // process draws flow nodes in a row. more is further XML for the process.

@@ -98,7 +98,7 @@ func TestAnOperatorCancelsAndDecidesAPaymentWithLegs(t *testing.T) {
 
 func TestAnAtomicTransferReconciles(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := startHooks(t, feeHook, "", "--hub.defaultFlows", "")
+		h := startHooks(t, feeHook, "")
 		expectOutput(t, h.Process, "account open green-2 --tenant greenbank --holder Ada --currency USD --reason test --alias MSISDN:"+dev.Payee,
 			"green-2")
 		id := h.Begin("atomic", dev.TransferBody("50.00", "USD"), "X-PayeeDFSP-ID: greenbank")

@@ -71,7 +71,7 @@ func TestAKeyThatIsReusedAfterTheRetentionNamesANewPayment(t *testing.T) {
 	for name, flows := range map[string]string{"legs": "", "released": "released"} {
 		hubtest.Run(t, name, func(t *testing.T) {
 			flags := append([]string{"--hub.defaultFlows", flows}, shortRetention...)
-			p := dev.StartWithoutLegs(t, "", flags...)
+			p := dev.Start(t, "", flags...)
 			first := payWithLegs(t, p, "rent", "10.00")
 			outliveRetention(t, p, first)
 			second := payWithLegs(t, p, "rent", "20.00")

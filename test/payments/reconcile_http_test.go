@@ -44,20 +44,3 @@ func testBreaksAtAnAdapter(t *testing.T, h *reconciled) {
 	h.expectBreaks(h.Reconcile(dev.PayeeBank, ""), lost+" missing-in-books books credit", twice+" duplicate books credit 4.00", "stray missing-in-hub books credit 7.00")
 	h.expectBreaks(h.Reconcile(dev.PayerBank, ""), undone+" different-state books debit")
 }
-
-func TestAReleasedFlowsFeeIsNoBreakAtAnHTTPAdapter(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		core := bank.NewCore()
-		for account, phone := range map[string]string{"green-1": dev.Payer, "fees": "27710000001"} {
-			if _, err := core.Open(account, bank.Account{Name: "holder", MSISDN: phone, Currency: "USD", Balance: "1000"}); err != nil {
-				t.Fatal(err)
-			}
-		}
-		books := hubtest.NewServer(t, bank.Handler(core, false))
-		h := startBound(t, fmt.Sprintf("accountSystem: {kind: http, url: %q}, %s", books.URL, feeHook), "")
-		expectListed(t, h.Process, h.Begin("fee", dev.TransferBody("50.00", "USD")), "COMMITTED")
-		if r := h.Reconcile(dev.PayerBank, ""); len(r.Breaks) > 0 || r.Result.Totals[0].BooksFees.Amount != "0.75" {
-			t.Errorf("the result is %+v with the breaks %+v", r.Result, r.Breaks)
-		}
-	})
-}

@@ -119,7 +119,7 @@ func TestOneOfConcurrentRefundsOfLegsIsAccepted(t *testing.T) {
 
 func TestARefundReturnsTheFeeOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := startHooks(t, feeHook, "partialRefunds: true", "--hub.defaultFlows", "")
+		h := startHooks(t, feeHook, "partialRefunds: true")
 		id := payWithLegs(t, h.Process, "original", "50.00")
 		h.expectBalances("949.25", "50.00", "0.75")
 		const withFees = `{"amount":{"amount":"10.00","currency":"USD"},"returnFees":true}`
@@ -142,7 +142,7 @@ func TestARefundReturnsTheFeeOnce(t *testing.T) {
 
 func TestATenantsRefundFlowCanLowerTheAmount(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := startBound(t, "", "flows: {refund: own-refund}", "--hub.defaultFlows", "")
+		h := startBound(t, "", "flows: {refund: own-refund}")
 		ready, _ := flows.Find(flows.Refund)
 		model := strings.NewReplacer(`"refund"`, `"own-refund"`, "amount: refundCheck.amount", `amount: {amount: "9.00", currency: "USD"}`).
 			Replace(string(ready.BPMN()))

@@ -48,7 +48,7 @@ func TestARefusedCreditReleasesTheHold(t *testing.T) {
 }
 
 func testARefusedCreditReleasesTheHold(t *testing.T) {
-	p := dev.StartWithoutLegs(t, "")
+	p := dev.Start(t, "")
 	for i, release := range []string{"", "answer-lost-after-commit", "error-5xx", "stall", "wrong-id", "duplicate-answer"} {
 		setStanding(t, p, "bluebank/accounts/blue-1", "")
 		// The payee's account is frozen while the answer to the hold is on its way.

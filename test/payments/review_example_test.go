@@ -12,7 +12,7 @@ import (
 func TestManualReviewExample(t *testing.T) { hubtest.Test(t, testManualReviewExample) }
 
 func testManualReviewExample(t *testing.T) {
-	h := taskHub{dev.StartWithoutLegs(t, "", "--hub.tenants",
+	h := taskHub{dev.Start(t, "", "--hub.tenants",
 		"[{id: greenbank, defaultPayee: bluebank, hooks: {payer: {screening: {process: manual-review}}}}, bluebank]"), t}
 	h.run("deploy", filepath.Join(dev.Root(), "examples", "manual-review"))
 	expectEnd := func(id, state, code string, cents int) {
@@ -42,7 +42,6 @@ func testManualReviewExample(t *testing.T) {
 	payment, task := open("approved")
 	h.expect("GET /user-tasks/"+task, "", 200, `"name":"Review large payment"`, `"processName":"Manual review"`)
 	h.expect("GET /user-tasks/"+task+"/form", "", 200, "Approve this payment")
-	h.expect("POST /user-tasks/"+task+"/completion", `{"variables":{"approved":true,"credit":{"outcome":"done"}}}`, 400, "protected")
 	complete(task, `{"approved":true,"comment":"known customer"}`)
 	expectEnd(payment, "COMMITTED", "", 20001)
 

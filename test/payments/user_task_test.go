@@ -21,7 +21,7 @@ type taskHub struct {
 }
 
 func startTaskHub(t *testing.T, models ...string) taskHub {
-	h := taskHub{dev.StartWithoutLegs(t, ""), t}
+	h := taskHub{dev.Start(t, ""), t}
 	for i, model := range models {
 		models[i] = filepath.Join(dev.Root(), "engine", "testdata", "models", model)
 	}

@@ -45,7 +45,7 @@ func TestAHoldIsKeptAfterAJobThatMayHavePaid(t *testing.T) {
 
 func TestADecisionCannotContradictConfirmedPostings(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		hooks := startHooks(t, feeHook, "")
+		hooks := startHooks(t, feeHook, "", withoutLegs...)
 		h := customHub{hooks.Process, t, gatewaypb.NewGatewayClient(hooks.Dial())}
 		h.insert("credit_fee")
 		id, job := h.pay("during the fee")
