@@ -17,9 +17,12 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// recoverWithoutLegs keeps a payment without legs stopped if it was. Its flow chose its own operations, so nothing else can be brought
+// legacyRun is the part of a recovery for flows without legs.
+type legacyRun struct{ *run }
+
+// recoverPayment keeps a payment without legs stopped if it was. Its flow chose its own operations, so nothing else can be brought
 // back, and an operator gets every payment that may have moved money.
-func (r *run) recoverWithoutLegs(ctx context.Context, t ops.Transfer) {
+func (r legacyRun) recoverPayment(ctx context.Context, t ops.Transfer) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	stopped, err := r.wasStopped(ctx, t)
@@ -36,7 +39,7 @@ func (r *run) recoverWithoutLegs(ctx context.Context, t ops.Transfer) {
 }
 
 // wasStopped reports whether a tenant's payment was rejected, or cancelled before it was committed.
-func (r *run) wasStopped(ctx context.Context, t ops.Transfer) (bool, error) {
+func (r legacyRun) wasStopped(ctx context.Context, t ops.Transfer) (bool, error) {
 	decidedByScheme := t.Tenant == ""
 	if decidedByScheme || t.State == string(contract.Committed) {
 		return false, nil
@@ -49,7 +52,7 @@ func (r *run) wasStopped(ctx context.Context, t ops.Transfer) (bool, error) {
 }
 
 // keepStopped cancels a payment that the engine has, and occupies the idempotency key of one that it has lost.
-func (r *run) keepStopped(ctx context.Context, t ops.Transfer) error {
+func (r legacyRun) keepStopped(ctx context.Context, t ops.Transfer) error {
 	view, err := current.Find(ctx, r.engine, t.Tenant, t.TransactionID, api.TransferAPIs())
 	if errors.Is(err, sdk.ErrNotFound) {
 		return r.createTombstone(ctx, t)
@@ -68,7 +71,7 @@ func (r *run) keepStopped(ctx context.Context, t ops.Transfer) error {
 
 // createTombstone starts an instance that ends at once, and whose variables give the recorded status. The store lacks the hash of the
 // request, so a repeat is rejected as a conflict.
-func (r *run) createTombstone(ctx context.Context, t ops.Transfer) error {
+func (r legacyRun) createTombstone(ctx context.Context, t ops.Transfer) error {
 	namespace, err := r.namespaceOf(ctx, t)
 	if err != nil {
 		return err
@@ -96,7 +99,7 @@ func (r *run) createTombstone(ctx context.Context, t ops.Transfer) error {
 }
 
 // namespaceOf returns the API in which the caller's key leads to the payment's id. Batch rows and refunds are transfers.
-func (r *run) namespaceOf(ctx context.Context, t ops.Transfer) (string, error) {
+func (r legacyRun) namespaceOf(ctx context.Context, t ops.Transfer) (string, error) {
 	old := archive.New(r.old, 0, time.Now)
 	for _, namespace := range api.TransferAPIs() {
 		first := journal.TransactionID(t.Tenant, namespace, t.CorrelationID)

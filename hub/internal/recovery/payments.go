@@ -42,7 +42,7 @@ func (r *run) recoverPayments(ctx context.Context) error {
 					return err
 				}
 			case t.Payment == nil && !t.Request:
-				r.recoverWithoutLegs(ctx, t)
+				legacyRun{r}.recoverPayment(ctx, t)
 			case t.Payment != nil && t.Payment.Terms.Refund != nil && !void(t.Payment):
 				refunds = append(refunds, t)
 			}

@@ -70,6 +70,7 @@ func fenced(h *Host, systems jobs.Systems) jobs.Systems {
 	}
 	outcomes := mojaloop.NewOutcomes(participants, client, api.TransferAPIs()...)
 	systems = watch.RejectReusedKeys(systems, client, n.Engine.Idempotency.Retention, time.Now, api.TransferAPIs()...)
+	//lint:ignore SA1019 Deployed flows without legs still need this check.
 	systems = jobs.WithinTerms(systems, client, api.TransferAPIs()...)
 	systems = watch.AwaitRecovery(systems, restored.NewBarrier(client).Check)
 	systems = reaper.FenceBeforeRelease(systems, client, outcomes.Query, api.TransferAPIs()...)
