@@ -43,7 +43,7 @@ and error events.
 
 const legacyPageHead = `# Diagrams of the flows without legs
 
-Generated from the built-in models. These are the [flows without legs](../concepts/flows-without-legs.md), and those that only they need.
+Generated from the built-in models. These are the [flows without legs](flows-without-legs.md), and those that only they need.
 Dotted lines lead to timeout and error events.
 
 ` + "A flow that pays another tenant can call `local-transfer` with `transactionId`, `tenantId`, `payeeTenantId`, `payer`, `payee` and\n" +
