@@ -66,6 +66,11 @@ func TestANodeThatCannotReadTheSettingsStartsNoPayments(t *testing.T) {
 		h, body := startDev(t), dev.TransferBody("10.00", "USD")
 		other, outage := startSeparateHub(t, h)
 		other.AwaitEnd(other.Begin("earlier", body))
+		outage.on.Store(true)
+		time.Sleep(4 * time.Second)
+		expectTransfer(h, other, "COMMITTED") // no settings have been applied yet
+		outage.on.Store(false)
+		h.run("config", "apply", settingsFile(t, tenantsWith("scheme: local")))
 
 		outage.on.Store(true)
 		h.run("config", "apply", settingsFile(t, tenantsWith(dailyLimit)))
@@ -89,6 +94,7 @@ func TestAFailoverOfTheSettingsOnlyDelaysPayments(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startDev(t)
 		other, outage := startSeparateHub(t, h)
+		h.run("config", "apply", settingsFile(t, tenantsWith("scheme: local")))
 		outage.on.Store(true)
 		time.AfterFunc(8*time.Second, func() { outage.on.Store(false) })
 		for outage.on.Load() {

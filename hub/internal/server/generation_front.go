@@ -23,8 +23,6 @@ type subscription struct{ worker, jobType string }
 // workerOperators runs even on outdated settings, because a rollback is an operator's action.
 const workerOperators = "operators"
 
-const workerBatches = "batches"
-
 // openFront starts the workers and the listeners that the current generation needs, and that do not run yet.
 func (s *generations) openFront() {
 	g := s.current.Load()

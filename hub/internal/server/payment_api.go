@@ -72,7 +72,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	if err := startEvents(h, routes, orders, store, network); err != nil {
 		return nil, err
 	}
-	h.workers.serve(workerBatches, []sdk.Handler{batch.Handler(h.starter, api.RowStarter{API: payments})})
+	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, api.RowStarter{API: payments})})
 	return payments, nil
 }
 

@@ -72,7 +72,7 @@ func settingsFindings(n *node) []doctor.Finding {
 			"The node accepts no payments, because it lacks the latest settings: %v.", *cause))
 	} else if g := n.generations.current.Load(); g != nil && len(g.Hub.Tenants) > 0 && g.lease.Lost() {
 		findings = append(findings, settingsFinding(doctor.Error, "Check that every partition has a leader which the node can reach.",
-			"The node accepts no payments, because it cannot read the settings from the log."))
+			"The node cannot read the settings from the log. It accepts no payments, unless it is still on its file."))
 	}
 	return findings
 }

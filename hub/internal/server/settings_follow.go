@@ -50,7 +50,7 @@ func (f *follower) start(ctx context.Context) error {
 			return err
 		}
 		if f.behind.Load() == nil {
-			f.current.Load().lease.Renew(readAt)
+			f.current.Load().confirm(settings.Version{}, readAt)
 		}
 	}
 	p.background(func(ctx context.Context) {
@@ -121,11 +121,8 @@ func (f *follower) catchUp(ctx context.Context) time.Duration {
 		return rereadInterval
 	}
 	latest := history.Latest()
-	if g := f.current.Load(); g != nil && g.version.Action == latest.Action {
-		g.lease.Renew(readAt)
-		if f.behind.Load() == nil { // a slow trial of other settings must not delay the next renewal
-			return settings.PollInterval
-		}
+	if g := f.current.Load(); g != nil && g.confirm(latest, readAt) && f.behind.Load() == nil {
+		return settings.PollInterval // without a wait for the turn, which a slow trial of other settings may hold
 	}
 	if err = f.exclusively(ctx, func() error { return f.change(ctx, latest, readAt) }); err == nil || ctx.Err() != nil {
 		return settings.PollInterval
@@ -158,7 +155,7 @@ func (f *follower) change(ctx context.Context, latest settings.Version, readAt t
 		return err
 	}
 	next.version = latest
-	next.lease.Renew(readAt)
+	next.confirm(latest, readAt)
 	f.swap(next)
 	f.behind.Store(nil)
 	f.openFront()

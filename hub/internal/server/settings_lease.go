@@ -9,6 +9,16 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
+// confirm updates the lease after a read of the log, and reports whether the generation has the latest version.
+func (g *generation) confirm(latest settings.Version, readAt time.Time) bool {
+	isLatest := g.version.Action == latest.Action
+	if isLatest {
+		g.lease.Renew(readAt)
+	}
+	g.lease.Waive(isLatest && latest.Number == 0)
+	return isLatest
+}
+
 // requireLease covers the settings that an executor reads itself: the payer's limits, and those of a scheduled payment. Another
 // node may have started the payment on a version that this one has not seen.
 func requireLease(e *executor.Executor, lease *settings.Lease) {

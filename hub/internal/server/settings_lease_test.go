@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/settings"
 	"github.com/payhub/payhub/internal/payment"
@@ -18,26 +17,24 @@ func TestAnExecutorWithoutALeaseServesOnlyEarlierPayments(t *testing.T) {
 	lease.Renew(time.UnixMilli(before))
 	e := &executor.Executor{
 		Limits: tenantLimits{}.claim,
-		Screen: func(context.Context, *payment.Payment, *payment.Leg) (contract.Result, error) {
-			return contract.Result{}, nil
-		},
+		Due:    func(context.Context, *payment.Payment) (payment.Due, error) { return payment.Due{}, nil },
 	}
 	requireLease(e, &lease)
 	for _, c := range []struct {
-		name           string
-		accepted, due  int64
-		limits, screen error
+		name          string
+		accepted, due int64
+		want          error
 	}{
-		{"accepted before the outage", before, 0, nil, nil},
-		{"accepted during it", after, 0, settings.ErrOutdated, nil},
-		{"due during it", before, after, settings.ErrOutdated, settings.ErrOutdated},
+		{"accepted before the outage", before, 0, nil},
+		{"accepted during it", after, 0, settings.ErrOutdated},
+		{"due during it", before, after, settings.ErrOutdated},
 	} {
 		p := &payment.Payment{Legs: []payment.Leg{{ID: payment.PayerLeg}}}
 		p.History.AcceptedAt, p.Terms.ExecuteAt = c.accepted, c.due
 		_, limits := e.Limits(t.Context(), p, "green-1")
-		_, screen := e.Screen(t.Context(), p, nil)
-		if !errors.Is(limits, c.limits) || !errors.Is(screen, c.screen) {
-			t.Errorf("%s: the limits give %v, and the screening %v", c.name, limits, screen)
+		_, due := e.Due(t.Context(), p)
+		if !errors.Is(limits, c.want) || !errors.Is(due, c.want) {
+			t.Errorf("%s: the limits give %v, and the due settings %v", c.name, limits, due)
 		}
 	}
 }
