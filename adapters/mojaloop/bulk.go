@@ -87,7 +87,10 @@ func (p *Participant) startOf(b bulk, api, id, processID string, reserve bool, b
 	hash := sha256.Sum256(text)
 	return sdk.Once{
 		OnceKey: sdk.OnceKey{Tenant: p.Tenant, API: api, Key: id}, BodyHash: hash[:], ProcessID: processID, Journal: journalOf(start{Tenant: p.Tenant, Body: body}),
-		Variables: bulkStart{start: start{Tenant: p.Tenant, Source: b.Source, Version: b.Version, Body: body, Reserve: reserve, parties: partiesOf(body), Times: p.Times}, BulkID: b.ID},
+		Variables: bulkStart{BulkID: b.ID, start: start{
+			Tenant: p.Tenant, Source: b.Source, Version: b.Version, Body: body, Reserve: reserve, parties: partiesOf(body), Times: p.Times,
+			Net: isNetQuote(body),
+		}},
 	}
 }
 

@@ -88,7 +88,7 @@ func TestABulkOfTransfers(t *testing.T) {
 	if err := json.Unmarshal([]byte(quoteBody(anID, "10.5")), &quote); err != nil {
 		t.Fatal(err)
 	}
-	terms, err := s.terms(quote, contract.Amount{}, contract.Amount{}, noon)
+	terms, err := s.terms(quote, payeeFees{}, noon)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,12 +28,15 @@ type packetExtras struct {
 	ExtensionList *fspiop.ExtensionList `json:"extensionList,omitempty"`
 	// Tariff is the fee of the payee's hook.
 	Tariff string `json:"tariff,omitempty"`
+	// Promised is the least that the payee receives, if that is not the transfer amount.
+	Promised string `json:"promised,omitempty"`
 }
 
 // packedQuote is a quote as our packet has it.
 type packedQuote struct {
 	fspiop.QuotesPost
-	Tariff string `json:"tariff"`
+	Tariff   string `json:"tariff"`
+	Promised string `json:"promised"`
 }
 
 // unpack leaves empty what it cannot read. The payment's first step rejects such a packet, because it is not ours.

@@ -19,6 +19,8 @@ type start struct {
 	Version string `json:"version"`
 	Body    any    `json:"body"`
 	Reserve bool   `json:"reserve,omitempty"`
+	// Net makes the job ams.quote price the credit that leaves the amount, also in a copy of the flow.
+	Net bool `json:"quoteNetOfFee,omitempty"`
 	parties
 	echoed
 	contract.Times
@@ -34,7 +36,7 @@ type parties struct {
 func (s *Server) start(r *request, body any) start {
 	return start{
 		Tenant: s.Tenant, Source: r.Source, Version: r.answerVersion(), Body: body, parties: partiesOf(body), Times: s.Times,
-		echoed: echoed{r.echo},
+		echoed: echoed{r.echo}, Net: isNetQuote(body),
 	}
 }
 

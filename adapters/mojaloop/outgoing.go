@@ -59,7 +59,7 @@ func (p *Participant) SayQuoteRequest(ctx context.Context, body fspiop.QuotesPos
 // SayQuote sends PUT /quotes/{id}: the terms of a request, made with the tenant's secret. A request that no packet can hold is answered
 // with an error. said has the terms, or the code of that error.
 func (p *Participant) SayQuote(ctx context.Context, request fspiop.QuotesPost, fee contract.Amount, at time.Time, to, version string) (said contract.SchemeResult, err error) {
-	terms, err := p.terms(request, fee, contract.Amount{}, at)
+	terms, err := p.terms(request, payeeFees{charge: fee}, at)
 	if err != nil {
 		return contract.SchemeResult{SchemeCode: fspiop.CodeValidation}, p.SayError(ctx, fspiop.Quotes, "/"+request.QuoteID, to, version, fspiop.CodeValidation)
 	}

@@ -35,6 +35,12 @@ func followsRequest(quote fspiop.QuotesPost) bool {
 	return quote.TransactionRequestID != "" || quote.TransactionType.Initiator == "PAYEE"
 }
 
+// isNetQuote reports whether a request is a quote whose amount must be left after our fees.
+func isNetQuote(body any) bool {
+	quote, _ := body.(fspiop.QuotesPost)
+	return quote.AmountType == receive && !followsRequest(quote)
+}
+
 // payeeAmounts returns the amounts of our terms. The account system and the payee's hook may each have a fee. We pay no commission.
 func payeeAmounts(quote fspiop.QuotesPost, fees ...contract.Amount) (terms contract.Terms, err error) {
 	currency := quote.Amount.Currency

@@ -65,7 +65,8 @@ func quoteAnswer(all Participants) sdk.Handler {
 				t.Log.Info("the payee's hooks have rejected a quote", "quoteId", t.request.Body.QuoteID, "code", checks.Code)
 				return reject(schemeCode(checks.Code, fspiop.Quotes))
 			}
-			terms, err := t.terms(t.request.Body, t.request.Fee, checks.PayeeFee.Fee, at)
+			fees := payeeFees{charge: t.request.Fee, tariff: checks.PayeeFee.Fee, open: withholdsPromise(ctx, t.Participant, t.request.Body)}
+			terms, err := t.terms(t.request.Body, fees, at)
 			if err != nil {
 				return reject(fspiop.CodeValidation)
 			}
@@ -74,19 +75,30 @@ func quoteAnswer(all Participants) sdk.Handler {
 		})
 }
 
+// payeeFees are those of the account system and of the payee's hook. open is true if the flow may add others.
+type payeeFees struct {
+	charge, tariff contract.Amount
+	open           bool
+}
+
 // terms makes the terms of a quote. The error is an amount that no ILP packet holds, or that the fees use up.
-func (p *Participant) terms(request fspiop.QuotesPost, fee, tariff contract.Amount, at time.Time) (contract.Terms, error) {
-	terms, err := payeeAmounts(request, fee, tariff)
+func (p *Participant) terms(request fspiop.QuotesPost, fees payeeFees, at time.Time) (contract.Terms, error) {
+	terms, err := payeeAmounts(request, fees.charge, fees.tariff)
 	if err != nil {
 		return contract.Terms{}, err
 	}
-	if tariff.Value != "" && decimal(new(amountOf(terms.PayeeReceives))).Sign() == 0 {
+	if fees.tariff.Value != "" && decimal(new(amountOf(terms.PayeeReceives))).Sign() == 0 {
 		return contract.Terms{}, errors.New("the fees leave nothing for the payee")
 	}
 	request.Payee.PartyIDInfo.FSPID = p.FSPID
 	terms.Expiration = fspiop.FormatDateTime(at.Add(p.QuoteExpiry))
+	extras := packetExtras{ExtensionList: request.ExtensionList, Tariff: fees.tariff.Value, Promised: terms.PayeeReceives.Value}
+	terms.Undisclosed = fees.open
+	if termsBody(terms).PayeeReceiveAmount == nil {
+		extras.Promised = "0"
+	}
 	tx, err := ilp.OfQuote(request, amountOf(terms.TransferAmount), terms.Expiration)
-	if extras := (packetExtras{request.ExtensionList, tariff.Value}); err == nil && extras != (packetExtras{}) {
+	if err == nil && extras != (packetExtras{}) {
 		tx, err = tx.With(extras)
 	}
 	if err != nil {
@@ -121,6 +133,9 @@ func termsBody(terms contract.Terms) fspiop.QuotesPut {
 	if terms.PayeeReceives != (contract.Amount{}) {
 		received := amountOf(terms.PayeeReceives)
 		body.PayeeReceiveAmount = &received
+	}
+	if terms.Undisclosed {
+		body.PayeeReceiveAmount = nil
 	}
 	return body
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -154,6 +155,7 @@ func (s *railServer) startOffer(ctx context.Context, o offer, hash []byte) (crea
 		return false, sdk.ErrNoSteps
 	}
 	o.Commit, terms.QuotedFee = s.NeverReserve, cmp.Or(quote.Tariff, "0")
+	terms.Promised, _ = money.Parse(cmp.Or(quote.Promised, terms.Amount.Value), terms.Amount.Currency) // "0" promises nothing
 	if terms.Details, err = json.Marshal(o); err != nil {
 		return false, err
 	}

@@ -208,7 +208,7 @@ func TestATransferIsAnsweredAgain(t *testing.T) {
 	if err := json.Unmarshal([]byte(quoteBody(anID, "10.5")), &request); err != nil {
 		t.Fatal(err)
 	}
-	terms, err := b.terms(request, contract.Amount{}, contract.Amount{}, noon)
+	terms, err := b.terms(request, payeeFees{}, noon)
 	if err != nil {
 		t.Fatal(err)
 	}

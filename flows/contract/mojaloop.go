@@ -108,6 +108,8 @@ type Terms struct {
 	Condition      string `json:"condition"`
 	PayeeFee       Amount `json:"payeeFspFee,omitzero"`
 	PayeeReceives  Amount `json:"payeeReceiveAmount,omitzero"` // if it is not the transfer amount
+	// Undisclosed is true if the quote does not say what the payee receives.
+	Undisclosed bool `json:"undisclosed,omitempty"`
 }
 
 // SchemeAnswer is a callback of a scheme, as flows see it.

@@ -84,19 +84,14 @@ func checkFees(p *Payment) error {
 	if !p.Terms.Ruleset().StrictEdits || bound.Currency == "" {
 		return nil
 	}
-	sold, bought := p.Leg(soldLeg), p.Leg(boughtLeg)
 	total := money.Amount{Currency: bound.Currency}
 	for _, l := range p.Legs {
 		foreignTariff := l.ID == payeeTariffLeg && l.Tenant != p.Terms.Owner()
 		if l.Bearer == "" || foreignTariff {
 			continue
 		}
-		fee := l.Amount
-		if fee.Currency != bound.Currency && sold != nil && bought != nil {
-			fee = money.Amount{Minor: scale(fee.Minor, sold.Amount.Minor, bought.Amount.Minor), Currency: sold.Amount.Currency}
-		}
 		var err error
-		if total, err = total.Add(fee); err != nil {
+		if total, err = total.Add(beforeExchange(p, l.Amount)); err != nil {
 			return err
 		}
 	}
@@ -104,4 +99,13 @@ func checkFees(p *Payment) error {
 		return fmt.Errorf("the fees would be %s, and the tenant's fees.maxPercent and fees.maxFlat allow %s", total, bound)
 	}
 	return nil
+}
+
+// beforeExchange returns a fee in the payer's currency, at the rate of the payment's exchange.
+func beforeExchange(p *Payment, fee money.Amount) money.Amount {
+	sold, bought := p.Leg(soldLeg), p.Leg(boughtLeg)
+	if sold == nil || bought == nil || fee.Currency == sold.Amount.Currency {
+		return fee
+	}
+	return money.Amount{Minor: scale(fee.Minor, sold.Amount.Minor, bought.Amount.Minor), Currency: sold.Amount.Currency}
 }

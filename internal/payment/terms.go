@@ -56,6 +56,8 @@ type Settings struct {
 	Rounding   money.Rounding `json:"rounding,omitempty"`
 	// QuotedFee is the fee of the payee's hook in the quote that the hub gave to a scheme. It is empty if the hub gave no quote.
 	QuotedFee string `json:"quotedFee,omitempty"`
+	// Promised is what that quote has said the payee gets after all fees; the zero value if it has not said.
+	Promised money.Amount `json:"promised,omitzero"`
 	// MaxFees bounds the sum of the fees; the zero value is no bound.
 	MaxFees money.Amount `json:"maxFees,omitzero"`
 	// Conversion is set if the payer's account has another currency than the amount.

@@ -34,6 +34,8 @@ type outline struct {
 	calls  []string
 	// mayPay is true if it has a job that begins to move money, or if a variable chooses a job type or a called process.
 	mayPay bool
+	// addsLegs is true if it has a fee, split or exchange task.
+	addsLegs bool
 }
 
 // graph has the outlines of all deployed versions.
@@ -181,6 +183,7 @@ func (o *outline) add(e *bpmn.Element, starts bool) {
 	if e.Task != nil && e.Task.Type != nil {
 		jobType := constant(e.Task.Type)
 		movesMoney := jobType == contract.JobHold || jobType == contract.JobCredit || strings.HasPrefix(jobType, contract.StepPrefix)
+		o.addsLegs = o.addsLegs || slices.Contains(legSteps, contract.Step(jobType))
 		o.mayPay = o.mayPay || movesMoney || !e.Task.Type.IsStatic()
 	}
 	if e.Called != nil && e.Called.ProcessID != nil {

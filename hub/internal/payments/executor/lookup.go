@@ -55,6 +55,7 @@ func (d *delivery) runLookup(ctx context.Context) (Verdict, error) {
 		lookup.Partial = true
 		return d.again(payment.Report{Lookup: lookup}), nil
 	}
+	lookup.Rejection = cmp.Or(lookup.Rejection, payment.CheckPromise(p, lookup))
 	if err := d.applyLimits(ctx, lookup); err != nil {
 		return d.wait(nil, payment.PollBackoff(p.Draft.Since, d.Now), "the payer's limits cannot be checked: "+err.Error()), nil
 	}

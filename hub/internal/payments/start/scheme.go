@@ -67,6 +67,17 @@ func (s *Starter) CheckQuote(ctx context.Context, id string, terms payment.Terms
 	return hooks.Screener{Engine: s.Client, Evaluate: hooks.EvaluateAt(s.Client)}.Quote(ctx, id, calls, terms, payee)
 }
 
+// ChangesCredits reports whether the flow of a tenant's incoming transfers may change the payee's credit, which no quote can foresee.
+func (s *Starter) ChangesCredits(ctx context.Context, tenantID string) bool {
+	owner, _ := s.tenants.Get(tenantID)
+	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
+	if !bound {
+		return false
+	}
+	adds, known := s.models.AddsLegs(ctx, flow)
+	return adds || !known && flow != contract.PaymentCollection
+}
+
 // details are the parts of a caller's request that a quote passes on to the payee's institution.
 type details struct {
 	AmountType      json.RawMessage `json:"amountType,omitempty"`
