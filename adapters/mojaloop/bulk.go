@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/railview"
 )
 
 // partsAtOnce bounds how many parts of one bulk are started or read at the same time.
@@ -140,8 +141,8 @@ func look(ctx context.Context, engine Lookup, b bulk, parts []part, begin func(c
 
 // read takes a part's answer from its instance.
 func (p *part) read(b bulk, view sdk.InstanceView) error {
-	if j := journalWithLegs(view); j != nil {
-		p.readLegs(b, j)
+	if seen := railview.Of(view, railID); seen != nil {
+		p.readLegs(b, seen)
 		return nil
 	}
 	var v struct {

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/railview"
 )
 
 // This file converts between a quote and the instruction of its payment.
@@ -145,8 +146,8 @@ func describeParty(party *fspiop.Party, name, merchantCode string, attributes ma
 func (n negotiation) describeRefund(ctx context.Context, body *fspiop.QuotesPost) error {
 	original := n.op.Payment.RefundOf
 	view, err := n.engine.Lookup(ctx, sdk.OnceKey{Tenant: n.Tenant, API: contract.APISchemeTransfers, Key: original})
-	if j := journalWithLegs(view); j != nil {
-		o, _ := offerOf(j.Terms.Details)
+	if p := railview.Of(view, railID); p != nil {
+		o, _ := offerOf(p.Details)
 		original = cmp.Or(unpack(o.Body.ILPPacket).TransactionID, original)
 	}
 	body.TransactionType.Scenario, body.TransactionType.RefundInfo = "REFUND", &fspiop.RefundInfo{OriginalTransactionID: original}

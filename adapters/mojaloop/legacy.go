@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/legacy/current"
+	"github.com/payhub/payhub/internal/payment/railview"
 )
 
 // journalOf is the journal of an instance that starts with these variables; nil unless it is an incoming transfer.
@@ -94,8 +95,8 @@ func (s *Server) sent(r *request, id string) (t received, found bool, problem *f
 
 // stateOf returns the state of a payment with or without legs.
 func stateOf(view sdk.InstanceView) contract.State {
-	if j := journalWithLegs(view); j != nil {
-		return j.Status().State
+	if p := railview.Of(view, railID); p != nil {
+		return p.Status.State
 	}
 	return legacy.Of(view).Status().State
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/railview"
 )
 
 // The namespaces that lead from a quote, and from a payer's transaction, to the transfers that we have received for it.
@@ -45,7 +46,7 @@ func (a attempts) claim(ctx context.Context, engine Keys, instance int64) (bool,
 }
 
 // last returns the latest transfer, or nil if there is none with legs.
-func (a attempts) last(ctx context.Context, engine Lookup) (j *journal, err error) {
+func (a attempts) last(ctx context.Context, engine Lookup) (p *railview.Payment, err error) {
 	for n := range maxAttempts {
 		view, err := engine.Lookup(ctx, a.key(n))
 		if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
@@ -54,9 +55,9 @@ func (a attempts) last(ctx context.Context, engine Lookup) (j *journal, err erro
 		if err != nil {
 			return nil, err
 		}
-		j = journalWithLegs(view)
+		p = railview.Of(view, railID)
 	}
-	return j, nil
+	return p, nil
 }
 
 // claimQuote links a transfer to its quote, its transaction and its request to pay. fits is false if another transfer has the quote, or

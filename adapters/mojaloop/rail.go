@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/railview"
 )
 
 // railID is the name of the scheme among a tenant's rails.
@@ -26,20 +27,21 @@ type RailEngine interface {
 // Rail is a participant's scheme as a rail of payments with legs. A transfer that we send is a payout. A transfer that we receive is a
 // collection, which the fulfilment sends.
 //
-// The scheme responds by callbacks. The [Server] stores each one as a memo in its payment's journal, which wakes the job on any node,
+// The scheme responds by callbacks. The [Server] stores each one as a memo of its payment, which wakes the job on any node,
 // and the rail's next call reads it there.
 type Rail struct {
 	*Participant
-	engine  RailEngine
-	parties partyWaiters
-	quotes  openQuotes
+	engine   Keys
+	payments railview.Payments
+	parties  partyWaiters
+	quotes   openQuotes
 	// relayAfter is how long a lookup waits before it looks for a response that another node has received.
 	relayAfter time.Duration
 }
 
 // NewRail returns the rail of a participant. alone is true if this node receives all of the switch's callbacks.
 func NewRail(p *Participant, engine RailEngine, alone bool) *Rail {
-	r := &Rail{Participant: p, engine: engine, relayAfter: 25 * time.Millisecond}
+	r := &Rail{Participant: p, engine: engine, payments: railview.Payments{Engine: engine, Rail: railID}, relayAfter: 25 * time.Millisecond}
 	if alone {
 		r.relayAfter = time.Second
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/railview"
 )
 
 // Each transfer of a received bulk is a payment with legs. It differs from a single transfer only in that the bulk's flow sends its
@@ -41,15 +41,15 @@ func startWithLegs(ctx context.Context, s *railServer, b bulk, one part) error {
 }
 
 // readLegs takes a part's response from its payment. The fulfilment may leave only when the payment can no longer give up by itself.
-func (p *part) readLegs(b bulk, j *journal) {
-	o, _ := offerOf(j.Terms.Details)
-	switch status, collection := j.Status(), j.operationOf(p.Key); {
+func (p *part) readLegs(b bulk, seen *railview.Payment) {
+	o, _ := offerOf(seen.Details)
+	switch status, collection := seen.Status, operationOf(seen, p.Key); {
 	case o.BulkID != b.ID:
 		p.code = fspiop.CodeModifiedRequest
 	case status.State == contract.Aborted:
-		p.code = refusalCode(j.memos, status.Code)
+		p.code = refusalCode(seen.Memos, status.Code)
 	case collection != nil:
-		p.ready = collection.State == payment.Pending || collection.State == payment.Done
+		p.ready = collection.Accepted
 	}
 }
 
@@ -58,17 +58,17 @@ func tellWithLegs(ctx context.Context, s *railServer, news contract.BulkNews, on
 	if s == nil {
 		return false, nil
 	}
-	j, err := s.journalAt(ctx, s.key(contract.APISchemeTransfers, one.TransferID))
+	seen, err := s.paymentAt(ctx, s.key(contract.APISchemeTransfers, one.TransferID))
 	if errors.Is(err, errPass) {
 		return false, nil
 	}
 	if err != nil {
 		return false, err
 	}
-	if o, _ := offerOf(j.Terms.Details); o.BulkID != news.BulkID || !FromHub(s.HubIDs, news.Source) {
+	if o, _ := offerOf(seen.Details); o.BulkID != news.BulkID || !FromHub(s.HubIDs, news.Source) {
 		return true, nil // it proves nothing, and the payment queries the switch itself
 	}
-	err = s.storeNotice(ctx, j, report{id: one.TransferID, source: news.Source, state: one.State})
+	err = s.storeNotice(ctx, seen, report{id: one.TransferID, source: news.Source, state: one.State})
 	if errors.Is(err, errPass) { // the job ends in an incident
 		return true, fmt.Errorf("the switch reports transfer %s as %s, which contradicts its payment", one.TransferID, one.State)
 	}

@@ -3,23 +3,15 @@ package mojaloop
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/payment"
-)
-
-const (
-	// maxSignals bounds the memos that decide nothing, because every job carries its payment's journal.
-	maxSignals   = 100
-	storeTimeout = 10 * time.Second
+	"github.com/payhub/payhub/internal/payment/railview"
 )
 
 // sender is the institution that has sent a callback, and empty for the switch.
@@ -72,36 +64,23 @@ func (s *railServer) receiveQuote(r *request) (err error) {
 	name := responseMemo(id, sender)
 	if open, known := s.rail.quotes.take(id, sender); known {
 		s.rail.quotes.answered(open.sentAt, s.Now())
-		return s.storeMemo(r.Context(), open.journal, "", name, response, true)
+		return s.rail.payments.Store(r.Context(), open.journal, railview.Memo{Name: name, Value: response})
 	}
-	j, err := s.journalAt(r.Context(), s.key(apiTransfer, quoteIDOf(id, 0)), s.key(contract.APISchemeQuotesSent, id))
+	p, err := s.paymentAt(r.Context(), s.key(apiTransfer, quoteIDOf(id, 0)), s.key(contract.APISchemeQuotesSent, id))
 	if err != nil {
 		return err
 	}
-	if peer := j.peer(); sender != "" && peer != "" && sender != peer {
+	if peer := peerOf(p); sender != "" && peer != "" && sender != peer {
 		return errPass
 	}
-	_, repeated := responseTo(j.memos, id, cmp.Or(sender, j.peer()))
-	if repeated || j.History.Final != "" || j.Signals >= maxSignals {
+	_, repeated := responseTo(p.Memos, id, cmp.Or(sender, peerOf(p)))
+	if repeated || p.Final != "" || p.Full {
 		return nil
 	}
-	if sentAt, sent := j.memos.Get(requestMemo(id), nil); sent {
+	if sentAt, sent := p.Memos.Get(requestMemo(id), nil); sent {
 		s.rail.quotes.answered(sentAt, s.Now())
 	}
-	return s.storeMemo(r.Context(), j.key, "", name, response, true)
-}
-
-// storeMemo appends a memo and wakes the payment. reference names the operation that it concerns, if the journal has one.
-func (s *railServer) storeMemo(ctx context.Context, journal int64, reference, name string, value any, unique bool) error {
-	text, err := json.Marshal(value)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout) // the switch sends each notice once
-	defer cancel()
-	signal := payment.Signal{Reference: reference, Memos: []payment.Memo{{Rail: railID, Name: name, Value: text}}}
-	_, _, err = s.rail.engine.AppendJournal(ctx, sdk.Append{Instance: journal, Name: name, Variables: signal, Signal: true, Unique: unique})
-	return err
+	return s.rail.payments.Store(r.Context(), p.Key, railview.Memo{Name: name, Value: response})
 }
 
 // report is what a callback says about a transfer: a state or the code of an error.
@@ -132,17 +111,17 @@ func (s *railServer) receiveNotice(r *request) (err error) {
 	if err != nil || problem != nil {
 		return errPass
 	}
-	j, err := s.journalAt(r.Context(), keys...)
+	p, err := s.paymentAt(r.Context(), keys...)
 	if err != nil {
 		return err
 	}
-	err = s.storeNotice(r.Context(), j, said)
-	if err != nil || j.Terms.PayerRail != "" || j.peer() != s.FSPID || said.sender != "" {
+	err = s.storeNotice(r.Context(), p, said)
+	if err != nil || p.Incoming || peerOf(p) != s.FSPID || said.sender != "" {
 		return err
 	}
 	// Both parties are our customers, so the transfer is two payments.
-	if j, err = s.journalAt(r.Context(), s.key(contract.APISchemeTransfers, said.id)); err == nil {
-		err = s.storeNotice(r.Context(), j, said)
+	if p, err = s.paymentAt(r.Context(), s.key(contract.APISchemeTransfers, said.id)); err == nil {
+		err = s.storeNotice(r.Context(), p, said)
 	}
 	if errors.Is(err, errPass) {
 		return nil
@@ -150,58 +129,56 @@ func (s *railServer) receiveNotice(r *request) (err error) {
 	return err
 }
 
-func (s *railServer) storeNotice(ctx context.Context, j *journal, said report) error {
-	incoming := j.Terms.PayerRail != ""
-	if said.sender != "" && (incoming || said.sender != j.peer()) { // only the switch speaks to a payee, and the payee too to a payer
+func (s *railServer) storeNotice(ctx context.Context, p *railview.Payment, said report) error {
+	if said.sender != "" && (p.Incoming || said.sender != peerOf(p)) { // only the switch speaks to a payee, and the payee too to a payer
 		return errPass
 	}
-	o := j.operationOf(said.id)
-	kind := j.classify(said)
-	_, committed := j.memos.Get(noticeCommitted.memo(said.id), nil)
-	_, repeated := j.memos.Get(kind.memo(said.id), nil)
+	o := operationOf(p, said.id)
+	kind := classify(p, said)
+	_, committed := p.Memos.Get(noticeCommitted.memo(said.id), nil)
+	_, repeated := p.Memos.Get(kind.memo(said.id), nil)
 	commits := kind == noticeCommitted || kind == noticeUnproved
-	failed := j.History.Final == contract.Aborted && (o == nil || !o.ByOperator && !o.Unverified)
+	failed := p.Final == contract.Aborted && (o == nil || !o.Unconfirmed)
 	abortsACommit := committed && kind == noticeAborted && said.sender == ""
-	commitsNothingSent := commits && o == nil && !j.restored
+	commitsNothingSent := commits && o == nil && !p.Restored
 	isRepeat := committed || repeated && kind != noticeAbsent
 	switch {
 	case abortsACommit, commitsNothingSent, failed && kind == noticeUnproved:
 		return errPass // it contradicts our books, and no query can resolve that
 	case kind == "", isRepeat, failed && !commits:
 		return nil
-	case kind == noticeAbsent && j.Signals >= maxSignals:
+	case kind == noticeAbsent && p.Full:
 		return nil
-	}
-	reference := ""
-	if o != nil {
-		reference = o.Reference
 	}
 	var why contract.SchemeResult
 	switch {
 	case said.code == "":
-	case j.Terms.Converts(): // its transfer counts against the provider's net debit cap, and not against ours
+	case p.Converts: // its transfer counts against the provider's net debit cap, and not against ours
 		why = rejection(said.code)
 	default:
 		why = s.rejectionIn(fspiop.Transfers, said.source, said.code)
 	}
-	return s.storeMemo(ctx, j.key, reference, kind.memo(said.id), why, kind != noticeAbsent)
+	memo := railview.Memo{Name: kind.memo(said.id), Value: why, Replaces: kind == noticeAbsent}
+	if o != nil {
+		memo.Reference = o.Reference
+	}
+	return s.rail.payments.Store(ctx, p.Key, memo)
 }
 
-// operationOf returns the operation of a transfer; nil if the journal has none.
-func (j *journal) operationOf(transferID string) *payment.Operation {
-	for _, o := range j.Operations {
-		payout := o.Kind == payment.Payout && transferIDOf(j.Terms.TransactionID, o.Attempt) == transferID
-		if j.PlaceOf(o).Rail == railID && (payout || o.Kind == payment.Collect) {
-			return o
+// operationOf returns the operation of a transfer; nil if the payment has none.
+func operationOf(p *railview.Payment, transferID string) *railview.Operation {
+	for _, o := range p.Operations {
+		if p.Incoming || transferIDOf(p.ID, o.Attempt) == transferID {
+			return &o
 		}
 	}
 	return nil
 }
 
 // classify returns what a callback proves; empty if it says nothing new.
-func (j *journal) classify(said report) notice {
+func classify(p *railview.Payment, said report) notice {
 	switch {
-	case said.state == fspiop.StateCommitted && j.proves(said):
+	case said.state == fspiop.StateCommitted && proves(p, said):
 		return noticeCommitted
 	case said.state == fspiop.StateCommitted:
 		return noticeUnproved
@@ -218,19 +195,19 @@ func (j *journal) classify(said report) notice {
 }
 
 // proves reports whether a COMMITTED is about the terms of the payment.
-func (j *journal) proves(said report) bool {
-	if o, incoming := offerOf(j.Terms.Details); incoming { // a PATCH has no fulfilment
+func proves(p *railview.Payment, said report) bool {
+	if o, incoming := offerOf(p.Details); incoming { // a PATCH has no fulfilment
 		return said.fulfilment == "" || ilp.VerifyFulfilment(o.Body.Condition, said.fulfilment) == nil
 	}
 	for round := range maxRounds {
-		response, _ := responseTo(j.memos, quoteIDOf(said.id, round), j.peer())
+		response, _ := responseTo(p.Memos, quoteIDOf(said.id, round), peerOf(p))
 		if response.Terms != nil && ilp.VerifyFulfilment(response.Terms.Condition, said.fulfilment) == nil {
 			return true
 		}
 	}
 	// A restore may have lost the quote. The switch has checked the fulfilment itself.
-	_, sent := j.memos.Get(sentMemo(said.id), nil)
-	o := j.operationOf(said.id)
-	lost := j.restored && !sent && (o == nil || j.Restore != nil)
+	_, sent := p.Memos.Get(sentMemo(said.id), nil)
+	o := operationOf(p, said.id)
+	lost := p.Restored && !sent && (o == nil || p.Auditing)
 	return lost && said.sender == ""
 }

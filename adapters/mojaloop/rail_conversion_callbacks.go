@@ -5,6 +5,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/railview"
 )
 
 // receiveProviders gives PUT /services/FXP to a lookup of this node.
@@ -32,28 +33,28 @@ func (s *railServer) receiveRate(r *request) (err error) {
 	if err != nil || response.Rate == nil && response.Error == "" {
 		return errPass
 	}
-	j, err := s.conversionOf(r)
-	if err != nil || j.History.Final != "" || j.Signals >= maxSignals {
+	p, err := s.conversionOf(r)
+	if err != nil || p.Final != "" || p.Full {
 		return err
 	}
-	return s.storeMemo(r.Context(), j.key, "", responseMemo(r.ids[0], s.sender(r)), response, true)
+	return s.rail.payments.Store(r.Context(), p.Key, railview.Memo{Name: responseMemo(r.ids[0], s.sender(r)), Value: response})
 }
 
 // receiveReservation stores the first response that reserves or rejects a conversion.
 func (s *railServer) receiveReservation(r *request) error {
-	j, err := s.conversionOf(r)
+	p, err := s.conversionOf(r)
 	if err != nil {
 		return err
 	}
 	name := reservationMemo(r.ids[0])
-	if _, decided := j.memos.Get(name, nil); decided || j.History.Final != "" {
+	if _, decided := p.Memos.Get(name, nil); decided || p.Final != "" {
 		return nil
 	}
 	response, err := s.reservationIn(r)
 	if err != nil || response.Fulfilment == "" && response.Rejection.Reason == "" {
 		return err
 	}
-	return s.storeMemo(r.Context(), j.key, "", name, response, true)
+	return s.rail.payments.Store(r.Context(), p.Key, railview.Memo{Name: name, Value: response})
 }
 
 // reservationIn returns the zero value for a callback that decides nothing, such as the state of a conversion that awaits its provider.
@@ -78,16 +79,16 @@ func (s *railServer) reservationIn(r *request) (response reservation, _ error) {
 }
 
 // conversionOf returns the payment of a callback from its provider or the switch. A rate may arrive before the provider's memo.
-func (s *railServer) conversionOf(r *request) (*journal, error) {
-	j, err := s.journalAt(r.Context(), s.key(contract.APISchemeQuotesSent, r.ids[0]))
+func (s *railServer) conversionOf(r *request) (*railview.Payment, error) {
+	p, err := s.paymentAt(r.Context(), s.key(contract.APISchemeQuotesSent, r.ids[0]))
 	if err != nil {
 		return nil, err
 	}
 	var provider string
-	_, chosen := j.memos.Get(memoProvider, &provider)
+	_, chosen := p.Memos.Get(memoProvider, &provider)
 	stranger := chosen && s.sender(r) != "" && s.sender(r) != provider
-	if stranger || !j.Terms.Converts() {
+	if stranger || !p.Converts {
 		return nil, errPass
 	}
-	return j, nil
+	return p, nil
 }

@@ -123,9 +123,8 @@ func (t transfer) awaitOutcome(ctx context.Context) (rail.Result, bool) {
 			return rail.Result{}, false
 		case <-time.After(pause):
 		}
-		view, err := t.engine.LookupInstance(ctx, t.op.Payment.Journal)
-		if j := journalWithLegs(view); err == nil && j != nil {
-			if result, known := t.outcome(j.memos); known {
+		if p, err := t.payments.Get(ctx, t.op.Payment.Journal); err == nil && p != nil {
+			if result, known := t.outcome(p.Memos); known {
 				return result, true
 			}
 		}

@@ -7,13 +7,13 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/railview"
 )
 
 // Starter starts the payment of a transfer that the switch offers. It returns sdk.ErrNoSteps if the released flow has to take it.
@@ -71,60 +71,26 @@ func (s *railServer) dispatch(r *request, released handle) *fspiop.Error {
 	return nil
 }
 
-// journal is a payment with legs as the engine has it.
-type journal struct {
-	*payment.Payment
-	key      int64
-	memos    payment.Memos
-	restored bool
-}
-
-// journalWithLegs returns nil for any other instance.
-func journalWithLegs(view sdk.InstanceView) *journal {
-	entries := make([]payment.Entry, len(view.Journal))
-	for i, e := range view.Journal {
-		entries[i] = payment.Entry{Sequence: e.Sequence, At: e.At.UnixMilli(), Kind: e.Kind, Name: e.Name, Ref: e.Ref, Variables: e.Variables}
+// paymentAt returns the payment under the first of some keys that the engine knows, and errPass unless that has legs.
+func (s *railServer) paymentAt(ctx context.Context, keys ...sdk.OnceKey) (*railview.Payment, error) {
+	p, err := s.rail.payments.Find(ctx, keys...)
+	if p == nil {
+		return nil, cmp.Or(err, errPass)
 	}
-	if len(entries) == 0 || !entries[0].Opens() {
-		return nil
-	}
-	return &journal{
-		Payment: payment.Fold(entries), key: view.Key, memos: payment.MemosOf(entries, railID), restored: !payment.RestoredAt(entries).IsZero(),
-	}
-}
-
-// journalAt returns the payment under the first of some keys that the engine knows, and errPass unless that has legs.
-func (s *railServer) journalAt(ctx context.Context, keys ...sdk.OnceKey) (*journal, error) {
-	for _, key := range keys {
-		if key.Key == "" {
-			continue
-		}
-		view, err := s.engine.Lookup(ctx, key)
-		if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		if j := journalWithLegs(view); j != nil {
-			return j, nil
-		}
-		break
-	}
-	return nil, errPass
+	return p, nil
 }
 
 func (s *railServer) key(api, id string) sdk.OnceKey {
 	return sdk.OnceKey{Tenant: s.Tenant, API: api, Key: id}
 }
 
-// peer is the other institution of a payment; empty while it is not known.
-func (j *journal) peer() string {
-	if o, ok := offerOf(j.Terms.Details); ok {
+// peerOf is the other institution of a payment; empty while it is not known.
+func peerOf(p *railview.Payment) string {
+	if o, ok := offerOf(p.Details); ok {
 		return o.Source
 	}
 	var party foundParty
-	j.memos.Get(memoParty, &party)
+	p.Memos.Get(memoParty, &party)
 	return party.FSP
 }
 
@@ -169,26 +135,26 @@ func (s *railServer) startOffer(ctx context.Context, o offer, hash []byte) (crea
 
 // repeatResponse serves GET /transfers and a repeated POST. A transfer that has no response yet will get one.
 func (s *railServer) repeatResponse(r *request, id string) error {
-	j, err := s.journalAt(r.Context(), s.key(contract.APISchemeTransfers, id))
+	p, err := s.paymentAt(r.Context(), s.key(contract.APISchemeTransfers, id))
 	if err != nil {
 		return err
 	}
-	o, _ := offerOf(j.Terms.Details)
+	o, _ := offerOf(p.Details)
 	if o.Source != r.Source {
 		return errPass
 	}
 	if r.Method == http.MethodGet {
 		o.Version = r.answerVersion()
 	}
-	status := j.Status()
+	status := p.Status
 	if status.State == contract.Aborted {
-		s.sayAgain(s.rail.declining(o, j.memos, status.Code))
+		s.sayAgain(s.rail.declining(o, p.Memos, status.Code))
 		return nil
 	}
-	if payment.Uncollected(j.Payment) || j.Operations[0].State == payment.Unsent { // that operation may still be given up
+	if collection := operationOf(p, id); collection == nil || !collection.Sent {
 		return nil
 	}
-	m, err := s.rail.fulfilling(o, time.UnixMilli(j.History.AcceptedAt))
+	m, err := s.rail.fulfilling(o, p.AcceptedAt)
 	if err == nil {
 		s.sayAgain(m)
 	}
@@ -198,22 +164,22 @@ func (s *railServer) repeatResponse(r *request, id string) error {
 // reportTransaction serves GET /transactions for the other institution of a payment.
 func (s *railServer) reportTransaction(r *request) error {
 	id := r.ids[0]
-	j, err := s.journalAt(r.Context(), s.key(contract.APISchemeTransfers, id), s.key(apiTransfer, id))
-	if errors.Is(err, errPass) || err == nil && j.History.Final == contract.Aborted { // a transfer with another id may have paid it
+	p, err := s.paymentAt(r.Context(), s.key(contract.APISchemeTransfers, id), s.key(apiTransfer, id))
+	if errors.Is(err, errPass) || err == nil && p.Final == contract.Aborted { // a transfer with another id may have paid it
 		if other, failure := transactionAttempts(s.Tenant, r.Source, id).last(r.Context(), s.engine); other != nil || failure != nil {
-			j, err = other, failure
+			p, err = other, failure
 		}
 	}
 	if err != nil {
 		return err
 	}
-	if j.peer() != r.Source && !FromHub(s.HubIDs, r.Source) {
+	if peerOf(p) != r.Source && !FromHub(s.HubIDs, r.Source) {
 		return errPass
 	}
 	body := fspiop.TransactionsPut{TransactionState: fspiop.StatePending}
-	switch j.History.Final {
+	switch p.Final {
 	case contract.Committed:
-		body.TransactionState, body.CompletedTimestamp = fspiop.StateCompleted, fspiop.FormatDateTime(time.UnixMilli(j.History.ChangedAt))
+		body.TransactionState, body.CompletedTimestamp = fspiop.StateCompleted, fspiop.FormatDateTime(p.ChangedAt)
 	case contract.Aborted:
 		body.TransactionState = fspiop.StateRejected
 	}
