@@ -165,6 +165,8 @@ func TestAConversionWaitsOnlyForOurOwnDebitCap(t *testing.T) {
 
 		s.hub.SetNetDebitCap("fxbank", money.Amount{Minor: 125_00, Currency: "KES"})
 		expectEnd(t, s, consent(t, s, s.Begin("theirs", conversionBody("125"))), "ABORTED ServiceDenied")
+		time.Sleep(time.Minute) // the switch reports the conversion's expiry
+		s.expectExceptions(t, 0)
 		expectConversions(t, s, 1)
 	})
 }

@@ -34,3 +34,16 @@ func TestATenantPaysItsOwnCustomerWithoutTheSwitch(t *testing.T) {
 		})
 	}
 }
+
+func TestARouteToTheSchemeFindsTheTenantsOwnCustomer(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		const own = "27710100001"
+		routes := []map[string]any{{"prefix": "27", "rails": []string{"mojaloop"}}}
+		s := newSchemeWithLegs(t, map[string]any{"ownCustomersFirst": true}, map[string]any{"routes": routes})
+		s.run(t, "account open other --tenant greenbank --holder Other --currency USD --alias MSISDN:"+own+" --reason test")
+		for _, payee := range []string{own, dev.Payee} {
+			expectEnd(t, s, s.Begin(payee, strings.Replace(dev.TransferBody("2.00", "USD"), dev.Payee, payee, 1)), "COMMITTED")
+		}
+		awaitMoney(t, s, "green 996.00 (held 0.00), blue 2.00")
+	})
+}

@@ -107,6 +107,9 @@ func (h *Hub) prepareExchange(now time.Time, in incoming) *fspiop.Error {
 		if t := h.transfers[x.transfer]; t == nil || t.final() { // else the transfer's end is the exchange's
 			h.endExchange(now, x, fspiop.StateAborted)
 		}
+		if x.state == fspiop.StateAborted { // Mojaloop's switch reports the expiry even if the transfer has failed long before
+			h.refuse(now, in, uri, fspiop.NewError(fspiop.CodeTransferExpired, ""))
+		}
 	})
 	h.send(now, x.provider, in.Message)
 	return nil
