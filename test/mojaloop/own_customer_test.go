@@ -2,6 +2,7 @@ package mojaloop
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -38,8 +39,9 @@ func TestATenantPaysItsOwnCustomerWithoutTheSwitch(t *testing.T) {
 func TestARouteToTheSchemeFindsTheTenantsOwnCustomer(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		const own = "27710100001"
-		routes := []map[string]any{{"prefix": "27", "rails": []string{"mojaloop"}}}
-		s := newSchemeWithLegs(t, map[string]any{"ownCustomersFirst": true}, map[string]any{"routes": routes})
+		routes := []map[string]any{{"prefix": "27", "rails": []string{"mojaloop", "second"}}}
+		rails := []map[string]any{{"id": "second", "kind": "http", "url": hubtest.NewServer(t, http.NotFoundHandler()).URL}}
+		s := newSchemeWithLegs(t, map[string]any{"ownCustomersFirst": true}, map[string]any{"routes": routes, "rails": rails})
 		s.run(t, "account open other --tenant greenbank --holder Other --currency USD --alias MSISDN:"+own+" --reason test")
 		for _, payee := range []string{own, dev.Payee} {
 			expectEnd(t, s, s.Begin(payee, strings.Replace(dev.TransferBody("2.00", "USD"), dev.Payee, payee, 1)), "COMMITTED")

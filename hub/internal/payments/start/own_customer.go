@@ -29,13 +29,14 @@ func (s *Starter) bypassScheme(ctx context.Context, r *Request) error {
 	}
 	r.Once.ProcessID, r.Legacy = contract.PaymentBetweenAccounts, nil
 	r.Terms.PayeeTenant, r.Terms.PayeeRail = owner.ID, ""
+	r.Terms.Route, r.Terms.Reroute = nil, false
 	return nil
 }
 
-// isPlainTransfer is false if a route, a conversion, a request to pay or an earlier payment has chosen the way.
+// isPlainTransfer is false if another rail, a decision, a conversion, a request to pay or an earlier payment has chosen the way.
 func (r Request) isPlainTransfer() bool {
 	t := r.Terms
-	routed := len(t.Route) > 0 || t.RoutedBy != "" || cmp.Or(t.PayeeRail, tenant.SchemeMojaloop) != tenant.SchemeMojaloop
+	routed := t.RoutedBy != "" || cmp.Or(t.PayeeRail, tenant.SchemeMojaloop) != tenant.SchemeMojaloop
 	converts := r.Legacy != nil && r.Legacy.PayerCurrency != ""
 	follows := t.Kind != "" || t.RefundOf != "" || len(t.Legs) > 0
 	return t.PayerRail == "" && !routed && !converts && !follows

@@ -52,6 +52,7 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		"warning strict-checks":                                      func(f *Facts) { f.Config.Hub.Tenants[0].Checks.Strict = false },
 		"warning unbounded-fees":                                     func(f *Facts) { f.Config.Hub.Tenants[0].Fees.MaxPercent = 0 },
 		"warning duplicate-batches":                                  func(f *Facts) { f.Config.Hub.Tenants[0].DuplicateBatches = "" },
+		"warning own-customers":                                      func(f *Facts) { f.Config.Hub.Tenants[0].Scheme = "mojaloop" },
 		"error recovery":                                             func(f *Facts) { f.AwaitsRecovery = true },
 		"warning node-tls":                                           func(f *Facts) { f.Config.Node = config.Peer{} },
 		"error maker-checker":                                        func(f *Facts) { f.Config.Operations.FourEyes = nil },

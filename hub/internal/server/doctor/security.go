@@ -46,6 +46,10 @@ func (e *examination) authority() {
 			e.find("strict-checks", Warning, "Test the tenant's flows and hooks with checks.strict, and then set it.",
 				"A misspelt name in a flow or a table of tenant %q can charge the wrong party or let a payment through.", t.ID)
 		}
+		if t.Scheme == "mojaloop" && !t.Mojaloop.OwnCustomersFirst {
+			e.find("own-customers", Warning, "Set the tenant's mojaloop.ownCustomersFirst.",
+				"Tenant %q sends payments between its own customers to the switch, which rejects them by default.", t.ID)
+		}
 		if t.DuplicateBatches != "hold" {
 			e.find("duplicate-batches", Warning, "Set the tenant's duplicateBatches to hold.",
 				"If tenant %q sends a corrected payroll, the rows that were paid are paid again.", t.ID)
