@@ -56,15 +56,19 @@ func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Ti
 	return row, other, err
 }
 
-// findRetry returns the retry that has started a payment for the row which has not failed, or "".
+// findRetry returns the retry that has started with the row and has not failed it, or "". The row need not have a payment yet, because
+// a flow without legs does not check the earlier attempts when it sends.
 func (r rowName) findRetry(ctx context.Context, engine Engine, tenant string) (string, error) {
 	for id := r.Batch; ; {
 		later, err := readRetries(ctx, engine, tenant, id)
 		if id = later.owners[r.Number]; err != nil || id == "" {
 			return "", err
 		}
+		if started, err := read(ctx, engine, batchKey(tenant, id), &start{}); err != nil || !started {
+			return "", err
+		}
 		status, err := statusOf(ctx, engine, PaymentKey(tenant, id, r.Number))
-		if err != nil || status.State == "" {
+		if err != nil {
 			return "", err
 		}
 		if status.State != contract.Aborted {
