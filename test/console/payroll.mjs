@@ -55,6 +55,7 @@ export function payroll() {
     await visit(grace, '/actions?state=WAITING');
     await grace.getByRole('row', { name: 'a mistyped number' }).getByRole('link').click();
     await grace.getByText('currently 3.12 USD').waitFor();
+    await grace.getByRole('row', { name: /Sipho Dlamini 27713803912/ }).waitFor();
     await fits(grace, 'batch-approval');
     await act(grace, 'Approve', 'checked');
     await ada.getByText('3.12 of 3.12 USD').waitFor();

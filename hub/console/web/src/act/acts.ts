@@ -4,7 +4,8 @@ import type { Action, Inbound, Incident, PaymentRecord, Suspense, Transfer, Vari
 import type { Token } from '../flow/path';
 import { written } from '../api/json';
 import { amount, idOf } from '../format';
-import { type Key, named, t } from '../texts/index.svelte';
+import { type Key, t } from '../texts/index.svelte';
+import { titleOf } from './effect';
 
 /** A question that an act asks beside the reason. */
 export interface Field {
@@ -127,7 +128,7 @@ export const move = (instance: string, token: Token, to: string, subject: string
 });
 
 export const answer = (a: Action, yes: boolean, effect = ''): Act => ({
-  title: yes ? 'act.approve.title' : 'act.refuse.title', subject: `${named('action.kind', a.action.kind)}: ${effect || a.action.reason}`, button: yes ? 'act.approve' : 'act.refuse', danger: !yes,
+  title: yes ? 'act.approve.title' : 'act.refuse.title', subject: `${titleOf(a)}: ${effect || a.action.reason}`, button: yes ? 'act.approve' : 'act.refuse', danger: !yes,
   path: `/api/v1/actions/${enc(a.action.id)}/${yes ? 'approve' : 'refuse'}`, fields: [], body: () => ({}), command: () => ['action', yes ? 'approve' : 'refuse', a.action.id],
   effect: yes ? 'act.approve.effect' : 'act.refuse.effect',
 });

@@ -2,7 +2,9 @@
 import type { BatchPreview } from '../api/batches';
 import type { Action, Transfer } from '../api/types';
 import { money, party } from '../format';
-import { t } from '../texts/index.svelte';
+import { named, t } from '../texts/index.svelte';
+
+export const titleOf = ({ action }: Action) => named('action.kind', action.targets[0]?.booking?.reverses ? 'reversal' : action.kind);
 
 /** It is empty for an action whose own fields say it all, and while its payment or batch is not known. */
 export function effectOf({ action }: Action, payment?: Transfer, batch?: BatchPreview): string {

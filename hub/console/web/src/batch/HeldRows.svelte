@@ -34,7 +34,3 @@
     </tbody>
   </table>
 </section>
-
-<style>
-  @media (max-width: 44rem) { td[data-label]::before { content: attr(data-label) ': '; color: var(--soft); } }
-</style>

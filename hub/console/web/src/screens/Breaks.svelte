@@ -68,8 +68,8 @@
                 <td><a data-lead href={to('/breaks/' + part(c.id))}>{named('break', b.kind)}</a>{#if c.state !== 'OPEN'}{' '}<Badge kind="case" value={c.state} />{/if}
                   <div class="soft small">{c.tenantId} · {c.date} · {place(b.place || b.source)}</div></td>
                 <td class="wrap wide">{b.item?.descriptionText ?? ''}<div class="mono small">{b.transactionId}</div></td>
-                <td class="end sum">{money(b.amount, b.currency)}</td>
-                <td class="end sum">{money(b.foundAmount, b.foundCurrency)}{#if b.item?.direction}<div class="soft small">{t(`item.${b.item.direction}`)}</div>{/if}</td>
+                <td class="end sum" data-label={t('break.hub')}>{money(b.amount, b.currency)}</td>
+                <td class="end sum" data-label={b.foundAmount && t('break.found')}>{money(b.foundAmount, b.foundCurrency)}{#if b.item?.direction}<div class="soft small">{t(`item.${b.item.direction}`)}</div>{/if}</td>
                 <td class="wrap">{c.owner ?? ''}</td>
                 <td class="end soft push sum">{duration(Math.max(1000, (c.closedAt || clockNow()) - c.openedAt))}</td>
               </tr>

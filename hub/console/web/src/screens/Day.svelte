@@ -65,11 +65,11 @@
 
       {#if d.changes.length}
         <section class="card"><header><h2>{t('day.changes')}</h2><span class="soft small">{t('day.changes.more')}</span></header>
-          <div class="scroll"><table aria-label={t('day.changes')}>
+          <div class="scroll"><table class="folds" aria-label={t('day.changes')}>
             <thead><tr><th>{t('day.place')}</th><th>{t('action.what')}</th><th class="end">{t('payment.amount')}</th><th class="end">{t('day.booked')}</th></tr></thead>
             <tbody>{#each d.changes as c, i (i)}
               <tr><td>{place(c.place)}</td><td>{named('position', c.category)}</td><td class="end">{money(c.amount, c.currency)}</td>
-                <td class="end">{#if c.bookedOn}<a href={to(`/days/${part(tenant)}/${c.bookedOn}`)}>{c.bookedOn}</a>{:else}<span class="soft">{t('day.booked.next')}</span>{/if}</td></tr>
+                <td class="end wide" data-label={t('day.booked')}>{#if c.bookedOn}<a href={to(`/days/${part(tenant)}/${c.bookedOn}`)}>{c.bookedOn}</a>{:else}<span class="soft">{t('day.booked.next')}</span>{/if}</td></tr>
             {/each}</tbody>
           </table></div>
         </section>

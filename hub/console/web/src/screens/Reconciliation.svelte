@@ -65,15 +65,15 @@
           <header><h2>{t('run.breaks')}</h2><span class="soft small">{count(found)}</span></header>
           <Answer of={breaks}>
             {#snippet children(page)}
-              <div class="scroll"><table aria-label={t('run.breaks')}>
+              <div class="scroll"><table class="folds" aria-label={t('run.breaks')}>
                 <thead><tr><th>{t('break')}</th><th>{t('payment')}</th><th class="end">{t('break.hub')}</th><th class="end">{t('break.found')}</th><th>{t('payment.state')}</th></tr></thead>
                 <tbody>
                   {#each page.items as b (b.number)}
                     <tr>
-                      <td><strong>{named('break', b.kind)}</strong><br /><span class="soft small wrap">{b.detail}</span></td>
-                      <td class="mono small wrap">{#if b.processInstanceKey}<a href={to('/payments/' + part(b.transactionId))}>{b.transactionId}</a>{:else}{b.transactionId}{/if}</td>
-                      <td class="end">{money(b.amount, b.currency)}</td>
-                      <td class="end">{money(b.foundAmount, b.foundCurrency)}</td>
+                      <td class="wide"><strong>{named('break', b.kind)}</strong><br /><span class="soft small wrap">{b.detail}</span></td>
+                      <td class="wide wrap">{b.item?.descriptionText ?? ''}<div class="mono small">{#if b.processInstanceKey}<a href={to('/payments/' + part(b.transactionId))}>{b.transactionId}</a>{:else}{b.transactionId}{/if}</div></td>
+                      <td class="end" data-label={t('break.hub')}>{money(b.amount, b.currency)}</td>
+                      <td class="end" data-label={b.foundAmount && t('break.found')}>{money(b.foundAmount, b.foundCurrency)}{#if b.item?.direction}<div class="soft small">{t(`item.${b.item.direction}`)}</div>{/if}</td>
                       <td>{#if !r.dryRun}<a href={to('/breaks/' + part(b.fingerprint))}>{t(b.open ? 'break.open' : 'break.closed')}</a>{/if}</td>
                     </tr>
                   {/each}

@@ -98,8 +98,8 @@
                   <td><Badge kind="run" value={r.state} /></td>
                   <td><a data-lead href={to('/reconciliations/' + part(r.id))}>{r.date}</a></td>
                   <td class="wrap">{r.tenantId}{#if r.statement?.name}{' '}<span class="soft small">{r.statement.name}</span>{/if}</td>
-                  <td class="end">{#if r.result}{count(r.result.payments)}{/if}</td>
-                  <td class="end">{#if r.result}{count(r.result.breaks)}{/if}</td>
+                  <td class="end" data-label={t('payments')}>{#if r.result}{count(r.result.payments)}{/if}</td>
+                  <td class="end" data-label={t('run.breaks')}>{#if r.result}{count(r.result.breaks)}{/if}</td>
                   <td class="end soft push"><Time at={r.createdAt} /></td>
                 </tr>
               {/each}
