@@ -6,8 +6,8 @@ import "context"
 // since. Times are ms since the epoch.
 func ReadLateChanges(ctx context.Context, s *Store, since int64) (map[int64]int64, error) {
 	changes := map[int64]int64{}
-	err := s.each(ctx, `SELECT instance_key, changed_at FROM payments WHERE late <> '' AND changed_at >= ? AND instance_key IN
-		(SELECT payment_key FROM inbound WHERE payment_key > 0 UNION SELECT payment_key FROM settlements)`, []any{since}, func(r row) error {
+	const query = "SELECT instance_key, changed_at FROM payments WHERE late <> '' AND changed_at >= ?"
+	err := s.each(ctx, query, []any{since}, func(r row) error {
 		var key, at int64
 		err := r.Scan(&key, &at)
 		changes[key] = at
