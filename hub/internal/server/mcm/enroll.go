@@ -168,7 +168,11 @@ func (e *enrolment) authority(ctx context.Context, step *Step) (err error) {
 		return fmt.Errorf("ca.crt: %w", err)
 	}
 	step.Expires = e.ca.NotAfter
-	return e.publish(ctx, "/ca", text, map[string]any{"rootCertificate": string(text)})
+	err = e.publish(ctx, "/ca", text, map[string]any{"rootCertificate": string(text)})
+	if errors.Is(err, errNotFound) { // this is an enrolment's first request
+		return fmt.Errorf("%w; check the URL, and that the scheme's operator has created the DFSP %q", err, e.FSPID)
+	}
+	return err
 }
 
 func (e *enrolment) signingKey(ctx context.Context, _ *Step) error {
@@ -358,8 +362,9 @@ func (e *enrolment) schemeAuthority(ctx context.Context, step *Step) error {
 		if err := e.get(ctx, path, &known); err != nil {
 			return err
 		}
-		intermediates, _ := known.IntermediateChain.(string)
-		for _, text := range []string{known.RootCertificate, intermediates} {
+		listed, _ := known.IntermediateChain.([]any) // the CA's chain is one string, and the server certificate's is a list
+		for _, member := range append([]any{known.RootCertificate, known.IntermediateChain}, listed...) {
+			text, _ := member.(string)
 			if !expiryOf(text).IsZero() && !slices.Contains(chain, text) {
 				chain = append(chain, text)
 			}

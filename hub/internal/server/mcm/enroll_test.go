@@ -38,6 +38,8 @@ func (s *simulator) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	isList := strings.HasSuffix(path, "bound") || strings.Contains(path, "gress/")
 	var result any = s.documents[path]
 	switch {
+	case strings.HasPrefix(path, "/dfsps/unknown"):
+		w.WriteHeader(http.StatusNotFound)
 	case r.Method == http.MethodPost:
 		text, _ := io.ReadAll(r.Body)
 		s.t.Logf("POST %s %s", r.URL.Path, text)
@@ -83,15 +85,19 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func TestEnrolmentInBothDirections(t *testing.T) {
+func newEnrolment(t *testing.T) (*simulator, Enrolment) {
 	s := &simulator{documents: map[string]map[string]any{}, lists: map[string][]map[string]any{}, t: t}
 	manager := httptest.NewServer(s)
-	defer manager.Close()
-	o := Enrolment{
+	t.Cleanup(manager.Close)
+	return s, Enrolment{
 		Service: Service{URL: manager.URL, Client: manager.Client()}, FSPID: "green", Folder: t.TempDir(), Egress: []string{"192.0.2.1/32"},
 		Endpoint: must(url.Parse("https://green.example/fspiop/green")), Now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
 		NewKey: func(int) (crypto.Signer, error) { return ecdsa.GenerateKey(elliptic.P256(), rand.Reader) },
 	}
+}
+
+func TestEnrolmentInBothDirections(t *testing.T) {
+	s, o := newEnrolment(t)
 	expectWaiting := func(want ...string) {
 		t.Helper()
 		var waiting []string
@@ -150,5 +156,21 @@ func TestEnrolmentInBothDirections(t *testing.T) {
 	}
 	if status := fmt.Sprint(s.documents["/states"]["DFSP_CA"]); !strings.Contains(status, "inError") {
 		t.Errorf("the failure was reported as %s", status)
+	}
+}
+
+func TestEnrolmentStoresAListedChainAndExplainsAnUnknownDFSP(t *testing.T) {
+	s, o := newEnrolment(t)
+	scheme := &enrolment{Enrolment: o, caKey: must(o.NewKey(0))}
+	issuer := string(must(scheme.issue(&x509.Certificate{IsCA: true, BasicConstraintsValid: true}, scheme.caKey.Public(), 5)))
+	s.documents["/hub/servercerts"] = map[string]any{"intermediateChain": []string{issuer}}
+	must(Enroll(t.Context(), o))
+	if stored, err := os.ReadFile(filepath.Join(o.Folder, "scheme-ca.crt")); string(stored) != issuer {
+		t.Errorf("scheme-ca.crt has %q: %v", stored, err)
+	}
+
+	o.FSPID = "unknown"
+	if _, err := Enroll(t.Context(), o); err == nil || !strings.Contains(err.Error(), `has created the DFSP "unknown"`) {
+		t.Errorf("the error is %v", err)
 	}
 }
