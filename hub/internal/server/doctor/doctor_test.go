@@ -87,6 +87,10 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		"warning reconciliation: The last":                           func(f *Facts) { f.Reconciliations[0].Failure = "down" },
 		"error reconciliation":                                       func(f *Facts) { f.Reconciliations[0].OpenBreaks = 2 },
 		"warning hub-key":                                            func(f *Facts) { f.Config.Hub.Peers = []map[string]any{{}} },
+		`warning default-payee: The tenant "a" is its own`: func(f *Facts) {
+			f.Config.Hub.Tenants[0].Scheme, f.Config.Hub.Tenants[0].DefaultPayee = "mojaloop", "a"
+			f.Config.Hub.Tenants[0].Mojaloop.OwnCustomersFirst = true
+		},
 	} {
 		f := healthy()
 		harm(&f)

@@ -3,6 +3,8 @@ package doctor
 import (
 	"slices"
 	"time"
+
+	"github.com/payhub/payhub/hub/tenant"
 )
 
 const (
@@ -95,6 +97,10 @@ func (e *examination) tenants() {
 		e.find("default-payee", Warning, "Set the tenant's defaultPayee; its own id is allowed.", "The %s.", warning)
 	}
 	for _, t := range e.Config.Hub.Tenants {
+		if t.Scheme == tenant.SchemeMojaloop && t.DefaultPayee == t.ID {
+			e.find("default-payee", Warning, "Remove the tenant's defaultPayee, and set mojaloop.ownCustomersFirst.",
+				"The tenant %q is its own default payee, so a payment that names no DFSP never reaches its Mojaloop scheme.", t.ID)
+		}
 		if t.Reconciliation.Daily == "" {
 			e.find("reconciliation", Warning, `Set the tenant's reconciliation.daily, for example to "02:00".`,
 				"The tenant %q is not reconciled daily.", t.ID)
