@@ -1,6 +1,9 @@
 package mojaloop
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -57,6 +60,8 @@ func (s *Server) putBulkTransfer(r *request) *fspiop.Error {
 			answer.Transfers = append(answer.Transfers, contract.BulkTransferState{TransferID: result.TransferID, State: fspiop.StateCommitted})
 		}
 	}
+	// The switch lists the transfers in any order, and the inbox would take another order for a contradiction.
+	slices.SortFunc(answer.Transfers, func(a, b contract.BulkTransferState) int { return cmp.Compare(a.TransferID, b.TransferID) })
 	// A final state does not contradict an earlier one, such as PROCESSING.
 	ended := body.BulkTransferState == fspiop.StateCompleted || body.BulkTransferState == fspiop.StateRejected
 	return s.receive(r, callback{key: id, unique: ended, answer: answer}) // no facts: it says nothing about one payment alone

@@ -43,3 +43,15 @@ func TestAnUndeliveredQuoteAndLateStatesOfABulkNeedNoOperator(t *testing.T) {
 		}
 	})
 }
+
+func TestABulkThatIsReportedInTwoOrdersNeedsNoOperator(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSchemeWithLegs(t, nil, nil)
+		s.addOutside(t)
+		if _, err := s.hub.PayBulk("pinkbank", []simhub.PaymentOrder{order(dev.Payee, "1"), order(dev.Payee, "2")}); err != nil {
+			t.Fatal(err)
+		}
+		awaitMoney(t, s, "green 1000.00 (held 0.00), blue 3.00")
+		s.expectExceptions(t, 0)
+	})
+}

@@ -2,6 +2,7 @@ package simhub
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
@@ -171,9 +172,13 @@ func (h *Hub) expireBulk(now time.Time, b *bulk) {
 	h.tellBulk(now, b)
 }
 
-// tellBulk says to the payer how the transfers of a bulk ended.
+// tellBulk notifies both sides of a bulk's end. Mojaloop's switch lists the transfers in any order, so the payee's notice has another
+// one than the response to its query.
 func (h *Hub) tellBulk(now time.Time, b *bulk) {
 	h.send(now, b.payer, h.own(now, http.MethodPut, "/bulkTransfers/"+b.id, b.version, b.payer, b.body(now)))
+	notice := b.body(now)
+	slices.Reverse(notice.IndividualTransferResults)
+	h.send(now, b.payee, h.own(now, http.MethodPut, "/bulkTransfers/"+b.id, b.version, b.payee, notice))
 }
 
 // final tells that each transfer has ended.
