@@ -99,6 +99,7 @@ func hasLegs(flow string) bool {
 }
 
 func (s *Starter) withLegs(ctx context.Context, r Request) (sdk.Instance, bool, error) {
+	r.Terms.Payee.FSP = payeeDFSP(s.tenants, r)
 	once, err := s.admit(ctx, r)
 	if err != nil {
 		return s.repeat(ctx, r.Once, err)
