@@ -19,7 +19,8 @@ func partyRequest(all Participants, engine Lookup) sdk.Handler {
 		func(ctx context.Context, t task[contract.PartyRequest]) sdk.Outcome[answer] {
 			awaitStaleResponses(ctx, engine, t.Participant, t.request.Party)
 			return t.deliver(ctx, message{
-				method: http.MethodGet, resource: fspiop.Parties, path: partyPath(t.request.Party), version: t.Version, destination: t.request.Party.FSP,
+				method: http.MethodGet, resource: fspiop.Parties, path: partyPath(t.request.Party), version: t.Version,
+				destination: lookupDestination(ctx, t.Participant, t.request.Party.FSP),
 			}, contract.SchemeResult{})
 		})
 }

@@ -33,7 +33,7 @@ func (r *request) errorCode() (string, error) {
 
 // receiveParty gives PUT /parties to a lookup of this node. An institution responds for its own customers only.
 func (s *railServer) receiveParty(r *request) (err error) {
-	response := contract.SchemeAnswer{Outcome: contract.Rejected}
+	response := contract.SchemeAnswer{Outcome: contract.Rejected, Source: r.Source}
 	if r.IsError {
 		response.SchemeCode, err = r.errorCode()
 	} else {

@@ -24,7 +24,7 @@ func sentMemo(transferID string) string { return "transfer " + transferID }
 func (r *Rail) sendTransfer(ctx context.Context, op rail.Operation) rail.Result {
 	p := op.Payment
 	id := transferIDOf(p.ID, p.Attempt)
-	party, result := r.findParty(ctx, op)
+	party, _, result := r.findParty(ctx, op)
 	n := r.negotiationOf(op, party.FSP)
 	var response quoteResponse
 	if result.State == rail.Done {

@@ -70,8 +70,8 @@ func responseTo(memos memoReader, quoteID, fsp string) (response quoteResponse, 
 
 // quotePayout finds the payee, and the terms on which its institution takes the payout.
 func (r *Rail) quotePayout(ctx context.Context, op rail.Operation) (rail.Quote, rail.Result) {
-	party, result := r.findParty(ctx, op)
-	quote := rail.Quote{Name: party.Name, Institution: party.FSP}
+	party, wait, result := r.findParty(ctx, op)
+	quote := rail.Quote{Name: party.Name, Institution: party.FSP, Wait: wait}
 	if result.State != rail.Done || op.Payment.Stage == rail.StageScreening {
 		return quote, result
 	}

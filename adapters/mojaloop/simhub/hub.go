@@ -39,7 +39,8 @@ type Options struct {
 	Grace time.Duration
 	// ISO20022 makes the scheme use that format instead of FSPIOP with participants outside.
 	ISO20022 bool
-	// CoreOnly responds with 404 to /services and /transactions, which none of Mojaloop's core services has.
+	// CoreOnly responds with 404 to /services and /transactions, which none of Mojaloop's core services has. As in those, a
+	// lookup whose destination is no participant deletes its party from the oracle.
 	CoreOnly bool
 	// SignedRemovals rejects an unsigned DELETE with 3105, as Mojaloop's lookup service does when it verifies signatures.
 	SignedRemovals bool

@@ -85,8 +85,13 @@ func (h *Hub) parties(now time.Time, in incoming) *fspiop.Error {
 	if in.Method != http.MethodGet {
 		return h.passOn(now, in, "")
 	}
+	_, participates := h.book.participant(in.to())
+	misdirected := h.options.CoreOnly && in.to() != "" && !participates
+	if misdirected { // Mojaloop's lookup service takes the destination for a stale entry of its oracle
+		h.book.unbind(key)
+	}
 	holder, known := h.book.holder(key)
-	if in.to() == "" && !known {
+	if misdirected || in.to() == "" && !known {
 		h.refuse(now, in, in.uri(), fspiop.NewError(fspiop.CodePartyNotFound, ""))
 		return nil
 	}
