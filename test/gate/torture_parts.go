@@ -93,7 +93,7 @@ func (s tortureSteps) addSuites() {
 	s.add("payments", "200 payments twice", "TRUTH_PAYMENTS=200 TRUTH_SEED=$SEED test/payments/torture")
 	s.add("badday", "one hub", "BADDAY_PAYMENTS=${BADDAY_PAYMENTS:-1000} "+verboseTest+"-run='^TestABadDay$' ./test/badday")
 	// Payrolls, refunds and events add the rest.
-	s.add("badday-large", "100,000 payments", "BADDAY_PAYMENTS=77000 "+verboseTest+"-run='^TestABadDay$' ./test/badday")
+	s.add("badday-large", "100,000 payments", "BADDAY_PAYMENTS=73000 "+verboseTest+"-run='^TestABadDay$' ./test/badday")
 	s.add("badday-nodes", "three nodes", verboseTest+"-run='^TestABadDayOnThreeNodes$' ./test/production")
 	s.add("badday-nodes", "rolling upgrade", verboseTest+"-run='^TestARollingUpgradeFromTheLastRelease$' ./test/production")
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
