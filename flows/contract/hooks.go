@@ -103,6 +103,8 @@ type HookRun struct {
 	Role    string `json:"role,omitempty"`
 	// PayeeFee is the fee of the payee's hook, which the payee bears. Only a payment with legs can have one.
 	PayeeFee HookFee `json:"payeeFee,omitzero"`
+	// Digest identifies the list of hooks that has run.
+	Digest string `json:"digest,omitempty"`
 }
 
 // HookFee is a fee that the payer pays on top of the amount. The flow adds the two when it holds, because a quote may

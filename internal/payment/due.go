@@ -11,8 +11,9 @@ import (
 // Due is what the tenants' settings say about a scheduled payment on its date. It replaces those parts of the [Terms].
 type Due struct {
 	Checks
-	// Calls are the hooks that the flow must run.
+	// Calls are the hooks that the flow must run. Their result must have the Digest, because a worker could have preset other ones.
 	Calls      []contract.HookCall `json:"calls,omitempty"`
+	Digest     string              `json:"digest,omitempty"`
 	FeeAccount string              `json:"feeAccount,omitempty"`
 	Rounding   money.Rounding      `json:"rounding,omitempty"`
 	MaxFees    money.Amount        `json:"maxFees,omitzero"`

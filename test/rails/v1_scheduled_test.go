@@ -83,6 +83,7 @@ func TestAScheduledPaymentTakesTheSettingsOfItsDueDate(t *testing.T) {
 		{"a removed fee", fees("one"), "", blueParty, isCommitted, noFee},
 		{"a new bound", fees("two"), fees("two") + `, fees: {maxFlat: {USD: "1"}}`, blueParty, isAborted, "HOOK_FAILED"},
 		{"a flow that hides the hooks", ", " + ownFlow, fees("two"), blueParty, isAborted, "HOOK_FAILED"},
+		{"preset hooks", ", flows: {payment-transfer: preset}", fees("two"), blueParty, isAborted, "must keep the variable"},
 		{"another route", toAcme, toSecond, unnamed, isCommitted, `"rail":"second"`},
 		{"a routing decision", toAcme, route("rails: [acme], decision: pick"), unnamed, isCommitted, `"rail":"second"`},
 		{"a named rail", toAcme, toSecond, walletParty, isCommitted, `"rail":"acme"`},
@@ -97,6 +98,9 @@ func TestAScheduledPaymentTakesTheSettingsOfItsDueDate(t *testing.T) {
 		}
 		const onlyPrepared = `<z:ioMapping><z:output source="=prepared" target="prepared"/></z:ioMapping></extensionElements>`
 		deploy(h, flowOf(t, "own", strings.Replace(prepareTask, "</extensionElements>", onlyPrepared, 1), checksCall, transferTask))
+		const preset = `<scriptTask ID><extensionElements><z:script resultVariable="paymentHooks" expression='=[{decision: "one", ` +
+			`tenant: "greenbank", role: "payer", hook: "fees", feeAccount: "green-fees", legs: true}]'/></extensionElements></scriptTask>`
+		deploy(h, flowOf(t, "preset", preset, prepareTask, checksCall, transferTask))
 		apply := func(more string) {
 			const settings = "hub: {tenants: [{id: greenbank, rails: [{id: acme, %s}, {id: second, %[1]s}]%s}, {id: bluebank}]}"
 			h.run("config", "apply", settingsFile(t, fmt.Sprintf(settings, fmt.Sprintf("kind: http, url: %q", h.adapter.url), more)))

@@ -26,7 +26,9 @@ func Handlers(client *sdk.Client, now func() time.Time) []sdk.Handler {
 	evaluate := EvaluateAt(client)
 	return []sdk.Handler{
 		handle(contract.JobHooksRun, func(ctx context.Context, r contract.HookRequest) (contract.HookRun, error) {
-			return Run(ctx, evaluate, r)
+			run, err := Run(ctx, evaluate, r)
+			run.Digest = Digest(r.Hooks)
+			return run, err
 		}),
 		handle(contract.JobHooksNotify, func(ctx context.Context, n contract.Notification) (contract.Notification, error) {
 			return Notify(ctx, client, now(), n)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -55,6 +56,16 @@ func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contra
 	}
 	run.Outcome = contract.Done
 	return run, nil
+}
+
+// Digest identifies a list of hooks. It is empty if the list is.
+func Digest(calls []contract.HookCall) string {
+	if len(calls) == 0 {
+		return ""
+	}
+	text, _ := json.Marshal(calls) // they have only strings and booleans
+	sum := sha256.Sum256(text)
+	return fmt.Sprintf("%.12x", sum[:])
 }
 
 func amountOf(r contract.HookRequest) (contract.Amount, error) {

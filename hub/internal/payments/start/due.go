@@ -21,6 +21,7 @@ func Due(ctx context.Context, client *sdk.Client, tenants *tenant.Directory, ter
 	}
 	calls := bind(tenants, new(sdk.Once), &terms)
 	due := payment.Due{Checks: terms.Checks, Calls: calls, FeeAccount: terms.FeeAccount, Rounding: terms.Rounding, MaxFees: terms.MaxFees}
+	due.Digest = hooks.Digest(calls)
 	if !terms.Reroute {
 		return due, nil
 	}
