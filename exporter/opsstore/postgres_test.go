@@ -46,6 +46,7 @@ func TestPostgreSQL(t *testing.T) {
 	})
 	t.Run("packed rows", func(t *testing.T) { packedRows(t, schema(t), payment.CurrentRules) })
 	t.Run("plain rows before data format 4", func(t *testing.T) { packedRows(t, schema(t), payment.FirstRules) })
+	t.Run("a migration outlasts its caller", func(t *testing.T) { migratesAfterATimeout(t, schema(t)) })
 	t.Run("a rewind", func(t *testing.T) { rewinds(t, 4, schema) })
 	t.Run("long histories", func(t *testing.T) { longHistories(t, func() string { return schema(t) }) })
 	t.Run("texts too long for an index", func(t *testing.T) { awkwardTexts(t, schema(t)) })

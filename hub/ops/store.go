@@ -14,6 +14,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/singleflight"
+
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
@@ -44,7 +46,8 @@ type Store struct {
 	blocks   blockCodec
 	anyNamed *sql.Stmt // see lacksNames; nil at a server
 
-	migrating chan struct{} // holds one while somebody does
+	migrating singleflight.Group
+	life      context.Context // ends when the store is closed
 	migrated  atomic.Bool
 
 	stop    context.CancelFunc // ends what runs beside
@@ -69,7 +72,7 @@ func Log(log *slog.Logger) Option { return func(o *options) { o.log = log } }
 // Open opens the store at an address: the path of a SQLite file, which is made when necessary, or postgres://… . It is brought to
 // this version's schema; at a server that happens when it first answers, so that a node starts without it. Close it.
 func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err error) {
-	s = &Store{options: options{log: slog.New(slog.DiscardHandler)}, migrating: make(chan struct{}, 1), blocks: newBlockCodec()}
+	s = &Store{options: options{log: slog.New(slog.DiscardHandler)}, blocks: newBlockCodec()}
 	for _, choose := range chosen {
 		choose(&s.options)
 	}
@@ -86,9 +89,9 @@ func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err 
 		}
 		s.migrated.Store(true)
 	}
-	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
+	s.life, s.stop = context.WithCancel(context.WithoutCancel(ctx))
 	if s.options.retention > 0 {
-		s.running.Go(func() { s.retain(ctx) })
+		s.running.Go(func() { s.retain(s.life) })
 	}
 	return s, nil
 }
@@ -108,25 +111,29 @@ func (s *Store) Close() error {
 	return errors.Join(s.read.Close(), s.write.Close())
 }
 
-// ready makes sure that the schema is this version's.
+// migrationTimeout allows for a new index on years of payments.
+const migrationTimeout = 6 * time.Hour
+
+// ready makes sure that the schema is this version's. A migration outlasts the call that began it, or a large store would never finish.
 func (s *Store) ready(ctx context.Context) error {
 	if s.migrated.Load() {
 		return nil
 	}
+	migrate := func() (any, error) {
+		ctx, cancel := context.WithTimeout(s.life, migrationTimeout)
+		defer cancel()
+		if err := s.migrate(ctx); err != nil {
+			return nil, err
+		}
+		s.migrated.Store(true)
+		return nil, nil
+	}
 	select {
-	case s.migrating <- struct{}{}:
-		defer func() { <-s.migrating }()
+	case result := <-s.migrating.DoChan("", migrate):
+		return result.Err
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if s.migrated.Load() {
-		return nil
-	}
-	if err := s.migrate(ctx); err != nil {
-		return err
-	}
-	s.migrated.Store(true)
-	return nil
 }
 
 // Progress is how far the store is in a partition.

@@ -1,4 +1,5 @@
 -- +goose Up
+SET LOCAL statement_timeout = '6h';
 -- When a scheduled payment is due, or 0.
 ALTER TABLE payments ADD COLUMN execute_at BIGINT NOT NULL DEFAULT 0;
 

@@ -1,4 +1,5 @@
 -- +goose Up
+SET LOCAL statement_timeout = '6h';
 -- entry is a digest of the provider's id of the entry, if that has one.
 ALTER TABLE statement_rows ADD COLUMN entry TEXT COLLATE "C" NOT NULL DEFAULT '';
 CREATE INDEX statement_rows_entry ON statement_rows (entry) WHERE entry <> '';

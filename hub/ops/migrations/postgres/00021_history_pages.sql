@@ -1,4 +1,5 @@
 -- +goose Up
+SET LOCAL statement_timeout = '6h';
 -- The console lists evaluations and ended tasks by time, and open tasks by the states that they are not in.
 CREATE INDEX decision_instances_evaluated ON decision_instances (evaluated_at);
 CREATE INDEX decision_instances_decision ON decision_instances (decision_key, evaluated_at);
