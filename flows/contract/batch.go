@@ -82,6 +82,8 @@ type BatchRow struct {
 	PayerName   string `json:"payerName,omitempty"`
 	PayeeName   string `json:"payeeName,omitempty"`
 	BankCode    string `json:"bankCode,omitempty"` // of the payee's bank, on a rail
+	// NamesDefault is true if PayeeTenant is a Mojaloop tenant's default payee, and the file has named it.
+	NamesDefault bool `json:"namesDefault,omitempty"`
 }
 
 // BatchProgress is how far a batch has come.

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/tenant"
 )
 
 // retry serves POST /batchtransactions/{batchId}/retry.
@@ -117,7 +118,8 @@ func (b *batchRows) corrected(row contract.BatchRow, c batch.Correction) contrac
 		PayeeName: cmp.Or(oneLine(c.PayeeName), row.PayeeName), BankCode: cmp.Or(c.BankCode, row.BankCode),
 	}
 	wasRouted := row.Payee.FSP == "" && b.caller.MayRouteTo(row.PayeeTenant)
-	if wasRouted {
+	byOracle := b.caller.Scheme == tenant.SchemeMojaloop && row.PayeeTenant == b.caller.DefaultPayee && !row.NamesDefault
+	if wasRouted || byOracle {
 		f.PayeeFSP = c.PayeeFSP
 	}
 	names := rawNames

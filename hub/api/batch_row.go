@@ -120,8 +120,11 @@ func (b *batchRows) row(where string, names *batchFields, f batchFields) contrac
 	row := contract.BatchRow{
 		RequestID: f.RequestID, Payer: payer, Payee: payee, PayeeTenant: institution, Amount: amount, Note: f.Note, BankCode: f.BankCode,
 	}
+	row.NamesDefault = b.stored[f.RequestID].NamesDefault
 	if b.stored == nil {
 		row.PayerName, row.PayeeName = f.PayerName, f.PayeeName
+		named := f.PayeeFSP != "" || b.payee != ""
+		row.NamesDefault = named && b.caller.Scheme == tenant.SchemeMojaloop && institution == b.caller.DefaultPayee
 	}
 	b.checkParties(&v, names, row)
 	if len(v) > 0 {

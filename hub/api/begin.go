@@ -54,7 +54,8 @@ type work struct {
 	legacy    *start.Legacy  // nil if only a flow with legs can run the payment
 	request   *payment.Terms // nil unless it is a request to pay or a refund
 	answer    any
-	with      string    // the other institution, if there is one
+	with      string // the other institution, if there is one
+	namesDFSP bool
 	expires   time.Time // from when on it is not begun; zero is never
 }
 
@@ -166,7 +167,7 @@ func (w work) create(ctx context.Context, a *API, once sdk.Once) (created bool, 
 		_, created, err = a.engine.CreateOnce(ctx, once)
 		return created, err
 	}
-	r := start.Request{Once: once, Terms: *w.terms, Legacy: w.legacy}
+	r := start.Request{Once: once, Terms: *w.terms, Legacy: w.legacy, NamesDFSP: w.namesDFSP}
 	if moved := w.terms.Received != "" || w.terms.ReturnOf != ""; !moved {
 		r.Single, r.Validate = w.terms.ExecuteAt <= a.now().UnixMilli(), requirements{a.rails}.validate
 	}

@@ -62,7 +62,7 @@ func rowPayment(a *API, tenantID string, order contract.BatchOrder, row contract
 	hash, err := hex.DecodeString(order.File)
 	once := sdk.Once{OnceKey: key, BodyHash: hash, ProcessID: caller.Flow, Variables: s}
 	if row.Payee.FSP == "" && !caller.MayRouteTo(row.PayeeTenant) {
-		return start.Request{Once: once, Terms: s.terms(), Legacy: &start.Legacy{}}, err
+		return start.Request{Once: once, Terms: s.terms(), Legacy: &start.Legacy{}, NamesDFSP: row.NamesDefault}, err
 	}
 	route, routed := caller.RouteFor(row.Payee, row.Amount.Currency)
 	if !routed || row.Payee.FSP != "" {

@@ -87,6 +87,7 @@ func (a *API) routeTransfer(r *http.Request, in intake, request TransferRequest,
 	w := work{
 		api: apiTransfer, flow: flow, id: id, hash: in.hash(payee.ID), variables: s, answer: Created{id}, with: payee.ID, expires: expires,
 		terms: new(s.terms()), legacy: &start.Legacy{PayerCurrency: payerCurrency, FeesOnTop: overScheme && request.AmountType == "RECEIVE"},
+		namesDFSP: !unnamed,
 	}
 	if request.Confirm || in.instruction.ExecuteAt != 0 { // a flow without legs would not stop, so it must not start
 		w.legacy, w.terms.ConfirmMillis = nil, request.confirmMillis(in.caller)

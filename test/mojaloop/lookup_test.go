@@ -92,16 +92,22 @@ func TestAMistypedDFSPDoesNotDeregisterThePayee(t *testing.T) {
 }
 
 func TestAHeaderAndABatchNameTheDFSPWhateverTheOracleHas(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		s := newSchemeWithLegs(t, nil, nil)
-		addNamesake(t, s)
-		s.Begin("header", dev.TransferBody("1.00", "USD"), "X-PayeeDFSP-ID: pinkbank")
-		batch := fmt.Sprintf(`{"payments":[{"from":{"type":"MSISDN","id":%q},"to":{"type":"MSISDN","id":%q,"institution":"pinkbank"},
-			"amount":"2.00","currency":"USD"}]}`, dev.Payer, dev.Payee)
-		header := []string{"Content-Type: application/json", "Platform-TenantId: " + dev.PayerBank, "Idempotency-Key: batch"}
-		if a := s.Ask(http.MethodPost, "/v1/batches", batch, header...); a.Status != http.StatusCreated {
-			t.Fatalf("%d %s", a.Status, a.Body)
-		}
-		awaitMoney(t, s, "green 997.00 (held 0.00), blue 0.00")
-	})
+	for _, c := range []struct{ named, oracle, blue string }{
+		{"pinkbank", dev.PayeeBank, "0.00"},
+		{dev.PayeeBank, "pinkbank", "3.00"}, // It is a tenant of the hub, and the default payee.
+	} {
+		hubtest.Run(t, c.named, func(t *testing.T) {
+			s := newSchemeWithLegs(t, nil, nil)
+			addNamesake(t, s)
+			s.hub.RegisterParty("MSISDN", dev.Payee, "", c.oracle)
+			s.Begin("header", dev.TransferBody("1.00", "USD"), "X-PayeeDFSP-ID: "+c.named)
+			batch := fmt.Sprintf(`{"payments":[{"from":{"type":"MSISDN","id":%q},"to":{"type":"MSISDN","id":%q,"institution":%q},
+				"amount":"2.00","currency":"USD"}]}`, dev.Payer, dev.Payee, c.named)
+			header := []string{"Content-Type: application/json", "Platform-TenantId: " + dev.PayerBank, "Idempotency-Key: batch"}
+			if a := s.Ask(http.MethodPost, "/v1/batches", batch, header...); a.Status != http.StatusCreated {
+				t.Fatalf("%d %s", a.Status, a.Body)
+			}
+			awaitMoney(t, s, "green 997.00 (held 0.00), blue "+c.blue)
+		})
+	}
 }

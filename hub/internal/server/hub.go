@@ -80,7 +80,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	if err := connectStarter(h); err != nil {
 		return nil, err
 	}
-	h.starter.OwnCustomer = ownCustomers(h)
+	h.starter.OwnCustomer, h.starter.SchemeNames = ownCustomers(h), schemeNames(h.Hub.Tenants)
 	h.starter.Defaults, h.starter.Recovery = paymentModels(h, store), recoveryBarrier(h)
 	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
 	shareLogouts(h.listeners.access, h.Client)

@@ -58,3 +58,11 @@ func ownCustomers(h *Host) func(context.Context, string, contract.Party, string)
 		return false, unknown
 	}
 }
+
+func schemeNames(tenants []config.Tenant) map[string]string {
+	names := map[string]string{}
+	for _, t := range tenants {
+		names[t.ID] = fspIDOf(t)
+	}
+	return names
+}

@@ -15,6 +15,8 @@ type Request struct {
 	Terms payment.Terms
 	// Single is true if a caller of the payment API waits for the response, and can repeat the request. Other payments wait for their place.
 	Single bool
+	// NamesDFSP is true if the caller has named the payee's institution, so that it is not just the tenant's default.
+	NamesDFSP bool
 	// Validate checks the terms of a payment with legs after routing. It may be nil.
 	Validate func(context.Context, payment.Terms) error
 	// Legacy is nil if only a flow with legs can run the payment.

@@ -41,6 +41,8 @@ type Starter struct {
 	AwaitSettings func(context.Context) error
 	// CallbackToken signs the callback addresses of a payment. If it is nil, they get a random token.
 	CallbackToken func(tenant, transactionID string) string
+	// SchemeNames has the fspId of each tenant in its Mojaloop scheme. It may be nil.
+	SchemeNames map[string]string
 	// OwnCustomer reports whether the payee of a Mojaloop tenant has its account there. Its FSP is the one named, if any. It may be nil.
 	OwnCustomer func(ctx context.Context, tenant string, payee contract.Party, currency string) (bool, error)
 
@@ -99,7 +101,7 @@ func hasLegs(flow string) bool {
 }
 
 func (s *Starter) withLegs(ctx context.Context, r Request) (sdk.Instance, bool, error) {
-	r.Terms.Payee.FSP = payeeDFSP(s.tenants, r)
+	r.Terms.Payee.FSP = payeeDFSP(s, r)
 	once, err := s.admit(ctx, r)
 	if err != nil {
 		return s.repeat(ctx, r.Once, err)
