@@ -124,7 +124,7 @@ var (
 
 // paths lists the variables that an expression reads, each with the fields behind it.
 func paths(expression string) (found []string) {
-	expression = strings.NewReplacer("date and time(", "time(", "context merge(", "merge(").Replace(expression)
+	expression = strings.NewReplacer("date and time(", "time(", "context merge(", "merge(", "lower case(", "case(").Replace(expression)
 	bare := contextKey.ReplaceAllString(stringLiteral.ReplaceAllString(expression, `""`), "$1")
 	for _, p := range path.FindAllString(itemField.ReplaceAllString(bare, "]"), -1) {
 		if !slices.Contains(keywords, p) && !strings.HasSuffix(p, "(") {
