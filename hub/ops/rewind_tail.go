@@ -27,11 +27,12 @@ func (r *rewind) saveTail(ctx context.Context) error {
 	}
 	var models []int64
 	var progress map[int64]image
+	var lost image
 	err := r.update(ctx, func(t *transaction) {
 		for _, table := range modelTables {
 			models = append(models, readKeys(t, "SELECT key FROM "+table.name)...)
 		}
-		progress = readImages(t, progressTables, r.partitions)
+		progress, lost = readImages(t, progressTables, r.partitions), readLostActions(t)
 	})
 	if err != nil {
 		return err
@@ -48,6 +49,7 @@ func (r *rewind) saveTail(ctx context.Context) error {
 	}
 	// The positions come last, because a recovery rejects a store without them.
 	err = r.tail.update(ctx, func(t *transaction) {
+		lost.insert(t)
 		for _, rows := range progress {
 			rows.insert(t)
 		}
@@ -56,7 +58,8 @@ func (r *rewind) saveTail(ctx context.Context) error {
 		return err
 	}
 	return r.update(ctx, func(t *transaction) {
-		t.exec("UPDATE savepoints SET tail = ? WHERE backup = ?", r.fingerprint, r.points[0].backup)
+		keepLostActions(t, r.points[0].backup)
+		t.exec("UPDATE savepoints SET tail = ?, rewound = 1 WHERE backup = ?", r.fingerprint, r.points[0].backup)
 	})
 }
 

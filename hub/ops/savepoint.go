@@ -45,6 +45,7 @@ func SetSavepoint(ctx context.Context, s *Store, partition int32, backup int64, 
 
 // forgetSavepoints deletes the savepoints of the backups before a time.
 func forgetSavepoints(t *transaction, before int64) {
+	t.exec("DELETE FROM lost_actions WHERE changed_at < ?", before)
 	for _, table := range []string{"before_images", "savepoints"} {
 		t.exec("DELETE FROM "+table+" WHERE backup <= (SELECT max(backup) FROM savepoints WHERE taken_at < ?)", before)
 	}

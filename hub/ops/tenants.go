@@ -90,6 +90,7 @@ var tenantViews = []struct{ table, condition string }{
 	{"tenant_volumes", ofTenant + " OR payee_tenant IN (SELECT id FROM scope)"},
 	{"positions", noRows},
 	{"savepoints", noRows},
+	{"lost_actions", noRows},
 	{"before_images", noRows},
 	{"event_blocks", noRows},
 	{"event_partitions", noRows},

@@ -14,7 +14,8 @@ import (
 func BenchmarkRestore(b *testing.B) {
 	const tail = 100
 	streams, backups := b.TempDir(), b.TempDir()
-	const exporter = "[{kind: file, dir: %q, compact: true, mask: false, filter: {include: [usual, job_batch, journal, message_memory]}}]"
+	const exporter = "[{kind: file, dir: %q, compact: true, fileMiB: 2, mask: false, " +
+		"filter: {include: [usual, job_batch, journal, message_memory]}}]"
 	hub := dev.Start(b, "", "--exporters", fmt.Sprintf(exporter, streams), "--backup.store", backups)
 	paid := 0
 	payUpTo := func(count int) {
@@ -40,7 +41,7 @@ func BenchmarkRestore(b *testing.B) {
 				store := newFile()
 				copyStore(b, filepath.Join(hub.Data, "operations.db"), store)
 				b.StartTimer()
-				run(b, "operations", "rewind", "--from", backups, backup, "--store", store, "--tail", newFile())
+				run(b, "operations", "rewind", streams, "--data", hub.Data, "--from", backups, backup, "--store", store, "--tail", newFile())
 			}
 		})
 		b.Run(fmt.Sprintf("payments=%d/rebuild", history), func(b *testing.B) {
