@@ -106,3 +106,19 @@ func TestTheReceiptOfALostPaybillFindsItsBreak(t *testing.T) {
 		h.expectAt("/api/v1/search?q=RCP0001", `"kind":"breaks"`, `"id":"`+id)
 	})
 }
+
+// Nothing links this notification to the row, so the hub must take it for new money.
+func TestANotificationThatNoCreditedRowNamesOpensABreak(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
+		h := start(t, setup{})
+		h.approveAction(h.request(creditShop(h.lostPaybill("RCP0001", "Paybill"))...), "DONE")
+		second := h.accepted(h.report("OTHER-1", `"account":"green-shop"`, "7.00"))
+		h.await(second, "COMMITTED")
+		time.Sleep(2 * time.Minute)
+		var account floatAccount
+		account.post("RCP0001", "Paybill", 7_00)
+		h.Reconcile("greenbank", account.statement(), "--rail", "acme")
+		h.expectAt("/api/v1/breaks?state=OPEN", "missing-in-statement", second)
+	})
+}
