@@ -1,6 +1,7 @@
 package mojaloop
 
 import (
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit"
@@ -28,6 +30,8 @@ func TestADeployedCopyKeepsTheReleasedFlows(t *testing.T) {
 				t.Fatal(err)
 			}
 			time.Sleep(2 * time.Second) // on the fake clock; the hub reads the deployed versions once a second
+			// A callback that overtakes its job's completion would add an instance of the inbox.
+			s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"})
 			s.ExpectInstances(released, func() { s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD"))) })
 			s.expectTheSwitchsBooks(t, paid)
 		})
