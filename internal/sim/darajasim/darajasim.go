@@ -32,6 +32,7 @@ type Transaction struct {
 	// ID is the CheckoutRequestID of a prompt, and otherwise the id of the conversation.
 	ID string
 
+	at       time.Time
 	reversed bool
 }
 
@@ -194,6 +195,7 @@ func (s *Simulator) TopUp(shillings int64) {
 func (s *Simulator) add(t *Transaction) *Transaction {
 	t.Receipt = cmp.Or(t.Receipt, fmt.Sprintf("SIM%07d", len(s.transactions)+1))
 	t.ID = cmp.Or(t.ID, "ws_CO_"+t.Receipt)
+	t.at = time.Now()
 	s.transactions = append(s.transactions, t)
 	s.byID[t.ID], s.byID[t.Receipt] = t, t
 	return t

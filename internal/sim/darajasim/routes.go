@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"regexp"
 	"strconv"
+	"time"
 
 	"github.com/payhub/payhub/hub/sim"
 )
@@ -182,10 +183,20 @@ func (s *Simulator) PayBill(phone, account string, shillings int64, validate boo
 	return t.Receipt
 }
 
-// pull lists all payments that customers have made, three to a page.
+var nairobi = time.FixedZone("EAT", 3*60*60)
+
+// pull lists what customers have paid in a period. Its first pages are small, so that a few payments need several.
 func (s *Simulator) pull(f fields) (int, any) {
+	from, badStart := time.ParseInLocation(time.DateTime, f.text("StartDate"), nairobi)
+	to, badEnd := time.ParseInLocation(time.DateTime, f.text("EndDate"), nairobi)
+	if badStart != nil || badEnd != nil {
+		return badRequest()
+	}
 	var rows []object
 	for _, t := range s.transactions {
+		if t.at.Before(from) || t.at.Unix() > to.Unix() {
+			continue
+		}
 		if t.Code == "0" && (t.Kind == "paybill" || t.Kind == "prompt") {
 			rows = append(rows, object{"transactionId": t.Receipt, "msisdn": 722000000, "billreference": t.Account, "amount": t.Shillings})
 		}
@@ -194,5 +205,5 @@ func (s *Simulator) pull(f fields) (int, any) {
 	if err != nil || offset < 0 || offset >= len(rows) {
 		return http.StatusOK, object{"ResponseCode": "1001"}
 	}
-	return http.StatusOK, object{"ResponseCode": "1000", "Response": [][]object{rows[offset:min(offset+3, len(rows))]}}
+	return http.StatusOK, object{"ResponseCode": "1000", "Response": [][]object{rows[offset:min(2*offset+3, len(rows))]}}
 }

@@ -148,9 +148,7 @@ func (c *Configured) Recover(ctx context.Context, intake Intake) {
 	if since := c.recovered.Add(-recoverOverlap); since.After(from) {
 		from = since
 	}
-	listing, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
-	payments, err := recoverer.Received(listing, from, now)
+	payments, err := listReceived(ctx, recoverer, from, now)
 	if err != nil {
 		c.Log.Warn("a rail's incoming payments cannot be listed", "error", err)
 	}
@@ -166,6 +164,23 @@ func (c *Configured) Recover(ctx context.Context, intake Intake) {
 	if complete {
 		c.recovered = now
 	}
+}
+
+// listReceived halves a period that has too many payments for one listing. Each later attempt would otherwise end at the same page.
+func listReceived(ctx context.Context, r rail.Recoverer, from, to time.Time) ([]rail.Incoming, error) {
+	listing, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	payments, err := r.Received(listing, from, to)
+	tooMany := err != nil && len(payments) > 0 && errors.Is(listing.Err(), context.DeadlineExceeded)
+	if !tooMany || to.Sub(from) < listTimeout {
+		return payments, err
+	}
+	middle := from.Add(to.Sub(from) / 2)
+	if payments, err = listReceived(ctx, r, from, middle); err != nil {
+		return payments, err
+	}
+	later, err := listReceived(ctx, r, middle, to)
+	return append(payments, later...), err
 }
 
 // ErrNoRegistration means that the rail's provider needs none.
