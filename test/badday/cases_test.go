@@ -99,6 +99,10 @@ var cases = []dayCase{
 		d.inject(sim.Fault{Kind: simhub.Unavailable, Target: "bank/*"}, minute, minute)
 		returnedPayout(d, 0, 70*second)
 	}},
+	{name: "return-behind-a-lagging-query", play: func(d *Day, _ *devHub) {
+		d.inject(sim.Fault{Kind: sim.Lagging, Target: "bank/query"}, 30*second, 2*minute)
+		returnedPayout(d, 0, 40*second)
+	}, leastCommitted: 100},
 	{name: "reversed-collection", play: func(d *Day, _ *devHub) { reversedCollection(d, 0, 40*second) }, leastCommitted: 100},
 	{name: "corrected-payroll", play: func(d *Day, _ *devHub) { correctedPayroll(d, 0, 20*second) }, leastCommitted: 75},
 	{name: "cancellations", play: func(d *Day, _ *devHub) { cancellations(d, 0, minute) }},

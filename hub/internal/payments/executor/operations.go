@@ -18,6 +18,8 @@ const (
 	grace = 5 * time.Second
 	// verifyFor is how long a place that does not respond is queried about an operation that is resolved.
 	verifyFor = 30 * 24 * time.Hour
+	// maxQueryLag is how long a place may deny an operation that it has executed, before it counts as having forgotten it.
+	maxQueryLag = time.Hour
 )
 
 // runOperations works on the operations that this delivery has claimed, and on those that wait for their place.
@@ -207,6 +209,7 @@ func (d *delivery) verify(o *payment.Operation, answer rail.Result) *payment.Res
 		return result(o, payment.FoundRejected, answer)
 	case decidedDone && denies(answer, o):
 		return result(o, payment.FoundMissing, rail.Result{})
+	case isConfirmed(o) && answer.State == rail.None && payment.Age(o.Since, d.Now) < maxQueryLag:
 	case answer.State == rail.None && d.expired(o.Since), payment.Age(o.Since, d.Now) > verifyFor:
 		return result(o, payment.FoundUnchanged, rail.Result{})
 	}

@@ -26,7 +26,7 @@ func (c Callbacks) noteReturn(ctx context.Context, owner int64, p *payment.Payme
 			return nil
 		}
 		signal.Returns = []payment.Return{returned}
-	case rail.Rejected, rail.Unknown, rail.NotSent:
+	case rail.Rejected, rail.Unknown, rail.NotSent, rail.None: // a query that lacks a done operation is lagging
 		signal.Requery = true
 	default:
 		return nil
