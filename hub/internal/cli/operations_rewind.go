@@ -29,7 +29,7 @@ func operationsRewindCommand(a *app) *cobra.Command {
 		RunE:    r.run,
 	}
 	r.addFlags(c)
-	c.Long += "\n\nThe store first gets the records that only the unmasked stream has. All that followed the backup is then moved into --tail,\n" +
+	c.Long += "\n\nThe store first gets the records that only the unmasked stream has. What followed the backup then moves to --tail,\n" +
 		"for operations.previousStore. If the command is interrupted, repeat it with the same flags."
 	c.Flags().BoolVar(&r.withoutStream, "without-stream", false, "trust that the store was not behind when the cluster stopped")
 	c.Flags().BoolVar(&r.again, "again", false, "confirm that you have the tail of an earlier restore whose recovery did not finish")
