@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
@@ -24,6 +25,9 @@ type workers struct {
 	// handlers are those of a generation, by the name of their worker. names has the order in which the workers start.
 	handlers map[string][]sdk.Handler
 	names    []string
+	// life is the parent of the running workers' contexts, and stopAll ends it.
+	life    context.Context
+	stopAll context.CancelFunc
 }
 
 // serve adds handlers to a generation. They get jobs while it is the current one.
@@ -39,11 +43,16 @@ func (w *workers) run(name string, handlers []sdk.Handler) {
 	n := w.node
 	worker := w.client.NewWorker(handlers, sdk.Name(name), sdk.Logger(n.log), sdk.Observe(w.metrics), sdk.Secrets(secrets(n.Loaded)),
 		sdk.Trace(n.telemetry.Record))
-	ctx, stop := context.WithCancel(context.Background())
+	if w.life == nil {
+		w.life, w.stopAll = context.WithCancel(context.Background())
+	}
+	ctx, stop := context.WithCancel(w.life)
 	stopped := make(chan error, 1)
 	go func() { stopped <- worker.Run(ctx) }()
 	n.onStop("jobs of "+name, func(context.Context) error {
 		stop()
+		// Workers stop in turn, because a batch waits for its payments. Two slow ones would exceed drainTimeout unless they overlap.
+		defer time.AfterFunc(time.Second, w.stopAll).Stop()
 		return <-stopped
 	})
 }
