@@ -51,7 +51,8 @@ func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
 	for kept, copied := range map[reflect.Type][]string{
 		reflect.TypeFor[Terms](): {
 			".Legs", ".Refund", ".Refund.Parts", ".Key.BodyHash", ".Controls.Route", ".Controls.Details",
-			".Instruction.From.Attributes", ".Instruction.To.Attributes", ".Instruction.Attributes", ".Instruction.Labels.Metadata",
+			".Instruction.From.Attributes", ".Instruction.To.Attributes", ".Instruction.Attributes", ".Instruction.RetryOf",
+			".Instruction.Labels.Metadata",
 			".Settings.Checks.Screenings",
 			".Settings.Checks.RateBands",
 		},
