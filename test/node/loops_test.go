@@ -24,8 +24,10 @@ import (
 )
 
 var (
-	loopItems  = flag.Int("loop-items", 4_000, "the number of jobs in the loop")
-	loopMemory = flag.Int("loop-memory", 500, "the most memory of a node that runs a loop, in MB")
+	loopItems = flag.Int("loop-items", 4_000, "the number of jobs in the loop")
+
+	// A node's heap grows to four times what was live at the last collection, so a healthy peak varies from 440 to 570 MB.
+	loopMemory = flag.Int("loop-memory", 700, "the most memory of a node that runs a loop, in MB")
 )
 
 var peakLine = regexp.MustCompile(`VmHWM:\s*(\d+) kB`)
