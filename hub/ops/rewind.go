@@ -86,7 +86,8 @@ func (r *rewind) plan(ctx context.Context, backup int64, ends map[int32]int64) e
 			case i < 0 || r.points[i].Position > ends[partition]:
 				problem = fmt.Errorf("%w in partition %d", ErrNoSavepoint, partition)
 			case position > r.points[i].Position && through != position, gap > r.points[i].Position:
-				problem = fmt.Errorf("%w: since then, partition %d has missed records or was written by an earlier release", ErrNoSavepoint, partition)
+				problem = fmt.Errorf("%w: after the backup, partition %d has missed records or was written by an earlier release",
+					ErrNoSavepoint, partition)
 			}
 			return err
 		})
@@ -125,7 +126,7 @@ func (r *rewind) eachChanged(ctx context.Context, point savepoint, visit func(ke
 	}
 }
 
-// undo gives keys the rows that they had at a savepoint, which are in their first image since then. It is idempotent.
+// undo gives keys the rows that they had at a savepoint, which are in their first image after it. It is idempotent.
 func (r *rewind) undo(ctx context.Context, point savepoint, keys []int64) error {
 	return r.update(ctx, func(t *transaction) {
 		images := map[int64]image{}

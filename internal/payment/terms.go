@@ -56,7 +56,7 @@ type Settings struct {
 	Rounding   money.Rounding `json:"rounding,omitempty"`
 	// QuotedFee is the fee of the payee's hook in the quote that the hub gave to a scheme. It is empty if the hub gave no quote.
 	QuotedFee string `json:"quotedFee,omitempty"`
-	// Promised is what that quote has said the payee gets after all fees; the zero value if it has not said.
+	// Promised is what the payee gets after all fees according to that quote; the zero value if the quote omits it.
 	Promised money.Amount `json:"promised,omitzero"`
 	// MaxFees bounds the sum of the fees; the zero value is no bound.
 	MaxFees money.Amount `json:"maxFees,omitzero"`

@@ -22,7 +22,7 @@ type Host struct {
 	process
 	Client *sdk.Client
 	faults *sim.Faults // of the simulators in dev
-	// lease says whether the settings of these parts are still the latest.
+	// lease reports whether the settings of these parts are still the latest.
 	lease settings.Lease
 	// ledgers are the built-in account systems that this node keeps, by tenant.
 	ledgers map[string]*ledger.Ledger

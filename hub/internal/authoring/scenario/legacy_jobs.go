@@ -23,7 +23,8 @@ type amsRequest struct {
 // serves reports whether a job type is that of an account system.
 func serves(jobType string) bool {
 	switch jobType {
-	case contract.JobLookup, contract.JobQuote, contract.JobStatus, contract.JobHold, contract.JobCredit, contract.JobBook, contract.JobRelease, contract.JobReverse:
+	case contract.JobLookup, contract.JobQuote, contract.JobStatus,
+		contract.JobHold, contract.JobCredit, contract.JobBook, contract.JobRelease, contract.JobReverse:
 		return true
 	}
 	return false
@@ -46,7 +47,8 @@ func (b books) do(ctx context.Context, jobType string, request json.RawMessage) 
 		r.Party.ID = prefix + r.Party.ID
 		outcome := jobs.FindAccount(ctx, systems, contract.LookupRequest{Party: r.Party, Currency: r.Currency})
 		party, _ := outcome.Value()
-		return contract.LookupResult{Result: resultOf(outcome, ""), Account: strings.TrimPrefix(string(party.Account), prefix), Name: party.Name}, nil
+		account := strings.TrimPrefix(string(party.Account), prefix)
+		return contract.LookupResult{Result: resultOf(outcome, ""), Account: account, Name: party.Name}, nil
 	case contract.JobStatus:
 		result, _ := jobs.Became(ctx, systems, contract.StatusRequest{Operation: r.Operation, Key: string(key)})
 		result.Reference = strings.TrimPrefix(result.Reference, prefix)
@@ -54,7 +56,8 @@ func (b books) do(ctx context.Context, jobType string, request json.RawMessage) 
 	case contract.JobRelease:
 		return resultOf(b.ledger.Release(ctx, ams.ReleaseRequest{Reference: key, Hold: ams.Reference(prefix + r.HoldKey)}), r.Key), nil
 	case contract.JobReverse:
-		return resultOf(b.ledger.Reverse(ctx, ams.ReverseRequest{Reference: key, Original: ams.Reference(prefix + r.OriginalKey), Reason: r.Reason}), r.Key), nil
+		original := ams.Reference(prefix + r.OriginalKey)
+		return resultOf(b.ledger.Reverse(ctx, ams.ReverseRequest{Reference: key, Original: original, Reason: r.Reason}), r.Key), nil
 	}
 	switch {
 	case err != nil:
@@ -67,7 +70,8 @@ func (b books) do(ctx context.Context, jobType string, request json.RawMessage) 
 	case jobType == contract.JobCredit:
 		return resultOf(b.ledger.Credit(ctx, ams.CreditRequest{Reference: key, Account: account, Amount: amount}), r.Key), nil
 	}
-	return resultOf(b.ledger.Book(ctx, ams.BookRequest{Reference: key, Hold: ams.Reference(prefix + r.HoldKey), Amount: amount}), r.Key), nil
+	hold := ams.Reference(prefix + r.HoldKey)
+	return resultOf(b.ledger.Book(ctx, ams.BookRequest{Reference: key, Hold: hold, Amount: amount}), r.Key), nil
 }
 
 func resultOf[T any](outcome ams.Outcome[T], reference string) contract.Result {

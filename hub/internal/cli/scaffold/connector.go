@@ -33,8 +33,12 @@ type Toolchain struct {
 // Toolchains returns the toolchains of a connector by language.
 func Toolchains(name string) map[string]Toolchain {
 	return map[string]Toolchain{
-		"go":         {"connector.go", []string{"go", "build", "-o", "bin/" + name, "."}, []string{"bin/" + name}},
-		"java":       {"connector/src/main/java/connector/Connector.java", []string{"mvn", "-q", "-B", "package"}, []string{"java", "-jar", "connector/target/connector.jar"}},
+		"go": {"connector.go", []string{"go", "build", "-o", "bin/" + name, "."}, []string{"bin/" + name}},
+		"java": {
+			"connector/src/main/java/connector/Connector.java",
+			[]string{"mvn", "-q", "-B", "package"},
+			[]string{"java", "-jar", "connector/target/connector.jar"},
+		},
 		"python":     {"connector.py", []string{"sh", "build.sh"}, []string{".venv/bin/python", "connector.py"}},
 		"typescript": {"connector.ts", []string{"npm", "run", "build"}, []string{"node", "dist/connector.js"}},
 	}
