@@ -84,6 +84,9 @@ type BatchRow struct {
 	BankCode    string `json:"bankCode,omitempty"` // of the payee's bank, on a rail
 	// NamesDefault is true if PayeeTenant is a Mojaloop tenant's default payee, and the file has named it.
 	NamesDefault bool `json:"namesDefault,omitempty"`
+	// SupersededBy is the id of a failed payment that the row repeats, and that has succeeded late. The row's own payment must then
+	// move no money. It is set when the row starts, and is not stored.
+	SupersededBy string `json:"-"`
 }
 
 // BatchProgress is how far a batch has come.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -51,6 +52,10 @@ func rowPayment(a *API, tenantID string, order contract.BatchOrder, row contract
 	key := batch.PaymentKey(tenantID, order.ID, row.Row)
 	instruction := rowInstruction(order, row)
 	instruction.RetryOf = batch.EarlierAttempts(tenantID, order, row.Row)
+	superseded := row.SupersededBy != ""
+	if superseded && !slices.Contains(instruction.RetryOf, row.SupersededBy) {
+		instruction.RetryOf = append(instruction.RetryOf, row.SupersededBy)
+	}
 	s := a.starting(intake{
 		caller: caller, callerID: row.RequestID, body: body, batch: order.ID, institution: order.Institution, program: order.Program,
 		createdBy: order.CreatedBy, instruction: instruction,
@@ -58,11 +63,15 @@ func rowPayment(a *API, tenantID string, order contract.BatchOrder, row contract
 	s.describe(request)
 	s.BatchRow, s.PayeeTenant, s.DestinationFSP = row.Row, row.PayeeTenant, row.PayeeTenant
 	s.PartyIDType, s.PartyID = row.Payee.Type, row.Payee.ID
+	if superseded {
+		reason := "an earlier attempt at the row has succeeded late"
+		s.Rejection = contract.Result{Outcome: contract.Rejected, Source: contract.SourceHook, Code: payment.CodeCancelled, Reason: reason}
+	}
 	// The rows never change, so their name is hash enough; the variables may look different in the next version.
 	hash, err := hex.DecodeString(order.File)
 	once := sdk.Once{OnceKey: key, BodyHash: hash, ProcessID: caller.Flow, Variables: s}
 	if row.Payee.FSP == "" && !caller.MayRouteTo(row.PayeeTenant) {
-		return start.Request{Once: once, Terms: s.terms(), Legacy: &start.Legacy{}, NamesDFSP: row.NamesDefault}, err
+		return start.Request{Once: once, Terms: s.terms(), Legacy: &start.Legacy{}, NamesDFSP: row.NamesDefault, Superseded: superseded}, err
 	}
 	route, routed := caller.RouteFor(row.Payee, row.Amount.Currency)
 	if !routed || row.Payee.FSP != "" {

@@ -11,6 +11,9 @@ type starting struct {
 	contract.Start
 	contract.Times
 
+	// Rejection gives its status to a payment that ends without running a flow.
+	Rejection contract.Result `json:"quote,omitzero"`
+
 	ProcessType        string        `json:"processType"`
 	CustomData         []CustomDatum `json:"customData,omitempty"`
 	SpecialTermination bool          `json:"specialTermination"` // a test hook of Payment Hub EE; never set here

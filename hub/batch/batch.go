@@ -202,7 +202,7 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 		if err != nil {
 			return r, err
 		}
-		r.DuplicateOf, r.DuplicateRows = found.of, found.count
+		r.DuplicateOf, r.DuplicateRows = found.first.batch, found.count
 		r.Held = s.Order.Draft || s.HoldDuplicate && found.count > 0
 	}
 	first := newStart(s.Tenant, s.Order)
@@ -228,7 +228,7 @@ func findDuplicates(ctx context.Context, engine Engine, s Submission) (duplicate
 		if same == "" {
 			return duplicates{}, nil
 		}
-		return duplicates{count: s.Order.Payments, of: same}, nil
+		return duplicates{count: s.Order.Payments, first: repeats{batch: same}}, nil
 	}
 	if err != nil {
 		return duplicates{}, err

@@ -34,24 +34,25 @@ func WaitingRows(ctx context.Context, engine Engine, instance sdk.InstanceView) 
 }
 
 // WhyNotSend returns why the payment of a row must no longer be sent, or "". attempts are its [EarlierAttempts].
-func WhyNotSend(ctx context.Context, engine Engine, tenant, id string, attempts []string) (reason string, err error) {
-	switch cancelled, err := IsCancelled(ctx, engine, tenant, id); {
-	case err != nil:
+func WhyNotSend(ctx context.Context, engine Engine, tenant, id, transactionID string, attempts []string) (reason string, err error) {
+	view, err := engine.Lookup(ctx, batchKey(tenant, id))
+	if err != nil && !errors.Is(err, sdk.ErrNotFound) { // a recovery may bring a payment back without its batch
 		return "", err
-	case cancelled:
+	}
+	if view.Ended && !view.Completed {
 		return "the batch was cancelled", nil
+	}
+	superseded, err := supersededRows(view)
+	if err != nil {
+		return "", err
+	}
+	for row, late := range superseded {
+		if PaymentKey(tenant, id, row).Key == transactionID {
+			attempts = append(slices.Clip(attempts), late)
+		}
 	}
 	if failed, err := stillFailed(ctx, engine, tenant, attempts); err != nil || failed {
 		return "", err
 	}
 	return "an earlier attempt at the row has succeeded late, or may have", nil
-}
-
-// IsCancelled reports whether a batch has been cancelled, by an operator or at the engine.
-func IsCancelled(ctx context.Context, engine Engine, tenant, id string) (bool, error) {
-	view, err := engine.Lookup(ctx, batchKey(tenant, id))
-	if errors.Is(err, sdk.ErrNotFound) { // a recovery may bring a payment back without its batch
-		return false, nil
-	}
-	return view.Ended && !view.Completed, err
 }

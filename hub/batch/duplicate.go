@@ -68,7 +68,7 @@ type sharedRow struct {
 type duplicates struct {
 	rows  tally
 	count int
-	of    string // the first such batch
+	first repeats // in the first such batch
 }
 
 // duplicateSearch compares a file with other batches.
@@ -94,7 +94,10 @@ func (s duplicateSearch) run(ctx context.Context, others recentBatches) (duplica
 			if id := row.matches; found.rows[id] < s.rows.count[id] {
 				found.rows[id]++
 				found.count++
-				found.of = cmp.Or(found.of, others[i].Batch)
+			}
+			found.first.batch = cmp.Or(found.first.batch, others[i].Batch)
+			if found.first.batch == others[i].Batch {
+				found.first.rows = append(found.first.rows, row.number)
 			}
 		}
 	}
@@ -114,10 +117,7 @@ func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]sha
 	if err := json.Unmarshal(view.Variables, &b); err != nil {
 		return nil, err
 	}
-	if s.retry != nil && view.CreatedAt.UnixMilli() < s.retry.Since { // the file was accepted in spite of that batch
-		return nil, nil
-	}
-	rows, err := s.sharedRows(ctx, b.Batch)
+	rows, err := s.relevantRows(ctx, view, b.Batch)
 	if err != nil || len(rows) == 0 {
 		return nil, err
 	}
@@ -152,6 +152,20 @@ func (s duplicateSearch) compare(ctx context.Context, other *recentBatch) ([]sha
 		}
 	}
 	return standing, err
+}
+
+// relevantRows is sharedRows for a batch that has started. The file of a retry was accepted in spite of earlier batches, so only those
+// of their rows count that have changed afterwards.
+func (s duplicateSearch) relevantRows(ctx context.Context, other sdk.InstanceView, order contract.BatchOrder) ([]sharedRow, error) {
+	if s.retry == nil || other.CreatedAt.UnixMilli() >= s.retry.Since {
+		return s.sharedRows(ctx, order)
+	}
+	changed := rowsChangedSince(other, time.UnixMilli(s.retry.Since))
+	if len(changed) == 0 {
+		return nil, nil
+	}
+	rows, err := s.sharedRows(ctx, order)
+	return slices.DeleteFunc(rows, func(row sharedRow) bool { return !slices.Contains(changed, row.number) }), err
 }
 
 // listsUnpaid reports whether a progress lists every row that has ended in another state than COMMITTED.

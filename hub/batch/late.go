@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -43,8 +44,13 @@ func RecordChange(ctx context.Context, engine journal.Engine, p contract.EndedPa
 }
 
 // changedRows returns the rows that a batch's journal marks.
-func changedRows(batch sdk.InstanceView) (rows []int) {
+func changedRows(batch sdk.InstanceView) []int { return rowsChangedSince(batch, time.Time{}) }
+
+func rowsChangedSince(batch sdk.InstanceView, since time.Time) (rows []int) {
 	for _, e := range batch.Journal {
+		if e.At.Before(since) {
+			continue
+		}
 		number, marked := strings.CutPrefix(e.Name, entryChanged)
 		if row, err := strconv.Atoi(number); marked && err == nil {
 			rows = append(rows, row)

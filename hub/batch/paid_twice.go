@@ -15,17 +15,22 @@ import (
 const messagePaidTwice = "batch.row-paid-twice"
 
 // PaidTwice returns an entry for the exception queue if a payment is a row that has succeeded after it failed, and a retry or a later
-// file has paid that row again or may do so. Otherwise it returns nil. A repeated call gives the same entry.
+// file has paid that row again or may do so. Otherwise it returns nil. It also keeps the other row from being sent, if that
+// is still possible. A repeated call gives the same entry.
 func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now time.Time) (*contract.Inbound, error) {
 	if p.Tenant == "" {
 		return nil, nil // an incoming transfer
 	}
 	key := sdk.OnceKey{Tenant: p.Tenant, API: apiPayment, Key: p.TransactionID}
-	row, other, err := findRepeat(ctx, engine, key, now)
+	row, found, err := findRepeat(ctx, engine, key, now)
 	if errors.Is(err, sdk.ErrNotFound) { // it is no transfer, or its batch is past the retention
 		return nil, nil
 	}
+	other := found.batch
 	if err != nil || other == "" {
+		return nil, err
+	}
+	if err := found.supersede(ctx, engine, key); err != nil {
 		return nil, err
 	}
 	reason := fmt.Sprintf("row %d of the batch %s has succeeded late, and the batch %s has that row too: if both are paid, recover one",
@@ -38,62 +43,61 @@ func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now 
 	}, err
 }
 
-// findRepeat returns the row of a payment that has succeeded late, and the id of another batch that pays it. The id may be empty.
-func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Time) (row rowName, other string, err error) {
+// findRepeat returns the row of a payment that has succeeded late, and the rows of another batch that pay it.
+func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Time) (row rowName, other repeats, err error) {
 	view, err := engine.Lookup(ctx, key)
 	if err != nil || json.Unmarshal(view.Variables, &row) != nil || row.Number == 0 {
-		return row, "", err
+		return row, other, err
 	}
 	if first, err := rowOf(key, view); err != nil || first.state == contract.Committed {
-		return row, "", err
+		return row, other, err
 	}
 	if status, err := statusOf(ctx, engine, key); err != nil || status.State == contract.Aborted {
-		return row, "", err
+		return row, other, err
 	}
-	if other, err = row.findRetry(ctx, engine, key.Tenant); other == "" && err == nil {
+	if other, err = row.findRetry(ctx, engine, key.Tenant); other.batch == "" && err == nil {
 		other, err = row.findLaterFile(ctx, engine, key.Tenant, now)
 	}
 	return row, other, err
 }
 
-// findRetry returns the retry that has started with the row and has not failed it, or "". The row need not have a payment yet, because
-// a flow without legs does not check the earlier attempts when it sends.
-func (r rowName) findRetry(ctx context.Context, engine Engine, tenant string) (string, error) {
+// findRetry returns the retry that has started with the row and has not failed it. The row need not have a payment yet.
+func (r rowName) findRetry(ctx context.Context, engine Engine, tenant string) (repeats, error) {
 	for id := r.Batch; ; {
 		later, err := readRetries(ctx, engine, tenant, id)
 		if id = later.owners[r.Number]; err != nil || id == "" {
-			return "", err
+			return repeats{}, err
 		}
 		if started, err := read(ctx, engine, batchKey(tenant, id), &start{}); err != nil || !started {
-			return "", err
+			return repeats{}, err
 		}
 		status, err := statusOf(ctx, engine, PaymentKey(tenant, id, r.Number))
 		if err != nil {
-			return "", err
+			return repeats{}, err
 		}
 		if status.State != contract.Aborted {
-			return id, nil
+			return repeats{id, []int{r.Number}}, nil
 		}
 	}
 }
 
-// findLaterFile returns the batch because of which a retry would skip the row, or "".
-func (r rowName) findLaterFile(ctx context.Context, engine Engine, tenant string, now time.Time) (string, error) {
+// findLaterFile returns the batch because of which a retry would skip the row.
+func (r rowName) findLaterFile(ctx context.Context, engine Engine, tenant string, now time.Time) (repeats, error) {
 	var b start
 	if found, err := read(ctx, engine, batchKey(tenant, r.Batch), &b); err != nil || !found {
-		return "", err
+		return repeats{}, err
 	}
 	rows, err := selectRows(ctx, engine, tenant, b.Batch, func(row contract.BatchRow) bool { return row.Row == r.Number })
 	if err != nil || len(rows) == 0 {
-		return "", err
+		return repeats{}, err
 	}
 	asRetry := Retry{Order: b.Batch}.orderAfter(b.Batch, r.Batch)
 	others, err := readRecent(ctx, engine, tenant, asRetry, now)
 	if err != nil {
-		return "", err
+		return repeats{}, err
 	}
 	search := duplicateSearch{engine: engine, tenant: tenant, approving: true, retry: asRetry.Retry}
 	search.rows.add(rows[0])
 	found, err := search.run(ctx, others)
-	return found.of, err
+	return found.first, err
 }

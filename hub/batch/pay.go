@@ -142,9 +142,11 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 			return err
 		}
 		defer slots.leave()
-		if err := p.checkRunning(ctx, instance); err != nil {
+		superseded, err := p.checkRunning(ctx, instance)
+		if err != nil {
 			return err
 		}
+		rows[i].SupersededBy = superseded[rows[i].Row]
 		if err := p.startRow(ctx, s, rows[i]); err != nil {
 			return err
 		}
@@ -160,20 +162,23 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 	})
 }
 
-// checkRunning returns errCancelled if a batch must start no further row.
-func (p payer) checkRunning(ctx context.Context, instance int64) error {
+// checkRunning returns errCancelled if a batch must start no further row, and otherwise its [supersededRows].
+func (p payer) checkRunning(ctx context.Context, instance int64) (map[int]string, error) {
 	view, err := p.engine.LookupInstance(ctx, instance)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var mark recoveryMark
 	if len(view.Variables) > 0 {
 		mark, err = fastjson.Decode[recoveryMark](view.Variables)
 	}
 	if view.Ended || mark.Cancelled {
-		return errCancelled
+		return nil, errCancelled
 	}
-	return err
+	if err != nil {
+		return nil, err
+	}
+	return supersededRows(view)
 }
 
 // maxSchemeWait is longer than a payment waits for its lookup and its quote with the default timeouts.

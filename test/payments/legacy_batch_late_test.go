@@ -1,8 +1,11 @@
 package payments_test
 
 import (
+	"fmt"
+	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -22,5 +25,28 @@ func TestBatchTotalsFollowALateSuccessWithoutAnOperationsStore(t *testing.T) {
 
 		atDesk(t, p, message, "compensate")
 		awaitBatch(t, p, path, func(s batchSummary) bool { return s == batchSummary{"COMPLETED", 50, 50, 0, 0, 0, "12.75", "0.00"} })
+	})
+}
+
+func TestARowWithoutLegsDoesNotStartAfterItHasSucceededLate(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.StartWithoutLegs(t, "")
+		file, _ := wages(50)
+		first := sendBatch(t, p, "wages-may", file)
+		expectBatch(t, p, first, `"failed":1,`)
+		row := fmt.Sprintf(`[{"requestId":"again","debitParty":[{"key":"msisdn","value":%q}],`+
+			`"creditParty":[{"key":"msisdn","value":"27719999999"}],"amount":"0.50","currency":"USD"}]`, dev.Payer)
+		var second struct{ PollingPath string }
+		p.Ask(http.MethodPost, "/batchtransactions?executeAt="+time.Now().Add(time.Minute).UTC().Format(time.RFC3339), row,
+			"Content-Type: application/json", "Platform-TenantId: "+dev.PayerBank, "X-CorrelationID: corrected").JSON(t, &second)
+
+		idOf := func(path string) string { return path[strings.LastIndex(path, "/")+1:] }
+		lateSuccess(t, p, batch.PaymentKey(dev.PayerBank, idOf(first), 50).Key)
+		time.Sleep(2 * time.Minute)
+		expectBatch(t, p, second.PollingPath, `"failed":1,`)
+		failed := p.Ask(http.MethodGet, "/api/v1/batches/"+idOf(second.PollingPath)+"/failed-rows", "", "Platform-TenantId: "+dev.PayerBank)
+		if !strings.Contains(failed.Body, "earlier attempt") {
+			t.Errorf("the row has run its flow: %s", failed.Body)
+		}
 	})
 }

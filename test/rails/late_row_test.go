@@ -20,10 +20,12 @@ func (h *hub) postBatch(address, body string) string {
 	return path.Base(created.PollingPath)
 }
 
-func (h *hub) sendWage() string {
-	return h.postBatch("/batchtransactions", fmt.Sprintf(`[{"requestId":%q,"debitParty":[{"key":"msisdn","value":%q}],"payeeDfspId":"acme",`+
-		`"creditParty":[{"key":"msisdn","value":%q}],"amount":"10","currency":"USD"}]`, h.nextID(), dev.Payer, wallet))
+func (h *hub) wage() string {
+	return fmt.Sprintf(`{"requestId":%q,"debitParty":[{"key":"msisdn","value":%q}],"payeeDfspId":"acme",`+
+		`"creditParty":[{"key":"msisdn","value":%q}],"amount":"10","currency":"USD"}`, h.nextID(), dev.Payer, wallet)
 }
+
+func (h *hub) sendWage() string { return h.postBatch("/batchtransactions", "["+h.wage()+"]") }
 
 func (h *hub) retryWage(id string) string {
 	return h.postBatch("/batchtransactions/"+id+"/retry", "{}")
@@ -99,4 +101,30 @@ func TestARowThatARetryHasSkippedCanStillBePaid(t *testing.T) {
 		h.expectAt("/batch/Summary/"+draft.BatchID, `"successful":1,`)
 		h.expectBooks("green-1 980.00")
 	})
+}
+
+// The corrected file has the wage twice, and the late success stands for only one of them.
+func TestACorrectedFileDoesNotSendARowThatHasSucceededLate(t *testing.T) {
+	for name, scheduled := range map[string]bool{"its payment waits": false, "it has not started": true} {
+		hubtest.Run(t, name, func(t *testing.T) {
+			h := start(t, setup{})
+			first := h.failWage()
+			h.onRail("pause", "acme")
+			time.Sleep(10 * time.Second)
+			address := "/batchtransactions"
+			if scheduled {
+				address += "?executeAt=" + time.Now().Add(2*time.Minute).UTC().Format(time.RFC3339)
+			}
+			corrected := h.postBatch(address, "["+h.wage()+","+h.wage()+"]")
+			time.Sleep(10 * time.Second)
+			h.succeedLate(first)
+			h.adapter.respond(done, none)
+			h.onRail("resume", "acme")
+			h.waitFor(3, "/batch/Summary/"+corrected, `"status":"COMPLETED"`)
+			h.expectSends(2)
+			h.expectAt("/api/v1/batches/"+corrected+"/failed-rows", "earlier attempt")
+			h.expectAt("/batch/Summary/"+h.retryWage(corrected), `"skipped":1,`)
+			h.expectBooks("green-1 980.00")
+		})
+	}
 }

@@ -31,7 +31,7 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 		Recount:    refunds.Recount,
 		BookReturn: returns.Service{Engine: h.Client, Refunds: refunds, Receive: inbox.New(h.Client).Receive}.Book,
 		WhyNotSend: func(ctx context.Context, row payment.Terms) (string, error) {
-			return batch.WhyNotSend(ctx, h.Client, row.Tenant, row.BatchID, row.RetryOf)
+			return batch.WhyNotSend(ctx, h.Client, row.Tenant, row.BatchID, row.TransactionID, row.RetryOf)
 		},
 		Reopened: func(ctx context.Context, p *payment.Payment) error {
 			t := p.Terms

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -17,6 +18,9 @@ type Request struct {
 	Single bool
 	// NamesDFSP is true if the caller has named the payee's institution, so that it is not just the tenant's default.
 	NamesDFSP bool
+	// Superseded is true if one of Terms.RetryOf has succeeded late. The executor finds that out itself, but a flow without legs
+	// would pay, so a flow that ends at once takes its place. The variables then give the status.
+	Superseded bool
 	// Validate checks the terms of a payment with legs after routing. It may be nil.
 	Validate func(context.Context, payment.Terms) error
 	// Legacy is nil if only a flow with legs can run the payment.
@@ -28,6 +32,9 @@ func (r Request) Unprepared() sdk.Once {
 	r.Once.Journal = journal.Open(r.Terms)
 	if r.Legacy != nil {
 		r.Once.Journal = r.Legacy.journal(r.Terms)
+	}
+	if r.Superseded {
+		r.Once.ProcessID, r.Once.Journal = flows.PaymentRecord, nil
 	}
 	return r.Once
 }
