@@ -105,6 +105,9 @@ type Operation struct {
 	Alias string
 	// Incoming is true in the query that verifies an incoming payment by its ProviderReference. It is never sent.
 	Incoming bool
+	// Halts counts the attempts at a payout that this rail has rejected with Halted and ScopeOperation. A rail that only suspects a
+	// passing cause can give up after a few.
+	Halts int
 	// Refunds is set in a payout that returns money which arrived on this rail. A rail may use its provider's refund for it.
 	Refunds *Original
 	// Payment is set for a [Quoter].

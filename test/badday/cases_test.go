@@ -61,6 +61,13 @@ var cases = []dayCase{
 		d.world.mpesa.TopUp(10_000 - ample)
 		oneTooLarge(d, toMPESA, func() { d.world.mpesa.TopUp(ample) })
 	}, leastCommitted: 100},
+	{name: "over-the-float-without-callbacks", play: func(d *Day, _ *devHub) {
+		d.inject(sim.Fault{Kind: simhub.Lost, Target: "mpesa/" + sim.Callback}, 0, 20*second)
+		d.world.mpesa.TopUp(-ample)
+		d.declare(trouble{place: mpesa, what: "empty float"}, 0, 3*minute)
+		d.at(3*minute, func() { d.world.mpesa.TopUp(ample) })
+		d.stream(toMPESA, 3, second, second)
+	}, leastCommitted: 100},
 	{name: "over-the-debit-cap", play: func(d *Day, _ *devHub) {
 		d.world.scheme.SetNetDebitCap(Jade, kes(10_000))
 		oneTooLarge(d, toMojaloop, func() { d.world.scheme.SetNetDebitCap(Jade, kes(ample)) })

@@ -157,7 +157,7 @@ func (j judge) troubled(p *payment, during period) (troubled, down bool) {
 func (j judge) needlessFailure(p *payment) string {
 	_, down := j.troubled(p, p.life())
 	switch {
-	case p.unattended.State != aborted, p.rejection != "", j.declined(p):
+	case p.unattended.State != aborted, p.rejection != "":
 	case !down:
 		return "nothing rejected it, and its places were up"
 	case p.to.place == mojaloop: // the scheme sets the expiry
@@ -167,17 +167,6 @@ func (j judge) needlessFailure(p *payment) string {
 		return "it had not expired"
 	}
 	return ""
-}
-
-// declined reports whether M-PESA rejected a payout for lack of float while its callbacks were failing. Only the callback names
-// that cause. A query shows a rejection like any other.
-func (j judge) declined(p *payment) bool {
-	return slices.ContainsFunc(p.calls, func(c call) bool {
-		during := func(what string) bool {
-			return slices.ContainsFunc(j.troubles, func(t trouble) bool { return t.place == mpesa && t.what == what && t.overlaps(c.period) })
-		}
-		return c.place == mpesa && c.operation == "payout" && during("empty float") && (during("lost callback") || during("late callback"))
-	})
 }
 
 // unknowable reports whether a place may have got a request whose outcome it cannot tell. M-PESA's prompts and reversals have no

@@ -51,6 +51,10 @@ const (
 	errorInvalidToken = "401.002.01"
 )
 
+// maxDeclines is how often a payout is sent again that only a status query shows as declined. The cause was in the callback that was
+// lost. It may be a low float, which is no fault of the payment, and the next attempt's callback names it.
+const maxDeclines = 3
+
 // unpaidStatuses are the values of TransactionStatus after which nothing was paid.
 var unpaidStatuses = map[string]bool{"Cancelled": true, "Declined": true, "Expired": true, "Failed": true}
 
@@ -204,6 +208,8 @@ func readStatus(op rail.Operation, message result) rail.Result {
 			State: rail.Returned, ProviderReference: message.parameter("ReceiptNo"),
 			Return: &rail.Return{Reason: "M-PESA has reversed the payout"}, // a reversal may be partial, and the status does not say
 		}
+	case status == "Declined" && op.Halts < maxDeclines:
+		return halted(rail.ScopeOperation, "M-PESA has declined the payout, and its status names no cause")
 	case unpaidStatuses[status]:
 		return rejected(contract.CodeOther, "M-PESA has the transaction as "+status)
 	}

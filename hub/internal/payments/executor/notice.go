@@ -24,6 +24,12 @@ func RailOperation(owner int64, p *payment.Payment, o *payment.Operation) rail.O
 	if op.Kind == rail.Collect {
 		op.Alias, op.Incoming = Alias(owner), p.Terms.Received != ""
 	}
+	for _, earlier := range p.Operations {
+		halted := earlier.Halted && rail.Scope(earlier.Scope) == rail.ScopeOperation
+		if halted && earlier.Rail == o.Rail && earlier.Attempt < o.Attempt {
+			op.Halts++
+		}
+	}
 	return withInstruction(op, p, l)
 }
 
