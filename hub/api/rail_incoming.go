@@ -2,16 +2,17 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -137,16 +138,18 @@ func (a *API) receive(ctx context.Context, on *places.Configured, report incomin
 		return refuse(p)
 	}
 	amount, _ := money.Parse(report.Amount.Value, report.Amount.Currency) // it was validated
-	receipt, err := places.Synonym{Place: on.Place, Reference: report.ProviderReference, Amount: amount}.Receipt(ctx, on.Engine)
+	ctx, cancel := context.WithTimeout(ctx, receipts.StartTimeout)
+	defer cancel()
+	receipt, err := receipts.Receipt{On: on, Reference: report.ProviderReference, Amount: amount}.Canonical(ctx)
 	if err != nil {
 		return refuse(engineProblem(ctx, err, flow))
 	}
-	report.ProviderReference = receipt
-	id, p := incomingID(ctx, on, report.ProviderReference)
-	if p != nil {
-		return refuse(p)
+	report.ProviderReference = receipt.Reference
+	key, err := receipt.Key(ctx)
+	if err != nil {
+		return refuse(issuerProblem(err))
 	}
-	key := sdk.OnceKey{Tenant: receiver.ID, API: apiCollection, Key: id}
+	id := key.Key
 	if report.Account != nil {
 		in := rail.Incoming{ProviderReference: report.ProviderReference, Payer: report.Payer, Account: *report.Account, Amount: amount}
 		in.Unverified = report.unverified
@@ -167,8 +170,7 @@ func (a *API) receive(ctx context.Context, on *places.Configured, report incomin
 	if first := expiredIncoming(ctx, a.archive, terms); first != nil {
 		return a.repeatOf(first.Terms, terms)
 	}
-	// The key shares the namespace of collections, which status reads search. No caller's id can derive it. The hash has only the
-	// amount, because a confirmation and a statement may spell the same parties differently.
+	// The hash has only the amount, because a confirmation and a statement may spell the same parties differently.
 	answer := a.begin(ctx, intake{caller: receiver}, work{
 		api: apiCollection, flow: flow, id: id, hash: hashOf([]byte(amount.String())),
 		variables: map[string]string{"note": report.Note}, terms: &terms, answer: Created{id},
@@ -189,17 +191,11 @@ func (a *API) receive(ctx context.Context, on *places.Configured, report incomin
 	return answer
 }
 
-// incomingID derives the id of an incoming payment. The rail's own id has no part in it, because an operator may change that.
-func incomingID(ctx context.Context, on *places.Configured, providerReference string) (string, *Problem) {
-	can, err := on.Capabilities(ctx)
-	if err != nil {
-		return "", problem(http.StatusServiceUnavailable, codeUnreachable, "the rail's capabilities cannot be read; repeat the report")
+func issuerProblem(err error) *Problem {
+	if errors.Is(err, receipts.ErrNoIssuer) {
+		return problem(http.StatusServiceUnavailable, codeNotThere, err.Error()+": add one, restart payhub, and repeat the report")
 	}
-	if can.Issuer == "" {
-		return "", problem(http.StatusServiceUnavailable, codeNotThere,
-			"the rail's capabilities name no issuer: add one, restart payhub, and repeat the report")
-	}
-	return transactionID(on.Place.Tenant, "issued by "+can.Issuer, providerReference), nil
+	return problem(http.StatusServiceUnavailable, codeUnreachable, "the rail's capabilities cannot be read; repeat the report")
 }
 
 func (in incomingReport) terms(on *places.Configured, id string, amount money.Amount) payment.Terms {

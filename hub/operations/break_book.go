@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/places"
-	"github.com/payhub/payhub/hub/internal/payments/register"
+	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/hub/internal/reconcile"
 	"github.com/payhub/payhub/hub/ops"
 	"github.com/payhub/payhub/internal/auth"
@@ -341,14 +341,11 @@ func (a *bookingAPI) credit(ctx context.Context, t contract.ActionTarget) (contr
 	if err != nil {
 		return failed("the amount: %v", err), nil
 	}
-	switch receipt, err := (places.Synonym{Place: on.Place, Reference: b.Reference, Amount: amount}).Receipt(ctx, on.Engine); {
+	switch problem, err := a.claimReferences(ctx, t, receipts.Receipt{On: on, Reference: b.Reference, Amount: amount}); {
 	case err != nil:
 		return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
-	case receipt != b.Reference:
-		return failed("nothing is credited: the row that was credited as %s has this reference and amount too", receipt), nil
-	}
-	if err := a.declareSynonyms(ctx, t, places.Synonym{Place: on.Place, Amount: amount}); err != nil {
-		return contract.ActionItem{}, status.Error(codes.Unavailable, err.Error())
+	case problem != "":
+		return failed("nothing is credited: %s", problem), nil
 	}
 	err = payments.ReceiveIncoming(ctx, on, rail.Incoming{
 		ProviderReference: b.Reference, Payer: contract.Party{Type: "ALIAS"}, Description: b.Text, Account: t.Account, Amount: amount,
@@ -362,19 +359,24 @@ func (a *bookingAPI) credit(ctx context.Context, t contract.ActionTarget) (contr
 	return succeeded("the incoming payment with the receipt %s is stored", b.Reference), nil
 }
 
-// declareSynonyms makes a notification under any of the row's references a repeat of the credit.
-func (a *bookingAPI) declareSynonyms(ctx context.Context, t contract.ActionTarget, synonym places.Synonym) error {
-	engine, keepsJournals := a.transfers.engine.(register.Engine)
-	if !keepsJournals {
-		return errors.New("the engine keeps no journals")
+// claimReferences makes a notification under any of the row's references a repeat of the credit, or returns what has come first.
+func (a *bookingAPI) claimReferences(ctx context.Context, t contract.ActionTarget, receipt receipts.Receipt) (problem string, err error) {
+	canonical, err := receipt.Canonical(ctx)
+	if err != nil {
+		return "", err
+	}
+	if canonical != receipt {
+		return "the row that was credited as " + canonical.Reference + " has this reference and amount too", nil
 	}
 	references, err := reconcile.NewCredit(a.reconciler, t).References(ctx)
-	for _, synonym.Reference = range references {
-		if err == nil && synonym.Reference != t.Booking.Reference {
-			err = synonym.Declare(ctx, engine, t.Booking.Reference)
-		}
+	if err != nil {
+		return "", err
 	}
-	return err
+	other, err := receipt.DeclareSynonyms(ctx, references)
+	if other == "" {
+		return "", err
+	}
+	return "the row names the payment " + other + ", so match it to that", nil
 }
 
 // rulesOf returns the bookings whose rules are in force for the tenant in the path of a request.

@@ -122,3 +122,37 @@ func TestANotificationThatNoCreditedRowNamesOpensABreak(t *testing.T) {
 		h.expectAt("/api/v1/breaks?state=OPEN", "missing-in-statement", second)
 	})
 }
+
+func TestALateCollectionDoesNotCreditARowAgain(t *testing.T) {
+	for name, row := range map[string][2]string{"its receipt": {"RCP0001", "Paybill"}, "a synonym": {"BANK0001", "Paybill RCP0001"}} {
+		hubtest.Run(t, name, func(t *testing.T) {
+			h := start(t, setup{})
+			h.adapter.respond(rejected, rejected)
+			collection := h.collect("acme", "green-shop", "7.00")
+			address := h.awaitOrder().CallbackURL
+			h.await(collection, "ABORTED")
+			h.approveAction(h.request(creditShop(h.lostPaybill(row[0], row[1]))...), "DONE")
+
+			h.adapter.respond(none, `{"state":"done","providerReference":"RCP0001"}`)
+			h.callBack(address)
+			time.Sleep(time.Minute)
+			h.expectBooks("green-1 1000.00, green-shop 7.00")
+			h.await(collection, "ABORTED")
+		})
+	}
+}
+
+// The operations store does not have the notification's payment yet when the credit is checked.
+func TestANotificationThatRacesTheApprovalCreditsARowOnce(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{})
+		action := h.request(creditShop(h.lostPaybill("BANK0001", "Paybill RCP0001"))...)
+		first := h.accepted(h.report("RCP0001", `"account":"green-shop"`, "7.00"))
+		h.approveAction(action, "FAILED")
+		if repeat := h.accepted(h.report("RCP0001", `"account":"green-shop"`, "7.00")); repeat != first {
+			t.Errorf("the repeated notification has the payment %s, want %s", repeat, first)
+		}
+		time.Sleep(time.Minute)
+		h.expectBooks("green-1 1000.00, green-shop 7.00")
+	})
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/payments/executor"
 	"github.com/payhub/payhub/hub/internal/payments/places"
+	"github.com/payhub/payhub/hub/internal/payments/receipts"
 	"github.com/payhub/payhub/hub/internal/server/config"
 	"github.com/payhub/payhub/hub/internal/server/devrail"
 	"github.com/payhub/payhub/hub/tenant"
@@ -119,6 +120,13 @@ func connectRails(h *Host, e *executor.Executor) error {
 			return r, true
 		}
 		return nil, false
+	}
+	e.CreditedBy = func(ctx context.Context, at payment.Place, receipt string, amount money.Amount) (string, error) {
+		on := opened.Find(at.Tenant, at.Rail)
+		if on == nil {
+			return "", errors.New("this node lacks the rail " + at.String())
+		}
+		return receipts.Receipt{On: on, Reference: receipt, Amount: amount}.CreditedBy(ctx)
 	}
 	if hub := publicAddress(h); hub != "" {
 		e.CallbackURL = func(owner int64, p *payment.Payment, o *payment.Operation) string {

@@ -49,6 +49,7 @@ type Executor struct {
 	// Recovered returns an error while a payment that was accepted at a time must wait for the recovery after a restore.
 	Recovered  func(ctx context.Context, accepted time.Time) error
 	BookReturn BookReturn
+	CreditedBy CreditedBy
 	// WhyNotSend returns why the row of a batch must no longer be sent, or "".
 	WhyNotSend func(ctx context.Context, row payment.Terms) (string, error)
 	// Retention is how long the engine keeps idempotency keys. A much older receipt belongs to an earlier payment with the same id.

@@ -101,6 +101,8 @@ func (d *delivery) backoff(ctx context.Context, operations []*payment.Operation)
 func (d *delivery) work(ctx context.Context, o *payment.Operation) *payment.Result {
 	at := d.placeOf(o)
 	switch {
+	case o.Kind == payment.Collect && o.State == payment.Rejected:
+		return verifyCollection(ctx, d, o, at.query(ctx, o))
 	case !o.Unresolved():
 		return d.verify(o, at.query(ctx, o))
 	case o.Waiting():
