@@ -92,6 +92,39 @@ func TestOpenPayoutsWaitUntilTheMoveOfTheirRailIsConfirmed(t *testing.T) {
 	})
 }
 
+func TestAPayoutIsNotRepeatedAfterAConfirmedMoveIsRolledBack(t *testing.T) {
+	for name, executing := range map[string]int{"the old server has it": 0, "the new server has it": 1} {
+		hubtest.Run(t, name, func(t *testing.T) {
+			h := start(t, setup{})
+			var adapters [2]*adapter
+			var addresses [2]string
+			for i := range adapters {
+				adapters[i] = &adapter{onSend: done, onQuery: none, capabilities: h.adapter.capabilities}
+				addresses[i] = hubtest.NewServer(t, adapters[i]).URL
+			}
+			use := func(i int) {
+				h.adapter = adapters[i]
+				h.reconfigure(fmt.Sprintf("rails: [{id: acme, kind: http, url: %q}]", addresses[i]))
+			}
+			use(0)
+			h.onRail("pause", "acme")
+			id := h.payOut("10")
+			time.Sleep(time.Second)
+			use(1)
+			h.approveAction(h.request("place", "confirm-move", "greenbank/acme"), "DONE")
+
+			use(executing)
+			h.adapter.respond(lost, lost)
+			h.onRail("resume", "acme")
+			h.awaitOrder()
+			use(1 - executing)
+			time.Sleep(5 * time.Minute)
+			h.expectSends(0)
+			h.Await(id, inDoubt("greenbank"))
+		})
+	}
+}
+
 func TestAnApprovalDoesNotConfirmALaterMove(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{})

@@ -16,8 +16,8 @@ type Identities interface {
 	Current(ctx context.Context, at payment.Place) (string, error)
 	// Original is the identity for the journals of releases that recorded none.
 	Original(ctx context.Context, at payment.Place) (string, error)
-	// ConfirmedAt is when an operator last confirmed that the current system continues the earlier ones; zero if none has.
-	ConfirmedAt(ctx context.Context, at payment.Place) (time.Time, error)
+	// Confirmations has, by identity, when an operator last confirmed that this system continues the earlier ones.
+	Confirmations(ctx context.Context, at payment.Place) (map[string]time.Time, error)
 }
 
 // identities returns those of the places that a lookup has used, and of the rails that its payout may fall back to.
@@ -47,7 +47,7 @@ var errMoved = errors.New("it is configured as another system than the one that 
 
 // checkIdentity gives the slot back, and returns a wait, unless the place is the system that the payment began on.
 func (g gated) checkIdentity(ctx context.Context, slot *gate.Slot) *gate.Wait {
-	_, err := g.movedAt(ctx)
+	err := g.checkMove(ctx)
 	switch {
 	case err == nil:
 		return nil
@@ -61,37 +61,67 @@ func (g gated) checkIdentity(ctx context.Context, slot *gate.Slot) *gate.Wait {
 	return &gate.Wait{Reason: reason}
 }
 
-// movedAt returns when the move of the place was confirmed; zero if it has not moved since the payment began.
-func (g gated) movedAt(ctx context.Context) (time.Time, error) {
-	p, identities := g.delivery.payment, g.delivery.Identities
-	if identities == nil {
-		return time.Time{}, nil
-	}
-	current, err := identities.Current(ctx, g.at)
-	recorded := p.Lookups.Identities[g.at.String()]
+// recordedIdentity returns that of the system which the payment began on. It is empty if there is none to compare.
+func (g gated) recordedIdentity(ctx context.Context) (string, error) {
+	p := g.delivery.payment
 	fromEarlierRelease := p.Lookups.At != 0 && p.Lookups.Identities == nil && !p.Terms.Ruleset().Queues
-	if err == nil && fromEarlierRelease {
-		recorded, err = identities.Original(ctx, g.at)
+	if fromEarlierRelease {
+		return g.delivery.Identities.Original(ctx, g.at)
 	}
-	if err != nil || recorded == "" || recorded == current {
-		return time.Time{}, err
-	}
-	confirmed, err := identities.ConfirmedAt(ctx, g.at)
-	if err == nil && confirmed.UnixMilli() < p.History.AcceptedAt {
-		err = errMoved
-	}
-	return confirmed, err
+	return p.Lookups.Identities[g.at.String()], nil
 }
 
-// distrustAbsence keeps a request from being repeated because a system that has moved does not know it. The move may have lost it.
+// checkMove returns errMoved if the place has moved since the payment began, and no operator has confirmed that.
+func (g gated) checkMove(ctx context.Context) error {
+	identities := g.delivery.Identities
+	if identities == nil {
+		return nil
+	}
+	current, err := identities.Current(ctx, g.at)
+	if err != nil {
+		return err
+	}
+	recorded, err := g.recordedIdentity(ctx)
+	if err != nil || recorded == "" || recorded == current {
+		return err
+	}
+	confirmed, err := identities.Confirmations(ctx, g.at)
+	if err == nil && confirmed[current].UnixMilli() < g.delivery.payment.History.AcceptedAt {
+		return errMoved
+	}
+	return err
+}
+
+// mayUseTwoSystems reports whether a confirmation has admitted the payment to another system than the one that it began on.
+func (g gated) mayUseTwoSystems(ctx context.Context) (bool, error) {
+	if g.delivery.Identities == nil {
+		return false, nil
+	}
+	recorded, err := g.recordedIdentity(ctx)
+	if err != nil || recorded == "" {
+		return false, err
+	}
+	confirmed, err := g.delivery.Identities.Confirmations(ctx, g.at)
+	for identity, at := range confirmed {
+		if identity != recorded && at.UnixMilli() >= g.delivery.payment.History.AcceptedAt {
+			return true, nil
+		}
+	}
+	return false, err
+}
+
+// distrustAbsence keeps a request from being repeated because one of two systems does not know it. Even a request from after the
+// confirmation may be at the other one: the setting can be rolled back, and nodes can differ.
 func (g gated) distrustAbsence(ctx context.Context, o *payment.Operation, answer rail.Result) rail.Result {
-	if answer.State != rail.None && answer.ResendFor == 0 {
+	absent := answer.State == rail.None || answer.ResendFor != 0
+	if !absent || o.SentAt == 0 {
 		return answer
 	}
-	moved, err := g.movedAt(ctx)
-	sentBefore := !moved.IsZero() && o.SentAt != 0 && o.SentAt < moved.UnixMilli()
-	if err != nil || sentBefore {
-		return rail.Result{Reason: "it was sent before its place moved, and the new address has no trace of it"}
+	switch moved, err := g.mayUseTwoSystems(ctx); {
+	case err != nil:
+		return rail.Result{Reason: "the moves of its place cannot be read"}
+	case moved:
+		return rail.Result{Reason: "its place has moved while the payment was open, and the current address has no trace of it"}
 	}
 	return answer
 }

@@ -35,7 +35,7 @@ type identityEntry struct {
 	Identity string `json:"identity"`
 }
 
-// moves caches that register. It is read only for a payment that recorded another identity than the current one, or none.
+// moves caches that register. It is read only if a payment has not recorded the current identity, or its place has no trace of a request.
 type moves struct {
 	mu     sync.Mutex
 	readAt time.Time
@@ -124,14 +124,10 @@ func (d *Directory) Original(ctx context.Context, at payment.Place) (string, err
 	return known.original, err
 }
 
-// ConfirmedAt implements executor.Identities.
-func (d *Directory) ConfirmedAt(ctx context.Context, at payment.Place) (time.Time, error) {
-	current, err := d.Current(ctx, at)
-	if err != nil {
-		return time.Time{}, err
-	}
+// Confirmations implements executor.Identities.
+func (d *Directory) Confirmations(ctx context.Context, at payment.Place) (map[string]time.Time, error) {
 	known, err := d.readMoves(ctx, at)
-	return known.confirmedAt[current], err
+	return known.confirmedAt, err
 }
 
 // ConfirmMove lets the payments that are open now continue at the system that this node has for a place, once for each action.
