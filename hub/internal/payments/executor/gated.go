@@ -39,7 +39,7 @@ var accountBusy = rail.Result{State: rail.NotSent, Busy: true, Reason: amscall.E
 func (g gated) read(lane, ticket string) gate.Call {
 	p := g.delivery.payment
 	return gate.Call{
-		Payment: p.Terms.TransactionID, Ticket: ticket, Lane: lane, Effect: gate.Read,
+		Payment: p.Terms.TransactionID, Ticket: ticket, Lane: lane, Effect: gate.Read, OnRail: g.at.OnRail(),
 		Accepted: time.UnixMilli(p.History.AcceptedAt), Batch: p.Terms.BatchID != "",
 	}
 }

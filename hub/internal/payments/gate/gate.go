@@ -28,6 +28,7 @@ type Call struct {
 	// Lane names the slots that the call shares with others, such as all holds. Completions therefore never wait behind new work.
 	Lane   string
 	Effect Effect
+	OnRail bool
 	// accounts are set by OnAccounts.
 	accounts []string
 	// Accepted is when the payment was accepted. Single payments go before batch rows, and then the oldest goes first.
@@ -76,6 +77,7 @@ type Gate struct {
 	backlog   backlog
 	claims    claims
 	health    health
+	kinds     partialOutages
 	shortages shortages
 	meter     meter
 }
@@ -83,7 +85,7 @@ type Gate struct {
 // New returns a gate whose lanes have so many slots each.
 func New(slots int, now func() time.Time, log *slog.Logger) *Gate {
 	return &Gate{
-		slots: slots, now: now, log: log, fell: make(chan struct{}, 1),
+		slots: slots, now: now, log: log, fell: make(chan struct{}, 1), kinds: partialOutages{},
 		lanes: map[string]*lane{}, kept: map[string]*Slot{}, claims: claims{}, shortages: shortages{byKind: map[string]*shortage{}},
 	}
 }
@@ -124,6 +126,9 @@ func (g *Gate) obstacle(call Call) *Wait {
 	if !g.health.admits(call.Effect, now) {
 		return &Wait{Reason: "it is down: " + g.health.lastError}
 	}
+	if !g.kinds.admits(call, now) {
+		return &Wait{Reason: "it is down for the operation " + call.Kind + ": " + g.health.lastError}
+	}
 	if s := g.shortages.covering(call, now); s != nil && now.Before(s.nextTrial) {
 		return &Wait{Reason: s.reason}
 	}
@@ -133,6 +138,7 @@ func (g *Gate) obstacle(call Call) *Wait {
 func (g *Gate) take(l *lane, call Call) *Slot {
 	now := g.now()
 	g.health.noteTrial(call.Effect, now)
+	g.kinds.noteTrial(call, now)
 	if s := g.shortages.covering(call, now); s != nil {
 		s.nextTrial = now.Add(shortageTrialEvery)
 	}

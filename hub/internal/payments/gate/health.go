@@ -123,11 +123,14 @@ func (g *Gate) observe(call Call, response Response, reason string) {
 	switch response {
 	case Responded:
 		h.succeed(call.Effect, now)
+		g.kinds.succeed(call)
 	case Withheld:
 		h.lastError, h.lastErrorAt = reason, now
 	case Failed, Unavailable:
 		h.lastError, h.lastErrorAt = reason, now
-		h.fail(call, response, now)
+		if onlyItsKind := g.kinds.fail(call, now); !onlyItsKind {
+			h.fail(call, response, now)
+		}
 	}
 	if wasDown && !h.down {
 		g.log.Info("a place responds again")

@@ -58,7 +58,7 @@ func (g *Gate) Status() Status {
 	}
 	slices.Sort(millis)
 	s.State, s.P50Millis, s.P99Millis = StateUp, millis[s.Calls/2], millis[s.Calls*99/100]
-	if g.health.down || g.health.onTrial(g.now()) {
+	if g.health.down || g.health.onTrial(g.now()) || g.kinds.anyDown(g.now()) {
 		s.State = StateDown
 	}
 	return s
