@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // On PostgreSQL, nodes share the books by optimistic concurrency control. A node decides on a snapshot, which blocks no other node, and
@@ -97,7 +99,9 @@ func (w *writer) postChanges(b *batch) error {
 	switch err = w.call(`SELECT post_changes($1)`, string(argument)); {
 	case err == nil:
 		return nil
-	case hasState(err, "22", "23", "40"): // a value out of range, a constraint or a serialization failure
+	case hasState(err, "40"): // a serialization failure, as for an account that another session has locked
+		return fmt.Errorf("%w: %w: %w", errConflict, amscall.ErrAccountBusy, err)
+	case hasState(err, "22", "23"): // a value out of range, or a constraint
 		return fmt.Errorf("%w: %w", errConflict, err)
 	case hasState(err, "54"): // a value is too large for an index
 		return err

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
+	"github.com/payhub/payhub/internal/payment/amscall"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
@@ -218,7 +219,9 @@ func TestAForeignLockOnPostgreSQL(t *testing.T) {
 		_, err = tx.ExecContext(t.Context(), c.lock)
 		must(t, err)
 		request := ams.CreditRequest{Reference: "c", Account: c.account, Amount: usd(1)}
-		if got := books.Credit(t.Context(), request); got.Kind() != c.want {
+		got := books.Credit(t.Context(), request)
+		onlyItsAccount := errors.Is(got.Err(), amscall.ErrAccountBusy) // any other failure counts against the whole ledger
+		if got.Kind() != c.want || onlyItsAccount != (c.account == "alice") {
 			t.Errorf("a credit to %s during %s: %s", c.account, c.lock, got)
 		}
 		must(t, errors.Join(tx.Rollback(), db.Close(), books.Credit(t.Context(), request).Err()))
