@@ -74,7 +74,13 @@ func transferShowCommand(a *app) *cobra.Command {
 				}
 				shown.channelTransfer, err = transferState(c.Context(), a, "transfer show", shown.Details.Tenant, args[0])
 			}
-			if err != nil && shown.Details != nil && asFailure(err).httpStatus == http.StatusForbidden { // a user has no role at the payment API
+			if err != nil && asFailure(err).httpStatus == http.StatusForbidden { // a user has no role at the payment API
+				if shown.Details == nil { // the cause is then that of the operations store
+					stored := httpCall{method: http.MethodGet, path: "/api/v1/transfers/" + url.PathEscape(args[0])}
+					if err := a.callHTTP(c.Context(), "transfer show", stored, &shown.Details); err != nil {
+						return err
+					}
+				}
 				shown.TransactionID, shown.TransferState, err = shown.Details.TransactionID, shown.Details.State, nil
 			}
 			if err != nil {
