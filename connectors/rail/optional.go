@@ -40,6 +40,12 @@ type Identifier interface {
 	Identity() (address, account string)
 }
 
+// Resumer is a Rail that stops some requests by itself after a result that is Halted, such as queries that would lock its credential.
+type Resumer interface {
+	// Resume is called on each node after an operator has resumed the rail. It must not block.
+	Resume()
+}
+
 // BalanceReader is a Rail that knows the tenant's float: the money at the provider that payouts draw on.
 type BalanceReader interface {
 	// Balance returns the float with Done. With Pending it follows through [Hub.SetBalance], and None means that it is never known.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
@@ -31,4 +32,22 @@ func TestAConfirmationIsCreditedOnlyOnceItIsVerified(t *testing.T) {
 			h.expectBooks(c.books)
 		})
 	}
+}
+
+func TestVerificationsContinueWhenTheRailIsResumedAfterALockedCredential(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		provider, rail := mpesaRail(t, 10, `, verifyConfirmations: true, pullFrom: "2100-01-01T00:00:00Z"`)
+		h := startKenya(t, 10, rail, "")
+		events := "/rails/events/" + incomingKey
+		h.Ask(http.MethodPost, events+"/balance", `{"Result":{"ResultCode":8006}}`, asJSON)
+		provider.PayBill("254700000006", "loan-7", 10, false)
+		confirmation := `{"TransID":"SIM0000001","TransAmount":"10","BillRefNumber":"loan-7","MSISDN":"254700000006"}`
+		h.Ask(http.MethodPost, events+"/confirmation", confirmation, asJSON)
+		time.Sleep(time.Minute)
+		h.expectAt("/api/v1/transfers?state=RECEIVED", `"kind":"incoming"`)
+
+		h.onRail("resume", "mpesa")
+		time.Sleep(time.Minute)
+		h.expectAt("/api/v1/transfers?state=COMMITTED", `"kind":"incoming"`)
+	})
 }

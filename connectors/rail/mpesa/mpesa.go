@@ -60,7 +60,7 @@ type Rail struct {
 	sources  []netip.Prefix
 	pullFrom time.Time
 	hub      rail.Hub // nil until Listen
-	// credentialRejected stops the status and balance queries until the next payout, because further failures lock the credential.
+	// credentialRejected stops the status and balance queries until a resumption, because further failures lock the credential.
 	credentialRejected atomic.Bool
 }
 
@@ -153,6 +153,9 @@ func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 	}
 	return r.payOut(ctx, op)
 }
+
+// Resume implements rail.Resumer.
+func (r *Rail) Resume() { r.credentialRejected.Store(false) }
 
 // Query implements rail.Rail.
 func (r *Rail) Query(ctx context.Context, op rail.Operation) rail.Result {

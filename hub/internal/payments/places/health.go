@@ -70,6 +70,7 @@ func (c *Configured) ReadBalance(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, callbackTimeout)
 	defer cancel()
+	announceResumption(ctx, c)
 	switch available, result := reader.Balance(ctx); result.State {
 	case rail.Done:
 		c.setBalance(available)

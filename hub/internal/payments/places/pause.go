@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/payments/register"
 )
@@ -64,6 +65,21 @@ func (c *Configured) readPause(ctx context.Context) (cachedPause, error) {
 	c.Gate.Resumed(state.resumedAt)
 	c.pause.CompareAndSwap(before, &state) // a change that this node has made meanwhile is newer
 	return state, nil
+}
+
+// announceResumption calls a rail.Resumer once for each resumption. If the pause cannot be read, a later call does it.
+func announceResumption(ctx context.Context, c *Configured) {
+	resumer, listens := c.Rail.(rail.Resumer)
+	if !listens {
+		return
+	}
+	state, err := c.pauseState(ctx)
+	if err != nil || state.pause != nil {
+		return
+	}
+	if at := state.resumedAt.UnixMilli(); c.announced.Swap(at) != at {
+		resumer.Resume()
+	}
 }
 
 // Paused reports whether payouts must wait. They do if that is not known.

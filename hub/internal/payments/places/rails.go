@@ -44,6 +44,8 @@ type Configured struct {
 	pause        atomic.Pointer[cachedPause]
 	balance      atomic.Pointer[Balance]
 	meter        meter
+	// announced is the time of the last resumption that the rail knows of, in ms since the epoch.
+	announced atomic.Int64
 	// listener is the handler of a rail.Listener, and recovered is the time up to which its payments have been pulled.
 	listener  http.Handler
 	recovered time.Time
@@ -89,6 +91,7 @@ func (c *Configured) Send(ctx context.Context, op rail.Operation) rail.Result {
 
 // Query implements rail.Rail.
 func (c *Configured) Query(ctx context.Context, op rail.Operation) rail.Result {
+	announceResumption(ctx, c)
 	return c.observe(ctx, op, c.Rail.Query(ctx, op))
 }
 
@@ -116,7 +119,11 @@ func (c *Configured) observe(ctx context.Context, op rail.Operation, result rail
 	if op.Kind != rail.Collect || result.State != rail.Pending {
 		result.Action = rail.Action{}
 	}
-	if needsOperator(result) && op.Kind == rail.Payout {
+	switch {
+	case !needsOperator(result):
+	case op.Incoming, op.Kind == rail.Payout && result.State == rail.Pending: // a query has failed, however old its operation is
+		c.halt(ctx, result.Reason, c.Now())
+	case op.Kind == rail.Payout:
 		c.halt(ctx, result.Reason, op.SentAt)
 	}
 	return result
