@@ -68,6 +68,15 @@ var cases = []dayCase{
 		d.at(3*minute, func() { d.world.mpesa.TopUp(ample) })
 		d.stream(toMPESA, 3, second, second)
 	}, leastCommitted: 100},
+	{name: "resumed-over-the-float", play: func(d *Day, _ *devHub) {
+		d.world.mpesa.TopUp(-ample)
+		d.declare(trouble{place: mpesa, what: "empty float"}, 0, 8*minute)
+		d.stream(toMPESA, 1, second, second)
+		for i := range 20 {
+			d.at(time.Duration(i+1)*20*second, func() { must(d.t, d.act("/rails/"+Amber+"/"+mpesa+"/resume", "")) })
+		}
+		d.at(8*minute, func() { d.world.mpesa.TopUp(ample) })
+	}, leastCommitted: 100},
 	{name: "over-the-debit-cap", play: func(d *Day, _ *devHub) {
 		d.world.scheme.SetNetDebitCap(Jade, kes(10_000))
 		oneTooLarge(d, toMojaloop, func() { d.world.scheme.SetNetDebitCap(Jade, kes(ample)) })

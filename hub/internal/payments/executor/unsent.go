@@ -122,6 +122,10 @@ func (u unsent) obstacle(ctx context.Context) *gate.Wait {
 	return &gate.Wait{Reason: "it did not take the last request", Queued: o.Busy, For: min(payment.Age(u.Now, o.RetryAt), time.Minute)}
 }
 
+// reservedAttempts are the last ones of a payout. While the balance is known to be too low, resumptions and the success of smaller
+// payouts must not use them up.
+const reservedAttempts = 6
+
 // shortage returns the earlier attempt whose rejection still applies. The backoff doubles, so that the attempts last until the expiry.
 func (u unsent) shortage(ctx context.Context) *payment.Operation {
 	rejected, left := payment.Shortage(u.payment, u.o)
@@ -133,7 +137,9 @@ func (u unsent) shortage(ctx context.Context) *payment.Operation {
 		needs = u.payment.Leg(u.o.Leg).Amount
 	}
 	backedOff := payment.Age(rejected.Since, u.Now) >= u.at.traits(ctx).MaxPending>>left
-	if backedOff || u.at.gate.RelievedSince(time.UnixMilli(rejected.SentAt), needs) {
+	futile := left <= reservedAttempts && u.at.gate.Lacks(needs)
+	relieved := !futile && u.at.gate.RelievedSince(time.UnixMilli(rejected.SentAt), needs)
+	if backedOff || relieved {
 		return nil
 	}
 	return rejected

@@ -125,3 +125,14 @@ func (g *Gate) RelievedSince(rejected time.Time, needs money.Amount) bool {
 	fits := needs.IsPositive() && atLeast(s.float, needs)
 	return s.liftedAt.After(rejected) || fits && s.toppedUpAt.After(rejected)
 }
+
+// Lacks reports whether the last balance is known to be below an amount.
+func (g *Gate) Lacks(amount money.Amount) bool {
+	if g == nil {
+		return false
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	float := g.shortages.float
+	return amount.IsPositive() && float.Currency == amount.Currency && float.Minor < amount.Minor
+}
