@@ -36,6 +36,17 @@ tests:
               description: Automatic queries have not resolved these payments for ten minutes. An operator must decide.
               runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentsindoubt
 
+  - name: an outage of the operations store neither hides a payment in doubt nor revives a resolved one
+    interval: 1m
+    input_series:
+      - {series: 'payhub_payments_open{tenant="greenbank", state="IN_DOUBT", instance="a"}', values: '2x5 stale'}
+      - {series: 'payhub_payments_open{tenant="bluebank", state="IN_DOUBT", instance="a"}', values: '1x2 stale'}
+      - {series: 'payhub_operations_store_up{instance="a"}', values: '1x5 0x20'}
+    promql_expr_test:
+      - expr: 'count by (tenant) (ALERTS{alertname="PaymentsInDoubt", alertstate="firing"})'
+        eval_time: 20m
+        exp_samples: [{labels: '{tenant="greenbank"}', value: 1}]
+
   - name: the first rejection for the net debit cap fires at once
     interval: 1m
     input_series:

@@ -4,7 +4,8 @@ groups:
   - name: payhub-payments
     rules:
       - alert: PaymentsInDoubt
-        expr: 'max by (tenant) (payhub_payments_open{state="IN_DOUBT"}) > 0'
+        # The gauge is absent while the operations store is down, which must not restart the ten minutes.
+        expr: 'max by (tenant) (payhub_payments_open{state="IN_DOUBT"} or (last_over_time(payhub_payments_open{state="IN_DOUBT"}[1h]) and on () max(payhub_operations_store_up) == 0 and on (tenant) ALERTS{alertname="PaymentsInDoubt"})) > 0'
         for: 10m
         labels:
           severity: critical
